@@ -2,7 +2,7 @@ hippocrypt_library(crypto_server
   HEADERS columns.hpp exact_double.hpp kernel_choice.hpp limb_kernel.hpp limb_product.hpp
           limb_weights.hpp product.hpp
   SOURCES columns.cpp exact_double.cpp hints.cpp kernel_choice.cpp limb_amx.cpp limb_avx2.cpp
-          limb_avx512.cpp limb_avx512_vnni.cpp limb_avx_vnni.cpp limb_emulated.cpp limb_product.cpp
+          limb_avx512.cpp limb_avx512_vnni.cpp limb_avx_vnni.cpp limb_product.cpp
           limb_weights.cpp pack_weights.cpp product.cpp
   PUBLIC hippocrypt::base hippocrypt::crypto_core
   PRIVATE OpenMP::OpenMP_CXX)
@@ -17,7 +17,7 @@ set_source_files_properties(limb_avx512_vnni.cpp PROPERTIES
   COMPILE_OPTIONS "${HIPPOCRYPT_AVX512_VNNI_OPTIONS}")
 set_source_files_properties(limb_amx.cpp PROPERTIES COMPILE_OPTIONS "${HIPPOCRYPT_AMX_OPTIONS}")
 # The conversions to double are loops for the vectoriser.
-set_source_files_properties(exact_double.cpp hints.cpp limb_emulated.cpp PROPERTIES
+set_source_files_properties(exact_double.cpp hints.cpp PROPERTIES
   COMPILE_OPTIONS "-O3")
 
 add_subdirectory(gpu)

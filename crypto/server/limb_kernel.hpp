@@ -41,8 +41,5 @@ struct LimbKernel {
 inline void no_thread_state() {}
 
 extern const LimbKernel amx_kernel, avx512_vnni_kernel, avx512_kernel, avx_vnni_kernel, avx2_kernel;
-/// The same tiling, packing and blocking in scalar arithmetic, so that every machine can test them.
-extern const LimbKernel emulated_amx_kernel, emulated_avx512_vnni_kernel, emulated_avx512_kernel,
-    emulated_avx_vnni_kernel, emulated_avx2_kernel;
 
 }  // namespace hippocrypt::crypto

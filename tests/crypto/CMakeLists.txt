@@ -9,7 +9,7 @@ hippocrypt_test(crypto_wiping_test  # its own program, as it replaces the alloca
   SOURCES wiping_test.cpp
   LIBS hippocrypt::crypto_client)
 hippocrypt_test(crypto_server_test
-  SOURCES hints_test.cpp product_kernels_test.cpp product_test.cpp
+  SOURCES emulated_kernels.cpp hints_test.cpp product_kernels_test.cpp product_test.cpp
   LIBS hippocrypt::crypto_server)
 hippocrypt_test(crypto_gpu_test  # its own program, as it says which devices count
   SOURCES gpu_device_test.cpp

@@ -9,6 +9,7 @@
 #include "base/cpu.hpp"
 #include "crypto/server/kernel_choice.hpp"
 #include "crypto/server/limb_weights.hpp"
+#include "tests/crypto/emulated_kernels.hpp"
 #include "tests/crypto/product_case.hpp"
 
 namespace hippocrypt::crypto {

@@ -1,4 +1,4 @@
-// The integer kernels in scalar arithmetic: the same tiling, packing and order of operations.
+#include "tests/crypto/emulated_kernels.hpp"
 
 #include <algorithm>
 #include <cstring>
