@@ -32,18 +32,14 @@ void note(Self self, std::string text) {
 Status set_up(Self self, HospitalReady& ready) {
   auto& state = self->state;
   const auto& options = state.spec.options;
-  if (!options.folder.empty()) {
-    HIPPOCRYPT_TRY(state.lock, FileLock::take(options.folder / "lock"));
-  }
+  HIPPOCRYPT_TRY(state.lock, FileLock::take(options.folder / "lock"));
   if (options.config->encryption.uses_server()) {
     state.transport = std::make_unique<CafTransport>(self->system(), state.spec.server,
                                                      state.spec.deadline, *state.spec.stop);
   }
   HIPPOCRYPT_TRY(state.hospital, federation::Hospital::create(options, state.transport.get()));
-  if (!options.folder.empty()) {
-    HIPPOCRYPT_TRY(ready.journal,
-                   federation::HospitalJournal::open(options.folder, state.hospital->identity()));
-  }
+  HIPPOCRYPT_TRY(ready.journal,
+                 federation::HospitalJournal::open(options.folder, state.hospital->identity()));
   if (state.spec.signals->stop) return Error{Errc::cancelled, "the run is over already"};
   note(self, describe(*state.hospital));
   for (const std::string& warning : state.hospital->data_report().warnings) {
@@ -85,7 +81,7 @@ void tell_round(Self self, const federation::Update& update, double heldout_loss
   const auto& options = self->state.spec.options;
   const auto after = self->state.hospital->costs();
   federation::metrics::Hospital part;
-  part.hospital = update.hospital;
+  part.hospital = name_of(self);
   part.round = update.round;
   part.status = status_text(update.status);
   part.detail = update.reason;

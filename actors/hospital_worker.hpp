@@ -23,7 +23,7 @@ struct WorkerSignals {
 /// What set-up has made, or why it could not.
 struct HospitalReady {
   Result<federation::Join> join{Error{Errc::unavailable, "not set up"}};
-  std::optional<federation::HospitalJournal> journal;  ///< where the hospital has a folder
+  std::optional<federation::HospitalJournal> journal;  ///< where the set-up came as far as that
 };
 using HospitalReadyPointer = std::shared_ptr<HospitalReady>;
 

@@ -12,9 +12,9 @@
 #include "cli/training/train_events.hpp"
 #include "cli/training/train_metrics.hpp"
 #include "federation/client/checkpoint_store.hpp"
+#include "federation/client/durable_steps.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/solo_trainer.hpp"
-#include "federation/client/step_journal.hpp"
 #include "federation/client/text_beginning.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/source/open_model.hpp"
@@ -166,17 +166,13 @@ class Run {
   /// Applies what an earlier process had released after its last checkpoint, and keeps it; a new
   /// run keeps its start, so that its first steps can be applied again, too.
   Status open_journal() {
-    auto& trainer = site_->trainer();
-    const std::uint64_t before = trainer.steps_done();
-    const auto path = folder_ / "checkpoints" / "steps.journal";
-    HIPPOCRYPT_TRY(journal_,
-                   federation::StepJournal::open(
-                       path, identity_of(state_.settings), before,
-                       [&](const auto& record) { return replay(record); }, options_.on_stage));
-    trainer.keep_updates([this](std::uint64_t step, std::span<const float> update, double clip) {
-      return journal_->append(step, update, clip);
-    });
-    const std::uint64_t replayed = trainer.steps_done() - before;
+    HIPPOCRYPT_TRY(steps_,
+                   federation::DurableSteps::open(
+                       *site_,
+                       {folder_ / "checkpoints" / "steps.journal", identity_of(state_.settings),
+                        site_->trainer().steps_done(), total_steps(), options_.on_stage},
+                       state_.values));
+    const std::uint64_t replayed = steps_->taken_again();
     if (options_.resume && replayed == 0) return {};
     if (replayed > 0) {
       options_.on_note(
@@ -184,13 +180,6 @@ class Run {
                       replayed, replayed == 1 ? "" : "s", replayed == 1 ? "was" : "were"));
     }
     return keep();
-  }
-
-  Status replay(const federation::JournalRecord& record) {
-    if (site_->trainer().steps_done() >= total_steps()) return {};
-    HIPPOCRYPT_TRY_VOID(site_->trainer().replay(record.step, record.update, state_.values));
-    site_->engine().restore_clip(record.clip);
-    return federation::check_converging(state_.values);
   }
 
   void reach(privacy::LotStage stage) const {
@@ -224,7 +213,7 @@ class Run {
     state_.clip = site_->engine().clip();
     HIPPOCRYPT_TRY_VOID(store_.save(state_));
     reach(privacy::LotStage::checkpointed);
-    return journal_ ? journal_->drop(state_.steps_done) : Status{};
+    return steps_ ? steps_->forget(state_.steps_done) : Status{};
   }
 
   void update_costs() {
@@ -243,7 +232,7 @@ class Run {
     if (!trained) entry().failure = trained.error().detail;
     // What led to infinity is not applied again.
     const bool diverged = !trained && trained.error().code == Errc::not_finite;
-    if (diverged && journal_) HIPPOCRYPT_TRY_VOID(journal_->drop(state_.steps_done));
+    if (diverged && steps_) HIPPOCRYPT_TRY_VOID(steps_->forget(state_.steps_done));
     Status outcome;
     const bool no_budget = !trained && trained.error().code == Errc::budget_exhausted;
     if (trained || (no_budget && site_->trainer().steps_done() > 0)) outcome = finish();
@@ -296,8 +285,8 @@ class Run {
   double base_seconds_;
   std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
   std::unique_ptr<OracleSession> session_;
-  std::unique_ptr<federation::LocalSite> site_;  // after the session that it uses
-  std::optional<federation::StepJournal> journal_;
+  std::unique_ptr<federation::LocalSite> site_;      // after the session that it uses
+  std::unique_ptr<federation::DurableSteps> steps_;  // after the site; null without noise
 };
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "federation/client/dealt_notes.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/shared_model.hpp"
+#include "federation/client/solo_trainer.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -105,14 +106,12 @@ class Comparison {
     static const std::atomic<bool> never{false};
     const std::atomic<bool>& stop = options_.stop != nullptr ? *options_.stop : never;
     std::vector<float> values = site.start_values();
-    for (std::uint32_t round = 1; round <= config_.run.rounds; ++round) {
-      const auto update = site.trainer().train_round(round, config_.run.steps_per_round, values,
-                                                     stop, [](const StepReport&) {});
-      if (!update && update.error().code == Errc::budget_exhausted) continue;
-      if (!update) return Error{update.error().code, site.name() + ": " + update.error().detail};
-      for (std::size_t i = 0; i < values.size(); ++i) values[i] += (*update)[i];
-    }
-    return values;
+    SoloPlan plan{config_.run.rounds, config_.run.steps_per_round};
+    plan.checkpoint_every = plan.total_steps();
+    const Status trained = train_solo(
+        site.trainer(), plan, values, stop, [](const StepReport&) {}, [] { return Status{}; });
+    if (trained || trained.error().code == Errc::budget_exhausted) return values;
+    return Error{trained.error().code, site.name() + ": " + trained.error().detail};
   }
 
   Status save(const std::vector<float>& values, const std::filesystem::path& folder) const {

@@ -1,6 +1,6 @@
 #include "federation/client/durable_rounds.hpp"
 
-#include "federation/client/step_journal.hpp"
+#include "federation/client/durable_steps.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -21,16 +21,14 @@ void forget_vectors(RoundState& state) {
   state.local = {};
 }
 
-using Replay = std::function<Status(const JournalRecord&)>;
-
-Result<StepJournal> open_journal(const std::filesystem::path& path, const Hash256& identity,
-                                 std::uint64_t first_step, const Replay& replay,
-                                 const privacy::LotStageHook& on_stage) {
-  auto journal = StepJournal::open(path, identity, first_step, replay, on_stage);
-  if (journal || journal.error().code != Errc::mismatch) return journal;
+/// The journal of another round is of no use any more.
+Result<std::unique_ptr<DurableSteps>> open_steps(LocalSite& site, const DurableSteps::Terms& terms,
+                                                 std::vector<float>& values) {
+  auto steps = DurableSteps::open(site, terms, values);
+  if (steps || steps.error().code != Errc::mismatch) return steps;
   std::error_code ignored;
-  std::filesystem::remove(path, ignored);
-  return StepJournal::open(path, identity, first_step, replay, on_stage);
+  std::filesystem::remove(terms.journal, ignored);
+  return DurableSteps::open(site, terms, values);
 }
 
 }  // namespace
@@ -99,36 +97,22 @@ Result<std::vector<float>> DurableRounds::train_journalled(const RoundStart& sta
                                                            const Hash256& hash,
                                                            const std::atomic<bool>& stop,
                                                            const StepCallback& on_step) {
-  LocalTrainer& trainer = site_.trainer();
-  const std::uint32_t steps = site_.config().run.steps_per_round;
-  const std::uint64_t first_step = std::uint64_t{start.round - 1} * steps;
-  privacy::LotStageHook on_stage;
+  const std::uint32_t count = site_.config().run.steps_per_round;
+  const std::uint64_t end = std::uint64_t{start.round} * count;
+  DurableSteps::Terms terms{
+      folder_ / "steps.journal", identity_of(start, hash), end - count, end, {}};
   if (on_point_) {
-    on_stage = [this, round = start.round](privacy::LotStage stage) {
+    terms.on_stage = [this, round = start.round](privacy::LotStage stage) {
       reach(privacy::to_string(stage), round);
     };
   }
-  site_.engine().watch(on_stage);
-  std::optional<StepJournal> journal;
-  const auto replay_kept = [&](std::vector<float>& values) -> Result<std::uint64_t> {
-    std::uint64_t kept = 0;
-    const auto replay = [&](const JournalRecord& record) -> Status {
-      if (kept == steps) return {};
-      ++kept;
-      HIPPOCRYPT_TRY_VOID(trainer.replay(record.step, record.update, values));
-      site_.engine().restore_clip(record.clip);
-      return {};
-    };
-    HIPPOCRYPT_TRY(journal, open_journal(folder_ / "steps.journal", identity_of(start, hash),
-                                         first_step, replay, on_stage));
-    return kept;
+  site_.engine().watch(terms.on_stage);
+  std::unique_ptr<DurableSteps> steps;
+  const auto take_again = [&](std::vector<float>& values) -> Result<std::uint64_t> {
+    HIPPOCRYPT_TRY(steps, open_steps(site_, terms, values));
+    return steps->taken_again();
   };
-  trainer.keep_updates([&journal](std::uint64_t step, std::span<const float> update, double clip) {
-    return journal->append(step, update, clip);
-  });
-  auto trained = trainer.train_round(start.round, steps, start.values, stop, on_step, replay_kept);
-  trainer.keep_updates({});
-  return trained;
+  return site_.trainer().train_round(start.round, count, start.values, stop, on_step, take_again);
 }
 
 Result<Update> DurableRounds::answer_again() const {

@@ -21,8 +21,7 @@ struct Opened {
 
 /// Texts begin as an earlier process of the hospital had them. Errors: those of load_round_state.
 Status keep_beginning(const std::filesystem::path& folder, TextCodec& codec) {
-  const bool goes_on = !folder.empty() && DurableRounds::is_begun(folder);
-  if (!goes_on || text_beginning(codec).empty()) return {};
+  if (!DurableRounds::is_begun(folder) || text_beginning(codec).empty()) return {};
   HIPPOCRYPT_TRY(const auto state, load_round_state(DurableRounds::state_file(folder)));
   if (state) keep_text_beginning(state->training.settings, codec);
   return {};
@@ -57,9 +56,9 @@ Result<Opened> open(const HospitalOptions& options, protocol::ProductTransport* 
 
 struct Hospital::Parts {
   std::unique_ptr<HospitalOracle> oracle;
-  std::unique_ptr<LocalSite> site;        // after the oracle that it uses
-  std::unique_ptr<DurableRounds> rounds;  // null: nothing is kept
-  std::shared_ptr<WorkSlots> slots;       // null: no limit
+  std::unique_ptr<LocalSite> site;  // after the oracle that it uses
+  std::unique_ptr<DurableRounds> rounds;
+  std::shared_ptr<WorkSlots> slots;  // null: no limit
   Report report;
   bool is_measured = false;  // by an earlier process
 
@@ -89,20 +88,16 @@ Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options,
   site.workspace = std::move(options.workspace);
   site.lots = options.lots;
   site.random = std::move(options.random);
-  const bool goes_on = !options.folder.empty() && DurableRounds::is_begun(options.folder);
+  const bool goes_on = DurableRounds::is_begun(options.folder);
   if (goes_on) site.ledger_mode = privacy::LedgerMode::must_exist;
   HIPPOCRYPT_TRY(parts->site, LocalSite::create(std::move(site), model.config, model.weights,
                                                 std::move(opened.plan), parts->oracle->get()));
   parts->report.hospital = parts->site->name();
-  if (!options.folder.empty()) {
-    HIPPOCRYPT_TRY(parts->rounds, DurableRounds::open(*parts->site, std::move(options.folder),
-                                                      std::move(options.on_point)));
-    if (!goes_on) parts->rounds->note_settings(std::move(opened.text_beginning));
-    const RoundState& state = parts->rounds->state();
-    parts->report.loss_before = state.training.loss_before;
-    parts->report.rounds_sat_out = state.rounds_sat_out;
-    parts->is_measured = goes_on;
-  }
+  HIPPOCRYPT_TRY(parts->rounds, DurableRounds::open(*parts->site, std::move(options.folder),
+                                                    std::move(options.on_point)));
+  if (!goes_on) parts->rounds->note_settings(std::move(opened.text_beginning));
+  parts->report.loss_before = parts->rounds->state().training.loss_before;
+  parts->is_measured = goes_on;
   return std::unique_ptr<Hospital>{new Hospital{std::move(parts)}};
 }
 
@@ -124,9 +119,7 @@ std::vector<Setting> Hospital::identity() const {
   return settings;
 }
 
-std::uint32_t Hospital::last_round() const {
-  return parts_->rounds ? parts_->rounds->state().round : 0;
-}
+std::uint32_t Hospital::last_round() const { return parts_->rounds->state().round; }
 
 Hospital::Costs Hospital::costs() const {
   auto& engine = parts_->site->engine();
@@ -139,8 +132,7 @@ Status Hospital::measure_start() {
   const auto slot = WorkSlots::acquire(parts_->slots.get());
   HIPPOCRYPT_TRY(parts_->report.loss_before,
                  loss_of(parts_->site->start_values(), "evaluation before", 0));
-  if (parts_->rounds) return parts_->rounds->keep_start(parts_->report.loss_before);
-  return {};
+  return parts_->rounds->keep_start(parts_->report.loss_before);
 }
 
 Result<double> Hospital::loss_of(const std::vector<float>& values, const std::string& what,
@@ -170,7 +162,9 @@ Update Hospital::train(const RoundStart& start, const std::atomic<bool>& stop,
                        const StepCallback& on_step) {
   auto slot = WorkSlots::acquire(parts_->slots.get());
   const auto began = std::chrono::steady_clock::now();
-  auto answer = train_round(start, stop, on_step);
+  const FederationConfig& config = parts_->site->config();
+  parts_->oracle->set_capacity(step_room(config.training, config.encryption).pass_tokens);
+  auto answer = parts_->rounds->train(start, stop, on_step, [this] { return parts_->traffic(); });
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
   slot.release();
   wait_out(took * (parts_->site->hospital().site.slowness(start.round) - 1), stop);
@@ -179,11 +173,6 @@ Update Hospital::train(const RoundStart& start, const std::atomic<bool>& stop,
   if (answer) {
     update = std::move(answer).value();
     report.failure.clear();
-    if (parts_->rounds) {
-      report.rounds_sat_out = parts_->rounds->state().rounds_sat_out;
-    } else if (update.status == UpdateStatus::sat_out) {
-      ++report.rounds_sat_out;
-    }
   } else {
     update.status = UpdateStatus::failed;
     update.reason = to_string(answer.error());
@@ -191,37 +180,11 @@ Update Hospital::train(const RoundStart& start, const std::atomic<bool>& stop,
     // told to stop is not to blame.
     if (answer.error().code != Errc::cancelled) report.failure = update.reason;
   }
-  update.hospital = report.hospital;
   update.round = start.round;
-  update.attempt = start.attempt;
   return update;
 }
 
-Result<Update> Hospital::train_round(const RoundStart& start, const std::atomic<bool>& stop,
-                                     const StepCallback& on_step) {
-  LocalSite& site = *parts_->site;
-  const FederationConfig& config = site.config();
-  parts_->oracle->set_capacity(step_room(config.training, config.encryption).pass_tokens);
-  if (parts_->rounds) {
-    return parts_->rounds->train(start, stop, on_step, [this] { return parts_->traffic(); });
-  }
-  Update update;
-  auto trained = site.trainer().train_round(start.round, config.run.steps_per_round, start.values,
-                                            stop, on_step);
-  if (trained) {
-    update.values = std::move(trained).value();
-    return update;
-  }
-  if (trained.error().code != Errc::budget_exhausted) return std::move(trained).error();
-  update.status = UpdateStatus::sat_out;
-  update.reason = "sits out: " + trained.error().detail;
-  return update;
-}
-
-void Hospital::settle(std::uint32_t round, bool counted) {
-  if (parts_->rounds) return parts_->rounds->settle(round, counted);
-  parts_->site->trainer().settle_round(counted);
-}
+void Hospital::settle(std::uint32_t round, bool counted) { parts_->rounds->settle(round, counted); }
 
 /// What the run has cost, without a final loss.
 Report Hospital::account() const {
@@ -232,8 +195,8 @@ Report Hospital::account() const {
   report.epsilon = status.spent.epsilon;
   report.delta_overflow = status.delta_total - status.delta;
   report.steps = site.trainer().steps_done();
-  const auto traffic =
-      parts_->rounds ? parts_->rounds->total(parts_->traffic()) : parts_->traffic();
+  report.rounds_sat_out = parts_->rounds->state().rounds_sat_out;
+  const auto traffic = parts_->rounds->total(parts_->traffic());
   report.bytes_up = traffic.up;
   report.bytes_down = traffic.down;
   return report;

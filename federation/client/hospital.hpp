@@ -36,9 +36,8 @@ struct HospitalOptions {
   /// Everything secret that it draws; null: the operating system's.
   std::shared_ptr<StepRandom> random;
   LotSource lots = LotSource::seeded_by_step;
-  /// Where its rounds are kept, to go on from after a crash; empty: they are not.
-  std::filesystem::path folder;
-  CrashHook on_point;  ///< with a folder
+  std::filesystem::path folder;  ///< where its rounds are kept, to go on from after a crash; needed
+  CrashHook on_point;
 };
 
 class Hospital {
@@ -79,7 +78,8 @@ class Hospital {
   Status measure_start();
   /// Held-out loss of what the round begins with. Errors: those of the oracle, mismatch (size).
   Result<double> measure(const RoundStart& start);
-  /// Never fails: what went wrong is the update's status and reason.
+  /// Never fails: what went wrong is the update's status and reason. The session fills in hospital
+  /// and attempt.
   Update train(const RoundStart& start, const std::atomic<bool>& stop, const StepCallback& on_step);
   /// Whether the update of `round` is in its round (LocalTrainer::settle_round).
   void settle(std::uint32_t round, bool counted);
@@ -90,8 +90,6 @@ class Hospital {
 
  private:
   struct Parts;
-  Result<Update> train_round(const RoundStart& start, const std::atomic<bool>& stop,
-                             const StepCallback& on_step);
   /// Held-out loss of adapter values, or of a whole global vector; `what` tells its randomness from
   /// that of other looks.
   Result<double> loss_of(const std::vector<float>& values, const std::string& what,

@@ -72,7 +72,9 @@ class HospitalPartTest : public testing::Test {
     auto config = std::make_shared<federation::FederationConfig>(tiny_.config);
     config->model.path = spec;
     made.config = std::move(config);
-    made.ledger = tiny_.folder() / ("ledger" + std::to_string(++hospitals_) + ".sqlite");
+    made.folder = tiny_.folder() / ("hospital" + std::to_string(++hospitals_));
+    made.ledger = made.folder / "ledger.sqlite";
+    std::filesystem::create_directories(made.folder);
     made.run = "test";
     made.random = std::make_shared<testing_program::StepPrf>(5, "hospital");
     made.hints = std::move(keeper);

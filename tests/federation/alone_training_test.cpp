@@ -30,7 +30,9 @@ class AloneTraining : public testing::Test {
   std::vector<float> trained_by_first() const {
     HospitalOptions options;
     options.config = std::make_shared<const FederationConfig>(tiny_.config);
-    options.ledger = tiny_.folder() / "first.sqlite";
+    options.folder = tiny_.folder() / "first";
+    options.ledger = options.folder / "ledger.sqlite";
+    std::filesystem::create_directories(options.folder);
     options.run = "tiny";
     auto hospital = Hospital::create(options, nullptr).value();
     RoundStart start;
@@ -52,8 +54,8 @@ TEST_F(AloneTraining, TrainsAsAHospitalOfTheFederationWould) {
   ASSERT_TRUE(comparison) << to_string(comparison.error());
   ASSERT_EQ(comparison->alone.size(), 3U);
   EXPECT_EQ(comparison->alone[0].first, "cardiology");
-  EXPECT_EQ(comparison->alone[0].second, comparison->federated)
-      << "the same steps on the same lots";
+  EXPECT_NEAR(comparison->alone[0].second, comparison->federated, 1e-6)
+      << "the same steps on the same lots, but for roundings between rounds";
   EXPECT_NE(comparison->alone[1].second, comparison->federated);
   EXPECT_NE(comparison->start, comparison->federated);
   EXPECT_GT(comparison->pooled_tokens, 100U);

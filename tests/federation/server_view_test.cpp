@@ -64,7 +64,9 @@ RecordingTransport observe(const TinyFederation& tiny,
   options.config = std::make_shared<const FederationConfig>(tiny.config);
   options.index = index;
   options.run = run;
-  options.ledger = tiny.folder() / (run + std::to_string(index) + ".sqlite");
+  options.folder = tiny.folder() / (run + std::to_string(index));
+  options.ledger = options.folder / "ledger.sqlite";
+  std::filesystem::create_directories(options.folder);
   auto hospital = Hospital::create(options, &transport).value();
   EXPECT_TRUE(hospital->measure_start());
   const auto model = model::load_model_folder(tiny.config.model.path).value();

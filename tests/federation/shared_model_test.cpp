@@ -37,11 +37,13 @@ std::shared_ptr<const SharedModel> share(const FederationConfig& config,
       .value();
 }
 
-HospitalOptions options_of(const TinyFederation& tiny, std::size_t index, const char* ledger) {
+HospitalOptions options_of(const TinyFederation& tiny, std::size_t index, const char* folder) {
   HospitalOptions options;
   options.config = std::make_shared<const FederationConfig>(tiny.config);
   options.index = index;
-  options.ledger = tiny.folder() / ledger;
+  options.folder = tiny.folder() / folder;
+  options.ledger = options.folder / "ledger.sqlite";
+  std::filesystem::create_directories(options.folder);
   options.run = "test";
   return options;
 }
@@ -62,13 +64,13 @@ TEST(SharedModelTest, UpdatesAreThoseOfAModelOfItsOwn) {
     tiny.config.encryption.oracle = oracle;
     const auto shared = share(tiny.config);
     for (std::size_t index = 0; index < 2; ++index) {
-      const auto own = one_round(options_of(tiny, index, "own.sqlite"));
-      auto options = options_of(tiny, index, "shared.sqlite");
+      const auto own = one_round(options_of(tiny, index, "own"));
+      auto options = options_of(tiny, index, "shared");
       options.model = shared;
       EXPECT_FALSE(own.empty());
       EXPECT_EQ(own, one_round(std::move(options))) << to_string(oracle) << ' ' << index;
-      std::filesystem::remove(tiny.folder() / "own.sqlite");
-      std::filesystem::remove(tiny.folder() / "shared.sqlite");
+      std::filesystem::remove_all(tiny.folder() / "own");
+      std::filesystem::remove_all(tiny.folder() / "shared");
     }
   }
 }
@@ -84,7 +86,7 @@ TEST(SharedModelTest, HintsAreFetchedOnce) {
   const auto shared = share(tiny.config, &transport);
   EXPECT_EQ(transport.exchanges, 1);
   for (std::size_t index = 0; index < 2; ++index) {
-    auto options = options_of(tiny, index, index == 0 ? "0.sqlite" : "1.sqlite");
+    auto options = options_of(tiny, index, index == 0 ? "0" : "1");
     options.model = shared;
     EXPECT_TRUE(Hospital::create(std::move(options), &transport));
   }
