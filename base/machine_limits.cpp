@@ -153,12 +153,16 @@ Status check_room_for(const char* what, std::uint64_t bytes) {
   const auto available = available_memory();
   const std::uint64_t swap = field_in("/proc/meminfo", "SwapFree:").value_or(0) * 1024;
   if (!available || *available + swap >= bytes) return {};
+  const bool is_large = bytes >= 1'000'000'000;
+  const double unit = is_large ? 1e9 : 1e6;
+  const char* const name = is_large ? "GB" : "MB";
   char text[256];
   std::snprintf(text, sizeof text,
-                "not enough memory: %s take %.2f GB, and %.2f GB are available; stop other "
+                "not enough memory: %s take %.2f %s, and %.2f %s are available; stop other "
                 "programs, use a larger machine, or raise the limit of the process or its "
                 "container",
-                what, static_cast<double>(bytes) / 1e9, static_cast<double>(*available) / 1e9);
+                what, static_cast<double>(bytes) / unit, name,
+                static_cast<double>(*available) / unit, name);
   return Error{Errc::limit_exceeded, text};
 }
 
