@@ -9,7 +9,9 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
 # For folders where nothing computes for long: half the time to compile. GCC 12 is then wrong about std::string.
-set(HIPPOCRYPT_COLD_FLAGS "-O1 -Wno-stringop-overflow -Wno-stringop-overread")
+# The linker may take their inline functions for everybody, and without -ffinite-loops those count through every
+# matrix that they free.
+set(HIPPOCRYPT_COLD_FLAGS "-O1 -ffinite-loops -Wno-stringop-overflow -Wno-stringop-overread")
 
 # A clean build takes a third of the time; OFF compiles less after an edit.
 option(CMAKE_UNITY_BUILD "Compile the sources of a library together" ON)

@@ -1,7 +1,7 @@
 set(CMAKE_CXX_FLAGS_RELEASE "${HIPPOCRYPT_COLD_FLAGS}")
 # One library a role, so that linking shows who knows what: the blind server's links no client code.
 hippocrypt_library(actors_common
-  HEADERS actor_threads.hpp frame_chunks.hpp interfaces.hpp messages.hpp
+  HEADERS actor_threads.hpp frame_chunks.hpp interfaces.hpp messages.hpp server_directory.hpp
   PUBLIC hippocrypt::base hippocrypt::federation_common CAF::core)
 hippocrypt_library(actors_observer
   HEADERS observer.hpp

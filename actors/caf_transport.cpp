@@ -5,8 +5,21 @@
 namespace hippocrypt::actors {
 
 CafTransport::CafTransport(caf::actor_system& system, BlindServerActor server,
-                           std::chrono::seconds deadline, const std::atomic<bool>& stop)
-    : system_{system}, server_{std::move(server)}, deadline_{deadline}, stop_{stop} {}
+                           std::chrono::seconds deadline, const std::atomic<bool>& stop,
+                           std::shared_ptr<const ServerDirectory> directory)
+    : system_{system},
+      server_{std::move(server)},
+      deadline_{deadline},
+      stop_{stop},
+      directory_{directory ? std::move(directory) : std::make_shared<ServerDirectory>()} {}
+
+std::string CafTransport::server_name(std::uint32_t block) const {
+  std::string name = ProductTransport::server_name(block);
+  for (const auto& server : directory_->servers) {
+    if (server.blocks.holds(block)) name += " " + server.name;
+  }
+  return name;
+}
 
 Result<SharedBytes> CafTransport::exchange(SharedBytes request) {
   if (stop_) return Error{Errc::cancelled, "stopped by the user"};

@@ -147,6 +147,7 @@ void start_worker(Self self) {
   auto work = std::make_shared<HospitalWorkerSpec>();
   work->options = state.spec.options;
   work->server = state.spec.server;
+  work->directory = state.spec.directory;
   work->client = caf::actor_cast<HospitalClientActor>(self);
   work->observer = state.spec.observer;
   work->deadline = state.spec.deadline;

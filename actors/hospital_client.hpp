@@ -16,7 +16,8 @@ struct HospitalSpec {
   std::shared_ptr<const federation::SecureRun> secure;  ///< null: updates travel in the clear
   /// Secrets of secure aggregation; null without it.
   std::shared_ptr<StepRandom> secure_random;
-  BlindServerActor server;  ///< empty handle with a plain oracle
+  BlindServerActor server;                           ///< empty handle with a plain oracle
+  std::shared_ptr<const ServerDirectory> directory;  ///< of servers in other processes
   AggregatorActor aggregator;
   caf::actor observer;  ///< hears Progress and Report
   /// It hears the aggregator's summaries and the end of the run too, for it hears no aggregator.

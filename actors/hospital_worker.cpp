@@ -4,6 +4,8 @@
 #include <chrono>
 
 #include "actors/observer.hpp"
+#include "base/file.hpp"
+#include "federation/client/own_check_key.hpp"
 
 namespace hippocrypt::actors {
 namespace {
@@ -29,13 +31,28 @@ void note(Self self, std::string text) {
   tell_note(self->state.spec.observer, name_of(self), std::move(text));
 }
 
+/// Says why the blind server is no longer believed. A container engine would otherwise start the
+/// hospital again and again, and every start would cost a lot and give the server another try.
+std::filesystem::path caught_file(Self self) {
+  return self->state.spec.options.folder / "server_caught.txt";
+}
+
+Status check_server_not_caught(Self self) {
+  const auto cause = read_text_file(caught_file(self), 4096);
+  if (!cause) return cause.error().code == Errc::not_found ? Status{} : cause.error();
+  return Error{Errc::tampered, cause->substr(0, cause->find('\n')) + ", and then delete " +
+                                   caught_file(self).string()};
+}
+
 Status set_up(Self self, HospitalReady& ready) {
   auto& state = self->state;
   const auto& options = state.spec.options;
   HIPPOCRYPT_TRY(state.lock, FileLock::take(options.folder / "lock"));
   if (options.config->encryption.uses_server()) {
-    state.transport = std::make_unique<CafTransport>(self->system(), state.spec.server,
-                                                     state.spec.deadline, *state.spec.stop);
+    HIPPOCRYPT_TRY_VOID(check_server_not_caught(self));
+    state.transport =
+        std::make_unique<CafTransport>(self->system(), state.spec.server, state.spec.deadline,
+                                       *state.spec.stop, state.spec.directory);
   }
   HIPPOCRYPT_TRY(state.hospital, federation::Hospital::create(options, state.transport.get()));
   HIPPOCRYPT_TRY(ready.journal,
@@ -45,6 +62,8 @@ Status set_up(Self self, HospitalReady& ready) {
   for (const std::string& warning : state.hospital->data_report().warnings) {
     note(self, "warning: " + warning);
   }
+  const std::string unchecked = federation::unchecked_server_warning(*options.config);
+  if (!unchecked.empty()) note(self, "warning: " + unchecked);
   HIPPOCRYPT_TRY_VOID(state.hospital->measure_start());
   ready.join = state.hospital->join();
   return {};
@@ -96,6 +115,18 @@ void tell_round(Self self, const federation::Update& update, double heldout_loss
   tell(self->state.spec.observer, federation::metrics::Event{std::move(part)});
 }
 
+/// A hospital that has caught its blind server leaves the run before it pays for another lot.
+bool withdraws(Self self) {
+  const Status verdict = self->state.hospital ? self->state.hospital->server_verdict() : Status{};
+  if (verdict) return false;
+  const Status kept =
+      write_file_atomically(caught_file(self), as_bytes(verdict.error().detail + "\n"));
+  if (!kept) note(self, to_string(kept.error()));
+  self->send(self->state.spec.client, ready_atom::value,
+             std::make_shared<HospitalReady>(HospitalReady{verdict.error(), {}}));
+  return true;
+}
+
 void train(Self self, const federation::RoundStart& start) {
   auto& spec = self->state.spec;
   const auto on_step = [&](const federation::StepReport& report) {
@@ -108,18 +139,19 @@ void train(Self self, const federation::RoundStart& start) {
                                              {}});
   };
   const double before_it = heldout_loss(self, start);
+  if (withdraws(self)) return;
   const auto began = std::chrono::steady_clock::now();
   const auto before = self->state.hospital->costs();
   auto update = std::make_shared<federation::Update>(
       self->state.hospital->train(start, spec.signals->stop, on_step));
   tell_round(self, *update, before_it, began, before);
-  self->send(spec.client, trained_atom::value, std::move(update));
+  if (!withdraws(self)) self->send(spec.client, trained_atom::value, std::move(update));
 }
 
 void finish(Self self, const FinalAdapterPointer& final) {
   auto& hospital = *self->state.hospital;
   tell(self->state.spec.observer, final ? hospital.finish(*final) : hospital.leave());
-  self->send(self->state.spec.client, finish_atom::value);
+  if (!withdraws(self)) self->send(self->state.spec.client, finish_atom::value);
 }
 
 }  // namespace
@@ -131,6 +163,7 @@ HospitalWorkerActor::behavior_type hospital_worker(Self self,
       [self](join_atom) {
         auto ready = std::make_shared<HospitalReady>();
         if (auto status = set_up(self, *ready); !status) ready->join = status.error();
+        if (withdraws(self)) return;
         self->send(self->state.spec.client, ready_atom::value, std::move(ready));
       },
       [self](train_atom, const RoundStartPointer& start) { train(self, *start); },

@@ -20,7 +20,7 @@ struct WorkerSignals {
   std::atomic<std::uint32_t> step{0};  ///< of the round that is being trained
 };
 
-/// What set-up has made, or why it could not.
+/// What set-up has made, or why the hospital cannot take part, which may also show later.
 struct HospitalReady {
   Result<federation::Join> join{Error{Errc::unavailable, "not set up"}};
   std::optional<federation::HospitalJournal> journal;  ///< where the set-up came as far as that
@@ -66,7 +66,8 @@ using HospitalWorkerActor =
 
 struct HospitalWorkerSpec {
   federation::HospitalOptions options;
-  BlindServerActor server;  ///< empty handle with a plain oracle
+  BlindServerActor server;                           ///< empty handle with a plain oracle
+  std::shared_ptr<const ServerDirectory> directory;  ///< of servers in other processes
   HospitalClientActor client;
   caf::actor observer;  ///< hears Progress and Report
   std::chrono::seconds deadline{600};

@@ -51,6 +51,7 @@ Result<SharedStart> make_start(const SimulationOptions& options) {
   if (config.encryption.blind_head) model::offer_head(bundle.model);
   HIPPOCRYPT_TRY(auto residuals,
                  federation::residuals_for(config.encryption, bundle.model, machine_threads()));
+  HIPPOCRYPT_TRY(auto key, federation::check_key_for(config.encryption, bundle));
   std::unique_ptr<protocol::ProductTransport> transport;
   if (config.encryption.uses_server()) {
     HIPPOCRYPT_TRY(auto server,
@@ -61,9 +62,9 @@ Result<SharedStart> make_start(const SimulationOptions& options) {
     start.service = std::move(server.service);
     transport = std::make_unique<protocol::InProcessTransport>(start.service);
   }
-  HIPPOCRYPT_TRY(start.model,
-                 federation::SharedModel::create(config.encryption, std::move(bundle),
-                                                 std::move(residuals), transport.get()));
+  HIPPOCRYPT_TRY(start.model, federation::SharedModel::create(config.encryption, std::move(bundle),
+                                                              std::move(residuals), transport.get(),
+                                                              nullptr, std::move(key)));
   return start;
 }
 

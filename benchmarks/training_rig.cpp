@@ -74,6 +74,11 @@ Result<std::unique_ptr<TrainingRig>> TrainingRig::create(const model::ModelLiter
 
 Status TrainingRig::start(protocol::Deployment::WeightSource weights, const Options& options) {
   const auto params = crypto::Params::named("rlwe2048").value();
+  const auto key = std::make_shared<protocol::CheckKey>();
+  {
+    HIPPOCRYPT_TRY(const auto served, weights());
+    HIPPOCRYPT_TRY(*key, protocol::CheckKey::draw(served.base, {}, random_, threads_));
+  }
   HIPPOCRYPT_TRY(auto deployment,
                  protocol::Deployment::create(config_, std::move(weights),
                                               {.params = params,
@@ -87,8 +92,10 @@ Status TrainingRig::start(protocol::Deployment::WeightSource weights, const Opti
   timer_ = std::make_unique<PhaseTimer>(seconds_now);
   oracle_ = std::make_unique<protocol::EncryptedOracle>(
       setup_, *transport_, random_,
-      protocol::EncryptedOracle::Options{
-          .tile_tokens = params.ring_dim(), .threads = threads_, .timer = timer_.get()});
+      protocol::EncryptedOracle::Options{.tile_tokens = params.ring_dim(),
+                                         .threads = threads_,
+                                         .timer = timer_.get(),
+                                         .check_key = key});
   return {};
 }
 

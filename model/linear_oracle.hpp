@@ -60,6 +60,10 @@ class LinearOracleT {
     }
     return Ok{};
   }
+
+  /// Runs work whose products belong together, such as the passes of a step. An oracle may hold an
+  /// error back until the end, so nothing that `work` computes may be used unless this succeeds.
+  virtual Status run_whole(const std::function<Status()>& work) { return work(); }
 };
 
 using LinearOracle = LinearOracleT<float>;

@@ -25,6 +25,9 @@ class ResidualOracle final : public LinearOracle {
   /// In the blocks of `rounded`, whose traffic is as without it.
   Status forward_blocks(LinearSite site, ConstMatrixView x, const ColumnSink& sink) override;
   Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override;
+  Status run_whole(const std::function<Status()>& work) override {
+    return rounded_.run_whole(work);
+  }
 
  private:
   /// y += R·x_J.

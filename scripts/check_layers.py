@@ -47,7 +47,7 @@ LAYERS: dict[str, list[str]] = {
     "protocol/core": ["base", "crypto/core", "crypto/lwe/core"],
     "protocol/client": ["base", "crypto/core", "crypto/client", "crypto/lwe/core",
                         "crypto/lwe/client", "protocol/core",
-                        "model/config.hpp", "model/linear_oracle.hpp"],
+                        "model/config.hpp", "model/linear_oracle.hpp", "model/weights.hpp"],
     "protocol/server": ["base", "crypto/core", "crypto/server", "crypto/lwe/core",
                         "crypto/lwe/server", "protocol/core", "model/block_weights.hpp",
                         "model/config.hpp", "model/linear_oracle.hpp",

@@ -16,6 +16,8 @@ Result<std::unique_ptr<ServerConnections>> ServerConnections::start(
     routes.servers.push_back({net::place_text(at.host, at.port), server.blocks});
   }
   std::unique_ptr<ServerConnections> all{new ServerConnections};
+  all->directory_->servers = routes.servers;
+  routes.on_connection = [directory = all->directory_] { ++directory->connections; };
   const ServerGatewayActor gateway =
       system.spawn(server_gateway, std::make_shared<ServerRoutes::Options>(std::move(routes)));
   all->actor_ = gateway;

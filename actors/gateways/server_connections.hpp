@@ -17,7 +17,7 @@ class ServerConnections {
     net::ConnectorOptions connector;
     protocol::BlockRange blocks;
   };
-  /// `routes.servers` is filled in. Errors: those of Connector::start.
+  /// `routes.servers` and `routes.on_connection` are filled in. Errors: those of Connector::start.
   static Result<std::unique_ptr<ServerConnections>> start(caf::actor_system& system,
                                                           const std::vector<Server>& servers,
                                                           ServerRoutes::Options routes);
@@ -27,12 +27,14 @@ class ServerConnections {
   ServerConnections& operator=(const ServerConnections&) = delete;
 
   const BlindServerActor& actor() const { return actor_; }
+  std::shared_ptr<const ServerDirectory> directory() const { return directory_; }
   /// Of all connectors. Errors: the first one's.
   Status reload();
 
  private:
   ServerConnections() = default;
   BlindServerActor actor_;
+  std::shared_ptr<ServerDirectory> directory_ = std::make_shared<ServerDirectory>();
   std::vector<std::unique_ptr<net::Connector>> connectors_;
 };
 

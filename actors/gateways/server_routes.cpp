@@ -190,6 +190,7 @@ void ServerRoutes::lose(Line& line, const Error& reason) {
 }
 
 void ServerRoutes::find(Line& line) {
+  if (options_.on_connection) options_.on_connection();
   line.was_up = true;
   if (!line.is_lost) return;
   line.is_lost = false;

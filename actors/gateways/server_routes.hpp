@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/gateways/reminder.hpp"
+#include "actors/server_directory.hpp"
 #include "net/link/link.hpp"
 #include "protocol/core/block_range.hpp"
 
@@ -23,16 +24,14 @@ class ServerRoutes {
   using Clock = std::chrono::steady_clock;
   /// Takes the reply, which is always a frame. Called once.
   using Answer = std::function<void(SharedBytes reply)>;
-  struct Server {
-    std::string name;             ///< for people, "host:port"
-    protocol::BlockRange blocks;  ///< that it holds
-  };
+  using Server = ServerDirectory::Server;
   struct Options {
     std::vector<Server> servers;  ///< of blocks that do not overlap
     /// After which a request is answered with an error.
     std::chrono::milliseconds deadline{595'000};
     std::size_t in_flight = 8;
     std::function<void(const std::string&)> note;  ///< hears of servers lost and found
+    std::function<void()> on_connection = {};      ///< before anything is sent over it
   };
 
   explicit ServerRoutes(Options options);

@@ -124,8 +124,7 @@ Error stopped(const federation::RunEnded& end, bool is_spent = false) {
 /// Whether the hospital's budget did not allow the round that this is about; `before` for all else.
 bool is_spent_after(const Heard& heard, bool before) {
   const auto* event = std::get_if<federation::metrics::Event>(&heard);
-  const auto* part =
-      event == nullptr ? nullptr : std::get_if<federation::metrics::Hospital>(event);
+  const auto* part = event == nullptr ? nullptr : std::get_if<federation::metrics::Hospital>(event);
   if (part == nullptr) return before;
   return part->status == to_string(federation::AbsenceCause::sat_out);
 }
@@ -181,7 +180,8 @@ Status take_part(const Own& own, const Welcome& first, Participation& participat
       }
     });
   }
-  return outcome && cause ? Status{*cause} : outcome;
+  // A service is started again after a run has stopped, but must not be after a failed check.
+  return cause && (outcome || cause->code == Errc::tampered) ? Status{*cause} : outcome;
 }
 
 /// Errors: unavailable (why the hospital could not take part).

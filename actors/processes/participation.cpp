@@ -52,6 +52,7 @@ Status Participation::start_hospital(const RunResult& result,
     };
     HIPPOCRYPT_TRY(servers_, ServerConnections::start(system_, options.servers, routes));
     spec->server = servers_->actor();
+    spec->directory = servers_->directory();
     spec->options.hints = options.hints;
   }
   spec->aggregator = caf::actor_cast<AggregatorActor>(gateway_);

@@ -25,12 +25,17 @@ class ServerLine final : public protocol::ProductTransport {
       if (!*is_over) note(text);
     };
     HIPPOCRYPT_TRY(connections_, ServerConnections::start(system_, servers, routes));
-    transport_ = std::make_unique<CafTransport>(system_, connections_->actor(), deadline, stop);
+    transport_ = std::make_unique<CafTransport>(system_, connections_->actor(), deadline, stop,
+                                                connections_->directory());
     return {};
   }
   Result<SharedBytes> exchange(SharedBytes request) override {
     return transport_->exchange(std::move(request));
   }
+  std::string server_name(std::uint32_t block) const override {
+    return transport_->server_name(block);
+  }
+  std::uint64_t connections() const override { return transport_->connections(); }
 
  private:
   const std::shared_ptr<std::atomic<bool>> is_over_ = std::make_shared<std::atomic<bool>>(false);

@@ -163,6 +163,7 @@ Result<std::vector<ObservedStep>> observe_steps(const SiteAuditOptions& options,
   model::Model& model = opened.bundle.model;
   if (config.encryption.blind_head) model::offer_head(model);
   HIPPOCRYPT_TRY(auto residuals, federation::residuals_for(config.encryption, model, 1));
+  HIPPOCRYPT_TRY(auto key, federation::check_key_for(config.encryption, model.base));
   HIPPOCRYPT_TRY(auto server, federation::start_product_server(
                                   config.encryption, config.server, config.model.path.string(),
                                   model.config, std::move(model.base)));
@@ -170,7 +171,7 @@ Result<std::vector<ObservedStep>> observe_steps(const SiteAuditOptions& options,
   RecordingTransport recorder{in_process};
   HIPPOCRYPT_TRY(const auto oracle,
                  federation::HospitalOracle::create(config.encryption, model.config, {}, &recorder,
-                                                    1, std::move(residuals)));
+                                                    1, std::move(residuals), std::move(key)));
   HIPPOCRYPT_TRY(const auto site, scratch_site(options, model.config, std::move(model.client),
                                                std::move(opened.plan), oracle->get(), 1, tiles));
   const bool is_constant = tiles == SentTiles::constant;

@@ -12,11 +12,13 @@
 #include "cli/commands/model_inspect.hpp"
 #include "cli/session/hospital_part.hpp"
 #include "cli/support/output.hpp"
+#include "federation/client/own_check_key.hpp"
 #include "federation/common/federation_config.hpp"
 #include "model/plain_oracle.hpp"
 #include "model/smoothing.hpp"
 #include "model/source/write_model.hpp"
 #include "model/transformer.hpp"
+#include "protocol/client/check_key_file.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -112,6 +114,8 @@ Status write_part(const PartFlags& flags) {
   HIPPOCRYPT_TRY(const auto bundle, model::open_model(flags.model));
   HIPPOCRYPT_TRY(const auto part, make_hospital_part(bundle.model, flags.exact_channels, 2));
   HIPPOCRYPT_TRY(const auto texts, model::write_hospital_part(bundle, part, flags.out));
+  HIPPOCRYPT_TRY_VOID(federation::add_check_key(bundle.model, part, flags.out));
+  const std::string key = (std::filesystem::path{flags.out} / protocol::check_key_name).string();
   std::uint64_t bytes = 0;
   for (const auto& file : std::filesystem::directory_iterator{flags.out}) bytes += file.file_size();
   if (flags.json) {
@@ -119,12 +123,16 @@ Status write_part(const PartFlags& flags) {
                            {"bytes", bytes},
                            {"exact_channels", part.exact_channels},
                            {"weights", to_hex(part.weights)},
+                           {"check_key", key},
                            {"text_files", texts}});
     return {};
   }
   std::cout << fmt::format(
       "wrote {}: {:.1f} MB, {} exact channels of each matrix and none of the frozen weights\n",
       flags.out, static_cast<double>(bytes) / 1e6, part.exact_channels);
+  std::cout << key
+            << " is a secret: give this part to one hospital only, and never to the blind server's "
+               "operator\n";
   return {};
 }
 
@@ -182,7 +190,10 @@ void add_client_part(CLI::App& group, int& exit_code) {
       ->check(CLI::Range(0, 4096))
       ->capture_default_str();
   command->add_flag("--json", flags->json, "Print the result as JSON");
-  command->footer("Example:\n  hippocrypt model client-part model hospital-model");
+  command->footer(
+      "The part holds a secret with which one hospital checks the server. Make a part for "
+      "each\nhospital, and do not let the server's operator make or see it.\n\nExample:\n  "
+      "hippocrypt model client-part model hospital-model");
   run_with(command, flags, exit_code, write_part);
 }
 

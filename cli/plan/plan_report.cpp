@@ -128,7 +128,7 @@ std::string network_text(const RunPlan& plan) {
         "tokens takes {} and {}\n          ",
         static_cast<double>(step.up) / tokens / 1e3, static_cast<double>(step.down) / tokens / 1e3,
         plan.step_tokens(), bytes_text(step.up), bytes_text(step.down));
-    if (plan.server.step_hint_pieces > 0) {
+    if (plan.server.step_hints.down > 0) {
       text += fmt::format(
           "{} of that are hints beyond the {} that the hint_cache keeps\n          ",
           bytes_text(plan.server.step_hints.both()), bytes_text(plan.server.kept_hint_bytes));

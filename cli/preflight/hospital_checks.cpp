@@ -5,6 +5,7 @@
 #include "cli/preflight/machine_checks.hpp"
 #include "federation/client/local_plan.hpp"
 #include "federation/client/own_account.hpp"
+#include "federation/client/own_check_key.hpp"
 #include "federation/common/site_messages.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/source/open_model.hpp"
@@ -58,6 +59,18 @@ Check check_account(const federation::FederationConfig& config, std::size_t inde
                  fmt::format("{} has none of {} yet; if these patients were never trained on, "
                              "start the first time with 'join --first-use'",
                              place->home.string(), place->hospital));
+}
+
+std::vector<Check> check_server_key(const federation::FederationConfig& config) {
+  constexpr const char* name = "check key";
+  const std::string unchecked = federation::unchecked_server_warning(config);
+  if (!unchecked.empty()) return {warning(name, unchecked)};
+  if (!model::is_hospital_part(config.model.path)) return {};
+  const auto bundle = model::open_hospital_model(config.model.path.string());
+  if (!bundle) return {failed(name, bundle.error().detail)};
+  const auto key = federation::check_key_for(config.encryption, *bundle);
+  if (!key) return {failed(name, key.error().detail)};
+  return {passed(name, "fits the model, so the blind server's answers will be checked")};
 }
 
 Check judge_settings(const std::string& where, const SharedBytes& greeting,

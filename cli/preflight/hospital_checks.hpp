@@ -16,6 +16,9 @@ std::vector<Check> check_notes(const federation::FederationConfig& config, std::
 /// Whether its privacy account is there, whole and can be written.
 Check check_account(const federation::FederationConfig& config, std::size_t index);
 
+/// Whether it can check its blind server; nothing where it draws a key from the whole model.
+std::vector<Check> check_server_key(const federation::FederationConfig& config);
+
 /// Whether the aggregator at `where` runs with the settings of this site; `greeting` is its
 /// Welcome.
 Check judge_settings(const std::string& where, const SharedBytes& greeting,

@@ -114,6 +114,7 @@ class Preflight {
                       : check_memory(forecast->memory_bytes, available_memory())});
     check_folder(*forecast);
     if (options_.site.role != PartyRole::hospital) return;
+    add(check_server_key(options_.config));
     const auto& hospital = options_.site.hospital;
     const auto& aggregator = hospital.aggregator;
     const auto greeting =

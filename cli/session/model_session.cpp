@@ -51,6 +51,8 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelFlag
   }
   HIPPOCRYPT_TRY(auto residuals, federation::residuals_for(encryption, bundle, threads_of(flags)));
   if (encryption.blind_head && !bundle.part) model::offer_head(bundle.model);
+  const std::string unchecked = federation::unchecked_server_warning(federation);
+  if (!unchecked.empty()) std::cerr << "warning: " + unchecked + "\n";
   auto servers = server_peers(site);
   if (servers.empty())
     return Error{Errc::invalid_config, flags.site + " has no [[server]] section"};

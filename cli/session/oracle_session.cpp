@@ -11,6 +11,7 @@ Result<std::unique_ptr<OracleSession>> OracleSession::create(const Options& opti
                                                              const model::ModelConfig& config,
                                                              model::BaseWeights base) {
   std::unique_ptr<OracleSession> session{new OracleSession};
+  HIPPOCRYPT_TRY(auto key, federation::check_key_for(options.encryption, base));
   if (options.encryption.uses_server()) {
     HIPPOCRYPT_TRY(auto server,
                    federation::start_product_server(options.encryption, options.server,
@@ -26,7 +27,7 @@ Result<std::unique_ptr<OracleSession>> OracleSession::create(const Options& opti
   }
   HIPPOCRYPT_TRY(session->oracle_, federation::HospitalOracle::create(
                                        options.encryption, config, std::move(base), transport,
-                                       options.client_threads, options.residuals));
+                                       options.client_threads, options.residuals, std::move(key)));
   return session;
 }
 

@@ -10,7 +10,7 @@ enum ExitCode : int {
   exit_failure = 1,       ///< the work failed; standard error says why
   exit_usage = 2,         ///< a command line or configuration that cannot be run; nothing was done
   exit_budget = 3,        ///< the privacy budget does not allow the work
-  exit_tampered = 4,      ///< a ledger or file whose hashes do not agree
+  exit_tampered = 4,      ///< a damaged ledger or file, or a blind server that failed a check
   exit_interrupted = 130  ///< Ctrl-C or SIGTERM; finished work is kept
 };
 

@@ -23,6 +23,7 @@ inline constexpr std::array claim_covers{
 
 inline constexpr std::array claim_assumes{
     "a blind server, where one is used, computes what it is asked",
+    "no round fails on a value that is not finite, which an aggregator that lies can bring about",
     "which patients are in a lot stays secret, and the randomness of sampler and noise comes from "
     "where the ledger says",
     "sampling rate, noise, clip norm, divisor and number of steps do not depend on the patients: "

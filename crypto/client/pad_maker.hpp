@@ -73,7 +73,7 @@ class PadMaker {
   std::unique_ptr<StreamRandom> stream_;
 };
 
-/// visit(maker, g) for every group of `features` features on up to `threads` threads.
+/// visit(maker, g, worker) for every group of `features` features on up to `threads` threads.
 template <class Visit>
 void for_each_group(const PadPlan& plan, std::size_t features, std::size_t threads,
                     const Visit& visit) {
@@ -84,7 +84,9 @@ void for_each_group(const PadPlan& plan, std::size_t features, std::size_t threa
   run_pieces(chunks, makers.size(), [&](std::size_t chunk, std::size_t worker) {
     if (makers[worker] == nullptr) makers[worker] = std::make_unique<PadMaker>(plan);
     const std::size_t end = std::min(groups, (chunk + 1) * groups_a_chunk);
-    for (std::size_t g = chunk * groups_a_chunk; g < end; ++g) visit(*makers[worker], g);
+    for (std::size_t g = chunk * groups_a_chunk; g < end; ++g) {
+      visit(*makers[worker], g, worker);
+    }
   });
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/parallel.hpp"
 #include "crypto/client/pad_maker.hpp"
+#include "crypto/client/rough_check.hpp"
 #include "crypto/client/secret_access.hpp"
 #include "crypto/client/tile_kernels.hpp"
 #include "crypto/client/token_scale.hpp"
@@ -31,12 +32,13 @@ std::vector<double> kernel_scales(const std::vector<double>& scales) {
 class BodyWriter {
  public:
   BodyWriter(const Params& params, ConstMatrixView x, const std::vector<double>& scales,
-             std::span<std::uint8_t> body)
+             std::span<std::uint8_t> body, RoughCheck* check)
       : x_{x},
         scales_{kernel_scales(scales)},
         bits_{params.wire().upload_bits},
         row_bytes_{row_bytes(bits_, x.cols())},
-        body_{body} {
+        body_{body},
+        check_{check} {
     HIPPOCRYPT_CHECK(body.size() == x.rows() * row_bytes_);
   }
   /// What the features from `first` on will read and write.
@@ -47,9 +49,9 @@ class BodyWriter {
             is_dense ? count * x_.cols() * sizeof(float) : 0, body_.data() + first * row_bytes_,
             count * row_bytes_};
   }
-  /// Tokens [t, t + tokens) of the features from `first` on; t a multiple of 16.
+  /// Tokens [t, t + tokens) of the features from `first` on; one visit.
   void write(std::size_t first, std::size_t t, std::size_t tokens, const std::uint32_t* pads,
-             std::size_t pad_stride) const {
+             std::size_t pad_stride, std::size_t worker) const {
     encrypt_rows({.pads = pads,
                   .pad_stride = pad_stride,
                   .x = x_.row(first).data() + t,
@@ -60,7 +62,9 @@ class BodyWriter {
                   .features = count_from(first),
                   .tokens = tokens,
                   .q = modulus_q,
-                  .upload_bits = bits_});
+                  .upload_bits = bits_,
+                  .plain = check_ == nullptr ? nullptr : check_->rows(worker)});
+    if (check_ != nullptr) check_->add_inputs(worker, first, t, tokens);
   }
 
  private:
@@ -71,19 +75,21 @@ class BodyWriter {
   unsigned bits_;
   std::size_t row_bytes_;
   std::span<std::uint8_t> body_;
+  RoughCheck* check_;
 };
 
 /// Turns rows of the answer into rows of y, 16 outputs at a time, from several threads.
 class AnswerReader {
  public:
   AnswerReader(const Params& params, ByteView answer, const std::vector<double>& token_scale,
-               std::span<const float> row_scale, MatrixView y)
+               std::span<const float> row_scale, MatrixView y, RoughCheck* check)
       : answer_{answer},
         bits_{params.wire().download_bits},
         row_bytes_{row_bytes(bits_, token_scale.size())},
         inverse_scales_(round_up_to_lanes(token_scale.size())),
         row_scale_{row_scale},
-        y_{y} {
+        y_{y},
+        check_{check} {
     for (std::size_t t = 0; t < token_scale.size(); ++t) inverse_scales_[t] = 1 / token_scale[t];
   }
   Upcoming upcoming(std::size_t first) const {
@@ -93,9 +99,9 @@ class AnswerReader {
             reinterpret_cast<const std::uint8_t*>(y_.row(first).data()),
             is_dense ? count * y_.cols() * sizeof(float) : 0};
   }
-  /// Tokens [t, t + tokens) of outputs from `first`; t a multiple of 16.
+  /// Tokens [t, t + tokens) of outputs from `first`; one visit.
   void read(std::size_t first, std::size_t t, std::size_t tokens, const std::uint32_t* pads,
-            std::size_t pad_stride) const {
+            std::size_t pad_stride, std::size_t worker) const {
     decrypt_rows({.pads = pads,
                   .pad_stride = pad_stride,
                   .answer = answer_.data() + first * row_bytes_ + t * bits_ / 8,
@@ -106,10 +112,13 @@ class AnswerReader {
                   .features = count_from(first),
                   .tokens = tokens,
                   .q = modulus_q,
-                  .download_bits = bits_});
+                  .download_bits = bits_,
+                  .plain = check_ == nullptr ? nullptr : check_->rows(worker)});
+    if (check_ != nullptr) check_->add_outputs(worker, first, t, tokens);
     if (row_scale_.empty()) return;
     for (std::size_t i = first; i < first + count_from(first); ++i) {
-      for (float& value : y_.row(i).subspan(t, tokens)) value *= row_scale_[i];
+      const float scale = row_scale_[i];
+      for (float& value : y_.row(i).subspan(t, tokens)) value *= scale;
     }
   }
 
@@ -122,6 +131,7 @@ class AnswerReader {
   std::vector<double> inverse_scales_;
   std::span<const float> row_scale_;
   MatrixView y_;
+  RoughCheck* check_;
 };
 
 /// Calls visit(t, count) for pieces of [0, tokens).
@@ -141,17 +151,17 @@ std::size_t tile_body_bytes(const Params& params, std::size_t features, std::siz
 Result<TileOpener> encrypt_tile_into(const Params& params, LanePolysView masks,
                                      RowNormBounds bounds, ConstMatrixView x, OneTimeSecret secret,
                                      RandomSource& random, std::span<std::uint8_t> body,
-                                     std::size_t threads) {
+                                     std::size_t threads, RoughCheck* check) {
   HIPPOCRYPT_CHECK(masks.count() >= x.rows());
   HIPPOCRYPT_TRY_VOID(check_tokens(x.cols(), params.ring_dim()));
   HIPPOCRYPT_TRY(std::vector<double> scales, guaranteed_scales(params, bounds, x, threads));
-  const BodyWriter writer{params, x, scales, body};
+  const BodyWriter writer{params, x, scales, body, check};
   PadPlan plan{params, masks, secret, x.cols()};
   plan.add_noise(random, x.rows());
-  for_each_group(plan, x.rows(), threads, [&](PadMaker& maker, std::size_t g) {
+  for_each_group(plan, x.rows(), threads, [&](PadMaker& maker, std::size_t g, std::size_t worker) {
     maker.make(g, writer.upcoming(g * lanes));
     for_each_visit(x.cols(), [&](std::size_t t, std::size_t count) {
-      writer.write(g * lanes, t, count, maker.visit_rows(t, count), visit_tokens);
+      writer.write(g * lanes, t, count, maker.visit_rows(t, count), visit_tokens, worker);
     });
   });
   return TileOpener{std::move(scales), SecretAccess::response_key(std::move(secret))};
@@ -159,7 +169,7 @@ Result<TileOpener> encrypt_tile_into(const Params& params, LanePolysView masks,
 
 Result<TileOpener> encrypt_tile_into(const Params& params, TilePads pads, RowNormBounds bounds,
                                      ConstMatrixView x, std::span<std::uint8_t> body,
-                                     std::size_t threads) {
+                                     std::size_t threads, RoughCheck* check) {
   const AlignedSecretWords& rows = SecretAccess::encryption_rows(pads);
   HIPPOCRYPT_CHECK(rows.size() != 0, "the pads have been used before");
   HIPPOCRYPT_CHECK(SecretAccess::params(pads) == params.fingerprint());
@@ -169,10 +179,12 @@ Result<TileOpener> encrypt_tile_into(const Params& params, TilePads pads, RowNor
   }
   HIPPOCRYPT_TRY_VOID(check_tokens(x.cols(), pads.tokens()));
   HIPPOCRYPT_TRY(std::vector<double> scales, guaranteed_scales(params, bounds, x, threads));
-  const BodyWriter writer{params, x, scales, body};
+  const BodyWriter writer{params, x, scales, body, check};
   const std::size_t stride = SecretAccess::decryption_pads(pads).stride;
-  run_ranges(x.rows(), lanes, threads, [&](std::size_t first, std::size_t) {
-    writer.write(first, 0, x.cols(), rows.data() + first * stride, stride);
+  run_pieces(round_up_to_lanes(x.rows()) / lanes, threads, [&](std::size_t g, std::size_t worker) {
+    for_each_visit(x.cols(), [&](std::size_t t, std::size_t count) {
+      writer.write(g * lanes, t, count, rows.data() + g * lanes * stride + t, stride, worker);
+    });
   });
   return TileOpener{std::move(scales),
                     SecretAccess::response_key(std::move(SecretAccess::decryption_pads(pads)))};
@@ -197,7 +209,8 @@ Result<EncryptedTile> encrypt_tile(const Params& params, TilePads pads, RowNormB
 
 Status decrypt_tile_into(const Params& params, LanePolysView hints, ByteView answer,
                          const std::vector<double>& token_scale, const ResponseKey& key,
-                         std::span<const float> row_scale, MatrixView y, std::size_t threads) {
+                         std::span<const float> row_scale, MatrixView y, std::size_t threads,
+                         RoughCheck* check) {
   const std::size_t tokens = token_scale.size(), outputs = hints.count();
   HIPPOCRYPT_CHECK(tokens >= 1 && tokens <= params.ring_dim());
   HIPPOCRYPT_CHECK(y.rows() == outputs && y.cols() == tokens);
@@ -208,22 +221,26 @@ Status decrypt_tile_into(const Params& params, LanePolysView hints, ByteView ans
                                       " bytes where " + std::to_string(want) +
                                       " are due: it belongs to another product or is damaged"};
   }
-  const AnswerReader reader{params, answer, token_scale, row_scale, y};
+  const AnswerReader reader{params, answer, token_scale, row_scale, y, check};
   const DecryptionPads& made = SecretAccess::pads(key);
   if (made.rows.size() != 0) {
     HIPPOCRYPT_CHECK(made.outputs == outputs && made.stride >= tokens);
-    run_ranges(outputs, lanes, threads, [&](std::size_t first, std::size_t) {
-      reader.read(first, 0, tokens, made.rows.data() + first * made.stride, made.stride);
+    run_pieces(hints.group_count(), threads, [&](std::size_t g, std::size_t worker) {
+      const std::uint32_t* const pads = made.rows.data() + g * lanes * made.stride;
+      for_each_visit(tokens, [&](std::size_t t, std::size_t count) {
+        reader.read(g * lanes, t, count, pads + t, made.stride, worker);
+      });
     });
-    return {};
+  } else {
+    const PadPlan plan{params, hints, SecretAccess::secret(key), tokens};
+    for_each_group(plan, outputs, threads, [&](PadMaker& maker, std::size_t g, std::size_t worker) {
+      maker.make(g, reader.upcoming(g * lanes));
+      for_each_visit(tokens, [&](std::size_t t, std::size_t count) {
+        reader.read(g * lanes, t, count, maker.visit_rows(t, count), visit_tokens, worker);
+      });
+    });
   }
-  const PadPlan plan{params, hints, SecretAccess::secret(key), tokens};
-  for_each_group(plan, outputs, threads, [&](PadMaker& maker, std::size_t g) {
-    maker.make(g, reader.upcoming(g * lanes));
-    for_each_visit(tokens, [&](std::size_t t, std::size_t count) {
-      reader.read(g * lanes, t, count, maker.visit_rows(t, count), visit_tokens);
-    });
-  });
+  if (check != nullptr) check->finish_outputs(outputs);
   return {};
 }
 

@@ -13,11 +13,14 @@
 
 namespace hippocrypt::crypto {
 
+class RoughCheck;
+
 /// Public facts about one weight matrix that bound its products: max over rows of ‖W_i‖₂ and
 /// ‖W_i‖₁, of the int8 values.
 struct RowNormBounds {
   double max_l2 = 0;
   double max_l1 = 0;
+  friend bool operator==(const RowNormBounds&, const RowNormBounds&) = default;
 };
 
 struct EncryptedTile {
@@ -49,14 +52,15 @@ Result<EncryptedTile> encrypt_tile(const Params& params, TilePads pads, RowNormB
                                    ConstMatrixView x);
 
 /// Both with the body, of tile_body_bytes(), written where it is wanted, and the features shared by
-/// `threads`; the bytes do not depend on them.
+/// `threads`; the bytes do not depend on them. A `check`, made for as many threads, gets the
+/// inputs.
 Result<TileOpener> encrypt_tile_into(const Params& params, LanePolysView masks,
                                      RowNormBounds bounds, ConstMatrixView x, OneTimeSecret secret,
                                      RandomSource& random, std::span<std::uint8_t> body,
-                                     std::size_t threads);
+                                     std::size_t threads, RoughCheck* check = nullptr);
 Result<TileOpener> encrypt_tile_into(const Params& params, TilePads pads, RowNormBounds bounds,
                                      ConstMatrixView x, std::span<std::uint8_t> body,
-                                     std::size_t threads);
+                                     std::size_t threads, RoughCheck* check = nullptr);
 
 /// y (out, T) = W·x, exactly 0 in zero columns, without the weight rows' scales: centre(B_i·q/2^d
 /// - H_i·s) / D_t. `answer` is out rows of T values of d = params.wire().download_bits bits;
@@ -67,9 +71,11 @@ Result<Matrix> decrypt_tile(const Params& params, LanePolysView hints, ByteView 
 
 /// The same into y, whose rows are multiplied by `row_scale` unless that is empty, with the outputs
 /// shared by `threads`. Hints, answer and y may be those of some outputs only: rows do not depend
-/// on each other (a key that holds pads knows all outputs, and opens nothing less).
+/// on each other (a key that holds pads knows all outputs, and opens nothing less). A `check` gets
+/// the outputs, which must then come in their order.
 Status decrypt_tile_into(const Params& params, LanePolysView hints, ByteView answer,
                          const std::vector<double>& token_scale, const ResponseKey& key,
-                         std::span<const float> row_scale, MatrixView y, std::size_t threads);
+                         std::span<const float> row_scale, MatrixView y, std::size_t threads,
+                         RoughCheck* check = nullptr);
 
 }  // namespace hippocrypt::crypto

@@ -38,6 +38,8 @@ struct EncryptRows {
   std::size_t features, tokens;
   std::uint32_t q;
   unsigned upload_bits;  ///< 24 or 20
+  /// Unless null, takes round(D_t·x) in rows of visit_tokens, which then limits `tokens`.
+  std::uint32_t* plain = nullptr;
 };
 
 struct DecryptRows {
@@ -51,6 +53,8 @@ struct DecryptRows {
   std::size_t features, tokens;
   std::uint32_t q;
   unsigned download_bits;  ///< 16 or 12
+  /// Unless null, takes D_t·y in rows of visit_tokens, which then limits `tokens`.
+  std::uint32_t* plain = nullptr;
 };
 
 void make_pad_rows(const PadRows& job);
@@ -61,6 +65,13 @@ void decrypt_rows(const DecryptRows& job);
 /// sums[t] += x[f][t]² for each feature in turn.
 void add_squares(const float* x, std::size_t x_stride, std::size_t features, std::size_t tokens,
                  double* sums);
+/// sums[k][t] += Σ_f weights[f][k]·rows[f][t] for four k, over 16 rows of visit_tokens signed
+/// words.
+void add_projections(const std::uint32_t* rows, const float* weights, std::size_t tokens,
+                     float* sums, std::size_t sum_stride);
+/// sums[k][t] += factors[k]·values[t] mod 2^32 for `count` factors.
+void add_multiples(const std::uint32_t* values, std::size_t tokens, const std::int32_t* factors,
+                   std::size_t count, std::uint32_t* sums);
 
 namespace tile_kernels {
 void portable_pads(const PadRows& job);
@@ -68,16 +79,28 @@ void portable_encrypt(const EncryptRows& job);
 void portable_decrypt(const DecryptRows& job);
 void portable_squares(const float* x, std::size_t x_stride, std::size_t features,
                       std::size_t tokens, double* sums);
+void portable_projections(const std::uint32_t* rows, const float* weights, std::size_t tokens,
+                          float* sums, std::size_t sum_stride);
+void portable_multiples(const std::uint32_t* values, std::size_t tokens,
+                        const std::int32_t* factors, std::size_t count, std::uint32_t* sums);
 void avx2_pads(const PadRows& job);
 void avx2_encrypt(const EncryptRows& job);
 void avx2_decrypt(const DecryptRows& job);
 void avx2_squares(const float* x, std::size_t x_stride, std::size_t features, std::size_t tokens,
                   double* sums);
+void avx2_projections(const std::uint32_t* rows, const float* weights, std::size_t tokens,
+                      float* sums, std::size_t sum_stride);
+void avx2_multiples(const std::uint32_t* values, std::size_t tokens, const std::int32_t* factors,
+                    std::size_t count, std::uint32_t* sums);
 void avx512_pads(const PadRows& job);
 void avx512_encrypt(const EncryptRows& job);
 void avx512_decrypt(const DecryptRows& job);
 void avx512_squares(const float* x, std::size_t x_stride, std::size_t features, std::size_t tokens,
                     double* sums);
+void avx512_projections(const std::uint32_t* rows, const float* weights, std::size_t tokens,
+                        float* sums, std::size_t sum_stride);
+void avx512_multiples(const std::uint32_t* values, std::size_t tokens, const std::int32_t* factors,
+                      std::size_t count, std::uint32_t* sums);
 }  // namespace tile_kernels
 
 }  // namespace hippocrypt::crypto

@@ -59,6 +59,34 @@ void add_squares(const float* __restrict x, std::size_t x_stride, std::size_t to
   }
 }
 
+void project(const std::uint32_t* __restrict rows, const float* __restrict weights,
+             std::size_t tokens, float* __restrict sums_0, float* __restrict sums_1,
+             float* __restrict sums_2, float* __restrict sums_3) {
+  for (std::size_t t = 0; t < tokens; ++t) {
+    float parts[4] = {};
+#pragma GCC unroll 16
+    for (std::size_t f = 0; f < block_lanes; ++f) {
+      const auto value = static_cast<float>(static_cast<std::int32_t>(rows[f * visit_tokens + t]));
+      for (std::size_t k = 0; k < 4; ++k) parts[k] += weights[4 * f + k] * value;
+    }
+    sums_0[t] += parts[0];
+    sums_1[t] += parts[1];
+    sums_2[t] += parts[2];
+    sums_3[t] += parts[3];
+  }
+}
+
+/// Where the whole numbers of a row go, if anybody wants them.
+struct PlainRow {
+  std::uint32_t* words;
+  std::size_t at;
+  PlainRow operator+(std::size_t tokens) const { return {words, at + tokens}; }
+  Vec keep(Vec x) const {
+    if (words != nullptr) store(words + at, x);
+    return x;
+  }
+};
+
 struct EncryptConstants {
   Vec q, half_q, factor;
 };
@@ -77,39 +105,39 @@ inline Vec round_to_upload(Vec x, const EncryptConstants& c) {
 
 template <unsigned bits>
 inline Vec encrypt_vector(const EncryptConstants& c, const std::uint32_t* pads, const float* x,
-                          const double* scale) {
+                          const double* scale, PlainRow plain) {
   // |message| < q/2, |error| ≤ 2^8 and the pads' extra q keep the sum in (0, 3q).
-  return round_to_upload<bits>(add(load(pads), message(x, scale)), c);
+  return round_to_upload<bits>(add(load(pads), plain.keep(message(x, scale))), c);
 }
 
 /// 16 values of 24 bits.
 inline void encrypt_16(const EncryptConstants& c, const std::uint32_t* pads, const float* x,
-                       const double* scale, std::uint8_t* out) {
+                       const double* scale, std::uint8_t* out, PlainRow plain) {
   for (std::size_t v = 0; v < block_tokens; v += vec_width) {
-    store_upload(encrypt_vector<24>(c, pads + v, x + v, scale + v), out + 3 * v);
+    store_upload(encrypt_vector<24>(c, pads + v, x + v, scale + v, plain + v), out + 3 * v);
   }
 }
 /// 16 values of 20 bits (higher bits are to be ignored).
 inline void encrypt_16(const EncryptConstants& c, const std::uint32_t* pads, const float* x,
-                       const double* scale, std::uint32_t* out) {
+                       const double* scale, std::uint32_t* out, PlainRow plain) {
   for (std::size_t v = 0; v < block_tokens; v += vec_width) {
-    store(out + v, encrypt_vector<20>(c, pads + v, x + v, scale + v));
+    store(out + v, encrypt_vector<20>(c, pads + v, x + v, scale + v, plain + v));
   }
 }
 
 /// `out` takes tokens·stored elements; only those are written.
 template <std::size_t stored, class Out>
 void encrypt_row(const EncryptConstants& c, const std::uint32_t* pads, const float* x,
-                 const double* scale, Out* out, std::size_t tokens) {
+                 const double* scale, Out* out, std::size_t tokens, PlainRow plain) {
   std::size_t t = 0;
   for (; t + block_tokens <= tokens; t += block_tokens) {
-    encrypt_16(c, pads + t, x + t, scale + t, out + t * stored);
+    encrypt_16(c, pads + t, x + t, scale + t, out + t * stored, plain + t);
   }
   if (t == tokens) return;
   float x_tail[block_tokens] = {};  // the row may end with the memory
   Out out_tail[block_tokens * stored];
   std::memcpy(x_tail, x + t, (tokens - t) * sizeof(float));
-  encrypt_16(c, pads + t, x_tail, scale + t, out_tail);
+  encrypt_16(c, pads + t, x_tail, scale + t, out_tail, plain + t);
   std::memcpy(out + t * stored, out_tail, (tokens - t) * stored * sizeof(Out));
 }
 
@@ -120,14 +148,15 @@ void encrypt(const EncryptRows& job) {
     const std::uint32_t* const pads = job.pads + f * job.pad_stride;
     const float* const x = job.x + f * job.x_stride;
     std::uint8_t* const body = job.body + f * job.body_stride;
+    const PlainRow plain{job.plain, f * visit_tokens};
     if (job.upload_bits == 24) {
-      encrypt_row<3>(c, pads, x, job.scale, body, job.tokens);
+      encrypt_row<3>(c, pads, x, job.scale, body, job.tokens, plain);
       continue;
     }
     for (std::size_t t = 0; t < job.tokens; t += visit_tokens) {
       const std::size_t count = job.tokens - t < visit_tokens ? job.tokens - t : visit_tokens;
       std::uint32_t values[visit_tokens];
-      encrypt_row<1>(c, pads + t, x + t, job.scale + t, values, count);
+      encrypt_row<1>(c, pads + t, x + t, job.scale + t, values, count, plain);
       pack_row(20, values, count, body + t * 20 / 8);
     }
   }
@@ -139,28 +168,31 @@ struct DecryptConstants {
 
 /// 16 values of 16 bits.
 inline void decrypt_16(const DecryptConstants& c, const std::uint32_t* pads,
-                       const std::uint8_t* answer, const double* inverse_scale, float* y) {
+                       const std::uint8_t* answer, const double* inverse_scale, float* y,
+                       PlainRow plain) {
   for (std::size_t v = 0; v < block_tokens; v += vec_width) {
     // round(B·q/2^16) for q = 2^30 - 2^18 + 1 (switch_from_download in modulus.hpp).
     const Vec b = load_unsigned<2>(answer + 2 * v);
     const Vec product = add(sub(shift_left<14>(b), shift_left<2>(b)), shift_right<15>(b));
     const Vec value = sub(product, load(pads + v));  // in (-q, q], and at most one of these applies
     const Vec below = add_where_greater(value, value, c.half_q, c.minus_q);
-    store_scaled(add_where_greater(below, c.minus_half_q, value, c.q), inverse_scale + v, y + v);
+    const Vec centred = add_where_greater(below, c.minus_half_q, value, c.q);
+    store_scaled((plain + v).keep(centred), inverse_scale + v, y + v);
   }
 }
 
-void decrypt_row(const DecryptConstants& c, const std::uint32_t* pads, const std::uint8_t* answer,
-                 const double* inverse_scale, float* y, std::size_t tokens) {
+inline void decrypt_row(const DecryptConstants c, const std::uint32_t* pads,
+                        const std::uint8_t* answer, const double* inverse_scale, float* y,
+                        std::size_t tokens, PlainRow plain) {
   std::size_t t = 0;
   for (; t + block_tokens <= tokens; t += block_tokens) {
-    decrypt_16(c, pads + t, answer + 2 * t, inverse_scale + t, y + t);
+    decrypt_16(c, pads + t, answer + 2 * t, inverse_scale + t, y + t, plain + t);
   }
   if (t == tokens) return;
   std::uint8_t answer_tail[2 * block_tokens] = {};
   float y_tail[block_tokens];
   std::memcpy(answer_tail, answer + 2 * t, 2 * (tokens - t));
-  decrypt_16(c, pads + t, answer_tail, inverse_scale + t, y_tail);
+  decrypt_16(c, pads + t, answer_tail, inverse_scale + t, y_tail, plain + t);
   std::memcpy(y + t, y_tail, (tokens - t) * sizeof(float));
 }
 
@@ -181,15 +213,16 @@ void decrypt(const DecryptRows& job) {
     const std::uint32_t* const pads = job.pads + f * job.pad_stride;
     const std::uint8_t* const answer = job.answer + f * job.answer_stride;
     float* const y = job.y + f * job.y_stride;
+    const PlainRow plain{job.plain, f * visit_tokens};
     if (job.download_bits == 16) {
-      decrypt_row(c, pads, answer, job.inverse_scale, y, job.tokens);
+      decrypt_row(c, pads, answer, job.inverse_scale, y, job.tokens, plain);
       continue;
     }
     for (std::size_t t = 0; t < job.tokens; t += visit_tokens) {
       const std::size_t count = job.tokens - t < visit_tokens ? job.tokens - t : visit_tokens;
       std::uint8_t wide[2 * visit_tokens];
       widen(answer + t * 12 / 8, count, wide);
-      decrypt_row(c, pads + t, wide, job.inverse_scale + t, y + t, count);
+      decrypt_row(c, pads + t, wide, job.inverse_scale + t, y + t, count, plain);
     }
   }
 }
@@ -206,6 +239,19 @@ void HIPPOCRYPT_TILE_ENTRY(squares)(const float* x, std::size_t x_stride, std::s
   std::size_t f = 0;
   for (; f + 4 <= features; f += 4, x += 4 * x_stride) add_squares<4>(x, x_stride, tokens, sums);
   for (; f < features; ++f, x += x_stride) add_squares<1>(x, x_stride, tokens, sums);
+}
+void HIPPOCRYPT_TILE_ENTRY(projections)(const std::uint32_t* rows, const float* weights,
+                                        std::size_t tokens, float* sums, std::size_t sum_stride) {
+  project(rows, weights, tokens, sums, sums + sum_stride, sums + 2 * sum_stride,
+          sums + 3 * sum_stride);
+}
+void HIPPOCRYPT_TILE_ENTRY(multiples)(const std::uint32_t* values, std::size_t tokens,
+                                      const std::int32_t* factors, std::size_t count,
+                                      std::uint32_t* sums) {
+  for (std::size_t k = 0; k < count; ++k, sums += tokens) {
+    const auto factor = static_cast<std::uint32_t>(factors[k]);
+    for (std::size_t t = 0; t < tokens; ++t) sums[t] += factor * values[t];
+  }
 }
 
 }  // namespace tile_kernels

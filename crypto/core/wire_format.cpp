@@ -72,6 +72,10 @@ void unpack(const std::uint8_t* row, std::size_t tokens, std::uint32_t* values) 
 
 void unpack_row(unsigned bits, const std::uint8_t* row, std::size_t tokens, std::uint32_t* values) {
   switch (bits) {
+    case 4:
+      return unpack<4>(row, tokens, values);
+    case 8:
+      return unpack<8>(row, tokens, values);
     case 12:
       return unpack<12>(row, tokens, values);
     case 16:
@@ -87,6 +91,10 @@ void unpack_row(unsigned bits, const std::uint8_t* row, std::size_t tokens, std:
 
 void pack_row(unsigned bits, const std::uint32_t* values, std::size_t tokens, std::uint8_t* row) {
   switch (bits) {
+    case 4:
+      return pack<4>(values, tokens, row);
+    case 8:
+      return pack<8>(values, tokens, row);
     case 12:
       return pack<12>(values, tokens, row);
     case 16:

@@ -17,6 +17,8 @@ struct WireFormat {
   bool is_known() const {
     return (upload_bits == 24 || upload_bits == 20) && (download_bits == 16 || download_bits == 12);
   }
+  /// What rounding takes from a sum on its way down.
+  unsigned low_bits() const { return upload_bits - download_bits; }
   friend bool operator==(const WireFormat&, const WireFormat&) = default;
 };
 
@@ -25,7 +27,13 @@ constexpr std::size_t row_bytes(unsigned bits, std::size_t tokens) {
   return (tokens * bits + 7) / 8;
 }
 
-/// values[t] = value t of `row`, which has row_bytes(bits, tokens) bytes. bits: 12, 16, 20 or 24.
+/// A hospital asks for the low bits of one token in so many, to check its answer exactly.
+inline constexpr std::size_t sample_stride = 64;
+constexpr std::size_t sampled_tokens(std::size_t tile_tokens) {
+  return (tile_tokens + sample_stride - 1) / sample_stride;
+}
+
+/// values[t] = value t of `row`, which has row_bytes(bits, tokens) bytes. bits: 4, 8, … 24.
 void unpack_row(unsigned bits, const std::uint8_t* row, std::size_t tokens, std::uint32_t* values);
 /// The reverse; higher bits of the values are ignored, and the unused bits of the last byte are
 /// zero.

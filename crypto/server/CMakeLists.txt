@@ -1,9 +1,9 @@
 hippocrypt_library(crypto_server
   HEADERS columns.hpp exact_double.hpp kernel_choice.hpp limb_kernel.hpp limb_product.hpp
-          limb_weights.hpp product.hpp
+          limb_hints.hpp limb_weights.hpp product.hpp
   SOURCES columns.cpp exact_double.cpp hints.cpp kernel_choice.cpp limb_amx.cpp limb_avx2.cpp
-          limb_avx512.cpp limb_avx512_vnni.cpp limb_avx_vnni.cpp limb_product.cpp
-          limb_weights.cpp pack_weights.cpp product.cpp
+          limb_avx512.cpp limb_avx512_vnni.cpp limb_avx_vnni.cpp limb_hints.cpp limb_product.cpp
+          limb_weights.cpp low_bits.cpp pack_weights.cpp product.cpp
   PUBLIC hippocrypt::base hippocrypt::crypto_core
   PRIVATE OpenMP::OpenMP_CXX)
 # One translation unit per instruction set; what it may contain is explained in limb_kernel.hpp.

@@ -11,6 +11,8 @@ namespace {
 // A panel of token tiles stays in the second-level cache while all rows of weights pass by.
 constexpr std::size_t panel_bytes = std::size_t{400} << 10;
 constexpr std::size_t max_panel_tokens = 64;
+/// Kernels that widen the weights do so once for every panel.
+constexpr std::size_t max_widened_panel_tokens = 256;
 constexpr std::size_t max_block_inputs = 6144;
 /// Enough tasks for threads that do not run at the same speed.
 constexpr std::size_t tasks_per_thread = 4;
@@ -33,8 +35,10 @@ Plan make_plan(const LimbMatrix& matrix, std::size_t tiles, std::size_t threads)
   const std::size_t blocks = divide_up(matrix.in, max_block_inputs);
   plan.block_groups = divide_up(divide_up(matrix.in, blocks), kernel.group_inputs);
   const std::size_t tile_bytes = plan.block_groups * kernel.limb_bytes;
+  const std::size_t most_tokens =
+      kernel.widen_weights == nullptr ? max_panel_tokens : max_widened_panel_tokens;
   plan.panel_tiles =
-      std::clamp<std::size_t>(panel_bytes / tile_bytes, 1, max_panel_tokens / kernel.tile_tokens);
+      std::clamp<std::size_t>(panel_bytes / tile_bytes, 1, most_tokens / kernel.tile_tokens);
   plan.panel_tiles = std::min(plan.panel_tiles, tiles);
   plan.panels = divide_up(tiles, plan.panel_tiles);
   const std::size_t wanted = threads == 1 ? 1 : threads * tasks_per_thread;

@@ -50,6 +50,10 @@ class PackedWeights {
   /// The same into `answers`, each of answer_bytes().
   Status multiply_into(std::span<const ProductInput> inputs, WireFormat format, int threads,
                        std::span<const WritableBytes> answers) const;
+  /// Σ_j W_ij·b_j mod 2^bits, exactly. Body and result have values of 4, 8 or 12 bits; there is at
+  /// least one token. Errors: as above.
+  Result<Bytes> multiply_low_bits(ByteView body, std::size_t tokens, unsigned bits,
+                                  int threads) const;
   std::size_t answer_bytes(std::size_t tokens, WireFormat format) const {
     return out() * row_bytes(format.download_bits, tokens);
   }

@@ -50,6 +50,8 @@ class Collector {
  public:
   virtual ~Collector() = default;
 
+  /// Takes the start_hash() of the round, before begin or restore.
+  virtual void set_start(const Hash256& /*start*/) {}
   /// Opens the attempt. `participants` are in the config's order, which is that of summation. What
   /// it returns follows the round's start to the hospitals.
   virtual std::vector<Outgoing> begin(std::uint32_t round, std::uint32_t attempt,

@@ -71,6 +71,10 @@ std::vector<std::vector<std::string>> GroupedCollector::split(
   return groups;
 }
 
+void GroupedCollector::set_start(const Hash256& start) {
+  for (Part& part : parts_) part.collector->set_start(start);
+}
+
 std::vector<Outgoing> GroupedCollector::begin(std::uint32_t round, std::uint32_t attempt,
                                               const std::vector<std::string>& participants) {
   std::vector<Outgoing> all;

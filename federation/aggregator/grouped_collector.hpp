@@ -22,6 +22,7 @@ class GroupedCollector final : public Collector {
  public:
   explicit GroupedCollector(const std::vector<CollectorGroup>& groups);
 
+  void set_start(const Hash256& start) override;
   std::vector<Outgoing> begin(std::uint32_t round, std::uint32_t attempt,
                               const std::vector<std::string>& participants) override;
   Status restore(std::uint32_t round, std::uint32_t attempt,

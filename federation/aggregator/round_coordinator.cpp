@@ -65,6 +65,7 @@ Status RoundCoordinator::restore(SavedRun saved, double now) {
     members_.see(name, now);  // it has a grace period to join again
   }
   auto collector = collectors_();
+  collector->set_start(start_hash(global_));
   HIPPOCRYPT_TRY_VOID(collector->restore(round(), attempt_number_, participants, saved.entries));
   attempt_.emplace(std::move(collector), std::move(participants), now);
   state_ = State::open;

@@ -63,6 +63,7 @@ void RoundCoordinator::open_attempt(std::vector<std::string> participants, doubl
                [this](const auto& name) { return members_.reachable(name); });
   effects.emplace_back(StartRound{round(), attempt_number_, std::move(to), global_});
   auto collector = collectors_();
+  collector->set_start(start_hash(global_));
   for (auto& outgoing : collector->begin(round(), attempt_number_, participants)) {
     effects.emplace_back(Send{std::move(outgoing)});
   }

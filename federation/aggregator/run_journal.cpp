@@ -73,7 +73,9 @@ Result<std::optional<SavedRun>> RunJournal::load() {
   HIPPOCRYPT_TRY(auto closed, database_.prepare("SELECT summary FROM closed"));
   HIPPOCRYPT_TRY(const bool has_closed, closed.step());
   if (has_closed) {
-    HIPPOCRYPT_TRY(saved.last_closed, decode<RoundSummary>(closed.blob(0).value_or(Bytes{})));
+    const Bytes summary = closed.blob(0).value_or(Bytes{});
+    HIPPOCRYPT_TRY(const auto frame, protocol::open_stored_frame(summary));
+    HIPPOCRYPT_TRY(saved.last_closed, federation::decode<RoundSummary>(frame));
   }
   return std::optional<SavedRun>{std::move(saved)};
 }

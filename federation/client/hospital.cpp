@@ -184,6 +184,8 @@ Update Hospital::train(const RoundStart& start, const std::atomic<bool>& stop,
   return update;
 }
 
+Status Hospital::server_verdict() const { return parts_->oracle->verdict(); }
+
 void Hospital::settle(std::uint32_t round, bool counted) { parts_->rounds->settle(round, counted); }
 
 /// What the run has cost, without a final loss.

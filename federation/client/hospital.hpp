@@ -81,6 +81,8 @@ class Hospital {
   /// Never fails: what went wrong is the update's status and reason. The session fills in hospital
   /// and attempt.
   Update train(const RoundStart& start, const std::atomic<bool>& stop, const StepCallback& on_step);
+  /// Errors: tampered, once the blind server has failed a check; the hospital cannot go on then.
+  Status server_verdict() const;
   /// Whether the update of `round` is in its round (LocalTrainer::settle_round).
   void settle(std::uint32_t round, bool counted);
   /// Held-out loss of the final adapter and what the run has cost.

@@ -68,6 +68,7 @@ Result<std::unique_ptr<LocalTrainer>> LocalTrainer::create(LocalTrainerParts par
 LocalTrainer::LocalTrainer(LocalTrainerParts parts, LocalOptimizer optimizer,
                            model::Schedule schedule)
     : options_{std::move(parts.options)},
+      oracle_{parts.oracle},
       transformer_{
           parts.config, parts.weights, parts.oracle, {options_.threads, nullptr, options_.head}},
       adapter_{std::move(parts.adapter)},
@@ -149,10 +150,14 @@ Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_
   auto discarded = round.accumulator(accumulator.layers());  // of dummies; never read
   StepReport report;
   report.learning_rate = schedule_.at(index);
-  for (const auto& members : split_lot(lot, unit_tokens_, options_.room)) {
-    HIPPOCRYPT_TRY(const double loss, pass(members, optimized_, accumulator, discarded));
-    report.loss += loss;
-  }
+  const auto passes = [&]() -> Status {
+    for (const auto& members : split_lot(lot, unit_tokens_, options_.room)) {
+      HIPPOCRYPT_TRY(const double loss, pass(members, optimized_, accumulator, discarded));
+      report.loss += loss;
+    }
+    return {};
+  };
+  HIPPOCRYPT_TRY_VOID(oracle_.run_whole(passes));
   report.rejected = accumulator.rejected();
   report.clipped = accumulator.clipped();
   report.clip = accumulator.rule().clip;
@@ -226,7 +231,12 @@ Result<double> LocalTrainer::evaluate(const std::vector<float>& global,
     options_.inputs->fill(batch, all);
   }
   model::scatter<float>(global, options_.trainable, adapter_);
-  HIPPOCRYPT_TRY(const auto loss, transformer_.evaluate(batch, &adapter_));
+  model::LossReport loss;
+  const auto forward = [&]() -> Status {
+    HIPPOCRYPT_TRY(loss, transformer_.evaluate(batch, &adapter_));
+    return {};
+  };
+  HIPPOCRYPT_TRY_VOID(oracle_.run_whole(forward));
   return loss.weighted_nll / static_cast<double>(predicted_tokens(sequences));
 }
 

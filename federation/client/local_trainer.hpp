@@ -157,6 +157,7 @@ class LocalTrainer {
                           std::vector<float>& values);
 
   LocalTrainerOptions options_;
+  model::LinearOracle& oracle_;
   model::Transformer transformer_;
   model::LoraAdapter adapter_;
   std::vector<DataUnit> units_;

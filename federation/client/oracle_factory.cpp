@@ -43,12 +43,12 @@ class PlainInt8 final : public Local {
 
 class Encrypted final : public HospitalOracle {
  public:
-  Encrypted(std::shared_ptr<const protocol::ServerSetup> setup,
-            protocol::ProductTransport& transport, const EncryptionConfig& encryption,
-            std::size_t threads, std::shared_ptr<StepRandom> random)
+  Encrypted(const OracleParts& parts, protocol::ProductTransport& transport,
+            const EncryptionConfig& encryption, std::size_t threads,
+            std::shared_ptr<StepRandom> random)
       : random_{random ? std::move(random) : std::make_shared<SystemRandom>()},
         oracle_{
-            std::move(setup),
+            parts.setup,
             transport,
             *random_,
             {.capacity_tokens = encryption.tile_tokens,
@@ -56,11 +56,13 @@ class Encrypted final : public HospitalOracle {
              .tiles_in_flight = encryption.tiles_in_flight,
              .pad_bytes = is_scalar(encryption) ? 0 : std::size_t{encryption.pad_mib} << 20,
              .scheme = is_scalar(encryption) ? protocol::Scheme::scalar : protocol::Scheme::packed,
-             .threads = threads}} {}
+             .threads = threads,
+             .check_key = parts.check_key}} {}
   model::LinearOracle& get() override { return oracle_; }
   void set_capacity(std::size_t tokens) override { oracle_.set_capacity(tokens); }
   std::uint64_t bytes_up() const override { return oracle_.bytes_up(); }
   std::uint64_t bytes_down() const override { return oracle_.bytes_down(); }
+  Status verdict() const override { return oracle_.verdict(); }
 
  private:
   std::shared_ptr<StepRandom> random_;
@@ -77,6 +79,7 @@ class Corrected final : public HospitalOracle {
   void set_capacity(std::size_t tokens) override { rounded_->set_capacity(tokens); }
   std::uint64_t bytes_up() const override { return rounded_->bytes_up(); }
   std::uint64_t bytes_down() const override { return rounded_->bytes_down(); }
+  Status verdict() const override { return rounded_->verdict(); }
 
  private:
   std::unique_ptr<HospitalOracle> rounded_;
@@ -84,7 +87,7 @@ class Corrected final : public HospitalOracle {
 };
 
 /// Errors: those of fetch; unsupported (a blind head that the server does not offer).
-Result<std::shared_ptr<const protocol::ServerSetup>> fetch_setup(
+Result<std::shared_ptr<protocol::ServerSetup>> fetch_setup(
     const EncryptionConfig& encryption, const model::ModelConfig& config,
     protocol::ProductTransport* server, std::shared_ptr<protocol::HintKeeper> keeper,
     const Hash256& weights) {
@@ -111,7 +114,7 @@ std::unique_ptr<HospitalOracle> make_rounded(const EncryptionConfig& encryption,
   if (parts.base) return std::make_unique<PlainFp32>(parts.base, threads);
   if (parts.int8) return std::make_unique<PlainInt8>(model::PlainInt8Oracle{parts.int8, threads});
   HIPPOCRYPT_CHECK(parts.setup != nullptr && server != nullptr);
-  return std::make_unique<Encrypted>(parts.setup, *server, encryption, threads, std::move(random));
+  return std::make_unique<Encrypted>(parts, *server, encryption, threads, std::move(random));
 }
 
 }  // namespace
@@ -161,6 +164,13 @@ Result<OracleParts> OracleParts::create(const EncryptionConfig& encryption,
   return parts;
 }
 
+Status OracleParts::check_with(SharedCheckKey key, const protocol::ProductTransport* server) {
+  if (!key) return {};
+  HIPPOCRYPT_CHECK(setup != nullptr && server != nullptr);
+  check_key = std::move(key);
+  return check_key->check(*setup, *server);
+}
+
 std::unique_ptr<HospitalOracle> HospitalOracle::create(const EncryptionConfig& encryption,
                                                        const OracleParts& parts,
                                                        protocol::ProductTransport* server,
@@ -173,9 +183,11 @@ std::unique_ptr<HospitalOracle> HospitalOracle::create(const EncryptionConfig& e
 
 Result<std::unique_ptr<HospitalOracle>> HospitalOracle::create(
     const EncryptionConfig& encryption, const model::ModelConfig& config, model::BaseWeights base,
-    protocol::ProductTransport* server, std::size_t threads, model::ChannelResiduals residuals) {
-  HIPPOCRYPT_TRY(const auto parts, OracleParts::create(encryption, config, std::move(base), server,
-                                                       std::move(residuals)));
+    protocol::ProductTransport* server, std::size_t threads, model::ChannelResiduals residuals,
+    SharedCheckKey key) {
+  HIPPOCRYPT_TRY(auto parts, OracleParts::create(encryption, config, std::move(base), server,
+                                                 std::move(residuals)));
+  HIPPOCRYPT_TRY_VOID(parts.check_with(std::move(key), server));
   return create(encryption, parts, server, threads);
 }
 

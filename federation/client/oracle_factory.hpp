@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "base/random.hpp"
+#include "federation/client/own_check_key.hpp"
 #include "federation/common/federation_config.hpp"
 #include "model/channel_residuals.hpp"
 #include "model/plain_oracle.hpp"
@@ -33,6 +34,7 @@ struct OracleParts {
   std::shared_ptr<const model::Int8Weights> int8;
   std::shared_ptr<const protocol::ServerSetup> setup;
   std::shared_ptr<const model::ChannelResiduals> residuals;
+  SharedCheckKey check_key;
 
   /// The parts of HospitalOracle::create(), and its errors. With a keeper the setup comes without
   /// hints, and those from it (protocol/client/hint_store.hpp). `weights` as of
@@ -43,6 +45,9 @@ struct OracleParts {
                                     model::ChannelResiduals residuals,
                                     std::shared_ptr<protocol::HintKeeper> keeper = {},
                                     const Hash256& weights = {});
+  /// Holds the setup against `key`, as the oracles then do with the answers; a null key changes
+  /// nothing. Errors: tampered.
+  Status check_with(SharedCheckKey key, const protocol::ProductTransport* server);
 };
 
 /// Owns one LinearOracle: plain over the weights given, or encrypted over a transport. With the
@@ -53,13 +58,11 @@ class HospitalOracle {
   /// needed with the encrypted oracles and must outlive the object. `threads` multiply, or encrypt;
   /// they do not change a result. `residuals` make up for what int8 takes from some channels;
   /// empty: nothing does. Errors: those of fetching and parsing the setup; unavailable without a
-  /// server; unsupported (blind_head, but the server does not offer it).
-  static Result<std::unique_ptr<HospitalOracle>> create(const EncryptionConfig& encryption,
-                                                        const model::ModelConfig& config,
-                                                        model::BaseWeights base,
-                                                        protocol::ProductTransport* server,
-                                                        std::size_t threads = 1,
-                                                        model::ChannelResiduals residuals = {});
+  /// server; unsupported (blind_head, but the server does not offer it); those of check_with().
+  static Result<std::unique_ptr<HospitalOracle>> create(
+      const EncryptionConfig& encryption, const model::ModelConfig& config, model::BaseWeights base,
+      protocol::ProductTransport* server, std::size_t threads = 1,
+      model::ChannelResiduals residuals = {}, SharedCheckKey key = {});
   /// Of parts made for the same configuration; `server` as above. `random` encrypts; null: the
   /// operating system's.
   static std::unique_ptr<HospitalOracle> create(const EncryptionConfig& encryption,
@@ -73,6 +76,8 @@ class HospitalOracle {
   virtual void set_capacity(std::size_t tokens) = 0;
   virtual std::uint64_t bytes_up() const = 0;
   virtual std::uint64_t bytes_down() const = 0;
+  /// Errors: tampered, once the blind server has failed a check.
+  virtual Status verdict() const { return {}; }
 };
 
 }  // namespace hippocrypt::federation

@@ -61,8 +61,6 @@ Result<RoundState> read_head(ByteReader& reader, const std::string& source) {
 
 }  // namespace
 
-Hash256 start_hash(std::span<const float> values) { return sha256(raw_bytes(values)); }
-
 Status save_round_state(const std::filesystem::path& file, const RoundState& state) {
   HIPPOCRYPT_TRY(auto out, AtomicFile::create(file));
   HIPPOCRYPT_TRY_VOID(out.append(head_of(state)));

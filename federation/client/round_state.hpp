@@ -24,9 +24,6 @@ struct RoundState {
   Checkpoint training;
 };
 
-/// SHA-256 of the values that a round starts from.
-Hash256 start_hash(std::span<const float> values);
-
 /// Atomic and durable. Errors: io.
 Status save_round_state(const std::filesystem::path& file, const RoundState& state);
 /// Nothing if there is no such file. Errors: io, limit_exceeded, and those of decode_checkpoint.

@@ -49,22 +49,27 @@ Status check_weights(const model::ModelBundle& bundle, const WeightNames& names,
 Result<OracleParts> take_oracle_parts(const EncryptionConfig& encryption,
                                       model::ModelBundle& bundle, model::ChannelResiduals residuals,
                                       protocol::ProductTransport* server,
-                                      std::shared_ptr<protocol::HintKeeper> keeper) {
+                                      std::shared_ptr<protocol::HintKeeper> keeper,
+                                      SharedCheckKey key) {
   const WeightNames names{encryption, bundle};
+  if (!key) {
+    HIPPOCRYPT_TRY(key, check_key_for(encryption, bundle));
+  }
   HIPPOCRYPT_TRY(auto oracle,
                  OracleParts::create(encryption, bundle.model.config, std::move(bundle.model.base),
                                      server, std::move(residuals), std::move(keeper),
                                      names.of(encryption.blind_head)));
   HIPPOCRYPT_TRY_VOID(check_weights(bundle, names, oracle));
+  HIPPOCRYPT_TRY_VOID(oracle.check_with(std::move(key), server));
   return oracle;
 }
 
 Result<std::shared_ptr<const SharedModel>> SharedModel::create(
     const EncryptionConfig& encryption, model::ModelBundle bundle,
     model::ChannelResiduals residuals, protocol::ProductTransport* server,
-    std::shared_ptr<protocol::HintKeeper> keeper) {
+    std::shared_ptr<protocol::HintKeeper> keeper, SharedCheckKey key) {
   HIPPOCRYPT_TRY(auto oracle, take_oracle_parts(encryption, bundle, std::move(residuals), server,
-                                                std::move(keeper)));
+                                                std::move(keeper), std::move(key)));
   return std::make_shared<const SharedModel>(
       SharedModel{bundle.model.config, std::move(bundle.tokenizer), bundle.special,
                   model::detect_chat_style(bundle.chat_template),

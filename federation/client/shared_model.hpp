@@ -17,7 +17,8 @@ namespace hippocrypt::federation {
 Result<OracleParts> take_oracle_parts(const EncryptionConfig& encryption,
                                       model::ModelBundle& bundle, model::ChannelResiduals residuals,
                                       protocol::ProductTransport* server,
-                                      std::shared_ptr<protocol::HintKeeper> keeper = {});
+                                      std::shared_ptr<protocol::HintKeeper> keeper = {},
+                                      SharedCheckKey key = {});
 
 /// Immutable once made; any number of threads may read it.
 struct SharedModel {
@@ -30,12 +31,13 @@ struct SharedModel {
 
   /// Of a model with its head on offer where the configuration asks for it (model::offer_head); the
   /// frozen weights may be gone with an encrypted oracle. `residuals` are those of residuals_for().
-  /// With a keeper, hints come from it. Errors: those of OracleParts::create; mismatch (the server
-  /// has other weights than the model, or than a hospital's part was made from).
+  /// With a keeper, hints come from it. `key` is needed only where the weights are gone. Errors:
+  /// those of check_key_for, OracleParts::create and check_with; mismatch (the server has other
+  /// weights than the model, or than a hospital's part was made from).
   static Result<std::shared_ptr<const SharedModel>> create(
       const EncryptionConfig& encryption, model::ModelBundle bundle,
       model::ChannelResiduals residuals, protocol::ProductTransport* server,
-      std::shared_ptr<protocol::HintKeeper> keeper = {});
+      std::shared_ptr<protocol::HintKeeper> keeper = {}, SharedCheckKey key = {});
   /// How it turns notes into ids; the model must outlive it.
   TextCodec codec() const { return {tokenizer, special, chat}; }
 };

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/byte_reader.hpp"
 #include "base/sha256.hpp"
 #include "federation/common/message_codec.hpp"
 
@@ -24,6 +25,9 @@ struct Join {
     codec.raw(self.identity);
   }
 };
+
+/// SHA-256 of the values that a round starts from.
+inline Hash256 start_hash(std::span<const float> values) { return sha256(raw_bytes(values)); }
 
 /// aggregator → hospital: train round `round` from `values`.
 struct RoundStart {

@@ -40,7 +40,7 @@ Traffic on_link(Traffic frames, FrameCount count) {
 }
 
 Traffic products_on_link(const ServerTraffic& server, std::uint64_t steps) {
-  const std::uint64_t frames = server.step_frames() * steps;
+  const std::uint64_t frames = server.step_frames * steps;
   return on_link(server.step * steps, {frames, frames});
 }
 

@@ -78,6 +78,14 @@ std::uint64_t tile_bytes(const FederationConfig& config, const model::ModelConfi
   return (config.encryption.tiles_in_flight + 1) * values * 3 * word;
 }
 
+/// The vectors by which answers are checked: 5 words for an output and 24 for an input.
+std::uint64_t check_key_bytes(const model::ModelConfig& shape) {
+  std::uint64_t features = 0;
+  for_each_group(
+      [&](LinearGroup group) { features += shape.out_features(group) + shape.in_features(group); });
+  return shape->blocks * features * (5 + 24) * word;
+}
+
 }  // namespace
 
 MemoryForecast forecast_memory(const FederationConfig& config,
@@ -96,6 +104,7 @@ MemoryForecast forecast_memory(const FederationConfig& config,
   if (encryption.uses_server() && params && traffic) {
     out.server = 2 * frozen + traffic->setup.down;
     out.shared += most_features(model_config) * params->ring_dim() * word;
+    out.shared += check_key_bytes(model_config);
     out.working += tile_bytes(config, model_config) + (std::uint64_t{encryption.pad_mib} << 20);
   }
   const std::uint64_t a_token =

@@ -1,5 +1,6 @@
 #include "federation/plan/server_traffic.hpp"
 
+#include <algorithm>
 #include <vector>
 
 #include "federation/client/local_plan.hpp"
@@ -54,7 +55,8 @@ class Products {
         tile_tokens_{encryption.tile_tokens},
         wire_{wire} {}
 
-  /// One call with this capacity: adds its frames, returns their number.
+  /// One call with this capacity: adds its frames, with those of the exact check, and returns their
+  /// number.
   std::uint64_t add(const protocol::SiteEntry& site, Direction direction,
                     std::size_t capacity_tokens, Traffic& traffic) const {
     const bool forward = direction == Direction::forward;
@@ -69,7 +71,14 @@ class Products {
     traffic += Traffic{protocol::frame_bytes(request, request.body_bytes()),
                        protocol::frame_bytes(reply, reply.body_bytes())} *
                tiles;
-    return tiles;
+    std::uint64_t frames = tiles;
+    for (std::uint64_t left = tiles; scheme_ == protocol::Scheme::packed && left > 0; ++frames) {
+      const auto sampled = std::min<std::uint64_t>(left, protocol::max_sampled_tiles);
+      const std::size_t columns = sampled * crypto::sampled_tokens(width);
+      traffic += Traffic{low_bits_frame(inputs, columns), low_bits_frame(outputs, columns)};
+      left -= sampled;
+    }
+    return frames;
   }
 
   /// The scalar scheme needs none.
@@ -79,6 +88,10 @@ class Products {
   std::uint8_t bits(unsigned packed) const {
     return scheme_ == protocol::Scheme::scalar ? protocol::scalar_bits
                                                : static_cast<std::uint8_t>(packed);
+  }
+  std::uint64_t low_bits_frame(std::size_t rows, std::size_t tokens) const {
+    return protocol::frame_bytes(protocol::LowBitsRequest{},
+                                 rows * crypto::row_bytes(wire_.low_bits(), tokens));
   }
   protocol::Scheme scheme_;
   std::size_t tile_tokens_;
@@ -95,7 +108,7 @@ bool has_backward(const protocol::SiteEntry& site) {
 /// Products of all sites: tiles and, where they are streamed, hints.
 struct Pass {
   Traffic products, hints;
-  std::uint64_t tiles = 0, pieces = 0;
+  std::uint64_t frames = 0;
 
   Traffic both() const { return products + hints; }
 };
@@ -104,11 +117,11 @@ Pass pass_of(const std::vector<protocol::SiteEntry>& sites, const Products& prod
              const HintTraffic& hints, std::size_t capacity_tokens, bool with_backward) {
   Pass out;
   const auto add = [&](std::size_t site, Direction direction) {
-    out.tiles += products.add(sites[site], direction, capacity_tokens, out.products);
+    out.frames += products.add(sites[site], direction, capacity_tokens, out.products);
     if (!products.stream_hints()) return;
     const auto [bytes, pieces] = hints.streamed(site, direction);
     out.hints += bytes;
-    out.pieces += pieces;
+    out.frames += pieces;
   };
   for (std::size_t i = 0; i < sites.size(); ++i) {
     add(i, Direction::forward);
@@ -138,10 +151,8 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   out.kept_hint_bytes = hints.kept_bytes();
   out.step = pass.both() * room.passes;
   out.step_hints = pass.hints * room.passes;
-  out.step_tiles = pass.tiles * room.passes;
-  out.step_hint_pieces = pass.pieces * room.passes;
+  out.step_frames = pass.frames * room.passes;
   out.evaluation = look.both();
-  out.evaluation_tiles = look.tiles;
   return out;
 }
 

@@ -60,12 +60,14 @@ Result<ProductServer> start(const EncryptionConfig& encryption, const ServerConf
   const unsigned threads =
       server.threads > 0 ? server.threads : static_cast<unsigned>(machine_threads());
   HIPPOCRYPT_TRY(auto device, open_product_device(server.device, static_cast<int>(threads)));
+  // Hospitals stop at the limit by their own count, which includes tiles that never got here.
+  const std::uint64_t tiles_per_nonce = params.max_tiles_per_nonce() / 16 * 15;
   const auto began = std::chrono::steady_clock::now();
   HIPPOCRYPT_TRY(
       std::shared_ptr<const protocol::Deployment> deployment,
       protocol::Deployment::create(
           opened.config, weight_source(model, encryption.blind_head, std::move(opened.served)),
-          {params, static_cast<int>(threads), server.hint_cache, params.max_tiles_per_nonce(),
+          {params, static_cast<int>(threads), server.hint_cache, tiles_per_nonce,
            encryption.oracle == OracleKind::encrypted_lwe, model.blocks, std::move(device.pack)},
           *random));
   const std::chrono::duration<double> seconds = std::chrono::steady_clock::now() - began;

@@ -51,17 +51,25 @@ void HospitalSession::on_start(RoundStart start, SessionActions& out) {
     out.emplace_back(TellHospital{id.round, "received the start of an attempt that is over"});
     return;
   }
+  const Hash256 hash = start_hash(start.values);
+  const Hash256 first = round_ && round_->id.round == id.round ? round_->start : hash;
   if (!round_ || round_->id != id) {
     end_attempt(out);
     round_ = Round{};  // clang 14 refuses emplace() for a nested class
     round_->id = id;
+    round_->start = first;
     reach("round announced");
   }
   if (round_->is_broken) return;
+  // An update from the first adapter would otherwise go into a sum that is bound to the second.
+  if (hash != first) {
+    return give_up_attempt(
+        {Errc::tampered, "the aggregator sent two different adapters for one round"}, out);
+  }
   round_->values = std::move(start.values);
   if (parts_.secure != nullptr && round_->secure == nullptr) {
     auto attempt = SecureAttempt::open(
-        {parts_.secure, *parts_.journal, parts_.folder, *parts_.random, parts_.on_point}, id);
+        {parts_.secure, *parts_.journal, parts_.folder, *parts_.random, parts_.on_point}, id, hash);
     if (!attempt) return give_up_attempt(attempt.error(), out);
     round_->secure = std::move(attempt).value();
   }

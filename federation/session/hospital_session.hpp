@@ -73,6 +73,7 @@ class HospitalSession {
  private:
   struct Round {
     AttemptId id;
+    Hash256 start{};            ///< start_hash() of the first values that came for the round
     std::vector<float> values;  ///< that it starts from, until they are handed to training
     bool is_asked = false;      ///< training was asked for
     bool is_answered = false;   ///< trained, sat out or failed

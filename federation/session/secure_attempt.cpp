@@ -42,7 +42,8 @@ Result<Hash256> hash_of(const RoundMessage& kept) {
 
 }  // namespace
 
-Result<std::unique_ptr<SecureAttempt>> SecureAttempt::open(Parts parts, AttemptId id) {
+Result<std::unique_ptr<SecureAttempt>> SecureAttempt::open(Parts parts, AttemptId id,
+                                                           const Hash256& start) {
   HospitalJournal& journal = parts.journal;
   const bool goes_on = journal.newest() == id;
   if (goes_on && journal.newest_is_over()) {
@@ -54,21 +55,23 @@ Result<std::unique_ptr<SecureAttempt>> SecureAttempt::open(Parts parts, AttemptI
     forget_old_secrets(parts.folder, journal);
     if (parts.on_point) parts.on_point("attempt begun", id.round);
   }
-  HIPPOCRYPT_TRY(auto session, secagg::Session::create(parts.run->params, parts.run->roster,
-                                                       {parts.run->run, id.round, id.attempt}));
+  HIPPOCRYPT_TRY(auto session,
+                 secagg::Session::create(parts.run->params, parts.run->roster,
+                                         {parts.run->run, id.round, id.attempt, start}));
+  HIPPOCRYPT_TRY(const auto kept, journal.messages());
+  if (!kept.empty()) session = secagg::session_of_journal(session, kept.front().body);
   HIPPOCRYPT_TRY(auto root, load_or_make_root(root_file(parts.folder, id), parts.random, id));
   if (parts.on_point) parts.on_point("keys kept", id.round);
   HIPPOCRYPT_TRY(auto client, secagg::SecAggClient::create(std::move(session), parts.run->hospital,
                                                            parts.run->identity, std::move(root)));
   std::unique_ptr<SecureAttempt> attempt{
       new SecureAttempt{std::move(parts), id, std::move(client)}};
-  if (goes_on) HIPPOCRYPT_TRY_VOID(attempt->go_on());
+  HIPPOCRYPT_TRY_VOID(attempt->go_on(kept));
   return attempt;
 }
 
 /// To where the journal has it; what was said is said again when it is asked for.
-Status SecureAttempt::go_on() {
-  HIPPOCRYPT_TRY(const auto kept, parts_.journal.messages());
+Status SecureAttempt::go_on(const std::vector<RoundMessage>& kept) {
   for (const RoundMessage& message : kept) {
     if (message.kind == RoundMessageKind::masked_update) {
       HIPPOCRYPT_TRY(const Hash256 hash, hash_of(message));

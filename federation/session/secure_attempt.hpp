@@ -35,9 +35,11 @@ class SecureAttempt {
     CrashHook on_point;
   };
 
-  /// Takes part in a new attempt, or goes on with the journal's newest. Errors: stale (the attempt
-  /// is over, or older than the newest), those of HospitalJournal, SecAggClient and secret files.
-  static Result<std::unique_ptr<SecureAttempt>> open(Parts parts, AttemptId id);
+  /// Takes part in a new attempt, or goes on with the journal's newest; `start` is the round's
+  /// start_hash(). Errors: stale (the attempt is over, or older than the newest), those of
+  /// HospitalJournal, SecAggClient and secret files.
+  static Result<std::unique_ptr<SecureAttempt>> open(Parts parts, AttemptId id,
+                                                     const Hash256& start);
 
   AttemptId id() const { return id_; }
   /// The first message: this hospital's keys.
@@ -67,7 +69,7 @@ class SecureAttempt {
       : parts_{std::move(parts)}, id_{id}, client_{std::move(client)} {}
   RoundMessage message(RoundMessageKind kind, Bytes body) const;
   Result<std::optional<RoundMessage>> tell_client(const RoundMessage& message);
-  Status go_on();
+  Status go_on(const std::vector<RoundMessage>& kept);
   void reach(std::string_view point) const {
     if (parts_.on_point) parts_.on_point(point, id_.round);
   }

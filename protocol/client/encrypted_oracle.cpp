@@ -21,86 +21,32 @@ Matrix times_rows(Matrix x, std::span<const float> scale) {
   return x;
 }
 
-TileKind kind_of(const PendingTile& tile) {
-  const ProductIds& ids = tile.request.ids;
-  return {{ids.block, static_cast<model::LinearGroup>(ids.group)}, ids.direction};
-}
-
 }  // namespace
 
 EncryptedOracle::EncryptedOracle(std::shared_ptr<const ServerSetup> setup,
                                  ProductTransport& transport, RandomSource& random, Options options)
-    : setup_{std::move(setup)}, transport_{transport}, random_{random}, options_{options} {
+    : setup_{std::move(setup)},
+      transport_{transport},
+      random_{random},
+      options_{std::move(options)} {
   HIPPOCRYPT_CHECK(setup_ != nullptr);
-  HIPPOCRYPT_CHECK(options.tile_tokens >= 1 && options.tile_tokens <= setup_->params().ring_dim());
-  HIPPOCRYPT_CHECK(options.tiles_in_flight >= 1 && options.threads >= 1);
-  if (options.scheme == Scheme::scalar) {
-    HIPPOCRYPT_CHECK(options.tile_tokens <= max_scalar_tokens && options.pad_bytes == 0);
+  HIPPOCRYPT_CHECK(options_.tile_tokens >= 1 &&
+                   options_.tile_tokens <= setup_->params().ring_dim());
+  HIPPOCRYPT_CHECK(options_.tiles_in_flight >= 1 && options_.threads >= 1);
+  if (options_.scheme == Scheme::scalar) {
+    HIPPOCRYPT_CHECK(options_.tile_tokens <= max_scalar_tokens && options_.pad_bytes == 0);
     scalar_secret_.emplace(crypto::LweSecret::sample(random));
+  } else if (options_.check_key) {
+    spot_checks_.emplace(*options_.check_key, setup_->params().wire(), transport, random);
   }
-  if (options.pad_bytes > 0) pads_ = std::make_unique<PadPool>(setup_, random, options.pad_bytes);
+  renew_pads();
 }
 
-Status EncryptedOracle::check_site(model::LinearSite site) const {
-  if (setup_->contains(site)) return {};
-  if (site == model::head_site) {
-    return Error{Errc::unsupported,
-                 "the server does not offer the output head; start it with a blind head too"};
-  }
-  return Error{Errc::out_of_range, "the model has no block " + std::to_string(site.block)};
-}
-
-Status EncryptedOracle::check_input(model::LinearSite site, std::size_t rows_wanted,
-                                    ConstMatrixView x) const {
-  if (x.rows() != rows_wanted) {
-    return Error{Errc::mismatch, std::string{model::to_string(site.group)} + " takes " +
-                                     std::to_string(rows_wanted) + " features, not " +
-                                     std::to_string(x.rows())};
-  }
-  if (options_.capacity_tokens == 0 && x.cols() == 0) {
-    return Error{Errc::out_of_range, "there are no tokens to send"};
-  }
-  if (options_.capacity_tokens != 0 && x.cols() > options_.capacity_tokens) {
-    return Error{Errc::out_of_range, std::to_string(x.cols()) +
-                                         " tokens do not fit the configured capacity of " +
-                                         std::to_string(options_.capacity_tokens)};
-  }
-  return {};
-}
-
-Result<Matrix> EncryptedOracle::forward(model::LinearSite site, ConstMatrixView x) {
-  HIPPOCRYPT_TRY_VOID(check_site(site));
-  HIPPOCRYPT_TRY_VOID(check_input(site, setup_->at(site).forward.inputs, x));
-  HIPPOCRYPT_TRY_VOID(check_finite(x, options_.threads));
-  return product({site, Direction::forward}, x);
-}
-
-Result<Matrix> EncryptedOracle::backward(model::LinearSite site, ConstMatrixView dy) {
-  HIPPOCRYPT_TRY_VOID(check_site(site));
-  if (site == model::head_site) {
-    return Error{Errc::unsupported, "the server has no backward product of the output head"};
-  }
-  const ServerSite& known = setup_->at(site);
-  HIPPOCRYPT_TRY_VOID(check_input(site, known.backward.inputs, dy));
-  HIPPOCRYPT_TRY(const Matrix scaled, scaled_rows(dy, known.row_scale, options_.threads));
-  return product({site, Direction::backward}, scaled);
-}
-
-Status EncryptedOracle::forward_blocks(model::LinearSite site, ConstMatrixView x,
-                                       const ColumnSink& sink) {
-  HIPPOCRYPT_TRY_VOID(check_site(site));
-  HIPPOCRYPT_TRY_VOID(check_input(site, setup_->at(site).forward.inputs, x));
-  HIPPOCRYPT_TRY_VOID(check_finite(x, options_.threads));
-  const TileKind kind{site, Direction::forward};
-  const std::size_t outputs = setup_->product(kind).outputs;
-  return run_tiles(kind, x, [&](PendingTile& tile, std::size_t begin) -> Status {
-    const std::size_t first = std::min(begin, x.cols());
-    const std::size_t real = std::min(tile.token_scale.size(), x.cols() - first);
-    Matrix y = Matrix::for_overwrite(outputs, real);
-    HIPPOCRYPT_TRY_VOID(finish_tile(tile, 0, y));
-    if (real == 0) return Ok{};
-    return sink(first, y);
-  });
+/// Drops all pads that were made ahead.
+void EncryptedOracle::renew_pads() {
+  if (options_.pad_bytes == 0) return;
+  pad_connections_ = transport_.connections();
+  pads_ = std::make_unique<PadPool>(setup_, random_, options_.pad_bytes);
 }
 
 Result<Matrix> EncryptedOracle::product(const TileKind& kind, ConstMatrixView x) {
@@ -130,7 +76,7 @@ Result<Matrix> EncryptedOracle::streamed_product(const TileKind& kind, ConstMatr
     if (status) status = decrypt_with(hints, kind, tiles, y);
     if (status) return y;
     if (status.error().code != Errc::stale || refreshes == max_refreshes) return status.error();
-    HIPPOCRYPT_TRY_VOID(refresh_setup());
+    HIPPOCRYPT_TRY_VOID(refresh_setup(kind));
     if (!streams(kind)) return product(kind, x);
   }
 }
@@ -141,7 +87,7 @@ Status EncryptedOracle::run_tiles(const TileKind& kind, ConstMatrixView x, const
   for (int refreshes = 0;; ++refreshes) {
     Status status = run_tiles_once(kind, x, done, take);
     if (status || status.error().code != Errc::stale || refreshes == max_refreshes) return status;
-    HIPPOCRYPT_TRY_VOID(refresh_setup());
+    HIPPOCRYPT_TRY_VOID(refresh_setup(kind));
   }
 }
 
@@ -183,7 +129,7 @@ Status EncryptedOracle::run_tiles_once(const TileKind& kind, ConstMatrixView x, 
     const bool alone = tiles == 1 || options_.tiles_in_flight == 1;
     started.exchanged = launch(!alone, [this, frame = started.frame] {
       const PhaseTimer::Span span{options_.timer, "product"};
-      return exchange(transport_, frame, max_attempts);
+      return exchange(transport_, frame);
     });
     pending.push_back(std::move(started));
   }
@@ -193,18 +139,21 @@ Status EncryptedOracle::run_tiles_once(const TileKind& kind, ConstMatrixView x, 
 
 /// Its ciphertext in the body of `frame`.
 Result<crypto::TileOpener> EncryptedOracle::encrypt_packed(const TileKind& kind, ConstMatrixView x,
-                                                           FrameInPlace& frame) {
+                                                           FrameInPlace& frame,
+                                                           crypto::RoughCheck* check) {
   const crypto::Params& params = setup_->params();
   const SiteProduct& product = setup_->product(kind);
   std::optional<crypto::TilePads> pads;
+  // A machine that is restored from a snapshot has old pads, and must connect again.
+  if (pads_ && transport_.connections() != pad_connections_) renew_pads();
   if (pads_ && x.cols() == padded_tokens_) pads = pads_->take();
   if (pads) {
     return crypto::encrypt_tile_into(params, std::move(*pads), product.bounds, x, frame.body(),
-                                     options_.threads);
+                                     options_.threads, check);
   }
   return crypto::encrypt_tile_into(params, setup_->masks(kind.site), product.bounds, x,
                                    crypto::OneTimeSecret::sample(params, random_), random_,
-                                   frame.body(), options_.threads);
+                                   frame.body(), options_.threads, check);
 }
 
 Result<PendingTile> EncryptedOracle::start_tile(const TileKind& kind, ConstMatrixView x) {
@@ -225,14 +174,25 @@ Result<PendingTile> EncryptedOracle::start_tile(const TileKind& kind, ConstMatri
                        std::nullopt,
                        {}};
   }
+  HIPPOCRYPT_TRY(const bool masks_serve, setup_->take_tile(kind.site));
+  if (!masks_serve) {
+    spent_nonce_ = request.ids.mask_nonce;
+    return Error{Errc::stale, "the blind server's masks are used up"};
+  }
+  std::unique_ptr<crypto::RoughCheck> check;
+  if (spot_checks_) {
+    check = std::make_unique<crypto::RoughCheck>(options_.check_key->product(kind).vectors,
+                                                 x.cols(), options_.threads);
+  }
   FrameInPlace frame =
       encode_in_place(request, crypto::tile_body_bytes(params, x.rows(), x.cols()));
-  HIPPOCRYPT_TRY(crypto::TileOpener opener, encrypt_packed(kind, x, frame));
+  HIPPOCRYPT_TRY(crypto::TileOpener opener, encrypt_packed(kind, x, frame, check.get()));
   return PendingTile{request,
                      SharedBytes{std::move(frame.bytes)},
                      std::move(opener.token_scale),
                      std::move(opener.key),
-                     {}};
+                     {},
+                     std::move(check)};
 }
 
 /// Waits for the tile's answer, which starts at column `begin`.
@@ -243,10 +203,13 @@ Result<AnsweredTile> EncryptedOracle::answered(PendingTile& tile, std::size_t be
   if (!exchanged.reply) return exchanged.reply.error();
   const bool packed = options_.scheme == Scheme::packed;
   HIPPOCRYPT_TRY(const ByteView answer,
-                 open_reply(**exchanged.reply, tile.request, setup_->product(kind_of(tile)).outputs,
+                 open_reply(**exchanged.reply, tile.request,
+                            setup_->product(kind_of(tile.request.ids)).outputs,
                             packed ? setup_->params().wire().download_bits : scalar_bits));
-  return AnsweredTile{std::move(tile.token_scale), std::move(tile.key), *exchanged.reply, answer,
-                      begin};
+  if (spot_checks_) HIPPOCRYPT_TRY_VOID(spot_checks_->add(tile, answer));
+  return AnsweredTile{
+      std::move(tile.token_scale), std::move(tile.key), *exchanged.reply, answer, begin,
+      std::move(tile.check)};
 }
 
 RowDecryption EncryptedOracle::decryption(const TileKind& kind) const {
@@ -258,15 +221,28 @@ RowDecryption EncryptedOracle::decryption(const TileKind& kind) const {
 Status EncryptedOracle::decrypt_with(HintStream& hints, const TileKind& kind,
                                      std::span<const AnsweredTile> tiles, Matrix& y) {
   const PhaseTimer::Span span{options_.timer, "decrypt"};
-  Status status = decrypt_streamed(decryption(kind), tiles, setup_->product(kind), hints, y.view());
+  std::optional<crypto::HintCheck> check;
+  if (spot_checks_)
+    check.emplace(options_.check_key->product(kind).vectors, setup_->masks(kind.site));
+  Status status = decrypt_streamed(decryption(kind), tiles, setup_->product(kind), hints,
+                                   check ? &*check : nullptr, y.view());
   bytes_up_ += hints.bytes_up();
   bytes_down_ += hints.bytes_down();
-  return status;
+  if (!status) return status;
+  if (check && !check->passes()) return caught_server(transport_, kind.site, "wrong hints");
+  for (const AnsweredTile& tile : tiles) HIPPOCRYPT_TRY_VOID(judge(kind, tile));
+  return {};
+}
+
+/// The tile has been decrypted.
+Status EncryptedOracle::judge(const TileKind& kind, const AnsweredTile& tile) const {
+  if (!tile.check || tile.check->passes(setup_->params())) return {};
+  return caught_server(transport_, kind.site, "a wrong product");
 }
 
 /// Writes what the tile's answer gives to y, from column `begin`.
 Status EncryptedOracle::finish_tile(PendingTile& tile, std::size_t begin, Matrix& y) {
-  const TileKind kind = kind_of(tile);
+  const TileKind kind = kind_of(tile.request.ids);
   HIPPOCRYPT_TRY(const AnsweredTile answer, answered(tile, begin));
   if (streams(kind)) {
     HintStream hints{transport_, hint_pieces(*setup_, kind), hint_pieces_in_flight};
@@ -276,7 +252,8 @@ Status EncryptedOracle::finish_tile(PendingTile& tile, std::size_t begin, Matrix
   const SiteProduct& product = setup_->product(kind);
   const RowDecryption how = decryption(kind);
   if (options_.scheme == Scheme::packed) {
-    return decrypt_rows(how, answer, 0, product.hints, y.view());
+    HIPPOCRYPT_TRY_VOID(decrypt_rows(how, answer, 0, product.hints, y.view()));
+    return judge(kind, answer);
   }
   HIPPOCRYPT_TRY(Matrix all, crypto::lwe_decrypt(*scalar_secret_, answer.answer, product.outputs,
                                                  answer.token_scale));
@@ -285,16 +262,24 @@ Status EncryptedOracle::finish_tile(PendingTile& tile, std::size_t begin, Matrix
   return Ok{};
 }
 
-/// After the server has replaced its masks. Errors: those of fetch_again, and mismatch when
-/// the weights are others too.
-Status EncryptedOracle::refresh_setup() {
+/// After the server has replaced its masks, or should have. Errors: those of fetch_again and
+/// CheckKey::check, mismatch (the weights are others too), limit_exceeded (the masks are used up).
+Status EncryptedOracle::refresh_setup(const TileKind& kind) {
   HIPPOCRYPT_TRY(auto fresh, setup_->fetch_again(transport_));
-  if (fresh->model_fingerprint() != setup_->model_fingerprint()) {
+  if (fresh->model_fingerprint() != setup_->model_fingerprint() || !fresh->contains(kind.site)) {
     return Error{Errc::mismatch,
                  "the server changed its weights during the run; start the run again"};
   }
+  if (fresh->mask_nonce(kind.site) == spent_nonce_) {
+    return Error{Errc::limit_exceeded,
+                 transport_.server_name(kind.site.block) + " has not replaced its masks after " +
+                     std::to_string(fresh->params().max_tiles_per_nonce()) +
+                     " tiles, the most that are safe with " + fresh->params().name() +
+                     "; ask its operator to restart it with an empty server.hint_cache"};
+  }
+  if (options_.check_key) HIPPOCRYPT_TRY_VOID(options_.check_key->check(*fresh, transport_));
   setup_ = std::move(fresh);
-  if (pads_) pads_ = std::make_unique<PadPool>(setup_, random_, options_.pad_bytes);
+  renew_pads();
   return Ok{};
 }
 

@@ -8,6 +8,9 @@
 //
 // Hints that the setup does not have at hand are streamed: asked for while the server multiplies,
 // used for all the tiles of the product, and dropped. The product is the same to the last bit.
+//
+// With a check key, every answer is checked roughly and a sample exactly (docs/threat-model.md). A
+// server that has been caught once is sent nothing more.
 
 #include <memory>
 #include <optional>
@@ -18,6 +21,7 @@
 #include "protocol/client/hint_stream.hpp"
 #include "protocol/client/pad_pool.hpp"
 #include "protocol/client/server_setup.hpp"
+#include "protocol/client/spot_checks.hpp"
 #include "protocol/client/tile_decryption.hpp"
 #include "protocol/client/tile_exchange.hpp"
 #include "protocol/core/envelope.hpp"
@@ -29,8 +33,6 @@ namespace hippocrypt::protocol {
 /// outlive it.
 class EncryptedOracle final : public model::LinearOracle {
  public:
-  /// How often one request's bytes are sent before a failed exchange is given up.
-  static constexpr int max_attempts = 3;
   /// Without a capacity, calls of up to so many tokens have pads made ahead for their number.
   static constexpr std::size_t most_few_tokens = 16;
   /// How often one product may find that the server has replaced its masks.
@@ -56,6 +58,9 @@ class EncryptedOracle final : public model::LinearOracle {
     std::size_t threads = 1;
     /// Receives the time of "encrypt", "product" (the transport's) and "decrypt", unless null.
     PhaseTimer* timer = nullptr;
+    /// The setup has passed its check(). Null: the server is believed, as the answers of the scalar
+    /// scheme always are.
+    std::shared_ptr<const CheckKey> check_key = {};
   };
 
   EncryptedOracle(std::shared_ptr<const ServerSetup> setup, ProductTransport& transport,
@@ -67,7 +72,8 @@ class EncryptedOracle final : public model::LinearOracle {
   /// error_reply names. Nothing is sent when x is refused. A failed call may have sent some of its
   /// tiles: it is safe to call again, as every tile gets a fresh secret. When the server has
   /// replaced its masks, the setup is fetched again and the call repeated. Streamed hints can
-  /// also give mismatch (not those that the table states) and malformed.
+  /// also give mismatch (not those that the table states) and malformed. A failed check gives
+  /// tampered, and masks that the server should have replaced give limit_exceeded.
   Result<Matrix> forward(model::LinearSite site, ConstMatrixView x) override;
   /// A block is a tile. When the setup has been fetched again, it goes on with the tile that is
   /// due.
@@ -75,14 +81,24 @@ class EncryptedOracle final : public model::LinearOracle {
   /// The exact adjoint of the quantised forward; not for the head (unsupported): row scales are
   /// applied before encryption.
   Result<Matrix> backward(model::LinearSite site, ConstMatrixView dy) override;
+  /// Within `work`, zeros are sent in place of an input that is not finite, so that the server does
+  /// not learn where it arose, and no product waits for its exact check. Both errors come at the
+  /// end.
+  Status run_whole(const std::function<Status()>& work) override;
+  /// Errors: tampered, once the server has been caught.
+  const Status& verdict() const { return verdict_; }
 
   /// Training and evaluation may have different capacities.
   void set_capacity(std::size_t tokens) { options_.capacity_tokens = tokens; }
 
-  /// Bytes given to the transport for products and streamed hints, repeated attempts included.
-  std::uint64_t bytes_up() const { return bytes_up_; }
+  /// Bytes given to the transport for products, checks and streamed hints, with repeated attempts.
+  std::uint64_t bytes_up() const {
+    return bytes_up_ + (spot_checks_ ? spot_checks_->bytes_up() : 0);
+  }
   /// Bytes that came back.
-  std::uint64_t bytes_down() const { return bytes_down_; }
+  std::uint64_t bytes_down() const {
+    return bytes_down_ + (spot_checks_ ? spot_checks_->bytes_down() : 0);
+  }
   /// Tiles sent, each counted once however often it was tried.
   std::uint64_t requests() const { return requests_; }
   /// Null without pad_bytes.
@@ -93,6 +109,11 @@ class EncryptedOracle final : public model::LinearOracle {
   using TileTaker = std::function<Status(PendingTile& tile, std::size_t begin)>;
   Status check_site(model::LinearSite site) const;
   Status check_input(model::LinearSite site, std::size_t rows_wanted, ConstMatrixView x) const;
+  using Sender = std::function<Status(ConstMatrixView x)>;
+  Status call(const TileKind& kind, ConstMatrixView x, const Sender& send);
+  Result<Matrix> call_product(const TileKind& kind, ConstMatrixView x);
+  Status conclude(Status status);
+
   Result<Matrix> product(const TileKind& kind, ConstMatrixView x);
   /// Whether the product's hints are not at hand, and wanted.
   bool streams(const TileKind& kind) const;
@@ -103,20 +124,28 @@ class EncryptedOracle final : public model::LinearOracle {
   std::size_t tile_width(const TileKind& kind) const;
   Result<PendingTile> start_tile(const TileKind& kind, ConstMatrixView x);
   Result<crypto::TileOpener> encrypt_packed(const TileKind& kind, ConstMatrixView x,
-                                            FrameInPlace& frame);
+                                            FrameInPlace& frame, crypto::RoughCheck* check);
   Status finish_tile(PendingTile& tile, std::size_t begin, Matrix& y);
   Result<AnsweredTile> answered(PendingTile& tile, std::size_t begin);
   RowDecryption decryption(const TileKind& kind) const;
   Status decrypt_with(HintStream& hints, const TileKind& kind, std::span<const AnsweredTile> tiles,
                       Matrix& y);
-  Status refresh_setup();
+  Status judge(const TileKind& kind, const AnsweredTile& tile) const;
+  Status refresh_setup(const TileKind& kind);
+  void renew_pads();
 
   std::shared_ptr<const ServerSetup> setup_;
   ProductTransport& transport_;
   RandomSource& random_;
   Options options_;
   std::unique_ptr<PadPool> pads_;
-  std::size_t padded_tokens_ = 0;  ///< of the pads of the product under way
+  std::size_t padded_tokens_ = 0;                 ///< of the pads of the product under way
+  std::uint64_t pad_connections_ = 0;             ///< the transport's count when the pool was made
+  std::optional<crypto::MaskNonce> spent_nonce_;  ///< by this hospital's own count
+  std::optional<SpotChecks> spot_checks_;         ///< there if answers are checked
+  Status verdict_;
+  bool is_whole_ = false;  ///< run_whole() is under way
+  Status held_back_;       ///< for its end
   std::optional<crypto::LweSecret> scalar_secret_;
   std::uint64_t bytes_up_ = 0, bytes_down_ = 0, requests_ = 0;
 };

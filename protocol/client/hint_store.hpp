@@ -43,6 +43,7 @@ class HintStore final : public HintKeeper {
   /// hints are not those of the server's table, whose weights are others then; hints that the
   /// server sends twice without the hash that its table states).
   Status provide(ServerSetup& setup, ProductTransport& transport) override;
+  std::filesystem::path folder() const override { return options_.folder; }
 
  private:
   struct Entry;

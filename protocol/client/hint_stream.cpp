@@ -42,7 +42,7 @@ void HintStream::ask() {
   for (; asked_ < pieces_.size() && pending_.size() < in_flight_; ++asked_) {
     pending_.push_back(
         launch(true, [&transport = transport_, frame = SharedBytes{encode(pieces_[asked_])}] {
-          return exchange(transport, frame, max_attempts);
+          return exchange(transport, frame);
         }));
   }
 }

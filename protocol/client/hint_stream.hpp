@@ -22,9 +22,6 @@ std::vector<HintRequest> hint_pieces(const ServerSetup& setup, const TileKind& k
 /// For one thread; asks from threads of its own. Holds in_flight pieces at most, and one unpacked.
 class HintStream {
  public:
-  /// How often one request's bytes are sent before a failed exchange is given up.
-  static constexpr int max_attempts = 3;
-
   /// Asks for the first pieces at once. `transport` must outlive the object, whose end waits for
   /// the exchanges under way.
   HintStream(ProductTransport& transport, std::vector<HintRequest> pieces, std::size_t in_flight);

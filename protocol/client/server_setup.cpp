@@ -203,11 +203,11 @@ Result<std::shared_ptr<ServerSetup>> ServerSetup::parse(SharedBytes frame,
   return parse(std::vector{std::move(frame)}, expected, config);
 }
 
-Result<std::shared_ptr<const ServerSetup>> ServerSetup::fetch(ProductTransport& transport,
-                                                              const crypto::Params& expected,
-                                                              const model::ModelConfig& config,
-                                                              std::shared_ptr<HintKeeper> keeper,
-                                                              const Hash256& weights) {
+Result<std::shared_ptr<ServerSetup>> ServerSetup::fetch(ProductTransport& transport,
+                                                        const crypto::Params& expected,
+                                                        const model::ModelConfig& config,
+                                                        std::shared_ptr<HintKeeper> keeper,
+                                                        const Hash256& weights) {
   std::vector<Part> parts;
   while (next_block(parts) < config->blocks) {
     const std::uint32_t first = next_block(parts);
@@ -220,14 +220,18 @@ Result<std::shared_ptr<const ServerSetup>> ServerSetup::fetch(ProductTransport& 
     parts.push_back(std::move(part));
   }
   HIPPOCRYPT_TRY(auto setup, make(std::move(parts), expected, config));
-  if (keeper != nullptr) HIPPOCRYPT_TRY_VOID(keeper->provide(*setup, transport));
+  if (keeper == nullptr) return setup;
+  HIPPOCRYPT_TRY_VOID(keeper->provide(*setup, transport));
+  setup->tiles_ = std::make_shared<TileCounts>(keeper->folder(), expected.max_tiles_per_nonce());
   setup->keeper_ = std::move(keeper);
-  return std::shared_ptr<const ServerSetup>{std::move(setup)};
+  return setup;
 }
 
 Result<std::shared_ptr<const ServerSetup>> ServerSetup::fetch_again(
     ProductTransport& transport) const {
-  return fetch(transport, params_, config_, keeper_, model_fingerprint_);
+  HIPPOCRYPT_TRY(auto setup, fetch(transport, params_, config_, keeper_, model_fingerprint_));
+  setup->tiles_ = tiles_;
+  return std::shared_ptr<const ServerSetup>{std::move(setup)};
 }
 
 ServerSetup::ServerSetup(std::vector<Part> parts, const crypto::Params& params,
@@ -235,7 +239,8 @@ ServerSetup::ServerSetup(std::vector<Part> parts, const crypto::Params& params,
     : parts_{std::move(parts)},
       params_{params},
       config_{config},
-      model_fingerprint_{parts_.front().model_fingerprint} {
+      model_fingerprint_{parts_.front().model_fingerprint},
+      tiles_{std::make_shared<TileCounts>("", params.max_tiles_per_nonce())} {
   std::optional<ServerSite> head;  // the first part's last, and the model's
   for (Part& part : parts_) {
     for (const ServerSite& site : std::exchange(part.sites, {})) {

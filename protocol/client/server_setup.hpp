@@ -12,6 +12,7 @@
 #include "crypto/core/masks.hpp"
 #include "crypto/core/params.hpp"
 #include "model/config.hpp"
+#include "protocol/client/tile_counts.hpp"
 #include "protocol/core/block_range.hpp"
 #include "protocol/core/messages.hpp"
 #include "protocol/core/transport.hpp"
@@ -24,6 +25,10 @@ struct TileKind {
   Direction direction;
   friend bool operator==(const TileKind&, const TileKind&) = default;
 };
+
+inline TileKind kind_of(const ProductIds& ids) {
+  return {{ids.block, static_cast<model::LinearGroup>(ids.group)}, ids.direction};
+}
 
 /// One product: y (outputs, tokens) = M·x (inputs, tokens), M being W or Wᵀ.
 struct SiteProduct {
@@ -63,6 +68,8 @@ class HintKeeper {
   /// Gives `setup`, of a table, the hints that are to be at hand (ServerSetup::set_hints); those of
   /// the other products are streamed. May take as long as a download.
   virtual Status provide(ServerSetup& setup, ProductTransport& transport) = 0;
+  /// Where the counts of tiles outlive the process; empty: nowhere.
+  virtual std::filesystem::path folder() const { return {}; }
 };
 
 /// Immutable once it is shared; any number of threads may read it.
@@ -86,11 +93,11 @@ class ServerSetup {
   /// server may have several of this shape (zero: it has one); whether it has been found is the
   /// caller's to see. Errors: those of parse, of the transport, of the keeper, and what the server
   /// answers instead.
-  static Result<std::shared_ptr<const ServerSetup>> fetch(ProductTransport& transport,
-                                                          const crypto::Params& expected,
-                                                          const model::ModelConfig& config,
-                                                          std::shared_ptr<HintKeeper> keeper = {},
-                                                          const Hash256& weights = {});
+  static Result<std::shared_ptr<ServerSetup>> fetch(ProductTransport& transport,
+                                                    const crypto::Params& expected,
+                                                    const model::ModelConfig& config,
+                                                    std::shared_ptr<HintKeeper> keeper = {},
+                                                    const Hash256& weights = {});
   /// The same once more, for the masks that the server has now.
   Result<std::shared_ptr<const ServerSetup>> fetch_again(ProductTransport& transport) const;
 
@@ -112,6 +119,9 @@ class ServerSetup {
   }
   /// What a request about this product says about itself.
   ProductIds ids(const TileKind& kind, std::uint64_t request_id) const;
+  /// Counts a tile for the site's masks (TileCounts::take), together with all users of this setup
+  /// and of those that it was fetched again from.
+  Result<bool> take_tile(model::LinearSite site) const { return tiles_->take(mask_nonce(site)); }
 
   /// Words that have passed check_hints(), kept as long as the setup.
   void set_hints(const TileKind& kind, SharedBytes words);
@@ -144,6 +154,7 @@ class ServerSetup {
   Hash256 model_fingerprint_;
   std::vector<ServerSite> sites_;
   std::shared_ptr<HintKeeper> keeper_;
+  std::shared_ptr<TileCounts> tiles_;
 };
 
 }  // namespace hippocrypt::protocol

@@ -15,17 +15,20 @@ Status decrypt_rows(const RowDecryption& how, const AnsweredTile& tile, std::siz
   const MatrixView out = y.row_block(first, rows);
   if (tile.begin + tokens <= y.cols()) {
     return crypto::decrypt_tile_into(how.params, hints, answer, tile.token_scale, *tile.key,
-                                     row_scale, out.columns(tile.begin, tokens), how.threads);
+                                     row_scale, out.columns(tile.begin, tokens), how.threads,
+                                     tile.check.get());
   }
   Matrix all{rows, tokens};
   HIPPOCRYPT_TRY_VOID(crypto::decrypt_tile_into(how.params, hints, answer, tile.token_scale,
-                                                *tile.key, row_scale, all.view(), how.threads));
+                                                *tile.key, row_scale, all.view(), how.threads,
+                                                tile.check.get()));
   write_columns(all, tile.begin, out);
   return Ok{};
 }
 
 Status decrypt_streamed(const RowDecryption& how, std::span<const AnsweredTile> tiles,
-                        const SiteProduct& product, HintStream& hints, MatrixView y) {
+                        const SiteProduct& product, HintStream& hints, crypto::HintCheck* check,
+                        MatrixView y) {
   const std::size_t ring_dim = how.params.ring_dim();
   Sha256 hash;
   while (!hints.done()) {
@@ -33,6 +36,7 @@ Status decrypt_streamed(const RowDecryption& how, std::span<const AnsweredTile> 
     HIPPOCRYPT_TRY(const auto words, hints.next());
     hash.add({reinterpret_cast<const std::uint8_t*>(words.data()), words.size_bytes()});
     const std::size_t rows = std::min(words.size() / ring_dim, product.outputs - first);
+    if (check != nullptr) check->add({words, rows, ring_dim});
     for (const AnsweredTile& tile : tiles) {
       HIPPOCRYPT_TRY_VOID(decrypt_rows(how, tile, first, {words, rows, ring_dim}, y));
     }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/matrix.hpp"
+#include "crypto/client/hint_check.hpp"
 #include "protocol/client/hint_stream.hpp"
 #include "protocol/client/server_setup.hpp"
 
@@ -16,8 +17,9 @@ struct AnsweredTile {
   std::vector<double> token_scale;
   std::optional<crypto::ResponseKey> key;  ///< of the packed scheme
   SharedBytes reply;
-  ByteView answer;        ///< in reply
-  std::size_t begin = 0;  ///< its first column in y
+  ByteView answer;                            ///< in reply
+  std::size_t begin = 0;                      ///< its first column in y
+  std::unique_ptr<crypto::RoughCheck> check;  ///< decryption feeds it, unless it is null
 };
 
 /// How the rows of a product come out.
@@ -33,9 +35,10 @@ Status decrypt_rows(const RowDecryption& how, const AnsweredTile& tile, std::siz
                     crypto::LanePolysView hints, MatrixView y);
 
 /// All outputs of the tiles of one product, as its hints come in; what is written is of no use
-/// unless this succeeds. Errors: those of the stream, mismatch (hints without the hash that the
-/// table states).
+/// unless this succeeds. A `check` gets the hints. Errors: those of the stream, mismatch (hints
+/// without the hash that the table states).
 Status decrypt_streamed(const RowDecryption& how, std::span<const AnsweredTile> tiles,
-                        const SiteProduct& product, HintStream& hints, MatrixView y);
+                        const SiteProduct& product, HintStream& hints, crypto::HintCheck* check,
+                        MatrixView y);
 
 }  // namespace hippocrypt::protocol

@@ -4,7 +4,7 @@
 
 namespace hippocrypt::protocol {
 
-Exchanged exchange(ProductTransport& transport, const SharedBytes& request, int max_attempts) {
+Exchanged exchange(ProductTransport& transport, const SharedBytes& request) {
   std::uint64_t bytes_up = 0;
   for (int attempt = 1;; ++attempt) {
     bytes_up += request->size();
@@ -16,7 +16,8 @@ Exchanged exchange(ProductTransport& transport, const SharedBytes& request, int 
     }
     const Errc code = reply.error().code;
     const bool worth_repeating = code == Errc::unavailable || code == Errc::deadline;
-    if (!worth_repeating || attempt == max_attempts) return {std::move(reply), bytes_up, 0};
+    if (!worth_repeating || attempt == max_exchange_attempts)
+      return {std::move(reply), bytes_up, 0};
   }
 }
 

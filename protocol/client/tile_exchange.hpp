@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "crypto/client/rough_check.hpp"
 #include "crypto/client/tile_cipher.hpp"
 #include "crypto/lwe/client/lwe_cipher.hpp"
 #include "protocol/client/server_setup.hpp"
@@ -15,6 +16,9 @@
 #include "protocol/core/transport.hpp"
 
 namespace hippocrypt::protocol {
+
+/// How often one request's bytes are sent before a failed exchange is given up.
+inline constexpr int max_exchange_attempts = 3;
 
 /// What came back, if anything did, and the traffic of all attempts.
 struct Exchanged {
@@ -29,11 +33,12 @@ struct PendingTile {
   std::vector<double> token_scale;
   std::optional<crypto::ResponseKey> key;  ///< of the packed scheme; the scalar one has one secret
   std::future<Exchanged> exchanged;
+  std::unique_ptr<crypto::RoughCheck> check = {};  ///< null where answers are not checked
 };
 
-/// Sends `request`, the same bytes each time, up to `max_attempts` times, as long as the transport
-/// fails with unavailable or deadline.
-Exchanged exchange(ProductTransport& transport, const SharedBytes& request, int max_attempts);
+/// Sends `request`, the same bytes each time, up to max_exchange_attempts times, as long as the
+/// transport fails with unavailable or deadline.
+Exchanged exchange(ProductTransport& transport, const SharedBytes& request);
 
 /// On a thread of its own, or, without one to be had or wanted, when the result is asked for.
 std::future<Exchanged> launch(bool on_a_thread, const std::function<Exchanged()>& call);

@@ -23,13 +23,13 @@ Error too_large(const char* part, MessageType type, std::uint64_t got, std::size
                                     " bytes; the limit is " + std::to_string(limit)};
 }
 
-Result<Header> read_header(ByteReader& reader) {
+Result<Header> read_header(ByteReader& reader, std::uint16_t oldest) {
   HIPPOCRYPT_TRY(const ByteView start, reader.take(magic.size()));
   if (!std::equal(start.begin(), start.end(), magic.begin())) {
     return Error{Errc::malformed, "this is not a Hippocrypt message: it does not start with HPC1"};
   }
   HIPPOCRYPT_TRY(const auto version, reader.read<std::uint16_t>());
-  if (version != protocol_version) {
+  if (version < oldest || version > protocol_version) {
     return Error{Errc::unsupported, "the peer speaks protocol version " + std::to_string(version) +
                                         ", but this program speaks version " +
                                         std::to_string(protocol_version) +
@@ -67,6 +67,24 @@ Bytes header_of(MessageType type, FrameLayout layout) {
   return bytes;
 }
 
+Result<FrameView> open_since(std::uint16_t oldest, ByteView frame) {
+  ByteReader reader{frame};
+  HIPPOCRYPT_TRY(const Header header, read_header(reader, oldest));
+  const FrameLayout layout =
+      frame_layout(header.envelope_bytes, static_cast<std::size_t>(header.body_bytes));
+  HIPPOCRYPT_TRY(const ByteView envelope, reader.take(layout.envelope_bytes));
+  HIPPOCRYPT_TRY(const ByteView padding,
+                 reader.take(layout.body_offset - frame_header_bytes - layout.envelope_bytes));
+  HIPPOCRYPT_TRY(const ByteView body, reader.take(layout.body_bytes));
+  if (std::any_of(padding.begin(), padding.end(), [](std::uint8_t byte) { return byte != 0; })) {
+    return Error{Errc::malformed, "the padding before the body is not zero"};
+  }
+  if (reader.left() != 0) {
+    return Error{Errc::malformed, std::to_string(reader.left()) + " bytes follow the message"};
+  }
+  return FrameView{header.type, header.version, envelope, body};
+}
+
 }  // namespace
 
 FrameLayout frame_layout(std::size_t envelope_bytes, std::size_t body_bytes) {
@@ -93,23 +111,9 @@ Bytes encode_frame(MessageType type, ByteView envelope, ByteView body) {
   return frame;
 }
 
-Result<FrameView> open_frame(ByteView frame) {
-  ByteReader reader{frame};
-  HIPPOCRYPT_TRY(const Header header, read_header(reader));
-  const FrameLayout layout =
-      frame_layout(header.envelope_bytes, static_cast<std::size_t>(header.body_bytes));
-  HIPPOCRYPT_TRY(const ByteView envelope, reader.take(layout.envelope_bytes));
-  HIPPOCRYPT_TRY(const ByteView padding,
-                 reader.take(layout.body_offset - frame_header_bytes - layout.envelope_bytes));
-  HIPPOCRYPT_TRY(const ByteView body, reader.take(layout.body_bytes));
-  if (std::any_of(padding.begin(), padding.end(), [](std::uint8_t byte) { return byte != 0; })) {
-    return Error{Errc::malformed, "the padding before the body is not zero"};
-  }
-  if (reader.left() != 0) {
-    return Error{Errc::malformed, std::to_string(reader.left()) + " bytes follow the message"};
-  }
-  return FrameView{header.type, header.version, envelope, body};
-}
+Result<FrameView> open_frame(ByteView frame) { return open_since(protocol_version, frame); }
+
+Result<FrameView> open_stored_frame(ByteView frame) { return open_since(4, frame); }
 
 Error wrong_type(MessageType wanted, MessageType got) {
   return {Errc::malformed, std::string{"a message of type "} + to_string(wanted) +

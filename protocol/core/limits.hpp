@@ -31,6 +31,8 @@ inline constexpr std::size_t max_setup_body_bytes = 64 * gibibyte;
 inline constexpr std::size_t max_tile_tokens = 2048;
 /// Tokens of one tile of the scalar scheme, whose answers take 4,100 bytes a value.
 inline constexpr std::size_t max_scalar_tokens = 64;
+/// Tiles whose sampled tokens go into one request for low bits, which stays smaller than a tile.
+inline constexpr std::size_t max_sampled_tiles = 32;
 /// Rows or columns of one stacked matrix; hints are exact up to here without blocking.
 inline constexpr std::size_t max_features = 65536;
 /// Rows of the output head, the largest vocabulary of a ModelConfig. No product reads them, so

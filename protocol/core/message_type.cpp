@@ -22,6 +22,10 @@ const char* to_string(MessageType type) {
       return "hint_request";
     case MessageType::hint_reply:
       return "hint_reply";
+    case MessageType::low_bits_request:
+      return "low_bits_request";
+    case MessageType::low_bits_reply:
+      return "low_bits_reply";
     case MessageType::join:
       return "join";
     case MessageType::round_start:

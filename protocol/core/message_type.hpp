@@ -15,6 +15,8 @@ enum class MessageType : std::uint16_t {
   setup_table = 6,
   hint_request = 7,
   hint_reply = 8,
+  low_bits_request = 9,
+  low_bits_reply = 10,
   // 16 and up belong to federation/, which defines what they carry.
   join = 16,
   round_start = 17,

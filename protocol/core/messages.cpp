@@ -112,6 +112,12 @@ Status ProductReply::validate() const {
   return check_tile(scheme, ids.direction, tokens);
 }
 
+Status LowBits::validate() const {
+  HIPPOCRYPT_TRY_VOID(check_bits(Scheme::packed, bits, bits == 4 || bits == 8 || bits == 12));
+  HIPPOCRYPT_TRY_VOID(check_range("the rows of low bits", rows, most_rows(ids.group)));
+  return check_tile(Scheme::packed, ids.direction, tokens);
+}
+
 std::uint16_t wire_code(Errc code) {
   for (const CodePair& pair : wire_codes) {
     if (pair.code == code) return pair.number;

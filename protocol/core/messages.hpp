@@ -80,6 +80,34 @@ struct ProductReply {
   }
 };
 
+/// The lowest bits of some tokens that have been multiplied before. Body: `rows` rows of `tokens`
+/// values. The masks in `ids` may have been replaced since.
+struct LowBits {
+  ProductIds ids;
+  std::uint32_t rows = 0;
+  std::uint32_t tokens = 0;
+  std::uint8_t bits = 8;  ///< WireFormat::low_bits()
+
+  std::size_t body_bytes() const { return rows * crypto::row_bytes(bits, tokens); }
+  /// Errors: out_of_range (direction, rows, tokens, bits).
+  Status validate() const;
+  friend bool operator==(const LowBits&, const LowBits&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(ids, rows, tokens, bits);
+  }
+};
+
+/// Those of the inputs, so that the server need not remember any request.
+struct LowBitsRequest : LowBits {
+  static constexpr MessageType message_type = MessageType::low_bits_request;
+};
+
+/// Those of the sums, which the product reply had rounded off.
+struct LowBitsReply : LowBits {
+  static constexpr MessageType message_type = MessageType::low_bits_reply;
+};
+
 /// Why there is no other reply. No body.
 struct ErrorReply {
   static constexpr MessageType message_type = MessageType::error_reply;

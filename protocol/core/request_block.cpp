@@ -1,7 +1,5 @@
 #include "protocol/core/request_block.hpp"
 
-#include "protocol/core/messages.hpp"
-
 namespace hippocrypt::protocol {
 
 Result<std::uint32_t> request_block(ByteView frame) {
@@ -10,12 +8,21 @@ Result<std::uint32_t> request_block(ByteView frame) {
     HIPPOCRYPT_TRY(const SetupRequest request, decode<SetupRequest>(view));
     return request.block;
   }
-  if (view.type == MessageType::hint_request) {
-    HIPPOCRYPT_TRY(const HintRequest request, decode<HintRequest>(view));
-    return request.ids.block;
+  HIPPOCRYPT_TRY(const ProductIds ids, request_ids(view));
+  return ids.block;
+}
+
+Result<ProductIds> request_ids(const FrameView& frame) {
+  if (frame.type == MessageType::hint_request) {
+    HIPPOCRYPT_TRY(const auto request, decode<HintRequest>(frame));
+    return request.ids;
   }
-  HIPPOCRYPT_TRY(const ProductRequest request, decode<ProductRequest>(view));
-  return request.ids.block;
+  if (frame.type == MessageType::low_bits_request) {
+    HIPPOCRYPT_TRY(const auto request, decode<LowBitsRequest>(frame));
+    return request.ids;
+  }
+  HIPPOCRYPT_TRY(const auto request, decode<ProductRequest>(frame));
+  return request.ids;
 }
 
 }  // namespace hippocrypt::protocol

@@ -5,11 +5,15 @@
 
 #include "base/bytes.hpp"
 #include "base/result.hpp"
+#include "protocol/core/messages.hpp"
 
 namespace hippocrypt::protocol {
 
 /// The block that a product, setup or hint request is for. Errors: those of open_frame and decode;
 /// malformed (a frame that is no request).
 Result<std::uint32_t> request_block(ByteView frame);
+
+/// What a request for a product, for hints or for low bits is about. Errors: those of decode.
+Result<ProductIds> request_ids(const FrameView& frame);
 
 }  // namespace hippocrypt::protocol

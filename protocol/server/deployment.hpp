@@ -24,7 +24,7 @@ class Deployment final : public FrameService {
     crypto::Params params;
     int threads = 1;                ///< share each product
     std::filesystem::path cache;    ///< folder; empty: none, and a fresh nonce at every start
-    std::uint64_t tiles_per_nonce;  ///< usually params.max_tiles_per_nonce()
+    std::uint64_t tiles_per_nonce;  ///< at most params.max_tiles_per_nonce()
     bool offer_scalar = false;      ///< SetupSources::offer_scalar
     BlockRange blocks = {};         ///< SetupSources::blocks
     WeightPacker pack = crypto::pack_weights;

@@ -4,21 +4,9 @@
 #include <utility>
 
 #include "protocol/core/error_frame.hpp"
+#include "protocol/core/request_block.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
-
-/// The weights that a hint or product request names. Errors: those of decode.
-Result<Hash256> weights_of(const FrameView& frame) {
-  if (frame.type == MessageType::hint_request) {
-    HIPPOCRYPT_TRY(const auto hints, decode<HintRequest>(frame));
-    return hints.ids.model_fingerprint;
-  }
-  HIPPOCRYPT_TRY(const auto product, decode<ProductRequest>(frame));
-  return product.ids.model_fingerprint;
-}
-
-}  // namespace
 
 /// Requests of one entry, and their places among all.
 struct ModelTable::Batch {
@@ -90,9 +78,9 @@ std::size_t ModelTable::entry_of(ByteView request) const noexcept {
       const auto setup = decode<SetupRequest>(*frame);
       return setup ? entry_of_setup(*setup) : 0;
     }
-    const auto weights = weights_of(*frame);
-    for (std::size_t i = 0; weights && i < entries_.size(); ++i) {
-      if (entries_[i].model_fingerprint == *weights) return i;
+    const auto ids = request_ids(*frame);
+    for (std::size_t i = 0; ids && i < entries_.size(); ++i) {
+      if (entries_[i].model_fingerprint == ids->model_fingerprint) return i;
     }
     return 0;
   } catch (const std::exception&) {

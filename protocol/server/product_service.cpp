@@ -23,6 +23,18 @@ Status check_answer(std::size_t size_bytes) {
                "the answer would be larger than a message may be: use tiles of fewer tokens"};
 }
 
+/// The matrix that a request with so many features is for.
+Result<const crypto::PackedWeights*> matrix_of(const PackedSite& site, const ProductIds& ids,
+                                               std::size_t features) {
+  const crypto::PackedWeights* const weights =
+      (ids.direction == Direction::forward ? site.forward : site.backward).get();
+  if (weights == nullptr)
+    return Error{Errc::unsupported, "the output head has no backward product"};
+  if (features == weights->in()) return weights;
+  return Error{Errc::mismatch, "this product takes " + std::to_string(weights->in()) +
+                                   " features, not " + std::to_string(features)};
+}
+
 }  // namespace
 
 /// A product request that has been checked; `body` lies in the request.
@@ -71,8 +83,10 @@ void ProductService::answer_all(std::span<const ByteView> requests,
     for (; index < requests.size(); ++index) {
       const Status status = [&]() -> Status {
         HIPPOCRYPT_TRY(const FrameView frame, open_frame(requests[index]));
-        if (SetupService::takes(frame.type)) {
-          HIPPOCRYPT_TRY(SharedBytes reply, setup_.answer(frame));
+        const bool is_low_bits = frame.type == MessageType::low_bits_request;
+        if (is_low_bits || SetupService::takes(frame.type)) {
+          HIPPOCRYPT_TRY(SharedBytes reply,
+                         is_low_bits ? answer_low_bits(frame) : setup_.answer(frame));
           deliver(index, std::move(reply));
           return Ok{};
         }
@@ -166,18 +180,11 @@ Result<ProductService::Job> ProductService::open_product(const FrameView& frame)
   HIPPOCRYPT_TRY(const std::size_t index, setup_.find_site(request.ids));
   const PackedSite& site = sites_[index];
   const bool forward = request.ids.direction == Direction::forward;
-  if (!forward && site.backward == nullptr) {
-    return Error{Errc::unsupported, "the output head has no backward product"};
-  }
-  const crypto::PackedWeights& weights = forward ? *site.forward : *site.backward;
-  if (request.features != weights.in()) {
-    return Error{Errc::mismatch, "this product takes " + std::to_string(weights.in()) +
-                                     " features, not " + std::to_string(request.features)};
-  }
+  HIPPOCRYPT_TRY(const auto* const weights, matrix_of(site, request.ids, request.features));
   if (request.scheme == Scheme::packed) {
     HIPPOCRYPT_TRY_VOID(check_packed(request));
-    HIPPOCRYPT_TRY_VOID(check_answer(weights.answer_bytes(request.tokens, wire_)));
-    return Job{0, &weights, nullptr, request, frame.body};
+    HIPPOCRYPT_TRY_VOID(check_answer(weights->answer_bytes(request.tokens, wire_)));
+    return Job{0, weights, nullptr, request, frame.body};
   }
   const auto& scalar = forward ? site.scalar_forward : site.scalar_backward;
   if (scalar == nullptr) {
@@ -185,8 +192,22 @@ Result<ProductService::Job> ProductService::open_product(const FrameView& frame)
                  "this server does not offer the scalar scheme: start it with the oracle "
                  "encrypted-lwe"};
   }
-  HIPPOCRYPT_TRY_VOID(check_answer(crypto::lwe_answer_bytes(weights.out(), request.tokens)));
-  return Job{0, &weights, scalar.get(), request, frame.body};
+  HIPPOCRYPT_TRY_VOID(check_answer(crypto::lwe_answer_bytes(weights->out(), request.tokens)));
+  return Job{0, weights, scalar.get(), request, frame.body};
+}
+
+Result<SharedBytes> ProductService::answer_low_bits(const FrameView& frame) const {
+  HIPPOCRYPT_TRY(const LowBitsRequest request, decode<LowBitsRequest>(frame));
+  ProductIds ids = request.ids;
+  ids.mask_nonce = setup_.mask_nonce();  // the tiles may have been the last under their masks
+  HIPPOCRYPT_TRY(const std::size_t index, setup_.find_site(ids));
+  HIPPOCRYPT_TRY(const auto* const weights, matrix_of(sites_[index], ids, request.rows));
+  HIPPOCRYPT_TRY_VOID(check_answer(weights->answer_bytes(request.tokens, {})));
+  HIPPOCRYPT_TRY(const Bytes body,
+                 weights->multiply_low_bits(frame.body, request.tokens, request.bits, threads_));
+  const LowBitsReply reply{
+      {request.ids, static_cast<std::uint32_t>(weights->out()), request.tokens, request.bits}};
+  return SharedBytes{encode(reply, body)};
 }
 
 }  // namespace hippocrypt::protocol

@@ -34,18 +34,19 @@ class ProductService final : public FrameService {
   std::size_t weight_bytes() const;
 
   /// Product requests get a product_reply, setup requests setup_frame() without a copy or a
-  /// setup_table, hint requests a hint_reply; anything else an error_reply with malformed,
-  /// unsupported, limit_exceeded (the frame itself), mismatch (fingerprints, features, bits),
-  /// unsupported (a scheme that is not offered, the head's backward product), limit_exceeded (an
-  /// answer larger than a message), stale (masks that have been replaced), out_of_range (site,
-  /// direction, tokens, words), not_found (a block that another server holds) or unavailable (out
-  /// of memory).
+  /// setup_table, hint requests a hint_reply, requests for low bits a low_bits_reply; anything else
+  /// an error_reply with malformed, unsupported, limit_exceeded (the frame itself), mismatch
+  /// (fingerprints, features, bits), unsupported (a scheme that is not offered, the head's backward
+  /// product), limit_exceeded (an answer larger than a message), stale (masks that have been
+  /// replaced), out_of_range (site, direction, tokens, words), not_found (a block that another
+  /// server holds) or unavailable (out of memory).
   void answer_all(std::span<const ByteView> requests,
                   const Deliver& deliver) const noexcept override;
 
  private:
   struct Job;
   Result<Job> open_product(const FrameView& frame) const;
+  Result<SharedBytes> answer_low_bits(const FrameView& frame) const;
   void run(std::span<const Job> jobs, const Deliver& deliver) const;
   Result<std::vector<Bytes>> multiply(std::span<const Job> jobs) const;
   Result<std::vector<Bytes>> multiply_scalar(std::span<const Job> jobs) const;

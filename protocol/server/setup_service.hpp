@@ -24,6 +24,7 @@ class SetupService {
   Result<SharedBytes> answer(const FrameView& request) const;
 
   SharedBytes frame() const { return frame_; }
+  const crypto::MaskNonce& mask_nonce() const { return table_.mask_nonce; }
   /// The place in the table of the site that a request is for. Errors: mismatch (parameters,
   /// weights), stale (other masks), out_of_range (no such site in the model), not_found (not served
   /// here).

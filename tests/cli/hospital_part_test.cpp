@@ -54,8 +54,9 @@ class HospitalPartTest : public testing::Test {
   HospitalPartTest() {
     tiny_.config.privacy.noise_multiplier = 0;
     const auto bundle = model::open_model(whole()).value();
-    EXPECT_TRUE(model::write_hospital_part(
-        bundle, make_hospital_part(bundle.model, channels, 2).value(), part()));
+    const auto made = make_hospital_part(bundle.model, channels, 2).value();
+    EXPECT_TRUE(model::write_hospital_part(bundle, made, part()));
+    EXPECT_TRUE(federation::add_check_key(bundle.model, made, part()));
   }
   std::string whole() const { return (tiny_.folder() / "model").string(); }
   std::string part() const { return (tiny_.folder() / "part").string(); }
@@ -154,6 +155,7 @@ TEST_F(HospitalPartTest, TheShippedModelIsTheSameToo) {
       make_hospital_part(bundle.model, tiny_.config.encryption.exact_channels, 2).value();
   const std::string own = (tiny_.folder() / "shipped").string();
   ASSERT_TRUE(model::write_hospital_part(bundle, made, own));
+  ASSERT_TRUE(federation::add_check_key(bundle.model, made, own));
   WatchedTransport server{
       federation::start_product_server(tiny_.config.encryption, tiny_.config.server, shipped,
                                        bundle.model.config, std::move(bundle.model.base))
@@ -290,6 +292,17 @@ TEST_F(HospitalPartTest, DamagedFilesAreRefused) {
   EXPECT_EQ(opened(), Errc::mismatch);
   std::filesystem::remove(folder / "hospital_part.safetensors");
   EXPECT_EQ(opened(), Errc::not_found);
+}
+
+TEST_F(HospitalPartTest, APartOfAnEarlierReleaseTrainsWithAWarning) {
+  tiny_.config.model.path = part();
+  tiny_.config.encryption.exact_channels = channels;
+  EXPECT_EQ(federation::unchecked_server_warning(tiny_.config), "");
+  std::filesystem::remove(part() + "/check.key");
+  EXPECT_NE(federation::unchecked_server_warning(tiny_.config).find("has no check.key"),
+            std::string::npos);
+  WatchedTransport server{serve()};
+  EXPECT_FALSE(one_round(options(part(), nullptr), server).values.empty());
 }
 
 }  // namespace

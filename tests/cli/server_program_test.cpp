@@ -143,7 +143,7 @@ struct Hospital {
         actors::ServerConnections::start(system, {{options, {}}}, {{}, 60s, 8, {}}).value();
     transport = std::make_unique<actors::CafTransport>(system, connections->actor(), 60s, never);
   }
-  Result<std::shared_ptr<const protocol::ServerSetup>> fetch(const Hash256& weights = {}) {
+  Result<std::shared_ptr<protocol::ServerSetup>> fetch(const Hash256& weights = {}) {
     const auto keeper = std::make_shared<protocol::HintStore>(
         protocol::HintStore::Options{.folder = world_.folder() / "kept"});
     return protocol::ServerSetup::fetch(*transport, crypto::Params::named("rlwe1024").value(),

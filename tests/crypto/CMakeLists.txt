@@ -11,6 +11,9 @@ hippocrypt_test(crypto_wiping_test  # its own program, as it replaces the alloca
 hippocrypt_test(crypto_server_test
   SOURCES emulated_kernels.cpp hints_test.cpp product_kernels_test.cpp product_test.cpp
   LIBS hippocrypt::crypto_server)
+hippocrypt_test(crypto_checks_test
+  SOURCES answer_checks_test.cpp
+  LIBS hippocrypt::crypto_client hippocrypt::crypto_server)
 hippocrypt_test(crypto_gpu_test  # its own program, as it says which devices count
   SOURCES gpu_device_test.cpp
   LIBS hippocrypt::crypto_gpu)
@@ -24,3 +27,6 @@ hippocrypt_test(crypto_statistical_test
 hippocrypt_test(crypto_lwe_test
   SOURCES lwe_cipher_test.cpp lwe_core_test.cpp lwe_product_test.cpp
   LIBS hippocrypt::lwe_client hippocrypt::lwe_server)
+# A machine with AVX2 alone would otherwise never compute hints with doubles.
+add_test(NAME HintsTest.WithDoubles COMMAND crypto_server_test --gtest_filter=HintsTest.*)
+set_tests_properties(HintsTest.WithDoubles PROPERTIES ENVIRONMENT HIPPOCRYPT_KERNEL=portable LABELS unit)

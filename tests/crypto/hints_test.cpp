@@ -1,7 +1,9 @@
 #include <gtest/gtest.h>
 
+#include "base/cpu.hpp"
 #include "base/random.hpp"
 #include "crypto/core/modulus.hpp"
+#include "crypto/server/limb_hints.hpp"
 #include "crypto/server/product.hpp"
 
 namespace hippocrypt::crypto {
@@ -21,6 +23,11 @@ void expect_direct_sum(std::size_t out, std::size_t in, std::size_t ring_dim, bo
   const LanePolys many = compute_hints({weights, out, in}, masks.view(), 3);
   ASSERT_TRUE(std::equal(one.view().words().begin(), one.view().words().end(),
                          many.view().words().begin()));
+  if (missing_feature(SimdLevel::avx2) == nullptr) {
+    const LanePolys limbs = compute_limb_hints({weights, out, in}, masks.view(), 2);
+    ASSERT_TRUE(std::equal(one.view().words().begin(), one.view().words().end(),
+                           limbs.view().words().begin()));
+  }
   ASSERT_EQ(one.view().count(), out);
   for (std::size_t i = 0; i < out; ++i) {
     for (std::size_t k = 0; k < ring_dim; ++k) {

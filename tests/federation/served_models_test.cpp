@@ -34,7 +34,7 @@ struct Rig {
   Result<ServedModels> serve(const std::vector<ModelToServe>& models) const {
     return serve_models(encryption, server, models);
   }
-  Result<std::shared_ptr<const protocol::ServerSetup>> fetch(const ServedModels& served) const {
+  Result<std::shared_ptr<protocol::ServerSetup>> fetch(const ServedModels& served) const {
     protocol::InProcessTransport transport{served.service};
     const auto config = model::load_model_folder(model)->config;
     return protocol::ServerSetup::fetch(transport, params_of(encryption).value(), config);

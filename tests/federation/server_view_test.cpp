@@ -58,7 +58,7 @@ class RecordingTransport final : public protocol::ProductTransport {
 /// One round of the hospital `index`; what the server saw of it.
 RecordingTransport observe(const TinyFederation& tiny,
                            std::shared_ptr<const protocol::ProductService> service,
-                           std::size_t index, const std::string& run) {
+                           std::size_t index, const std::string& run, bool overflows = false) {
   RecordingTransport transport{std::move(service)};
   HospitalOptions options;
   options.config = std::make_shared<const FederationConfig>(tiny.config);
@@ -73,9 +73,11 @@ RecordingTransport observe(const TinyFederation& tiny,
   RoundStart start{1, 1, {}};
   start.values.resize(4 * 2 *
                       (32 + 16 + 16 + 32 + 48 + 48 + 32));  // rank 4, two blocks, B of all targets
+  if (overflows) std::fill(start.values.begin(), start.values.end(), 3e38F);
   const std::atomic<bool> stop{false};
   const Update update = hospital->train(start, stop, [](const StepReport&) {});
-  EXPECT_EQ(update.status, UpdateStatus::contributed) << update.reason;
+  EXPECT_EQ(update.status, overflows ? UpdateStatus::failed : UpdateStatus::contributed)
+      << update.reason;
   return transport;
 }
 
@@ -183,6 +185,14 @@ TEST(ServerViewTest, TopGradientSendsNoBackwardProduct) {
   const auto seen = observe(tiny, make_service(tiny.config), 0, "x");
   // Four tiles a product: two steps of 4 products a block; the evaluation sends one.
   EXPECT_EQ(seen.frame_sizes.size(), 2U * 4U * 8U + 8U);
+}
+
+TEST(ServerViewTest, AStepThatOverflowsIsSentToItsEnd) {
+  TinyFederation tiny{"server_view_overflow"};
+  tiny.config.run.steps_per_round = 1;
+  const auto service = make_service(tiny.config);
+  EXPECT_EQ(observe(tiny, service, 0, "x", true).frame_sizes,
+            observe(tiny, service, 0, "y").frame_sizes);
 }
 
 }  // namespace

@@ -17,6 +17,9 @@ hippocrypt_test(protocol_hints_test SEPARATE
   SOURCES hint_store_test.cpp streamed_hints_test.cpp
   LIBS hippocrypt::protocol_in_process hippocrypt::protocol_client
   LABELS unit network)
+hippocrypt_test(protocol_lies_test
+  SOURCES lying_server_test.cpp
+  LIBS hippocrypt::protocol_server hippocrypt::protocol_client)
 hippocrypt_test(protocol_deployment_test
   SOURCES deployment_test.cpp model_table_test.cpp
   LIBS hippocrypt::protocol_in_process hippocrypt::protocol_client)

@@ -75,7 +75,7 @@ TEST(EncryptedOracleRetryTest, GivesUpAfterMaxAttempts) {
   const Outcome outcome = forward_once(transport);
   ASSERT_FALSE(outcome.status);
   EXPECT_EQ(outcome.status.error().code, Errc::deadline);
-  EXPECT_EQ(outcome.exchanges, std::size_t{EncryptedOracle::max_attempts});
+  EXPECT_EQ(outcome.exchanges, std::size_t{max_exchange_attempts});
   for (const SharedBytes& request : transport.requests) {
     EXPECT_TRUE(same_bytes(*request, *transport.requests[0]));
   }

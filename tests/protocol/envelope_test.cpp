@@ -45,10 +45,10 @@ TEST(FrameTest, OpensToWhatWasEncoded) {
 TEST(FrameTest, HeaderHasTheDocumentedBytes) {
   const Bytes frame =
       encode_frame(MessageType::setup_request, counting_bytes(3), counting_bytes(2));
-  // magic, version 4, type 4, envelope length 3, body length 2, the envelope, then 41 zeros.
+  // magic, version 5, type 4, envelope length 3, body length 2, the envelope, then 41 zeros.
   const std::string wanted =
       "48504331"
-      "0400"
+      "0500"
       "0400"
       "03000000"
       "0200000000000000"
@@ -79,7 +79,7 @@ TEST(FrameTest, ForeignMagicIsMalformed) {
 }
 
 TEST(FrameTest, AnotherVersionIsUnsupportedAndNamesBoth) {
-  for (const int version : {0, 1, 65535}) {
+  for (const int version : {0, 1, 4, 65535}) {
     Bytes frame = sample_frame();
     overwrite(frame, 4, static_cast<std::uint16_t>(version));
     const auto opened = open_frame(frame);
@@ -87,12 +87,12 @@ TEST(FrameTest, AnotherVersionIsUnsupportedAndNamesBoth) {
     EXPECT_EQ(opened.error().code, Errc::unsupported);
     EXPECT_EQ(opened.error().detail,
               "the peer speaks protocol version " + std::to_string(version) +
-                  ", but this program speaks version 4; run the same release on both sides");
+                  ", but this program speaks version 5; run the same release on both sides");
   }
 }
 
 TEST(FrameTest, UnknownTypesAreUnsupported) {
-  for (const int type : {0, 9, 15, 31, 65535}) {
+  for (const int type : {0, 11, 15, 31, 65535}) {
     Bytes frame = sample_frame();
     overwrite(frame, 6, static_cast<std::uint16_t>(type));
     EXPECT_EQ(failure(frame), Errc::unsupported) << type;

@@ -51,7 +51,7 @@ std::uint64_t all_bytes() {
 
 using SetupPointer = std::shared_ptr<const ServerSetup>;
 
-Result<SetupPointer> fetch(ProductTransport& transport, HintStore::Options options) {
+auto fetch(ProductTransport& transport, HintStore::Options options) {
   return ServerSetup::fetch(transport, world().params, world().config,
                             std::make_shared<HintStore>(std::move(options)));
 }

@@ -60,7 +60,9 @@ inline std::vector<Bytes> sample_frames() {
           encode(sample_setup(), counting_bytes(320)),
           encode(sample_table(), counting_bytes(128)),
           encode(sample_hint_request()),
-          encode(sample_hint_reply(), counting_bytes(120))};
+          encode(sample_hint_reply(), counting_bytes(120)),
+          encode(LowBitsRequest{{sample_ids(), 5, 4}}, counting_bytes(20)),
+          encode(LowBitsReply{{sample_ids(), 7, 4}}, counting_bytes(28))};
 }
 
 template <class E>
@@ -89,6 +91,10 @@ inline Status decode_any(ByteView bytes) {
       return decode_as<HintRequest>(frame);
     case MessageType::hint_reply:
       return decode_as<HintReply>(frame);
+    case MessageType::low_bits_request:
+      return decode_as<LowBitsRequest>(frame);
+    case MessageType::low_bits_reply:
+      return decode_as<LowBitsReply>(frame);
     case MessageType::join:
     case MessageType::round_start:
     case MessageType::update:

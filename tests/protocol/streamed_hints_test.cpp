@@ -183,7 +183,7 @@ TEST(StreamedHintsTest, WrongHintsNeverGiveAProduct) {
               return Error{Errc::unavailable, "unplugged"};
             }),
             Errc::unavailable);
-  EXPECT_EQ(attempts, HintStream::max_attempts);
+  EXPECT_EQ(attempts, max_exchange_attempts);
 }
 
 TEST(StreamedHintsTest, NewMasksOnTheWayAreFollowed) {

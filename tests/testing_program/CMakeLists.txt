@@ -25,9 +25,13 @@ hippocrypt_test(network_events_test
   LABELS slow network
   TIMEOUT 900)
 target_compile_definitions(network_events_test PRIVATE HIPPOCRYPT_PROGRAM="$<TARGET_FILE:hippocrypt>"
-  HIPPOCRYPT_AGGREGATOR="$<TARGET_FILE:hippocrypt-aggregator>" HIPPOCRYPT_SERVER="$<TARGET_FILE:hippocrypt-server>")
-add_dependencies(network_events_test hippocrypt hippocrypt-aggregator hippocrypt-server)
+  HIPPOCRYPT_AGGREGATOR="$<TARGET_FILE:hippocrypt-aggregator>" HIPPOCRYPT_SERVER="$<TARGET_FILE:hippocrypt-server>"
+  HIPPOCRYPT_TESTING_PROGRAM="$<TARGET_FILE:hippocrypt-testing>")
+add_dependencies(network_events_test hippocrypt hippocrypt-aggregator hippocrypt-server hippocrypt-testing)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME Federation.RandomEvents
   COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/random_events.py ${PROJECT_BINARY_DIR} --seconds 40)
 set_tests_properties(Federation.RandomEvents PROPERTIES LABELS "slow;network" TIMEOUT 600)
+add_test(NAME Federation.Environments
+  COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/environments_test.py $<TARGET_FILE_DIR:hippocrypt>)
+set_tests_properties(Federation.Environments PROPERTIES LABELS "slow;network" TIMEOUT 900)

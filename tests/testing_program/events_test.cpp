@@ -9,6 +9,7 @@
 
 #include "base/descriptor.hpp"
 #include "federation/common/run_record.hpp"
+#include "privacy/ledger/ledger.hpp"
 #include "tests/support/child_process.hpp"
 #include "tests/support/tiny_network.hpp"
 
@@ -271,6 +272,42 @@ TEST_F(BlindEventsTest, AHospitalsPartOfAModelWritesTextThroughTheBlindServer) {
   };
   EXPECT_EQ(tokens(asked), tokens(known));
   EXPECT_EQ(tokens(asked).size(), 5U);
+}
+
+class LyingServerEventsTest : public EventsTest {
+ protected:
+  LyingServerEventsTest() : EventsTest{TinyNetwork::encrypted()} {}
+};
+
+TEST_F(LyingServerEventsTest, HospitalsNameItAndEndForGoodWithTheirLotCharged) {
+  network_.leave_only_its_part("oncology");
+  const std::string server = network_.site("server").string();
+  start("server", {HIPPOCRYPT_TESTING_PROGRAM, "server", server, "--lie"});
+  aggregator();
+  all_hospitals();
+  for (const auto& name : network_.hospitals()) {
+    EXPECT_EQ(running_[name]->wait(patience), 4) << running_[name]->output();
+    EXPECT_THAT(running_[name]->output(),
+                HasSubstr("the blind server 127.0.0.1:" + std::to_string(network_.server_port) +
+                          " sent a wrong product"));
+  }
+  start("server", {HIPPOCRYPT_SERVER, server});
+  aggregator({"--resume", only_run()});
+  EXPECT_EQ(join("oncology").wait(patience), 4) << "a restart is no second try";
+  EXPECT_THAT(running_["oncology"]->output(), HasSubstr("server_caught.txt"));
+  for (const auto& name : network_.hospitals()) {
+    EXPECT_TRUE(fs::remove(network_.folder() / name / "state" / only_run() / "hospitals" / name /
+                           "server_caught.txt"));
+  }
+  all_hospitals();
+  expect_end();
+  const auto record =
+      federation::load_run_record(network_.folder() / "oncology/state" / only_run()).value();
+  EXPECT_EQ(record.hospitals.front().steps, 3U);
+  const auto ledger = privacy::Ledger::open_to_read(network_.folder() / "oncology/state" /
+                                                    only_run() / record.hospitals.front().ledger);
+  ASSERT_TRUE(ledger) << to_string(ledger.error());
+  EXPECT_EQ(ledger->rows().size(), 4U);
 }
 
 }  // namespace

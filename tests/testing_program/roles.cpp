@@ -12,6 +12,7 @@
 #include "cli/session/hint_maker.hpp"
 #include "cli/support/interrupt.hpp"
 #include "federation/server/served_models.hpp"
+#include "protocol/core/messages.hpp"
 #include "tests/testing_program/kill_switch.hpp"
 #include "tests/testing_program/step_prf.hpp"
 
@@ -89,8 +90,26 @@ Status join(const std::string& file, const std::vector<std::string>& words) {
   return result ? Status{} : Status{result.error()};
 }
 
+/// Changes one value of every backward product, so that it lies only once training has begun.
+class LyingService final : public protocol::FrameService {
+ public:
+  explicit LyingService(std::shared_ptr<const FrameService> honest) : honest_{std::move(honest)} {}
+  void answer_all(std::span<const ByteView> requests,
+                  const Deliver& deliver) const noexcept override {
+    honest_->answer_all(requests, [&](std::size_t index, const SharedBytes& truth) {
+      Bytes reply{truth->begin(), truth->end()};
+      const auto product = protocol::decode<protocol::ProductReply>(*protocol::open_frame(reply));
+      if (product && product->ids.direction == protocol::Direction::backward) reply.back() ^= 0x40;
+      deliver(index, SharedBytes{std::move(reply)});
+    });
+  }
+
+ private:
+  std::shared_ptr<const FrameService> honest_;
+};
+
 /// With the masks that the blind server of a simulation of the same seed has, at every start.
-Status serve(const std::string& file) {
+Status serve(const std::string& file, bool lies) {
   HIPPOCRYPT_TRY(const auto site, cli::load_site_of(PartyRole::server, file, {}));
   HIPPOCRYPT_TRY(const auto config, cli::load_federation_of(site));
   std::vector<federation::ModelToServe> models;
@@ -101,6 +120,7 @@ Status serve(const std::string& file) {
                                   make_random(prf_factory(config.run.seed), "blind server")));
   actors::ServerProcessOptions options;
   options.service = std::move(served.service);
+  if (lies) options.service = std::make_shared<LyingService>(options.service);
   options.listen = cli::listener_options(site.tls, site.server.listen);
   options.hospitals = config.hospital_names();
   options.stop = &cli::install_interrupt_handler();
@@ -118,7 +138,7 @@ std::optional<int> run_role(const std::vector<std::string>& words) {
   std::optional<Status> status;
   if (words.size() < 2) return std::nullopt;
   if (words[0] == "join") status = join(words[1], words);
-  if (words[0] == "server") status = serve(words[1]);
+  if (words[0] == "server") status = serve(words[1], words.back() == "--lie");
   if (words[0] == "aggregator") status = aggregate(words[1], words);
   if (!status) return std::nullopt;
   if (*status) return 0;

@@ -51,7 +51,8 @@ SettingRows settings_of(EncryptionConfig& config) {
        "corrects the rounding to int8 ([why](decisions/009-exact-channels.md)); 0 turns it off"},
       {"pad_mib", whole(config.pad_mib, {0, 1 << 20}), Use::other,
        "MiB of encryption pads that a hospital computes ahead on a thread of its own; useful if "
-       "cores are idle"},
+       "cores are idle. They are dropped at every reconnect, but a machine that is restored from a "
+       "memory snapshot uses some of them again first, which can reveal text: leave it at 0 there"},
       {"blind_head", flag(config.blind_head), Use::result,
        "the server also multiplies by the output head: less work for the hospital, more traffic"},
       {"insecure_test", flag(config.insecure_test), Use::other,

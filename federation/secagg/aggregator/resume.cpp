@@ -30,6 +30,7 @@ Status SecAggCollector::restore_entry(const JournalEntry& entry) {
   switch (JournalKind{entry.kind}) {
     case JournalKind::key_book: {
       if (stage_ != Stage::keys) return out_of_order();
+      session_ = session_of_journal(session_, entry.body);
       HIPPOCRYPT_TRY(KeyBook book, decode_key_book(*session_, entry.body));
       enter_shares(std::move(book), entry.body);
       return {};

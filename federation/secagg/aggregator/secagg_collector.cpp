@@ -41,7 +41,8 @@ SecAggCollector::SecAggCollector(std::shared_ptr<const CollectorSetup> setup)
 
 std::vector<Outgoing> SecAggCollector::begin(std::uint32_t round, std::uint32_t attempt,
                                              const std::vector<std::string>& participants) {
-  session_ = Session::create(setup_->params, setup_->roster, {setup_->run, round, attempt}).value();
+  session_ = Session::create(setup_->params, setup_->roster, {setup_->run, round, attempt, start_})
+                 .value();
   for (const auto& name : participants) {
     const auto member = setup_->roster->index_of(name);
     HIPPOCRYPT_CHECK(member.has_value(), name);

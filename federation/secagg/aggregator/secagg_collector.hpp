@@ -30,6 +30,7 @@ class SecAggCollector final : public Collector {
   /// Params and roster belong together (secagg_collectors checks it).
   explicit SecAggCollector(std::shared_ptr<const CollectorSetup> setup);
 
+  void set_start(const Hash256& start) override { start_ = start; }
   /// Participants are names of the roster. Returns nothing: hospitals advertise their keys as soon
   /// as they hear of the round.
   std::vector<Outgoing> begin(std::uint32_t round, std::uint32_t attempt,
@@ -82,6 +83,7 @@ class SecAggCollector final : public Collector {
   JournalEntry entry(JournalKind kind, Bytes body) const;
 
   std::shared_ptr<const CollectorSetup> setup_;
+  std::optional<Hash256> start_;
   std::shared_ptr<const Session> session_;
   Stage stage_ = Stage::keys;
   Members participants_;

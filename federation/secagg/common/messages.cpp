@@ -38,9 +38,9 @@ Result<ByteReader> open(const Session& session, RoundMessageKind kind, ByteView 
   }
   HIPPOCRYPT_TRY(const ByteView hash, reader.take(session.hash().size()));
   if (!std::equal(hash.begin(), hash.end(), session.hash().begin())) {
-    return Error{Errc::mismatch,
-                 std::string{"a body of kind "} + to_string(kind) +
-                     " belongs to another run, round, attempt, roster or parameters than this one"};
+    return Error{Errc::mismatch, std::string{"a body of kind "} + to_string(kind) +
+                                     " belongs to another run, round, attempt, roster or "
+                                     "parameters than this one, or to another starting adapter"};
   }
   return reader;
 }
@@ -240,6 +240,12 @@ Bytes encode(const Session& session, const UnmaskShares& body) {
 Result<UnmaskShares> decode_unmask_shares(const Session& session, ByteView body) {
   HIPPOCRYPT_TRY(auto list, read_list<UnmaskShare>(session, RoundMessageKind::unmask_shares, body));
   return UnmaskShares{std::move(list)};
+}
+
+std::shared_ptr<const Session> session_of_journal(const std::shared_ptr<const Session>& session,
+                                                  ByteView key_book) {
+  const auto earlier = session->without_start();
+  return open(*earlier, RoundMessageKind::key_book, key_book) ? earlier : session;
 }
 
 }  // namespace hippocrypt::federation::secagg

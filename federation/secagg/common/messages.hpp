@@ -100,4 +100,9 @@ Result<SurvivorSignature> decode_signature(const Session& session, ByteView body
 Result<SignatureBook> decode_signature_book(const Session& session, ByteView body);
 Result<UnmaskShares> decode_unmask_shares(const Session& session, ByteView body);
 
+/// The session in which an attempt goes on whose key book is in one's own journal: one that was
+/// begun under protocol version 4 is finished as it was begun. Never for a key book from a peer.
+std::shared_ptr<const Session> session_of_journal(const std::shared_ptr<const Session>& session,
+                                                  ByteView key_book);
+
 }  // namespace hippocrypt::federation::secagg

@@ -49,7 +49,12 @@ Session::Session(Params params, std::shared_ptr<const Roster> roster, Place plac
   hash.add_field("hippocrypt secagg session 1").add_field(place_.run);
   hash.add_u64(place_.round).add_u64(place_.attempt);
   hash.add_field(ByteView{roster_->hash()}).add_field(ByteView{params_.fingerprint()});
+  if (place_.start) hash.add_field(ByteView{*place_.start});
   hash_ = hash.finish();
+}
+
+std::shared_ptr<const Session> Session::without_start() const {
+  return create(params_, roster_, {place_.run, place_.round, place_.attempt}).value();
 }
 
 Result<std::shared_ptr<const Session>> Session::create(Params params,

@@ -49,6 +49,9 @@ class Session {
     std::string run;
     std::uint32_t round = 1;    ///< from 1
     std::uint32_t attempt = 1;  ///< from 1, within the round
+    /// The start_hash() of the round. Hospitals that were sent different adapters have no session
+    /// in common, and so no sum. Attempts that were begun under protocol version 4 have none.
+    std::optional<Hash256> start = {};
   };
   /// Errors: mismatch (params and roster are not of the same hospitals).
   static Result<std::shared_ptr<const Session>> create(Params params,
@@ -60,6 +63,8 @@ class Session {
   const Place& place() const { return place_; }
   /// Of everything above. Every message carries it, every key and signature is bound to it.
   const Hash256& hash() const { return hash_; }
+  /// The same attempt as protocol version 4 knew it.
+  std::shared_ptr<const Session> without_start() const;
 
  private:
   Session(Params params, std::shared_ptr<const Roster> roster, Place place);

@@ -7,6 +7,7 @@
 #include <deque>
 
 #include "base/file.hpp"
+#include "base/key_file.hpp"
 #include "federation/secagg/aggregator/secagg_collector.hpp"
 #include "tests/support/seeded_random.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -62,14 +63,15 @@ class HospitalSessionTest : public ::testing::Test {
     round_ = {round, attempt};
     sent_.clear();
     collector_ = secagg::secagg_collectors({*params_, roster_, "run", values, 1}).value()();
+    collector_->set_start(start_hash(std::vector<float>(values)));
     std::vector<std::string> names;
     for (std::size_t i = 0; i < hospitals; ++i) names.push_back(name_of(i));
     for (const auto& out : collector_->begin(round, attempt, names)) deliver(out);
     for (std::size_t i = 0; i < hospitals; ++i) start(i);
   }
-  void start(std::size_t i) {
-    act(i, sessions_[i]->on_frame(
-               encode(RoundStart{round_.round, round_.attempt, std::vector<float>(values)})));
+  void start(std::size_t i, float value = 0) {
+    act(i, sessions_[i]->on_frame(encode(
+               RoundStart{round_.round, round_.attempt, std::vector<float>(values, value)})));
   }
   void deliver(const Outgoing& out) {
     const std::size_t i = static_cast<std::size_t>(out.to[1] - '0');
@@ -121,6 +123,9 @@ class HospitalSessionTest : public ::testing::Test {
       }
       EXPECT_NEAR(contributions.updates[0][v], mean, 1e-5);
     }
+  }
+  std::shared_ptr<const secagg::Session> session_from(std::optional<Hash256> start) const {
+    return secagg::Session::create(*params_, roster_, {"run", 1, 1, start}).value();
   }
   /// The last that was sent and told: takes no part in the attempt, and why.
   void expect_failed(const std::string& why) {
@@ -296,6 +301,70 @@ TEST_F(HospitalSessionTest, TheEndOfTheRunIsHandedOn) {
   EXPECT_EQ(secrets(0), 0U) << "of an attempt that will never be over";
   const auto garbage = sessions_[0]->on_frame(Bytes(30));
   EXPECT_TRUE(std::holds_alternative<TellHospital>(garbage.at(0)));
+}
+
+TEST_F(HospitalSessionTest, HospitalsThatWereSentDifferentAdaptersShareNoSum) {
+  round_ = {1, 1};
+  const auto bound_to = [&](float value) {
+    return session_from(start_hash(std::vector<float>(values, value)));
+  };
+  secagg::KeyBook book;
+  for (secagg::MemberIndex i = 0; i < hospitals; ++i) {
+    const float value = i == 0 ? 0 : 9;
+    start(i, value);
+    book.adverts[i] =
+        secagg::decode_key_advert(*bound_to(value), decode<RoundMessage>(sent_.back())->body)
+            .value();
+  }
+  const auto show = [&](const std::string& to, const secagg::Session& session) {
+    sent_.clear();
+    deliver({to, {to, 1, 1, RoundMessageKind::key_book, secagg::encode(session, book)}});
+  };
+  show("h0", *bound_to(0));
+  expect_failed("sign");
+  show("h1", *bound_to(0));
+  expect_failed("another starting adapter");
+  show("h2", *session_from(std::nullopt));
+  expect_failed("another starting adapter");
+}
+
+TEST_F(HospitalSessionTest, TheAdapterCannotBeSwappedWhileItIsTrained) {
+  trains_ = false;
+  begin(1, 1);
+  for (const std::uint32_t attempt : {1U, 2U, 3U}) {
+    sent_.clear();
+    round_.attempt = attempt;
+    start(0, 9);
+    expect_failed("two different adapters for one round");
+  }
+}
+
+TEST_F(HospitalSessionTest, AnAttemptThatWasBegunUnderVersionFourIsFinished) {
+  const auto earlier = session_from(std::nullopt);
+  secagg::KeyBook book;
+  for (secagg::MemberIndex i = 0; i < hospitals; ++i) {
+    SecretBytes root{32};
+    random_.fill(root.reveal());
+    ASSERT_TRUE(create_key_file(folder(i) / "round_1_attempt_1.secagg", "attempt secret", root));
+    const auto client =
+        secagg::SecAggClient::create(earlier, name_of(i), identities_[i], std::move(root));
+    book.adverts[i] = secagg::decode_key_advert(*earlier, client->advert()).value();
+  }
+  const JournalEntry entry{1, 1, static_cast<std::uint32_t>(secagg::JournalKind::key_book),
+                           secagg::encode(*earlier, book)};
+  round_ = {1, 1};
+  collector_ = secagg::secagg_collectors({*params_, roster_, "run", values, 1}).value()();
+  collector_->set_start(start_hash(std::vector<float>(values)));
+  ASSERT_TRUE(collector_->restore(1, 1, {"h0", "h1", "h2", "h3"}, {&entry, 1}));
+  for (std::size_t i = 0; i < hospitals; ++i) {
+    auto journal = HospitalJournal::open(folder(i), {}).value();
+    ASSERT_TRUE(journal.begin(round_));
+    ASSERT_TRUE(journal.keep({name_of(i), 1, 1, RoundMessageKind::key_book, entry.body}));
+    restart(i);
+  }
+  while (!phase()) {
+  }
+  expect_mean(1);
 }
 
 }  // namespace

@@ -36,8 +36,8 @@ RoundMessage SecAggTalk::said(RoundMessageKind kind, Bytes body) const {
 void SecAggTalk::rebuild() {
   if (client_) return;
   const auto& setup = world_->setup;
-  auto session = secagg::Session::create(setup.params, setup.roster,
-                                         {setup.run, journal_.round, journal_.attempt});
+  auto session = secagg::Session::create(
+      setup.params, setup.roster, {setup.run, journal_.round, journal_.attempt, journal_.start});
   test_support::SeededRandom random{((seed_ * 1009 + index_) * 100003 + journal_.round) * 101 +
                                     journal_.attempt};
   SecretBytes root(32);
@@ -51,9 +51,9 @@ void SecAggTalk::rebuild() {
   if (!journal_.survivors.empty()) (void)client_->on_survivors(journal_.survivors).value();
 }
 
-RoundMessage SecAggTalk::begin(std::uint32_t round, std::uint32_t attempt) {
+RoundMessage SecAggTalk::begin(std::uint32_t round, std::uint32_t attempt, const Hash256& start) {
   if (journal_.round != round || journal_.attempt != attempt) {
-    journal_ = {round, attempt, {}, {}, {}, {}};
+    journal_ = {round, attempt, start, {}, {}, {}, {}};
     client_.reset();
   }
   rebuild();

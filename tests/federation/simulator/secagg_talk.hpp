@@ -25,7 +25,7 @@ class SecAggTalk {
   SecAggTalk(std::shared_ptr<const SecAggWorld> world, std::uint64_t seed, std::uint32_t index);
 
   /// The round's start has come, perhaps again; its answer.
-  RoundMessage begin(std::uint32_t round, std::uint32_t attempt);
+  RoundMessage begin(std::uint32_t round, std::uint32_t attempt, const Hash256& start);
   /// The answer to a message of the attempt, if it has one.
   std::optional<RoundMessage> hear(const RoundMessage& message);
   /// The masked update; nothing before the share book has come.
@@ -35,6 +35,7 @@ class SecAggTalk {
  private:
   struct Journal {
     std::uint32_t round = 0, attempt = 0;
+    Hash256 start{};
     Bytes key_book, share_book, masked, survivors;
   };
   void rebuild();

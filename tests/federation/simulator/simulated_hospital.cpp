@@ -30,7 +30,7 @@ void SimulatedHospital::hear(const RoundStart& start) {
   attempt_ = start.attempt;
   if (fresh) book_ = false;
   if (secagg_) {
-    uplink_.message(secagg_->begin(round_, attempt_));
+    uplink_.message(secagg_->begin(round_, attempt_, start_hash(start.values)));
   } else if (scenario_.masked) {
     uplink_.message(message_of(RoundMessageKind::key_advert, round_, attempt_));
   }

@@ -1,0 +1,43 @@
+#pragma once
+// What a hospital knows about the frozen weights from a source that it trusts: their scales, their
+// norms and secret check vectors. It holds the blind server's setup and answers against this key.
+
+#include <string_view>
+#include <vector>
+
+#include "crypto/client/check_vectors.hpp"
+#include "model/weights.hpp"
+#include "protocol/client/server_setup.hpp"
+
+namespace hippocrypt::protocol {
+
+/// Immutable once it is shared; any number of threads may read it.
+struct CheckKey {
+  struct Product {
+    crypto::RowNormBounds bounds;
+    crypto::CheckVectors vectors;
+  };
+  struct Entry {
+    model::LinearSite site{};
+    Hash256 row_scales{};       ///< their hash
+    Product forward, backward;  ///< the head has no backward product
+  };
+  std::vector<Entry> entries;  ///< in the order of the model, the head last
+
+  /// Entries that name their matrices and hold nothing else.
+  static CheckKey empty(std::size_t blocks, bool with_head);
+  /// Draws a key for the blocks of `base`, and for `head` unless that is empty. Errors: not_finite.
+  static Result<CheckKey> draw(const model::BaseWeights& base, const Matrix& head,
+                               RandomSource& random, std::size_t threads);
+
+  /// The key must have the product.
+  const Product& product(const TileKind& kind) const;
+  /// Compares scales, norms and the hints that are at hand. Errors: tampered.
+  Status check(const ServerSetup& setup, const ProductTransport& transport) const;
+};
+
+/// The error that names a server which has sent `what`, such as "wrong hints".
+Error caught_server(const ProductTransport& transport, model::LinearSite site,
+                    std::string_view what);
+
+}  // namespace hippocrypt::protocol

@@ -1,0 +1,52 @@
+#pragma once
+// Exact checks of a secret sample of every product (crypto/client/exact_check.hpp). The question
+// about one product travels while the next one is computed, so it adds no round trip.
+
+#include <future>
+#include <memory>
+
+#include "crypto/client/exact_check.hpp"
+#include "protocol/client/check_key.hpp"
+#include "protocol/client/tile_exchange.hpp"
+
+namespace hippocrypt::protocol {
+
+/// Belongs to one thread. Key, transport and random source must outlive it. Errors: tampered, those
+/// of the transport, and what the server answers instead. After any error, the answers that were
+/// sampled are not to be used.
+class SpotChecks {
+ public:
+  SpotChecks(const CheckKey& key, crypto::WireFormat wire, ProductTransport& transport,
+             RandomSource& random)
+      : key_{key}, wire_{wire}, transport_{transport}, random_{random} {}
+
+  /// A product begins. With `constant_traffic` it asks even if its sample has hit no token.
+  void begin(bool constant_traffic);
+  /// Samples a tile of the product that the server has answered.
+  Status add(const PendingTile& tile, ByteView answer);
+  /// Settles the question before, and asks about the tiles that were added since.
+  Status ask();
+  /// Waits for the answer to the open question, if there is one, and judges it.
+  Status settle();
+
+  std::uint64_t bytes_up() const { return bytes_up_; }
+  std::uint64_t bytes_down() const { return bytes_down_; }
+
+ private:
+  struct Sample {
+    ProductIds ids;  ///< of its first tile
+    crypto::ExactCheck check;
+    std::future<Exchanged> exchanged;
+  };
+  LowBits shape_of(const Sample& sample, std::size_t rows) const;
+
+  const CheckKey& key_;
+  crypto::WireFormat wire_;
+  ProductTransport& transport_;
+  RandomSource& random_;
+  bool constant_traffic_ = true;
+  std::unique_ptr<Sample> growing_, asked_;
+  std::uint64_t bytes_up_ = 0, bytes_down_ = 0;
+};
+
+}  // namespace hippocrypt::protocol

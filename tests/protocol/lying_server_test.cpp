@@ -1,0 +1,290 @@
+// What a hospital's oracle does about a blind server that lies, or keeps its masks for too long.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <atomic>
+#include <fstream>
+#include <mutex>
+
+#include "base/file.hpp"
+#include "protocol/client/check_key_file.hpp"
+#include "protocol/client/encrypted_oracle.hpp"
+#include "protocol/client/hint_store.hpp"
+#include "protocol/core/error_frame.hpp"
+#include "protocol/core/setup_layout.hpp"
+#include "protocol/server/deployment.hpp"
+#include "tests/protocol/small_model.hpp"
+#include "tests/support/golden_bytes.hpp"
+#include "tests/support/seeded_random.hpp"
+#include "tests/support/temporary_folder.hpp"
+
+namespace hippocrypt::protocol {
+namespace {
+
+using testing::HasSubstr;
+
+constexpr model::LinearSite site{1, model::LinearGroup::attention_out};
+constexpr std::size_t site_index = 5;
+
+/// A real server whose replies pass through `lie`.
+struct LyingLine final : ProductTransport {
+  Result<SharedBytes> exchange(SharedBytes request) override {
+    const std::scoped_lock lock{mutex};
+    sizes.insert(request->size());
+    const SharedBytes truth = service->answer(*request);
+    Bytes reply{truth->begin(), truth->end()};
+    if (lie && open_frame(reply)->type == lies_in) lie(reply);
+    return SharedBytes{std::move(reply)};
+  }
+  std::string server_name(std::uint32_t) const override { return "the blind server gpu-7"; }
+  std::uint64_t connections() const override { return connected; }
+
+  std::shared_ptr<const FrameService> service;
+  MessageType lies_in = MessageType::product_reply;
+  std::function<void(Bytes&)> lie;
+  std::multiset<std::size_t> sizes;
+  std::uint64_t connected = 1;
+  std::mutex mutex;
+};
+
+template <class T>
+std::string error_of(const Result<T>& result) {
+  return result ? "no error" : to_string(result.error());
+}
+
+class LyingServerTest : public testing::Test {
+ protected:
+  LyingServerTest() {
+    line.service = small.service;
+    options.check_key = key;
+  }
+  std::shared_ptr<const ServerSetup> setup() {
+    return ServerSetup::fetch(line, small.params, small.config, keeper).value();
+  }
+  EncryptedOracle oracle() { return {setup(), line, random, options}; }
+  void keep_hints(std::uint64_t bytes) {
+    keeper = std::make_shared<HintStore>(HintStore::Options{folder.path(), bytes});
+  }
+  /// The server states another setup, with hashes that agree with it.
+  void forge(const std::function<void(SiteEntry&, const SiteLayout&, Bytes&)>& change,
+             const crypto::MaskNonce& nonce = test::sample_nonce()) {
+    const SetupSources sources{small.config, small.base, small.fingerprint, small.params, nonce};
+    ServerParts parts = build_server_parts(sources).value();
+    const FrameView frame = open_frame(*parts.setup_frame).value();
+    SetupReply table = decode<SetupReply>(frame).value();
+    Bytes body{frame.body.begin(), frame.body.end()};
+    const SiteLayout layout = lay_out_setup(table.sites, 1024).sites[site_index];
+    change(table.sites[site_index], layout, body);
+    table.sites[site_index].backward_sha256 = sha256(layout.backward_hints.of(body));
+    parts.setup_frame = SharedBytes{encode(table, body)};
+    line.service = std::make_shared<ProductService>(sources, std::move(parts));
+  }
+  static void wrong_scale(SiteEntry&, const SiteLayout& layout, Bytes& body) {
+    body[layout.row_scales.offset + 7] = 0x7e;
+  }
+  static void wrong_hint(SiteEntry&, const SiteLayout& layout, Bytes& body) {
+    body[layout.backward_hints.offset] ^= 1;
+  }
+  /// Changes the lowest bit of every value in the last row.
+  static void whisper(Bytes& reply) {
+    for (std::size_t t = 1; t <= 64; ++t) reply[reply.size() - 2 * t] ^= 1;
+  }
+  std::filesystem::path count_file() const {
+    return folder.path() / (to_hex(test::sample_nonce()) + ".tiles");
+  }
+
+  const test::SmallModel small = test::make_small_model();
+  test_support::SeededRandom seeded{1};
+  SystemRandom random;
+  const std::shared_ptr<const CheckKey> key = std::make_shared<CheckKey>(
+      CheckKey::draw(small.base, test::random_matrix(32, 48, 2), seeded, 2).value());
+  const Matrix x = test::random_matrix(48, 100, 1);
+  test_support::TemporaryFolder folder;
+  std::shared_ptr<HintKeeper> keeper;
+  LyingLine line;
+  EncryptedOracle::Options options{.capacity_tokens = 128, .tile_tokens = 64, .threads = 2};
+};
+
+TEST_F(LyingServerTest, AnHonestServerPassesWithKeptAndStreamedHintsAndAnyTiles) {
+  for (const std::uint64_t kept : {0U, 1U << 30}) {
+    keep_hints(kept);
+    EXPECT_TRUE(key->check(*setup(), line));
+    for (const std::size_t tile : {3U, 64U, 333U}) {
+      options.tile_tokens = tile;
+      auto hospital = oracle();
+      constexpr model::LinearSite wide{0, model::LinearGroup::gate_up};
+      EXPECT_EQ(error_of(hospital.backward(wide, hospital.forward(wide, x).value())), "no error");
+    }
+  }
+}
+
+TEST_F(LyingServerTest, ForgedScalesNormsAndHintsAreNamed) {
+  forge(wrong_scale);
+  EXPECT_THAT(error_of(key->check(*setup(), line)),
+              HasSubstr("gpu-7 sent wrong row scales for attention_out of block 1"));
+  forge([](SiteEntry& entry, const SiteLayout&, Bytes&) { entry.forward_bounds.max_l2 /= 4; });
+  EXPECT_THAT(error_of(key->check(*setup(), line)), HasSubstr("gpu-7 sent wrong row norms"));
+  forge(wrong_hint);
+  keep_hints(1U << 30);
+  EXPECT_THAT(error_of(key->check(*setup(), line)), HasSubstr("gpu-7 sent wrong hints"));
+  keep_hints(0);
+  EXPECT_THAT(error_of(oracle().backward(site, x)), HasSubstr("gpu-7 sent wrong hints"));
+}
+
+TEST_F(LyingServerTest, NewMasksBringNoNewScales) {
+  auto hospital = oracle();
+  forge(wrong_scale, {1});
+  EXPECT_THAT(error_of(hospital.forward(site, x)), HasSubstr("wrong row scales"));
+}
+
+TEST_F(LyingServerTest, AServerThatIsCaughtGetsNothingMore) {
+  line.lie = [](Bytes& reply) { reply.back() ^= 0x40; };
+  for (const std::uint64_t kept : {0U, 1U << 30}) {
+    keep_hints(kept);
+    auto hospital = oracle();
+    EXPECT_THAT(error_of(hospital.forward(site, x)), HasSubstr("gpu-7 sent a wrong product"));
+    line.sizes.clear();
+    EXPECT_EQ(hospital.backward(site, x).error().code, Errc::tampered);
+    EXPECT_FALSE(hospital.verdict());
+    EXPECT_TRUE(line.sizes.empty());
+  }
+  options.check_key = nullptr;
+  EXPECT_TRUE(oracle().forward(site, x)) << "without a key the lie is believed";
+}
+
+TEST_F(LyingServerTest, ALieBelowTheNoiseFailsTheStepEvenInItsLastProduct) {
+  line.lie = whisper;
+  EXPECT_THAT(error_of(oracle().forward(site, x)), HasSubstr("fails the exact check"));
+  auto hospital = oracle();
+  const Status step = hospital.run_whole([&] {
+    EXPECT_TRUE(hospital.forward(site, x));
+    return Status{};
+  });
+  EXPECT_THAT(error_of(step), HasSubstr("gpu-7 sent an answer that fails the exact check"));
+}
+
+TEST_F(LyingServerTest, TheExactCheckCannotBeDodged) {
+  line.lies_in = MessageType::low_bits_reply;
+  options.tile_tokens = 3;  // several questions, the first in the middle of the product
+  for (const Errc excuse : {Errc::stale, Errc::unavailable, Errc::unsupported}) {
+    line.lie = [excuse](Bytes& reply) {
+      const SharedBytes refusal = error_frame({excuse, "not now"});
+      reply.assign(refusal->begin(), refusal->end());
+    };
+    EXPECT_FALSE(oracle().forward(site, x));
+  }
+  line.lie = [](Bytes& reply) {
+    LowBitsReply shorter = decode<LowBitsReply>(*open_frame(reply)).value();
+    shorter.rows = 1;
+    reply = encode(shorter, Bytes(shorter.body_bytes()));
+  };
+  EXPECT_THAT(error_of(oracle().forward(site, x)), HasSubstr("fails the exact check"));
+}
+
+TEST_F(LyingServerTest, AStepSendsTheSameMessagesAfterAValueThatIsNotFinite) {
+  auto hospital = oracle();
+  const auto step = [&](const Matrix& input) {
+    line.sizes.clear();
+    return hospital.run_whole([&]() -> Status {
+      HIPPOCRYPT_TRY_VOID(hospital.forward(site, input));
+      HIPPOCRYPT_TRY_VOID(hospital.backward(site, input));
+      HIPPOCRYPT_TRY_VOID(hospital.forward(site, x));
+      return {};
+    });
+  };
+  Matrix overflowed = x;
+  overflowed(3, 5) = std::numeric_limits<float>::infinity();
+  EXPECT_THAT(error_of(step(overflowed)), HasSubstr("infinite or not a number"));
+  const auto sizes = line.sizes;
+  EXPECT_TRUE(step(x));
+  EXPECT_EQ(line.sizes, sizes);
+  EXPECT_EQ(sizes.size(), 9U);
+}
+
+TEST_F(LyingServerTest, MasksThatAreReplacedInTheMiddleOfAProductRaiseNoAlarm) {
+  const auto weights = [&]() -> Result<ServedWeights> {
+    return ServedWeights::of(small.config, small.base);
+  };
+  line.service =
+      Deployment::create(small.config, weights, {small.params, 1, {}, 3}, random).value();
+  options.tiles_in_flight = 1;
+  auto hospital = oracle();
+  for (int i = 0; i < 5; ++i) EXPECT_EQ(error_of(hospital.forward(site, x)), "no error");
+}
+
+TEST_F(LyingServerTest, TheHospitalCountsTilesAcrossRestartsAndGoesOnWithNewMasks) {
+  keep_hints(1U << 30);
+  std::ofstream{count_file()} << (1 << 20) - 4;
+  EXPECT_TRUE(oracle().forward(site, x));
+  EXPECT_TRUE(oracle().forward(site, x));
+  auto hospital = oracle();
+  EXPECT_THAT(error_of(hospital.forward(site, x)),
+              HasSubstr("gpu-7 has not replaced its masks after 1048576 tiles"));
+  EXPECT_EQ(hospital.bytes_up(), 0U);
+  forge([](SiteEntry&, const SiteLayout&, Bytes&) {}, {1});
+  EXPECT_TRUE(hospital.forward(site, x));
+  line.service = small.service;
+  EXPECT_FALSE(hospital.forward(site, x)) << "the old masks stay used up";
+}
+
+TEST_F(LyingServerTest, TilesAreOnDiskBeforeTheyAreSent) {
+  keep_hints(1U << 30);
+  auto hospital = oracle();
+  line.lie = [&](Bytes&) { EXPECT_EQ(read_text_file(count_file(), 64).value(), "256\n"); };
+  EXPECT_TRUE(hospital.forward(site, x));
+  std::ofstream{count_file()} << "many";
+  EXPECT_THAT(error_of(oracle().forward(site, x)), HasSubstr("does not hold a number of tiles"));
+}
+
+TEST_F(LyingServerTest, PadsAreDroppedAtAReconnect) {
+  options.pad_bytes = 1U << 24;
+  options.tile_tokens = 300;
+  auto hospital = oracle();
+  for (int i = 0; i < 3; ++i) {
+    EXPECT_TRUE(hospital.forward(site, x) && hospital.backward(site, x));
+    hospital.pads()->wait_until_full();
+  }
+  EXPECT_GT(hospital.pads()->counts().used, 0U);
+  ++line.connected;
+  EXPECT_TRUE(hospital.forward(site, x));
+  EXPECT_EQ(hospital.pads()->counts().used, 0U);
+}
+
+TEST_F(LyingServerTest, AKeyComesBackFromItsFileAndDamageIsNotBlamedOnTheServer) {
+  namespace fs = std::filesystem;
+  const fs::path path = folder.path() / check_key_name;
+  const auto load = [&] { return load_check_key(path, small.config, small.fingerprint); };
+  ASSERT_TRUE(save_check_key(path, *key, {}));
+  EXPECT_THAT(error_of(load()), HasSubstr("belongs to another model"));
+  ASSERT_TRUE(save_check_key(path, *key, small.fingerprint));
+  EXPECT_EQ(fs::status(path).permissions(), fs::perms::owner_read | fs::perms::owner_write);
+  options.check_key = std::make_shared<CheckKey>(load().value());
+  EXPECT_TRUE(options.check_key->check(*setup(), line));
+  EXPECT_TRUE(oracle().backward(site, x));
+  Bytes bytes = read_file(path, 1 << 24).value();
+  bytes[500] ^= 1;
+  ASSERT_TRUE(write_file_atomically(path, bytes));
+  EXPECT_THAT(error_of(load()), HasSubstr("is damaged"));
+  bytes[4] = 2;
+  ASSERT_TRUE(write_file_atomically(path, bytes));
+  EXPECT_THAT(error_of(load()), HasSubstr("has version 2, but this program reads version 1"));
+  fs::resize_file(path, 10);
+  EXPECT_THAT(error_of(load()), HasSubstr("is damaged"));
+}
+
+TEST_F(LyingServerTest, TheKeysFileHasItsGoldenBytes) {
+  Matrix weights{2, 1};
+  weights(0, 0) = 1;
+  weights(1, 0) = -0.5F;
+  const model::BaseWeights base{{{weights, weights, weights, weights}}, {}};
+  test_support::SeededRandom fixed{2};
+  const auto path = folder.path() / check_key_name;
+  ASSERT_TRUE(save_check_key(path, CheckKey::draw(base, weights, fixed, 1).value(), {7}));
+  test_support::expect_golden(
+      "protocol/golden/check_key.v" + std::to_string(check_key_version) + ".txt",
+      {{check_key_name, read_file(path, 1 << 20).value()}});
+}
+
+}  // namespace
+}  // namespace hippocrypt::protocol
