@@ -55,15 +55,18 @@ services:
   st-anna:
     <<: *hospital
     profiles: [federation]
-    volumes: ["st-anna:/etc/hippocrypt:ro", "st-anna-state:/var/lib/hippocrypt"]
+    entrypoint: [guard_state, st-anna, hippocrypt]
+    volumes: ["st-anna:/etc/hippocrypt:ro", "st-anna-state:/var/lib/hippocrypt", "started:/var/lib/hippocrypt-started"]
   riverside:
     <<: *hospital
     profiles: [federation]
-    volumes: ["riverside:/etc/hippocrypt:ro", "riverside-state:/var/lib/hippocrypt"]
+    entrypoint: [guard_state, riverside, hippocrypt]
+    volumes: ["riverside:/etc/hippocrypt:ro", "riverside-state:/var/lib/hippocrypt", "started:/var/lib/hippocrypt-started"]
   northgate:
     <<: *hospital
     profiles: [federation]
-    volumes: ["northgate:/etc/hippocrypt:ro", "northgate-state:/var/lib/hippocrypt"]
+    entrypoint: [guard_state, northgate, hippocrypt]
+    volumes: ["northgate:/etc/hippocrypt:ro", "northgate-state:/var/lib/hippocrypt", "started:/var/lib/hippocrypt-started"]
 
   make-split:
     <<: *make
@@ -85,9 +88,11 @@ services:
   client:
     <<: *hospital
     profiles: [split]
-    volumes: ["client:/etc/hippocrypt:ro", "client-state:/var/lib/hippocrypt"]
+    entrypoint: [guard_state, client, hippocrypt]
+    volumes: ["client:/etc/hippocrypt:ro", "client-state:/var/lib/hippocrypt", "started:/var/lib/hippocrypt-started"]
 
 volumes:
+  started:
   authority:
   server:
   server-state:

@@ -5,6 +5,8 @@ import os
 import re
 import shlex
 import shutil
+import socket
+import subprocess
 import sys
 import unittest
 from pathlib import Path
@@ -35,6 +37,7 @@ class Image:
     def __init__(self, root: Path, packages: Path, target: str) -> None:
         self.root = root
         self.user, self.folder, self.entry = "root", "/", list[str]()
+        self.arguments, self.health = list[str](), list[str]()
         (root / "packages").mkdir()
         for line in stage(target):
             word, rest = line.split(maxsplit=1)
@@ -52,17 +55,27 @@ class Image:
                 self.user = rest
             elif word == "ENTRYPOINT":
                 self.entry = re.findall(r'"([^"]+)"', rest)
+            elif word == "CMD":
+                self.arguments = re.findall(r'"([^"]+)"', rest)
+            elif word == "HEALTHCHECK":
+                self.health = re.findall(r'"([^"]+)"', rest)
+
+    def inside(self, *command: str) -> list[str]:
+        return ["unshare", "--mount", "--pid", "--fork", "--kill-child", "sh", "-c", ENTER, str(self.root), "env", "-i",
+                "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8",
+                "DEBIAN_FRONTEND=noninteractive", *command]
 
     def run(self, *command: str) -> str:
         """As root."""
-        return output_of("unshare", "--mount", "--pid", "--fork", "sh", "-c", ENTER, self.root, "env", "-i",
-                         "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8",
-                         "DEBIAN_FRONTEND=noninteractive", *command)
+        return output_of(*self.inside(*command))
+
+    def container(self, *arguments: str) -> list[str]:
+        """The command that starts the image as a container."""
+        command = shlex.join([*self.entry, *(arguments or self.arguments)])
+        return self.inside("su", self.user, "--shell", "/bin/sh", "--command", f"cd {self.folder} && {command}")
 
     def start(self, *arguments: str) -> str:
-        """As a container starts."""
-        command = shlex.join([*self.entry, *arguments])
-        return self.run("su", self.user, "--shell", "/bin/sh", "--command", f"cd {self.folder} && {command}")
+        return output_of(*self.container(*arguments))
 
 
 class Packages(Scratch):
@@ -71,6 +84,15 @@ class Packages(Scratch):
         need("dpkg-shlibdeps", "help2man")
         super().setUpClass()
         output_of(SOURCE / "scripts/package", "deb", cls.folder / "packages", BUILD)
+
+    def image(self, name: str, target: str) -> Image:
+        need("debootstrap")
+        fresh = self.folder / "fresh"
+        if not fresh.exists():
+            output_of("debootstrap", "--variant=minbase", "bookworm", fresh)
+            (fresh / "etc/hosts").write_text("127.0.0.1 localhost\n", encoding="utf-8")
+        output_of("cp", "--archive", fresh, self.folder / name)
+        return Image(self.folder / name, self.folder / "packages", target)
 
     def test_debian_accepts_them(self) -> None:
         need("lintian")
@@ -81,10 +103,8 @@ class Packages(Scratch):
 
     @unittest.skipUnless(os.geteuid() == 0, "only root can make a root file system")
     def test_the_main_job_runs_and_nothing_of_value_is_lost(self) -> None:
-        need("debootstrap")
         folder = self.folder
-        output_of("debootstrap", "--variant=minbase", "bookworm", folder / "root")
-        image = Image(folder / "root", folder / "packages", "hippocrypt")
+        image = self.image("root", "hippocrypt")
 
         self.assertIn("3 of 3 hospitals succeeded",
                       image.start("simulate", "three_hospitals", "--oracle", "plain-int8", "--set", "run.rounds=1"))
@@ -101,6 +121,40 @@ class Packages(Scratch):
         self.assertTrue(settings.is_file())
         ledgers = folder.glob("root/var/lib/hippocrypt/runs/three_hospitals/hospitals/*/ledger.sqlite")
         self.assertEqual(len(list(ledgers)), 3)
+
+    def split_deployment(self) -> tuple[Image, Image, Image]:
+        """Hospital, server and aggregator with the files that compose.yaml gives them, for one step."""
+        images = {party: self.image(party, target) for party, target in
+                  (("st-anna", "hippocrypt"), ("server", "server"), ("aggregator", "aggregator"))}
+        hospital = images["st-anna"]
+        with socket.create_server(("127.0.0.1", 0)) as one, socket.create_server(("127.0.0.1", 0)) as two:
+            hospital.run("/usr/share/hippocrypt/scripts/make_federation", "/federation", "--owner", "hippocrypt",
+                         "--state", "/var/lib/hippocrypt", "--example", "train_one_hospital",
+                         "--server", f"localhost:{one.getsockname()[1]}",
+                         "--aggregator", f"localhost:{two.getsockname()[1]}")
+        hospital.run("sh", "-c", r"sed -Ei 's/^(rounds|.*steps.*) = .*/\1 = 1/' /federation/*/federation.toml")
+        for party, image in images.items():
+            output_of("cp", "--archive", "-T", hospital.root / "federation" / party, image.root / "etc/hippocrypt")
+        hospital.entry = ["guard_state", "client", *hospital.entry]
+        hospital.arguments = ["join", "/etc/hippocrypt/site.toml"]
+        del images["aggregator"].entry[1:]  # they share a network here, and the server has the port for metrics
+        return hospital, images["server"], images["aggregator"]
+
+    @unittest.skipUnless(os.geteuid() == 0, "only root can make a root file system")
+    def test_the_three_images_train_together_and_a_lost_ledger_is_refused(self) -> None:
+        hospital, server, aggregator = self.split_deployment()
+        for image in (server, aggregator):
+            process = self.enterContext(subprocess.Popen(image.container()))
+            self.addCleanup(process.kill)
+        hospital.start()
+        self.assertTrue(list(hospital.root.glob("var/lib/hippocrypt/*/adapter/adapter_model.safetensors")))
+        server.run(*server.health)
+        self.assertEqual(server.run("find", "/", "-xdev", "-name", "*.key").split(), ["/etc/hippocrypt/server.key"])
+
+        hospital.run("find", "/var/lib/hippocrypt", "-mindepth", "1", "-delete")
+        refused = subprocess.run(hospital.container(), capture_output=True, text=True, timeout=60, check=False)
+        self.assertEqual(refused.returncode, 2)
+        self.assertIn("the volume with its privacy ledger is gone", refused.stderr)
 
 
 if __name__ == "__main__":
