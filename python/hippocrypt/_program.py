@@ -22,7 +22,7 @@ class HippocryptError(Exception):
 
     def __init__(self, message: str, exit_code: int) -> None:
         super().__init__(message)
-        #: 1 failed, 2 wrong configuration, 3 privacy budget spent, 4 damaged ledger or file
+        #: 1 failed, 2 wrong configuration, 3 privacy budget spent, 4 damaged ledger or file, or a wrong product
         self.exit_code = exit_code
 
 

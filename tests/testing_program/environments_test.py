@@ -119,6 +119,10 @@ class NetworkTest(ProgramTest):
             self.start(party, f'aggregator.host="{host}"', 'aggregator.server_name="localhost"')
             self.expect(party, "connected to the aggregator")
 
+    def test_the_revocation_list_names_its_authoritys_key_for_other_software(self) -> None:
+        shown = self.run_to_end("openssl", "crl", "-in", "authority/revoked.crl", "-noout", "-text")
+        self.assertIn("Authority Key Identifier", shown.stdout)
+
     def test_sigterm_ends_a_hospital_that_waits_for_its_server(self) -> None:
         self.start("aggregator")
         hospital = self.start("st-anna")
