@@ -76,8 +76,9 @@ class NetworkTest(ProgramTest):
         with socket.socket() as one, socket.socket() as two:
             one.bind(("127.0.0.1", 0))
             two.bind(("127.0.0.1", 0))
-            self.run_to_end(ROOT / "scripts/make_federation", ".", "--aggregator", f"localhost:{one.getsockname()[1]}",
-                            "--server", f"localhost:{two.getsockname()[1]}")
+            self.make = [f"{ROOT}/scripts/make_federation", ".", "--aggregator", f"localhost:{one.getsockname()[1]}",
+                         "--server", f"localhost:{two.getsockname()[1]}"]
+        self.run_to_end(*self.make)
 
     def start(self, party: str, *settings: str) -> subprocess.Popen[bytes]:
         program = ["hippocrypt-aggregator"] if party == "aggregator" else ["hippocrypt", "join"]
@@ -94,6 +95,14 @@ class NetworkTest(ProgramTest):
         while text not in log.read_text() and time.monotonic() < end:
             time.sleep(0.05)
         self.assertIn(text, log.read_text())
+
+    def test_a_federation_that_was_left_half_made_is_completed(self) -> None:
+        (self.folder / "authority/complete").unlink()
+        (self.folder / "aggregator/certificates/northgate.crt").unlink()
+        self.run_to_end(*self.make)
+        self.start("aggregator")
+        self.start("northgate")
+        self.expect("northgate", "connected to the aggregator")
 
     def test_a_proxys_page_is_named_and_a_login_gets_through(self) -> None:
         proxy = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Proxy))
