@@ -8,14 +8,29 @@ if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
 endif()
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
-# For folders where nothing computes for long: half the time to compile. GCC 12 is then wrong about std::string.
-# The linker may take their inline functions for everybody, and without -ffinite-loops those count through every
-# matrix that they free.
-set(HIPPOCRYPT_COLD_FLAGS "-O1 -ffinite-loops -Wno-stringop-overflow -Wno-stringop-overread")
 
 # A clean build takes a third of the time; OFF compiles less after an edit.
 option(CMAKE_UNITY_BUILD "Compile the sources of a library together" ON)
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 24 CACHE STRING "How many sources are compiled together at most")
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 90)
+# Such a unit takes up to 2.5 GB, so memory may allow fewer compilers than there are cores.
+include(ProcessorCount)
+ProcessorCount(compilers)
+cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
+if(EXISTS /sys/fs/cgroup/memory.max)  # a container's limit
+  file(STRINGS /sys/fs/cgroup/memory.max limit REGEX "^[0-9]+$")
+  if(limit)
+    math(EXPR memory_mib "${limit} >> 20")
+  endif()
+endif()
+math(EXPR fitting "${memory_mib} / 2560")
+if(fitting LESS compilers)
+  set(compilers ${fitting})
+endif()
+if(compilers EQUAL 0)
+  set(compilers 1)
+endif()
+set_property(GLOBAL PROPERTY JOB_POOLS compilers=${compilers})
+set(CMAKE_JOB_POOL_COMPILE compilers)
 
 option(HIPPOCRYPT_WERROR "Treat warnings as errors" OFF)
 option(HIPPOCRYPT_BENCHMARKS "Build the benchmarks" OFF)
@@ -30,6 +45,7 @@ endif()
 list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/cmake)
 include(Options)
 include(Library)
+include(Embed)
 
 find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
@@ -53,7 +69,7 @@ find_package(OpenSSL 3.0 REQUIRED)
 find_package(cereal REQUIRED)
 find_package(nlohmann_json REQUIRED)
 find_package(fmt REQUIRED)
-target_link_libraries(hippocrypt_options INTERFACE fmt::fmt)  # its definitions decide who can use the precompiled header
+target_link_libraries(hippocrypt_options INTERFACE fmt::fmt nlohmann_json::nlohmann_json)  # the precompiled header has them
 find_package(CAF 0.17.6 EXACT REQUIRED COMPONENTS core)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
@@ -63,7 +79,10 @@ pkg_check_modules(UTF8PROC REQUIRED IMPORTED_TARGET libutf8proc)
 pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
 pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
 
-foreach(folder IN LISTS HIPPOCRYPT_FOLDERS)
+# Ninja starts in this order, and the highest folders take longest.
+set(highest_first ${HIPPOCRYPT_FOLDERS})
+list(REVERSE highest_first)
+foreach(folder IN LISTS highest_first)
   add_subdirectory(${folder})
 endforeach()
 

@@ -11,27 +11,27 @@
 namespace hippocrypt::actors {
 namespace {
 
-using Self = HospitalClientActor::stateful_pointer<HospitalState>;
+using ClientSelf = HospitalClientActor::stateful_pointer<HospitalState>;
 
 constexpr std::size_t max_frame_bytes = protocol::max_body_bytes + protocol::mebibyte;
 
-const std::string& name_of(Self self) {
+const std::string& name_of(ClientSelf self) {
   const auto& options = self->state.spec.options;
   return options.config->hospitals[options.index].name;
 }
 
-void note(Self self, std::uint32_t round, std::string text) {
+void note(ClientSelf self, std::uint32_t round, std::string text) {
   tell_note(self->state.spec.observer, name_of(self), std::move(text), round);
 }
 
-void send_up(Self self, const Frame& frame) {
+void send_up(ClientSelf self, const Frame& frame) {
   for (const auto& piece : self->state.splitter.split(frame)) {
     self->send(self->state.spec.aggregator, deliver_atom::value, piece);
   }
 }
 
 /// The observer hears why the hospital ends early.
-void report_failure(Self self, const std::string& why) {
+void report_failure(ClientSelf self, const std::string& why) {
   federation::Report report;
   report.hospital = name_of(self);
   report.loss_before = report.loss_after = std::numeric_limits<double>::quiet_NaN();
@@ -40,7 +40,7 @@ void report_failure(Self self, const std::string& why) {
 }
 
 /// The hospital cannot take part; the aggregator hears only that.
-void give_up(Self self, const Error& error) {
+void give_up(ClientSelf self, const Error& error) {
   note(self, 0, to_string(error));
   report_failure(self, to_string(error));
   tell(self->state.spec.observer, Error{error.code, name_of(self) + ": " + error.detail});
@@ -53,7 +53,7 @@ void give_up(Self self, const Error& error) {
 
 class ActionVisitor {
  public:
-  explicit ActionVisitor(Self self) : self_{self} {}
+  explicit ActionVisitor(ClientSelf self) : self_{self} {}
 
   void operator()(federation::SendFrame& action) const {
     send_up(self_, Frame{SharedBytes{std::move(action.frame)}});
@@ -91,14 +91,14 @@ class ActionVisitor {
     const auto& hook = self_->state.spec.options.on_point;
     if (hook) hook(point, self_->state.session->heartbeat().round);
   }
-  Self self_;
+  ClientSelf self_;
 };
 
-void act(Self self, federation::SessionActions actions) {
+void act(ClientSelf self, federation::SessionActions actions) {
   for (auto& action : actions) std::visit(ActionVisitor{self}, action);
 }
 
-void on_ready(Self self, HospitalReady& ready) {
+void on_ready(ClientSelf self, HospitalReady& ready) {
   auto& state = self->state;
   if (!ready.join) return give_up(self, ready.join.error());
   federation::HospitalSession::Parts parts;
@@ -114,7 +114,7 @@ void on_ready(Self self, HospitalReady& ready) {
   self->send(self, tick_atom::value);
 }
 
-void on_whole(Self self, ByteView frame) {
+void on_whole(ClientSelf self, ByteView frame) {
   const auto& spec = self->state.spec;
   if (spec.observer_hears_aggregator) {
     auto news = federation::decode_one_of<federation::RoundSummary, federation::FinalAdapter,
@@ -124,7 +124,7 @@ void on_whole(Self self, ByteView frame) {
   act(self, self->state.session->on_frame(frame));
 }
 
-void on_frame(Self self, const Frame& frame) {
+void on_frame(ClientSelf self, const Frame& frame) {
   auto& state = self->state;
   if (!state.session) return;
   const auto chunk = federation::decode<federation::Chunk>(*frame.bytes);
@@ -134,7 +134,7 @@ void on_frame(Self self, const Frame& frame) {
   if (*whole) on_whole(self, **whole);
 }
 
-void on_tick(Self self) {
+void on_tick(ClientSelf self) {
   auto& state = self->state;
   state.session->on_step(state.signals->step);
   send_up(self, frame_of(state.session->heartbeat()));
@@ -142,7 +142,7 @@ void on_tick(Self self) {
   self->delayed_send(self, std::chrono::nanoseconds{std::llround(pause * 1e9)}, tick_atom::value);
 }
 
-void start_worker(Self self) {
+void start_worker(ClientSelf self) {
   auto& state = self->state;
   auto work = std::make_shared<HospitalWorkerSpec>();
   work->options = state.spec.options;
@@ -169,7 +169,8 @@ HospitalState::~HospitalState() {
   if (worker) caf::anon_send_exit(worker, caf::exit_reason::user_shutdown);
 }
 
-HospitalClientActor::behavior_type hospital_client(Self self, std::shared_ptr<HospitalSpec> spec) {
+HospitalClientActor::behavior_type hospital_client(ClientSelf self,
+                                                   std::shared_ptr<HospitalSpec> spec) {
   auto& state = self->state;
   state.spec = std::move(*spec);
   const auto& rules = state.spec.options.config->rounds;

@@ -5,14 +5,15 @@
 
 #include "actors/observer.hpp"
 #include "base/file.hpp"
+#include "base/phase_timer.hpp"
 #include "federation/client/own_check_key.hpp"
 
 namespace hippocrypt::actors {
 namespace {
 
-using Self = HospitalWorkerActor::stateful_pointer<HospitalWorkerState>;
+using WorkerSelf = HospitalWorkerActor::stateful_pointer<HospitalWorkerState>;
 
-const std::string& name_of(Self self) {
+const std::string& name_of(WorkerSelf self) {
   const auto& options = self->state.spec.options;
   return options.config->hospitals[options.index].name;
 }
@@ -27,24 +28,24 @@ std::string describe(const federation::Hospital& hospital) {
   return text;
 }
 
-void note(Self self, std::string text) {
+void note(WorkerSelf self, std::string text) {
   tell_note(self->state.spec.observer, name_of(self), std::move(text));
 }
 
 /// Says why the blind server is no longer believed. A container engine would otherwise start the
 /// hospital again and again, and every start would cost a lot and give the server another try.
-std::filesystem::path caught_file(Self self) {
+std::filesystem::path caught_file(WorkerSelf self) {
   return self->state.spec.options.folder / "server_caught.txt";
 }
 
-Status check_server_not_caught(Self self) {
+Status check_server_not_caught(WorkerSelf self) {
   const auto cause = read_text_file(caught_file(self), 4096);
   if (!cause) return cause.error().code == Errc::not_found ? Status{} : cause.error();
   return Error{Errc::tampered, cause->substr(0, cause->find('\n')) + ", and then delete " +
                                    caught_file(self).string()};
 }
 
-Status set_up(Self self, HospitalReady& ready) {
+Status set_up(WorkerSelf self, HospitalReady& ready) {
   auto& state = self->state;
   const auto& options = state.spec.options;
   HIPPOCRYPT_TRY(state.lock, FileLock::take(options.folder / "lock"));
@@ -85,7 +86,7 @@ const char* status_text(federation::UpdateStatus status) {
 }
 
 /// Where the configuration asks for it; otherwise, or where it cannot be had, unknown.
-double heldout_loss(Self self, const federation::RoundStart& start) {
+double heldout_loss(WorkerSelf self, const federation::RoundStart& start) {
   auto& state = self->state;
   constexpr double unknown = federation::metrics::unknown;
   if (!state.spec.options.config->simulation.evaluates_before(start.round)) return unknown;
@@ -97,7 +98,7 @@ double heldout_loss(Self self, const federation::RoundStart& start) {
 }
 
 /// What the observer of a simulation hears of a round.
-void tell_round(Self self, const federation::Update& update, double heldout_loss,
+void tell_round(WorkerSelf self, const federation::Update& update, double heldout_loss,
                 std::chrono::steady_clock::time_point began,
                 const federation::Hospital::Costs& before) {
   const auto& options = self->state.spec.options;
@@ -108,7 +109,7 @@ void tell_round(Self self, const federation::Update& update, double heldout_loss
   part.status = status_text(update.status);
   part.detail = update.reason;
   part.heldout_loss = heldout_loss;
-  part.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+  part.seconds = seconds_since(began);
   part.epsilon = after.epsilon;
   part.delta = after.delta;
   part.budget = options.config->budget_of(options.config->hospitals[options.index]);
@@ -119,7 +120,7 @@ void tell_round(Self self, const federation::Update& update, double heldout_loss
 }
 
 /// A hospital that has caught its blind server leaves the run before it pays for another lot.
-bool withdraws(Self self) {
+bool withdraws(WorkerSelf self) {
   const Status verdict = self->state.hospital ? self->state.hospital->server_verdict() : Status{};
   if (verdict) return false;
   const Status kept =
@@ -130,7 +131,7 @@ bool withdraws(Self self) {
   return true;
 }
 
-void train(Self self, const federation::RoundStart& start) {
+void train(WorkerSelf self, const federation::RoundStart& start) {
   auto& spec = self->state.spec;
   const auto on_step = [&](const federation::StepReport& report) {
     spec.signals->step = static_cast<std::uint32_t>(report.step);
@@ -153,7 +154,7 @@ void train(Self self, const federation::RoundStart& start) {
   if (!withdraws(self)) self->send(spec.client, trained_atom::value, std::move(update));
 }
 
-void finish(Self self, const FinalAdapterPointer& final) {
+void finish(WorkerSelf self, const FinalAdapterPointer& final) {
   auto& hospital = *self->state.hospital;
   tell(self->state.spec.observer, final ? hospital.finish(*final) : hospital.leave());
   if (!withdraws(self)) self->send(self->state.spec.client, finish_atom::value);
@@ -161,7 +162,7 @@ void finish(Self self, const FinalAdapterPointer& final) {
 
 }  // namespace
 
-HospitalWorkerActor::behavior_type hospital_worker(Self self,
+HospitalWorkerActor::behavior_type hospital_worker(WorkerSelf self,
                                                    std::shared_ptr<HospitalWorkerSpec> spec) {
   self->state.spec = std::move(*spec);
   return {

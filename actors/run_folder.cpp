@@ -1,9 +1,9 @@
 #include "actors/run_folder.hpp"
 
+#include <re2/re2.h>
 #include <array>
 #include <chrono>
 #include <ctime>
-#include <regex>
 
 #include "base/plain_name.hpp"
 
@@ -64,8 +64,8 @@ bool is_run_of(const std::string& run, const std::string& name) {
   const std::string stem = stem_of(name);
   if (!run.starts_with(stem)) return false;
   // Two runs that began in the same second have a number too.
-  static const std::regex stamp{"-[0-9]{8}T[0-9]{6}(-[0-9]+)?"};
-  return std::regex_match(run.substr(stem.size()), stamp);
+  static const RE2 stamp{"-[0-9]{8}T[0-9]{6}(-[0-9]+)?"};
+  return RE2::FullMatch(run.substr(stem.size()), stamp);
 }
 
 std::optional<std::filesystem::path> newest_run_of(const std::filesystem::path& runs,

@@ -6,6 +6,7 @@
 #include <limits>
 #include <utility>
 
+#include "base/phase_timer.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/common/round_messages.hpp"
 
@@ -13,7 +14,7 @@ namespace hippocrypt::actors {
 namespace {
 
 using federation::FailureKind;
-using Self = LinkActor::stateful_pointer<LinkState>;
+using LinkSelf = LinkActor::stateful_pointer<LinkState>;
 
 /// How often a hospital without connection looks whether it is back.
 constexpr std::chrono::milliseconds look_again{20};
@@ -30,15 +31,11 @@ HospitalActor::behavior_type far_end(HospitalActor::pointer self, const LinkActo
   };
 }
 
-double seconds_now() {
-  return std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count();
-}
-
 /// How long a message waits: for those before it on the line, its bytes and the way.
 std::chrono::nanoseconds delay(const federation::SiteConfig& site, std::size_t bytes,
                                double& busy_until) {
   const double way = site.link_ms / 1000;
-  const double now = seconds_now();
+  const double now = steady_seconds();
   busy_until = std::max(now, busy_until) + site.transfer_seconds(bytes) - way;
   return std::chrono::nanoseconds{static_cast<std::int64_t>((busy_until + way - now) * 1e9)};
 }
@@ -66,12 +63,12 @@ bool is_offline(LinkState& state) {
   if (!state.spec.is_awaited) return true;
   if (state.away != round) {
     state.away = round;
-    state.away_until = seconds_now() + awaited_absence_s;
+    state.away_until = steady_seconds() + awaited_absence_s;
   }
-  return seconds_now() < state.away_until;
+  return steady_seconds() < state.away_until;
 }
 
-void connect(Self self) {
+void connect(LinkSelf self) {
   auto& state = self->state;
   if (state.far_end) caf::anon_send_exit(state.far_end, caf::exit_reason::user_shutdown);
   state.far_end = self->spawn(far_end, LinkActor{self});
@@ -80,7 +77,7 @@ void connect(Self self) {
 }
 
 /// The aggregator sees that the connection is gone, or the hospital.
-void disconnect(Self self, caf::exit_reason reason) {
+void disconnect(LinkSelf self, caf::exit_reason reason) {
   auto& state = self->state;
   if (!state.far_end) return;
   caf::anon_send_exit(state.far_end, reason);
@@ -104,14 +101,14 @@ Frame damaged(const LinkState& state, const Frame& frame) {
   return frame;
 }
 
-void on_join(Self self, const Frame& frame) {
+void on_join(LinkSelf self, const Frame& frame) {
   auto& state = self->state;
   state.join = frame;
   if (!is_offline(state)) return connect(self);
   self->delayed_send(self, look_again, tick_atom::value);
 }
 
-void go_up(Self self, const Frame& frame) {
+void go_up(LinkSelf self, const Frame& frame) {
   auto& state = self->state;
   // Before it has joined it may say that it cannot.
   if (state.join && !state.far_end) return;
@@ -119,7 +116,7 @@ void go_up(Self self, const Frame& frame) {
           state.spec.site.failures.empty() ? frame : damaged(state, frame), deliver_atom::value);
 }
 
-void go_down(Self self, const Frame& frame) {
+void go_down(LinkSelf self, const Frame& frame) {
   auto& state = self->state;
   if (!state.far_end) return;
   if (const auto start = federation::decode<federation::RoundStart>(*frame.bytes))
@@ -140,7 +137,7 @@ void go_down(Self self, const Frame& frame) {
 }
 
 /// Is the hospital back?
-void on_tick(Self self) {
+void on_tick(LinkSelf self) {
   auto& state = self->state;
   if (state.far_end || !state.join) return;
   if (is_offline(state)) {
@@ -150,14 +147,14 @@ void on_tick(Self self) {
   }
 }
 
-void start_hospital(Self self) {
+void start_hospital(LinkSelf self) {
   auto& state = self->state;
   state.join.reset();
   state.hospital = state.spec.spawn(caf::actor_cast<AggregatorActor>(self));
   self->monitor(state.hospital);
 }
 
-void on_down(Self self, const caf::down_msg& down) {
+void on_down(LinkSelf self, const caf::down_msg& down) {
   auto& state = self->state;
   if (state.hospital.address() != down.source) return;
   const auto& script = state.spec.site.failures;
@@ -175,7 +172,7 @@ LinkState::~LinkState() {
   if (far_end) caf::anon_send_exit(far_end, caf::exit_reason::user_shutdown);
 }
 
-LinkActor::behavior_type simulated_link(Self self, std::shared_ptr<LinkSpec> spec) {
+LinkActor::behavior_type simulated_link(LinkSelf self, std::shared_ptr<LinkSpec> spec) {
   self->state.spec = std::move(*spec);
   self->set_down_handler([self](const caf::down_msg& down) { on_down(self, down); });
   start_hospital(self);

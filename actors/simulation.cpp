@@ -11,6 +11,7 @@
 #include "actors/actor_threads.hpp"
 #include "actors/run_observer.hpp"
 #include "actors/simulated_federation.hpp"
+#include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/common/run_settings.hpp"
 #include "federation/report/run_start.hpp"
@@ -131,7 +132,7 @@ Result<SimulationResult> simulate(const SimulationOptions& options) {
   RunObserver observer{result.run_folder, record, {own.on_progress, own.on_event}};
   observer.begin(federation::metrics::run_start(own.config, record.rounds + 1));
   const auto completed = hold_run(own, start, run, observer);
-  record.seconds += std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+  record.seconds += seconds_since(began);
   Status outcome;
   if (!completed) {
     record.status = federation::RunStatus::failed;

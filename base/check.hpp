@@ -8,7 +8,9 @@ namespace hippocrypt {
 
 /// Prints where and what to standard error and aborts.
 [[noreturn]] void check_failed(const char* file, int line, const char* condition,
-                               const std::string& message = {});
+                               const char* message = "") noexcept;
+[[noreturn]] void check_failed(const char* file, int line, const char* condition,
+                               const std::string& message) noexcept;
 
 }  // namespace hippocrypt
 

@@ -132,4 +132,9 @@ Status AtomicFile::commit() {
   return {};
 }
 
+bool is_there(const std::filesystem::path& path) {
+  std::error_code ignored;
+  return std::filesystem::exists(path, ignored);
+}
+
 }  // namespace hippocrypt

@@ -44,4 +44,7 @@ class AtomicFile {
   int fd_;  ///< -1 once committed or moved from
 };
 
+/// Whether anything has this name; false also where the system does not say.
+bool is_there(const std::filesystem::path& path);
+
 }  // namespace hippocrypt

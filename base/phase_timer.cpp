@@ -18,6 +18,10 @@ std::map<std::string, double, std::less<>> PhaseTimer::seconds() const {
   return seconds_;
 }
 
+double seconds_since(std::chrono::steady_clock::time_point start) {
+  return std::chrono::duration<double>{std::chrono::steady_clock::now() - start}.count();
+}
+
 double steady_seconds() {
   return std::chrono::duration<double>{std::chrono::steady_clock::now().time_since_epoch()}.count();
 }

@@ -2,6 +2,7 @@
 // Where time goes: seconds by the name of a phase. The clock is passed in, so that nobody who is
 // measured knows one.
 
+#include <chrono>
 #include <functional>
 #include <map>
 #include <mutex>
@@ -12,6 +13,7 @@ namespace hippocrypt {
 
 /// The steady clock, in seconds.
 double steady_seconds();
+double seconds_since(std::chrono::steady_clock::time_point start);
 
 /// Thread-safe. Phases on several threads at once add up.
 class PhaseTimer {

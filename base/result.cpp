@@ -42,4 +42,16 @@ std::string to_string(const Error& error) {
   return std::string{to_string(error.code)} + ": " + error.detail;
 }
 
+namespace detail {
+
+HeldError::HeldError(const Error& from) : error{from} {}
+HeldError::HeldError(Error&& from) noexcept : error{std::move(from)} {}
+HeldError::~HeldError() = default;
+
+void HeldError::fail_as_value() const noexcept {
+  check_failed(__FILE__, __LINE__, "has_value()", to_string(error));
+}
+
+}  // namespace detail
+
 }  // namespace hippocrypt

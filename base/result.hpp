@@ -3,10 +3,9 @@
 // Error. Our own mistakes are not errors: they end the process through HIPPOCRYPT_CHECK
 // (check.hpp).
 
+#include <new>
 #include <string>
-#include <type_traits>
 #include <utility>
-#include <variant>
 
 #include "base/check.hpp"
 
@@ -43,36 +42,63 @@ struct Error {
 /// "code: detail"
 std::string to_string(const Error& error);
 
+namespace detail {
+/// An Error whose copies and destruction are calls, so that no `return` carries a string's code.
+struct HeldError {
+  explicit HeldError(const Error& from);
+  explicit HeldError(Error&& from) noexcept;
+  ~HeldError();
+  [[noreturn]] void fail_as_value() const noexcept;
+
+  Error error;
+};
+}  // namespace detail
+
 /// A value or an Error. Check has_value() (or use HIPPOCRYPT_TRY) before value().
+/// It is a plain union because a std::variant for each of its hundreds of types is slow to compile.
 template <class T>
 class [[nodiscard]] Result {
  public:
-  Result(T value)
-      : state_{std::in_place_index<0>, std::move(value)} {}  // NOLINT(google-explicit-constructor)
-  Result(Error error)
-      : state_{std::in_place_index<1>, std::move(error)} {}  // NOLINT(google-explicit-constructor)
+  // NOLINTBEGIN(google-explicit-constructor)
+  Result(const T& value) : stored(value), has_value_{true} {}
+  Result(T&& value) : stored(std::move(value)), has_value_{true} {}
+  Result(const Error& error) : held{error}, has_value_{false} {}
+  Result(Error&& error) noexcept : held{std::move(error)}, has_value_{false} {}
+  // NOLINTEND(google-explicit-constructor)
 
-  bool has_value() const { return state_.index() == 0; }
-  explicit operator bool() const { return has_value(); }
-  T& value() & {
-    HIPPOCRYPT_CHECK(has_value(), to_string_if_error());
-    return *std::get_if<0>(&state_);
+  Result(const Result& other) : has_value_{other.has_value_} {
+    if (has_value_)
+      ::new (&stored) T(other.stored);
+    else
+      ::new (&held) detail::HeldError{other.held.error};
   }
-  const T& value() const& {
-    HIPPOCRYPT_CHECK(has_value(), to_string_if_error());
-    return *std::get_if<0>(&state_);
+  Result(Result&& other) noexcept : has_value_{other.has_value_} { take(other); }
+  Result& operator=(Result other) noexcept {
+    destroy();
+    has_value_ = other.has_value_;
+    take(other);
+    return *this;
   }
-  T&& value() && {
-    HIPPOCRYPT_CHECK(has_value(), to_string_if_error());
-    return std::move(*std::get_if<0>(&state_));
+  ~Result() { destroy(); }
+
+  bool has_value() const noexcept { return has_value_; }
+  explicit operator bool() const noexcept { return has_value_; }
+  T& value() & noexcept {
+    if (!has_value_) held.fail_as_value();
+    return stored;
   }
-  const Error& error() const& {
+  const T& value() const& noexcept {
+    if (!has_value_) held.fail_as_value();
+    return stored;
+  }
+  T&& value() && noexcept { return std::move(value()); }
+  const Error& error() const& noexcept {
     HIPPOCRYPT_CHECK(!has_value());
-    return *std::get_if<1>(&state_);
+    return held.error;
   }
-  Error&& error() && {
+  Error&& error() && noexcept {
     HIPPOCRYPT_CHECK(!has_value());
-    return std::move(*std::get_if<1>(&state_));
+    return std::move(held.error);
   }
   T& operator*() & { return value(); }
   const T& operator*() const& { return value(); }
@@ -80,10 +106,24 @@ class [[nodiscard]] Result {
   const T* operator->() const { return &value(); }
 
  private:
-  std::string to_string_if_error() const {
-    return has_value() ? std::string{} : to_string(error());
+  void take(Result& other) noexcept {
+    if (has_value_)
+      ::new (&stored) T(std::move(other.stored));
+    else
+      ::new (&held) detail::HeldError{std::move(other.held.error)};
   }
-  std::variant<T, Error> state_;
+  void destroy() noexcept {
+    if (has_value_)
+      stored.~T();
+    else
+      held.~HeldError();
+  }
+
+  union {
+    T stored;
+    detail::HeldError held;
+  };
+  bool has_value_;
 };
 
 /// Success without a value.
@@ -92,9 +132,8 @@ struct Ok {};
 template <>
 class [[nodiscard]] Result<void> : public Result<Ok> {
  public:
+  using Result<Ok>::Result;
   Result() : Result<Ok>{Ok{}} {}
-  Result(Ok ok) : Result<Ok>{ok} {}                      // NOLINT(google-explicit-constructor)
-  Result(Error error) : Result<Ok>{std::move(error)} {}  // NOLINT(google-explicit-constructor)
 };
 
 using Status = Result<void>;

@@ -1,4 +1,5 @@
 #include "benchmarks/alternate.hpp"
+#include "base/phase_timer.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -11,10 +12,6 @@ using Clock = std::chrono::steady_clock;
 
 constexpr std::size_t least_rounds = 5, most_rounds = 200, slow_rounds = 3;
 constexpr double slow_share = 1.0 / 4;
-
-double seconds_since(Clock::time_point start) {
-  return std::chrono::duration<double>(Clock::now() - start).count();
-}
 
 double timed_run(const Contestant& contestant, double pause_s) {
   if (contestant.prepare) contestant.prepare();

@@ -12,7 +12,7 @@
 namespace hippocrypt::bench {
 namespace {
 
-constexpr std::size_t tokens = 2048;
+constexpr std::size_t tile_tokens = 2048;
 
 const char* memory_of(const Options& options) { return options.keep_memory ? "kept" : "returned"; }
 
@@ -20,7 +20,7 @@ const char* memory_of(const Options& options) { return options.keep_memory ? "ke
 void add_steps(std::size_t features, const Transforms& transforms, const Options& options,
                Section& section) {
   const SimdLevel level = simd_level();
-  BlindRuns runs{features, features, tokens, options.threads};
+  BlindRuns runs{features, features, tile_tokens, options.threads};
   std::vector<Contestant> contestants{{"transform", [&] { transforms.run(level); }},
                                       runs.encrypt(),
                                       runs.decrypt(),
@@ -28,17 +28,17 @@ void add_steps(std::size_t features, const Transforms& transforms, const Options
                                       runs.encrypt_with_pads(),
                                       runs.decrypt_with_pads()};
   const auto timings = alternate(contestants, {options.seconds});
-  const double values = static_cast<double>(features * tokens);
+  const double values = static_cast<double>(features * tile_tokens);
   const double transform_ns = timings[0].median_s * 1e9 / transforms.coefficients();
-  const auto up = static_cast<double>(request_frame_bytes(features, tokens)) / values;
-  const auto down = static_cast<double>(reply_frame_bytes(features, tokens)) / values;
+  const auto up = static_cast<double>(request_frame_bytes(features, tile_tokens)) / values;
+  const auto down = static_cast<double>(reply_frame_bytes(features, tile_tokens)) / values;
   for (std::size_t i = 0; i < contestants.size(); ++i) {
     const std::string& step = contestants[i].name;
     const double ns = i == 0 ? transform_ns : timings[i].median_s * 1e9 / values;
     Json row{{"level", to_string(level)},
              {"memory", memory_of(options)},
              {"features", features},
-             {"tokens", tokens},
+             {"tokens", tile_tokens},
              {"step", step},
              {"ns_per_value", ns},
              {"transforms", ns / transform_ns},
@@ -51,7 +51,7 @@ void add_steps(std::size_t features, const Transforms& transforms, const Options
 
 /// 2048→2048 at 2048 tokens: the steps together and sgemm, in one alternation.
 void add_whole(const Options& options, Section& section) {
-  const Shape shape{2048, 2048, tokens};
+  const Shape shape{2048, 2048, tile_tokens};
   BlindRuns runs{shape.out, shape.in, shape.tokens, options.threads};
   std::vector<Contestant> contestants{runs.multiply(), runs.whole(), runs.whole_with_pads()};
   PlainProduct sgemm = openblas_sgemm(shape, options.threads);
@@ -62,7 +62,7 @@ void add_whole(const Options& options, Section& section) {
     Json row{{"level", to_string(simd_level())},
              {"memory", memory_of(options)},
              {"features", shape.in},
-             {"tokens", tokens},
+             {"tokens", tile_tokens},
              {"step", contestants[i].name},
              {"kernel", runs.kernel_name()},
              {"median_ms", timings[i].median_s * 1e3},

@@ -19,7 +19,7 @@
 namespace hippocrypt::bench {
 namespace {
 
-constexpr double learning_rate = 1e-4;
+constexpr double dp_learning_rate = 1e-4;
 constexpr std::uint64_t most_steps = 100'000;
 
 /// Patients of two notes each.
@@ -133,7 +133,7 @@ class Trainee {
 
  private:
   Status move() {
-    optimizer_.step(values_, gradient_, learning_rate);
+    optimizer_.step(values_, gradient_, dp_learning_rate);
     model::scatter<float>(values_, trainable_, adapter_);
     return {};
   }

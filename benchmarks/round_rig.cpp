@@ -15,6 +15,7 @@
 #include "actors/hospital_client.hpp"
 #include "actors/observer.hpp"
 #include "base/check.hpp"
+#include "base/phase_timer.hpp"
 #include "base/random.hpp"
 #include "federation/aggregator/plain_collector.hpp"
 #include "federation/aggregator/strategies/fed_avg.hpp"
@@ -28,10 +29,6 @@ using actors::deliver_atom;
 using actors::frame_of;
 using actors::join_atom;
 using Clock = std::chrono::steady_clock;
-
-double seconds_since(Clock::time_point begin) {
-  return std::chrono::duration<double>(Clock::now() - begin).count();
-}
 
 /// Everybody's part in secure aggregation; no runs without it.
 struct SecureParts {

@@ -5,6 +5,7 @@
 
 #include <filesystem>
 
+#include "base/phase_timer.hpp"
 #include "benchmarks/sections.hpp"
 #include "benchmarks/shaped_model.hpp"
 #include "benchmarks/training_rig.hpp"
@@ -12,7 +13,7 @@
 namespace hippocrypt::bench {
 namespace {
 
-constexpr std::size_t sequences = 8, length = 256;
+constexpr std::size_t batch_sequences = 8, sequence_length = 256;
 constexpr double gibibyte = 1024.0 * 1024.0 * 1024.0;
 
 /// Removed at the end, unless the user named it.
@@ -52,25 +53,26 @@ Section shape_1b_section(const Options& options) {
   Options with_cache = options;
   with_cache.hint_cache = folder.path();
   with_cache.model.clear();
-  const double start = seconds_now();
+  const double start = steady_seconds();
   auto rig = TrainingRig::create(billion_shape(), with_cache);
   if (!rig) {
     section.notes.push_back(to_string(rig.error()));
     return section;
   }
   section.rows.push_back({{"phase", "setup"},
-                          {"seconds", seconds_now() - start},
+                          {"seconds", steady_seconds() - start},
                           {"peak_gib", static_cast<double>(peak_resident_bytes()) / gibibyte}});
-  auto times = (*rig)->step((*rig)->batch(sequences, length));
+  auto times = (*rig)->step((*rig)->batch(batch_sequences, sequence_length));
   if (!times) {
     section.notes.push_back(to_string(times.error()));
     return section;
   }
   times->phases["total"] = times->total;
   for (const auto& [phase, seconds] : times->phases) {
-    section.rows.push_back({{"phase", phase},
-                            {"seconds", seconds},
-                            {"s_per_token", seconds / static_cast<double>(sequences * length)}});
+    section.rows.push_back(
+        {{"phase", phase},
+         {"seconds", seconds},
+         {"s_per_token", seconds / static_cast<double>(batch_sequences * sequence_length)}});
   }
   section.rows.back()["peak_gib"] = static_cast<double>(peak_resident_bytes()) / gibibyte;
   return section;

@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "base/parallel.hpp"
+#include "base/phase_timer.hpp"
 #include "benchmarks/alternate.hpp"
 #include "benchmarks/sections.hpp"
 #include "benchmarks/shaped_model.hpp"
@@ -63,7 +64,7 @@ Section small_batch_section(const Options& options) {
   std::size_t hint_bytes = 0;
   for (const auto part : hints) hint_bytes += part.size_bytes();
   std::uint32_t checksum = 0;
-  PhaseTimer timer{seconds_now};
+  PhaseTimer timer{steady_seconds};
   const model::Transformer transformer{
       (*rig)->config(), (*rig)->client(), (*rig)->oracle(), {threads, &timer}};
   const double other_bytes = static_cast<double>((*rig)->server_weight_bytes()) / 2 +

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/phase_timer.hpp"
 #include "benchmarks/shaped_model.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/unit_gradient.hpp"
@@ -33,10 +34,6 @@ model::LoraAdapter trained_adapter(const model::ModelConfig& config) {
     }
   }
   return adapter;
-}
-
-double seconds_now() {
-  return std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count();
 }
 
 TrainingRig::TrainingRig(model::ModelConfig config, model::ClientWeights client,
@@ -89,7 +86,7 @@ Status TrainingRig::start(protocol::Deployment::WeightSource weights, const Opti
   deployment_ = std::move(deployment);
   transport_ = std::make_unique<protocol::InProcessTransport>(deployment_);
   HIPPOCRYPT_TRY(setup_, protocol::ServerSetup::fetch(*transport_, params, config_));
-  timer_ = std::make_unique<PhaseTimer>(seconds_now);
+  timer_ = std::make_unique<PhaseTimer>(steady_seconds);
   oracle_ = std::make_unique<protocol::EncryptedOracle>(
       setup_, *transport_, random_,
       protocol::EncryptedOracle::Options{.tile_tokens = params.ring_dim(),
@@ -114,8 +111,9 @@ model::Batch TrainingRig::batch(std::size_t sequences, std::size_t length) const
 Result<TrainingRig::StepTimes> TrainingRig::step(const model::Batch& batch) {
   constexpr auto both = model::Trainable::both;
   const auto before = timer_->seconds();
-  const double start = seconds_now();
-  const model::Transformer transformer{config_, client_, *oracle_, {threads_, timer_.get()}};
+  const double start = steady_seconds();
+  const model::Transformer transformer{
+      config_, client_, *oracle_, {threads_, timer_.get(), model::HeadPlace::rounded}};
   HIPPOCRYPT_TRY(const model::Step step, transformer.forward_backward(batch, adapter_, both));
   std::vector<float> gradient(values_.size());
   {
@@ -124,7 +122,7 @@ Result<TrainingRig::StepTimes> TrainingRig::step(const model::Batch& batch) {
     optimizer_.step(values_, gradient, learning_rate);
     model::scatter<float>(values_, both, adapter_);
   }
-  StepTimes times{timer_->seconds(), seconds_now() - start, step.report.weighted_nll};
+  StepTimes times{timer_->seconds(), steady_seconds() - start, step.report.weighted_nll};
   double known = 0;
   for (auto& [phase, seconds] : times.phases) {
     const auto found = before.find(phase);

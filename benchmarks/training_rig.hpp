@@ -17,8 +17,6 @@
 
 namespace hippocrypt::bench {
 
-double seconds_now();
-
 /// Rank 8 on all seven matrices, Kaiming-uniform A and a B that is not zero: what is zero is
 /// skipped, so this is the state after some steps.
 model::LoraAdapter trained_adapter(const model::ModelConfig& config);

@@ -1,28 +1,45 @@
-set(CMAKE_CXX_FLAGS_RELEASE "${HIPPOCRYPT_COLD_FLAGS}")
+find_package(CLI11 REQUIRED)
+find_package(tomlplusplus REQUIRED)
 
-add_subdirectory(config)
-add_subdirectory(network)
-add_subdirectory(plot)
-add_subdirectory(report)
-add_subdirectory(support)
-add_subdirectory(session)
-add_subdirectory(training)
-add_subdirectory(audit)
-add_subdirectory(placement)
-add_subdirectory(plan)
-add_subdirectory(provision)
-add_subdirectory(preflight)
-add_subdirectory(extraction)
-add_subdirectory(compare)
-add_subdirectory(console)
-add_subdirectory(commands)
-add_subdirectory(demo)
-add_subdirectory(server)
+hippocrypt_program(hippocrypt SOURCES main.cpp LIBS cli_hospital)
+hippocrypt_program(hippocrypt-aggregator SOURCES aggregator_main.cpp LIBS cli_common aggregator_process)
+hippocrypt_program(hippocrypt-server SOURCES server/main.cpp LIBS cli_common cli_server)
+set_target_properties(hippocrypt-server PROPERTIES RUNTIME_OUTPUT_DIRECTORY server)
 
-add_executable(hippocrypt main.cpp)
-target_link_libraries(hippocrypt PRIVATE hippocrypt_options hippocrypt::cli_commands
-  hippocrypt::cli_compare hippocrypt::cli_demo hippocrypt::cli_support)
+hippocrypt_library(cli_server COLD server LIBS server_process)
+hippocrypt_library(cli_common
+  COLD config network/environment_proxy.cpp network/site_endpoints.cpp support
+  LIBS federation_common net privacy_accounting text_encoding CLI11::CLI11 tomlplusplus::tomlplusplus
+  PRIVATE PkgConfig::RE2)
 
-add_executable(hippocrypt-aggregator aggregator_main.cpp)
-target_link_libraries(hippocrypt-aggregator PRIVATE hippocrypt_options hippocrypt::processes_aggregator
-  hippocrypt::cli_config hippocrypt::cli_network hippocrypt::cli_support fmt::fmt)
+file(GLOB console_page CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/console/page/*)
+hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/console_asset.cpp cli/console/assets.hpp
+  hippocrypt::cli console_asset ${console_page})
+hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp cli/report/html_parts.hpp
+  hippocrypt::cli report_asset ${CMAKE_CURRENT_SOURCE_DIR}/report/report.css)
+# The folders with flags come first, so that the second translation unit does without CLI11.
+hippocrypt_library(cli_hospital
+  COLD commands compare demo extraction session .
+       ${CMAKE_CURRENT_BINARY_DIR}/console_asset.cpp ${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp
+  LIBS cli_common actors_hospital PRIVATE PkgConfig::CAIRO)
+
+# The commit; a tree without git or without commits has none, which is no error. It is looked up
+# again after every commit, checkout and pull.
+find_package(Git QUIET)
+set(commit "")
+if(Git_FOUND)
+  execute_process(COMMAND ${GIT_EXECUTABLE} describe --always --dirty
+    WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
+    OUTPUT_VARIABLE commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET RESULT_VARIABLE failed)
+  if(failed)
+    set(commit "")
+  endif()
+  execute_process(COMMAND ${GIT_EXECUTABLE} rev-parse --git-path logs/HEAD
+    WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
+    OUTPUT_VARIABLE moves OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
+  get_filename_component(moves "${moves}" ABSOLUTE BASE_DIR ${PROJECT_SOURCE_DIR})
+  if(EXISTS "${moves}" AND NOT IS_DIRECTORY "${moves}")
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${moves}")
+  endif()
+endif()
+set_source_files_properties(support/version.cpp PROPERTIES COMPILE_DEFINITIONS HIPPOCRYPT_COMMIT="${commit}")

@@ -1,8 +1,11 @@
+# Libraries and test programs. Most of a compiler's time goes into the templates of the libraries that we use, once for
+# each translation unit, so there are few libraries, and each compiles its sources together (docs/building.md).
+
 # hippocrypt_precompiled(name HEADERS ... LIBS ...): a header that many sources share, compiled once. It offers
 # names, it does not replace includes.
 function(hippocrypt_precompiled name)
   cmake_parse_arguments(ARG "" "" "HEADERS;LIBS" ${ARGN})
-  file(WRITE ${PROJECT_BINARY_DIR}/${name}.cpp "")
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/${name}.cpp CONTENT "")
   add_library(${name} OBJECT ${PROJECT_BINARY_DIR}/${name}.cpp)
   target_link_libraries(${name} PRIVATE hippocrypt_options ${ARG_LIBS})
   target_precompile_headers(${name} PRIVATE
@@ -14,10 +17,9 @@ hippocrypt_precompiled(hippocrypt_precompiled)
 
 # What is compiled with options of its own (OpenMP, an instruction set) does without a precompiled header: called
 # when all is declared.
-function(hippocrypt_precompile target header)
-  get_target_property(options ${target} COMPILE_OPTIONS)
+function(hippocrypt_precompile target)
   get_target_property(libraries ${target} LINK_LIBRARIES)
-  if(options OR "OpenMP::OpenMP_CXX" IN_LIST libraries)
+  if("OpenMP::OpenMP_CXX" IN_LIST libraries)
     return()
   endif()
   get_target_property(sources ${target} SOURCES)
@@ -27,45 +29,77 @@ function(hippocrypt_precompile target header)
       set_source_files_properties(${source} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
     endif()
   endforeach()
-  target_precompile_headers(${target} REUSE_FROM ${header})
+  target_precompile_headers(${target} REUSE_FROM hippocrypt_precompiled)
 endfunction()
 
-# hippocrypt_library(name SOURCES ... HEADERS ... PUBLIC libs PRIVATE libs): one static library a folder,
-# with an alias hippocrypt::name and a header set.
+# hippocrypt_sources(out places...): a place is a file, or a folder. A folder stands for all the sources in and below it
+# that no earlier call in this CMakeLists.txt has taken, so that a new file needs no line there.
+function(hippocrypt_sources out)
+  get_directory_property(taken HIPPOCRYPT_TAKEN)
+  set(sources "")
+  foreach(place IN LISTS ARGN)
+    get_filename_component(found ${place} ABSOLUTE)
+    if(IS_DIRECTORY ${found})
+      file(GLOB_RECURSE found CONFIGURE_DEPENDS "${found}/[a-z]*.cpp")  # not the hidden files of editors
+      list(REMOVE_ITEM found ${taken})
+    endif()
+    list(APPEND sources ${found})
+    list(APPEND taken ${found})
+  endforeach()
+  set_property(DIRECTORY PROPERTY HIPPOCRYPT_TAKEN ${taken})
+  set(${out} ${sources} PARENT_SCOPE)
+endfunction()
+
+# hippocrypt_library(name [VECTORIZED places] [HOT places] [COLD places] LIBS libraries [PRIVATE libraries]): a static
+# library. Options.cmake explains the three kinds of code; they take their sources in this order.
 function(hippocrypt_library name)
-  cmake_parse_arguments(ARG "" "" "HEADERS;SOURCES;PUBLIC;PRIVATE" ${ARGN})
-  if(ARG_SOURCES)
-    add_library(${name} STATIC ${ARG_SOURCES})
-    set(scope PUBLIC)
-    target_link_libraries(${name} PRIVATE hippocrypt_options ${ARG_PRIVATE})
-    cmake_language(EVAL CODE "cmake_language(DEFER CALL hippocrypt_precompile ${name} hippocrypt_precompiled)")
-  else()
-    add_library(${name} INTERFACE)
-    set(scope INTERFACE)
-  endif()
-  add_library(hippocrypt::${name} ALIAS ${name})
-  target_sources(${name} ${scope} FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES ${ARG_HEADERS})
-  target_link_libraries(${name} ${scope} ${ARG_PUBLIC})
+  cmake_parse_arguments(ARG "" "" "VECTORIZED;HOT;COLD;LIBS;PRIVATE" ${ARGN})
+  add_library(${name} STATIC)
+  target_link_libraries(${name} PUBLIC ${ARG_LIBS} PRIVATE hippocrypt_options ${ARG_PRIVATE})
+  foreach(kind VECTORIZED HOT COLD)
+    hippocrypt_sources(sources ${ARG_${kind}})
+    if(sources)
+      string(TOLOWER ${name}_${kind} part)
+      add_library(${part} OBJECT ${sources})
+      target_compile_options(${part} PRIVATE ${HIPPOCRYPT_${kind}_OPTIONS})
+      target_link_libraries(${part} PRIVATE hippocrypt_options ${ARG_LIBS} ${ARG_PRIVATE})
+      cmake_language(EVAL CODE "cmake_language(DEFER CALL hippocrypt_precompile ${part})")
+      target_sources(${name} PRIVATE $<TARGET_OBJECTS:${part}>)
+    endif()
+  endforeach()
 endfunction()
 
-# hippocrypt_test(name [SEPARATE] SOURCES ... LIBS ... [LABELS ...]): a GoogleTest binary; every TEST is one CTest
-# entry. SEPARATE compiles each source alone, because helpers in them have equal names.
+# hippocrypt_program(name SOURCES places LIBS libraries [PRECOMPILED header])
+function(hippocrypt_program name)
+  cmake_parse_arguments(ARG "" "PRECOMPILED" "SOURCES;LIBS" ${ARGN})
+  if(NOT ARG_PRECOMPILED)
+    set(ARG_PRECOMPILED hippocrypt_precompiled)
+  endif()
+  hippocrypt_sources(sources ${ARG_SOURCES})
+  add_executable(${name} ${sources})
+  target_compile_options(${name} PRIVATE ${HIPPOCRYPT_COLD_OPTIONS})
+  target_link_libraries(${name} PRIVATE hippocrypt_options ${ARG_LIBS})
+  target_precompile_headers(${name} REUSE_FROM ${ARG_PRECOMPILED})
+endfunction()
+
+# hippocrypt_test(name SOURCES places LIBS libraries [LABELS ...] [TIMEOUT seconds] [RUNS MACRO=target ...]): a
+# GoogleTest program; every TEST is one CTest entry. Each MACRO is the path of a program that the tests run.
 function(hippocrypt_test name)
-  cmake_parse_arguments(ARG "SEPARATE" "TIMEOUT" "SOURCES;LIBS;LABELS" ${ARGN})
+  cmake_parse_arguments(ARG "" "TIMEOUT" "SOURCES;LIBS;LABELS;RUNS" ${ARGN})
   if(NOT ARG_LABELS)
     set(ARG_LABELS unit)
   endif()
   if(NOT ARG_TIMEOUT)
-    set(ARG_TIMEOUT 120)
+    set(ARG_TIMEOUT 300)
   endif()
-  add_executable(${name} ${ARG_SOURCES})
-  target_link_libraries(${name} PRIVATE hippocrypt_options ${ARG_LIBS} GTest::gtest_main GTest::gmock)
-  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
+  hippocrypt_program(${name} SOURCES ${ARG_SOURCES} LIBS ${ARG_LIBS} GTest::gtest_main GTest::gmock
+    PRECOMPILED hippocrypt_tests_precompiled)
   target_compile_definitions(${name} PRIVATE HIPPOCRYPT_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-  target_precompile_headers(${name} REUSE_FROM hippocrypt_tests_precompiled)
-  if(ARG_SEPARATE)
-    set_target_properties(${name} PROPERTIES UNITY_BUILD OFF)
-  endif()
+  foreach(run IN LISTS ARG_RUNS)
+    string(REGEX MATCH "(.+)=(.+)" run ${run})
+    target_compile_definitions(${name} PRIVATE ${CMAKE_MATCH_1}="$<TARGET_FILE:${CMAKE_MATCH_2}>")
+    add_dependencies(${name} ${CMAKE_MATCH_2})
+  endforeach()
   set(cost 1)  # ctest starts with what costs most: fast tests first
   if("unit" IN_LIST ARG_LABELS)
     set(cost 100)

@@ -1,5 +1,7 @@
 # hippocrypt_options: warnings, sanitizers and floating-point rules of every target of ours.
 add_library(hippocrypt_options INTERFACE)
+target_include_directories(hippocrypt_options INTERFACE ${PROJECT_SOURCE_DIR})
+target_compile_definitions(hippocrypt_options INTERFACE HIPPOCRYPT_VERSION="${PROJECT_VERSION}")
 target_compile_options(hippocrypt_options INTERFACE
   -pthread  # everywhere: all share one precompiled header
   -Wall -Wextra -Wconversion -Wsign-conversion -Wold-style-cast -Wdouble-promotion
@@ -28,6 +30,14 @@ if(HIPPOCRYPT_FUZZERS)
   target_link_options(hippocrypt_options INTERFACE -fsanitize=address,undefined)
 endif()
 
+# Three kinds of code. HOT code has the options of the build type. VECTORIZED code has loops that must become vector
+# instructions, most of which -O2 of GCC 12 leaves scalar. In COLD code nothing computes for long, and -O1 compiles it in
+# half the time, though GCC 12 is then wrong about std::string. The linker may take its inline functions for everybody,
+# and without -ffinite-loops those count through every matrix that they free.
+set(HIPPOCRYPT_VECTORIZED_OPTIONS $<$<NOT:$<CONFIG:Debug>>:-O3>)
+set(HIPPOCRYPT_COLD_OPTIONS $<$<CONFIG:Release>:-O1> -ffinite-loops
+    "$<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow;-Wno-stringop-overread>")
+
 # Flags of the translation units that are compiled once per instruction set.
 set(HIPPOCRYPT_AVX2_OPTIONS "-mavx2;-mfma;-ffp-contract=off;-O3")
 set(HIPPOCRYPT_AVX512_OPTIONS
@@ -37,3 +47,13 @@ list(APPEND HIPPOCRYPT_AVX512_OPTIONS  # GCC 105593: false warnings inside its o
 set(HIPPOCRYPT_AVX_VNNI_OPTIONS "${HIPPOCRYPT_AVX2_OPTIONS};-mavxvnni")
 set(HIPPOCRYPT_AVX512_VNNI_OPTIONS "${HIPPOCRYPT_AVX512_OPTIONS};-mavx512vnni")
 set(HIPPOCRYPT_AMX_OPTIONS "${HIPPOCRYPT_AVX512_OPTIONS};-mamx-tile;-mamx-int8")
+set(HIPPOCRYPT_PORTABLE_OPTIONS -O3)
+
+# hippocrypt_kernels(stems...): each file STEM_SET.cpp is compiled alone, for its instruction set.
+function(hippocrypt_kernels)
+  foreach(set portable avx2 avx512 avx_vnni avx512_vnni amx)
+    string(TOUPPER ${set} name)
+    list(TRANSFORM ARGN APPEND _${set}.cpp OUTPUT_VARIABLE sources)
+    set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS "${HIPPOCRYPT_${name}_OPTIONS}")
+  endforeach()
+endfunction()

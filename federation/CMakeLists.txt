@@ -1,11 +1,13 @@
-add_subdirectory(adapter)
-add_subdirectory(client)
-add_subdirectory(secagg)
-set(CMAKE_CXX_FLAGS_RELEASE "${HIPPOCRYPT_COLD_FLAGS}")
-add_subdirectory(common)
-add_subdirectory(report)
-add_subdirectory(journal)
-add_subdirectory(aggregator)
-add_subdirectory(session)
-add_subdirectory(server)
-add_subdirectory(plan)
+hippocrypt_library(federation_common
+  VECTORIZED aggregator/strategies/fed_avg.cpp secagg/common/fixed_point.cpp secagg/common/mask.cpp
+  COLD adapter aggregator/strategies common report secagg/common
+  LIBS protocol_core model_files)
+hippocrypt_library(federation_journal COLD journal LIBS base_sqlite federation_common)
+hippocrypt_library(federation_aggregator
+  VECTORIZED secagg/aggregator/masked_sum.cpp
+  COLD aggregator secagg/aggregator
+  LIBS federation_journal)
+hippocrypt_library(federation_server COLD server LIBS federation_common protocol_server crypto_gpu)
+hippocrypt_library(federation_client
+  COLD client plan secagg/client session
+  LIBS federation_journal model_text notes privacy protocol_client)

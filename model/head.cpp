@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/gemm.hpp"
+#include "base/gemm_int16.hpp"
 #include "base/parallel.hpp"
 #include "model/chunked_softmax.hpp"
 #include "model/numeric.hpp"
@@ -41,6 +42,19 @@ void scatter_columns(const MatrixT<T>& from, std::span<const std::size_t> column
   for (std::size_t r = 0; r < from.rows(); ++r) {
     for (std::size_t c = 0; c < columns.size(); ++c) to(r, columns[c]) = from(r, c);
   }
+}
+
+/// A smaller head takes too little of a step to be worth rounding.
+constexpr std::size_t least_rounded_weights = std::size_t{1} << 22;
+
+/// to = op(rows)·x, in 16 bits unless `kernel` is null.
+template <class T>
+void multiply_head(gemm_kernels::Int16Kernel* kernel, Transpose transpose, ConstMatrixViewT<T> rows,
+                   ConstMatrixViewT<T> x, MatrixViewT<T> to) {
+  if constexpr (std::is_same_v<T, float>) {
+    if (kernel != nullptr) return gemm_int16(*kernel, transpose, rows, x, to);
+  }
+  gemm<T>(transpose, rows, Transpose::no, x, to);
 }
 
 std::vector<std::size_t> weighted_tokens(const Batch& batch) {
@@ -122,14 +136,15 @@ class HeadBlock {
   }
 
   /// After forward().
-  void backward(const HeadSinksT<T>& sinks) {
+  void backward(const HeadSinksT<T>& sinks, gemm_kernels::Int16Kernel* kernel) {
     std::vector<MatrixT<T>> parts(chunks_);
     for_each_chunk([&](std::size_t chunk, std::size_t first, std::size_t rows) {
       const MatrixViewT<T> d = logits_.row_block(first, rows);
       softmax_.to_probabilities(chunk, weights_, d);
       for_each_target(first, rows, [&](std::size_t c) { logits_(targets_[c], c) -= weights_[c]; });
       parts[chunk] = MatrixT<T>::for_overwrite(inputs_.rows(), columns_.size());
-      gemm<T>(Transpose::yes, head_.row_block(first, rows), Transpose::no, d, parts[chunk].view());
+      multiply_head<T>(kernel, Transpose::yes, head_.row_block(first, rows), d,
+                       parts[chunk].view());
       if (sinks.dhead == nullptr) return;
       gemm<T>(Transpose::no, d, Transpose::yes, inputs_, sinks.dhead->view().row_block(first, rows),
               true);
@@ -176,8 +191,9 @@ template <class T>
 class HeadPass {
  public:
   HeadPass(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const Batch& batch,
-           const HeadSinksT<T>& sinks, std::size_t threads)
-      : head_{head}, x_{x}, batch_{batch}, sinks_{sinks}, threads_{threads} {
+           const HeadSinksT<T>& sinks, std::size_t threads,
+           gemm_kernels::Int16Kernel* kernel = nullptr)
+      : head_{head}, x_{x}, batch_{batch}, sinks_{sinks}, threads_{threads}, kernel_{kernel} {
     HIPPOCRYPT_CHECK(x.rows() == head.cols() && x.cols() == batch.tokens.size());
     HIPPOCRYPT_CHECK(sinks.dx != nullptr || sinks.dhead == nullptr);
     report_.nll.resize(batch.tokens.size());
@@ -202,7 +218,7 @@ class HeadPass {
         product(block, columns, first, rows, to);
       });
       add(block, columns);
-      if (sinks_.dx != nullptr) block.backward(sinks_);
+      if (sinks_.dx != nullptr) block.backward(sinks_, kernel_);
     }
   }
 
@@ -224,6 +240,7 @@ class HeadPass {
   const Batch& batch_;
   const HeadSinksT<T>& sinks_;
   std::size_t threads_;
+  gemm_kernels::Int16Kernel* kernel_;
   std::vector<std::size_t> columns_;  ///< with a weight, in order
   std::size_t next_ = 0;              ///< of columns_
   std::size_t width_ = 1;
@@ -241,11 +258,13 @@ Error wrong_shape(std::size_t rows, std::size_t cols, std::size_t vocab) {
 
 template <class T>
 LossReportT<T> head_loss(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const Batch& batch,
-                         const HeadSinksT<T>& sinks, std::size_t threads) {
-  HeadPass<T> pass{head, x, batch, sinks, threads};
+                         const HeadSinksT<T>& sinks, std::size_t threads, bool may_round) {
+  const bool rounds = may_round && head.rows() * head.cols() >= least_rounded_weights;
+  auto* const kernel = rounds ? int16_kernel() : nullptr;
+  HeadPass<T> pass{head, x, batch, sinks, threads, kernel};
   pass.advance(x.cols(), [&](const HeadBlock<T>& block, std::span<const std::size_t>,
                              std::size_t first, std::size_t rows, MatrixViewT<T> to) {
-    gemm<T>(Transpose::no, head.row_block(first, rows), Transpose::no, block.inputs(), to);
+    multiply_head<T>(kernel, Transpose::no, head.row_block(first, rows), block.inputs(), to);
   });
   return std::move(pass).report();
 }
@@ -303,7 +322,7 @@ Result<MatrixT<T>> blind_head_logits(LinearOracleT<T>& oracle, std::size_t vocab
   template void embed_backward<T>(ConstMatrixViewT<T>, std::span<const std::uint32_t>,         \
                                   MatrixT<T>&);                                                \
   template LossReportT<T> head_loss<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, const Batch&, \
-                                       const HeadSinksT<T>&, std::size_t);                     \
+                                       const HeadSinksT<T>&, std::size_t, bool);               \
   template MatrixT<T> head_logits<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, std::size_t);   \
   template Result<LossReportT<T>> blind_head_loss<T>(LinearOracleT<T>&, ConstMatrixViewT<T>,   \
                                                      ConstMatrixViewT<T>, const Batch&,        \

@@ -32,9 +32,12 @@ struct HeadSinksT {
 
 /// Cross-entropy, nll[t] = log Σ_v e^logit[v, t] − logit[target, t], of the tokens whose weight is
 /// not 0. head (vocab, hidden), x (hidden, tokens). The result does not depend on `threads`.
+/// With `may_round` a large head of floats is multiplied by gemm_int16(), if this machine gains by
+/// it.
 template <class T>
 LossReportT<T> head_loss(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const Batch& batch,
-                         const HeadSinksT<T>& sinks, std::size_t threads = 1);
+                         const HeadSinksT<T>& sinks, std::size_t threads = 1,
+                         bool may_round = false);
 
 /// head·x, (vocab, tokens).
 template <class T>

@@ -139,7 +139,8 @@ Result<LossReportT<T>> TransformerT<T>::loss(const MatrixT<T>& h, const Batch& b
     return blind_head_loss<T>(oracle_, weights_.head_table(), h, batch, {dh, dhead},
                               options_.threads);
   }
-  return head_loss<T>(weights_.head_table(), h, batch, {dh, dhead}, options_.threads);
+  return head_loss<T>(weights_.head_table(), h, batch, {dh, dhead}, options_.threads,
+                      options_.head == HeadPlace::rounded);
 }
 
 template <class T>

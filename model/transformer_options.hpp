@@ -25,7 +25,8 @@ inline const char* to_string(Backprop backprop) {
 /// Who multiplies by the output head in the forward pass: the hospital, which has the matrix, or
 /// the oracle, which must offer it. A blind head costs traffic and an oracle's rounding, and spares
 /// the hospital the largest product that it would do itself. The backward is local in both.
-enum class HeadPlace : std::uint8_t { local, blind };
+/// `rounded` is local too, but a loss may take its products in 16 bits where that is faster.
+enum class HeadPlace : std::uint8_t { local, rounded, blind };
 
 struct TransformerOptions {
   /// Share attention, head, adapters and element-wise operations; at least 1.

@@ -1,9 +1,15 @@
-add_subdirectory(accounting)
-add_subdirectory(dp_sgd)
-add_subdirectory(token_cipher)
-add_subdirectory(dp_forward)
-add_subdirectory(audit)
-add_subdirectory(deidentify)
-set(CMAKE_CXX_FLAGS_RELEASE "${HIPPOCRYPT_COLD_FLAGS}")
-add_subdirectory(ledger)
-add_subdirectory(registry)
+# Arithmetic on public numbers, which every party links.
+hippocrypt_library(privacy_accounting HOT accounting LIBS base PRIVATE Eigen3::Eigen)
+
+set(lists "")
+foreach(name abbreviations census_first_names census_last_names cities drugs english_words eponyms first_names last_names
+             medicines safe_words states corpus/development corpus/heldout)
+  list(APPEND lists ${PROJECT_SOURCE_DIR}/data/deidentify/${name}.txt)
+endforeach()
+hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp privacy/deidentify/embedded.hpp
+  hippocrypt::privacy embedded_file ${lists})
+hippocrypt_library(privacy
+  VECTORIZED dp_sgd/clipping.cpp
+  HOT dp_sgd dp_forward token_cipher
+  COLD . ${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp
+  LIBS base_sqlite privacy_accounting PRIVATE PkgConfig::RE2 PkgConfig::EXPAT PkgConfig::UTF8PROC)

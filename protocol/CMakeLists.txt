@@ -1,9 +1,6 @@
-add_subdirectory(core)
-add_subdirectory(client)
-add_subdirectory(server)
-
-# Server and client in one process: the simulation and tests. It knows no client library.
-hippocrypt_library(protocol_in_process
-  HEADERS in_process_transport.hpp
-  SOURCES in_process_transport.cpp
-  PUBLIC hippocrypt::protocol_core hippocrypt::protocol_server)
+hippocrypt_library(protocol_core HOT core LIBS crypto_core cereal::cereal)
+hippocrypt_library(protocol_client
+  VECTORIZED client/oracle_rows.cpp client/retry_tile.cpp
+  COLD client
+  LIBS protocol_core crypto_client model_core)
+hippocrypt_library(protocol_server COLD . LIBS protocol_core crypto_server model_core)

@@ -23,7 +23,7 @@ LAYERS: dict[str, list[str]] = {
     "crypto/lwe/core": ["base", "crypto/core"],
     "crypto/lwe/client": ["base", "crypto/core", "crypto/client/tile_cipher.hpp",
                           "crypto/lwe/core"],
-    "crypto/lwe/server": ["base", "crypto/core", "crypto/server/product.hpp", "crypto/lwe/core"],
+    "crypto/lwe/server": ["base", "crypto/core", "crypto/server/*", "crypto/lwe/core"],
     "crypto/tfhe/core": ["base", "crypto/core"],
     "crypto/tfhe/client": ["base", "crypto/core", "crypto/tfhe/core"],
     "crypto/tfhe/server": ["base", "crypto/core", "crypto/tfhe/core"],
@@ -160,10 +160,10 @@ class Checker:
             elif path.parts[0] == "scripts" and path.suffix in {".py", ".sh", ""}:
                 self.check_size(path, self.text(path))
         for folder in sorted(folders):
-            has_library = (self.root / folder / "CMakeLists.txt").is_file()
+            is_layer = folder.as_posix() in LAYERS
             has_readme = (self.root / folder / "README.md").is_file()
-            if has_library and not has_readme and not is_under(folder, FREE):
-                self.complain(folder, 1, "the folder is a library but has no README.md")
+            if is_layer and not has_readme:
+                self.complain(folder, 1, "the folder is a layer but has no README.md")
         return self.violations
 
     def text(self, path: PurePath) -> str:

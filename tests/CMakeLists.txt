@@ -1,5 +1,4 @@
 # Tests mirror the source tree: tests/<folder>/<unit>_test.cpp.
-set(CMAKE_CXX_FLAGS_RELEASE "${HIPPOCRYPT_COLD_FLAGS}")
 hippocrypt_precompiled(hippocrypt_tests_precompiled
   LIBS GTest::gtest GTest::gmock HEADERS <gtest/gtest.h> <gmock/gmock.h>)
 foreach(folder IN LISTS HIPPOCRYPT_FOLDERS)
@@ -7,7 +6,7 @@ foreach(folder IN LISTS HIPPOCRYPT_FOLDERS)
     add_subdirectory(${folder})
   endif()
 endforeach()
-if(TARGET actors_simulation AND TARGET cli_config)
+if(TARGET cli_hospital)
   add_subdirectory(integration)
   add_subdirectory(testing_program)
 endif()

@@ -8,9 +8,9 @@
 namespace hippocrypt::actors {
 namespace {
 
-using Self = AggregatorGatewayActor::stateful_pointer<AggregatorGatewayState>;
+using GatewaySelf = AggregatorGatewayActor::stateful_pointer<AggregatorGatewayState>;
 
-void send(Self self, net::Lane lane, LinkMessageType type, const Frame& frame) {
+void send(GatewaySelf self, net::Lane lane, LinkMessageType type, const Frame& frame) {
   const auto& state = self->state;
   if (!state.link || !state.is_welcome) return;
   const auto sent = state.link->send(lane, link_message(type, frame));
@@ -19,12 +19,12 @@ void send(Self self, net::Lane lane, LinkMessageType type, const Frame& frame) {
 }
 
 /// In the lane of the signs of life, so that none of them overtakes it.
-void send_join(Self self) {
+void send_join(GatewaySelf self) {
   const auto& state = self->state;
   if (state.join) send(self, net::Lane::control, LinkMessageType::join, *state.join);
 }
 
-void on_witness(Self self, const federation::LedgerWitness& witness) {
+void on_witness(GatewaySelf self, const federation::LedgerWitness& witness) {
   auto& state = self->state;
   state.keeps_witnesses = true;
   if (witness.sealed.empty() || !state.spec.check_witness) return;
@@ -34,7 +34,7 @@ void on_witness(Self self, const federation::LedgerWitness& witness) {
   state.link = nullptr;
 }
 
-void on_inbound(Self self, const LinkInbound& message) {
+void on_inbound(GatewaySelf self, const LinkInbound& message) {
   auto& state = self->state;
   if (message.link != state.link) return;
   const Frame frame = message.frame();
@@ -74,7 +74,8 @@ net::Lane lane_of(const Frame& frame) {
 
 }  // namespace
 
-AggregatorGatewayActor::behavior_type aggregator_gateway(Self self, AggregatorGatewaySpec spec) {
+AggregatorGatewayActor::behavior_type aggregator_gateway(GatewaySelf self,
+                                                         AggregatorGatewaySpec spec) {
   self->state.spec = std::move(spec);
   return {
       [self](join_atom, const HospitalActor& hospital, const Frame& frame) {

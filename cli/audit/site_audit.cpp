@@ -21,9 +21,9 @@ using privacy::audit::ObservedStep;
 using Clock = std::chrono::steady_clock;
 
 /// Passes everything on and counts it.
-class RecordingTransport final : public protocol::ProductTransport {
+class CountingTransport final : public protocol::ProductTransport {
  public:
-  explicit RecordingTransport(protocol::ProductTransport& server) : server_{&server} {}
+  explicit CountingTransport(protocol::ProductTransport& server) : server_{&server} {}
 
   Result<SharedBytes> exchange(SharedBytes request) override {
     {
@@ -168,7 +168,7 @@ Result<std::vector<ObservedStep>> observe_steps(const SiteAuditOptions& options,
                                   config.encryption, config.server, config.model.path.string(),
                                   model.config, weights_for_server(config.encryption, model.base)));
   protocol::InProcessTransport in_process{std::move(server.service)};
-  RecordingTransport recorder{in_process};
+  CountingTransport recorder{in_process};
   HIPPOCRYPT_TRY(const auto oracle, federation::HospitalOracle::create(
                                         config.encryption, model.config, std::move(model.base),
                                         &recorder, 1, std::move(residuals), std::move(key)));

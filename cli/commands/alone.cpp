@@ -7,6 +7,7 @@
 #include "base/file.hpp"
 #include "base/parallel.hpp"
 #include "cli/report/report_data.hpp"
+#include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
 #include "federation/aggregator/run_store.hpp"
 
@@ -14,10 +15,6 @@ namespace hippocrypt::cli {
 namespace {
 
 using federation::AloneComparison;
-
-std::string change_text(double from, double to) {
-  return fmt::format("{:+.2f} %", 100 * (to / from - 1));
-}
 
 }  // namespace
 

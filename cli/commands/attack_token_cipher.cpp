@@ -8,6 +8,7 @@
 #include <memory>
 #include <set>
 
+#include "base/phase_timer.hpp"
 #include "cli/commands/attack.hpp"
 #include "cli/commands/note_tokens.hpp"
 #include "cli/support/output.hpp"
@@ -208,8 +209,7 @@ Status attack(const AttackFlags& flags) {
       return Error{Errc::invalid_config, result.error().detail};
     }
     HIPPOCRYPT_TRY(variant.result, std::move(result));
-    variant.seconds =
-        std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
+    variant.seconds = seconds_since(begin);
     progress.end(fmt::format("{:.1f} s", variant.seconds));
   }
   if (!flags.json) {

@@ -7,6 +7,7 @@
 #include <memory>
 #include <tuple>
 
+#include "base/phase_timer.hpp"
 #include "cli/audit/audit_report.hpp"
 #include "cli/audit/invocation.hpp"
 #include "cli/audit/site_audit.hpp"
@@ -75,8 +76,7 @@ class Audit {
       return Error{Errc::out_of_range, "there is nothing to audit: " + report_.skipped.front()};
     }
     report_.set_thresholds();
-    report_.seconds =
-        std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
+    report_.seconds = seconds_since(begin);
     return std::move(report_);
   }
 
@@ -249,7 +249,7 @@ class Audit {
   AuditReport report_;
 };
 
-Result<bool> audit(const AuditFlags& flags) {
+Result<bool> audit_passes(const AuditFlags& flags) {
   if (flags.config.empty() && !flags.overrides.empty()) {
     return Error{Errc::invalid_config, "--set changes the file of --config; give --config, too"};
   }
@@ -297,7 +297,7 @@ void add_audit(CLI::App& app, int& exit_code) {
       "Exit code 1 when a check fails. Nothing is charged and nothing leaves this machine.\n"
       "Example:\n  hippocrypt audit three_hospitals");
   command->callback([flags, &exit_code] {
-    const Result<bool> passed = audit(*flags);
+    const Result<bool> passed = audit_passes(*flags);
     if (!passed) {
       exit_code = report_error(std::cerr, passed.error());
     } else {

@@ -19,7 +19,7 @@ namespace {
 using nlohmann::ordered_json;
 using privacy::SampledGaussian;
 
-constexpr double most_steps = 1e15;
+constexpr double most_planned_steps = 1e15;
 constexpr const char* assumptions =
     "assumed: Poisson sampling with secret lots, every unit clipped to C, noise of sigma C on the\n"
     "sum, data sets that differ by one unit, (q, sigma, steps) fixed in advance. For fixed or\n"
@@ -37,7 +37,7 @@ Status check(const PlanQuestion& question) {
     return bad("--sampling-rate", "a number above 0 and at most 1");
   }
   if (!question.steps.has_value() || *question.steps == 0 ||
-      static_cast<double>(*question.steps) > most_steps) {
+      static_cast<double>(*question.steps) > most_planned_steps) {
     return bad("--steps", "1 to 1e15");
   }
   if (!(question.delta > 0.0 && question.delta < 1.0)) {

@@ -10,6 +10,7 @@
 
 #include "base/bytes.hpp"
 #include "cli/support/privacy_claim.hpp"
+#include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
 #include "cli/support/version.hpp"
 #include "privacy/accounting/amplification.hpp"
@@ -32,10 +33,6 @@ std::string date_of(std::int64_t unix_time_s) {
 std::string software() {
   const std::string text = version_text();
   return text.substr(0, text.find('\n'));
-}
-
-std::string epsilon_figure(double value) {
-  return std::isfinite(value) ? fmt::format("{:.4f}", value) : std::string{"infinite"};
 }
 
 struct Mechanism {
@@ -78,17 +75,17 @@ std::string of_hospital(const HospitalBudget& budget) {
                                    mechanism.noise_multiplier, mechanism.steps)});
   }
   table.add_row({"clip", fmt::format("{:g} (in the last row)", last.clip)});
-  table.add_row({"epsilon", fmt::format("{} at delta {:g}", epsilon_figure(report.spent.epsilon),
+  table.add_row({"epsilon", fmt::format("{} at delta {:g}", epsilon_text(report.spent.epsilon),
                                         report.delta)});
-  table.add_row({"by RDP", fmt::format("{} (order {:g})", epsilon_figure(report.spent.rdp.epsilon),
+  table.add_row({"by RDP", fmt::format("{} (order {:g})", epsilon_text(report.spent.rdp.epsilon),
                                        report.spent.rdp.order)});
-  table.add_row({"by PLD", report.spent.pld.has_value() ? epsilon_figure(*report.spent.pld)
+  table.add_row({"by PLD", report.spent.pld.has_value() ? epsilon_text(*report.spent.pld)
                                                         : "none: " + report.spent.pld_missing});
-  table.add_row({"not amplified", epsilon_figure(without_amplification(report)) +
+  table.add_row({"not amplified", epsilon_text(without_amplification(report)) +
                                       ", if each unit were used once in 1/q steps instead"});
   table.add_row(
       {"total delta", fmt::format("{:.6g}, including lots that overflow", report.delta_total)});
-  table.add_row({"budget", epsilon_figure(report.budget)});
+  table.add_row({"budget", epsilon_text(report.budget)});
   table.add_row({"last charge", date_of(last.unix_time_s)});
   table.add_row({"ledger head", to_hex(budget.head)});
   std::string text = table.str();

@@ -63,12 +63,12 @@ Status make_key(const CipherFlags& flags) {
   return {};
 }
 
-struct Opened {
+struct OpenedCipher {
   model::Tokenizer tokenizer;
   privacy::TokenCipher cipher;
 };
 
-Result<Opened> open(const CipherFlags& flags) {
+Result<OpenedCipher> open(const CipherFlags& flags) {
   HIPPOCRYPT_TRY(auto tokenizer, model::read_tokenizer_json(own_or_shipped(flags.tokenizer)));
   HIPPOCRYPT_TRY(const auto key, privacy::load_cipher_key(flags.key));
   HIPPOCRYPT_TRY(auto cipher, key.cipher());
@@ -77,11 +77,11 @@ Result<Opened> open(const CipherFlags& flags) {
                  fmt::format("{} is for a vocabulary of {} tokens, but {} has {}", flags.key,
                              cipher.plain_vocabulary(), flags.tokenizer, tokenizer.vocab_size())};
   }
-  return Opened{std::move(tokenizer), std::move(cipher)};
+  return OpenedCipher{std::move(tokenizer), std::move(cipher)};
 }
 
 Status encode(const CipherFlags& flags) {
-  HIPPOCRYPT_TRY(const Opened opened, open(flags));
+  HIPPOCRYPT_TRY(const OpenedCipher opened, open(flags));
   HIPPOCRYPT_TRY(const auto file, notes::read_notes(flags.notes));
   SystemRandom random;
   std::string lines;
@@ -101,7 +101,8 @@ Status encode(const CipherFlags& flags) {
   return {};
 }
 
-Result<notes::Note> decoded(const Opened& opened, std::string_view line, const std::string& place) {
+Result<notes::Note> decoded(const OpenedCipher& opened, std::string_view line,
+                            const std::string& place) {
   const auto json = nlohmann::json::parse(line, nullptr, false);
   const auto malformed = [&] {
     return Error{Errc::malformed,
@@ -142,7 +143,7 @@ Result<notes::Note> decoded(const Opened& opened, std::string_view line, const s
 }
 
 Status decode(const CipherFlags& flags) {
-  HIPPOCRYPT_TRY(const Opened opened, open(flags));
+  HIPPOCRYPT_TRY(const OpenedCipher opened, open(flags));
   HIPPOCRYPT_TRY(const std::string lines, read_text_file(flags.in, max_cipher_file_bytes));
   std::vector<notes::Note> notes;
   std::size_t number = 0;

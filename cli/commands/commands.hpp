@@ -1,7 +1,7 @@
 #pragma once
 // The program's commands. Each function adds one subcommand with its flags, help and examples; when
 // that command was chosen, parsing runs it and `exit_code` says how it ended. To add a command,
-// declare it here and name it in the table of main.cpp.
+// declare it here and name it in command_table.cpp.
 
 #include <CLI/CLI.hpp>
 

@@ -71,7 +71,7 @@ ordered_json to_json(const FoundSetting& setting) {
           {"file", setting.is_of_site ? "site" : "federation"},
           {"default", plain_text(default_text(*setting.row))},
           {"values", plain_text(allowed_text(setting.row->field))},
-          {"decides_result", setting.row->use == Use::result},
+          {"decides_result", setting.row->use != Use::other},
           {"meaning", plain_text(setting.row->help)}};
 }
 
@@ -80,7 +80,7 @@ std::string in_full(const FoundSetting& setting) {
       fmt::format("{}, in {}\n  {}\n  values:  {}\n  default: {}\n", setting.name(), setting.file(),
                   plain_text(setting.row->help), plain_text(allowed_text(setting.row->field)),
                   plain_text(default_text(*setting.row)));
-  if (setting.row->use == Use::result) {
+  if (setting.row->use != Use::other) {
     text +=
         "  It decides a run's result: all parties need the same value, and a resumed run the one "
         "it began with.\n";

@@ -182,8 +182,8 @@ Status check_fields(const DeidentifyFlags& flags, const Totals& totals) {
   return {};
 }
 
-Status write_all(const DeidentifyFlags& flags, privacy::Deidentifier& deidentifier,
-                 std::istream& in, Totals& totals) {
+Status write_masked_notes(const DeidentifyFlags& flags, privacy::Deidentifier& deidentifier,
+                          std::istream& in, Totals& totals) {
   HIPPOCRYPT_TRY(TextOutput out, TextOutput::create(flags.out));
   std::optional<TextOutput> report;
   if (!flags.report.empty()) {
@@ -288,7 +288,7 @@ Status deidentify_notes(const DeidentifyFlags& flags) {
     lines.in->clear();
     lines.in->seekg(0);
   }
-  HIPPOCRYPT_TRY_VOID(write_all(flags, deidentifier, *lines.in, totals));
+  HIPPOCRYPT_TRY_VOID(write_masked_notes(flags, deidentifier, *lines.in, totals));
   print_summary(flags, totals);
   return {};
 }

@@ -41,7 +41,7 @@ struct NotesSource {
   notes::FieldNames fields;
 };
 
-constexpr Question model_question{
+constexpr Question base_model_question{
     "--model", "Model: a folder, a GGUF file or ollama:NAME (data/model is a small one to try)"};
 constexpr Question notes_question{
     "--notes", "Notes of a hospital: a CSV or JSON file, or a folder of texts (empty: no more)"};
@@ -57,7 +57,7 @@ constexpr Question patients_question{
 /// Asks until there is a model where the answer says.
 Result<std::string> ask_for_model() {
   for (;;) {
-    HIPPOCRYPT_TRY(const std::string answer, ask(model_question));
+    HIPPOCRYPT_TRY(const std::string answer, ask(base_model_question));
     std::string spec = own_or_shipped(answer);
     const auto config = model::open_config(spec);
     if (config) return spec;

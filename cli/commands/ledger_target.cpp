@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "base/file.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/registry/hospital_account.hpp"
@@ -12,11 +13,6 @@ namespace hippocrypt::cli {
 namespace {
 
 namespace fs = std::filesystem;
-
-bool is_there(const fs::path& path) {
-  std::error_code ignored;
-  return fs::exists(path, ignored);
-}
 
 bool is_database(const fs::path& path) {
   std::ifstream file{path, std::ios::binary};

@@ -58,7 +58,7 @@ std::string rope_text(const model::ModelConfig& config) {
   return text;
 }
 
-std::string size_text(std::uint64_t bytes) {
+std::string file_size_text(std::uint64_t bytes) {
   const auto size = static_cast<double>(bytes);
   if (size < 1e6) return fmt::format("{:.1f} kB", size / 1e3);
   return size < 1e9 ? fmt::format("{:.1f} MB", size / 1e6) : fmt::format("{:.2f} GB", size / 1e9);
@@ -119,16 +119,16 @@ std::string facts_text(const model::ModelBundle& bundle) {
                              static_cast<double>(counts.total()) / 1e6,
                              static_cast<double>(counts.frozen) / 1e6,
                              static_cast<double>(counts.total() - counts.frozen) / 1e6)});
-  table.add_row({"int8 weights", size_text(int8_bytes(config))});
+  table.add_row({"int8 weights", file_size_text(int8_bytes(config))});
   for (const std::size_t ring_dim : ring_dims) {
     const auto bytes = hint_bytes(config, ring_dim);
     table.add_row({fmt::format("hints at N = {}", ring_dim),
-                   bytes ? size_text(*bytes) : "more than the protocol's limits"});
+                   bytes ? file_size_text(*bytes) : "more than the protocol's limits"});
   }
-  table.add_row(
-      {"traffic per token", fmt::format("{} forward, {} in a training step",
-                                        size_text(traffic.forward()), size_text(traffic.step()))});
-  table.add_row({"a step of 2048 tokens", size_text(2048 * traffic.step())});
+  table.add_row({"traffic per token",
+                 fmt::format("{} forward, {} in a training step", file_size_text(traffic.forward()),
+                             file_size_text(traffic.step()))});
+  table.add_row({"a step of 2048 tokens", file_size_text(2048 * traffic.step())});
   return table.str();
 }
 

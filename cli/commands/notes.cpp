@@ -93,7 +93,7 @@ void print_examples(const notes::NoteFile& file) {
   }
 }
 
-Status check_notes(const NotesFlags& flags) {
+Status check_note_files(const NotesFlags& flags) {
   if (flags.examples && (flags.json || ::isatty(STDOUT_FILENO) == 0)) {
     return Error{
         Errc::invalid_config,
@@ -144,7 +144,7 @@ CLI::App* add_notes_part(CLI::App& parent, const char* name, const char* help, N
   part->add_option("--note", flags->fields.note, "The one with the note's id");
   part->add_option("--split", flags->fields.split, "The one that says train or heldout");
   part->add_flag("--json", flags->json, "Print the summary as JSON");
-  if (work == check_notes) {
+  if (work == check_note_files) {
     part->add_flag("--examples", flags->examples, "Show the first notes, on a terminal only");
   } else {
     part->add_option("-o,--out", flags->out, "The file to write")->required();
@@ -163,7 +163,7 @@ void add_notes(CLI::App& app, int& exit_code) {
       app.add_subcommand("notes", "Say what a file of notes holds, or convert it to JSON Lines");
   command->require_subcommand(1);
   add_notes_part(*command, "check", "Say how a file is read, and what is repaired or left out",
-                 check_notes, exit_code);
+                 check_note_files, exit_code);
   add_notes_part(*command, "convert", "Write the notes of any format as JSON Lines", convert_notes,
                  exit_code);
   command->footer(

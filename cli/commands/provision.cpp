@@ -133,7 +133,7 @@ Status sign(const ProvisionFlags& flags) {
         party_text(identity), record.facts.serial));
   }
   if (flags.json) {
-    ordered_json json = cli::to_json(issued->facts);
+    ordered_json json = certificate_json(issued->facts);
     json["path"] = out.string();
     json["fingerprint"] = asked->fingerprint;
     print_json(std::cout, json);

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "cli/support/privacy_claim.hpp"
+#include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "privacy/accounting/rdp_accountant.hpp"
@@ -16,12 +17,8 @@ namespace {
 
 using nlohmann::ordered_json;
 
-std::string budget_text(double value, int digits = 4) {
+std::string budget_figure(double value, int digits = 4) {
   return std::isfinite(value) ? fmt::format("{:.{}f}", value, digits) : std::string{"unlimited"};
-}
-
-std::string epsilon_text(double value) {
-  return std::isfinite(value) ? fmt::format("{:.4f}", value) : std::string{"infinite"};
 }
 
 ordered_json optional_number(const std::optional<double>& value) {
@@ -148,8 +145,8 @@ std::string round_table(const std::vector<HospitalBudget>& budgets) {
       table.add_row({name, row.run, std::to_string(row.round),
                      fmt::format("{:g}", row.sampling_rate),
                      fmt::format("{:g}", row.noise_multiplier), std::to_string(row.steps),
-                     epsilon_text(row.rdp), optional_text(row.pld), budget_text(report.budget),
-                     budget_text(std::max(0.0, report.budget - row.epsilon))});
+                     epsilon_text(row.rdp), optional_text(row.pld), budget_figure(report.budget),
+                     budget_figure(std::max(0.0, report.budget - row.epsilon))});
     }
   }
   return table.str();
@@ -168,7 +165,8 @@ std::string summary_table(const std::vector<HospitalBudget>& budgets) {
   for (const auto& [name, report, last, head] : budgets) {
     table.add_row(
         {name, epsilon_text(report.spent.epsilon), epsilon_text(report.spent.rdp.epsilon),
-         optional_text(report.spent.pld), budget_text(report.budget), budget_text(report.remaining),
+         optional_text(report.spent.pld), budget_figure(report.budget),
+         budget_figure(report.remaining),
          endless(report) ? std::string{"unlimited"} : std::to_string(report.rounds_that_fit),
          fmt::format("{:g}", report.delta), fmt::format("{:.6g}", report.delta_total)});
   }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
 
 namespace hippocrypt::cli {
@@ -13,11 +14,6 @@ namespace {
 /// "-" where there is none, as for a hospital that could not take part.
 std::string loss_text(double loss) {
   return std::isfinite(loss) ? fmt::format("{:.4f}", loss) : std::string{"-"};
-}
-
-std::string change_text(double before, double after) {
-  const double change = 100 * (after / before - 1);
-  return std::isfinite(change) ? fmt::format("{:+.2f} %", change) : std::string{"-"};
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/run_budgets.hpp"
 #include "cli/commands/run_summary.hpp"
+#include "cli/report/html_parts.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
@@ -169,10 +170,6 @@ ordered_json to_json(const RunSummary& run) {
           {"seconds", record.seconds}};
 }
 
-std::string limit_text(double budget) {
-  return std::isfinite(budget) ? fmt::format("{:g}", budget) : std::string{"unlimited"};
-}
-
 std::string table_of(const std::vector<RunSummary>& runs) {
   TextTable table{{{"run"},
                    {"status"},
@@ -195,7 +192,7 @@ std::string table_of(const std::vector<RunSummary>& runs) {
                    fmt::format("{}/{}", record.rounds, record.rounds_planned),
                    std::to_string(record.hospitals.size()), record.oracle,
                    run.worst ? fmt::format("{:.4f}", run.worst->epsilon) : std::string{"-"},
-                   run.worst ? limit_text(run.worst->budget) : std::string{"-"},
+                   run.worst ? budget_text(run.worst->budget) : std::string{"-"},
                    started.empty() ? "-" : started,
                    record.seconds > 0 ? duration_text(record.seconds) : std::string{"-"}});
   }

@@ -14,6 +14,7 @@
 #include "cli/config/load_config.hpp"
 #include "cli/config/suggest.hpp"
 #include "cli/placement/choice.hpp"
+#include "cli/report/html_parts.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/privacy_claim.hpp"
@@ -86,14 +87,11 @@ Result<std::filesystem::path> resumed_folder(const TrainFlags& flags) {
   return federation::find_run_folder(*flags.resume);
 }
 
-std::string number(double value, int digits) {
-  return std::isfinite(value) ? fmt::format("{:.{}f}", value, digits) : std::string{"-"};
-}
-
 void show(const TrainProgress& progress, bool is_private) {
-  std::string line = fmt::format("step {}/{}: loss {}, learning rate {:.3g}, ", progress.step,
-                                 progress.steps, number(progress.loss, 4), progress.learning_rate);
-  if (is_private) line += fmt::format("epsilon {}, ", number(progress.epsilon, 4));
+  std::string line =
+      fmt::format("step {}/{}: loss {}, learning rate {:.3g}, ", progress.step, progress.steps,
+                  figure_text(progress.loss, 4), progress.learning_rate);
+  if (is_private) line += fmt::format("epsilon {}, ", figure_text(progress.epsilon, 4));
   line += fmt::format("{:.0f} tokens/s", progress.tokens_per_second);
   if (progress.rejected > 0) {
     line += fmt::format(", {} gradients were NaN or infinite and were left out", progress.rejected);
@@ -128,7 +126,7 @@ nlohmann::ordered_json to_json(const TrainResult& result, federation::PrivacyUni
 std::string claim_text(const federation::RunRecord& record, federation::PrivacyUnit unit) {
   if (!(record.noise_multiplier > 0)) return "the adapter has no differential privacy\n";
   const auto& hospital = record.hospitals.front();
-  return fmt::format("epsilon {} at delta {:.6g}; budget {}\n", number(hospital.epsilon, 4),
+  return fmt::format("epsilon {} at delta {:.6g}; budget {}\n", figure_text(hospital.epsilon, 4),
                      record.delta + hospital.delta_overflow,
                      std::isfinite(hospital.budget) ? fmt::format("{:g}", hospital.budget)
                                                     : std::string{"unlimited"}) +
@@ -140,8 +138,8 @@ void print_result(const TrainResult& result, federation::PrivacyUnit unit,
   const auto& record = result.record;
   const auto& hospital = record.hospitals.front();
   std::cout << fmt::format("{}: held-out loss {} before, {} after {} steps ({:+.2f} %)\n",
-                           hospital.name, number(hospital.loss_before, 4),
-                           number(hospital.loss_after, 4), hospital.steps,
+                           hospital.name, figure_text(hospital.loss_before, 4),
+                           figure_text(hospital.loss_after, 4), hospital.steps,
                            100 * (hospital.loss_after / hospital.loss_before - 1));
   std::cout << claim_text(record, unit);
   std::cout << forward_text(record, forward);

@@ -31,7 +31,7 @@ Status check_keys(const Document& document, const StrategyRow& chosen) {
       if (document.find(path) == nullptr) continue;
       if (std::find(own.begin(), own.end(), key) != own.end()) continue;
       return document.problem(
-          path, std::string{"is not a setting of "} + to_string(chosen.kind) +
+          path, std::string{"is not a setting of "} + chosen.name +
                     (own.empty() ? ", which has none" : ", which has " + word_list(own, "and")) +
                     "; leave it out or choose another aggregation.strategy");
     }
@@ -44,11 +44,11 @@ Status check_secagg(const Document& document, const FederationConfig& config,
   if (!chosen.needs_each_update || !config.secagg.enabled) return {};
   std::vector<std::string> others;
   for (const StrategyRow& row : federation::strategy_table()) {
-    if (!row.needs_each_update) others.emplace_back(to_string(row.kind));
+    if (!row.needs_each_update) others.emplace_back(row.name);
   }
   return document.problem_at_first(
       std::array<std::string, 2>{"aggregation.strategy", "secagg.enabled"},
-      std::string{to_string(chosen.kind)} +
+      std::string{chosen.name} +
           " needs every hospital's own update, but secure aggregation shows the aggregator only "
           "their sum; set secagg.enabled to false (the aggregator then sees each update), or "
           "choose a strategy for which the sum is enough: " +
@@ -116,9 +116,9 @@ Status check_aggregation(const Document& document, const FederationConfig& confi
   const StrategyRow& chosen = federation::strategy_row(config.aggregation.strategy);
   HIPPOCRYPT_TRY_VOID(check_keys(document, chosen));
   HIPPOCRYPT_TRY_VOID(check_secagg(document, config, chosen));
-  if (chosen.kind == StrategyKind::krum) return check_krum(document, config);
-  if (chosen.kind == StrategyKind::trimmed_mean) return check_trim(document, config);
-  if (chosen.kind == StrategyKind::scaffold) return check_scaffold(document, config);
+  if (chosen.kind() == StrategyKind::krum) return check_krum(document, config);
+  if (chosen.kind() == StrategyKind::trimmed_mean) return check_trim(document, config);
+  if (chosen.kind() == StrategyKind::scaffold) return check_scaffold(document, config);
   return {};
 }
 

@@ -2,36 +2,9 @@
 
 #include "cli/config/section_reader.hpp"
 #include "cli/config/sections.hpp"
+#include "federation/aggregator/strategies/strategy_table.hpp"
 
 namespace hippocrypt::cli {
-namespace {
-
-using federation::StrategyKind;
-
-/// What a server's rate is where the file gives none: one with which an update of the same size in
-/// every round moves the adapter by itself, or a small change of a value where steps adapt to it.
-double usual_learning_rate(const federation::AggregationConfig& config) {
-  switch (config.strategy) {
-    case StrategyKind::fedavgm:
-      return 1 - config.momentum;
-    case StrategyKind::fedadam:
-    case StrategyKind::fedyogi:
-    case StrategyKind::fedadagrad:
-      return 0.01;
-    case StrategyKind::fedavg:
-    case StrategyKind::fedprox:
-    case StrategyKind::scaffold:
-    case StrategyKind::norm_bound:
-    case StrategyKind::median:
-    case StrategyKind::trimmed_mean:
-    case StrategyKind::krum:
-    case StrategyKind::geometric_median:
-      break;
-  }
-  return 1;
-}
-
-}  // namespace
 
 Result<federation::RoundRules> read_rounds(const Document& document) {
   federation::RoundRules rules;
@@ -47,7 +20,9 @@ Result<federation::AggregationConfig> read_aggregation(const Document& document)
   federation::AggregationConfig config;
   SectionReader reader{document, "aggregation"};
   reader.read(settings_of(config));
-  if (!reader.has("learning_rate")) config.learning_rate = usual_learning_rate(config);
+  const auto usual_rate = federation::strategy_row(config.strategy).usual_rate;
+  if (!reader.has("learning_rate"))
+    config.learning_rate = usual_rate != nullptr ? usual_rate(config) : 1;
   HIPPOCRYPT_TRY_VOID(reader.finish());
   return config;
 }

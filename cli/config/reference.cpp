@@ -2,12 +2,17 @@
 
 #include <fmt/ranges.h>
 
-#include <regex>
+#include <re2/re2.h>
 
 #include "cli/config/suggest.hpp"
 
 namespace hippocrypt::cli {
 namespace {
+
+std::string replace_matches(std::string text, const char* pattern, const char* replacement) {
+  RE2::GlobalReplace(&text, pattern, replacement);
+  return text;
+}
 
 using namespace federation::settings;
 
@@ -23,7 +28,7 @@ struct AllowedText {
   }
   std::string operator()(const Real& field) const {
     // The rule's words end a sentence: "must be a number of 0 or more, and finite".
-    return std::regex_replace(field.rule.allowed, std::regex{"^(of|from) |, and finite$"}, "");
+    return replace_matches(field.rule.allowed, "^(of|from) |, and finite$", "");
   }
   std::string operator()(const Flag&) const { return "true or false"; }
   std::string operator()(const Choice& field) const { return code_list(field.words, "or"); }
@@ -109,7 +114,7 @@ std::string default_text(const Row& row) {
   if (row.default_text != nullptr) return row.default_text;
   const std::string value = value_text(row.field);
   if (std::holds_alternative<Real>(row.field)) {
-    return value == "inf" ? "`inf`" : std::regex_replace(value, std::regex{"e-0"}, "e-");
+    return value == "inf" ? "`inf`" : replace_matches(value, "e-0", "e-");
   }
   const bool is_bare =
       std::holds_alternative<Whole>(row.field) || std::holds_alternative<Flag>(row.field);
@@ -118,11 +123,10 @@ std::string default_text(const Row& row) {
 
 std::string plain_text(const std::string& markdown) {
   // "([why](page.md#there))" becomes the page, a link within a sentence its words.
-  const std::regex aside{R"(\(\[[^\]]*\]\(([^)#]+)[^)]*\)\))"};
-  const std::regex link{R"(\[([^\]]*)\]\([^)]*\))"};
-  const std::regex marks{"`"};
-  const std::string text = std::regex_replace(markdown, aside, "(docs/$1)");
-  return std::regex_replace(std::regex_replace(text, link, "$1"), marks, "");
+  const char* const aside{R"(\(\[[^\]]*\]\(([^)#]+)[^)]*\)\))"};
+  const char* const link{R"(\[([^\]]*)\]\([^)]*\))"};
+  const std::string text = replace_matches(markdown, aside, "(docs/\\1)");
+  return replace_matches(replace_matches(text, link, "\\1"), "`", "");
 }
 
 std::string markdown_of(const std::vector<SectionReference>& sections, const std::string& level) {

@@ -5,7 +5,7 @@
 namespace hippocrypt::cli {
 namespace {
 
-constexpr std::uint16_t usual_port = 8470;
+constexpr std::uint16_t console_port = 8470;
 
 bool is_loopback(const std::string& address) {
   return address.starts_with("127.") || address == "::1";
@@ -42,7 +42,7 @@ Result<std::unique_ptr<Console>> Console::start(const ConsoleOptions& options) {
   net::HttpServerOptions http;
   http.name = "the console";
   http.address = options.address;
-  http.port = options.port.value_or(usual_port);
+  http.port = options.port.value_or(console_port);
   http.tls = options.tls;
   http.max_connections = 64;
   http.timeout = std::chrono::seconds{30};

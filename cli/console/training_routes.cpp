@@ -55,7 +55,7 @@ std::vector<std::string> texts_in(const Json& body, const char* key) {
   return texts;
 }
 
-Result<Json> check_notes(const net::HttpCall& call, const Json& body) {
+Result<Json> check_chosen_notes(const net::HttpCall& call, const Json& body) {
   std::vector<std::string> arguments{"notes", "check", "--json"};
   add_flag(arguments, "--text", text_in(body, "text"));
   add_flag(arguments, "--patient", text_in(body, "patient"));
@@ -125,7 +125,7 @@ void add_training_routes(net::HttpRouter& router, Workplace& workplace) {
     const auto value = upload(call);
     value ? answer_json(call.exchange, 200, *value) : answer_error(call.exchange, value.error());
   });
-  add_json(router, "POST", "/api/notes/check", check_notes);
+  add_json(router, "POST", "/api/notes/check", check_chosen_notes);
   add_json(router, "GET", "/api/settings", [](const auto& call, const Json&) -> Result<Json> {
     HIPPOCRYPT_TRY(const std::string schema, output_of({"config", "schema"}, call.exchange));
     return Json::parse(schema, nullptr, false);

@@ -13,11 +13,6 @@ namespace {
 
 constexpr std::size_t most_log_bytes = std::size_t{16} << 20;
 
-bool is_there(const std::filesystem::path& path) {
-  std::error_code ignored;
-  return std::filesystem::exists(path, ignored);
-}
-
 void add_overrides(std::vector<std::string>& arguments, const std::vector<std::string>& overrides) {
   for (const std::string& text : overrides) arguments.push_back("--set=" + text);
 }

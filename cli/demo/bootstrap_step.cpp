@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cmath>
 
+#include "base/phase_timer.hpp"
 #include "cli/demo/sample.hpp"
 #include "cli/demo/steps.hpp"
 #include "cli/support/quantities.hpp"
@@ -69,7 +70,7 @@ Bootstrapped encrypted_silu(const std::vector<double>& inputs) {
   Bootstrapped done;
   const auto began = std::chrono::steady_clock::now();
   values = tfhe::bootstrap(server, values, {&table, 1});
-  done.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+  done.seconds = seconds_since(began);
   for (std::size_t i = 0; i < inputs.size(); ++i) {
     const std::uint32_t message = key.decrypt(values[i], message_bits);
     if (message == table[input_grid.message(inputs[i])]) ++done.right;

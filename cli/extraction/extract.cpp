@@ -28,11 +28,11 @@ struct ExtractFlags {
   std::size_t batch = 32;
 };
 
-struct Totals {
+struct ExtractionTotals {
   std::size_t facts = 0, unplaced = 0, empty = 0, divided = 0, unanswered = 0;
 };
 
-std::string summary(std::size_t notes, const Totals& totals) {
+std::string summary(std::size_t notes, const ExtractionTotals& totals) {
   std::string text = fmt::format("{} notes, {} facts", notes, totals.facts);
   const auto add = [&](std::size_t count, const char* what) {
     if (count > 0) text += fmt::format("; {} {}", count, what);
@@ -47,7 +47,7 @@ std::string summary(std::size_t notes, const Totals& totals) {
 /// The rows of some notes. Errors: those of FactFinder::find.
 Result<std::vector<std::string>> rows_of(std::span<const notes::Note> some, bool has_patients,
                                          const ExtractFlags& flags, FactFinder& finder,
-                                         const std::atomic<bool>& stop, Totals& totals) {
+                                         const std::atomic<bool>& stop, ExtractionTotals& totals) {
   std::vector<FactQuestion> questions;
   for (const notes::Note& note : some) {
     questions.push_back({note.prompt.empty() ? whole_text(note) : question_of(note.prompt).text});
@@ -79,7 +79,7 @@ Status extract(const ExtractFlags& flags) {
   if (flags.format == "csv" && !out.line(csv_fact_header())) return out.status();
   Progress progress{std::cerr, {progress_style_of_stderr(), terminal_columns()}};
   progress.begin("extract", file.notes.size());
-  Totals totals;
+  ExtractionTotals totals;
   for (std::size_t done = 0; done < file.notes.size(); done += FactFinder::at_once) {
     const std::size_t count = std::min(FactFinder::at_once, file.notes.size() - done);
     HIPPOCRYPT_TRY(const auto rows,

@@ -74,7 +74,8 @@ Status time_home(const FederationConfig& config, const model::ModelConfig& shape
   for (const model::SequenceSpan& span : batch.sequences) units.push_back({span});
 
   PhaseTimer timer{steady_seconds};
-  const model::Transformer transformer{small, sample.client, oracle, {machine_threads(), &timer}};
+  const model::Transformer transformer{
+      small, sample.client, oracle, {machine_threads(), &timer, model::HeadPlace::rounded}};
   const double start = steady_seconds();
   HIPPOCRYPT_TRY(const auto step,
                  transformer.forward_backward(batch, adapter, model::Trainable::b_only));

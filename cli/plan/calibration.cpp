@@ -11,6 +11,7 @@
 #include <memory>
 #include <vector>
 
+#include "base/phase_timer.hpp"
 #include "base/resident_memory.hpp"
 #include "cli/session/oracle_session.hpp"
 #include "federation/client/local_site.hpp"
@@ -46,9 +47,7 @@ double processor_seconds() {
 /// Wall and processor time since it was made.
 class Stopwatch {
  public:
-  double seconds() const {
-    return std::chrono::duration<double>(std::chrono::steady_clock::now() - began_).count();
-  }
+  double seconds() const { return seconds_since(began_); }
   double processor() const { return processor_seconds() - processor_began_; }
 
  private:
@@ -63,12 +62,6 @@ double frozen_values(const model::ModelConfig& config) {
 std::size_t step_tokens(const FederationConfig& config) {
   const auto room = federation::step_room(config.training, config.encryption);
   return room.passes * room.pass_tokens;
-}
-
-std::size_t training_tokens(const federation::LocalPlan& plan) {
-  std::size_t sum = 0;
-  for (const auto& unit : plan.data.train) sum += unit.token_count();
-  return sum;
 }
 
 /// The same with as few tiles as hold a patient.
@@ -139,9 +132,10 @@ class Bench {
   Status measure(const FederationConfig& config, const model::ModelBundle& bundle) {
     const Stopwatch set_up;
     HIPPOCRYPT_TRY(const auto hospital, make_site(config, bundle));
+    HIPPOCRYPT_TRY_VOID(hospital->prepare_scale(session_->hospital_oracle()));
     out_.site_seconds = set_up.seconds();
     const Stopwatch preparation;
-    HIPPOCRYPT_TRY_VOID(hospital->prepare(session_->hospital_oracle()));
+    HIPPOCRYPT_TRY_VOID(hospital->prepare_states(session_->hospital_oracle(), {}));
     out_.site_seconds += preparation.seconds() / prepared_share_;
     HIPPOCRYPT_TRY_VOID(take_steps(config, *hospital));
     HIPPOCRYPT_TRY_VOID(evaluate(config, *hospital));
@@ -156,7 +150,7 @@ class Bench {
                    federation::make_local_plan(options_.config, options_.hospital,
                                                federation::text_codec(bundle), bundle.model.config,
                                                options_.notes.get()));
-    lot_tokens_ = plan.params.sampling_rate * static_cast<double>(training_tokens(plan));
+    lot_tokens_ = plan.params.sampling_rate * static_cast<double>(plan.data.training_tokens());
     plan.params.budget = std::numeric_limits<double>::infinity();
     plan.params.overflow_probability = 1;  // nothing is claimed
     federation::LocalSiteOptions site;
@@ -181,7 +175,7 @@ class Bench {
         return static_cast<double>(hidden_state_passes(of) *
                                    step_room(of.training, of.encryption).pass_tokens);
       }
-      return static_cast<double>(training_tokens(plan) +
+      return static_cast<double>(plan.data.training_tokens() +
                                  federation::predicted_tokens(plan.data.heldout));
     };
     const double all = tokens_of(options_.config);

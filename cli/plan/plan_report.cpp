@@ -14,14 +14,15 @@ using federation::BudgetForecast;
 using federation::Traffic;
 using nlohmann::ordered_json;
 
-std::string bytes_text(std::uint64_t bytes) {
+/// With more digits than bytes_text(), because a plan knows its traffic to the byte.
+std::string planned_bytes_text(std::uint64_t bytes) {
   const double value = static_cast<double>(bytes);
   if (value >= 1e9) return fmt::format("{:.3f} GB", value / 1e9);
   if (value >= 1e6) return fmt::format("{:.2f} MB", value / 1e6);
   return fmt::format("{:.2f} kB", value / 1e3);
 }
 
-std::string epsilon_text(double value) {
+std::string planned_epsilon_text(double value) {
   return std::isfinite(value) ? fmt::format("{:.4f}", value) : std::string{"unlimited"};
 }
 
@@ -47,9 +48,9 @@ std::string traffic_table(const RunPlan& plan) {
                    {"in the run", Align::right}}};
   const auto row = [&](const std::string& name, const Traffic& server, const Traffic& products,
                        const Traffic& aggregator, const Traffic& total) {
-    table.add_row({name, bytes_text(server.up), bytes_text(server.down),
-                   bytes_text(products.both()), bytes_text(aggregator.up),
-                   bytes_text(aggregator.down), bytes_text(total.both())});
+    table.add_row({name, planned_bytes_text(server.up), planned_bytes_text(server.down),
+                   planned_bytes_text(products.both()), planned_bytes_text(aggregator.up),
+                   planned_bytes_text(aggregator.down), planned_bytes_text(total.both())});
   };
   Traffic server, products, aggregator, total;
   for (const auto& hospital : plan.hospitals) {
@@ -76,10 +77,11 @@ std::string budget_table(const RunPlan& plan) {
                    {"delta with overflow", Align::right}}};
   for (const auto& hospital : plan.hospitals) {
     const BudgetForecast& budget = hospital.budget;
-    table.add_row({hospital.name, epsilon_text(budget.before.epsilon),
-                   epsilon_text(budget.after.epsilon), epsilon_text(budget.after.rdp.epsilon),
-                   budget.after.pld ? epsilon_text(*budget.after.pld) : std::string{"-"},
-                   epsilon_text(budget.budget), rounds_text(budget, plan.config.run.rounds),
+    table.add_row({hospital.name, planned_epsilon_text(budget.before.epsilon),
+                   planned_epsilon_text(budget.after.epsilon),
+                   planned_epsilon_text(budget.after.rdp.epsilon),
+                   budget.after.pld ? planned_epsilon_text(*budget.after.pld) : std::string{"-"},
+                   planned_epsilon_text(budget.budget), rounds_text(budget, plan.config.run.rounds),
                    fmt::format("{:.6g}", budget.delta_total)});
   }
   return table.str();
@@ -127,18 +129,19 @@ std::string network_text(const RunPlan& plan) {
         "each token of a step takes {:.2f} kB to the blind server and {:.2f} kB back; a step of {} "
         "tokens takes {} and {}\n          ",
         static_cast<double>(step.up) / tokens / 1e3, static_cast<double>(step.down) / tokens / 1e3,
-        plan.step_tokens(), bytes_text(step.up), bytes_text(step.down));
+        plan.step_tokens(), planned_bytes_text(step.up), planned_bytes_text(step.down));
     if (plan.server.step_hints.down > 0) {
-      text += fmt::format(
-          "{} of that are hints beyond the {} that the hint_cache keeps\n          ",
-          bytes_text(plan.server.step_hints.both()), bytes_text(plan.server.kept_hint_bytes));
+      text +=
+          fmt::format("{} of that are hints beyond the {} that the hint_cache keeps\n          ",
+                      planned_bytes_text(plan.server.step_hints.both()),
+                      planned_bytes_text(plan.server.kept_hint_bytes));
     }
   }
   const Traffic round = plan.network_round(plan.hospitals.front());
   text += fmt::format(
       "between machines, a round of one hospital takes {} up and {} down including TLS: {} at {:g} "
       "Mbit/s\n",
-      bytes_text(round.up), bytes_text(round.down),
+      planned_bytes_text(round.up), planned_bytes_text(round.down),
       seconds_text(federation::seconds_on_link(round, {usual_megabits, usual_megabits})),
       usual_megabits);
   if (!plan.is_alone()) {
@@ -160,26 +163,26 @@ std::string memory_text(const RunPlan& plan) {
   const auto& memory = plan.memory;
   if (plan.command == PlannedFor::join) {
     return fmt::format("{} while the model is opened, {} for a pass; from shapes",
-                       bytes_text(memory.model), bytes_text(memory.working));
+                       planned_bytes_text(memory.model), planned_bytes_text(memory.working));
   }
   if (plan.calibration) {
     const Calibration& calibration = *plan.calibration;
     const std::string idle = calibration.idle_bytes == 0
                                  ? ""
                                  : fmt::format(" at work and {} for each that waits",
-                                               bytes_text(calibration.idle_bytes));
+                                               planned_bytes_text(calibration.idle_bytes));
     return fmt::format("{} before any hospital, {} for each{}; measured",
-                       bytes_text(calibration.base_bytes), bytes_text(calibration.hospital_bytes),
-                       idle);
+                       planned_bytes_text(calibration.base_bytes),
+                       planned_bytes_text(calibration.hospital_bytes), idle);
   }
   return fmt::format("{} for the model, {} for the server, {} for each hospital; from shapes",
-                     bytes_text(memory.model), bytes_text(memory.server),
-                     bytes_text(memory.working));
+                     planned_bytes_text(memory.model), planned_bytes_text(memory.server),
+                     planned_bytes_text(memory.working));
 }
 
 std::string machine_text(const RunPlan& plan) {
   std::string text = fmt::format("memory:   {} at the peak in one process ({})\n",
-                                 bytes_text(plan.peak_bytes()), memory_text(plan));
+                                 planned_bytes_text(plan.peak_bytes()), memory_text(plan));
   if (!plan.calibration) return text + "time:     unknown: " + plan.calibration_missing + '\n';
   const Calibration& calibration = *plan.calibration;
   text += fmt::format(
@@ -300,7 +303,7 @@ std::string plan_text(const RunPlan& plan) {
   text += derived_text(plan) + warnings_text(plan) + traffic_table(plan);
   if (plan.config.encryption.uses_server()) {
     text += fmt::format("and once, before the first round, {} of hints to each hospital{}\n",
-                        bytes_text(plan.server.setup.both()),
+                        planned_bytes_text(plan.server.setup.both()),
                         plan.command == PlannedFor::join ? ", unless it computes them" : "");
   }
   text += '\n' + budget_table(plan);

@@ -26,13 +26,11 @@ std::size_t pass_tokens(const federation::FederationConfig& config,
                         const federation::LocalPlan& plan) {
   const auto& encryption = config.encryption;
   const std::size_t room = federation::step_room(config.training, encryption).pass_tokens;
-  std::size_t heldout = 0, training = 0;
-  for (const auto& sequence : plan.data.heldout) heldout += sequence.size();
-  for (const auto& unit : plan.data.train) training += unit.token_count();
   if (encryption.uses_server()) return room;
   // A lot that is half as large again as the mean one hardly ever comes.
-  const double lot = 1.5 * config.privacy.sampling_rate * static_cast<double>(training) +
-                     config.training.max_patient_tokens;
+  const double lot =
+      1.5 * config.privacy.sampling_rate * static_cast<double>(plan.data.training_tokens()) +
+      config.training.max_patient_tokens;
   return std::min(room, static_cast<std::size_t>(lot));
 }
 

@@ -11,7 +11,7 @@ namespace {
 constexpr std::uint16_t request_type = 4, reply_type = 5;
 
 /// As many digits as people compare.
-std::string shortened(const Hash256& hash) { return to_hex(hash).substr(0, 16); }
+std::string short_hash(const Hash256& hash) { return to_hex(hash).substr(0, 16); }
 
 Result<Hash256> offered(ByteView frame) {
   HIPPOCRYPT_TRY(const auto view, protocol::open_frame(frame));
@@ -53,8 +53,9 @@ Check judge_model(const std::string& where, const SharedBytes& answer, const Res
                             "encryption.params must match");
   }
   if (!own) return failed(name, own.error().detail);
-  if (*own == *theirs) return passed(name, "fingerprint " + shortened(*own) + ", the same as here");
-  return failed(name, "fingerprint " + shortened(*theirs) + ", here it is " + shortened(*own) +
+  if (*own == *theirs)
+    return passed(name, "fingerprint " + short_hash(*own) + ", the same as here");
+  return failed(name, "fingerprint " + short_hash(*theirs) + ", here it is " + short_hash(*own) +
                           ": the files differ; copy the model from one machine to the other");
 }
 

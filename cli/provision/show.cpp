@@ -44,7 +44,7 @@ Shown shown_certificate(const net::CertificateFacts& facts, WallTime now) {
   shown.text = member_text(facts.identity) + '\n' + field("serial", facts.serial) +
                field("valid until", expiry_text(facts.not_after, now));
   if (!facts.dns_name.empty()) shown.text += field("host", facts.dns_name);
-  shown.json = to_json(facts);
+  shown.json = certificate_json(facts);
   warn(shown, "the certificate of " + party_text(facts.identity), facts.not_after, now);
   return shown;
 }
@@ -106,7 +106,7 @@ Result<Shown> show_authority(const path& folder, WallTime now) {
   for (const auto& [facts, is_revoked] : issued) {
     table.add_row({to_string(facts.identity.role), facts.identity.name, facts.serial,
                    is_revoked ? "revoked" : expiry_text(facts.not_after, now)});
-    ordered_json entry = to_json(facts);
+    ordered_json entry = certificate_json(facts);
     entry["is_revoked"] = is_revoked;
     list.push_back(std::move(entry));
     const auto is_later = [&, &present = facts](const net::IssuedRecord& other) {
@@ -162,7 +162,7 @@ std::string member_text(const net::Identity& identity) {
   return party_text(identity) + " of the federation " + identity.federation;
 }
 
-ordered_json to_json(const net::CertificateFacts& facts) {
+ordered_json certificate_json(const net::CertificateFacts& facts) {
   ordered_json json{{"kind", "certificate"},
                     {"federation", facts.identity.federation},
                     {"role", to_string(facts.identity.role)},

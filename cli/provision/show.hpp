@@ -27,6 +27,6 @@ Result<Shown> show_provisioned(const std::filesystem::path& path, WallTime now);
 std::string party_text(const net::Identity& identity);
 /// "hospital st-anna of the federation study".
 std::string member_text(const net::Identity& identity);
-nlohmann::ordered_json to_json(const net::CertificateFacts& facts);
+nlohmann::ordered_json certificate_json(const net::CertificateFacts& facts);
 
 }  // namespace hippocrypt::cli

@@ -16,7 +16,7 @@ constexpr double name_column = 170;
 constexpr double widest_cell = 22;
 
 /// A row's cells of one drawn column, as one.
-struct Group {
+struct CellGroup {
   std::uint32_t first, last;  ///< columns, from 1
   GridChart::Cell cell;
 };
@@ -31,9 +31,9 @@ const GridChart::Cell& worst(const GridChart::Row& row, std::uint32_t first, std
                            [&](const auto& a, const auto& b) { return rank(a) < rank(b); });
 }
 
-std::vector<Group> groups_of(const GridChart::Row& row, std::uint32_t columns,
-                             std::uint32_t per_group) {
-  std::vector<Group> groups;
+std::vector<CellGroup> groups_of(const GridChart::Row& row, std::uint32_t columns,
+                                 std::uint32_t per_group) {
+  std::vector<CellGroup> groups;
   for (std::uint32_t first = 1; first <= columns; first += per_group) {
     const std::uint32_t last = std::min(columns, first + per_group - 1);
     groups.push_back({first, last, worst(row, first, last)});
@@ -88,7 +88,7 @@ class Grid {
     for (std::size_t begin = 0; begin < groups.size();) {
       std::size_t end = begin + 1;
       // A stretch of rounds without anything to say is one rectangle.
-      const auto quiet = [](const Group& group) {
+      const auto quiet = [](const CellGroup& group) {
         return group.cell.kind == '+' && group.cell.detail.empty();
       };
       while (cell_ < 6 && quiet(groups[begin]) && end < groups.size() && quiet(groups[end])) ++end;
@@ -96,8 +96,8 @@ class Grid {
       begin = end;
     }
   }
-  void draw(const std::string& name, const Group& first, const Group& last, std::size_t begin,
-            std::size_t end, double y) {
+  void draw(const std::string& name, const CellGroup& first, const CellGroup& last,
+            std::size_t begin, std::size_t end, double y) {
     if (first.cell.kind == ' ') return;
     const double gap = cell_ > 6 ? 1 : 0;
     const std::string rounds = first.first == last.last

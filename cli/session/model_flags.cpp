@@ -1,7 +1,7 @@
 #include "cli/session/model_flags.hpp"
 
+#include <CLI/CLI.hpp>
 #include <algorithm>
-#include <array>
 
 #include "base/parallel.hpp"
 #include "federation/common/settings/tables.hpp"
@@ -11,14 +11,12 @@ namespace {
 
 using federation::OracleKind;
 
-constexpr std::array kinds{OracleKind::plain_fp32, OracleKind::plain_int8, OracleKind::encrypted,
-                           OracleKind::encrypted_lwe};
 constexpr std::uint32_t most_threads = 1024;
 constexpr std::uint32_t most_pad_mib = 1 << 20;
 
 Result<OracleKind> oracle_kind(const std::string& name) {
-  for (const OracleKind kind : kinds) {
-    if (name == federation::to_string(kind)) return kind;
+  for (const OracleKind kind : federation::oracle_kinds) {
+    if (kind != OracleKind::automatic && name == federation::to_string(kind)) return kind;
   }
   return Error{Errc::invalid_config,
                "--oracle must be plain-fp32, plain-int8, encrypted or encrypted-lwe, not " + name};

@@ -1,12 +1,12 @@
 #pragma once
 // The flags of every command that asks a model something.
 
-#include <CLI/CLI.hpp>
 #include <cstdint>
 #include <string>
 
 #include "base/result.hpp"
 #include "cli/session/oracle_session.hpp"
+#include "cli/support/command_line.hpp"
 
 namespace hippocrypt::cli {
 

@@ -68,7 +68,7 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelFlag
   HIPPOCRYPT_TRY(const auto parts, federation::take_oracle_parts(
                                        encryption, bundle, std::move(residuals), server.get(),
                                        site_hints(site.hospital, federation, HintUse::inference)));
-  const auto head = encryption.blind_head ? model::HeadPlace::blind : model::HeadPlace::local;
+  const auto head = encryption.head_place();
   std::unique_ptr<ModelSession> session{
       new ModelSession{std::move(bundle), {threads_of(flags), nullptr, head}}};
   session->adapter_ = std::move(adapter);
@@ -100,7 +100,7 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelFlags& flags
     HIPPOCRYPT_TRY(adapter, apply_adapter(flags.adapter, options.encryption, bundle.model));
   }
   if (flags.blind_head) model::offer_head(bundle.model);
-  const auto head = flags.blind_head ? model::HeadPlace::blind : model::HeadPlace::local;
+  const auto head = options.encryption.head_place();
   std::unique_ptr<ModelSession> session{
       new ModelSession{std::move(bundle), {threads_of(flags), nullptr, head}}};
   session->adapter_ = std::move(adapter);

@@ -35,4 +35,13 @@ std::string utc_text(std::int64_t unix_time_s) {
   return fmt::format("{:%Y-%m-%d %H:%M:%S}", fmt::gmtime(static_cast<std::time_t>(unix_time_s)));
 }
 
+std::string change_text(double before, double after) {
+  const double change = 100 * (after / before - 1);
+  return std::isfinite(change) ? fmt::format("{:+.2f} %", change) : std::string{"-"};
+}
+
+std::string epsilon_text(double value) {
+  return std::isfinite(value) ? fmt::format("{:.4f}", value) : std::string{"infinite"};
+}
+
 }  // namespace hippocrypt::cli

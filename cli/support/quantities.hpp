@@ -13,4 +13,10 @@ std::string duration_text(double seconds);
 /// "2026-01-31 12:00:00" in UTC; "-" for what no calendar has.
 std::string utc_text(std::int64_t unix_time_s);
 
+/// "+1.25 %"
+std::string change_text(double before, double after);
+
+/// Four decimals, or "infinite".
+std::string epsilon_text(double value);
+
 }  // namespace hippocrypt::cli

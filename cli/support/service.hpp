@@ -1,12 +1,12 @@
 #pragma once
 // What the programs of a real federation do because they run as services.
 
-#include <CLI/App.hpp>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "base/result.hpp"
+#include "cli/support/command_line.hpp"
 #include "cli/support/exit_codes.hpp"
 
 namespace hippocrypt::cli {

@@ -1,5 +1,6 @@
 #include "cli/support/shipped_files.hpp"
 
+#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <array>
 #include <string_view>
@@ -12,11 +13,6 @@ namespace {
 
 constexpr std::size_t most_bytes = std::size_t{1} << 20;
 constexpr std::string_view ending = ".toml";
-
-bool is_there(const fs::path& path) {
-  std::error_code error;
-  return fs::exists(path, error);
-}
 
 fs::path example_path(const std::string& name) {
   return shipped_folder() / "configs" / (name + std::string{ending});

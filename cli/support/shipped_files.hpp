@@ -2,12 +2,12 @@
 // The examples, models and notes that ship with the program. They lie in share/hippocrypt beside
 // the program's own folder, wherever that is.
 
-#include <CLI/CLI.hpp>
 #include <filesystem>
 #include <string>
 #include <vector>
 
 #include "base/result.hpp"
+#include "cli/support/command_line.hpp"
 
 namespace hippocrypt::cli {
 

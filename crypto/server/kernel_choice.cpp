@@ -1,6 +1,10 @@
 #include "crypto/server/kernel_choice.hpp"
 
+#include <algorithm>
 #include <array>
+#include <bit>
+#include <map>
+#include <mutex>
 
 #include "base/cpu.hpp"
 #include "crypto/server/exact_double.hpp"
@@ -14,6 +18,14 @@ template <auto needs, const LimbKernel& kernel>
 ProductKernel limb_entry() {
   return {kernel.name, to_string(needs), [] { return missing_feature(needs); },
           [](Int8MatrixView weights) { return pack_limb_weights(kernel, weights); }};
+}
+
+/// Products of smaller matrices take too little of a step to be worth a measurement.
+constexpr std::size_t least_measured_weights = std::size_t{1} << 18;
+
+/// Similar sizes share a measurement, and so do all large ones.
+std::size_t measured_size(std::size_t size) {
+  return std::min<std::size_t>(std::bit_floor(size), 2048);
 }
 
 }  // namespace
@@ -30,12 +42,26 @@ std::span<const ProductKernel> product_kernels() {
   return kernels;
 }
 
-const ProductKernel& chosen_kernel() {
+const ProductKernel& chosen_kernel(std::size_t out, std::size_t in) {
   const std::string& asked = kernel_setting().product;  // one that this machine runs
+  std::vector<const ProductKernel*> allowed;
   for (const ProductKernel& kernel : product_kernels()) {
-    if (asked.empty() ? kernel.missing() == nullptr : asked == kernel.setting) return kernel;
+    if (asked.empty() ? kernel.missing() == nullptr : asked == kernel.setting)
+      allowed.push_back(&kernel);
   }
-  check_failed(__FILE__, __LINE__, "kernel", "no product kernel is called " + asked);
+  HIPPOCRYPT_CHECK(!allowed.empty(), "no product kernel is called " + asked);
+  if (allowed.size() == 1 || out * in < least_measured_weights) return *allowed[0];
+
+  static std::mutex mutex;
+  static std::map<std::pair<std::size_t, std::size_t>, const ProductKernel*> winners;
+  const std::pair shape{measured_size(out), measured_size(in)};
+  const std::lock_guard lock{mutex};
+  const ProductKernel*& winner = winners[shape];
+  if (winner == nullptr) {
+    winner =
+        allowed[is_clearly_faster(*allowed[1], *allowed[0], shape.first, shape.second) ? 1 : 0];
+  }
+  return *winner;
 }
 
 }  // namespace hippocrypt::crypto

@@ -18,9 +18,14 @@ struct ProductKernel {
   std::unique_ptr<PackedWeights> (*pack)(Int8MatrixView weights);
 };
 
-/// Every kernel of this build, fastest first; the last one runs everywhere. Tests compare them.
+/// Every kernel of this build, the usually fastest first; the last one runs everywhere. Tests
+/// compare them.
 std::span<const ProductKernel> product_kernels();
-/// The one that HIPPOCRYPT_KERNEL names, or the first that this machine runs.
-const ProductKernel& chosen_kernel();
+/// The one that HIPPOCRYPT_KERNEL names. Otherwise it is the first that this machine runs, unless
+/// the second is clearly faster for matrices of about this shape, which is measured once.
+const ProductKernel& chosen_kernel(std::size_t out, std::size_t in);
+/// Whether `rival` saves a tenth of the time in each of a few products of this shape.
+bool is_clearly_faster(const ProductKernel& rival, const ProductKernel& favourite, std::size_t out,
+                       std::size_t in);
 
 }  // namespace hippocrypt::crypto

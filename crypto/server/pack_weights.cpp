@@ -29,7 +29,7 @@ Status check_weights(Int8MatrixView weights) {
 
 Result<std::unique_ptr<PackedWeights>> pack_weights(Int8MatrixView weights) {
   HIPPOCRYPT_TRY_VOID(check_weights(weights));
-  return chosen_kernel().pack(weights);
+  return chosen_kernel(weights.out, weights.in).pack(weights);
 }
 
 std::vector<std::string> runnable_kernels() {

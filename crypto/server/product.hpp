@@ -68,7 +68,7 @@ class PackedWeights {
                    std::span<const WritableBytes> answers) const = 0;
 };
 
-/// Packs for the fastest kernel of this machine, or the one that HIPPOCRYPT_KERNEL names
+/// Packs for the fastest kernel for this machine and shape, or the one that HIPPOCRYPT_KERNEL names
 /// (base/cpu.hpp). Errors: out_of_range (a weight of -128, an empty matrix, in > 2^22).
 Result<std::unique_ptr<PackedWeights>> pack_weights(Int8MatrixView weights);
 

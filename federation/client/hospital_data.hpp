@@ -72,6 +72,12 @@ struct HospitalData {
   std::vector<TokenSequence> heldout;
   Hash256 fingerprint;  ///< of the training patients and texts
   DataReport report;
+
+  std::size_t training_tokens() const {
+    std::size_t sum = 0;
+    for (const DataUnit& unit : train) sum += unit.token_count();
+    return sum;
+  }
 };
 
 /// How text becomes ids.

@@ -135,7 +135,7 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
   trainer.most_tokens_in_memory = most_tokens_in_memory(config, model_config);
   trainer.spill_folder = site->cache_folder();
   trainer.threads = site->options_.threads;
-  if (config.encryption.blind_head) trainer.head = model::HeadPlace::blind;
+  trainer.head = config.encryption.head_place();
   trainer.before_lot = [own = site.get()](std::uint64_t step) { own->begin_step(step); };
   HIPPOCRYPT_TRY(
       site->trainer_,

@@ -65,6 +65,9 @@ class LocalSite {
   /// asks for them. `oracle` is the site's own, and its capacity changes. Afterwards the trainer
   /// evaluates only this site's notes. Errors: cancelled, io, those of the oracle.
   Status prepare(HospitalOracle& oracle, const Watcher& watcher = {});
+  /// Its two halves, for whoever times them.
+  Status prepare_scale(HospitalOracle& oracle);
+  Status prepare_states(HospitalOracle& oracle, const Watcher& watcher);
 
   const FederationConfig& config() const { return *options_.config; }
   std::size_t index() const { return options_.index; }

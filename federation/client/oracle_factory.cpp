@@ -112,10 +112,10 @@ class Wrapping : public HospitalOracle {
   std::unique_ptr<HospitalOracle> inner_;
 };
 
-class Split final : public Wrapping {
+class SplitByBlocks final : public Wrapping {
  public:
-  Split(std::unique_ptr<HospitalOracle> server, std::size_t server_blocks, const OracleParts& parts,
-        std::size_t threads)
+  SplitByBlocks(std::unique_ptr<HospitalOracle> server, std::size_t server_blocks,
+                const OracleParts& parts, std::size_t threads)
       : Wrapping{std::move(server)},
         home_{parts.int8, threads},
         oracle_{inner(), server_blocks, home_} {}
@@ -175,7 +175,8 @@ std::unique_ptr<HospitalOracle> make_rounded(const EncryptionConfig& encryption,
   HIPPOCRYPT_CHECK(server != nullptr);
   auto remote = std::make_unique<Encrypted>(parts, *server, encryption, threads, std::move(random));
   if (!parts.int8) return remote;
-  return std::make_unique<Split>(std::move(remote), encryption.server_blocks, parts, threads);
+  return std::make_unique<SplitByBlocks>(std::move(remote), encryption.server_blocks, parts,
+                                         threads);
 }
 
 }  // namespace

@@ -33,14 +33,20 @@ std::filesystem::path LocalSite::cache_folder() const {
 }
 
 Status LocalSite::prepare(HospitalOracle& oracle, const Watcher& watcher) {
-  const EncryptionConfig& encryption = config().encryption;
+  HIPPOCRYPT_TRY_VOID(prepare_scale(oracle));
+  return prepare_states(oracle, watcher);
+}
+
+Status LocalSite::prepare_scale(HospitalOracle& oracle) {
   random_->seek("preparation", 0, 0, 0);
-  if (encryption.checks_scale()) {
-    const model::Transformer transformer{
-        model_config_, *weights_, oracle.get(), {options_.threads}};
-    HIPPOCRYPT_TRY_VOID(calibrate_scale(oracle.get(), transformer, model_config_,
-                                        trainer_->adapter_of(start_values_)));
-  }
+  if (!config().encryption.checks_scale()) return {};
+  const model::Transformer transformer{model_config_, *weights_, oracle.get(), {options_.threads}};
+  return calibrate_scale(oracle.get(), transformer, model_config_,
+                         trainer_->adapter_of(start_values_));
+}
+
+Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher) {
+  const EncryptionConfig& encryption = config().encryption;
   const std::size_t block = skipped_blocks(config(), model_config_);
   if (block == 0) return {};
   const Hash256 origin = state_origin(oracle, model_config_, *weights_, block);

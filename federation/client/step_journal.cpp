@@ -18,8 +18,8 @@ namespace {
 
 constexpr std::uint32_t journal_magic = 0x4a535048;  // "HPSJ"
 constexpr std::uint32_t journal_version = 1;
-constexpr std::size_t hash_bytes = std::tuple_size_v<Hash256>;
-constexpr std::size_t head_bytes = 4 + 4 + hash_bytes + 8;
+constexpr std::size_t checksum_bytes = std::tuple_size_v<Hash256>;
+constexpr std::size_t head_bytes = 4 + 4 + checksum_bytes + 8;
 constexpr std::size_t record_head_bytes = 8 + 8 + 8;
 constexpr std::size_t max_journal_bytes = std::size_t{64} << 30;
 
@@ -40,7 +40,8 @@ bool is_head(ByteView bytes) {
   const Hash256 hash = sha256(bytes.first(head_bytes));
   std::uint32_t magic = 0;
   std::memcpy(&magic, bytes.data(), 4);
-  return magic == journal_magic && std::equal(hash.begin(), hash.end(), bytes.end() - hash_bytes);
+  return magic == journal_magic &&
+         std::equal(hash.begin(), hash.end(), bytes.end() - checksum_bytes);
 }
 
 Hash256 chained(const Hash256& before, ByteView record) {
@@ -70,7 +71,8 @@ class JournalReader {
     std::memcpy(&count, bytes.data() + 16, 8);
     const off_t end = ::lseek(file_, 0, SEEK_END);
     const std::uint64_t left = static_cast<std::uint64_t>(end) - position_ - record_head_bytes;
-    if (end < 0 || left < hash_bytes || count > (left - hash_bytes) / 4) return std::nullopt;
+    if (end < 0 || left < checksum_bytes || count > (left - checksum_bytes) / 4)
+      return std::nullopt;
     bytes.resize(record_head_bytes + 4 * count);
     Hash256 stored{};
     if (!read_at(position_, bytes) || !read_at(position_ + bytes.size(), stored)) {
@@ -80,7 +82,7 @@ class JournalReader {
     record.update.resize(count);
     if (count > 0) std::memcpy(record.update.data(), &bytes[record_head_bytes], 4 * count);
     last_ = stored;
-    position_ += bytes.size() + hash_bytes;
+    position_ += bytes.size() + checksum_bytes;
     return record;
   }
   const Hash256& last() const { return last_; }
@@ -93,7 +95,7 @@ class JournalReader {
   }
   int file_;
   Hash256 last_;
-  std::uint64_t position_ = head_bytes + hash_bytes;
+  std::uint64_t position_ = head_bytes + checksum_bytes;
 };
 
 }  // namespace
@@ -111,7 +113,7 @@ Status StepJournal::begin(std::uint64_t first_step) {
   HIPPOCRYPT_TRY_VOID(write_file_atomically(path_, head));
   file_ = std::make_unique<Descriptor>(::open(path_.c_str(), O_RDWR | O_CLOEXEC));
   if (file_->get() < 0) return io_error(path_);
-  std::copy(head.end() - hash_bytes, head.end(), last_.begin());
+  std::copy(head.end() - checksum_bytes, head.end(), last_.begin());
   size_ = head.size();
   return {};
 }
@@ -130,12 +132,12 @@ Result<StepJournal> StepJournal::open(const std::filesystem::path& path, const H
       "; remove it to continue from the checkpoint, which charges the steps after it again";
   journal.file_ = std::make_unique<Descriptor>(::open(path.c_str(), O_RDWR | O_CLOEXEC));
   if (journal.file_->get() < 0) return io_error(path);
-  Bytes head(head_bytes + hash_bytes);
+  Bytes head(head_bytes + checksum_bytes);
   const auto got = ::pread(journal.file_->get(), head.data(), head.size(), 0);
   std::uint64_t first_step = 0;
   std::memcpy(&first_step, &head[head_bytes - 8], 8);
   Hash256 owner{};
-  std::copy_n(head.begin() + 8, hash_bytes, owner.begin());
+  std::copy_n(head.begin() + 8, checksum_bytes, owner.begin());
   if (got != static_cast<ssize_t>(head.size()) || !is_head(head)) {
     return Error{Errc::tampered, path.string() + ": its header is damaged" + way_out};
   }
@@ -148,7 +150,7 @@ Result<StepJournal> StepJournal::open(const std::filesystem::path& path, const H
     HIPPOCRYPT_TRY_VOID(journal.begin(steps_done));
     return journal;
   }
-  std::copy(head.end() - hash_bytes, head.end(), journal.last_.begin());
+  std::copy(head.end() - checksum_bytes, head.end(), journal.last_.begin());
   JournalReader reader{journal.file_->get(), journal.last_};
   std::uint64_t next = steps_done;
   while (const auto record = reader.next()) {

@@ -3,6 +3,7 @@
 // starts.
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <filesystem>
 #include <limits>
@@ -37,6 +38,9 @@ enum class OracleKind : std::uint8_t {
   encrypted_lwe,
   automatic
 };
+inline constexpr std::array oracle_kinds{OracleKind::plain_fp32, OracleKind::plain_int8,
+                                         OracleKind::encrypted, OracleKind::encrypted_lwe,
+                                         OracleKind::automatic};
 /// Whether no product can wrap around, or the few that do are found and sent again.
 enum class ScaleKind : std::uint8_t { guaranteed, checked };
 /// What becomes of the hidden states below the adapter.
@@ -171,6 +175,11 @@ struct EncryptionConfig {
   bool uses_server() const {
     return oracle == OracleKind::encrypted || oracle == OracleKind::encrypted_lwe ||
            (oracle == OracleKind::automatic && server_blocks > 0);
+  }
+  /// Only plain-fp32, the reference, keeps every bit of the head's products.
+  model::HeadPlace head_place() const {
+    if (blind_head) return model::HeadPlace::blind;
+    return oracle == OracleKind::plain_fp32 ? model::HeadPlace::local : model::HeadPlace::rounded;
   }
   bool is_undecided() const {
     return oracle == OracleKind::automatic && server_blocks == left_open;

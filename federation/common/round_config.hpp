@@ -3,6 +3,7 @@
 // and [aggregation] of the TOML file, checked by cli/config.
 
 #include <cstdint>
+#include <vector>
 
 namespace hippocrypt::federation {
 
@@ -27,7 +28,8 @@ struct SecAggConfig {
 };
 
 /// What the aggregator makes of a round's updates; `fedprox` and `scaffold` have a part at the
-/// hospitals too.
+/// hospitals too. It is the place of a row in aggregator/strategies/strategy_table.cpp, which
+/// also defines the two functions below. A row needs a name here only if code asks for it.
 enum class StrategyKind : std::uint8_t {
   fedavg,
   fedprox,
@@ -43,6 +45,7 @@ enum class StrategyKind : std::uint8_t {
   geometric_median
 };
 const char* to_string(StrategyKind kind);
+std::vector<StrategyKind> strategy_kinds();
 
 struct AggregationConfig {
   StrategyKind strategy = StrategyKind::fedavg;

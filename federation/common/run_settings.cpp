@@ -9,19 +9,7 @@
 namespace hippocrypt::federation {
 namespace {
 
-/// It comes last, and only if it is set, so that the lists of earlier releases still match.
-constexpr const char* blocks_key = "adapter.blocks";
-
-void add_blocks(std::vector<Setting>& settings, const AdapterConfig& adapter) {
-  if (adapter.last_blocks() > 0) settings.push_back({blocks_key, adapter.blocks});
-}
-
-Setting blocks_in(const std::vector<Setting>& settings) {
-  for (const Setting& setting : settings) {
-    if (setting.key == blocks_key) return setting;
-  }
-  return {blocks_key, "all"};
-}
+using settings::Use;
 
 Error changed_setting(const Setting& began, const Setting& now) {
   return {Errc::mismatch,
@@ -30,43 +18,77 @@ Error changed_setting(const Setting& began, const Setting& now) {
                       now.key, now.value, began.value)};
 }
 
-/// Adds what decides a result. The section is a copy, because its rows could change it.
-template <class Section>
-void add(std::vector<Setting>& settings, const std::string& name, Section section) {
-  for (const settings::Row& row : settings_of(section)) {
-    if (row.use != settings::Use::result || name + "." + row.key == blocks_key) continue;
-    settings.push_back({name + "." + row.key, value_text(row.field)});
+/// Collects the rows of one use.
+struct SettingList {
+  Use use;
+  std::vector<Setting> found = {};
+
+  /// The section is a copy, because its rows could change it.
+  template <class Section>
+  void add(const std::string& name, Section section) {
+    for (const settings::Row& row : settings_of(section)) {
+      if (row.use == use) found.push_back({name + "." + row.key, value_text(row.field)});
+    }
+  }
+};
+
+/// Of one hospital's training, whichever it is.
+SettingList training_settings(const FederationConfig& config, Use use) {
+  SettingList list{use};
+  list.add("run", config.run);
+  list.add("adapter", config.adapter);
+  list.add("training", config.training);
+  list.add("privacy", config.privacy);
+  if (use == Use::result) {
+    list.found.push_back({"privacy.dp_forward", config.dp_forward ? "used" : "not used"});
+  }
+  if (config.dp_forward) list.add("privacy.dp_forward", *config.dp_forward);
+  list.add("encryption", config.encryption);
+  return list;
+}
+
+SettingList shared_settings(const FederationConfig& config, Use use) {
+  SettingList list = training_settings(config, use);
+  list.add("secagg", config.secagg);
+  list.add("aggregation", config.aggregation);
+  for (const HospitalConfig& hospital : config.hospitals) list.add("hospital", hospital);
+  return list;
+}
+
+/// What a list means by leaving out a row of Use::result_if_set.
+std::vector<Setting> unlisted_defaults() {
+  FederationConfig config;
+  config.dp_forward.emplace();
+  config.hospitals.emplace_back();
+  return shared_settings(config, Use::result_if_set).found;
+}
+
+void add_if_set(std::vector<Setting>& settings, const SettingList& later) {
+  const std::vector<Setting> defaults = unlisted_defaults();
+  for (const Setting& setting : later.found) {
+    if (std::count(defaults.begin(), defaults.end(), setting) == 0) settings.push_back(setting);
   }
 }
 
-/// Of one hospital's training, whichever it is.
-std::vector<Setting> training_settings(const FederationConfig& config) {
-  std::vector<Setting> settings;
-  add(settings, "run", config.run);
-  add(settings, "adapter", config.adapter);
-  add(settings, "training", config.training);
-  add(settings, "privacy", config.privacy);
-  settings.push_back({"privacy.dp_forward", config.dp_forward ? "used" : "not used"});
-  if (config.dp_forward) add(settings, "privacy.dp_forward", *config.dp_forward);
-  add(settings, "encryption", config.encryption);
-  return settings;
+const Setting& listed_or(const std::vector<Setting>& settings, const Setting& unlisted) {
+  for (const Setting& setting : settings) {
+    if (setting.key == unlisted.key) return setting;
+  }
+  return unlisted;
 }
 
 }  // namespace
 
 std::vector<Setting> run_settings(const FederationConfig& config, std::size_t index) {
-  std::vector<Setting> settings = training_settings(config);
+  std::vector<Setting> settings = training_settings(config, Use::result).found;
   settings.push_back({"hospital.name", config.hospitals[index].name});
-  add_blocks(settings, config.adapter);
+  add_if_set(settings, training_settings(config, Use::result_if_set));
   return settings;
 }
 
 std::vector<Setting> federation_settings(const FederationConfig& config) {
-  std::vector<Setting> settings = training_settings(config);
-  add(settings, "secagg", config.secagg);
-  add(settings, "aggregation", config.aggregation);
-  for (const HospitalConfig& hospital : config.hospitals) add(settings, "hospital", hospital);
-  add_blocks(settings, config.adapter);
+  std::vector<Setting> settings = shared_settings(config, Use::result).found;
+  add_if_set(settings, shared_settings(config, Use::result_if_set));
   return settings;
 }
 
@@ -91,7 +113,10 @@ Status check_same_settings(const std::vector<Setting>& began, const std::vector<
     if (began[i].key != now[i].key) break;
     return changed_setting(began[i], now[i]);
   }
-  if (blocks_in(began) != blocks_in(now)) return changed_setting(blocks_in(began), blocks_in(now));
+  for (const Setting& unlisted : unlisted_defaults()) {
+    const Setting &before = listed_or(began, unlisted), &after = listed_or(now, unlisted);
+    if (before != after) return changed_setting(before, after);
+  }
   if (began.size() == now.size() && began == now) return {};
   return Error{Errc::mismatch,
                "the checkpoint lists different settings than this version of the program; continue "

@@ -10,7 +10,7 @@ namespace {
 
 constexpr ByteAutomaton::State unknown = std::numeric_limits<ByteAutomaton::State>::max();
 constexpr std::size_t unreachable = std::numeric_limits<std::size_t>::max();
-constexpr std::size_t byte_values = 256;
+constexpr std::size_t alphabet_size = 256;
 
 }  // namespace
 
@@ -36,7 +36,7 @@ ByteGraph::Node ByteGraph::text(Node from, std::string_view text) {
 
 ByteAutomaton::ByteAutomaton(ByteGraph graph, ByteGraph::Node end) : graph_{std::move(graph)} {
   measure(end);
-  states_.push_back({{}, unreachable, std::vector<State>(byte_values, dead)});
+  states_.push_back({{}, unreachable, std::vector<State>(alphabet_size, dead)});
   start_ = state_of(with_skips({ByteGraph::start}));
   HIPPOCRYPT_CHECK(start_ != dead);
 }
@@ -90,7 +90,7 @@ ByteAutomaton::State ByteAutomaton::state_of(Nodes nodes) {
   const auto found = index_.find(nodes);
   if (found != index_.end()) return found->second;
   if (states_.size() == max_states) return dead;
-  Known known{nodes, unreachable, std::vector<State>(byte_values, unknown)};
+  Known known{nodes, unreachable, std::vector<State>(alphabet_size, unknown)};
   for (const ByteGraph::Node node : nodes) known.to_end = std::min(known.to_end, to_end_[node]);
   states_.push_back(std::move(known));
   const auto state = static_cast<State>(states_.size() - 1);

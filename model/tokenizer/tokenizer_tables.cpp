@@ -19,7 +19,7 @@ Error too_large(const std::string& what, std::size_t limit) {
 }
 
 /// How errors print a token: always UTF-8 and never long.
-std::string printable(std::string_view token) {
+std::string quoted_token(std::string_view token) {
   constexpr std::size_t most = 64;
   return "'" + spell_bytes(token.substr(0, most)) + (token.size() > most ? "…'" : "'");
 }
@@ -153,7 +153,7 @@ Status Tokenizer::Tables::index_text() {
     }
     if (token.empty() || is_extra[id]) continue;
     if (index.add(parts.tokens, id)) {
-      return malformed("the token " + printable(token) + " appears twice");
+      return malformed("the token " + quoted_token(token) + " appears twice");
     }
   }
   // Merges may lead to them too.
@@ -214,7 +214,7 @@ Status Tokenizer::Tables::index_merges() {
     const std::string joined = parts.tokens[pair.first] + parts.tokens[pair.second];
     const auto result = find(joined);
     if (!result) {
-      return malformed("merge " + std::to_string(rank) + " gives " + printable(joined) +
+      return malformed("merge " + std::to_string(rank) + " gives " + quoted_token(joined) +
                        ", which is not a token");
     }
     if (!merges.add(pair, static_cast<std::uint32_t>(rank), *result)) {

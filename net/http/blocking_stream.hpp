@@ -7,9 +7,11 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/ssl/context.hpp>
 #include <boost/asio/ssl/stream.hpp>
+#include <boost/beast/core/buffers_prefix.hpp>
 #include <boost/beast/core/tcp_stream.hpp>
 #include <chrono>
 #include <optional>
+#include <vector>
 
 namespace hippocrypt::net {
 
@@ -59,19 +61,17 @@ class BlockingStream {
     stream_->socket().shutdown(Socket::shutdown_send, ignored);
   }
 
+  // Each kind of buffers would be another copy of Asio's code for TLS, so they become one kind
+  // here.
   template <class Buffers>
   std::size_t read_some(const Buffers& buffers, ErrorCode& error) {
-    return finish(error, [&](auto handler) {
-      secured_ ? secured_->async_read_some(buffers, std::move(handler))
-               : stream_->async_read_some(buffers, std::move(handler));
-    });
+    return read_into(boost::beast::buffers_front(buffers), error);
   }
   template <class Buffers>
   std::size_t write_some(const Buffers& buffers, ErrorCode& error) {
-    return finish(error, [&](auto handler) {
-      secured_ ? secured_->async_write_some(buffers, std::move(handler))
-               : stream_->async_write_some(buffers, std::move(handler));
-    });
+    return write_from(
+        {boost::asio::buffer_sequence_begin(buffers), boost::asio::buffer_sequence_end(buffers)},
+        error);
   }
   // Beast's concepts ask for these two; nobody calls them.
   template <class Buffers>
@@ -90,6 +90,18 @@ class BlockingStream {
   }
 
  private:
+  std::size_t read_into(boost::asio::mutable_buffer buffer, ErrorCode& error) {
+    return finish(error, [&](auto handler) {
+      secured_ ? secured_->async_read_some(buffer, std::move(handler))
+               : stream_->async_read_some(buffer, std::move(handler));
+    });
+  }
+  std::size_t write_from(const std::vector<boost::asio::const_buffer>& buffers, ErrorCode& error) {
+    return finish(error, [&](auto handler) {
+      secured_ ? secured_->async_write_some(buffers, std::move(handler))
+               : stream_->async_write_some(buffers, std::move(handler));
+    });
+  }
   template <class Start>
   std::size_t finish(ErrorCode& error, Start start) {
     if (is_closed_) {

@@ -10,7 +10,7 @@ namespace {
 constexpr std::array<std::uint8_t, 4> magic{'H', 'C', 'L', 'K'};
 constexpr std::uint8_t first_flag = 1, last_flag = 2;
 
-Error malformed(const char* what) {
+Error malformed_block(const char* what) {
   return Error{Errc::malformed, std::string{"the peer sent a block "} + what};
 }
 
@@ -38,11 +38,11 @@ BlockHeaderBytes encode(const BlockHeader& header) {
 }
 
 Result<BlockHeader> decode_block_header(ByteView bytes) {
-  if (bytes.size() != block_header_bytes) return malformed("whose header is cut short");
+  if (bytes.size() != block_header_bytes) return malformed_block("whose header is cut short");
   ByteReader in{bytes};
   HIPPOCRYPT_TRY(const ByteView start, in.take(magic.size()));
   if (!std::equal(start.begin(), start.end(), magic.begin())) {
-    return malformed("that does not start with HCLK");
+    return malformed_block("that does not start with HCLK");
   }
   HIPPOCRYPT_TRY(const auto version, in.read<std::uint8_t>());
   if (version != link_version) {
@@ -61,9 +61,10 @@ Result<BlockHeader> decode_block_header(ByteView bytes) {
   HIPPOCRYPT_TRY(header.sequence, in.read<std::uint64_t>());
   HIPPOCRYPT_TRY(header.id, in.read<std::uint64_t>());
   HIPPOCRYPT_TRY(header.message_length, in.read<std::uint64_t>());
-  if (kind > static_cast<std::uint8_t>(BlockKind::hello)) return malformed("of an unknown kind");
+  if (kind > static_cast<std::uint8_t>(BlockKind::hello))
+    return malformed_block("of an unknown kind");
   if (flags > (first_flag | last_flag) || zero != 0 || zeros != 0) {
-    return malformed("with unknown flags");
+    return malformed_block("with unknown flags");
   }
   header.kind = static_cast<BlockKind>(kind);
   header.is_first = (flags & first_flag) != 0;

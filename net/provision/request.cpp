@@ -10,7 +10,7 @@ namespace {
 
 constexpr int min_security_bits = 112;  ///< RSA of 2048 bits; Ed25519 and P-256 have 128
 
-Error malformed(const char* sentence) { return Error{Errc::malformed, sentence}; }
+Error malformed_request(const char* sentence) { return Error{Errc::malformed, sentence}; }
 
 Result<SubjectNames> names_in(const X509_REQ& request) {
   STACK_OF(X509_EXTENSION)* const extensions =
@@ -22,7 +22,7 @@ Result<SubjectNames> names_in(const X509_REQ& request) {
   sk_X509_EXTENSION_pop_free(extensions, &X509_EXTENSION_free);
   ERR_clear_error();
   if (list == nullptr) {
-    return malformed(
+    return malformed_request(
         "the request has no names, or has them twice; make it with 'hippocrypt provision request'");
   }
   HIPPOCRYPT_TRY(auto names, read_names(*list));
@@ -43,7 +43,7 @@ Result<Request> read_request(ByteView bytes) {
   const bool is_signed = key != nullptr && X509_REQ_verify(parsed.get(), key.get()) == 1;
   ERR_clear_error();
   if (!is_signed) {
-    return malformed(
+    return malformed_request(
         "the request is not signed with its own key, so it was damaged or changed on the way; ask "
         "the site to send it again");
   }

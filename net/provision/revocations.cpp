@@ -10,7 +10,7 @@
 namespace hippocrypt::net {
 namespace {
 
-Bytes bytes_of(const ASN1_INTEGER& number) {
+Bytes serial_bytes(const ASN1_INTEGER& number) {
   const ByteView view{ASN1_STRING_get0_data(&number),
                       static_cast<std::size_t>(ASN1_STRING_length(&number))};
   return {view.begin(), view.end()};
@@ -51,7 +51,7 @@ Result<Revocations> read_revocations(const std::filesystem::path& path, const x5
   for (int i = 0; i < sk_X509_REVOKED_num(entries); ++i) {
     const X509_REVOKED* const entry = sk_X509_REVOKED_value(entries, i);
     HIPPOCRYPT_TRY(const auto at, time_of(X509_REVOKED_get0_revocationDate(entry)));
-    revocations.revoked.push_back({bytes_of(*X509_REVOKED_get0_serialNumber(entry)), at});
+    revocations.revoked.push_back({serial_bytes(*X509_REVOKED_get0_serialNumber(entry)), at});
   }
   return revocations;
 }

@@ -8,12 +8,12 @@
 namespace hippocrypt::notes {
 namespace {
 
-bool is_space(char c) { return c == ' ' || c == '\n' || c == '\t'; }
+bool separates_words(char c) { return c == ' ' || c == '\n' || c == '\t'; }
 
 std::string squeeze(std::string_view text) {
   std::string out;
   for (const char c : text) {
-    if (!is_space(c)) {
+    if (!separates_words(c)) {
       out.push_back(c);
     } else if (!out.empty() && out.back() != ' ') {
       out.push_back(' ');

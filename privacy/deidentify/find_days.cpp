@@ -15,7 +15,7 @@ constexpr double day_score = 0.6;
 constexpr std::string_view joints[] = {"on", "by", "for", "from", "to", "between", "since"};
 
 /// The number that one or two characters are, also where an OCR put letters in; -1: none.
-int number_of(std::string_view text) {
+int scanned_number(std::string_view text) {
   constexpr std::string_view letters = "OolISBZ", digits = "0011582";
   if (text.empty() || text.size() > 2) return -1;
   int number = 0;
@@ -51,7 +51,7 @@ class DayFinder {
   void run() {
     for (std::size_t i = 0; i + 2 < tokens_.size(); ++i) {
       ++document_.work.token_steps;
-      if (document_.taken[i] || number_of(document_.written(tokens_[i])) < 0) continue;
+      if (document_.taken[i] || scanned_number(document_.written(tokens_[i])) < 0) continue;
       const NumberPair pair = pair_at(i);
       if (pair.last == i) continue;
       document_.work.token_steps += context_tokens;
@@ -94,8 +94,8 @@ class DayFinder {
     if (misread && tokens_[i].kind != TokenKind::number && last.kind != TokenKind::number) {
       return none;
     }
-    const int first_number = number_of(left);
-    const int second_number = number_of(right);
+    const int first_number = scanned_number(left);
+    const int second_number = scanned_number(right);
     if (second_number < 0 || is_joined(i)) return none;
     if (!is_numeric_date(std::to_string(first_number) + "/" + std::to_string(second_number))) {
       return none;

@@ -1,5 +1,8 @@
 #pragma once
 
+#include <string>
+#include <string_view>
+
 namespace hippocrypt::privacy {
 
 // Of ASCII, whatever the locale; each byte of another script's letter counts as a letter.
@@ -10,5 +13,11 @@ constexpr bool is_letter(char c) {
   return is_upper(c) || is_lower(c) || static_cast<unsigned char>(c) >= 0x80;
 }
 constexpr bool is_alnum(char c) { return is_letter(c) || is_digit(c); }
+
+inline std::string lower(std::string_view text) {
+  std::string out{text};
+  for (char& c : out) c = is_upper(c) ? static_cast<char>(c + 32) : c;
+  return out;
+}
 
 }  // namespace hippocrypt::privacy

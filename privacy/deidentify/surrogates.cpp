@@ -15,12 +15,6 @@ namespace {
 
 char to_upper(char c) { return is_lower(c) ? static_cast<char>(c - 32) : c; }
 
-std::string lower(std::string_view text) {
-  std::string out{text};
-  for (char& c : out) c = is_upper(c) ? static_cast<char>(c + 32) : c;
-  return out;
-}
-
 /// Written as `like` is: ALL CAPS, lower case, or with a capital.
 std::string in_case_of(std::string_view like, std::string word) {
   const bool any_lower = std::any_of(like.begin(), like.end(), is_lower);

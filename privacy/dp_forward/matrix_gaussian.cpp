@@ -15,7 +15,7 @@
 namespace hippocrypt::privacy {
 namespace {
 
-Error not_allowed(const char* field, double value, const char* allowed) {
+Error wrong_parameter(const char* field, double value, const char* allowed) {
   return {Errc::out_of_range,
           fmt::format("DP-Forward's {} is {:g}; it must be {}", field, value, allowed)};
 }
@@ -40,13 +40,13 @@ void to_grid(std::span<const double> values, double unit, double norm,
 
 Status MatrixGaussianParams::check() const {
   if (!(clip > 0 && clip <= max_clip)) {
-    return not_allowed("clip", clip, "a value above 0 and at most 1e30");
+    return wrong_parameter("clip", clip, "a value above 0 and at most 1e30");
   }
   if (!(noise_multiplier >= min_forward_noise && noise_multiplier <= max_noise_multiplier)) {
-    return not_allowed("noise multiplier", noise_multiplier, "a value from 1e-6 to 1e9");
+    return wrong_parameter("noise multiplier", noise_multiplier, "a value from 1e-6 to 1e9");
   }
-  if (features == 0) return not_allowed("number of features", 0, "1 or more");
-  if (tokens == 0) return not_allowed("number of tokens", 0, "1 or more");
+  if (features == 0) return wrong_parameter("number of features", 0, "1 or more");
+  if (tokens == 0) return wrong_parameter("number of tokens", 0, "1 or more");
   return {};
 }
 

@@ -107,7 +107,7 @@ Result<LedgerRow> read_row(const SqliteStatement& statement, const std::string& 
 }
 
 /// Errors: io.
-Result<bool> is_there(const std::filesystem::path& path) {
+Result<bool> ledger_exists(const std::filesystem::path& path) {
   std::error_code error;
   const bool exists = std::filesystem::exists(path, error);
   if (!error) return exists;
@@ -228,7 +228,7 @@ Ledger& Ledger::operator=(Ledger&&) noexcept = default;
 
 Result<Ledger> Ledger::open(const std::filesystem::path& path, LedgerMode mode,
                             std::chrono::milliseconds patience) {
-  HIPPOCRYPT_TRY(const bool exists, is_there(path));
+  HIPPOCRYPT_TRY(const bool exists, ledger_exists(path));
   if (!exists && mode == LedgerMode::must_exist) return missing(path);
   if (!exists) HIPPOCRYPT_TRY_VOID(create_ledger_file(path));
   HIPPOCRYPT_TRY(auto database, SqliteDatabase::open(path, {.patience = patience}));
@@ -249,7 +249,7 @@ Result<Ledger> Ledger::open(const std::filesystem::path& path, LedgerMode mode,
 
 Result<Ledger> Ledger::open_to_read(const std::filesystem::path& path,
                                     std::chrono::milliseconds patience) {
-  HIPPOCRYPT_TRY(const bool exists, is_there(path));
+  HIPPOCRYPT_TRY(const bool exists, ledger_exists(path));
   if (!exists) return missing(path);
   HIPPOCRYPT_TRY(auto database, SqliteDatabase::open_to_read(path, {.patience = patience}));
   const std::string name = path.filename().string();

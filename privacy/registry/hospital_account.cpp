@@ -5,17 +5,13 @@
 
 #include <fmt/core.h>
 
+#include "base/file.hpp"
 #include "base/file_system.hpp"
 #include "privacy/registry/ledger_head.hpp"
 #include "privacy/registry/registry_file.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
-
-bool is_there(const std::filesystem::path& path) {
-  std::error_code ignored;
-  return std::filesystem::exists(path, ignored);
-}
 
 /// The ledger that earlier versions kept beside the notes.
 std::filesystem::path ledger_beside(const std::filesystem::path& notes) {

@@ -18,13 +18,13 @@ namespace hippocrypt::privacy {
 namespace {
 
 constexpr std::chrono::seconds patience{10};
-constexpr std::int64_t application_id = 0x48505247;  // "HPRG"
-constexpr std::int64_t schema_version = 2;
+constexpr std::int64_t registry_id = 0x48505247;  // "HPRG"
+constexpr std::int64_t registry_version = 2;
 constexpr std::size_t max_marker_bytes = 4096;
 constexpr std::string_view marker_start = "hippocrypt account ";
 constexpr std::uint64_t marker_version = 1;
 
-constexpr const char* schema = R"sql(
+constexpr const char* registry_schema = R"sql(
 BEGIN IMMEDIATE;
 CREATE TABLE meta(only INTEGER PRIMARY KEY CHECK (only = 0), id TEXT NOT NULL,
   key_check BLOB NOT NULL) STRICT;
@@ -34,11 +34,11 @@ PRAGMA application_id = 1213223495;
 PRAGMA user_version = 2;
 COMMIT;
 )sql";
-static_assert(application_id == 1213223495);
+static_assert(registry_id == 1213223495);
 
 // Schema 1 also kept which data sets share patients. All rows of a ledger count now, and a program
 // that knows only schema 1 must not go on with less.
-constexpr const char* from_schema_1 = R"sql(
+constexpr const char* from_registry_1 = R"sql(
 DROP TABLE members;
 DROP TABLE datasets;
 PRAGMA user_version = 2;
@@ -60,7 +60,7 @@ bool has_ledgers(const std::filesystem::path& home) {
 
 Status create(const std::filesystem::path& path, const HomeKey& key) {
   return create_sqlite_file(path, [&](SqliteDatabase& database) -> Status {
-    HIPPOCRYPT_TRY_VOID(database.execute(schema));
+    HIPPOCRYPT_TRY_VOID(database.execute(registry_schema));
     HIPPOCRYPT_TRY(auto insert, database.prepare("INSERT INTO meta VALUES (0, ?, ?)"));
     Bytes id(16);
     SystemRandom{}.fill(id);
@@ -80,22 +80,22 @@ Error damaged(const std::filesystem::path& path) {
 Status check_kind(SqliteDatabase& database, const std::filesystem::path& path) {
   HIPPOCRYPT_TRY(const std::int64_t kind, database.query_integer("PRAGMA application_id"));
   HIPPOCRYPT_TRY(const std::int64_t version, database.query_integer("PRAGMA user_version"));
-  if (kind != application_id || version < 1) {
+  if (kind != registry_id || version < 1) {
     return Error{Errc::malformed, fmt::format("{} is not a registry of patients, or was cut short; "
                                               "restore it from a backup",
                                               path.string())};
   }
-  return check_version(path.string(), static_cast<std::uint64_t>(version), {1, schema_version});
+  return check_version(path.string(), static_cast<std::uint64_t>(version), {1, registry_version});
 }
 
 /// Brings an older schema up to date in one transaction.
 Status upgrade(SqliteDatabase& database) {
   HIPPOCRYPT_TRY(const std::int64_t before, database.query_integer("PRAGMA user_version"));
-  if (before == schema_version) return {};
+  if (before == registry_version) return {};
   return database.in_transaction([&]() -> Status {
     // Another process may have been faster.
     HIPPOCRYPT_TRY(const std::int64_t now, database.query_integer("PRAGMA user_version"));
-    return now == 1 ? database.execute(from_schema_1) : Status{};
+    return now == 1 ? database.execute(from_registry_1) : Status{};
   });
 }
 

@@ -11,7 +11,7 @@
 #include "tests/support/tiny_federation.hpp"
 
 namespace hippocrypt::actors {
-namespace {
+namespace scale_test {
 
 using federation::FailureKind;
 using federation::OracleKind;
@@ -160,5 +160,5 @@ TEST(ScaleTest, TooFewPatientsEndTheSimulationBeforeItBegins) {
   EXPECT_FALSE(std::filesystem::exists(options.runs)) << "no run is left behind";
 }
 
-}  // namespace
+}  // namespace scale_test
 }  // namespace hippocrypt::actors

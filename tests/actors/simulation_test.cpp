@@ -16,7 +16,7 @@
 #include "tests/support/tiny_federation.hpp"
 
 namespace hippocrypt::actors {
-namespace {
+namespace simulation_test {
 
 using federation::OracleKind;
 using test_support::TinyFederation;
@@ -192,8 +192,8 @@ TEST(SimulationTest, EveryStrategyHoldsRounds) {
   tiny.config.training.optimizer = federation::OptimizerKind::sgd;
   tiny.config.aggregation.faulty = 0;  // krum, of three hospitals
   for (const auto& row : federation::strategy_table()) {
-    SCOPED_TRACE(to_string(row.kind));
-    tiny.config.aggregation.strategy = row.kind;
+    SCOPED_TRACE(row.name);
+    tiny.config.aggregation.strategy = row.kind();
     tiny.config.secagg.enabled = !row.needs_each_update;  // a sum is enough for the others
     const SimulationRun done = run(tiny);
     ASSERT_TRUE(done.result) << to_string(done.result.error());
@@ -362,5 +362,5 @@ TEST(SimulationTest, StoppingKeepsWhatWasCommitted) {
   EXPECT_GE(record.rounds, 2U);
 }
 
-}  // namespace
+}  // namespace simulation_test
 }  // namespace hippocrypt::actors

@@ -194,5 +194,40 @@ TEST(ResultTest, CarriesTheCause) {
   EXPECT_EQ(to_string(twice(Error{Errc::io, "disk full"}).error()), "io: disk full");
 }
 
+TEST(ResultTest, DestroysEachValueOnceWhateverReplacesIt) {
+  using Shared = Result<std::shared_ptr<int>>;
+  const auto value = std::make_shared<int>(7);
+  const Shared failed = Error{Errc::io, std::string(100, 'x')};
+  {
+    Shared first = value;
+    Shared second = first;
+    EXPECT_EQ(value.use_count(), 3);
+    first = failed;
+    EXPECT_EQ(value.use_count(), 2);
+    EXPECT_EQ(first.error().detail, failed.error().detail);
+    first = std::move(second);
+    const Shared& itself = first;
+    first = itself;
+    EXPECT_EQ(value.use_count(), 2);
+    EXPECT_EQ(**first, 7);
+  }
+  EXPECT_EQ(value.use_count(), 1);
+}
+
+TEST(ResultTest, HoldsWhatCanOnlyBeMoved) {
+  std::vector<Result<std::unique_ptr<int>>> results;
+  results.emplace_back(std::make_unique<int>(7));
+  results.emplace_back(Error{Errc::io, "disk full"});
+  results.reserve(100);
+  EXPECT_EQ(*std::move(results[0]).value(), 7);
+  EXPECT_EQ(results[1].error().detail, "disk full");
+}
+
+TEST(ResultDeathTest, NamesTheErrorThatWasTakenForAValue) {
+  const Result<int> failed = Error{Errc::io, "disk full"};
+  EXPECT_DEATH(failed.value(), "io: disk full");
+  EXPECT_DEATH(Result<int>{1}.error(), "has_value");
+}
+
 }  // namespace
 }  // namespace hippocrypt

@@ -11,10 +11,6 @@ using nlohmann::json;
 
 const std::string model = std::string{HIPPOCRYPT_SOURCE_DIR} + "/data/extraction/model";
 
-bool contains(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
-
 class ExtractionProgramTest : public ProgramRunner {
  protected:
   void write(const std::string& name, const std::string& text) const {

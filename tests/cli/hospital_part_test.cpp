@@ -19,7 +19,7 @@
 #include "tests/testing_program/step_prf.hpp"
 
 namespace hippocrypt::cli {
-namespace {
+namespace hospital_part_test {
 
 using federation::HintSource;
 using federation::Hospital;
@@ -305,5 +305,5 @@ TEST_F(HospitalPartTest, APartOfAnEarlierReleaseTrainsWithAWarning) {
   EXPECT_FALSE(one_round(options(part(), nullptr), server).values.empty());
 }
 
-}  // namespace
+}  // namespace hospital_part_test
 }  // namespace hippocrypt::cli

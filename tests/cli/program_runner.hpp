@@ -10,15 +10,10 @@
 #include <sstream>
 #include <string>
 
+#include "tests/cli/outcome.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::cli {
-
-struct Outcome {
-  int exit_code = -1;
-  std::string out;
-  std::string err;
-};
 
 class ProgramRunner : public testing::Test {
  protected:
@@ -36,7 +31,7 @@ class ProgramRunner : public testing::Test {
     const std::string command = "cd '" + folder().string() + "' && OMP_WAIT_POLICY=passive '" +
                                 HIPPOCRYPT_PROGRAM + "' >out.txt 2>err.txt " + arguments;
     const int status = std::system(command.c_str());
-    return {WIFEXITED(status) ? WEXITSTATUS(status) : -1, read("out.txt"), read("err.txt")};
+    return {WIFEXITED(status) ? WEXITSTATUS(status) : -1, 0, read("out.txt"), read("err.txt")};
   }
 
  private:

@@ -14,10 +14,6 @@ namespace {
 using hippocrypt::cli::Outcome;
 using ProgramTest = hippocrypt::cli::ProgramRunner;
 
-bool contains(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
-
 TEST_F(ProgramTest, HelpAndVersionGoToStandardOutput) {
   const Outcome help = run("--help");
   EXPECT_EQ(help.exit_code, 0);

@@ -15,10 +15,6 @@ namespace {
 using nlohmann::json;
 using namespace std::chrono_literals;
 
-bool contains(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
-
 class ProvisionProgramTest : public ProgramRunner {
  protected:
   static constexpr const char* hospital =

@@ -12,14 +12,11 @@
 #include "cli/report/html_report.hpp"
 #include "cli/report/svg_text.hpp"
 #include "cli/support/quantities.hpp"
+#include "tests/cli/outcome.hpp"
 #include "tests/cli/report_fixture.hpp"
 
 namespace hippocrypt::cli {
 namespace {
-
-bool contains(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
 
 void expect_well_formed(const std::string& page) {
   const std::unique_ptr<std::remove_pointer_t<XML_Parser>, decltype(&XML_ParserFree)> parser{

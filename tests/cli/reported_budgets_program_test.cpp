@@ -15,10 +15,6 @@ namespace {
 using federation::RunStatus;
 using nlohmann::json;
 
-bool contains(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
-
 class ReportedBudgetsProgramTest : public ProgramRunner {
  protected:
   void SetUp() override {

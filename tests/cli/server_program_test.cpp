@@ -27,7 +27,7 @@
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::cli {
-namespace {
+namespace server_program_test {
 
 using namespace std::chrono_literals;
 using net::Role;
@@ -267,5 +267,5 @@ TEST(ServerProgramTest, WhatCannotBeServedIsOneLine) {
               HasSubstr("the hospitals of this federation use no blind server"));
 }
 
-}  // namespace
+}  // namespace server_program_test
 }  // namespace hippocrypt::cli

@@ -12,18 +12,11 @@
 #include <string>
 #include <vector>
 
+#include "tests/cli/outcome.hpp"
 #include "tests/support/tiny_federation.hpp"
 
 namespace hippocrypt::cli {
 
-struct Outcome {
-  int exit_code = -1;
-  int signal = 0;  ///< what killed it; SIGALRM: it took more than a minute
-  std::string out;
-  std::string err;
-};
-
-bool contains(const std::string& text, const std::string& part);
 std::string read_bytes(const std::filesystem::path& path);
 void write_bytes(const std::filesystem::path& path, const std::string& bytes);
 /// How many lines of `text` hold every one of `parts`.

@@ -17,7 +17,7 @@
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::crypto {
-namespace {
+namespace answer_checks_test {
 
 constexpr std::size_t outputs = 50, inputs = 37, usual_tokens = 64;
 constexpr int tries = 1000;
@@ -219,5 +219,5 @@ TEST_F(AnswerChecksTest, OneWrongWordOfTheHintsIsCaught) {
   }
 }
 
-}  // namespace
+}  // namespace answer_checks_test
 }  // namespace hippocrypt::crypto

@@ -15,7 +15,7 @@
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::crypto {
-namespace {
+namespace blind_product_test {
 
 using namespace testing;  // fixtures.hpp; not GoogleTest's
 using test_support::SeededRandom;
@@ -255,5 +255,5 @@ TEST(BlindProductTest, HintsOpenTheProductExactlyWithoutRounding) {
   }
 }
 
-}  // namespace
+}  // namespace blind_product_test
 }  // namespace hippocrypt::crypto

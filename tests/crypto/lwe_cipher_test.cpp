@@ -16,7 +16,7 @@
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::crypto {
-namespace {
+namespace lwe_cipher_test {
 
 using test_support::SeededRandom;
 
@@ -190,5 +190,5 @@ TEST(LweCipherTest, RefusesAnswersOfTheWrongLength) {
   }
 }
 
-}  // namespace
+}  // namespace lwe_cipher_test
 }  // namespace hippocrypt::crypto

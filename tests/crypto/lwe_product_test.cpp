@@ -17,7 +17,7 @@
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::crypto {
-namespace {
+namespace lwe_product_test {
 
 using namespace testing;  // fixtures.hpp; not GoogleTest's
 using test_support::SeededRandom;
@@ -223,5 +223,5 @@ TEST(LweWholeWayTest, MeasuredNoiseIsAsExpected) {
   EXPECT_NEAR(std::sqrt(noise2 / expected2), 1, 0.11);
 }
 
-}  // namespace
+}  // namespace lwe_product_test
 }  // namespace hippocrypt::crypto

@@ -5,7 +5,7 @@
 #include "base/bytes.hpp"
 
 namespace hippocrypt::crypto {
-namespace {
+namespace masks_test {
 
 const Params& params() {
   static const Params value = Params::named("rlwe2048").value();
@@ -65,5 +65,5 @@ TEST(MasksTest, GoldenHashesHold) {
             "3bb5d3ec1d4c2f30f1c02613a93b0fa5ee966c84b77858f3f201d31dbd458ba1");
 }
 
-}  // namespace
+}  // namespace masks_test
 }  // namespace hippocrypt::crypto

@@ -8,7 +8,7 @@
 #include "crypto/core/modulus.hpp"
 
 namespace hippocrypt::crypto {
-namespace {
+namespace ntt_test {
 
 using Poly = std::vector<std::uint32_t>;
 
@@ -222,5 +222,5 @@ TEST(LaneTransformTest, FetchingAheadChangesNothing) {
 TEST(LaneTransformTest, Avx2EqualsPortable) { expect_equal_to_portable(SimdLevel::avx2); }
 TEST(LaneTransformTest, Avx512EqualsPortable) { expect_equal_to_portable(SimdLevel::avx512); }
 
-}  // namespace
+}  // namespace ntt_test
 }  // namespace hippocrypt::crypto

@@ -13,7 +13,7 @@ namespace {
 
 TEST(ProductTest, TheLastKernelRunsEverywhere) {
   EXPECT_EQ(product_kernels().back().missing(), nullptr);
-  EXPECT_EQ(chosen_kernel().missing(), nullptr);
+  EXPECT_EQ(chosen_kernel(1, 1).missing(), nullptr);
 }
 
 TEST(ProductTest, EveryRunnableKernelCanBePackedByName) {

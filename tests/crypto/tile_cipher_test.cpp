@@ -16,7 +16,7 @@
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::crypto {
-namespace {
+namespace tile_cipher_test {
 
 using test_support::SeededRandom;
 
@@ -251,5 +251,5 @@ TEST(TokenScaleTest, FillsTheRoomOfTheLargestRow) {
   EXPECT_DOUBLE_EQ((*of_zero_matrix)[0], message_room(4, 0) / 5);
 }
 
-}  // namespace
+}  // namespace tile_cipher_test
 }  // namespace hippocrypt::crypto

@@ -12,7 +12,7 @@
 #include "crypto/core/wire_format.hpp"
 
 namespace hippocrypt::crypto {
-namespace {
+namespace tile_kernels_test {
 
 constexpr std::size_t max_tokens = 48, features = 16;
 
@@ -226,5 +226,5 @@ TEST(TileKernelsTest, SquaresAddUpFeatureByFeature) {
   EXPECT_EQ(got, want);
 }
 
-}  // namespace
+}  // namespace tile_kernels_test
 }  // namespace hippocrypt::crypto

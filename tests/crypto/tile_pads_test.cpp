@@ -14,7 +14,7 @@
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::crypto {
-namespace {
+namespace tile_pads_test {
 
 using test_support::SeededRandom;
 
@@ -173,5 +173,5 @@ TEST(TilePadsDeathTest, OtherParametersEndTheProcess) {
       "fingerprint");
 }
 
-}  // namespace
+}  // namespace tile_pads_test
 }  // namespace hippocrypt::crypto

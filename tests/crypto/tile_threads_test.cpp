@@ -10,7 +10,7 @@
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::crypto {
-namespace {
+namespace tile_threads_test {
 
 using test_support::SeededRandom;
 
@@ -143,5 +143,5 @@ TEST(TileThreadsTest, RefusesAsOneThreadDoes) {
   EXPECT_EQ(status.error().code, Errc::malformed);
 }
 
-}  // namespace
+}  // namespace tile_threads_test
 }  // namespace hippocrypt::crypto

@@ -12,7 +12,7 @@
 #include "tests/support/version_sentence.hpp"
 
 namespace hippocrypt::federation {
-namespace {
+namespace checkpoint_test {
 
 Checkpoint sample(std::uint64_t steps = 7) {
   Checkpoint checkpoint;
@@ -113,5 +113,5 @@ TEST(CheckpointStoreTest, ReportsIo) {
   EXPECT_EQ(CheckpointStore(folder.path() / "file" / "c", 1).save(sample()).error().code, Errc::io);
 }
 
-}  // namespace
+}  // namespace checkpoint_test
 }  // namespace hippocrypt::federation

@@ -5,7 +5,7 @@
 #include "federation/common/messages.hpp"
 
 namespace hippocrypt::federation {
-namespace {
+namespace chunks_test {
 
 Bytes frame_of(std::size_t size) {
   Bytes bytes(size);
@@ -83,5 +83,5 @@ TEST(ChunksTest, PiecesOutsideTheirMessageDoNotDecode) {
   EXPECT_FALSE(decode<Chunk>(encode(Join{"st-anna", {}, {}})));
 }
 
-}  // namespace
+}  // namespace chunks_test
 }  // namespace hippocrypt::federation

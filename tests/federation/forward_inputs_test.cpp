@@ -12,7 +12,7 @@
 #include "tests/support/tiny_site.hpp"
 
 namespace hippocrypt::federation {
-namespace {
+namespace forward_inputs_test {
 
 using test_support::TinyFederation;
 using test_support::TinySite;
@@ -171,5 +171,5 @@ TEST_F(ForwardInputsTest, IdentitiesTellNotesApart) {
   EXPECT_EQ(load().sequences[2].identity, loaded.sequences[2].identity);
 }
 
-}  // namespace
+}  // namespace forward_inputs_test
 }  // namespace hippocrypt::federation

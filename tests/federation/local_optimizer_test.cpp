@@ -5,7 +5,7 @@
 #include <limits>
 
 namespace hippocrypt::federation {
-namespace {
+namespace local_optimizer_test {
 
 TrainingConfig training_of(OptimizerKind kind) {
   TrainingConfig training;
@@ -71,5 +71,5 @@ TEST(LocalOptimizerTest, AStateOfAnotherKindOrSizeIsRefused) {
   EXPECT_EQ(code(sgd, model::SgdState{{1, nan}}), Errc::not_finite);
 }
 
-}  // namespace
+}  // namespace local_optimizer_test
 }  // namespace hippocrypt::federation

@@ -10,7 +10,7 @@
 #include "tests/support/tiny_site.hpp"
 
 namespace hippocrypt::federation {
-namespace {
+namespace local_rounds_test {
 
 using test_support::TinyFederation;
 using test_support::TinySite;
@@ -128,5 +128,5 @@ TEST_F(LocalRoundsTest, RefusesAStartOfAnotherLength) {
   EXPECT_EQ(tiny->site->trainer().steps_done(), 0U);
 }
 
-}  // namespace
+}  // namespace local_rounds_test
 }  // namespace hippocrypt::federation

@@ -9,7 +9,7 @@
 #include "tests/support/tiny_site.hpp"
 
 namespace hippocrypt::federation {
-namespace {
+namespace local_trainer_test {
 
 using test_support::TinyFederation;
 using test_support::TinySite;
@@ -182,5 +182,5 @@ TEST_F(LocalTrainerTest, SaysThatTrainingDiverged) {
   EXPECT_EQ(update.error().code, Errc::not_finite);
 }
 
-}  // namespace
+}  // namespace local_trainer_test
 }  // namespace hippocrypt::federation

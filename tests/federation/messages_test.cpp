@@ -11,7 +11,7 @@
 #include "tests/federation/sample_messages.hpp"
 
 namespace hippocrypt::federation {
-namespace {
+namespace messages_test {
 
 using namespace test;  // NOLINT(google-build-using-namespace): the samples of these tests
 
@@ -207,5 +207,5 @@ TEST(MessagesTest, FiguresThatCannotBeAreMalformed) {
   }
 }
 
-}  // namespace
+}  // namespace messages_test
 }  // namespace hippocrypt::federation

@@ -8,7 +8,7 @@
 namespace hippocrypt::federation {
 namespace {
 
-RoundMessageKind kind_of(PhaseKind phase) {
+RoundMessageKind kind_awaited_in(PhaseKind phase) {
   switch (phase) {
     case PhaseKind::setup:
       return RoundMessageKind::key_advert;
@@ -65,7 +65,7 @@ Status PhasedCollector::restore(std::uint32_t round, std::uint32_t attempt,
 }
 
 Status PhasedCollector::receive(RoundMessage message) {
-  if (message.kind != kind_of(phase_) || awaited_.count(message.hospital) == 0) {
+  if (message.kind != kind_awaited_in(phase_) || awaited_.count(message.hospital) == 0) {
     return Error{Errc::stale, message.hospital + ": not awaited"};
   }
   if (phase_ == PhaseKind::updates) {

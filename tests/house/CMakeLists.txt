@@ -35,10 +35,6 @@ function(hippocrypt_link_closure out target)
     if(NOT TARGET ${next})
       continue()
     endif()
-    get_target_property(original ${next} ALIASED_TARGET)
-    if(original)
-      set(next ${original})
-    endif()
     get_target_property(imported ${next} IMPORTED)
     if(imported OR next IN_LIST closed)
       continue()
@@ -69,7 +65,7 @@ function(hippocrypt_blind_test name)
     if(target STREQUAL "privacy_accounting")  # arithmetic on the numbers of a public configuration
       continue()
     endif()
-    if(target MATCHES "client|hospital|tokenizer|privacy|notes")
+    if(target MATCHES "client|hospital|model_text|privacy|notes")
       message(SEND_ERROR "${ARGN} must stay blind, but would link ${target}.")
     endif()
     get_target_property(type ${target} TYPE)
@@ -85,13 +81,12 @@ function(hippocrypt_blind_test name)
 endfunction()
 
 # model_files: what a server reads its weights with.
-hippocrypt_blind_test(House.ServerIsBlind hippocrypt-server actors_server federation_server protocol_server model_files
-                      tfhe_server)
-hippocrypt_blind_test(House.AggregatorIsBlind hippocrypt-aggregator actors_aggregator federation_aggregator secagg_aggregator)
-if(TARGET crypto_client AND TARGET model_tokenizer AND TARGET secagg_client)
+hippocrypt_blind_test(House.ServerIsBlind hippocrypt-server actors_server federation_server protocol_server model_files)
+hippocrypt_blind_test(House.AggregatorIsBlind hippocrypt-aggregator actors_aggregator federation_aggregator)
+if(TARGET crypto_client AND TARGET model_text AND TARGET federation_client)
   add_test(NAME House.BlindnessCheckSeesAClient
            COMMAND Python3::Interpreter ${scripts}/check_blindness.py --expect-clients
-                   $<TARGET_FILE:crypto_client> $<TARGET_FILE:model_tokenizer> $<TARGET_FILE:secagg_client>)
+                   $<TARGET_FILE:crypto_client> $<TARGET_FILE:model_text> $<TARGET_FILE:federation_client>)
   set_tests_properties(House.BlindnessCheckSeesAClient PROPERTIES LABELS unit TIMEOUT 60)
 endif()
 

@@ -13,7 +13,8 @@ SOUND = {
     "base/CMakeLists.txt": "# -ffast-math is not used here\n",
     "base/README.md": "# base\n",
     "base/result.hpp": "#pragma once\n#include <string>\n// std::views is not used here\n",
-    "model/CMakeLists.txt": "",
+    **{f"{layer}/README.md": "" for layer in
+       ("actors", "crypto/client", "crypto/server", "model/files", "protocol/server")},
     "model/README.md": "# model\n",
     "model/config.hpp": '#pragma once\n#include "base/result.hpp"\n',
     "model/weights.hpp": '#pragma once\n#include "model/config.hpp"\n',
@@ -103,8 +104,8 @@ class CheckLayersTest(unittest.TestCase):
         self.expect_found({"scripts/a": "#" * 101 + "\n"}, "scripts/a:1: 101 columns")
         self.assertEqual(self.check({"base/a.cpp": "//" + "é" * 98 + "\n"}).returncode, 0)
 
-    def test_a_library_without_a_readme_is_found(self) -> None:
-        self.expect_found({"base/README.md": None}, "base:1: the folder is a library but has no")
+    def test_a_layer_without_a_readme_is_found(self) -> None:
+        self.expect_found({"base/README.md": None}, "base:1: the folder is a layer but has no")
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@
 #include "tests/integration/shipped_model.hpp"
 
 namespace hippocrypt {
-namespace {
+namespace activation_noise_test {
 
 /// Sums over the values of products of one kind.
 struct Agreement {
@@ -125,5 +125,5 @@ TEST(ActivationNoiseTest, FewerBitsCostWhatTheDocsSay) {
   }
 }
 
-}  // namespace
+}  // namespace activation_noise_test
 }  // namespace hippocrypt

@@ -14,7 +14,7 @@
 #include "tests/integration/shipped_model.hpp"
 
 namespace hippocrypt {
-namespace {
+namespace gradient_agreement_test {
 
 using test_support::busy_adapter;
 using test_support::data_folder;
@@ -69,5 +69,5 @@ TEST(GradientAgreementTest, EncryptedGradientsAgreeWithPlainOnes) {
   }
 }
 
-}  // namespace
+}  // namespace gradient_agreement_test
 }  // namespace hippocrypt

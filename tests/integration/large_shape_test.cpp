@@ -15,7 +15,7 @@
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt {
-namespace {
+namespace large_shape_test {
 
 /// Llama-3.2-1B's proportions: grouped heads, wide feed-forward, large vocabulary, tied.
 model::ModelConfig small_llama() {
@@ -144,5 +144,5 @@ TEST(LargeShapeTest, AStepWithMappedHintsAgreesWithThePlainOne) {
   }
 }
 
-}  // namespace
+}  // namespace large_shape_test
 }  // namespace hippocrypt

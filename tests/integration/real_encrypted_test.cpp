@@ -8,7 +8,7 @@
 #include "real_model.hpp"
 
 namespace hippocrypt {
-namespace {
+namespace real_encrypted_test {
 
 using test_support::column;
 using test_support::largest;
@@ -108,5 +108,5 @@ TEST_F(RealEncrypted, IsAsNearToFp32AsInt8WeightsAre) {
   EXPECT_NEAR(through_encryption, wanted, 0.01 * wanted);
 }
 
-}  // namespace
+}  // namespace real_encrypted_test
 }  // namespace hippocrypt

@@ -10,7 +10,7 @@
 #include "model/kv_cache.hpp"
 
 namespace hippocrypt {
-namespace {
+namespace real_model_test {
 
 using test_support::column;
 using test_support::largest;
@@ -132,5 +132,5 @@ TEST(RealModel, ContinuesGreedilyAsTheReference) {
   }
 }
 
-}  // namespace
+}  // namespace real_model_test
 }  // namespace hippocrypt

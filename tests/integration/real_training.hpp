@@ -55,6 +55,7 @@ struct RealTraining {
     cli::OracleSession::Options options;
     options.encryption = encryption;
     options.encryption.oracle = kind;
+    head = options.encryption.head_place();
     options.client_threads = test_threads();
     options.spec = real_model_path.string();
     options.residuals =
@@ -72,7 +73,7 @@ struct RealTraining {
   };
   FirstStep first_step() {
     const model::Transformer transformer{
-        model.config, model.client, session->oracle(), {.threads = test_threads()}};
+        model.config, model.client, session->oracle(), {test_threads(), nullptr, head}};
     model::Batch batch;
     for (const auto& unit : units) {
       federation::append_sequences(
@@ -143,6 +144,7 @@ struct RealTraining {
   model::LoraAdapter adapter;
   std::vector<federation::DataUnit> units;
   std::unique_ptr<cli::OracleSession> session;
+  model::HeadPlace head = model::HeadPlace::local;
 };
 
 /// Σ over pairs of values.

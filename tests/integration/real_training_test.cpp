@@ -6,7 +6,7 @@
 #include <cstdio>
 
 namespace hippocrypt {
-namespace {
+namespace real_training_test {
 
 using federation::OracleKind;
 using test_support::AdapterAgreement;
@@ -103,5 +103,5 @@ TEST(RealTrainingTest, EncryptedGradientsAndTenStepsFollowTheReference) {
   expect_ten_steps(training, 0.03, 0.99);
 }
 
-}  // namespace
+}  // namespace real_training_test
 }  // namespace hippocrypt

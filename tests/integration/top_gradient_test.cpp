@@ -14,7 +14,7 @@
 #include "tests/integration/shipped_model.hpp"
 
 namespace hippocrypt {
-namespace {
+namespace top_gradient_test {
 
 using federation::Backprop;
 using test_support::data_folder;
@@ -137,5 +137,5 @@ TEST(TopGradientTest, TrainsButLessThanTheExactGradient) {
   EXPECT_LT(exact.after, top.after);
 }
 
-}  // namespace
+}  // namespace top_gradient_test
 }  // namespace hippocrypt

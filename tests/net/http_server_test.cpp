@@ -10,7 +10,7 @@
 #include "tests/net/raw_client.hpp"
 
 namespace hippocrypt::net {
-namespace {
+namespace http_server_test {
 
 std::unique_ptr<HttpServer> serve(HttpHandler handler, const HttpServerOptions& options = {}) {
   auto server = HttpServer::start(options, std::move(handler));
@@ -101,5 +101,5 @@ TEST(HttpServerTest, NamesACertificateThatIsNone) {
   EXPECT_NE(server.error().detail.find("/nowhere/certificate.pem"), std::string::npos);
 }
 
-}  // namespace
+}  // namespace http_server_test
 }  // namespace hippocrypt::net

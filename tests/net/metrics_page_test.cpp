@@ -11,7 +11,7 @@
 #include "tests/net/raw_client.hpp"
 
 namespace hippocrypt::net {
-namespace {
+namespace metrics_page_test {
 
 std::unique_ptr<HttpServer> serve(
     MetricsPageOptions options = {},
@@ -161,5 +161,5 @@ TEST(MetricsPageTest, EndsWithConnectionsOpen) {
   EXPECT_EQ(open.receive(), "");
 }
 
-}  // namespace
+}  // namespace metrics_page_test
 }  // namespace hippocrypt::net

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 namespace hippocrypt::net {
-namespace {
+namespace router_test {
 
 /// An exchange without a connection.
 class Asked final : public HttpExchange {
@@ -67,5 +67,5 @@ TEST(HttpRouterTest, TakesPercentSignsOut) {
   EXPECT_EQ(ask("GET", "/api/runs/a%00b").status, 400);
 }
 
-}  // namespace
+}  // namespace router_test
 }  // namespace hippocrypt::net

@@ -11,7 +11,7 @@
 #include "base/sha256.hpp"
 
 namespace hippocrypt::notes {
-namespace {
+namespace synthesize_test {
 
 using ::testing::HasSubstr;
 
@@ -196,5 +196,5 @@ TEST(Synthesize, RefusesBadPrefixes) {
   }
 }
 
-}  // namespace
+}  // namespace synthesize_test
 }  // namespace hippocrypt::notes

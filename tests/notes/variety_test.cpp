@@ -12,7 +12,7 @@
 #include "notes/synth/synthesize.hpp"
 
 namespace hippocrypt::notes {
-namespace {
+namespace variety_test {
 
 std::vector<Note> make(std::uint64_t seed, std::size_t patients,
                        const std::vector<std::string>& specialities) {
@@ -129,5 +129,5 @@ TEST(NoteVariety, CharacteristicPhrasesRecurAndAreSkewed) {
   EXPECT_LT(share("oncology", "Echocardiogram shows LVEF of "), 0.01);
 }
 
-}  // namespace
+}  // namespace variety_test
 }  // namespace hippocrypt::notes

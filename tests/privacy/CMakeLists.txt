@@ -1,9 +1,6 @@
 # Everything here has the label `privacy`, beside how long it takes.
-add_subdirectory(accounting)
-add_subdirectory(ledger)
-add_subdirectory(registry)
-add_subdirectory(dp_sgd)
-add_subdirectory(token_cipher)
-add_subdirectory(dp_forward)
-add_subdirectory(audit)
-add_subdirectory(deidentify)
+hippocrypt_test(privacy_statistical_test
+  SOURCES audit/false_alarm_test.cpp dp_forward/matrix_gaussian_statistics_test.cpp dp_sgd/sampler_statistics_test.cpp
+  LIBS privacy LABELS statistical privacy)
+hippocrypt_test(privacy_slow_test SOURCES ledger/ledger_limit_test.cpp LIBS privacy PkgConfig::SQLITE LABELS slow privacy)
+hippocrypt_test(privacy_test SOURCES . LIBS privacy model_text notes PkgConfig::SQLITE LABELS unit privacy)

@@ -16,7 +16,7 @@
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace blind_head_test {
 
 using model::head_site;
 using test::random_matrix;
@@ -319,5 +319,5 @@ TEST(BlindHeadTest, AHostileTableIsRefused) {
             Errc::malformed);
 }
 
-}  // namespace
+}  // namespace blind_head_test
 }  // namespace hippocrypt::protocol

@@ -9,19 +9,14 @@
 #include "protocol/core/request_block.hpp"
 #include "protocol/in_process_transport.hpp"
 #include "protocol/server/deployment.hpp"
-#include "tests/protocol/small_model.hpp"
+#include "tests/protocol/small_world.hpp"
 #include "tests/support/seeded_random.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace block_range_test {
 
 using model::LinearGroup;
-
-const test::SmallModel& world() {
-  static const test::SmallModel made = test::make_small_model();
-  return made;
-}
 
 crypto::MaskNonce nonce_of(std::uint8_t byte) {
   crypto::MaskNonce nonce{};
@@ -223,5 +218,5 @@ TEST(BlockRangeTest, EveryRangeHasItsOwnCachedHints) {
   }
 }
 
-}  // namespace
+}  // namespace block_range_test
 }  // namespace hippocrypt::protocol

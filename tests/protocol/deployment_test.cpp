@@ -6,7 +6,7 @@
 
 #include "protocol/client/encrypted_oracle.hpp"
 #include "protocol/in_process_transport.hpp"
-#include "tests/protocol/small_model.hpp"
+#include "tests/protocol/small_world.hpp"
 #include "tests/support/seeded_random.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -15,11 +15,6 @@ namespace {
 
 using test::random_matrix;
 using test_support::TemporaryFolder;
-
-const test::SmallModel& world() {
-  static const test::SmallModel made = test::make_small_model();
-  return made;
-}
 
 Result<std::shared_ptr<Deployment>> deploy(const std::filesystem::path& cache,
                                            std::uint64_t tiles = 1000,

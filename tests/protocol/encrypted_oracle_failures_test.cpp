@@ -3,12 +3,12 @@
 #include <limits>
 
 #include "protocol/client/encrypted_oracle.hpp"
-#include "tests/protocol/small_model.hpp"
+#include "tests/protocol/small_world.hpp"
 #include "tests/protocol/test_transports.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace encrypted_oracle_failures_test {
 
 using model::LinearGroup;
 using model::LinearSite;
@@ -16,15 +16,6 @@ using test::random_matrix;
 using test::RecordingTransport;
 using test::SmallModel;
 using test_support::SeededRandom;
-
-const SmallModel& world() {
-  static const SmallModel made = test::make_small_model();
-  return made;
-}
-
-std::shared_ptr<const ServerSetup> setup() {
-  return ServerSetup::parse(world().service->setup_frame(), world().params, world().config).value();
-}
 
 constexpr LinearSite site{0, LinearGroup::attention_out};
 
@@ -284,5 +275,5 @@ TEST(EncryptedOracleRefreshTest, MasksThatNeverLastEndTheCall) {
   EXPECT_EQ(outcome.exchanges, 2U * EncryptedOracle::max_refreshes + 1);
 }
 
-}  // namespace
+}  // namespace encrypted_oracle_failures_test
 }  // namespace hippocrypt::protocol

@@ -7,7 +7,7 @@
 #include "tests/protocol/sample_messages.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace envelope_test {
 
 using test::counting_bytes;
 
@@ -142,5 +142,5 @@ TEST(MessageTypeTest, EveryTypeHasAName) {
   EXPECT_STREQ(to_string(MessageType{99}), "unknown");
 }
 
-}  // namespace
+}  // namespace envelope_test
 }  // namespace hippocrypt::protocol

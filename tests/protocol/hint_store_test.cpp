@@ -20,7 +20,7 @@
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace hint_store_test {
 
 using model::LinearGroup;
 using test::random_matrix;
@@ -358,5 +358,5 @@ TEST(HintStoreTest, NewMasksBringNewHints) {
   for (const auto& file : before) EXPECT_FALSE(std::filesystem::exists(file));
 }
 
-}  // namespace
+}  // namespace hint_store_test
 }  // namespace hippocrypt::protocol

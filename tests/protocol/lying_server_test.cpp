@@ -20,7 +20,7 @@
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace lying_server_test {
 
 using testing::HasSubstr;
 
@@ -286,5 +286,5 @@ TEST_F(LyingServerTest, TheKeysFileHasItsGoldenBytes) {
       {{check_key_name, read_file(path, 1 << 20).value()}});
 }
 
-}  // namespace
+}  // namespace lying_server_test
 }  // namespace hippocrypt::protocol

@@ -9,7 +9,7 @@
 #include "tests/support/golden_frames.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace messages_test {
 
 using namespace test;  // NOLINT(google-build-using-namespace): the helpers of this file's own tests
 
@@ -327,5 +327,5 @@ TEST(SetupLayoutTest, AnEntryTakesTheBytesThatTheLimitsAssume) {
   EXPECT_EQ(envelope_bytes(reply).size() - empty, 3 * site_entry_bytes);
 }
 
-}  // namespace
+}  // namespace messages_test
 }  // namespace hippocrypt::protocol

@@ -9,7 +9,7 @@
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace model_table_test {
 
 const test::SmallModel& small() {
   static const test::SmallModel made = test::make_small_model();
@@ -138,5 +138,5 @@ TEST(ModelTableTest, TablesThatCannotBeAreRefused) {
   EXPECT_EQ(twice.error().detail.rfind("models 1 and 3 have the same weights", 0), 0U);
 }
 
-}  // namespace
+}  // namespace model_table_test
 }  // namespace hippocrypt::protocol

@@ -12,7 +12,7 @@
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace narrow_values_test {
 
 using model::LinearGroup;
 
@@ -81,5 +81,5 @@ TEST(NarrowValuesTest, SaveWhatTheySayAndCostWhatTheReadmeSays) {
   }
 }
 
-}  // namespace
+}  // namespace narrow_values_test
 }  // namespace hippocrypt::protocol

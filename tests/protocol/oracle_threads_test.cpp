@@ -9,25 +9,16 @@
 #include "protocol/client/encrypted_oracle.hpp"
 #include "protocol/client/oracle_rows.hpp"
 #include "protocol/in_process_transport.hpp"
-#include "tests/protocol/small_model.hpp"
+#include "tests/protocol/small_world.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace oracle_threads_test {
 
 using model::LinearGroup;
 using model::LinearSite;
 using test::random_matrix;
 using test_support::SeededRandom;
-
-const test::SmallModel& world() {
-  static const test::SmallModel made = test::make_small_model();
-  return made;
-}
-
-std::shared_ptr<const ServerSetup> setup() {
-  return ServerSetup::parse(world().service->setup_frame(), world().params, world().config).value();
-}
 
 /// Keeps every request.
 class KeepingTransport final : public ProductTransport {
@@ -124,5 +115,5 @@ TEST(OracleRowsTest, RefuseAScaledRowThatOverflows) {
   EXPECT_EQ(y(1, 1), 1.5e38F);
 }
 
-}  // namespace
+}  // namespace oracle_threads_test
 }  // namespace hippocrypt::protocol

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "protocol/client/encrypted_oracle.hpp"
-#include "tests/protocol/small_model.hpp"
+#include "tests/protocol/small_world.hpp"
 #include "tests/protocol/test_transports.hpp"
 #include "tests/support/seeded_random.hpp"
 
@@ -13,15 +13,6 @@ namespace {
 using model::LinearGroup;
 using model::LinearSite;
 using test::random_matrix;
-
-const test::SmallModel& world() {
-  static const test::SmallModel made = test::make_small_model();
-  return made;
-}
-
-std::shared_ptr<const ServerSetup> setup() {
-  return ServerSetup::parse(world().service->setup_frame(), world().params, world().config).value();
-}
 
 constexpr std::size_t plenty = std::size_t{1} << 24;
 const PadPool::Call qkv{{0, LinearGroup::qkv}, Direction::forward, 2, 16};

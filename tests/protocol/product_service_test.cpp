@@ -5,18 +5,13 @@
 #include <limits>
 #include <thread>
 
-#include "tests/protocol/small_model.hpp"
+#include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace product_service_test {
 
 using test::make_small_model;
 using test::SmallModel;
-
-const SmallModel& world() {
-  static const SmallModel made = make_small_model();
-  return made;
-}
 
 ProductRequest good_request(std::uint32_t tokens = 3) {
   const SmallModel& m = world();
@@ -278,5 +273,5 @@ TEST(ModelFingerprintTest, DependsOnTheShapeAndOnEveryMatrix) {
   }
 }
 
-}  // namespace
+}  // namespace product_service_test
 }  // namespace hippocrypt::protocol

@@ -10,7 +10,7 @@
 #include "tests/protocol/test_transports.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace scalar_scheme_test {
 
 using model::LinearGroup;
 using model::LinearSite;
@@ -95,5 +95,5 @@ TEST(ScalarSchemeTest, AnAnswerBeyondAMessagesLimitIsRefused) {
   EXPECT_EQ(error->to_error().code, Errc::limit_exceeded);
 }
 
-}  // namespace
+}  // namespace scalar_scheme_test
 }  // namespace hippocrypt::protocol

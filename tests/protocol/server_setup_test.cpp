@@ -7,19 +7,14 @@
 #include <limits>
 
 #include "protocol/core/setup_layout.hpp"
-#include "tests/protocol/small_model.hpp"
+#include "tests/protocol/small_world.hpp"
 #include "tests/protocol/test_transports.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace server_setup_test {
 
 using test::make_small_model;
 using test::SmallModel;
-
-const SmallModel& world() {
-  static const SmallModel made = make_small_model();
-  return made;
-}
 
 Result<std::shared_ptr<ServerSetup>> parse(Bytes frame) {
   return ServerSetup::parse(std::make_shared<const Bytes>(std::move(frame)), world().params,
@@ -303,5 +298,5 @@ TEST(ServerSetupFetchTest, PassesOnRefusalsAndFailures) {
   EXPECT_EQ(failed.error().code, Errc::unavailable);
 }
 
-}  // namespace
+}  // namespace server_setup_test
 }  // namespace hippocrypt::protocol

@@ -5,15 +5,10 @@
 #include <algorithm>
 
 #include "protocol/core/hint_packing.hpp"
-#include "tests/protocol/small_model.hpp"
+#include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
-
-const test::SmallModel& world() {
-  static const test::SmallModel made = test::make_small_model();
-  return made;
-}
+namespace setup_service_test {
 
 HintRequest good_request() {
   const auto& m = world();
@@ -121,5 +116,5 @@ TEST(SetupServiceTest, RefusesOtherFingerprintsAndNonces) {
   EXPECT_EQ(error.value().to_error().code, Errc::malformed);
 }
 
-}  // namespace
+}  // namespace setup_service_test
 }  // namespace hippocrypt::protocol

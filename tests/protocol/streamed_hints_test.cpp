@@ -4,23 +4,18 @@
 
 #include "protocol/client/encrypted_oracle.hpp"
 #include "protocol/server/deployment.hpp"
-#include "tests/protocol/small_model.hpp"
+#include "tests/protocol/small_world.hpp"
 #include "tests/protocol/test_transports.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace streamed_hints_test {
 
 using model::LinearGroup;
 using model::LinearSite;
 using test::random_matrix;
 using test::RecordingTransport;
 using test_support::SeededRandom;
-
-const test::SmallModel& world() {
-  static const test::SmallModel made = test::make_small_model();
-  return made;
-}
 
 /// Keeps nothing, so that all hints are streamed.
 class Nothing final : public HintKeeper {
@@ -217,5 +212,5 @@ TEST(StreamedHintsTest, NewMasksOnTheWayAreFollowed) {
   EXPECT_NE(sha256(*server->service()->setup_frame()), before);
 }
 
-}  // namespace
+}  // namespace streamed_hints_test
 }  // namespace hippocrypt::protocol

@@ -7,26 +7,17 @@
 #include <condition_variable>
 
 #include "protocol/client/encrypted_oracle.hpp"
-#include "tests/protocol/small_model.hpp"
+#include "tests/protocol/small_world.hpp"
 #include "tests/protocol/test_transports.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::protocol {
-namespace {
+namespace tiles_in_flight_test {
 
 using model::LinearGroup;
 using model::LinearSite;
 using test::random_matrix;
 using test_support::SeededRandom;
-
-const test::SmallModel& world() {
-  static const test::SmallModel made = test::make_small_model();
-  return made;
-}
-
-std::shared_ptr<const ServerSetup> setup() {
-  return ServerSetup::parse(world().service->setup_frame(), world().params, world().config).value();
-}
 
 constexpr LinearSite site{0, LinearGroup::gate_up};
 
@@ -117,5 +108,5 @@ TEST(TilesInFlightTest, AFailureWaitsForWhatIsUnderWayAndTheNextCallWorks) {
   EXPECT_TRUE(oracle.forward(site, x));
 }
 
-}  // namespace
+}  // namespace tiles_in_flight_test
 }  // namespace hippocrypt::protocol

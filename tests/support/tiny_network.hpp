@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <chrono>
 #include <fstream>
 #include <string>
 #include <vector>
@@ -169,5 +170,8 @@ class TinyNetwork {
  public:
   const std::uint16_t port, server_port;
 };
+
+/// How long a test waits for a party.
+inline constexpr std::chrono::seconds patience{120};
 
 }  // namespace hippocrypt::test_support

@@ -11,11 +11,10 @@ namespace hippocrypt::testing_program {
 
 namespace fs = std::filesystem;
 using test_support::ChildProcess;
+using test_support::patience;
 using test_support::TinyNetwork;
 using testing::HasSubstr;
 using testing::Not;
-
-constexpr std::chrono::seconds patience{60};
 
 class EventsTest : public ::testing::Test {
  protected:

@@ -11,9 +11,8 @@ namespace hippocrypt::testing_program {
 
 using federation::RunStatus;
 using test_support::ChildProcess;
+using test_support::patience;
 using test_support::TinyNetwork;
-
-inline constexpr std::chrono::seconds patience{120};
 
 using Environment = std::map<std::string, std::string>;
 

@@ -8,6 +8,7 @@
 #include "base/gemm.hpp"
 #include "crypto/lwe/core/lwe_matrix.hpp"
 #include "crypto/lwe/core/lwe_params.hpp"
+#include "crypto/server/exact_double.hpp"
 
 namespace hippocrypt::crypto {
 namespace {
@@ -58,15 +59,6 @@ void widen_ciphertexts(const Job& job, std::size_t token, std::size_t first, std
     std::uint32_t b = 0;
     std::memcpy(&b, job.body.data() + lwe_seed_bytes + at * sizeof b, sizeof b);
     to[lwe_dimension] = b;
-  }
-}
-
-void widen_weights(Int8MatrixView weights, std::size_t first_row, std::size_t rows,
-                   std::size_t first_input, std::size_t inputs, double* to) {
-  for (std::size_t i = 0; i < rows; ++i) {
-    const std::int8_t* const from =
-        weights.values.data() + (first_row + i) * weights.in + first_input;
-    for (std::size_t j = 0; j < inputs; ++j) to[i * inputs + j] = from[j];
   }
 }
 

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "base/phase_timer.hpp"
 #include "base/random.hpp"
 #include "crypto/server/gpu/opencl_device.hpp"
 
@@ -133,7 +134,7 @@ double median_seconds(const std::function<void()>& work) {
   for (double& seconds : times) {
     const auto began = std::chrono::steady_clock::now();
     work();
-    seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+    seconds = seconds_since(began);
   }
   std::nth_element(times.begin(), times.begin() + 1, times.end());
   return times[1];

@@ -16,13 +16,17 @@ struct StrategySetup {
 };
 
 struct StrategyRow {
-  StrategyKind kind = StrategyKind::fedavg;
+  const char* name = nullptr;
   std::unique_ptr<Strategy> (*make)(const StrategySetup& setup) = nullptr;
   bool needs_each_update = false;   ///< so it excludes secure aggregation
   bool doubles_the_vector = false;  ///< an update is [values, control variates]
   std::string_view keys;            ///< of [aggregation] that it reads, with blanks between
   std::string_view summary;         ///< one line
   std::string_view source;          ///< of the algorithm
+  /// The server's learning rate where the file gives none; null: 1.
+  double (*usual_rate)(const AggregationConfig& config) = nullptr;
+
+  StrategyKind kind() const;
 };
 
 /// In the order of StrategyKind.

@@ -7,8 +7,6 @@ namespace {
 
 using namespace settings;
 
-constexpr std::array oracles{OracleKind::plain_fp32, OracleKind::plain_int8, OracleKind::encrypted,
-                             OracleKind::encrypted_lwe, OracleKind::automatic};
 constexpr std::array scales{ScaleKind::guaranteed, ScaleKind::checked};
 constexpr std::array devices{ServerDevice::cpu, ServerDevice::gpu, ServerDevice::automatic};
 constexpr IntegerRule tiles{1, 1024};
@@ -26,7 +24,7 @@ std::uint32_t most_tile_tokens(const EncryptionConfig& config) {
 
 SettingRows settings_of(EncryptionConfig& config) {
   return {
-      {"oracle", choice(config.oracle, oracles), Use::result,
+      {"oracle", choice(config.oracle, oracle_kinds), Use::result,
        "who multiplies by the frozen matrices: the blind server (`encrypted`), or the hospital "
        "itself (`plain-int8`, `plain-fp32`). `auto` [measures and chooses](where-to-multiply.md). "
        "`encrypted-lwe` is a scalar scheme for comparison, "

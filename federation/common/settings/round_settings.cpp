@@ -7,11 +7,6 @@ namespace {
 
 using namespace settings;
 
-constexpr std::array strategies{
-    StrategyKind::fedavg,       StrategyKind::fedprox,    StrategyKind::fedavgm,
-    StrategyKind::fedadam,      StrategyKind::fedyogi,    StrategyKind::fedadagrad,
-    StrategyKind::scaffold,     StrategyKind::norm_bound, StrategyKind::median,
-    StrategyKind::trimmed_mean, StrategyKind::krum,       StrategyKind::geometric_median};
 constexpr IntegerRule hospitals{0, most_hospitals};
 constexpr RealRule below_one{"of 0 or more and below 1", 0, 1, Includes::low};
 constexpr RealRule below_half{"of 0 or more and below 0.5", 0, 0.5, Includes::low};
@@ -59,7 +54,7 @@ SettingRows settings_of(SecAggConfig& config) {
 
 SettingRows settings_of(AggregationConfig& config) {
   return {
-      {"strategy", choice(config.strategy, strategies), Use::result,
+      {"strategy", choice(config.strategy, strategy_kinds()), Use::result,
        "how updates become the next adapter"},
       {"learning_rate", real(config.learning_rate, above_zero), Use::result,
        "`fedavgm`, `fedadam`, `fedyogi`, `fedadagrad`, `scaffold`: the server's learning rate. "

@@ -20,7 +20,13 @@ namespace hippocrypt::federation::settings {
 
 /// Whether a setting decides a run's result. If so, a resumed run and all parties must have the
 /// same value; every other setting may change from one day to the next.
-enum class Use : std::uint8_t { result, other };
+enum class Use : std::uint8_t {
+  result,
+  /// The same for a setting that an earlier release lacks. A run lists it only if it differs from
+  /// its default, so that the runs of that release can still be resumed.
+  result_if_set,
+  other
+};
 
 /// Both ends included.
 struct IntegerRule {
@@ -124,10 +130,10 @@ inline Field name(std::string& value) { return Name{&value}; }
 inline Field path(std::filesystem::path& value, Exists exists = Exists::unchecked) {
   return Path{&value, exists};
 }
-template <class Enum, std::size_t Size>
-Field choice(Enum& value, const std::array<Enum, Size>& allowed) {
+template <class Enum, class Values>
+Field choice(Enum& value, const Values& allowed) {
   Choice field{{}, 0, [&value, allowed](std::size_t index) { value = allowed[index]; }};
-  for (std::size_t i = 0; i < Size; ++i) {
+  for (std::size_t i = 0; i < allowed.size(); ++i) {
     field.words.emplace_back(to_string(allowed[i]));
     if (allowed[i] == value) field.now = i;
   }

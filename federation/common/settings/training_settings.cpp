@@ -54,7 +54,7 @@ SettingRows settings_of(AdapterConfig& config) {
        "the update of a matrix is (alpha / rank)·B·A"},
       {"targets", Words{&config.targets, AdapterConfig{}.targets}, Use::result,
        "the adapted matrices", "all seven"},
-      {"blocks", text(config.blocks), Use::result,
+      {"blocks", text(config.blocks), Use::result_if_set,
        "the blocks that get an adapter: `all`, or `last:N` for [the last "
        "N](where-to-multiply.md#adapters-on-the-last-blocks)"},
   };

@@ -10,8 +10,8 @@
 namespace hippocrypt::model {
 namespace {
 
-constexpr std::string_view embedding_name = "token_embd.weight";
-constexpr std::string_view head_name = "output.weight";
+constexpr std::string_view gguf_embedding_name = "token_embd.weight";
+constexpr std::string_view gguf_head_name = "output.weight";
 constexpr std::string_view rope_divisors_name = "rope_freqs.weight";
 /// A list of what each block has may be this long.
 constexpr std::size_t max_window_blocks = 4096;
@@ -229,7 +229,7 @@ class ConfigReader {
     for (const auto& [name, tensor] : file_.tensors()) {
       const std::string_view part = block_part(name);
       const bool is_bias = may_have_biases_ && contains(block_biases, part);
-      const bool is_known = name == embedding_name || name == head_name ||
+      const bool is_known = name == gguf_embedding_name || name == gguf_head_name ||
                             name == rope_divisors_name || name == "output_norm.weight" ||
                             contains(block_weights, part) || is_known_norm(part) || is_bias;
       if (is_bias) out_.literal.qkv_bias = true;
@@ -255,12 +255,12 @@ class ConfigReader {
 
   Status read_tensor_facts() {
     ModelLiteral& literal = out_.literal;
-    literal.tied_head = !file_.tensors().contains(head_name);
+    literal.tied_head = !file_.tensors().contains(gguf_head_name);
     // A model may embed more tokens than its tokenizer has, so the tensor decides.
-    const auto embedding = file_.tensors().find(embedding_name);
+    const auto embedding = file_.tensors().find(gguf_embedding_name);
     literal.vocab = embedding == file_.tensors().end() ? 0 : embedding->second.shape.front();
     const std::array<std::uint64_t, 2> wanted{literal.vocab, literal.hidden};
-    HIPPOCRYPT_TRY_VOID(file_.expect(embedding_name, wanted));
+    HIPPOCRYPT_TRY_VOID(file_.expect(gguf_embedding_name, wanted));
     if (literal.rope_scaling.kind != RopeScalingKind::factors) return {};
     const std::array<std::uint64_t, 1> pairs{literal.head_dim / 2};
     HIPPOCRYPT_TRY_VOID(file_.expect(rope_divisors_name, pairs));

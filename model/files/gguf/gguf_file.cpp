@@ -5,6 +5,7 @@
 #include <fstream>
 #include <utility>
 
+#include "model/files/safetensors.hpp"
 #include "model/numeric.hpp"
 
 namespace hippocrypt::model {
@@ -48,14 +49,6 @@ Result<std::uint64_t> read_alignment(const GgufMetadata& metadata) {
 
 Error named(const std::string& source, const Error& error) {
   return Error{error.code, source + ": " + error.detail};
-}
-
-std::string shape_text(std::span<const std::uint64_t> shape) {
-  std::string out = "(";
-  for (std::size_t i = 0; i < shape.size(); ++i) {
-    out += (i == 0 ? "" : ", ") + std::to_string(shape[i]);
-  }
-  return out + ")";
 }
 
 }  // namespace

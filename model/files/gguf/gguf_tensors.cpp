@@ -8,7 +8,7 @@
 namespace hippocrypt::model {
 namespace {
 
-constexpr std::uint32_t max_dimensions = 4;
+constexpr std::uint32_t max_gguf_dimensions = 4;
 constexpr std::uint64_t max_name_bytes = 255;
 
 /// Bytes of a tensor whose fastest dimension is `columns`.
@@ -29,7 +29,7 @@ Result<std::uint64_t> size_of(const GgmlTypeInfo& type, std::uint64_t columns,
 Result<GgufTensor> read_tensor(ByteReader& reader, std::uint64_t alignment) {
   GgufTensor out;
   HIPPOCRYPT_TRY(const auto dimensions, reader.read<std::uint32_t>());
-  if (dimensions == 0 || dimensions > max_dimensions) {
+  if (dimensions == 0 || dimensions > max_gguf_dimensions) {
     return Error{Errc::malformed, std::to_string(dimensions) + " dimensions; 1 to 4 are possible"};
   }
   std::uint64_t values = 1;

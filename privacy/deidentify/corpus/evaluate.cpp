@@ -19,7 +19,7 @@ std::pair<double, double> wilson(const Share& share) {
   return {centre, half};
 }
 
-bool is_alnum(char c) {
+bool is_in_token(char c) {
   return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
          static_cast<unsigned char>(c) >= 0x80;
 }
@@ -77,7 +77,7 @@ Result<EvaluationReport> evaluate(std::span<const GoldNote> notes,
       bool typed = false;
       for (std::size_t i = gold.begin; i < gold.end; ++i) {
         is_gold[i] = true;
-        covered = covered && (masked[i] != 0 || !is_alnum(note.text[i]));
+        covered = covered && (masked[i] != 0 || !is_in_token(note.text[i]));
         typed = typed || masked[i] == 1 + static_cast<int>(gold.category);
       }
       clean = clean && covered;
@@ -96,7 +96,7 @@ Result<EvaluationReport> evaluate(std::span<const GoldNote> notes,
       if (!right) note_miss(misses, n, false, span, note.text);
     }
     for (std::size_t i = 0; i < masked.size(); ++i) {
-      if (masked[i] != 0 && is_alnum(note.text[i])) count(report.characters, is_gold[i]);
+      if (masked[i] != 0 && is_in_token(note.text[i])) count(report.characters, is_gold[i]);
     }
     count(report.clean_notes, clean);
     if (on_note) on_note();

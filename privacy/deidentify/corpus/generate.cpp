@@ -8,6 +8,7 @@
 
 #include "base/random.hpp"
 #include "privacy/deidentify/corpus/values.hpp"
+#include "privacy/deidentify/letters.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -23,12 +24,6 @@ struct Person {
 std::string upper(std::string text) {
   std::transform(text.begin(), text.end(), text.begin(),
                  [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
-  return text;
-}
-
-std::string lower(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
   return text;
 }
 

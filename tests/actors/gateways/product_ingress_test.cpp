@@ -17,7 +17,7 @@
 #include "tests/support/link_recorder.hpp"
 
 namespace hippocrypt::actors {
-namespace {
+namespace product_ingress_test {
 
 using namespace std::chrono_literals;
 using test_support::FakeLinks;
@@ -352,5 +352,5 @@ TEST(ProductIngressTest, WithoutABlindServerRequestsGetAnError) {
   }
 }
 
-}  // namespace
+}  // namespace product_ingress_test
 }  // namespace hippocrypt::actors

@@ -16,7 +16,7 @@
 #include "tests/support/fake_link.hpp"
 
 namespace hippocrypt::actors {
-namespace {
+namespace server_gateway_test {
 
 using namespace std::chrono_literals;
 using protocol::BlockRange;
@@ -162,5 +162,5 @@ TEST(ServerGatewayTest, WhoWaitsWhenItEndsIsTold) {
   EXPECT_EQ(got.error().code, Errc::unavailable);
 }
 
-}  // namespace
+}  // namespace server_gateway_test
 }  // namespace hippocrypt::actors

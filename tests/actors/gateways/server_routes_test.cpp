@@ -10,7 +10,7 @@
 #include "tests/actors/gateways/recording_link.hpp"
 
 namespace hippocrypt::actors {
-namespace {
+namespace server_routes_test {
 
 using protocol::BlockRange;
 using test_support::RecordingLink;
@@ -280,5 +280,5 @@ TEST(ServerRoutesTest, WhoWaitsAtTheEndIsTold) {
   EXPECT_THAT(last, HasSubstr("unavailable"));
 }
 
-}  // namespace
+}  // namespace server_routes_test
 }  // namespace hippocrypt::actors

@@ -19,7 +19,7 @@
 #include "tests/net/link/federation_rig.hpp"
 
 namespace hippocrypt::actors {
-namespace {
+namespace server_process_test {
 
 using namespace std::chrono_literals;
 using net::Role;
@@ -305,5 +305,5 @@ TEST(ServerProcessTest, AtTheEndHospitalsHearWhy) {
   EXPECT_THAT(anna.heard(), Contains(HasSubstr("the blind server is stopping")));
 }
 
-}  // namespace
+}  // namespace server_process_test
 }  // namespace hippocrypt::actors

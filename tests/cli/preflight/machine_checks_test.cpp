@@ -10,7 +10,7 @@
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::cli {
-namespace {
+namespace machine_checks_test {
 
 bool contains(const Check& check, const std::string& part) {
   return check.text.find(part) != std::string::npos;
@@ -67,5 +67,5 @@ TEST(MachineChecksTest, NamesABadAddress) {
   EXPECT_TRUE(contains(foreign, "correct listen.address")) << foreign.text;
 }
 
-}  // namespace
+}  // namespace machine_checks_test
 }  // namespace hippocrypt::cli

@@ -5,7 +5,7 @@
 #include <functional>
 
 namespace hippocrypt::federation {
-namespace {
+namespace run_settings_test {
 
 FederationConfig sample() {
   FederationConfig config;
@@ -99,5 +99,5 @@ TEST(RunSettingsTest, NamesTheFirstDifferenceAndBothValues) {
   expect({{"a", "1"}, {"b", "2"}, {"c", "3"}}, "c not set 3");
 }
 
-}  // namespace
+}  // namespace run_settings_test
 }  // namespace hippocrypt::federation

@@ -8,7 +8,7 @@
 #include "base/random.hpp"
 
 namespace hippocrypt::federation::secagg {
-namespace {
+namespace fixed_point_test {
 
 Params params_of(std::vector<std::uint32_t> weights, std::uint32_t bits = 24, double range = 8) {
   ParamsLiteral literal;
@@ -82,5 +82,5 @@ TEST(FixedPointTest, TheLargestSumDoesNotWrap) {
   EXPECT_EQ(decode_mean(sum, 256, params), top);
 }
 
-}  // namespace
+}  // namespace fixed_point_test
 }  // namespace hippocrypt::federation::secagg

@@ -26,7 +26,7 @@ std::vector<std::unique_ptr<Strategy>> robust_rules() {
   for (const StrategyRow& row : strategy_table()) {
     if (!row.needs_each_update) continue;
     AggregationConfig config;
-    config.strategy = row.kind;
+    config.strategy = row.kind();
     config.faulty = 2;
     config.trim = 0.25;
     rules.push_back(make_strategy({config, 9}));
@@ -128,9 +128,9 @@ TEST(RobustTest, OrderOfHospitalsDoesNotMatter) {
 TEST(RobustTest, WeightsGiveNoLeverButToTheNormBound) {
   const std::vector<float> global(20, 0.0F);
   for (const StrategyRow& row : strategy_table()) {
-    if (!row.needs_each_update || row.kind == StrategyKind::norm_bound) continue;
+    if (!row.needs_each_update || row.kind() == StrategyKind::norm_bound) continue;
     AggregationConfig config;
-    config.strategy = row.kind;
+    config.strategy = row.kind();
     const auto rule = make_strategy({config, 9});
     EXPECT_EQ(rule->apply(global, contributions_of(honest_updates())).value(),
               rule->apply(global, contributions_of(honest_updates(), {9, 1, 1, 1, 1, 1, 1, 1, 1}))

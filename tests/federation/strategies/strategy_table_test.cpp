@@ -9,12 +9,12 @@ namespace {
 
 TEST(StrategyTableTest, EveryRowMakesAStrategyThatMovesByACommonUpdate) {
   for (const StrategyRow& row : strategy_table()) {
-    SCOPED_TRACE(to_string(row.kind));
-    EXPECT_EQ(&strategy_row(row.kind), &row);
+    SCOPED_TRACE(row.name);
+    EXPECT_EQ(&strategy_row(row.kind()), &row);
     EXPECT_FALSE(row.summary.empty());
     EXPECT_FALSE(row.source.empty());
     AggregationConfig config;
-    config.strategy = row.kind;
+    config.strategy = row.kind();
     const auto strategy = make_strategy({config, 5});
     const std::vector<std::vector<float>> updates(5, std::vector<float>{0.25F, -0.25F});
     const auto next =
@@ -24,15 +24,29 @@ TEST(StrategyTableTest, EveryRowMakesAStrategyThatMovesByACommonUpdate) {
     auto again = make_strategy({config, 5});
     EXPECT_TRUE(again->restore(strategy->save()).has_value());
   }
-  EXPECT_EQ(strategy_table().back().kind, StrategyKind::geometric_median);
+}
+
+TEST(StrategyTableTest, RowsKeepThePlacesThatSavedStatesHold) {
+  EXPECT_STREQ(to_string(StrategyKind::fedavg), "fedavg");
+  EXPECT_STREQ(to_string(StrategyKind::fedprox), "fedprox");
+  EXPECT_STREQ(to_string(StrategyKind::fedavgm), "fedavgm");
+  EXPECT_STREQ(to_string(StrategyKind::fedadam), "fedadam");
+  EXPECT_STREQ(to_string(StrategyKind::fedyogi), "fedyogi");
+  EXPECT_STREQ(to_string(StrategyKind::fedadagrad), "fedadagrad");
+  EXPECT_STREQ(to_string(StrategyKind::scaffold), "scaffold");
+  EXPECT_STREQ(to_string(StrategyKind::norm_bound), "norm-bound");
+  EXPECT_STREQ(to_string(StrategyKind::median), "median");
+  EXPECT_STREQ(to_string(StrategyKind::trimmed_mean), "trimmed-mean");
+  EXPECT_STREQ(to_string(StrategyKind::krum), "krum");
+  EXPECT_STREQ(to_string(StrategyKind::geometric_median), "geometric-median");
 }
 
 TEST(StrategyTableTest, OnlyKrumNeedsManyContributors) {
   for (const StrategyRow& row : strategy_table()) {
     AggregationConfig config;
-    config.strategy = row.kind;
+    config.strategy = row.kind();
     config.faulty = 2;
-    EXPECT_EQ(fewest_contributors(config), row.kind == StrategyKind::krum ? 7U : 1U);
+    EXPECT_EQ(fewest_contributors(config), row.kind() == StrategyKind::krum ? 7U : 1U);
   }
 }
 

@@ -11,7 +11,7 @@
 #include "tests/model/files/file_fixture.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace adapter_gguf_test {
 
 ModelConfig tiny_config() {
   ModelLiteral literal;
@@ -168,5 +168,5 @@ TEST_F(AdapterGgufTest, RefusesWhatLlamaCppWouldNotRead) {
                           Errc::io, "file");
 }
 
-}  // namespace
+}  // namespace adapter_gguf_test
 }  // namespace hippocrypt::model

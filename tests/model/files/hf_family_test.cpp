@@ -15,7 +15,7 @@
 #include "tests/model/files/model_fixture.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace hf_family_test {
 
 constexpr std::size_t json_limit = std::size_t{4} << 20;
 
@@ -279,5 +279,5 @@ TEST(HfRope, SavesAModelWithDivisorsAsLlama3) {
             ModelConfig::create(literal)->fingerprint());
 }
 
-}  // namespace
+}  // namespace hf_family_test
 }  // namespace hippocrypt::model

@@ -14,7 +14,7 @@
 #include "tests/model/files/model_fixture.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace hf_model_test {
 
 constexpr std::size_t json_limit = std::size_t{4} << 20;
 
@@ -293,5 +293,5 @@ TEST_F(HfModelTest, WillNotSaveWhatItCouldNotReadBack) {
                           Errc::io, "file");
 }
 
-}  // namespace
+}  // namespace hf_model_test
 }  // namespace hippocrypt::model

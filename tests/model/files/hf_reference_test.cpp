@@ -11,7 +11,7 @@
 #include "tests/model/files/file_fixture.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace hf_reference_test {
 
 constexpr std::size_t json_limit = std::size_t{4} << 20;
 
@@ -62,5 +62,5 @@ TEST(HfModelReference, ReadsBothGenerationsOfConfigsAlike) {
   }
 }
 
-}  // namespace
+}  // namespace hf_reference_test
 }  // namespace hippocrypt::model

@@ -13,7 +13,7 @@
 #include "tests/model/files/file_fixture.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace reference_logits_test {
 
 constexpr std::size_t json_limit = std::size_t{4} << 20;
 
@@ -108,5 +108,5 @@ TEST(ReferenceFolders, AFileAndAFolderOfTheSameModelAreEqual) {
   EXPECT_EQ(load_model_folder(saved.path())->config.fingerprint(), a->config.fingerprint());
 }
 
-}  // namespace
+}  // namespace reference_logits_test
 }  // namespace hippocrypt::model

@@ -13,7 +13,7 @@
 #include "tests/model/files/file_fixture.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace safetensors_test {
 
 /// A file of this header and these data bytes, whatever they mean.
 Bytes file_of(std::string_view header, ByteView data) {
@@ -335,5 +335,5 @@ TEST_F(SafetensorsTest, NoticesAFileThatShrinksWhileOpen) {
   HIPPOCRYPT_EXPECT_ERROR(file->read_into("layer.a", six), Errc::io, "layer.a");
 }
 
-}  // namespace
+}  // namespace safetensors_test
 }  // namespace hippocrypt::model

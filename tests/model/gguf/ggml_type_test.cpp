@@ -14,7 +14,7 @@
 #include "tests/model/files/file_fixture.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace ggml_type_test {
 
 constexpr std::size_t json_limit = std::size_t{4} << 20;
 
@@ -144,5 +144,5 @@ TEST(GgmlType, NamesTypesThatItCannotRead) {
   EXPECT_EQ(ggml_type_name(99), "type 99");
 }
 
-}  // namespace
+}  // namespace ggml_type_test
 }  // namespace hippocrypt::model

@@ -13,7 +13,7 @@
 #include "tests/model/math/math_support.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace gguf_model_test {
 
 using Change = std::function<void(GgufBuilder&)>;
 
@@ -343,5 +343,5 @@ TEST(GgufModel, OpensAFile) {
   HIPPOCRYPT_EXPECT_ERROR(load_gguf_model(folder / "none.gguf"), Errc::not_found, "none.gguf");
 }
 
-}  // namespace
+}  // namespace gguf_model_test
 }  // namespace hippocrypt::model

@@ -6,7 +6,7 @@
 #include "tests/model/math/math_support.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace choice_test {
 
 const auto go_on = [](std::size_t) { return true; };
 
@@ -132,5 +132,5 @@ TEST_F(ChoiceTest, RefusesWhatCannotBeScored) {
   EXPECT_EQ(score(questions_, {}, [](std::size_t) { return false; }).error().code, Errc::cancelled);
 }
 
-}  // namespace
+}  // namespace choice_test
 }  // namespace hippocrypt::model

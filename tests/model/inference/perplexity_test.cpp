@@ -7,7 +7,7 @@
 #include "tests/model/math/math_support.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace perplexity_test {
 
 const auto go_on = [](std::size_t) { return true; };
 
@@ -82,5 +82,5 @@ TEST_F(PerplexityTest, RefusesWhatHasNothingToPredict) {
   EXPECT_EQ(code({{1, 2}}, [](std::size_t) { return false; }), Errc::cancelled);
 }
 
-}  // namespace
+}  // namespace perplexity_test
 }  // namespace hippocrypt::model

@@ -8,7 +8,7 @@
 #include "math_support.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace batch_test {
 
 Errc refusal(const std::function<void(Batch&)>& change) {
   Batch batch = tiny_batch();
@@ -69,5 +69,5 @@ TEST(AppendSequence, WeighsAllButTheLastToken) {
   EXPECT_EQ(batch.loss_weight, (std::vector<float>{0.5F, 0.5F, 0.0F, 0.0F}));
 }
 
-}  // namespace
+}  // namespace batch_test
 }  // namespace hippocrypt::model

@@ -14,7 +14,7 @@
 #include "model/unit_gradient.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace blind_head_test {
 
 const TransformerOptions blind{1, nullptr, HeadPlace::blind};
 
@@ -225,5 +225,5 @@ TEST(BlindHeadTest, AnOfferedHeadMustHaveTheModelsShape) {
   EXPECT_EQ(check_weights(model).error().code, Errc::mismatch);
 }
 
-}  // namespace
+}  // namespace blind_head_test
 }  // namespace hippocrypt::model

@@ -13,7 +13,7 @@
 #include "model/residual_oracle.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace channel_residuals_test {
 
 constexpr std::uint32_t planted = 37;
 
@@ -136,5 +136,5 @@ TEST(ResidualOracleTest, ThreadsDoNotChangeABit) {
   }
 }
 
-}  // namespace
+}  // namespace channel_residuals_test
 }  // namespace hippocrypt::model

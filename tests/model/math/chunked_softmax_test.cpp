@@ -5,7 +5,7 @@
 #include "math_support.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace chunked_softmax_test {
 
 /// log Σ_v e^logit of every column, by chunks of `rows`; `logits` end as weights·softmax.
 template <class T>
@@ -61,5 +61,5 @@ TEST(ChunkedSoftmaxTest, PassesNotANumberOn) {
   EXPECT_TRUE(std::isnan(log_sums[1]));
 }
 
-}  // namespace
+}  // namespace chunked_softmax_test
 }  // namespace hippocrypt::model

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/gemm_int16.hpp"
 #include "math_support.hpp"
 
 namespace hippocrypt::model {
@@ -89,6 +90,24 @@ TEST(HeadTest, NothingToPredictIsNoLoss) {
   EXPECT_EQ(report.predicted, 0U);
   EXPECT_EQ(report.weighted_nll, 0.0);
   for (const double value : dx.values()) EXPECT_EQ(value, 0.0);
+}
+
+TEST(HeadTest, ALargeHeadIn16BitsKeepsLossAndGradient) {
+  if (int16_kernel() == nullptr) GTEST_SKIP() << "this machine multiplies the head in floats";
+  SeededSequence random{1, "large head"};
+  Matrix head{8200, 512}, x{512, 6}, exact, rounded, threaded;
+  for (float& value : head.values()) value = static_cast<float>(0.1 * random.normal());
+  for (float& value : x.values()) value = static_cast<float>(random.normal());
+  const Batch batch = predicted_batch();
+  const auto want = head_loss<float>(head, x, batch, {&exact});
+  const auto got = head_loss<float>(head, x, batch, {&rounded}, 1, true);
+  EXPECT_NE(got.nll, want.nll);
+  EXPECT_NEAR(got.weighted_nll, want.weighted_nll, 2e-4 * want.weighted_nll);
+  EXPECT_EQ(head_loss<float>(head, x, batch, {&threaded}, 3, true).nll, got.nll);
+  for (std::size_t i = 0; i < exact.size(); ++i) {
+    ASSERT_NEAR(rounded.values()[i], exact.values()[i], 5e-4);
+    ASSERT_EQ(rounded.values()[i], threaded.values()[i]);
+  }
 }
 
 }  // namespace

@@ -9,7 +9,7 @@
 #include "model/lora_tape.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace lora_test {
 
 const ModelConfig& config() {
   static const ModelConfig value = config_of(tiny_literal());
@@ -182,5 +182,5 @@ TEST(LoraForward, IsTheFormulaOnTheRowsOfItsTarget) {
   }
 }
 
-}  // namespace
+}  // namespace lora_test
 }  // namespace hippocrypt::model

@@ -11,7 +11,7 @@
 #include "model/row_kernels.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace ops_test {
 
 TEST(Exponential, AgreesWithTheStandardLibraryWithinTwoUlp) {
   for (int i = -86999; i <= 87999; i += 7) {
@@ -266,5 +266,5 @@ TEST_P(Gated, StaysFiniteForLargeGates) {
   EXPECT_FLOAT_EQ(out(0, 1), 1e4F);
 }
 
-}  // namespace
+}  // namespace ops_test
 }  // namespace hippocrypt::model

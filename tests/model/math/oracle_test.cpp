@@ -7,7 +7,7 @@
 #include "model/trainable_oracle.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace oracle_test {
 
 const LinearGroup all_groups[] = {LinearGroup::qkv, LinearGroup::attention_out,
                                   LinearGroup::gate_up, LinearGroup::down};
@@ -109,5 +109,5 @@ TEST(PlainInt8Oracle, RefusesContradictingSizes) {
   EXPECT_EQ(PlainInt8Oracle::create(blocks).error().code, Errc::mismatch);
 }
 
-}  // namespace
+}  // namespace oracle_test
 }  // namespace hippocrypt::model

@@ -7,7 +7,7 @@
 #include <string>
 
 namespace hippocrypt::model {
-namespace {
+namespace sampling_test {
 
 SamplingConfig config_of(const SamplingLiteral& literal) {
   return SamplingConfig::create(literal).value();
@@ -116,5 +116,5 @@ TEST(SamplingTest, RefusesLogitsThatAreNoNumbers) {
   EXPECT_EQ(sample({}, config_of({}), random).error().code, Errc::out_of_range);
 }
 
-}  // namespace
+}  // namespace sampling_test
 }  // namespace hippocrypt::model

@@ -11,7 +11,7 @@
 #include "model/unit_gradient.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace threads_test {
 
 /// Wide enough for several pieces of work everywhere: 640 tokens, 1100 words.
 ModelConfig wide_config() {
@@ -129,5 +129,5 @@ TEST(ThreadsDeathTest, NoThreadsEndTheProcess) {
   EXPECT_DEATH((Transformer{config, model.client, oracle, {.threads = 0}}), "threads");
 }
 
-}  // namespace
+}  // namespace threads_test
 }  // namespace hippocrypt::model

@@ -6,7 +6,7 @@
 #include "model/unit_gradient.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace transformer_lora_test {
 
 std::vector<double> unit(const LoraTapeT<double>& tape, const std::vector<SequenceSpan>& ranges,
                          std::size_t count) {
@@ -147,5 +147,5 @@ TEST(UnitGradient, OfOneUnitIgnoresTheTokensOfAnother) {
   EXPECT_EQ(before, after);
 }
 
-}  // namespace
+}  // namespace transformer_lora_test
 }  // namespace hippocrypt::model

@@ -9,7 +9,7 @@
 #include "math_support.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace weights_test {
 
 TEST(QuantizeRows, IsWithinHalfAStepAndUsesTheFullRange) {
   const Matrix w = as<float>(random_matrix(5, 33, "w"));
@@ -95,5 +95,5 @@ TEST(RoomTest, AModelThatIsLargerThanTheMachineIsRefusedWithBothFigures) {
   EXPECT_NE(room.error().detail.find("GB are available"), std::string::npos);
 }
 
-}  // namespace
+}  // namespace weights_test
 }  // namespace hippocrypt::model

@@ -7,7 +7,7 @@
 #include "tests/model/tokenizer/tokenizer_fixture.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace sentencepiece_file_test {
 
 constexpr const char* name = "tokenizer.model";
 using Ids = std::vector<TokenId>;
@@ -71,5 +71,5 @@ TEST(SentencePieceFileTest, SurvivesTruncationAndMutation) {
   }
 }
 
-}  // namespace
+}  // namespace sentencepiece_file_test
 }  // namespace hippocrypt::model

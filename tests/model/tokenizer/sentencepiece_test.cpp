@@ -10,7 +10,7 @@
 #include "tests/model/tokenizer/tokenizer_fixture.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace sentencepiece_test {
 
 const std::vector<std::string> words{"t",  "h",    "e",  "a",      "th", "the", " t",  " th",
                                      " a", " the", "  ", "\u00e9", "ea", "he",  "  th"};
@@ -185,5 +185,5 @@ TEST(PieceSpellingTest, SpellsSpacesAndBytesAndBack) {
   }
 }
 
-}  // namespace
+}  // namespace sentencepiece_test
 }  // namespace hippocrypt::model

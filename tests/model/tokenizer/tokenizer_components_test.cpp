@@ -5,7 +5,7 @@
 #include "tests/model/tokenizer/tokenizer_fixture.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace tokenizer_components_test {
 
 const Json byte_level = {{"type", "ByteLevel"}, {"add_prefix_space", false}};
 const Json byte_level_alone = {
@@ -248,5 +248,5 @@ TEST(TokenizerComponentsTest, NamesWhatSentencePieceDoesNotSupport) {
   expect_error(read(spaces, "/pre_tokenizer", splits), Errc::unsupported, "Metaspace that splits");
 }
 
-}  // namespace
+}  // namespace tokenizer_components_test
 }  // namespace hippocrypt::model

@@ -8,7 +8,7 @@
 #include "tests/model/tokenizer/tokenizer_fixture.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace tokenizer_gguf_test {
 
 constexpr const char* name = "model.gguf";
 
@@ -193,5 +193,5 @@ TEST(TokenizerGgufTest, SaysWhatIsWrong) {
   expect_error(with(pieces, [](auto& v) { v.tokens[5] = "<0x>"; }), Errc::malformed, "the type 6");
 }
 
-}  // namespace
+}  // namespace tokenizer_gguf_test
 }  // namespace hippocrypt::model

@@ -9,7 +9,7 @@
 #include "tests/model/tokenizer/tokenizer_fixture.hpp"
 
 namespace hippocrypt::model {
-namespace {
+namespace tokenizer_json_test {
 
 constexpr const char* name = "tokenizer.json";
 
@@ -217,5 +217,5 @@ TEST(TokenizerJson, SaysWhyAPathCannotBeReadOrWritten) {
                           Errc::io, "file");
 }
 
-}  // namespace
+}  // namespace tokenizer_json_test
 }  // namespace hippocrypt::model

@@ -8,7 +8,7 @@
 #include "tests/privacy/golden.hpp"
 
 namespace hippocrypt::privacy {
-namespace {
+namespace budget_accountant_test {
 
 constexpr double infinity = std::numeric_limits<double>::infinity();
 constexpr double delta = 1e-5;
@@ -105,5 +105,5 @@ TEST(Remarks, ExplainAZeroAMissingFigureAndTheEdgeOfTheGrid) {
   EXPECT_NE(lines[1].find("first or last"), std::string::npos);
 }
 
-}  // namespace
+}  // namespace budget_accountant_test
 }  // namespace hippocrypt::privacy

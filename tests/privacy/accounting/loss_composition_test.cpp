@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 namespace hippocrypt::privacy {
-namespace {
+namespace loss_composition_test {
 
 constexpr double spacing = 0x1p-6;
 
@@ -91,5 +91,5 @@ TEST(ComposedLoss, RefusesWhatIsTooLargeInOneSentence) {
   EXPECT_NE(too_many.error().detail.find("RDP"), std::string::npos);
 }
 
-}  // namespace
+}  // namespace loss_composition_test
 }  // namespace hippocrypt::privacy

@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 namespace hippocrypt::privacy {
-namespace {
+namespace loss_pmf_test {
 
 struct Case {
   double q;
@@ -100,5 +100,5 @@ TEST(LossPmfDeathTest, RefusesWhatItCannotHold) {
   EXPECT_DEATH(discretise_loss({0.1, 1.0}, {0x1p-60, 12.0}), "most_cells");
 }
 
-}  // namespace
+}  // namespace loss_pmf_test
 }  // namespace hippocrypt::privacy

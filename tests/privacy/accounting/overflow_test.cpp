@@ -9,7 +9,7 @@
 #include "privacy/dp_sgd/poisson_sampler.hpp"
 
 namespace hippocrypt::privacy {
-namespace {
+namespace overflow_test {
 
 constexpr double infinity = std::numeric_limits<double>::infinity();
 
@@ -169,5 +169,5 @@ TEST(LargestLot, IsRareEnoughAndNotMuchTooLarge) {
   EXPECT_EQ(largest_lot(3, 0.5, 1e-9), 3U) << "no lot is larger than everybody";
 }
 
-}  // namespace
+}  // namespace overflow_test
 }  // namespace hippocrypt::privacy

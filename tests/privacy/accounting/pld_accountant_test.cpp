@@ -10,7 +10,7 @@
 #include "tests/privacy/golden.hpp"
 
 namespace hippocrypt::privacy {
-namespace {
+namespace pld_accountant_test {
 
 constexpr double infinity = std::numeric_limits<double>::infinity();
 
@@ -167,5 +167,5 @@ TEST(PldAccountant, NeedsLessThanTwoSecondsForTenThousandSteps) {
   }
 }
 
-}  // namespace
+}  // namespace pld_accountant_test
 }  // namespace hippocrypt::privacy

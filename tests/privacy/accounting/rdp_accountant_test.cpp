@@ -8,7 +8,7 @@
 #include "tests/privacy/golden.hpp"
 
 namespace hippocrypt::privacy {
-namespace {
+namespace rdp_accountant_test {
 
 constexpr double infinity = std::numeric_limits<double>::infinity();
 
@@ -205,5 +205,5 @@ TEST(RdpAccountantDeathTest, RefusesWhatHasNoMeaning) {
   EXPECT_DEATH(static_cast<void>(rdp_epsilon({&event, 1}, 0.1, descending)), "is_sorted");
 }
 
-}  // namespace
+}  // namespace rdp_accountant_test
 }  // namespace hippocrypt::privacy

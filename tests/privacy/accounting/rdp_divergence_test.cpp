@@ -8,7 +8,7 @@
 #include "tests/privacy/golden.hpp"
 
 namespace hippocrypt::privacy {
-namespace {
+namespace rdp_divergence_test {
 
 constexpr double infinity = std::numeric_limits<double>::infinity();
 
@@ -99,5 +99,5 @@ TEST(RdpDivergenceDeathTest, RefusesWhatHasNoMeaning) {
   EXPECT_DEATH(static_cast<void>(rho({0.5, -1.0}, 2.0)), "sigma >= 0");
 }
 
-}  // namespace
+}  // namespace rdp_divergence_test
 }  // namespace hippocrypt::privacy

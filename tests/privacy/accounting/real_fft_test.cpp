@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 namespace hippocrypt::privacy {
-namespace {
+namespace real_fft_test {
 
 std::vector<double> noise(std::size_t size) {
   std::mt19937_64 words{size};
@@ -68,5 +68,5 @@ TEST(RealFft, OffersSizesThatAreNearAndQuick) {
   EXPECT_EQ(RealFft::good_size(1300000), 1310720U);
 }
 
-}  // namespace
+}  // namespace real_fft_test
 }  // namespace hippocrypt::privacy

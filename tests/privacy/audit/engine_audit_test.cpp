@@ -11,7 +11,7 @@
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::privacy::audit {
-namespace {
+namespace engine_audit_test {
 
 constexpr double significance = 1e-6;
 
@@ -84,5 +84,5 @@ TEST_F(EngineAuditTest, LeavesNoLedgerBehind) {
   EXPECT_TRUE(std::filesystem::is_empty(folder_.path()));
 }
 
-}  // namespace
+}  // namespace engine_audit_test
 }  // namespace hippocrypt::privacy::audit

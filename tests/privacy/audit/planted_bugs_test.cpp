@@ -12,7 +12,7 @@
 #include "tests/privacy/audit/sabotaged_mechanism.hpp"
 
 namespace hippocrypt::privacy::audit {
-namespace {
+namespace planted_bugs_test {
 
 constexpr Claim claim{0.016, 1.0, 0.5, 12};
 constexpr double significance = default_significance;
@@ -183,5 +183,5 @@ TEST(PlantedBugTest, SensitivityCInsteadOf2CIsCaught) {
   expect_pass({check_any_pair(clipped, params.sensitivity(), 64, sequence).value()});
 }
 
-}  // namespace
+}  // namespace planted_bugs_test
 }  // namespace hippocrypt::privacy::audit

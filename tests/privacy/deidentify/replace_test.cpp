@@ -9,7 +9,7 @@
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::privacy {
-namespace {
+namespace replace_test {
 
 std::shared_ptr<const SecretBytes> key_of(std::uint8_t byte) {
   auto key = std::make_shared<SecretBytes>(surrogate_key_bytes);
@@ -122,5 +122,5 @@ TEST_F(SurrogateKeyTest, RefusesWhatIsNoSecret) {
   EXPECT_EQ(read_or_create_surrogate_key("/no/such/folder/key", random_).error().code, Errc::io);
 }
 
-}  // namespace
+}  // namespace replace_test
 }  // namespace hippocrypt::privacy

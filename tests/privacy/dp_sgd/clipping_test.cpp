@@ -28,7 +28,7 @@ struct LotAccumulatorTestPeer {
   }
 };
 
-namespace {
+namespace clipping_test {
 
 using Gradient = std::vector<float>;
 constexpr std::size_t size = 64;
@@ -271,5 +271,5 @@ TEST(LotAccumulatorDeathTest, RefusesOtherSizesAndImpossibleNorms) {
   EXPECT_DEATH(LotAccumulator(size, flat_rule(std::nan(""))), "clip norm");
 }
 
-}  // namespace
+}  // namespace clipping_test
 }  // namespace hippocrypt::privacy

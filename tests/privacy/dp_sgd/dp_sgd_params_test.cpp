@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 namespace hippocrypt::privacy {
-namespace {
+namespace dp_sgd_params_test {
 
 constexpr double infinity = std::numeric_limits<double>::infinity();
 
@@ -69,5 +69,5 @@ TEST(DpSgdParams, WantsNoiseUnderAFiniteBudget) {
   EXPECT_NE(status.error().detail.find("budget"), std::string::npos);
 }
 
-}  // namespace
+}  // namespace dp_sgd_params_test
 }  // namespace hippocrypt::privacy

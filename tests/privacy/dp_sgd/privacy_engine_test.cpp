@@ -11,7 +11,7 @@
 #include "tests/privacy/dp_sgd/privacy_engine_fixture.hpp"
 
 namespace hippocrypt::privacy {
-namespace {
+namespace privacy_engine_test {
 
 double epsilon_of(std::uint64_t steps) {
   const SampledGaussian event{0.02, 1.0, steps};
@@ -349,5 +349,5 @@ TEST_F(PrivacyEngineTest, MovesRounds) {
   EXPECT_EQ(moved.steps_left(), 2U);
 }
 
-}  // namespace
+}  // namespace privacy_engine_test
 }  // namespace hippocrypt::privacy

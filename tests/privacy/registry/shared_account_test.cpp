@@ -12,7 +12,7 @@
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::privacy {
-namespace {
+namespace shared_account_test {
 
 /// A run, with all that it needs.
 struct Site {
@@ -138,5 +138,5 @@ TEST_F(SharedAccountTest, AnotherUnitOnTheSameAccountIsRefused) {
   EXPECT_NE(notes.refused->detail.find("privacy.ledger_home"), std::string::npos);
 }
 
-}  // namespace
+}  // namespace shared_account_test
 }  // namespace hippocrypt::privacy

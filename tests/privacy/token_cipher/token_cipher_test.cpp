@@ -9,7 +9,7 @@
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::privacy {
-namespace {
+namespace token_cipher_test {
 
 using test_support::SeededRandom;
 
@@ -128,5 +128,5 @@ TEST(TokenCipherTest, RefusesWhatCannotBe) {
   EXPECT_EQ(cipher.decode(std::vector<CipherToken>{3}).error().code, Errc::out_of_range);
 }
 
-}  // namespace
+}  // namespace token_cipher_test
 }  // namespace hippocrypt::privacy

@@ -1,4 +1,0 @@
-hippocrypt_library(tfhe_client
-  HEADERS client_key.hpp
-  SOURCES client_key.cpp
-  PUBLIC hippocrypt::tfhe_core)

@@ -1,3 +1,0 @@
-add_subdirectory(common)
-add_subdirectory(client)
-add_subdirectory(aggregator)
