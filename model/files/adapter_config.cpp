@@ -1,11 +1,10 @@
 #include "model/files/adapter_config.hpp"
 
-#include <algorithm>
-#include <cmath>
+#include <fmt/format.h>
+
 #include <set>
 
 #include "model/files/json.hpp"
-#include "model/files/tensor_names.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -59,34 +58,22 @@ Status check_purpose(const JsonObject& config) {
                                       "; only adapters that write text (CAUSAL_LM) are supported"};
 }
 
-/// The projection that an entry of target_modules names: PEFT compares the end of the module's
+/// The projections that the entries of target_modules name: PEFT compares the end of the module's
 /// path, so "q_proj", "self_attn.q_proj" and "model.layers.3.self_attn.q_proj" all name one.
-Result<std::vector<std::string>> listed_targets(const JsonObject& config, const Json& list) {
-  std::vector<std::string> targets;
-  for (const Json& item : list) {
-    if (!item.is_string()) return config.wrong("target_modules", "a list of names or a pattern");
-    const auto& path = item.get_ref<const std::string&>();
-    targets.push_back(path.substr(path.rfind('.') + 1));
-  }
-  std::sort(targets.begin(), targets.end());
-  targets.erase(std::unique(targets.begin(), targets.end()), targets.end());
-  return targets;
-}
-
 Status read_targets(const JsonObject& config, AdapterFileConfig& out) {
+  Error wrong = config.wrong("target_modules", "a list of names or a pattern");
   HIPPOCRYPT_TRY(const Json* value, config.require("target_modules"));
   const Json* excluded = config.find("exclude_modules");
   out.targets_follow_tensors = value->is_string() || (excluded != nullptr && !excluded->empty());
-  if (value->is_string()) {
-    if (value->get_ref<const std::string&>().empty()) {
-      return config.wrong("target_modules", "a list of names or a pattern");
-    }
-    return {};
+  if (value->is_string() && !value->get_ref<const std::string&>().empty()) return {};
+  if (!value->is_array() || value->empty()) return wrong;
+  std::set<std::string> targets;
+  for (const Json& item : *value) {
+    if (!item.is_string()) return wrong;
+    const auto& path = item.get_ref<const std::string&>();
+    targets.insert(path.substr(path.rfind('.') + 1));
   }
-  if (!value->is_array() || value->empty()) {
-    return config.wrong("target_modules", "a list of names or a pattern");
-  }
-  HIPPOCRYPT_TRY(out.target_modules, listed_targets(config, *value));
+  out.target_modules.assign(targets.begin(), targets.end());
   return {};
 }
 
@@ -137,27 +124,15 @@ Result<std::vector<std::string>> read_copied_modules(const JsonObject& config) {
   return out;
 }
 
-/// Whole numbers are written as such: PEFT's own files have "lora_alpha": 16.
-Json alpha_json(double alpha) {
-  constexpr double exact_limit = 9007199254740992.0;
-  if (alpha == std::floor(alpha) && std::abs(alpha) < exact_limit) {
-    return Json(static_cast<std::int64_t>(alpha));
-  }
-  return Json(alpha);
-}
-
 }  // namespace
 
 Result<AdapterFileConfig> parse_adapter_config(std::string_view text, const std::string& source) {
-  HIPPOCRYPT_TRY(const Json json, parse_json(text, source));
-  HIPPOCRYPT_TRY(const JsonObject object, JsonObject::of(json, source));
+  HIPPOCRYPT_TRY(const JsonObject object, JsonObject::parse(text, source));
   HIPPOCRYPT_TRY_VOID(check_purpose(object));
   HIPPOCRYPT_TRY(const auto reasons, unsupported_features(object));
   if (!reasons.empty()) {
-    std::string list;
-    for (std::size_t i = 0; i < reasons.size(); ++i) list += (i == 0 ? "" : "; ") + reasons[i];
-    return Error{Errc::unsupported, source + ": this adapter is not supported: " + list + "; " +
-                                        std::string{merge_with_peft}};
+    return Error{Errc::unsupported, fmt::format("{}: this adapter is not supported: {}; {}", source,
+                                                fmt::join(reasons, "; "), merge_with_peft)};
   }
   AdapterFileConfig config;
   HIPPOCRYPT_TRY(config.rank, object.unsigned_value("r"));
@@ -186,7 +161,7 @@ std::string render_adapter_config(const AdapterFileConfig& config) {
       {"layers_pattern", nullptr},
       {"layers_to_transform",
        config.only_blocks.empty() ? Json(nullptr) : Json(config.only_blocks)},
-      {"lora_alpha", alpha_json(config.alpha)},
+      {"lora_alpha", number_json(config.alpha)},
       {"lora_dropout", 0.0},
       {"modules_to_save", nullptr},
       {"peft_type", "LORA"},

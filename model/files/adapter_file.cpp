@@ -11,8 +11,7 @@ namespace {
 
 /// PEFT's name of an adapted module.
 std::string tensor_stem(std::size_t block, std::string_view module) {
-  return "base_model.model." + block_tensor_name(block, std::string{parent_of_module(module)} +
-                                                            "." + std::string{module});
+  return "base_model.model." + module_path(block, module);
 }
 
 }  // namespace
@@ -36,12 +35,9 @@ Status write_adapter_folder(const AdapterFolder& adapter, const std::filesystem:
 }
 
 Status check_adapter_fits(const AdapterFolder& adapter, const ModelConfig& config) {
-  const auto parts = linear_parts(config);
   for (const AdapterTensor& tensor : adapter.tensors) {
-    const auto part = std::find_if(parts.begin(), parts.end(), [&tensor](const LinearPart& p) {
-      return p.module == tensor.module;
-    });
-    HIPPOCRYPT_CHECK(part != parts.end(), tensor.module);
+    const LoraTarget target = lora_target_from_string(tensor.module).value();
+    const LoraTargetShape shape = lora_target_shape(config, target);
     const std::string stem = tensor_stem(tensor.block, tensor.module);
     if (tensor.block >= config->blocks) {
       return Error{Errc::mismatch,
@@ -51,11 +47,11 @@ Status check_adapter_fits(const AdapterFolder& adapter, const ModelConfig& confi
     if (tensor.a.rows() > rank || tensor.a.rows() != tensor.b.cols()) {
       return Error{Errc::mismatch, stem + ": does not have rank " + std::to_string(rank)};
     }
-    if (tensor.a.cols() != part->cols || tensor.b.rows() != part->rows) {
+    if (tensor.a.cols() != shape.in || tensor.b.rows() != shape.out) {
       return Error{Errc::mismatch, stem + ": the adapter maps " + std::to_string(tensor.a.cols()) +
                                        " to " + std::to_string(tensor.b.rows()) +
-                                       " features but the model " + std::to_string(part->cols) +
-                                       " to " + std::to_string(part->rows)};
+                                       " features but the model " + std::to_string(shape.in) +
+                                       " to " + std::to_string(shape.out)};
     }
   }
   return {};

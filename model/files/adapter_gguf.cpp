@@ -4,9 +4,12 @@
 #include <array>
 #include <deque>
 #include <string_view>
+#include <vector>
 
+#include "base/byte_reader.hpp"
+#include "model/files/gguf/gguf_file.hpp"
 #include "model/files/gguf/gguf_names.hpp"
-#include "model/files/gguf_writer.hpp"
+#include "model/files/tensor_values.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -28,6 +31,73 @@ Matrix interleave_halves(const Matrix& from, std::size_t head_dim) {
 
 bool rotates(LoraTarget target) { return target == LoraTarget::q || target == LoraTarget::k; }
 
+/// One matrix of the file, which must outlive this.
+struct NamedMatrix {
+  std::string name;
+  const Matrix* values = nullptr;
+};
+
+/// Values lie at multiples of the default alignment, which needs no general.alignment.
+std::uint64_t aligned(std::uint64_t size) {
+  return (size + default_gguf_alignment - 1) / default_gguf_alignment * default_gguf_alignment;
+}
+
+/// What comes before the values in a file of version 3 (ggml's docs/gguf.md): metadata as typed
+/// key-value pairs, then the places of the tensors.
+Bytes gguf_header(const AdapterGgufOptions& options, float alpha,
+                  const std::vector<NamedMatrix>& tensors) {
+  std::vector<std::pair<std::string_view, std::string_view>> texts{
+      {"general.architecture", options.architecture},
+      {"general.type", "adapter"},
+      {"adapter.type", "lora"}};
+  if (!options.name.empty()) texts.emplace_back("general.name", options.name);
+  ByteWriter out;
+  const auto write_text = [&out](std::string_view text) {
+    out.write(std::uint64_t{text.size()});
+    out.append(as_bytes(text));
+  };
+  out.append(as_bytes(gguf_magic));
+  out.write(std::uint32_t{3});
+  out.write(std::uint64_t{tensors.size()});
+  out.write(std::uint64_t{texts.size() + 1});
+  for (const auto& [key, text] : texts) {
+    write_text(key);
+    out.write(static_cast<std::uint32_t>(GgufType::text));
+    write_text(text);
+  }
+  write_text("adapter.lora.alpha");
+  out.write(static_cast<std::uint32_t>(GgufType::f32));
+  out.write(alpha);
+  const GgmlType type = options.dtype == TensorDtype::f32 ? GgmlType::f32 : GgmlType::f16;
+  std::uint64_t offset = 0;
+  for (const auto& [name, values] : tensors) {
+    write_text(name);
+    out.write(std::uint32_t{2});  // dimensions, the fastest first
+    out.write(std::uint64_t{values->cols()});
+    out.write(std::uint64_t{values->rows()});
+    out.write(static_cast<std::uint32_t>(type));
+    out.write(offset);
+    offset += aligned(values->size() * value_bytes(options.dtype));
+  }
+  Bytes header = std::move(out).take();
+  header.resize(aligned(header.size()));
+  return header;
+}
+
+/// Writes the file atomically, in pieces.
+Status write_gguf(const AdapterGgufOptions& options, float alpha,
+                  const std::vector<NamedMatrix>& tensors, const std::filesystem::path& path) {
+  HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(path));
+  HIPPOCRYPT_TRY_VOID(file.append(gguf_header(options, alpha, tensors)));
+  for (const auto& [name, values] : tensors) {
+    HIPPOCRYPT_TRY_VOID(
+        append_values(file, {path.string(), name}, values->values(), options.dtype));
+    const std::uint64_t size = values->size() * value_bytes(options.dtype);
+    HIPPOCRYPT_TRY_VOID(file.append(Bytes(aligned(size) - size)));
+  }
+  return file.commit();
+}
+
 }  // namespace
 
 Status write_adapter_gguf(const LoraAdapter& adapter, const ModelConfig& model,
@@ -44,12 +114,7 @@ Status write_adapter_gguf(const LoraAdapter& adapter, const ModelConfig& model,
     return Error{Errc::unsupported, path.string() + ": a GGUF adapter is written as f32 or f16"};
   }
   const bool interleaved = options.architecture == "llama";
-  GgufWriter file;
-  file.add_text("general.architecture", options.architecture);
-  file.add_text("general.type", "adapter");
-  file.add_text("adapter.type", "lora");
-  if (!options.name.empty()) file.add_text("general.name", options.name);
-  file.add_f32("adapter.lora.alpha", static_cast<float>(adapter.config().alpha()));
+  std::vector<NamedMatrix> tensors;
   std::deque<Matrix> permuted;  // keeps its elements' places
   for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
     for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
@@ -60,11 +125,11 @@ Status write_adapter_gguf(const LoraAdapter& adapter, const ModelConfig& model,
         b = &permuted.emplace_back(interleave_halves(factors.b, model->head_dim));
       }
       const std::string stem = gguf_block_tensor(block, gguf_module(target));
-      file.add_matrix(stem + ".weight.lora_a", factors.a, options.dtype);
-      file.add_matrix(stem + ".weight.lora_b", *b, options.dtype);
+      tensors.push_back({stem + ".weight.lora_a", &factors.a});
+      tensors.push_back({stem + ".weight.lora_b", b});
     }
   }
-  return file.write(path);
+  return write_gguf(options, static_cast<float>(adapter.config().alpha()), tensors, path);
 }
 
 }  // namespace hippocrypt::model

@@ -1,6 +1,7 @@
 // Adapter folders of PEFT, as its users have them.
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <charconv>
@@ -13,7 +14,7 @@
 #include "model/files/adapter_config.hpp"
 #include "model/files/adapter_file.hpp"
 #include "model/files/adapter_names.hpp"
-#include "model/files/adapter_pattern.hpp"
+#include "model/files/json.hpp"
 #include "model/files/tensor_names.hpp"
 
 namespace hippocrypt::model {
@@ -29,9 +30,7 @@ struct AdaptedPlace {
 };
 
 std::string path_of(const AdaptedPlace& place) {
-  if (place.module == head_path) return place.module;
-  return block_tensor_name(place.block,
-                           std::string{parent_of_module(place.module)} + "." + place.module);
+  return place.module == head_path ? place.module : module_path(place.block, place.module);
 }
 
 /// The place if `path` is exactly that of a projection, or of the output head.
@@ -132,6 +131,34 @@ Result<AdapterTensor> read_module(SafetensorsFile& file, const AdaptedPlace& pla
                                     " values for " + std::to_string(out.b.rows()) + " rows");
 }
 
+/// PEFT's rank_pattern or alpha_pattern for each path: the value of the first pattern which matches
+/// the path or its end from a dot on, or `otherwise`. Errors: unsupported (a pattern that RE2 does
+/// not take).
+Result<std::vector<double>> values_by_pattern(const std::map<std::string, double>& patterns,
+                                              const std::vector<std::string>& paths,
+                                              double otherwise, const std::string& source) {
+  std::vector<double> values(paths.size(), otherwise);
+  std::vector<bool> is_set(paths.size(), false);
+  re2::RE2::Options options;
+  options.set_log_errors(false);
+  options.set_max_mem(std::int64_t{1} << 20);
+  for (const auto& [pattern, value] : patterns) {
+    const re2::RE2 expression{"(.*\\.)?(" + pattern + ")", options};
+    if (!expression.ok()) {
+      return Error{Errc::unsupported,
+                   source + ": the pattern " + shortened(pattern) +
+                       " is no regular expression that can be read here; name the modules as "
+                       "model.layers.0.self_attn.q_proj"};
+    }
+    for (std::size_t i = 0; i < paths.size(); ++i) {
+      if (is_set[i] || !re2::RE2::FullMatch(paths[i], expression)) continue;
+      values[i] = value;
+      is_set[i] = true;
+    }
+  }
+  return values;
+}
+
 /// What B·A is multiplied by: alpha / r, or with rsLoRA (Kalajdzievski 2023) alpha / sqrt(r).
 double scale_of(const AdapterFileConfig& config, double alpha, double rank) {
   return (config.root_scale ? alpha * std::sqrt(rank) : alpha) / rank;
@@ -217,8 +244,7 @@ Result<SafetensorsFile> open_tensors(const std::filesystem::path& folder,
                                      std::uint64_t limit_bytes) {
   const auto path = folder / "adapter_model.safetensors";
   const auto pickle = folder / "adapter_model.bin";
-  std::error_code ignored;
-  if (!std::filesystem::exists(path, ignored) && std::filesystem::exists(pickle, ignored)) {
+  if (!is_there(path) && is_there(pickle)) {
     return Error{Errc::unsupported,
                  pickle.string() +
                      ": is a pickle, which is not read because it may hold a program; open the "

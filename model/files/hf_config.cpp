@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "model/files/hf_gemma.hpp"
 #include "model/files/hf_rope.hpp"
 #include "model/files/json.hpp"
 #include "model/files/model_family.hpp"
@@ -39,6 +38,17 @@ const Family* find_family(std::string_view model_type) {
     return family.model_type == model_type;
   });
   return found == families.end() ? nullptr : &*found;
+}
+
+/// The parts that only some models of Gemma 3 have, and that we lack.
+Status list_unsupported_gemma(const JsonObject& config, Reasons& unsupported) {
+  for (const char* key : {"attn_logit_softcapping", "final_logit_softcapping"}) {
+    if (config.find(key) != nullptr)
+      unsupported.push_back(std::string{"capped logits ("} + key + ")");
+  }
+  HIPPOCRYPT_TRY(const bool looks_ahead, config.flag_or("use_bidirectional_attention", false));
+  if (looks_ahead) unsupported.emplace_back("attention without a causal mask");
+  return {};
 }
 
 /// The activation has another key in Gemma 3.
@@ -107,6 +117,38 @@ std::optional<std::uint64_t> first_of(const std::vector<std::uint64_t>& ids) {
   return ids.empty() ? std::nullopt : std::optional{ids.front()};
 }
 
+/// Which blocks have a window: a list, or in older files the distance of those that have none.
+Result<std::vector<bool>> read_windowed_blocks(const JsonObject& config, std::size_t blocks) {
+  const Json* layers = config.find("layer_types");
+  if (layers == nullptr) {
+    constexpr const char* key = "sliding_window_pattern";
+    HIPPOCRYPT_TRY(const auto newer, config.unsigned_or("_sliding_window_pattern", 6));
+    HIPPOCRYPT_TRY(const auto period, config.unsigned_or(key, newer));
+    if (period == 0) return config.wrong(key, "above 0");
+    return all_but_every(period, blocks);
+  }
+  const std::string wanted = "a list of sliding_attention and full_attention, one a block";
+  if (!layers->is_array() || layers->size() != blocks) return config.wrong("layer_types", wanted);
+  std::vector<bool> out;
+  for (const Json& layer : *layers) {
+    if (layer != windowed_layer && layer != whole_layer) return config.wrong("layer_types", wanted);
+    out.push_back(layer == windowed_layer);
+  }
+  return out;
+}
+
+/// Sets query_scalar and sliding_window of `literal`, whose blocks are known; rope_theta of the
+/// window stays where the file has it in the newer rope_parameters only. Errors: malformed.
+Status read_hf_gemma(const JsonObject& config, ModelLiteral& literal) {
+  HIPPOCRYPT_TRY(literal.query_scalar, config.number_or("query_pre_attn_scalar", 256.0));
+  SlidingWindow& window = literal.sliding_window;
+  HIPPOCRYPT_TRY(window.tokens, config.unsigned_or("sliding_window", 4096));
+  if (window.tokens == 0) return config.wrong("sliding_window", "above 0");
+  HIPPOCRYPT_TRY(window.rope_theta, config.number_or("rope_local_base_freq", window.rope_theta));
+  HIPPOCRYPT_TRY(window.blocks, read_windowed_blocks(config, literal.blocks));
+  return {};
+}
+
 Status read_shape(const JsonObject& config, const Family& family, ModelLiteral& out) {
   HIPPOCRYPT_TRY(out.vocab, config.unsigned_value("vocab_size"));
   HIPPOCRYPT_TRY(out.hidden, config.unsigned_value("hidden_size"));
@@ -126,27 +168,34 @@ Status read_shape(const JsonObject& config, const Family& family, ModelLiteral& 
   return is_gemma ? read_hf_gemma(config, out) : apply_window(config, family, out);
 }
 
+/// Adds the keys of Gemma 3 to a rendered config.json.
+void render_hf_gemma(const ModelConfig& config, Json& out) {
+  Json layers = Json::array();
+  for (std::size_t block = 0; block < config->blocks; ++block) {
+    layers.push_back(config.window_of(block) == 0 ? whole_layer : windowed_layer);
+  }
+  // A model whose blocks all see everything still needs a number here.
+  const std::size_t window = config->sliding_window.tokens;
+  out["sliding_window"] = window == 0 ? config->max_context : window;
+  out["layer_types"] = std::move(layers);
+  out["rope_local_base_freq"] = config->sliding_window.rope_theta;
+  out["query_pre_attn_scalar"] = number_json(config->query_scalar);
+  out["hidden_activation"] = "gelu_pytorch_tanh";
+  out.erase("hidden_act");
+}
+
 Json id_or_null(std::optional<std::uint64_t> id) { return id ? Json(*id) : Json(nullptr); }
 
 const char* torch_dtype(TensorDtype dtype) {
-  switch (dtype) {
-    case TensorDtype::f32:
-      return "float32";
-    case TensorDtype::f16:
-      return "float16";
-    case TensorDtype::bf16:
-      return "bfloat16";
-    case TensorDtype::other:
-      break;
-  }
-  check_failed(__FILE__, __LINE__, "a model is written as floats");
+  HIPPOCRYPT_CHECK(dtype != TensorDtype::other, "a model is written as floats");
+  if (dtype == TensorDtype::f32) return "float32";
+  return dtype == TensorDtype::f16 ? "float16" : "bfloat16";
 }
 
 }  // namespace
 
 Result<HfConfig> parse_hf_config(std::string_view text, const std::string& source) {
-  HIPPOCRYPT_TRY(const Json json, parse_json(text, source));
-  HIPPOCRYPT_TRY(const JsonObject config, JsonObject::of(json, source));
+  HIPPOCRYPT_TRY(const JsonObject config, JsonObject::parse(text, source));
   HfConfig out;
   HIPPOCRYPT_TRY(const std::string type, config.text("model_type"));
   const Family* const family = find_family(type);
@@ -163,16 +212,14 @@ Result<HfConfig> parse_hf_config(std::string_view text, const std::string& sourc
   if (!out.unsupported.empty()) return out;
   HIPPOCRYPT_TRY_VOID(read_shape(config, *family, out.literal));
   HIPPOCRYPT_TRY(const auto begin_tokens, token_ids(config, "bos_token_id"));
-  HIPPOCRYPT_TRY(out.end_tokens, token_ids(config, "eos_token_id"));
-  out.bos_token = first_of(begin_tokens);
-  out.eos_token = first_of(out.end_tokens);
+  HIPPOCRYPT_TRY(const auto end_tokens, token_ids(config, "eos_token_id"));
+  out.tokens = {first_of(begin_tokens), first_of(end_tokens), end_tokens};
   return out;
 }
 
 Result<std::vector<std::uint64_t>> parse_end_tokens(std::string_view text,
                                                     const std::string& source) {
-  HIPPOCRYPT_TRY(const Json json, parse_json(text, source));
-  HIPPOCRYPT_TRY(const JsonObject config, JsonObject::of(json, source));
+  HIPPOCRYPT_TRY(const JsonObject config, JsonObject::parse(text, source));
   return token_ids(config, "eos_token_id");
 }
 

@@ -3,7 +3,6 @@
 // rope_scaling, torch_dtype) and of newer ones (rope_parameters, dtype).
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,8 +18,7 @@ struct HfConfig {
   /// Meaningful only when `unsupported` is empty; not yet checked by ModelConfig.
   ModelLiteral literal;
   bool is_known = false;  ///< the model_type; of others nothing but that is worth saying
-  std::optional<std::uint64_t> bos_token, eos_token;
-  std::vector<std::uint64_t> end_tokens;  ///< all of eos_token_id
+  SpecialTokenIds tokens;
   /// What this model needs that we do not have, one phrase each; empty when there is nothing.
   std::vector<std::string> unsupported;
 };

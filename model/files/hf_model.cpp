@@ -2,13 +2,14 @@
 
 #include <algorithm>
 #include <deque>
+#include <functional>
 
 #include "base/file.hpp"
 #include "model/files/hf_config.hpp"
 #include "model/files/hf_rope.hpp"
-#include "model/files/hf_shard_writer.hpp"
 #include "model/files/hf_shards.hpp"
 #include "model/files/hospital_part.hpp"
+#include "model/files/mistaken_file.hpp"
 #include "model/files/model_family.hpp"
 #include "model/files/tensor_names.hpp"
 
@@ -21,87 +22,61 @@ Result<HfConfig> read_config(const std::filesystem::path& folder) {
   return parse_hf_config(text, path.string());
 }
 
-Error unsupported_error(const std::filesystem::path& folder,
-                        const std::vector<std::string>& reasons) {
-  std::string text = folder.string() + ": this model is not supported: ";
-  for (std::size_t i = 0; i < reasons.size(); ++i) text += (i == 0 ? "" : "; ") + reasons[i];
-  return Error{Errc::unsupported, text + ". Use a Llama, Mistral, Qwen2, Qwen3 or Gemma 3 model"};
-}
-
 /// What files leave out of the gains of norms, which are the only vectors of such a model.
 float gain_offset(const ModelConfig& config) {
   return family_of(config) == ModelFamily::gemma3 ? 1.0F : 0.0F;
 }
 
-/// Calls `visit` with the name, the values and the shape of every tensor of a block in turn; an
-/// error ends the walk.
-template <class ModelType, class Visit>
-Status for_each_block_tensor(ModelType& model, std::uint32_t block, Visit&& visit) {
-  const ModelConfig& config = model.config;
-  auto& client = model.client;
-  for (const LinearPart& part : linear_parts(config)) {
-    auto& stacked = model.base.at(LinearSite{block, part.group});
-    HIPPOCRYPT_CHECK(stacked.rows() == config.out_features(part.group));
-    HIPPOCRYPT_CHECK(stacked.cols() == part.cols);
-    const auto rows = stacked.values().subspan(part.row_begin * part.cols, part.rows * part.cols);
-    HIPPOCRYPT_TRY_VOID(visit(block_tensor_name(block, part_weight_name(part)), rows,
-                              std::vector<std::uint64_t>{part.rows, part.cols}));
+using Shape = std::vector<std::uint64_t>;
+
+/// Calls `visit` for every tensor of a block in turn, with its name, its shape, and a function that
+/// finds its values in a model; an error ends the walk.
+template <class Visit>
+Status for_each_block_tensor(const ModelConfig& config, std::uint32_t block, const Visit& visit) {
+  for (std::size_t i = 0; i < lora_target_count; ++i) {
+    const LoraTargetShape part = lora_target_shape(config, static_cast<LoraTarget>(i));
+    const std::string path = module_path(block, to_string(part.target));
+    const auto rows = [&](auto& model) {
+      auto& stacked = model.base.at(LinearSite{block, part.group});
+      HIPPOCRYPT_CHECK(stacked.rows() == config.out_features(part.group));
+      HIPPOCRYPT_CHECK(stacked.cols() == part.in);
+      return stacked.values().subspan(part.row_begin * part.in, part.out * part.in);
+    };
+    HIPPOCRYPT_TRY_VOID(visit(path + ".weight", Shape{part.out, part.in}, rows));
     if (!config->qkv_bias || part.group != LinearGroup::qkv) continue;
-    const auto bias = std::span{client.qkv_bias.at(block)}.subspan(part.row_begin, part.rows);
-    HIPPOCRYPT_TRY_VOID(visit(block_tensor_name(block, part_bias_name(part)), bias,
-                              std::vector<std::uint64_t>{part.rows}));
+    const auto bias = [&](auto& model) {
+      return std::span{model.client.qkv_bias.at(block)}.subspan(part.row_begin, part.out);
+    };
+    HIPPOCRYPT_TRY_VOID(visit(path + ".bias", Shape{part.out}, bias));
   }
   for (const BlockVector norm : block_vectors) {
     if (!has_norm(config.literal(), norm)) continue;
-    const auto values = std::span{client.of(norm).at(block)};
-    HIPPOCRYPT_TRY_VOID(visit(block_tensor_name(block, norm_name(norm, config->post_norms)), values,
-                              std::vector<std::uint64_t>{values.size()}));
+    const std::string name = block_tensor_name(block, norm_name(norm, config->post_norms));
+    const auto gains = [&](auto& model) { return std::span{model.client.of(norm).at(block)}; };
+    HIPPOCRYPT_TRY_VOID(visit(name, Shape{size_of(norm, config)}, gains));
   }
   return {};
 }
 
-/// The same for the whole model. `begin` and `end` are called before and after each block.
-template <class ModelType, class Visit, class Begin, class End>
-Status for_each_tensor(ModelType& model, Visit&& visit, Begin&& begin, End&& end) {
-  const ModelConfig& config = model.config;
-  const std::vector<std::uint64_t> vocab_shape{config->vocab, config->hidden};
-  auto& client = model.client;
-  HIPPOCRYPT_TRY_VOID(visit(std::string{embedding_name}, client.embedding.values(), vocab_shape));
-  for (std::uint32_t block = 0; block < config->blocks; ++block) {
-    begin(block);
-    HIPPOCRYPT_TRY_VOID(for_each_block_tensor(model, block, visit));
-    end(block);
-  }
-  HIPPOCRYPT_TRY_VOID(visit(std::string{final_norm_name}, std::span{client.final_norm},
-                            std::vector<std::uint64_t>{config->hidden}));
-  if (config->tied_head) return {};
-  return visit(std::string{head_name}, client.head.values(), vocab_shape);
-}
+using BlockHook = std::function<void(std::uint32_t block)>;
 
-/// Names and shapes of what a model of this shape has, checked against the files' headers before
-/// anything is allocated: a config.json may claim any size.
-Status check_shapes(const ModelConfig& config, const HfShards& shards) {
-  const auto expect = [&](const std::string& name, std::vector<std::uint64_t> shape) -> Status {
-    return shards.expect(name, shape);
-  };
-  HIPPOCRYPT_TRY_VOID(expect(std::string{embedding_name}, {config->vocab, config->hidden}));
-  const auto parts = linear_parts(config);
-  for (std::size_t block = 0; block < config->blocks; ++block) {
-    for (const LinearPart& part : parts) {
-      HIPPOCRYPT_TRY_VOID(
-          expect(block_tensor_name(block, part_weight_name(part)), {part.rows, part.cols}));
-      if (!config->qkv_bias || part.group != LinearGroup::qkv) continue;
-      HIPPOCRYPT_TRY_VOID(expect(block_tensor_name(block, part_bias_name(part)), {part.rows}));
-    }
-    for (const BlockVector norm : block_vectors) {
-      if (!has_norm(config.literal(), norm)) continue;
-      HIPPOCRYPT_TRY_VOID(expect(block_tensor_name(block, norm_name(norm, config->post_norms)),
-                                 {size_of(norm, config)}));
-    }
+/// The same for the whole model. `begin` and `end` are called before and after each block.
+template <class Visit>
+Status for_each_tensor(const ModelConfig& config, const Visit& visit, const BlockHook& begin = {},
+                       const BlockHook& end = {}) {
+  const Shape vocab_shape{config->vocab, config->hidden};
+  HIPPOCRYPT_TRY_VOID(visit(std::string{embedding_name}, vocab_shape,
+                            [](auto& model) { return model.client.embedding.values(); }));
+  for (std::uint32_t block = 0; block < config->blocks; ++block) {
+    if (begin) begin(block);
+    HIPPOCRYPT_TRY_VOID(for_each_block_tensor(config, block, visit));
+    if (end) end(block);
   }
-  HIPPOCRYPT_TRY_VOID(expect(std::string{final_norm_name}, {config->hidden}));
+  HIPPOCRYPT_TRY_VOID(visit(std::string{final_norm_name}, Shape{config->hidden},
+                            [](auto& model) { return std::span{model.client.final_norm}; }));
   if (config->tied_head) return {};
-  return expect(std::string{head_name}, {config->vocab, config->hidden});
+  return visit(std::string{head_name}, vocab_shape,
+               [](auto& model) { return model.client.head.values(); });
 }
 
 /// The config with rope scaling that config.json can say. Errors: unsupported.
@@ -109,11 +84,8 @@ Result<ModelConfig> without_divisors(const ModelConfig& config,
                                      const std::filesystem::path& folder) {
   if (config->rope_scaling.kind != RopeScalingKind::factors) return config;
   ModelLiteral literal = config.literal();
-  auto scaling = rope_without_divisors(literal);
-  if (!scaling.has_value()) {
-    return Error{scaling.error().code, folder.string() + ": " + scaling.error().detail};
-  }
-  literal.rope_scaling = *std::move(scaling);
+  HIPPOCRYPT_TRY(literal.rope_scaling,
+                 with_source(folder.string(), rope_without_divisors(literal)));
   return ModelConfig::create(std::move(literal));
 }
 
@@ -137,15 +109,20 @@ Result<Model> load_model_folder(const std::filesystem::path& folder,
       reasons.push_back(std::move(reason));
     }
   }
-  if (!reasons.empty()) return unsupported_error(folder, reasons);
+  if (!reasons.empty()) return unsupported_model(folder.string(), reasons);
   HIPPOCRYPT_TRY(HfShards shards, std::move(opened));
   HIPPOCRYPT_TRY(const ModelConfig config, ModelConfig::create(config_file.literal));
-  HIPPOCRYPT_TRY_VOID(check_shapes(config, shards));
+  // Names and shapes before anything is allocated: a config.json may claim any size.
+  const auto expect = [&](const std::string& name, const Shape& shape, const auto&) {
+    return shards.expect(name, shape);
+  };
+  HIPPOCRYPT_TRY_VOID(for_each_tensor(config, expect));
   HIPPOCRYPT_TRY_VOID(check_room(config, sink));
   Model model{config, {}, zero_client_weights<float>(config)};
   model.base.blocks.resize(config->blocks);
   const float offset = gain_offset(config);
-  const auto read = [&](const std::string& name, std::span<float> out, const auto& shape) {
+  const auto read = [&](const std::string& name, const Shape& shape, const auto& values_in) {
+    const std::span<float> out = values_in(model);
     Status done = shards.read_into(name, out);
     if (offset != 0.0F && shape.size() == 1) {
       for (float& gain : out) gain += offset;
@@ -153,7 +130,7 @@ Result<Model> load_model_folder(const std::filesystem::path& folder,
     return done;
   };
   HIPPOCRYPT_TRY_VOID(for_each_tensor(
-      model, read,
+      config, read,
       [&](std::uint32_t block) { model.base.blocks[block] = zero_block_weights(config); },
       [&](std::uint32_t block) {
         if (sink) sink(config, block, model.base.blocks[block]);
@@ -163,14 +140,14 @@ Result<Model> load_model_folder(const std::filesystem::path& folder,
 
 Result<ModelConfig> load_folder_config(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY(const HfConfig config, read_config(folder));
-  if (!config.unsupported.empty()) return unsupported_error(folder, config.unsupported);
+  if (!config.unsupported.empty()) return unsupported_model(folder.string(), config.unsupported);
   return ModelConfig::create(config.literal);
 }
 
 Result<SpecialTokenIds> load_special_token_ids(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY(const HfConfig config, read_config(folder));
-  if (!config.unsupported.empty()) return unsupported_error(folder, config.unsupported);
-  SpecialTokenIds out{config.bos_token, config.eos_token, config.end_tokens};
+  if (!config.unsupported.empty()) return unsupported_model(folder.string(), config.unsupported);
+  SpecialTokenIds out = config.tokens;
   const auto path = folder / "generation_config.json";
   const auto text = read_text_file(path, max_config_json_bytes);
   if (!text && text.error().code == Errc::not_found) return out;
@@ -184,14 +161,12 @@ Result<SpecialTokenIds> load_special_token_ids(const std::filesystem::path& fold
 
 ModelTensor find_model_tensor(Model& model, std::string_view name) {
   ModelTensor found;
-  const auto look = [&](const std::string& known, std::span<float> values, auto shape) -> Status {
-    if (known != name) return {};
+  const auto look = [&](const std::string& known, const Shape& shape, const auto& values_in) {
     const float offset = shape.size() == 1 ? gain_offset(model.config) : 0.0F;
-    found = {std::move(shape), values, offset};
-    return {};
+    if (known == name) found = {shape, values_in(model), offset};
+    return Status{};
   };
-  const auto nothing = [](std::uint32_t) {};
-  const Status walked = for_each_tensor(model, look, nothing, nothing);
+  const Status walked = for_each_tensor(model.config, look);
   HIPPOCRYPT_CHECK(walked.has_value());
   return found;
 }
@@ -202,18 +177,16 @@ Status save_model_folder(const Model& model, const std::filesystem::path& folder
   std::vector<NamedTensor> tensors;
   std::deque<std::vector<float>> gains;  // tensors look into them
   const float offset = gain_offset(model.config);
-  const auto nothing = [](std::uint32_t) {};
-  HIPPOCRYPT_TRY_VOID(for_each_tensor(
-      model,
-      [&](std::string name, std::span<const float> values, auto shape) -> Status {
-        if (offset != 0.0F && shape.size() == 1) {
-          values = gains.emplace_back(values.begin(), values.end());
-          for (float& gain : gains.back()) gain -= offset;
-        }
-        tensors.push_back({std::move(name), std::move(shape), values});
-        return {};
-      },
-      nothing, nothing));
+  const auto add = [&](const std::string& name, const Shape& shape, const auto& values_in) {
+    std::span<const float> values = values_in(model);
+    if (offset != 0.0F && shape.size() == 1) {
+      values = gains.emplace_back(values.begin(), values.end());
+      for (float& gain : gains.back()) gain -= offset;
+    }
+    tensors.push_back({name, shape, values});
+    return Status{};
+  };
+  HIPPOCRYPT_TRY_VOID(for_each_tensor(model.config, add));
   HIPPOCRYPT_TRY_VOID(write_shards(folder, std::move(tensors), options));
   const std::string config = render_hf_config(described, options.tokens, options.dtype);
   return write_file_atomically(folder / "config.json", as_bytes(config));

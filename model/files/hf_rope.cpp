@@ -86,11 +86,6 @@ Status read_hf_rope(const JsonObject& config, ModelLiteral& literal, Reasons& un
   return {};
 }
 
-Json number_json(double value) {
-  const bool is_whole = value >= 0.0 && value < 0x1p53 && value == std::floor(value);
-  return is_whole ? Json(static_cast<std::uint64_t>(value)) : Json(value);
-}
-
 Json render_hf_rope(const RopeScaling& scaling) {
   switch (scaling.kind) {
     case RopeScalingKind::none:

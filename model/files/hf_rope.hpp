@@ -1,5 +1,5 @@
 #pragma once
-// The rotary settings of a config.json. Used by hf_config.cpp, hf_gemma.cpp and hf_model.cpp alone.
+// The rotary settings of a config.json. Used by hf_config.cpp and hf_model.cpp alone.
 
 #include <string>
 #include <vector>
@@ -19,9 +19,6 @@ inline constexpr const char* windowed_layer = "sliding_attention";
 /// `unsupported` for what we lack. Errors: malformed.
 Status read_hf_rope(const JsonObject& config, ModelLiteral& literal,
                     std::vector<std::string>& unsupported);
-
-/// A whole number as one: some readers insist.
-Json number_json(double value);
 
 /// The value of rope_scaling: null, or an object. The kind must not be `factors`.
 Json render_hf_rope(const RopeScaling& scaling);

@@ -1,10 +1,11 @@
 #include "model/files/hf_shards.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <set>
 
 #include "base/file.hpp"
-#include "model/files/hf_model.hpp"
 #include "model/files/json.hpp"
 #include "model/files/model_family.hpp"
 #include "model/files/model_place.hpp"
@@ -12,6 +13,9 @@
 
 namespace hippocrypt::model {
 namespace {
+
+constexpr const char* single_name = "model.safetensors";
+constexpr const char* index_name = "model.safetensors.index.json";
 
 bool is_plain_file_name(const std::string& name) {
   return !name.empty() && name != "." && name != ".." &&
@@ -52,6 +56,35 @@ bool is_known_tensor(std::string_view name, const ModelLiteral& literal) {
   return module.substr(end) == ".weight" || (may_have_bias && module.substr(end) == ".bias");
 }
 
+using Shard = std::vector<NamedTensor>;
+
+std::uint64_t bytes_of(const NamedTensor& tensor, TensorDtype dtype) {
+  return tensor.values.size() * value_bytes(dtype);
+}
+
+/// In the order given, each with as much as fits.
+std::vector<Shard> divide(std::vector<NamedTensor> tensors, const SaveModelOptions& options) {
+  std::vector<Shard> shards(1);
+  std::uint64_t held = 0;
+  for (NamedTensor& tensor : tensors) {
+    const std::uint64_t bytes = bytes_of(tensor, options.dtype);
+    if (!shards.back().empty() && held + bytes > options.shard_bytes) {
+      shards.emplace_back();
+      held = 0;
+    }
+    held += bytes;
+    shards.back().push_back(std::move(tensor));
+  }
+  return shards;
+}
+
+Status remove_file(const std::filesystem::path& path) {
+  std::error_code failure;
+  std::filesystem::remove(path, failure);
+  if (failure) return Error{Errc::io, path.string() + ": cannot remove: " + failure.message()};
+  return {};
+}
+
 }  // namespace
 
 Status HfShards::add_shard(const std::filesystem::path& path, std::uint64_t limit_bytes) {
@@ -66,10 +99,8 @@ Status HfShards::add_shard(const std::filesystem::path& path, std::uint64_t limi
 }
 
 Status HfShards::read_index(const std::filesystem::path& folder, std::uint64_t limit_bytes) {
-  const auto path = folder / "model.safetensors.index.json";
-  HIPPOCRYPT_TRY(const std::string text, read_text_file(path, max_index_json_bytes));
-  HIPPOCRYPT_TRY(const Json json, parse_json(text, path.string()));
-  HIPPOCRYPT_TRY(const JsonObject index, JsonObject::of(json, path.string()));
+  const auto path = folder / index_name;
+  HIPPOCRYPT_TRY(const JsonObject index, JsonObject::read(path, max_index_json_bytes));
   HIPPOCRYPT_TRY(const JsonObject map, index.object("weight_map"));
   std::set<std::string> names;
   for (const auto& [tensor, file] : map.json().items()) {
@@ -108,13 +139,9 @@ Result<HfShards> HfShards::open(const std::filesystem::path& folder,
                                 std::uint64_t shard_limit_bytes) {
   HfShards out;
   out.folder_ = folder.string();
-  std::error_code failure;
-  const bool one_file = std::filesystem::exists(folder / "model.safetensors", failure);
-  const bool has_index = std::filesystem::exists(folder / "model.safetensors.index.json", failure);
-  if (!one_file && !has_index) {
-    return missing_weights(folder);
-  }
-  HIPPOCRYPT_TRY_VOID(one_file ? out.add_shard(folder / "model.safetensors", shard_limit_bytes)
+  const bool one_file = is_there(folder / single_name);
+  if (!one_file && !is_there(folder / index_name)) return missing_weights(folder);
+  HIPPOCRYPT_TRY_VOID(one_file ? out.add_shard(folder / single_name, shard_limit_bytes)
                                : out.read_index(folder, shard_limit_bytes));
   return out;
 }
@@ -143,15 +170,36 @@ std::vector<std::string> HfShards::unsupported_tensors(const ModelLiteral& liter
   }
   std::vector<std::string> phrases;
   for (const std::string& kind : kinds) {
-    const std::string_view suffix = ".bias";
-    const bool bias = kind.size() > suffix.size() &&
-                      kind.compare(kind.size() - suffix.size(), suffix.size(), suffix) == 0;
+    const bool bias = kind.ends_with(".bias") && kind != ".bias";
     phrases.push_back((bias ? "biases (tensor " : "tensors of another architecture (") + kind +
                       ")");
     // A foreign file may have a thousand kinds; a few say enough.
     if (phrases.size() == 8) break;
   }
   return phrases;
+}
+
+Status write_shards(const std::filesystem::path& folder, std::vector<NamedTensor> tensors,
+                    const SaveModelOptions& options) {
+  std::vector<Shard> shards = divide(std::move(tensors), options);
+  if (shards.size() == 1) {
+    HIPPOCRYPT_TRY_VOID(
+        write_safetensors(folder / single_name, std::move(shards.front()), options.dtype));
+    return remove_file(folder / index_name);
+  }
+  Json map = Json::object();
+  std::uint64_t total = 0;
+  for (std::size_t i = 0; i < shards.size(); ++i) {
+    const std::string name = fmt::format("model-{:05}-of-{:05}.safetensors", i + 1, shards.size());
+    for (const NamedTensor& tensor : shards[i]) {
+      map[tensor.name] = name;
+      total += bytes_of(tensor, options.dtype);
+    }
+    HIPPOCRYPT_TRY_VOID(write_safetensors(folder / name, std::move(shards[i]), options.dtype));
+  }
+  const Json index = {{"metadata", {{"total_size", total}}}, {"weight_map", map}};
+  HIPPOCRYPT_TRY_VOID(write_file_atomically(folder / index_name, as_bytes(json_text(index))));
+  return remove_file(folder / single_name);
 }
 
 }  // namespace hippocrypt::model

@@ -11,7 +11,7 @@
 
 #include "base/result.hpp"
 #include "model/config.hpp"
-#include "model/files/safetensors.hpp"
+#include "model/files/hf_model.hpp"
 
 namespace hippocrypt::model {
 
@@ -40,5 +40,11 @@ class HfShards {
   std::vector<SafetensorsFile> files_;
   std::map<std::string, std::size_t> file_of_tensor_;
 };
+
+/// Writes model.safetensors, or model-00001-of-0000N.safetensors and their index, and removes the
+/// other kind, so that no reader takes an old model for the new one. Errors: those of
+/// write_safetensors.
+Status write_shards(const std::filesystem::path& folder, std::vector<NamedTensor> tensors,
+                    const SaveModelOptions& options);
 
 }  // namespace hippocrypt::model

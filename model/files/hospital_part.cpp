@@ -58,9 +58,7 @@ Result<Hash256> hash_value(const JsonObject& facts, const char* key) {
 
 /// All but the residuals.
 Result<HospitalPart> read_facts(const std::filesystem::path& path) {
-  HIPPOCRYPT_TRY(const std::string text, read_text_file(path, max_facts_bytes));
-  HIPPOCRYPT_TRY(const Json json, parse_json(text, path.string()));
-  HIPPOCRYPT_TRY(const JsonObject facts, JsonObject::of(json, path.string()));
+  HIPPOCRYPT_TRY(const JsonObject facts, JsonObject::read(path, max_facts_bytes));
   HIPPOCRYPT_TRY(const std::uint64_t version, facts.unsigned_value("version"));
   HIPPOCRYPT_TRY_VOID(check_version(path.string(), version, hospital_part_version));
   HospitalPart part;
@@ -159,9 +157,8 @@ Status save_hospital_part(const ModelConfig& config, const ClientWeights& client
                  "model as a folder (hippocrypt model smooth --strength 0), serve that, and make "
                  "the hospital's part from it"};
   }
-  std::error_code failure;
   for (const char* weights : {"model.safetensors", "model.safetensors.index.json"}) {
-    if (!std::filesystem::exists(folder / weights, failure)) continue;
+    if (!is_there(folder / weights)) continue;
     return Error{Errc::invalid_config, folder.string() +
                                            ": holds a whole model; write to another "
                                            "folder"};

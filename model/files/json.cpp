@@ -1,8 +1,10 @@
 #include "model/files/json.hpp"
 
+#include <cmath>
 #include <exception>
 #include <unordered_set>
 
+#include "base/file.hpp"
 #include "base/json_nesting.hpp"
 #include "model/files/mistaken_file.hpp"
 
@@ -26,48 +28,11 @@ bool scalar_too_long(std::string_view text) {
   return false;
 }
 
-/// Passes events on and remembers what is wrong with the text.
-class Watched : public JsonEvents {
- public:
-  explicit Watched(JsonEvents& events) : events_{events} {}
-  bool null() override { return events_.null(); }
-  bool boolean(bool value) override { return events_.boolean(value); }
-  bool number_integer(number_integer_t value) override { return events_.number_integer(value); }
-  bool number_unsigned(number_unsigned_t value) override { return events_.number_unsigned(value); }
-  bool number_float(number_float_t value, const string_t& text) override {
-    return events_.number_float(value, text);
-  }
-  bool string(string_t& value) override { return events_.string(value); }
-  bool binary(binary_t& value) override { return events_.binary(value); }
-  bool start_object(std::size_t size) override { return events_.start_object(size); }
-  bool key(string_t& value) override { return events_.key(value); }
-  bool end_object() override { return events_.end_object(); }
-  bool start_array(std::size_t size) override { return events_.start_array(size); }
-  bool end_array() override { return events_.end_array(); }
-  bool parse_error(std::size_t, const std::string&,
-                   const nlohmann::detail::exception& failure) override {
-    failure_ = failure.what();
-    return false;
-  }
-  const std::optional<std::string>& failure() const { return failure_; }
-
- private:
-  JsonEvents& events_;
-  std::optional<std::string> failure_;
-};
-
 /// Remembers the keys of the open objects to find one that comes twice: of two values for a key,
 /// different readers would take different ones. A pass of its own: the parser that makes values
 /// would look at all brothers of an object when it calls back, which takes the square of the time.
 class DuplicateKeys : public JsonEvents {
  public:
-  bool null() override { return true; }
-  bool boolean(bool) override { return true; }
-  bool number_integer(number_integer_t) override { return true; }
-  bool number_unsigned(number_unsigned_t) override { return true; }
-  bool number_float(number_float_t, const string_t&) override { return true; }
-  bool string(string_t&) override { return true; }
-  bool binary(binary_t&) override { return true; }
   bool start_object(std::size_t) override {
     open_.emplace_back();
     return true;
@@ -79,11 +44,6 @@ class DuplicateKeys : public JsonEvents {
   bool end_object() override {
     open_.pop_back();
     return true;
-  }
-  bool start_array(std::size_t) override { return true; }
-  bool end_array() override { return true; }
-  bool parse_error(std::size_t, const std::string&, const nlohmann::detail::exception&) override {
-    return false;
   }
   const std::optional<std::string>& found() const { return found_; }
 
@@ -138,15 +98,12 @@ Status parse_json_events(std::string_view text, const std::string& source, JsonE
     return Error{Errc::limit_exceeded, source + ": a string or number of more than " +
                                            std::to_string(max_json_scalar_bytes) + " bytes"};
   }
-  Watched watched{events};
   try {
-    Json::sax_parse(text.begin(), text.end(), &watched);
+    Json::sax_parse(text.begin(), text.end(), &events);
   } catch (const Json::exception& failure) {
     return not_json(text, source, failure.what());
   }
-  if (watched.failure()) {
-    return not_json(text, source, *watched.failure());
-  }
+  if (events.failure()) return not_json(text, source, *events.failure());
   return {};
 }
 
@@ -158,9 +115,27 @@ std::string json_text(const Json& value, JsonLayout layout) {
   }
 }
 
+Json number_json(double value) {
+  const bool is_whole = value == std::floor(value) && std::abs(value) < 0x1p53;
+  return is_whole ? Json(static_cast<std::int64_t>(value)) : Json(value);
+}
+
 Result<JsonObject> JsonObject::of(const Json& value, std::string source) {
   if (!value.is_object()) return Error{Errc::malformed, source + ": must be a JSON object"};
   return JsonObject{value, std::move(source)};
+}
+
+Result<JsonObject> JsonObject::parse(std::string_view text, const std::string& source) {
+  HIPPOCRYPT_TRY(Json json, parse_json(text, source));
+  auto parsed = std::make_shared<const Json>(std::move(json));
+  HIPPOCRYPT_TRY(JsonObject object, of(*parsed, source));
+  object.parsed_ = std::move(parsed);
+  return object;
+}
+
+Result<JsonObject> JsonObject::read(const std::filesystem::path& path, std::size_t limit_bytes) {
+  HIPPOCRYPT_TRY(const std::string text, read_text_file(path, limit_bytes));
+  return parse(text, path.string());
 }
 
 Error JsonObject::wrong(const std::string& key, const std::string& wanted) const {

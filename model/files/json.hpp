@@ -1,8 +1,10 @@
 #pragma once
-// JSON text as values, with limits and without exceptions. A library of its own (model_json), as
-// both the files and the tokenizer need it and neither may depend on the other.
+// JSON text as values, with limits and without exceptions. Both the files and the tokenizer need
+// it.
 
 #include <cstdint>
+#include <filesystem>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -30,8 +32,32 @@ std::string shortened(std::string_view text, std::size_t bytes = 80);
 /// in one object), limit_exceeded (nested deeper than max_json_depth, max_json_scalar_bytes).
 Result<Json> parse_json(std::string_view text, const std::string& source);
 
-/// What a parser of events calls, for texts whose values would take too much memory.
-using JsonEvents = nlohmann::json_sax<Json>;
+/// What a parser of events calls, for texts whose values would take too much memory. It passes over
+/// every event that is not overridden.
+class JsonEvents : public nlohmann::json_sax<Json> {
+ public:
+  bool null() override { return true; }
+  bool boolean(bool) override { return true; }
+  bool number_integer(number_integer_t) override { return true; }
+  bool number_unsigned(number_unsigned_t) override { return true; }
+  bool number_float(number_float_t, const string_t&) override { return true; }
+  bool string(string_t&) override { return true; }
+  bool binary(binary_t&) override { return true; }
+  bool start_object(std::size_t) override { return true; }
+  bool key(string_t&) override { return true; }
+  bool end_object() override { return true; }
+  bool start_array(std::size_t) override { return true; }
+  bool end_array() override { return true; }
+  bool parse_error(std::size_t, const std::string&, const Json::exception& failure) final {
+    failure_ = failure.what();
+    return false;
+  }
+  /// What is wrong with the text, in the parser's words.
+  const std::optional<std::string>& failure() const { return failure_; }
+
+ private:
+  std::optional<std::string> failure_;
+};
 
 /// Parses UTF-8 JSON into calls of `events`, in memory of at most four times
 /// max_json_scalar_bytes; stops, with success, when one of them returns false. Errors: malformed
@@ -44,11 +70,17 @@ enum class JsonLayout { indented, compact };
 /// ends in a line break. Strings must be UTF-8.
 std::string json_text(const Json& value, JsonLayout layout = JsonLayout::indented);
 
-/// A read-only object that names itself in errors. The Json must outlive it.
+/// A whole number as one, 16 and not 16.0: some readers insist.
+Json number_json(double value);
+
+/// A read-only object that names itself in errors. It must outlive the objects inside it.
 class JsonObject {
  public:
-  /// Errors: malformed (not an object).
+  /// `value` must outlive it. Errors: malformed (not an object).
   static Result<JsonObject> of(const Json& value, std::string source);
+  /// The object of a text, or of a file. Errors: also those of parse_json and read_text_file.
+  static Result<JsonObject> parse(std::string_view text, const std::string& source);
+  static Result<JsonObject> read(const std::filesystem::path& path, std::size_t limit_bytes);
 
   /// The value of `key`, or null when it is absent or JSON null.
   const Json* find(const std::string& key) const;
@@ -76,6 +108,7 @@ class JsonObject {
   JsonObject(const Json& value, std::string source) : value_{&value}, source_{std::move(source)} {}
   const Json* value_;
   std::string source_;
+  std::shared_ptr<const Json> parsed_;  ///< what value_ points to, unless that is somebody else's
 };
 
 }  // namespace hippocrypt::model

@@ -4,6 +4,8 @@
 #include <array>
 #include <fstream>
 
+#include "base/file.hpp"
+
 namespace hippocrypt::model {
 namespace {
 
@@ -102,8 +104,7 @@ std::optional<Error> mistaken_file(const fs::path& path) {
 Error missing_file(const fs::path& path) {
   for (const std::string_view end : unfinished_endings) {
     const fs::path unfinished = path.string() + std::string{end};
-    std::error_code ignored;
-    if (!fs::exists(unfinished, ignored)) continue;
+    if (!is_there(unfinished)) continue;
     return Error{Errc::not_found, path.string() + ": does not exist, but its unfinished download " +
                                       unfinished.filename().string() +
                                       " does; finish the download"};

@@ -1,6 +1,6 @@
 #pragma once
 // Files that are not what their names say, as downloads and copies leave them: the sentence that
-// names the cause and the way out. In the library model_json, for the tokenizer reads files too.
+// names the cause and the way out. The tokenizer, which reads files too, may include it.
 
 #include <array>
 #include <filesystem>
@@ -30,5 +30,12 @@ std::optional<Error> mistaken_file(const std::filesystem::path& path);
 /// The sentence for a file that does not exist; it names the unfinished download where there is
 /// one. Its code is not_found.
 Error missing_file(const std::filesystem::path& path);
+
+/// `result` with the name of a file, or of a place in it, before the sentence of its error.
+template <class T>
+Result<T> with_source(const std::string& source, Result<T> result) {
+  if (result.has_value()) return result;
+  return Error{result.error().code, source + ": " + result.error().detail};
+}
 
 }  // namespace hippocrypt::model

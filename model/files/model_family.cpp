@@ -1,27 +1,18 @@
 #include "model/files/model_family.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <array>
 #include <cmath>
 
-#include "base/check.hpp"
 #include "model/files/half.hpp"
 
 namespace hippocrypt::model {
 
 const char* to_string(ModelFamily family) {
-  switch (family) {
-    case ModelFamily::llama:
-      return "llama";
-    case ModelFamily::qwen2:
-      return "qwen2";
-    case ModelFamily::qwen3:
-      return "qwen3";
-    case ModelFamily::gemma3:
-      return "gemma3";
-    case ModelFamily::gaussian_llama:
-      return "gaussian_llama";
-  }
-  check_failed(__FILE__, __LINE__, "model family");
+  constexpr std::array names{"llama", "qwen2", "qwen3", "gemma3", "gaussian_llama"};
+  return names.at(static_cast<std::size_t>(family));
 }
 
 ModelFamily family_of(const ModelConfig& config) {
@@ -54,6 +45,12 @@ std::vector<bool> all_but_every(std::size_t period, std::size_t blocks) {
   std::vector<bool> out(std::min(blocks, most));
   for (std::size_t block = 0; block < out.size(); ++block) out[block] = (block + 1) % period != 0;
   return out;
+}
+
+Error unsupported_model(const std::string& source, const std::vector<std::string>& reasons) {
+  return Error{Errc::unsupported, fmt::format("{}: this model is not supported: {}. Use a Llama, "
+                                              "Mistral, Qwen2, Qwen3 or Gemma 3 model",
+                                              source, fmt::join(reasons, "; "))};
 }
 
 }  // namespace hippocrypt::model

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "model/config.hpp"
@@ -29,5 +30,8 @@ bool has_norm(const ModelLiteral& literal, BlockVector norm);
 
 /// For SlidingWindow::blocks: every `period`th block sees everything.
 std::vector<bool> all_but_every(std::size_t period, std::size_t blocks);
+
+/// The sentence for a model that needs what we lack, with a phrase for each such thing.
+Error unsupported_model(const std::string& source, const std::vector<std::string>& reasons);
 
 }  // namespace hippocrypt::model

@@ -9,7 +9,6 @@
 
 #include "base/file.hpp"
 #include "model/files/json.hpp"
-#include "model/files/ollama_name.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -17,10 +16,87 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view scheme = "ollama:";
+/// The registry that Ollama means where a name has no host.
+constexpr std::string_view ollama_registry = "registry.ollama.ai";
+constexpr std::size_t max_part_bytes = 128;
 constexpr std::size_t max_manifest_bytes = std::size_t{1} << 20;
 constexpr std::size_t max_text_layer_bytes = std::size_t{1} << 20;
 constexpr std::size_t max_listed = 20;
 constexpr std::string_view layer_prefix = "application/vnd.ollama.image.";
+
+bool is_digit(char c) { return c >= '0' && c <= '9'; }
+
+char small(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+
+/// Whether Ollama takes both for the same: it ignores the case of letters.
+bool same_ollama_part(std::string_view a, std::string_view b) {
+  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
+                    [](char x, char y) { return small(x) == small(y); });
+}
+
+/// Addresses of pages that people copy, and the registries that have their models.
+std::string registry_of(std::string_view host) {
+  if (same_ollama_part(host, "huggingface.co")) return "hf.co";
+  if (same_ollama_part(host, "ollama.com")) return std::string{ollama_registry};
+  return std::string{host};
+}
+
+/// Whether `text` can be a folder of the store, and never a way out of one. Letters, digits, '.',
+/// '_' and '-', the first a letter or digit.
+bool is_ollama_part(std::string_view text) {
+  const auto is_alphanumeric = [](char c) {
+    return (small(c) >= 'a' && small(c) <= 'z') || is_digit(c);
+  };
+  return !text.empty() && text.size() <= max_part_bytes && is_alphanumeric(text.front()) &&
+         std::all_of(text.begin(), text.end(), [&](char c) {
+           return is_alphanumeric(c) || c == '.' || c == '_' || c == '-';
+         });
+}
+
+/// The same, with or without a port.
+bool is_ollama_host(std::string_view text) {
+  const std::size_t colon = text.find(':');
+  if (colon == text.npos) return is_ollama_part(text);
+  const std::string_view port = text.substr(colon + 1);
+  return is_ollama_part(text.substr(0, colon)) && !port.empty() && port.size() <= 5 &&
+         std::all_of(port.begin(), port.end(), is_digit);
+}
+
+struct OllamaName {
+  std::string host;  ///< with its port; empty: any
+  std::string space, model, tag;
+};
+
+/// Names as Ollama's own client takes them: [SCHEME://][HOST[:PORT]/][NAMESPACE/]MODEL[:TAG];
+/// without a tag "latest", without a namespace "library". Errors: malformed.
+Result<OllamaName> parse_ollama_name(std::string_view text) {
+  OllamaName name{"", "library", "", "latest"};
+  std::string_view path = text;
+  if (const std::size_t scheme = path.find("://"); scheme != path.npos) {
+    path.remove_prefix(scheme + 3);
+  }
+  const std::size_t last_slash = path.rfind('/');
+  const std::size_t colon = path.find(':', last_slash == path.npos ? 0 : last_slash + 1);
+  if (colon != path.npos) {
+    name.tag = path.substr(colon + 1);
+    path = path.substr(0, colon);
+  }
+  std::vector<std::string_view> parts;
+  for (std::size_t slash = path.find('/'); slash != path.npos; slash = path.find('/')) {
+    parts.push_back(path.substr(0, slash));
+    path.remove_prefix(slash + 1);
+  }
+  name.model = path;
+  if (!parts.empty()) name.space = parts.back();
+  if (parts.size() == 2) name.host = registry_of(parts.front());
+  const bool is_good = parts.size() <= 2 && is_ollama_part(name.model) &&
+                       is_ollama_part(name.tag) && is_ollama_part(name.space) &&
+                       (parts.size() < 2 || is_ollama_host(name.host));
+  if (is_good) return name;
+  return Error{Errc::malformed,
+               "an Ollama model is named MODEL, MODEL:TAG, NAMESPACE/MODEL:TAG or "
+               "HOST/NAMESPACE/MODEL:TAG, with letters, digits, '.', '_' and '-'"};
+}
 
 /// Whether this user may not read `path`, because of its own permissions or those above it.
 bool is_forbidden(const fs::path& path) {
@@ -130,9 +206,7 @@ Status read_layer(const Json& item, const std::string& source, Manifest& out) {
 }
 
 Result<Manifest> read_manifest(const fs::path& path) {
-  HIPPOCRYPT_TRY(const std::string text, read_text_file(path, max_manifest_bytes));
-  HIPPOCRYPT_TRY(const Json json, parse_json(text, path.string()));
-  HIPPOCRYPT_TRY(const JsonObject manifest, JsonObject::of(json, path.string()));
+  HIPPOCRYPT_TRY(const JsonObject manifest, JsonObject::read(path, max_manifest_bytes));
   HIPPOCRYPT_TRY(const Json* layers, manifest.require("layers"));
   if (!layers->is_array()) return manifest.wrong("layers", "a list");
   Manifest out;
@@ -144,8 +218,7 @@ Result<Manifest> read_manifest(const fs::path& path) {
 /// The entries of `folder` that Ollama takes for `name`: that of the same letters, or else those
 /// that differ in their case.
 std::vector<fs::path> entries_named(const fs::path& folder, const std::string& name) {
-  std::error_code ignored;
-  if (fs::exists(folder / name, ignored) || is_forbidden(folder / name)) return {folder / name};
+  if (is_there(folder / name) || is_forbidden(folder / name)) return {folder / name};
   std::vector<fs::path> out;
   for (const auto& entry : names_in(folder)) {
     if (same_ollama_part(entry, name)) out.push_back(folder / entry);
@@ -239,8 +312,7 @@ Result<std::string> read_text_layer(const Blob& blob, const fs::path& store) {
 }
 
 bool is_store(const fs::path& folder) {
-  std::error_code ignored;
-  return fs::exists(folder / "manifests", ignored) || is_forbidden(folder / "manifests");
+  return is_there(folder / "manifests") || is_forbidden(folder / "manifests");
 }
 
 }  // namespace

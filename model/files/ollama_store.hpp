@@ -22,9 +22,9 @@ std::vector<std::string> list_ollama_models(const std::filesystem::path& store);
 /// "smollm2:135m" for the spec "ollama:smollm2:135m"; nothing for other specs.
 std::optional<std::string_view> ollama_name(std::string_view spec);
 
-/// The GGUF file of `name` (see parse_ollama_name); without a host that of Ollama's own registry,
-/// or else whichever has it. Errors: malformed (a name that is none, a manifest that does not
-/// follow its format), not_found (no store, no such model: lists what there is; no such file),
+/// The GGUF file of `name` ([HOST/][NAMESPACE/]MODEL[:TAG]); without a host that of Ollama's own
+/// registry, or else whichever has it. Errors: malformed (a name that is none, a manifest that does
+/// not follow its format), not_found (no store, no such model: lists what there is; no such file),
 /// mismatch (several hosts have different models of that name; a file of another size than the
 /// manifest says), unsupported (a model with adapters or of several parts), io (a store that this
 /// user may not read), limit_exceeded (a manifest larger than any).

@@ -182,9 +182,7 @@ Status write_safetensors(const std::filesystem::path& path, std::vector<NamedTen
   }
   HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(path));
   const std::string header = render_safetensors_header(tensors, dtype);
-  const std::uint64_t header_bytes = header.size();
-  const ByteView length{reinterpret_cast<const std::uint8_t*>(&header_bytes), sizeof(header_bytes)};
-  HIPPOCRYPT_TRY_VOID(file.append(length));
+  HIPPOCRYPT_TRY_VOID(file.append(little_endian(header.size())));
   HIPPOCRYPT_TRY_VOID(file.append(as_bytes(header)));
   for (const NamedTensor& tensor : tensors) {
     HIPPOCRYPT_TRY_VOID(append_values(file, {path.string(), tensor.name}, tensor.values, dtype));

@@ -4,15 +4,11 @@
 #include <cmath>
 #include <vector>
 
+#include "base/byte_reader.hpp"
 #include "model/files/half.hpp"
 
 namespace hippocrypt::model {
 namespace {
-
-template <class T>
-ByteView bytes_of(std::span<const T> values) {
-  return {reinterpret_cast<const std::uint8_t*>(values.data()), values.size_bytes()};
-}
 
 bool is_infinite(std::uint16_t value, TensorDtype dtype) {
   return (value & 0x7FFFu) == (dtype == TensorDtype::f16 ? 0x7C00u : 0x7F80u);
@@ -33,7 +29,7 @@ Status check_finite(const TensorPlace& place, std::span<const float> values,
 Status append_values(AtomicFile& file, const TensorPlace& place, std::span<const float> values,
                      TensorDtype dtype) {
   HIPPOCRYPT_TRY_VOID(check_finite(place, values));
-  if (dtype == TensorDtype::f32) return file.append(bytes_of(values));
+  if (dtype == TensorDtype::f32) return file.append(raw_bytes(values));
   std::vector<std::uint16_t> narrow;
   for (std::size_t at = 0; at < values.size(); at += values_per_chunk) {
     const auto chunk = values.subspan(at, std::min(values_per_chunk, values.size() - at));
@@ -48,7 +44,7 @@ Status append_values(AtomicFile& file, const TensorPlace& place, std::span<const
                                            std::to_string(value) +
                                            ", which is too large for 16 bits; write it as f32"};
     }
-    HIPPOCRYPT_TRY_VOID(file.append(bytes_of(std::span<const std::uint16_t>{narrow})));
+    HIPPOCRYPT_TRY_VOID(file.append(raw_bytes(narrow)));
   }
   return {};
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "model/inference/sequence_writer.hpp"
 
@@ -96,17 +97,8 @@ class Run {
 }  // namespace
 
 const char* to_string(FinishReason reason) {
-  switch (reason) {
-    case FinishReason::stop:
-      return "stop";
-    case FinishReason::max_tokens:
-      return "max_tokens";
-    case FinishReason::context:
-      return "context";
-    case FinishReason::interrupted:
-      return "interrupted";
-  }
-  return "?";
+  constexpr std::array names{"stop", "max_tokens", "context", "interrupted"};
+  return names.at(static_cast<std::size_t>(reason));
 }
 
 Result<GenerationReport> generate(const Decoder& decoder, const ModelConfig& config, KvCache& cache,

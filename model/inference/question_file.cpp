@@ -2,20 +2,172 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 
 #include "base/file.hpp"
-#include "model/inference/csv_records.hpp"
-#include "model/inference/json_lines.hpp"
-#include "model/inference/question_layouts.hpp"
+#include "model/inference/records.hpp"
 #include "model/inference/text_documents.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
-constexpr std::array formats{QuestionFormat::detect,           QuestionFormat::medqa,
-                             QuestionFormat::pubmedqa,         QuestionFormat::medmcqa,
-                             QuestionFormat::medmcqa_from_one, QuestionFormat::medmcqa_from_zero};
-constexpr std::size_t mcq_option_count = 4;
+/// In the order of QuestionFormat.
+constexpr std::array format_names{"auto",    "medqa",          "pubmedqa",
+                                  "medmcqa", "medmcqa-from-1", "medmcqa-from-0"};
+constexpr std::array<const char*, 3> decisions{"yes", "no", "maybe"};
+constexpr std::array<const char*, 4> mcq_keys{"opa", "opb", "opc", "opd"};
+constexpr std::size_t most_options = 26;
+
+Result<std::string> text_that_is_not_empty(const JsonObject& object, const std::string& key) {
+  HIPPOCRYPT_TRY(std::string text, object.text(key));
+  if (text.empty()) return object.wrong(key, "a text that is not empty");
+  return text;
+}
+
+std::string as_prompt(const std::string& question) { return "Question: " + question + "\nAnswer:"; }
+
+Error without_answer(const JsonObject& object, const std::string& what) {
+  return Error{Errc::malformed, object.source() + ": " + what +
+                                    ", so the question has no answer to compare with; take the "
+                                    "part of the data set that has answers"};
+}
+
+/// Adds one option; `key` is the letter that answer_idx may name.
+Status add_option(const JsonObject& object, const std::string& field, const std::string& key,
+                  const std::string& answer, Question& question, bool& is_found) {
+  HIPPOCRYPT_TRY(std::string option, text_that_is_not_empty(object, field));
+  if (key == answer) {
+    question.answer = question.options.size();
+    is_found = true;
+  }
+  question.options.push_back(std::move(option));
+  return {};
+}
+
+/// {"A": "...", ...} or, in BigBio's export, [{"key": "A", "value": "..."}, ...]. False when no
+/// option has the key `answer`.
+Result<bool> read_options(const JsonObject& object, const std::string& field,
+                          const std::string& answer, Question& question) {
+  HIPPOCRYPT_TRY(const Json* const options, object.require(field));
+  const std::string source = object.source() + ": " + field;
+  bool is_found = false;
+  if (!options->is_array()) {
+    HIPPOCRYPT_TRY(const JsonObject named, JsonObject::of(*options, source));
+    for (const auto& item : options->items()) {
+      HIPPOCRYPT_TRY_VOID(add_option(named, item.key(), item.key(), answer, question, is_found));
+    }
+    return is_found;
+  }
+  for (const Json& item : *options) {
+    HIPPOCRYPT_TRY(const JsonObject option, JsonObject::of(item, source));
+    HIPPOCRYPT_TRY(const std::string key, option.text("key"));
+    HIPPOCRYPT_TRY_VOID(add_option(option, "value", key, answer, question, is_found));
+  }
+  return is_found;
+}
+
+Result<Question> medqa_question(const JsonObject& object) {
+  // openlifescienceai's export has the question one level down, under other names.
+  const bool is_nested = object.find("options") == nullptr && object.find("data") != nullptr;
+  HIPPOCRYPT_TRY(const JsonObject record, is_nested ? object.object("data") : Result{object});
+  const std::string options_key = is_nested ? "Options" : "options";
+  const std::string answer_key = is_nested ? "Correct Option" : "answer_idx";
+  Question question;
+  HIPPOCRYPT_TRY(const std::string text,
+                 text_that_is_not_empty(record, is_nested ? "Question" : "question"));
+  question.prompt = as_prompt(text);
+  HIPPOCRYPT_TRY_VOID(record.require(options_key));
+  HIPPOCRYPT_TRY(const std::string answer, record.text(answer_key));
+  HIPPOCRYPT_TRY(const bool is_found, read_options(record, options_key, answer, question));
+  if (question.options.size() < 2 || question.options.size() > most_options) {
+    return record.wrong(options_key, "2 to 26 options");
+  }
+  if (!is_found) return record.wrong(answer_key, "the key of one of the options");
+  HIPPOCRYPT_TRY(question.subject, object.text_or(is_nested ? "subject_name" : "meta_info", ""));
+  return question;
+}
+
+Result<Question> pubmedqa_question(const JsonObject& object) {
+  // The Hub's export has the same in small letters, with the contexts one level down.
+  const bool is_hub = object.find("QUESTION") == nullptr && object.find("context") != nullptr;
+  Question question;
+  HIPPOCRYPT_TRY(const std::string text,
+                 text_that_is_not_empty(object, is_hub ? "question" : "QUESTION"));
+  const std::string key = is_hub ? "contexts" : "CONTEXTS";
+  HIPPOCRYPT_TRY(const JsonObject holder, is_hub ? object.object("context") : Result{object});
+  HIPPOCRYPT_TRY(const Json* const contexts, holder.require(key));
+  const std::string wanted = "a list of texts";
+  if (!contexts->is_array()) return holder.wrong(key, wanted);
+  for (const Json& context : *contexts) {
+    if (!context.is_string()) return holder.wrong(key, wanted);
+    question.prompt += context.get_ref<const std::string&>() + "\n";
+  }
+  question.prompt += as_prompt(text);
+  if (object.find("final_decision") == nullptr) {
+    return without_answer(object, "final_decision is missing");
+  }
+  HIPPOCRYPT_TRY(const std::string decision, object.text("final_decision"));
+  const auto found = std::find(decisions.begin(), decisions.end(), decision);
+  if (found == decisions.end()) {
+    return object.wrong("final_decision", "\"yes\", \"no\" or \"maybe\"");
+  }
+  question.answer = static_cast<std::size_t>(found - decisions.begin());
+  question.options.assign(decisions.begin(), decisions.end());
+  return question;
+}
+
+/// The answer is left as "cop" says, counted from whatever.
+Result<Question> medmcqa_question(const JsonObject& object) {
+  Question question;
+  HIPPOCRYPT_TRY(const std::string text, text_that_is_not_empty(object, "question"));
+  question.prompt = as_prompt(text);
+  for (const char* key : mcq_keys) {
+    HIPPOCRYPT_TRY(std::string option, text_that_is_not_empty(object, key));
+    question.options.push_back(std::move(option));
+  }
+  const Json* const answer = object.find("cop");
+  if (answer == nullptr) return without_answer(object, "cop is missing");
+  if (*answer == -1) return without_answer(object, "cop is -1");
+  HIPPOCRYPT_TRY(const std::uint64_t number, object.unsigned_value("cop"));
+  if (number > mcq_keys.size()) return object.wrong("cop", "1 to 4, or 0 to 3");
+  question.answer = static_cast<std::size_t>(number);
+  HIPPOCRYPT_TRY(question.subject, object.text_or("subject_name", ""));
+  return question;
+}
+
+/// What "cop" counts from in a published file whose keys or columns come in this order, or nothing.
+/// The authors' files and the Hugging Face Hub's have the same keys: "cop" is between the question
+/// and its options where it counts from 1, and between the options and "choice_type" where it
+/// counts from 0.
+std::optional<std::size_t> medmcqa_first_option(const std::vector<std::string>& keys) {
+  const auto has_run = [&keys](const std::vector<std::string>& names) {
+    return std::search(keys.begin(), keys.end(), names.begin(), names.end()) != keys.end();
+  };
+  if (has_run({"opd", "cop", "choice_type"})) return 0;
+  if (has_run({"question", "exp", "cop", "opa"})) return 1;
+  return {};
+}
+
+/// The names of the first object's members, in the order of the text.
+class FirstKeys : public JsonEvents {
+ public:
+  bool key(string_t& value) override {
+    keys_.push_back(value);
+    return true;
+  }
+  bool end_object() override { return false; }
+  std::vector<std::string> take() { return std::move(keys_); }
+
+ private:
+  std::vector<std::string> keys_;
+};
+
+/// The keys of the first object in a text of JSON, as they come there.
+std::vector<std::string> first_keys(std::string_view text) {
+  FirstKeys keys;
+  if (!parse_json_events(text, "", keys)) return {};
+  return keys.take();
+}
 
 /// What "cop" counts from in a file of MedMCQA: what its numbers show, or else the order of its
 /// keys. Errors: malformed.
@@ -25,13 +177,13 @@ Result<std::size_t> first_option(const std::vector<Question>& questions,
     return std::any_of(questions.begin(), questions.end(),
                        [&](const Question& question) { return question.answer == answer; });
   };
-  if (has(0) && has(mcq_option_count)) {
+  if (has(0) && has(mcq_keys.size())) {
     return Error{Errc::malformed, source +
                                       ": cop must be 1 to 4 in the whole file, or 0 to 3; here "
                                       "there are 0 and 4"};
   }
   if (has(0)) return std::size_t{0};
-  if (has(mcq_option_count)) return std::size_t{1};
+  if (has(mcq_keys.size())) return std::size_t{1};
   if (const auto first = medmcqa_first_option(keys)) return *first;
   return Error{Errc::malformed,
                source +
@@ -43,7 +195,7 @@ Result<std::size_t> first_option(const std::vector<Question>& questions,
 Status count_answers_from_zero(std::vector<Question>& questions, std::size_t first,
                                const std::string& source) {
   for (Question& question : questions) {
-    if (question.answer < first || question.answer >= first + mcq_option_count) {
+    if (question.answer < first || question.answer >= first + mcq_keys.size()) {
       return Error{Errc::malformed, source + ": cop is " + std::to_string(question.answer) +
                                         ", but is said to count from " + std::to_string(first)};
     }
@@ -131,26 +283,12 @@ Status add_all(const Json& whole, const std::string& source, Reader& reader) {
 }  // namespace
 
 const char* to_string(QuestionFormat format) {
-  switch (format) {
-    case QuestionFormat::detect:
-      return "auto";
-    case QuestionFormat::medqa:
-      return "medqa";
-    case QuestionFormat::pubmedqa:
-      return "pubmedqa";
-    case QuestionFormat::medmcqa:
-      return "medmcqa";
-    case QuestionFormat::medmcqa_from_one:
-      return "medmcqa-from-1";
-    case QuestionFormat::medmcqa_from_zero:
-      return "medmcqa-from-0";
-  }
-  return "?";
+  return format_names.at(static_cast<std::size_t>(format));
 }
 
 Result<QuestionFormat> question_format(std::string_view name) {
-  for (const QuestionFormat format : formats) {
-    if (name == to_string(format)) return format;
+  for (std::size_t i = 0; i < format_names.size(); ++i) {
+    if (name == format_names[i]) return static_cast<QuestionFormat>(i);
   }
   return Error{
       Errc::invalid_config,

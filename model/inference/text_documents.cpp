@@ -1,7 +1,7 @@
 #include "model/inference/text_documents.hpp"
 
 #include "base/file.hpp"
-#include "model/inference/json_lines.hpp"
+#include "model/inference/records.hpp"
 
 namespace hippocrypt::model {
 

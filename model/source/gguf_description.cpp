@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "model/tokenizer/chat_jinja.hpp"
+#include "model/tokenizer/chat.hpp"
 
 namespace hippocrypt::model {
 namespace {

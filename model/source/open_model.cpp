@@ -10,7 +10,6 @@
 #include "model/files/open_weights.hpp"
 #include "model/source/gguf_text.hpp"
 #include "model/tokenizer/chat.hpp"
-#include "model/tokenizer/chat_template_file.hpp"
 #include "model/tokenizer/folder_tokenizer.hpp"
 #include "model/tokenizer/tokenizer_gguf.hpp"
 

@@ -3,23 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <utility>
+#include <variant>
 
 namespace hippocrypt::model {
 namespace {
-
-constexpr std::array<std::pair<ChatFormat, const char*>, 11> names{{
-    {ChatFormat::chatml, "chatml"},
-    {ChatFormat::llama3, "llama3"},
-    {ChatFormat::llama3_dated, "llama3_dated"},
-    {ChatFormat::llama2, "llama2"},
-    {ChatFormat::zephyr, "zephyr"},
-    {ChatFormat::mistral, "mistral"},
-    {ChatFormat::mistral_v1, "mistral_v1"},
-    {ChatFormat::mistral_v3, "mistral_v3"},
-    {ChatFormat::phi3, "phi3"},
-    {ChatFormat::phi4, "phi4"},
-    {ChatFormat::gemma, "gemma"},
-}};
 
 constexpr std::array<std::string_view, 12> turn_markers{
     "<|im_start|>", "<|im_sep|>",    "<|im_end|>",    "<|start_header_id|>",
@@ -59,39 +46,26 @@ class Writer {
 /// The formats in which every message has its role before and a token after it.
 struct RoleFrame {
   std::string_view before_role, after_role, after_content, generation_prompt;
+  bool trims = false;
 };
 
 RenderedChat render_roles(const RoleFrame& frame, std::span<const ChatMessage> messages,
-                          bool add_generation_prompt, bool trims) {
+                          bool add_generation_prompt) {
   Writer out;
   for (const ChatMessage& message : messages) {
     out.fixed(frame.before_role).fixed(message.role).fixed(frame.after_role);
-    out.content(trims ? trimmed(message.content) : message.content).fixed(frame.after_content);
+    out.content(frame.trims ? trimmed(message.content) : message.content)
+        .fixed(frame.after_content);
   }
   if (add_generation_prompt) out.fixed(frame.generation_prompt);
   return std::move(out).take();
 }
 
-constexpr RoleFrame chatml_frame{"<|im_start|>", "\n", "<|im_end|>\n", "<|im_start|>assistant\n"};
 constexpr RoleFrame llama3_frame{"<|start_header_id|>", "<|end_header_id|>\n\n", "<|eot_id|>",
-                                 "<|start_header_id|>assistant<|end_header_id|>\n\n"};
-constexpr RoleFrame zephyr_frame{"<|", "|>\n", "</s>\n", "<|assistant|>\n"};
-constexpr RoleFrame phi3_frame{"<|", "|>\n", "<|end|>\n", "<|assistant|>\n"};
-constexpr RoleFrame phi4_frame{"<|im_start|>", "<|im_sep|>", "<|im_end|>",
-                               "<|im_start|>assistant<|im_sep|>"};
+                                 "<|start_header_id|>assistant<|end_header_id|>\n\n", true};
 
-RenderedChat render_chatml(const ChatStyle& style, std::span<const ChatMessage> messages,
-                           bool add_generation_prompt) {
-  std::vector<ChatMessage> all{messages.begin(), messages.end()};
-  if (!style.default_system.empty() && all.front().role != "system") {
-    all.insert(all.begin(), {"system", style.default_system});
-  }
-  return render_roles(chatml_frame, all, add_generation_prompt, false);
-}
-
-RenderedChat render_llama3(std::span<const ChatMessage> messages, bool add_generation_prompt,
-                           bool is_dated) {
-  if (!is_dated) return render_roles(llama3_frame, messages, add_generation_prompt, true);
+RenderedChat render_llama3_dated(std::span<const ChatMessage> messages,
+                                 bool add_generation_prompt) {
   std::vector<ChatMessage> all{messages.begin(), messages.end()};
   if (all.front().role != "system") all.insert(all.begin(), {"system", ""});
   all.front().content = std::string{llama3_dates} + std::string{trimmed(all.front().content)};
@@ -110,40 +84,9 @@ RenderedChat render_llama3(std::span<const ChatMessage> messages, bool add_gener
 struct TurnFrame {
   std::string_view before_user, after_user, before_assistant, after_assistant;
   std::string_view between_turns, before_system, after_system;
-  bool trims_user, trims_assistant;
+  bool trims_user = false, trims_assistant = false;
   std::string_view generation_prompt = {};  ///< where after_user is not already one
 };
-
-TurnFrame turn_frame(ChatFormat format) {
-  switch (format) {
-    case ChatFormat::mistral:
-      return {"[INST] ", " [/INST]", "", "</s> ", "", "", "\n\n", false, false};
-    case ChatFormat::mistral_v1:
-      return {" [INST] ", " [/INST]", " ", "</s>", "", "", "\n\n", false, false};
-    case ChatFormat::mistral_v3:
-      return {"[INST] ", "[/INST]", " ", "</s>", "", "", "\n\n", false, true};
-    case ChatFormat::gemma:
-      return {"<start_of_turn>user\n",
-              "<end_of_turn>\n",
-              "<start_of_turn>model\n",
-              "<end_of_turn>\n",
-              "",
-              "",
-              "\n\n",
-              true,
-              true,
-              "<start_of_turn>model\n"};
-    case ChatFormat::llama2:
-    case ChatFormat::chatml:
-    case ChatFormat::llama3:
-    case ChatFormat::llama3_dated:
-    case ChatFormat::zephyr:
-    case ChatFormat::phi3:
-    case ChatFormat::phi4:
-      break;
-  }
-  return {"[INST] ", " [/INST]", " ", " </s>", "<s>", "<<SYS>>\n", "\n<</SYS>>\n\n", true, true};
-}
 
 Result<RenderedChat> render_turns(const TurnFrame& frame, std::span<const ChatMessage> messages,
                                   bool add_generation_prompt) {
@@ -178,19 +121,49 @@ Result<RenderedChat> render_turns(const TurnFrame& frame, std::span<const ChatMe
   return std::move(out).take();
 }
 
+struct KnownChatFormat {
+  const char* name = nullptr;
+  std::string_view end_of_turn;
+  std::variant<RoleFrame, TurnFrame> frame;
+};
+
+/// In the order of ChatFormat.
+constexpr std::array<KnownChatFormat, 11> chat_formats{{
+    {"chatml", "<|im_end|>",
+     RoleFrame{"<|im_start|>", "\n", "<|im_end|>\n", "<|im_start|>assistant\n"}},
+    {"llama3", "<|eot_id|>", llama3_frame},
+    {"llama3_dated", "<|eot_id|>", llama3_frame},
+    {"llama2", "</s>",
+     TurnFrame{"[INST] ", " [/INST]", " ", " </s>", "<s>", "<<SYS>>\n", "\n<</SYS>>\n\n", true,
+               true}},
+    {"zephyr", "</s>", RoleFrame{"<|", "|>\n", "</s>\n", "<|assistant|>\n"}},
+    {"mistral", "</s>",
+     TurnFrame{"[INST] ", " [/INST]", "", "</s> ", "", "", "\n\n", false, false}},
+    {"mistral_v1", "</s>",
+     TurnFrame{" [INST] ", " [/INST]", " ", "</s>", "", "", "\n\n", false, false}},
+    {"mistral_v3", "</s>",
+     TurnFrame{"[INST] ", "[/INST]", " ", "</s>", "", "", "\n\n", false, true}},
+    {"phi3", "<|end|>", RoleFrame{"<|", "|>\n", "<|end|>\n", "<|assistant|>\n"}},
+    {"phi4", "<|im_end|>",
+     RoleFrame{"<|im_start|>", "<|im_sep|>", "<|im_end|>", "<|im_start|>assistant<|im_sep|>"}},
+    {"gemma", "<end_of_turn>",
+     TurnFrame{"<start_of_turn>user\n", "<end_of_turn>\n", "<start_of_turn>model\n",
+               "<end_of_turn>\n", "", "", "\n\n", true, true, "<start_of_turn>model\n"}},
+}};
+
+const KnownChatFormat& row_of(ChatFormat format) {
+  return chat_formats.at(static_cast<std::size_t>(format));
+}
+
 }  // namespace
 
-const char* to_string(ChatFormat format) {
-  const auto* const found = std::find_if(
-      names.begin(), names.end(), [format](const auto& name) { return name.first == format; });
-  return found->second;
-}
+const char* to_string(ChatFormat format) { return row_of(format).name; }
 
 Result<ChatFormat> chat_format_named(std::string_view name) {
   std::string known;
-  for (const auto& [format, text] : names) {
-    if (name == text) return format;
-    known += (known.empty() ? "" : ", ") + std::string{text};
+  for (std::size_t i = 0; i < chat_formats.size(); ++i) {
+    if (name == chat_formats[i].name) return static_cast<ChatFormat>(i);
+    known += (known.empty() ? "" : ", ") + std::string{chat_formats[i].name};
   }
   return Error{Errc::not_found,
                "there is no chat format " + std::string{name} + "; choose one of " + known};
@@ -205,27 +178,19 @@ Result<RenderedChat> render_chat(const ChatStyle& style, std::span<const ChatMes
                                           " is not supported; use system, user or assistant"};
     }
   }
-  switch (style.format) {
-    case ChatFormat::chatml:
-      return render_chatml(style, messages, add_generation_prompt);
-    case ChatFormat::llama3:
-      return render_llama3(messages, add_generation_prompt, false);
-    case ChatFormat::llama3_dated:
-      return render_llama3(messages, add_generation_prompt, true);
-    case ChatFormat::zephyr:
-      return render_roles(zephyr_frame, messages, add_generation_prompt, false);
-    case ChatFormat::phi3:
-      return render_roles(phi3_frame, messages, add_generation_prompt, false);
-    case ChatFormat::phi4:
-      return render_roles(phi4_frame, messages, add_generation_prompt, false);
-    case ChatFormat::llama2:
-    case ChatFormat::mistral:
-    case ChatFormat::mistral_v1:
-    case ChatFormat::mistral_v3:
-    case ChatFormat::gemma:
-      break;
+  if (style.format == ChatFormat::llama3_dated) {
+    return render_llama3_dated(messages, add_generation_prompt);
   }
-  return render_turns(turn_frame(style.format), messages, add_generation_prompt);
+  const auto& frame = row_of(style.format).frame;
+  if (const auto* turn_frame = std::get_if<TurnFrame>(&frame)) {
+    return render_turns(*turn_frame, messages, add_generation_prompt);
+  }
+  std::vector<ChatMessage> all{messages.begin(), messages.end()};
+  const bool has_default = style.format == ChatFormat::chatml && !style.default_system.empty();
+  if (has_default && all.front().role != "system") {
+    all.insert(all.begin(), {"system", style.default_system});
+  }
+  return render_roles(std::get<RoleFrame>(frame), all, add_generation_prompt);
 }
 
 Result<std::vector<TokenId>> encode_chat(const Tokenizer& tokenizer, const RenderedChat& chat) {
@@ -233,27 +198,7 @@ Result<std::vector<TokenId>> encode_chat(const Tokenizer& tokenizer, const Rende
       chat.text, {.parse_special = true, .add_special = true, .plain_ranges = chat.contents});
 }
 
-std::string_view end_of_turn(ChatFormat format) {
-  switch (format) {
-    case ChatFormat::chatml:
-    case ChatFormat::phi4:
-      return "<|im_end|>";
-    case ChatFormat::llama3:
-    case ChatFormat::llama3_dated:
-      return "<|eot_id|>";
-    case ChatFormat::phi3:
-      return "<|end|>";
-    case ChatFormat::gemma:
-      return "<end_of_turn>";
-    case ChatFormat::llama2:
-    case ChatFormat::zephyr:
-    case ChatFormat::mistral:
-    case ChatFormat::mistral_v1:
-    case ChatFormat::mistral_v3:
-      break;
-  }
-  return "</s>";
-}
+std::string_view end_of_turn(ChatFormat format) { return row_of(format).end_of_turn; }
 
 bool is_turn_marker(std::string_view name) {
   return std::find(turn_markers.begin(), turn_markers.end(), name) != turn_markers.end();

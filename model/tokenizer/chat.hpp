@@ -13,6 +13,7 @@
 
 namespace hippocrypt::model {
 
+/// Each has a row in the table of chat.cpp, in this order.
 enum class ChatFormat {
   chatml,        ///< <|im_start|>role … <|im_end|>: SmolLM2, Qwen2.5
   llama3,        ///< <|start_header_id|>role<|end_header_id|> … <|eot_id|>
@@ -41,6 +42,11 @@ struct ChatStyle {
 /// The style of a template, in Jinja or in the language of Ollama's, by its features; nothing for
 /// templates of other families.
 std::optional<ChatStyle> detect_chat_style(std::string_view chat_template);
+
+/// The format as the Jinja template that other software runs, for models whose own template is in
+/// another language. Gives the text that render_chat gives, with the BOS that tokenizers leave to
+/// templates; detect_chat_style recognises it.
+std::string jinja_template(ChatFormat format);
 
 struct ChatMessage {
   std::string role;  ///< "system", "user" or "assistant"

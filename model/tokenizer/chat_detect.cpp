@@ -1,4 +1,4 @@
-// The half of chat.hpp that reads templates, as far as recognising them goes.
+// The part of chat.hpp that reads templates, as far as recognising them goes.
 
 #include <algorithm>
 

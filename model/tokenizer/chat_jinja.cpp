@@ -1,8 +1,9 @@
-#include "model/tokenizer/chat_jinja.hpp"
+// The part of chat.hpp that writes templates.
 
 #include <string_view>
 
 #include "base/check.hpp"
+#include "model/tokenizer/chat.hpp"
 
 namespace hippocrypt::model {
 namespace {

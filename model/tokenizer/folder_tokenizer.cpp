@@ -6,9 +6,8 @@
 
 #include "base/file.hpp"
 #include "model/files/mistaken_file.hpp"
-#include "model/tokenizer/added_token_entry.hpp"
 #include "model/tokenizer/sentencepiece_file.hpp"
-#include "model/tokenizer/tokenizer_config_file.hpp"
+#include "model/tokenizer/tokenizer_components.hpp"
 #include "model/tokenizer/tokenizer_gguf.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 
@@ -16,6 +15,17 @@ namespace hippocrypt::model {
 namespace {
 
 namespace fs = std::filesystem;
+
+/// Gemma 3's file, with 6,000 added tokens, has 1.2 MB.
+constexpr std::size_t max_tokenizer_config_bytes = std::size_t{1} << 21;
+
+/// tokenizer_config.json; an empty object where there is no such file.
+Result<JsonObject> read_tokenizer_config(const fs::path& folder) {
+  const fs::path path = folder / "tokenizer_config.json";
+  auto config = JsonObject::read(path, max_tokenizer_config_bytes);
+  if (config || config.error().code != Errc::not_found) return config;
+  return JsonObject::parse("{}", path.string());
+}
 
 /// Makes room for the added tokens behind the vocabulary of `count` tokens.
 void place_added_tokens(std::size_t count, TokenizerParts& parts) {
@@ -54,9 +64,8 @@ Status add_missing_tokens(const JsonObject& config, TokenizerParts& parts) {
 }
 
 Result<TokenizerParts> read_parts(const fs::path& folder, const JsonObject& config) {
-  std::error_code ignored;
   const fs::path json = folder / "tokenizer.json", pieces = folder / "tokenizer.model";
-  if (fs::exists(json, ignored) || !fs::exists(pieces, ignored)) {
+  if (is_there(json) || !is_there(pieces)) {
     const auto text = read_text_file(json, max_tokenizer_json_bytes);
     if (text) return parse_tokenizer_json_parts(*text, json.string());
     if (text.error().code != Errc::not_found) return text.error();
@@ -68,9 +77,9 @@ Result<TokenizerParts> read_parts(const fs::path& folder, const JsonObject& conf
   HIPPOCRYPT_TRY(const std::string bytes, read_text_file(pieces, max_tokenizer_json_bytes));
   if (auto mistake = mistaken_content(bytes, pieces.string())) return *std::move(mistake);
   HIPPOCRYPT_TRY(GgufVocabulary vocabulary, parse_sentencepiece_file(bytes, pieces.string()));
-  auto parts = tokenizer_parts_from_gguf(std::move(vocabulary));
-  if (!parts) return Error{parts.error().code, pieces.string() + ": " + parts.error().detail};
-  HIPPOCRYPT_TRY_VOID(add_missing_tokens(config, *parts));
+  HIPPOCRYPT_TRY(TokenizerParts parts,
+                 with_source(pieces.string(), tokenizer_parts_from_gguf(std::move(vocabulary))));
+  HIPPOCRYPT_TRY_VOID(add_missing_tokens(config, parts));
   return parts;
 }
 
@@ -106,14 +115,27 @@ void set_prefix(const JsonObject& config, TokenizerParts& parts) {
 }  // namespace
 
 Result<Tokenizer> read_folder_tokenizer(const fs::path& folder) {
-  HIPPOCRYPT_TRY(const Json json, read_tokenizer_config(folder));
-  HIPPOCRYPT_TRY(const JsonObject config,
-                 JsonObject::of(json, (folder / "tokenizer_config.json").string()));
+  HIPPOCRYPT_TRY(const JsonObject config, read_tokenizer_config(folder));
   HIPPOCRYPT_TRY(TokenizerParts parts, read_parts(folder, config));
   set_prefix(config, parts);
-  auto made = Tokenizer::create(std::move(parts));
-  if (!made) return Error{made.error().code, folder.string() + ": " + made.error().detail};
-  return made;
+  return with_source(folder.string(), Tokenizer::create(std::move(parts)));
+}
+
+Result<std::string> read_chat_template(const fs::path& folder) {
+  constexpr std::size_t max_bytes = std::size_t{1} << 20;
+  const auto jinja = read_text_file(folder / "chat_template.jinja", max_bytes);
+  if (!jinja && jinja.error().code != Errc::not_found) return jinja.error();
+  if (jinja && !jinja->empty()) return *jinja;
+  HIPPOCRYPT_TRY(const JsonObject config, read_tokenizer_config(folder));
+  const Json* value = config.find("chat_template");
+  if (value == nullptr || !value->is_array()) return config.text_or("chat_template", "");
+  for (const Json& item : *value) {
+    HIPPOCRYPT_TRY(const JsonObject named,
+                   JsonObject::of(item, config.source() + ": chat_template"));
+    HIPPOCRYPT_TRY(const std::string name, named.text("name"));
+    if (name == "default") return named.text("template");
+  }
+  return std::string{};
 }
 
 }  // namespace hippocrypt::model

@@ -1,7 +1,9 @@
 #pragma once
-// The tokenizer of a Hugging Face folder, with what several of its files say.
+// The tokenizer and the chat template of a Hugging Face folder, which several of its files
+// describe.
 
 #include <filesystem>
+#include <string>
 
 #include "base/result.hpp"
 #include "model/tokenizer/tokenizer.hpp"
@@ -12,7 +14,12 @@ namespace hippocrypt::model {
 /// tokenizer_config.json. Whether BOS stands before a text (parts().prefix) is as the tokenizer's
 /// own file says, unless tokenizer_config.json says otherwise (add_bos_token). Errors: not_found
 /// (neither file), those of parse_tokenizer_json, parse_sentencepiece_file and
-/// read_tokenizer_config.
+/// JsonObject::read.
 Result<Tokenizer> read_folder_tokenizer(const std::filesystem::path& folder);
+
+/// The Jinja text in `folder`'s chat_template.jinja, or else in its tokenizer_config.json (of
+/// several the one named "default"); empty where there is none. Errors: io, malformed,
+/// limit_exceeded (a template of more than 1 MiB, or a config of more than 2 MiB).
+Result<std::string> read_chat_template(const std::filesystem::path& folder);
 
 }  // namespace hippocrypt::model

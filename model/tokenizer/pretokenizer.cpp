@@ -3,6 +3,7 @@
 
 #include <pcre2.h>
 
+#include <array>
 #include <string>
 
 #include "base/utf8.hpp"
@@ -51,17 +52,8 @@ struct Freer {
 }  // namespace
 
 const char* to_string(SplitPattern pattern) {
-  switch (pattern) {
-    case SplitPattern::gpt2:
-      return "gpt2";
-    case SplitPattern::llama3:
-      return "llama3";
-    case SplitPattern::qwen2:
-      return "qwen2";
-    case SplitPattern::smollm:
-      return "smollm";
-  }
-  return "";
+  constexpr std::array names{"gpt2", "llama3", "qwen2", "smollm"};
+  return names.at(static_cast<std::size_t>(pattern));
 }
 
 std::string_view published_regex(SplitPattern pattern) {

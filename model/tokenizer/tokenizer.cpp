@@ -2,7 +2,6 @@
 
 #include "base/check.hpp"
 #include "model/tokenizer/encoder.hpp"
-#include "model/tokenizer/score_merges.hpp"
 #include "model/tokenizer/tokenizer_tables.hpp"
 #include "model/tokenizer/white_space.hpp"
 
@@ -102,10 +101,10 @@ bool Tokenizer::is_special(TokenId id) const {
 
 std::vector<TokenPair> Tokenizer::merges_in_order() const {
   if (parts().scores.empty()) return parts().merges;
-  const auto ranked = merges_by_score(parts().tokens, tables_->index, parts().scores);
+  const auto ranked = tables_->merges_by_score();
   HIPPOCRYPT_CHECK(ranked.has_value(), "create has made them before");
   std::vector<TokenPair> out;
-  for (const ScoredMerge& merge : ranked.value()) out.push_back(merge.pair);
+  for (const Tables::ScoredMerge& merge : ranked.value()) out.push_back(merge.pair);
   return out;
 }
 

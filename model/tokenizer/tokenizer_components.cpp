@@ -3,12 +3,40 @@
 #include <array>
 #include <utility>
 
+#include "model/tokenizer/chat.hpp"
 #include "model/tokenizer/piece_spelling.hpp"
-#include "model/tokenizer/post_processor.hpp"
-#include "model/tokenizer/tokenizer_steps.hpp"
 
 namespace hippocrypt::model {
 namespace {
+
+/// The component `key` as the list of its steps: none for null, the `members` of a "Sequence".
+/// Errors: malformed.
+Result<std::vector<JsonObject>> steps_of(const JsonObject& root, const std::string& key,
+                                         const std::string& members) {
+  std::vector<JsonObject> out;
+  if (root.find(key) == nullptr) return out;
+  HIPPOCRYPT_TRY(const JsonObject whole, root.object(key));
+  HIPPOCRYPT_TRY(const std::string type, whole.text("type"));
+  if (type != "Sequence") {
+    out.push_back(whole);
+    return out;
+  }
+  HIPPOCRYPT_TRY(const Json* list, whole.require(members));
+  if (!list->is_array()) return whole.wrong(members, "a list");
+  for (const Json& item : *list) {
+    HIPPOCRYPT_TRY(JsonObject member, JsonObject::of(item, whole.source() + ": " + members));
+    HIPPOCRYPT_TRY_VOID(member.text("type"));
+    out.push_back(std::move(member));
+  }
+  return out;
+}
+
+std::string type_of(const JsonObject& step) { return step.text_or("type", "").value(); }
+
+/// "the normalizer NFKC is not supported; …"
+Error unsupported_step(const JsonObject& root, const std::string& key, const JsonObject& step) {
+  return unsupported_tokenizer(root.source(), "the " + key + " " + type_of(step));
+}
 
 /// The text that a "pattern" is, or nothing where it is a regular expression.
 std::optional<std::string> plain_pattern(const JsonObject& component) {
@@ -232,6 +260,82 @@ Status check_sentencepiece_decoder(const JsonObject& root, bool has_prefix) {
   return {};
 }
 
+Status add_ids(const JsonObject& holder, std::vector<TokenId>& out) {
+  HIPPOCRYPT_TRY(const Json* ids, holder.require("ids"));
+  if (!ids->is_array()) return holder.wrong("ids", "a list");
+  for (const Json& id : *ids) {
+    if (!id.is_number_unsigned() || id.get<std::uint64_t>() >= max_vocab_size) {
+      return holder.wrong("ids", "ids below " + std::to_string(max_vocab_size));
+    }
+    out.push_back(id.get<TokenId>());
+  }
+  return {};
+}
+
+/// The ids of the special token `name`: those that the processor lists, or else that of the added
+/// token.
+Status add_named(const JsonObject& root, const JsonObject& processor, const std::string& name,
+                 std::vector<TokenId>& out) {
+  if (processor.find("special_tokens") != nullptr) {
+    HIPPOCRYPT_TRY(const JsonObject names, processor.object("special_tokens"));
+    HIPPOCRYPT_TRY(const JsonObject token, names.object(name));
+    return add_ids(token, out);
+  }
+  const Json* added = root.find("added_tokens");
+  if (added != nullptr && added->is_array()) {
+    for (const Json& item : *added) {
+      HIPPOCRYPT_TRY(const JsonObject token, JsonObject::of(item, root.source()));
+      HIPPOCRYPT_TRY(const std::string content, token.text_or("content", ""));
+      if (content != name) continue;
+      HIPPOCRYPT_TRY(const std::uint64_t id, token.unsigned_value("id"));
+      if (id < max_vocab_size) out.push_back(static_cast<TokenId>(id));
+      return {};
+    }
+  }
+  return processor.wrong("single", "of special_tokens or added_tokens, but " + name + " is not");
+}
+
+/// The ids round the text in a TemplateProcessing. Version 2.0 of the file has "seq" and "ids"
+/// where older ones have "Sequence" and "SpecialToken".
+Status read_template(const JsonObject& root, const JsonObject& processor, TokenizerParts& parts) {
+  HIPPOCRYPT_TRY(const Json* single, processor.require("single"));
+  if (!single->is_array()) return processor.wrong("single", "a list");
+  bool after_text = false;
+  for (const Json& item : *single) {
+    HIPPOCRYPT_TRY(const JsonObject piece, JsonObject::of(item, processor.source() + ": single"));
+    if (piece.find("Sequence") != nullptr || piece.find("seq") != nullptr) {
+      if (after_text) return unsupported_tokenizer(processor.source(), "a text twice");
+      after_text = true;
+      continue;
+    }
+    std::vector<TokenId>& out = after_text ? parts.suffix : parts.prefix;
+    if (piece.find("ids") != nullptr) {
+      HIPPOCRYPT_TRY_VOID(add_ids(piece, out));
+      continue;
+    }
+    HIPPOCRYPT_TRY(const JsonObject special, piece.object("SpecialToken"));
+    HIPPOCRYPT_TRY(const std::string name, special.text("id"));
+    HIPPOCRYPT_TRY_VOID(add_named(root, processor, name, out));
+  }
+  if (!after_text) return processor.wrong("single", "a list with a Sequence");
+  return {};
+}
+
+/// Sets what stands round a text: the prefix and the suffix.
+Status read_post_processor(const JsonObject& root, TokenizerParts& parts) {
+  HIPPOCRYPT_TRY(const auto processors, steps_of(root, "post_processor", "processors"));
+  for (const JsonObject& processor : processors) {
+    // A ByteLevel post-processor changes offsets only.
+    if (type_of(processor) == "ByteLevel") continue;
+    if (type_of(processor) != "TemplateProcessing" || !parts.prefix.empty() ||
+        !parts.suffix.empty()) {
+      return unsupported_step(root, "post_processor", processor);
+    }
+    HIPPOCRYPT_TRY_VOID(read_template(root, processor, parts));
+  }
+  return {};
+}
+
 }  // namespace
 
 Status read_components(const JsonObject& root, TokenizerParts& parts) {
@@ -255,6 +359,31 @@ Status read_components(const JsonObject& root, TokenizerParts& parts) {
     HIPPOCRYPT_TRY_VOID(read_byte_level(root, bpe, parts));
   }
   return read_post_processor(root, parts);
+}
+
+Status add_token_entry(const JsonObject& token, std::uint64_t id, TokenizerParts& parts) {
+  if (id >= max_vocab_size) {
+    return token.wrong("id", "an id below " + std::to_string(max_vocab_size));
+  }
+  TokenizerParts::Special added{static_cast<TokenId>(id), {}};
+  HIPPOCRYPT_TRY(added.content, token.text("content"));
+  HIPPOCRYPT_TRY(const bool is_word, token.flag_or("single_word", false));
+  if (is_word) {
+    return unsupported_tokenizer(token.source(), "single_word of the added token " + added.content);
+  }
+  HIPPOCRYPT_TRY(added.strips_left, token.flag_or("lstrip", false));
+  HIPPOCRYPT_TRY(added.strips_right, token.flag_or("rstrip", false));
+  HIPPOCRYPT_TRY(const bool special, token.flag_or("special", false));
+  const bool is_special = special || is_turn_marker(added.content);
+  (is_special ? parts.specials : parts.added).push_back(std::move(added));
+  return {};
+}
+
+Error unsupported_tokenizer(const std::string& source, const std::string& what) {
+  return Error{Errc::unsupported,
+               source + ": " + what +
+                   " is not supported; supported are byte-level BPE with the patterns of GPT-2, "
+                   "Llama 3, Qwen2 and SmolLM, and SentencePiece BPE with byte fallback"};
 }
 
 }  // namespace hippocrypt::model

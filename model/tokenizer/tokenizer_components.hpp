@@ -13,4 +13,12 @@ namespace hippocrypt::model {
 /// post-processor that it names).
 Status read_components(const JsonObject& root, TokenizerParts& parts);
 
+/// Adds an added token of tokenizer.json or tokenizer_config.json to `parts`' special ones or to
+/// the others, without its text in `parts.tokens`. Turn markers (is_turn_marker) are special
+/// whatever the file says. Errors: malformed, unsupported (a token that must be a whole word).
+Status add_token_entry(const JsonObject& token, std::uint64_t id, TokenizerParts& parts);
+
+/// "X is not supported; …" with what is.
+Error unsupported_tokenizer(const std::string& source, const std::string& what);
+
 }  // namespace hippocrypt::model

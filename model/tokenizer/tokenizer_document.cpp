@@ -21,7 +21,6 @@ class PlacedEvents : public JsonEvents {
   bool number_unsigned(number_unsigned_t value) override { return take(value); }
   bool number_float(number_float_t value, const string_t&) override { return take(value); }
   bool string(string_t& value) override { return take(std::move(value)); }
-  bool binary(binary_t&) override { return false; }  // JSON text has none
   bool key(string_t& value) override {
     key_ = std::move(value);
     return take_key(key_);
@@ -30,9 +29,6 @@ class PlacedEvents : public JsonEvents {
   bool start_array(std::size_t) override { return open(Json::array()); }
   bool end_object() override { return close(); }
   bool end_array() override { return close(); }
-  bool parse_error(std::size_t, const std::string&, const nlohmann::detail::exception&) override {
-    return false;
-  }
 
   const std::optional<Error>& error() const { return error_; }
 

@@ -3,11 +3,12 @@
 #include <utility>
 
 #include "base/utf8.hpp"
+#include "model/files/mistaken_file.hpp"
 #include "model/tokenizer/byte_alphabet.hpp"
 #include "model/tokenizer/chat.hpp"
 #include "model/tokenizer/piece_spelling.hpp"
 #include "model/tokenizer/token_index.hpp"
-#include "model/tokenizer/tokenizer_steps.hpp"
+#include "model/tokenizer/tokenizer_components.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -198,14 +199,8 @@ Result<TokenizerParts> tokenizer_parts_from_gguf(GgufVocabulary vocabulary) {
 }
 
 Result<Tokenizer> tokenizer_from_gguf(GgufVocabulary vocabulary, const std::string& source) {
-  const auto with_source = [&source](const Error& error) {
-    return Error{error.code, source + ": " + error.detail};
-  };
-  auto parts = tokenizer_parts_from_gguf(std::move(vocabulary));
-  if (!parts) return with_source(parts.error());
-  auto made = Tokenizer::create(std::move(parts).value());
-  if (!made) return with_source(made.error());
-  return made;
+  HIPPOCRYPT_TRY(auto parts, with_source(source, tokenizer_parts_from_gguf(std::move(vocabulary))));
+  return with_source(source, Tokenizer::create(std::move(parts)));
 }
 
 }  // namespace hippocrypt::model

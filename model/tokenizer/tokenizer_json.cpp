@@ -3,7 +3,7 @@
 #include "base/file.hpp"
 #include "base/utf8.hpp"
 #include "model/files/json.hpp"
-#include "model/tokenizer/added_token_entry.hpp"
+#include "model/files/mistaken_file.hpp"
 #include "model/tokenizer/byte_alphabet.hpp"
 #include "model/tokenizer/piece_spelling.hpp"
 #include "model/tokenizer/tokenizer_components.hpp"
@@ -109,9 +109,7 @@ Result<TokenizerParts> parse_tokenizer_json_parts(std::string_view text,
 
 Result<Tokenizer> parse_tokenizer_json(std::string_view text, const std::string& source) {
   HIPPOCRYPT_TRY(TokenizerParts parts, parse_tokenizer_json_parts(text, source));
-  auto made = Tokenizer::create(std::move(parts));
-  if (!made.has_value()) return Error{made.error().code, source + ": " + made.error().detail};
-  return made;
+  return with_source(source, Tokenizer::create(std::move(parts)));
 }
 
 Result<Tokenizer> read_tokenizer_json(const std::filesystem::path& path) {

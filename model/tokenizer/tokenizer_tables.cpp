@@ -1,12 +1,13 @@
 #include "model/tokenizer/tokenizer_tables.hpp"
 
 #include <algorithm>
+#include <cmath>
+#include <numeric>
 #include <unordered_set>
 
 #include "base/utf8.hpp"
 #include "model/tokenizer/byte_alphabet.hpp"
 #include "model/tokenizer/piece_spelling.hpp"
-#include "model/tokenizer/score_merges.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -38,6 +39,8 @@ Status check_name(const TokenizerParts::Special& token, std::size_t vocab_size) 
   }
   return {};
 }
+
+bool begins_character(char c) { return (static_cast<std::uint8_t>(c) & 0xC0) != 0x80; }
 
 }  // namespace
 
@@ -266,11 +269,44 @@ void Tokenizer::Tables::note_what_stands_alone() {
   }
 }
 
+auto Tokenizer::Tables::merges_by_score() const -> Result<std::vector<ScoredMerge>> {
+  const std::vector<std::string>& tokens = parts.tokens;
+  const std::vector<float>& scores = parts.scores;
+  HIPPOCRYPT_CHECK(tokens.size() == scores.size());
+  if (!std::all_of(scores.begin(), scores.end(), [](float s) { return std::isfinite(s); })) {
+    return malformed("a score is not a finite number");
+  }
+  std::vector<TokenId> by_score(tokens.size());
+  std::iota(by_score.begin(), by_score.end(), TokenId{0});
+  std::stable_sort(by_score.begin(), by_score.end(),
+                   [&](TokenId a, TokenId b) { return scores[a] > scores[b]; });
+  std::vector<ScoredMerge> merges;
+  std::uint32_t rank = 0;
+  for (std::size_t i = 0; i < by_score.size(); ++i) {
+    const TokenId id = by_score[i];
+    if (i > 0 && scores[id] != scores[by_score[i - 1]]) ++rank;
+    const std::string_view token = tokens[id];
+    if (token.empty() || find(token) != id) continue;
+    for (std::size_t cut = 1; cut < token.size(); ++cut) {
+      if (!begins_character(token[cut])) continue;
+      const auto left = find(token.substr(0, cut));
+      const auto right = left ? find(token.substr(cut)) : std::nullopt;
+      if (!right) continue;
+      if (merges.size() == max_merges) {
+        return Error{Errc::limit_exceeded, "tokenizer: the tokens can be made in more than " +
+                                               std::to_string(max_merges) + " ways"};
+      }
+      merges.push_back({{*left, *right}, rank, id});
+    }
+  }
+  return merges;
+}
+
 Status Tokenizer::Tables::derive_merges() {
   if (!parts.merges.empty() || parts.kind != TokenizerKind::sentencepiece) {
     return malformed("the vocabulary has both scores and merges; it may have only one of the two");
   }
-  HIPPOCRYPT_TRY(const auto ranked, merges_by_score(parts.tokens, index, parts.scores));
+  HIPPOCRYPT_TRY(const auto ranked, merges_by_score());
   merges = MergeTable{ranked.size()};
   for (const ScoredMerge& merge : ranked) merges.add(merge.pair, merge.rank, merge.result);
   return {};

@@ -33,6 +33,16 @@ struct Tokenizer::Tables {
   /// The name of a special token; empty for other ids.
   std::string_view special_name(TokenId id) const;
 
+  struct ScoredMerge {
+    TokenPair pair;
+    std::uint32_t rank = 0;  ///< the same for merges whose results have the same score
+    TokenId result = 0;
+  };
+  /// For a SentencePiece vocabulary that has scores in place of merges: every way to make a token
+  /// out of two, those that make a token of higher score first. Errors: malformed (a score that is
+  /// not finite), limit_exceeded (more than max_merges).
+  Result<std::vector<ScoredMerge>> merges_by_score() const;
+
   TokenizerParts parts;
   std::vector<bool> is_special;
   std::vector<std::pair<TokenId, std::size_t>> special_places;  ///< in parts.specials, by id

@@ -6,19 +6,33 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.hpp"
 #include "base/shared_bytes.hpp"
+#include "model/files/gguf/ggml_type.hpp"
 #include "model/files/gguf/gguf_metadata.hpp"
-#include "model/files/gguf/gguf_tensors.hpp"
 
 namespace hippocrypt::model {
 
+inline constexpr std::string_view gguf_magic = "GGUF";
+inline constexpr std::uint64_t default_gguf_alignment = 32;
 /// A model of 70 billion parameters in F16 is 140 GB.
 inline constexpr std::uint64_t default_gguf_limit_bytes = std::uint64_t{256} << 30;
+
+struct GgufTensor {
+  std::uint32_t type_number = 0;
+  const GgmlTypeInfo* type = nullptr;  ///< null: of a type that we cannot read
+  std::vector<std::uint64_t> shape;    ///< rows first, unlike in the file: (out, in)
+  std::uint64_t offset = 0;            ///< from the start of the tensors' data
+  std::uint64_t size_bytes = 0;        ///< 0 when the type is not known to us
+};
+
+using GgufTensors = std::map<std::string, GgufTensor, std::less<>>;
 
 /// Whether the file begins as a GGUF file does; false when it cannot be read.
 bool is_gguf_file(const std::filesystem::path& path);

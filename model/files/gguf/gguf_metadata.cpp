@@ -6,34 +6,17 @@
 #include <limits>
 #include <utility>
 
+#include "model/files/mistaken_file.hpp"
+
 namespace hippocrypt::model {
 namespace {
 
 constexpr std::size_t max_printed = 80;
 
-/// Bytes of a value of a fixed size; 0 for texts, lists and what is no type.
+/// Bytes of a value of a fixed size; 0 for texts and lists.
 std::size_t fixed_size(GgufType type) {
-  switch (type) {
-    case GgufType::u8:
-    case GgufType::i8:
-    case GgufType::boolean:
-      return 1;
-    case GgufType::u16:
-    case GgufType::i16:
-      return 2;
-    case GgufType::u32:
-    case GgufType::i32:
-    case GgufType::f32:
-      return 4;
-    case GgufType::u64:
-    case GgufType::i64:
-    case GgufType::f64:
-      return 8;
-    case GgufType::text:
-    case GgufType::list:
-      return 0;
-  }
-  return 0;
+  constexpr std::array<std::size_t, 13> by_number{1, 1, 2, 2, 4, 4, 4, 1, 0, 0, 8, 8, 8};
+  return by_number.at(static_cast<std::size_t>(type));
 }
 
 Result<GgufType> read_type(ByteReader& reader) {
@@ -156,19 +139,12 @@ Result<GgufMetadata> GgufMetadata::read(ByteReader& reader, std::uint64_t count,
                                            std::to_string(max_gguf_entries)};
   }
   for (std::uint64_t i = 0; i < count; ++i) {
-    const auto key = read_gguf_text(reader, max_gguf_key_bytes);
-    if (!key.has_value()) {
-      return Error{key.error().code, out.source_ + ": metadata pair " + std::to_string(i) + ": " +
-                                         key.error().detail};
-    }
-    auto value = read_value(reader);
-    if (!value.has_value()) {
-      return Error{value.error().code,
-                   out.source_ + ": metadata " + printable(*key) + ": " + value.error().detail};
-    }
-    if (!out.values_.emplace(*key, *value).second) {
-      return Error{Errc::malformed,
-                   out.source_ + ": metadata " + printable(*key) + " appears twice"};
+    const std::string pair = out.source_ + ": metadata pair " + std::to_string(i);
+    HIPPOCRYPT_TRY(const auto key, with_source(pair, read_gguf_text(reader, max_gguf_key_bytes)));
+    const std::string place = out.source_ + ": metadata " + printable(key);
+    HIPPOCRYPT_TRY(const GgufValue value, with_source(place, read_value(reader)));
+    if (!out.values_.emplace(key, value).second) {
+      return Error{Errc::malformed, place + " appears twice"};
     }
   }
   return out;
@@ -205,7 +181,7 @@ Result<std::uint64_t> GgufMetadata::unsigned_value(std::string_view key) const {
   HIPPOCRYPT_TRY(const GgufValue* value, require(key));
   const auto* at = value->bytes.data();
   if (value->type == GgufType::u64) return load<std::uint64_t>(at);
-  if (value->type != GgufType::list && is_integer(value->type)) {
+  if (is_integer(value->type)) {
     const std::int64_t number = load_integer(value->type, at);
     if (number >= 0) return static_cast<std::uint64_t>(number);
   }
@@ -218,7 +194,7 @@ Result<double> GgufMetadata::number(std::string_view key) const {
   if (value->type == GgufType::f32) return shortest_decimal(load<float>(at));
   if (value->type == GgufType::f64) return load<double>(at);
   if (value->type == GgufType::u64) return static_cast<double>(load<std::uint64_t>(at));
-  if (value->type != GgufType::list && is_integer(value->type)) {
+  if (is_integer(value->type)) {
     return static_cast<double>(load_integer(value->type, at));
   }
   return wrong(key, "a number");

@@ -11,6 +11,7 @@
 #include "base/parallel.hpp"
 #include "model/files/gguf/gguf_config.hpp"
 #include "model/files/gguf/gguf_names.hpp"
+#include "model/files/model_family.hpp"
 #include "model/lora_config.hpp"
 
 namespace hippocrypt::model {
@@ -147,17 +148,11 @@ Status read_tensors(const GgufFile& file, const std::vector<Slot>& slots, bool i
   return {};
 }
 
-Error unsupported_error(const GgufFile& file, const std::vector<std::string>& reasons) {
-  std::string text = file.source() + ": this model is not supported: ";
-  for (std::size_t i = 0; i < reasons.size(); ++i) text += (i == 0 ? "" : "; ") + reasons[i];
-  return Error{Errc::unsupported, text + ". Use a Llama, Mistral, Qwen2, Qwen3 or Gemma 3 model"};
-}
-
 }  // namespace
 
 Result<Model> load_gguf_model(const GgufFile& file, std::size_t threads, const BlockSink& sink) {
   HIPPOCRYPT_TRY(GgufConfig read, read_gguf_config(file));
-  if (!read.unsupported.empty()) return unsupported_error(file, read.unsupported);
+  if (!read.unsupported.empty()) return unsupported_model(file.source(), read.unsupported);
   HIPPOCRYPT_TRY(const ModelConfig config, ModelConfig::create(std::move(read.literal)));
   const std::vector<std::vector<Slot>> slots = slots_of(config);
   for (const auto& part : slots) {
@@ -184,7 +179,7 @@ Result<Model> load_gguf_model(const std::filesystem::path& path, std::uint64_t l
 Result<ModelConfig> load_gguf_config(const std::filesystem::path& path) {
   HIPPOCRYPT_TRY(const GgufFile file, GgufFile::open(path));
   HIPPOCRYPT_TRY(GgufConfig read, read_gguf_config(file));
-  if (!read.unsupported.empty()) return unsupported_error(file, read.unsupported);
+  if (!read.unsupported.empty()) return unsupported_model(file.source(), read.unsupported);
   return ModelConfig::create(std::move(read.literal));
 }
 

@@ -1,27 +1,15 @@
 #include "model/files/gguf/gguf_names.hpp"
 
+#include <array>
+
 #include "base/check.hpp"
 
 namespace hippocrypt::model {
 
 const char* gguf_module(LoraTarget target) {
-  switch (target) {
-    case LoraTarget::q:
-      return "attn_q";
-    case LoraTarget::k:
-      return "attn_k";
-    case LoraTarget::v:
-      return "attn_v";
-    case LoraTarget::o:
-      return "attn_output";
-    case LoraTarget::gate:
-      return "ffn_gate";
-    case LoraTarget::up:
-      return "ffn_up";
-    case LoraTarget::down:
-      return "ffn_down";
-  }
-  check_failed(__FILE__, __LINE__, "LoRA target");
+  constexpr std::array<const char*, lora_target_count> by_target{
+      "attn_q", "attn_k", "attn_v", "attn_output", "ffn_gate", "ffn_up", "ffn_down"};
+  return by_target.at(static_cast<std::size_t>(target));
 }
 
 std::string_view gguf_norm(BlockVector norm) {

@@ -97,7 +97,7 @@ class AdapterGgufTest : public testing::Test {
   std::string written(const AdapterGgufOptions& options) {
     const Status status = write_adapter_gguf(tiny_adapter(), tiny_config(), options, path());
     EXPECT_TRUE(status.has_value()) << to_string(status.error());
-    return *read_text_file(path(), 1 << 20);
+    return text_in(path());
   }
   std::filesystem::path path() const { return folder_ / "adapter.gguf"; }
   TemporaryFolder folder_;
@@ -152,20 +152,20 @@ TEST_F(AdapterGgufTest, RefusesWhatLlamaCppWouldNotRead) {
     return write_adapter_gguf(adapter, tiny_config(), options, path());
   };
   LoraAdapter adapter = tiny_adapter();
-  HIPPOCRYPT_EXPECT_ERROR(write(adapter, {.architecture = "gpt2"}), Errc::unsupported, "gpt2");
-  HIPPOCRYPT_EXPECT_ERROR(write(adapter, {.architecture = "llama", .dtype = TensorDtype::bf16}),
-                          Errc::unsupported, "f32 or f16");
+  expect_error(write(adapter, {.architecture = "gpt2"}), Errc::unsupported, "gpt2");
+  expect_error(write(adapter, {.architecture = "llama", .dtype = TensorDtype::bf16}),
+               Errc::unsupported, "f32 or f16");
   adapter.at(0, 1).b(2, 0) = 1e6F;
-  HIPPOCRYPT_EXPECT_ERROR(write(adapter, {.architecture = "llama", .dtype = TensorDtype::f16}),
-                          Errc::out_of_range, "blk.0.attn_output.weight.lora_b");
+  expect_error(write(adapter, {.architecture = "llama", .dtype = TensorDtype::f16}),
+               Errc::out_of_range, "blk.0.attn_output.weight.lora_b");
   adapter.at(0, 1).b(2, 0) = std::nanf("");
-  HIPPOCRYPT_EXPECT_ERROR(write(adapter, {.architecture = "llama"}), Errc::not_finite,
-                          "blk.0.attn_output.weight.lora_b");
+  expect_error(write(adapter, {.architecture = "llama"}), Errc::not_finite,
+               "blk.0.attn_output.weight.lora_b");
   EXPECT_TRUE(std::filesystem::is_empty(folder_.path()));
   write_text(folder_ / "file", "x");
-  HIPPOCRYPT_EXPECT_ERROR(write_adapter_gguf(tiny_adapter(), tiny_config(),
-                                             {.architecture = "llama"}, folder_ / "file" / "x"),
-                          Errc::io, "file");
+  expect_error(write_adapter_gguf(tiny_adapter(), tiny_config(), {.architecture = "llama"},
+                                  folder_ / "file" / "x"),
+               Errc::io, "file");
 }
 
 }  // namespace adapter_gguf_test

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <deque>
 #include <functional>
 
 #include "base/random.hpp"
@@ -9,22 +10,12 @@
 #include "model/files/adapter_lora.hpp"
 #include "model/files/json.hpp"
 #include "tests/model/files/file_fixture.hpp"
+#include "tests/model/files/model_fixture.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
-ModelConfig small_config() {
-  ModelLiteral literal;
-  literal.vocab = 11;
-  literal.hidden = 8;
-  literal.blocks = 2;
-  literal.heads = 4;
-  literal.kv_heads = 2;
-  literal.head_dim = 4;
-  literal.ffn = 12;
-  literal.max_context = 32;
-  return *ModelConfig::create(literal);
-}
+ModelConfig small_config() { return *ModelConfig::create(small_literal()); }
 
 LoraAdapter small_adapter(double alpha = 5.0) {
   const ModelConfig model = small_config();
@@ -46,12 +37,9 @@ LoraAdapter small_adapter(double alpha = 5.0) {
 class AdapterFileTest : public testing::Test {
  protected:
   /// Saves a small adapter, then changes its config.
-  void save_with(const std::function<void(Json&)>& change) {
+  void save_with(const Json& changes = Json::object()) {
     ASSERT_TRUE(save_lora_adapter(small_adapter(), "base", folder_.path()).has_value());
-    const auto path = folder_ / "adapter_config.json";
-    Json config = *parse_json(*read_text_file(path, 1 << 20), "config");
-    change(config);
-    write_text(path, json_text(config));
+    update_json(folder_ / "adapter_config.json", changes);
   }
   /// Saves a small adapter, then changes its tensors.
   void save_tensors_with(const std::function<void(std::vector<AdapterTensor>&)>& change,
@@ -69,17 +57,14 @@ class AdapterFileTest : public testing::Test {
       list.push_back(
           {stem + ".lora_B.weight", {tensor.b.rows(), tensor.b.cols()}, tensor.b.values()});
     }
-    std::vector<NamedTensor> kept;
     for (NamedTensor& tensor : list) {
-      if (tensor.name == rename_from) {
-        if (rename_to.empty()) continue;
-        tensor.name = rename_to;
-      }
-      kept.push_back(tensor);
+      if (tensor.name == rename_from) tensor.name = rename_to;
     }
-    save_with([](Json&) {});
-    ASSERT_TRUE(write_safetensors(folder_ / "adapter_model.safetensors", kept).has_value());
+    std::erase_if(list, [](const NamedTensor& tensor) { return tensor.name.empty(); });
+    save_with();
+    ASSERT_TRUE(write_safetensors(folder_ / "adapter_model.safetensors", list).has_value());
   }
+  Result<AdapterFolder> read() { return read_adapter_folder(folder_.path()); }
   Result<LoraAdapter> load() { return load_lora_adapter(folder_.path(), small_config()); }
 
   TemporaryFolder folder_;
@@ -89,7 +74,7 @@ TEST_F(AdapterFileTest, ReadsBackWhatItWrites) {
   for (const double alpha : {16.0, 0.1}) {
     const LoraAdapter adapter = small_adapter(alpha);
     ASSERT_TRUE(save_lora_adapter(adapter, "some/model", folder_.path()).has_value());
-    const auto folder = read_adapter_folder(folder_.path());
+    const auto folder = read();
     ASSERT_TRUE(folder.has_value()) << to_string(folder.error());
     EXPECT_EQ(folder->config.base_model, "some/model");
     EXPECT_EQ(folder->config.alpha, alpha);
@@ -102,10 +87,8 @@ TEST_F(AdapterFileTest, ReadsBackWhatItWrites) {
       for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
         const auto &wanted = adapter.at(block, i), &got = loaded->at(block, i);
         ASSERT_EQ(got.a.rows(), 3u);
-        EXPECT_TRUE(std::equal(wanted.a.values().begin(), wanted.a.values().end(),
-                               got.a.values().begin(), got.a.values().end()));
-        EXPECT_TRUE(std::equal(wanted.b.values().begin(), wanted.b.values().end(),
-                               got.b.values().begin(), got.b.values().end()));
+        expect_same(got.a, wanted.a);
+        expect_same(got.b, wanted.b);
       }
     }
   }
@@ -113,8 +96,7 @@ TEST_F(AdapterFileTest, ReadsBackWhatItWrites) {
 
 TEST_F(AdapterFileTest, WritesWhatPeftReads) {
   ASSERT_TRUE(save_lora_adapter(small_adapter(16.0), "some/model", folder_.path()).has_value());
-  const Json config =
-      *parse_json(*read_text_file(folder_ / "adapter_config.json", 1 << 20), "config");
+  const Json config = json_in(folder_ / "adapter_config.json");
   EXPECT_EQ(config.at("peft_type"), "LORA");
   EXPECT_EQ(config.at("task_type"), "CAUSAL_LM");
   EXPECT_EQ(config.at("r"), 3);
@@ -144,19 +126,14 @@ TEST_F(AdapterFileTest, RefusesWhatIsNoLoraAndSaysTheWayOut) {
                                                           {"init_lora_weights", "pissa_niter_4"},
                                                           {"init_lora_weights", "loftq"}};
   for (const auto& [key, value] : changes) {
-    save_with([&, name = key, &changed = value](Json& config) { config[name] = changed; });
-    HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path()), Errc::unsupported, key);
-    HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path()), Errc::unsupported,
-                            "with PEFT (merge_and_unload)");
+    save_with({{key, value}});
+    expect_error(read(), Errc::unsupported, key);
+    expect_error(read(), Errc::unsupported, "with PEFT (merge_and_unload)");
   }
-  save_with([](Json& config) {
-    config["use_qalora"] = true;
-    config["lora_bias"] = true;
-  });
-  HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path()), Errc::unsupported,
-                          "use_qalora; lora_bias");
-  save_with([](Json& config) { config["task_type"] = "SEQ_CLS"; });
-  HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path()), Errc::unsupported, "task_type");
+  save_with({{"use_qalora", true}, {"lora_bias", true}});
+  expect_error(read(), Errc::unsupported, "use_qalora; lora_bias");
+  save_with({{"task_type", "SEQ_CLS"}});
+  expect_error(read(), Errc::unsupported, "task_type");
 }
 
 TEST_F(AdapterFileTest, TakesSettingsThatChangeNothing) {
@@ -170,7 +147,7 @@ TEST_F(AdapterFileTest, TakesSettingsThatChangeNothing) {
                                                           {"rank_pattern", {{"q", 4}}}};
   const LoraAdapter wanted = small_adapter();
   for (const auto& [key, value] : changes) {
-    save_with([&, name = key, &changed = value](Json& config) { config[name] = changed; });
+    save_with({{key, value}});
     const auto loaded = load();
     ASSERT_TRUE(loaded.has_value()) << key << to_string(loaded.error());
     EXPECT_EQ(loaded->config().fingerprint(), wanted.config().fingerprint()) << key;
@@ -185,27 +162,21 @@ TEST_F(AdapterFileTest, TakesTargetsInEveryFormOfPeft) {
       Json{"mlp.down_proj", "gate_proj", "model.layers.0.self_attn.q_proj", "v_proj"},
       Json{"v_proj", "q_proj", "gate_proj", "down_proj", "q_proj"}};
   for (const Json& form : forms) {
-    save_with([&form](Json& config) { config["target_modules"] = form; });
-    const auto folder = read_adapter_folder(folder_.path());
+    save_with({{"target_modules", form}});
+    const auto folder = read();
     ASSERT_TRUE(folder.has_value()) << to_string(folder.error());
     EXPECT_EQ(folder->config.target_modules, all) << form;
     EXPECT_TRUE(load().has_value());
   }
-  save_with([](Json& config) {
-    config["target_modules"].push_back("o_proj");
-    config["exclude_modules"] = "o_proj";
-  });
-  const auto folder = read_adapter_folder(folder_.path());
+  save_with({{"target_modules", {"down_proj", "gate_proj", "q_proj", "v_proj", "o_proj"}},
+             {"exclude_modules", "o_proj"}});
+  const auto folder = read();
   ASSERT_TRUE(folder.has_value()) << to_string(folder.error());
   EXPECT_EQ(folder->config.target_modules, all);
 }
 
 TEST_F(AdapterFileTest, ScalesRsLoraBySquareRootOfRank) {
-  save_with([](Json& config) {
-    config["use_rslora"] = true;
-    config["lora_alpha"] = 5;
-    config["init_lora_weights"] = "gaussian";
-  });
+  save_with({{"use_rslora", true}, {"lora_alpha", 5}, {"init_lora_weights", "gaussian"}});
   const auto loaded = load();
   ASSERT_TRUE(loaded.has_value()) << to_string(loaded.error());
   EXPECT_DOUBLE_EQ(loaded->config().scale(), 5.0 / std::sqrt(3.0));
@@ -229,33 +200,26 @@ TEST_F(AdapterFileTest, LeavesBlocksWithoutMatricesUnchanged) {
   save_tensors_with(last_block_only);
   check(load());
   const auto set_blocks = [this](const Json& blocks) {
-    const auto path = folder_ / "adapter_config.json";
-    Json config = *parse_json(*read_text_file(path, 1 << 20), "config");
-    config["layers_to_transform"] = blocks;
-    write_text(path, json_text(config));
+    update_json(folder_ / "adapter_config.json", {{"layers_to_transform", blocks}});
   };
   for (const Json& blocks : {Json(1), Json{1}, Json{7, 1}}) {
     set_blocks(blocks);
     check(load());
   }
   set_blocks(Json{0});
-  HIPPOCRYPT_EXPECT_ERROR(load(), Errc::malformed, "block 1");
+  expect_error(load(), Errc::malformed, "block 1");
 }
 
 TEST_F(AdapterFileTest, ReadsSixteenBitAdapters) {
   const LoraAdapter wanted = small_adapter();
   for (const TensorDtype dtype : {TensorDtype::f16, TensorDtype::bf16}) {
-    save_with([](Json&) {});
-    AdapterFolder adapter = to_adapter_folder(wanted, "base");
+    save_with();
+    auto file = SafetensorsFile::open(folder_ / "adapter_model.safetensors").value();
+    std::deque<Matrix> values;  // keeps its elements' places
     std::vector<NamedTensor> list;
-    const auto file = SafetensorsFile::open(folder_ / "adapter_model.safetensors").value();
-    std::vector<Matrix> values;
     for (const auto& [name, info] : file.tensors()) {
-      auto again = SafetensorsFile::open(folder_ / "adapter_model.safetensors").value();
-      values.push_back(*again.read_matrix(name));
-      list.push_back({name, info.shape, {}});
+      list.push_back({name, info.shape, values.emplace_back(*file.read_matrix(name)).values()});
     }
-    for (std::size_t i = 0; i < list.size(); ++i) list[i].values = values[i].values();
     ASSERT_TRUE(write_safetensors(folder_ / "adapter_model.safetensors", list, dtype).has_value());
     const auto loaded = load();
     ASSERT_TRUE(loaded.has_value()) << to_string(loaded.error());
@@ -285,75 +249,72 @@ TEST_F(AdapterFileTest, RefusesMalformedConfigs) {
                                                           {"alpha_pattern", 3},
                                                           {"base_model_name_or_path", 3}};
   for (const auto& [key, value] : changes) {
-    save_with([&, name = key, &changed = value](Json& config) { config[name] = changed; });
-    HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path()), Errc::malformed, key);
+    save_with({{key, value}});
+    expect_error(read(), Errc::malformed, key);
   }
   write_text(folder_ / "adapter_config.json", std::string(100, '['));
-  HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path()), Errc::limit_exceeded, "nested");
+  expect_error(read(), Errc::limit_exceeded, "nested");
   std::filesystem::remove(folder_ / "adapter_config.json");
-  HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path()), Errc::not_found, "adapter_config");
+  expect_error(read(), Errc::not_found, "adapter_config");
 }
 
 TEST_F(AdapterFileTest, PassesOverTargetsWithoutMatrices) {
-  save_with([](Json& config) {
-    for (const char* name : {"o_proj", "query_key_value"}) config["target_modules"].push_back(name);
-  });
+  save_with({{"target_modules",
+              {"down_proj", "gate_proj", "q_proj", "v_proj", "o_proj", "query_key_value"}}});
   const auto loaded = load();
   ASSERT_TRUE(loaded.has_value()) << to_string(loaded.error());
   EXPECT_EQ(loaded->config().fingerprint(), small_adapter().config().fingerprint());
 }
 
 TEST_F(AdapterFileTest, RefusesTensorsThatDisagreeWithTheConfig) {
-  save_with([](Json& config) { config["target_modules"] = {"down_proj", "gate_proj", "q_proj"}; });
-  HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path()), Errc::malformed, "v_proj");
-  save_with([](Json& config) { config["r"] = 4; });
-  HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path()), Errc::mismatch, "rank 4");
+  save_with({{"target_modules", {"down_proj", "gate_proj", "q_proj"}}});
+  expect_error(read(), Errc::malformed, "v_proj");
+  save_with({{"r", 4}});
+  expect_error(read(), Errc::mismatch, "rank 4");
   const std::string b = "base_model.model.model.layers.1.mlp.down_proj.lora_B.weight";
   save_tensors_with([](auto&) {}, b);
-  HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path()), Errc::malformed, b);
+  expect_error(read(), Errc::malformed, b);
   for (const char* name :
        {"base_model.model.model.layers.01.mlp.down_proj.lora_B.weight", "x",
         "base_model.model.model.layers.1.self_attn.down_proj.lora_B.weight",
         "base_model.model.model.layers.99999999999999999999.mlp.down_proj.lora_B.weight",
         "base_model.model.model.layers.-1.mlp.down_proj.lora_B.weight"}) {
     save_tensors_with([](auto&) {}, b, name);
-    HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path()), Errc::unsupported, name);
+    expect_error(read(), Errc::unsupported, name);
   }
   save_tensors_with([](auto& tensors) { tensors.clear(); });
-  HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path()), Errc::malformed, "no tensors");
-  save_with([](Json&) {});
-  HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path(), 64), Errc::limit_exceeded, "64");
+  expect_error(read(), Errc::malformed, "no tensors");
+  save_with();
+  expect_error(read_adapter_folder(folder_.path(), 64), Errc::limit_exceeded, "64");
 }
 
 TEST_F(AdapterFileTest, RefusesAdaptersThatDoNotFitTheModel) {
   save_tensors_with([](auto& tensors) { tensors.front().a = Matrix(3, 9); });
-  HIPPOCRYPT_EXPECT_ERROR(load(), Errc::mismatch, "9 to");
+  expect_error(load(), Errc::mismatch, "9 to");
   save_tensors_with([](auto& tensors) { tensors.back().block = 2; });
-  HIPPOCRYPT_EXPECT_ERROR(load(), Errc::mismatch, "only 2 blocks");
-  save_with([](Json& config) { config["lora_alpha"] = -1; });
-  HIPPOCRYPT_EXPECT_ERROR(load(), Errc::out_of_range, "alpha");
+  expect_error(load(), Errc::mismatch, "only 2 blocks");
+  save_with({{"lora_alpha", -1}});
+  expect_error(load(), Errc::out_of_range, "alpha");
   AdapterFolder twice = to_adapter_folder(small_adapter(), "base");
   twice.tensors.push_back(twice.tensors.front());
-  HIPPOCRYPT_EXPECT_ERROR(to_lora_adapter(twice, small_config()), Errc::mismatch, "twice");
+  expect_error(to_lora_adapter(twice, small_config()), Errc::mismatch, "twice");
   twice.tensors.pop_back();
   AdapterFolder untargeted = twice;
   untargeted.config.target_modules = {"q_proj"};
-  HIPPOCRYPT_EXPECT_ERROR(to_lora_adapter(untargeted, small_config()), Errc::mismatch,
-                          "does not target");
+  expect_error(to_lora_adapter(untargeted, small_config()), Errc::mismatch, "does not target");
   twice.tensors.front().b = Matrix(16, 2);
-  HIPPOCRYPT_EXPECT_ERROR(to_lora_adapter(twice, small_config()), Errc::mismatch, "rank 3");
+  expect_error(to_lora_adapter(twice, small_config()), Errc::mismatch, "rank 3");
   twice.config.alpha = std::nan("");
-  HIPPOCRYPT_EXPECT_ERROR(to_lora_adapter(twice, small_config()), Errc::not_finite, "alpha");
+  expect_error(to_lora_adapter(twice, small_config()), Errc::not_finite, "alpha");
 }
 
 TEST_F(AdapterFileTest, WillNotWriteANumberThatIsNotFinite) {
   LoraAdapter adapter = small_adapter();
   adapter.at(1, 0).b(0, 0) = std::nanf("");
-  HIPPOCRYPT_EXPECT_ERROR(save_lora_adapter(adapter, "base", folder_.path()), Errc::not_finite,
-                          "layers.1.self_attn.q_proj.lora_B");
+  expect_error(save_lora_adapter(adapter, "base", folder_.path()), Errc::not_finite,
+               "layers.1.self_attn.q_proj.lora_B");
   write_text(folder_ / "file", "x");
-  HIPPOCRYPT_EXPECT_ERROR(save_lora_adapter(small_adapter(), "base", folder_ / "file"), Errc::io,
-                          "file");
+  expect_error(save_lora_adapter(small_adapter(), "base", folder_ / "file"), Errc::io, "file");
 }
 
 TEST(AdapterReference, HasTheNamesAndShapesThatWeWrite) {

@@ -1,8 +1,7 @@
 #pragma once
-// A folder of its own for a test, removed afterwards, and the published reference files.
+// Files for a test, the published reference files, and what is expected of errors.
 
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include <cstdlib>
 #include <filesystem>
@@ -12,28 +11,13 @@
 
 #include "base/bytes.hpp"
 #include "base/file.hpp"
+#include "model/files/json.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::model {
 
-class TemporaryFolder {
- public:
-  TemporaryFolder() {
-    std::string pattern = (std::filesystem::temp_directory_path() / "hippocrypt.XXXXXX").string();
-    const char* made = ::mkdtemp(pattern.data());
-    HIPPOCRYPT_CHECK(made != nullptr);
-    path_ = made;
-  }
-  TemporaryFolder(const TemporaryFolder&) = delete;
-  TemporaryFolder& operator=(const TemporaryFolder&) = delete;
-  ~TemporaryFolder() {
-    std::error_code ignored;
-    std::filesystem::remove_all(path_, ignored);
-  }
-  const std::filesystem::path& path() const { return path_; }
-  std::filesystem::path operator/(std::string_view name) const { return path_ / name; }
-
- private:
-  std::filesystem::path path_;
+struct TemporaryFolder : test_support::TemporaryFolder {
+  std::filesystem::path operator/(std::string_view name) const { return path() / name; }
 };
 
 inline void write_text(const std::filesystem::path& path, std::string_view text) {
@@ -41,6 +25,35 @@ inline void write_text(const std::filesystem::path& path, std::string_view text)
   out << text;
   out.close();
   ASSERT_TRUE(out.good()) << path.string();
+}
+
+inline void write_bytes(const std::filesystem::path& path, ByteView bytes) {
+  write_text(path, {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
+}
+
+inline std::string text_in(const std::filesystem::path& path) {
+  return read_text_file(path, std::size_t{4} << 20).value();
+}
+
+inline Json json_in(const std::filesystem::path& path) {
+  return parse_json(text_in(path), path.string()).value();
+}
+
+/// Gives some keys of the file's object other values.
+inline void update_json(const std::filesystem::path& path, const Json& changes) {
+  Json json = json_in(path);
+  json.update(changes);
+  write_text(path, json_text(json));
+}
+
+/// Checks that `result` is an error of `code` whose sentence contains `phrase`.
+template <class T>
+void expect_error(const Result<T>& result, Errc code, std::string_view phrase,
+                  const char* file = __builtin_FILE(), int line = __builtin_LINE()) {
+  const testing::ScopedTrace caller{file, line, std::string{phrase}};
+  ASSERT_FALSE(result.has_value());
+  EXPECT_EQ(result.error().code, code) << to_string(result.error());
+  EXPECT_NE(result.error().detail.find(phrase), std::string::npos) << result.error().detail;
 }
 
 inline std::filesystem::path reference_path(std::string_view name) {
@@ -59,14 +72,4 @@ inline std::filesystem::path reference_path(std::string_view name) {
       }                                                                       \
       GTEST_SKIP() << (path).string() << " is not there; nothing to compare"; \
     }                                                                         \
-  } while (false)
-
-/// Checks that `result` is an error of `wanted` whose sentence contains `phrase`.
-#define HIPPOCRYPT_EXPECT_ERROR(result, wanted, phrase)                                          \
-  do {                                                                                           \
-    const auto& hippocrypt_outcome = (result);                                                   \
-    ASSERT_FALSE(hippocrypt_outcome.has_value());                                                \
-    EXPECT_EQ(hippocrypt_outcome.error().code, wanted) << to_string(hippocrypt_outcome.error()); \
-    EXPECT_NE(hippocrypt_outcome.error().detail.find(phrase), std::string::npos)                 \
-        << hippocrypt_outcome.error().detail;                                                    \
   } while (false)

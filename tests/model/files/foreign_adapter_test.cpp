@@ -102,8 +102,8 @@ TEST_F(ForeignAdapterTest, RanksAndAlphasByModuleAreExact) {
   const auto lora = load_lora_adapter(folder_.path(), before.config);
   ASSERT_TRUE(lora.has_value()) << to_string(lora.error());
   EXPECT_EQ(lora->config().rank(), 5u);
-  HIPPOCRYPT_EXPECT_ERROR(read(), Errc::mismatch, "does not have rank 3");
-  HIPPOCRYPT_EXPECT_ERROR(read({{"rank_pattern", {{"(?=q)", 5}}}}), Errc::unsupported, "(?=q)");
+  expect_error(read(), Errc::mismatch, "does not have rank 3");
+  expect_error(read({{"rank_pattern", {{"(?=q)", 5}}}}), Errc::unsupported, "(?=q)");
 }
 
 TEST_F(ForeignAdapterTest, DoraGivesEachRowItsLength) {
@@ -122,10 +122,10 @@ TEST_F(ForeignAdapterTest, DoraGivesEachRowItsLength) {
       ASSERT_NEAR(after.base.blocks[0][0](r, c), wanted, 1e-5);
     }
   }
-  HIPPOCRYPT_EXPECT_ERROR(load_lora_adapter(folder_.path(), before.config), Errc::unsupported,
-                          "hippocrypt merge");
+  expect_error(load_lora_adapter(folder_.path(), before.config), Errc::unsupported,
+               "hippocrypt merge");
   add_pair(down1_, 8, 3, 12);
-  HIPPOCRYPT_EXPECT_ERROR(read({{"use_dora", true}}), Errc::malformed, "lora_magnitude_vector");
+  expect_error(read({{"use_dora", true}}), Errc::malformed, "lora_magnitude_vector");
 }
 
 TEST_F(ForeignAdapterTest, WholeModulesTakeThePlaceOfTheModels) {
@@ -169,23 +169,23 @@ TEST_F(ForeignAdapterTest, ATiedHeadFollowsAnEmbeddingThatIsNoCopy) {
 TEST_F(ForeignAdapterTest, SaysWhatDoesNotFitTheModel) {
   add("base_model.model.lm_head.weight", 13, 8);
   Model model = small_model(small_literal());
-  HIPPOCRYPT_EXPECT_ERROR(fold_adapter(*read(), model), Errc::mismatch, "if tokens were added");
+  expect_error(fold_adapter(*read(), model), Errc::mismatch, "if tokens were added");
   add("base_model.model.score.weight", 2, 8);
   names_.front() = "base_model.model.model.norm.weight";
   shapes_.front() = {104};
-  HIPPOCRYPT_EXPECT_ERROR(fold_adapter(*read(), model), Errc::mismatch, "model's is (8)");
+  expect_error(fold_adapter(*read(), model), Errc::mismatch, "model's is (8)");
   names_.front() = "base_model.model.model.x.weight";
-  HIPPOCRYPT_EXPECT_ERROR(fold_adapter(*read(), model), Errc::mismatch, "does not have");
+  expect_error(fold_adapter(*read(), model), Errc::mismatch, "does not have");
 }
 
 TEST_F(ForeignAdapterTest, SaysTheWayOutForOtherFiles) {
   add_pair(q0_, 16, 3, 8);
   ASSERT_TRUE(read().has_value());
   std::filesystem::rename(folder_ / "adapter_model.safetensors", folder_ / "adapter_model.bin");
-  HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path()), Errc::unsupported,
-                          "save it again, which writes adapter_model.safetensors");
+  expect_error(read_adapter_folder(folder_.path()), Errc::unsupported,
+               "save it again, which writes adapter_model.safetensors");
   write_text(folder_ / "adapter_config.json", R"({"lora_parameters": {"rank": 8}})");
-  HIPPOCRYPT_EXPECT_ERROR(read_adapter_folder(folder_.path()), Errc::unsupported, "mlx_lm.fuse");
+  expect_error(read_adapter_folder(folder_.path()), Errc::unsupported, "mlx_lm.fuse");
 }
 
 TEST(AdapterNames, AreTheSamePathWhateverWrappedTheModel) {

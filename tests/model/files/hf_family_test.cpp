@@ -17,8 +17,6 @@
 namespace hippocrypt::model {
 namespace hf_family_test {
 
-constexpr std::size_t json_limit = std::size_t{4} << 20;
-
 HfConfig config_with(Json changes) {
   Json config{{"model_type", "llama"},    {"vocab_size", 7},
               {"hidden_size", 8},         {"num_hidden_layers", 1},
@@ -42,10 +40,8 @@ TEST(HfFamily, ReadsBackBiasesAndRopeScaling) {
       literal.tied_head = is_biased;
       const Model model = small_model(literal);
       ASSERT_TRUE(save_model_folder(model, folder.path()).has_value());
-      const auto loaded = load_model_folder(folder.path());
-      ASSERT_TRUE(loaded.has_value()) << to_string(loaded.error());
-      expect_same(*loaded, model);
-      const Json config = *parse_json(*read_text_file(folder / "config.json", json_limit), "c");
+      expect_loaded(load_model_folder(folder.path()), model);
+      const Json config = json_in(folder / "config.json");
       EXPECT_EQ(config.at("model_type"), is_biased ? "qwen2" : "llama");
     }
   }
@@ -57,9 +53,7 @@ TEST(HfFamily, ReadsBackAQwen3) {
   literal.qk_norm = true;
   const Model model = small_model(literal);
   ASSERT_TRUE(save_model_folder(model, folder.path()).has_value());
-  const auto loaded = load_model_folder(folder.path());
-  ASSERT_TRUE(loaded.has_value()) << to_string(loaded.error());
-  expect_same(*loaded, model);
+  expect_loaded(load_model_folder(folder.path()), model);
 }
 
 TEST(HfFamily, ReadsBackAGemma3) {
@@ -79,9 +73,7 @@ TEST(HfFamily, ReadsBackAGemma3) {
   }
   for (float& gain : model.client.final_norm) gain = 1.0F + std::round(gain * 64.0F) / 64.0F;
   ASSERT_TRUE(save_model_folder(model, folder.path()).has_value());
-  const auto loaded = load_model_folder(folder.path());
-  ASSERT_TRUE(loaded.has_value()) << to_string(loaded.error());
-  expect_same(*loaded, model);
+  expect_loaded(load_model_folder(folder.path()), model);
   EXPECT_EQ(find_model_tensor(model, "model.norm.weight").offset, 1.0F);
   EXPECT_EQ(find_model_tensor(model, "model.embed_tokens.weight").offset, 0.0F);
 }
@@ -123,39 +115,30 @@ TEST(HfFamily, NamesAnotherArchitectureAlone) {
   ModelLiteral literal = small_literal();
   literal.qk_norm = true;
   ASSERT_TRUE(save_model_folder(small_model(literal), folder.path()).has_value());
-  Json config = *parse_json(*read_text_file(folder / "config.json", json_limit), "c");
-  config["model_type"] = "qwen3_moe";
-  write_text(folder / "config.json", json_text(config));
+  update_json(folder / "config.json", {{"model_type", "qwen3_moe"}});
   const auto loaded = load_model_folder(folder.path());
-  HIPPOCRYPT_EXPECT_ERROR(
-      loaded, Errc::unsupported,
-      "model_type qwen3_moe (llama, mistral, qwen2, qwen3 and gemma3_text are)");
+  expect_error(loaded, Errc::unsupported,
+               "model_type qwen3_moe (llama, mistral, qwen2, qwen3 and gemma3_text are)");
   EXPECT_EQ(loaded.error().detail.find("q_norm"), std::string::npos);
-  config["model_type"] = "qwen3";
-  config["rope_scaling"] = {{"rope_type", "yarn"}, {"factor", 4.0}};
-  write_text(folder / "config.json", json_text(config));
+  update_json(folder / "config.json", {{"model_type", "qwen3"},
+                                       {"rope_scaling", {{"rope_type", "yarn"}, {"factor", 4.0}}}});
   const auto stretched = load_model_folder(folder.path());
-  HIPPOCRYPT_EXPECT_ERROR(stretched, Errc::unsupported, "rope scaling of type yarn");
+  expect_error(stretched, Errc::unsupported, "rope scaling of type yarn");
   EXPECT_EQ(stretched.error().detail.find("q_norm"), std::string::npos);
 }
 
 TEST(HfFamily, SaysTheBiasThatIsMissingOrForeign) {
   const TemporaryFolder folder;
   ASSERT_TRUE(save_model_folder(small_model(small_literal()), folder.path()).has_value());
-  const auto change = [&](const char* key, const Json& value) {
-    Json config = *parse_json(*read_text_file(folder / "config.json", json_limit), "c");
-    config[key] = value;
-    write_text(folder / "config.json", json_text(config));
-  };
-  change("model_type", "qwen2");
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder.path()), Errc::not_found,
-                          "model.layers.0.self_attn.q_proj.bias");
+  update_json(folder / "config.json", {{"model_type", "qwen2"}});
+  expect_error(load_model_folder(folder.path()), Errc::not_found,
+               "model.layers.0.self_attn.q_proj.bias");
   ModelLiteral biased = small_literal();
   biased.qkv_bias = true;
   ASSERT_TRUE(save_model_folder(small_model(biased), folder.path()).has_value());
-  change("model_type", "llama");
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder.path()), Errc::unsupported,
-                          "biases (tensor self_attn.q_proj.bias)");
+  update_json(folder / "config.json", {{"model_type", "llama"}});
+  expect_error(load_model_folder(folder.path()), Errc::unsupported,
+               "biases (tensor self_attn.q_proj.bias)");
 }
 
 TEST(HfFamily, TakesEachFamilysDefaults) {
@@ -188,12 +171,11 @@ TEST(HfFamily, CutsTheContextToAWindowThatIsUsed) {
       context({{"model_type", "qwen2"}, {"sliding_window", 30}, {"use_sliding_window", true}}),
       30u);
   EXPECT_EQ(context({{"model_type", "llama"}, {"sliding_window", 30}}), 100u);  // ignored there
-  HIPPOCRYPT_EXPECT_ERROR(
-      parse_hf_config(R"({"model_type": "mistral", "vocab_size": 7, "hidden_size": 8,
+  expect_error(parse_hf_config(R"({"model_type": "mistral", "vocab_size": 7, "hidden_size": 8,
           "num_hidden_layers": 1, "num_attention_heads": 2, "intermediate_size": 9,
           "sliding_window": 0})",
-                      "config.json"),
-      Errc::malformed, "sliding_window must be null or above 0");
+                               "config.json"),
+               Errc::malformed, "sliding_window must be null or above 0");
 }
 
 TEST(HfFamily, ReadsRopeScalingOfBothGenerations) {
@@ -266,7 +248,7 @@ TEST(HfRope, FindsNoScalingAndALinearOne) {
   EXPECT_EQ(rope_without_divisors(literal)->kind, RopeScalingKind::linear);
   EXPECT_EQ(rope_without_divisors(literal)->factor, 3.0);
   literal.rope_scaling = with_divisors({8.0F, 1.0F, 3.0F, 2.0F});
-  HIPPOCRYPT_EXPECT_ERROR(rope_without_divisors(literal), Errc::unsupported, "divisors");
+  expect_error(rope_without_divisors(literal), Errc::unsupported, "divisors");
 }
 
 TEST(HfRope, SavesAModelWithDivisorsAsLlama3) {

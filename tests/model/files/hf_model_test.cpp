@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cmath>
 #include <fstream>
-#include <functional>
 #include <set>
 
 #include "model/files/hf_config.hpp"
@@ -16,17 +15,14 @@
 namespace hippocrypt::model {
 namespace hf_model_test {
 
-constexpr std::size_t json_limit = std::size_t{4} << 20;
-
 class HfModelTest : public testing::Test {
  protected:
   /// Saves a small model, then changes its config.json.
-  void save_with(const std::function<void(Json&)>& change) {
+  void save_with(const Json& changes) {
     ASSERT_TRUE(save_model_folder(small_model(small_literal()), folder_.path()).has_value());
-    Json config = *parse_json(*read_text_file(folder_ / "config.json", json_limit), "config");
-    change(config);
-    write_text(folder_ / "config.json", json_text(config));
+    update_json(folder_ / "config.json", changes);
   }
+  Result<Model> load() const { return load_model_folder(folder_.path()); }
   /// Every tensor of the saved model, to be written again in another way.
   std::map<std::string, std::pair<std::vector<std::uint64_t>, std::vector<float>>> tensors() {
     std::map<std::string, std::pair<std::vector<std::uint64_t>, std::vector<float>>> out;
@@ -48,9 +44,7 @@ TEST_F(HfModelTest, ReadsBackWhatItWrites) {
     literal.tied_head = tied;
     const Model model = small_model(literal);
     ASSERT_TRUE(save_model_folder(model, folder_.path(), {.tokens = {1, 2}}).has_value());
-    const auto loaded = load_model_folder(folder_.path());
-    ASSERT_TRUE(loaded.has_value()) << to_string(loaded.error());
-    expect_same(*loaded, model);
+    expect_loaded(load(), model);
     const auto tokens = load_special_token_ids(folder_.path());
     ASSERT_TRUE(tokens.has_value());
     EXPECT_EQ(tokens->bos, 1u);
@@ -86,31 +80,29 @@ TEST_F(HfModelTest, ReadsShards) {
     half.push_back({name, tensor.first, tensor.second});
   }
   std::filesystem::remove(folder_ / "model.safetensors");
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::not_found, "neither");
+  expect_error(load(), Errc::not_found, "neither");
   ASSERT_TRUE(write_safetensors(folder_ / "one.safetensors", first).has_value());
   ASSERT_TRUE(write_safetensors(folder_ / "two.safetensors", second).has_value());
   const auto index = folder_ / "model.safetensors.index.json";
   write_text(index, json_text({{"weight_map", map}}));
-  const auto loaded = load_model_folder(folder_.path());
-  ASSERT_TRUE(loaded.has_value()) << to_string(loaded.error());
-  expect_same(*loaded, model);
+  expect_loaded(load(), model);
 
   Json wrong = map;
   wrong["model.norm.weight"] = "one.safetensors";
   write_text(index, json_text({{"weight_map", wrong}}));
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::malformed, "model.norm.weight");
+  expect_error(load(), Errc::malformed, "model.norm.weight");
   for (const char* name : {"../one.safetensors", "/one", "..", "", "a\\b"}) {
     wrong["model.norm.weight"] = name;
     write_text(index, json_text({{"weight_map", wrong}}));
-    HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::malformed, "same folder");
+    expect_error(load(), Errc::malformed, "same folder");
   }
   Json many = Json::object();
   for (std::size_t i = 0; i <= max_shards; ++i) many[std::to_string(i)] = std::to_string(i);
   write_text(index, json_text({{"weight_map", many}}));
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::limit_exceeded, "names more");
+  expect_error(load(), Errc::limit_exceeded, "names more");
   ASSERT_TRUE(write_safetensors(folder_ / "two.safetensors", first).has_value());
   write_text(index, json_text({{"weight_map", map}}));
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::malformed, "two files");
+  expect_error(load(), Errc::malformed, "two files");
 }
 
 TEST_F(HfModelTest, DividesLargeModelsAndNarrowsValues) {
@@ -121,7 +113,7 @@ TEST_F(HfModelTest, DividesLargeModelsAndNarrowsValues) {
           save_model_folder(model, folder_.path(), {.dtype = dtype, .shard_bytes = shard_bytes})
               .has_value());
       EXPECT_FALSE(std::filesystem::exists(folder_ / "model.safetensors"));
-      const auto loaded = load_model_folder(folder_.path());
+      const auto loaded = load();
       ASSERT_TRUE(loaded.has_value()) << to_string(loaded.error());
       const float bound = dtype == TensorDtype::f32   ? 0.0F
                           : dtype == TensorDtype::f16 ? 0x1p-11F
@@ -132,14 +124,13 @@ TEST_F(HfModelTest, DividesLargeModelsAndNarrowsValues) {
         const float value = wanted.values()[i];
         EXPECT_NEAR(got.values()[i], value, std::abs(value) * bound);
       }
-      const Json config = *parse_json(*read_text_file(folder_ / "config.json", json_limit), "c");
+      const Json config = json_in(folder_ / "config.json");
       EXPECT_EQ(config.at("torch_dtype"), dtype == TensorDtype::f32   ? "float32"
                                           : dtype == TensorDtype::f16 ? "float16"
                                                                       : "bfloat16");
     }
   }
-  const Json index =
-      *parse_json(*read_text_file(folder_ / "model.safetensors.index.json", json_limit), "index");
+  const Json index = json_in(folder_ / "model.safetensors.index.json");
   std::set<std::string> files;
   std::uint64_t bytes = 0;
   for (const auto& [name, file] : index.at("weight_map").items()) {
@@ -159,12 +150,10 @@ TEST_F(HfModelTest, DividesLargeModelsAndNarrowsValues) {
   // Written again as one file, the index of the shards does not stay beside it.
   ASSERT_TRUE(save_model_folder(model, folder_.path()).has_value());
   EXPECT_FALSE(std::filesystem::exists(folder_ / "model.safetensors.index.json"));
-  const auto whole = load_model_folder(folder_.path());
-  ASSERT_TRUE(whole.has_value()) << to_string(whole.error());
-  expect_same(*whole, model);
+  expect_loaded(load(), model);
   model.client.final_norm[0] = 1e6F;
-  HIPPOCRYPT_EXPECT_ERROR(save_model_folder(model, folder_.path(), {.dtype = TensorDtype::f16}),
-                          Errc::out_of_range, "model.norm.weight");
+  expect_error(save_model_folder(model, folder_.path(), {.dtype = TensorDtype::f16}),
+               Errc::out_of_range, "model.norm.weight");
 }
 
 TEST_F(HfModelTest, TakesTheDefaultsOfAbsentKeys) {
@@ -179,8 +168,8 @@ TEST_F(HfModelTest, TakesTheDefaultsOfAbsentKeys) {
   EXPECT_EQ(config->literal.rope_theta, 10000.0);
   EXPECT_EQ(config->literal.rms_epsilon, 1e-6);
   EXPECT_FALSE(config->literal.tied_head);
-  EXPECT_EQ(config->eos_token, 4u);
-  EXPECT_FALSE(config->bos_token.has_value());
+  EXPECT_EQ(config->tokens.eos, 4u);
+  EXPECT_FALSE(config->tokens.bos.has_value());
 }
 
 TEST_F(HfModelTest, RefusesMalformedConfigs) {
@@ -201,37 +190,35 @@ TEST_F(HfModelTest, RefusesMalformedConfigs) {
       {"attention_bias", "no"},
       {"rope_parameters", {{"rope_type", 3}}}};
   for (const auto& [key, value] : changes) {
-    save_with([&, name = key, &changed = value](Json& config) { config[name] = changed; });
-    HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::malformed, "");
+    save_with({{key, value}});
+    expect_error(load(), Errc::malformed, "");
   }
   write_text(folder_ / "config.json", "{");
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::malformed, "config.json");
+  expect_error(load(), Errc::malformed, "config.json");
   write_text(folder_ / "config.json", std::string(100, '['));
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::limit_exceeded, "config.json");
+  expect_error(load(), Errc::limit_exceeded, "config.json");
   std::filesystem::remove(folder_ / "config.json");
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::not_found, "config.json");
+  expect_error(load(), Errc::not_found, "config.json");
 }
 
 TEST_F(HfModelTest, NamesEverythingUnsupportedAtOnce) {
-  save_with([](Json& config) {
-    config["model_type"] = "gemma";
-    config["hidden_act"] = "gelu";
-    config["attention_bias"] = true;
-    config["quantization_config"] = Json::object();
-    config["partial_rotary_factor"] = 0.5;
-    config["rope_scaling"] = {{"type", "yarn"}, {"factor", 2.0}};
-    config.erase("hidden_size");
-  });
-  const auto loaded = load_model_folder(folder_.path());
+  save_with({{"model_type", "gemma"},
+             {"hidden_act", "gelu"},
+             {"attention_bias", true},
+             {"quantization_config", Json::object()},
+             {"partial_rotary_factor", 0.5},
+             {"rope_scaling", {{"type", "yarn"}, {"factor", 2.0}}}});
+  Json config = json_in(folder_ / "config.json");
+  config.erase("hidden_size");
+  write_text(folder_ / "config.json", json_text(config));
+  const auto loaded = load();
   for (const char* reason : {"gemma", "gelu", "attention_bias", "quantised", "a part of each head",
                              "rope scaling of type yarn"}) {
-    HIPPOCRYPT_EXPECT_ERROR(loaded, Errc::unsupported, reason);
+    expect_error(loaded, Errc::unsupported, reason);
   }
-  HIPPOCRYPT_EXPECT_ERROR(load_special_token_ids(folder_.path()), Errc::unsupported, "gemma");
-  save_with([](Json& config) {
-    config["rope_parameters"] = {{"full_attention", {{"rope_type", "default"}}}};
-  });
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::unsupported, "kind of layer");
+  expect_error(load_special_token_ids(folder_.path()), Errc::unsupported, "gemma");
+  save_with({{"rope_parameters", {{"full_attention", {{"rope_type", "default"}}}}}});
+  expect_error(load(), Errc::unsupported, "kind of layer");
 }
 
 TEST_F(HfModelTest, RefusesTensorsThatALlamaModelDoesNotHave) {
@@ -243,23 +230,23 @@ TEST_F(HfModelTest, RefusesTensorsThatALlamaModelDoesNotHave) {
   std::vector<NamedTensor> list;
   for (const auto& [name, tensor] : all) list.push_back({name, tensor.first, tensor.second});
   ASSERT_TRUE(write_safetensors(folder_ / "model.safetensors", list).has_value());
-  const auto loaded = load_model_folder(folder_.path());
-  HIPPOCRYPT_EXPECT_ERROR(loaded, Errc::unsupported, "self_attn.q_norm.weight");
-  HIPPOCRYPT_EXPECT_ERROR(loaded, Errc::unsupported, "biases (tensor self_attn.q_proj.bias)");
+  const auto loaded = load();
+  expect_error(loaded, Errc::unsupported, "self_attn.q_norm.weight");
+  expect_error(loaded, Errc::unsupported, "biases (tensor self_attn.q_proj.bias)");
   EXPECT_EQ(loaded.error().detail.find("inv_freq"), std::string::npos);
 }
 
 TEST_F(HfModelTest, RefusesWeightsThatDoNotFitTheConfig) {
-  save_with([](Json& config) { config["vocab_size"] = 12; });
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::mismatch, "embed_tokens");
-  save_with([](Json& config) { config["num_key_value_heads"] = 4; });
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::mismatch, "k_proj");
-  save_with([](Json& config) { config["num_hidden_layers"] = 1000; });
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::not_found, "layers.2.");
-  save_with([](Json& config) { config["num_attention_heads"] = 0; });
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::out_of_range, "heads");
-  save_with([](Json&) {});
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path(), 64), Errc::limit_exceeded, "64");
+  save_with({{"vocab_size", 12}});
+  expect_error(load(), Errc::mismatch, "embed_tokens");
+  save_with({{"num_key_value_heads", 4}});
+  expect_error(load(), Errc::mismatch, "k_proj");
+  save_with({{"num_hidden_layers", 1000}});
+  expect_error(load(), Errc::not_found, "layers.2.");
+  save_with({{"num_attention_heads", 0}});
+  expect_error(load(), Errc::out_of_range, "heads");
+  save_with(Json::object());
+  expect_error(load_model_folder(folder_.path(), 64), Errc::limit_exceeded, "64");
 }
 
 TEST_F(HfModelTest, NamesAWeightThatIsNotFinite) {
@@ -276,21 +263,20 @@ TEST_F(HfModelTest, NamesAWeightThatIsNotFinite) {
   out.seekp(static_cast<std::streamoff>(at));
   out.write("\x00\x00\xC0\x7F", 4);
   out.close();
-  HIPPOCRYPT_EXPECT_ERROR(load_model_folder(folder_.path()), Errc::not_finite, name);
+  expect_error(load(), Errc::not_finite, name);
 }
 
 TEST_F(HfModelTest, WillNotSaveWhatItCouldNotReadBack) {
   Model broken = small_model(small_literal());
   broken.client.ffn_norm[1][2] = std::nanf("");
-  HIPPOCRYPT_EXPECT_ERROR(save_model_folder(broken, folder_.path()), Errc::not_finite,
-                          "model.layers.1.post_attention_layernorm.weight");
+  expect_error(save_model_folder(broken, folder_.path()), Errc::not_finite,
+               "model.layers.1.post_attention_layernorm.weight");
   ModelLiteral scaled = small_literal();
   scaled.rope_scaling = with_divisors({1.0F, 0.5F});
-  HIPPOCRYPT_EXPECT_ERROR(save_model_folder(small_model(scaled), folder_.path()), Errc::unsupported,
-                          "divisors");
+  expect_error(save_model_folder(small_model(scaled), folder_.path()), Errc::unsupported,
+               "divisors");
   write_text(folder_ / "file", "x");
-  HIPPOCRYPT_EXPECT_ERROR(save_model_folder(small_model(small_literal()), folder_ / "file"),
-                          Errc::io, "file");
+  expect_error(save_model_folder(small_model(small_literal()), folder_ / "file"), Errc::io, "file");
 }
 
 }  // namespace hf_model_test

@@ -13,8 +13,6 @@
 namespace hippocrypt::model {
 namespace hf_reference_test {
 
-constexpr std::size_t json_limit = std::size_t{4} << 20;
-
 TEST(HfModelReference, LoadsATinyLlama) {
   const auto folder = reference_path("tiny_llama2_hf");
   HIPPOCRYPT_NEED_REFERENCE(folder);
@@ -51,14 +49,14 @@ TEST(HfModelReference, ReadsBothGenerationsOfConfigsAlike) {
     const auto folder = reference_path(name);
     HIPPOCRYPT_NEED_REFERENCE(folder);
     const auto read = [&folder](const char* file) {
-      return parse_hf_config(*read_text_file(folder / file, json_limit), file);
+      return parse_hf_config(text_in(folder / file), file);
     };
     const auto newer = read("config.json"), older = read("config_v4.json");
     ASSERT_TRUE(newer.has_value() && older.has_value()) << name;
     EXPECT_TRUE(newer->unsupported.empty() && older->unsupported.empty()) << name;
     EXPECT_EQ(ModelConfig::create(newer->literal)->fingerprint(),
               ModelConfig::create(older->literal)->fingerprint());
-    EXPECT_EQ(newer->bos_token, older->bos_token);
+    EXPECT_EQ(newer->tokens.bos, older->tokens.bos);
   }
 }
 

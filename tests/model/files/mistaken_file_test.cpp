@@ -49,12 +49,12 @@ TEST(MistakenFile, HasNothingToSayOfTheRightFiles) {
 TEST(MistakenFile, IsFoundByWhoeverReadsIt) {
   const TemporaryFolder folder;
   write_text(folder / "model.safetensors", pointer);
-  HIPPOCRYPT_EXPECT_ERROR(SafetensorsFile::open(folder / "model.safetensors"), Errc::malformed,
-                          "model.safetensors: is a Git LFS pointer");
-  HIPPOCRYPT_EXPECT_ERROR(parse_json(pointer, "config.json"), Errc::malformed,
-                          "config.json: is a Git LFS pointer");
-  HIPPOCRYPT_EXPECT_ERROR(parse_json("{", "config.json"), Errc::malformed, "ends too early");
-  HIPPOCRYPT_EXPECT_ERROR(parse_json("{]", "config.json"), Errc::malformed, "not valid JSON: ");
+  expect_error(SafetensorsFile::open(folder / "model.safetensors"), Errc::malformed,
+               "model.safetensors: is a Git LFS pointer");
+  expect_error(parse_json(pointer, "config.json"), Errc::malformed,
+               "config.json: is a Git LFS pointer");
+  expect_error(parse_json("{", "config.json"), Errc::malformed, "ends too early");
+  expect_error(parse_json("{]", "config.json"), Errc::malformed, "not valid JSON: ");
 }
 
 TEST(MistakenFile, AnUnfinishedDownloadIsNamed) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/random.hpp"
+#include "model/block_weights.hpp"
 #include "model/weights.hpp"
 
 namespace hippocrypt::model {
@@ -38,11 +39,8 @@ inline Model small_model(const ModelLiteral& literal) {
   Model model{config, {}, {}};
   model.base.blocks.resize(config->blocks);
   for (auto& block : model.base.blocks) {
-    for (std::size_t g = 0; g < linear_group_count; ++g) {
-      const auto group = static_cast<LinearGroup>(g);
-      block[g] = Matrix(config.out_features(group), config.in_features(group));
-      fill(block[g].values());
-    }
+    block = zero_block_weights(config);
+    for (Matrix& matrix : block) fill(matrix.values());
   }
   model.client.embedding = Matrix(config->vocab, config->hidden);
   fill(model.client.embedding.values());
@@ -95,6 +93,11 @@ inline void expect_same(const Model& a, const Model& b) {
   for (const BlockVector vector : block_vectors) {
     EXPECT_EQ(a.client.of(vector), b.client.of(vector)) << to_string(vector);
   }
+}
+
+inline void expect_loaded(const Result<Model>& loaded, const Model& wanted) {
+  ASSERT_TRUE(loaded.has_value()) << to_string(loaded.error());
+  expect_same(*loaded, wanted);
 }
 
 }  // namespace hippocrypt::model

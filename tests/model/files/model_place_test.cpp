@@ -30,42 +30,40 @@ TEST_F(ModelPlace, IsAFolderWithConfigJsonOrAGgufFile) {
 }
 
 TEST_F(ModelPlace, ThatIsNotThereIsSaidSo) {
-  HIPPOCRYPT_EXPECT_ERROR(check("absent"), Errc::not_found, "absent: does not exist; give");
-  HIPPOCRYPT_EXPECT_ERROR(check_model_place("someone/a-model"), Errc::not_found,
-                          "hf download someone/a-model --local-dir FOLDER");
-  HIPPOCRYPT_EXPECT_ERROR(check_model_place(""), Errc::not_found, "no model is named");
+  expect_error(check("absent"), Errc::not_found, "absent: does not exist; give");
+  expect_error(check_model_place("someone/a-model"), Errc::not_found,
+               "hf download someone/a-model --local-dir FOLDER");
+  expect_error(check_model_place(""), Errc::not_found, "no model is named");
   add("model.gguf.part");
-  HIPPOCRYPT_EXPECT_ERROR(check("model.gguf"), Errc::not_found, "finish the download");
+  expect_error(check("model.gguf"), Errc::not_found, "finish the download");
 }
 
 TEST_F(ModelPlace, AFileForItsFolderIsNamed) {
   add("model/config.json");
   add("model/model.safetensors");
   add("alone.safetensors");
-  HIPPOCRYPT_EXPECT_ERROR(check("model/model.safetensors"), Errc::unsupported,
-                          "give the model's folder, " + (folder_ / "model").string());
-  HIPPOCRYPT_EXPECT_ERROR(check("alone.safetensors"), Errc::unsupported, "is not a GGUF file");
+  expect_error(check("model/model.safetensors"), Errc::unsupported,
+               "give the model's folder, " + (folder_ / "model").string());
+  expect_error(check("alone.safetensors"), Errc::unsupported, "is not a GGUF file");
   add("page.gguf", "<!doctype html>");
-  HIPPOCRYPT_EXPECT_ERROR(check("page.gguf"), Errc::malformed, "is a web page");
+  expect_error(check("page.gguf"), Errc::malformed, "is a web page");
 }
 
 TEST_F(ModelPlace, AFolderForItsFileIsNamed) {
   add("ggufs/a.gguf");
-  HIPPOCRYPT_EXPECT_ERROR(check("ggufs"), Errc::not_found,
-                          "such as " + (folder_ / "ggufs/a.gguf").string());
+  expect_error(check("ggufs"), Errc::not_found, "such as " + (folder_ / "ggufs/a.gguf").string());
   add("above/model/config.json");
-  HIPPOCRYPT_EXPECT_ERROR(check("above"), Errc::not_found, (folder_ / "above/model").string());
+  expect_error(check("above"), Errc::not_found, (folder_ / "above/model").string());
   add("cache/snapshots/4f/config.json");
-  HIPPOCRYPT_EXPECT_ERROR(check("cache"), Errc::not_found,
-                          (folder_ / "cache/snapshots/4f").string());
+  expect_error(check("cache"), Errc::not_found, (folder_ / "cache/snapshots/4f").string());
   add("lora/adapter_config.json");
-  HIPPOCRYPT_EXPECT_ERROR(check("lora"), Errc::not_found, "is an adapter");
+  expect_error(check("lora"), Errc::not_found, "is an adapter");
   add("store/manifests/x");
-  HIPPOCRYPT_EXPECT_ERROR(check("store"), Errc::not_found, "ollama:NAME");
+  expect_error(check("store"), Errc::not_found, "ollama:NAME");
   add("half/tokenizer.json");
-  HIPPOCRYPT_EXPECT_ERROR(check("half"), Errc::not_found, "has no config.json; download it");
+  expect_error(check("half"), Errc::not_found, "has no config.json; download it");
   fs::create_directory(folder_ / "empty");
-  HIPPOCRYPT_EXPECT_ERROR(check("empty"), Errc::not_found, "is not a model's folder");
+  expect_error(check("empty"), Errc::not_found, "is not a model's folder");
 }
 
 TEST_F(ModelPlace, WhatThereIsInPlaceOfWeightsIsNamed) {

@@ -13,8 +13,6 @@
 namespace hippocrypt::model {
 namespace {
 
-constexpr std::size_t file_limit = std::size_t{4} << 20;
-
 Json layer(std::string_view kind, std::string_view contents) {
   return {{"mediaType", "application/vnd.ollama.image." + std::string{kind}},
           {"digest", "sha256:" + to_hex(sha256(as_bytes(contents)))},
@@ -45,11 +43,11 @@ class OllamaStore : public testing::Test {
   }
   std::string contents_of(std::string_view name) {
     const auto path = find(name);
-    return path.has_value() ? *read_text_file(*path, file_limit) : to_string(path.error());
+    return path.has_value() ? text_in(*path) : to_string(path.error());
   }
   void expect_refused(const Json& manifest, Errc code, const char* phrase) {
     add_manifest("host.example/library/bad/latest", manifest);
-    HIPPOCRYPT_EXPECT_ERROR(find("bad"), code, phrase);
+    expect_error(find("bad"), code, phrase);
   }
 
   TemporaryFolder folder_;
@@ -67,22 +65,20 @@ TEST_F(OllamaStore, FindsTheFileOfAName) {
   EXPECT_EQ(contents_of("clinic/smol"), "three");
   EXPECT_EQ(contents_of("clinic/smol:v1.5"), "four");
   EXPECT_EQ(contents_of("other.example/clinic/smol:v1.5"), "four");
-  HIPPOCRYPT_EXPECT_ERROR(find("host.example/clinic/smol:v1.5"), Errc::not_found, "clinic/smol");
+  expect_error(find("host.example/clinic/smol:v1.5"), Errc::not_found, "clinic/smol");
 }
 
 TEST_F(OllamaStore, ListsWhatThereIsWhenANameIsNotFound) {
   add_model("host.example/library/smol/135m", "one");
   add_model("host.example/clinic/notes/latest", "two");
-  HIPPOCRYPT_EXPECT_ERROR(find("smol"), Errc::not_found,
-                          "there is no model smol; the store has clinic/notes:latest, smol:135m");
+  expect_error(find("smol"), Errc::not_found,
+               "there is no model smol; the store has clinic/notes:latest, smol:135m");
   for (int i = 0; i < 30; ++i) add_model("host.example/many/m" + std::to_string(i) + "/t", "x");
-  HIPPOCRYPT_EXPECT_ERROR(find("smol"), Errc::not_found, ", ...");
+  expect_error(find("smol"), Errc::not_found, ", ...");
   const TemporaryFolder empty;
-  HIPPOCRYPT_EXPECT_ERROR(find_ollama_model("smol", empty.path()), Errc::not_found,
-                          "is not an Ollama store");
+  expect_error(find_ollama_model("smol", empty.path()), Errc::not_found, "is not an Ollama store");
   std::filesystem::create_directory(empty / "manifests");
-  HIPPOCRYPT_EXPECT_ERROR(find_ollama_model("smol", empty.path()), Errc::not_found,
-                          "the store has no model");
+  expect_error(find_ollama_model("smol", empty.path()), Errc::not_found, "the store has no model");
 }
 
 TEST_F(OllamaStore, RefusesNamesThatAreNone) {
@@ -91,9 +87,9 @@ TEST_F(OllamaStore, RefusesNamesThatAreNone) {
        {"", ":", "smol:", ":latest", "/smol", "library//smol", "../smol", "smol:..", "a/b/c/smol",
         "smol:../../x", "-smol", ".smol", "smo l", "smol:latest:x", "smol\\x", "host:port/a/smol",
         "host:/a/smol", "https://"}) {
-    HIPPOCRYPT_EXPECT_ERROR(find(name), Errc::malformed, "an Ollama model is named");
+    expect_error(find(name), Errc::malformed, "an Ollama model is named");
   }
-  HIPPOCRYPT_EXPECT_ERROR(find(std::string(129, 'a')), Errc::malformed, "is named");
+  expect_error(find(std::string(129, 'a')), Errc::malformed, "is named");
 }
 
 TEST_F(OllamaStore, AsksWhichOfTwoDifferentModels) {
@@ -101,7 +97,7 @@ TEST_F(OllamaStore, AsksWhichOfTwoDifferentModels) {
   add_model("b.example/library/smol/latest", "one");
   EXPECT_EQ(contents_of("smol"), "one");
   add_model("b.example/library/smol/latest", "two");
-  HIPPOCRYPT_EXPECT_ERROR(find("smol"), Errc::mismatch, "two hosts have different models");
+  expect_error(find("smol"), Errc::mismatch, "two hosts have different models");
   EXPECT_EQ(contents_of("b.example/library/smol"), "two");
 }
 
@@ -114,7 +110,7 @@ TEST_F(OllamaStore, TakesNamesAsOllamaDoes) {
   EXPECT_EQ(contents_of("hf.co/someone/llama-gguf:q4_k_m"), "two");
   EXPECT_EQ(contents_of("https://huggingface.co/Someone/Llama-GGUF:Q4_K_M"), "two");
   EXPECT_EQ(contents_of("registry.example:5000/library/notes"), "three");
-  HIPPOCRYPT_EXPECT_ERROR(find("registry.example:5001/library/notes"), Errc::not_found, "notes");
+  expect_error(find("registry.example:5001/library/notes"), Errc::not_found, "notes");
   // Names that differ in their case only, as another program may have written them.
   add_model("registry.ollama.ai/library/SmolLM2/135m", "four");
   EXPECT_EQ(contents_of("SmolLM2:135m"), "four");
@@ -133,12 +129,12 @@ TEST_F(OllamaStore, SaysWhoseStoreItMayNotRead) {
   add_model("host.example/library/smol/latest", "one");
   const auto closed = folder_ / "manifests/host.example";
   std::filesystem::permissions(closed, std::filesystem::perms::none);
-  HIPPOCRYPT_EXPECT_ERROR(find("host.example/library/smol"), Errc::io,
-                          "because " + closed.string() + " is closed to it");
+  expect_error(find("host.example/library/smol"), Errc::io,
+               "because " + closed.string() + " is closed to it");
   std::filesystem::permissions(closed, std::filesystem::perms::owner_all);
   const auto blob = *find("smol");
   std::filesystem::permissions(blob, std::filesystem::perms::none);
-  HIPPOCRYPT_EXPECT_ERROR(find("smol"), Errc::io, "may not read the Ollama store");
+  expect_error(find("smol"), Errc::io, "may not read the Ollama store");
 }
 
 TEST_F(OllamaStore, ReadsTheTemplateAndTheParametersOfAModel) {
@@ -177,21 +173,21 @@ TEST_F(OllamaStore, RefusesManifestsThatAreWrong) {
   expect_refused(layers(Json::array({layer("model", "not there")})), Errc::not_found,
                  "pull the model again");
   write_text(folder_ / "manifests/host.example/library/bad/latest", "{");
-  HIPPOCRYPT_EXPECT_ERROR(find("bad"), code, "latest");
+  expect_error(find("bad"), code, "latest");
   write_text(folder_ / "manifests/host.example/library/bad/latest", std::string(1 << 21, ' '));
-  HIPPOCRYPT_EXPECT_ERROR(find("bad"), Errc::limit_exceeded, "latest");
+  expect_error(find("bad"), Errc::limit_exceeded, "latest");
 }
 
 TEST_F(OllamaStore, RefusesAFileOfAnotherSize) {
   add_model("host.example/library/smol/latest", "whole");
   write_text(*find("smol"), "part");
-  HIPPOCRYPT_EXPECT_ERROR(find("smol"), Errc::mismatch, "has 4 bytes, but the manifest says 5");
+  expect_error(find("smol"), Errc::mismatch, "has 4 bytes, but the manifest says 5");
 }
 
 TEST_F(OllamaStore, OpensAModelByItsName) {
   const auto file = reference_path("tiny_llama.gguf");
   HIPPOCRYPT_NEED_REFERENCE(file);
-  add_model("host.example/library/tiny/latest", *read_text_file(file, file_limit));
+  add_model("host.example/library/tiny/latest", text_in(file));
   ASSERT_EQ(::setenv("OLLAMA_MODELS", folder_.path().c_str(), 1), 0);
   EXPECT_EQ(default_ollama_store(), folder_.path());
   ASSERT_EQ(::setenv("OLLAMA_MODELS", (" \"" + folder_.path().string() + "\"").c_str(), 1), 0);
@@ -199,7 +195,7 @@ TEST_F(OllamaStore, OpensAModelByItsName) {
   const auto model = open_weights("ollama:tiny");
   ASSERT_TRUE(model.has_value()) << to_string(model.error());
   EXPECT_EQ(model->config->hidden, 64u);
-  HIPPOCRYPT_EXPECT_ERROR(open_weights("ollama:huge"), Errc::not_found, "tiny:latest");
+  expect_error(open_weights("ollama:huge"), Errc::not_found, "tiny:latest");
   EXPECT_EQ(*locate_model("ollama:tiny"), *find("tiny"));
   EXPECT_EQ(*locate_model("some/folder"), "some/folder");
   ASSERT_EQ(::unsetenv("OLLAMA_MODELS"), 0);

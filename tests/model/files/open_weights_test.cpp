@@ -6,6 +6,7 @@
 
 #include "model/model_fingerprint.hpp"
 #include "tests/model/files/file_fixture.hpp"
+#include "tests/model/files/model_fixture.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -32,9 +33,7 @@ TEST(OpenWeights, ASinkMayTakeBlocksAsTheyAreRead) {
         path.string(), [&](const ModelConfig& config, std::uint32_t block, BlockWeights& weights) {
           EXPECT_EQ(config.fingerprint(), whole.config.fingerprint());
           for (std::size_t g = 0; g < linear_group_count; ++g) {
-            const std::span<const float> got = weights[g].values();
-            const std::span<const float> want = whole.base.blocks[block][g].values();
-            EXPECT_TRUE(std::equal(got.begin(), got.end(), want.begin(), want.end()));
+            expect_same(weights[g], whole.base.blocks[block][g]);
           }
           order.push_back(block);
           if (block != 0) weights = {};
@@ -45,9 +44,7 @@ TEST(OpenWeights, ASinkMayTakeBlocksAsTheyAreRead) {
     ASSERT_GT(blocks, 1U);
     EXPECT_GT(read->base.blocks[0][0].size(), 0U);
     EXPECT_EQ(read->base.blocks[1][0].size(), 0U) << "what was taken stays away";
-    const std::span<const float> got = read->client.embedding.values();
-    const std::span<const float> want = whole.client.embedding.values();
-    EXPECT_TRUE(std::equal(got.begin(), got.end(), want.begin(), want.end()));
+    expect_same(read->client.embedding, whole.client.embedding);
   }
 }
 
@@ -66,18 +63,18 @@ TEST(OpenWeights, NamesWeightsWithoutHoldingThem) {
                 model_fingerprint(model, with_head));
     }
   }
-  HIPPOCRYPT_EXPECT_ERROR(open_fingerprint("absent", false), Errc::not_found, "absent");
+  expect_error(open_fingerprint("absent", false), Errc::not_found, "absent");
 }
 
 TEST(OpenWeights, SaysWhatItNeeds) {
   const TemporaryFolder folder;
   write_text(folder / "model.bin", "PK");
-  HIPPOCRYPT_EXPECT_ERROR(open_weights((folder / "model.bin").string()), Errc::unsupported,
-                          "is not a GGUF file");
-  HIPPOCRYPT_EXPECT_ERROR(open_weights((folder / "absent").string()), Errc::not_found, "absent");
-  HIPPOCRYPT_EXPECT_ERROR(open_config((folder / "absent").string()), Errc::not_found, "absent");
+  expect_error(open_weights((folder / "model.bin").string()), Errc::unsupported,
+               "is not a GGUF file");
+  expect_error(open_weights((folder / "absent").string()), Errc::not_found, "absent");
+  expect_error(open_config((folder / "absent").string()), Errc::not_found, "absent");
   write_text(folder / "config.json", R"({"model_type": "mamba"})");
-  HIPPOCRYPT_EXPECT_ERROR(open_config(folder.path().string()), Errc::unsupported, "mamba");
+  expect_error(open_config(folder.path().string()), Errc::unsupported, "mamba");
 }
 
 }  // namespace

@@ -15,8 +15,6 @@
 namespace hippocrypt::model {
 namespace reference_logits_test {
 
-constexpr std::size_t json_limit = std::size_t{4} << 20;
-
 /// The reference's own fp32 differs from fp64 by up to 1.7e-5; logits have a deviation of 2.5.
 constexpr float tolerance = 1e-4F;
 
@@ -64,7 +62,7 @@ TEST_P(ReferenceLogits, AreReproduced) {
   HIPPOCRYPT_NEED_REFERENCE(vectors);
   const auto model = open_weights(path.string());
   ASSERT_TRUE(model.has_value()) << to_string(model.error());
-  const Json cases = *parse_json(*read_text_file(vectors, json_limit), "logits_tiny.json");
+  const Json cases = json_in(vectors);
   const float worst = compare_logits(*model, name, cases);
   EXPECT_LE(worst, tolerance);
   RecordProperty("worst_difference", std::to_string(worst));

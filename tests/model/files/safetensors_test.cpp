@@ -5,9 +5,9 @@
 #include <bit>
 #include <cmath>
 #include <cstring>
-#include <fstream>
 #include <limits>
 
+#include "base/byte_reader.hpp"
 #include "base/random.hpp"
 #include "model/files/half.hpp"
 #include "tests/model/files/file_fixture.hpp"
@@ -17,24 +17,18 @@ namespace safetensors_test {
 
 /// A file of this header and these data bytes, whatever they mean.
 Bytes file_of(std::string_view header, ByteView data) {
-  Bytes bytes(8);
-  const std::uint64_t size = header.size();
-  std::memcpy(bytes.data(), &size, 8);
-  const ByteView text = as_bytes(header);
-  bytes.insert(bytes.end(), text.begin(), text.end());
-  bytes.insert(bytes.end(), data.begin(), data.end());
-  return bytes;
+  ByteWriter out;
+  out.write(std::uint64_t{header.size()});
+  out.append(as_bytes(header));
+  out.append(data);
+  return std::move(out).take();
 }
 
 class SafetensorsTest : public testing::Test {
  protected:
   Result<SafetensorsFile> open(ByteView bytes) {
     // Not synced, as a thousand files are written here.
-    std::ofstream out{path(), std::ios::binary};
-    out.write(reinterpret_cast<const char*>(bytes.data()),
-              static_cast<std::streamsize>(bytes.size()));
-    out.close();
-    HIPPOCRYPT_CHECK(out.good());
+    write_bytes(path(), bytes);
     return SafetensorsFile::open(path());
   }
   Result<SafetensorsFile> open(std::string_view header, std::size_t data_bytes) {
@@ -90,8 +84,8 @@ TEST_F(SafetensorsTest, ReadsAndWritesAFileWithoutTensors) {
 TEST_F(SafetensorsTest, WidensHalfPrecisionExactly) {
   // 1, -2, the smallest subnormal, the largest finite value, negative zero.
   const std::vector<std::uint16_t> raw{0x3C00, 0xC000, 0x0001, 0x7BFF, 0x8000};
-  auto file = open(file_of(R"({"t":{"dtype":"F16","shape":[5],"data_offsets":[0,10]}})",
-                           {reinterpret_cast<const std::uint8_t*>(raw.data()), 10}));
+  auto file =
+      open(file_of(R"({"t":{"dtype":"F16","shape":[5],"data_offsets":[0,10]}})", raw_bytes(raw)));
   ASSERT_TRUE(file.has_value()) << to_string(file.error());
   std::vector<float> values(5);
   ASSERT_TRUE(file->read_into("t", values).has_value());
@@ -161,14 +155,14 @@ TEST_F(SafetensorsTest, WritesSixteenBitValues) {
     EXPECT_EQ(got, (std::vector<float>{1.0F, -2.5F, 0x1p-24F, 1.0F, last}));
   }
   const std::vector<float> large{1.0F, -70000.0F};
-  HIPPOCRYPT_EXPECT_ERROR(write_safetensors(path(), {{"big", {2}, large}}, TensorDtype::f16),
-                          Errc::out_of_range, "tensor big has -70000");
+  expect_error(write_safetensors(path(), {{"big", {2}, large}}, TensorDtype::f16),
+               Errc::out_of_range, "tensor big has -70000");
 }
 
 TEST_F(SafetensorsTest, WidensBfloat16Exactly) {
   const std::vector<std::uint16_t> raw{0x3F80, 0xC049, 0x0001};
-  auto file = open(file_of(R"({"t":{"dtype":"BF16","shape":[3],"data_offsets":[0,6]}})",
-                           {reinterpret_cast<const std::uint8_t*>(raw.data()), 6}));
+  auto file =
+      open(file_of(R"({"t":{"dtype":"BF16","shape":[3],"data_offsets":[0,6]}})", raw_bytes(raw)));
   ASSERT_TRUE(file.has_value());
   std::vector<float> values(3);
   ASSERT_TRUE(file->read_into("t", values).has_value());
@@ -179,13 +173,13 @@ TEST_F(SafetensorsTest, NamesTheTensorWithANumberThatIsNotFinite) {
   const float infinity = std::numeric_limits<float>::infinity();
   for (const float bad : {std::nanf(""), infinity, -infinity}) {
     const std::vector<float> values{1.0f, bad};
-    HIPPOCRYPT_EXPECT_ERROR(write_safetensors(path(), {{"layer.3.w", {2}, values}}),
-                            Errc::not_finite, "layer.3.w");
+    expect_error(write_safetensors(path(), {{"layer.3.w", {2}, values}}), Errc::not_finite,
+                 "layer.3.w");
     auto file = open(file_of(R"({"layer.3.w":{"dtype":"F32","shape":[2],"data_offsets":[0,8]}})",
-                             {reinterpret_cast<const std::uint8_t*>(values.data()), 8}));
+                             raw_bytes(values)));
     ASSERT_TRUE(file.has_value());
     std::vector<float> out(2);
-    HIPPOCRYPT_EXPECT_ERROR(file->read_into("layer.3.w", out), Errc::not_finite, "layer.3.w");
+    expect_error(file->read_into("layer.3.w", out), Errc::not_finite, "layer.3.w");
   }
 }
 
@@ -198,7 +192,7 @@ TEST_F(SafetensorsTest, RefusesEveryTruncation) {
   }
   Bytes longer = whole;
   longer.push_back(0);
-  HIPPOCRYPT_EXPECT_ERROR(open(longer), Errc::malformed, "the tensors take");
+  expect_error(open(longer), Errc::malformed, "the tensors take");
 }
 
 TEST_F(SafetensorsTest, SurvivesSeededMutations) {
@@ -246,19 +240,18 @@ TEST_F(SafetensorsTest, RefusesHeaderLengthsThatLie) {
   Bytes bytes = small_file();
   for (const std::uint64_t size : {~std::uint64_t{0}, ~std::uint64_t{0} - 7, std::uint64_t{4096}}) {
     std::memcpy(bytes.data(), &size, 8);
-    HIPPOCRYPT_EXPECT_ERROR(open(bytes), Errc::malformed, "the header length is given as");
+    expect_error(open(bytes), Errc::malformed, "the header length is given as");
   }
 }
 
 TEST_F(SafetensorsTest, RefusesAHeaderAboveItsLimit) {
   const std::string header(max_safetensors_header_bytes + 1, ' ');
-  HIPPOCRYPT_EXPECT_ERROR(open(header, 0), Errc::limit_exceeded, "header");
+  expect_error(open(header, 0), Errc::limit_exceeded, "header");
 }
 
 TEST_F(SafetensorsTest, RefusesAFileAboveTheCallersLimit) {
   small_file();
-  HIPPOCRYPT_EXPECT_ERROR(SafetensorsFile::open(path(), 16), Errc::limit_exceeded,
-                          "the limit is 16");
+  expect_error(SafetensorsFile::open(path(), 16), Errc::limit_exceeded, "the limit is 16");
 }
 
 TEST_F(SafetensorsTest, RefusesShapesThatOverflow) {
@@ -266,7 +259,7 @@ TEST_F(SafetensorsTest, RefusesShapesThatOverflow) {
                             "[9223372036854775808,2]", "[1,1,1,1,1,1,1,1,1]", "[-1]", "[1.5]"}) {
     const std::string header =
         std::string{R"({"t":{"dtype":"F32","shape":)"} + shape + R"(,"data_offsets":[0,0]}})";
-    HIPPOCRYPT_EXPECT_ERROR(open(header, 0), Errc::malformed, "tensor t");
+    expect_error(open(header, 0), Errc::malformed, "tensor t");
   }
 }
 
@@ -277,11 +270,11 @@ TEST_F(SafetensorsTest, RefusesPlacesThatOverlapLeaveHolesOrLieOutside) {
   };
   EXPECT_TRUE(open(two("[0,8]", "[8,12]"), 12).has_value());
   EXPECT_TRUE(open(two("[4,12]", "[0,4]"), 12).has_value());
-  HIPPOCRYPT_EXPECT_ERROR(open(two("[0,8]", "[4,8]"), 8), Errc::malformed, "overlaps");
-  HIPPOCRYPT_EXPECT_ERROR(open(two("[0,8]", "[12,16]"), 16), Errc::malformed, "hole");
-  HIPPOCRYPT_EXPECT_ERROR(open(two("[0,8]", "[8,12]"), 8), Errc::malformed, "cut off");
-  HIPPOCRYPT_EXPECT_ERROR(open(two("[8,0]", "[8,12]"), 12), Errc::malformed, "data_offsets");
-  HIPPOCRYPT_EXPECT_ERROR(open(two("[0,4]", "[4,8]"), 8), Errc::malformed, "needs 8 bytes");
+  expect_error(open(two("[0,8]", "[4,8]"), 8), Errc::malformed, "overlaps");
+  expect_error(open(two("[0,8]", "[12,16]"), 16), Errc::malformed, "hole");
+  expect_error(open(two("[0,8]", "[8,12]"), 8), Errc::malformed, "cut off");
+  expect_error(open(two("[8,0]", "[8,12]"), 12), Errc::malformed, "data_offsets");
+  expect_error(open(two("[0,4]", "[4,8]"), 8), Errc::malformed, "needs 8 bytes");
 }
 
 TEST_F(SafetensorsTest, RefusesHeadersThatAreNotWhatTheyShouldBe) {
@@ -295,9 +288,9 @@ TEST_F(SafetensorsTest, RefusesHeadersThatAreNotWhatTheyShouldBe) {
     ASSERT_FALSE(file.has_value()) << header;
     EXPECT_EQ(file.error().code, Errc::malformed) << header;
   }
-  HIPPOCRYPT_EXPECT_ERROR(open(std::string(100, '['), 0), Errc::limit_exceeded, "nested");
-  HIPPOCRYPT_EXPECT_ERROR(open(R"({"t":{"dtype":"Q4","shape":[0],"data_offsets":[0,0]}})", 0),
-                          Errc::unsupported, "Q4");
+  expect_error(open(std::string(100, '['), 0), Errc::limit_exceeded, "nested");
+  expect_error(open(R"({"t":{"dtype":"Q4","shape":[0],"data_offsets":[0,0]}})", 0),
+               Errc::unsupported, "Q4");
 }
 
 TEST_F(SafetensorsTest, NamesWhatIsMissingOrDoesNotFit) {
@@ -305,25 +298,24 @@ TEST_F(SafetensorsTest, NamesWhatIsMissingOrDoesNotFit) {
   auto file = SafetensorsFile::open(path());
   ASSERT_TRUE(file.has_value());
   std::vector<float> three(3);
-  HIPPOCRYPT_EXPECT_ERROR(file->read_into("layer.c", three), Errc::not_found, "layer.c");
-  HIPPOCRYPT_EXPECT_ERROR(file->read_into("layer.a", three), Errc::mismatch, "layer.a");
-  HIPPOCRYPT_EXPECT_ERROR(file->read_matrix("layer.b"), Errc::mismatch, "two dimensions");
-  HIPPOCRYPT_EXPECT_ERROR(file->expect("layer.a", std::vector<std::uint64_t>{3, 2}), Errc::mismatch,
-                          "(2, 3)");
+  expect_error(file->read_into("layer.c", three), Errc::not_found, "layer.c");
+  expect_error(file->read_into("layer.a", three), Errc::mismatch, "layer.a");
+  expect_error(file->read_matrix("layer.b"), Errc::mismatch, "two dimensions");
+  expect_error(file->expect("layer.a", std::vector<std::uint64_t>{3, 2}), Errc::mismatch, "(2, 3)");
 }
 
 TEST_F(SafetensorsTest, ListsIntegersButDoesNotReadThemAsFloats) {
   auto file = open(R"({"t":{"dtype":"I64","shape":[1],"data_offsets":[0,8]}})", 8);
   ASSERT_TRUE(file.has_value());
   std::vector<float> one(1);
-  HIPPOCRYPT_EXPECT_ERROR(file->read_into("t", one), Errc::unsupported, "I64");
+  expect_error(file->read_into("t", one), Errc::unsupported, "I64");
 }
 
 TEST_F(SafetensorsTest, SaysWhyAPathCannotBeOpenedOrWritten) {
-  HIPPOCRYPT_EXPECT_ERROR(SafetensorsFile::open(folder_ / "no"), Errc::not_found, "does not exist");
-  HIPPOCRYPT_EXPECT_ERROR(SafetensorsFile::open(folder_.path()), Errc::io, "not a plain file");
+  expect_error(SafetensorsFile::open(folder_ / "no"), Errc::not_found, "does not exist");
+  expect_error(SafetensorsFile::open(folder_.path()), Errc::io, "not a plain file");
   write_text(folder_ / "file", "x");
-  HIPPOCRYPT_EXPECT_ERROR(write_safetensors(folder_ / "file" / "y", {}), Errc::io, "file");
+  expect_error(write_safetensors(folder_ / "file" / "y", {}), Errc::io, "file");
 }
 
 TEST_F(SafetensorsTest, NoticesAFileThatShrinksWhileOpen) {
@@ -332,7 +324,7 @@ TEST_F(SafetensorsTest, NoticesAFileThatShrinksWhileOpen) {
   ASSERT_TRUE(file.has_value());
   std::filesystem::resize_file(path(), 20);
   std::vector<float> six(6);
-  HIPPOCRYPT_EXPECT_ERROR(file->read_into("layer.a", six), Errc::io, "layer.a");
+  expect_error(file->read_into("layer.a", six), Errc::io, "layer.a");
 }
 
 }  // namespace safetensors_test

@@ -25,7 +25,7 @@ struct Reference {
         model{load_model_folder(folder).value()},
         adapter{load_lora_adapter(folder / "adapter", model.config).value()},
         // Braces would make a list of it.
-        expected(parse_json(*read_text_file(folder / "expected.json", 1U << 20), family).value()) {
+        expected(json_in(folder / "expected.json")) {
     append_sequence(batch, expected.at("tokens").get<std::vector<std::uint32_t>>(), 1.0F);
   }
   std::filesystem::path folder;

@@ -9,14 +9,13 @@
 #include <map>
 #include <sstream>
 
+#include "base/byte_reader.hpp"
 #include "base/sha256.hpp"
 #include "model/files/json.hpp"
 #include "tests/model/files/file_fixture.hpp"
 
 namespace hippocrypt::model {
 namespace ggml_type_test {
-
-constexpr std::size_t json_limit = std::size_t{4} << 20;
 
 const GgmlTypeInfo* type_named(const std::string& name) {
   for (std::uint32_t number = 0; number < 64; ++number) {
@@ -41,7 +40,7 @@ std::vector<float> values_of(const std::string& line) {
 TEST(GgmlType, DequantisesEveryReferenceBlockToTheBit) {
   const auto path = reference_path("ggml_quants.jsonl");
   HIPPOCRYPT_NEED_REFERENCE(path);
-  std::istringstream lines{*read_text_file(path, json_limit)};
+  std::istringstream lines{text_in(path)};
   std::map<std::string, std::size_t> rows;
   for (std::string line; std::getline(lines, line);) {
     const Json row = *parse_json(line, "ggml_quants.jsonl");
@@ -122,16 +121,14 @@ TEST(GgmlType, DequantisesSmallTypesToTheBit) {
     dequantize(*type, made_blocks(*type, count, one.exponent_byte), got);
     EXPECT_EQ(got[1], one.second) << one.type;
     EXPECT_EQ(got.back(), one.last) << one.type;
-    const ByteView bytes{reinterpret_cast<const std::uint8_t*>(got.data()), got.size() * 4};
-    EXPECT_EQ(to_hex(sha256(bytes)), one.hash) << one.type;
+    EXPECT_EQ(to_hex(sha256(raw_bytes(got))), one.hash) << one.type;
   }
 }
 
 TEST(GgmlType, TakesFloatsAsTheyAre) {
   const std::vector<float> values{1.5F, -0.0F, 3.25e-40F};
   std::vector<float> out(3);
-  dequantize(*find_ggml_type(0),
-             {reinterpret_cast<const std::uint8_t*>(values.data()), values.size() * 4}, out);
+  dequantize(*find_ggml_type(0), raw_bytes(values), out);
   EXPECT_EQ(std::memcmp(out.data(), values.data(), 12), 0);
 }
 

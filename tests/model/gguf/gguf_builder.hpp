@@ -55,8 +55,7 @@ class GgufBuilder {
   }
   void floats(std::string_view name, std::vector<std::uint64_t> dimensions,
               std::span<const float> values) {
-    tensor(name, std::move(dimensions), 0,
-           {reinterpret_cast<const std::uint8_t*>(values.data()), values.size_bytes()});
+    tensor(name, std::move(dimensions), 0, raw_bytes(values));
   }
   /// An entry of the table with any claim.
   void entry(std::string_view name, std::vector<std::uint64_t> dimensions, std::uint32_t type,

@@ -87,35 +87,35 @@ TEST(GgufFile, GivesValuesOfEveryType) {
   EXPECT_EQ(*m.text_or("absent", "x"), "x");
   EXPECT_TRUE(*m.flag_or("absent", true));
 
-  HIPPOCRYPT_EXPECT_ERROR(m.unsigned_value("absent"), Errc::malformed, "absent is missing");
-  HIPPOCRYPT_EXPECT_ERROR(m.unsigned_value("i8"), Errc::malformed, "i8 must be a whole number");
-  HIPPOCRYPT_EXPECT_ERROR(m.unsigned_value("floats"), Errc::malformed, "whole number");
-  HIPPOCRYPT_EXPECT_ERROR(m.number("texts"), Errc::malformed, "a number");
-  HIPPOCRYPT_EXPECT_ERROR(m.text("u8"), Errc::malformed, "text");
-  HIPPOCRYPT_EXPECT_ERROR(m.flag_or("u8", true), Errc::malformed, "true or false");
-  HIPPOCRYPT_EXPECT_ERROR(m.texts("floats", 9), Errc::malformed, "a list of texts");
-  HIPPOCRYPT_EXPECT_ERROR(m.texts("u8", 9), Errc::malformed, "a list");
-  HIPPOCRYPT_EXPECT_ERROR(m.texts("texts", 1), Errc::limit_exceeded, "2 elements; the limit is 1");
-  HIPPOCRYPT_EXPECT_ERROR(m.floats("numbers", 9), Errc::malformed, "a list of floats");
-  HIPPOCRYPT_EXPECT_ERROR(m.integers("floats", 9), Errc::malformed, "a list of whole numbers");
-  HIPPOCRYPT_EXPECT_ERROR(m.integers("large", 9), Errc::malformed, "below 2^63");
+  expect_error(m.unsigned_value("absent"), Errc::malformed, "absent is missing");
+  expect_error(m.unsigned_value("i8"), Errc::malformed, "i8 must be a whole number");
+  expect_error(m.unsigned_value("floats"), Errc::malformed, "whole number");
+  expect_error(m.number("texts"), Errc::malformed, "a number");
+  expect_error(m.text("u8"), Errc::malformed, "text");
+  expect_error(m.flag_or("u8", true), Errc::malformed, "true or false");
+  expect_error(m.texts("floats", 9), Errc::malformed, "a list of texts");
+  expect_error(m.texts("u8", 9), Errc::malformed, "a list");
+  expect_error(m.texts("texts", 1), Errc::limit_exceeded, "2 elements; the limit is 1");
+  expect_error(m.floats("numbers", 9), Errc::malformed, "a list of floats");
+  expect_error(m.integers("floats", 9), Errc::malformed, "a list of whole numbers");
+  expect_error(m.integers("large", 9), Errc::malformed, "below 2^63");
 }
 
 TEST(GgufFile, RefusesOtherFormatsByName) {
   const auto parse = [](Bytes bytes) {
     return GgufFile::parse(SharedBytes{std::move(bytes)}, "made.gguf");
   };
-  HIPPOCRYPT_EXPECT_ERROR(parse({}), Errc::malformed, "truncated");
+  expect_error(parse({}), Errc::malformed, "truncated");
   const ByteView lora = as_bytes("ggla and more");
-  HIPPOCRYPT_EXPECT_ERROR(parse(Bytes{lora.begin(), lora.end()}), Errc::malformed,
-                          "does not start like a GGUF file");
+  expect_error(parse(Bytes{lora.begin(), lora.end()}), Errc::malformed,
+               "does not start like a GGUF file");
   GgufBuilder file = small_file();
   file.version = 1;
-  HIPPOCRYPT_EXPECT_ERROR(file.parse(), Errc::unsupported, "GGUF version 1");
+  expect_error(file.parse(), Errc::unsupported, "GGUF version 1");
   file.version = 4;
-  HIPPOCRYPT_EXPECT_ERROR(file.parse(), Errc::unsupported, "GGUF version 4");
+  expect_error(file.parse(), Errc::unsupported, "GGUF version 4");
   file.version = 0x03000000;
-  HIPPOCRYPT_EXPECT_ERROR(file.parse(), Errc::unsupported, "big-endian");
+  expect_error(file.parse(), Errc::unsupported, "big-endian");
 }
 
 TEST(GgufFile, RefusesEveryTruncation) {
@@ -138,44 +138,42 @@ TEST(GgufFile, RefusesCountsThatTheFileCannotHold) {
   constexpr std::uint64_t huge = std::numeric_limits<std::uint64_t>::max();
   GgufBuilder pairs = small_file();
   pairs.extra_pairs = huge / 2;
-  HIPPOCRYPT_EXPECT_ERROR(pairs.parse(), Errc::limit_exceeded,
-                          "metadata pairs; the limit is 65536");
+  expect_error(pairs.parse(), Errc::limit_exceeded, "metadata pairs; the limit is 65536");
   GgufBuilder tensors = small_file();
   tensors.extra_tensors = 1 << 20;
-  HIPPOCRYPT_EXPECT_ERROR(tensors.parse(), Errc::limit_exceeded, "tensors; the limit is 65536");
+  expect_error(tensors.parse(), Errc::limit_exceeded, "tensors; the limit is 65536");
   for (const std::uint32_t element : {0U, 4U, 6U, 8U, 12U}) {
     GgufBuilder list = small_file();
     list.list("l", element, huge / 4);
-    HIPPOCRYPT_EXPECT_ERROR(list.parse(), Errc::malformed, "metadata l: truncated");
+    expect_error(list.parse(), Errc::malformed, "metadata l: truncated");
   }
   GgufBuilder key;
   key.text(std::string(65536, 'k'), "v");
-  HIPPOCRYPT_EXPECT_ERROR(key.parse(), Errc::limit_exceeded, "metadata pair 0: a name of 65536");
+  expect_error(key.parse(), Errc::limit_exceeded, "metadata pair 0: a name of 65536");
   GgufBuilder name = small_file();
   name.floats(std::string(256, 'n'), {6}, six);
-  HIPPOCRYPT_EXPECT_ERROR(name.parse(), Errc::limit_exceeded, "tensor 1: a name of 256");
+  expect_error(name.parse(), Errc::limit_exceeded, "tensor 1: a name of 256");
 }
 
 TEST(GgufFile, RefusesMalformedMetadata) {
   GgufBuilder twice = small_file();
   twice.u32("blocks", 8);
-  HIPPOCRYPT_EXPECT_ERROR(twice.parse(), Errc::malformed, "blocks appears twice");
+  expect_error(twice.parse(), Errc::malformed, "blocks appears twice");
   GgufBuilder type = small_file();
   type.value("odd", 13, std::uint32_t{0});
-  HIPPOCRYPT_EXPECT_ERROR(type.parse(), Errc::malformed, "odd: there is no value type 13");
+  expect_error(type.parse(), Errc::malformed, "odd: there is no value type 13");
   GgufBuilder element = small_file();
   element.list("odd", 99, 0);
-  HIPPOCRYPT_EXPECT_ERROR(element.parse(), Errc::malformed, "no value type 99");
+  expect_error(element.parse(), Errc::malformed, "no value type 99");
   GgufBuilder nested = small_file();
   nested.list("deep", 9, 1);
-  HIPPOCRYPT_EXPECT_ERROR(nested.parse(), Errc::unsupported, "deep: lists of lists");
+  expect_error(nested.parse(), Errc::unsupported, "deep: lists of lists");
   GgufBuilder flag;
   flag.value("f", 7, std::uint8_t{2});
-  HIPPOCRYPT_EXPECT_ERROR(flag.parse()->metadata().flag_or("f", false), Errc::malformed,
-                          "true or false");
+  expect_error(flag.parse()->metadata().flag_or("f", false), Errc::malformed, "true or false");
   GgufBuilder printed = small_file();
   printed.value("\x1b[2J" + std::string(200, 'x'), 13, std::uint32_t{0});
-  HIPPOCRYPT_EXPECT_ERROR(printed.parse(), Errc::malformed, "?[2Jxxx");
+  expect_error(printed.parse(), Errc::malformed, "?[2Jxxx");
   EXPECT_LT(printed.parse().error().detail.size(), 160u);
 }
 
@@ -183,7 +181,7 @@ TEST(GgufFile, RefusesAlignmentsThatAreNone) {
   for (const std::uint32_t alignment : {0U, 24U, 1U << 21}) {
     GgufBuilder file = small_file();
     file.u32("general.alignment", alignment);
-    HIPPOCRYPT_EXPECT_ERROR(file.parse(), Errc::malformed, "a power of two");
+    expect_error(file.parse(), Errc::malformed, "a power of two");
   }
   GgufBuilder file;
   file.alignment = 64;
@@ -208,19 +206,19 @@ Result<GgufFile> with_entry(std::vector<std::uint64_t> dimensions, std::uint32_t
 TEST(GgufFile, RefusesTensorsThatCannotBe) {
   constexpr std::uint64_t huge = std::uint64_t{1} << 62;
   const auto code = Errc::malformed;
-  HIPPOCRYPT_EXPECT_ERROR(with_entry({}, 0, 0), code, "bad: 0 dimensions");
-  HIPPOCRYPT_EXPECT_ERROR(with_entry({1, 1, 1, 1, 1}, 0, 0), code, "5 dimensions");
-  HIPPOCRYPT_EXPECT_ERROR(with_entry({4, 0}, 0, 0), code, "a dimension of 0");
-  HIPPOCRYPT_EXPECT_ERROR(with_entry({huge, 8}, 0, 0), code, "dimensions overflow");
-  HIPPOCRYPT_EXPECT_ERROR(with_entry({huge, 2}, 0, 0), code, "size overflows");
-  HIPPOCRYPT_EXPECT_ERROR(with_entry({33, 2}, 3, 0), code, "do not fill whole Q4_1 blocks of 32");
-  HIPPOCRYPT_EXPECT_ERROR(with_entry({2}, 0, 8), code, "not a multiple of 32");
-  HIPPOCRYPT_EXPECT_ERROR(with_entry({2}, 0, 32), code, "ends after the file's 32 bytes");
-  HIPPOCRYPT_EXPECT_ERROR(with_entry({9}, 0, 0), code, "ends after");
-  HIPPOCRYPT_EXPECT_ERROR(with_entry({2}, 0, huge), code, "ends after");
-  HIPPOCRYPT_EXPECT_ERROR(with_entry({2}, 99, huge), code, "ends after");
-  HIPPOCRYPT_EXPECT_ERROR(with_entry({2}, 0, 0), code, "overlaps");
-  HIPPOCRYPT_EXPECT_ERROR(with_entry({2}, 0, 0, "t.weight"), code, "t.weight appears twice");
+  expect_error(with_entry({}, 0, 0), code, "bad: 0 dimensions");
+  expect_error(with_entry({1, 1, 1, 1, 1}, 0, 0), code, "5 dimensions");
+  expect_error(with_entry({4, 0}, 0, 0), code, "a dimension of 0");
+  expect_error(with_entry({huge, 8}, 0, 0), code, "dimensions overflow");
+  expect_error(with_entry({huge, 2}, 0, 0), code, "size overflows");
+  expect_error(with_entry({33, 2}, 3, 0), code, "do not fill whole Q4_1 blocks of 32");
+  expect_error(with_entry({2}, 0, 8), code, "not a multiple of 32");
+  expect_error(with_entry({2}, 0, 32), code, "ends after the file's 32 bytes");
+  expect_error(with_entry({9}, 0, 0), code, "ends after");
+  expect_error(with_entry({2}, 0, huge), code, "ends after");
+  expect_error(with_entry({2}, 99, huge), code, "ends after");
+  expect_error(with_entry({2}, 0, 0), code, "overlaps");
+  expect_error(with_entry({2}, 0, 0, "t.weight"), code, "t.weight appears twice");
 }
 
 TEST(GgufFile, SaysWhatIsWrongWithATensorThatIsAskedFor) {
@@ -231,13 +229,13 @@ TEST(GgufFile, SaysWhatIsWrongWithATensorThatIsAskedFor) {
   const auto file = builder.parse();
   ASSERT_TRUE(file.has_value()) << to_string(file.error());
   const std::vector<std::uint64_t> shape{3, 2}, one{32};
-  HIPPOCRYPT_EXPECT_ERROR(file->expect("absent", shape), Errc::not_found, "no tensor absent");
-  HIPPOCRYPT_EXPECT_ERROR(file->expect("t.weight", shape), Errc::mismatch,
-                          "has shape (2, 3); (3, 2) is needed");
-  HIPPOCRYPT_EXPECT_ERROR(file->expect("odd", one), Errc::unsupported, "NVFP4");
+  expect_error(file->expect("absent", shape), Errc::not_found, "no tensor absent");
+  expect_error(file->expect("t.weight", shape), Errc::mismatch,
+               "has shape (2, 3); (3, 2) is needed");
+  expect_error(file->expect("odd", one), Errc::unsupported, "NVFP4");
   std::vector<float> out(1);
-  HIPPOCRYPT_EXPECT_ERROR(file->read_rows(*file->tensors().find("inf"), 0, out), Errc::not_finite,
-                          "tensor inf");
+  expect_error(file->read_rows(*file->tensors().find("inf"), 0, out), Errc::not_finite,
+               "tensor inf");
 }
 
 TEST(GgufFile, OpensFilesAndTellsThemApart) {
@@ -250,9 +248,9 @@ TEST(GgufFile, OpensFilesAndTellsThemApart) {
   EXPECT_FALSE(is_gguf_file(folder.path()));
   EXPECT_FALSE(is_gguf_file(folder / "absent"));
   EXPECT_EQ(GgufFile::open(folder / "a.bin")->file_bytes(), bytes.size());
-  HIPPOCRYPT_EXPECT_ERROR(GgufFile::open(folder / "absent"), Errc::not_found, "absent");
-  HIPPOCRYPT_EXPECT_ERROR(GgufFile::open(folder / "a.bin", 16), Errc::limit_exceeded, "16");
-  HIPPOCRYPT_EXPECT_ERROR(GgufFile::open(folder.path()), Errc::io, "");
+  expect_error(GgufFile::open(folder / "absent"), Errc::not_found, "absent");
+  expect_error(GgufFile::open(folder / "a.bin", 16), Errc::limit_exceeded, "16");
+  expect_error(GgufFile::open(folder.path()), Errc::io, "");
 }
 
 TEST(GgufFile, ReadsAVocabularyAlone) {

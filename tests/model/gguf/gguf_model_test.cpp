@@ -134,14 +134,12 @@ TEST(GgufModel, GivesAQwen3) {
   ModelLiteral literal = literal_of(Head::tied, false);
   literal.qk_norm = true;
   const Model model = tiny_model(config_of(literal));
-  const auto loaded = load_gguf_model(*file_of(model, "qwen3").parse());
-  ASSERT_TRUE(loaded.has_value()) << to_string(loaded.error());
-  expect_same(*loaded, model);
+  expect_loaded(load_gguf_model(*file_of(model, "qwen3").parse()), model);
   const std::vector<float> bias(24);
   const auto biased = file_of(model, "qwen3", [&](GgufBuilder& file) {
                         file.floats("blk.0.attn_q.bias", {24}, bias);
                       }).parse();
-  HIPPOCRYPT_EXPECT_ERROR(load_gguf_model(*biased), Errc::unsupported, "tensor attn_q.bias");
+  expect_error(load_gguf_model(*biased), Errc::unsupported, "tensor attn_q.bias");
 }
 
 /// A Gemma 3 of seven blocks, of which the sixth sees everything.
@@ -176,10 +174,10 @@ TEST(GgufModel, GivesAGemma3) {
   EXPECT_EQ(other->config->sliding_window.rope_theta, 500.0);
   EXPECT_EQ(other->config.window_of(1), 0U);
   EXPECT_EQ(other->config.window_of(2), 5U);
-  HIPPOCRYPT_EXPECT_ERROR(
+  expect_error(
       loaded_with([](auto& file) { file.u32("gemma3.attention.sliding_window_pattern", 0); }),
       Errc::malformed, "sliding_window_pattern");
-  HIPPOCRYPT_EXPECT_ERROR(
+  expect_error(
       loaded_with([](auto& file) { file.list("gemma3.attention.sliding_window_pattern", 7, 0); }),
       Errc::mismatch, "sliding_window describes 0 blocks");
 }
@@ -231,8 +229,8 @@ TEST(GgufModel, CutsTheContextToASlidingWindow) {
 
 TEST(GgufModel, NamesEverythingUnsupportedAtOnce) {
   const std::vector<float> one(1);
-  HIPPOCRYPT_EXPECT_ERROR(loaded_with([](auto& file) { file.u32("split.count", 3); }),
-                          Errc::unsupported, "split over 3 files");
+  expect_error(loaded_with([](auto& file) { file.u32("split.count", 3); }), Errc::unsupported,
+               "split over 3 files");
   const auto more = loaded_with([&](GgufBuilder& file) {
     file.text("llama.rope.scaling.type", "yarn");
     file.u32("llama.expert_count", 8);
@@ -252,21 +250,20 @@ TEST(GgufModel, NamesEverythingUnsupportedAtOnce) {
         "the setting llama.logit_scale", "tensor attn_q_norm.weight", "tensor attn_output.bias",
         "tensor cls.weight",
         "tensors of type NVFP4 (take the file in another quantisation, such as Q4_K_M)"}) {
-    HIPPOCRYPT_EXPECT_ERROR(more, Errc::unsupported, reason);
+    expect_error(more, Errc::unsupported, reason);
   }
   const std::vector<float> divisors(3, 1.0F);
-  HIPPOCRYPT_EXPECT_ERROR(loaded_with([&](GgufBuilder& file) {
-                            file.f32("llama.rope.scaling.factor", 2.0F);
-                            file.floats("rope_freqs.weight", {3}, divisors);
-                          }),
-                          Errc::unsupported, "linear rope scaling together with");
-  HIPPOCRYPT_EXPECT_ERROR(
-      loaded_with([](auto& file) { file.list("llama.attention.sliding_window", 7, 0); }),
-      Errc::unsupported, "sliding-window attention");
-  HIPPOCRYPT_EXPECT_ERROR(loaded_with([](auto&) {}, "gemma2"), Errc::unsupported,
-                          "architecture gemma2 (llama, mistral3, qwen2, qwen3 and gemma3 are)");
-  HIPPOCRYPT_EXPECT_ERROR(loaded_with([](auto& file) { file.text("general.type", "adapter"); }),
-                          Errc::unsupported, "a file of type adapter");
+  expect_error(loaded_with([&](GgufBuilder& file) {
+                 file.f32("llama.rope.scaling.factor", 2.0F);
+                 file.floats("rope_freqs.weight", {3}, divisors);
+               }),
+               Errc::unsupported, "linear rope scaling together with");
+  expect_error(loaded_with([](auto& file) { file.list("llama.attention.sliding_window", 7, 0); }),
+               Errc::unsupported, "sliding-window attention");
+  expect_error(loaded_with([](auto&) {}, "gemma2"), Errc::unsupported,
+               "architecture gemma2 (llama, mistral3, qwen2, qwen3 and gemma3 are)");
+  expect_error(loaded_with([](auto& file) { file.text("general.type", "adapter"); }),
+               Errc::unsupported, "a file of type adapter");
 }
 
 TEST(GgufModel, ListsNoMoreThanAFewOfManyForeignTensors) {
@@ -274,13 +271,12 @@ TEST(GgufModel, ListsNoMoreThanAFewOfManyForeignTensors) {
   const auto loaded = loaded_with([&](GgufBuilder& file) {
     for (int i = 0; i < 200; ++i) file.floats("foreign" + std::to_string(i), {1}, one);
   });
-  HIPPOCRYPT_EXPECT_ERROR(loaded, Errc::unsupported, "foreign100");
+  expect_error(loaded, Errc::unsupported, "foreign100");
   EXPECT_LT(loaded.error().detail.size(), 800u);
 }
 
 TEST(GgufModel, RefusesMetadataThatDoesNotFit) {
   const auto changed = [](const char* key, std::uint32_t value) {
-    Model model = tiny_model(config_of(literal_of(Head::tied, false)));
     GgufBuilder file;
     file.text("general.architecture", "llama");
     const std::vector<std::pair<std::string, std::uint32_t>> sizes{
@@ -295,41 +291,34 @@ TEST(GgufModel, RefusesMetadataThatDoesNotFit) {
     file.floats("token_embd.weight", {8, 11}, embedding);
     return load_gguf_model(*file.parse());
   };
-  HIPPOCRYPT_EXPECT_ERROR(changed("epsilon", 0), Errc::malformed, "rms_epsilon is missing");
-  HIPPOCRYPT_EXPECT_ERROR(changed("embedding_length", 9), Errc::mismatch, "token_embd.weight");
-  HIPPOCRYPT_EXPECT_ERROR(changed("attention.head_count", 0), Errc::out_of_range, "heads");
-  HIPPOCRYPT_EXPECT_ERROR(changed("attention.head_count_kv", 3), Errc::out_of_range, "kv_heads");
-  HIPPOCRYPT_EXPECT_ERROR(changed("block_count", 1U << 31), Errc::out_of_range, "blocks");
-  HIPPOCRYPT_EXPECT_ERROR(changed("feed_forward_length", 1U << 17), Errc::not_found,
-                          "blk.0.attn_norm.weight");
+  expect_error(changed("epsilon", 0), Errc::malformed, "rms_epsilon is missing");
+  expect_error(changed("embedding_length", 9), Errc::mismatch, "token_embd.weight");
+  expect_error(changed("attention.head_count", 0), Errc::out_of_range, "heads");
+  expect_error(changed("attention.head_count_kv", 3), Errc::out_of_range, "kv_heads");
+  expect_error(changed("block_count", 1U << 31), Errc::out_of_range, "blocks");
+  expect_error(changed("feed_forward_length", 1U << 17), Errc::not_found, "blk.0.attn_norm.weight");
 }
 
 TEST(GgufModel, RefusesTensorsThatDoNotFit) {
   const std::vector<float> values(64);
-  HIPPOCRYPT_EXPECT_ERROR(loaded_with([&](auto& file) {
-                            file.floats("rope_freqs.weight", {4}, std::span{values}.first(4));
-                          }),
-                          Errc::mismatch, "rope_freqs.weight has shape (4); (3) is needed");
-  HIPPOCRYPT_EXPECT_ERROR(loaded_with([&](auto& file) {
-                            file.floats("rope_freqs.weight", {3}, std::span{values}.first(3));
-                          }),
-                          Errc::out_of_range, "divisor");
-  HIPPOCRYPT_EXPECT_ERROR(loaded_with([&](auto& file) {
-                            file.floats("output.weight", {8, 8}, values);
-                          }),
-                          Errc::mismatch, "output.weight");
-  HIPPOCRYPT_EXPECT_ERROR(loaded_with([&](auto& file) {
-                            file.floats("blk.1.attn_q.bias", {24}, std::span{values}.first(24));
-                          }),
-                          Errc::not_found, "blk.0.attn_q.bias");
+  const auto with_zeros = [&](const char* name, const std::vector<std::uint64_t>& shape) {
+    const std::uint64_t count = shape.size() == 1 ? shape[0] : shape[0] * shape[1];
+    return loaded_with(
+        [&](auto& file) { file.floats(name, shape, std::span{values}.first(count)); });
+  };
+  expect_error(with_zeros("rope_freqs.weight", {4}), Errc::mismatch,
+               "rope_freqs.weight has shape (4); (3) is needed");
+  expect_error(with_zeros("rope_freqs.weight", {3}), Errc::out_of_range, "divisor");
+  expect_error(with_zeros("output.weight", {8, 8}), Errc::mismatch, "output.weight");
+  expect_error(with_zeros("blk.1.attn_q.bias", {24}), Errc::not_found, "blk.0.attn_q.bias");
   Model model = tiny_model(config_of(literal_of(Head::tied, false)));
   model.base.blocks[1][3](2, 3) = std::numeric_limits<float>::quiet_NaN();
-  HIPPOCRYPT_EXPECT_ERROR(load_gguf_model(*file_of(model, "llama").parse()), Errc::not_finite,
-                          "blk.1.ffn_down.weight");
+  expect_error(load_gguf_model(*file_of(model, "llama").parse()), Errc::not_finite,
+               "blk.1.ffn_down.weight");
   model = tiny_model(config_of(literal_of(Head::tied, false)));
   model.base.blocks[0][0](1, 1) = std::numeric_limits<float>::quiet_NaN();
-  HIPPOCRYPT_EXPECT_ERROR(load_gguf_model(*file_of(model, "llama").parse()), Errc::not_finite,
-                          "blk.0.attn_q.weight");
+  expect_error(load_gguf_model(*file_of(model, "llama").parse()), Errc::not_finite,
+               "blk.0.attn_q.weight");
 }
 
 TEST(GgufModel, OpensAFile) {
@@ -337,10 +326,8 @@ TEST(GgufModel, OpensAFile) {
   const Model model = tiny_model(config_of(literal_of(Head::untied, false)));
   ASSERT_TRUE(
       write_file_atomically(folder / "m.gguf", file_of(model, "llama").build()).has_value());
-  const auto loaded = load_gguf_model(folder / "m.gguf");
-  ASSERT_TRUE(loaded.has_value()) << to_string(loaded.error());
-  expect_same(*loaded, model);
-  HIPPOCRYPT_EXPECT_ERROR(load_gguf_model(folder / "none.gguf"), Errc::not_found, "none.gguf");
+  expect_loaded(load_gguf_model(folder / "m.gguf"), model);
+  expect_error(load_gguf_model(folder / "none.gguf"), Errc::not_found, "none.gguf");
 }
 
 }  // namespace gguf_model_test

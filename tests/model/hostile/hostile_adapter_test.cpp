@@ -2,40 +2,24 @@
 
 #include "model/files/adapter_lora.hpp"
 #include "model/files/json.hpp"
-#include "tests/model/files/file_fixture.hpp"
 #include "tests/model/hostile/hostile_files.hpp"
 #include "tests/model/math/math_support.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
-class HostileAdapterTest : public testing::Test {
+class HostileAdapterTest : public HostileFilesTest {
  protected:
   void SetUp() override {
     ASSERT_TRUE(save_lora_adapter(tiny_adapter(config_, all_targets), "base", folder_.path()));
     ASSERT_TRUE(load_lora_adapter(folder_.path(), config_).has_value());
   }
-  std::size_t folder_bytes() const {
-    return std::filesystem::file_size(folder_ / config_name) +
-           std::filesystem::file_size(folder_ / weights_name);
-  }
-  void expect_harmless(const std::string& what) {
-    model::expect_harmless(what, folder_bytes(),
-                           [this] { return load_lora_adapter(folder_.path(), config_); });
-  }
-  void expect_refused(const std::string& what) {
-    model::expect_refused(what, folder_bytes(),
-                          [this] { return load_lora_adapter(folder_.path(), config_); });
-  }
-  void write(const char* name, const Bytes& bytes) {
-    write_text(folder_ / name, {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
-  }
+  Status read() override { return status_of(load_lora_adapter(folder_.path(), config_)); }
   Bytes bytes_in(const char* name) const { return *read_file(folder_ / name, 1 << 20); }
 
   static constexpr const char* config_name = "adapter_config.json";
   static constexpr const char* weights_name = "adapter_model.safetensors";
   const ModelConfig config_ = config_of(tiny_literal());
-  TemporaryFolder folder_;
 };
 
 TEST_F(HostileAdapterTest, DamagedFilesGiveAnErrorOrAnAdapter) {
@@ -43,16 +27,15 @@ TEST_F(HostileAdapterTest, DamagedFilesGiveAnErrorOrAnAdapter) {
     const Bytes whole = bytes_in(name);
     std::size_t index = 0;
     for (const Bytes& bytes : damaged(whole, 60, 4000)) {
-      write(name, bytes);
+      write_bytes(folder_ / name, bytes);
       expect_harmless(std::string{name} + " " + std::to_string(index++));
     }
-    write(name, whole);
+    write_bytes(folder_ / name, whole);
   }
 }
 
 TEST_F(HostileAdapterTest, ConfigsThatCannotBe) {
-  const Bytes text = bytes_in(config_name);
-  const Json config = *parse_json(std::string(text.begin(), text.end()), "config");
+  const Json config = json_in(folder_ / config_name);
   const std::vector<std::pair<const char*, Json>> changes{
       {"r", ~std::uint64_t{0}},
       {"r", std::uint64_t{1} << 40},
@@ -79,23 +62,23 @@ TEST_F(HostileAdapterTest, ConfigsThatCannotBe) {
   for (const auto& [key, value] : changes) {
     Json changed = config;
     changed[key] = value;
-    write(config_name, bytes_of(json_text(changed)));
+    write_text(folder_ / config_name, json_text(changed));
     // A pattern may be any text, and a scale may be large: what it does to losses is not ours.
     const bool may_be = value == 1e308 || (value.is_string() && value.dump()[1] == 'q');
     const std::string what = std::string{key} + " " + value.dump().substr(0, 40);
-    may_be ? expect_harmless(what) : expect_refused(what);
+    EXPECT_TRUE(!expect_harmless(what) || may_be) << what;
   }
   for (const char* missing : {"r", "lora_alpha", "target_modules", "peft_type"}) {
     Json changed = config;
     changed.erase(missing);
-    write(config_name, bytes_of(json_text(changed)));
+    write_text(folder_ / config_name, json_text(changed));
     expect_refused(std::string{"no "} + missing);
   }
   std::string blocks = "{\"layers_to_transform\":[";
   while (blocks.size() + 8 < max_adapter_config_bytes) blocks += "0,";
   std::string rest = json_text(config, JsonLayout::compact).substr(1);
-  write(config_name,
-        bytes_of(blocks.substr(0, blocks.size() - rest.size()) + "0],\"x\":0,\"y\":" + rest));
+  write_text(folder_ / config_name,
+             blocks.substr(0, blocks.size() - rest.size()) + "0],\"x\":0,\"y\":" + rest);
   expect_refused("a list of half a million blocks");
 }
 

@@ -11,6 +11,7 @@
 #include "base/bytes.hpp"
 #include "base/random.hpp"
 #include "base/result.hpp"
+#include "tests/model/files/file_fixture.hpp"
 #include "tests/support/allocation_meter.hpp"
 
 namespace hippocrypt::model {
@@ -19,26 +20,49 @@ inline constexpr std::size_t memory_beyond_file = std::size_t{64} << 20;
 /// An error is one sentence, however long the names in a file are.
 inline constexpr std::size_t longest_error = 2000;
 
-/// Runs open(), which reads `input_bytes` bytes of files.
-template <class Open>
-void expect_harmless(const std::string& what, std::size_t input_bytes, const Open& open) {
-  SCOPED_TRACE(what);
-  const test::AllocationMeter meter;
-  const auto result = open();
-  EXPECT_LE(meter.peak_bytes(), input_bytes + memory_beyond_file);
-  if (result.has_value()) return;
-  EXPECT_FALSE(result.error().detail.empty());
-  EXPECT_LE(result.error().detail.size(), longest_error) << result.error().detail.substr(0, 300);
-}
+/// A folder of files, and a reader that is held to this.
+class HostileFilesTest : public testing::Test {
+ protected:
+  /// The reader, on what is in the folder.
+  virtual Status read() = 0;
 
-/// The same, and it must be an error.
-template <class Open>
-void expect_refused(const std::string& what, std::size_t input_bytes, const Open& open) {
-  expect_harmless(what, input_bytes, [&] {
-    auto result = open();
-    EXPECT_FALSE(result.has_value()) << what;
-    return result;
-  });
+  /// Returns whether the files were read.
+  bool expect_harmless(const std::string& what) {
+    SCOPED_TRACE(what);
+    std::size_t input_bytes = 0;
+    for (const auto& entry : std::filesystem::directory_iterator{folder_.path()}) {
+      std::error_code failure;
+      if (entry.is_regular_file(failure)) input_bytes += entry.file_size();
+    }
+    const test::AllocationMeter meter;
+    const Status result = read();
+    EXPECT_LE(meter.peak_bytes(), input_bytes + memory_beyond_file);
+    if (result.has_value()) return true;
+    EXPECT_FALSE(result.error().detail.empty());
+    EXPECT_LE(result.error().detail.size(), longest_error) << result.error().detail.substr(0, 300);
+    return false;
+  }
+  /// The same, and it must be an error.
+  void expect_refused(const std::string& what) { EXPECT_FALSE(expect_harmless(what)) << what; }
+
+  /// Both, with `bytes` as the file at path().
+  void expect_harmless(const std::string& what, const Bytes& bytes) {
+    write_bytes(path(), bytes);
+    expect_harmless(what);
+  }
+  void expect_refused(const std::string& what, const Bytes& bytes) {
+    write_bytes(path(), bytes);
+    expect_refused(what);
+  }
+  /// For formats of a single file.
+  std::filesystem::path path() const { return folder_ / "model"; }
+
+  TemporaryFolder folder_;
+};
+
+template <class T>
+Status status_of(const Result<T>& result) {
+  return result.has_value() ? Status{} : Status{result.error()};
 }
 
 /// `count` prefixes, the empty one first, never the whole.

@@ -3,72 +3,48 @@
 #include "model/files/hf_model.hpp"
 #include "model/files/json.hpp"
 #include "model/files/open_weights.hpp"
-#include "tests/model/files/file_fixture.hpp"
 #include "tests/model/hostile/hostile_files.hpp"
 #include "tests/model/math/math_support.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
-class HostileFolderTest : public testing::Test {
+class HostileFolderTest : public HostileFilesTest {
  protected:
   void SetUp() override {
     const ModelConfig config = config_of(tiny_literal(Head::untied));
     ASSERT_TRUE(save_model_folder(tiny_model(config), folder_.path(), {.shard_bytes = 2000}));
     ASSERT_TRUE(open_weights(folder_.path().string()).has_value());
   }
-  std::size_t folder_bytes() const {
-    std::size_t sum = 0;
-    for (const auto& entry : std::filesystem::directory_iterator{folder_.path()}) {
-      std::error_code failure;
-      if (entry.is_regular_file(failure)) sum += entry.file_size();
-    }
-    return sum;
-  }
-  void expect_harmless(const std::string& what) {
-    model::expect_harmless(what, folder_bytes(),
-                           [this] { return open_weights(folder_.path().string()); });
-  }
-  void expect_refused(const std::string& what) {
-    model::expect_refused(what, folder_bytes(),
-                          [this] { return open_weights(folder_.path().string()); });
-  }
-  std::string text_of(const char* name) const {
-    return *read_text_file(folder_ / name, std::size_t{1} << 20);
-  }
-  void write(const char* name, const Bytes& bytes) {
-    write_text(folder_ / name, {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
-  }
+  Status read() override { return status_of(open_weights(folder_.path().string())); }
   void write_json(const char* name, const Json& json) {
     write_text(folder_ / name, json_text(json));
   }
-  Json json_of(const char* name) const { return *parse_json(text_of(name), name); }
 
   static constexpr const char* config_name = "config.json";
   static constexpr const char* index_name = "model.safetensors.index.json";
-  TemporaryFolder folder_;
 };
 
 TEST_F(HostileFolderTest, DamagedConfigsGiveAnErrorOrAModel) {
-  const Bytes config = bytes_of(text_of(config_name));
+  const Bytes config = bytes_of(text_in(folder_ / config_name));
   std::size_t index = 0;
   for (const Bytes& bytes : damaged(config, 60, config.size())) {
-    write(config_name, bytes);
+    write_bytes(folder_ / config_name, bytes);
     expect_harmless("config " + std::to_string(index++));
   }
 }
 
 TEST_F(HostileFolderTest, DamagedIndexesGiveAnErrorOrAModel) {
-  const Bytes whole = bytes_of(text_of(index_name));
+  const Bytes whole = bytes_of(text_in(folder_ / index_name));
   std::size_t index = 0;
   for (const Bytes& bytes : damaged(whole, 40, whole.size())) {
-    write(index_name, bytes);
+    write_bytes(folder_ / index_name, bytes);
     expect_harmless("index " + std::to_string(index++));
   }
 }
 
 TEST_F(HostileFolderTest, ConfigsOfShapesThatTheWeightsDoNotHave) {
-  const Json config = json_of(config_name);
+  const Json config = json_in(folder_ / config_name);
   for (const char* key :
        {"vocab_size", "hidden_size", "num_hidden_layers", "num_attention_heads",
         "num_key_value_heads", "head_dim", "intermediate_size", "max_position_embeddings"}) {
@@ -81,13 +57,13 @@ TEST_F(HostileFolderTest, ConfigsOfShapesThatTheWeightsDoNotHave) {
       const bool may_be = std::string_view{key} == "max_position_embeddings" ||
                           (std::string_view{key} == "head_dim" && value == 0);
       const std::string what = std::string{key} + " " + value.dump();
-      may_be ? expect_harmless(what) : expect_refused(what);
+      EXPECT_TRUE(!expect_harmless(what) || may_be) << what;
     }
   }
 }
 
 TEST_F(HostileFolderTest, ConfigsOfOtherNumbersThanThereCanBe) {
-  const Json config = json_of(config_name);
+  const Json config = json_in(folder_ / config_name);
   for (const char* key : {"rope_theta", "rms_norm_eps"}) {
     for (const Json& value : {Json(0), Json(-1.0), Json("x"), Json::array(), Json(1e308)}) {
       Json changed = config;
@@ -109,7 +85,7 @@ TEST_F(HostileFolderTest, ConfigsOfOtherNumbersThanThereCanBe) {
 
 TEST_F(HostileFolderTest, TextsOfManySmallValuesStayWithinTheLimit) {
   for (const char* name : {config_name, index_name}) {
-    const std::string before = text_of(name);
+    const std::string before = text_in(folder_ / name);
     const std::size_t limit =
         name == std::string_view{config_name} ? max_config_json_bytes : max_index_json_bytes;
     for (const std::string_view item : {"[],", "{},", "\"\","}) {
@@ -131,7 +107,7 @@ TEST_F(HostileFolderTest, TextsOfManySmallValuesStayWithinTheLimit) {
 }
 
 TEST_F(HostileFolderTest, IndexesThatLeaveTheFolder) {
-  const Json index = json_of(index_name);
+  const Json index = json_in(folder_ / index_name);
   for (const char* place : {"../x.safetensors", "/etc/passwd", "a/b.safetensors", "..", ".", "",
                             "a\\b", "model-00001-of-00002.safetensors/../x",
                             "model.safetensors.index.json", "config.json", "absent.safetensors"}) {
@@ -177,13 +153,13 @@ TEST_F(HostileFolderTest, ShardsThatAreMissingSwappedOrOfAnotherKind) {
   std::filesystem::remove(folder_ / shards[0]);
   std::filesystem::copy_file(folder_ / shards[1], folder_ / shards[0]);
   expect_refused("one shard twice");
-  write(shards[0].c_str(), {});
+  write_bytes(folder_ / shards[0], {});
   expect_refused("an empty shard");
   for (const Bytes& bytes : damaged(first, 40, 300)) {
-    write(shards[0].c_str(), bytes);
+    write_bytes(folder_ / shards[0], bytes);
     expect_harmless("a damaged shard");
   }
-  write(shards[0].c_str(), first);
+  write_bytes(folder_ / shards[0], first);
   EXPECT_TRUE(open_weights(folder_.path().string()).has_value());
 }
 

@@ -3,7 +3,6 @@
 #include <functional>
 
 #include "model/files/open_weights.hpp"
-#include "tests/model/files/file_fixture.hpp"
 #include "tests/model/gguf/gguf_builder.hpp"
 #include "tests/model/hostile/hostile_files.hpp"
 
@@ -67,16 +66,9 @@ Bytes valid_file() {
   return file.build();
 }
 
-class HostileGgufTest : public testing::Test {
+class HostileGgufTest : public HostileFilesTest {
  protected:
-  Result<Model> open(const Bytes& bytes) {
-    write_text(path(), {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
-    return open_weights(path().string());
-  }
-  void expect_refused(const std::string& what, const Bytes& bytes) {
-    write_text(path(), {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
-    model::expect_refused(what, bytes.size(), [this] { return open_weights(path().string()); });
-  }
+  Status read() override { return status_of(open_weights(path().string())); }
   /// The valid file with something more, or other, in its metadata and tensors.
   void expect_refused_with(const std::string& what,
                            const std::function<void(GgufBuilder&)>& metadata,
@@ -88,12 +80,11 @@ class HostileGgufTest : public testing::Test {
     if (tensors) tensors(file);
     expect_refused(what, file.build());
   }
-  std::filesystem::path path() const { return folder_ / "model.gguf"; }
-  TemporaryFolder folder_;
 };
 
 TEST_F(HostileGgufTest, TheFileThatTheOthersComeFromIsValid) {
-  const auto model = open(valid_file());
+  write_bytes(path(), valid_file());
+  const auto model = open_weights(path().string());
   ASSERT_TRUE(model.has_value()) << to_string(model.error());
   EXPECT_EQ(model->config->hidden, width);
 }
@@ -102,9 +93,7 @@ TEST_F(HostileGgufTest, DamagedFilesGiveAnErrorOrAModel) {
   const Bytes file = valid_file();
   std::size_t index = 0;
   for (const Bytes& bytes : damaged(file, 120, 1400)) {
-    write_text(path(), {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
-    expect_harmless("damaged " + std::to_string(index++), bytes.size(),
-                    [this] { return open_weights(path().string()); });
+    expect_harmless("damaged " + std::to_string(index++), bytes);
   }
   for (const Bytes& bytes : truncations(file, 30)) {
     expect_refused("cut off at " + std::to_string(bytes.size()), bytes);
@@ -180,10 +169,7 @@ TEST_F(HostileGgufTest, ShapesThatLie) {
       }
       file.f32("llama.attention.layer_norm_rms_epsilon", 1e-5F);
       write_tensors(file);
-      const Bytes bytes = file.build();
-      write_text(path(), {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
-      expect_harmless(std::string{changed} + " " + std::to_string(value), bytes.size(),
-                      [this] { return open_weights(path().string()); });
+      expect_harmless(std::string{changed} + " " + std::to_string(value), file.build());
     }
   }
 }
@@ -242,10 +228,7 @@ TEST_F(HostileGgufTest, TablesOfManySmallEntriesStayWithinTheLimit) {
   tokens.list("texts", 8, 1000000);
   for (std::size_t i = 0; i < 1000000; ++i) tokens.append_text("");
   write_tensors(tokens);
-  const Bytes bytes = tokens.build();
-  write_text(path(), {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
-  expect_harmless("a million empty texts", bytes.size(),
-                  [this] { return open_weights(path().string()); });
+  expect_harmless("a million empty texts", tokens.build());
 }
 
 TEST_F(HostileGgufTest, OtherFormatsByTheFirstBytes) {

@@ -1,7 +1,6 @@
 // safetensors files that are cut off, damaged or made to do harm.
 
 #include "model/files/safetensors.hpp"
-#include "tests/model/files/file_fixture.hpp"
 #include "tests/model/hostile/hostile_files.hpp"
 
 namespace hippocrypt::model {
@@ -14,11 +13,8 @@ Bytes file_of(std::string_view header, std::size_t data_bytes) {
   return bytes_of(out.append(header).append(data_bytes, '\0'));
 }
 
-class HostileSafetensorsTest : public testing::Test {
+class HostileSafetensorsTest : public HostileFilesTest {
  protected:
-  void write(const Bytes& bytes) {
-    write_text(path(), {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
-  }
   /// Opens the file and reads every matrix in it.
   Result<std::size_t> read_all() {
     HIPPOCRYPT_TRY(SafetensorsFile file, SafetensorsFile::open(path()));
@@ -28,22 +24,13 @@ class HostileSafetensorsTest : public testing::Test {
     }
     return file.tensors().size();
   }
-  void expect_harmless(const std::string& what, const Bytes& bytes) {
-    write(bytes);
-    model::expect_harmless(what, bytes.size(), [this] { return read_all(); });
-  }
-  void expect_refused(const std::string& what, const Bytes& bytes) {
-    write(bytes);
-    model::expect_refused(what, bytes.size(), [this] { return read_all(); });
-  }
+  Status read() override { return status_of(read_all()); }
   Bytes valid_file() {
     const std::vector<float> values(24, 0.5F);
     EXPECT_TRUE(write_safetensors(
         path(), {{"first", {4, 6}, values}, {"second", {2, 3}, {values.data(), 6}}}));
     return *read_file(path(), 1 << 20);
   }
-  std::filesystem::path path() const { return folder_ / "model.safetensors"; }
-  TemporaryFolder folder_;
 };
 
 TEST_F(HostileSafetensorsTest, DamagedFilesGiveAnErrorOrTensors) {

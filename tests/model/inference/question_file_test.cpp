@@ -2,9 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include <fstream>
-
-#include "tests/support/temporary_folder.hpp"
+#include "tests/model/files/file_fixture.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -25,19 +23,16 @@ class QuestionFileTest : public testing::Test {
   Result<std::vector<Question>> read(const std::string& text,
                                      QuestionFormat format = QuestionFormat::detect,
                                      const char* name = "q.jsonl") const {
-    const auto path = folder_.path() / name;
-    std::ofstream{path, std::ios::binary} << text;
-    return read_questions(path, format);
+    write_text(folder_ / name, text);
+    return read_questions(folder_ / name, format);
   }
   void expect_refused(const std::string& text, const std::string& part,
                       QuestionFormat format = QuestionFormat::detect,
                       Errc code = Errc::malformed) const {
-    const auto result = read(text, format);
-    ASSERT_FALSE(result.has_value()) << text;
-    EXPECT_EQ(result.error().code, code) << result.error().detail;
-    EXPECT_NE(result.error().detail.find(part), std::string::npos) << result.error().detail;
+    SCOPED_TRACE(text);
+    expect_error(read(text, format), code, part);
   }
-  test_support::TemporaryFolder folder_;
+  TemporaryFolder folder_;
 };
 
 TEST_F(QuestionFileTest, ReadsMedQa) {
@@ -162,20 +157,17 @@ TEST_F(QuestionFileTest, ReadsATable) {
        {std::pair{head + "x,\"y", "row 2: a quote that begins does not end"},
         std::pair{head + row + ",,,,,,,,,,,", "row 3 has 12 cells for 10 columns"},
         std::pair{head + "x,Q?,1,2,3,,2\n", "row 2: opd is missing"}}) {
-    const auto refused = read(text, QuestionFormat::detect, "q.csv");
-    ASSERT_FALSE(refused.has_value());
-    EXPECT_NE(refused.error().detail.find(part), std::string::npos) << refused.error().detail;
+    expect_error(read(text, QuestionFormat::detect, "q.csv"), Errc::malformed, part);
   }
 }
 
 TEST_F(QuestionFileTest, NamesTheLineAndTheFieldThatAreWrong) {
-  const auto without = [](std::string line, const std::string& part) {
-    line.replace(line.find(part), part.size(), "\"other\"");
-    return line;
-  };
   const auto with = [](std::string line, const std::string& part, const std::string& other) {
     line.replace(line.find(part), part.size(), other);
     return line;
+  };
+  const auto without = [&](const std::string& line, const std::string& part) {
+    return with(line, part, "\"other\"");
   };
   expect_refused(medqa + "\n" + without(medqa, "\"question\""), "q.jsonl:2: question");
   expect_refused(without(medqa, "\"answer_idx\""), "q.jsonl:1: answer_idx");

@@ -2,9 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include <fstream>
-
-#include "tests/support/temporary_folder.hpp"
+#include "tests/model/files/file_fixture.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -12,13 +10,10 @@ namespace {
 class TextDocumentsTest : public testing::Test {
  protected:
   std::filesystem::path write(const std::string& name, const std::string& text) const {
-    std::ofstream{folder_.path() / name, std::ios::binary} << text;
+    write_text(folder_ / name, text);
     return folder_.path() / name;
   }
-  Error refused(const std::string& name, const std::string& text) const {
-    return read_documents(write(name, text)).error();
-  }
-  test_support::TemporaryFolder folder_;
+  TemporaryFolder folder_;
 };
 
 TEST_F(TextDocumentsTest, ATextFileIsOneDocument) {
@@ -35,9 +30,7 @@ TEST_F(TextDocumentsTest, JsonLinesAreADocumentEach) {
 
 TEST_F(TextDocumentsTest, NamesTheLineAndTheFieldThatAreWrong) {
   const auto expect = [&](const std::string& text, Errc code, const std::string& part) {
-    const Error error = refused("a.jsonl", text);
-    EXPECT_EQ(error.code, code) << error.detail;
-    EXPECT_NE(error.detail.find(part), std::string::npos) << error.detail;
+    expect_error(read_documents(write("a.jsonl", text)), code, part);
   };
   expect("{\"text\": \"a\"}\n{\"txt\": \"b\"}\n", Errc::malformed, "a.jsonl:2: text");
   expect("{\"text\": 7}\n", Errc::malformed, "a.jsonl:1: text");
@@ -52,7 +45,7 @@ TEST_F(TextDocumentsTest, NamesTheLineAndTheFieldThatAreWrong) {
 TEST_F(TextDocumentsTest, RefusesFilesThatAreNotThere) {
   EXPECT_EQ(read_documents(folder_.path() / "none.txt").error().code, Errc::not_found);
   EXPECT_EQ(read_documents(folder_.path()).error().code, Errc::io);
-  EXPECT_EQ(refused("empty.txt", "").code, Errc::malformed);
+  EXPECT_EQ(read_documents(write("empty.txt", "")).error().code, Errc::malformed);
 }
 
 TEST_F(TextDocumentsTest, RefusesAFileAboveTheLimitUnread) {

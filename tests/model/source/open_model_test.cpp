@@ -2,18 +2,16 @@
 
 #include <gtest/gtest.h>
 
-#include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <string_view>
 
 #include "base/file.hpp"
-#include "model/pretrain.hpp"
 #include "model/source/gguf_text.hpp"
 #include "model/tokenizer/bpe_trainer.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
+#include "tests/model/files/file_fixture.hpp"
+#include "tests/model/files/model_fixture.hpp"
 #include "tests/model/gguf/gguf_builder.hpp"
-#include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -22,23 +20,16 @@ class OpenModelTest : public testing::Test {
  protected:
   /// A model of two blocks with `vocab` rows, and a tokenizer of 258 tokens.
   void write(std::size_t vocab) {
-    ModelLiteral shape;
+    ModelLiteral shape = small_literal();
     shape.vocab = vocab;
-    shape.hidden = 16;
-    shape.blocks = 2;
-    shape.heads = 2;
-    shape.kv_heads = 1;
-    shape.ffn = 24;
-    shape.max_context = 32;
-    const auto config = ModelConfig::create(shape).value();
-    ASSERT_TRUE(save_model_folder(initial_model(config, 7), folder_.path(), {0, 1}));
+    ASSERT_TRUE(save_model_folder(small_model(shape), folder_.path(), {.tokens = {0, 1}}));
     const std::vector<std::string> specials{"<|bos|>", "<|eos|>"};
     const auto tokenizer = train_bpe({}, 258, specials).value();
     ASSERT_TRUE(write_tokenizer_json(tokenizer, folder_.path() / "tokenizer.json"));
   }
   std::string spec() const { return folder_.path().string(); }
 
-  test_support::TemporaryFolder folder_;
+  TemporaryFolder folder_;
 };
 
 TEST_F(OpenModelTest, OpensAFolderWhole) {
@@ -53,9 +44,7 @@ TEST_F(OpenModelTest, OpensAFolderWhole) {
 
 TEST_F(OpenModelTest, RefusesATokenizerOfAnotherModel) {
   write(200);
-  const auto bundle = open_model(spec());
-  ASSERT_FALSE(bundle.has_value());
-  EXPECT_EQ(bundle.error().code, Errc::mismatch);
+  expect_error(open_model(spec()), Errc::mismatch, "");
 }
 
 TEST_F(OpenModelTest, ThePaddingTokenNeedsNoRow) {
@@ -82,8 +71,7 @@ TEST_F(OpenModelTest, FindsEveryTokenThatEndsATextInItsFiles) {
   using Ids = std::vector<std::uint64_t>;
   EXPECT_EQ(ends(), Ids{1});
   const auto write_generation = [this](std::string_view text) {
-    const auto path = folder_.path() / "generation_config.json";
-    ASSERT_TRUE(write_file_atomically(path, as_bytes(text)));
+    write_text(folder_ / "generation_config.json", text);
   };
   write_generation(R"({"eos_token_id": [5, 1, 7]})");
   EXPECT_EQ(ends(), (Ids{1, 5, 7}));
@@ -110,38 +98,27 @@ TEST(GgufTextTest, MinusOneIsNoToken) {
 }
 
 TEST_F(OpenModelTest, SaysThatThereIsNoModel) {
-  const auto bundle = open_model((folder_.path() / "nowhere").string());
-  ASSERT_FALSE(bundle.has_value());
-  EXPECT_EQ(bundle.error().code, Errc::not_found);
+  expect_error(open_model((folder_.path() / "nowhere").string()), Errc::not_found, "");
 }
 
 TEST_F(OpenModelTest, ReadsTheChatTemplateBesideTheTokenizer) {
   write(260);
   EXPECT_EQ(open_model(spec()).value().chat_template, "");
-  const auto write_text = [this](const char* name, std::string_view text) {
-    ASSERT_TRUE(write_file_atomically(folder_.path() / name, as_bytes(text)));
-  };
-  write_text("tokenizer_config.json", R"({"chat_template": "one"})");
+  write_text(folder_ / "tokenizer_config.json", R"({"chat_template": "one"})");
   EXPECT_EQ(open_model(spec()).value().chat_template, "one");
-  write_text("tokenizer_config.json",
+  write_text(folder_ / "tokenizer_config.json",
              R"({"chat_template": [{"name": "tool_use", "template": "tools"},
                                    {"name": "default", "template": "two"}]})");
   EXPECT_EQ(open_model(spec()).value().chat_template, "two");
-  write_text("tokenizer_config.json", R"({"chat_template": 3})");
-  const auto wrong = open_model(spec());
-  ASSERT_FALSE(wrong.has_value());
-  EXPECT_EQ(wrong.error().code, Errc::malformed);
-  write_text("chat_template.jinja", "three");
+  write_text(folder_ / "tokenizer_config.json", R"({"chat_template": 3})");
+  expect_error(open_model(spec()), Errc::malformed, "");
+  write_text(folder_ / "chat_template.jinja", "three");
   EXPECT_EQ(open_model(spec()).value().chat_template, "three");
 }
 
 TEST(OpenModelReferenceTest, AGgufFileIsTheFolderItWasMadeOf) {
-  const std::filesystem::path reference =
-      std::string{HIPPOCRYPT_SOURCE_DIR} + "/../shared/models/reference";
-  if (!std::filesystem::exists(reference)) {
-    ASSERT_STRNE(std::getenv("CI"), "true") << reference << " is missing";
-    GTEST_SKIP() << "there are no reference files in " << reference;
-  }
+  const auto reference = reference_path("");
+  HIPPOCRYPT_NEED_REFERENCE(reference);
   const auto folder = open_model((reference / "tiny_llama_hf").string()).value();
   const auto file = open_model((reference / "tiny_llama.gguf").string()).value();
   EXPECT_EQ(file.special.bos, folder.special.bos);
@@ -149,11 +126,8 @@ TEST(OpenModelReferenceTest, AGgufFileIsTheFolderItWasMadeOf) {
   const std::string text = "Patient 042: BP 120/80\n\tnaïve — ok";
   EXPECT_EQ(file.tokenizer.encode(text, {.add_special = true}).value(),
             folder.tokenizer.encode(text, {.add_special = true}).value());
-  const auto same = [](const Matrix& a, const Matrix& b) {
-    return std::equal(a.values().begin(), a.values().end(), b.values().begin(), b.values().end());
-  };
-  EXPECT_TRUE(same(file.model.client.embedding, folder.model.client.embedding));
-  EXPECT_TRUE(same(file.model.base.blocks[1][0], folder.model.base.blocks[1][0]));
+  expect_same(file.model.client.embedding, folder.model.client.embedding);
+  expect_same(file.model.base.blocks[1][0], folder.model.base.blocks[1][0]);
 }
 
 }  // namespace

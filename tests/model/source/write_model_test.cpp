@@ -4,12 +4,12 @@
 
 #include "base/file.hpp"
 #include "model/files/json.hpp"
-#include "model/pretrain.hpp"
 #include "model/source/gguf_description.hpp"
 #include "model/tokenizer/bpe_trainer.hpp"
-#include "model/tokenizer/chat_jinja.hpp"
+#include "model/tokenizer/chat.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "tests/model/files/file_fixture.hpp"
+#include "tests/model/files/model_fixture.hpp"
 #include "tests/model/gguf/gguf_builder.hpp"
 
 namespace hippocrypt::model {
@@ -18,43 +18,27 @@ namespace {
 class WriteModelTest : public testing::Test {
  protected:
   void SetUp() override {
-    ModelLiteral shape;
+    ModelLiteral shape = small_literal();
     shape.vocab = 260;
-    shape.hidden = 16;
-    shape.blocks = 1;
-    shape.heads = 2;
-    shape.kv_heads = 1;
-    shape.ffn = 24;
-    shape.max_context = 32;
-    const auto config = ModelConfig::create(shape).value();
-    ASSERT_TRUE(save_model_folder(initial_model(config, 7), source(), {.tokens = {0, 1}}));
+    ASSERT_TRUE(save_model_folder(small_model(shape), source(), {.tokens = {0, 1}}));
     const std::vector<std::string> specials{"<s>", "</s>", "<end>"};
     ASSERT_TRUE(
         write_tokenizer_json(train_bpe({}, 259, specials).value(), source() / "tokenizer.json"));
   }
   std::filesystem::path source() const { return folder_.path() / "source"; }
   std::filesystem::path out() const { return folder_.path() / "out"; }
-  static Json json_in(const std::filesystem::path& path) {
-    return parse_json(read_text_file(path, 1 << 20).value(), path.string()).value();
-  }
-  /// Changes the source's config.json.
-  void configure(const Json& changes) const {
-    Json config = json_in(source() / "config.json");
-    config.update(changes);
-    write_text(source() / "config.json", json_text(config));
-  }
   ModelBundle bundle() const { return open_model(source().string()).value(); }
 
   TemporaryFolder folder_;
 };
 
 TEST_F(WriteModelTest, AMistralStaysAMistralWithItsWindow) {
-  configure({{"model_type", "mistral"},
-             {"architectures", {"MistralForCausalLM"}},
-             {"max_position_embeddings", 1000},
-             {"sliding_window", 20},
-             {"something_new", 3},
-             {"auto_map", {{"AutoModel", "own.py"}}}});
+  update_json(source() / "config.json", {{"model_type", "mistral"},
+                                         {"architectures", {"MistralForCausalLM"}},
+                                         {"max_position_embeddings", 1000},
+                                         {"sliding_window", 20},
+                                         {"something_new", 3},
+                                         {"auto_map", {{"AutoModel", "own.py"}}}});
   ASSERT_TRUE(write_model(bundle(), out(), {.dtype = TensorDtype::bf16}));
   const Json written = json_in(out() / "config.json");
   EXPECT_EQ(written.at("model_type"), "mistral");

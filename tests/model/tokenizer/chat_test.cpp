@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "model/tokenizer/chat_template_file.hpp"
+#include "model/tokenizer/folder_tokenizer.hpp"
 #include "tests/model/files/file_fixture.hpp"
 #include "tests/model/tokenizer/tokenizer_fixture.hpp"
 
@@ -17,9 +17,7 @@ const std::vector<ChatMessage> question{{"user", "Hi"}};
 
 std::string text_of(ChatFormat format, const std::vector<ChatMessage>& messages,
                     bool add_generation_prompt = false) {
-  const auto chat = render_chat({format}, messages, add_generation_prompt);
-  HIPPOCRYPT_CHECK(chat.has_value(), to_string(chat.error()));
-  return chat->text;
+  return render_chat({format}, messages, add_generation_prompt)->text;
 }
 
 TEST(ChatTest, RendersChatMl) {
@@ -198,6 +196,24 @@ TEST(ChatTest, NamesItsFormats) {
   EXPECT_EQ(end_of_turn(ChatFormat::chatml), "<|im_end|>");
   EXPECT_EQ(end_of_turn(ChatFormat::llama3_dated), "<|eot_id|>");
   EXPECT_EQ(end_of_turn(ChatFormat::mistral), "</s>");
+}
+
+TEST(ChatJinja, IsRecognisedAsTheFormatThatItWrites) {
+  for (const char* name : {"chatml", "llama3", "llama3_dated", "llama2", "zephyr", "mistral",
+                           "mistral_v1", "mistral_v3", "phi3", "phi4", "gemma"}) {
+    const ChatFormat format = *chat_format_named(name);
+    const auto style = detect_chat_style(jinja_template(format));
+    ASSERT_TRUE(style.has_value()) << name;
+    EXPECT_EQ(style->format, format) << name;
+    EXPECT_EQ(style->default_system, "") << name;
+  }
+}
+
+TEST(ChatJinja, PutsLineBreaksIntoItsStringsAsEscapes) {
+  EXPECT_EQ(jinja_template(ChatFormat::chatml),
+            R"({% for message in messages %}{{ '<|im_start|>' + message['role'] + '\n' + )"
+            R"(message['content'] + '<|im_end|>\n' }}{% endfor %})"
+            R"({% if add_generation_prompt %}{{ '<|im_start|>assistant\n' }}{% endif %})");
 }
 
 TEST(ChatTemplateFileTest, ReadsTheTemplateOfAFolder) {

@@ -11,18 +11,12 @@
 namespace hippocrypt::model {
 namespace {
 
-using Ids = std::vector<TokenId>;
-
 class FolderTokenizer : public testing::Test {
  protected:
   void write_config(const Json& config) {
     write_text(folder_ / "tokenizer_config.json", json_text(config));
   }
-  Ids prefix() {
-    const auto tokenizer = read_folder_tokenizer(folder_.path());
-    HIPPOCRYPT_CHECK(tokenizer.has_value(), to_string(tokenizer.error()));
-    return tokenizer->parts().prefix;
-  }
+  Ids prefix() { return read_folder_tokenizer(folder_.path())->parts().prefix; }
 
   TemporaryFolder folder_;
 };

@@ -55,9 +55,7 @@ Tokenizer sentencepiece_tokenizer() {
     parts.tokens.emplace_back(1, static_cast<char>(byte));
   }
   parts.scores.assign(parts.tokens.size(), 0);
-  auto made = Tokenizer::create(std::move(parts));
-  HIPPOCRYPT_CHECK(made.has_value(), to_string(made.error()));
-  return std::move(made).value();
+  return Tokenizer::create(std::move(parts)).value();
 }
 
 std::vector<std::string> good_files() {

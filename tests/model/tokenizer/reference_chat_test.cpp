@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "model/tokenizer/chat.hpp"
-#include "model/tokenizer/chat_template_file.hpp"
+#include "model/tokenizer/folder_tokenizer.hpp"
 #include "tests/model/tokenizer/reference_vectors.hpp"
 
 namespace hippocrypt::model {

@@ -10,7 +10,6 @@ namespace hippocrypt::model {
 namespace sentencepiece_file_test {
 
 constexpr const char* name = "tokenizer.model";
-using Ids = std::vector<TokenId>;
 
 Result<GgufVocabulary> parse(const SentencePieceSettings& settings) {
   return parse_sentencepiece_file(sentencepiece_file(settings), name);

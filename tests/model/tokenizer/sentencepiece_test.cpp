@@ -6,7 +6,6 @@
 #include <limits>
 
 #include "model/tokenizer/piece_spelling.hpp"
-#include "model/tokenizer/score_merges.hpp"
 #include "tests/model/tokenizer/tokenizer_fixture.hpp"
 
 namespace hippocrypt::model {
@@ -34,11 +33,7 @@ TokenizerParts pieces(DummyPrefix prefix = DummyPrefix::every_stretch) {
   return parts;
 }
 
-Tokenizer made(TokenizerParts parts) {
-  auto tokenizer = Tokenizer::create(std::move(parts));
-  HIPPOCRYPT_CHECK(tokenizer.has_value(), to_string(tokenizer.error()));
-  return std::move(tokenizer).value();
-}
+Tokenizer made(TokenizerParts parts) { return Tokenizer::create(std::move(parts)).value(); }
 
 /// The definition: of all adjacent pairs that make a token the one of highest score, the leftmost.
 std::vector<std::string> naive(std::string_view text, const TokenizerParts& parts) {
@@ -67,13 +62,6 @@ std::vector<std::string> naive(std::string_view text, const TokenizerParts& part
     symbols[best] += symbols[best + 1];
     symbols.erase(symbols.begin() + static_cast<std::ptrdiff_t>(best) + 1);
   }
-}
-
-std::vector<std::string> tokens_of(const Tokenizer& tokenizer, std::string_view text) {
-  std::vector<std::string> out;
-  const auto ids = tokenizer.encode(text);
-  for (const TokenId id : *ids) out.push_back(tokenizer.parts().tokens[id]);
-  return out;
 }
 
 TEST(SentencePieceTest, AgreesWithTheDefinition) {

@@ -23,8 +23,6 @@ TokenizerParts parts_with_tokens() {
   return parts;
 }
 
-using Ids = std::vector<TokenId>;
-
 TEST(SpecialTokensTest, AreParsedOnlyWhenAsked) {
   const auto tokenizer = Tokenizer::create(parts_with_tokens());
   ASSERT_TRUE(tokenizer.has_value()) << to_string(tokenizer.error());

@@ -11,10 +11,6 @@ const Json byte_level = {{"type", "ByteLevel"}, {"add_prefix_space", false}};
 const Json byte_level_alone = {
     {"type", "ByteLevel"}, {"add_prefix_space", false}, {"use_regex", false}};
 
-Json sequence(const char* members, Json list) {
-  return {{"type", "Sequence"}, {members, std::move(list)}};
-}
-
 Json split(std::string_view regex, const char* behavior = "Isolated", bool invert = false) {
   return {{"type", "Split"},
           {"pattern", {{"Regex", regex}}},
@@ -64,9 +60,7 @@ Result<TokenizerParts> read(Json file, const char* pointer = "", const Json& val
 
 TEST(TokenizerComponentsTest, ReadsThePublishedPreTokenizers) {
   const auto split_of = [](const Json& steps) {
-    const auto parts = read(byte_level_file(), "/pre_tokenizer", sequence("pretokenizers", steps));
-    HIPPOCRYPT_CHECK(parts.has_value(), to_string(parts.error()));
-    return parts->split;
+    return read(byte_level_file(), "/pre_tokenizer", sequence("pretokenizers", steps))->split;
   };
   for (const auto known : {SplitPattern::gpt2, SplitPattern::llama3, SplitPattern::qwen2}) {
     const auto regex = published_regex(known);
@@ -102,9 +96,7 @@ TEST(TokenizerComponentsTest, ReadsVersion2OfByteLevelFiles) {
   Json file = byte_level_file();
   file["model"]["byte_level"] = true;
   const auto split_of = [&file](const Json& pre_tokenizer) {
-    const auto parts = read(file, "/pre_tokenizer", pre_tokenizer);
-    HIPPOCRYPT_CHECK(parts.has_value(), to_string(parts.error()));
-    return parts->split;
+    return read(file, "/pre_tokenizer", pre_tokenizer)->split;
   };
   for (const auto known : {SplitPattern::gpt2, SplitPattern::llama3, SplitPattern::qwen2}) {
     const Json step = split_2(published_regex(known));

@@ -11,8 +11,11 @@
 #include "base/result.hpp"
 #include "model/tokenizer/bpe_trainer.hpp"
 #include "model/tokenizer/tokenizer.hpp"
+#include "tests/model/files/file_fixture.hpp"
 
 namespace hippocrypt::model {
+
+using Ids = std::vector<TokenId>;
 
 /// Seeded sentences of invented words in several scripts, with digits, line breaks and
 /// contractions.
@@ -45,9 +48,7 @@ inline const std::vector<std::string>& special_names() {
 /// Trained on sample_texts().
 inline Tokenizer trained_tokenizer(std::size_t vocab_size = 350) {
   const auto texts = sample_texts();
-  auto made = train_bpe(views(texts), vocab_size, special_names());
-  HIPPOCRYPT_CHECK(made.has_value(), to_string(made.error()));
-  return std::move(made).value();
+  return train_bpe(views(texts), vocab_size, special_names()).value();
 }
 
 /// The byte values with their own ids, no merges.
@@ -57,12 +58,17 @@ inline TokenizerParts byte_parts() {
   return parts;
 }
 
-/// Checks that `result` is an error of `code` whose sentence contains `phrase`.
-template <class T>
-void expect_error(const Result<T>& result, Errc code, std::string_view phrase) {
-  ASSERT_FALSE(result.has_value()) << phrase;
-  EXPECT_EQ(result.error().code, code) << to_string(result.error());
-  EXPECT_NE(result.error().detail.find(phrase), std::string::npos) << result.error().detail;
+/// The bytes of each token that `text` becomes.
+inline std::vector<std::string> tokens_of(const Tokenizer& tokenizer, std::string_view text) {
+  std::vector<std::string> out;
+  const auto ids = tokenizer.encode(text);
+  for (const TokenId id : *ids) out.push_back(tokenizer.parts().tokens[id]);
+  return out;
+}
+
+/// Steps of a tokenizer.json, one after the other.
+inline Json sequence(const char* members, Json list) {
+  return {{"type", "Sequence"}, {members, std::move(list)}};
 }
 
 }  // namespace hippocrypt::model

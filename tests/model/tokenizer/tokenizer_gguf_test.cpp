@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <functional>
+
 #include "model/tokenizer/byte_alphabet.hpp"
 #include "model/tokenizer/piece_spelling.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
@@ -47,12 +49,8 @@ GgufVocabulary sentencepiece() {
   return out;
 }
 
-using Ids = std::vector<TokenId>;
-
 Tokenizer made(GgufVocabulary vocabulary) {
-  auto tokenizer = tokenizer_from_gguf(std::move(vocabulary), name);
-  HIPPOCRYPT_CHECK(tokenizer.has_value(), to_string(tokenizer.error()));
-  return std::move(tokenizer).value();
+  return tokenizer_from_gguf(std::move(vocabulary), name).value();
 }
 
 TEST(TokenizerGgufTest, KnowsThePreTokenizersByTheirNames) {
@@ -141,11 +139,14 @@ TEST(TokenizerGgufTest, TurnMarkersAreSpecialWhateverTheirType) {
   }
 }
 
+/// The tokenizer of a vocabulary after a change.
+Result<Tokenizer> with(GgufVocabulary vocabulary,
+                       const std::function<void(GgufVocabulary&)>& change) {
+  change(vocabulary);
+  return tokenizer_from_gguf(std::move(vocabulary), name);
+}
+
 TEST(TokenizerGgufTest, NamesWhatItDoesNotSupport) {
-  const auto with = [](GgufVocabulary vocabulary, auto change) {
-    change(vocabulary);
-    return tokenizer_from_gguf(std::move(vocabulary), name);
-  };
   const auto same = [](GgufVocabulary&) {};
   expect_error(with(byte_level("tekken"), same), Errc::unsupported,
                "model.gguf: tokenizer.ggml.pre: the pre-tokenizer tekken is not supported; "
@@ -156,10 +157,6 @@ TEST(TokenizerGgufTest, NamesWhatItDoesNotSupport) {
 }
 
 TEST(TokenizerGgufTest, SaysWhatIsWrong) {
-  const auto with = [](GgufVocabulary vocabulary, auto change) {
-    change(vocabulary);
-    return tokenizer_from_gguf(std::move(vocabulary), name);
-  };
   const GgufVocabulary bytes = byte_level("qwen2"), pieces = sentencepiece();
   expect_error(with(bytes, [](auto& v) { v.types.pop_back(); }), Errc::malformed,
                "types or scores for 258 tokens");

@@ -24,10 +24,6 @@ Result<Tokenizer> parse_with(const char* pointer, const Json& value) {
   return parse_with([&](Json& json) { json[Json::json_pointer{pointer}] = value; });
 }
 
-Json sequence(const char* members, Json list) {
-  return {{"type", "Sequence"}, {members, std::move(list)}};
-}
-
 void expect_same(const Tokenizer& a, const Tokenizer& b) {
   EXPECT_EQ(a.parts().tokens, b.parts().tokens);
   EXPECT_EQ(a.parts().merges, b.parts().merges);
@@ -213,8 +209,8 @@ TEST(TokenizerJson, SaysWhyAPathCannotBeReadOrWritten) {
   expect_error(read_tokenizer_json(folder / "no"), Errc::not_found, "no");
   expect_error(read_tokenizer_json(folder.path()), Errc::io, "folder");
   write_text(folder / "file", "x");
-  HIPPOCRYPT_EXPECT_ERROR(write_tokenizer_json(trained_tokenizer(270), folder / "file" / "x"),
-                          Errc::io, "file");
+  expect_error(write_tokenizer_json(trained_tokenizer(270), folder / "file" / "x"), Errc::io,
+               "file");
 }
 
 }  // namespace tokenizer_json_test

@@ -45,13 +45,6 @@ std::vector<std::string> naive_encode(std::string_view text, const TokenizerPart
   return out;
 }
 
-std::vector<std::string> encoded_bytes(const Tokenizer& tokenizer, std::string_view text) {
-  std::vector<std::string> out;
-  const auto ids = tokenizer.encode(text);
-  for (const TokenId id : *ids) out.push_back(tokenizer.parts().tokens[id]);
-  return out;
-}
-
 /// Text of a few letters without spaces, in which many pairs overlap.
 std::string dense_text(SeededSequence& random, std::size_t size) {
   std::string text;
@@ -93,7 +86,7 @@ TEST(Tokenizer, DecodesWhatItEncodesFromAnyBytes) {
 TEST(Tokenizer, AgreesWithTheDefinitionOnText) {
   const Tokenizer tokenizer = trained_tokenizer();
   for (const std::string& text : sample_texts()) {
-    EXPECT_EQ(encoded_bytes(tokenizer, text), naive_encode(text, tokenizer.parts()));
+    EXPECT_EQ(tokens_of(tokenizer, text), naive_encode(text, tokenizer.parts()));
   }
 }
 
@@ -104,7 +97,7 @@ TEST(Tokenizer, AgreesWithTheDefinitionOnShortAndLongWords) {
   for (const std::size_t size : {1u, 2u, 3u, 5u, 8u, 13u, 31u, 32u, 33u, 34u, 60u, 150u}) {
     for (int round = 0; round < 8; ++round) {
       const std::string text = dense_text(random, size);
-      ASSERT_EQ(encoded_bytes(tokenizer, text), naive_encode(text, tokenizer.parts())) << text;
+      ASSERT_EQ(tokens_of(tokenizer, text), naive_encode(text, tokenizer.parts())) << text;
     }
   }
 }
@@ -138,7 +131,7 @@ TEST(Tokenizer, AgreesWithTheDefinitionOnRandomMerges) {
     ASSERT_TRUE(tokenizer.has_value()) << to_string(tokenizer.error());
     for (const std::size_t size : {6u, 20u, 32u, 33u, 80u}) {
       const std::string text = dense_text(random, size);
-      ASSERT_EQ(encoded_bytes(*tokenizer, text), naive_encode(text, parts)) << text;
+      ASSERT_EQ(tokens_of(*tokenizer, text), naive_encode(text, parts)) << text;
     }
   }
 }

@@ -1,12 +1,13 @@
-#include "model/inference/csv_records.hpp"
+#include "model/inference/records.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "base/utf8.hpp"
 
 namespace hippocrypt::model {
 namespace {
+
+constexpr std::size_t max_line_bytes = std::size_t{16} << 20;
 
 /// Takes one row off the front of `text`. Errors: malformed (a quote that does not end).
 Result<std::vector<std::string>> take_row(std::string_view& text, const std::string& source) {
@@ -33,6 +34,23 @@ Result<std::vector<std::string>> take_row(std::string_view& text, const std::str
 }
 
 }  // namespace
+
+Status for_each_json_line(std::string_view text, const std::string& source,
+                          const std::function<Status(const JsonObject&)>& body) {
+  for (std::size_t number = 1; !text.empty(); ++number) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(text.size(), line.size() + 1));
+    if (line.find_first_not_of(" \t\r") == std::string_view::npos) continue;
+    const std::string name = source + ":" + std::to_string(number);
+    if (line.size() > max_line_bytes) {
+      return Error{Errc::limit_exceeded,
+                   name + ": a line of more than " + std::to_string(max_line_bytes) + " bytes"};
+    }
+    HIPPOCRYPT_TRY(const JsonObject object, JsonObject::parse(line, name));
+    HIPPOCRYPT_TRY_VOID(body(object));
+  }
+  return {};
+}
 
 Result<std::vector<std::string>> for_each_csv_record(
     std::string_view text, const std::string& source, const std::vector<std::string>& json_columns,
