@@ -108,11 +108,9 @@ Status parse_json_events(std::string_view text, const std::string& source, JsonE
 }
 
 std::string json_text(const Json& value, JsonLayout layout) {
-  try {
-    return layout == JsonLayout::indented ? value.dump(2) + "\n" : value.dump();
-  } catch (const Json::exception& failure) {
-    check_failed(__FILE__, __LINE__, "strings are UTF-8", failure.what());
-  }
+  const bool is_indented = layout == JsonLayout::indented;
+  const int indent = is_indented ? 2 : -1;
+  return value.dump(indent, ' ', false, Json::error_handler_t::replace) + (is_indented ? "\n" : "");
 }
 
 Json number_json(double value) {

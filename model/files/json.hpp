@@ -67,7 +67,8 @@ Status parse_json_events(std::string_view text, const std::string& source, JsonE
 enum class JsonLayout { indented, compact };
 
 /// The text of `value`, keys in their order, so that equal values give equal bytes. Indented text
-/// ends in a line break. Strings must be UTF-8.
+/// ends in a line break. Bytes that are not UTF-8, as a path or a GGUF file may have them, become
+/// U+FFFD.
 std::string json_text(const Json& value, JsonLayout layout = JsonLayout::indented);
 
 /// A whole number as one, 16 and not 16.0: some readers insist.

@@ -34,7 +34,8 @@ Result<Tokenizer> read_tokenizer_json(const std::filesystem::path& path);
 /// shorter first part come first, as the format wants an order.
 std::string render_tokenizer_json(const Tokenizer& tokenizer);
 
-/// The same into a file, atomically. Errors: io.
+/// The same into a file, atomically. Errors: io, unsupported (a SentencePiece token that is not
+/// UTF-8).
 Status write_tokenizer_json(const Tokenizer& tokenizer, const std::filesystem::path& path);
 
 }  // namespace hippocrypt::model

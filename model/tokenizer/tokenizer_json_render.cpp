@@ -1,6 +1,7 @@
 // The writing half of tokenizer_json.hpp.
 
 #include "base/file.hpp"
+#include "base/utf8.hpp"
 #include "model/files/json.hpp"
 #include "model/tokenizer/byte_alphabet.hpp"
 #include "model/tokenizer/piece_spelling.hpp"
@@ -169,6 +170,12 @@ std::string render_tokenizer_json(const Tokenizer& tokenizer) {
 }
 
 Status write_tokenizer_json(const Tokenizer& tokenizer, const std::filesystem::path& path) {
+  const std::vector<std::string> spellings = spellings_of(tokenizer.parts());
+  for (std::size_t id = 0; id < spellings.size(); ++id) {
+    if (valid_utf8_prefix(spellings[id]) == spellings[id].size()) continue;
+    return Error{Errc::unsupported, path.string() + ": the token " + std::to_string(id) +
+                                        " is not UTF-8, so this file cannot hold the vocabulary"};
+  }
   return write_file_atomically(path, as_bytes(render_tokenizer_json(tokenizer)));
 }
 

@@ -94,6 +94,11 @@ TEST_F(AdapterFileTest, ReadsBackWhatItWrites) {
   }
 }
 
+TEST_F(AdapterFileTest, IsWrittenForABaseWhoseNameIsNotUtf8) {
+  ASSERT_TRUE(save_lora_adapter(small_adapter(), "mod\xE8le", folder_.path()).has_value());
+  EXPECT_EQ(read()->config.base_model, "mod\uFFFDle");
+}
+
 TEST_F(AdapterFileTest, WritesWhatPeftReads) {
   ASSERT_TRUE(save_lora_adapter(small_adapter(16.0), "some/model", folder_.path()).has_value());
   const Json config = json_in(folder_ / "adapter_config.json");

@@ -130,6 +130,14 @@ TEST(TokenizerGgufTest, MergesRunsOfSpacesThatAreUserDefined) {
   EXPECT_EQ(*again->encode("a  a\n\n a", {.add_special = true}), wanted);
 }
 
+TEST(TokenizerGgufTest, ATokenThatIsNotUtf8IsNotWrittenAsJson) {
+  GgufVocabulary vocabulary = sentencepiece();
+  vocabulary.tokens.back() = "a\xFF";
+  const TemporaryFolder folder;
+  expect_error(write_tokenizer_json(made(vocabulary), folder / "tokenizer.json"), Errc::unsupported,
+               "the token 261 is not UTF-8");
+}
+
 TEST(TokenizerGgufTest, TurnMarkersAreSpecialWhateverTheirType) {
   for (const std::int32_t type : {1, 3, 4}) {
     GgufVocabulary vocabulary = byte_level("gpt-2");
