@@ -1,7 +1,8 @@
 #pragma once
-// Which stretches of a byte string are UTF-8 (Unicode 15, section 3.9).
+// Which stretches of a byte string are UTF-8 (Unicode 15, section 3.9), and repair of the rest.
 
 #include <cstddef>
+#include <string>
 #include <string_view>
 
 namespace hippocrypt {
@@ -19,5 +20,20 @@ std::size_t valid_utf8_prefix(std::string_view text);
 
 /// Bytes at the end of `text`, at most 3, that begin a sequence and may still be completed.
 std::size_t unfinished_utf8_suffix(std::string_view text);
+
+/// Text that is UTF-8, and how many sequences were replaced to make it so.
+struct Utf8Text {
+  std::string text;
+  std::size_t replaced = 0;
+};
+
+/// `bytes` with every ill-formed sequence replaced by U+FFFD: one for each maximal part of a valid
+/// sequence, otherwise one for each byte (Unicode 15, section 3.9, table 3-8). Overlong forms,
+/// surrogates and code points beyond U+10FFFF are ill-formed. At most three times as long.
+Utf8Text replace_invalid_utf8(std::string_view bytes);
+
+/// Text from a file as a terminal may show it: at most `most_bytes`, on one line, and without
+/// control characters.
+std::string shown(std::string_view text, std::size_t most_bytes = 40);
 
 }  // namespace hippocrypt

@@ -83,14 +83,11 @@ class Deck {
       pile.pop_back();
       return patient;
     }
-    unreachable();
+    HIPPOCRYPT_CHECK(false, "a patient was there and is not");
+    return 0;
   }
 
  private:
-  [[noreturn]] static void unreachable() {
-    HIPPOCRYPT_CHECK(false, "a patient was there and is not");
-    std::abort();
-  }
   std::vector<std::vector<std::vector<std::size_t>>> piles_;  // [file][label]
 };
 

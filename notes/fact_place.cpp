@@ -2,16 +2,10 @@
 
 #include <vector>
 
+#include "base/text.hpp"
+
 namespace hippocrypt::notes {
 namespace {
-
-bool is_space(char c) { return c == ' ' || c == '\n' || c == '\t' || c == '\r'; }
-
-/// Letters of other alphabets count as part of a word, too.
-bool is_in_word(char c) {
-  return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-         static_cast<unsigned char>(c) >= 0x80;
-}
 
 /// A text in which values can be found, and where its characters stand in the original.
 struct Folded {
@@ -22,9 +16,8 @@ struct Folded {
 Folded fold(std::string_view text) {
   Folded out;
   for (std::size_t i = 0; i < text.size(); ++i) {
-    char c = is_space(text[i]) ? ' ' : text[i];
+    const char c = is_space(text[i]) ? ' ' : to_lower(text[i]);
     if (c == ' ' && (out.text.empty() || out.text.back() == ' ')) continue;
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
     out.text.push_back(c);
     out.origin.push_back(i);
   }
@@ -43,9 +36,8 @@ std::optional<TextPlace> find_value(std::string_view text, std::string_view valu
   for (std::size_t at = in.text.find(wanted); at != std::string::npos;
        at = in.text.find(wanted, at + 1)) {
     const std::size_t end = at + wanted.size();
-    const bool begins = at == 0 || !is_in_word(wanted.front()) || !is_in_word(in.text[at - 1]);
-    const bool ends =
-        end == in.text.size() || !is_in_word(wanted.back()) || !is_in_word(in.text[end]);
+    const bool begins = at == 0 || !is_alnum(wanted.front()) || !is_alnum(in.text[at - 1]);
+    const bool ends = end == in.text.size() || !is_alnum(wanted.back()) || !is_alnum(in.text[end]);
     if (begins && ends) return TextPlace{in.origin[at], in.origin[end - 1] + 1};
   }
   return {};

@@ -2,57 +2,98 @@
 
 #include <fmt/format.h>
 
-#include <optional>
+#include <algorithm>
 #include <string>
-#include <utility>
 
+#include "base/text.hpp"
 #include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-Error no_notes(const std::filesystem::path& path, const NoteFileReport& report) {
-  const std::size_t left_out = report.without_text + report.without_patient;
-  return Error{
-      Errc::malformed,
-      path.string() + ": no notes" +
-          (left_out > 0 ? fmt::format("; all {} lack a text or a patient", left_out) : "")};
+bool begins_a_list(std::string_view start) { return start.starts_with('['); }
+
+/// More blank lines than the start holds come from no table.
+bool begins_an_object(std::string_view start) { return start.empty() || start.starts_with('{'); }
+
+struct FormatRow {
+  NoteFormat format;
+  std::string_view key;    ///< in JSON
+  std::string_view words;  ///< in a sentence
+  /// Whether a file has the format, by its first characters after white space.
+  bool (*begins)(std::string_view start);
+  Status (*read)(TextFile& file, NoteSource& source);
+};
+
+/// The first row that knows the start of a file reads it; a table may begin with anything.
+constexpr FormatRow format_rows[] = {
+    {NoteFormat::json_lines, "json-lines", "JSON Lines", begins_an_object, read_json_notes},
+    {NoteFormat::json_list, "json-list", "a JSON list", begins_a_list, read_json_notes},
+    {NoteFormat::table, "table", "a table", [](std::string_view) { return true; },
+     read_table_notes},
+    {NoteFormat::folder, "folder", "a folder of texts", nullptr, nullptr},
+};
+
+const FormatRow& format_row(NoteFormat format) {
+  const FormatRow* row =
+      std::find_if(std::begin(format_rows), std::end(format_rows),
+                   [format](const FormatRow& one) { return one.format == format; });
+  HIPPOCRYPT_CHECK(row != std::end(format_rows), "a format without its row");
+  return *row;
 }
 
 /// Reads a file, not a folder. Errors: those of read_notes.
-Status read_note_text(TextFile& file, const NoteSource& source) {
+Result<NoteFile> read_note_text(TextFile& file, const std::filesystem::path& name,
+                                const FieldNames& fields) {
+  const FormatRow* row = format_rows;
+  while (!row->begins(after_spaces(file.start()))) ++row;
+  NoteSource source{name, fields};
+  source.report.format = row->format;
   source.report.encoding = file.encoding();
-  const std::string& start = file.start();
-  const std::size_t first = start.find_first_not_of(" \t\r\n");
-  // More blank lines than the start holds come from no table.
-  const bool is_blank_start = first == std::string::npos;
-  if (is_blank_start || start[first] == '{' || start[first] == '[') {
-    return read_json_notes(file, source);
-  }
-  return read_table_notes(file, source);
+  HIPPOCRYPT_TRY_VOID(row->read(file, source));
+  return source.finish();
 }
 
-/// `text` is nothing for a folder. Errors: those of read_notes.
-Result<NoteFile> collect_notes(const std::filesystem::path& path, std::optional<TextFile> text,
-                               const FieldNames& fields) {
-  NoteFile file;
-  FieldCatalogue catalogue{fields};
-  NoteCollector collector{file};
-  const NoteSource source{path, catalogue, collector, file.report};
-  HIPPOCRYPT_TRY_VOID(text ? read_note_text(*text, source) : read_folder_notes(source));
-  if (file.notes.empty()) return no_notes(path, file.report);
-  file.report.fields = catalogue.used();
-  if (text) {
-    const Status given = catalogue.check_given();
-    if (!given) return Error{given.error().code, path.string() + ": " + given.error().detail};
-    file.report.ignored = catalogue.ignored();
+std::string format_name(const NoteFileReport& report) {
+  const std::string_view words = format_row(report.format).words;
+  if (report.format != NoteFormat::table) return std::string{words};
+  if (report.separator == '\t') return fmt::format("{} separated by tabs", words);
+  if (report.separator == '\0') return fmt::format("{} with one column", words);
+  return fmt::format("{} separated by '{}'", words, report.separator);
+}
+
+std::string fields_used(const NoteFileReport& report) {
+  std::string text = "text from " + report.fields.text;
+  if (!report.fields.patient.empty()) text += ", patient from " + report.fields.patient;
+  if (!report.fields.note.empty()) text += ", note from " + report.fields.note;
+  if (!report.fields.split.empty()) text += ", split from " + report.fields.split;
+  return text;
+}
+
+void add_losses(const NoteFileReport& report, std::vector<std::string>& out) {
+  if (report.replaced_sequences > 0) {
+    out.push_back(
+        fmt::format("characters that could not be read and are lost: {} in {} lines; export the "
+                    "notes as UTF-8",
+                    report.replaced_sequences, report.invalid_utf8_lines));
   }
-  if (const auto problem = collector.finish()) return source.at(problem->line, problem->error);
-  if (file.notes.empty()) return no_notes(path, file.report);
-  return file;
+  if (report.rounded_ids > 0) {
+    out.push_back(
+        fmt::format("notes whose patient's id a spreadsheet has rounded: {}; several patients may "
+                    "count as one, so export the ids as text",
+                    report.rounded_ids));
+  }
+  const auto add = [&out](const char* what, std::size_t count) {
+    if (count > 0) out.push_back(fmt::format("left out, {}: {}", what, count));
+  };
+  add("as there is no text to learn from", report.without_text);
+  add("as only others name their patient", report.without_patient);
+  add("as the same note is there already", report.repeated);
 }
 
 }  // namespace
+
+std::string_view to_string(NoteFormat format) { return format_row(format).key; }
 
 bool is_own_format(const std::filesystem::path& path) {
   std::error_code failure;
@@ -65,15 +106,38 @@ bool is_own_format(const std::filesystem::path& path) {
 
 Result<NoteFile> read_notes(const std::filesystem::path& path, const FieldNames& fields) {
   std::error_code failure;
-  if (std::filesystem::is_directory(path, failure)) return collect_notes(path, {}, fields);
+  if (std::filesystem::is_directory(path, failure)) {
+    NoteSource source{path, fields};
+    source.report.format = NoteFormat::folder;
+    HIPPOCRYPT_TRY_VOID(read_folder_notes(source));
+    return source.finish();
+  }
   HIPPOCRYPT_TRY(TextFile text, TextFile::open(path, max_note_file_bytes));
-  return collect_notes(path, std::move(text), fields);
+  return read_note_text(text, path, fields);
 }
 
 Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& name,
                             const FieldNames& fields) {
   HIPPOCRYPT_TRY(TextFile text, TextFile::from_pipe(pipe, name));
-  return collect_notes(name, std::move(text), fields);
+  return read_note_text(text, name, fields);
+}
+
+std::vector<std::string> describe(const NoteFileReport& report) {
+  std::vector<std::string> out{
+      fmt::format("{} in {}", format_name(report), to_string(report.encoding))};
+  if (report.format != NoteFormat::folder) out.push_back(fields_used(report));
+  if (!report.ignored.empty()) {
+    out.push_back((report.format == NoteFormat::folder ? "no texts, left out: " : "ignored: ") +
+                  list_names(report.ignored));
+  }
+  if (!report.has_patients) {
+    out.emplace_back("no field names the patient, so every note counts as a patient of its own");
+  }
+  if (!report.has_split) {
+    out.emplace_back("about one patient in ten is held out for evaluation, chosen by the id");
+  }
+  add_losses(report, out);
+  return out;
 }
 
 }  // namespace hippocrypt::notes

@@ -6,7 +6,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "notes/utf8.hpp"
+#include "base/text.hpp"
+#include "base/utf8.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -24,10 +25,7 @@ Status check_conversation(const Note& note) {
   if (!note.text.empty() || !note.prompt.empty()) {
     return malformed("a note has messages or a text, not both");
   }
-  const auto speaks = [](const Turn& turn) {
-    return turn.role == Role::assistant && !is_blank(turn.text);
-  };
-  if (std::any_of(note.turns.begin(), note.turns.end(), speaks)) return {};
+  if (has_answer(note.turns)) return {};
   return malformed(
       "no message is from the assistant, so there is nothing to learn; leave the note out");
 }
@@ -45,10 +43,7 @@ Status check_note(const Note& note) {
 Json to_json(const std::vector<Turn>& turns) {
   Json messages = Json::array();
   for (const Turn& turn : turns) {
-    Json message;
-    message["role"] = to_string(turn.role);
-    message["content"] = turn.text;
-    messages.push_back(std::move(message));
+    messages.push_back({{"role", to_string(turn.role)}, {"content", turn.text}});
   }
   return messages;
 }
@@ -58,7 +53,7 @@ Status check_utf8(const Note& note) {
                                         &note.text, &note.prompt};
   for (const Turn& turn : note.turns) texts.push_back(&turn.text);
   for (const std::string* text : texts) {
-    if (replace_invalid_utf8(*text).replaced > 0) {
+    if (valid_utf8_prefix(*text) < text->size()) {
       return malformed("a field is not UTF-8; replace the bytes first");
     }
   }
@@ -67,8 +62,12 @@ Status check_utf8(const Note& note) {
 
 }  // namespace
 
-bool is_blank(std::string_view text) {
-  return text.find_first_not_of(" \t\r\n") == std::string_view::npos;
+bool is_blank(std::string_view text) { return after_spaces(text).empty(); }
+
+bool has_answer(const std::vector<Turn>& turns) {
+  return std::any_of(turns.begin(), turns.end(), [](const Turn& turn) {
+    return turn.role == Role::assistant && !is_blank(turn.text);
+  });
 }
 
 Status check_names(const Note& note) {

@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.hpp"
 #include "notes/note.hpp"
@@ -16,6 +17,8 @@ Status check_names(const Note& note);
 
 /// Whether there is nothing but white space.
 bool is_blank(std::string_view text);
+/// Whether the assistant says anything.
+bool has_answer(const std::vector<Turn>& turns);
 
 /// The line of `note` without a line break; without patient_id where that is empty. Errors:
 /// malformed (note_id, speciality or the text is missing, or something is not UTF-8).

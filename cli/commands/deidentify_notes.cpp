@@ -21,54 +21,14 @@
 #include "cli/support/text_output.hpp"
 #include "notes/note_file.hpp"
 #include "notes/note_line.hpp"
+#include "notes/reading/text_file.hpp"
 #include "privacy/deidentify/jsonl.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-constexpr std::size_t piece_bytes = std::size_t{1} << 16;
+static_assert(privacy::max_deidentify_line_bytes == notes::max_note_line_bytes);
 constexpr const char* patient_field = "patient_id";
-
-/// Lines of at most max_deidentify_line_bytes; no more than one and a piece are held.
-class Lines {
- public:
-  explicit Lines(std::istream& in) : in_{in} {}
-
-  /// Nothing at the end. Errors: limit_exceeded, io.
-  Result<std::optional<std::string>> next() {
-    while (true) {
-      const std::size_t end = buffer_.find('\n', searched_);
-      if (end != std::string::npos) return take(end);
-      searched_ = buffer_.size();
-      if (buffer_.size() > privacy::max_deidentify_line_bytes) {
-        return Error{Errc::limit_exceeded, fmt::format("the line is longer than {} bytes; split it",
-                                                       privacy::max_deidentify_line_bytes)};
-      }
-      if (!in_) {
-        if (in_.bad()) return Error{Errc::io, "the input could not be read"};
-        if (buffer_.empty()) return std::optional<std::string>{};
-        return take(buffer_.size());
-      }
-      const std::size_t size = buffer_.size();
-      buffer_.resize(size + piece_bytes);
-      in_.read(buffer_.data() + size, static_cast<std::streamsize>(piece_bytes));
-      buffer_.resize(size + static_cast<std::size_t>(in_.gcount()));
-    }
-  }
-
- private:
-  std::optional<std::string> take(std::size_t end) {
-    std::string line = buffer_.substr(0, end);
-    buffer_.erase(0, std::min(end + 1, buffer_.size()));
-    searched_ = 0;
-    if (!line.empty() && line.back() == '\r') line.pop_back();
-    return line;
-  }
-
-  std::istream& in_;
-  std::string buffer_;
-  std::size_t searched_ = 0;
-};
 
 struct Totals {
   std::uint64_t lines = 0, blank = 0, residuals = 0;
@@ -82,32 +42,33 @@ struct Totals {
   }
 };
 
-bool is_blank(const std::string& line) {
-  return line.find_first_not_of(" \t") == std::string::npos;
-}
-
 /// Calls `visit(line, number)` for every line that is not blank, until it says false. Errors: those
 /// of `visit` with the place; cancelled.
 template <class Visit>
 Status for_each_line(std::istream& in, const std::string& name, Totals& totals, Visit visit) {
-  Lines lines{in};
-  totals.lines = totals.blank = 0;
-  while (true) {
+  notes::LineSplitter lines{[&in](std::string& text) -> Result<bool> {
+    if (notes::append_piece(in, text)) return true;
+    if (in.bad()) return Error{Errc::io, "the input could not be read"};
+    return false;
+  }};
+  const auto here = [&](const Error& error, const char* way_out = "") {
+    return Error{error.code,
+                 fmt::format("{}:{}: {}{}", name, totals.lines + 1, error.detail, way_out)};
+  };
+  for (totals.lines = totals.blank = 0;; ++totals.lines) {
     if (interrupt_flag().load()) return Error{Errc::cancelled, "interrupted"};
-    auto line = lines.next();
-    const Result<bool> goes_on = [&]() -> Result<bool> {
-      if (!line) return line.error();
-      if (!line->has_value()) return false;
-      if (is_blank(**line)) return true;
-      return visit(**line, totals.lines + 1);
-    }();
-    if (!goes_on) {
-      return Error{goes_on.error().code,
-                   fmt::format("{}:{}: {}", name, totals.lines + 1, goes_on.error().detail)};
+    const Result<bool> is_line = lines.next();
+    if (!is_line) {
+      return here(is_line.error(), is_line.error().code == Errc::io ? "" : "; split it");
     }
-    if (!goes_on.value()) return {};
-    ++totals.lines;
-    if (is_blank(**line)) ++totals.blank;
+    if (!*is_line) return {};
+    if (lines.line().find_first_not_of(" \t") == std::string_view::npos) {
+      ++totals.blank;
+      continue;
+    }
+    const Result<bool> goes_on = visit(lines.line(), lines.number());
+    if (!goes_on) return here(goes_on.error());
+    if (!*goes_on) return {};
   }
 }
 
@@ -192,7 +153,7 @@ Status write_masked_notes(const DeidentifyFlags& flags, privacy::Deidentifier& d
   Progress progress{std::cerr, {progress_style_of_stderr(), terminal_columns()}};
   const std::uint64_t expected = totals.lines;  // of the first pass; 0: unknown
   if (expected > 0) progress.begin("replacing", expected);
-  const auto replace = [&](const std::string& line, std::uint64_t number) -> Result<bool> {
+  const auto replace = [&](std::string_view line, std::uint64_t number) -> Result<bool> {
     HIPPOCRYPT_TRY(const privacy::LineResult result,
                    privacy::deidentify_line(line, number, deidentifier, flags.fields));
     totals.searched.insert(result.searched.begin(), result.searched.end());
@@ -280,7 +241,7 @@ Status deidentify_notes(const DeidentifyFlags& flags) {
   HIPPOCRYPT_TRY(const NoteLines lines, open_notes(flags.input));
   if (lines.is_lasting) {
     // First the names of each patient from all of their notes.
-    const auto learn = [&](const std::string& line, std::uint64_t) -> Result<bool> {
+    const auto learn = [&](std::string_view line, std::uint64_t) -> Result<bool> {
       HIPPOCRYPT_TRY_VOID(privacy::learn_line(line, deidentifier, flags.fields));
       return true;
     };

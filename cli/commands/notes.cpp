@@ -8,11 +8,11 @@
 #include <iostream>
 #include <memory>
 
+#include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 #include "federation/common/federation_config.hpp"
 #include "notes/note_file.hpp"
-#include "notes/utf8.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -88,8 +88,8 @@ void print_examples(const notes::NoteFile& file) {
     const notes::Note& note = file.notes[i];
     std::string text = whole_text(note);
     std::replace(text.begin(), text.end(), '\n', ' ');
-    std::cout << fmt::format("\npatient {}, note {}:\n{}\n", notes::shown(note.patient_id),
-                             notes::shown(note.note_id), notes::shown(text, most_bytes));
+    std::cout << fmt::format("\npatient {}, note {}:\n{}\n", shown(note.patient_id),
+                             shown(note.note_id), shown(text, most_bytes));
   }
 }
 

@@ -8,7 +8,8 @@
 #include <optional>
 #include <string>
 
-#include "notes/utf8.hpp"
+#include "base/text.hpp"
+#include "base/utf8.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -19,26 +20,10 @@ struct MarkedText {
   std::string text;
 };
 
-/// What comes before `separator`, which is taken off `rest` with it.
-std::string_view cut(std::string_view& rest, char separator) {
-  const std::size_t end = std::min(rest.find(separator), rest.size());
-  const std::string_view part = rest.substr(0, end);
-  rest.remove_prefix(std::min(end + 1, rest.size()));
-  return part;
-}
-
-std::string small_letters(std::string_view text) {
-  std::string out{text};
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return out;
-}
-
 /// "Drug 10 17\taspirin"; the places of a text in several pieces are divided by ';'.
 std::optional<MarkedText> read_marked_text(std::string_view rest) {
-  std::string_view place = cut(rest, '\t');
-  MarkedText marked{.label = small_letters(cut(place, ' ')), .text = std::string{rest}};
+  std::string_view place = cut_at(rest, '\t');
+  MarkedText marked{.label = lower(cut_at(place, ' ')), .text = std::string{rest}};
   const auto number = std::from_chars(place.data(), place.data() + place.size(), marked.begin);
   if (marked.label.empty() || number.ec != std::errc{} || rest.empty()) return {};
   return marked;
@@ -46,7 +31,7 @@ std::optional<MarkedText> read_marked_text(std::string_view rest) {
 
 /// What the kind of a text with this attribute begins with: "Negation T3", "Status T3 past".
 std::string_view prefix_of(std::string_view name, std::string_view value) {
-  const std::string meaning = small_letters(value.empty() ? name : value);
+  const std::string meaning = lower(value.empty() ? name : value);
   for (const std::string_view word : {"neg", "negated", "negation", "negative", "absent"}) {
     if (meaning == word) return "absent_";
   }
@@ -62,10 +47,10 @@ Result<std::vector<Fact>> read_brat_facts(std::string_view annotations) {
   std::map<std::string, MarkedText, std::less<>> texts;         // by id: "T3"
   std::map<std::string, std::string_view, std::less<>> prefix;  // of texts with attributes
   for (std::size_t number = 1; !annotations.empty(); ++number) {
-    std::string_view line = cut(annotations, '\n');
+    std::string_view line = cut_at(annotations, '\n');
     while (line.ends_with('\r') || line.ends_with(' ')) line.remove_suffix(1);
     const std::string_view shown_line = line;
-    const std::string_view id = cut(line, '\t');
+    const std::string_view id = cut_at(line, '\t');
     if (id.starts_with('T')) {
       auto marked = read_marked_text(line);
       if (!marked) {
@@ -75,8 +60,8 @@ Result<std::vector<Fact>> read_brat_facts(std::string_view annotations) {
       }
       texts.emplace(id, std::move(*marked));
     } else if (id.starts_with('A') || id.starts_with('M')) {
-      const std::string_view name = cut(line, ' ');
-      const std::string_view of = cut(line, ' ');
+      const std::string_view name = cut_at(line, ' ');
+      const std::string_view of = cut_at(line, ' ');
       const std::string_view found = prefix_of(name, line);
       if (!found.empty()) prefix[std::string{of}] = found;
     }

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "notes/utf8.hpp"
+#include "base/utf8.hpp"
 
 namespace hippocrypt::notes {
 

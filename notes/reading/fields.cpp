@@ -6,7 +6,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "notes/utf8.hpp"
+#include "base/text.hpp"
+#include "base/utf8.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -90,7 +91,7 @@ std::string simplified(std::string_view name) {
   std::string out;
   for (const char c : name) {
     if (c == ' ' || c == '_' || c == '-' || c == '.') continue;
-    out.push_back(c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c);
+    out.push_back(to_lower(c));
   }
   return out;
 }

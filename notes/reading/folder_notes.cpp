@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "base/text.hpp"
 #include "notes/facts.hpp"
 #include "notes/note_line.hpp"
 #include "notes/reading/brat.hpp"
@@ -39,14 +40,11 @@ Result<std::vector<fs::path>> files_below(const fs::path& folder) {
 
 /// A table or a list of notes would become one long note. Errors: malformed.
 Status refuse_note_file(TextFile& file, const std::string& text) {
-  const std::size_t first = text.find_first_not_of(" \t\r\n");
-  const bool may_be_json = first != std::string::npos && (text[first] == '{' || text[first] == '[');
-  const auto is_json = [&] {
-    const auto line = text.begin() + static_cast<std::ptrdiff_t>(text.find('\n', first));
-    return nlohmann::json::accept(text) || (text.find('\n', first) != std::string::npos &&
-                                            nlohmann::json::accept(text.begin(), line));
-  };
-  if ((may_be_json && is_json()) || is_note_table(file)) {
+  const std::string_view start = after_spaces(text);
+  const bool is_json =
+      (start.starts_with('{') || start.starts_with('[')) &&
+      (nlohmann::json::accept(start) || nlohmann::json::accept(start.substr(0, start.find('\n'))));
+  if (is_json || is_note_table(file)) {
     return Error{Errc::malformed,
                  "holds many notes, but lies in a folder of texts; name this file itself"};
   }
@@ -64,7 +62,7 @@ void clean_line_ends(std::string& text) {
 }
 
 /// The text of a note, or of annotations that are `beside` it.
-Result<std::string> read_text(const fs::path& path, const NoteSource& source, bool beside = false) {
+Result<std::string> read_text(const fs::path& path, NoteSource& source, bool beside = false) {
   HIPPOCRYPT_TRY(TextFile file, TextFile::open(path, max_note_line_bytes));
   std::string raw;
   while (true) {
@@ -77,7 +75,7 @@ Result<std::string> read_text(const fs::path& path, const NoteSource& source, bo
   if (file.encoding() != Encoding::utf8) source.report.encoding = file.encoding();
   std::string text{repaired};
   const Status status = beside ? Status{} : refuse_note_file(file, text);
-  if (!status) return Error{status.error().code, path.string() + ": " + status.error().detail};
+  if (!status) return in_file(path, status.error());
   clean_line_ends(text);
   return text;
 }
@@ -88,36 +86,34 @@ std::string note_name(const fs::path& file, bool has_patient) {
   if (has_patient) name.erase(0, file.begin()->string().size() + 1);
   Note note;
   note.note_id = name;
-  return name.size() <= max_name_bytes && check_names(note) ? name : std::string{};
+  return check_names(note) ? name : std::string{};
 }
 
 fs::path annotations_of(fs::path file) { return file.replace_extension(".ann"); }
 
 /// Where texts are annotated, they become prompts, and what was annotated the completions. Errors:
 /// those of read_text and read_brat_facts.
-Result<std::string> read_annotated_facts(const fs::path& path, const NoteSource& source) {
+Result<std::string> read_annotated_facts(const fs::path& path, NoteSource& source) {
   HIPPOCRYPT_TRY(const std::string annotations, read_text(path, source, true));
   const auto facts = read_brat_facts(annotations);
-  if (!facts) return Error{facts.error().code, path.string() + ": " + facts.error().detail};
+  if (!facts) return in_file(path, facts.error());
   return print_facts(*facts);
 }
 
 }  // namespace
 
-Status read_folder_notes(const NoteSource& source) {
+Status read_folder_notes(NoteSource& source) {
   HIPPOCRYPT_TRY(const std::vector<fs::path> files, files_below(source.path));
-  source.report.format = NoteFormat::folder;
   std::optional<Error> first_refused;
   const auto is_there = [&](const fs::path& file) {
     return std::binary_search(files.begin(), files.end(), file);
   };
-  const bool is_annotated = std::any_of(files.begin(), files.end(), [&](const fs::path& file) {
+  const auto has_annotations = [&](const fs::path& file) {
     return file.extension() == ".txt" && is_there(annotations_of(file));
-  });
+  };
+  const bool is_annotated = std::any_of(files.begin(), files.end(), has_annotations);
   for (const fs::path& file : files) {
-    const bool has_facts =
-        is_annotated && file.extension() == ".txt" && is_there(annotations_of(file));
-    if (is_annotated && !has_facts) {
+    if (is_annotated && !has_annotations(file)) {
       const bool is_used =
           file.extension() == ".ann" && is_there(fs::path{file}.replace_extension(".txt"));
       if (!is_used) source.report.ignored.push_back(file.string());
@@ -138,7 +134,7 @@ Status read_folder_notes(const NoteSource& source) {
     FieldChoice choice;
     choice.set(FieldRole::patient, 0);
     choice.set(FieldRole::note, 1);
-    if (has_facts) {
+    if (is_annotated) {
       HIPPOCRYPT_TRY(std::string facts,
                      read_annotated_facts(source.path / annotations_of(file), source));
       record.values[2].append(facts_question);
@@ -149,10 +145,7 @@ Status read_folder_notes(const NoteSource& source) {
       choice.set(FieldRole::text, 2);
     }
     const Status status = source.take(choice, record, source.report.lines);
-    if (!status) {
-      return Error{status.error().code,
-                   (source.path / file).string() + ": " + status.error().detail};
-    }
+    if (!status) return in_file(source.path / file, status.error());
   }
   if (source.report.ignored.size() == files.size() && first_refused) return *first_refused;
   return {};

@@ -4,6 +4,8 @@
 #include <fstream>
 #include <string>
 
+#include "base/text.hpp"
+
 namespace hippocrypt::notes {
 namespace {
 
@@ -76,12 +78,9 @@ Status refuse_binary(const std::filesystem::path& path, std::string_view first_b
 }
 
 Status refuse_markup(const std::filesystem::path& path, std::string_view start) {
-  const std::size_t first = std::min(start.find_first_not_of(" \t\r\n"), start.size());
-  std::string lower{start.substr(first, 64)};
-  std::transform(lower.begin(), lower.end(), lower.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
+  const std::string first = lower(after_spaces(start).substr(0, 64));
   for (const Signature& signature : text_signatures) {
-    if (lower.starts_with(signature.start)) return refused(path, signature.what);
+    if (first.starts_with(signature.start)) return refused(path, signature.what);
   }
   return {};
 }

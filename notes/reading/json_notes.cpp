@@ -1,15 +1,126 @@
 // Notes from JSON: one object a line, or objects in a list.
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
-#include "notes/reading/json_objects.hpp"
+#include "base/json_depth.hpp"
+#include "base/text.hpp"
 #include "notes/reading/json_record.hpp"
 #include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-Status take_json(std::string_view json, std::size_t line, const NoteSource& source) {
+/// How the notes lie in a text whose first character is '{' or '['.
+enum class JsonLayout { lines, list, objects };
+
+JsonLayout json_layout(std::string_view start) {
+  start = after_spaces(start);
+  if (start.starts_with('[')) return JsonLayout::list;
+  JsonDepth depth;
+  for (const char c : start) {
+    if (c == '\n') return depth.is_in_string() ? JsonLayout::lines : JsonLayout::objects;
+    depth.add(c);
+    if (depth.depth() == 0) break;
+  }
+  return JsonLayout::lines;
+}
+
+/// The objects of a JSON list, or of a file where each takes several lines, one after another.
+class JsonObjects {
+ public:
+  explicit JsonObjects(TextFile& file) : file_{file}, repairer_{file.encoding()} {}
+
+  /// Finds the next object; false if there is none. Only brackets and quotes are looked at; what is
+  /// between them is for a parser. Errors: malformed (something else than objects in a list, an
+  /// object without end), limit_exceeded (an object larger than max_note_line_bytes), io,
+  /// unsupported.
+  Result<bool> next();
+  /// Valid until next().
+  std::string_view object() const { return object_; }
+  /// Where it begins, from 1.
+  std::size_t line() const { return line_; }
+  std::size_t lines() const { return lines_; }
+  const Repairs& repairs() const { return repairer_.repairs(); }
+
+ private:
+  Result<bool> next_character(char& c);
+  Result<bool> find_start();
+  Status read_object();
+
+  TextFile& file_;
+  Utf8Repairer repairer_;
+  std::string piece_, raw_;
+  std::size_t at_ = 0;  // in the piece
+  std::string_view object_;
+  std::size_t line_ = 0, lines_ = 1;
+  bool is_in_list_ = false, is_after_list_ = false;
+};
+
+Result<bool> JsonObjects::next_character(char& c) {
+  while (at_ == piece_.size()) {
+    piece_.clear();
+    at_ = 0;
+    HIPPOCRYPT_TRY(const bool is_more, file_.read_piece(piece_));
+    if (!is_more) return false;
+  }
+  c = piece_[at_++];
+  if (c == '\n') ++lines_;
+  return true;
+}
+
+Result<bool> JsonObjects::find_start() {
+  char c = ' ';
+  while (true) {
+    HIPPOCRYPT_TRY(const bool is_more, next_character(c));
+    line_ = lines_;
+    if (!is_more) {
+      if (!is_in_list_) return false;
+      return Error{Errc::malformed, "the list does not end; is the file complete?"};
+    }
+    if (is_space(c) || (c == ',' && is_in_list_)) continue;
+    if (c == '{' && !is_after_list_) return true;
+    if (c == '[' && !is_in_list_ && !is_after_list_) {
+      is_in_list_ = true;
+    } else if (c == ']' && is_in_list_) {
+      is_in_list_ = false;
+      is_after_list_ = true;
+    } else {
+      return Error{Errc::malformed, "not a JSON object; a list of notes has only objects"};
+    }
+  }
+}
+
+Status JsonObjects::read_object() {
+  raw_ = "{";
+  JsonDepth depth;
+  depth.add('{');
+  while (depth.depth() > 0) {
+    char c = ' ';
+    HIPPOCRYPT_TRY(const bool is_more, next_character(c));
+    if (!is_more) {
+      return Error{Errc::malformed, "not a JSON object: it has no end; is the file complete?"};
+    }
+    if (raw_.size() == max_note_line_bytes) {
+      return Error{Errc::limit_exceeded,
+                   fmt::format("the note is longer than {} bytes", max_note_line_bytes)};
+    }
+    raw_.push_back(c);
+    depth.add(c);
+  }
+  return {};
+}
+
+Result<bool> JsonObjects::next() {
+  HIPPOCRYPT_TRY(const bool is_object, find_start());
+  if (!is_object) return false;
+  HIPPOCRYPT_TRY_VOID(read_object());
+  HIPPOCRYPT_TRY(object_, repairer_.repair(raw_));
+  return true;
+}
+
+Status take_json(std::string_view json, std::size_t line, NoteSource& source) {
   HIPPOCRYPT_TRY(JsonRecord parsed, parse_record(json, source.catalogue));
   const auto choice = source.catalogue.choose(parsed.record.names);
   if (!choice && !parsed.problem.empty()) return Error{Errc::malformed, parsed.problem};
@@ -18,11 +129,11 @@ Status take_json(std::string_view json, std::size_t line, const NoteSource& sour
     return {};
   }
   if (!choice) return choice.error();
-  if (parsed.has_number_as_patient) source.collector.unify_ids();
+  if (parsed.has_number_as_patient) source.unify_ids();
   return source.take(choice.value(), parsed.record, line);
 }
 
-Status read_json_lines(TextFile& file, const NoteSource& source) {
+Status read_json_lines(TextFile& file, NoteSource& source) {
   LineReader lines{file};
   while (true) {
     const auto is_line = lines.next();
@@ -40,7 +151,7 @@ Status read_json_lines(TextFile& file, const NoteSource& source) {
   return {};
 }
 
-Status read_json_objects(TextFile& file, const NoteSource& source) {
+Status read_json_objects(TextFile& file, NoteSource& source) {
   JsonObjects objects{file};
   while (true) {
     const auto is_object = objects.next();
@@ -57,13 +168,11 @@ Status read_json_objects(TextFile& file, const NoteSource& source) {
 }  // namespace
 
 bool has_own_fields(const TextFile& file) {
-  std::string_view start = file.start();
-  const std::size_t first = start.find_first_not_of(" \t\r\n");
-  if (first == std::string_view::npos) return true;
-  start.remove_prefix(first);
+  std::string_view start = after_spaces(file.start());
+  if (start.empty()) return true;
   if (start.front() != '{' || json_layout(start) != JsonLayout::lines) return false;
   FieldCatalogue catalogue;
-  const auto line = parse_record(start.substr(0, start.find('\n')), catalogue);
+  const auto line = parse_record(cut_at(start, '\n'), catalogue);
   if (!line) return true;  // which is for the reader of lines to say
   const auto& names = line.value().record.names;
   return std::any_of(names.begin(), names.end(), [](const std::string& name) {
@@ -71,12 +180,9 @@ bool has_own_fields(const TextFile& file) {
   });
 }
 
-Status read_json_notes(TextFile& file, const NoteSource& source) {
-  const JsonLayout layout = json_layout(file.start());
-  source.report.format =
-      layout == JsonLayout::list ? NoteFormat::json_list : NoteFormat::json_lines;
-  return layout == JsonLayout::lines ? read_json_lines(file, source)
-                                     : read_json_objects(file, source);
+Status read_json_notes(TextFile& file, NoteSource& source) {
+  if (json_layout(file.start()) == JsonLayout::lines) return read_json_lines(file, source);
+  return read_json_objects(file, source);
 }
 
 }  // namespace hippocrypt::notes

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "base/utf8.hpp"
 #include "notes/reading/patient_id.hpp"
-#include "notes/utf8.hpp"
 
 namespace hippocrypt::notes {
 namespace {

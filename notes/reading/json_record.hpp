@@ -4,8 +4,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
-#include "notes/reading/field_catalogue.hpp"
-#include "notes/reading/record.hpp"
+#include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
 

@@ -5,16 +5,119 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/utf8.hpp"
 #include "notes/note_line.hpp"
 #include "notes/reading/patient_id.hpp"
 #include "notes/reading/sources.hpp"
-#include "notes/reading/table_reader.hpp"
-#include "notes/utf8.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
 constexpr std::size_t rows_above_notes = 20;  // among which the header is sought
+
+/// Rows of comma-separated values (RFC 4180), also with other separators.
+/// Own code, as libcsv, which Debian packages, neither limits a field nor knows its line.
+class TableReader {
+ public:
+  /// '\0' as separator: every row is one cell.
+  TableReader(LineReader& lines, char separator) : lines_{lines}, separator_{separator} {}
+
+  /// Reads the next row that is not blank; false if there is none. A cell in quotes may hold the
+  /// separator, line breaks (which become '\n') and, doubled, quotes. Quotes inside other cells are
+  /// text. Errors: malformed (a quote that never closes, more than max_columns); limit_exceeded (a
+  /// row larger than max_note_line_bytes); those of LineReader.
+  Result<bool> next();
+  std::vector<std::string>& cells() { return cells_; }
+  /// Where the row begins.
+  std::size_t line() const { return line_; }
+  std::size_t blank_rows() const { return blank_rows_; }
+
+ private:
+  enum class Place { plain, quoted, after_quote };
+
+  void take_line(std::string_view line);
+  /// A quote or a separator.
+  void take_mark(char c);
+  bool is_blank() const;
+
+  LineReader& lines_;
+  char separator_;
+  std::vector<std::string> cells_;
+  Place place_ = Place::plain;
+  std::size_t line_ = 0, blank_rows_ = 0;
+};
+
+void TableReader::take_mark(char c) {
+  std::string& cell = cells_.back();
+  if (place_ == Place::quoted) {
+    place_ = Place::after_quote;
+  } else if (c != '"') {
+    cells_.emplace_back();
+    place_ = Place::plain;
+  } else if (place_ == Place::after_quote) {
+    cell.push_back(c);  // it was doubled
+    place_ = Place::quoted;
+  } else if (cell.find_first_not_of(' ') == std::string::npos) {
+    cell.clear();  // of spaces before the quote
+    place_ = Place::quoted;
+  } else {
+    cell.push_back(c);
+  }
+}
+
+void TableReader::take_line(std::string_view line) {
+  const char marks[] = {'"', separator_ == '\0' ? '"' : separator_};
+  while (!line.empty()) {
+    const std::size_t mark = place_ == Place::quoted
+                                 ? line.find('"')
+                                 : line.find_first_of(std::string_view{marks, sizeof marks});
+    const std::string_view text = line.substr(0, mark);
+    line.remove_prefix(text.size());
+    if (!text.empty()) {
+      cells_.back().append(text);
+      if (place_ == Place::after_quote) place_ = Place::plain;
+    }
+    if (line.empty()) break;
+    take_mark(line.front());
+    line.remove_prefix(1);
+  }
+}
+
+bool TableReader::is_blank() const {
+  return std::all_of(cells_.begin(), cells_.end(), [](const std::string& cell) {
+    return cell.find_first_not_of(" \t") == std::string::npos;
+  });
+}
+
+Result<bool> TableReader::next() {
+  while (true) {
+    cells_.assign(1, {});
+    place_ = Place::plain;
+    const Result<bool> is_row = lines_.next();
+    line_ = lines_.number();
+    if (!is_row || !is_row.value()) return is_row;
+    take_line(lines_.line());
+    for (std::size_t bytes = lines_.line().size(); place_ == Place::quoted;) {
+      HIPPOCRYPT_TRY(const bool is_more, lines_.next());
+      bytes += is_more ? lines_.line().size() + 1 : 0;
+      if (!is_more || bytes > max_note_line_bytes) {
+        return Error{is_more ? Errc::limit_exceeded : Errc::malformed,
+                     fmt::format("a quote opens in this row and does not close within {}; close "
+                                 "it, or double it if it belongs to the text",
+                                 is_more ? fmt::format("{} bytes", max_note_line_bytes)
+                                         : std::string{"the file"})};
+      }
+      cells_.back().push_back('\n');
+      take_line(lines_.line());
+    }
+    if (cells_.size() > max_columns) {
+      return Error{Errc::limit_exceeded, fmt::format("the row has {} cells; the limit is {}",
+                                                     cells_.size(), max_columns)};
+    }
+    if (!is_blank()) return true;
+    ++blank_rows_;
+  }
+}
 
 void trim(std::string& cell) {
   constexpr const char* space = " \t\r\n";
@@ -124,7 +227,7 @@ Status fit(std::vector<std::string>& cells, const TableHeader& header) {
 }
 
 Status take_row(std::vector<std::string>& cells, std::size_t line, const TableHeader& header,
-                const FieldChoice& choice, const NoteSource& source) {
+                const FieldChoice& choice, NoteSource& source) {
   HIPPOCRYPT_TRY_VOID(fit(cells, header));
   for (const auto role : {FieldRole::patient, FieldRole::note, FieldRole::speciality,
                           FieldRole::split, FieldRole::text}) {
@@ -148,7 +251,7 @@ bool is_note_table(TextFile& file) {
   return header && header.value().known > 1;
 }
 
-Status read_table_notes(TextFile& file, const NoteSource& source) {
+Status read_table_notes(TextFile& file, NoteSource& source) {
   HIPPOCRYPT_TRY(const TableHeader header, find_header(file, source.catalogue.finder()));
   if (header.known == 0 && !has_plain_names(header)) {
     return Error{Errc::malformed,
@@ -158,7 +261,6 @@ Status read_table_notes(TextFile& file, const NoteSource& source) {
   }
   const auto choice = source.catalogue.choose(header.columns);
   if (!choice) return source.at(header.line, choice.error());
-  source.report.format = NoteFormat::table;
   source.report.separator = header.separator;
   HIPPOCRYPT_TRY_VOID(file.rewind());
   LineReader lines{file, header.line_end};

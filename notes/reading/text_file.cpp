@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "base/file.hpp"
+#include "base/utf8.hpp"
 #include "notes/limits.hpp"
 #include "notes/reading/foreign_formats.hpp"
 
@@ -33,6 +34,14 @@ Status check_size(const std::filesystem::path& path, std::size_t limit_bytes) {
 }
 
 }  // namespace
+
+bool append_piece(std::istream& in, std::string& text) {
+  const std::size_t before = text.size();
+  text.resize(before + text_piece_bytes);
+  in.read(text.data() + before, static_cast<std::streamsize>(text_piece_bytes));
+  text.resize(before + static_cast<std::size_t>(in.gcount()));
+  return text.size() > before;
+}
 
 Result<TextFile> TextFile::open(const std::filesystem::path& path, std::size_t limit_bytes) {
   std::error_code failure;
@@ -62,9 +71,8 @@ Result<TextFile> TextFile::from_pipe(std::istream& pipe, const std::filesystem::
 }
 
 Status TextFile::inspect() {
-  std::string first(text_piece_bytes, '\0');
-  in_->read(first.data(), static_cast<std::streamsize>(first.size()));
-  first.resize(static_cast<std::size_t>(in_->gcount()));
+  std::string first;
+  append_piece(*in_, first);
   HIPPOCRYPT_TRY_VOID(refuse_binary(path_, first));
   HIPPOCRYPT_TRY_VOID(find_encoding(first));
   HIPPOCRYPT_TRY_VOID(rewind());
@@ -79,8 +87,8 @@ Status TextFile::find_encoding(std::string& bytes) {
   EncodingGuess guess;
   while (!bytes.empty()) {
     guess.add(bytes);
-    in_->read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
-    bytes.resize(static_cast<std::size_t>(in_->gcount()));
+    bytes.clear();
+    append_piece(*in_, bytes);
   }
   if (in_->bad()) return cannot_read(path_);
   encoding_ = guess.result();
@@ -102,11 +110,8 @@ Status TextFile::rewind() {
 
 Result<bool> TextFile::read_piece(std::string& text) {
   const std::size_t before = text.size();
-  text.resize(before + text_piece_bytes);
-  in_->read(text.data() + before, static_cast<std::streamsize>(text_piece_bytes));
-  text.resize(before + static_cast<std::size_t>(in_->gcount()));
+  const bool is_end = !append_piece(*in_, text);
   if (in_->bad()) return cannot_read(path_);
-  const bool is_end = text.size() == before;
   if (decoder_) {
     const std::string bytes = text.substr(before);
     text.resize(before);
@@ -124,7 +129,27 @@ Result<bool> TextFile::read_piece(std::string& text) {
   return !is_end || text.size() > before;
 }
 
-Result<bool> LineReader::next() {
+Result<std::string_view> Utf8Repairer::repair(std::string_view line) {
+  if (std::none_of(line.begin(), line.end(), [](char c) { return (c & 0x80) != 0; })) return line;
+  repaired_.clear();
+  if (encoding_ == Encoding::windows_1252) {
+    if (!windows_) {
+      HIPPOCRYPT_TRY(Decoder decoder, Decoder::create(Encoding::windows_1252));
+      windows_.emplace(std::move(decoder));
+    }
+    windows_->add(line, repaired_);
+    ++repairs_.lines;
+    return std::string_view{repaired_};
+  }
+  Utf8Text text = replace_invalid_utf8(line);
+  if (text.replaced == 0) return line;
+  repaired_ = std::move(text.text);
+  ++repairs_.lines;
+  repairs_.lost_characters += text.replaced;
+  return std::string_view{repaired_};
+}
+
+Result<bool> LineSplitter::next() {
   std::size_t searched = begin_;
   std::size_t end = buffer_.find(line_end_, searched);
   while (end == std::string::npos) {
@@ -136,7 +161,7 @@ Result<bool> LineReader::next() {
       return Error{Errc::limit_exceeded,
                    fmt::format("the line is longer than {} bytes", max_note_line_bytes)};
     }
-    HIPPOCRYPT_TRY(const bool is_more, file_.read_piece(buffer_));
+    HIPPOCRYPT_TRY(const bool is_more, read_piece_(buffer_));
     if (!is_more && buffer_.empty()) return false;
     end = is_more ? buffer_.find(line_end_, searched) : buffer_.size();
   }
@@ -144,6 +169,13 @@ Result<bool> LineReader::next() {
   line_ = std::string_view{buffer_}.substr(begin_, end - begin_);
   begin_ = std::min(end + 1, buffer_.size());
   if (line_.ends_with('\r')) line_.remove_suffix(1);
+  return true;
+}
+
+Result<bool> LineReader::next() {
+  HIPPOCRYPT_TRY(const bool is_line, lines_.next());
+  if (!is_line) return false;
+  line_ = lines_.line();
   if (line_.size() > max_note_line_bytes) {
     return Error{Errc::limit_exceeded, fmt::format("the line has {} bytes; the limit is {}",
                                                    line_.size(), max_note_line_bytes)};

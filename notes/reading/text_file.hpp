@@ -2,17 +2,21 @@
 // A text file in whatever encoding, line by line as UTF-8. Memory holds one line and one piece.
 
 #include <filesystem>
+#include <functional>
 #include <istream>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/result.hpp"
 #include "notes/reading/encoding.hpp"
-#include "notes/reading/utf8_repairer.hpp"
 
 namespace hippocrypt::notes {
+
+/// Appends the next piece of the stream to `text`; false at the end, and where the stream is bad.
+bool append_piece(std::istream& in, std::string& text);
 
 class TextFile {
  public:
@@ -47,28 +51,70 @@ class TextFile {
   bool at_start_ = true;
 };
 
-class LineReader {
- public:
-  explicit LineReader(TextFile& file, char line_end = '\n')
-      : file_{file}, line_end_{line_end}, repairer_{file.encoding()} {}
+struct Repairs {
+  std::size_t lines = 0;            ///< that were not UTF-8
+  std::size_t lost_characters = 0;  ///< that could not be read and became U+FFFD
+};
 
-  /// Reads the next line, without its end; false if there is none. Errors: limit_exceeded, io,
-  /// unsupported.
+/// Makes UTF-8 of the lines of a file that may not be.
+class Utf8Repairer {
+ public:
+  explicit Utf8Repairer(Encoding encoding) : encoding_{encoding} {}
+
+  /// `line` as UTF-8, valid until the next call and as long as `line` is. UTF-16 has been decoded
+  /// before. Errors: unsupported (no Windows-1252 on this system).
+  Result<std::string_view> repair(std::string_view line);
+  const Repairs& repairs() const { return repairs_; }
+
+ private:
+  Encoding encoding_;
+  std::optional<Decoder> windows_;
+  std::string repaired_;
+  Repairs repairs_;
+};
+
+/// The lines of bytes that come in pieces, as they are.
+class LineSplitter {
+ public:
+  /// Appends the next piece; false at the end.
+  using ReadPiece = std::function<Result<bool>(std::string&)>;
+  explicit LineSplitter(ReadPiece read_piece, char line_end = '\n')
+      : read_piece_{std::move(read_piece)}, line_end_{line_end} {}
+
+  /// Reads the next line, without its end; false if there is none. Errors: limit_exceeded (no end
+  /// within max_note_line_bytes and the piece in which they end), those of `read_piece`.
   Result<bool> next();
   /// Valid until next().
   std::string_view line() const { return line_; }
   /// Of that line, from 1.
   std::size_t number() const { return number_; }
-  const Repairs& repairs() const { return repairer_.repairs(); }
 
  private:
-  TextFile& file_;
+  ReadPiece read_piece_;
   char line_end_;
-  Utf8Repairer repairer_;
   std::string buffer_;
   std::size_t begin_ = 0;  // of what is left of the buffer
   std::string_view line_;
   std::size_t number_ = 0;
+};
+
+/// The same for a file, as UTF-8 and of at most max_note_line_bytes.
+class LineReader {
+ public:
+  explicit LineReader(TextFile& file, char line_end = '\n')
+      : lines_{[&file](std::string& text) { return file.read_piece(text); }, line_end},
+        repairer_{file.encoding()} {}
+
+  /// Errors: limit_exceeded, io, unsupported.
+  Result<bool> next();
+  std::string_view line() const { return line_; }
+  std::size_t number() const { return lines_.number(); }
+  const Repairs& repairs() const { return repairer_.repairs(); }
+
+ private:
+  LineSplitter lines_;
+  Utf8Repairer repairer_;
+  std::string_view line_;
 };
 
 }  // namespace hippocrypt::notes

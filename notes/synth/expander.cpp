@@ -4,6 +4,7 @@
 #include <array>
 
 #include "base/check.hpp"
+#include "base/text.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -108,10 +109,8 @@ std::string Expander::sentence(std::string_view list) {
   for (std::size_t i = 0; i < text.size(); ++i) {
     const bool is_start = i == 0 || (i >= 2 && text[i - 1] == ' ' && text[i - 2] == '.');
     // "eGFR" stays as it is.
-    const bool is_name = i + 1 < text.size() && text[i + 1] >= 'A' && text[i + 1] <= 'Z';
-    if (is_start && !is_name && text[i] >= 'a' && text[i] <= 'z') {
-      text[i] = static_cast<char>(text[i] - 'a' + 'A');
-    }
+    const bool is_name = i + 1 < text.size() && is_upper(text[i + 1]);
+    if (is_start && !is_name) text[i] = to_upper(text[i]);
   }
   if (text.back() != '.' && text.back() != ':' && text.back() != ',') text.push_back('.');
   return text;
@@ -148,9 +147,7 @@ std::string Expander::expand_number(std::string_view range) {
   std::size_t count = 0;
   while (!range.empty()) {
     HIPPOCRYPT_CHECK(count < parts.size());
-    const std::size_t end = std::min(range.find(':'), range.size());
-    parts[count++] = parse_decimal(range.substr(0, end));
-    range.remove_prefix(std::min(end + 1, range.size()));
+    parts[count++] = parse_decimal(cut_at(range, ':'));
   }
   HIPPOCRYPT_CHECK(count >= 2);
   std::size_t decimals = 0;

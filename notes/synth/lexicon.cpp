@@ -1,19 +1,16 @@
 #include "notes/synth/lexicon.hpp"
 
-#include <algorithm>
-
 #include "base/check.hpp"
+#include "base/text.hpp"
 #include "notes/synth/sources.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-bool separates_words(char c) { return c == ' ' || c == '\n' || c == '\t'; }
-
 std::string squeeze(std::string_view text) {
   std::string out;
   for (const char c : text) {
-    if (!separates_words(c)) {
+    if (!is_space(c)) {
       out.push_back(c);
     } else if (!out.empty() && out.back() != ' ') {
       out.push_back(' ');
@@ -53,10 +50,8 @@ Speciality make_speciality(const SpecialitySource& source) {
 std::vector<std::string> split_entries(std::string_view text) {
   std::vector<std::string> entries;
   while (!text.empty()) {
-    const std::size_t end = std::min(text.find(';'), text.size());
-    std::string entry = squeeze(text.substr(0, end));
+    std::string entry = squeeze(cut_at(text, ';'));
     if (!entry.empty()) entries.push_back(std::move(entry));
-    text.remove_prefix(std::min(end + 1, text.size()));
   }
   return entries;
 }
@@ -80,15 +75,6 @@ const Speciality* find_speciality(std::string_view name) {
     if (speciality.name == name) return &speciality;
   }
   return nullptr;
-}
-
-std::string known_specialities() {
-  std::string names;
-  for (const Speciality& speciality : all_specialities()) {
-    if (!names.empty()) names += ", ";
-    names += speciality.name;
-  }
-  return names;
 }
 
 }  // namespace hippocrypt::notes

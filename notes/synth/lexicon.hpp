@@ -73,8 +73,6 @@ std::vector<std::string> split_entries(std::string_view text);
 const std::vector<Speciality>& all_specialities();
 /// The speciality called `name`, or nullptr.
 const Speciality* find_speciality(std::string_view name);
-/// "cardiology, dermatology, ..."
-std::string known_specialities();
 
 /// Sentences that all specialities share.
 const Lists& shared_lists();

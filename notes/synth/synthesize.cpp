@@ -1,12 +1,14 @@
 #include "notes/synth/synthesize.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
 #include <cstdio>
 #include <set>
 
+#include "base/text.hpp"
 #include "notes/synth/fact_note.hpp"
 #include "notes/synth/patient_case.hpp"
 
@@ -18,10 +20,8 @@ constexpr int max_rewrites = 16;
 
 bool is_prefix(std::string_view prefix) {
   return !prefix.empty() && prefix.size() <= max_prefix_length &&
-         std::all_of(prefix.begin(), prefix.end(), [](char c) {
-           return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ||
-                  c == '-';
-         });
+         std::all_of(prefix.begin(), prefix.end(),
+                     [](char c) { return is_upper(c) || is_lower(c) || is_digit(c) || c == '-'; });
 }
 
 Status check_options(const SynthOptions& options) {
@@ -39,15 +39,15 @@ Status check_options(const SynthOptions& options) {
                  fmt::format("patient id prefix '{}'; use 1 to {} letters, digits or '-'",
                              options.id_prefix, max_prefix_length)};
   }
+  const std::string known = fmt::format("{}", fmt::join(speciality_names(), ", "));
   if (options.specialities.empty()) {
-    return Error{Errc::invalid_config,
-                 "no speciality is named; choose among: " + known_specialities()};
+    return Error{Errc::invalid_config, "no speciality is named; choose among: " + known};
   }
   std::set<std::string_view> seen;
   for (const std::string& name : options.specialities) {
     if (find_speciality(name) == nullptr) {
-      return Error{Errc::invalid_config, fmt::format("unknown speciality '{}'; choose among: {}",
-                                                     name, known_specialities())};
+      return Error{Errc::invalid_config,
+                   fmt::format("unknown speciality '{}'; choose among: {}", name, known)};
     }
     if (!seen.insert(name).second) {
       return Error{Errc::invalid_config, fmt::format("speciality '{}' is named twice", name)};

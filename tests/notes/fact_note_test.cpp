@@ -7,6 +7,7 @@
 
 #include "notes/fact_place.hpp"
 #include "notes/synth/synthesize.hpp"
+#include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -18,14 +19,13 @@ TEST(FactNote, MarksBecomeFacts) {
 }
 
 TEST(FactNote, EveryFactStandsInItsNote) {
-  const auto notes = synthesize({.seed = 5,
-                                 .patients = 400,
-                                 .specialities = speciality_names(),
-                                 .task = SynthTask::extraction,
-                                 .invented_share = 0.3});
-  ASSERT_TRUE(notes) << notes.error().detail;
+  const auto notes = value_of(synthesize({.seed = 5,
+                                          .patients = 400,
+                                          .specialities = speciality_names(),
+                                          .task = SynthTask::extraction,
+                                          .invented_share = 0.3}));
   std::set<std::string> kinds;
-  for (const Note& note : *notes) {
+  for (const Note& note : notes) {
     ASSERT_TRUE(note.prompt.ends_with(facts_question));
     const auto facts = parse_facts(note.text);
     ASSERT_TRUE(facts) << note.text;

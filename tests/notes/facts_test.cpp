@@ -83,21 +83,20 @@ TEST(FactScores, IntervalsHoldTheScoreAndNarrowWithPatients) {
 }
 
 TEST(Brat, GivesMarkedTextsWithTheirAttributes) {
-  const auto facts = read_brat_facts(
-      "T2\tStrength 17 22\t75 mg\r\n"
-      "T1\tDrug 9 16\taspirin\r\n"
-      "R1\tStrength-Drug Arg1:T2 Arg2:T1\r\n"
-      "T3\tDisease 33 36;38 41\tdia betes\r\n"
-      "A1\tNegation T3\r\n"
-      "T4\tDisease 50 54\tgout\r\n"
-      "A2\tStatus T4 past\r\n"
-      "#1\tAnnotatorNotes T1\tsure?\r\n"
-      "\r\n");
-  ASSERT_TRUE(facts) << facts.error().detail;
-  EXPECT_EQ(*facts, (std::vector<Fact>{{"drug", "aspirin"},
-                                       {"strength", "75 mg"},
-                                       {"absent_disease", "dia betes"},
-                                       {"past_disease", "gout"}}));
+  const auto facts =
+      value_of(read_brat_facts("T2\tStrength 17 22\t75 mg\r\n"
+                               "T1\tDrug 9 16\taspirin\r\n"
+                               "R1\tStrength-Drug Arg1:T2 Arg2:T1\r\n"
+                               "T3\tDisease 33 36;38 41\tdia betes\r\n"
+                               "A1\tNegation T3\r\n"
+                               "T4\tDisease 50 54\tgout\r\n"
+                               "A2\tStatus T4 past\r\n"
+                               "#1\tAnnotatorNotes T1\tsure?\r\n"
+                               "\r\n"));
+  EXPECT_EQ(facts, (std::vector<Fact>{{"drug", "aspirin"},
+                                      {"strength", "75 mg"},
+                                      {"absent_disease", "dia betes"},
+                                      {"past_disease", "gout"}}));
   EXPECT_TRUE(read_brat_facts("")->empty());
   const auto broken = read_brat_facts("T1\tDrug 9 16\taspirin\nT2 Drug 1 2 x\n");
   ASSERT_FALSE(broken);
@@ -111,14 +110,13 @@ TEST_F(FactFiles, AnnotatedTextsBecomePromptsWithTheirFacts) {
   write("brat/p1/empty.txt", "Nothing new.");
   write("brat/p1/empty.ann", "");
   write("brat/p1/left_out.txt", "Nobody has read this.");
-  const auto file = read_notes(folder() / "brat");
-  ASSERT_TRUE(file) << file.error().detail;
-  ASSERT_EQ(file->notes.size(), 2U);
-  EXPECT_EQ(file->notes[0].prompt, "He takes aspirin.\nFacts:");
-  EXPECT_EQ(file->notes[0].text, R"({"drug":["aspirin"]})");
-  EXPECT_EQ(file->notes[0].patient_id, "p1");
-  EXPECT_EQ(file->notes[1].text, "{}");
-  EXPECT_EQ(file->report.ignored, (std::vector<std::string>{"p1/left_out.txt"}));
+  const auto file = value_of(read_notes(folder() / "brat"));
+  ASSERT_EQ(file.notes.size(), 2U);
+  EXPECT_EQ(file.notes[0].prompt, "He takes aspirin.\nFacts:");
+  EXPECT_EQ(file.notes[0].text, R"({"drug":["aspirin"]})");
+  EXPECT_EQ(file.notes[0].patient_id, "p1");
+  EXPECT_EQ(file.notes[1].text, "{}");
+  EXPECT_EQ(file.report.ignored, (std::vector<std::string>{"p1/left_out.txt"}));
   write("brat/p1/a.ann", "T1 broken\n");
   EXPECT_NE(read_notes(folder() / "brat").error().detail.find("a.ann: line 1 "), std::string::npos);
 }

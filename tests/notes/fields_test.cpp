@@ -31,15 +31,14 @@ TEST_F(FieldsTest, NeverGuessesBetweenTwoTexts) {
 }
 
 TEST_F(FieldsTest, TakesWhatTheCallerNames) {
-  const auto file = read("fall,befund,text,nr,teil\nA,Gut.,x,5,test\nB,Besser.,y,6,train\n",
-                         {.text = "befund", .patient = "fall", .note = "nr", .split = "teil"});
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_EQ(file->notes[0], (Note{.patient_id = "A",
-                                  .note_id = "5",
-                                  .speciality = "any",
-                                  .text = "Gut.",
-                                  .split = Split::heldout}));
-  EXPECT_THAT(file->report.ignored, ElementsAre("text"));
+  const auto file = notes_of("fall,befund,text,nr,teil\nA,Gut.,x,5,test\nB,Besser.,y,6,train\n",
+                             {.text = "befund", .patient = "fall", .note = "nr", .split = "teil"});
+  EXPECT_EQ(file.notes[0], (Note{.patient_id = "A",
+                                 .note_id = "5",
+                                 .speciality = "any",
+                                 .text = "Gut.",
+                                 .split = Split::heldout}));
+  EXPECT_THAT(file.report.ignored, ElementsAre("text"));
   // To the letter, where the case alone differs.
   EXPECT_THAT(texts("mrn,TEXT,text\n1,a,b\n", {.text = "text"}), ElementsAre("1: b"));
 }
@@ -66,13 +65,12 @@ TEST_F(FieldsTest, AnObjectWithoutATextIsToldItsFields) {
 
 TEST_F(FieldsTest, ReadsAlpaca) {
   const auto file =
-      read(R"({"instruction":"Summarise.","input":"Pain since May.","output":"Pain."})"
-           "\n"
-           R"({"instruction":"Say hello.","input":"","output":"Hello.","prompt":"all of it"})");
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_EQ(file->notes[0].prompt, "Summarise.\n\nPain since May.\n\n");
-  EXPECT_EQ(file->notes[0].text, "Pain.");
-  EXPECT_EQ(file->notes[1].prompt, "Say hello.\n\n");
+      notes_of(R"({"instruction":"Summarise.","input":"Pain since May.","output":"Pain."})"
+               "\n"
+               R"({"instruction":"Say hello.","input":"","output":"Hello.","prompt":"all of it"})");
+  EXPECT_EQ(file.notes[0].prompt, "Summarise.\n\nPain since May.\n\n");
+  EXPECT_EQ(file.notes[0].text, "Pain.");
+  EXPECT_EQ(file.notes[1].prompt, "Say hello.\n\n");
 }
 
 TEST_F(FieldsTest, ReadsConversationsOfBothKinds) {
@@ -83,21 +81,18 @@ TEST_F(FieldsTest, ReadsConversationsOfBothKinds) {
         R"({"from":"gpt","value":"120/80","weight":1}]})",
         R"({"messages":[{"role":"system","content":"Be brief."},{"role":"user","content":"BP?"},)"
         R"({"role":"assistant","content":"120/80","meta":{"content":[1]}}]})"}) {
-    const auto file = read(line);
-    ASSERT_TRUE(file.has_value()) << file.error().detail;
-    EXPECT_EQ(file->notes[0].turns, turns);
+    const auto file = notes_of(line);
+    EXPECT_EQ(file.notes[0].turns, turns);
   }
 }
 
 TEST_F(FieldsTest, NamingTheTextDecidesBetweenForms) {
   const std::string line = R"({"instruction":"Ask.","output":"Answer.","text":"Whole."})";
   expect_error(line, Errc::malformed, "'text' and 'output' could both be the text");
-  const auto whole = read(line, {.text = "text"});
-  ASSERT_TRUE(whole.has_value()) << whole.error().detail;
-  EXPECT_EQ(whole->notes[0].text, "Whole.");
-  const auto pair = read(line, {.text = "output"});
-  ASSERT_TRUE(pair.has_value()) << pair.error().detail;
-  EXPECT_EQ(whole_text(pair->notes[0]), "Ask.\n\nAnswer.");
+  const auto whole = notes_of(line, {.text = "text"});
+  EXPECT_EQ(whole.notes[0].text, "Whole.");
+  const auto pair = notes_of(line, {.text = "output"});
+  EXPECT_EQ(whole_text(pair.notes[0]), "Ask.\n\nAnswer.");
 }
 
 TEST_F(FieldsTest, JsonNumbersAreIds) {

@@ -51,21 +51,19 @@ TEST_F(HeldoutTest, FewPatientsAreOnBothSides) {
 
 TEST_F(HeldoutTest, TheFilesOwnSplitCounts) {
   const auto file =
-      read("mrn,split,text\n1,train,a\n2,Held-out,b\n3,validation,c\n4,TRAIN,d\n1,,e\n");
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_TRUE(file->report.has_split);
-  EXPECT_EQ(file->report.train_patients, 2U);
-  EXPECT_EQ(file->report.heldout_patients, 2U);
-  EXPECT_EQ(file->notes[4].split, Split::train);
+      notes_of("mrn,split,text\n1,train,a\n2,Held-out,b\n3,validation,c\n4,TRAIN,d\n1,,e\n");
+  EXPECT_TRUE(file.report.has_split);
+  EXPECT_EQ(file.report.train_patients, 2U);
+  EXPECT_EQ(file.report.heldout_patients, 2U);
+  EXPECT_EQ(file.notes[4].split, Split::train);
 }
 
 TEST_F(HeldoutTest, WithoutPatientsEachTextStandsForOne) {
-  const auto file = read("text\nsame\nother\nsame\n");
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_FALSE(file->report.has_patients);
-  EXPECT_EQ(file->notes[0].patient_id, file->notes[2].patient_id);
-  EXPECT_NE(file->notes[0].patient_id, file->notes[1].patient_id);
-  EXPECT_EQ(file->report.train_patients + file->report.heldout_patients, 2U);
+  const auto file = notes_of("text\nsame\nother\nsame\n");
+  EXPECT_FALSE(file.report.has_patients);
+  EXPECT_EQ(file.notes[0].patient_id, file.notes[2].patient_id);
+  EXPECT_NE(file.notes[0].patient_id, file.notes[1].patient_id);
+  EXPECT_EQ(file.report.train_patients + file.report.heldout_patients, 2U);
 }
 
 }  // namespace

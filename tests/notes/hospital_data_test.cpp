@@ -6,19 +6,17 @@
 
 #include "notes/note_file.hpp"
 #include "notes/synth/synthesize.hpp"
+#include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
 void expect_reproduced(const std::string& file, const SynthOptions& options) {
   const auto path = std::filesystem::path{HIPPOCRYPT_SOURCE_DIR} / "data" / file;
-  const auto committed = read_notes(path);
-  ASSERT_TRUE(committed.has_value()) << committed.error().detail;
-  const auto made = synthesize(options);
-  ASSERT_TRUE(made.has_value());
-  EXPECT_TRUE(committed->notes == *made) << "generate " << file << " again, see data/README.md";
-  EXPECT_EQ(committed->report.train_patients + committed->report.heldout_patients,
-            options.patients);
+  const auto committed = value_of(read_notes(path));
+  const auto made = value_of(synthesize(options));
+  EXPECT_TRUE(committed.notes == made) << "generate " << file << " again, see data/README.md";
+  EXPECT_EQ(committed.report.train_patients + committed.report.heldout_patients, options.patients);
 }
 
 TEST(HospitalData, IsReproducedByItsCommandLine) {

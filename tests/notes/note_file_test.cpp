@@ -26,31 +26,30 @@ Note make_note(const std::string& patient, const std::string& id, const std::str
 }
 
 TEST_F(NoteFileTest, ReadsNotesAndReports) {
-  const auto file = read(line("P-2", "N1", "train") + "\n" + line("P-1", "N1", "heldout", "One.") +
-                         line("P-2", "N2", "train", "Zw\\u00f6lf \\\"quoted\\\"."));
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  ASSERT_EQ(file->notes.size(), 3u);
-  EXPECT_EQ(file->notes[2].text, "Zw\xC3\xB6lf \"quoted\".");
-  EXPECT_EQ(file->report.lines, 4u);
-  EXPECT_EQ(file->report.blank_lines, 1u);
-  EXPECT_EQ(file->report.notes, 3u);
-  EXPECT_EQ(file->report.train_patients, 1u);
-  EXPECT_EQ(file->report.heldout_patients, 1u);
-  EXPECT_EQ(file->report.invalid_utf8_lines, 0u);
+  const auto file =
+      notes_of(line("P-2", "N1", "train") + "\n" + line("P-1", "N1", "heldout", "One.") +
+               line("P-2", "N2", "train", "Zw\\u00f6lf \\\"quoted\\\"."));
+  ASSERT_EQ(file.notes.size(), 3u);
+  EXPECT_EQ(file.notes[2].text, "Zw\xC3\xB6lf \"quoted\".");
+  EXPECT_EQ(file.report.lines, 4u);
+  EXPECT_EQ(file.report.blank_lines, 1u);
+  EXPECT_EQ(file.report.notes, 3u);
+  EXPECT_EQ(file.report.train_patients, 1u);
+  EXPECT_EQ(file.report.heldout_patients, 1u);
+  EXPECT_EQ(file.report.invalid_utf8_lines, 0u);
 }
 
 TEST_F(NoteFileTest, GroupsByPatientInOrderOfFirstAppearance) {
-  const auto file = read(line("P-9", "N1", "train") + line("P-1", "N1", "train") +
-                         line("P-5", "N1", "heldout") + line("P-9", "N2", "train"));
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  const auto train = file->patients(Split::train);
+  const auto file = notes_of(line("P-9", "N1", "train") + line("P-1", "N1", "train") +
+                             line("P-5", "N1", "heldout") + line("P-9", "N2", "train"));
+  const auto train = file.patients(Split::train);
   ASSERT_EQ(train.size(), 2u);
   EXPECT_EQ(train[0].patient_id, "P-9");
   ASSERT_EQ(train[0].notes.size(), 2u);
   EXPECT_EQ(train[0].notes[1].note_id, "N2");
   EXPECT_EQ(train[1].patient_id, "P-1");
-  ASSERT_EQ(file->patients(Split::heldout).size(), 1u);
-  EXPECT_EQ(file->patients(Split::heldout)[0].patient_id, "P-5");
+  ASSERT_EQ(file.patients(Split::heldout).size(), 1u);
+  EXPECT_EQ(file.patients(Split::heldout)[0].patient_id, "P-5");
 }
 
 TEST_F(NoteFileTest, AcceptsByteOrderMarkWindowsLineEndsAndNoFinalLineBreak) {
@@ -58,9 +57,8 @@ TEST_F(NoteFileTest, AcceptsByteOrderMarkWindowsLineEndsAndNoFinalLineBreak) {
   bytes.insert(bytes.size() - 1, "\r");
   std::string last = line("P-1", "N2", "train");
   last.pop_back();
-  const auto file = read(bytes + last);
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_EQ(file->notes.size(), 2u);
+  const auto file = notes_of(bytes + last);
+  EXPECT_EQ(file.notes.size(), 2u);
 }
 
 TEST_F(NoteFileTest, MissingFileIsNotFound) {
@@ -107,17 +105,15 @@ std::string line_of(const std::string& rest) {
 }
 
 TEST_F(NoteFileTest, ReadsPromptsWithCompletionsAndConversations) {
-  const auto pair = read(line_of(R"("prompt":"BP? ","completion":"120/80")"));
-  ASSERT_TRUE(pair.has_value()) << pair.error().detail;
-  EXPECT_EQ(pair->notes[0].prompt, "BP? ");
-  EXPECT_EQ(pair->notes[0].text, "120/80");
-  EXPECT_EQ(whole_text(pair->notes[0]), "BP? 120/80");
-  const auto chat = read(line_of(R"("messages":[{"role":"user","content":"BP?"},)"
-                                 R"({"content":"120/80","role":"assistant"}])"));
-  ASSERT_TRUE(chat.has_value()) << chat.error().detail;
-  EXPECT_EQ(chat->notes[0].turns,
+  const auto pair = notes_of(line_of(R"("prompt":"BP? ","completion":"120/80")"));
+  EXPECT_EQ(pair.notes[0].prompt, "BP? ");
+  EXPECT_EQ(pair.notes[0].text, "120/80");
+  EXPECT_EQ(whole_text(pair.notes[0]), "BP? 120/80");
+  const auto chat = notes_of(line_of(R"("messages":[{"role":"user","content":"BP?"},)"
+                                     R"({"content":"120/80","role":"assistant"}])"));
+  EXPECT_EQ(chat.notes[0].turns,
             (std::vector<Turn>{{Role::user, "BP?"}, {Role::assistant, "120/80"}}));
-  EXPECT_EQ(whole_text(chat->notes[0]), "BP?\n120/80");
+  EXPECT_EQ(whole_text(chat.notes[0]), "BP?\n120/80");
 }
 
 TEST_F(NoteFileTest, ANoteHasOneFormAndAllOfIt) {
@@ -161,10 +157,9 @@ TEST_F(NoteFileTest, OtherFieldsArePassedOverAndListedOnce) {
     bytes += line("P-1", id, "train");
     bytes.replace(bytes.size() - 2, 1, others);
   }
-  const auto file = read(bytes);
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_EQ(file->notes[1], make_note("P-1", "N2", "Chest clear.", Split::train, "cardiology"));
-  EXPECT_EQ(file->report.ignored, (std::vector<std::string>{"ward", "seen", "open"}));
+  const auto file = notes_of(bytes);
+  EXPECT_EQ(file.notes[1], make_note("P-1", "N2", "Chest clear.", Split::train, "cardiology"));
+  EXPECT_EQ(file.report.ignored, (std::vector<std::string>{"ward", "seen", "open"}));
 }
 
 TEST_F(NoteFileTest, EndlessNewNamesOfFieldsAreNotAllKept) {
@@ -172,10 +167,9 @@ TEST_F(NoteFileTest, EndlessNewNamesOfFieldsAreNotAllKept) {
   for (int i = 0; i < 2000; ++i) {
     bytes += R"({"text":"a","field)" + std::to_string(i) + "\":1}\n";
   }
-  const auto file = read(bytes);
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_EQ(file->notes.size(), 2000U);
-  EXPECT_LT(file->report.ignored.size(), 600U);
+  const auto file = notes_of(bytes);
+  EXPECT_EQ(file.notes.size(), 2000U);
+  EXPECT_LT(file.report.ignored.size(), 600U);
 }
 
 TEST_F(NoteFileTest, OverlongNamesAndControlCharactersAreRefused) {
@@ -185,13 +179,13 @@ TEST_F(NoteFileTest, OverlongNamesAndControlCharactersAreRefused) {
 }
 
 TEST_F(NoteFileTest, WhatHasNoTextOrNoPatientIsLeftOutAndCounted) {
-  const auto file = read(line("P-1", "N1", "train") + line("P-1", "N2", "train", " \\t") +
-                         line("", "N3", "train") + R"({"patient_id":"P-2","text":null})" + "\n" +
-                         R"({"patient_id":"P-2","messages":[{"role":"user","content":"a"}]})");
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_EQ(file->notes.size(), 1U);
-  EXPECT_EQ(file->report.without_text, 3U);
-  EXPECT_EQ(file->report.without_patient, 1U);
+  const auto file =
+      notes_of(line("P-1", "N1", "train") + line("P-1", "N2", "train", " \\t") +
+               line("", "N3", "train") + R"({"patient_id":"P-2","text":null})" + "\n" +
+               R"({"patient_id":"P-2","messages":[{"role":"user","content":"a"}]})");
+  EXPECT_EQ(file.notes.size(), 1U);
+  EXPECT_EQ(file.report.without_text, 3U);
+  EXPECT_EQ(file.report.without_patient, 1U);
 }
 
 TEST_F(NoteFileTest, LoneSurrogateIsMalformed) {
@@ -210,10 +204,9 @@ TEST_F(NoteFileTest, RepeatedNoteOfPatientIsMalformed) {
   expect_error(line("P-1", "N1", "train") + line("P-2", "N1", "train") +
                    line("P-1", "N1", "train", "Other."),
                Errc::malformed, ":3: patient 'P-1' already has another note 'N1' in line 1");
-  const auto twice = read(line("P-1", "N1", "train") + line("P-1", "N1", "train"));
-  ASSERT_TRUE(twice.has_value()) << twice.error().detail;
-  EXPECT_EQ(twice->notes.size(), 1U);
-  EXPECT_EQ(twice->report.repeated, 1U);
+  const auto twice = notes_of(line("P-1", "N1", "train") + line("P-1", "N1", "train"));
+  EXPECT_EQ(twice.notes.size(), 1U);
+  EXPECT_EQ(twice.report.repeated, 1U);
 }
 
 TEST_F(NoteFileTest, OverlongLineExceedsLimit) {
@@ -243,9 +236,8 @@ TEST_F(NoteFileTest, WhatIsWrittenReadsBackEqual) {
        .text = "",
        .turns = {{Role::system, "s"}, {Role::user, "u"}, {Role::assistant, "a"}}}};
   ASSERT_TRUE(write_notes(path(), notes).has_value());
-  const auto file = read_notes(path());
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_EQ(file->notes, notes);
+  const auto file = value_of(read_notes(path()));
+  EXPECT_EQ(file.notes, notes);
 }
 
 TEST_F(NoteFileTest, WriterRefusesWhatReaderWould) {
@@ -272,11 +264,10 @@ TEST_F(NoteFileTest, WriterRefusesWhatReaderWould) {
 TEST_F(NoteFileTest, NotesOfNobodyStayNotesOfNobody) {
   const std::vector<Note> notes{make_note("", "N1", "a"), make_note("", "N1", "b", Split::heldout)};
   ASSERT_TRUE(write_notes(path(), notes).has_value());
-  const auto file = read_notes(path());
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_FALSE(file->report.has_patients);
-  EXPECT_EQ(file->notes[1].text, "b");
-  EXPECT_EQ(file->notes[1].split, Split::heldout);
+  const auto file = value_of(read_notes(path()));
+  EXPECT_FALSE(file.report.has_patients);
+  EXPECT_EQ(file.notes[1].text, "b");
+  EXPECT_EQ(file.notes[1].split, Split::heldout);
 }
 
 TEST_F(NoteFileTest, TellsFilesThatCanBeChangedLineByLine) {

@@ -6,6 +6,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,13 @@
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::notes {
+
+/// An error ends the test, and is its message.
+template <class T>
+T value_of(Result<T> result) {
+  if (!result) throw std::runtime_error{result.error().detail};
+  return std::move(result).value();
+}
 
 class NoteFiles : public ::testing::Test {
  protected:
@@ -27,6 +35,11 @@ class NoteFiles : public ::testing::Test {
   Result<NoteFile> read(const std::string& bytes, const FieldNames& fields = {}) const {
     write("notes", bytes);
     return read_notes(path(), fields);
+  }
+
+  /// Of bytes that must be read without an error.
+  NoteFile notes_of(const std::string& bytes, const FieldNames& fields = {}) const {
+    return value_of(read(bytes, fields));
   }
 
   /// Expects that reading `bytes` fails with `code` and one line that names the file and `what`.

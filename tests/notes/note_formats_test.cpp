@@ -44,49 +44,44 @@ TEST_F(NoteFormatsTest, AListInOneLineMayBeLongerThanALine) {
   for (int i = 0; i < 3; ++i)
     list += "{\"text\":\"" + std::string(max_note_line_bytes / 2, 'a') + "\"},";
   list.back() = ']';
-  const auto file = read(list);
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_EQ(file->notes.size(), 3U);
+  const auto file = notes_of(list);
+  EXPECT_EQ(file.notes.size(), 3U);
 }
 
 TEST_F(NoteFormatsTest, ReadsUtf16InEitherOrder) {
   const std::u16string table = u"mrn\ttext\r\n1\t38 \u00B0C, Gr\u00F6\u00DFe \u4E2D\r\n";
   for (const bool is_little : {true, false}) {
     for (const bool has_mark : {true, false}) {
-      const auto file = read(utf16(has_mark ? u"\uFEFF" + table : table, is_little));
-      ASSERT_TRUE(file.has_value()) << file.error().detail;
-      EXPECT_EQ(file->notes[0].text, "38 \u00B0C, Gr\u00F6\u00DFe \u4E2D");
-      EXPECT_EQ(to_string(file->report.encoding), "UTF-16");
+      const auto file = notes_of(utf16(has_mark ? u"\uFEFF" + table : table, is_little));
+      EXPECT_EQ(file.notes[0].text, "38 \u00B0C, Gr\u00F6\u00DFe \u4E2D");
+      EXPECT_EQ(to_string(file.report.encoding), "UTF-16");
     }
   }
   // Half a pair of surrogates, and half a character at the end.
-  const auto broken = read(utf16(u"\uFEFFtext\na\xD800z\nb", true) + "\x41");
-  ASSERT_TRUE(broken.has_value()) << broken.error().detail;
-  EXPECT_EQ(broken->notes[0].text, "a\uFFFDz");
-  EXPECT_EQ(broken->report.replaced_sequences, 2U);
+  const auto broken = notes_of(utf16(u"\uFEFFtext\na\xD800z\nb", true) + "\x41");
+  EXPECT_EQ(broken.notes[0].text, "a\uFFFDz");
+  EXPECT_EQ(broken.report.replaced_sequences, 2U);
 }
 
 TEST_F(NoteFormatsTest, ReadsUtf16AcrossPieces) {
   std::u16string list = u"[";
   for (int i = 0; i < 9000; ++i) list += u"{\"text\":\"\u00FC\u4E2D\"},";
   list.back() = u']';
-  const auto file = read(utf16(list, true));
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_EQ(file->notes.size(), 9000U);
-  for (const Note& note : file->notes) ASSERT_EQ(note.text, "\u00FC\u4E2D");
+  const auto file = notes_of(utf16(list, true));
+  EXPECT_EQ(file.notes.size(), 9000U);
+  for (const Note& note : file.notes) ASSERT_EQ(note.text, "\u00FC\u4E2D");
 }
 
 TEST_F(NoteFormatsTest, ReadsWindows1252) {
-  const auto file = read(
+  const auto file = notes_of(
       "{\"text\":\"38 \xB0"
       "C \x96 \x93"
       "febrile\x94, Dr M\xFCller\x92s plan\"}\n{\"text\":\"b\"}");
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_EQ(file->notes[0].text,
+  EXPECT_EQ(file.notes[0].text,
             "38 \u00B0C \u2013 \u201Cfebrile\u201D, Dr M\u00FCller\u2019s plan");
-  EXPECT_EQ(file->report.encoding, Encoding::windows_1252);
-  EXPECT_EQ(file->report.invalid_utf8_lines, 1U);
-  EXPECT_EQ(file->report.replaced_sequences, 0U);
+  EXPECT_EQ(file.report.encoding, Encoding::windows_1252);
+  EXPECT_EQ(file.report.invalid_utf8_lines, 1U);
+  EXPECT_EQ(file.report.replaced_sequences, 0U);
 }
 
 TEST_F(NoteFormatsTest, WhatIsNotPlainlyWindows1252LosesWhatCannotBeRead) {
@@ -97,12 +92,11 @@ TEST_F(NoteFormatsTest, WhatIsNotPlainlyWindows1252LosesWhatCannotBeRead) {
       "a\x81z",                                                 // no character of Windows-1252
   };
   for (const std::string& text : cases) {
-    const auto file = read("{\"text\":\"" + text + "\"}");
-    ASSERT_TRUE(file.has_value()) << file.error().detail;
-    EXPECT_EQ(file->report.encoding, Encoding::utf8);
-    EXPECT_EQ(file->report.invalid_utf8_lines, 1U);
-    EXPECT_GT(file->report.replaced_sequences, 0U);
-    EXPECT_THAT(file->notes[0].text, HasSubstr("\uFFFD"));
+    const auto file = notes_of("{\"text\":\"" + text + "\"}");
+    EXPECT_EQ(file.report.encoding, Encoding::utf8);
+    EXPECT_EQ(file.report.invalid_utf8_lines, 1U);
+    EXPECT_GT(file.report.replaced_sequences, 0U);
+    EXPECT_THAT(file.notes[0].text, HasSubstr("\uFFFD"));
   }
 }
 
@@ -113,25 +107,23 @@ TEST_F(NoteFormatsTest, ReadsAFolderOfTexts) {
         "First.");
   write("in/P1/.hidden", "No note.");
   write("in/P1/scan.pdf", "%PDF-1.7");
-  const auto file = read_notes(folder() / "in");
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  ASSERT_EQ(file->notes.size(), 2U);
-  EXPECT_EQ(file->notes[0].patient_id, "P1");
-  EXPECT_EQ(file->notes[0].text, "First.");
-  EXPECT_EQ(file->notes[1].patient_id, "P2");
-  EXPECT_EQ(file->notes[1].note_id, "visit/1.txt");
-  EXPECT_EQ(file->notes[1].text, "Second.\nLine.");
-  EXPECT_THAT(file->report.ignored, ElementsAre("P1/scan.pdf"));
+  const auto file = value_of(read_notes(folder() / "in"));
+  ASSERT_EQ(file.notes.size(), 2U);
+  EXPECT_EQ(file.notes[0].patient_id, "P1");
+  EXPECT_EQ(file.notes[0].text, "First.");
+  EXPECT_EQ(file.notes[1].patient_id, "P2");
+  EXPECT_EQ(file.notes[1].note_id, "visit/1.txt");
+  EXPECT_EQ(file.notes[1].text, "Second.\nLine.");
+  EXPECT_THAT(file.report.ignored, ElementsAre("P1/scan.pdf"));
 }
 
 TEST_F(NoteFormatsTest, AFolderWithoutSubfoldersNamesNoPatients) {
   write("in/b.txt", "[Dictated] Second.");
   write("in/a.txt", "Text: first, of two");
-  const auto file = read_notes(folder() / "in");
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_FALSE(file->report.has_patients);
-  EXPECT_EQ(file->notes[0].note_id, "a.txt");
-  EXPECT_EQ(file->notes[1].text, "[Dictated] Second.");
+  const auto file = value_of(read_notes(folder() / "in"));
+  EXPECT_FALSE(file.report.has_patients);
+  EXPECT_EQ(file.notes[0].note_id, "a.txt");
+  EXPECT_EQ(file.notes[1].text, "[Dictated] Second.");
 }
 
 TEST_F(NoteFormatsTest, AFolderOfNoteFilesIsNotTakenForTexts) {

@@ -9,17 +9,14 @@
 #include <utility>
 
 #include "base/sha256.hpp"
+#include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {
 namespace synthesize_test {
 
 using ::testing::HasSubstr;
 
-std::vector<Note> make(const SynthOptions& options) {
-  auto notes = synthesize(options);
-  EXPECT_TRUE(notes.has_value());
-  return notes.has_value() ? std::move(notes).value() : std::vector<Note>{};
-}
+std::vector<Note> make(const SynthOptions& options) { return value_of(synthesize(options)); }
 
 void expect_error(const SynthOptions& options, Errc code, const std::string& what) {
   const auto notes = synthesize(options);

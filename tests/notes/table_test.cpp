@@ -11,19 +11,18 @@ using ::testing::HasSubstr;
 class TableTest : public NoteFiles {};
 
 TEST_F(TableTest, ReadsQuotedCellsWithSeparatorsQuotesAndLineBreaks) {
-  const auto file = read(
+  const auto file = notes_of(
       "\xEF\xBB\xBFSUBJECT_ID,WARD,TEXT\r\n"
       "10,B2,\"Seen, as planned.\r\nSays \"\"better\"\".\"\r\n"
       "\r\n"
       "11,B2,No quotes 5'10\" here\r\n");
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  ASSERT_EQ(file->notes.size(), 2U);
-  EXPECT_EQ(file->notes[0].patient_id, "10");
-  EXPECT_EQ(file->notes[0].text, "Seen, as planned.\nSays \"better\".");
-  EXPECT_EQ(file->notes[1].text, "No quotes 5'10\" here");
-  EXPECT_EQ(file->report.format, NoteFormat::table);
-  EXPECT_EQ(file->report.blank_lines, 1U);
-  EXPECT_THAT(file->report.ignored, ElementsAre("WARD"));
+  ASSERT_EQ(file.notes.size(), 2U);
+  EXPECT_EQ(file.notes[0].patient_id, "10");
+  EXPECT_EQ(file.notes[0].text, "Seen, as planned.\nSays \"better\".");
+  EXPECT_EQ(file.notes[1].text, "No quotes 5'10\" here");
+  EXPECT_EQ(file.report.format, NoteFormat::table);
+  EXPECT_EQ(file.report.blank_lines, 1U);
+  EXPECT_THAT(file.report.ignored, ElementsAre("WARD"));
 }
 
 TEST_F(TableTest, FindsTheSeparator) {
@@ -34,9 +33,8 @@ TEST_F(TableTest, FindsTheSeparator) {
   }
   EXPECT_THAT(texts("mrn;report\n1;Well, and 1,80 m\n"), ElementsAre("1: Well, and 1,80 m"));
   // One column: whatever the row holds is the text.
-  const auto single = read("text\nWell, again; and home\n");
-  ASSERT_TRUE(single.has_value()) << single.error().detail;
-  EXPECT_EQ(single->notes[0].text, "Well, again; and home");
+  const auto single = notes_of("text\nWell, again; and home\n");
+  EXPECT_EQ(single.notes[0].text, "Well, again; and home");
 }
 
 TEST_F(TableTest, PassesOverTitlesAboveTheHeader) {
@@ -57,27 +55,24 @@ TEST_F(TableTest, EndsRowsAsOldMacProgramsDo) {
 
 TEST_F(TableTest, NumbersAreTheSameIdHoweverTheyAreWritten) {
   const auto file =
-      read("mrn,text\n1,a\n1.0,b\n\" 1 \",c\n1e5,d\n100000,e\n1E+05,f\n007,g\n1.5,h\n");
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
+      notes_of("mrn,text\n1,a\n1.0,b\n\" 1 \",c\n1e5,d\n100000,e\n1E+05,f\n007,g\n1.5,h\n");
   std::vector<std::string> ids;
-  for (const Note& note : file->notes) ids.push_back(note.patient_id);
+  for (const Note& note : file.notes) ids.push_back(note.patient_id);
   EXPECT_THAT(ids, ElementsAre("1", "1", "1", "100000", "100000", "100000", "007", "1.5"));
-  EXPECT_EQ(file->report.rounded_ids, 0U);
+  EXPECT_EQ(file.report.rounded_ids, 0U);
 }
 
 TEST_F(TableTest, CountsIdsThatASpreadsheetHasRounded) {
-  const auto file = read("mrn;text\n1,23457E+11;a\n1,23457E+11;b\n12;c\n");
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_EQ(file->report.rounded_ids, 2U);
-  EXPECT_EQ(file->notes[0].patient_id, "123457000000");
+  const auto file = notes_of("mrn;text\n1,23457E+11;a\n1,23457E+11;b\n12;c\n");
+  EXPECT_EQ(file.report.rounded_ids, 2U);
+  EXPECT_EQ(file.notes[0].patient_id, "123457000000");
 }
 
 TEST_F(TableTest, RowsWithoutATextAreLeftOutAndCounted) {
-  const auto file = read("mrn,text\n1,a\n2,\n3\n,b\nTotal: 4\n");
-  ASSERT_TRUE(file.has_value()) << file.error().detail;
-  EXPECT_EQ(file->notes.size(), 1U);
-  EXPECT_EQ(file->report.without_text, 3U);
-  EXPECT_EQ(file->report.without_patient, 1U);
+  const auto file = notes_of("mrn,text\n1,a\n2,\n3\n,b\nTotal: 4\n");
+  EXPECT_EQ(file.notes.size(), 1U);
+  EXPECT_EQ(file.report.without_text, 3U);
+  EXPECT_EQ(file.report.without_patient, 1U);
 }
 
 TEST_F(TableTest, TextsThatFallApartAreNotMisread) {

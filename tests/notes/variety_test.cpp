@@ -10,15 +10,14 @@
 #include <sstream>
 
 #include "notes/synth/synthesize.hpp"
+#include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {
 namespace variety_test {
 
 std::vector<Note> make(std::uint64_t seed, std::size_t patients,
                        const std::vector<std::string>& specialities) {
-  auto notes = synthesize({.seed = seed, .patients = patients, .specialities = specialities});
-  EXPECT_TRUE(notes.has_value());
-  return notes.has_value() ? std::move(notes).value() : std::vector<Note>{};
+  return value_of(synthesize({.seed = seed, .patients = patients, .specialities = specialities}));
 }
 
 std::vector<std::string> sentences(const std::string& text) {
