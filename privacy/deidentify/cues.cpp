@@ -4,61 +4,64 @@
 #include <string>
 #include <unordered_map>
 
+#include "base/text.hpp"
+
 namespace hippocrypt::privacy {
 namespace {
 
 struct Row {
   CueKind kind;
-  std::string_view phrases;  ///< separated by commas
+  std::optional<Category> category;  ///< of an unknown number after such a cue
+  std::string_view phrases;          ///< separated by commas
 };
 
 constexpr Row rows[] = {
-    {CueKind::phone,
+    {CueKind::phone, Category::phone,
      "phone,phones,telephone,tel,cell,cellphone,mobile,pager,beeper,paged,page,call,called,ext,"
      "extension,dial,voicemail,callback,contact,reached,hotline,ph"},
-    {CueKind::fax, "fax,faxed,facsimile,telefax,fax number,fax no"},
-    {CueKind::ssn,
+    {CueKind::fax, Category::fax, "fax,faxed,facsimile,telefax,fax number,fax no"},
+    {CueKind::ssn, Category::ssn,
      "ssn,social security,social security number,soc sec,ss,itin,taxpayer,tin,ss number,ssn last"},
-    {CueKind::mrn,
+    {CueKind::mrn, Category::mrn,
      "mrn,medical record,medical record number,record number,chart,chart number,chart no,"
      "hospital number,hospital no,unit number,unit no,patient id,patient number,patient no,"
      "patient identifier,mr,mr number,mr no,med rec,nhs,nhs number,hospital id,case record,"
      "empi,mpi,pt id,record no,health record"},
-    {CueKind::health_plan,
+    {CueKind::health_plan, Category::health_plan,
      "mbi,hicn,member,member id,member number,member no,subscriber,subscriber id,"
      "subscriber number,policy,policy number,policy no,group number,group no,group,group id,"
      "beneficiary,beneficiary identifier,beneficiary number,medicaid,medicaid id,medicare,"
      "medicare number,insurance,insurance id,insurance number,insurance no,plan id,plan number,"
      "health plan,coverage,insured id,payer id,hmo,ppo,medicare beneficiary identifier,"
      "group plan"},
-    {CueKind::account,
+    {CueKind::account, Category::account,
      "account,account number,account no,acct,acct no,acct number,encounter,encounter number,"
      "encounter id,visit number,visit id,visit no,fin,csn,har,billing number,invoice,"
      "invoice number,guarantor number,iban,routing,routing number,bank,bank account,card,"
      "card number,credit card,debit card,visa,mastercard,amex,bill,statement number,"
      "financial number,aba,sort code,deposit"},
-    {CueKind::license,
+    {CueKind::license, Category::license,
      "license,license number,license no,licence,licence number,licence no,lic,certificate,"
      "certificate number,certificate no,cert,certification,npi,npi number,dea,dea number,dea no,"
      "passport,passport number,driver license,drivers license,driving licence,dl number,dl no,upin,"
      "medical license,state license,state licence,permit number,visa number,license plate no"},
-    {CueKind::vehicle,
+    {CueKind::vehicle, Category::vehicle,
      "vin,vehicle identification number,vehicle identification,vehicle id,plate,plates,"
      "license plate,licence plate,registration plate,number plate,plate number,tag number,"
      "vehicle,registration number,vehicle registration,license plates,plate no"},
-    {CueKind::device,
+    {CueKind::device, Category::device,
      "serial,serial number,serial no,serial numbers,sn,lot,lot number,lot no,udi,device,"
      "device identifier,device id,device serial,imei,imsi,generator,catalog number,icd "
      "serial,batch,batch number,mac address,barcode"},
-    {CueKind::biometric,
+    {CueKind::biometric, Category::biometric,
      "fingerprint,fingerprint id,finger print,fingerprints,biometric,biometric id,retina,"
      "retina scan,retinal scan,iris,iris scan,iris code,voiceprint,voice print,voice print id,"
      "palm print,handprint,faceprint,face template,facial recognition,face recognition,"
      "biometrics,fingerprint template,hand geometry,palm vein"},
-    {CueKind::photo,
+    {CueKind::photo, Category::photo,
      "photo,photos,photograph,photographs,image,images,picture,pictures,pic,image no,"
      "image number,photo id,face photo,snapshot,image id,photo number,portrait"},
-    {CueKind::other,
+    {CueKind::other, Category::other,
      "accession,accession number,accession no,order,order number,order no,order id,case,"
      "case number,case no,rx,rx number,rx no,prescription number,prescription no,referral,"
      "referral number,authorization,auth,authorization number,prior authorization,"
@@ -72,6 +75,7 @@ constexpr Row rows[] = {
      "username,user id,login,registry number,randomization number,screening number,token,"
      "donor,donor number,donor id,unos id,police report,report no,serial code"},
     {CueKind::date,
+     {},
      "on,since,dated,date,by,from,until,till,through,thru,dob,born,birth,seen,admitted,admit,"
      "discharged,discharge,visit,appointment,appt,before,after,starting,began,started,due,"
      "scheduled,signed,received,collected,between,to,dos,of service,died,deceased,dod,raised,"
@@ -85,14 +89,16 @@ constexpr Row rows[] = {
      "vaccinated,vaccine,refill,refilled,filled,drawn,taken,resulted,spoke,met,discussed,recheck,"
      "rechecked,session,encounter date,imaging,chemo,dialysis,transfused,removed,placed,admission,"
      "hospitalization,clinic,rtc,return,returns,stress test,holter,angiogram,sonogram"},
-    {CueKind::zip, "zip,zip code,zipcode,postal,postal code,postcode,postalcode"},
+    {CueKind::zip, {}, "zip,zip code,zipcode,postal,postal code,postcode,postalcode"},
     {CueKind::no_date,
+     {},
      "strength,power,pain,murmur,reflexes,reflex,grade,graded,grading,bp,pressure,score,scored,"
      "scale,gcs,apgar,apgars,motor,rated,level,ratio,severity,dtr,dtrs,pulses,pulse,edema,half,"
      "quarter,tablet,gleason,stage,vision,acuity,va,hemoccult,positive,negative,nodes,cores,"
      "mmt,intensity,out,mmse,moca,recall,digit,digits,toe,toes,finger,fingers,rib,ribs,lead,leads,"
      "orientation,oriented,grip,node,phq,gad,slums,barthel,norton,braden,waterlow,kps,allred"},
     {CueKind::quantity,
+     {},
      "sodium,potassium,chloride,glucose,creatinine,hemoglobin,hgb,wbc,platelets,platelet,plt,"
      "ferritin,bnp,probnp,ck,cpk,troponin,ldh,lipase,amylase,cholesterol,triglycerides,ldl,hdl,"
      "tsh,weight,height,count,hcg,psa,cd4,viral load,copies,level,volume,output,intake,dose,"
@@ -109,12 +115,10 @@ struct Phrases {
     for (const Row& row : rows) {
       std::string_view rest = row.phrases;
       while (!rest.empty()) {
-        const std::size_t end = std::min(rest.find(','), rest.size());
-        const std::string phrase{rest.substr(0, end)};
+        const std::string phrase{cut_at(rest, ',')};
         kinds.emplace(phrase, row.kind);
         longest = std::max(
             longest, static_cast<std::size_t>(std::count(phrase.begin(), phrase.end(), ' ') + 1));
-        rest.remove_prefix(std::min(end + 1, rest.size()));
       }
     }
   }
@@ -135,8 +139,7 @@ std::size_t match_at(const std::vector<Token>& tokens, std::size_t at, CueKind& 
   std::size_t words = 0;
   for (std::size_t i = at; i < tokens.size() && words < phrases().longest; ++i) {
     const Token& token = tokens[i];
-    if (i > at && token.kind == TokenKind::mark && i - at < 6 && !token.blank_before &&
-        (token.mark == '_' || token.mark == '.' || token.mark == '/')) {
+    if (i > at && token.is_mark_of("_./") && i - at < 6 && !token.blank_before) {
       continue;  // "lic. no", "patient_id"
     }
     if (i > at && !continues(token)) break;
@@ -155,37 +158,8 @@ std::size_t match_at(const std::vector<Token>& tokens, std::size_t at, CueKind& 
 }  // namespace
 
 std::optional<Category> category_of(CueKind kind) {
-  switch (kind) {
-    case CueKind::phone:
-      return Category::phone;
-    case CueKind::fax:
-      return Category::fax;
-    case CueKind::ssn:
-      return Category::ssn;
-    case CueKind::mrn:
-      return Category::mrn;
-    case CueKind::health_plan:
-      return Category::health_plan;
-    case CueKind::account:
-      return Category::account;
-    case CueKind::license:
-      return Category::license;
-    case CueKind::vehicle:
-      return Category::vehicle;
-    case CueKind::device:
-      return Category::device;
-    case CueKind::biometric:
-      return Category::biometric;
-    case CueKind::photo:
-      return Category::photo;
-    case CueKind::other:
-      return Category::other;
-    case CueKind::none:
-    case CueKind::date:
-    case CueKind::zip:
-    case CueKind::no_date:
-    case CueKind::quantity:
-      return std::nullopt;
+  for (const Row& row : rows) {
+    if (row.kind == kind) return row.category;
   }
   return std::nullopt;
 }

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "privacy/deidentify/cues.hpp"
-#include "privacy/deidentify/rule_set.hpp"
+#include "privacy/deidentify/rules.hpp"
 #include "privacy/deidentify/span.hpp"
 #include "privacy/deidentify/tokens.hpp"
 
@@ -38,6 +38,23 @@ struct Document {
   bool tells_of_a_person(std::size_t i) const;
   /// Whether a cue of `kind` ends at most `reach` tokens before token `at`.
   bool has_cue_before(std::size_t at, CueKind kind, std::size_t reach) const;
+};
+
+/// The base of finders that look at the tokens around one.
+class TokenFinder {
+ protected:
+  explicit TokenFinder(Document& document)
+      : document_{document}, tokens_{document.tokens()}, caps_{document.tokenized.all_caps} {}
+
+  const Token* at(std::size_t i) const { return i < tokens_.size() ? &tokens_[i] : nullptr; }
+  /// Whether there is a token `i`, and it is one of the marks.
+  bool is_mark(std::size_t i, std::string_view marks) const {
+    return i < tokens_.size() && tokens_[i].is_mark_of(marks);
+  }
+
+  Document& document_;
+  const std::vector<Token>& tokens_;
+  const bool caps_;
 };
 
 /// Patterns with their context.

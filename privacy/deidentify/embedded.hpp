@@ -1,8 +1,9 @@
 #pragma once
 // The data files of this library, compiled in.
 
-#include <algorithm>
 #include <string_view>
+
+#include "base/text.hpp"
 
 namespace hippocrypt::privacy {
 
@@ -14,14 +15,10 @@ std::string_view embedded_file(std::string_view name);
 template <class Visit>
 void for_each_word(std::string_view text, Visit visit) {
   while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
-    if (!line.empty() && line.front() == '#') continue;
+    std::string_view line = cut_at(text, '\n');
+    if (line.starts_with('#')) continue;
     while (!line.empty()) {
-      const std::size_t stop = std::min(line.find(' '), line.size());
-      if (stop > 0) visit(line.substr(0, stop));
-      line.remove_prefix(std::min(stop + 1, line.size()));
+      if (const std::string_view word = cut_at(line, ' '); !word.empty()) visit(word);
     }
   }
 }

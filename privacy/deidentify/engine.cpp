@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "privacy/deidentify/letters.hpp"
+#include "base/text.hpp"
 #include "privacy/deidentify/name_words.hpp"
 #include "privacy/deidentify/normalize.hpp"
 

@@ -41,8 +41,8 @@ class BareNameFinder final : NameWords {
     const bool family = next != nullptr && (next->word == "family" || next->is(word_kin));
     if (i > 0 && !family && is_one_of(articles, tokens_[i - 1].word)) return true;
     if (next == nullptr || next->breaks_before > 0) return false;
-    const bool scored = next->kind == TokenKind::number && next->size() <= 2 &&
-                        (at(i + 2) == nullptr || !at(i + 2)->is_mark('/'));
+    const bool scored =
+        next->kind == TokenKind::number && next->size() <= 2 && !is_mark(i + 2, "/");
     return scored || is_one_of(handled, next->word);
   }
 
@@ -69,10 +69,9 @@ class BareNameFinder final : NameWords {
 
   /// "XYZPCT 85", "AST, XYZPCT, ALT": a test.
   bool is_test(std::size_t i) const {
-    const std::size_t value = i + 1 + (at(i + 1) != nullptr && at(i + 1)->is_mark(':') ? 1U : 0U);
+    const std::size_t value = i + 1 + (is_mark(i + 1, ":") ? 1U : 0U);
     const Token* number = at(value);
-    const Token* unit =
-        at(value + 1) != nullptr && at(value + 1)->is_mark('-') ? at(value + 2) : at(value + 1);
+    const Token* unit = is_mark(value + 1, "-") ? at(value + 2) : at(value + 1);
     const bool age = unit != nullptr && unit->is_word() &&
                      (unit->word.front() == 'y' || unit->word == "m" || unit->word == "f");
     if (number != nullptr && number->kind == TokenKind::number && number->breaks_before == 0 &&
@@ -85,11 +84,8 @@ class BareNameFinder final : NameWords {
              (token->kind == TokenKind::mixed || token->is(word_abbreviation | word_safe)) &&
              !token->is(any_name | word_credential);
     };
-    const auto is_joint = [this](std::size_t t) {
-      return at(t) != nullptr && (at(t)->is_mark(',') || at(t)->is_mark('/'));
-    };
-    return (i >= 2 && is_joint(i - 1) && is_test_too(i - 2)) ||
-           (is_joint(i + 1) && is_test_too(i + 2));
+    return (i >= 2 && is_mark(i - 1, ",/") && is_test_too(i - 2)) ||
+           (is_mark(i + 1, ",/") && is_test_too(i + 2));
   }
 
   bool is_month_use(std::size_t i) const {
@@ -100,7 +96,7 @@ class BareNameFinder final : NameWords {
     static constexpr std::string_view words[] = {"in",     "of",    "since", "until", "by",  "last",
                                                  "next",   "every", "this",  "early", "mid", "late",
                                                  "during", "each",  "from",  "to"};
-    return std::find(std::begin(words), std::end(words), tokens_[i - 1].word) != std::end(words);
+    return is_one_of(words, tokens_[i - 1].word);
   }
 
   bool is_start(const Token& token) const { return token.starts_sentence || token.starts_line; }
@@ -133,7 +129,7 @@ class BareNameFinder final : NameWords {
     if (!is_initial(i)) return false;
     if (i > 0 && !tokens_[i].blank_before && tokens_[i - 1].is_mark('/')) return false;  // 380 U/L
     std::size_t next = i + 1;
-    const bool point = next < tokens_.size() && tokens_[next].is_mark('.');
+    const bool point = is_mark(next, ".");
     if (point) ++next;
     if (next >= tokens_.size() || !adjoins(next) || !may_be_name(next)) return false;
     const Token& name = tokens_[next];
@@ -158,12 +154,11 @@ class BareNameFinder final : NameWords {
     const Token& token = tokens_[i];
     if (token.size() < 2) return false;
     std::size_t next = i + 1;
-    while (is_initial(next) || (next < tokens_.size() && tokens_[next].is_mark('.') &&
-                                is_initial(next - 1) && next - 1 > i)) {
+    while (is_initial(next) || (is_mark(next, ".") && is_initial(next - 1) && next - 1 > i)) {
       ++next;
       if (next > i + 4) return false;
     }
-    const bool comma = next == i + 1 && next < tokens_.size() && tokens_[next].is_mark(',');
+    const bool comma = next == i + 1 && is_mark(next, ",");
     if (comma) ++next;
     if (next >= tokens_.size() || !adjoins(next)) return false;
     if (!may_be_name(next) && !ends_a_name(next)) return false;
@@ -272,10 +267,7 @@ class BareNameFinder final : NameWords {
   }
 
   /// "Xyz:" at the start of a line is a heading.
-  bool is_label(std::size_t i) const {
-    const Token* next = at(i + 1);
-    return next != nullptr && next->is_mark(':');
-  }
+  bool is_label(std::size_t i) const { return is_mark(i + 1, ":"); }
 
   /// Initials and surnames beside what was found: "Maria G. Lopez", "Lopez Brown".
   void extend() {
@@ -289,7 +281,6 @@ class BareNameFinder final : NameWords {
                           tokens_[i].breaks_before == 0;
       if (initial || listed || ends_a_name(i)) {
         document_.add_tokens(i, i, Category::name, 0.6, "beside a name");
-        names_.resize(tokens_.size());
         names_[i] = true;
       }
     }

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <string>
 
+#include "base/text.hpp"
 #include "privacy/deidentify/document.hpp"
 
 namespace hippocrypt::privacy {
@@ -19,16 +20,11 @@ struct Code {
   bool has_decimal_point = false;
 };
 
-bool joins(const Token& token) {
-  return token.kind == TokenKind::mark &&
-         (token.mark == '-' || token.mark == '/' || token.mark == '_' || token.mark == '.');
-}
-
 void count(const Document& document, Code& code, const Token& token) {
   for (const char c : document.written(token)) {
-    code.digits += c >= '0' && c <= '9' ? 1U : 0U;
-    code.letters += (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') ? 1U : 0U;
-    code.has_capital = code.has_capital || (c >= 'A' && c <= 'Z');
+    code.digits += is_digit(c) ? 1U : 0U;
+    code.letters += is_upper(c) || is_lower(c) ? 1U : 0U;
+    code.has_capital = code.has_capital || is_upper(c);
   }
 }
 
@@ -39,7 +35,7 @@ Code code_at(const Document& document, std::size_t at) {
   count(document, code, tokens[at]);
   for (std::size_t i = at + 1; i < tokens.size() && i < at + max_code_tokens; ++i) {
     if (tokens[i].blank_before) break;
-    if (joins(tokens[i])) {
+    if (tokens[i].is_mark_of("-/_.")) {
       const bool inside = i + 1 < tokens.size() && !tokens[i + 1].blank_before &&
                           tokens[i + 1].kind != TokenKind::mark;
       if (!inside) break;

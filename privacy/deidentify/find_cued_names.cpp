@@ -25,9 +25,8 @@ class CuedNameFinder final : NameWords {
   /// Dr. Smith, Mrs Jones, Nurse Brown.
   void after_title(std::size_t i) {
     std::size_t next = i + 1;
-    if (next < tokens_.size() && tokens_[next].is_mark('.')) ++next;
-    if (next >= tokens_.size() || !adjoins(next)) return;
-    if (next < tokens_.size() && tokens_[next].is(word_title)) return;
+    if (is_mark(next, ".")) ++next;
+    if (!adjoins(next) || tokens_[next].is(word_title)) return;
     if (i > 0 && tokens_[i - 1].kind == TokenKind::number) return;  // 162 ms
     const Token& token = tokens_[next];
     if (!is_capital(token) && !token.is(word_particle)) return;
@@ -44,10 +43,7 @@ class CuedNameFinder final : NameWords {
   /// his wife Maria; daughter, Jane Doe; mother (Eve).
   void after_kin(std::size_t i) {
     std::size_t next = i + 1;
-    if (next < tokens_.size() && (tokens_[next].is_mark(',') || tokens_[next].is_mark('(') ||
-                                  tokens_[next].is_mark(':') || tokens_[next].is_mark('-'))) {
-      ++next;
-    }
+    if (is_mark(next, ",(:-")) ++next;
     if (next < tokens_.size() && (tokens_[next].word == "named" || tokens_[next].word == "called" ||
                                   tokens_[next].word == "is")) {
       ++next;
@@ -80,8 +76,7 @@ class CuedNameFinder final : NameWords {
       ++skipped;
     }
     if (next >= tokens_.size()) return;
-    const bool colon = tokens_[next].is_mark(':') || tokens_[next].is_mark('=') ||
-                       tokens_[next].is_mark('|') || tokens_[next].is_mark('#');
+    const bool colon = is_mark(next, ":=|#");
     const std::size_t first = next + (colon ? 1 : 0);
     if (first >= tokens_.size()) return;
     if (!colon && (next != i + 1 || tokens_[next].breaks_before > 0)) return;

@@ -1,8 +1,8 @@
 #include <algorithm>
 #include <string>
 
+#include "base/text.hpp"
 #include "privacy/deidentify/document.hpp"
-#include "privacy/deidentify/letters.hpp"
 #include "privacy/deidentify/rules.hpp"
 #include "privacy/deidentify/validators.hpp"
 
@@ -44,9 +44,9 @@ struct NumberPair {
   }
 };
 
-class DayFinder {
+class DayFinder final : TokenFinder {
  public:
-  explicit DayFinder(Document& document) : document_{document}, tokens_{document.tokens()} {}
+  explicit DayFinder(Document& document) : TokenFinder{document} {}
 
   void run() {
     for (std::size_t i = 0; i + 2 < tokens_.size(); ++i) {
@@ -66,8 +66,6 @@ class DayFinder {
   }
 
  private:
-  const Token* at(std::size_t i) const { return i < tokens_.size() ? &tokens_[i] : nullptr; }
-
   void add(const NumberPair& pair) {
     document_.add_tokens(pair.first, pair.last, Category::date, day_score,
                          "day and month as numbers");
@@ -75,9 +73,7 @@ class DayFinder {
 
   bool is_joint(std::size_t i) const {
     static constexpr std::string_view words[] = {"and", "to", "or", "through", "until"};
-    const Token& joint = tokens_[i];
-    return joint.is_mark('-') || joint.is_mark(',') || joint.is_mark('&') ||
-           is_one_of(words, joint.word);
+    return is_mark(i, "-,&") || is_one_of(words, tokens_[i].word);
   }
 
   /// The pair that starts at token `i`; one that ends there, too, if there is none.
@@ -86,7 +82,7 @@ class DayFinder {
     const Token& mark = tokens_[i + 1];
     const Token& last = tokens_[i + 2];
     if (mark.blank_before || last.blank_before) return none;
-    if (!mark.is_mark('/') && !mark.is_mark('-') && !mark.is_mark('.')) return none;
+    if (!mark.is_mark_of("/-.")) return none;
     const std::string_view left = document_.written(tokens_[i]);
     const std::string_view right = document_.written(last);
     const bool misread = tokens_[i].kind != TokenKind::number || last.kind != TokenKind::number;
@@ -107,18 +103,15 @@ class DayFinder {
 
   /// Whether the pair at `i` is a part of something longer: 1-3/4, 3/4/2021, 3/4%.
   bool is_joined(std::size_t i) const {
-    constexpr std::string_view before = "/-.:+$#";
-    if (i > 0 && !tokens_[i].blank_before && !follows_a_day(i) && tokens_[i - 1].mark != 0 &&
-        before.find(tokens_[i - 1].mark) != std::string_view::npos) {
+    if (i > 0 && !tokens_[i].blank_before && !follows_a_day(i) && is_mark(i - 1, "/-.:+$#")) {
       return true;
     }
     const Token* next = at(i + 3);
     const Token* after = at(i + 4);
     if (next == nullptr || next->blank_before) return false;
     if (next->kind != TokenKind::mark || next->is_mark('%')) return true;
-    constexpr std::string_view behind = "/-.:";
     return after != nullptr && !after->blank_before && after->kind != TokenKind::mark &&
-           behind.find(next->mark) != std::string_view::npos && !is_range(i + 3);
+           next->is_mark_of("/-.:") && !is_range(i + 3);
   }
 
   /// "-3/11" behind 3/4.
@@ -143,7 +136,7 @@ class DayFinder {
     if (announced || names_an_event(pair.last + 1)) return true;
     const CueKind context = context_of(pair);
     if (context != CueKind::none) return context == CueKind::date;
-    if (at(pair.last + 1) != nullptr && at(pair.last + 1)->is_mark(':')) return true;
+    if (is_mark(pair.last + 1, ":")) return true;
     // Without a word that tells, what fits a scale is a grade, and 24/7 is always.
     if (pair.is_misread) return false;
     if (pair.fits_a_scale()) undecided_ = pair;
@@ -189,10 +182,7 @@ class DayFinder {
         "edd",      "scheduled",   "returned",   "visit", "surgery", "appointment",
         "appt",     "transferred", "am",         "pm"};
     std::size_t before = first;
-    while (before > 0 && first - before < 2 &&
-           (tokens_[before - 1].is_mark(':') || tokens_[before - 1].is_mark(','))) {
-      --before;
-    }
+    while (before > 0 && first - before < 2 && is_mark(before - 1, ":,")) --before;
     if (before == 0 || tokens_[before].breaks_before > 1) return false;
     const Token& word = tokens_[before - 1];
     return word.is(word_weekday) || is_one_of(words, word.word);
@@ -255,8 +245,6 @@ class DayFinder {
     return found;
   }
 
-  Document& document_;
-  const std::vector<Token>& tokens_;
   NumberPair last_day_;
   NumberPair undecided_;  ///< the last that could be a day and could be a grade
 };

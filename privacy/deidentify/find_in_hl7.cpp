@@ -2,6 +2,7 @@
 #include <array>
 #include <string>
 
+#include "base/text.hpp"
 #include "privacy/deidentify/document.hpp"
 
 namespace hippocrypt::privacy {
@@ -62,9 +63,7 @@ constexpr Field fields[] = {
 bool is_segment_start(std::string_view text, std::size_t at) {
   if (at + 4 > text.size() || text[at + 3] != '|') return false;
   for (std::size_t i = at; i < at + 3; ++i) {
-    if (!((text[i] >= 'A' && text[i] <= 'Z') || (i > at && text[i] >= '0' && text[i] <= '9'))) {
-      return false;
-    }
+    if (!is_upper(text[i]) && !(i > at && is_digit(text[i]))) return false;
   }
   return at == 0 || text[at - 1] == '\n' || text[at - 1] == ' ';
 }

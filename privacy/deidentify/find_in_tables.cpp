@@ -2,6 +2,7 @@
 #include <optional>
 #include <string>
 
+#include "base/text.hpp"
 #include "privacy/deidentify/document.hpp"
 
 namespace hippocrypt::privacy {
@@ -50,14 +51,11 @@ std::optional<Category> column_category(const Document& document, const Cell& ti
 }
 
 bool is_value(std::string_view cell, Category category) {
-  const auto has = [cell](char low, char high) {
-    return std::any_of(cell.begin(), cell.end(),
-                       [low, high](char c) { return c >= low && c <= high; });
-  };
+  const auto has = [cell](auto is) { return std::any_of(cell.begin(), cell.end(), is); };
   if (cell.empty() || cell.size() > 80) return false;
-  if (category == Category::name) return has('A', 'Z');
-  if (category == Category::location) return has('A', 'Z') || has('0', '9');
-  return has('0', '9');
+  if (category == Category::name) return has(is_upper);
+  if (category == Category::location) return has(is_upper) || has(is_digit);
+  return has(is_digit);
 }
 
 class TableFinder {

@@ -16,9 +16,9 @@ bool is_capitalised(const Document& document, const Token& token) {
 
 bool adjoins(const Token& next) { return next.blank_before && next.breaks_before < 2; }
 
-class PlaceFinder {
+class PlaceFinder final : TokenFinder {
  public:
-  explicit PlaceFinder(Document& document) : document_{document}, tokens_{document.tokens()} {}
+  explicit PlaceFinder(Document& document) : TokenFinder{document} {}
 
   void run() {
     for (std::size_t i = 0; i < tokens_.size(); ++i) {
@@ -45,10 +45,7 @@ class PlaceFinder {
       if (tokens_[before].is_mark('.') && before > 0 && tokens_[before - 1].word == "st") --before;
       const Token& token = tokens_[before];
       if (!is_capitalised(document_, token) || token.is(word_role | word_title)) break;
-      if (document_.tokenized.all_caps && token.is(word_safe) && !names_a_place(token) &&
-          !is_kind(token)) {
-        break;
-      }
+      if (caps_ && token.is(word_safe) && !names_a_place(token) && !is_kind(token)) break;
       named = named || !token.is(word_safe) || names_a_place(token);
       first = before;
       if (token.starts_sentence) break;
@@ -56,7 +53,6 @@ class PlaceFinder {
     const std::size_t last = of_somewhere(at);
     // "Emergency Department" has no name; "Memorial Hospital" does.
     if (first == at && last == at) return;
-    if (!named && last == at && at - first < 1) return;
     // Words of the ward before the name, "Cardiology Clinic", say nothing about where.
     if (!named && last == at && all_common(first, at)) return;
     document_.add_tokens(first, last, Category::location, 0.75, "institution");
@@ -66,15 +62,14 @@ class PlaceFinder {
   static bool is_kind(const Token& token) {
     static constexpr std::string_view kinds[] = {"medical",        "health",   "nursing", "cancer",
                                                  "rehabilitation", "surgical", "heart"};
-    return std::find(std::begin(kinds), std::end(kinds), token.word) != std::end(kinds);
+    return is_one_of(kinds, token.word);
   }
 
   /// "Nursing Home".
   bool is_home(std::size_t at) const {
     static constexpr std::string_view kinds[] = {"nursing",    "care",    "group",   "rest",
                                                  "retirement", "funeral", "veterans"};
-    return at > 1 && tokens_[at].word == "home" &&
-           std::find(std::begin(kinds), std::end(kinds), tokens_[at - 1].word) != std::end(kinds);
+    return at > 1 && tokens_[at].word == "home" && is_one_of(kinds, tokens_[at - 1].word);
   }
 
   bool names_a_place(const Token& token) const {
@@ -83,8 +78,7 @@ class PlaceFinder {
         "holy",       "sacred",     "good",      "county", "city",     "lakeside", "riverside",
         "university", "children's", "veterans",  "mount",  "north",    "south",    "east",
         "west",       "central",    "valley",    "lake",   "river"};
-    return token.is(word_first_name | word_last_name | word_city) ||
-           std::find(std::begin(words), std::end(words), token.word) != std::end(words);
+    return token.is(word_first_name | word_last_name | word_city) || is_one_of(words, token.word);
   }
 
   bool all_common(std::size_t first, std::size_t end) const {
@@ -142,7 +136,7 @@ class PlaceFinder {
 
   bool is_state(std::size_t at) const {
     std::size_t i = at;
-    if (i < tokens_.size() && tokens_[i].is_mark(',')) ++i;
+    if (is_mark(i, ",")) ++i;
     if (i >= tokens_.size() || !tokens_[i].is_word()) return false;
     if (i > at && tokens_[i].is(word_state) && tokens_[i].letter_case != TokenCase::lower) {
       return true;
@@ -181,7 +175,7 @@ class PlaceFinder {
     static constexpr std::string_view words[] = {"in",       "from",   "near",      "outside",
                                                  "around",   "within", "relocated", "downtown",
                                                  "suburban", "rural",  "via"};
-    return std::find(std::begin(words), std::end(words), tokens_[at - 1].word) != std::end(words);
+    return is_one_of(words, tokens_[at - 1].word);
   }
 
   /// "moved here from Xville": unknown capitalised words after in, from, near.
@@ -193,7 +187,7 @@ class PlaceFinder {
                                     word_first_name | word_condition | word_unit;
     if (token.is(known) || has_clinical_suffix(token.word)) return;
     if (token.letter_case == TokenCase::upper && token.size() <= 4) return;
-    if (document_.tokenized.all_caps && has_common_suffix(token.word)) return;
+    if (caps_ && has_common_suffix(token.word)) return;
     std::size_t last = at;
     while (last + 1 < tokens_.size() && last - at < 2 && adjoins(tokens_[last + 1]) &&
            is_capitalised(document_, tokens_[last + 1]) &&
@@ -202,9 +196,6 @@ class PlaceFinder {
     }
     document_.add_tokens(at, last, Category::location, 0.6, "place after a preposition");
   }
-
-  Document& document_;
-  const std::vector<Token>& tokens_;
 };
 
 }  // namespace

@@ -40,17 +40,13 @@ class SmallNameFinder final : NameWords {
  private:
   /// A word in lower case that stands by itself, not in an address or a file's name.
   bool is_small(std::size_t i) const {
-    constexpr std::string_view joints = "@._/\\#=";
     const Token* token = at(i);
     if (token == nullptr || !token->is_word() || token->letter_case != TokenCase::lower ||
         document_.taken[i] || token->size() < 2 || token->read_wrong) {
       return false;
     }
-    const Token* next = at(i + 1);
-    const bool joined_before = i > 0 && !token->blank_before && tokens_[i - 1].mark != 0 &&
-                               joints.find(tokens_[i - 1].mark) != std::string_view::npos;
-    const bool joined_after = next != nullptr && !next->blank_before &&
-                              (next->is_mark('@') || next->is_mark('_') || next->is_mark('/'));
+    const bool joined_before = i > 0 && !token->blank_before && is_mark(i - 1, "@._/\\#=");
+    const bool joined_after = is_mark(i + 1, "@_/") && !tokens_[i + 1].blank_before;
     return !joined_before && !joined_after;
   }
 

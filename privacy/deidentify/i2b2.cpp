@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "base/file.hpp"
+#include "privacy/deidentify/validators.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -17,7 +18,6 @@ constexpr std::size_t max_tags = 100000;
 struct Tag {
   std::size_t start = 0, end = 0;  ///< in characters
   Category category = Category::other;
-  std::string type;
 };
 
 std::optional<Category> category_of_type(std::string_view type) {
@@ -54,13 +54,8 @@ std::optional<Category> category_of_type(std::string_view type) {
 }
 
 std::optional<std::size_t> offset_of(std::string_view digits) {
-  if (digits.empty() || digits.size() > 9) return std::nullopt;
-  std::size_t value = 0;
-  for (const char c : digits) {
-    if (c < '0' || c > '9') return std::nullopt;
-    value = 10 * value + static_cast<std::size_t>(c - '0');
-  }
-  return value;
+  if (digits.empty() || digits.size() > 9 || only_digits(digits) != digits) return std::nullopt;
+  return static_cast<std::size_t>(number_of(digits));
 }
 
 struct Reader {
@@ -101,7 +96,7 @@ void start_element(void* data, const XML_Char* name, const XML_Char** attributes
   const auto last = offset_of(end);
   if (!first || !last || *first > *last) return reader.fail("a tag without a valid start and end");
   if (reader.tags.size() >= max_tags) return reader.fail("too many tags");
-  reader.tags.push_back({*first, *last, *category, std::string{type}});
+  reader.tags.push_back({*first, *last, *category});
 }
 
 void end_element(void* data, const XML_Char* name) {
@@ -129,10 +124,7 @@ std::vector<std::size_t> character_offsets(std::string_view text) {
 
 /// Safe Harbor lists neither ages to 89 nor years.
 bool is_identifier(Category category, std::string_view value) {
-  std::string digits;
-  for (const char c : value) {
-    if (c >= '0' && c <= '9') digits += c;
-  }
+  const std::string digits = only_digits(value);
   if (category == Category::age) {
     return !digits.empty() && (digits.size() > 2 || digits >= "90");
   }

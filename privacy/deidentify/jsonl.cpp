@@ -148,7 +148,6 @@ Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
       ++result.counts[static_cast<std::size_t>(span.category)];
     }
     result.residuals += replaced.finding.residuals.size();
-    result.work += replaced.finding.work;
     text = replaced.text;
     return {};
   };

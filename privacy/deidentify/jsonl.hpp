@@ -21,7 +21,6 @@ struct LineResult {
   std::string report;  ///< a JSON object: spans and residuals by field, without any of the text
   std::array<std::uint64_t, category_count> counts{};
   std::uint64_t residuals = 0;
-  WorkCount work;
   std::vector<std::string> searched;  ///< those of `more_fields` that the line has
   std::vector<std::string> named;     ///< fields that were not searched and hold a name
 };

@@ -20,8 +20,6 @@ class KnownNames {
   void learn(const Document& document);
   /// Adds to `document` every other place where they stand, and the persons' initials ("J.S.").
   void find(Document& document) const;
-  bool empty() const { return words_.empty(); }
-  std::size_t size() const { return words_.size(); }
 
  private:
   struct Known {

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 
+#include "base/text.hpp"
 #include "privacy/deidentify/embedded.hpp"
 
 namespace hippocrypt::privacy {
@@ -87,11 +89,14 @@ struct List {
   std::uint32_t bits;
 };
 
-bool ends_with_any(std::string_view word, const std::string_view* begin,
-                   const std::string_view* end) {
-  return std::any_of(begin, end, [word](std::string_view suffix) {
-    return word.size() >= suffix.size() + 2 && word.substr(word.size() - suffix.size()) == suffix;
-  });
+/// With at least two letters before it.
+bool has_ending(std::string_view word, std::string_view ending) {
+  return word.size() >= ending.size() + 2 && word.ends_with(ending);
+}
+
+bool ends_with_any(std::string_view word, std::span<const std::string_view> endings) {
+  return std::any_of(endings.begin(), endings.end(),
+                     [word](std::string_view ending) { return has_ending(word, ending); });
 }
 
 }  // namespace
@@ -139,18 +144,14 @@ Lexicon::Lexicon() {
                 [this](std::string_view word) { first_names_.emplace_back(word); });
   for_each_word(embedded_file("last_names"),
                 [this](std::string_view word) { last_names_.emplace_back(word); });
-  const auto phrase = [](std::string_view word) {
+  for_each_word(embedded_file("cities"), [&](std::string_view word) {
     std::string text{word};
     std::replace(text.begin(), text.end(), '_', ' ');
-    return text;
-  };
-  for_each_word(embedded_file("cities"), [&](std::string_view word) {
-    std::string text = phrase(word);
     const auto count = static_cast<std::size_t>(std::count(text.begin(), text.end(), ' ')) + 1;
     longest_city_words_ = std::max(longest_city_words_, count);
     if (count == 1) words_[word] |= word_city;
     city_names_.push_back(text);
-    cities_.emplace(std::move(text), 1);
+    cities_.insert(std::move(text));
   });
   for_each_word(embedded_file("states"), [&](std::string_view word) {
     // "new_york": both words are harmless where they stand together; single ones keep their class.
@@ -175,10 +176,7 @@ bool Lexicon::is_regular_form(std::string_view word, int endings) const {
     return found != words_.end() && (found->second & (word_safe | word_english)) != 0;
   };
   for (const Ending& ending : regular_endings) {
-    if (word.size() < ending.written.size() + 2 ||
-        word.substr(word.size() - ending.written.size()) != ending.written) {
-      continue;
-    }
+    if (!has_ending(word, ending.written)) continue;
     std::string base{word.substr(0, word.size() - ending.written.size())};
     // "stopped" of "stop"
     const bool doubled = ending.base.empty() && base.size() > 3 && base.back() == base.end()[-2];
@@ -200,15 +198,13 @@ std::uint32_t Lexicon::classes(std::string_view word) const {
   std::uint32_t any = 0;
   bool has_particle = false;
   while (!word.empty()) {
-    const std::size_t end = std::min(word.find('-'), word.size());
-    const std::uint32_t part = find(word.substr(0, end));
+    const std::uint32_t part = find(cut_at(word, '-'));
     if ((part & word_particle) != 0) {
       has_particle = true;
     } else {
       common &= part;
       any |= part;
     }
-    word.remove_prefix(std::min(end + 1, word.size()));
   }
   if (has_particle) return any & (names | word_safe);  // Al-Sayed
   if (common != 0) return common;
@@ -237,7 +233,7 @@ bool has_clinical_suffix(std::string_view word) {
       "cycline", "vir",     "parin",    "xaban",  "gliptin",  "gliflozin", "glutide", "caine",
       "zepam",   "zolam",   "barbital", "dipine", "thiazide", "amine",     "profen",  "triptan",
       "setron",  "prazole", "tidine",   "sone",   "solone",   "cept",      "tropin",  "phylline"};
-  return ends_with_any(word, suffixes.begin(), suffixes.end());
+  return ends_with_any(word, suffixes);
 }
 
 bool has_common_suffix(std::string_view word) {
@@ -246,8 +242,7 @@ bool has_common_suffix(std::string_view word) {
       "ible",  "ous",    "ive",      "ical", "ial",   "ular", "ated",  "ized", "ised", "ified",
       "ity",   "ities",  "ance",     "ence", "ency",  "ful",  "less",  "ism",  "ist",  "ists",
       "ology", "ologic", "ological", "eral", "ional", "ary",  "tory",  "ture", "ured", "ating"};
-  return word.size() >= 6 &&
-         (ends_with_any(word, suffixes.begin(), suffixes.end()) || has_clinical_suffix(word));
+  return word.size() >= 6 && (ends_with_any(word, suffixes) || has_clinical_suffix(word));
 }
 
 }  // namespace hippocrypt::privacy

@@ -3,11 +3,13 @@
 // finds them from any folder.
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <iterator>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 namespace hippocrypt::privacy {
@@ -68,10 +70,20 @@ class Lexicon {
   bool is_regular_form(std::string_view word, int endings) const;
 
   std::unordered_map<std::string_view, std::uint32_t> words_;  ///< of the lists' own text
-  std::unordered_map<std::string, std::uint32_t> cities_;
+  std::unordered_set<std::string> cities_;
   std::size_t longest_city_words_ = 1;
   std::vector<std::string> first_names_, last_names_, city_names_;
 };
+
+inline constexpr std::array<std::string_view, 12> month_names{
+    "January", "February", "March",     "April",   "May",      "June",
+    "July",    "August",   "September", "October", "November", "December"};
+
+/// The "st" of the 1st day of a month.
+constexpr std::string_view ordinal_suffix(int day) {
+  if (day >= 11 && day <= 13) return "th";
+  return day % 10 == 1 ? "st" : day % 10 == 2 ? "nd" : day % 10 == 3 ? "rd" : "th";
+}
 
 /// For short lists of words.
 template <std::size_t size>

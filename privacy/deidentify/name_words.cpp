@@ -48,7 +48,7 @@ bool NameWords::is_introduced(std::size_t i) const {
   if (at(next) != nullptr && (at(next)->word == "a" || at(next)->word == "an")) ++next;
   if (at(next) == nullptr) return false;
   if (at(next)->kind != TokenKind::number) return is_one_of(suffered, at(next)->word);
-  next += at(next + 1) != nullptr && at(next + 1)->is_mark('-') ? 2U : 1U;
+  next += is_mark(next + 1, "-") ? 2U : 1U;
   return at(next) != nullptr && at(next)->word.starts_with('y');  // year, yo
 }
 
@@ -92,8 +92,7 @@ std::size_t NameWords::name_end(std::size_t first, bool comma, bool across_lines
     if (may_be_name(i)) {
       ++words;
       end = ++i;
-      if (i < tokens_.size() && tokens_[i].is_mark('.') && tokens_[i - 1].size() == 1 &&
-          !tokens_[i].blank_before) {
+      if (is_mark(i, ".") && tokens_[i - 1].size() == 1 && !tokens_[i].blank_before) {
         end = ++i;
       }
       continue;
@@ -127,8 +126,7 @@ void NameWords::age_after(std::size_t end) {
   const std::string_view digits = document_.written(age);
   const bool old = (digits.size() == 2 && digits[0] == '9') ||
                    (digits.size() == 3 && digits[0] == '1' && digits[1] <= '2');
-  const bool stands_alone = end + 2 >= tokens_.size() || tokens_[end + 2].is_mark(',') ||
-                            tokens_[end + 2].is_mark('.') || tokens_[end + 2].is_mark(';');
+  const bool stands_alone = end + 2 >= tokens_.size() || is_mark(end + 2, ",.;");
   if (age.kind == TokenKind::number && old && stands_alone) {
     document_.add_tokens(end + 1, end + 1, Category::age, 0.7, "age after a name");
   }

@@ -1,5 +1,5 @@
 #pragma once
-// What a word can be where a name may stand; the base of both finders of names.
+// What a word can be where a name may stand; the base of the finders of names.
 
 #include "privacy/deidentify/document.hpp"
 
@@ -8,12 +8,10 @@ namespace hippocrypt::privacy {
 inline constexpr std::size_t max_name_words = 5;
 inline constexpr std::uint32_t any_name = word_first_name | word_last_name;
 
-class NameWords {
+class NameWords : protected TokenFinder {
  protected:
-  explicit NameWords(Document& document)
-      : document_{document}, tokens_{document.tokens()}, caps_{document.tokenized.all_caps} {}
+  explicit NameWords(Document& document) : TokenFinder{document} {}
 
-  const Token* at(std::size_t i) const { return i < tokens_.size() ? &tokens_[i] : nullptr; }
   static bool is_capital(const Token& token) {
     return token.is_word() && token.letter_case != TokenCase::lower;
   }
@@ -42,10 +40,6 @@ class NameWords {
   std::size_t name_end(std::size_t first, bool comma, bool across_lines) const;
   /// Tokens [first, end), unless empty; and an age right after them.
   void add_name(std::size_t first, std::size_t end, double score, std::string_view rule);
-
-  Document& document_;
-  const std::vector<Token>& tokens_;
-  const bool caps_;
 
  private:
   void age_after(std::size_t end);

@@ -4,11 +4,28 @@
 
 #include <array>
 #include <limits>
+#include <utility>
 
 #include "base/check.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
+
+/// Characters that no decomposition makes ASCII, and what they become.
+constexpr std::pair<std::u32string_view, std::string_view> ascii_forms[] = {
+    {U"\u2018\u2019\u201A\u201B\u2032\u02BC\u00B4", "'"},
+    {U"\u201C\u201D\u201E\u2033\u00AB\u00BB", "\""},
+    {U"\u2212\u2043", "-"},
+    {U"\u00D8", "O"},
+    {U"\u00F8", "o"},
+    {U"\u0141", "L"},
+    {U"\u0142", "l"},
+    {U"\u0110\u00D0", "D"},
+    {U"\u0111\u00F0", "d"},
+    {U"\u0131", "i"},
+    {U"\u00DF", "ss"},
+    {U"\u00C6", "AE"},
+    {U"\u00E6", "ae"}};
 
 void append(NormalizedText& out, char c, std::size_t at) {
   out.text += c;
@@ -17,52 +34,10 @@ void append(NormalizedText& out, char c, std::size_t at) {
 
 void append_code_point(NormalizedText& out, std::int32_t code, std::size_t at) {
   if (code < 0x80) return append(out, static_cast<char>(code), at);
-  switch (code) {
-    case 0x2018:
-    case 0x2019:
-    case 0x201A:
-    case 0x201B:
-    case 0x2032:
-    case 0x02BC:
-    case 0x00B4:
-      return append(out, '\'', at);
-    case 0x201C:
-    case 0x201D:
-    case 0x201E:
-    case 0x2033:
-    case 0x00AB:
-    case 0x00BB:
-      return append(out, '"', at);
-    case 0x2212:
-    case 0x2043:
-      return append(out, '-', at);
-    case 0x00D8:
-      return append(out, 'O', at);
-    case 0x00F8:
-      return append(out, 'o', at);
-    case 0x0141:
-      return append(out, 'L', at);
-    case 0x0142:
-      return append(out, 'l', at);
-    case 0x0110:
-    case 0x00D0:
-      return append(out, 'D', at);
-    case 0x0111:
-    case 0x00F0:
-      return append(out, 'd', at);
-    case 0x0131:
-      return append(out, 'i', at);
-    case 0x00DF:
-      append(out, 's', at);
-      return append(out, 's', at);
-    case 0x00C6:
-      append(out, 'A', at);
-      return append(out, 'E', at);
-    case 0x00E6:
-      append(out, 'a', at);
-      return append(out, 'e', at);
-    default:
-      break;
+  for (const auto& [codes, ascii] : ascii_forms) {
+    if (codes.find(static_cast<char32_t>(code)) == std::u32string_view::npos) continue;
+    for (const char c : ascii) append(out, c, at);
+    return;
   }
   switch (static_cast<int>(utf8proc_category(code))) {
     case UTF8PROC_CATEGORY_PD:

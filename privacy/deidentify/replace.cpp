@@ -5,7 +5,8 @@
 #include <algorithm>
 
 #include "base/check.hpp"
-#include "privacy/deidentify/letters.hpp"
+#include "base/text.hpp"
+#include "privacy/deidentify/validators.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -14,16 +15,11 @@ namespace {
 int year_in(std::string_view date) {
   for (std::size_t at = 0; at + 4 <= date.size(); ++at) {
     if (at > 0 && is_digit(date[at - 1])) continue;
-    if (!std::all_of(date.begin() + static_cast<std::ptrdiff_t>(at),
-                     date.begin() + static_cast<std::ptrdiff_t>(at + 4), is_digit)) {
-      continue;
-    }
     const std::string_view year = date.substr(at, 4);
+    if (!std::all_of(year.begin(), year.end(), is_digit)) continue;
     const bool alone = at + 4 == date.size() || !is_digit(date[at + 4]) || date.size() >= 8;
     const std::string_view century = year.substr(0, 2);
-    if (alone && (century == "18" || century == "19" || century == "20")) {
-      return std::stoi(std::string{year});
-    }
+    if (alone && (century == "18" || century == "19" || century == "20")) return number_of(year);
   }
   return 0;
 }
@@ -34,7 +30,7 @@ bool is_restricted_zip3(std::string_view zip3) {
   static constexpr std::string_view restricted[] = {"036", "059", "063", "102", "203", "556",
                                                     "692", "790", "821", "823", "830", "831",
                                                     "878", "879", "884", "890", "893"};
-  return std::find(std::begin(restricted), std::end(restricted), zip3) != std::end(restricted);
+  return is_one_of(restricted, zip3);
 }
 
 bool is_zip(const Span& span, std::string_view value) {
@@ -80,8 +76,7 @@ std::string surrogate_name(PatientSurrogates& surrogates, std::string_view value
   return out;
 }
 
-}  // namespace
-
+/// The years that date spans of `text` name; a year that shows an age over 89 does not stay.
 int latest_year(std::string_view text, const std::vector<Span>& spans) {
   int latest = 0;
   for (const Span& span : spans) {
@@ -90,6 +85,8 @@ int latest_year(std::string_view text, const std::vector<Span>& spans) {
   }
   return latest;
 }
+
+}  // namespace
 
 Deidentifier::Deidentifier(ReplaceOptions options) : options_{std::move(options)} {
   HIPPOCRYPT_CHECK(options_.mode != Replacement::surrogate || options_.key != nullptr);

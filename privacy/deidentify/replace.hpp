@@ -26,9 +26,6 @@ struct ReplaceOptions {
   std::shared_ptr<const SecretBytes> key = {};
 };
 
-/// The years that date spans of `text` name; a year that shows an age over 89 does not stay.
-int latest_year(std::string_view text, const std::vector<Span>& spans);
-
 struct Replaced {
   std::string text;
   Finding finding;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "privacy/deidentify/category.hpp"
 #include "privacy/deidentify/cues.hpp"
@@ -36,5 +37,7 @@ std::span<const Rule> number_rules();   ///< phones, SSN, cards, licences, devic
 std::span<const Rule> date_rules();     ///< dates and ages
 std::span<const Rule> network_rules();  ///< e-mail, web, IP, files, codes
 std::span<const Rule> place_rules();    ///< streets, ZIP codes, JSON fields of FHIR
+/// The four together.
+std::vector<const Rule*> all_rules();
 
 }  // namespace hippocrypt::privacy

@@ -1,6 +1,4 @@
-#include <algorithm>
-#include <string>
-
+#include "base/text.hpp"
 #include "privacy/deidentify/lexicon.hpp"
 #include "privacy/deidentify/rules.hpp"
 
@@ -17,8 +15,6 @@ namespace {
   "(?:,?\\s{1,2}(?:apt|apartment|unit|suite|ste|room|rm|#|floor|fl|bldg)\\.?\\s{0,2}[A-Za-z0-9-]{" \
   "1,6})?"
 
-bool is_capital(char c) { return c >= 'A' && c <= 'Z'; }
-
 /// The words are capitalised, and none is a unit of measurement: "5 ML PER HOUR ... WAY" is none.
 bool is_written_as_street(std::string_view text) {
   std::size_t words = 0;
@@ -27,12 +23,10 @@ bool is_written_as_street(std::string_view text) {
     const std::size_t begin = text.find_first_not_of(" \n\t", at);
     if (begin == std::string_view::npos) break;
     at = text.find_first_of(" \n\t", begin);
-    std::string word{text.substr(begin, at == std::string_view::npos ? at : at - begin)};
+    const std::string_view word = text.substr(begin, at - begin);
     ++words;
-    capitals += is_capital(word.front()) || (word.front() >= '0' && word.front() <= '9') ? 1U : 0U;
-    std::transform(word.begin(), word.end(), word.begin(),
-                   [](char c) { return is_capital(c) ? static_cast<char>(c + 32) : c; });
-    if (words == 1 && (Lexicon::instance().classes(word) & word_unit) != 0) return false;
+    capitals += is_upper(word.front()) || is_digit(word.front()) ? 1U : 0U;
+    if (words == 1 && (Lexicon::instance().classes(lower(word)) & word_unit) != 0) return false;
   }
   return words >= 2 && capitals == words;
 }

@@ -4,8 +4,10 @@
 #include <array>
 #include <vector>
 
-#include "privacy/deidentify/letters.hpp"
+#include "base/text.hpp"
+#include "privacy/deidentify/lexicon.hpp"
 #include "privacy/deidentify/surrogates.hpp"
+#include "privacy/deidentify/validators.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -34,17 +36,12 @@ std::array<int, 3> date_of(int days) {
   return {yoe + era * 400 + (m <= 2 ? 1 : 0), m, doy - (153 * mp + 2) / 5 + 1};
 }
 
-constexpr std::array<std::string_view, 12> months{"january",   "february", "march",    "april",
-                                                  "may",       "june",     "july",     "august",
-                                                  "september", "october",  "november", "december"};
-
 /// 1 to 12; 0: no month.
 int month_of(std::string_view word) {
-  std::string lower{word};
-  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
-  for (std::size_t i = 0; i < months.size(); ++i) {
-    if (lower.size() >= 3 &&
-        (months[i] == lower || months[i].substr(0, 3) == lower || (lower == "sept" && i == 8))) {
+  const std::string written = lower(word);
+  for (std::size_t i = 0; i < month_names.size(); ++i) {
+    const std::string name = lower(month_names[i]);
+    if (written == name || written == name.substr(0, 3) || (written == "sept" && i == 8)) {
       return static_cast<int>(i) + 1;
     }
   }
@@ -77,26 +74,16 @@ std::string_view text_of(std::string_view text, const Part& part) {
   return text.substr(part.begin, part.end - part.begin);
 }
 
-int number_of(std::string_view digits) {
-  int value = 0;
-  for (const char c : digits.substr(0, 6)) value = 10 * value + (c - '0');
-  return value;
-}
-
 /// Which parts are the year, the month and the day; -1: none.
 struct Roles {
   int year = -1, month = -1, day = -1;
 };
 
 std::string month_like(std::string_view like, int month) {
-  const std::string_view name = months[static_cast<std::size_t>(month - 1)];
-  std::string out{like.size() <= 4 && like.size() < name.size() ? name.substr(0, 3) : name};
-  const bool upper = like.size() > 1 && like[1] >= 'A' && like[1] <= 'Z';
-  for (std::size_t i = 0; i < out.size(); ++i) {
-    if (upper || (i == 0 && like[0] >= 'A' && like[0] <= 'Z'))
-      out[i] = static_cast<char>(out[i] - 32);
-  }
-  return out;
+  std::string_view name = month_names[static_cast<std::size_t>(month - 1)];
+  if (like.size() <= 4 && like.size() < name.size()) name = name.substr(0, 3);
+  if (like.size() > 1 && is_upper(like[1])) return upper(name);
+  return is_upper(like[0]) ? std::string{name} : lower(name);
 }
 
 std::string number_like(std::string_view like, int value) {
@@ -181,11 +168,7 @@ std::string shift_date(std::string_view date, int days, bool day_first) {
       out += short_year ? fmt::format("{:02}", y % 100) : std::to_string(y);
     } else if (roles.day >= 0 && i == roles.day + 1 &&
                (old == "st" || old == "nd" || old == "rd" || old == "th")) {
-      out += d % 100 >= 11 && d % 100 <= 13 ? "th"
-             : d % 10 == 1                  ? "st"
-             : d % 10 == 2                  ? "nd"
-             : d % 10 == 3                  ? "rd"
-                                            : "th";
+      out += ordinal_suffix(d);
     } else {
       out += old;
     }

@@ -1,7 +1,8 @@
 #pragma once
-// A stretch of text that identifies somebody.
+// A stretch of text that identifies somebody, and what it costs to find it.
 
 #include <cstddef>
+#include <cstdint>
 #include <string_view>
 #include <vector>
 
@@ -18,6 +19,24 @@ struct Span {
   std::string_view rule = {};  ///< which found it; a literal
 
   std::size_t size() const { return end - begin; }
+};
+
+/// What the search of one text cost, the same on every machine.
+struct WorkCount {
+  std::uint64_t bytes = 0;  ///< given to the rules
+  std::uint64_t normalized_bytes = 0;
+  std::uint64_t regex_calls = 0;
+  std::uint64_t regex_bytes = 0;  ///< that automata walked over, look-ahead not counted
+  std::uint64_t token_steps = 0;  ///< tokens looked at, over all passes
+
+  WorkCount& operator+=(const WorkCount& other) {
+    bytes += other.bytes;
+    normalized_bytes += other.normalized_bytes;
+    regex_calls += other.regex_calls;
+    regex_bytes += other.regex_bytes;
+    token_steps += other.token_steps;
+    return *this;
+  }
 };
 
 }  // namespace hippocrypt::privacy

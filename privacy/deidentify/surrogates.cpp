@@ -7,23 +7,26 @@
 #include "base/file.hpp"
 #include "base/hmac.hpp"
 #include "base/secret_file.hpp"
-#include "privacy/deidentify/letters.hpp"
+#include "base/text.hpp"
 #include "privacy/deidentify/lexicon.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
 
-char to_upper(char c) { return is_lower(c) ? static_cast<char>(c - 32) : c; }
-
 /// Written as `like` is: ALL CAPS, lower case, or with a capital.
 std::string in_case_of(std::string_view like, std::string word) {
   const bool any_lower = std::any_of(like.begin(), like.end(), is_lower);
   if (!any_lower && like.size() > 1) {
-    std::transform(word.begin(), word.end(), word.begin(), to_upper);
+    word = upper(word);
   } else if (!like.empty() && !is_lower(like.front()) && !word.empty()) {
     word.front() = to_upper(word.front());
   }
   return word;
+}
+
+std::string label_of(const std::string& patient, Category category, std::uint64_t ordinal) {
+  return fmt::format("surrogate|{}|{}|{}|{}", patient.size(), patient, to_string(category),
+                     ordinal);
 }
 
 }  // namespace
@@ -87,13 +90,6 @@ std::uint64_t PatientSurrogates::ordinal(Category category, const std::string& v
   if (ordinals_.size() < max_values) ordinals_.emplace(std::pair{category, value}, next);
   return next;
 }
-
-namespace {
-std::string label_of(const std::string& patient, Category category, std::uint64_t ordinal) {
-  return fmt::format("surrogate|{}|{}|{}|{}", patient.size(), patient, to_string(category),
-                     ordinal);
-}
-}  // namespace
 
 std::string PatientSurrogates::name_word(std::string_view word) {
   const std::string key = lower(word);

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "privacy/deidentify/letters.hpp"
+#include "base/text.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -10,24 +10,9 @@ namespace {
 constexpr std::size_t max_word_bytes = 64;
 
 char letter_for(char digit) {
-  switch (digit) {
-    case '0':
-      return 'o';
-    case '1':
-      return 'l';
-    case '3':
-      return 'e';
-    case '4':
-      return 'a';
-    case '5':
-      return 's';
-    case '6':
-      return 'g';
-    case '8':
-      return 'b';
-    default:
-      return digit;
-  }
+  constexpr std::string_view digits = "0134568", letters = "oleasgb";
+  const std::size_t at = digits.find(digit);
+  return at == std::string_view::npos ? digit : letters[at];
 }
 
 /// The end of the run at `at`: ' and - join letters, and only these.
@@ -69,7 +54,7 @@ void describe_run(Token& token, std::string_view written, const Lexicon& lexicon
   }
   token.kind = digits == 0 ? TokenKind::word : TokenKind::mixed;
   token.letter_case = case_of(written);
-  for (const char c : written) token.word += is_upper(c) ? static_cast<char>(c + 32) : c;
+  token.word = lower(written);
   if (digits > 0 && letters >= 3 && letters >= 2 * digits) {
     std::string meant = token.word;
     std::transform(meant.begin(), meant.end(), meant.begin(), letter_for);
@@ -89,9 +74,7 @@ void describe_run(Token& token, std::string_view written, const Lexicon& lexicon
     }
   }
   const auto size = token.word.size();
-  if (size > 2 && token.word[size - 2] == '\'' && token.word[size - 1] == 's') {
-    token.word.resize(size - 2);
-  }
+  if (size > 2 && token.word.ends_with("'s")) token.word.resize(size - 2);
   token.classes = lexicon.classes(token.word);
   if (token.read_wrong && token.classes == 0) {
     // 1 stands for l as often as for i.
@@ -104,12 +87,6 @@ void describe_run(Token& token, std::string_view written, const Lexicon& lexicon
   }
 }
 
-bool ends_sentence(const Token& token) {
-  return token.kind == TokenKind::mark &&
-         (token.mark == '.' || token.mark == '!' || token.mark == '?' || token.mark == ':' ||
-          token.mark == ';');
-}
-
 void mark_starts(std::vector<Token>& tokens) {
   for (std::size_t i = 0; i < tokens.size(); ++i) {
     Token& token = tokens[i];
@@ -117,8 +94,7 @@ void mark_starts(std::vector<Token>& tokens) {
     token.starts_sentence = i == 0 || token.breaks_before > 1;
     if (i == 0 || token.starts_sentence) continue;
     std::size_t before = i - 1;
-    while (before > 0 && tokens[before].kind == TokenKind::mark &&
-           std::string_view{"\"'()[]*-|"}.find(tokens[before].mark) != std::string_view::npos) {
+    while (before > 0 && tokens[before].is_mark_of("\"'()[]*-|")) {
       if (i - before > 4) break;
       --before;
     }
@@ -126,7 +102,7 @@ void mark_starts(std::vector<Token>& tokens) {
     const bool abbreviation =
         tokens[before].is_mark('.') && before > 0 && tokens[before - 1].is_word() &&
         (tokens[before - 1].size() == 1 || tokens[before - 1].is(word_title | word_particle));
-    token.starts_sentence = (ends_sentence(tokens[before]) && !abbreviation) ||
+    token.starts_sentence = (tokens[before].is_mark_of(".!?:;") && !abbreviation) ||
                             (before == 0 && tokens[0].kind == TokenKind::mark);
   }
 }

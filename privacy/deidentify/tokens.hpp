@@ -36,6 +36,9 @@ struct Token {
   bool is(std::uint32_t any_of) const { return (classes & any_of) != 0; }
   bool is_word() const { return kind == TokenKind::word; }
   bool is_mark(char c) const { return kind == TokenKind::mark && mark == c; }
+  bool is_mark_of(std::string_view marks) const {
+    return kind == TokenKind::mark && marks.find(mark) != std::string_view::npos;
+  }
   /// The written length.
   std::size_t size() const { return end - begin; }
 };

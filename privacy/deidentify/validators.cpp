@@ -4,18 +4,12 @@
 #include <array>
 #include <vector>
 
-#include "privacy/deidentify/letters.hpp"
+#include "base/text.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
 
-char upper(char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; }
 int value(char c) { return c - '0'; }
-int number(std::string_view digits) {
-  int result = 0;
-  for (const char c : digits) result = 10 * result + value(c);
-  return result;
-}
 
 // Of 49 CFR 565.15, table IV; 0 for I, O and Q, which are refused before.
 int vin_value(char c) {
@@ -41,6 +35,12 @@ bool is_day(int year, int month, int day) {
 
 }  // namespace
 
+int number_of(std::string_view digits) {
+  int number = 0;
+  for (const char c : digits) number = 10 * number + value(c);
+  return number;
+}
+
 std::string only_digits(std::string_view text) {
   std::string digits;
   std::copy_if(text.begin(), text.end(), std::back_inserter(digits), is_digit);
@@ -50,7 +50,7 @@ std::string only_digits(std::string_view text) {
 std::string only_alnum(std::string_view text) {
   std::string kept;
   for (const char c : text) {
-    if (is_digit(c) || is_upper(upper(c))) kept += upper(c);
+    if (is_digit(c) || is_upper(c) || is_lower(c)) kept += to_upper(c);
   }
   return kept;
 }
@@ -84,7 +84,7 @@ bool is_ssn(std::string_view text) {
 bool is_itin(std::string_view text) {
   const std::string digits = only_digits(text);
   if (digits.size() != 9 || digits[0] != '9') return false;
-  const int middle = number(std::string_view{digits}.substr(3, 2));
+  const int middle = number_of(std::string_view{digits}.substr(3, 2));
   return (middle >= 50 && middle <= 65) || (middle >= 70 && middle <= 88) ||
          (middle >= 90 && middle <= 92) || (middle >= 94 && middle <= 99);
 }
@@ -116,7 +116,7 @@ bool is_vin(std::string_view text) {
 bool is_aba(std::string_view text) {
   const std::string d = only_digits(text);
   if (d.size() != 9) return false;
-  const int prefix = number(std::string_view{d}.substr(0, 2));
+  const int prefix = number_of(std::string_view{d}.substr(0, 2));
   const bool issued = (prefix >= 1 && prefix <= 12) || (prefix >= 21 && prefix <= 32) ||
                       (prefix >= 61 && prefix <= 72) || prefix == 80;
   const int sum = 3 * (value(d[0]) + value(d[3]) + value(d[6])) +
@@ -180,7 +180,7 @@ bool is_ipv4(std::string_view text) {
   int octets = 0;
   while (true) {
     const std::size_t end = std::min(text.find('.'), text.size());
-    if (end == 0 || end > 3 || number(text.substr(0, end)) > 255) return false;
+    if (end == 0 || end > 3 || number_of(text.substr(0, end)) > 255) return false;
     ++octets;
     if (end == text.size()) return octets == 4;
     text.remove_prefix(end + 1);
@@ -199,17 +199,18 @@ bool is_numeric_date(std::string_view text) {
   }
   if (parts.size() == 1 && parts[0].size() >= 8) {
     const std::string_view all = parts[0];
-    return is_day(number(all.substr(0, 4)), number(all.substr(4, 2)), number(all.substr(6, 2)));
+    return is_day(number_of(all.substr(0, 4)), number_of(all.substr(4, 2)),
+                  number_of(all.substr(6, 2)));
   }
   if (parts.size() < 2 || parts[0].size() > 4 || parts[1].size() > 4) return false;
-  const int first = number(parts[0]);
-  const int second = number(parts[1]);
+  const int first = number_of(parts[0]);
+  const int second = number_of(parts[1]);
   if (parts.size() == 2) {
     if (parts[1].size() == 4) return first >= 1 && first <= 12;  // month/year
     return is_day(-1, first, second) || is_day(-1, second, first);
   }
   if (parts[2].size() > 4) return false;
-  const int third = number(parts[2]);
+  const int third = number_of(parts[2]);
   if (parts[0].size() == 4) return is_day(first, second, third);
   const int year = parts[2].size() == 4 ? third : -1;
   return is_day(year, first, second) || is_day(year, second, first);

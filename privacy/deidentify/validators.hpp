@@ -7,6 +7,8 @@
 
 namespace hippocrypt::privacy {
 
+/// Of at most nine digits.
+int number_of(std::string_view digits);
 std::string only_digits(std::string_view text);
 /// Letters and digits, upper case.
 std::string only_alnum(std::string_view text);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/text.hpp"
+
 namespace hippocrypt::privacy {
 namespace {
 
@@ -19,21 +21,15 @@ std::pair<double, double> wilson(const Share& share) {
   return {centre, half};
 }
 
-bool is_in_token(char c) {
-  return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-         static_cast<unsigned char>(c) >= 0x80;
-}
-
 void count(Share& share, bool counts) {
   ++share.of;
   share.count += counts ? 1U : 0U;
 }
 
-void note_miss(std::vector<Miss>* misses, std::size_t index, bool leak, const Span& span,
-               const std::string& text) {
+void note_miss(std::vector<Miss>* misses, bool leak, const Span& span, const std::string& text) {
   if (misses == nullptr) return;
   const std::size_t from = span.begin > 40 ? span.begin - 40 : 0;
-  misses->push_back({index, leak, span.category, text.substr(span.begin, span.size()),
+  misses->push_back({leak, span.category, text.substr(span.begin, span.size()),
                      text.substr(from, span.end + 30 - from), span.rule});
 }
 
@@ -59,8 +55,7 @@ Result<EvaluationReport> evaluate(std::span<const GoldNote> notes,
                                   const std::function<void()>& on_note, std::vector<Miss>* misses) {
   EvaluationReport report;
   report.notes = notes.size();
-  for (std::size_t n = 0; n < notes.size(); ++n) {
-    const GoldNote& note = notes[n];
+  for (const GoldNote& note : notes) {
     HIPPOCRYPT_TRY(const Finding finding, find_identifiers(note.text));
     report.work += finding.work;
     // By byte: 1 + the category of what masks it.
@@ -77,7 +72,7 @@ Result<EvaluationReport> evaluate(std::span<const GoldNote> notes,
       bool typed = false;
       for (std::size_t i = gold.begin; i < gold.end; ++i) {
         is_gold[i] = true;
-        covered = covered && (masked[i] != 0 || !is_in_token(note.text[i]));
+        covered = covered && (masked[i] != 0 || !is_alnum(note.text[i]));
         typed = typed || masked[i] == 1 + static_cast<int>(gold.category);
       }
       clean = clean && covered;
@@ -86,17 +81,17 @@ Result<EvaluationReport> evaluate(std::span<const GoldNote> notes,
         count(s->recall, covered);
         count(s->typed, covered && typed);
       }
-      if (!covered) note_miss(misses, n, true, gold, note.text);
+      if (!covered) note_miss(misses, true, gold, note.text);
     }
     for (const Span& span : finding.spans) {
       bool right = false;
       for (std::size_t i = span.begin; i < span.end; ++i) right = right || is_gold[i];
       count(report.categories[static_cast<std::size_t>(span.category)].precision, right);
       count(report.all.precision, right);
-      if (!right) note_miss(misses, n, false, span, note.text);
+      if (!right) note_miss(misses, false, span, note.text);
     }
     for (std::size_t i = 0; i < masked.size(); ++i) {
-      if (masked[i] != 0 && is_in_token(note.text[i])) count(report.characters, is_gold[i]);
+      if (masked[i] != 0 && is_alnum(note.text[i])) count(report.characters, is_gold[i]);
     }
     count(report.clean_notes, clean);
     if (on_note) on_note();

@@ -44,7 +44,6 @@ struct EvaluationReport {
 
 /// Something that went wrong, for the development part only.
 struct Miss {
-  std::size_t note = 0;
   bool is_leak = false;  ///< otherwise masked without need
   Category category = Category::other;
   std::string text;

@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 
 #include "base/random.hpp"
-#include "privacy/deidentify/corpus/values.hpp"
-#include "privacy/deidentify/letters.hpp"
+#include "base/text.hpp"
+#include "privacy/deidentify/lexicon.hpp"
+#include "privacy/deidentify/validators.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -16,16 +18,140 @@ namespace {
 constexpr double misread_rate = 0.015;
 constexpr std::size_t wrap_columns = 60;
 
+/// A day from 1930 to 2024.
+struct InventedDate {
+  int year = 2000;
+  int month = 1;
+  int day = 1;
+};
+
+constexpr std::array<std::string_view, 7> day_names{"Monday", "Tuesday",  "Wednesday", "Thursday",
+                                                    "Friday", "Saturday", "Sunday"};
+
+char pick(std::string_view from, SeededSequence& random) { return from[random.below(from.size())]; }
+
+/// `shape` with # a digit, ^ a digit from 2, & a capital, % a small letter, ~ a hexadecimal digit.
+std::string fill_shape(std::string_view shape, SeededSequence& random) {
+  constexpr std::string_view marks = "#^&%~";
+  constexpr std::string_view alphabets[] = {"0123456789", "23456789", "ABCDEFGHJKLMNPRSTUVWXYZ",
+                                            "abcdefghijklmnopqrstuvwxyz", "0123456789abcdef"};
+  std::string value;
+  for (const char c : shape) {
+    const std::size_t mark = marks.find(c);
+    value += mark == std::string_view::npos ? c : pick(alphabets[mark], random);
+  }
+  return value;
+}
+
+InventedDate invent_date(SeededSequence& random) {
+  return {static_cast<int>(1930 + random.below(95)), static_cast<int>(1 + random.below(12)),
+          static_cast<int>(1 + random.below(28))};
+}
+
+std::string format_field(char field, bool padded, const InventedDate& date,
+                         SeededSequence& random) {
+  const auto month = static_cast<std::size_t>(date.month - 1);
+  switch (field) {
+    case 'Y':
+      return std::to_string(date.year);
+    case 'y':
+      return fmt::format("{:02}", date.year % 100);
+    case 'm':
+      return padded ? fmt::format("{:02}", date.month) : std::to_string(date.month);
+    case 'd':
+      return padded ? fmt::format("{:02}", date.day) : std::to_string(date.day);
+    case 'B':
+      return std::string{month_names[month]};
+    case 'b':
+      return std::string{month_names[month].substr(0, 3)};
+    case 'A':
+      return std::string{day_names[random.below(7)]};
+    case 'a':
+      return std::string{day_names[random.below(7)].substr(0, 3)};
+    case 'o':
+      return fmt::format("{}{}", date.day, ordinal_suffix(date.day));
+    case 'H':
+      return fmt::format("{:02}", random.below(24));
+    case 'M':
+      return fmt::format("{:02}", random.below(60));
+    default:
+      return std::string(1, field);
+  }
+}
+
+/// %Y %y %m %-m %d %-d %B (March) %b (Mar) %A %a (some weekday) %o (3rd) %H:%M.
+std::string format_date(const InventedDate& date, std::string_view format, SeededSequence& random) {
+  std::string text;
+  for (std::size_t i = 0; i < format.size(); ++i) {
+    if (format[i] != '%' || i + 1 >= format.size()) {
+      text += format[i];
+      continue;
+    }
+    const bool padded = format[i + 1] != '-';
+    i += padded ? 1 : 2;
+    if (i < format.size()) text += format_field(format[i], padded, date, random);
+  }
+  return text;
+}
+
+/// Tries shapes until `valid` accepts one: check digits are one in ten or eleven.
+std::string until_valid(std::string_view shape, bool (*valid)(std::string_view),
+                        SeededSequence& random) {
+  while (true) {
+    std::string value = fill_shape(shape, random);
+    if (valid(value)) return value;
+  }
+}
+
+std::string invent_vin(SeededSequence& random) {
+  constexpr std::string_view alphabet = "ABCDEFGHJKLMNPRSTUVWXYZ0123456789";
+  while (true) {
+    std::string vin;
+    for (int i = 0; i < 17; ++i)
+      vin += i >= 11 ? pick("0123456789", random) : pick(alphabet, random);
+    if (is_vin(vin)) return vin;
+  }
+}
+
+std::string invent_iban(SeededSequence& random) {
+  const std::string account = fill_shape("##################", random);
+  for (int check = 2; check <= 98; ++check) {
+    const std::string iban = fmt::format("DE{:02}{}", check, account);
+    if (is_iban(iban)) return iban;
+  }
+  return "DE" + account;
+}
+
+std::string invent_mbi(SeededSequence& random) {
+  constexpr std::string_view letters = "ACDEFGHJKMNPQRTUVWXY";
+  std::string mbi;
+  for (const char form : std::string_view{"CABNABNAANN"}) {
+    mbi += form == 'C'   ? pick("123456789", random)
+           : form == 'N' ? pick("0123456789", random)
+                         : pick(letters, random);
+  }
+  return mbi;
+}
+
+/// Numbers with right check digits: npi, dea, vin, card, iban, mbi, udi. Empty: no such kind.
+std::string invent_checked(std::string_view kind, SeededSequence& random) {
+  if (kind == "npi") return until_valid("1#########", is_npi, random);
+  if (kind == "dea") return until_valid("B&#######", is_dea, random);
+  if (kind == "vin") return invent_vin(random);
+  if (kind == "card") return until_valid("4### #### #### ####", is_card, random);
+  if (kind == "iban") return invent_iban(random);
+  if (kind == "mbi") return invent_mbi(random);
+  if (kind == "udi") {
+    return "(01)" + until_valid("0#############", is_gtin, random) +
+           fill_shape("(17)2^0#1#(10)&####", random);
+  }
+  return {};
+}
+
 struct Person {
   std::string first, last;
   char middle = 'A';
 };
-
-std::string upper(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });
-  return text;
-}
 
 /// What a slot becomes.
 struct Filling {
@@ -40,12 +166,12 @@ class Filler {
 
   Result<Filling> fill(std::string_view slot) {
     if (slot.size() > 2 && slot[1] == '.' && slot[0] >= 'p' && slot[0] <= 's') return person(slot);
-    if (slot.substr(0, 4) == "lit.") return literal(slot.substr(4));
-    if (slot.substr(0, 5) == "date|") {
+    if (slot.starts_with("lit.")) return literal(slot.substr(4));
+    if (slot.starts_with("date|")) {
       const auto date = invent_date(random_);
       return Filling{format_date(date, slot.substr(5), random_), Category::date};
     }
-    if (slot.substr(0, 4) == "age:") return age(slot.substr(4));
+    if (slot.starts_with("age:")) return age(slot.substr(4));
     if (slot == "street_no") return location(fill_shape(random_.below(2) == 0 ? "^##" : "^###"));
     if (slot == "zip") return location(fill_shape("^####"));
     if (slot == "phone_ext") return Filling{fill_shape("^###"), Category::phone};
@@ -145,8 +271,8 @@ std::string_view slot_at(std::string_view text, std::size_t at) {
   const std::size_t end = text.find('}', at);
   if (end == std::string_view::npos || at + 1 >= end) return {};
   const std::string_view slot = text.substr(at + 1, end - at - 1);
-  const bool plain = slot.front() >= 'a' && slot.front() <= 'z' &&
-                     slot.find_first_of("{\"\n") == std::string_view::npos;
+  const bool plain =
+      is_lower(slot.front()) && slot.find_first_of("{\"\n") == std::string_view::npos;
   return plain ? slot : std::string_view{};
 }
 
@@ -192,7 +318,7 @@ void misread(std::string& text, SeededSequence& random) {
 }
 
 bool is_message(std::string_view text) {
-  return text.substr(0, 4) == "PID|" || text.substr(0, 1) == "{" || text.substr(0, 4) == "MSH|";
+  return text.starts_with("PID|") || text.starts_with("{") || text.starts_with("MSH|");
 }
 
 void add_noise(GoldNote& note, SeededSequence& random) {
@@ -200,13 +326,10 @@ void add_noise(GoldNote& note, SeededSequence& random) {
   const std::uint64_t draw = random.below(6);
   if (message || draw < 3) return;
   if (draw == 3) {
-    note.noise = PhiNoise::capitals;
     note.text = upper(note.text);
   } else if (draw == 4) {
-    note.noise = PhiNoise::wrapped;
     wrap(note.text);
   } else {
-    note.noise = PhiNoise::misread;
     misread(note.text, random);
   }
 }
@@ -227,8 +350,6 @@ Result<std::vector<GoldNote>> generate_phi(const PhiTemplates& templates,
     const std::size_t index = (adversarial ? i / 5 : i - i / 5) % from.size();
     Filler filler{templates, random};
     HIPPOCRYPT_TRY(GoldNote note, fill_template(from[index], filler));
-    note.adversarial = adversarial;
-    note.template_index = index;
     add_noise(note, random);
     notes.push_back(std::move(note));
   }

@@ -10,14 +10,9 @@
 
 namespace hippocrypt::privacy {
 
-enum class PhiNoise : std::uint8_t { none, capitals, wrapped, misread };
-
 struct GoldNote {
   std::string text;
   std::vector<Span> gold;  ///< sorted, apart
-  PhiNoise noise = PhiNoise::none;
-  bool adversarial = false;
-  std::size_t template_index = 0;
 };
 
 struct GenerateOptions {

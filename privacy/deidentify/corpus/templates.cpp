@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/check.hpp"
+#include "base/text.hpp"
 #include "privacy/deidentify/embedded.hpp"
 
 namespace hippocrypt::privacy {
@@ -26,10 +27,10 @@ Result<Section> open_section(PhiTemplates& templates, std::string_view title) {
     templates.adversarial.emplace_back();
     return Section{&templates.adversarial, false, true};
   }
-  if (title.substr(0, 5) == "list ") {
+  if (title.starts_with("list ")) {
     return Section{&templates.lists[std::string{title.substr(5)}], true, false};
   }
-  if (title.substr(0, 6) == "shape ") {
+  if (title.starts_with("shape ")) {
     return Section{&templates.shapes[std::string{title.substr(6)}], false, false};
   }
   return Error{Errc::malformed,
@@ -58,10 +59,8 @@ Result<PhiTemplates> PhiTemplates::parse(std::string_view text) {
   PhiTemplates templates;
   Section section;
   while (!text.empty()) {
-    const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
-    if (line.substr(0, 3) == "== ") {
+    const std::string_view line = cut_at(text, '\n');
+    if (line.starts_with("== ")) {
       HIPPOCRYPT_TRY(section, open_section(templates, line.substr(3)));
     } else if (section.entries != nullptr) {
       add_line(section, line);

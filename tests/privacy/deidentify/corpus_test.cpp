@@ -5,17 +5,12 @@
 #include <set>
 #include <sstream>
 
+#include "base/text.hpp"
 #include "privacy/deidentify/corpus/evaluate.hpp"
 #include "privacy/deidentify/lexicon.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
-
-std::string lower(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return text;
-}
 
 /// All runs of six words of the templates, slots left out.
 std::set<std::string> phrases_of(const PhiTemplates& templates) {

@@ -1,15 +1,9 @@
 // Days without a year, and the ratios that look like them.
 
-#include <gmock/gmock.h>
-#include <gtest/gtest.h>
-
 #include "tests/privacy/deidentify/found_text.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
-
-using testing::ElementsAre;
-using testing::IsEmpty;
 
 TEST(DaysTest, FindsADayAfterAWordThatTells) {
   EXPECT_THAT(found("Admitted 4/12, discharged 4/15."), ElementsAre("date:4/12", "date:4/15"));

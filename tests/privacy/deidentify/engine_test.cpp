@@ -1,15 +1,9 @@
 #include "privacy/deidentify/engine.hpp"
 
-#include <gmock/gmock.h>
-#include <gtest/gtest.h>
-
 #include "tests/privacy/deidentify/found_text.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
-
-using testing::ElementsAre;
-using testing::IsEmpty;
 
 TEST(EngineTest, FindsEachOfTheEighteen) {
   EXPECT_THAT(found("Seen by Dr. Karen Hill."), ElementsAre("name:Karen Hill"));

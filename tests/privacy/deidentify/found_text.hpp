@@ -1,12 +1,18 @@
 #pragma once
 // What is found in a text, for tests to compare.
 
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
 #include <string>
 #include <vector>
 
 #include "privacy/deidentify/engine.hpp"
 
 namespace hippocrypt::privacy {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
 
 /// "category:text" of what is found.
 inline std::vector<std::string> found(const std::string& text, KnownNames* names = nullptr) {

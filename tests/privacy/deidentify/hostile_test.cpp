@@ -2,8 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include <regex>
-
 #include "privacy/deidentify/engine.hpp"
 
 namespace hippocrypt::privacy {
@@ -44,7 +42,7 @@ INSTANTIATE_TEST_SUITE_P(
 
 TEST(HostileTextTest, NoRuleHasUnboundedRepetition) {
   // What makes every match look at a bounded stretch only, so that all matches together are linear.
-  for (const Rule* rule : RuleSet::instance().rules()) {
+  for (const Rule* rule : all_rules()) {
     const std::string pattern = rule->pattern;
     bool in_class = false;
     for (std::size_t i = 0; i < pattern.size(); ++i) {

@@ -1,15 +1,9 @@
 // Names in lower case, names that are words, and words that look like names.
 
-#include <gmock/gmock.h>
-#include <gtest/gtest.h>
-
 #include "tests/privacy/deidentify/found_text.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
-
-using testing::ElementsAre;
-using testing::IsEmpty;
 
 TEST(NamesTest, FindsNamesInLowerCase) {
   EXPECT_THAT(found("spoke to sarah today, sarah will bring her list"),
