@@ -86,7 +86,7 @@ void add_trimmed(Document& document, std::size_t begin, std::size_t end, Categor
 void take_field(Document& document, const Field& field, std::size_t begin, std::size_t end) {
   std::size_t number = 0;
   for (std::size_t at = begin; at <= end; ++number) {
-    const std::size_t stop = std::min(document.text.find('^', at), end);
+    const std::size_t stop = std::min(document.text.substr(0, end).find('^', at), end);
     const bool wanted = field.kind == FieldKind::components ? number == 0
                         : field.kind == FieldKind::doctor   ? number >= 1 && number <= 3
                         // The state and the country may stay.

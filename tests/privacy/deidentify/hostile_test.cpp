@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <ctime>
+
 #include "privacy/deidentify/engine.hpp"
 
 namespace hippocrypt::privacy {
@@ -39,6 +41,17 @@ INSTANTIATE_TEST_SUITE_P(
                     "MRN 1", "123-45-678 ", "4111 1111 ", "March ", "on the 3rd of ", "http://",
                     "www.", "::", "fe80:", "\n", "\r", " ", "\xFF", "\uFDFA", "\u200B", "Aa",
                     "St. ", "New York ", "12 Oak Oak Oak ", "(01)", "aA1-", "O'", "x-"));
+
+TEST(HostileTextTest, AFieldOfHl7IsNotSearchedBeyondItsEnd) {
+  // This search is not counted, so it is timed: a fraction of a second, or half a minute if each
+  // field looks for a ^ up to the end of the text.
+  const std::string text = repeated("PID||||||||||||||||||||||\n", max_deidentify_bytes);
+  Document document{"", Lexicon::instance()};
+  document.text = text;  // empty fields need no tokens
+  const std::clock_t start = std::clock();
+  find_in_hl7(document);
+  EXPECT_LT((std::clock() - start) / CLOCKS_PER_SEC, 10);
+}
 
 TEST(HostileTextTest, NoRuleHasUnboundedRepetition) {
   // What makes every match look at a bounded stretch only, so that all matches together are linear.
