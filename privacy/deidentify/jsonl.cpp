@@ -45,14 +45,26 @@ Status visit_strings(const std::string& name, Json& value, const Visit& visit) {
   return {};
 }
 
-bool is_text_field(std::string_view name) {
-  return name == "text" || name == "prompt" || name == "completion" || name == "messages";
+constexpr std::string_view text_fields[] = {"text", "prompt", "completion"};
+
+/// The strings of a field that are no texts of the note: of messages, all but role and content.
+Status visit_other_strings(const std::string& name, Json& value, const Visit& visit) {
+  if (is_one_of(text_fields, name)) return {};
+  if (name != "messages" || !value.is_array()) return visit_strings(name, value, visit);
+  for (auto& [index, message] : value.items()) {
+    for (auto& [key, entry] : message.items()) {
+      if (key == "role" || key == "content") continue;
+      HIPPOCRYPT_TRY_VOID(visit_strings(fmt::format("messages[{}].{}", index, key), entry, visit));
+    }
+  }
+  return {};
 }
 
 /// Every text of the note, and every string of `more_fields`. Errors: malformed, those of `visit`.
 Status for_each_text(Json& note, std::span<const std::string> more_fields, const Visit& visit) {
   bool any = false;
-  for (const char* name : {"text", "prompt", "completion"}) {
+  for (const std::string_view text_field : text_fields) {
+    const std::string name{text_field};
     const auto field = note.find(name);
     if (field == note.end()) continue;
     any = true;
@@ -76,8 +88,8 @@ Status for_each_text(Json& note, std::span<const std::string> more_fields, const
   }
   for (const std::string& name : more_fields) {
     const auto field = note.find(name);
-    if (field == note.end() || is_text_field(name)) continue;
-    HIPPOCRYPT_TRY_VOID(visit_strings(name, *field, visit));
+    if (field == note.end()) continue;
+    HIPPOCRYPT_TRY_VOID(visit_other_strings(name, *field, visit));
   }
   return {};
 }
@@ -92,12 +104,10 @@ std::string patient_of(const Json& note) {
 std::vector<std::string> fields_with_names(Json& note, std::span<const std::string> more_fields) {
   std::vector<std::string> found;
   for (auto& [name, value] : note.items()) {
-    const bool searched = is_text_field(name) || std::find(more_fields.begin(), more_fields.end(),
-                                                           name) != more_fields.end();
-    if (searched) continue;
+    if (std::find(more_fields.begin(), more_fields.end(), name) != more_fields.end()) continue;
     bool has_name = false;
     const Status ignored =
-        visit_strings(name, value, [&](const std::string&, Json& text) -> Status {
+        visit_other_strings(name, value, [&](const std::string&, Json& text) -> Status {
           HIPPOCRYPT_TRY(const Finding finding,
                          find_identifiers(text.get_ref<const std::string&>()));
           has_name = has_name ||

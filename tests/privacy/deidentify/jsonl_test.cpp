@@ -46,6 +46,17 @@ TEST(JsonlTest, SearchesOtherFieldsOnRequestAndReportsThoseWithNames) {
               HasSubstr(R"("author":"Dr. [NAME]","ward":"B2","by":{"rn":["[NAME]"]})"));
 }
 
+TEST(JsonlTest, WhatMessagesHoldBesidesTheirContentIsReportedAndSearchedOnRequest) {
+  const std::vector<std::string> more{"messages"};
+  for (const std::string line :
+       {R"({"messages":[{"role":"user","name":"Dr. Karen Hill","content":"Well."}]})",
+        R"({"text":"Well.","messages":"Dr. Karen Hill"})"}) {
+    Deidentifier tags{{}};
+    EXPECT_THAT(deidentify_line(line, 1, tags)->named, testing::ElementsAre("messages")) << line;
+    EXPECT_THAT(deidentify_line(line, 1, tags, more)->line, HasSubstr("Dr. [NAME]")) << line;
+  }
+}
+
 TEST(JsonlTest, TellsPatientsWithNumbersApart) {
   Deidentifier tags{{}};
   ASSERT_TRUE(learn_line(R"({"patient_id":1,"text":"Patient: Elin Qorvath"})", tags));
