@@ -2,25 +2,19 @@
 
 #include <openssl/evp.h>
 
-#include <cstring>
 #include <memory>
 #include <vector>
 
+#include "base/byte_reader.hpp"
+
 namespace hippocrypt::crypto {
 namespace {
-
-struct ContextDeleter {
-  void operator()(EVP_MD_CTX* context) const { EVP_MD_CTX_free(context); }
-};
-struct DigestDeleter {
-  void operator()(EVP_MD* digest) const { EVP_MD_free(digest); }
-};
 
 /// The XOF of one input. OpenSSL 3.0 gives the output in one call only, so a longer output means
 /// starting again.
 class Shake128 {
  public:
-  Shake128() : digest_{EVP_MD_fetch(nullptr, "SHAKE128", nullptr)}, context_{EVP_MD_CTX_new()} {
+  Shake128() {
     HIPPOCRYPT_CHECK(digest_ != nullptr && context_ != nullptr, "OpenSSL has no SHAKE128");
   }
   void expand(std::span<const std::uint8_t> input, std::span<std::uint32_t> words) {
@@ -33,31 +27,21 @@ class Shake128 {
   }
 
  private:
-  std::unique_ptr<EVP_MD, DigestDeleter> digest_;
-  std::unique_ptr<EVP_MD_CTX, ContextDeleter> context_;
+  std::unique_ptr<EVP_MD, void (*)(EVP_MD*)> digest_{EVP_MD_fetch(nullptr, "SHAKE128", nullptr),
+                                                     EVP_MD_free};
+  std::unique_ptr<EVP_MD_CTX, void (*)(EVP_MD_CTX*)> context_{EVP_MD_CTX_new(), EVP_MD_CTX_free};
 };
-
-void append(std::vector<std::uint8_t>& out, std::span<const std::uint8_t> bytes) {
-  out.insert(out.end(), bytes.begin(), bytes.end());
-}
-
-/// Every field has a fixed length, so inputs of different features cannot coincide.
-std::vector<std::uint8_t> feature_input(const std::vector<std::uint8_t>& prefix,
-                                        std::size_t feature) {
-  std::vector<std::uint8_t> input = prefix;
-  for (int i = 0; i < 8; ++i) input.push_back(static_cast<std::uint8_t>(feature >> (8 * i)));
-  return input;
-}
 
 }  // namespace
 
 LanePolys make_masks(const Params& params, const Hash256& model_fingerprint, const MaskNonce& nonce,
                      std::size_t features) {
-  std::vector<std::uint8_t> prefix;
-  append(prefix, as_bytes("hippocrypt mask v1"));
-  append(prefix, params.fingerprint());
-  append(prefix, model_fingerprint);
-  append(prefix, nonce);
+  // Every field has a fixed length, so inputs of different features cannot coincide.
+  ByteWriter prefix;
+  prefix.append(as_bytes("hippocrypt mask v1"));
+  prefix.append(params.fingerprint());
+  prefix.append(model_fingerprint);
+  prefix.append(nonce);
 
   const std::size_t ring_dim = params.ring_dim();
   LanePolys masks{features, ring_dim};
@@ -65,7 +49,9 @@ LanePolys make_masks(const Params& params, const Hash256& model_fingerprint, con
   // A word is refused with probability 2^-12, so 32 spare words hardly ever run short.
   std::vector<std::uint32_t> words(ring_dim + 32);
   for (std::size_t feature = 0; feature < features; ++feature) {
-    const std::vector<std::uint8_t> input = feature_input(prefix, feature);
+    ByteWriter writer = prefix;
+    writer.write<std::uint64_t>(feature);
+    const Bytes input = std::move(writer).take();
     shake.expand(input, words);
     std::size_t read = 0;
     for (std::size_t k = 0; k < ring_dim;) {

@@ -4,9 +4,9 @@
 
 #include <array>
 #include <cstdint>
-#include <memory>
 #include <span>
 
+#include "crypto/core/prng.hpp"
 #include "crypto/lwe/core/lwe_params.hpp"
 
 namespace hippocrypt::crypto {
@@ -21,17 +21,13 @@ using LweSeed = std::array<std::uint8_t, lwe_seed_bytes>;
 class LweMatrix {
  public:
   LweMatrix(const LweSeed& seed, std::size_t inputs);
-  ~LweMatrix();
-  LweMatrix(LweMatrix&&) noexcept;
-  LweMatrix& operator=(LweMatrix&&) noexcept;
 
   /// Rows [first, first + words.size()/n) of A_t; words.size() is a multiple of n, and the rows
   /// lie within the inputs.
   void rows(std::size_t token, std::size_t first, std::span<std::uint32_t> words);
 
  private:
-  struct Cipher;
-  std::unique_ptr<Cipher> cipher_;
+  AesStream stream_;
   std::size_t inputs_;
 };
 

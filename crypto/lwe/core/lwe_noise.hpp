@@ -9,17 +9,25 @@
 // as long as the right side lies in [-2^31, 2^31). There is no modulus switch and no rounding on
 // the way down. e_j is a normal deviate of variance σ² rounded to an integer: variance σ² + 1/12.
 
+#include <cmath>
+
+#include "crypto/lwe/core/lwe_params.hpp"
+
 namespace hippocrypt::crypto {
 
-/// ‖W_i‖₁·(1/2 + lwe_error_bound).
-double lwe_worst_noise(double row_l1);
-/// Standard deviation of the noise of one output: ‖W_i‖₂·sqrt(σ² + 1/6), 137.2 a unit of norm.
-double lwe_expected_noise(double row_l2);
-/// What |D_t·W_i·x_t| may use: 2^31 - 1 less the worst noise and lwe_rounding_slack. Negative when
-/// there is no room.
-double lwe_message_room(double max_l1);
 /// Covers the rounding of doubles: where there is room, ‖W‖₁ < 2^21, so D_t·x (2^-23 an input)
 /// costs 1/4; the norms of up to 2^22 inputs (relative 2^-32, of 2^31) 1/2; D_t itself nothing.
 inline constexpr double lwe_rounding_slack = 2;
+
+/// ‖W_i‖₁·(1/2 + lwe_error_bound).
+inline double lwe_worst_noise(double row_l1) { return row_l1 * (0.5 + lwe_error_bound); }
+/// Standard deviation of the noise of one output: ‖W_i‖₂·sqrt(σ² + 1/6), 137.2 a unit of norm.
+inline double lwe_expected_noise(double row_l2) {
+  return row_l2 * std::sqrt(lwe_error_std * lwe_error_std + 1.0 / 6);
+}
+/// What |D_t·W_i·x_t| may use. Negative when there is no room.
+inline double lwe_message_room(double max_l1) {
+  return 0x1.0p31 - 1 - lwe_worst_noise(max_l1) - lwe_rounding_slack;
+}
 
 }  // namespace hippocrypt::crypto
