@@ -70,9 +70,7 @@ Result<CheckKey> CheckKey::draw(const model::BaseWeights& base, const Matrix& he
     drawn[i] =
         draw_entry(site == model::head_site ? head : base.at(site), streams[i], key.entries[i]);
   });
-  for (const Status& status : drawn) {
-    if (!status) return status.error();
-  }
+  for (const Status& status : drawn) HIPPOCRYPT_TRY_VOID(status);
   return key;
 }
 

@@ -6,8 +6,10 @@
 #include <cerrno>
 #include <cstring>
 
+#include "base/byte_reader.hpp"
 #include "base/shared_bytes.hpp"
 #include "crypto/core/lane_polys.hpp"
+#include "protocol/client/hint_stream.hpp"
 
 namespace hippocrypt::protocol {
 namespace {
@@ -55,7 +57,7 @@ Status GrowingHintFile::keep(std::uint64_t words) {
 }
 
 Status GrowingHintFile::append(std::span<const std::uint32_t> words) {
-  const ByteView bytes{reinterpret_cast<const std::uint8_t*>(words.data()), words.size_bytes()};
+  const ByteView bytes = raw_bytes(words);
   if (!write_all(file_->get(), bytes)) return os_error(growing_name(path_), "write");
   hash_.add(bytes);
   size_ += words.size();
@@ -66,8 +68,7 @@ Status GrowingHintFile::finish(const Hash256& wanted) {
   const auto name = growing_name(path_);
   if (hash_.finish() != wanted) {
     ::unlink(name.c_str());
-    return Error{Errc::mismatch,
-                 "the hints that the server sent do not have the hash that its table states"};
+    return wrong_hint_hash();
   }
   const bool written = ::fsync(file_->get()) == 0 && ::rename(name.c_str(), path_.c_str()) == 0 &&
                        sync_folder(path_.parent_path());

@@ -1,10 +1,10 @@
 #include "protocol/client/hint_store.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <set>
 #include <system_error>
 
+#include "base/byte_reader.hpp"
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
 #include "protocol/client/hint_file.hpp"
@@ -19,10 +19,6 @@ namespace {
 constexpr int max_downloads = 2;
 
 constexpr const char* suffix = ".hints";
-
-ByteView bytes_of(std::span<const std::uint32_t> words) {
-  return {reinterpret_cast<const std::uint8_t*>(words.data()), words.size_bytes()};
-}
 
 /// HASH.hints, or the same growing or being written.
 bool is_ours(const std::filesystem::path& path) {
@@ -84,8 +80,7 @@ Status HintStore::provide(ServerSetup& setup, ProductTransport& transport) {
     HIPPOCRYPT_TRY_VOID(download(setup, transport, missing));
   }
   if (missing.empty()) return Ok{};
-  return Error{Errc::mismatch,
-               "the hints that the server sent do not have the hash that its table states"};
+  return wrong_hint_hash();
 }
 
 /// Maps a file that is there and whole; one that has just been hashed is not read again.
@@ -99,7 +94,7 @@ Status HintStore::adopt(ServerSetup& setup, const Entry& entry, Trust trust) {
   }
   setup.set_hints(entry.kind, std::move(words));
   there_bytes_ += entry.bytes();
-  tell();
+  if (options_.progress) options_.progress(there_bytes_, all_bytes_);
   return Ok{};
 }
 
@@ -123,7 +118,7 @@ Status HintStore::make_all(ServerSetup& setup, std::vector<Entry>& missing) {
   while (!missing.empty()) {
     const Entry entry = missing.front();
     HIPPOCRYPT_TRY(const crypto::LanePolys hints, make(entry.kind, setup.masks(entry.kind.site)));
-    const ByteView bytes = bytes_of(hints.view().words());
+    const ByteView bytes = raw_bytes(hints.view().words());
     if (sha256(bytes) != entry.sha256) {
       return Error{
           Errc::mismatch,
@@ -143,7 +138,7 @@ Status HintStore::download(ServerSetup& setup, ProductTransport& transport,
   std::vector<HintRequest> pieces;
   for (const Entry& entry : missing) {
     const auto more = hint_pieces(setup, entry.kind, words_left(entry.path, entry.words));
-    std::copy(more.begin(), more.end(), std::back_inserter(pieces));
+    pieces.insert(pieces.end(), more.begin(), more.end());
   }
   HintStream stream{transport, std::move(pieces), options_.pieces_in_flight};
   std::vector<Entry> damaged;
@@ -178,10 +173,6 @@ void HintStore::remove_others(const std::vector<Entry>& entries) const {
     std::error_code ignored;  // what stays only takes room
     std::filesystem::remove(file.path(), ignored);
   }
-}
-
-void HintStore::tell() const {
-  if (options_.progress) options_.progress(there_bytes_, all_bytes_);
 }
 
 }  // namespace hippocrypt::protocol

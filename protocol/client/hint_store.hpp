@@ -58,7 +58,6 @@ class HintStore final : public HintKeeper {
   Status make_all(ServerSetup& setup, std::vector<Entry>& missing);
   Status download(ServerSetup& setup, ProductTransport& transport, std::vector<Entry>& missing);
   void remove_others(const std::vector<Entry>& entries) const;
-  void tell() const;
 
   const Options options_;
   std::mutex mutex_;

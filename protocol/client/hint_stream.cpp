@@ -31,6 +31,11 @@ std::vector<HintRequest> hint_pieces(const ServerSetup& setup, const TileKind& k
   return requests;
 }
 
+Error wrong_hint_hash() {
+  return {Errc::mismatch,
+          "the hints that the server sent do not have the hash that its table states"};
+}
+
 HintStream::HintStream(ProductTransport& transport, std::vector<HintRequest> pieces,
                        std::size_t in_flight)
     : transport_{transport}, pieces_{std::move(pieces)}, in_flight_{in_flight} {

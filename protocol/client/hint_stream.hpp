@@ -19,6 +19,9 @@ namespace hippocrypt::protocol {
 std::vector<HintRequest> hint_pieces(const ServerSetup& setup, const TileKind& kind,
                                      std::uint64_t first_word = 0);
 
+/// The mismatch of hints that have arrived whole, but without the hash that the table states.
+Error wrong_hint_hash();
+
 /// For one thread; asks from threads of its own. Holds in_flight pieces at most, and one unpacked.
 class HintStream {
  public:

@@ -118,8 +118,7 @@ PadPool::CallId PadPool::next_to_make() const {
 }
 
 crypto::TilePads PadPool::make(const Call& call) const {
-  const ServerSite& site = setup_->at(call.site);
-  const SiteProduct& product = call.direction == Direction::forward ? site.forward : site.backward;
+  const SiteProduct& product = setup_->product({call.site, call.direction});
   const crypto::Params& params = setup_->params();
   return crypto::TilePads::make(params, setup_->masks(call.site), product.inputs, product.hints,
                                 call.tokens, crypto::OneTimeSecret::sample(params, random_),

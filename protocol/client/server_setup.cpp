@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <cmath>
-#include <optional>
 #include <utility>
 
+#include "base/byte_reader.hpp"
 #include "protocol/client/tile_exchange.hpp"
 #include "protocol/core/envelope.hpp"
 #include "protocol/core/hint_packing.hpp"
@@ -129,8 +129,7 @@ Result<SetupContents> contents_of(const FrameView& frame) {
 
 Status check_hints(const SiteProduct& product, std::span<const std::uint32_t> words) {
   HIPPOCRYPT_TRY_VOID(check_hint_words(words));
-  const auto* const bytes = reinterpret_cast<const std::uint8_t*>(words.data());
-  if (sha256({bytes, words.size_bytes()}) == product.hint_sha256) return Ok{};
+  if (sha256(raw_bytes(words)) == product.hint_sha256) return Ok{};
   return Error{Errc::mismatch,
                "hints do not have the hash that the server's table states; fetch them again"};
 }
@@ -246,17 +245,12 @@ ServerSetup::ServerSetup(std::vector<Part> parts, const crypto::Params& params,
       config_{config},
       model_fingerprint_{parts_.front().model_fingerprint},
       tiles_{std::make_shared<TileCounts>("", params.max_tiles_per_nonce())} {
-  std::optional<ServerSite> head;  // the first part's last, and the model's
   for (Part& part : parts_) {
-    for (const ServerSite& site : std::exchange(part.sites, {})) {
-      if (site.id == model::head_site) {
-        head = site;
-      } else {
-        sites_.push_back(site);
-      }
-    }
+    for (const ServerSite& site : std::exchange(part.sites, {})) sites_.push_back(site);
   }
-  if (head) sites_.push_back(*head);
+  // The head is the first part's last site, and becomes the model's last.
+  std::stable_partition(sites_.begin(), sites_.end(),
+                        [](const ServerSite& site) { return site.id != model::head_site; });
 }
 
 void ServerSetup::set_hints(const TileKind& kind, SharedBytes words) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/byte_reader.hpp"
 #include "protocol/client/oracle_rows.hpp"
 
 namespace hippocrypt::protocol {
@@ -34,7 +35,7 @@ Status decrypt_streamed(const RowDecryption& how, std::span<const AnsweredTile> 
   while (!hints.done()) {
     const auto first = static_cast<std::size_t>(hints.upcoming().first_word / ring_dim);
     HIPPOCRYPT_TRY(const auto words, hints.next());
-    hash.add({reinterpret_cast<const std::uint8_t*>(words.data()), words.size_bytes()});
+    hash.add(raw_bytes(words));
     const std::size_t rows = std::min(words.size() / ring_dim, product.outputs - first);
     if (check != nullptr) check->add({words, rows, ring_dim});
     for (const AnsweredTile& tile : tiles) {
@@ -42,8 +43,7 @@ Status decrypt_streamed(const RowDecryption& how, std::span<const AnsweredTile> 
     }
   }
   if (hash.finish() == product.hint_sha256) return Ok{};
-  return Error{Errc::mismatch,
-               "the hints that the server sent do not have the hash that its table states"};
+  return wrong_hint_hash();
 }
 
 }  // namespace hippocrypt::protocol

@@ -7,11 +7,23 @@
 #include <memory>
 #include <mutex>
 
+#include "model/model_fingerprint.hpp"
 #include "protocol/server/mask_book.hpp"
 #include "protocol/server/product_service.hpp"
-#include "protocol/server/served_weights.hpp"
 
 namespace hippocrypt::protocol {
+
+/// Frozen weights with their name, as a server is started from them. The fingerprint is the whole
+/// model's, also where `base` keeps some blocks only and the others are empty.
+struct ServedWeights {
+  model::BaseWeights base;
+  Hash256 fingerprint{};
+
+  static ServedWeights of(const model::ModelConfig& config, model::BaseWeights base) {
+    const Hash256 fingerprint = model_fingerprint(config, base);
+    return {std::move(base), fingerprint};
+  }
+};
 
 /// Thread-safe.
 class Deployment final : public FrameService {

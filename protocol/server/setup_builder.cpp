@@ -4,6 +4,7 @@
 #include <cmath>
 #include <cstring>
 
+#include "base/byte_reader.hpp"
 #include "protocol/core/setup_layout.hpp"
 
 namespace hippocrypt::protocol {
@@ -121,10 +122,7 @@ struct QuantizedSite {
 
   crypto::Int8MatrixView w() const { return {forward.values, forward.rows, forward.cols}; }
   crypto::Int8MatrixView w_transposed() const { return {transpose, forward.cols, forward.rows}; }
-  ByteView scales() const {
-    return {reinterpret_cast<const std::uint8_t*>(forward.row_scale.data()),
-            forward.row_scale.size() * sizeof(float)};
-  }
+  ByteView scales() const { return raw_bytes(forward.row_scale); }
 };
 
 Result<QuantizedSite> quantize_site(const SetupSources& sources, std::size_t index) {
@@ -191,8 +189,7 @@ void write_site(const QuantizedSite& site, crypto::LanePolysView masks, int thre
   write_part(body, layout.row_scales, site.scales());
   const auto write_hints = [&](crypto::Int8MatrixView matrix, BodyRange range) {
     const crypto::LanePolys hints = crypto::compute_hints(matrix, masks, threads);
-    const auto words = hints.view().words();
-    const ByteView bytes{reinterpret_cast<const std::uint8_t*>(words.data()), words.size_bytes()};
+    const ByteView bytes = raw_bytes(hints.view().words());
     write_part(body, range, bytes);
     return sha256(bytes);
   };
