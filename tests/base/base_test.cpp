@@ -15,6 +15,8 @@
 #include "base/random.hpp"
 #include "base/secret.hpp"
 #include "base/sha256.hpp"
+#include "tests/base/values.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt {
 namespace {
@@ -88,28 +90,24 @@ TEST(GemmTest, InstructionSetsAgreeOnIntegers) {
   gemm_kernels::portable_f64(operands(portable));
   if (machine_simd_level() < SimdLevel::avx2) GTEST_SKIP() << "this machine has no AVX2";
   gemm_kernels::avx2_f64(operands(other));
-  EXPECT_TRUE(
-      std::equal(portable.values().begin(), portable.values().end(), other.values().begin()));
+  EXPECT_TRUE(same_values(portable, other));
   if (machine_simd_level() < SimdLevel::avx512)
     GTEST_SKIP() << "AVX2 checked; this machine has no AVX-512";
   gemm_kernels::avx512_f64(operands(other));
-  EXPECT_TRUE(
-      std::equal(portable.values().begin(), portable.values().end(), other.values().begin()));
+  EXPECT_TRUE(same_values(portable, other));
 }
 
 TEST(ByteReaderTest, RefusesToReadPastTheEnd) {
   const Bytes bytes{1, 2, 3};
   ByteReader reader{bytes};
   EXPECT_EQ(reader.read<std::uint16_t>().value(), 0x0201);
-  const auto missing = reader.read<std::uint32_t>();
-  ASSERT_FALSE(missing);
-  EXPECT_EQ(missing.error().code, Errc::malformed);
+  EXPECT_EQ(errc_of(reader.read<std::uint32_t>()), Errc::malformed);
   EXPECT_EQ(reader.left(), 1U);
 }
 
 TEST(FileTest, WritesAtomicallyAndReadsBack) {
-  const auto folder = std::filesystem::temp_directory_path() / "hippocrypt_file_test";
-  std::filesystem::remove_all(folder);
+  const test_support::TemporaryFolder root;
+  const auto folder = root.path() / "new";
   const auto path = folder / "deep" / "file";
   ASSERT_TRUE(write_file_atomically(path, as_bytes("one")));
   ASSERT_TRUE(write_file_atomically(path, as_bytes("two")));
@@ -118,12 +116,11 @@ TEST(FileTest, WritesAtomicallyAndReadsBack) {
   EXPECT_EQ(read_file(folder / "absent", 2).error().code, Errc::not_found);
   EXPECT_EQ(read_file(folder, 1 << 20).error().code, Errc::io);
   EXPECT_EQ(write_file_atomically(path / "under_a_file", as_bytes("x")).error().code, Errc::io);
-  std::filesystem::remove_all(folder);
 }
 
 TEST(FileTest, ShowsNothingOfAPiecewiseFileBeforeItIsCommitted) {
-  const auto folder = std::filesystem::temp_directory_path() / "hippocrypt_atomic_test";
-  std::filesystem::remove_all(folder);
+  const test_support::TemporaryFolder root;
+  const auto folder = root.path() / "new";
   const auto count = [&folder] {
     return std::distance(std::filesystem::directory_iterator{folder}, {});
   };
@@ -151,7 +148,6 @@ TEST(FileTest, ShowsNothingOfAPiecewiseFileBeforeItIsCommitted) {
   auto onto_folder = AtomicFile::create(folder / "taken");
   ASSERT_TRUE(onto_folder.has_value());
   EXPECT_EQ(onto_folder->commit().error().code, Errc::io);
-  std::filesystem::remove_all(folder);
 }
 
 TEST(Sha256Test, MatchesTheStandardsExample) {

@@ -8,7 +8,7 @@
 
 #include "base/cpu.hpp"
 #include "base/gemm_int16.inl"
-#include "base/random.hpp"
+#include "tests/base/values.hpp"
 
 namespace hippocrypt {
 
@@ -41,10 +41,7 @@ std::vector<gemm_kernels::Int16Kernel*> kernels() {
 }
 
 Matrix normal(std::size_t rows, std::size_t cols, const char* label) {
-  SeededSequence random{1, label};
-  Matrix out{rows, cols};
-  for (float& value : out.values()) value = static_cast<float>(random.normal());
-  return out;
+  return normal_matrix(rows, cols, 1, label);
 }
 
 TEST(GemmInt16Test, AllKernelsAgreeAndAreCloseToFloats) {

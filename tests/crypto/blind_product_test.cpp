@@ -12,46 +12,31 @@
 #include "crypto/core/noise.hpp"
 #include "crypto/core/ntt.hpp"
 #include "tests/crypto/fixtures.hpp"
-#include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::crypto {
 namespace blind_product_test {
-
-using namespace testing;  // fixtures.hpp; not GoogleTest's
-using test_support::SeededRandom;
 
 /// Every output within the worst-case noise, whose loosest term is one unit in the last place of y:
 /// y is a float of at most q/2 in units of 1/D, which is 32 of these units.
 void expect_within_bound(const Params& params, const TestWeights& weights, const Matrix& x,
                          const BlindProduct& product) {
-  const MatrixT<double> want = plain_product(weights, x);
-  ASSERT_EQ(product.y.rows(), weights.out);
-  ASSERT_EQ(product.y.cols(), x.cols());
-  for (std::size_t i = 0; i < weights.out; ++i) {
-    const double bound = worst_noise(params.tuniform_log_bound(), weights.l1(i), params.wire()) +
-                         32 + rounding_slack;
-    for (std::size_t t = 0; t < x.cols(); ++t) {
-      if (std::isinf(product.token_scale[t])) {  // a zero column comes back without noise
-        ASSERT_EQ(product.y(i, t), 0) << i << ' ' << t;
-        continue;
-      }
-      const double noise = static_cast<double>(product.y(i, t)) - want(i, t);
-      ASSERT_LE(std::fabs(noise) * product.token_scale[t], bound) << i << ' ' << t;
-    }
-  }
+  expect_noise_within(weights, x, product, [&](std::size_t i) {
+    return worst_noise(params.tuniform_log_bound(), weights.l1(i), params.wire()) + 32 +
+           rounding_slack;
+  });
 }
-
-struct Shape {
-  std::size_t out, in, tokens;
-};
 
 TEST(BlindProductTest, RandomShapesStayWithinTheBound) {
   for (const char* name : {"rlwe2048", "rlwe1024"}) {
     const Params params = Params::named(name).value();
     const std::size_t full = params.ring_dim();
-    for (const Shape& shape :
-         {Shape{1, 1, 1}, Shape{1, 40, 16}, Shape{40, 1, 17}, Shape{16, 16, full},
-          Shape{33, 47, 100}, Shape{20, 300, 31}, Shape{5, 2, full - 1}}) {
+    for (const auto& shape : {ProductShape{1, 1, 1},
+                              {1, 40, 16},
+                              {40, 1, 17},
+                              {16, 16, full},
+                              {33, 47, 100},
+                              {20, 300, 31},
+                              {5, 2, full - 1}}) {
       SeededRandom random{shape.out};
       const Matrix x = normal_matrix(shape.in, shape.tokens, shape.in);
       for (const bool extreme : {false, true}) {
@@ -93,16 +78,8 @@ TEST(BlindProductTest, NothingWrapsAtTheCauchySchwarzEdge) {
                                Params::named("rlwe1024", {20, 12}).value()}) {
     for (const bool extreme : {false, true}) {
       const TestWeights weights = extreme ? extreme_weights(8, 700, 7) : normal_weights(8, 700, 7);
-      std::size_t largest = 0;
-      for (std::size_t i = 0; i < 8; ++i)
-        largest = weights.l2(i) > weights.l2(largest) ? i : largest;
-      Matrix x{700, 64};  // tokens parallel to the largest row, both signs, several norms
-      for (std::size_t j = 0; j < 700; ++j) {
-        for (std::size_t t = 0; t < 64; ++t) {
-          x(j, t) = static_cast<float>(weights.at(largest, j) * (t % 2 == 0 ? 1 : -1) *
-                                       std::pow(1.7, static_cast<double>(t) - 32));
-        }
-      }
+      const auto [x, largest] =
+          parallel_tokens(weights, 64, [](double t) { return std::pow(1.7, t - 32); });
       SeededRandom random{8};
       const BlindProduct product = blind_product(params, weights, x, random);
       expect_within_bound(params, weights, x, product);
@@ -122,7 +99,7 @@ TEST(BlindProductTest, NothingWrapsAtTheCauchySchwarzEdge) {
 
 TEST(BlindProductTest, EveryWireFormatStaysWithinTheBound) {
   for (const char* name : {"rlwe2048", "rlwe1024"}) {
-    for (const Shape& shape : {Shape{1, 1, 1}, Shape{33, 47, 101}, Shape{20, 300, 31}}) {
+    for (const auto& shape : {ProductShape{1, 1, 1}, {33, 47, 101}, {20, 300, 31}}) {
       const Matrix x = normal_matrix(shape.in, shape.tokens, shape.in);
       const TestWeights weights = extreme_weights(shape.out, shape.in, 1);
       const Deployment deployment{Params::named(name).value(), weights};
@@ -148,8 +125,7 @@ TEST(BlindProductTest, PadsMadeAheadGiveTheSameProduct) {
                                  std::move(secret), same);
   auto tile = encrypt_tile(params, std::move(pads), weights.bounds(), x);
   const BlindProduct ahead = finish_product(params, deployment, std::move(tile).value());
-  EXPECT_TRUE(std::equal(direct.y.values().begin(), direct.y.values().end(),
-                         ahead.y.values().begin(), ahead.y.values().end()));
+  EXPECT_TRUE(same_values(direct.y, ahead.y));
   expect_within_bound(params, weights, x, ahead);
 }
 

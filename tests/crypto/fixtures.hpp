@@ -1,21 +1,38 @@
 #pragma once
 // Random matrices and the whole way of a product, for the tests of crypto/.
 
+#include <gtest/gtest.h>
+
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
 #include <memory>
+#include <ostream>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
-#include "base/matrix.hpp"
-#include "base/random.hpp"
 #include "crypto/client/tile_cipher.hpp"
 #include "crypto/core/masks.hpp"
 #include "crypto/core/modulus.hpp"
-#include "crypto/server/product.hpp"
+#include "tests/base/values.hpp"
+#include "tests/crypto/product_case.hpp"
+#include "tests/support/seeded_random.hpp"
 
-namespace hippocrypt::crypto::testing {
+namespace hippocrypt::crypto {
+
+using test_support::SeededRandom;
+
+template <class T>
+concept Printable = requires(std::ostream& out, const T& value) {
+  out << value;
+};
+
+/// What holds a secret can only be moved, and neither be made empty nor be printed.
+template <class T>
+constexpr bool is_guarded =
+    std::is_nothrow_move_constructible_v<T> && !std::is_copy_constructible_v<T> &&
+    !std::is_copy_assignable_v<T> && !std::is_default_constructible_v<T> && !Printable<T>;
 
 struct TestWeights {
   std::vector<std::int8_t> values;
@@ -60,11 +77,22 @@ inline TestWeights extreme_weights(std::size_t out, std::size_t in, std::uint64_
   return weights;
 }
 
-inline Matrix normal_matrix(std::size_t rows, std::size_t cols, std::uint64_t seed) {
-  SeededSequence sequence{seed, "activations"};
-  Matrix x{rows, cols};
-  for (float& value : x.values()) value = static_cast<float>(sequence.normal());
-  return x;
+/// Tokens parallel to the largest row, of both signs, with `size(t)` times its norm; and that row.
+template <class Size>
+std::pair<Matrix, std::size_t> parallel_tokens(const TestWeights& weights, std::size_t tokens,
+                                               const Size& size) {
+  std::size_t largest = 0;
+  for (std::size_t i = 0; i < weights.out; ++i) {
+    if (weights.l2(i) > weights.l2(largest)) largest = i;
+  }
+  Matrix x{weights.in, tokens};
+  for (std::size_t j = 0; j < weights.in; ++j) {
+    for (std::size_t t = 0; t < tokens; ++t) {
+      x(j, t) = static_cast<float>(weights.at(largest, j) * (t % 2 == 0 ? 1 : -1) *
+                                   size(static_cast<double>(t)));
+    }
+  }
+  return {std::move(x), largest};
 }
 
 inline LanePolys uniform_polys(std::size_t count, std::size_t ring_dim, std::uint64_t seed) {
@@ -76,6 +104,29 @@ inline LanePolys uniform_polys(std::size_t count, std::size_t ring_dim, std::uin
     }
   }
   return polys;
+}
+
+/// The same with words in the unused lanes of the last group too.
+inline LanePolys filled_polys(std::size_t count, std::size_t ring_dim, SeededSequence sequence) {
+  LanePolys polys{count, ring_dim};
+  for (auto& word : polys.words()) word = static_cast<std::uint32_t>(sequence.below(modulus_q));
+  return polys;
+}
+
+inline Bytes some_answer(const Params& params, std::size_t outputs, std::size_t tokens) {
+  SeededSequence sequence{1, "answer"};
+  Bytes answer(outputs * row_bytes(params.wire().download_bits, tokens));
+  for (auto& byte : answer) byte = static_cast<std::uint8_t>(sequence.next_u64());
+  return answer;
+}
+
+/// Under a fresh secret, with random numbers from `seed`.
+inline Result<EncryptedTile> seeded_tile(const Params& params, const LanePolys& masks,
+                                         ConstMatrixView x, std::uint64_t seed,
+                                         RowNormBounds bounds = {100, 500}) {
+  SeededRandom random{seed};
+  return encrypt_tile(params, masks.view(), bounds, x, OneTimeSecret::sample(params, random),
+                      random);
 }
 
 inline MatrixT<double> plain_product(const TestWeights& weights, ConstMatrixView x) {
@@ -105,6 +156,26 @@ struct BlindProduct {
   std::vector<double> token_scale;
 };
 
+/// No output is further from the plain product than `bound(row)`, in units of 1/D.
+template <class Bound>
+void expect_noise_within(const TestWeights& weights, const Matrix& x, const BlindProduct& product,
+                         const Bound& bound) {
+  const MatrixT<double> want = plain_product(weights, x);
+  ASSERT_EQ(product.y.rows(), weights.out);
+  ASSERT_EQ(product.y.cols(), x.cols());
+  for (std::size_t i = 0; i < weights.out; ++i) {
+    const double most = bound(i);
+    for (std::size_t t = 0; t < x.cols(); ++t) {
+      if (std::isinf(product.token_scale[t])) {  // a zero column comes back without noise
+        ASSERT_EQ(product.y(i, t), 0) << i << ' ' << t;
+        continue;
+      }
+      const double noise = static_cast<double>(product.y(i, t)) - want(i, t);
+      ASSERT_LE(std::fabs(noise) * product.token_scale[t], most) << i << ' ' << t;
+    }
+  }
+}
+
 /// multiply, decrypt.
 inline BlindProduct finish_product(const Params& params, const Deployment& deployment,
                                    EncryptedTile tile) {
@@ -129,6 +200,4 @@ inline BlindProduct blind_product(const Params& params, const TestWeights& weigh
   return blind_product(params, Deployment{params, weights}, weights, x, random);
 }
 
-inline constexpr WireFormat all_formats[] = {{24, 16}, {24, 12}, {20, 16}, {20, 12}};
-
-}  // namespace hippocrypt::crypto::testing
+}  // namespace hippocrypt::crypto

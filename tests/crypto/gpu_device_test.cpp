@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "crypto/server/gpu/gpu_device.hpp"
+#include "tests/base/values.hpp"
 #include "tests/crypto/product_case.hpp"
 
 namespace hippocrypt::crypto {
@@ -77,9 +78,7 @@ TEST_F(GpuDeviceTest, MeasuresItselfAgainstTheProcessor) {
 
 TEST_F(GpuDeviceTest, RefusesWhatTheProcessorRefuses) {
   const std::vector<std::int8_t> weights(4, -128);
-  const auto refused = device_->pack({weights, 2, 2});
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, Errc::out_of_range);
+  EXPECT_EQ(errc_of(device_->pack({weights, 2, 2})), Errc::out_of_range);
 }
 
 }  // namespace

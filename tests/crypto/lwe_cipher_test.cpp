@@ -5,28 +5,18 @@
 #include <array>
 #include <cmath>
 #include <limits>
-#include <ostream>
 #include <set>
-#include <type_traits>
 #include <vector>
 
 #include "crypto/lwe/client/lwe_secret_access.hpp"
 #include "crypto/lwe/client/rounded_gaussian.hpp"
 #include "crypto/lwe/core/lwe_params.hpp"
-#include "tests/support/seeded_random.hpp"
+#include "tests/crypto/fixtures.hpp"
 
 namespace hippocrypt::crypto {
 namespace lwe_cipher_test {
 
-using test_support::SeededRandom;
-
-template <class T>
-concept Printable = requires(std::ostream& out, const T& value) {
-  out << value;
-};
-static_assert(std::is_nothrow_move_constructible_v<LweSecret> &&
-              !std::is_copy_constructible_v<LweSecret> && !std::is_copy_assignable_v<LweSecret> &&
-              !std::is_default_constructible_v<LweSecret> && !Printable<LweSecret>);
+static_assert(is_guarded<LweSecret>);
 
 LweSecret make_secret(std::uint64_t seed = 1) {
   SeededRandom random{seed};
@@ -139,11 +129,9 @@ TEST(LweCipherTest, EveryTileHasAFreshSeed) {
   EXPECT_EQ(bodies.size(), 20U);
 }
 
-Errc encrypt_error(ConstMatrixView x, RowNormBounds bounds = {100, 500}) {
+std::optional<Errc> encrypt_error(ConstMatrixView x, RowNormBounds bounds = {100, 500}) {
   SeededRandom random{1};
-  const auto tile = lwe_encrypt(make_secret(), bounds, x, random);
-  EXPECT_FALSE(tile);
-  return tile.error().code;
+  return errc_of(lwe_encrypt(make_secret(), bounds, x, random));
 }
 
 TEST(LweCipherTest, RefusesNoTokensAndNoFeatures) {
@@ -184,9 +172,7 @@ TEST(LweCipherTest, RefusesAnswersOfTheWrongLength) {
   const std::size_t right = lwe_answer_bytes(3, 2);
   EXPECT_TRUE(lwe_decrypt(secret, Bytes(right), 3, {1, 1}));
   for (const std::size_t size : {std::size_t{0}, std::size_t{1}, right - 1, right + 1, 2 * right}) {
-    const auto y = lwe_decrypt(secret, Bytes(size), 3, {1, 1});
-    ASSERT_FALSE(y);
-    EXPECT_EQ(y.error().code, Errc::malformed);
+    EXPECT_EQ(errc_of(lwe_decrypt(secret, Bytes(size), 3, {1, 1})), Errc::malformed);
   }
 }
 

@@ -14,13 +14,9 @@
 #include "crypto/lwe/core/lwe_noise.hpp"
 #include "crypto/lwe/core/lwe_params.hpp"
 #include "tests/crypto/fixtures.hpp"
-#include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::crypto {
 namespace lwe_product_test {
-
-using namespace testing;  // fixtures.hpp; not GoogleTest's
-using test_support::SeededRandom;
 
 Bytes random_body(std::size_t in, std::size_t tokens, std::uint64_t seed) {
   SeededRandom random{seed};
@@ -53,13 +49,9 @@ Bytes plain_answer(const TestWeights& weights, ByteView body, std::size_t tokens
   return bytes;
 }
 
-struct Shape {
-  std::size_t out, in, tokens;
-};
-
 TEST(LweProductTest, EqualsAPlainLoopOnAnyThreads) {
-  for (const Shape& shape : {Shape{1, 1, 1}, Shape{1, 30, 3}, Shape{19, 1, 2}, Shape{130, 45, 2},
-                             Shape{300, 3, 1}, Shape{4, 1025, 2}}) {
+  for (const auto& shape :
+       {ProductShape{1, 1, 1}, {1, 30, 3}, {19, 1, 2}, {130, 45, 2}, {300, 3, 1}, {4, 1025, 2}}) {
     for (const bool extreme : {false, true}) {
       const TestWeights weights = extreme ? extreme_weights(shape.out, shape.in, 1)
                                           : normal_weights(shape.out, shape.in, 1);
@@ -91,9 +83,7 @@ TEST(LweProductTest, RefusesEmptyAndHugeMatrices) {
   for (const Int8MatrixView view :
        {Int8MatrixView{{}, 0, 3}, Int8MatrixView{{}, 3, 0}, Int8MatrixView{many, 1, many.size()},
         Int8MatrixView{many, many.size(), 1}}) {
-    const auto packed = LweWeights::create(view);
-    ASSERT_FALSE(packed);
-    EXPECT_EQ(packed.error().code, Errc::out_of_range);
+    EXPECT_EQ(errc_of(LweWeights::create(view)), Errc::out_of_range);
   }
 }
 
@@ -102,9 +92,7 @@ TEST(LweProductTest, RefusesBodiesOfTheWrongLength) {
   const std::size_t right = lwe_body_bytes(4, 2);
   EXPECT_EQ(packed->multiply(Bytes(32), 0, 1)->size(), 0U);
   for (const std::size_t size : {std::size_t{0}, std::size_t{31}, right - 1, right + 1}) {
-    const auto answer = packed->multiply(Bytes(size), 2, 1);
-    ASSERT_FALSE(answer);
-    EXPECT_EQ(answer.error().code, Errc::malformed);
+    EXPECT_EQ(errc_of(packed->multiply(Bytes(size), 2, 1)), Errc::malformed);
   }
 }
 
@@ -112,20 +100,13 @@ TEST(LweProductTest, RefusesAnswersAboveTheLimit) {
   const auto packed =
       LweWeights::create(TestWeights{std::vector<std::int8_t>(2048), 2048, 1}.view());
   for (const std::size_t tokens : {std::size_t{128}, ~std::size_t{0}}) {
-    const auto answer = packed->multiply({}, tokens, 1);
-    ASSERT_FALSE(answer);
-    EXPECT_EQ(answer.error().code, Errc::limit_exceeded);
+    EXPECT_EQ(errc_of(packed->multiply({}, tokens, 1)), Errc::limit_exceeded);
   }
   EXPECT_EQ(packed->multiply({}, 127, 1).error().code, Errc::malformed);  // within the limit
 }
 
-struct LweProduct {
-  Matrix y;
-  std::vector<double> token_scale;
-};
-
 /// encrypt, multiply, decrypt.
-LweProduct lwe_product(const TestWeights& weights, ConstMatrixView x, std::uint64_t seed) {
+BlindProduct lwe_product(const TestWeights& weights, ConstMatrixView x, std::uint64_t seed) {
   SeededRandom random{seed};
   const LweSecret secret = LweSecret::sample(random);
   auto tile = lwe_encrypt(secret, weights.bounds(), x, random);
@@ -136,26 +117,15 @@ LweProduct lwe_product(const TestWeights& weights, ConstMatrixView x, std::uint6
 
 /// Every output within the worst-case noise and one unit in the last place of y: y is a float of at
 /// most 2^31 in units of 1/D, which is 128 of these units.
-void expect_within_bound(const TestWeights& weights, const Matrix& x, const LweProduct& product) {
-  const MatrixT<double> want = plain_product(weights, x);
-  ASSERT_EQ(product.y.rows(), weights.out);
-  ASSERT_EQ(product.y.cols(), x.cols());
-  for (std::size_t i = 0; i < weights.out; ++i) {
-    const double bound = lwe_worst_noise(weights.l1(i)) + 128 + lwe_rounding_slack;
-    for (std::size_t t = 0; t < x.cols(); ++t) {
-      if (std::isinf(product.token_scale[t])) {  // a zero column comes back without noise
-        ASSERT_EQ(product.y(i, t), 0) << i << ' ' << t;
-        continue;
-      }
-      const double noise = static_cast<double>(product.y(i, t)) - want(i, t);
-      ASSERT_LE(std::fabs(noise) * product.token_scale[t], bound) << i << ' ' << t;
-    }
-  }
+void expect_within_bound(const TestWeights& weights, const Matrix& x, const BlindProduct& product) {
+  expect_noise_within(weights, x, product, [&](std::size_t i) {
+    return lwe_worst_noise(weights.l1(i)) + 128 + lwe_rounding_slack;
+  });
 }
 
 TEST(LweWholeWayTest, RandomShapesStayWithinTheBound) {
-  for (const Shape& shape : {Shape{1, 1, 1}, Shape{1, 40, 16}, Shape{40, 1, 17}, Shape{33, 47, 9},
-                             Shape{20, 300, 5}, Shape{5, 2, 40}}) {
+  for (const auto& shape :
+       {ProductShape{1, 1, 1}, {1, 40, 16}, {40, 1, 17}, {33, 47, 9}, {20, 300, 5}, {5, 2, 40}}) {
     Matrix x = normal_matrix(shape.in, shape.tokens, shape.in);
     for (std::size_t j = 0; j < shape.in; ++j) x(j, shape.tokens / 2) = 0;  // a zero column
     for (const bool extreme : {false, true}) {
@@ -183,16 +153,10 @@ TEST(LweWholeWayTest, OneSecretServesManyTiles) {
 TEST(LweWholeWayTest, NothingWrapsAtTheCauchySchwarzEdge) {
   for (const bool extreme : {false, true}) {
     const TestWeights weights = extreme ? extreme_weights(4, 300, 7) : normal_weights(4, 300, 7);
-    std::size_t largest = 0;
-    for (std::size_t i = 0; i < 4; ++i) largest = weights.l2(i) > weights.l2(largest) ? i : largest;
-    Matrix x{300, 12};  // tokens parallel to the largest row, both signs, norms from 1e-30 to 1e30
-    for (std::size_t j = 0; j < 300; ++j) {
-      for (std::size_t t = 0; t < 12; ++t) {
-        x(j, t) = static_cast<float>(weights.at(largest, j) * (t % 2 == 0 ? 1 : -1) *
-                                     std::pow(10.0, static_cast<double>(t) * 5 - 30));
-      }
-    }
-    const LweProduct product = lwe_product(weights, x, 8);
+    // Norms from 1e-30 to 1e30.
+    const auto [x, largest] =
+        parallel_tokens(weights, 12, [](double t) { return std::pow(10.0, t * 5 - 30); });
+    const BlindProduct product = lwe_product(weights, x, 8);
     expect_within_bound(weights, x, product);
     const double reach =
         std::fabs(static_cast<double>(product.y(largest, 0))) * product.token_scale[0] / 0x1.0p31;
@@ -205,7 +169,7 @@ TEST(LweWholeWayTest, MeasuredNoiseIsAsExpected) {
   const std::size_t out = 128, in = 576, tokens = 8;
   const TestWeights weights = normal_weights(out, in, 9);
   const Matrix x = normal_matrix(in, tokens, 10);
-  const LweProduct product = lwe_product(weights, x, 11);
+  const BlindProduct product = lwe_product(weights, x, 11);
   const MatrixT<double> want = plain_product(weights, x);
   double noise2 = 0, signal2 = 0, expected2 = 0;
   for (std::size_t i = 0; i < out; ++i) {

@@ -71,12 +71,15 @@ TEST(NttTest, ExtremeValuesDoNotOverflowTheLazyButterflies) {
 }
 
 struct LaneCase {
-  explicit LaneCase(std::size_t ring_dim)
-      : tables{ring_dim}, group(ring_dim * lanes), secret(ring_dim), quotients(ring_dim) {}
-  void set_secret(const Poly& ntt_form) {
-    for (std::size_t k = 0; k < secret.size(); ++k) {
-      secret[k] = mul_mod(ntt_form[k], tables.inverse_ring_dim());
-      quotients[k] = shoup_quotient(secret[k]);
+  /// Of random values, or of the largest ones.
+  LaneCase(std::size_t ring_dim, SeededSequence& sequence, bool extreme = false)
+      : tables{ring_dim},
+        group{extreme ? Poly(ring_dim * lanes, modulus_q - 1)
+                      : random_poly(ring_dim * lanes, sequence)},
+        ntt_form{extreme ? Poly(ring_dim, modulus_q - 1) : random_poly(ring_dim, sequence)} {
+    for (const std::uint32_t value : ntt_form) {
+      secret.push_back(mul_mod(value, tables.inverse_ring_dim()));
+      quotients.push_back(shoup_quotient(secret.back()));
     }
   }
   Poly run(SimdLevel level) const {
@@ -85,21 +88,18 @@ struct LaneCase {
     return out;
   }
   NttTables tables;
-  Poly group, secret, quotients;
+  Poly group, ntt_form, secret, quotients;
 };
 
 TEST(LaneTransformTest, PortableKernelIsTheInverseOfTheProduct) {
   SeededSequence sequence{3, "lanes"};
   for (const std::size_t ring_dim : {16U, 32U, 64U, 1024U, 2048U}) {
-    LaneCase test{ring_dim};
-    test.group = random_poly(ring_dim * lanes, sequence);
-    const Poly secret = random_poly(ring_dim, sequence);
-    test.set_secret(secret);
+    const LaneCase test{ring_dim, sequence};
     const Poly out = test.run(SimdLevel::portable);
     for (std::size_t lane = 0; lane < lanes; ++lane) {
       Poly want(ring_dim);
       for (std::size_t k = 0; k < ring_dim; ++k) {
-        want[k] = mul_mod(test.group[k * lanes + lane], secret[k]);
+        want[k] = mul_mod(test.group[k * lanes + lane], test.ntt_form[k]);
       }
       test.tables.inverse(want);
       for (std::size_t k = 0; k < ring_dim; ++k) {
@@ -114,10 +114,7 @@ void expect_equal_to_portable(SimdLevel level) {
   SeededSequence sequence{4, "lanes"};
   for (std::size_t ring_dim = 16; ring_dim <= 2048; ring_dim *= 2) {
     for (const bool extreme : {false, true}) {
-      LaneCase test{ring_dim};
-      test.group =
-          extreme ? Poly(ring_dim * lanes, modulus_q - 1) : random_poly(ring_dim * lanes, sequence);
-      test.set_secret(extreme ? Poly(ring_dim, modulus_q - 1) : random_poly(ring_dim, sequence));
+      const LaneCase test{ring_dim, sequence, extreme};
       EXPECT_EQ(test.run(SimdLevel::portable), test.run(level)) << ring_dim << extreme;
     }
   }
@@ -134,9 +131,7 @@ TEST(LaneTransformTest, InnerProductsAreTheFirstCoefficients) {
   SeededSequence sequence{5, "lanes"};
   constexpr std::size_t most = 9;
   for (const std::size_t ring_dim : {16U, 256U, 2048U}) {
-    LaneCase test{ring_dim};
-    test.group = random_poly(ring_dim * lanes, sequence);
-    test.set_secret(random_poly(ring_dim, sequence));
+    const LaneCase test{ring_dim, sequence};
     Poly weights(most * ring_dim);
     coefficient_weights(test.tables, test.secret.data(), most, weights.data());
     const Poly all = test.run(SimdLevel::portable);
@@ -155,10 +150,7 @@ TEST(LaneTransformTest, FirstCoefficientsAreThoseOfTheWholeTransform) {
   SeededSequence sequence{8, "lanes"};
   for (std::size_t ring_dim = 16; ring_dim <= 2048; ring_dim *= 2) {
     for (const bool extreme : {false, true}) {
-      LaneCase test{ring_dim};
-      test.group =
-          extreme ? Poly(ring_dim * lanes, modulus_q - 1) : random_poly(ring_dim * lanes, sequence);
-      test.set_secret(extreme ? Poly(ring_dim, modulus_q - 1) : random_poly(ring_dim, sequence));
+      const LaneCase test{ring_dim, sequence, extreme};
       const Poly all = test.run(SimdLevel::portable);
       for (const SimdLevel level : machine_levels()) {
         for (const std::size_t count : {1U, 3U, 8U, 9U, 16U}) {
@@ -177,9 +169,7 @@ TEST(LaneTransformTest, FirstCoefficientsAreThoseOfTheWholeTransform) {
 TEST(LaneTransformTest, WantedCoefficientsAreThoseOfTheWholeTransform) {
   SeededSequence sequence{9, "lanes"};
   for (std::size_t ring_dim = 16; ring_dim <= 2048; ring_dim *= 2) {
-    LaneCase test{ring_dim};
-    test.group = random_poly(ring_dim * lanes, sequence);
-    test.set_secret(random_poly(ring_dim, sequence));
+    const LaneCase test{ring_dim, sequence};
     const Poly all = test.run(SimdLevel::portable);
     for (const SimdLevel level : machine_levels()) {
       for (std::size_t wanted = 1; wanted <= ring_dim; wanted *= 2) {
@@ -206,9 +196,7 @@ TEST(LaneTransformTest, InnerProductsOfTheLargestValuesDoNotOverflow) {
 
 TEST(LaneTransformTest, FetchingAheadChangesNothing) {
   SeededSequence sequence{6, "lanes"};
-  LaneCase test{512};
-  test.group = random_poly(512 * lanes, sequence);
-  test.set_secret(random_poly(512, sequence));
+  const LaneCase test{512, sequence};
   const std::vector<std::uint8_t> read(100'000, 3), written(70'001, 4);
   for (const SimdLevel level : machine_levels()) {
     Poly out(test.group.size());

@@ -8,6 +8,7 @@
 
 #include "base/bytes.hpp"
 #include "crypto/core/modulus.hpp"
+#include "tests/base/values.hpp"
 
 namespace hippocrypt::crypto {
 namespace {
@@ -31,8 +32,7 @@ TEST(ParamsTest, NamedSetsHaveTheSecurityOfTheTable) {
 
 TEST(ParamsTest, RefusesUnknownNamesAndNamesTheKnownOnes) {
   const auto params = Params::named("rlwe512");
-  ASSERT_FALSE(params);
-  EXPECT_EQ(params.error().code, Errc::not_found);
+  ASSERT_EQ(errc_of(params), Errc::not_found);
   EXPECT_THAT(params.error().detail, ::testing::HasSubstr("rlwe2048, rlwe1024"));
 }
 
@@ -41,8 +41,7 @@ TEST(ParamsTest, RefusesWhatIsNotInTheSecurityTable) {
        {ParamsLiteral{"weak", 2048, 2}, ParamsLiteral{"weak", 1024, 3}, ParamsLiteral{"", 512, 8},
         ParamsLiteral{"loud", 2048, 9}, ParamsLiteral{"", 4096, 3}, ParamsLiteral{}}) {
     const auto params = Params::create(literal);
-    ASSERT_FALSE(params);
-    EXPECT_EQ(params.error().code, Errc::out_of_range);
+    ASSERT_EQ(errc_of(params), Errc::out_of_range);
     EXPECT_THAT(params.error().detail, ::testing::HasSubstr("use N = 2048"));
   }
   EXPECT_TRUE(Params::create({"loud enough", 2048, 8}));
@@ -52,8 +51,7 @@ TEST(ParamsTest, InsecureSetsMustBeAskedFor) {
   for (const std::size_t ring_dim : {256U, 512U, 1024U, 2048U}) {
     const unsigned log_bound = ring_dim == 256 ? 1 : ring_dim == 2048 ? 2 : 3;
     const auto refused = Params::create({"small", ring_dim, log_bound});
-    ASSERT_FALSE(refused);
-    EXPECT_EQ(refused.error().code, Errc::out_of_range);
+    ASSERT_EQ(errc_of(refused), Errc::out_of_range);
     EXPECT_THAT(refused.error().detail, ::testing::HasSubstr("insecure_test = true"));
     const auto accepted = Params::create({"small", ring_dim, log_bound, {}, true});
     ASSERT_TRUE(accepted);
@@ -65,8 +63,8 @@ TEST(ParamsTest, InsecureSetsMustBeAskedFor) {
         ParamsLiteral{"", 4096, 3, {}, true}, ParamsLiteral{"", 512, 0, {}, true},
         ParamsLiteral{"", 512, 9, {}, true}}) {
     const auto params = Params::create(literal);
-    ASSERT_FALSE(params) << "beyond what the transforms and samplers can do";
-    EXPECT_EQ(params.error().code, Errc::out_of_range);
+    ASSERT_EQ(errc_of(params), Errc::out_of_range)
+        << "beyond what the transforms and samplers can do";
     EXPECT_THAT(params.error().detail, ::testing::HasSubstr("N = 256, 512, 1024 or 2048"));
   }
 }
@@ -78,9 +76,7 @@ TEST(ParamsTest, PermissionForInsecureSetsDoesNotMakeOthersInsecure) {
 }
 
 TEST(ParamsTest, TheNamedTestSetNeedsPermission) {
-  const auto refused = Params::named("test512");
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, Errc::out_of_range);
+  EXPECT_EQ(errc_of(Params::named("test512")), Errc::out_of_range);
   const auto params = Params::named("test512", {}, true);
   ASSERT_TRUE(params);
   EXPECT_EQ(params->ring_dim(), 512U);
@@ -119,8 +115,7 @@ TEST(ParamsTest, WireFormatIsOneOfFourAndPartOfTheFingerprint) {
   }
   for (const WireFormat wire : {WireFormat{16, 16}, WireFormat{24, 24}, WireFormat{0, 0}}) {
     const auto params = Params::named("rlwe2048", wire);
-    ASSERT_FALSE(params);
-    EXPECT_EQ(params.error().code, Errc::out_of_range);
+    ASSERT_EQ(errc_of(params), Errc::out_of_range);
     EXPECT_THAT(params.error().detail, ::testing::HasSubstr("18 to 24 bits up"));
   }
 }

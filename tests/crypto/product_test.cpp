@@ -6,6 +6,7 @@
 
 #include "base/cpu.hpp"
 #include "crypto/server/kernel_choice.hpp"
+#include "tests/base/values.hpp"
 #include "tests/crypto/product_case.hpp"
 
 namespace hippocrypt::crypto {
@@ -38,8 +39,7 @@ TEST(ProductTest, RefusesKernelsThatDoNotExistOrNeedAnotherMachine) {
   for (const ProductKernel& kernel : product_kernels()) {
     if (kernel.missing() == nullptr) continue;
     const auto packed = pack_weights_for(kernel.name, test.view());
-    ASSERT_FALSE(packed);
-    EXPECT_EQ(packed.error().code, Errc::unsupported);
+    ASSERT_EQ(errc_of(packed), Errc::unsupported);
     EXPECT_NE(packed.error().detail.find(kernel.missing()), std::string::npos);
   }
 }
@@ -58,9 +58,7 @@ TEST(ProductTest, KeepsItsOwnCopyOfTheWeights) {
 TEST(ProductTest, RefusesMinus128) {
   std::vector<std::int8_t> weights(12, 1);
   weights[11] = -128;
-  const auto packed = pack_weights({weights, 3, 4});
-  ASSERT_FALSE(packed);
-  EXPECT_EQ(packed.error().code, Errc::out_of_range);
+  EXPECT_EQ(errc_of(pack_weights({weights, 3, 4})), Errc::out_of_range);
   EXPECT_EQ(pack_weights_for("exact double portable", {weights, 3, 4}).error().code,
             Errc::out_of_range);
 }
@@ -69,9 +67,7 @@ TEST(ProductTest, RefusesEmptyAndTooWideMatrices) {
   for (const auto& [out, in] :
        {std::pair<std::size_t, std::size_t>{0, 0}, {0, 3}, {3, 0}, {1, (1U << 22) + 1}}) {
     const std::vector<std::int8_t> weights(out * in, 1);
-    const auto packed = pack_weights({weights, out, in});
-    ASSERT_FALSE(packed);
-    EXPECT_EQ(packed.error().code, Errc::out_of_range);
+    EXPECT_EQ(errc_of(pack_weights({weights, out, in})), Errc::out_of_range);
   }
 }
 
@@ -86,9 +82,8 @@ TEST(ProductTest, RefusesBodiesOfTheWrongLength) {
                                      {24, 0},
                                      {24, SIZE_MAX / 4},
                                      {8, (SIZE_MAX / 12) + 1}}) {
-    const auto answer = (*packed)->multiply(Bytes(size), tokens, 1);
-    ASSERT_FALSE(answer) << size << ' ' << tokens;
-    EXPECT_EQ(answer.error().code, Errc::malformed);
+    EXPECT_EQ(errc_of((*packed)->multiply(Bytes(size), tokens, 1)), Errc::malformed)
+        << size << ' ' << tokens;
   }
   EXPECT_EQ((*packed)->multiply(Bytes(24), 2, 1, {20, 16}).error().code, Errc::malformed);
   EXPECT_TRUE((*packed)->multiply(Bytes(20), 2, 1, {20, 16}));

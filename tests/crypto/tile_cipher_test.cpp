@@ -4,7 +4,6 @@
 
 #include <cmath>
 #include <limits>
-#include <ostream>
 #include <type_traits>
 #include <utility>
 
@@ -13,22 +12,11 @@
 #include "crypto/core/modulus.hpp"
 #include "crypto/core/noise.hpp"
 #include "crypto/core/ntt.hpp"
-#include "tests/support/seeded_random.hpp"
+#include "tests/crypto/fixtures.hpp"
 
 namespace hippocrypt::crypto {
 namespace tile_cipher_test {
 
-using test_support::SeededRandom;
-
-template <class T>
-concept Printable = requires(std::ostream& out, const T& value) {
-  out << value;
-};
-
-template <class T>
-constexpr bool is_guarded =
-    std::is_nothrow_move_constructible_v<T> && !std::is_copy_constructible_v<T> &&
-    !std::is_copy_assignable_v<T> && !std::is_default_constructible_v<T> && !Printable<T>;
 static_assert(is_guarded<OneTimeSecret>);
 static_assert(is_guarded<ResponseKey>);
 static_assert(!std::is_copy_constructible_v<EncryptedTile> && !Printable<EncryptedTile>);
@@ -48,20 +36,12 @@ const Params& params() {
 }
 
 const LanePolys& masks() {
-  static const LanePolys value = [] {
-    LanePolys polys{20, 1024};
-    SeededSequence sequence{9, "masks"};
-    for (auto& word : polys.words()) word = static_cast<std::uint32_t>(sequence.below(modulus_q));
-    return polys;
-  }();
+  static const LanePolys value = filled_polys(20, 1024, {9, "masks"});
   return value;
 }
 
-Result<EncryptedTile> encrypt(const Matrix& x, RowNormBounds bounds = {100, 500},
-                              std::uint64_t seed = 1) {
-  SeededRandom random{seed};
-  OneTimeSecret secret = OneTimeSecret::sample(params(), random);
-  return encrypt_tile(params(), masks().view(), bounds, x, std::move(secret), random);
+Result<EncryptedTile> encrypt(ConstMatrixView x, RowNormBounds bounds = {100, 500}) {
+  return seeded_tile(params(), masks(), x, 1, bounds);
 }
 
 TEST(OneTimeSecretTest, HoldsASmallSecretInNttForm) {
@@ -112,10 +92,8 @@ TEST(TileCipherTest, BodyHoldsOnlyTheTokensThereAre) {
 
 TEST(TileCipherTest, BodyRowsHaveTheParametersFormat) {
   const Params narrow = Params::named("rlwe1024", {20, 12}).value();
-  SeededRandom random{1};
   const Matrix x{3, 7};
-  const auto tile = encrypt_tile(narrow, masks().view(), {100, 500}, x,
-                                 OneTimeSecret::sample(narrow, random), random);
+  const auto tile = seeded_tile(narrow, masks(), x, 1);
   ASSERT_TRUE(tile);
   EXPECT_EQ(tile->body.size(), 3 * row_bytes(20, 7));
   // The same pads, switched to 24 bits, differ by less than a step of 20 bits.
@@ -139,24 +117,17 @@ TEST(TileCipherTest, FirstTokensDoNotDependOnHowManyFollow) {
 }
 
 TEST(TileCipherTest, ReadsThroughTheStrideOfAView) {
-  SeededSequence sequence{4, "x"};
-  Matrix wide{18, 50}, tight{18, 33};
+  const Matrix wide = normal_matrix(18, 50, 4, "x");
+  Matrix tight{18, 33};
   for (std::size_t j = 0; j < 18; ++j) {
-    for (std::size_t t = 0; t < 50; ++t) wide(j, t) = static_cast<float>(sequence.normal());
     for (std::size_t t = 0; t < 33; ++t) tight(j, t) = wide(j, t + 9);
   }
-  SeededRandom random{1};
-  auto secret = OneTimeSecret::sample(params(), random);
-  const auto strided = encrypt_tile(params(), masks().view(), {100, 500},
-                                    wide.view().columns(9, 33), std::move(secret), random);
-  EXPECT_EQ(strided->body, encrypt(tight)->body);
+  EXPECT_EQ(encrypt(wide.view().columns(9, 33))->body, encrypt(tight)->body);
 }
 
 TEST(TileCipherTest, DecryptingTheCiphertextOfOneWeightGivesTheMessage) {
   // Weight matrix (1): the hint is the mask itself, and the answer the top 16 bits of the body.
-  SeededSequence sequence{5, "x"};
-  Matrix x{1, 100};
-  for (float& value : x.values()) value = static_cast<float>(sequence.normal());
+  const Matrix x = normal_matrix(1, 100, 5, "x");
   LanePolys hint{1, 1024};
   for (std::size_t k = 0; k < 1024; ++k) hint.at(0, k) = masks().view().at(0, k);
   auto tile = encrypt(x, {1, 1});
@@ -178,9 +149,7 @@ TEST(TileCipherTest, DecryptingTheCiphertextOfOneWeightGivesTheMessage) {
 
 TEST(TileCipherTest, RefusesTooManyOrNoTokens) {
   for (const std::size_t tokens : {0U, 1025U}) {
-    const auto tile = encrypt(Matrix{2, tokens});
-    ASSERT_FALSE(tile);
-    EXPECT_EQ(tile.error().code, Errc::out_of_range);
+    EXPECT_EQ(errc_of(encrypt(Matrix{2, tokens})), Errc::out_of_range);
   }
 }
 
@@ -191,9 +160,7 @@ TEST(TileCipherTest, RefusesBoundsThatLeaveNoRoom) {
        {RowNormBounds{100, 2e7}, RowNormBounds{nan, 1}, RowNormBounds{1, nan},
         RowNormBounds{infinity, 1}, RowNormBounds{1, infinity}, RowNormBounds{-1, 1},
         RowNormBounds{1, -1}}) {
-    const auto tile = encrypt(Matrix{2, 2}, bounds);
-    ASSERT_FALSE(tile);
-    EXPECT_EQ(tile.error().code, Errc::out_of_range);
+    EXPECT_EQ(errc_of(encrypt(Matrix{2, 2}, bounds)), Errc::out_of_range);
   }
 }
 
@@ -204,9 +171,7 @@ TEST(TileCipherTest, RefusesNanAndInfinityAnywhere) {
     for (const std::size_t at : {0U, 17U, 59U}) {
       Matrix x{3, 20};
       x.values()[at] = bad;
-      const auto tile = encrypt(x);
-      ASSERT_FALSE(tile);
-      EXPECT_EQ(tile.error().code, Errc::not_finite);
+      EXPECT_EQ(errc_of(encrypt(x)), Errc::not_finite);
     }
   }
 }
@@ -215,19 +180,16 @@ TEST(TileCipherTest, RefusesAnswersOfTheWrongLength) {
   for (const std::size_t size : {0U, 1U, 39U, 41U, 80U}) {
     auto tile = encrypt(Matrix{2, 2});
     LanePolys hints{10, 1024};
-    const auto y =
-        decrypt_tile(params(), hints.view(), Bytes(size), tile->token_scale, std::move(tile->key));
-    ASSERT_FALSE(y);
-    EXPECT_EQ(y.error().code, Errc::malformed);
+    EXPECT_EQ(errc_of(decrypt_tile(params(), hints.view(), Bytes(size), tile->token_scale,
+                                   std::move(tile->key))),
+              Errc::malformed);
   }
 }
 
 TEST(TileCipherTest, RefusesAnswersOfAnotherFormat) {
   const Params narrow = Params::named("rlwe1024", {24, 12}).value();
   for (const bool is_narrow : {false, true}) {
-    SeededRandom random{1};
-    auto tile = encrypt_tile(narrow, masks().view(), {100, 500}, Matrix{2, 3},
-                             OneTimeSecret::sample(narrow, random), random);
+    auto tile = seeded_tile(narrow, masks(), Matrix{2, 3}, 1);
     LanePolys hints{10, 1024};
     const auto y = decrypt_tile(narrow, hints.view(), Bytes(10 * row_bytes(is_narrow ? 12 : 16, 3)),
                                 tile->token_scale, std::move(tile->key));

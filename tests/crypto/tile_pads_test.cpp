@@ -5,26 +5,15 @@
 #include <gtest/gtest.h>
 
 #include <limits>
-#include <ostream>
-#include <type_traits>
 #include <utility>
 
 #include "crypto/client/tile_cipher.hpp"
-#include "crypto/core/modulus.hpp"
-#include "tests/support/seeded_random.hpp"
+#include "tests/crypto/fixtures.hpp"
 
 namespace hippocrypt::crypto {
 namespace tile_pads_test {
 
-using test_support::SeededRandom;
-
-template <class T>
-concept Printable = requires(std::ostream& out, const T& value) {
-  out << value;
-};
-static_assert(std::is_nothrow_move_constructible_v<TilePads>);
-static_assert(!std::is_copy_constructible_v<TilePads> && !std::is_copy_assignable_v<TilePads>);
-static_assert(!std::is_default_constructible_v<TilePads> && !Printable<TilePads>);
+static_assert(is_guarded<TilePads>);
 
 template <class Pads>
 concept Encrypts = requires(Pads&& pads, ConstMatrixView x, const Params& params) {
@@ -46,26 +35,13 @@ Params parameters(unsigned log_bound = 3, WireFormat wire = {}) {
   return Params::create({"test", 512, log_bound, wire, true}).value();
 }
 
-LanePolys uniform_polys(std::size_t count, const char* purpose) {
-  LanePolys polys{count, 512};
-  SeededSequence sequence{9, purpose};
-  for (auto& word : polys.words()) word = static_cast<std::uint32_t>(sequence.below(modulus_q));
-  return polys;
-}
 const LanePolys& masks() {
-  static const LanePolys value = uniform_polys(40, "masks");
+  static const LanePolys value = filled_polys(40, 512, {9, "masks"});
   return value;
 }
 const LanePolys& hints() {
-  static const LanePolys value = uniform_polys(outputs, "hints");
+  static const LanePolys value = filled_polys(outputs, 512, {9, "hints"});
   return value;
-}
-
-Matrix activations(std::size_t rows, std::size_t tokens) {
-  SeededSequence sequence{tokens, "x"};
-  Matrix x{rows, tokens};
-  for (float& value : x.values()) value = static_cast<float>(sequence.normal());
-  return x;
 }
 
 TilePads make_pads(const Params& params, std::size_t tokens) {
@@ -75,29 +51,20 @@ TilePads make_pads(const Params& params, std::size_t tokens) {
                         random);
 }
 
-Bytes some_answer(const Params& params, std::size_t tokens) {
-  SeededSequence sequence{1, "answer"};
-  Bytes answer(outputs * row_bytes(params.wire().download_bits, tokens));
-  for (auto& byte : answer) byte = static_cast<std::uint8_t>(sequence.next_u64());
-  return answer;
-}
-
 void expect_same_as_direct(const Params& params, std::size_t tokens) {
-  const Matrix x = activations(inputs, tokens);
-  SeededRandom random{7};
-  OneTimeSecret secret = OneTimeSecret::sample(params, random);
-  auto direct = encrypt_tile(params, masks().view(), bounds, x, std::move(secret), random);
+  const Matrix x = normal_matrix(inputs, tokens, tokens, "x");
+  auto direct = seeded_tile(params, masks(), x, 7, bounds);
   auto ahead = encrypt_tile(params, make_pads(params, tokens), bounds, x);
   ASSERT_TRUE(direct && ahead);
   EXPECT_EQ(direct->body, ahead->body);
   EXPECT_EQ(direct->token_scale, ahead->token_scale);
-  const Bytes answer = some_answer(params, tokens);
+  const Bytes answer = some_answer(params, outputs, tokens);
   const auto a =
       decrypt_tile(params, hints().view(), answer, direct->token_scale, std::move(direct->key));
   const auto b =
       decrypt_tile(params, hints().view(), answer, ahead->token_scale, std::move(ahead->key));
   ASSERT_TRUE(a && b);
-  EXPECT_TRUE(std::equal(a->values().begin(), a->values().end(), b->values().begin()));
+  EXPECT_TRUE(same_values(*a, *b));
 }
 
 TEST(TilePadsTest, GiveTheBytesOfTheDirectWay) {
@@ -113,7 +80,7 @@ TEST(TilePadsTest, GiveTheBytesOfTheDirectWay) {
 
 TEST(TilePadsTest, TilesMayHoldFewerTokensThanThePads) {
   const Params params = parameters();
-  const Matrix wide = activations(inputs, 100);
+  const Matrix wide = normal_matrix(inputs, 100, 100, "x");
   Matrix narrow{inputs, 33};
   for (std::size_t j = 0; j < inputs; ++j) {
     for (std::size_t t = 0; t < 33; ++t) narrow(j, t) = wide(j, t);
@@ -128,8 +95,8 @@ TEST(TilePadsTest, TilesMayHoldFewerTokensThanThePads) {
     };
     EXPECT_EQ(row(all->body, 100), row(some->body, 33));
   }
-  const auto y = decrypt_tile(params, hints().view(), some_answer(params, 33), some->token_scale,
-                              std::move(some->key));
+  const auto y = decrypt_tile(params, hints().view(), some_answer(params, outputs, 33),
+                              some->token_scale, std::move(some->key));
   ASSERT_TRUE(y);
   EXPECT_EQ(y->cols(), 33U);
 }
@@ -145,8 +112,7 @@ TEST(TilePadsTest, KnowTheirSize) {
 TEST(TilePadsTest, RefuseOtherShapesAndBadActivations) {
   const Params params = parameters();
   const auto code = [&](const Matrix& x) {
-    const auto tile = encrypt_tile(params, make_pads(params, 20), bounds, x);
-    return tile ? Errc{} : tile.error().code;
+    return errc_of(encrypt_tile(params, make_pads(params, 20), bounds, x));
   };
   EXPECT_EQ(code(Matrix{inputs, 21}), Errc::out_of_range);
   EXPECT_EQ(code(Matrix{inputs, 0}), Errc::out_of_range);

@@ -6,13 +6,10 @@
 #include <utility>
 
 #include "crypto/client/tile_cipher.hpp"
-#include "crypto/core/modulus.hpp"
-#include "tests/support/seeded_random.hpp"
+#include "tests/crypto/fixtures.hpp"
 
 namespace hippocrypt::crypto {
 namespace tile_threads_test {
-
-using test_support::SeededRandom;
 
 constexpr RowNormBounds bounds{100, 500};
 constexpr std::size_t inputs = 150, outputs = 90;  // several chunks, the last one short
@@ -22,24 +19,14 @@ const Params& params() {
   return value;
 }
 const LanePolys& polys() {
-  static const LanePolys value = [] {
-    LanePolys made{inputs, 512};
-    SeededSequence sequence{9, "polys"};
-    for (auto& word : made.words()) word = static_cast<std::uint32_t>(sequence.below(modulus_q));
-    return made;
-  }();
+  static const LanePolys value = filled_polys(inputs, 512, {9, "polys"});
   return value;
 }
 LanePolysView hints() {
   return {polys().view().words().first(lane_polys_words(outputs, 512)), outputs, 512};
 }
 
-Matrix activations(std::size_t tokens) {
-  SeededSequence sequence{tokens, "x"};
-  Matrix x{inputs, tokens};
-  for (float& value : x.values()) value = static_cast<float>(sequence.normal());
-  return x;
-}
+Matrix activations(std::size_t tokens) { return normal_matrix(inputs, tokens, tokens, "x"); }
 
 std::vector<float> row_scales() {
   SeededSequence sequence{1, "scales"};
@@ -70,16 +57,10 @@ Outcome run(std::size_t tokens, std::size_t threads, Pads pads) {
                                              std::move(secret), random),
                               bounds, x, out.body, threads)
                 .value();
-  SeededSequence sequence{1, "answer"};
-  Bytes answer(outputs * row_bytes(params().wire().download_bits, tokens));
-  for (auto& byte : answer) byte = static_cast<std::uint8_t>(sequence.next_u64());
+  const Bytes answer = some_answer(params(), outputs, tokens);
   EXPECT_TRUE(decrypt_tile_into(params(), hints(), answer, opener.token_scale, opener.key,
                                 row_scales(), out.y.view(), threads));
   return out;
-}
-
-bool same(const Matrix& a, const Matrix& b) {
-  return std::equal(a.values().begin(), a.values().end(), b.values().begin());
 }
 
 TEST(TileThreadsTest, AnyNumberOfThreadsGivesTheSameBytes) {
@@ -90,17 +71,14 @@ TEST(TileThreadsTest, AnyNumberOfThreadsGivesTheSameBytes) {
         SCOPED_TRACE(std::to_string(tokens) + " tokens, " + std::to_string(threads) + " threads");
         const Outcome many = run(tokens, threads, pads);
         EXPECT_EQ(one.body, many.body);
-        EXPECT_TRUE(same(one.y, many.y));
+        EXPECT_TRUE(same_values(one.y, many.y));
       }
     }
   }
 }
 
 TEST(TileThreadsTest, IsWhatTheSimpleCallsGive) {
-  SeededRandom random{7};
-  const Matrix x = activations(20);
-  OneTimeSecret secret = OneTimeSecret::sample(params(), random);
-  auto tile = encrypt_tile(params(), polys().view(), bounds, x, std::move(secret), random).value();
+  const auto tile = seeded_tile(params(), polys(), activations(20), 7, bounds).value();
   EXPECT_EQ(tile.body, run(20, 2, Pads::none).body);
 }
 
@@ -108,12 +86,7 @@ TEST(TileThreadsTest, ChunksHaveNoiseOfTheirOwn) {
   // With x = 0 and a zero mask a body is the noise alone, of which rounding leaves something.
   const Params loud = Params::create({"test", 512, 8, {}, true}).value();
   const LanePolys zero{inputs, 512};
-  SeededRandom random{7};
-  OneTimeSecret secret = OneTimeSecret::sample(loud, random);
-  const Bytes body =
-      encrypt_tile(loud, zero.view(), bounds, Matrix{inputs, 300}, std::move(secret), random)
-          .value()
-          .body;
+  const Bytes body = seeded_tile(loud, zero, Matrix{inputs, 300}, 7, bounds)->body;
   const auto rows = [&](std::size_t first) {
     const auto begin = body.begin() + static_cast<std::ptrdiff_t>(first * 900);
     return Bytes(begin, begin + 16 * 900);
@@ -128,19 +101,17 @@ TEST(TileThreadsTest, RefusesAsOneThreadDoes) {
   Matrix x = activations(20);
   x(149, 19) = std::numeric_limits<float>::infinity();
   Bytes body(tile_body_bytes(params(), inputs, 20));
-  const auto refused = encrypt_tile_into(params(), polys().view(), bounds, x,
-                                         OneTimeSecret::sample(params(), random), random, body, 3);
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, Errc::not_finite);
+  EXPECT_EQ(errc_of(encrypt_tile_into(params(), polys().view(), bounds, x,
+                                      OneTimeSecret::sample(params(), random), random, body, 3)),
+            Errc::not_finite);
   x(149, 19) = 0;
   auto opener = encrypt_tile_into(params(), polys().view(), bounds, x,
                                   OneTimeSecret::sample(params(), random), random, body, 3);
   ASSERT_TRUE(opener);
   Matrix y{outputs, 20};
-  const Status status = decrypt_tile_into(params(), hints(), Bytes(7), opener->token_scale,
-                                          opener->key, {}, y.view(), 3);
-  ASSERT_FALSE(status);
-  EXPECT_EQ(status.error().code, Errc::malformed);
+  EXPECT_EQ(errc_of(decrypt_tile_into(params(), hints(), Bytes(7), opener->token_scale, opener->key,
+                                      {}, y.view(), 3)),
+            Errc::malformed);
 }
 
 }  // namespace tile_threads_test

@@ -2,31 +2,16 @@
 
 #include <gtest/gtest.h>
 
-#include <cmath>
-
 #include "crypto/core/noise.hpp"
 #include "model/plain_oracle.hpp"
 #include "model/split_oracle.hpp"
-#include "protocol/client/encrypted_oracle.hpp"
-#include "protocol/in_process_transport.hpp"
-#include "tests/protocol/small_model.hpp"
-#include "tests/support/seeded_random.hpp"
+#include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {
 namespace {
 
-constexpr model::LinearSite wide_site{0, model::LinearGroup::down};
+constexpr LinearSite wide_site{0, LinearGroup::down};
 constexpr std::size_t wide_inputs = 1024, pass_width = 256;
-
-/// The error of a column over its size.
-double column_error(const Matrix& got, const Matrix& want, std::size_t t) {
-  double error = 0, size = 0;
-  for (std::size_t r = 0; r < want.rows(); ++r) {
-    error += std::pow(got(r, t) - want(r, t), 2);
-    size += std::pow(want(r, t), 2);
-  }
-  return std::sqrt(error / size);
-}
 
 struct CheckedRig {
   explicit CheckedRig(crypto::WireFormat wire, std::size_t ffn = wide_inputs)
@@ -44,7 +29,7 @@ struct CheckedRig {
   }
   /// Random tokens, of which some point along a row of the weights.
   Matrix input(const std::vector<std::size_t>& aligned = {}) const {
-    Matrix x = test::random_matrix(small.config->ffn, pass_width, 3);
+    Matrix x = random_matrix(small.config->ffn, pass_width, 3);
     for (const std::size_t t : aligned) {
       for (std::size_t r = 0; r < x.rows(); ++r) x(r, t) = small.base.at(wide_site)(1 + t % 40, r);
     }
@@ -54,7 +39,9 @@ struct CheckedRig {
     const Matrix got = oracle.forward(wide_site, x).value(),
                  want = plain.forward(wide_site, x).value();
     std::vector<double> all(x.cols());
-    for (std::size_t t = 0; t < x.cols(); ++t) all[t] = column_error(got, want, t);
+    for (std::size_t t = 0; t < x.cols(); ++t) {
+      all[t] = relative_error(got.view().columns(t, 1), want.view().columns(t, 1));
+    }
     return all;
   }
   double mean_error() {
@@ -63,8 +50,8 @@ struct CheckedRig {
     return sum / pass_width;
   }
 
-  test::SmallModel small;
-  test_support::SeededRandom random{1};
+  SmallModel small;
+  SeededRandom random{1};
   InProcessTransport line{small.service};
   model::PlainInt8Oracle plain = model::PlainInt8Oracle::create(small.base).value();
   std::shared_ptr<ServerSetup> setup = ServerSetup::fetch(line, small.params, small.config).value();

@@ -7,32 +7,10 @@
 
 #include "base/gemm.hpp"
 #include "crypto/core/noise.hpp"
-#include "tests/protocol/small_model.hpp"
-#include "tests/protocol/test_transports.hpp"
-#include "tests/support/seeded_random.hpp"
+#include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {
 namespace {
-
-using model::LinearGroup;
-using model::LinearSite;
-using test::random_matrix;
-using test::RecordingTransport;
-using test::SmallModel;
-using test_support::SeededRandom;
-
-/// A hospital and the blind server that it uses.
-struct Pair {
-  explicit Pair(std::string_view params = "rlwe1024",
-                const model::ModelLiteral& literal = test::small_literal())
-      : model{test::make_small_model(params, literal)},
-        setup{ServerSetup::parse(model.service->setup_frame(), model.params, model.config).value()},
-        transport{model.service} {}
-
-  SmallModel model;
-  std::shared_ptr<const ServerSetup> setup;
-  RecordingTransport transport;
-};
 
 /// What the product should be, and how far from it each value may be: no more than the worst noise
 /// of crypto/core/noise.hpp over the token's scale, and a few float roundings.
@@ -40,9 +18,8 @@ struct Reference {
   MatrixT<double> value, bound;
 };
 
-Reference reference(const SmallModel& world, LinearSite site, Direction direction,
-                    ConstMatrixView x) {
-  const auto q = model::quantize_rows(world.base.at(site)).value();
+Reference reference(const SmallModel& m, LinearSite site, Direction direction, ConstMatrixView x) {
+  const auto q = model::quantize_rows(m.base.at(site)).value();
   const bool forward = direction == Direction::forward;
   MatrixT<double> w{q.rows, q.cols};
   std::copy(q.values.begin(), q.values.end(), w.values().begin());
@@ -62,7 +39,7 @@ Reference reference(const SmallModel& world, LinearSite site, Direction directio
       squares[forward ? r : c] += w(r, c) * w(r, c);
     }
   }
-  const unsigned log_bound = world.params.tuniform_log_bound();
+  const unsigned log_bound = m.params.tuniform_log_bound();
   const double room = crypto::message_room(log_bound, *std::max_element(l1.begin(), l1.end()));
   const double max_l2 = std::sqrt(*std::max_element(squares.begin(), squares.end()));
   for (std::size_t t = 0; t < x.cols(); ++t) {
@@ -93,21 +70,20 @@ void expect_within(const Matrix& got, const Reference& want) {
 constexpr std::array all_groups{LinearGroup::qkv, LinearGroup::attention_out, LinearGroup::gate_up,
                                 LinearGroup::down};
 
-void check_every_site(Pair& pair, std::size_t tokens, EncryptedOracle::Options options) {
-  SeededRandom random{tokens};
-  EncryptedOracle oracle{pair.setup, pair.transport, random, options};
-  const auto& config = pair.model.config;
+void check_every_site(const SmallModel& m, std::size_t tokens, EncryptedOracle::Options options) {
+  Hospital h{m, tokens, std::move(options)};
+  const auto& config = m.config;
   for (std::uint32_t block = 0; block < config->blocks; ++block) {
     for (const LinearGroup group : all_groups) {
       const LinearSite site{block, group};
       const Matrix x = random_matrix(config.in_features(group), tokens, 1 + block);
-      const auto y = oracle.forward(site, x);
+      const auto y = h.oracle.forward(site, x);
       ASSERT_TRUE(y);
-      expect_within(*y, reference(pair.model, site, Direction::forward, x));
+      expect_within(*y, reference(m, site, Direction::forward, x));
       const Matrix dy = random_matrix(config.out_features(group), tokens, 11 + block);
-      const auto dx = oracle.backward(site, dy);
+      const auto dx = h.oracle.backward(site, dy);
       ASSERT_TRUE(dx);
-      expect_within(*dx, reference(pair.model, site, Direction::backward, dy));
+      expect_within(*dx, reference(m, site, Direction::backward, dy));
     }
   }
 }
@@ -115,57 +91,50 @@ void check_every_site(Pair& pair, std::size_t tokens, EncryptedOracle::Options o
 TEST(EncryptedOracleTest, MatchesThePlainProductWithinTheNoiseBound) {
   for (const char* params : {"rlwe1024", "rlwe2048"}) {
     for (const auto& literal : {test::small_literal(), test::odd_literal()}) {
-      Pair pair{params, literal};
-      check_every_site(pair, 1, {0, 16});
-      check_every_site(pair, 37, {0, 16});    // two full tiles and a partial one
-      check_every_site(pair, 37, {48, 16});   // padded to three full tiles
-      check_every_site(pair, 37, {100, 64});  // the second tile is a dummy
+      const SmallModel m = test::make_small_model(params, literal);
+      check_every_site(m, 1, {0, 16});
+      check_every_site(m, 37, {0, 16});    // two full tiles and a partial one
+      check_every_site(m, 37, {48, 16});   // padded to three full tiles
+      check_every_site(m, 37, {100, 64});  // the second tile is a dummy
     }
   }
 }
 
 TEST(EncryptedOracleTest, FillsAWholeRing) {
   for (const char* params : {"rlwe1024", "rlwe2048"}) {
-    Pair pair{params, test::odd_literal()};
-    const std::size_t n = pair.model.params.ring_dim();
-    check_every_site(pair, n, {n, n});
+    const SmallModel m = test::make_small_model(params, test::odd_literal());
+    const std::size_t n = m.params.ring_dim();
+    check_every_site(m, n, {n, n});
   }
 }
 
 TEST(EncryptedOracleTest, StridedInputsAreReadRight) {
-  Pair pair;
-  SeededRandom random{1};
-  EncryptedOracle oracle{pair.setup, pair.transport, random, {0, 8}};
+  Hospital h{world(), 1, {0, 8}};
   const LinearSite site{0, LinearGroup::qkv};
   const Matrix wide = random_matrix(48, 30, 5);
   const ConstMatrixView x = wide.view().columns(3, 11);
-  expect_within(oracle.forward(site, x).value(),
-                reference(pair.model, site, Direction::forward, x));
+  expect_within(h.oracle.forward(site, x).value(), reference(world(), site, Direction::forward, x));
 }
 
 TEST(EncryptedOracleTest, ZeroInputGivesLittle) {
   // A zero token has scale 1, so its noise is at most the worst noise itself.
-  Pair pair;
-  SeededRandom random{1};
-  EncryptedOracle oracle{pair.setup, pair.transport, random, {0, 8}};
+  Hospital h{world(), 1, {0, 8}};
   const LinearSite site{1, LinearGroup::down};
   const Matrix x{40, 5};
-  expect_within(oracle.forward(site, x).value(),
-                reference(pair.model, site, Direction::forward, x));
+  expect_within(h.oracle.forward(site, x).value(), reference(world(), site, Direction::forward, x));
 }
 
 TEST(EncryptedOracleTest, BackwardIsTheAdjointOfForward) {
-  Pair pair{"rlwe2048"};
-  SeededRandom random{9};
-  EncryptedOracle oracle{pair.setup, pair.transport, random, {0, 64}};
+  const SmallModel m = test::make_small_model("rlwe2048");
+  Hospital h{m, 9, {0, 64}};
   for (const LinearGroup group : all_groups) {
     const LinearSite site{1, group};
-    const std::size_t in = pair.model.config.in_features(group);
-    const std::size_t out = pair.model.config.out_features(group);
+    const std::size_t in = m.config.in_features(group);
+    const std::size_t out = m.config.out_features(group);
     const Matrix x = random_matrix(in, 20, 21), y = random_matrix(out, 20, 22);
-    const Matrix wx = oracle.forward(site, x).value(), wy = oracle.backward(site, y).value();
-    const Reference forward = reference(pair.model, site, Direction::forward, x);
-    const Reference backward = reference(pair.model, site, Direction::backward, y);
+    const Matrix wx = h.oracle.forward(site, x).value(), wy = h.oracle.backward(site, y).value();
+    const Reference forward = reference(m, site, Direction::forward, x);
+    const Reference backward = reference(m, site, Direction::backward, y);
     double left = 0, right = 0, bound = 0;
     for (std::size_t t = 0; t < 20; ++t) {
       for (std::size_t i = 0; i < out; ++i) {
@@ -183,72 +152,63 @@ TEST(EncryptedOracleTest, BackwardIsTheAdjointOfForward) {
 }
 
 TEST(EncryptedOracleTest, TheBytesDoNotDependOnDataOrTokenCount) {
-  Pair pair;
   const LinearSite site{0, LinearGroup::gate_up};
   std::vector<std::size_t> wanted;
   std::uint64_t wanted_up = 0, wanted_down = 0;
   for (const std::size_t tokens : {0U, 1U, 16U, 17U, 40U}) {
     for (const float magnitude : {0.0F, 1e-20F, 1.0F, 1e20F}) {
-      SeededRandom random{tokens};
-      RecordingTransport transport{pair.model.service};
-      EncryptedOracle oracle{pair.setup, transport, random, {40, 16}};
+      Hospital h{world(), tokens, {40, 16}};
       Matrix x = random_matrix(48, tokens, tokens), dy = random_matrix(80, tokens, tokens);
       for (float& value : x.values()) value *= magnitude;
       for (float& value : dy.values()) value *= magnitude;
-      ASSERT_EQ(oracle.forward(site, x).value().cols(), tokens);
-      ASSERT_EQ(oracle.backward(site, dy).value().cols(), tokens);
-      EXPECT_EQ(oracle.requests(), 6U);  // ceil(40 / 16) forward and as many backward
+      ASSERT_EQ(h.oracle.forward(site, x).value().cols(), tokens);
+      ASSERT_EQ(h.oracle.backward(site, dy).value().cols(), tokens);
+      EXPECT_EQ(h.oracle.requests(), 6U);  // ceil(40 / 16) forward and as many backward
       std::vector<std::size_t> sizes;
-      for (const SharedBytes& request : transport.requests) sizes.push_back(request->size());
+      for (const SharedBytes& request : h.transport.requests) sizes.push_back(request->size());
       if (wanted.empty()) {
         wanted = sizes;
-        wanted_up = oracle.bytes_up();
-        wanted_down = oracle.bytes_down();
+        wanted_up = h.oracle.bytes_up();
+        wanted_down = h.oracle.bytes_down();
       }
       EXPECT_EQ(sizes, wanted);
-      EXPECT_EQ(oracle.bytes_up(), wanted_up);
-      EXPECT_EQ(oracle.bytes_down(), wanted_down);
+      EXPECT_EQ(h.oracle.bytes_up(), wanted_up);
+      EXPECT_EQ(h.oracle.bytes_down(), wanted_down);
     }
   }
   EXPECT_EQ(wanted_up, std::accumulate(wanted.begin(), wanted.end(), std::uint64_t{0}));
 }
 
 TEST(EncryptedOracleTest, WithoutACapacityTheLastTileIsPartial) {
-  Pair pair;
-  SeededRandom random{2};
-  EncryptedOracle oracle{pair.setup, pair.transport, random, {0, 16, 1}};
-  ASSERT_TRUE(oracle.forward({0, LinearGroup::qkv}, random_matrix(48, 37, 1)));
+  Hospital h{world(), 2, {0, 16, 1}};
+  ASSERT_TRUE(h.oracle.forward({0, LinearGroup::qkv}, random_matrix(48, 37, 1)));
   std::vector<std::uint32_t> tokens;
-  for (const SharedBytes& bytes : pair.transport.requests) {
-    tokens.push_back(decode<ProductRequest>(open_frame(*bytes).value()).value().tokens);
+  for (const SharedBytes& bytes : h.transport.requests) {
+    tokens.push_back(envelope_of<ProductRequest>(bytes).tokens);
   }
   EXPECT_EQ(tokens, (std::vector<std::uint32_t>{16, 16, 5}));
 }
 
 TEST(EncryptedOracleTest, TheCapacityCanChange) {
-  Pair pair;
-  SeededRandom random{2};
-  EncryptedOracle oracle{pair.setup, pair.transport, random, {32, 16}};
+  Hospital h{world(), 2, {32, 16}};
   const LinearSite site{0, LinearGroup::qkv};
-  const auto refused = oracle.forward(site, random_matrix(48, 33, 1));
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, Errc::out_of_range);
-  EXPECT_EQ(oracle.requests(), 0U);
-  oracle.set_capacity(64);
-  ASSERT_TRUE(oracle.forward(site, random_matrix(48, 33, 1)));
-  EXPECT_EQ(oracle.requests(), 4U);
+  EXPECT_EQ(errc_of(h.oracle.forward(site, random_matrix(48, 33, 1))), Errc::out_of_range);
+  EXPECT_EQ(h.oracle.requests(), 0U);
+  h.oracle.set_capacity(64);
+  ASSERT_TRUE(h.oracle.forward(site, random_matrix(48, 33, 1)));
+  EXPECT_EQ(h.oracle.requests(), 4U);
 }
 
 TEST(EncryptedOracleTest, FreshKeysMakeOtherBytesOfTheSameInput) {
-  Pair pair;
+  RecordingTransport transport{world().service};
   const Matrix x = random_matrix(48, 16, 1);
   SystemRandom random;
   for (int i = 0; i < 2; ++i) {
-    EncryptedOracle oracle{pair.setup, pair.transport, random, {16, 16}};
+    EncryptedOracle oracle{setup(), transport, random, {16, 16}};
     ASSERT_TRUE(oracle.forward({0, LinearGroup::qkv}, x));
   }
-  const FrameView first = open_frame(*pair.transport.requests[0]).value();
-  const FrameView second = open_frame(*pair.transport.requests[1]).value();
+  const FrameView first = open_frame(*transport.requests[0]).value();
+  const FrameView second = open_frame(*transport.requests[1]).value();
   ASSERT_EQ(first.body.size(), second.body.size());
   std::size_t equal = 0;
   for (std::size_t i = 0; i < first.body.size(); ++i) equal += first.body[i] == second.body[i];
@@ -257,14 +217,11 @@ TEST(EncryptedOracleTest, FreshKeysMakeOtherBytesOfTheSameInput) {
 }
 
 TEST(EncryptedOracleTest, EveryTileHasItsOwnRequestId) {
-  Pair pair;
-  SeededRandom random{2};
-  EncryptedOracle oracle{pair.setup, pair.transport, random, {32, 8, 1}};
-  ASSERT_TRUE(oracle.forward({0, LinearGroup::qkv}, random_matrix(48, 3, 1)));
-  ASSERT_TRUE(oracle.backward({1, LinearGroup::down}, random_matrix(48, 3, 1)));
-  for (std::size_t i = 0; i < pair.transport.requests.size(); ++i) {
-    const auto request =
-        decode<ProductRequest>(open_frame(*pair.transport.requests[i]).value()).value();
+  Hospital h{world(), 2, {32, 8, 1}};
+  ASSERT_TRUE(h.oracle.forward({0, LinearGroup::qkv}, random_matrix(48, 3, 1)));
+  ASSERT_TRUE(h.oracle.backward({1, LinearGroup::down}, random_matrix(48, 3, 1)));
+  for (std::size_t i = 0; i < h.transport.requests.size(); ++i) {
+    const auto request = envelope_of<ProductRequest>(h.transport.requests[i]);
     EXPECT_EQ(request.ids.request_id, i + 1);
   }
 }

@@ -4,6 +4,7 @@
 
 #include <cstring>
 
+#include "tests/base/values.hpp"
 #include "tests/protocol/sample_messages.hpp"
 
 namespace hippocrypt::protocol {
@@ -20,11 +21,7 @@ Bytes sample_frame() {
   return encode_frame(MessageType::join, counting_bytes(50), counting_bytes(130));
 }
 
-Errc failure(ByteView frame) {
-  const auto opened = open_frame(frame);
-  EXPECT_FALSE(opened);
-  return opened ? Errc::cancelled : opened.error().code;
-}
+std::optional<Errc> failure(ByteView frame) { return errc_of(open_frame(frame)); }
 
 TEST(FrameTest, OpensToWhatWasEncoded) {
   for (const std::size_t envelope_size : {0U, 1U, 43U, 44U, 45U, 300U}) {
@@ -83,8 +80,7 @@ TEST(FrameTest, AnotherVersionIsUnsupportedAndNamesBoth) {
     Bytes frame = sample_frame();
     overwrite(frame, 4, static_cast<std::uint16_t>(version));
     const auto opened = open_frame(frame);
-    ASSERT_FALSE(opened);
-    EXPECT_EQ(opened.error().code, Errc::unsupported);
+    ASSERT_EQ(errc_of(opened), Errc::unsupported);
     EXPECT_EQ(opened.error().detail,
               "the peer speaks protocol version " + std::to_string(version) +
                   ", but this program speaks version 5; run the same release on both sides");

@@ -7,6 +7,7 @@
 
 #include "base/random.hpp"
 #include "protocol/core/envelope.hpp"
+#include "tests/base/values.hpp"
 
 namespace hippocrypt::protocol {
 namespace {
@@ -60,9 +61,7 @@ TEST(GuardedArchiveTest, EveryTruncationAndEveryExtraByteIsMalformed) {
   Bytes bytes = envelope_bytes(sample());
   for (std::size_t size = 0; size < bytes.size(); ++size) {
     const Bytes cut(bytes.begin(), bytes.begin() + static_cast<std::ptrdiff_t>(size));
-    const auto decoded = decode_bytes(cut);
-    ASSERT_FALSE(decoded);
-    ASSERT_EQ(decoded.error().code, Errc::malformed);
+    ASSERT_EQ(errc_of(decode_bytes(cut)), Errc::malformed);
   }
   bytes.push_back(0);
   EXPECT_EQ(decode_bytes(bytes).error().code, Errc::malformed);

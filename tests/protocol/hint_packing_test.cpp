@@ -4,6 +4,7 @@
 
 #include "base/random.hpp"
 #include "crypto/core/params.hpp"
+#include "tests/base/values.hpp"
 
 namespace hippocrypt::protocol {
 namespace {
@@ -44,9 +45,7 @@ TEST(HintPackingTest, NoWordReachesTheModulus) {
     words[at] = crypto::modulus_q;
     Bytes packed(60);
     pack_hints(words, packed);
-    const Status status = unpack_hints(packed, got);
-    ASSERT_FALSE(status) << at;
-    EXPECT_EQ(status.error().code, Errc::malformed);
+    EXPECT_EQ(errc_of(unpack_hints(packed, got)), Errc::malformed) << at;
     EXPECT_FALSE(check_hint_words(words));
     words[at] -= 1;
     EXPECT_TRUE(check_hint_words(words));

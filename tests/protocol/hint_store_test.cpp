@@ -11,26 +11,15 @@
 #include <fstream>
 #include <numeric>
 
-#include "protocol/client/encrypted_oracle.hpp"
 #include "protocol/client/hint_file.hpp"
-#include "protocol/server/deployment.hpp"
-#include "tests/protocol/small_model.hpp"
-#include "tests/protocol/test_transports.hpp"
-#include "tests/support/seeded_random.hpp"
-#include "tests/support/temporary_folder.hpp"
+#include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {
 namespace hint_store_test {
 
-using model::LinearGroup;
-using test::random_matrix;
-using test::RecordingTransport;
-using test_support::SeededRandom;
-using test_support::TemporaryFolder;
-
 /// Some of its hints take several pieces.
-const test::SmallModel& world() {
-  static const test::SmallModel made = [] {
+const SmallModel& world() {
+  static const SmallModel made = [] {
     model::ModelLiteral literal = test::small_literal();
     literal.blocks = 1;
     literal.ffn = 300;
@@ -56,21 +45,11 @@ auto fetch(ProductTransport& transport, HintStore::Options options) {
                             std::make_shared<HintStore>(std::move(options)));
 }
 
-MessageType type_of(const SharedBytes& frame) { return open_frame(*frame).value().type; }
-
 /// Requests for hints that went through.
 std::size_t pieces_asked(const RecordingTransport& transport) {
   return static_cast<std::size_t>(
       std::count_if(transport.requests.begin(), transport.requests.end(),
                     [](const auto& frame) { return type_of(frame) == MessageType::hint_request; }));
-}
-
-std::vector<std::filesystem::path> files(const std::filesystem::path& folder) {
-  std::vector<std::filesystem::path> out;
-  for (const auto& entry : std::filesystem::directory_iterator{folder}) {
-    if (entry.path().extension() == ".hints") out.push_back(entry.path());
-  }
-  return out;
 }
 
 Matrix forward(const SetupPointer& setup, ProductTransport& transport, LinearGroup group) {
@@ -89,26 +68,9 @@ void expect_the_same_products(const SetupPointer& setup) {
     }
     return all;
   };
-  static const auto wanted =
-      products_of(ServerSetup::fetch(transport, world().params, world().config).value());
+  static const auto wanted = products_of(fetch_setup(transport, world()));
   const auto got = products_of(setup);
-  for (std::size_t i = 0; i < wanted.size(); ++i) {
-    EXPECT_TRUE(std::equal(got[i].values().begin(), got[i].values().end(),
-                           wanted[i].values().begin(), wanted[i].values().end()));
-  }
-}
-
-void damage(const std::filesystem::path& file, std::uint64_t at) {
-  // A copy is damaged and renamed: files that are mapped must not change.
-  const auto copy = file.string() + ".copy";
-  std::filesystem::copy_file(file, copy);
-  std::fstream stream{copy, std::ios::in | std::ios::out | std::ios::binary};
-  stream.seekg(static_cast<std::streamoff>(at));
-  const char byte = static_cast<char>(stream.get() ^ 1);
-  stream.seekp(static_cast<std::streamoff>(at));
-  stream.put(byte);
-  stream.close();
-  std::filesystem::rename(copy, file);
+  for (std::size_t i = 0; i < wanted.size(); ++i) EXPECT_TRUE(same_values(got[i], wanted[i]));
 }
 
 TEST(HintStoreTest, HintsAreDownloadedOnce) {
@@ -125,7 +87,7 @@ TEST(HintStoreTest, HintsAreDownloadedOnce) {
   EXPECT_EQ(pieces_asked(transport), pieces);
   EXPECT_EQ(there, all_bytes());
   EXPECT_EQ(all, all_bytes());
-  EXPECT_EQ(files(folder.path() / "hints").size(), products);
+  EXPECT_EQ(hint_files(folder.path() / "hints").size(), products);
   expect_the_same_products(*setup);
 
   RecordingTransport again{world().service};
@@ -142,7 +104,7 @@ TEST(HintStoreTest, WhatDoesNotFitIsStreamed) {
   const auto setup = fetch(transport, {.folder = folder.path(), .limit_bytes = 20 * group_bytes});
   ASSERT_TRUE(setup);
   std::uint64_t kept = 0;
-  for (const auto& file : files(folder.path())) kept += std::filesystem::file_size(file);
+  for (const auto& file : hint_files(folder.path())) kept += std::filesystem::file_size(file);
   EXPECT_EQ(kept, (5 + 3 + 3 + 3 + 3 + 3) * group_bytes);
   EXPECT_FALSE((*setup)->at({0, LinearGroup::gate_up}).forward.has_hints());
   EXPECT_TRUE((*setup)->at({0, LinearGroup::gate_up}).backward.has_hints());
@@ -150,7 +112,7 @@ TEST(HintStoreTest, WhatDoesNotFitIsStreamed) {
   expect_the_same_products(*setup);
   const auto none = fetch(transport, {.folder = folder.path(), .limit_bytes = 0});
   ASSERT_TRUE(none);
-  EXPECT_TRUE(files(folder.path()).empty());
+  EXPECT_TRUE(hint_files(folder.path()).empty());
   expect_the_same_products(*none);
 }
 
@@ -161,12 +123,11 @@ TEST(HintStoreTest, ADownloadGoesOnWhereItWasKilled) {
     ASSERT_GE(child, 0);
     if (child == 0) {
       std::atomic<int> hints = 0;
-      RecordingTransport dying{world().service,
-                               [&](std::size_t, const SharedBytes& reply) -> Result<SharedBytes> {
-                                 const bool piece = type_of(reply) == MessageType::hint_reply;
-                                 if (piece && hints++ == killed_at) ::raise(SIGKILL);
-                                 return reply;
-                               }};
+      const auto die = [&](const SharedBytes& piece) {
+        if (hints++ == killed_at) ::raise(SIGKILL);
+        return piece;
+      };
+      RecordingTransport dying{world().service, changing(MessageType::hint_reply, die)};
       static_cast<void>(fetch(dying, {.folder = folder.path(), .pieces_in_flight = 1}));
       ::_exit(0);
     }
@@ -226,31 +187,24 @@ TEST(HintStoreTest, TornAndDamagedFilesAreFetchedAgain) {
 
 TEST(HintStoreTest, AServerThatLiesIsNotAskedForEver) {
   const TemporaryFolder folder;
-  RecordingTransport lying{world().service,
-                           [](std::size_t, const SharedBytes& reply) -> Result<SharedBytes> {
-                             if (type_of(reply) != MessageType::hint_reply) return reply;
-                             Bytes bytes(reply->begin(), reply->end());
-                             bytes[bytes.size() - 60] ^= 1;
-                             return SharedBytes{std::move(bytes)};
-                           }};
-  const auto setup = fetch(lying, {.folder = folder.path()});
-  ASSERT_FALSE(setup);
-  EXPECT_EQ(setup.error().code, Errc::mismatch);
+  const auto lie = [](const SharedBytes& piece) {
+    return forged_frame<HintReply>(piece, [](HintReply&, Bytes& b) { b[b.size() - 60] ^= 1; });
+  };
+  RecordingTransport lying{world().service, changing(MessageType::hint_reply, lie)};
+  EXPECT_EQ(errc_of(fetch(lying, {.folder = folder.path()})), Errc::mismatch);
   EXPECT_EQ(pieces_asked(lying), 2 * pieces);
 }
 
 TEST(HintStoreTest, AFailedExchangeKeepsWhatIsThere) {
   const TemporaryFolder folder;
   std::atomic<int> hints = 0;
-  RecordingTransport failing{world().service,
-                             [&](std::size_t, const SharedBytes& reply) -> Result<SharedBytes> {
-                               const bool piece = type_of(reply) == MessageType::hint_reply;
-                               if (!piece || ++hints <= 6) return reply;
-                               return Error{Errc::unavailable, "unplugged"};
-                             }};
-  const auto setup = fetch(failing, {.folder = folder.path(), .pieces_in_flight = 1});
-  ASSERT_FALSE(setup);
-  EXPECT_EQ(setup.error().code, Errc::unavailable);
+  const auto unplug = [&](const SharedBytes& piece) -> Result<SharedBytes> {
+    if (++hints <= 6) return piece;
+    return Error{Errc::unavailable, "unplugged"};
+  };
+  RecordingTransport line{world().service, changing(MessageType::hint_reply, unplug)};
+  EXPECT_EQ(errc_of(fetch(line, {.folder = folder.path(), .pieces_in_flight = 1})),
+            Errc::unavailable);
   RecordingTransport transport{world().service};
   ASSERT_TRUE(fetch(transport, {.folder = folder.path()}));
   EXPECT_EQ(pieces_asked(transport), pieces - 6);
@@ -277,36 +231,30 @@ TEST(HintStoreTest, WithTheWeightsHintsAreComputed) {
 
   const TemporaryFolder second;
   const auto others = test::random_weights(world().config, 99);
-  const auto refused =
-      fetch(transport, {.folder = second.path(), .make = maker(others), .may_download = false});
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, Errc::mismatch);
-  const auto believed = fetch(transport, {.folder = second.path(), .make = maker(others)});
-  ASSERT_FALSE(believed) << "a server that lies is not asked for the hints instead";
-  EXPECT_EQ(believed.error().code, Errc::mismatch);
+  EXPECT_EQ(errc_of(fetch(transport,
+                          {.folder = second.path(), .make = maker(others), .may_download = false})),
+            Errc::mismatch);
+  EXPECT_EQ(errc_of(fetch(transport, {.folder = second.path(), .make = maker(others)})),
+            Errc::mismatch)
+      << "a server that lies is not asked for the hints instead";
   EXPECT_EQ(pieces_asked(transport), 0U);
 }
 
 TEST(HintStoreTest, ComputingWithoutWeightsAndFailuresOfItAreErrors) {
   const TemporaryFolder folder;
   RecordingTransport transport{world().service};
-  const auto without = fetch(transport, {.folder = folder.path(), .may_download = false});
-  ASSERT_FALSE(without);
-  EXPECT_EQ(without.error().code, Errc::unavailable);
+  EXPECT_EQ(errc_of(fetch(transport, {.folder = folder.path(), .may_download = false})),
+            Errc::unavailable);
   HintStore::Options options{.folder = folder.path(), .may_download = false};
   options.make = []() -> Result<HintStore::Maker> { return Error{Errc::io, "no such model"}; };
-  const auto closed = fetch(transport, options);
-  ASSERT_FALSE(closed);
-  EXPECT_EQ(closed.error().code, Errc::io);
+  EXPECT_EQ(errc_of(fetch(transport, options)), Errc::io);
   options.make = [] {
     return Result{
         HintStore::Maker{[](const TileKind&, crypto::LanePolysView) -> Result<crypto::LanePolys> {
           return Error{Errc::not_finite, "a weight is not a number"};
         }}};
   };
-  const auto failed = fetch(transport, options);
-  ASSERT_FALSE(failed);
-  EXPECT_EQ(failed.error().code, Errc::not_finite);
+  EXPECT_EQ(errc_of(fetch(transport, options)), Errc::not_finite);
   EXPECT_EQ(pieces_asked(transport), 0U);
   options.may_download = true;
   ASSERT_TRUE(fetch(transport, options));
@@ -317,9 +265,7 @@ TEST(HintStoreTest, AFolderThatCannotBeWrittenIsAnError) {
   const TemporaryFolder folder;
   std::ofstream{folder.path() / "file"} << "x";
   RecordingTransport transport{world().service};
-  const auto setup = fetch(transport, {.folder = folder.path() / "file"});
-  ASSERT_FALSE(setup);
-  EXPECT_EQ(setup.error().code, Errc::io);
+  EXPECT_EQ(errc_of(fetch(transport, {.folder = folder.path() / "file"})), Errc::io);
 }
 
 TEST(HintStoreTest, OnlyHintsThatAreNotWantedAreRemoved) {
@@ -340,20 +286,14 @@ TEST(HintStoreTest, OnlyHintsThatAreNotWantedAreRemoved) {
 
 TEST(HintStoreTest, NewMasksBringNewHints) {
   const TemporaryFolder folder;
-  SystemRandom system;
-  const std::shared_ptr<Deployment> server =
-      Deployment::create(
-          world().config, [] { return Result{ServedWeights::of(world().config, world().base)}; },
-          {world().params, 1, {}, 2}, system)
-          .value();
-  InProcessTransport transport{server};
+  InProcessTransport transport{deploy(world(), 2).value()};
   const SetupPointer setup = fetch(transport, {.folder = folder.path()}).value();
-  const auto before = files(folder.path());
+  const auto before = hint_files(folder.path());
   SeededRandom random{1};
   EncryptedOracle oracle{setup, transport, random, {8, 8}};
   const Matrix x = random_matrix(48, 8, 1);
   for (int i = 0; i < 3; ++i) ASSERT_TRUE(oracle.forward({0, LinearGroup::qkv}, x)) << i;
-  const auto after = files(folder.path());
+  const auto after = hint_files(folder.path());
   EXPECT_EQ(after.size(), products);
   for (const auto& file : before) EXPECT_FALSE(std::filesystem::exists(file));
 }

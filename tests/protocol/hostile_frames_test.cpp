@@ -2,14 +2,36 @@
 
 #include <gtest/gtest.h>
 
+#include <atomic>
+#include <cstdlib>
 #include <cstring>
+#include <new>
 
-#include "protocol/client/encrypted_oracle.hpp"
-#include "tests/protocol/largest_allocation.hpp"
 #include "tests/protocol/sample_messages.hpp"
-#include "tests/protocol/small_model.hpp"
-#include "tests/protocol/test_transports.hpp"
-#include "tests/support/seeded_random.hpp"
+#include "tests/protocol/small_world.hpp"
+
+namespace {
+
+/// This program's operator new remembers the largest size that anybody asks for, and throws
+/// std::bad_alloc above the allowed one.
+std::atomic<std::size_t> largest_allocation{0};
+std::atomic<std::size_t> allowed_allocation{SIZE_MAX};
+
+}  // namespace
+
+// Where these are inlined, GCC takes malloc and free for mismatched with new and delete.
+[[gnu::noinline]] void* operator new(std::size_t size) {
+  std::size_t seen = largest_allocation.load();
+  while (size > seen && !largest_allocation.compare_exchange_weak(seen, size)) {
+  }
+  if (size > allowed_allocation.load()) throw std::bad_alloc{};
+  void* const memory = std::malloc(size == 0 ? 1 : size);
+  if (memory == nullptr) std::abort();
+  return memory;
+}
+
+[[gnu::noinline]] void operator delete(void* memory) noexcept { std::free(memory); }
+[[gnu::noinline]] void operator delete(void* memory, std::size_t) noexcept { std::free(memory); }
 
 namespace hippocrypt::protocol {
 namespace {
@@ -52,9 +74,9 @@ Bytes mutated(const Bytes& original, SeededSequence& sequence) {
 /// The largest single allocation while `run` runs.
 template <class Run>
 std::size_t largest_during(Run run) {
-  test::forget_largest_allocation();
+  largest_allocation = 0;
   run();
-  return test::largest_allocation();
+  return largest_allocation;
 }
 
 TEST(HostileFramesTest, DecodingNeverReservesMoreThanTheEnvelopeHolds) {
@@ -78,99 +100,66 @@ TEST(HostileFramesTest, AnEnvelopeFullOfEntriesStaysWithinTheLimits) {
   SetupReply reply = test::sample_setup();
   reply.sites.resize(max_setup_envelope_bytes / site_entry_bytes - 2, reply.sites[0]);
   const Bytes frame = encode_frame(MessageType::setup_reply, envelope_bytes(reply), {});
-  const std::size_t largest = largest_during([&] {
-    const Status status = test::decode_any(frame);
-    ASSERT_FALSE(status);
-    EXPECT_EQ(status.error().code, Errc::limit_exceeded);
-  });
+  const std::size_t largest =
+      largest_during([&] { EXPECT_EQ(errc_of(test::decode_any(frame)), Errc::limit_exceeded); });
   EXPECT_LE(largest, 4 * max_setup_envelope_bytes);
   EXPECT_GE(largest, max_sites * sizeof(SiteEntry));  // allocations really are seen
 }
 
-TEST(HostileFramesTest, TheServerAnswersEveryMutatedRequestWithAFrame) {
-  const auto world = test::make_small_model();
-  const ProductRequest request{{world.params.fingerprint(), world.fingerprint, test::sample_nonce(),
-                                1, 0, 1, Direction::forward},
-                               48,
-                               4};
-  const Bytes original = encode(request, Bytes(request.body_bytes(), 0x5a));
-  SeededSequence sequence{2025, "mutated requests"};
-  int products = 0;
+/// Every mutation of the request gets a Reply or an error, and some get a Reply: changed ids or
+/// ciphertext bytes are none of the server's business.
+template <class Reply>
+void expect_frames_for_mutations(const Bytes& request, SeededSequence sequence) {
+  const ProductService& service = *world().service;
+  int answered = 0;
   for (int i = 0; i < mutations; ++i) {
-    const Bytes frame = mutated(original, sequence);
+    const Bytes frame = mutated(request, sequence);
     SharedBytes reply;
-    const std::size_t largest = largest_during([&] { reply = world.service->answer(frame); });
+    const std::size_t largest = largest_during([&] { reply = service.answer(frame); });
     ASSERT_LE(largest, std::size_t{1} << 20);
     const auto opened = open_frame(*reply);
     ASSERT_TRUE(opened);
-    if (opened->type == MessageType::product_reply) {
-      ASSERT_TRUE(decode<ProductReply>(*opened));
-      ++products;
+    if (opened->type == Reply::message_type) {
+      ASSERT_TRUE(decode<Reply>(*opened));
+      ++answered;
     } else {
       ASSERT_TRUE(decode<ErrorReply>(*opened));
     }
   }
-  EXPECT_GT(products, 0);  // changed ids or ciphertext bytes are none of the server's business
-  EXPECT_LT(products, mutations / 2);
+  EXPECT_GT(answered, 0);
+  EXPECT_LT(answered, mutations / 2);
+}
+
+TEST(HostileFramesTest, TheServerAnswersEveryMutatedRequestWithAFrame) {
+  const ProductRequest request{ids_of(world(), {0, LinearGroup::attention_out}), 48, 4};
+  expect_frames_for_mutations<ProductReply>(encode(request, Bytes(request.body_bytes(), 0x5a)),
+                                            {2025, "mutated requests"});
 }
 
 TEST(HostileFramesTest, TheServerAnswersEveryMutatedHintRequestWithAFrame) {
-  const auto world = test::make_small_model();
-  HintRequest request;
-  request.ids = {world.params.fingerprint(), world.fingerprint, test::sample_nonce(), 1, 0, 1,
-                 Direction::forward};
-  request.first_word = 1024;
-  request.words = 4096;
-  const Bytes original = encode(request);
-  SeededSequence sequence{2028, "mutated hint requests"};
-  int pieces = 0;
-  for (int i = 0; i < mutations; ++i) {
-    const Bytes frame = mutated(original, sequence);
-    SharedBytes reply;
-    const std::size_t largest = largest_during([&] { reply = world.service->answer(frame); });
-    ASSERT_LE(largest, std::size_t{1} << 20);
-    const auto opened = open_frame(*reply);
-    ASSERT_TRUE(opened);
-    pieces += opened->type == MessageType::hint_reply ? 1 : 0;
-    if (opened->type != MessageType::hint_reply) {
-      ASSERT_TRUE(decode<ErrorReply>(*opened));
-    }
-  }
-  EXPECT_GT(pieces, 0);
-  EXPECT_LT(pieces, mutations / 2);
+  const HintRequest request{{ids_of(world(), {0, LinearGroup::attention_out}), 1024, 4096}};
+  expect_frames_for_mutations<HintReply>(encode(request), {2028, "mutated hint requests"});
 }
 
 TEST(HostileFramesTest, AServerOutOfMemorySaysSo) {
-  const auto world = test::make_small_model();
-  const ProductRequest request{{world.params.fingerprint(), world.fingerprint, test::sample_nonce(),
-                                1, 0, 2, Direction::forward},
-                               48,
-                               1024};
-  const Bytes frame = encode(request, Bytes(request.body_bytes()));
-  test::fail_allocations_above(100'000);  // the answer takes 80·1024·2
-  const SharedBytes reply = world.service->answer(frame);
-  test::fail_allocations_above(SIZE_MAX);
-  const auto error = decode<ErrorReply>(open_frame(*reply).value());
-  ASSERT_TRUE(error);
-  EXPECT_EQ(error->to_error().code, Errc::unavailable);
+  const Bytes frame = with_zero_body({ids_of(world(), {0, LinearGroup::gate_up}), 48, 1024});
+  allowed_allocation = 100'000;  // the answer takes 80·1024·2
+  const SharedBytes reply = world().service->answer(frame);
+  allowed_allocation = SIZE_MAX;
+  EXPECT_EQ(envelope_of<ErrorReply>(reply).to_error().code, Errc::unavailable);
 }
 
 TEST(HostileFramesTest, AClientSurvivesEveryMutatedReply) {
-  const auto world = test::make_small_model();
-  const auto setup =
-      ServerSetup::parse(world.service->setup_frame(), world.params, world.config).value();
   SeededSequence sequence{2026, "mutated replies"};
-  test::RecordingTransport transport{
-      world.service, [&](std::size_t, const SharedBytes& reply) -> Result<SharedBytes> {
-        return SharedBytes{mutated(Bytes(reply->begin(), reply->end()), sequence)};
-      }};
-  test_support::SeededRandom random{1};
-  EncryptedOracle oracle{setup, transport, random, {4, 4}};
-  const Matrix x = test::random_matrix(48, 4, 1);
+  const auto mutate = [&](std::size_t, const SharedBytes& reply) {
+    return SharedBytes{mutated(Bytes(reply->begin(), reply->end()), sequence)};
+  };
+  Hospital h{world(), 1, {4, 4}, mutate};
+  const Matrix x = random_matrix(48, 4, 1);
   int refused = 0;
   for (int i = 0; i < 300; ++i) {
     const std::size_t largest = largest_during([&] {
-      refused += oracle.forward({0, model::LinearGroup::attention_out}, x) ? 0 : 1;
+      refused += h.oracle.forward({0, LinearGroup::attention_out}, x) ? 0 : 1;
     });
     ASSERT_LE(largest, std::size_t{1} << 20);
   }
@@ -180,15 +169,14 @@ TEST(HostileFramesTest, AClientSurvivesEveryMutatedReply) {
 TEST(HostileFramesTest, AClientSurvivesEveryMutatedSetup) {
   model::ModelLiteral literal = test::small_literal();
   literal.blocks = 1;
-  const auto world = test::make_small_model("rlwe1024", literal);
+  const auto m = test::make_small_model("rlwe1024", literal);
   SeededSequence sequence{2027, "mutated setups"};
-  const SharedBytes shared = world.service->setup_frame();
+  const SharedBytes shared = m.service->setup_frame();
   const Bytes original(shared->begin(), shared->end());
   for (int i = 0; i < 200; ++i) {
     auto frame = std::make_shared<const Bytes>(mutated(original, sequence));
-    const std::size_t largest = largest_during([&] {
-      static_cast<void>(ServerSetup::parse(frame, world.params, world.config).has_value());
-    });
+    const std::size_t largest = largest_during(
+        [&] { static_cast<void>(ServerSetup::parse(frame, m.params, m.config).has_value()); });
     ASSERT_LE(largest, original.size());  // an unharmed table makes the masks, nothing is copied
   }
 }

@@ -9,22 +9,17 @@
 
 #include "base/file.hpp"
 #include "protocol/client/check_key_file.hpp"
-#include "protocol/client/encrypted_oracle.hpp"
 #include "protocol/client/hint_store.hpp"
-#include "protocol/core/error_frame.hpp"
 #include "protocol/core/setup_layout.hpp"
-#include "protocol/server/deployment.hpp"
-#include "tests/protocol/small_model.hpp"
+#include "tests/protocol/small_world.hpp"
 #include "tests/support/golden_bytes.hpp"
-#include "tests/support/seeded_random.hpp"
-#include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::protocol {
 namespace lying_server_test {
 
 using testing::HasSubstr;
 
-constexpr model::LinearSite site{1, model::LinearGroup::attention_out};
+constexpr LinearSite site{1, LinearGroup::attention_out};
 constexpr std::size_t site_index = 5;
 
 /// A real server whose replies pass through `lie`.
@@ -94,13 +89,13 @@ class LyingServerTest : public testing::Test {
     return folder.path() / (to_hex(test::sample_nonce()) + ".tiles");
   }
 
-  const test::SmallModel small = test::make_small_model();
-  test_support::SeededRandom seeded{1};
+  const SmallModel small = test::make_small_model();
+  SeededRandom seeded{1};
   SystemRandom random;
   const std::shared_ptr<const CheckKey> key = std::make_shared<CheckKey>(
-      CheckKey::draw(small.base, test::random_matrix(32, 48, 2), seeded, 2).value());
-  const Matrix x = test::random_matrix(48, 100, 1);
-  test_support::TemporaryFolder folder;
+      CheckKey::draw(small.base, random_matrix(32, 48, 2), seeded, 2).value());
+  const Matrix x = random_matrix(48, 100, 1);
+  TemporaryFolder folder;
   std::shared_ptr<HintKeeper> keeper;
   LyingLine line;
   EncryptedOracle::Options options{.capacity_tokens = 128, .tile_tokens = 64, .threads = 2};
@@ -113,7 +108,7 @@ TEST_F(LyingServerTest, AnHonestServerPassesWithKeptAndStreamedHintsAndAnyTiles)
     for (const std::size_t tile : {3U, 64U, 333U}) {
       options.tile_tokens = tile;
       auto hospital = oracle();
-      constexpr model::LinearSite wide{0, model::LinearGroup::gate_up};
+      constexpr LinearSite wide{0, LinearGroup::gate_up};
       EXPECT_EQ(error_of(hospital.backward(wide, hospital.forward(wide, x).value())), "no error");
     }
   }
@@ -203,11 +198,7 @@ TEST_F(LyingServerTest, AStepSendsTheSameMessagesAfterAValueThatIsNotFinite) {
 }
 
 TEST_F(LyingServerTest, MasksThatAreReplacedInTheMiddleOfAProductRaiseNoAlarm) {
-  const auto weights = [&]() -> Result<ServedWeights> {
-    return ServedWeights::of(small.config, small.base);
-  };
-  line.service =
-      Deployment::create(small.config, weights, {small.params, 1, {}, 3}, random).value();
+  line.service = deploy(small, 3).value();
   options.tiles_in_flight = 1;
   auto hospital = oracle();
   for (int i = 0; i < 5; ++i) EXPECT_EQ(error_of(hospital.forward(site, x)), "no error");
@@ -278,7 +269,7 @@ TEST_F(LyingServerTest, TheKeysFileHasItsGoldenBytes) {
   weights(0, 0) = 1;
   weights(1, 0) = -0.5F;
   const model::BaseWeights base{{{weights, weights, weights, weights}}, {}};
-  test_support::SeededRandom fixed{2};
+  SeededRandom fixed{2};
   const auto path = folder.path() / check_key_name;
   ASSERT_TRUE(save_check_key(path, CheckKey::draw(base, weights, fixed, 1).value(), {7}));
   test_support::expect_golden(

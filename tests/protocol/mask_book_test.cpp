@@ -4,6 +4,7 @@
 
 #include <fstream>
 
+#include "tests/base/values.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::protocol {
@@ -92,9 +93,7 @@ TEST(MaskBookTest, AFileThatCannotBeWrittenIsAnError) {
   const TemporaryFolder folder;
   std::ofstream{folder.path() / "file"} << "x";
   SystemRandom random;
-  const auto book = MaskBook::open(folder.path() / "file" / "masks.json", 10, random);
-  ASSERT_FALSE(book);
-  EXPECT_EQ(book.error().code, Errc::io);
+  EXPECT_EQ(errc_of(MaskBook::open(folder.path() / "file" / "masks.json", 10, random)), Errc::io);
 }
 
 }  // namespace

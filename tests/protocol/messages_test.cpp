@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "protocol/core/setup_layout.hpp"
+#include "tests/base/values.hpp"
 #include "tests/protocol/sample_messages.hpp"
 #include "tests/support/golden_frames.hpp"
 
@@ -22,11 +23,16 @@ Result<E> round_trip(const E& envelope, ByteView body = {}) {
 
 /// Decodes an envelope that encode() would refuse to write.
 template <class E>
-Errc refusal(const E& envelope, std::size_t body_bytes = 0) {
+std::optional<Errc> refusal(const E& envelope, std::size_t body_bytes = 0) {
   const Bytes bytes = envelope_bytes(envelope), body(body_bytes);
-  const auto decoded = decode<E>({E::message_type, protocol_version, bytes, body});
-  EXPECT_FALSE(decoded);
-  return decoded ? Errc::cancelled : decoded.error().code;
+  return errc_of(decode<E>({E::message_type, protocol_version, bytes, body}));
+}
+
+/// The same after a change.
+template <class E, class Change>
+std::optional<Errc> refusal_with(E envelope, const Change& change, std::size_t body_bytes = 0) {
+  change(envelope);
+  return refusal(envelope, body_bytes);
 }
 
 TEST(MessagesTest, ProductRequestSurvivesTheWire) {
@@ -85,11 +91,7 @@ TEST(MessagesTest, HintMessagesSurviveTheWire) {
 }
 
 TEST(MessagesTest, ImpossiblePiecesOfHintsAreRefused) {
-  const auto with = [](auto change) {
-    HintRequest request = sample_hint_request();
-    change(request);
-    return refusal(request);
-  };
+  const auto with = [](auto change) { return refusal_with(sample_hint_request(), change); };
   EXPECT_EQ(with([](HintRequest& r) { r.words = 0; }), Errc::out_of_range);
   EXPECT_EQ(with([](HintRequest& r) { r.words = 8; }), Errc::out_of_range);
   EXPECT_EQ(with([](HintRequest& r) { r.words = max_hint_words + 16; }), Errc::out_of_range);
@@ -135,47 +137,29 @@ TEST(MessagesTest, BadErrorRepliesAreRefused) {
 }
 
 TEST(MessagesTest, RequestsOutOfRangeAreRefused) {
+  const auto with = [](auto change) { return refusal_with(sample_request(), change); };
+  EXPECT_EQ(with([](ProductRequest& r) { r.tokens = 0; }), Errc::out_of_range);
+  EXPECT_EQ(with([](ProductRequest& r) { r.tokens = max_tile_tokens + 1; }), Errc::out_of_range);
+  EXPECT_EQ(with([](ProductRequest& r) { r.features = 0; }), Errc::out_of_range);
+  EXPECT_EQ(with([](ProductRequest& r) { r.features = max_features + 1; }), Errc::out_of_range);
+  EXPECT_EQ(with([](ProductRequest& r) { r.bits = 16; }), Errc::out_of_range);
+  EXPECT_EQ(with([](ProductRequest& r) { r.scheme = Scheme{2}; }), Errc::out_of_range);
+  EXPECT_EQ(with([](ProductRequest& r) { r.ids.direction = Direction{2}; }), Errc::out_of_range);
   ProductRequest request = sample_request();
-  request.tokens = 0;
-  EXPECT_EQ(refusal(request), Errc::out_of_range);
-  request.tokens = max_tile_tokens + 1;
-  EXPECT_EQ(refusal(request), Errc::out_of_range);
-  request = sample_request();
-  request.features = 0;
-  EXPECT_EQ(refusal(request), Errc::out_of_range);
-  request.features = max_features + 1;
-  EXPECT_EQ(refusal(request), Errc::out_of_range);
-  request = sample_request();
-  request.bits = 16;
-  EXPECT_EQ(refusal(request), Errc::out_of_range);
-  request = sample_request();
   request.bits = scalar_bits;
   EXPECT_EQ(refusal(request), Errc::out_of_range);
   request.scheme = Scheme::scalar;
   EXPECT_EQ(refusal(request), Errc::malformed);  // another length of body
   request.tokens = max_scalar_tokens + 1;
   EXPECT_EQ(refusal(request), Errc::out_of_range);
-  request = sample_request();
-  request.scheme = Scheme{2};
-  EXPECT_EQ(refusal(request), Errc::out_of_range);
-  request = sample_request();
-  request.ids.direction = Direction{2};
-  EXPECT_EQ(refusal(request), Errc::out_of_range);
 }
 
 TEST(MessagesTest, RepliesOutOfRangeAreRefused) {
-  ProductReply reply = sample_reply();
-  reply.tokens = 0;
-  EXPECT_EQ(refusal(reply), Errc::out_of_range);
-  reply = sample_reply();
-  reply.out = max_features + 1;
-  EXPECT_EQ(refusal(reply), Errc::out_of_range);
-  reply = sample_reply();
-  reply.bits = 24;
-  EXPECT_EQ(refusal(reply), Errc::out_of_range);
-  reply = sample_reply();
-  reply.ids.direction = Direction{255};
-  EXPECT_EQ(refusal(reply), Errc::out_of_range);
+  const auto with = [](auto change) { return refusal_with(sample_reply(), change); };
+  EXPECT_EQ(with([](ProductReply& r) { r.tokens = 0; }), Errc::out_of_range);
+  EXPECT_EQ(with([](ProductReply& r) { r.out = max_features + 1; }), Errc::out_of_range);
+  EXPECT_EQ(with([](ProductReply& r) { r.bits = 24; }), Errc::out_of_range);
+  EXPECT_EQ(with([](ProductReply& r) { r.ids.direction = Direction{255}; }), Errc::out_of_range);
 }
 
 TEST(MessagesTest, BodiesOfTheWrongLengthAreMalformed) {
@@ -195,18 +179,13 @@ TEST(MessagesTest, BodiesOfTheWrongLengthAreMalformed) {
 TEST(MessagesTest, AnotherTypeThanExpectedIsMalformed) {
   const Bytes bytes = encode(sample_error());
   const auto got = decode<ProductReply>(*open_frame(bytes));
-  ASSERT_FALSE(got);
-  EXPECT_EQ(got.error().code, Errc::malformed);
+  ASSERT_EQ(errc_of(got), Errc::malformed);
   EXPECT_EQ(got.error().detail,
             "a message of type product_reply was expected, but error_reply came");
 }
 
 TEST(MessagesTest, ImpossibleSetupTablesAreRefused) {
-  const auto with = [](auto change) {
-    SetupReply setup = sample_setup();
-    change(setup);
-    return refusal(setup, 320);
-  };
+  const auto with = [](auto change) { return refusal_with(sample_setup(), change, 320); };
   EXPECT_EQ(with([](SetupReply& s) { s.params_name.resize(max_params_name_bytes + 1); }),
             Errc::limit_exceeded);
   EXPECT_EQ(with([](SetupReply& s) { s.sites.resize(max_sites + 1); }), Errc::limit_exceeded);
@@ -229,9 +208,7 @@ TEST(MessagesTest, EveryTruncationIsMalformed) {
   for (const Bytes& frame : sample_frames()) {
     for (std::size_t size = 0; size < frame.size(); ++size) {
       const Bytes cut(frame.begin(), frame.begin() + static_cast<std::ptrdiff_t>(size));
-      const Status status = decode_any(cut);
-      ASSERT_FALSE(status);
-      ASSERT_EQ(status.error().code, Errc::malformed) << size;
+      ASSERT_EQ(errc_of(decode_any(cut)), Errc::malformed) << size;
     }
   }
 }
@@ -241,10 +218,10 @@ TEST(MessagesTest, EveryShorterEnvelopeIsMalformed) {
   for (const Bytes& bytes : sample_frames()) {
     const FrameView frame = *open_frame(bytes);
     for (std::size_t size = 0; size < frame.envelope.size(); ++size) {
-      const Status status =
-          decode_any(encode_frame(frame.type, frame.envelope.first(size), frame.body));
-      ASSERT_FALSE(status);
-      ASSERT_EQ(status.error().code, Errc::malformed) << size;
+      ASSERT_EQ(
+          errc_of(decode_any(encode_frame(frame.type, frame.envelope.first(size), frame.body))),
+          Errc::malformed)
+          << size;
     }
   }
 }

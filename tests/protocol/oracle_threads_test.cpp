@@ -6,32 +6,11 @@
 #include <limits>
 #include <mutex>
 
-#include "protocol/client/encrypted_oracle.hpp"
 #include "protocol/client/oracle_rows.hpp"
-#include "protocol/in_process_transport.hpp"
 #include "tests/protocol/small_world.hpp"
-#include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::protocol {
 namespace oracle_threads_test {
-
-using model::LinearGroup;
-using model::LinearSite;
-using test::random_matrix;
-using test_support::SeededRandom;
-
-/// Keeps every request.
-class KeepingTransport final : public ProductTransport {
- public:
-  Result<SharedBytes> exchange(SharedBytes request) override {
-    requests.emplace_back(request->begin(), request->end());
-    return real_.exchange(std::move(request));
-  }
-  std::vector<Bytes> requests;
-
- private:
-  InProcessTransport real_{world().service};
-};
 
 struct Outcome {
   std::vector<Bytes> requests;
@@ -39,22 +18,17 @@ struct Outcome {
 };
 
 Outcome run(std::size_t tokens, std::size_t capacity, std::size_t threads) {
-  KeepingTransport transport;
-  SeededRandom random{5};
-  EncryptedOracle oracle{
-      setup(),
-      transport,
-      random,
+  Hospital h{
+      world(),
+      5,
       {.capacity_tokens = capacity, .tile_tokens = 32, .tiles_in_flight = 1, .threads = threads}};
   const LinearSite site{1, LinearGroup::gate_up};
-  Matrix y = oracle.forward(site, random_matrix(48, tokens, 1)).value();
-  Matrix dx = oracle.backward(site, random_matrix(80, tokens, 2)).value();
-  return {std::move(transport.requests), std::move(y), std::move(dx)};
-}
-
-bool same(const Matrix& a, const Matrix& b) {
-  return a.rows() == b.rows() && a.cols() == b.cols() &&
-         std::equal(a.values().begin(), a.values().end(), b.values().begin());
+  Matrix y = h.oracle.forward(site, random_matrix(48, tokens, 1)).value();
+  Matrix dx = h.oracle.backward(site, random_matrix(80, tokens, 2)).value();
+  std::vector<Bytes> requests;
+  for (const SharedBytes& each : h.transport.requests)
+    requests.emplace_back(each->begin(), each->end());
+  return {std::move(requests), std::move(y), std::move(dx)};
 }
 
 TEST(OracleThreadsTest, AnyNumberSendsTheSameBytesAndGetsTheSameProducts) {
@@ -65,25 +39,22 @@ TEST(OracleThreadsTest, AnyNumberSendsTheSameBytesAndGetsTheSameProducts) {
         SCOPED_TRACE(std::to_string(tokens) + " tokens, capacity " + std::to_string(capacity));
         const Outcome many = run(tokens, capacity, threads);
         EXPECT_EQ(one.requests, many.requests);
-        EXPECT_TRUE(same(one.y, many.y));
-        EXPECT_TRUE(same(one.dx, many.dx));
+        EXPECT_TRUE(same_values(one.y, many.y));
+        EXPECT_TRUE(same_values(one.dx, many.dx));
       }
     }
   }
 }
 
 TEST(OracleThreadsTest, ATimerHearsOfEveryPhase) {
-  InProcessTransport transport{world().service};
-  SeededRandom random{5};
   double now = 0;
   std::mutex mutex;
   PhaseTimer timer{[&] {
     const std::scoped_lock lock{mutex};
     return now += 1;
   }};
-  EncryptedOracle oracle{
-      setup(), transport, random, {.tile_tokens = 8, .threads = 2, .timer = &timer}};
-  ASSERT_TRUE(oracle.forward({0, LinearGroup::qkv}, random_matrix(48, 20, 1)));
+  Hospital h{world(), 5, {.tile_tokens = 8, .threads = 2, .timer = &timer}};
+  ASSERT_TRUE(h.oracle.forward({0, LinearGroup::qkv}, random_matrix(48, 20, 1)));
   const auto seconds = timer.seconds();
   EXPECT_EQ(seconds.size(), 3U);
   for (const char* const phase : {"encrypt", "product", "decrypt"}) {

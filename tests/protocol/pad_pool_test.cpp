@@ -2,17 +2,10 @@
 
 #include <gtest/gtest.h>
 
-#include "protocol/client/encrypted_oracle.hpp"
 #include "tests/protocol/small_world.hpp"
-#include "tests/protocol/test_transports.hpp"
-#include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::protocol {
 namespace {
-
-using model::LinearGroup;
-using model::LinearSite;
-using test::random_matrix;
 
 constexpr std::size_t plenty = std::size_t{1} << 24;
 const PadPool::Call qkv{{0, LinearGroup::qkv}, Direction::forward, 2, 16};
@@ -83,7 +76,7 @@ TEST(PadPoolTest, MayDieWhileItWorks) {
 /// Two passes over all products, as a training loop makes them.
 TEST(PadPoolOracleTest, ProductsWithPadsAreThoseWithout) {
   const auto& config = world().config;
-  test::RecordingTransport transport{world().service};
+  RecordingTransport transport{world().service};
   SystemRandom random;
   EncryptedOracle with{
       setup(), transport, random, {.capacity_tokens = 24, .tile_tokens = 8, .pad_bytes = plenty}};
@@ -94,12 +87,7 @@ TEST(PadPoolOracleTest, ProductsWithPadsAreThoseWithout) {
         const Matrix x = random_matrix(config.in_features(group), 20, block);
         const Matrix y = with.forward({block, group}, x).value();
         const Matrix z = without.forward({block, group}, x).value();
-        double difference = 0, size = 0;
-        for (std::size_t i = 0; i < y.size(); ++i) {
-          difference += std::pow(double{y.values()[i]} - double{z.values()[i]}, 2);
-          size += std::pow(double{z.values()[i]}, 2);
-        }
-        EXPECT_LT(std::sqrt(difference / size), 2e-3);  // two draws of encryption noise
+        EXPECT_LT(relative_error(y, z), 2e-3);  // two draws of encryption noise
         with.pads()->wait_until_full();
       }
     }
@@ -110,7 +98,7 @@ TEST(PadPoolOracleTest, ProductsWithPadsAreThoseWithout) {
 }
 
 TEST(PadPoolOracleTest, AFewTokensAtATimeHavePadsOfTheirNumber) {
-  test::RecordingTransport transport{world().service};
+  RecordingTransport transport{world().service};
   SystemRandom random;
   EncryptedOracle oracle{setup(), transport, random, {.tile_tokens = 64, .pad_bytes = plenty}};
   EncryptedOracle without{setup(), transport, random, {.tile_tokens = 64}};
@@ -130,7 +118,7 @@ TEST(PadPoolOracleTest, AFewTokensAtATimeHavePadsOfTheirNumber) {
 }
 
 TEST(PadPoolOracleTest, PartialTilesDoWithout) {
-  test::RecordingTransport transport{world().service};
+  RecordingTransport transport{world().service};
   SystemRandom random;
   EncryptedOracle oracle{setup(), transport, random, {.tile_tokens = 8, .pad_bytes = plenty}};
   for (int pass = 0; pass < 3; ++pass) {

@@ -10,14 +10,11 @@
 namespace hippocrypt::protocol {
 namespace product_service_test {
 
-using test::make_small_model;
-using test::SmallModel;
-
 ProductRequest good_request(std::uint32_t tokens = 3) {
   const SmallModel& m = world();
   return {{m.params.fingerprint(), m.fingerprint, test::sample_nonce(), 17, 1,
-           static_cast<std::uint8_t>(model::LinearGroup::gate_up), Direction::forward},
-          static_cast<std::uint32_t>(m.config.in_features(model::LinearGroup::gate_up)),
+           static_cast<std::uint8_t>(LinearGroup::gate_up), Direction::forward},
+          static_cast<std::uint32_t>(m.config.in_features(LinearGroup::gate_up)),
           tokens};
 }
 
@@ -28,13 +25,14 @@ Bytes body_for(const ProductRequest& request, std::uint64_t seed = 3) {
   return body;
 }
 
-Errc refusal(ByteView request) {
-  const SharedBytes reply = world().service->answer(request);
-  const auto frame = open_frame(*reply);
-  EXPECT_TRUE(frame);
-  const auto error = decode<ErrorReply>(*frame);
-  EXPECT_TRUE(error);
-  return error ? error->to_error().code : Errc::cancelled;
+Errc refusal(ByteView request) { return refusal_of(*world().service, request).code; }
+
+/// Of a good request with one change.
+template <class Change>
+Errc refusal_with(const Change& change) {
+  ProductRequest request = good_request();
+  change(request);
+  return refusal(encode(request, body_for(request)));
 }
 
 /// A frame around an envelope that encode() would not write.
@@ -50,7 +48,7 @@ std::uint32_t upload_value(ByteView body, std::size_t index) {
 TEST(ProductServiceTest, AnswersWithTheRoundedProductModulo2To24) {
   for (const Direction direction : {Direction::forward, Direction::backward}) {
     ProductRequest request = good_request();
-    const auto q = model::quantize_rows(world().base.at({1, model::LinearGroup::gate_up})).value();
+    const auto q = model::quantize_rows(world().base.at({1, LinearGroup::gate_up})).value();
     const bool forward = direction == Direction::forward;
     const std::size_t out = forward ? q.rows : q.cols, in = forward ? q.cols : q.rows;
     request.ids.direction = direction;
@@ -79,39 +77,24 @@ TEST(ProductServiceTest, AnswersWithTheRoundedProductModulo2To24) {
 }
 
 TEST(ProductServiceTest, RefusesOtherFingerprintsAndNonces) {
-  ProductRequest request = good_request();
-  request.ids.params_fingerprint[0] ^= 1;
-  EXPECT_EQ(refusal(encode(request, body_for(request))), Errc::mismatch);
-  request = good_request();
-  request.ids.model_fingerprint[31] ^= 1;
-  EXPECT_EQ(refusal(encode(request, body_for(request))), Errc::mismatch);
-  request = good_request();
-  request.ids.mask_nonce[5] ^= 128;
-  EXPECT_EQ(refusal(encode(request, body_for(request))), Errc::stale);
+  EXPECT_EQ(refusal_with([](auto& r) { r.ids.params_fingerprint[0] ^= 1; }), Errc::mismatch);
+  EXPECT_EQ(refusal_with([](auto& r) { r.ids.model_fingerprint[31] ^= 1; }), Errc::mismatch);
+  EXPECT_EQ(refusal_with([](auto& r) { r.ids.mask_nonce[5] ^= 128; }), Errc::stale);
 }
 
 TEST(ProductServiceTest, RefusesSitesAndDirectionsThatDoNotExist) {
+  EXPECT_EQ(refusal_with([](auto& r) { r.ids.block = 2; }), Errc::out_of_range);
+  EXPECT_EQ(refusal_with([](auto& r) { r.ids.block = 4'000'000'000U; }), Errc::out_of_range);
+  EXPECT_EQ(refusal_with([](auto& r) { r.ids.group = 4; }), Errc::out_of_range);
   ProductRequest request = good_request();
-  for (const std::uint32_t block : {2U, 4'000'000'000U}) {
-    request.ids.block = block;
-    EXPECT_EQ(refusal(encode(request, body_for(request))), Errc::out_of_range);
-  }
-  request = good_request();
-  request.ids.group = 4;
-  EXPECT_EQ(refusal(encode(request, body_for(request))), Errc::out_of_range);
-  request = good_request();
   request.ids.direction = Direction{2};
   EXPECT_EQ(refusal(unchecked(request, request.body_bytes())), Errc::out_of_range);
 }
 
 TEST(ProductServiceTest, RefusesWrongShapes) {
-  ProductRequest request = good_request();
-  ++request.features;
-  EXPECT_EQ(refusal(encode(request, body_for(request))), Errc::mismatch);
-  request = good_request();
-  request.bits = 20;
-  EXPECT_EQ(refusal(encode(request, body_for(request))), Errc::mismatch);
-  request = good_request();
+  EXPECT_EQ(refusal_with([](auto& r) { ++r.features; }), Errc::mismatch);
+  EXPECT_EQ(refusal_with([](auto& r) { r.bits = 20; }), Errc::mismatch);
+  const ProductRequest request = good_request();
   EXPECT_EQ(refusal(unchecked(request, request.body_bytes() - 1)), Errc::malformed);
   EXPECT_EQ(refusal(unchecked(request, request.body_bytes() + 3)), Errc::malformed);
 }
@@ -148,12 +131,8 @@ TEST(ProductServiceTest, SetupRequestsGetTheSharedFrame) {
 
 TEST(ProductServiceTest, SetupRequestsForOthersAreRefused) {
   const SmallModel& m = world();
-  const auto refused = [&](const SetupRequest& request) {
-    const SharedBytes reply = m.service->answer(encode(request));
-    return decode<ErrorReply>(open_frame(*reply).value()).value().to_error().code;
-  };
-  EXPECT_EQ(refused({Hash256{}, m.config.fingerprint()}), Errc::mismatch);
-  EXPECT_EQ(refused({m.params.fingerprint(), Hash256{}}), Errc::mismatch);
+  EXPECT_EQ(refusal(encode(SetupRequest{{}, m.config.fingerprint()})), Errc::mismatch);
+  EXPECT_EQ(refusal(encode(SetupRequest{m.params.fingerprint(), {}})), Errc::mismatch);
 }
 
 TEST(ProductServiceTest, ThreadsMayShareIt) {
@@ -182,7 +161,7 @@ TEST(ProductServiceTest, ABatchGetsTheRepliesThatItsRequestsGetAlone) {
       request.ids.request_id = frames.size();
       if (direction == Direction::backward) {
         request.features =
-            static_cast<std::uint32_t>(world().config.out_features(model::LinearGroup::gate_up));
+            static_cast<std::uint32_t>(world().config.out_features(LinearGroup::gate_up));
       }
       frames.push_back(encode(request, body_for(request, frames.size())));
     }
@@ -213,12 +192,10 @@ TEST(ProductServiceTest, WeightsTakeLittleMoreThanAByteEach) {
   EXPECT_LE(static_cast<double>(m.service->weight_bytes()), 1.3 * 2 * static_cast<double>(weights));
 }
 
-Errc create_failure(const model::ModelConfig& config, const model::BaseWeights& base,
-                    std::string_view params = "rlwe1024") {
-  const auto made =
-      ProductService::create(config, base, Hash256{}, crypto::Params::named(params).value(), {}, 1);
-  EXPECT_FALSE(made);
-  return made ? Errc::cancelled : made.error().code;
+std::optional<Errc> create_failure(const model::ModelConfig& config, const model::BaseWeights& base,
+                                   std::string_view params = "rlwe1024") {
+  return errc_of(ProductService::create(config, base, Hash256{},
+                                        crypto::Params::named(params).value(), {}, 1));
 }
 
 TEST(ProductServiceCreateTest, RefusesWeightsOfOtherShapes) {
@@ -226,13 +203,13 @@ TEST(ProductServiceCreateTest, RefusesWeightsOfOtherShapes) {
   base.blocks.pop_back();
   EXPECT_EQ(create_failure(world().config, base), Errc::mismatch);
   base = world().base;
-  base.at({1, model::LinearGroup::down}) = Matrix{48, 41};
+  base.at({1, LinearGroup::down}) = Matrix{48, 41};
   EXPECT_EQ(create_failure(world().config, base), Errc::mismatch);
 }
 
 TEST(ProductServiceCreateTest, RefusesWeightsThatAreNoNumbers) {
   model::BaseWeights base = world().base;
-  base.at({0, model::LinearGroup::qkv})(5, 5) = std::numeric_limits<float>::quiet_NaN();
+  base.at({0, LinearGroup::qkv})(5, 5) = std::numeric_limits<float>::quiet_NaN();
   EXPECT_EQ(create_failure(world().config, base), Errc::not_finite);
 }
 

@@ -65,54 +65,21 @@ inline std::vector<Bytes> sample_frames() {
           encode(LowBitsReply{{sample_ids(), 7, 4}}, counting_bytes(28))};
 }
 
-template <class E>
-Status decode_as(const FrameView& frame) {
-  HIPPOCRYPT_TRY_VOID(decode<E>(frame));
-  return Ok{};
+template <class E, class... Others>
+Status decode_as_one_of(const FrameView& frame) {
+  if (frame.type == E::message_type) {
+    HIPPOCRYPT_TRY_VOID(decode<E>(frame));
+    return Ok{};
+  }
+  if constexpr (sizeof...(Others) > 0) return decode_as_one_of<Others...>(frame);
+  return Error{Errc::unsupported, "not a message of protocol/"};
 }
 
 /// Opens and decodes a frame as what it says it is.
 inline Status decode_any(ByteView bytes) {
   HIPPOCRYPT_TRY(const FrameView frame, open_frame(bytes));
-  switch (frame.type) {
-    case MessageType::product_request:
-      return decode_as<ProductRequest>(frame);
-    case MessageType::product_reply:
-      return decode_as<ProductReply>(frame);
-    case MessageType::error_reply:
-      return decode_as<ErrorReply>(frame);
-    case MessageType::setup_request:
-      return decode_as<SetupRequest>(frame);
-    case MessageType::setup_reply:
-      return decode_as<SetupReply>(frame);
-    case MessageType::setup_table:
-      return decode_as<SetupTable>(frame);
-    case MessageType::hint_request:
-      return decode_as<HintRequest>(frame);
-    case MessageType::hint_reply:
-      return decode_as<HintReply>(frame);
-    case MessageType::low_bits_request:
-      return decode_as<LowBitsRequest>(frame);
-    case MessageType::low_bits_reply:
-      return decode_as<LowBitsReply>(frame);
-    case MessageType::join:
-    case MessageType::round_start:
-    case MessageType::update:
-    case MessageType::finish:
-    case MessageType::report:
-    case MessageType::progress:
-    case MessageType::heartbeat:
-    case MessageType::round_message:
-    case MessageType::round_summary:
-    case MessageType::run_ended:
-    case MessageType::chunk:
-    case MessageType::welcome:
-    case MessageType::budget_statement:
-    case MessageType::ledger_witness:
-    case MessageType::notice:
-      break;
-  }
-  return Error{Errc::unsupported, "not a message of protocol/"};
+  return decode_as_one_of<ProductRequest, ProductReply, ErrorReply, SetupRequest, SetupReply,
+                          SetupTable, HintRequest, HintReply, LowBitsRequest, LowBitsReply>(frame);
 }
 
 }  // namespace hippocrypt::protocol::test

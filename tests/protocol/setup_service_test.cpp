@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/byte_reader.hpp"
 #include "protocol/core/hint_packing.hpp"
 #include "tests/protocol/small_world.hpp"
 
@@ -11,20 +12,11 @@ namespace hippocrypt::protocol {
 namespace setup_service_test {
 
 HintRequest good_request() {
-  const auto& m = world();
-  HintRequest request;
-  request.ids = {m.params.fingerprint(), m.fingerprint, test::sample_nonce(), 9, 1, 3,
-                 Direction::backward};
-  request.first_word = 32;
-  request.words = 64;
-  return request;
+  return {{ids_of(world(), {1, LinearGroup::down}, Direction::backward), 32, 64}};
 }
 
 Errc refusal(const HintRequest& request) {
-  const SharedBytes reply = world().service->answer(encode(request));
-  const auto error = decode<ErrorReply>(open_frame(*reply).value());
-  EXPECT_TRUE(error);
-  return error ? error->to_error().code : Errc::cancelled;
+  return refusal_of(*world().service, encode(request)).code;
 }
 
 TEST(SetupServiceTest, ATableIsTheSetupWithoutItsHints) {
@@ -59,12 +51,8 @@ TEST(SetupServiceTest, GivesAnyPieceOfHints) {
       const auto total = static_cast<std::uint32_t>(range.size_bytes / 4);
       for (const auto& [first, words] :
            {std::pair<std::uint32_t, std::uint32_t>{0, total}, {total - 16, 16}, {1024, 4096}}) {
-        HintRequest request = good_request();
-        request.ids.block = sites[i].block;
-        request.ids.group = sites[i].group;
-        request.ids.direction = direction;
-        request.first_word = first;
-        request.words = words;
+        const LinearSite site{sites[i].block, static_cast<LinearGroup>(sites[i].group)};
+        const HintRequest request{{ids_of(m, site, direction), first, words}};
         const SharedBytes bytes = m.service->answer(encode(request));
         const FrameView frame = open_frame(*bytes).value();
         const auto reply = decode<HintReply>(frame);
@@ -72,9 +60,7 @@ TEST(SetupServiceTest, GivesAnyPieceOfHints) {
         EXPECT_EQ(static_cast<const HintRange&>(*reply), request);
         std::vector<std::uint32_t> got(words);
         ASSERT_TRUE(unpack_hints(frame.body, got));
-        const auto* const bytes_of_got = reinterpret_cast<const std::uint8_t*>(got.data());
-        EXPECT_TRUE(same_bytes({bytes_of_got, got.size() * 4},
-                               range.of(whole.body).subspan(first * 4, words * 4)));
+        EXPECT_TRUE(same_bytes(raw_bytes(got), range.of(whole.body).subspan(first * 4, words * 4)));
       }
     }
   }
@@ -110,10 +96,8 @@ TEST(SetupServiceTest, RefusesOtherFingerprintsAndNonces) {
   request = good_request();
   request.ids.mask_nonce[0] ^= 1;
   EXPECT_EQ(refusal(request), Errc::stale);
-  const SharedBytes reply =
-      world().service->answer(encode_frame(MessageType::hint_request, as_bytes("nonsense"), {}));
-  const auto error = decode<ErrorReply>(open_frame(*reply).value());
-  EXPECT_EQ(error.value().to_error().code, Errc::malformed);
+  const Bytes nonsense = encode_frame(MessageType::hint_request, as_bytes("nonsense"), {});
+  EXPECT_EQ(refusal_of(*world().service, nonsense).code, Errc::malformed);
 }
 
 }  // namespace setup_service_test

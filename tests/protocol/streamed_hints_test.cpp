@@ -2,33 +2,14 @@
 
 #include <gtest/gtest.h>
 
-#include "protocol/client/encrypted_oracle.hpp"
-#include "protocol/server/deployment.hpp"
 #include "tests/protocol/small_world.hpp"
-#include "tests/protocol/test_transports.hpp"
-#include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::protocol {
 namespace streamed_hints_test {
 
-using model::LinearGroup;
-using model::LinearSite;
-using test::random_matrix;
-using test::RecordingTransport;
-using test_support::SeededRandom;
-
-/// Keeps nothing, so that all hints are streamed.
-class Nothing final : public HintKeeper {
- public:
-  Status provide(ServerSetup&, ProductTransport&) override { return Ok{}; }
-};
-
 std::shared_ptr<const ServerSetup> table_of(ProductTransport& transport) {
-  return ServerSetup::fetch(transport, world().params, world().config, std::make_shared<Nothing>())
-      .value();
+  return fetch_setup(transport, world(), std::make_shared<NoHints>());
 }
-
-MessageType type_of(const SharedBytes& frame) { return open_frame(*frame).value().type; }
 
 struct Products {
   Matrix forward, backward;
@@ -44,14 +25,9 @@ Products products_of(std::shared_ptr<const ServerSetup> setup, ProductTransport&
           oracle.backward(site, random_matrix(config.out_features(site.group), tokens, 2)).value()};
 }
 
-bool same(const Matrix& a, const Matrix& b) {
-  return a.rows() == b.rows() &&
-         std::equal(a.values().begin(), a.values().end(), b.values().begin(), b.values().end());
-}
-
 TEST(StreamedHintsTest, ProductsAreTheSameToTheLastBit) {
   RecordingTransport transport{world().service};
-  const auto whole = ServerSetup::fetch(transport, world().params, world().config).value();
+  const auto whole = fetch_setup(transport);
   const auto table = table_of(transport);
   for (const LinearGroup group :
        {LinearGroup::qkv, LinearGroup::attention_out, LinearGroup::gate_up, LinearGroup::down}) {
@@ -63,15 +39,15 @@ TEST(StreamedHintsTest, ProductsAreTheSameToTheLastBit) {
       const LinearSite site{1, group};
       const Products want = products_of(whole, transport, site, 37, options);
       const Products got = products_of(table, transport, site, 37, options);
-      EXPECT_TRUE(same(got.forward, want.forward));
-      EXPECT_TRUE(same(got.backward, want.backward));
+      EXPECT_TRUE(same_values(got.forward, want.forward));
+      EXPECT_TRUE(same_values(got.backward, want.backward));
     }
   }
 }
 
 TEST(StreamedHintsTest, BlocksOfColumnsAreTheSameToo) {
   RecordingTransport transport{world().service};
-  const auto whole = ServerSetup::fetch(transport, world().params, world().config).value();
+  const auto whole = fetch_setup(transport);
   const auto table = table_of(transport);
   const Matrix x = random_matrix(48, 20, 3);
   const auto run = [&](const std::shared_ptr<const ServerSetup>& setup) {
@@ -113,11 +89,7 @@ TEST(StreamedHintsTest, HintsAreAskedForOnceAProductHoweverManyTilesItHas) {
 }
 
 TEST(StreamedHintsTest, TheScalarSchemeNeedsNone) {
-  const auto& m = world();
-  const crypto::MaskNonce nonce = test::sample_nonce();
-  const SetupSources sources{m.config, m.base, m.fingerprint, m.params, nonce, 1, true};
-  RecordingTransport transport{
-      std::make_shared<ProductService>(sources, build_server_parts(sources).value())};
+  RecordingTransport transport{serve(world(), {.offer_scalar = true}).value()};
   const auto table = table_of(transport);
   SeededRandom random{1};
   EncryptedOracle oracle{table, transport, random, {.tile_tokens = 8, .scheme = Scheme::scalar}};
@@ -128,50 +100,24 @@ TEST(StreamedHintsTest, TheScalarSchemeNeedsNone) {
 }
 
 /// What a forward product gives when the replies to hint requests are changed.
-Errc refusal(const std::function<Result<SharedBytes>(const SharedBytes&)>& change) {
-  RecordingTransport transport{world().service,
-                               [&](std::size_t, const SharedBytes& reply) -> Result<SharedBytes> {
-                                 if (type_of(reply) != MessageType::hint_reply) return reply;
-                                 return change(reply);
-                               }};
+std::optional<Errc> refusal(const ReplyChange& change) {
+  RecordingTransport transport{world().service, changing(MessageType::hint_reply, change)};
   SeededRandom random{1};
   EncryptedOracle oracle{table_of(transport), transport, random, {16, 16}};
-  const auto got = oracle.forward({0, LinearGroup::qkv}, random_matrix(48, 3, 1));
-  return got ? Errc::not_found : got.error().code;
-}
-
-SharedBytes changed(const SharedBytes& reply,
-                    const std::function<void(HintReply&, Bytes&)>& change) {
-  const FrameView frame = open_frame(*reply).value();
-  HintReply envelope = decode<HintReply>(frame).value();
-  Bytes body(frame.body.begin(), frame.body.end());
-  change(envelope, body);
-  return SharedBytes{encode_frame(frame.type, envelope_bytes(envelope), body)};
+  return errc_of(oracle.forward({0, LinearGroup::qkv}, random_matrix(48, 3, 1)));
 }
 
 TEST(StreamedHintsTest, WrongHintsNeverGiveAProduct) {
-  EXPECT_EQ(refusal([](const SharedBytes& reply) { return reply; }), Errc::not_found);
-  EXPECT_EQ(refusal([](const SharedBytes& reply) {
-              return changed(reply, [](HintReply&, Bytes& body) { body[1000] ^= 1; });
-            }),
-            Errc::mismatch);
-  EXPECT_EQ(refusal([](const SharedBytes& reply) {
-              return changed(reply,
-                             [](HintReply&, Bytes& body) { std::fill_n(body.begin(), 8, 255); });
-            }),
-            Errc::malformed);
-  EXPECT_EQ(refusal([](const SharedBytes& reply) {
-              return changed(reply, [](HintReply& r, Bytes&) { r.first_word += 16; });
-            }),
-            Errc::mismatch);
-  EXPECT_EQ(refusal([](const SharedBytes& reply) {
-              return changed(reply, [](HintReply&, Bytes& body) { body.pop_back(); });
-            }),
-            Errc::malformed);
-  EXPECT_EQ(refusal([](const SharedBytes&) {
-              return SharedBytes{encode(ErrorReply::from({Errc::limit_exceeded, "too fast"}))};
-            }),
-            Errc::limit_exceeded);
+  const auto with = [](const Forgery<HintReply>& change) {
+    return refusal([&](const SharedBytes& reply) { return forged_frame(reply, change); });
+  };
+  EXPECT_EQ(refusal([](const SharedBytes& reply) { return reply; }), std::nullopt);
+  EXPECT_EQ(with([](HintReply&, Bytes& b) { b[1000] ^= 1; }), Errc::mismatch);
+  EXPECT_EQ(with([](HintReply&, Bytes& b) { std::fill_n(b.begin(), 8, 255); }), Errc::malformed);
+  EXPECT_EQ(with([](HintReply& r, Bytes&) { r.first_word += 16; }), Errc::mismatch);
+  EXPECT_EQ(with([](HintReply&, Bytes& b) { b.pop_back(); }), Errc::malformed);
+  const SharedBytes too_fast = error_frame({Errc::limit_exceeded, "too fast"});
+  EXPECT_EQ(refusal([&](const SharedBytes&) { return too_fast; }), Errc::limit_exceeded);
   int attempts = 0;
   EXPECT_EQ(refusal([&](const SharedBytes&) -> Result<SharedBytes> {
               ++attempts;
@@ -182,16 +128,9 @@ TEST(StreamedHintsTest, WrongHintsNeverGiveAProduct) {
 }
 
 TEST(StreamedHintsTest, NewMasksOnTheWayAreFollowed) {
-  SystemRandom system;
-  const std::shared_ptr<Deployment> server =
-      Deployment::create(
-          world().config, [] { return Result{ServedWeights::of(world().config, world().base)}; },
-          {world().params, 1, {}, 3}, system)
-          .value();
+  const auto server = deploy(world(), 3).value();
   InProcessTransport transport{server};
-  const auto table =
-      ServerSetup::fetch(transport, world().params, world().config, std::make_shared<Nothing>())
-          .value();
+  const auto table = table_of(transport);
   SeededRandom random{1};
   EncryptedOracle oracle{table, transport, random, {16, 8}};
   const Matrix x = random_matrix(48, 16, 1);

@@ -6,18 +6,10 @@
 #include <atomic>
 #include <condition_variable>
 
-#include "protocol/client/encrypted_oracle.hpp"
 #include "tests/protocol/small_world.hpp"
-#include "tests/protocol/test_transports.hpp"
-#include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::protocol {
 namespace tiles_in_flight_test {
-
-using model::LinearGroup;
-using model::LinearSite;
-using test::random_matrix;
-using test_support::SeededRandom;
 
 constexpr LinearSite site{0, LinearGroup::gate_up};
 
@@ -70,42 +62,35 @@ TEST(TilesInFlightTest, AsManyAsAllowedAreUnderWayAtOnce) {
 TEST(TilesInFlightTest, TheProductDoesNotDependOnTheirNumber) {
   const Matrix x = random_matrix(48, 61, 2), dy = random_matrix(80, 61, 3);
   const auto products = [&](std::size_t tiles) {
-    test::RecordingTransport transport{world().service};
-    SeededRandom random{7};
-    EncryptedOracle oracle{
-        setup(), transport, random, {.tile_tokens = 8, .tiles_in_flight = tiles}};
-    std::pair result{oracle.forward(site, x).value(), oracle.backward(site, dy).value()};
-    EXPECT_EQ(oracle.requests(), 16U);
+    Hospital h{world(), 7, {.tile_tokens = 8, .tiles_in_flight = tiles}};
+    std::pair result{h.oracle.forward(site, x).value(), h.oracle.backward(site, dy).value()};
+    EXPECT_EQ(h.oracle.requests(), 16U);
     return result;
   };
   const auto [y, dx] = products(1);
   for (const std::size_t tiles : {2U, 3U, 16U}) {
     const auto [other_y, other_dx] = products(tiles);
-    EXPECT_TRUE(std::equal(y.values().begin(), y.values().end(), other_y.values().begin()));
-    EXPECT_TRUE(std::equal(dx.values().begin(), dx.values().end(), other_dx.values().begin()));
+    EXPECT_TRUE(same_values(y, other_y));
+    EXPECT_TRUE(same_values(dx, other_dx));
   }
 }
 
 TEST(TilesInFlightTest, AFailureWaitsForWhatIsUnderWayAndTheNextCallWorks) {
   std::atomic<int> under_way{0};
   std::atomic<bool> broken{true};
-  test::RecordingTransport transport{
-      world().service, [&](std::size_t i, const SharedBytes& reply) -> Result<SharedBytes> {
-        ++under_way;
-        std::this_thread::sleep_for(std::chrono::milliseconds{i % 3 * 10});
-        --under_way;
-        if (broken && i % 3 == 1) return Error{Errc::cancelled, "stopped"};
-        return reply;
-      }};
-  SeededRandom random{1};
-  EncryptedOracle oracle{setup(), transport, random, {.tile_tokens = 8, .tiles_in_flight = 3}};
+  const auto break_some = [&](std::size_t i, const SharedBytes& reply) -> Result<SharedBytes> {
+    ++under_way;
+    std::this_thread::sleep_for(std::chrono::milliseconds{i % 3 * 10});
+    --under_way;
+    if (broken && i % 3 == 1) return Error{Errc::cancelled, "stopped"};
+    return reply;
+  };
+  Hospital h{world(), 1, {.tile_tokens = 8, .tiles_in_flight = 3}, break_some};
   const Matrix x = random_matrix(48, 40, 1);
-  const auto failed = oracle.forward(site, x);
-  ASSERT_FALSE(failed);
-  EXPECT_EQ(failed.error().code, Errc::cancelled);
+  EXPECT_EQ(errc_of(h.oracle.forward(site, x)), Errc::cancelled);
   EXPECT_EQ(under_way, 0);
   broken = false;
-  EXPECT_TRUE(oracle.forward(site, x));
+  EXPECT_TRUE(h.oracle.forward(site, x));
 }
 
 }  // namespace tiles_in_flight_test

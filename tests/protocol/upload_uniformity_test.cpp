@@ -5,10 +5,7 @@
 
 #include <array>
 
-#include "protocol/client/encrypted_oracle.hpp"
-#include "tests/protocol/small_model.hpp"
-#include "tests/protocol/test_transports.hpp"
-#include "tests/support/seeded_random.hpp"
+#include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {
 namespace {
@@ -40,22 +37,18 @@ double chi_square(const Histogram& counts, const Histogram& probabilities, doubl
 }
 
 TEST(UploadUniformityTest, UploadedBytesFollowTheRoundedUniformDistribution) {
-  const auto world = test::make_small_model("rlwe2048");
-  const auto setup =
-      ServerSetup::parse(world.service->setup_frame(), world.params, world.config).value();
+  const auto m = test::make_small_model("rlwe2048");
   const auto probabilities = exact_probabilities();
   for (const float value : {0.0F, 1.0F, -3e5F}) {  // inputs with as little entropy as can be
-    test::RecordingTransport transport{world.service};
-    test_support::SeededRandom random{77};
-    EncryptedOracle oracle{setup, transport, random, {2048, 2048}};
+    Hospital h{m, 77, {2048, 2048}};
     Matrix x{48, 2048};
     for (float& entry : x.values()) entry = value;
     for (const std::uint32_t block : {0U, 1U}) {
-      ASSERT_TRUE(oracle.forward({block, model::LinearGroup::qkv}, x));
+      ASSERT_TRUE(h.oracle.forward({block, LinearGroup::qkv}, x));
     }
     std::array<Histogram, 3> counts{};
     double total = 0;
-    for (const SharedBytes& request : transport.requests) {
+    for (const SharedBytes& request : h.transport.requests) {
       const ByteView body = open_frame(*request).value().body;
       for (std::size_t i = 0; i < body.size(); ++i) counts[i % 3][body[i]] += 1;
       total += static_cast<double>(body.size()) / 3;

@@ -72,64 +72,51 @@ MatrixT<double> by_definition(const ModelConfig& config, const std::vector<Seque
   return out;
 }
 
-TEST(Attention, AgreesWithTheDefinitionAcrossTiles) {
-  const ModelConfig config = attention_config(4, 2);
+void expect_the_definition(const ModelConfig& config, double tolerance) {
   // 150 tokens are three tiles of queries; tokens 150 and 151 are dummies.
   const std::vector<SequenceSpan> sequences{{0, 150}, {152, 64}, {216, 1}};
   const MatrixT<double> qkv = random_matrix(config.out_features(LinearGroup::qkv), 217, "qkv");
   const MatrixT<double> out = attend(config, sequences, qkv);
   const MatrixT<double> expected = by_definition(config, sequences, qkv);
   for (std::size_t i = 0; i < out.size(); ++i) {
-    ASSERT_NEAR(out.values()[i], expected.values()[i], 1e-13) << i;
+    ASSERT_NEAR(out.values()[i], expected.values()[i], tolerance) << i;
   }
   EXPECT_EQ(out(3, 150), 0.0);
+}
+
+void expect_attention_gradient(const ModelConfig& config,
+                               const std::vector<SequenceSpan>& sequences) {
+  const std::size_t tokens = sequences.back().begin + sequences.back().count;
+  const MatrixT<double> qkv = random_matrix(config.out_features(LinearGroup::qkv), tokens, "qkv");
+  const MatrixT<double> c = random_matrix(config.query_width(), tokens, "c");
+  const MatrixT<double> dqkv = attend_backward(config, sequences, qkv, c);
+  MatrixT<Complex> qc = as<Complex>(qkv);
+  expect_gradient(qc.values(), dqkv.values(),
+                  [&] { return weighted_sum(c, attend(config, sequences, qc)); });
+}
+
+TEST(Attention, AgreesWithTheDefinitionAcrossTiles) {
+  expect_the_definition(attention_config(4, 2), 1e-13);
 }
 
 TEST(Attention, SeesTheWindowOnly) {
   // Windows inside of a tile, of a tile's size and beyond it, and one that is never full.
   for (const std::size_t window : {1U, 5U, 64U, 65U, 100U, 400U}) {
-    const ModelConfig config = attention_config(4, 2, window);
-    const std::vector<SequenceSpan> sequences{{0, 150}, {152, 64}, {216, 1}};
-    const MatrixT<double> qkv = random_matrix(config.out_features(LinearGroup::qkv), 217, "qkv");
-    const MatrixT<double> out = attend(config, sequences, qkv);
-    const MatrixT<double> expected = by_definition(config, sequences, qkv);
-    for (std::size_t i = 0; i < out.size(); ++i) {
-      ASSERT_NEAR(out.values()[i], expected.values()[i], 1e-13) << window << ' ' << i;
-    }
+    SCOPED_TRACE(window);
+    expect_the_definition(attention_config(4, 2, window), 1e-13);
   }
 }
 
 TEST(Attention, BackwardAgreesWithComplexStepInAWindow) {
-  const ModelConfig config = attention_config(1, 1, 3);
-  const std::vector<SequenceSpan> sequences{{0, 70}};
-  const MatrixT<double> qkv = random_matrix(config.out_features(LinearGroup::qkv), 70, "qkv");
-  const MatrixT<double> c = random_matrix(config.query_width(), 70, "c");
-  const MatrixT<double> dqkv = attend_backward(config, sequences, qkv, c);
-  MatrixT<Complex> qc = as<Complex>(qkv);
-  expect_gradient(qc.values(), dqkv.values(),
-                  [&] { return weighted_sum(c, attend(config, sequences, qc)); });
+  expect_attention_gradient(attention_config(1, 1, 3), {{0, 70}});
 }
 
 TEST(Attention, BackwardAgreesWithComplexStep) {
-  const ModelConfig config = attention_config(4, 2);
-  const std::vector<SequenceSpan> sequences{{0, 5}, {6, 3}};
-  const MatrixT<double> qkv = random_matrix(config.out_features(LinearGroup::qkv), 9, "qkv");
-  const MatrixT<double> c = random_matrix(config.query_width(), 9, "c");
-  const MatrixT<double> dqkv = attend_backward(config, sequences, qkv, c);
-  MatrixT<Complex> qc = as<Complex>(qkv);
-  expect_gradient(qc.values(), dqkv.values(),
-                  [&] { return weighted_sum(c, attend(config, sequences, qc)); });
+  expect_attention_gradient(attention_config(4, 2), {{0, 5}, {6, 3}});
 }
 
 TEST(Attention, BackwardAgreesWithComplexStepAcrossTiles) {
-  const ModelConfig config = attention_config(1, 1);
-  const std::vector<SequenceSpan> sequences{{0, 70}};
-  const MatrixT<double> qkv = random_matrix(config.out_features(LinearGroup::qkv), 70, "qkv");
-  const MatrixT<double> c = random_matrix(config.query_width(), 70, "c");
-  const MatrixT<double> dqkv = attend_backward(config, sequences, qkv, c);
-  MatrixT<Complex> qc = as<Complex>(qkv);
-  expect_gradient(qc.values(), dqkv.values(),
-                  [&] { return weighted_sum(c, attend(config, sequences, qc)); });
+  expect_attention_gradient(attention_config(1, 1), {{0, 70}});
 }
 
 TEST(Attention, ChangingOneSequenceChangesNoOther) {
@@ -181,25 +168,13 @@ TEST(Attention, TheGaussianKernelAgreesWithItsDefinition) {
   for (const std::size_t window : {0U, 5U, 100U}) {
     const ModelConfig config = attention_config(4, 2, window, Attention::gaussian);
     EXPECT_NE(config.fingerprint(), attention_config(4, 2, window).fingerprint());
-    const std::vector<SequenceSpan> sequences{{0, 150}, {152, 64}, {216, 1}};
-    const MatrixT<double> qkv = random_matrix(config.out_features(LinearGroup::qkv), 217, "qkv");
-    const MatrixT<double> out = attend(config, sequences, qkv);
-    const MatrixT<double> expected = by_definition(config, sequences, qkv);
-    for (std::size_t i = 0; i < out.size(); ++i) {
-      ASSERT_NEAR(out.values()[i], expected.values()[i], 1e-12) << window << ' ' << i;
-    }
+    SCOPED_TRACE(window);
+    expect_the_definition(config, 1e-12);
   }
 }
 
 TEST(Attention, TheGaussianBackwardAgreesWithComplexStep) {
-  const ModelConfig config = attention_config(2, 1, 0, Attention::gaussian);
-  const std::vector<SequenceSpan> sequences{{0, 67}, {68, 3}};
-  const MatrixT<double> qkv = random_matrix(config.out_features(LinearGroup::qkv), 71, "qkv");
-  const MatrixT<double> c = random_matrix(config.query_width(), 71, "c");
-  const MatrixT<double> dqkv = attend_backward(config, sequences, qkv, c);
-  MatrixT<Complex> qc = as<Complex>(qkv);
-  expect_gradient(qc.values(), dqkv.values(),
-                  [&] { return weighted_sum(c, attend(config, sequences, qc)); });
+  expect_attention_gradient(attention_config(2, 1, 0, Attention::gaussian), {{0, 67}, {68, 3}});
 }
 
 }  // namespace

@@ -6,15 +6,15 @@
 #include <limits>
 
 #include "math_support.hpp"
+#include "tests/base/values.hpp"
 
 namespace hippocrypt::model {
 namespace batch_test {
 
-Errc refusal(const std::function<void(Batch&)>& change) {
+std::optional<Errc> refusal(const std::function<void(Batch&)>& change) {
   Batch batch = tiny_batch();
   change(batch);
-  const Status status = check_batch(batch, config_of(tiny_literal()));
-  return status.has_value() ? Errc::cancelled : status.error().code;
+  return errc_of(check_batch(batch, config_of(tiny_literal())));
 }
 
 TEST(CheckBatch, AcceptsAGoodBatchAndAnEmptyOne) {
@@ -54,9 +54,7 @@ TEST(AppendSequence, WeighsOnlyPredictionsOfLearnedTokens) {
 TEST(CheckBatch, RefusesASequenceAboveTheContext) {
   Batch batch;
   append_sequence(batch, std::vector<std::uint32_t>(65, 1), 1.0F);
-  const Status status = check_batch(batch, config_of(tiny_literal()));
-  ASSERT_FALSE(status.has_value());
-  EXPECT_EQ(status.error().code, Errc::limit_exceeded);
+  EXPECT_EQ(errc_of(check_batch(batch, config_of(tiny_literal()))), Errc::limit_exceeded);
 }
 
 TEST(AppendSequence, WeighsAllButTheLastToken) {

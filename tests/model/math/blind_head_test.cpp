@@ -12,6 +12,7 @@
 #include "model/residual_oracle.hpp"
 #include "model/transformer.hpp"
 #include "model/unit_gradient.hpp"
+#include "tests/base/values.hpp"
 
 namespace hippocrypt::model {
 namespace blind_head_test {
@@ -106,9 +107,7 @@ TEST(BlindHeadTest, BlocksOfTokensMakeNoDifference) {
 TEST(BlindHeadTest, Int8ProductsStayWithinTheirRounding) {
   const Model model = offering_model();
   const ConstMatrixView head = model.client.output_head();
-  Matrix x{8, 16};
-  SeededSequence random{3, "x"};
-  for (float& value : x.values()) value = static_cast<float>(random.normal());
+  const Matrix x = normal_matrix(8, 16, 3, "x");
   auto oracle = PlainInt8Oracle::create(model.base).value();
   Matrix da, db;
   const auto a = head_loss<float>(model.client.output_head(), x, tiny_batch(), {&da, nullptr});
@@ -210,11 +209,7 @@ TEST(BlindHeadTest, BlocksOfACorrectedOracleAreItsWholeProduct) {
     EXPECT_EQ(blocks, 1U);
     const bool corrected = site != head_site;
     const Matrix plain = rounded.forward(site, columns).value();
-    bool differs = false;
-    for (std::size_t i = 0; i < plain.size(); ++i) {
-      differs = differs || plain.values()[i] != want.values()[i];
-    }
-    EXPECT_EQ(differs, corrected);
+    EXPECT_EQ(!same_values(plain, want), corrected);
   }
 }
 

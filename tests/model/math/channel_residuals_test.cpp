@@ -7,10 +7,10 @@
 #include <limits>
 
 #include "base/gemm.hpp"
-#include "base/random.hpp"
 #include "model/plain_oracle.hpp"
 #include "model/pretrain.hpp"
 #include "model/residual_oracle.hpp"
+#include "tests/base/values.hpp"
 
 namespace hippocrypt::model {
 namespace channel_residuals_test {
@@ -36,10 +36,7 @@ Model model_with_a_large_channel() {
 }
 
 Matrix random_matrix(std::size_t rows, std::size_t cols, std::uint64_t seed) {
-  SeededSequence random{seed, "channel residuals"};
-  Matrix out{rows, cols};
-  for (float& value : out.values()) value = static_cast<float>(random.normal());
-  return out;
+  return normal_matrix(rows, cols, seed, "channel residuals");
 }
 
 double dot(const Matrix& a, const Matrix& b) {
@@ -48,14 +45,6 @@ double dot(const Matrix& a, const Matrix& b) {
     sum += static_cast<double>(a.values()[i]) * static_cast<double>(b.values()[i]);
   }
   return sum;
-}
-
-double distance(const Matrix& a, const Matrix& b) {
-  double sum = 0;
-  for (std::size_t i = 0; i < a.size(); ++i) {
-    sum += std::pow(static_cast<double>(a.values()[i]) - static_cast<double>(b.values()[i]), 2);
-  }
-  return std::sqrt(sum);
 }
 
 constexpr LinearSite qkv{1, LinearGroup::qkv};
@@ -84,9 +73,7 @@ TEST(ChannelResidualsTest, KeepsAtMostASixteenthOfTheInputs) {
 TEST(ChannelResidualsTest, RefusesWeightsThatAreNoNumbers) {
   Model model = model_with_a_large_channel();
   model.base.blocks[1][2](0, 0) = std::numeric_limits<float>::quiet_NaN();
-  const auto residuals = find_channel_residuals(model, 2, 1);
-  ASSERT_FALSE(residuals.has_value());
-  EXPECT_EQ(residuals.error().code, Errc::not_finite);
+  EXPECT_EQ(errc_of(find_channel_residuals(model, 2, 1)), Errc::not_finite);
 }
 
 TEST(ResidualOracleTest, ChosenChannelsAreExactAndOthersAsRounded) {
@@ -98,12 +85,11 @@ TEST(ResidualOracleTest, ChosenChannelsAreExactAndOthersAsRounded) {
   for (std::size_t t = 0; t < 3; ++t) x(planted, t) = static_cast<float>(t + 1);
   const Matrix wanted = exact.forward(qkv, x).value();
   // float32 rounding of sums of two terms.
-  EXPECT_LT(distance(oracle.forward(qkv, x).value(), wanted),
-            1e-6 * std::sqrt(dot(wanted, wanted)));
-  EXPECT_GT(distance(int8.forward(qkv, x).value(), wanted), 1e-4 * std::sqrt(dot(wanted, wanted)));
+  EXPECT_LT(relative_error(oracle.forward(qkv, x).value(), wanted), 1e-6);
+  EXPECT_GT(relative_error(int8.forward(qkv, x).value(), wanted), 1e-4);
   for (std::size_t t = 0; t < 3; ++t) x(planted, t) = 0;
   x(3, 1) = 1;
-  EXPECT_EQ(distance(oracle.forward(qkv, x).value(), int8.forward(qkv, x).value()), 0);
+  EXPECT_TRUE(same_values(oracle.forward(qkv, x).value(), int8.forward(qkv, x).value()));
 }
 
 TEST(ResidualOracleTest, BackwardIsTheAdjoint) {
@@ -131,8 +117,8 @@ TEST(ResidualOracleTest, ThreadsDoNotChangeABit) {
   const Matrix dx = one.backward(qkv, dy).value();
   for (const std::size_t threads : {2U, 3U}) {
     ResidualOracle several{int8, find_channel_residuals(model, 4, threads).value(), threads};
-    EXPECT_EQ(distance(several.forward(qkv, x).value(), y), 0);
-    EXPECT_EQ(distance(several.backward(qkv, dy).value(), dx), 0);
+    EXPECT_TRUE(same_values(several.forward(qkv, x).value(), y));
+    EXPECT_TRUE(same_values(several.backward(qkv, dy).value(), dx));
   }
 }
 

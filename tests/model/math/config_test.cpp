@@ -11,8 +11,17 @@
 namespace hippocrypt::model {
 namespace {
 
-void expect_refused(const std::function<void(ModelLiteral&)>& change, Errc code,
-                    const std::string& word) {
+using LiteralChange = std::function<void(ModelLiteral&)>;
+
+LiteralChange with_rope(const RopeScaling& scaling) {
+  return [scaling](ModelLiteral& l) { l.rope_scaling = scaling; };
+}
+
+LiteralChange with_window(const SlidingWindow& window) {
+  return [window](ModelLiteral& l) { l.sliding_window = window; };
+}
+
+void expect_refused(const LiteralChange& change, Errc code, const std::string& word) {
   ModelLiteral literal = tiny_literal();
   change(literal);
   const auto result = ModelConfig::create(literal);
@@ -75,40 +84,19 @@ TEST(ModelConfig, RefusesEveryFieldOutOfItsRange) {
   expect_refused([](ModelLiteral& l) { l.max_context = 0; }, code, "max_context");
   expect_refused([](ModelLiteral& l) { l.rope_theta = 0.0; }, code, "rope_theta");
   const auto llama3 = RopeScalingKind::llama3;
-  expect_refused(
-      [](ModelLiteral& l) {
-        l.rope_scaling = {RopeScalingKind::linear, 0.5};
-      },
-      code, "factor");
-  expect_refused(
-      [=](ModelLiteral& l) {
-        l.rope_scaling = {llama3, 8.0, 4.0};
-      },
-      code, "rope_scaling");
-  expect_refused(
-      [=](ModelLiteral& l) {
-        l.rope_scaling = {llama3, 8.0, 1.0, 4.0, 0.0};
-      },
-      code, "rope_scaling");
-  expect_refused([](ModelLiteral& l) { l.rope_scaling = divisors({1.0F, 0.0F}); }, code, "divisor");
-  expect_refused([](ModelLiteral& l) { l.rope_scaling = divisors({1.0F}); }, Errc::mismatch,
-                 "1 divisors; there are 2 pairs");
+  expect_refused(with_rope({RopeScalingKind::linear, 0.5}), code, "factor");
+  expect_refused(with_rope({llama3, 8.0, 4.0}), code, "rope_scaling");
+  expect_refused(with_rope({llama3, 8.0, 1.0, 4.0, 0.0}), code, "rope_scaling");
+  expect_refused(with_rope(divisors({1.0F, 0.0F})), code, "divisor");
+  expect_refused(with_rope(divisors({1.0F})), Errc::mismatch, "1 divisors; there are 2 pairs");
   expect_refused([](ModelLiteral& l) { l.rms_epsilon = 0.0; }, code, "rms_epsilon");
   expect_refused([](ModelLiteral& l) { l.rms_epsilon = 1.0; }, code, "rms_epsilon");
 }
 
 TEST(ModelConfig, ChecksTheSlidingWindowAndForgetsOneThatNoBlockHas) {
   const auto code = Errc::out_of_range;
-  expect_refused(
-      [](ModelLiteral& l) {
-        l.sliding_window = {3, {true}};
-      },
-      Errc::mismatch, "1 blocks; the model has 2");
-  expect_refused(
-      [](ModelLiteral& l) {
-        l.sliding_window = {3, {true, false}, 0.0};
-      },
-      code, "sliding window");
+  expect_refused(with_window({3, {true}}), Errc::mismatch, "1 blocks; the model has 2");
+  expect_refused(with_window({3, {true, false}, 0.0}), code, "sliding window");
   expect_refused([](ModelLiteral& l) { l.query_scalar = -1.0; }, code, "query_scalar");
   expect_refused([](ModelLiteral& l) { l.embedding_scale = 0.0; }, code, "embedding_scale");
   ModelLiteral literal = tiny_literal();
@@ -123,16 +111,8 @@ TEST(ModelConfig, RefusesWhatIsNoNumber) {
   const double nan = std::numeric_limits<double>::quiet_NaN();
   expect_refused([&](ModelLiteral& l) { l.rope_theta = nan; }, Errc::not_finite, "rope_theta");
   expect_refused([&](ModelLiteral& l) { l.rms_epsilon = nan; }, Errc::not_finite, "rms_epsilon");
-  expect_refused(
-      [&](ModelLiteral& l) {
-        l.rope_scaling = {RopeScalingKind::linear, nan};
-      },
-      Errc::not_finite, "rope_scaling");
-  expect_refused(
-      [&](ModelLiteral& l) {
-        l.rope_scaling = divisors({1.0F, std::nanf("")});
-      },
-      Errc::not_finite, "rope_scaling");
+  expect_refused(with_rope({RopeScalingKind::linear, nan}), Errc::not_finite, "rope_scaling");
+  expect_refused(with_rope(divisors({1.0F, std::nanf("")})), Errc::not_finite, "rope_scaling");
 }
 
 TEST(ModelConfig, ForgetsTheRopeSettingsThatItsKindDoesNotUse) {
@@ -148,57 +128,34 @@ TEST(ModelConfig, ForgetsTheRopeSettingsThatItsKindDoesNotUse) {
 TEST(ModelConfig, FingerprintCoversEveryField) {
   const Hash256 original = config_of(tiny_literal()).fingerprint();
   EXPECT_EQ(original, config_of(tiny_literal()).fingerprint());
-  const std::vector<std::function<void(ModelLiteral&)>> changes{
-      [](ModelLiteral& l) { l.vocab = 12; },
-      [](ModelLiteral& l) { l.hidden = 12; },
-      [](ModelLiteral& l) { l.blocks = 3; },
-      [](ModelLiteral& l) { l.heads = 2; },
-      [](ModelLiteral& l) { l.kv_heads = 4; },
-      [](ModelLiteral& l) { l.head_dim = 6; },
-      [](ModelLiteral& l) { l.ffn = 11; },
-      [](ModelLiteral& l) { l.max_context = 65; },
-      [](ModelLiteral& l) { l.rope_theta = 9999.0; },
-      [](ModelLiteral& l) {
-        l.rope_scaling = {RopeScalingKind::linear, 2.0};
-      },
-      [](ModelLiteral& l) {
-        l.rope_scaling = {RopeScalingKind::llama3, 2.0};
-      },
-      [](ModelLiteral& l) {
-        l.rope_scaling = {RopeScalingKind::llama3, 2.0, 0.5};
-      },
-      [](ModelLiteral& l) {
-        l.rope_scaling = {RopeScalingKind::llama3, 2.0, 0.5, 5.0};
-      },
-      [](ModelLiteral& l) {
-        l.rope_scaling = {RopeScalingKind::llama3, 2.0, 0.5, 5.0, 1.0};
-      },
-      [](ModelLiteral& l) {
-        l.rope_scaling = divisors({1.0F, 2.0F});
-      },
-      [](ModelLiteral& l) {
-        l.rope_scaling = divisors({1.0F, 3.0F});
-      },
-      [](ModelLiteral& l) { l.rms_epsilon = 1e-6; },
-      [](ModelLiteral& l) { l.tied_head = false; },
-      [](ModelLiteral& l) { l.qkv_bias = true; },
-      [](ModelLiteral& l) { l.qk_norm = true; },
-      [](ModelLiteral& l) { l.post_norms = true; },
-      [](ModelLiteral& l) { l.activation = Activation::gelu; },
-      [](ModelLiteral& l) { l.embedding_scale = 2.0; },
-      [](ModelLiteral& l) { l.query_scalar = 2.0; },
-      [](ModelLiteral& l) {
-        l.sliding_window = {3, {true, false}};
-      },
-      [](ModelLiteral& l) {
-        l.sliding_window = {3, {false, true}};
-      },
-      [](ModelLiteral& l) {
-        l.sliding_window = {4, {true, false}};
-      },
-      [](ModelLiteral& l) {
-        l.sliding_window = {3, {true, false}, 50.0};
-      }};
+  const std::vector<LiteralChange> changes{[](ModelLiteral& l) { l.vocab = 12; },
+                                           [](ModelLiteral& l) { l.hidden = 12; },
+                                           [](ModelLiteral& l) { l.blocks = 3; },
+                                           [](ModelLiteral& l) { l.heads = 2; },
+                                           [](ModelLiteral& l) { l.kv_heads = 4; },
+                                           [](ModelLiteral& l) { l.head_dim = 6; },
+                                           [](ModelLiteral& l) { l.ffn = 11; },
+                                           [](ModelLiteral& l) { l.max_context = 65; },
+                                           [](ModelLiteral& l) { l.rope_theta = 9999.0; },
+                                           with_rope({RopeScalingKind::linear, 2.0}),
+                                           with_rope({RopeScalingKind::llama3, 2.0}),
+                                           with_rope({RopeScalingKind::llama3, 2.0, 0.5}),
+                                           with_rope({RopeScalingKind::llama3, 2.0, 0.5, 5.0}),
+                                           with_rope({RopeScalingKind::llama3, 2.0, 0.5, 5.0, 1.0}),
+                                           with_rope(divisors({1.0F, 2.0F})),
+                                           with_rope(divisors({1.0F, 3.0F})),
+                                           [](ModelLiteral& l) { l.rms_epsilon = 1e-6; },
+                                           [](ModelLiteral& l) { l.tied_head = false; },
+                                           [](ModelLiteral& l) { l.qkv_bias = true; },
+                                           [](ModelLiteral& l) { l.qk_norm = true; },
+                                           [](ModelLiteral& l) { l.post_norms = true; },
+                                           [](ModelLiteral& l) { l.activation = Activation::gelu; },
+                                           [](ModelLiteral& l) { l.embedding_scale = 2.0; },
+                                           [](ModelLiteral& l) { l.query_scalar = 2.0; },
+                                           with_window({3, {true, false}}),
+                                           with_window({3, {false, true}}),
+                                           with_window({4, {true, false}}),
+                                           with_window({3, {true, false}, 50.0})};
   std::set<Hash256> seen{original};
   for (std::size_t i = 0; i < changes.size(); ++i) {
     ModelLiteral literal = tiny_literal();

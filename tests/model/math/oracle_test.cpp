@@ -5,6 +5,7 @@
 #include "math_support.hpp"
 #include "model/plain_oracle.hpp"
 #include "model/trainable_oracle.hpp"
+#include "tests/base/values.hpp"
 
 namespace hippocrypt::model {
 namespace oracle_test {
@@ -51,12 +52,8 @@ TEST(PlainInt8Oracle, IsNearTheExactProduct) {
   const Matrix x = as<float>(random_matrix(24, 40, "x"));
   const Matrix a = rounded.forward({0, LinearGroup::gate_up}, x).value();
   const Matrix b = exact.forward({0, LinearGroup::gate_up}, x).value();
-  double difference = 0.0;
-  for (std::size_t i = 0; i < a.size(); ++i) {
-    difference += std::pow(static_cast<double>(a.values()[i] - b.values()[i]), 2.0);
-  }
-  EXPECT_LT(std::sqrt(difference), 0.01 * norm(b));
-  EXPECT_GT(difference, 0.0);
+  EXPECT_LT(relative_error(a, b), 0.01);
+  EXPECT_GT(relative_error(a, b), 0.0);
 }
 
 TEST(PlainOracles, GiveTheSameBitsOnAnyNumberOfThreads) {
@@ -68,13 +65,10 @@ TEST(PlainOracles, GiveTheSameBitsOnAnyNumberOfThreads) {
   const LinearSite site{0, LinearGroup::gate_up};
   const Matrix x = as<float>(random_matrix(24, 1700, "x"));
   const Matrix dy = as<float>(random_matrix(300, 1700, "dy"));
-  const auto same = [](const Result<Matrix>& a, const Result<Matrix>& b) {
-    return std::equal(a->values().begin(), a->values().end(), b->values().begin());
-  };
-  EXPECT_TRUE(same(one8.forward(site, x), many8.forward(site, x)));
-  EXPECT_TRUE(same(one8.backward(site, dy), many8.backward(site, dy)));
-  EXPECT_TRUE(same(one.forward(site, x), many.forward(site, x)));
-  EXPECT_TRUE(same(one.backward(site, dy), many.backward(site, dy)));
+  EXPECT_TRUE(same_values(*one8.forward(site, x), *many8.forward(site, x)));
+  EXPECT_TRUE(same_values(*one8.backward(site, dy), *many8.backward(site, dy)));
+  EXPECT_TRUE(same_values(*one.forward(site, x), *many.forward(site, x)));
+  EXPECT_TRUE(same_values(*one.backward(site, dy), *many.backward(site, dy)));
 }
 
 TEST(PlainOracles, RefuseNaN) {

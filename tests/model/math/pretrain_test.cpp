@@ -5,6 +5,7 @@
 #include "math_support.hpp"
 #include "model/copying_heads.hpp"
 #include "model/transformer.hpp"
+#include "tests/base/values.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -94,8 +95,7 @@ TEST(Pretrain, CutsSequencesAtTheContext) {
 TEST(Pretrain, RefusesBadOptionsAndData) {
   const ModelConfig config = config_of(tiny_literal());
   const auto code = [&](const PretrainOptions& options, const std::vector<PretrainSequence>& data) {
-    const auto result = pretrain(config, data, options, {});
-    return result.has_value() ? Errc::cancelled : result.error().code;
+    return errc_of(pretrain(config, data, options, {}));
   };
   const auto with = [](void (*change)(PretrainOptions&)) {
     PretrainOptions options = toy_options();
@@ -165,9 +165,8 @@ TEST(Pretrain, SaysThatItDiverged) {
   PretrainOptions options = toy_options();
   options.learning_rate = 1e30;
   options.warmup_steps = 0;
-  const auto result = pretrain(config_of(tiny_literal()), toy_corpus(), options, {});
-  ASSERT_FALSE(result.has_value());
-  EXPECT_EQ(result.error().code, Errc::not_finite);
+  EXPECT_EQ(errc_of(pretrain(config_of(tiny_literal()), toy_corpus(), options, {})),
+            Errc::not_finite);
 }
 
 }  // namespace
