@@ -1,5 +1,5 @@
 hippocrypt_library(federation_common
-  VECTORIZED aggregator/strategies/fed_avg.cpp secagg/common/fixed_point.cpp secagg/common/mask.cpp
+  VECTORIZED aggregator/strategies/updates.cpp secagg/common/fixed_point.cpp secagg/common/mask.cpp
   COLD adapter aggregator/strategies common report secagg/common
   LIBS protocol_core model_files)
 hippocrypt_library(federation_journal COLD journal LIBS base_sqlite federation_common)

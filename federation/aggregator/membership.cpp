@@ -1,20 +1,12 @@
 #include "federation/aggregator/membership.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
-#include <cstdio>
 
 #include "base/check.hpp"
 
 namespace hippocrypt::federation {
-namespace {
-
-std::string seconds_text(double seconds) {
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), "%.6g s", seconds);
-  return text.data();
-}
-
-}  // namespace
 
 Membership::Membership(std::vector<std::string> hospitals, double grace_s)
     : hospitals_{std::move(hospitals)}, grace_s_{grace_s} {
@@ -83,7 +75,7 @@ Absence Membership::absence_of(const std::string& name, double now,
   if (site.withdrawn) return {name, AbsenceCause::failed, site.detail};
   if (!site.joined && silent(name, now)) return {name, AbsenceCause::never_joined, {}};
   if (silent(name, now)) {
-    std::string detail = "no sign of life for " + seconds_text(grace_s_);
+    std::string detail = fmt::format("no sign of life for {:.6g} s", grace_s_);
     if (!site.connected && !site.detail.empty()) detail += "; " + site.detail;
     return {name, AbsenceCause::silent, std::move(detail)};
   }

@@ -1,5 +1,7 @@
 #include "federation/aggregator/run_store.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/byte_reader.hpp"
@@ -17,9 +19,7 @@ constexpr std::size_t file_limit_bytes = std::size_t{4} << 30;
 }  // namespace
 
 std::filesystem::path RunStore::file_of(std::uint32_t round) const {
-  std::string number = std::to_string(round);
-  number.insert(0, number.size() < 4 ? 4 - number.size() : 0, '0');
-  return folder_ / "global" / ("round_" + number + ".bin");
+  return folder_ / "global" / fmt::format("round_{:04}.bin", round);
 }
 
 Status RunStore::save_global(std::uint32_t round, const std::vector<float>& values) const {

@@ -1,5 +1,7 @@
 #include "federation/client/checkpoint_store.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "base/file.hpp"
@@ -12,9 +14,7 @@ constexpr std::string_view suffix = ".ckpt";
 constexpr std::size_t digits = 12;  // so that the order of names is that of steps
 
 std::string name_of(std::uint64_t step) {
-  const std::string number = std::to_string(step);
-  const std::string zeros(number.size() < digits ? digits - number.size() : 0, '0');
-  return std::string{prefix} + zeros + number + std::string{suffix};
+  return fmt::format("{}{:0{}}{}", prefix, step, digits, suffix);
 }
 
 bool is_checkpoint(const std::string& name) {

@@ -4,10 +4,41 @@
 #include <optional>
 
 #include "federation/client/chat_sequence.hpp"
-#include "federation/client/mask_notes.hpp"
+#include "privacy/deidentify/replace.hpp"
 
 namespace hippocrypt::federation {
 namespace {
+
+/// Calls `visit` with every text of the note that becomes tokens.
+template <class Visit>
+Status for_each_text(notes::Note& note, Visit visit) {
+  for (std::string* text : {&note.prompt, &note.text}) {
+    if (!text->empty()) HIPPOCRYPT_TRY_VOID(visit(*text));
+  }
+  for (notes::Turn& turn : note.turns) HIPPOCRYPT_TRY_VOID(visit(turn.text));
+  return {};
+}
+
+/// Replaces what identifies patients in all texts by tags, with the names of each patient taken
+/// from all of their notes; says how many identifiers were replaced. Patient ids stay: they never
+/// become tokens. Errors: limit_exceeded.
+Result<std::size_t> mask_identifiers(std::vector<notes::Note>& notes) {
+  privacy::Deidentifier deidentifier{{}};
+  for (notes::Note& note : notes) {
+    HIPPOCRYPT_TRY_VOID(for_each_text(
+        note, [&](const std::string& text) { return deidentifier.learn(note.patient_id, text); }));
+  }
+  std::size_t count = 0;
+  for (notes::Note& note : notes) {
+    HIPPOCRYPT_TRY_VOID(for_each_text(note, [&](std::string& text) -> Status {
+      HIPPOCRYPT_TRY(privacy::Replaced replaced, deidentifier.replace(note.patient_id, text));
+      count += replaced.finding.spans.size();
+      text = std::move(replaced.text);
+      return {};
+    }));
+  }
+  return count;
+}
 
 struct Cutter {
   const TextCodec& codec;
@@ -103,25 +134,25 @@ struct Fitting {
   }
 };
 
-Result<DataUnit> patient_unit(const notes::Patient& patient, const Cutter& cut,
-                              std::size_t limit_tokens) {
-  DataUnit unit;
-  Fitting fitting{limit_tokens, cut.report.dropped_notes};
-  for (const auto& note : patient.notes) {
-    HIPPOCRYPT_TRY(auto sequence, cut(note));
-    fitting.add(unit.sequences, std::move(sequence));
+/// The patients of a split as they are sampled: whole, or note by note.
+Result<std::vector<DataUnit>> units_of(const std::vector<notes::Patient>& patients,
+                                       const Cutter& cut, std::size_t limit_tokens,
+                                       PrivacyUnit unit) {
+  std::vector<DataUnit> units;
+  for (const notes::Patient& patient : patients) {
+    DataUnit whole;
+    Fitting fitting{limit_tokens, cut.report.dropped_notes};
+    for (const auto& note : patient.notes) {
+      HIPPOCRYPT_TRY(auto sequence, cut(note));
+      fitting.add(whole.sequences, std::move(sequence));
+    }
+    if (unit != PrivacyUnit::patient) {
+      for (auto& sequence : whole.sequences) units.push_back(DataUnit{{std::move(sequence)}});
+    } else if (!whole.sequences.empty()) {
+      units.push_back(std::move(whole));
+    }
   }
-  return unit;
-}
-
-/// The unit as sampled: the patient whole, or note by note.
-void add_units(std::vector<DataUnit>& units, DataUnit patient, PrivacyUnit unit) {
-  if (patient.sequences.empty()) return;
-  if (unit == PrivacyUnit::patient) {
-    units.push_back(std::move(patient));
-    return;
-  }
-  for (auto& sequence : patient.sequences) units.push_back(DataUnit{{std::move(sequence)}});
+  return units;
 }
 
 }  // namespace
@@ -213,10 +244,8 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
   }
   const Cutter cut{codec, training.loss,
                    std::min<std::size_t>(training.max_note_tokens, max_context), data.report};
-  for (const auto& patient : file.patients(notes::Split::train)) {
-    HIPPOCRYPT_TRY(auto whole, patient_unit(patient, cut, training.max_patient_tokens));
-    add_units(data.train, std::move(whole), unit);
-  }
+  HIPPOCRYPT_TRY(data.train, units_of(file.patients(notes::Split::train), cut,
+                                      training.max_patient_tokens, unit));
   Fitting evaluation{eval_capacity_tokens, data.report.heldout_notes_unused};
   for (const auto& patient : file.patients(notes::Split::heldout)) {
     for (const auto& note : patient.notes) {
@@ -249,12 +278,7 @@ Result<std::vector<DataUnit>> heldout_units(notes::NoteFile file, TextCodec code
   }
   const Cutter cut{codec, training.loss,
                    std::min<std::size_t>(training.max_note_tokens, max_context), report};
-  std::vector<DataUnit> units;
-  for (const auto& patient : file.patients(notes::Split::heldout)) {
-    HIPPOCRYPT_TRY(auto whole, patient_unit(patient, cut, training.max_patient_tokens));
-    add_units(units, std::move(whole), unit);
-  }
-  return units;
+  return units_of(file.patients(notes::Split::heldout), cut, training.max_patient_tokens, unit);
 }
 
 Result<NoteSequences> load_note_sequences(const std::filesystem::path& notes, TextCodec codec,

@@ -135,28 +135,27 @@ Status LocalTrainer::set_inputs(model::Batch& batch, const HiddenStates::Sequenc
   return {};
 }
 
-Result<double> LocalTrainer::pass(const std::vector<std::size_t>& members, model::Trainable active,
+Result<double> LocalTrainer::pass(const std::vector<std::size_t>& members,
                                   privacy::LotAccumulator& accumulator,
                                   privacy::LotAccumulator& discarded) {
   Lot lot = pack(members);
   HIPPOCRYPT_TRY_VOID(set_inputs(lot.batch, sequences_of(units_, members)));
   announce_units(lot);
   if (lot.batch.tokens.size() > options_.most_tokens_in_memory) {
-    Result<double> loss = spilled_pass(lot, active, accumulator, discarded);
+    Result<double> loss = spilled_pass(lot, accumulator, discarded);
     if (loss || loss.error().code != Errc::io) return loss;
     return Error{Errc::io, loss.error().detail +
                                "; name another folder for activations with training.cache, or "
                                "raise training.activation_mib"};
   }
-  HIPPOCRYPT_TRY(const auto step, transformer_.forward_backward(lot.batch, adapter_, active,
+  HIPPOCRYPT_TRY(const auto step, transformer_.forward_backward(lot.batch, adapter_, optimized_,
                                                                 options_.training.backprop));
   add_units(step.tape, lot.unit_spans, accumulator, options_.threads);
   add_units(step.tape, lot.dummy_spans, discarded, options_.threads);
   return loss_of(lot.batch, step.report, lot.unit_spans);
 }
 
-Result<double> LocalTrainer::spilled_pass(const Lot& lot, model::Trainable active,
-                                          privacy::LotAccumulator& accumulator,
+Result<double> LocalTrainer::spilled_pass(const Lot& lot, privacy::LotAccumulator& accumulator,
                                           privacy::LotAccumulator& discarded) {
   HIPPOCRYPT_TRY(const auto file, SealedFile::temporary(options_.spill_folder));
   SpilledGradients units{*file, lot.unit_spans, accumulator, options_.threads};
@@ -167,7 +166,7 @@ Result<double> LocalTrainer::spilled_pass(const Lot& lot, model::Trainable activ
   };
   const model::SpillT<float> spill{*file, take_tape};
   HIPPOCRYPT_TRY(const auto step,
-                 transformer_.forward_backward(lot.batch, adapter_, active,
+                 transformer_.forward_backward(lot.batch, adapter_, optimized_,
                                                options_.training.backprop, &spill));
   HIPPOCRYPT_TRY_VOID(units.add_to_lot());
   HIPPOCRYPT_TRY_VOID(dummies.add_to_lot());
@@ -214,7 +213,7 @@ Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_
   report.learning_rate = schedule_.at(index);
   const auto passes = [&]() -> Status {
     for (const auto& members : split_lot(lot, unit_tokens_, options_.room)) {
-      HIPPOCRYPT_TRY(const double loss, pass(members, optimized_, accumulator, discarded));
+      HIPPOCRYPT_TRY(const double loss, pass(members, accumulator, discarded));
       report.loss += loss;
     }
     return {};

@@ -157,8 +157,7 @@ class LocalTrainer {
   void announce_units(const Lot& lot);
   /// Gives the batch what stands in for the embeddings of its sequences, if anything does.
   Status set_inputs(model::Batch& batch, const HiddenStates::Sequences& sequences);
-  Result<double> spilled_pass(const Lot& lot, model::Trainable active,
-                              privacy::LotAccumulator& accumulator,
+  Result<double> spilled_pass(const Lot& lot, privacy::LotAccumulator& accumulator,
                               privacy::LotAccumulator& discarded);
   /// What a step trains.
   model::Trainable active_at(std::uint64_t step) const;
@@ -170,8 +169,8 @@ class LocalTrainer {
   /// One step of the optimizer on what is being trained; `values`, which the adapter holds, follow.
   void move(std::vector<float>& values, std::span<const float> gradient, double learning_rate);
   /// Forward and backward of one pass; adds its units' gradients. Returns the sum of their losses.
-  Result<double> pass(const std::vector<std::size_t>& members, model::Trainable active,
-                      privacy::LotAccumulator& accumulator, privacy::LotAccumulator& discarded);
+  Result<double> pass(const std::vector<std::size_t>& members, privacy::LotAccumulator& accumulator,
+                      privacy::LotAccumulator& discarded);
   Result<StepReport> step(privacy::PrivateRound& round, std::uint64_t index,
                           std::vector<float>& values);
 

@@ -15,15 +15,7 @@ bool is_scalar(const EncryptionConfig& encryption) {
   return encryption.oracle == OracleKind::encrypted_lwe;
 }
 
-/// Sends nothing.
-class Local : public HospitalOracle {
- public:
-  void set_capacity(std::size_t) override {}
-  std::uint64_t bytes_up() const override { return 0; }
-  std::uint64_t bytes_down() const override { return 0; }
-};
-
-class PlainFp32 final : public Local {
+class PlainFp32 final : public HospitalOracle {
  public:
   PlainFp32(std::shared_ptr<const model::BaseWeights> base, std::size_t threads)
       : base_{std::move(base)}, oracle_{*base_, threads} {}
@@ -39,7 +31,7 @@ class PlainFp32 final : public Local {
   model::PlainFp32Oracle oracle_;
 };
 
-class PlainInt8 final : public Local {
+class PlainInt8 final : public HospitalOracle {
  public:
   PlainInt8(std::shared_ptr<const model::Int8Weights> weights, std::size_t threads)
       : weights_{std::move(weights)}, oracle_{weights_, threads} {}

@@ -79,9 +79,9 @@ class HospitalOracle {
   virtual ~HospitalOracle() = default;
   virtual model::LinearOracle& get() = 0;
   /// Tokens that every product sends from now on, whatever the data; no effect on plain oracles.
-  virtual void set_capacity(std::size_t tokens) = 0;
-  virtual std::uint64_t bytes_up() const = 0;
-  virtual std::uint64_t bytes_down() const = 0;
+  virtual void set_capacity(std::size_t /*tokens*/) {}
+  virtual std::uint64_t bytes_up() const { return 0; }
+  virtual std::uint64_t bytes_down() const { return 0; }
   /// Errors: tampered, once the blind server has failed a check.
   virtual Status verdict() const { return {}; }
   /// What the checked scale has cost so far.

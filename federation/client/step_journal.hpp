@@ -49,7 +49,6 @@ class StepJournal {
   StepJournal(std::filesystem::path path, const Hash256& run, privacy::LotStageHook on_stage);
   /// Errors: io.
   Status begin(std::uint64_t first_step);
-  /// Errors: io.
   void reach(privacy::LotStage stage) const;
 
   std::filesystem::path path_;

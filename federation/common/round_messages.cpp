@@ -1,59 +1,31 @@
 #include "federation/common/round_messages.hpp"
 
+#include <initializer_list>
+
 namespace hippocrypt::federation {
+namespace {
+
+/// `names` are in the order of the numbers, which are part of the format.
+template <class Enum>
+const char* name_by_number(Enum value, std::initializer_list<const char*> names) {
+  const auto number = static_cast<std::size_t>(value);
+  return number < names.size() ? names.begin()[number] : "unknown";
+}
+
+}  // namespace
 
 const char* to_string(RoundMessageKind kind) {
-  switch (kind) {
-    case RoundMessageKind::key_advert:
-      return "key advert";
-    case RoundMessageKind::key_book:
-      return "key book";
-    case RoundMessageKind::share_bundle:
-      return "share bundle";
-    case RoundMessageKind::share_book:
-      return "share book";
-    case RoundMessageKind::masked_update:
-      return "masked update";
-    case RoundMessageKind::survivors:
-      return "survivor set";
-    case RoundMessageKind::signature:
-      return "signature";
-    case RoundMessageKind::signature_book:
-      return "signature book";
-    case RoundMessageKind::unmask_shares:
-      return "unmasking shares";
-  }
-  return "unknown";
+  return name_by_number(kind,
+                        {"key advert", "key book", "share bundle", "share book", "masked update",
+                         "survivor set", "signature", "signature book", "unmasking shares"});
 }
 
 const char* to_string(AbsenceCause cause) {
-  switch (cause) {
-    case AbsenceCause::silent:
-      return "silent";
-    case AbsenceCause::late:
-      return "late";
-    case AbsenceCause::failed:
-      return "failed";
-    case AbsenceCause::sat_out:
-      return "sat out";
-    case AbsenceCause::refused:
-      return "refused";
-    case AbsenceCause::never_joined:
-      return "never joined";
-  }
-  return "unknown";
+  return name_by_number(cause, {"silent", "late", "failed", "sat out", "refused", "never joined"});
 }
 
 const char* to_string(RoundOutcome outcome) {
-  switch (outcome) {
-    case RoundOutcome::closed:
-      return "closed";
-    case RoundOutcome::retried:
-      return "retried";
-    case RoundOutcome::skipped:
-      return "skipped";
-  }
-  return "unknown";
+  return name_by_number(outcome, {"closed", "retried", "skipped"});
 }
 
 }  // namespace hippocrypt::federation

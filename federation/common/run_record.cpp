@@ -18,61 +18,51 @@ constexpr std::uint64_t record_version = 1;
 constexpr std::size_t record_limit_bytes = 16U << 20;
 constexpr const char* claim_file = "lock";
 
-double number(const json& value, double if_null) {
-  return value.is_null() ? if_null : value.get<double>();
+constexpr double null_as_unknown = std::numeric_limits<double>::quiet_NaN();
+constexpr double null_as_infinite = std::numeric_limits<double>::infinity();
+
+// Each record names its plain fields once, for FieldWriter and FieldReader. A number that is not
+// finite is written as null, and a third argument says what it is read as.
+
+template <class Field, class Hospital>
+void hospital_fields(const Field& field, Hospital& hospital) {
+  field("name", hospital.name);
+  field("ledger", hospital.ledger);
+  field("budget", hospital.budget, null_as_infinite);
+  field("loss_before", hospital.loss_before, null_as_unknown);
+  field("loss_after", hospital.loss_after, null_as_unknown);
+  field("epsilon", hospital.epsilon, null_as_infinite);
+  field("delta_overflow", hospital.delta_overflow, null_as_unknown);
+  field("steps", hospital.steps);
+  field("rounds_sat_out", hospital.rounds_sat_out);
+  field("failure", hospital.failure);
 }
 
-/// Numbers that are not finite are written as null.
-json to_json(const HospitalRecord& hospital) {
-  json value{{"name", hospital.name},
-             {"ledger", hospital.ledger},
-             {"budget", hospital.budget},
-             {"loss_before", hospital.loss_before},
-             {"loss_after", hospital.loss_after},
-             {"epsilon", hospital.epsilon},
-             {"delta_overflow", hospital.delta_overflow},
-             {"steps", hospital.steps},
-             {"rounds_sat_out", hospital.rounds_sat_out},
-             {"failure", hospital.failure}};
-  if (!hospital.title.empty()) value["title"] = hospital.title;
-  return value;
+template <class Field, class Forward>
+void forward_fields(const Field& field, Forward& forward) {
+  field("delta", forward.delta);
+  field("budget", forward.budget, null_as_infinite);
+  field("clip", forward.clip);
+  field("noise_multiplier", forward.noise_multiplier);
+  field("features", forward.features);
+  field("tokens", forward.tokens);
 }
 
-HospitalRecord hospital_from(const json& value) {
-  constexpr double unknown = std::numeric_limits<double>::quiet_NaN();
-  constexpr double infinite = std::numeric_limits<double>::infinity();
-  HospitalRecord hospital;
-  hospital.name = value.at("name").get<std::string>();
-  hospital.title = value.value("title", std::string{});
-  hospital.ledger = value.at("ledger").get<std::string>();
-  hospital.budget = number(value.at("budget"), infinite);
-  hospital.loss_before = number(value.at("loss_before"), unknown);
-  hospital.loss_after = number(value.at("loss_after"), unknown);
-  hospital.epsilon = number(value.at("epsilon"), infinite);
-  hospital.delta_overflow = number(value.at("delta_overflow"), unknown);
-  hospital.steps = value.at("steps").get<std::uint64_t>();
-  hospital.rounds_sat_out = value.at("rounds_sat_out").get<std::uint32_t>();
-  hospital.failure = value.at("failure").get<std::string>();
-  return hospital;
-}
-
-json to_json(const std::optional<ForwardRecord>& forward) {
-  if (!forward) return nullptr;
-  return {{"delta", forward->delta},       {"budget", forward->budget},
-          {"clip", forward->clip},         {"noise_multiplier", forward->noise_multiplier},
-          {"features", forward->features}, {"tokens", forward->tokens}};
-}
-
-/// Runs of earlier versions have none.
-std::optional<ForwardRecord> forward_from(const json& record) {
-  const auto found = record.find("dp_forward");
-  if (found == record.end() || found->is_null()) return std::nullopt;
-  return ForwardRecord{found->at("delta").get<double>(),
-                       number(found->at("budget"), std::numeric_limits<double>::infinity()),
-                       found->at("clip").get<double>(),
-                       found->at("noise_multiplier").get<double>(),
-                       found->at("features").get<std::uint64_t>(),
-                       found->at("tokens").get<std::uint64_t>()};
+template <class Field, class Record>
+void run_fields(const Field& field, Record& record) {
+  field("run", record.run);
+  field("status", record.status);
+  field("oracle", record.oracle);
+  field("delta", record.delta);
+  field("rounds", record.rounds);
+  field("rounds_planned", record.rounds_planned);
+  field("steps_per_round", record.steps_per_round);
+  field("sampling_rate", record.sampling_rate);
+  field("noise_multiplier", record.noise_multiplier);
+  field("seconds", record.seconds);
+  field("bytes_up", record.bytes_up);
+  field("bytes_down", record.bytes_down);
+  field("adapter", record.adapter);
 }
 
 RunStatus status_from(const std::string& name) {
@@ -82,24 +72,43 @@ RunStatus status_from(const std::string& name) {
   return RunStatus::failed;
 }
 
+struct FieldWriter {
+  json& object;
+
+  template <class T>
+  void operator()(const char* key, const T& value, double /*if_null*/ = 0) const {
+    object[key] = value;
+  }
+  void operator()(const char* key, RunStatus status) const { object[key] = to_string(status); }
+};
+
+struct FieldReader {
+  const json& object;
+
+  template <class T>
+  void operator()(const char* key, T& value) const {
+    value = object.at(key).get<T>();
+  }
+  void operator()(const char* key, double& value, double if_null) const {
+    value = object.at(key).is_null() ? if_null : object.at(key).get<double>();
+  }
+  void operator()(const char* key, RunStatus& status) const {
+    status = status_from(object.at(key).get<std::string>());
+  }
+};
+
 RunRecord record_from(const json& value) {
   RunRecord record;
-  record.run = value.at("run").get<std::string>();
-  record.status = status_from(value.at("status").get<std::string>());
-  record.oracle = value.at("oracle").get<std::string>();
-  record.delta = value.at("delta").get<double>();
-  record.rounds = value.at("rounds").get<std::uint32_t>();
-  record.rounds_planned = value.at("rounds_planned").get<std::uint32_t>();
-  record.steps_per_round = value.at("steps_per_round").get<std::uint32_t>();
-  record.sampling_rate = value.at("sampling_rate").get<double>();
-  record.noise_multiplier = value.at("noise_multiplier").get<double>();
-  record.seconds = value.at("seconds").get<double>();
-  record.bytes_up = value.at("bytes_up").get<std::uint64_t>();
-  record.bytes_down = value.at("bytes_down").get<std::uint64_t>();
-  record.adapter = value.at("adapter").get<std::string>();
-  record.dp_forward = forward_from(value);
-  for (const auto& hospital : value.at("hospitals")) {
-    record.hospitals.push_back(hospital_from(hospital));
+  run_fields(FieldReader{value}, record);
+  // Runs of earlier versions have no such key.
+  if (const auto forward = value.find("dp_forward");
+      forward != value.end() && !forward->is_null()) {
+    forward_fields(FieldReader{*forward}, record.dp_forward.emplace());
+  }
+  for (const json& entry : value.at("hospitals")) {
+    HospitalRecord& hospital = record.hospitals.emplace_back();
+    hospital_fields(FieldReader{entry}, hospital);
+    hospital.title = entry.value("title", std::string{});
   }
   return record;
 }
@@ -121,24 +130,14 @@ const char* to_string(RunStatus status) {
 }
 
 Status save_run_record(const std::filesystem::path& run_folder, const RunRecord& record) {
-  json hospitals = json::array();
-  for (const auto& hospital : record.hospitals) hospitals.push_back(to_json(hospital));
-  const json value{{"version", record_version},
-                   {"run", record.run},
-                   {"status", to_string(record.status)},
-                   {"oracle", record.oracle},
-                   {"delta", record.delta},
-                   {"rounds", record.rounds},
-                   {"rounds_planned", record.rounds_planned},
-                   {"steps_per_round", record.steps_per_round},
-                   {"sampling_rate", record.sampling_rate},
-                   {"noise_multiplier", record.noise_multiplier},
-                   {"seconds", record.seconds},
-                   {"bytes_up", record.bytes_up},
-                   {"bytes_down", record.bytes_down},
-                   {"adapter", record.adapter},
-                   {"dp_forward", to_json(record.dp_forward)},
-                   {"hospitals", hospitals}};
+  json value{{"version", record_version}, {"dp_forward", nullptr}, {"hospitals", json::array()}};
+  run_fields(FieldWriter{value}, record);
+  if (record.dp_forward) forward_fields(FieldWriter{value["dp_forward"]}, *record.dp_forward);
+  for (const HospitalRecord& hospital : record.hospitals) {
+    json& entry = value["hospitals"].emplace_back();
+    hospital_fields(FieldWriter{entry}, hospital);
+    if (!hospital.title.empty()) entry["title"] = hospital.title;
+  }
   return write_file_atomically(run_folder / "run.json", as_bytes(value.dump(2) + "\n"));
 }
 

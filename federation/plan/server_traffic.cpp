@@ -1,6 +1,8 @@
 #include "federation/plan/server_traffic.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <limits>
 #include <vector>
 
 #include "federation/client/hidden_states.hpp"
@@ -8,7 +10,9 @@
 #include "federation/client/local_plan.hpp"
 #include "federation/client/lot_packing.hpp"
 #include "federation/client/scale_calibration.hpp"
-#include "federation/plan/hint_traffic.hpp"
+#include "protocol/core/envelope.hpp"
+#include "protocol/core/hint_pieces.hpp"
+#include "protocol/core/messages.hpp"
 #include "protocol/core/setup_layout.hpp"
 #include "protocol/core/tile_size.hpp"
 
@@ -42,6 +46,87 @@ Status check_limits(const std::vector<protocol::SiteEntry>& sites) {
                "the model has more or larger matrices than the blind server's protocol allows; "
                "use encryption.oracle = \"plain-int8\" or a smaller model"};
 }
+
+/// How a hospital comes by its hints, in bytes: with the setup, once in pieces, or piece by piece
+/// beside every product whose hints are not kept.
+class HintTraffic {
+ public:
+  using Needed = std::function<bool(const protocol::SiteEntry&, Direction)>;
+  /// Of these matrices, in the setup's order. `cache`: bytes that the hospital keeps of what comes
+  /// over a network; none: all come with the setup, in one process.
+  HintTraffic(const std::vector<protocol::SiteEntry>& sites, const crypto::Params& params,
+              std::optional<std::uint64_t> cache, const Needed& is_needed)
+      : ring_dim_{params.ring_dim()} {
+    protocol::HintLimit limit{cache.value_or(std::numeric_limits<std::uint64_t>::max())};
+    const auto layout = protocol::lay_out_setup(sites, ring_dim_);
+    for (std::size_t i = 0; i < sites.size(); ++i) {
+      for (const auto direction : {Direction::forward, Direction::backward}) {
+        const auto& site = layout.sites[i];
+        const auto& hints =
+            direction == Direction::forward ? site.forward_hints : site.backward_hints;
+        const bool is_wanted = !cache || is_needed(sites[i], direction);
+        products_.push_back({hints.size_bytes, is_wanted && limit.keeps(hints.size_bytes)});
+        if (products_.back().is_kept) kept_bytes_ += hints.size_bytes;
+      }
+    }
+    setup_.up = protocol::frame_bytes(protocol::SetupRequest{}, 0);
+    if (!cache) {
+      protocol::SetupReply whole;
+      whole.params_name = params.name();
+      whole.sites = sites;
+      setup_.down = protocol::frame_bytes(whole, layout.body_bytes);
+      return;
+    }
+    protocol::SetupTable table;
+    table.params_name = params.name();
+    table.sites = sites;
+    setup_.down = protocol::frame_bytes(table, table.body_bytes());
+    for (const Product& product : products_) {
+      if (product.is_kept) setup_ += pieces_of(product).bytes;
+    }
+  }
+
+  /// Row scales and the hints that are kept.
+  const Traffic& setup() const { return setup_; }
+  /// As they lie on disk or in memory.
+  std::uint64_t kept_bytes() const { return kept_bytes_; }
+
+  /// What words of hints take on the wire, in `pieces` frames each way.
+  struct Pieces {
+    Traffic bytes;
+    std::uint64_t pieces = 0;
+  };
+  /// Of one call of a product of sites[site]; nothing where its hints are kept.
+  Pieces streamed(std::size_t site, Direction direction) const {
+    const std::size_t forward = 2 * site;
+    const Product& product = products_[direction == Direction::forward ? forward : forward + 1];
+    return product.is_kept ? Pieces{} : pieces_of(product);
+  }
+
+ private:
+  struct Product {
+    std::uint64_t bytes = 0;
+    bool is_kept = false;
+  };
+
+  Pieces pieces_of(const Product& product) const {
+    Pieces out;
+    for (const auto& piece :
+         protocol::cut_hints(product.bytes / sizeof(std::uint32_t), ring_dim_)) {
+      protocol::HintReply reply;
+      reply.words = piece.words;
+      out.bytes += Traffic{protocol::frame_bytes(protocol::HintRequest{}, 0),
+                           protocol::frame_bytes(reply, reply.body_bytes())};
+      ++out.pieces;
+    }
+    return out;
+  }
+
+  std::size_t ring_dim_;
+  std::vector<Product> products_;  ///< forward and backward, site after site
+  Traffic setup_;
+  std::uint64_t kept_bytes_ = 0;
+};
 
 /// The products of one pass through the blocks from `first` up to `end`.
 struct Route {

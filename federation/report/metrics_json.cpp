@@ -1,6 +1,8 @@
 #include "federation/report/metrics_json.hpp"
 
+#include <array>
 #include <cmath>
+#include <type_traits>
 
 namespace hippocrypt::federation::metrics {
 namespace {
@@ -23,186 +25,157 @@ double endless_from(const json& value) {
   return value.get<double>();
 }
 
-/// Unknown where the key is absent or null.
-double number(const json& line, const char* key) {
-  const auto found = line.find(key);
-  return found == line.end() || found->is_null() ? unknown : found->get<double>();
+// Each event names its fields once, in the order of its line, for LineWriter and LineReader.
+
+template <class Codec>
+void fields(Codec& line, RunStart& event) {
+  line.stated("version", format_version);
+  line.needed("oracle", event.oracle);
+  line.needed("rounds_planned", event.rounds_planned);
+  line.needed("steps_per_round", event.steps_per_round);
+  line.needed("first_round", event.first_round);
+  line.needed("unit", event.unit);
+  line.stated("relation", "add_remove");
+  line.needed("delta", event.delta);
+  line.needed("budgets", event.budgets);
+  line.needed("settings", event.settings);
 }
 
-double endless_number(const json& line, const char* key) {
-  const auto found = line.find(key);
-  return found == line.end() ? unknown : endless_from(*found);
+template <class Codec>
+void fields(Codec& line, Step& event) {
+  line.needed("hospital", event.hospital);
+  line.needed("round", event.round);
+  line.needed("step", event.step);
+  line.optional("loss", event.loss);
 }
 
-/// The type's first value where the key is absent.
-template <class T>
-T optional(const json& line, const char* key) {
-  const auto found = line.find(key);
-  return found == line.end() ? T{} : found->get<T>();
+template <class Codec>
+void fields(Codec& line, Round& event) {
+  line.needed("round", event.round);
+  line.needed("attempt", event.attempt);
+  line.needed("outcome", event.outcome);
+  line.needed("contributed", event.contributed);
+  line.needed("absent", event.absent);
+  line.optional("seconds", event.seconds);
+  line.optional("bytes_up", event.bytes_up);
+  line.optional("bytes_down", event.bytes_down);
+  line.optional("loss", event.loss);
+  line.optional("heldout_loss", event.heldout_loss);
+  line.optional("aggregation_error", event.aggregation_error);
+  line.optional("resident_bytes", event.resident_bytes);
+  line.optional("note", event.note);
 }
 
-ordered_json encode(const RunStart& event) {
-  ordered_json budgets = ordered_json::object();
-  for (const auto& [name, budget] : event.budgets) budgets[name] = endless_json(budget);
-  return {{"event", "run_start"},
-          {"version", format_version},
-          {"oracle", event.oracle},
-          {"rounds_planned", event.rounds_planned},
-          {"steps_per_round", event.steps_per_round},
-          {"first_round", event.first_round},
-          {"unit", event.unit},
-          {"relation", "add_remove"},
-          {"delta", event.delta},
-          {"budgets", std::move(budgets)},
-          {"settings", event.settings}};
+template <class Codec>
+void fields(Codec& line, Hospital& event) {
+  line.needed("hospital", event.hospital);
+  line.needed("round", event.round);
+  line.needed("status", event.status);
+  line.optional("detail", event.detail);
+  line.optional("seconds", event.seconds);
+  line.unlimited("epsilon", event.epsilon);
+  line.optional("delta", event.delta);
+  line.unlimited("budget", event.budget);
+  line.optional("steps", event.steps);
+  line.optional("bytes_up", event.bytes_up);
+  line.optional("bytes_down", event.bytes_down);
+  line.optional("loss", event.loss);
+  line.optional("heldout_loss", event.heldout_loss);
 }
 
-ordered_json encode(const Step& event) {
-  return {{"event", "step"},
-          {"hospital", event.hospital},
-          {"round", event.round},
-          {"step", event.step},
-          {"loss", event.loss}};
+template <class Codec>
+void fields(Codec& line, Note& event) {
+  line.needed("source", event.source);
+  line.optional("round", event.round);
+  line.needed("text", event.text);
 }
 
-ordered_json encode(const Round& event) {
-  ordered_json absent = ordered_json::object();
-  for (const auto& [name, absence] : event.absent) {
-    absent[name] = {{"cause", absence.cause}, {"detail", absence.detail}};
+template <class Codec>
+void fields(Codec& line, RunEnd& event) {
+  line.needed("status", event.status);
+  line.optional("cause", event.cause);
+  line.needed("rounds", event.rounds);
+  line.optional("seconds", event.seconds);
+  line.optional("adapter", event.adapter);
+  line.optional("failing", event.failing);
+}
+
+/// In the order of the alternatives of Event.
+constexpr std::array event_names{"run_start", "step", "round", "hospital", "note", "run_end"};
+static_assert(event_names.size() == std::variant_size_v<Event>);
+
+struct LineWriter {
+  ordered_json line;
+
+  void stated(const char* key, ordered_json value) { line[key] = std::move(value); }
+  void optional(const char* key, ordered_json value) { stated(key, std::move(value)); }
+  void unlimited(const char* key, double value) { line[key] = endless_json(value); }
+  template <class T>
+  void needed(const char* key, const T& value) {
+    line[key] = value;
   }
-  return {{"event", "round"},
-          {"round", event.round},
-          {"attempt", event.attempt},
-          {"outcome", event.outcome},
-          {"contributed", event.contributed},
-          {"absent", std::move(absent)},
-          {"seconds", event.seconds},
-          {"bytes_up", event.bytes_up},
-          {"bytes_down", event.bytes_down},
-          {"loss", event.loss},
-          {"heldout_loss", event.heldout_loss},
-          {"aggregation_error", event.aggregation_error},
-          {"resident_bytes", event.resident_bytes},
-          {"note", event.note}};
-}
-
-ordered_json encode(const Hospital& event) {
-  return {{"event", "hospital"},
-          {"hospital", event.hospital},
-          {"round", event.round},
-          {"status", event.status},
-          {"detail", event.detail},
-          {"seconds", event.seconds},
-          {"epsilon", endless_json(event.epsilon)},
-          {"delta", event.delta},
-          {"budget", endless_json(event.budget)},
-          {"steps", event.steps},
-          {"bytes_up", event.bytes_up},
-          {"bytes_down", event.bytes_down},
-          {"loss", event.loss},
-          {"heldout_loss", event.heldout_loss}};
-}
-
-ordered_json encode(const Note& event) {
-  return {
-      {"event", "note"}, {"source", event.source}, {"round", event.round}, {"text", event.text}};
-}
-
-ordered_json encode(const RunEnd& event) {
-  return {{"event", "run_end"},      {"status", event.status},   {"cause", event.cause},
-          {"rounds", event.rounds},  {"seconds", event.seconds}, {"adapter", event.adapter},
-          {"failing", event.failing}};
-}
-
-RunStart run_start_from(const json& line) {
-  RunStart event;
-  event.oracle = line.at("oracle").get<std::string>();
-  event.rounds_planned = line.at("rounds_planned").get<std::uint32_t>();
-  event.steps_per_round = line.at("steps_per_round").get<std::uint32_t>();
-  event.first_round = line.at("first_round").get<std::uint32_t>();
-  event.unit = line.at("unit").get<std::string>();
-  event.delta = line.at("delta").get<double>();
-  for (const auto& [name, budget] : line.at("budgets").items()) {
-    event.budgets[name] = endless_from(budget);
+  void needed(const char* key, const std::map<std::string, double>& budgets) {
+    auto& all = line[key] = ordered_json::object();
+    for (const auto& [name, budget] : budgets) all[name] = endless_json(budget);
   }
-  event.settings = line.at("settings").get<std::map<std::string, std::string>>();
-  return event;
-}
-
-Step step_from(const json& line) {
-  return {line.at("hospital").get<std::string>(), line.at("round").get<std::uint32_t>(),
-          line.at("step").get<std::uint32_t>(), number(line, "loss")};
-}
-
-Round round_from(const json& line) {
-  Round event;
-  event.round = line.at("round").get<std::uint32_t>();
-  event.attempt = line.at("attempt").get<std::uint32_t>();
-  event.outcome = line.at("outcome").get<std::string>();
-  event.contributed = line.at("contributed").get<std::vector<std::string>>();
-  for (const auto& [name, absence] : line.at("absent").items()) {
-    event.absent[name] = {absence.at("cause").get<std::string>(),
-                          optional<std::string>(absence, "detail")};
+  void needed(const char* key, const std::map<std::string, Absence>& absent) {
+    auto& all = line[key] = ordered_json::object();
+    for (const auto& [name, absence] : absent) {
+      all[name] = {{"cause", absence.cause}, {"detail", absence.detail}};
+    }
   }
-  event.seconds = number(line, "seconds");
-  event.bytes_up = optional<std::uint64_t>(line, "bytes_up");
-  event.bytes_down = optional<std::uint64_t>(line, "bytes_down");
-  event.loss = number(line, "loss");
-  event.heldout_loss = number(line, "heldout_loss");
-  event.aggregation_error = number(line, "aggregation_error");
-  event.resident_bytes = optional<std::uint64_t>(line, "resident_bytes");
-  event.note = optional<std::string>(line, "note");
-  return event;
-}
+};
 
-Hospital hospital_from(const json& line) {
-  Hospital event;
-  event.hospital = line.at("hospital").get<std::string>();
-  event.round = line.at("round").get<std::uint32_t>();
-  event.status = line.at("status").get<std::string>();
-  event.detail = optional<std::string>(line, "detail");
-  event.seconds = number(line, "seconds");
-  event.epsilon = endless_number(line, "epsilon");
-  event.delta = number(line, "delta");
-  event.steps = optional<std::uint64_t>(line, "steps");
-  event.budget = endless_number(line, "budget");
-  event.bytes_up = optional<std::uint64_t>(line, "bytes_up");
-  event.bytes_down = optional<std::uint64_t>(line, "bytes_down");
-  event.loss = number(line, "loss");
-  event.heldout_loss = number(line, "heldout_loss");
-  return event;
-}
+/// A field that is not needed keeps its default where the key is absent, and a real number also
+/// where it is null. What is only stated is not read.
+struct LineReader {
+  const json& line;
 
-Note note_from(const json& line) {
-  return {line.at("source").get<std::string>(), optional<std::uint32_t>(line, "round"),
-          line.at("text").get<std::string>()};
-}
-
-RunEnd run_end_from(const json& line) {
-  RunEnd event;
-  event.status = line.at("status").get<std::string>();
-  event.cause = optional<std::string>(line, "cause");
-  event.rounds = line.at("rounds").get<std::uint32_t>();
-  event.seconds = number(line, "seconds");
-  event.adapter = optional<std::string>(line, "adapter");
-  event.failing = optional<std::map<std::string, std::string>>(line, "failing");
-  return event;
-}
+  void stated(const char* /*key*/, const ordered_json& /*value*/) const {}
+  template <class T>
+  void optional(const char* key, T& value) const {
+    const auto found = line.find(key);
+    if (found == line.end() || (std::is_same_v<T, double> && found->is_null())) return;
+    value = found->get<T>();
+  }
+  void unlimited(const char* key, double& value) const {
+    if (line.contains(key)) value = endless_from(line.at(key));
+  }
+  template <class T>
+  void needed(const char* key, T& value) const {
+    value = line.at(key).get<T>();
+  }
+  void needed(const char* key, std::map<std::string, double>& budgets) const {
+    for (const auto& [name, budget] : line.at(key).items()) budgets[name] = endless_from(budget);
+  }
+  void needed(const char* key, std::map<std::string, Absence>& absent) const {
+    for (const auto& [name, absence] : line.at(key).items()) {
+      LineReader{absence}.needed("cause", absent[name].cause);
+      LineReader{absence}.optional("detail", absent[name].detail);
+    }
+  }
+};
 
 }  // namespace
 
-ordered_json to_json(const Event& event) {
-  return std::visit([](const auto& alternative) { return encode(alternative); }, event);
+ordered_json to_json(Event event) {
+  LineWriter writer;
+  writer.stated("event", event_names.at(event.index()));
+  std::visit([&](auto& alternative) { fields(writer, alternative); }, event);
+  return std::move(writer.line);
 }
 
 std::optional<Event> event_from(const json& line) {
   const auto kind = line.at("event").get<std::string>();
-  if (kind == "run_start") return run_start_from(line);
-  if (kind == "step") return step_from(line);
-  if (kind == "round") return round_from(line);
-  if (kind == "hospital") return hospital_from(line);
-  if (kind == "note") return note_from(line);
-  if (kind == "run_end") return run_end_from(line);
+  static const std::array<Event, event_names.size()> blanks{RunStart{}, Step{}, Round{},
+                                                            Hospital{}, Note{}, RunEnd{}};
+  for (const Event& blank : blanks) {
+    if (kind != event_names.at(blank.index())) continue;
+    Event event = blank;
+    const LineReader reader{line};
+    std::visit([&](auto& alternative) { fields(reader, alternative); }, event);
+    return event;
+  }
   return std::nullopt;
 }
 

@@ -9,7 +9,7 @@
 namespace hippocrypt::federation::metrics {
 
 /// {"event": ..., ...}. Numbers that are not finite are null; an infinite budget is "unlimited".
-nlohmann::ordered_json to_json(const Event& event);
+nlohmann::ordered_json to_json(Event event);
 
 /// Nothing for a kind of event that this version does not know. Throws nlohmann::json::exception
 /// where a key is missing or has another type.

@@ -2,13 +2,13 @@
 
 #include <gtest/gtest.h>
 
-#include "federation/client/hospital.hpp"
-#include "tests/support/tiny_federation.hpp"
+#include "tests/federation/fails_with.hpp"
+#include "tests/federation/training_fixture.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
-class AloneTraining : public testing::Test {
+class AloneTraining : public TrainingTest {
  protected:
   AloneTraining() {
     tiny_.config.encryption.oracle = OracleKind::plain_int8;
@@ -28,25 +28,16 @@ class AloneTraining : public testing::Test {
   }
 
   std::vector<float> trained_by_first() const {
-    HospitalOptions options;
-    options.config = std::make_shared<const FederationConfig>(tiny_.config);
-    options.folder = tiny_.folder() / "first";
-    options.ledger = options.folder / "ledger.sqlite";
-    std::filesystem::create_directories(options.folder);
-    options.run = "tiny";
-    auto hospital = Hospital::create(options, nullptr).value();
+    auto hospital = Hospital::create(hospital_options(tiny_, 0, "first", "tiny"), nullptr).value();
     RoundStart start;
     start.values.resize(hospital->adapter_size());
-    const std::atomic<bool> never{false};
     for (start.round = 1; start.round <= tiny_.config.run.rounds; ++start.round) {
-      const auto update = hospital->train(start, never, [](const StepReport&) {});
+      const auto update = hospital->train(start, never_stops, ignore_step);
       EXPECT_EQ(update.status, UpdateStatus::contributed) << update.reason;
-      for (std::size_t i = 0; i < start.values.size(); ++i) start.values[i] += update.values[i];
+      start.values = plus_update(start.values, update.values);
     }
     return start.values;
   }
-
-  test_support::TinyFederation tiny_{"alone_training"};
 };
 
 TEST_F(AloneTraining, TrainsAsAHospitalOfTheFederationWould) {
@@ -65,27 +56,21 @@ TEST_F(AloneTraining, TrainsAsAHospitalOfTheFederationWould) {
 TEST_F(AloneTraining, DoesNotSpendThePatientsBudgetTwice) {
   auto refused = options();
   refused.config.privacy.ledger = LedgerPlace::dataset;
-  const auto comparison = compare_alone(refused);
-  ASSERT_FALSE(comparison);
-  EXPECT_EQ(comparison.error().code, Errc::invalid_config);
+  EXPECT_TRUE(fails_with(compare_alone(refused), Errc::invalid_config));
   EXPECT_FALSE(std::filesystem::exists(refused.folder));
 }
 
 TEST_F(AloneTraining, RefusesAnAdapterOfAnotherSize) {
   auto refused = options();
   refused.federated.pop_back();
-  const auto comparison = compare_alone(refused);
-  ASSERT_FALSE(comparison);
-  EXPECT_EQ(comparison.error().code, Errc::mismatch);
+  EXPECT_TRUE(fails_with(compare_alone(refused), Errc::mismatch));
 }
 
 TEST_F(AloneTraining, StopsWhenItIsTold) {
   const std::atomic<bool> stop{true};
   auto stopped = options();
   stopped.stop = &stop;
-  const auto comparison = compare_alone(stopped);
-  ASSERT_FALSE(comparison);
-  EXPECT_EQ(comparison.error().code, Errc::cancelled);
+  EXPECT_TRUE(fails_with(compare_alone(stopped), Errc::cancelled));
 }
 
 TEST_F(AloneTraining, SitsOutWhatItsBudgetDoesNotAllow) {

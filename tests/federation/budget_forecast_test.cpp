@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "privacy/dp_sgd/privacy_engine.hpp"
+#include "tests/federation/fails_with.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -127,24 +128,21 @@ TEST(BudgetForecast, RefusesRowsOfAnotherUnit) {
   real.train(run_of(1, 1), params_with(100));
   const std::vector<privacy::LedgerRow> before{real.ledger.rows().begin(),
                                                real.ledger.rows().end()};
-  const auto forecast = forecast_budget(run_of(1, 1), PrivacyUnit::note, params_with(100), before);
-  ASSERT_FALSE(forecast);
-  EXPECT_EQ(forecast.error().code, Errc::mismatch);
+  EXPECT_TRUE(fails_with(forecast_budget(run_of(1, 1), PrivacyUnit::note, params_with(100), before),
+                         Errc::mismatch));
 }
 
 TEST(BudgetForecast, RefusesWhatNoLedgerHolds) {
-  const auto forecast =
-      forecast_budget(run_of(1U << 20, 2), PrivacyUnit::patient, params_with(100), {});
-  ASSERT_FALSE(forecast);
-  EXPECT_EQ(forecast.error().code, Errc::limit_exceeded);
+  EXPECT_TRUE(
+      fails_with(forecast_budget(run_of(1U << 20, 2), PrivacyUnit::patient, params_with(100), {}),
+                 Errc::limit_exceeded));
 }
 
 TEST(BudgetForecast, RefusesConstantsThatNoRunAccepts) {
   auto params = params_with(100);
   params.sampling_rate = 2;
-  const auto forecast = forecast_budget(run_of(1, 1), PrivacyUnit::patient, params, {});
-  ASSERT_FALSE(forecast);
-  EXPECT_EQ(forecast.error().code, Errc::out_of_range);
+  EXPECT_TRUE(fails_with(forecast_budget(run_of(1, 1), PrivacyUnit::patient, params, {}),
+                         Errc::out_of_range));
 }
 
 }  // namespace

@@ -63,24 +63,21 @@ class CoordinatorTest : public testing::Test {
     collectors_ = plain(config_.hospitals, 2);
   }
 
-  Effects create(double now = 0) {
-    core_ = std::make_unique<RoundCoordinator>(config_, std::make_unique<FedAvg>(), collectors_,
+  Effects create(std::unique_ptr<Strategy> strategy = std::make_unique<FedAvg>()) {
+    core_ = std::make_unique<RoundCoordinator>(config_, std::move(strategy), collectors_,
                                                std::vector<float>{0, 0});
-    return core_->start(now);
+    return core_->start(0);
   }
   /// Round 1 is open, everybody takes part.
-  Effects open(double now = 0) {
-    create(now);
-    for (std::size_t i = 0; i + 1 < config_.hospitals.size(); ++i) {
-      core_->on_join(config_.hospitals[i], now);
-    }
-    return core_->on_join(config_.hospitals.back(), now);
+  void open(std::unique_ptr<Strategy> strategy = std::make_unique<FedAvg>()) {
+    create(std::move(strategy));
+    join(config_.hospitals, 0);
   }
-  Effects resume(SavedRun saved, double now = 0) {
+  Effects resume(SavedRun saved) {
     auto core = RoundCoordinator::resume(config_, std::make_unique<FedAvg>(), collectors_,
-                                         std::move(saved), now);
+                                         std::move(saved), 0);
     core_ = std::make_unique<RoundCoordinator>(std::move(core).value());
-    return core_->start(now);
+    return core_->start(0);
   }
   std::uint32_t round() const { return core_->rounds_over() + 1; }
   Update answer(const std::string& hospital, std::vector<float> values = {1, 1}) const {
@@ -91,6 +88,15 @@ class CoordinatorTest : public testing::Test {
   }
   Effects update(const std::string& hospital, double now, std::vector<float> values = {1, 1}) {
     return core_->on_update(answer(hospital, std::move(values)), now);
+  }
+  /// These hospitals answer one after the other; the effects of the last answer.
+  Effects updates(const Names& names, double now, const std::vector<float>& values = {1, 1}) {
+    Effects last;
+    for (const auto& name : names) last = update(name, now, values);
+    return last;
+  }
+  void join(const Names& names, double now) {
+    for (const auto& name : names) core_->on_join(name, now);
   }
   Effects say(const std::string& hospital, RoundMessageKind kind, double now,
               const std::vector<float>& values = {}) {

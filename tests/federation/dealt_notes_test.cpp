@@ -4,12 +4,14 @@
 
 #include <set>
 
-#include "tests/support/tiny_federation.hpp"
+#include "tests/federation/fails_with.hpp"
+#include "tests/federation/training_fixture.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
-using test_support::TinyFederation;
+/// 3 times 18 patients to train on, and 6 held out.
+using DealtNotesTest = TrainingTest;
 
 /// `count` hospitals that share the note files of the tiny federation's three.
 FederationConfig shared(const TinyFederation& tiny, std::size_t count) {
@@ -31,9 +33,8 @@ std::set<std::string> patients_of(const notes::NoteFile& file) {
   return ids;
 }
 
-TEST(DealtNotesTest, EverybodyGetsPatientsOfTheirOwn) {
-  const TinyFederation tiny{"dealt"};  // 3 times 18 patients to train on, 6 held out
-  auto config = shared(tiny, 10);
+TEST_F(DealtNotesTest, EverybodyGetsPatientsOfTheirOwn) {
+  auto config = shared(tiny_, 10);
   for (auto& hospital : config.hospitals) hospital.deal.patients = 5;
   const auto dealt = deal_notes(config);
   ASSERT_TRUE(dealt) << to_string(dealt.error());
@@ -49,14 +50,13 @@ TEST(DealtNotesTest, EverybodyGetsPatientsOfTheirOwn) {
   EXPECT_EQ(again->notes, (*dealt)[3]->notes);
 }
 
-TEST(DealtNotesTest, SharesAndWhatOthersLeave) {
-  const TinyFederation tiny{"dealt_shares"};
-  auto config = shared(tiny, 4);
+TEST_F(DealtNotesTest, SharesAndWhatOthersLeave) {
+  auto config = shared(tiny_, 4);
   const auto train = [&](const auto& dealt, std::size_t i) {
     return dealt[i]->patients(notes::Split::train).size();
   };
   const std::size_t all = [&] {
-    auto one = shared(tiny, 1);
+    auto one = shared(tiny_, 1);
     const auto dealt = deal_notes(one).value();
     return train(dealt, 0);
   }();
@@ -69,55 +69,44 @@ TEST(DealtNotesTest, SharesAndWhatOthersLeave) {
   EXPECT_EQ(train(dealt, 3), train(dealt, 2));
 }
 
-TEST(DealtNotesTest, ADifferentSeedDealsOthers) {
-  const TinyFederation tiny{"dealt_seed"};
-  auto config = shared(tiny, 4);
+TEST_F(DealtNotesTest, ADifferentSeedDealsOthers) {
+  auto config = shared(tiny_, 4);
   const auto first = deal_notes(config).value();
   config.run.seed = 2;
   EXPECT_NE(patients_of(*first[0]), patients_of(*deal_notes(config).value()[0]));
 }
 
-TEST(DealtNotesTest, HospitalsWithNotesOfTheirOwnAreLeftAlone) {
-  const TinyFederation tiny{"dealt_own"};
-  const auto dealt = deal_notes(tiny.config).value();
+TEST_F(DealtNotesTest, HospitalsWithNotesOfTheirOwnAreLeftAlone) {
+  const auto dealt = deal_notes(tiny_.config).value();
   ASSERT_EQ(dealt.size(), 3U);
   EXPECT_EQ(dealt[0], nullptr);
-  EXPECT_FALSE(notes_of(tiny.config, 1)->notes.empty());
+  EXPECT_FALSE(notes_of(tiny_.config, 1)->notes.empty());
 }
 
-TEST(DealtNotesTest, TooFewPatientsNameGroupAndNumbers) {
-  const TinyFederation tiny{"dealt_few"};
-  auto config = shared(tiny, 4);
+TEST_F(DealtNotesTest, TooFewPatientsNameGroupAndNumbers) {
+  auto config = shared(tiny_, 4);
   for (auto& hospital : config.hospitals) hospital.deal.patients = 30;
   const auto train = deal_notes(config);
-  ASSERT_FALSE(train);
-  EXPECT_EQ(train.error().code, Errc::out_of_range);
-  EXPECT_NE(train.error().detail.find("group small: 4 hospitals share"), std::string::npos);
+  ASSERT_TRUE(fails_with(train, Errc::out_of_range, "group small: 4 hospitals share"));
   EXPECT_NE(train.error().detail.find("120"), std::string::npos) << train.error().detail;
-  const auto heldout = deal_notes(shared(tiny, 40));
+  const auto heldout = deal_notes(shared(tiny_, 40));
   ASSERT_FALSE(heldout);
   EXPECT_NE(heldout.error().detail.find("held-out patients and need one each"), std::string::npos)
       << heldout.error().detail;
 }
 
-TEST(DealtNotesTest, APatientInTwoFilesIsRefused) {
-  const TinyFederation tiny{"dealt_twice"};
-  std::filesystem::copy_file(tiny.config.hospitals[0].notes, tiny.folder() / "copy.jsonl");
-  auto config = shared(tiny, 2);
+TEST_F(DealtNotesTest, APatientInTwoFilesIsRefused) {
+  std::filesystem::copy_file(tiny_.config.hospitals[0].notes, tiny_.folder() / "copy.jsonl");
+  auto config = shared(tiny_, 2);
   for (auto& hospital : config.hospitals)
-    hospital.deal.pool.push_back(tiny.folder() / "copy.jsonl");
-  const auto dealt = deal_notes(config);
-  ASSERT_FALSE(dealt);
-  EXPECT_EQ(dealt.error().code, Errc::mismatch);
+    hospital.deal.pool.push_back(tiny_.folder() / "copy.jsonl");
+  EXPECT_TRUE(fails_with(deal_notes(config), Errc::mismatch));
 }
 
-TEST(DealtNotesTest, AMissingFileIsNamed) {
-  const TinyFederation tiny{"dealt_missing"};
-  auto config = shared(tiny, 2);
-  config.hospitals[0].deal.pool.front() = tiny.folder() / "none.jsonl";
-  const auto dealt = deal_notes(config);
-  ASSERT_FALSE(dealt);
-  EXPECT_EQ(dealt.error().code, Errc::not_found);
+TEST_F(DealtNotesTest, AMissingFileIsNamed) {
+  auto config = shared(tiny_, 2);
+  config.hospitals[0].deal.pool.front() = tiny_.folder() / "none.jsonl";
+  EXPECT_TRUE(fails_with(deal_notes(config), Errc::not_found));
 }
 
 }  // namespace

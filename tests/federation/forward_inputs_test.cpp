@@ -9,19 +9,13 @@
 #include <set>
 
 #include "privacy/dp_forward/forward_account.hpp"
-#include "tests/support/tiny_site.hpp"
+#include "tests/federation/fails_with.hpp"
+#include "tests/federation/training_fixture.hpp"
 
 namespace hippocrypt::federation {
 namespace forward_inputs_test {
 
-using test_support::TinyFederation;
-using test_support::TinySite;
-
-std::string unique_name() {
-  return std::string{"forward_"} + ::testing::UnitTest::GetInstance()->current_test_info()->name();
-}
-
-class ForwardInputsTest : public ::testing::Test {
+class ForwardInputsTest : public TrainingTest {
  protected:
   ForwardInputsTest() {
     tiny_.config.privacy.noise_multiplier = 1;
@@ -45,14 +39,12 @@ class ForwardInputsTest : public ::testing::Test {
     TinySite tiny{tiny_, ledger, LotSource::seeded_by_step, 1, tiny_.folder() / "seed"};
     return tiny.site->trainer().evaluate(tiny.site->start_values(), tiny.site->heldout()).value();
   }
-  TinyFederation tiny_{unique_name()};
-  const std::atomic<bool> never_{false};
 };
 
 TEST_F(ForwardInputsTest, ChargesAReleaseOfEachSequenceApartFromDpSgd) {
   TinySite clean{tiny_, "clean.sqlite"};
   auto values = clean.site->start_values();
-  ASSERT_TRUE(clean.site->trainer().take_steps({1, 0, 2}, values, never_, [](const auto&) {}));
+  ASSERT_TRUE(take_steps(clean, {1, 0, 2}, values));
   use_forward(0.6, 1);
   TinySite tiny{tiny_, "forward.sqlite"};
   const auto rows = tiny.site->ledger().rows();
@@ -63,7 +55,7 @@ TEST_F(ForwardInputsTest, ChargesAReleaseOfEachSequenceApartFromDpSgd) {
   EXPECT_EQ(rows[0].entry.steps, 1U);
   EXPECT_EQ(rows[0].entry.dataset, tiny.site->data_fingerprint());
   values = tiny.site->start_values();
-  ASSERT_TRUE(tiny.site->trainer().take_steps({1, 0, 2}, values, never_, [](const auto&) {}));
+  ASSERT_TRUE(take_steps(tiny, {1, 0, 2}, values));
   // DP-SGD's account is what it is without DP-Forward, and DP-Forward's has one release.
   EXPECT_EQ(tiny.site->engine().status(1).spent.epsilon,
             clean.site->engine().status(1).spent.epsilon);
@@ -119,8 +111,7 @@ TEST_F(ForwardInputsTest, NothingIsMadeWithoutBudget) {
       LocalSite::create(options, bundle.model.config,
                         std::make_shared<const model::ClientWeights>(bundle.model.client),
                         std::move(plan).value(), oracle);
-  ASSERT_FALSE(site.has_value());
-  EXPECT_EQ(site.error().code, Errc::budget_exhausted);
+  EXPECT_TRUE(fails_with(site, Errc::budget_exhausted));
 }
 
 TEST_F(ForwardInputsTest, FillsEverySequenceAndNothingElse) {

@@ -5,19 +5,14 @@
 #include "base/file.hpp"
 #include "federation/client/text_beginning.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
-#include "tests/support/tiny_federation.hpp"
+#include "tests/federation/fails_with.hpp"
+#include "tests/federation/training_fixture.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
-class HospitalDataTest : public ::testing::Test {
+class HospitalDataTest : public TrainingTest {
  protected:
-  HospitalDataTest()
-      : tiny_{std::string{"hospital_data_"} +
-              ::testing::UnitTest::GetInstance()->current_test_info()->name()},
-        tokenizer_{model::read_tokenizer_json(tiny_.config.model.path / "tokenizer.json").value()},
-        special_{model::load_special_token_ids(tiny_.config.model.path).value()} {}
-
   Result<HospitalData> load(PrivacyUnit unit = PrivacyUnit::patient,
                             std::size_t eval_tokens = 4096) {
     return load_hospital_data(tiny_.config.hospitals[0].notes, {tokenizer_, special_},
@@ -26,6 +21,11 @@ class HospitalDataTest : public ::testing::Test {
   void write(const std::string& text) {
     ASSERT_TRUE(write_file_atomically(tiny_.config.hospitals[0].notes, as_bytes(text)));
   }
+  static std::string long_text() {
+    std::string text;
+    for (int i = 0; i < 500; ++i) text += "fever ";
+    return text;
+  }
   static std::string line(const std::string& patient, const std::string& split,
                           const std::string& text) {
     static int id = 0;
@@ -33,9 +33,9 @@ class HospitalDataTest : public ::testing::Test {
            R"(","speciality":"x","split":")" + split + R"(","text":")" + text + "\"}\n";
   }
 
-  test_support::TinyFederation tiny_;
-  model::Tokenizer tokenizer_;
-  model::SpecialTokenIds special_;
+  model::Tokenizer tokenizer_{
+      model::read_tokenizer_json(tiny_.config.model.path / "tokenizer.json").value()};
+  model::SpecialTokenIds special_{model::load_special_token_ids(tiny_.config.model.path).value()};
 };
 
 TEST_F(HospitalDataTest, AUnitIsAPatientWithAllNotes) {
@@ -77,16 +77,12 @@ TEST_F(HospitalDataTest, TextsBeginAsTheTokenizerSays) {
 
 TEST_F(HospitalDataTest, PatientsAreNoUnitsWhereNobodyNamesThem) {
   write("text\nfever\npain\ncough\n");
-  const auto data = load();
-  ASSERT_FALSE(data.has_value());
-  EXPECT_EQ(data.error().code, Errc::invalid_config);
-  EXPECT_NE(data.error().detail.find("privacy.unit = \"note\""), std::string::npos);
+  EXPECT_TRUE(fails_with(load(), Errc::invalid_config, "privacy.unit = \"note\""));
   EXPECT_EQ(load(PrivacyUnit::note).value().train.size(), 2U);
 }
 
 TEST_F(HospitalDataTest, LongNotesAreCutAndCounted) {
-  std::string text;
-  for (int i = 0; i < 500; ++i) text += "fever ";
+  const std::string text = long_text();
   write(line("a", "train", text) + line("b", "heldout", "fever"));
   const auto data = load().value();
   EXPECT_EQ(data.report.truncated_notes, 1U);
@@ -94,8 +90,7 @@ TEST_F(HospitalDataTest, LongNotesAreCutAndCounted) {
 }
 
 TEST_F(HospitalDataTest, NotesBeyondThePatientsRoomAreLeftOutAndCounted) {
-  std::string text;
-  for (int i = 0; i < 500; ++i) text += "fever ";
+  const std::string text = long_text();
   write(line("a", "train", text) + line("a", "train", text) + line("a", "train", text) +
         line("b", "heldout", "fever"));
   const auto data = load().value();
@@ -130,8 +125,7 @@ TEST_F(HospitalDataTest, CompletionLossLeavesPromptsOut) {
 }
 
 TEST_F(HospitalDataTest, APromptThatFillsTheNoteLeavesNothingToLearn) {
-  std::string prompt;
-  for (int i = 0; i < 500; ++i) prompt += "fever ";
+  const std::string prompt = long_text();
   write(pair_line(prompt, "120/80") + line("a", "train", "pain") + line("b", "heldout", "fever"));
   tiny_.config.training.loss = LossTokens::completion;
   const auto data = load().value();
@@ -145,10 +139,7 @@ TEST_F(HospitalDataTest, AConversationNeedsAChatFormat) {
         R"({"role":"assistant","content":"a"}]})"
         "\n" +
         line("b", "heldout", "fever"));
-  const auto data = load();
-  ASSERT_FALSE(data.has_value());
-  EXPECT_EQ(data.error().code, Errc::unsupported);
-  EXPECT_NE(data.error().detail.find("n7"), std::string::npos);
+  EXPECT_TRUE(fails_with(load(), Errc::unsupported, "n7"));
   const TextCodec codec{tokenizer_, special_, model::ChatStyle{model::ChatFormat::chatml, {}}};
   const auto chat = load_hospital_data(tiny_.config.hospitals[0].notes, codec,
                                        tiny_.config.training, PrivacyUnit::patient, 96, 4096);

@@ -3,21 +3,17 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <atomic>
 #include <cmath>
 
 #include "federation/common/round_vector.hpp"
-#include "tests/support/tiny_site.hpp"
+#include "tests/federation/training_fixture.hpp"
 
 namespace hippocrypt::federation {
 namespace local_rounds_test {
 
-using test_support::TinyFederation;
-using test_support::TinySite;
-
 constexpr std::uint32_t steps = 3;
 
-class LocalRoundsTest : public ::testing::Test {
+class LocalRoundsTest : public TrainingTest {
  protected:
   LocalRoundsTest() {
     tiny_.config.privacy.noise_multiplier = 0;
@@ -36,14 +32,7 @@ class LocalRoundsTest : public ::testing::Test {
     return round_vector(tiny_.config.aggregation.strategy, tiny.site->start_values());
   }
   std::vector<float> round(TinySite& tiny, std::uint32_t number, const std::vector<float>& global) {
-    return tiny.site->trainer()
-        .train_round(number, steps, global, never_, [](const StepReport&) {})
-        .value();
-  }
-  /// What the next round starts from when the hospital is alone in it.
-  static std::vector<float> plus(std::vector<float> global, const std::vector<float>& update) {
-    for (std::size_t i = 0; i < global.size(); ++i) global[i] += update[i];
-    return global;
+    return train_round(tiny, number, steps, global).value();
   }
   static double norm(const std::vector<float>& values) {
     double sum = 0;
@@ -51,10 +40,7 @@ class LocalRoundsTest : public ::testing::Test {
     return std::sqrt(sum);
   }
 
-  TinyFederation tiny_{std::string{"rounds_"} +
-                       ::testing::UnitTest::GetInstance()->current_test_info()->name()};
   int sites_ = 0;
-  const std::atomic<bool> never_{false};
 };
 
 TEST_F(LocalRoundsTest, FedProxWithoutAPullIsFedAvgBitForBit) {
@@ -66,7 +52,7 @@ TEST_F(LocalRoundsTest, FedProxWithoutAPullIsFedAvgBitForBit) {
     for (std::uint32_t number = 1; number <= 2; ++number) {
       const auto update = round(*plain, number, global);
       EXPECT_EQ(round(*prox, number, global), update);
-      global = plus(global, update);
+      global = plus_update(global, update);
     }
   }
 }
@@ -82,7 +68,7 @@ TEST_F(LocalRoundsTest, AStrongPullKeepsTheHospitalNearTheGlobalAdapter) {
       const auto near = round(*prox, number, global);
       EXPECT_LT(norm(near), 0.9 * norm(far)) << to_string(mode) << number;
       EXPECT_GT(norm(near), 0.0);
-      global = plus(global, far);
+      global = plus_update(global, far);
     }
   }
 }
@@ -104,7 +90,7 @@ TEST_F(LocalRoundsTest, ScaffoldStartsAsFedAvgAndSendsTwiceAsMuch) {
 TEST_F(LocalRoundsTest, ScaffoldsControlVariateSurvivesTheProcess) {
   const auto whole = site(StrategyKind::scaffold);
   const auto first = round(*whole, 1, start(*whole));
-  auto global = plus(start(*whole), first);
+  auto global = plus_update(start(*whole), first);
   const Bytes state = whole->site->trainer().local_state();
   const auto optimizer = whole->site->trainer().optimizer_state();
   const auto expected = round(*whole, 2, global);
@@ -122,8 +108,7 @@ TEST_F(LocalRoundsTest, ScaffoldsControlVariateSurvivesTheProcess) {
 
 TEST_F(LocalRoundsTest, RefusesAStartOfAnotherLength) {
   const auto tiny = site(StrategyKind::scaffold);
-  const auto refused = tiny->site->trainer().train_round(1, steps, tiny->site->start_values(),
-                                                         never_, [](const StepReport&) {});
+  const auto refused = train_round(*tiny, 1, steps, tiny->site->start_values());
   EXPECT_EQ(refused.error().code, Errc::mismatch);
   EXPECT_EQ(tiny->site->trainer().steps_done(), 0U);
 }

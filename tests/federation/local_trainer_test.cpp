@@ -6,19 +6,14 @@
 #include <algorithm>
 #include <cmath>
 
-#include "tests/support/tiny_site.hpp"
+#include "federation/aggregator/strategies/updates.hpp"
+#include "tests/federation/fails_with.hpp"
+#include "tests/federation/training_fixture.hpp"
 
 namespace hippocrypt::federation {
 namespace local_trainer_test {
 
-using test_support::TinyFederation;
-using test_support::TinySite;
-
-std::string unique_name() {
-  return std::string{"trainer_"} + ::testing::UnitTest::GetInstance()->current_test_info()->name();
-}
-
-class LocalTrainerTest : public ::testing::Test {
+class LocalTrainerTest : public TrainingTest {
  protected:
   LocalTrainerTest() {
     tiny_.config.privacy.noise_multiplier = 0;
@@ -31,17 +26,29 @@ class LocalTrainerTest : public ::testing::Test {
     TinySite tiny{tiny_, std::to_string(++run) + ".sqlite", LotSource::seeded_by_step, threads};
     auto values = tiny.site->start_values();
     reports_.clear();
-    const Status status = tiny.site->trainer().take_steps(
-        {1, 0, steps}, values, never_, [this](const auto& report) { reports_.push_back(report); });
+    const Status status = take_steps(tiny, {1, 0, steps}, values,
+                                     [this](const auto& report) { reports_.push_back(report); });
     EXPECT_TRUE(status) << status.error().detail;
     columns_ = std::move(tiny.oracle.columns);
     return values;
   }
 
-  TinyFederation tiny_{unique_name()};
+  /// The last training, which gave `found`, went as the one with `expected` and `reports`, but for
+  /// rounding.
+  void expect_alike(const std::vector<float>& found, const std::vector<float>& expected,
+                    const std::vector<StepReport>& reports) const {
+    ASSERT_EQ(found.size(), expected.size());
+    const double norm = squared_distance(expected, std::vector<float>(expected.size()));
+    EXPECT_GT(norm, 0);
+    EXPECT_LT(std::sqrt(squared_distance(expected, found) / norm), 1e-3);
+    for (std::size_t i = 0; i < reports.size(); ++i) {
+      EXPECT_EQ(reports_[i].tokens, reports[i].tokens);
+      EXPECT_NEAR(reports_[i].loss, reports[i].loss, 1e-4);
+    }
+  }
+
   std::vector<StepReport> reports_;
   std::vector<std::size_t> columns_;  // of every product
-  const std::atomic<bool> never_{false};
 };
 
 TEST_F(LocalTrainerTest, AccumulatedPassesAreOneLargeOne) {
@@ -51,19 +58,9 @@ TEST_F(LocalTrainerTest, AccumulatedPassesAreOneLargeOne) {
   const auto losses = reports_;
   tiny_.config.encryption.train_tiles = 1;
   tiny_.config.training.accumulate = 5;  // passes of 512 tokens
-  const auto several = train(3);
-  ASSERT_EQ(one.size(), several.size());
-  double difference = 0, norm = 0;
-  for (std::size_t i = 0; i < one.size(); ++i) {
-    difference += std::pow(static_cast<double>(one[i]) - static_cast<double>(several[i]), 2);
-    norm += std::pow(static_cast<double>(one[i]), 2);
-  }
-  EXPECT_GT(norm, 0);
-  EXPECT_LT(std::sqrt(difference / norm), 1e-3);
-  for (std::size_t i = 0; i < losses.size(); ++i) {
-    EXPECT_GT(reports_[i].tokens, 512U) << "a lot that one pass would hold shows nothing";
-    EXPECT_EQ(reports_[i].tokens, losses[i].tokens);
-    EXPECT_NEAR(reports_[i].loss, losses[i].loss, 1e-4);
+  expect_alike(train(3), one, losses);
+  for (const StepReport& report : reports_) {
+    EXPECT_GT(report.tokens, 512U) << "a lot that one pass would hold shows nothing";
   }
 }
 
@@ -78,17 +75,7 @@ TEST_F(LocalTrainerTest, WorkDoesNotFollowTheLotWhereSomebodyWatches) {
   tiny_.config.encryption.oracle = OracleKind::encrypted;
   const auto watched = train(3);
   EXPECT_THAT(columns_, ::testing::Each(4 * tiny_.config.encryption.tile_tokens));
-  double difference = 0, norm = 0;
-  for (std::size_t i = 0; i < alone.size(); ++i) {
-    difference += std::pow(static_cast<double>(alone[i]) - static_cast<double>(watched[i]), 2);
-    norm += std::pow(static_cast<double>(alone[i]), 2);
-  }
-  EXPECT_GT(norm, 0);
-  EXPECT_LT(std::sqrt(difference / norm), 1e-3) << "dummies must not teach";
-  for (std::size_t i = 0; i < losses.size(); ++i) {
-    EXPECT_EQ(reports_[i].tokens, losses[i].tokens);
-    EXPECT_NEAR(reports_[i].loss, losses[i].loss, 1e-4);
-  }
+  expect_alike(watched, alone, losses);  // dummies must not teach
 }
 
 TEST_F(LocalTrainerTest, FollowsTheScheduleOverRounds) {
@@ -99,9 +86,9 @@ TEST_F(LocalTrainerTest, FollowsTheScheduleOverRounds) {
   TinySite tiny{tiny_, "schedule.sqlite"};
   std::vector<double> rates;
   for (std::uint32_t round = 1; round <= 2; ++round) {
-    ASSERT_TRUE(tiny.site->trainer().train_round(
-        round, 4, tiny.site->start_values(), never_,
-        [&](const StepReport& report) { rates.push_back(report.learning_rate); }));
+    ASSERT_TRUE(
+        train_round(tiny, round, 4, tiny.site->start_values(),
+                    [&](const StepReport& report) { rates.push_back(report.learning_rate); }));
   }
   const std::vector<double> expected{0.005, 0.01, 0.01, 0.009, 0.008, 0.007, 0.006, 0.005};
   ASSERT_EQ(rates.size(), expected.size());
@@ -137,8 +124,7 @@ TEST_F(LocalTrainerTest, StopsBetweenStepsAndKeepsWholeOnes) {
   auto values = tiny.site->start_values();
   const Status status = tiny.site->trainer().take_steps(
       {1, 0, 5}, values, stop, [&](const StepReport& report) { stop = report.step == 2; });
-  ASSERT_FALSE(status);
-  EXPECT_EQ(status.error().code, Errc::cancelled);
+  EXPECT_TRUE(fails_with(status, Errc::cancelled));
   EXPECT_EQ(tiny.site->trainer().steps_done(), 2U);
   EXPECT_EQ(values, train(2));
   EXPECT_EQ(tiny.site->engine().status(1).steps, 2U) << "the lots that were drawn";
@@ -148,16 +134,13 @@ TEST_F(LocalTrainerTest, ARestoredTrainerGoesOnBitForBit) {
   const auto whole = train(5);
   TinySite first{tiny_, "first.sqlite"}, second{tiny_, "second.sqlite"};
   auto values = first.site->start_values();
-  const auto ignore = [](const StepReport&) {};
-  ASSERT_TRUE(first.site->trainer().take_steps({1, 0, 3}, values, never_, ignore));
+  ASSERT_TRUE(take_steps(first, {1, 0, 3}, values));
   auto& trainer = second.site->trainer();
   ASSERT_TRUE(trainer.restore(first.site->trainer().optimizer_state(), 3));
-  ASSERT_TRUE(trainer.take_steps({1, 3, 2}, values, never_, ignore));
+  ASSERT_TRUE(trainer.take_steps({1, 3, 2}, values, never_stops, ignore_step));
   EXPECT_EQ(trainer.steps_done(), 5U);
   EXPECT_EQ(values, whole);
-  const Status wrong = trainer.restore(model::SgdState{{1.0F}}, 3);
-  ASSERT_FALSE(wrong);
-  EXPECT_EQ(wrong.error().code, Errc::mismatch);
+  EXPECT_TRUE(fails_with(trainer.restore(model::SgdState{{1.0F}}, 3), Errc::mismatch));
 }
 
 TEST_F(LocalTrainerTest, RefusesWhatTheBudgetDoesNotAllow) {
@@ -165,10 +148,8 @@ TEST_F(LocalTrainerTest, RefusesWhatTheBudgetDoesNotAllow) {
   tiny_.config.privacy.budget = 0.01;
   TinySite tiny{tiny_, "budget.sqlite"};
   auto values = tiny.site->start_values();
-  const Status status =
-      tiny.site->trainer().take_steps({1, 0, 2}, values, never_, [](const StepReport&) { FAIL(); });
-  ASSERT_FALSE(status);
-  EXPECT_EQ(status.error().code, Errc::budget_exhausted);
+  const Status status = take_steps(tiny, {1, 0, 2}, values, [](const StepReport&) { FAIL(); });
+  EXPECT_TRUE(fails_with(status, Errc::budget_exhausted));
   EXPECT_EQ(values, tiny.site->start_values());
 }
 
@@ -176,10 +157,8 @@ TEST_F(LocalTrainerTest, SaysThatTrainingDiverged) {
   tiny_.config.training.learning_rate = 1e38;
   tiny_.config.training.optimizer = OptimizerKind::sgd;
   TinySite tiny{tiny_, "diverged.sqlite"};
-  const auto update = tiny.site->trainer().train_round(1, 4, tiny.site->start_values(), never_,
-                                                       [](const StepReport&) {});
-  ASSERT_FALSE(update);
-  EXPECT_EQ(update.error().code, Errc::not_finite);
+  const auto update = train_round(tiny, 1, 4, tiny.site->start_values());
+  EXPECT_TRUE(fails_with(update, Errc::not_finite));
 }
 
 }  // namespace local_trainer_test

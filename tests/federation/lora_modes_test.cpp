@@ -1,22 +1,21 @@
-// What averaging does to the products of an adapter's factors, in every mode.
+// What averaging does to the products of an adapter's factors, in every mode. RoLoRA trains B and A
+// in turn, so that averaging adapters averages their products.
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <atomic>
 
 #include "base/gemm.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/aggregator/aggregation_error.hpp"
 #include "federation/aggregator/strategies/fed_avg.hpp"
-#include "tests/support/tiny_site.hpp"
+#include "tests/federation/fails_with.hpp"
+#include "tests/federation/training_fixture.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
-using test_support::TinySite;
-
-class LoraModesTest : public ::testing::Test {
+class LoraModesTest : public TrainingTest {
  protected:
   LoraModesTest() {
     tiny_.config.privacy.sampling_rate = 0.5;
@@ -55,30 +54,29 @@ class LoraModesTest : public ::testing::Test {
   }
 
   struct Outcome {
+    std::vector<std::vector<float>> updates;
     double error = 0;  ///< as the aggregator finds it, without products
     double dense = 0;  ///< largest difference of the products, relative to the largest of them
   };
   /// Two hospitals' round from `global`, which moves on.
-  Outcome hold_round(std::vector<TinySite*> sites, std::uint32_t number,
-                     std::vector<float>& global) {
-    Contributions all{number, {"a", "b"}, false, {}, {3, 1}};
+  static Outcome hold_round(const std::vector<TinySite*>& sites,
+                            const std::vector<std::uint32_t>& weights, std::uint32_t number,
+                            std::vector<float>& global) {
+    Contributions all{number, {"a", "b"}, false, {}, weights};
+    const double total = weights[0] + weights[1];
     std::vector<std::vector<float>> moves;
     std::vector<double> mean;
     const auto before = factors(*sites[0], global);
     for (std::size_t i = 0; i < sites.size(); ++i) {
-      all.updates.push_back(sites[i]
-                                ->site->trainer()
-                                .train_round(number, 2, global, never_, [](const StepReport&) {})
-                                .value());
-      std::vector<float> own = global;
-      for (std::size_t k = 0; k < own.size(); ++k) own[k] += all.updates[i][k];
+      all.updates.push_back(train_round(*sites[i], number, 2, global).value());
+      const auto own = plus_update(global, all.updates[i]);
       moves.push_back(factors(*sites[0], own));
       for (std::size_t k = 0; k < before.size(); ++k) moves[i][k] -= before[k];
       const auto product = products(*sites[0], own);
       mean.resize(product.size());
-      for (std::size_t k = 0; k < mean.size(); ++k) mean[k] += all.weights[i] / 4.0 * product[k];
+      for (std::size_t k = 0; k < mean.size(); ++k) mean[k] += weights[i] / total * product[k];
     }
-    Outcome outcome;
+    Outcome outcome{all.updates};
     outcome.error = aggregation_error(before, moves, all.weights, shapes(*sites[0])).value();
     global = FedAvg{}.apply(global, all).value();
     const auto averaged = products(*sites[0], global);
@@ -87,12 +85,10 @@ class LoraModesTest : public ::testing::Test {
       largest = std::max(largest, std::abs(mean[k]));
       outcome.dense = std::max(outcome.dense, std::abs(mean[k] - averaged[k]));
     }
+    EXPECT_GT(largest, 0.0);
     outcome.dense /= largest;
     return outcome;
   }
-
-  test_support::TinyFederation tiny_{"lora_modes"};
-  const std::atomic<bool> never_{false};
 };
 
 TEST_F(LoraModesTest, OneTrainedFactorIsAveragedExactlyAndTwoAreNot) {
@@ -104,7 +100,7 @@ TEST_F(LoraModesTest, OneTrainedFactorIsAveragedExactlyAndTwoAreNot) {
     TinySite b{tiny_, std::string{"b"} + to_string(mode)};
     auto global = a.site->start_values();
     for (std::uint32_t number = 1; number <= 2; ++number) {
-      const Outcome outcome = hold_round({&a, &b}, number, global);
+      const Outcome outcome = hold_round({&a, &b}, {3, 1}, number, global);
       if (mode == AdapterMode::lora) {
         EXPECT_GT(outcome.error, 1e-4);
         EXPECT_GT(outcome.dense, 1e-4);
@@ -150,9 +146,8 @@ TEST_F(LoraModesTest, FedSbRefusesARankAboveATargetsOutputs) {
   tiny_.config.adapter.mode = AdapterMode::fed_sb;
   tiny_.config.adapter.rank = 20;  // k and v have 16 outputs
   const auto model = model::open_model(tiny_.config.model.path.string()).value();
-  const auto refused = make_initial_adapter(tiny_.config, model.model.config);
-  ASSERT_EQ(refused.error().code, Errc::out_of_range);
-  EXPECT_NE(refused.error().detail.find("k_proj"), std::string::npos) << refused.error().detail;
+  EXPECT_TRUE(fails_with(make_initial_adapter(tiny_.config, model.model.config), Errc::out_of_range,
+                         "k_proj"));
   tiny_.config.adapter.targets = {"o", "down"};
   EXPECT_TRUE(make_initial_adapter(tiny_.config, model.model.config).has_value());
 }
@@ -165,6 +160,96 @@ TEST_F(LoraModesTest, FedSbsFingerprintCoversItsBasis) {
   other.at(1, 2).basis(3, 0) += 1e-3F;
   EXPECT_NE(adapter_fingerprint(AdapterMode::fed_sb, adapter, config),
             adapter_fingerprint(AdapterMode::fed_sb, other, config));
+}
+
+class RoloraTest : public LoraModesTest {
+ protected:
+  RoloraTest() { tiny_.config.adapter.mode = AdapterMode::rolora; }
+
+  /// Which values of A and of B an update moves.
+  struct Moved {
+    bool a = false, b = false;
+  };
+  static Moved moved(const TinySite& site, const std::vector<float>& update) {
+    const auto adapter = site.site->trainer().adapter_of(update);
+    Moved moved;
+    for (std::size_t block = 0; block < adapter.blocks(); ++block) {
+      for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
+        const auto is_moved = [](float x) { return x != 0.0F; };
+        const auto a = adapter.at(block, i).a.values();
+        const auto b = adapter.at(block, i).b.values();
+        moved.a |= std::any_of(a.begin(), a.end(), is_moved);
+        moved.b |= std::any_of(b.begin(), b.end(), is_moved);
+      }
+    }
+    return moved;
+  }
+};
+
+TEST_F(RoloraTest, TrainsOneFactorARoundAndAveragesProductsExactly) {
+  TinySite first{tiny_, "first.sqlite"};
+  TinySite second{tiny_, "second.sqlite"};
+  std::vector<float> global = first.site->start_values();
+  for (std::uint32_t round = 1; round <= 4; ++round) {
+    const Outcome outcome = hold_round({&first, &second}, {1, 1}, round, global);
+    ASSERT_NE(outcome.updates[0], outcome.updates[1]);  // their noise differs
+    for (const auto& values : outcome.updates) {
+      EXPECT_EQ(moved(first, values).b, round % 2 == 1) << round;
+      EXPECT_EQ(moved(first, values).a, round % 2 == 0) << round;
+    }
+    ASSERT_LE(outcome.dense, 2e-6) << round;
+  }
+}
+
+TEST_F(RoloraTest, PlainLoraDoesNotAverageProducts) {
+  tiny_.config.adapter.mode = AdapterMode::lora;
+  TinySite first{tiny_, "a.sqlite"};
+  TinySite second{tiny_, "b.sqlite"};
+  std::vector<float> global = first.site->start_values();
+  EXPECT_GT(hold_round({&first, &second}, {1, 1}, 1, global).dense, 1e-4);
+}
+
+TEST_F(RoloraTest, GoesOnFromACheckpointAsIfItHadNotStopped) {
+  tiny_.config.privacy.noise_multiplier = 0;
+  const auto run = [&](TinySite& tiny, std::vector<float>& values, std::uint64_t first,
+                       std::uint64_t count) {
+    EXPECT_TRUE(take_steps(tiny, {first / 2 + 1, first, count}, values));
+  };
+  TinySite whole{tiny_, "whole.sqlite"};
+  auto expected = whole.site->start_values();
+  run(whole, expected, 0, 7);
+  for (const std::uint64_t stop : {1U, 2U, 3U, 4U}) {
+    TinySite before{tiny_, "before" + std::to_string(stop)};
+    auto values = before.site->start_values();
+    run(before, values, 0, stop);
+    TinySite after{tiny_, "after" + std::to_string(stop)};
+    ASSERT_TRUE(after.site->trainer().restore(before.site->trainer().optimizer_state(), stop));
+    run(after, values, stop, 7 - stop);
+    EXPECT_EQ(values, expected) << stop;
+  }
+}
+
+TEST_F(RoloraTest, EveryKindOfClippingTrains) {
+  tiny_.config.privacy.noise_multiplier = 0;
+  tiny_.config.privacy.sampling_rate = 1;
+  tiny_.config.privacy.expected_lot = 18;
+  tiny_.config.encryption.train_tiles = 8;
+  for (const auto mode :
+       {AdapterMode::ffa, AdapterMode::lora, AdapterMode::rolora, AdapterMode::fed_sb}) {
+    tiny_.config.adapter.mode = mode;
+    for (const auto clipping : {Clipping::flat, Clipping::per_layer, Clipping::adaptive}) {
+      tiny_.config.privacy.clipping = clipping;
+      TinySite tiny{tiny_, std::string{to_string(mode)} + to_string(clipping)};
+      auto values = tiny.site->start_values();
+      std::vector<StepReport> reports;
+      ASSERT_TRUE(take_steps(tiny, {1, 0, 8}, values,
+                             [&](const StepReport& report) { reports.push_back(report); }));
+      EXPECT_LT(reports.back().loss, reports.front().loss - 1e-3)
+          << to_string(mode) << ' ' << to_string(clipping);
+      EXPECT_EQ(reports.back().rejected, 0U);
+      EXPECT_EQ(reports.back().clip != 1.0, clipping == Clipping::adaptive);
+    }
+  }
 }
 
 }  // namespace

@@ -37,7 +37,7 @@ TEST(MeasuredStrategyTest, LooksAtTheFactorsBeforeControlVariates) {
 
 TEST(MeasuredStrategyTest, KeepsTheStateOfTheStrategyWithin) {
   const auto make = [] {
-    return MeasuredStrategy{std::make_unique<FedAvgM>(FedAvgMOptions{}), {{1, 1, 1}}};
+    return MeasuredStrategy{std::make_unique<FedAvgM>(StrategySetup{}), {{1, 1, 1}}};
   };
   auto before = make();
   ASSERT_TRUE(before.apply(std::vector<float>{0, 0}, contributions_of({{1, 1}})).has_value());

@@ -4,6 +4,8 @@
 
 #include <limits>
 
+#include "tests/federation/phased_collector.hpp"
+
 namespace hippocrypt::federation {
 namespace {
 
@@ -78,6 +80,14 @@ TEST_F(PlainCollectorTest, GathersAnewAfterARestart) {
   EXPECT_TRUE(again.remind("a").empty());
   const std::vector<JournalEntry> entries(1);
   EXPECT_EQ(again.restore(3, 2, {"a"}, entries).error().code, Errc::mismatch);
+}
+
+TEST(CollectorTest, RefusesTheKindOfMessageThatItDoesNotTake) {
+  PhasedCollector phased{1, 1};
+  PlainCollector plain{{}, 1};
+  EXPECT_EQ(phased.receive_update({}).error().code, Errc::unsupported);
+  EXPECT_EQ(plain.receive({}).error().code, Errc::unsupported);
+  EXPECT_TRUE(plain.note().empty());
 }
 
 }  // namespace

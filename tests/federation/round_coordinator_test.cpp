@@ -52,16 +52,10 @@ TEST_F(RoundCoordinatorTest, PersistsBeforeItAnnouncesAndGoesOn) {
 
 TEST_F(RoundCoordinatorTest, SaysWhatAveragingBothFactorsGotWrong) {
   open();
-  update("a", 1);
-  update("b", 1);
+  updates({"a", "b"}, 1);
   EXPECT_TRUE(std::isnan(find<RoundClosed>(update("c", 1))->aggregation_error)) << "not measured";
-  core_ = std::make_unique<RoundCoordinator>(
-      config_,
-      std::make_unique<MeasuredStrategy>(std::make_unique<FedAvg>(),
-                                         std::vector<LowRankShape>{{1, 1, 1}}),
-      collectors_, std::vector<float>{0, 0});
-  core_->start(0);
-  for (const auto* name : {"a", "b", "c"}) core_->on_join(name, 0);
+  open(std::make_unique<MeasuredStrategy>(std::make_unique<FedAvg>(),
+                                          std::vector<LowRankShape>{{1, 1, 1}}));
   core_->on_update(without("b", UpdateStatus::failed, "x"), 1);
   update("a", 1, {1, 1});
   const auto effects = update("c", 1, {3, 3});
@@ -72,9 +66,7 @@ TEST_F(RoundCoordinatorTest, SaysWhatAveragingBothFactorsGotWrong) {
 TEST_F(RoundCoordinatorTest, EndsAfterTheLastRound) {
   config_.rounds = 1;
   open();
-  update("a", 1);
-  update("b", 1);
-  const auto effects = update("c", 1);
+  const auto effects = updates({"a", "b", "c"}, 1);
   EXPECT_EQ(find<Finish>(effects)->values, (std::vector<float>{1, 1}));
   EXPECT_EQ(find<Finish>(effects)->to, (Names{"a", "b", "c"}));
   EXPECT_EQ(find<WakeAt>(effects), nullptr);
@@ -99,8 +91,7 @@ TEST_F(RoundCoordinatorTest, NamesWhoGivesNothingAndWhy) {
   EXPECT_EQ(core_->global(), (std::vector<float>{3, 4}));
   // It is in the next round again.
   EXPECT_EQ(find<StartRound>(effects)->to, (Names{"a", "b", "c"}));
-  update("a", 2);
-  update("b", 2);
+  updates({"a", "b"}, 2);
   const auto failed = core_->on_update(without("c", UpdateStatus::failed, "no disk"), 2);
   EXPECT_EQ(causes(find<RoundClosed>(failed)->summary).at("c"), AbsenceCause::failed);
 }
@@ -112,8 +103,7 @@ TEST_F(RoundCoordinatorTest, AFaultyUpdateIsRefusedAndHoldsNobodyUp) {
     EXPECT_EQ(refusal(update("a", 1, faulty)),
               faulty.size() == 1 ? Errc::mismatch : Errc::not_finite);
     EXPECT_EQ(refusal(update("a", 1)), Errc::stale);  // nor can it try again in this attempt
-    update("b", 1);
-    const auto effects = update("c", 1);
+    const auto effects = updates({"b", "c"}, 1);
     const auto& absent = find<RoundClosed>(effects)->summary.absent;
     EXPECT_EQ(absent.at(0).cause, AbsenceCause::refused);
     EXPECT_FALSE(absent.at(0).detail.empty());
@@ -157,8 +147,7 @@ TEST_F(RoundCoordinatorTest, ARepeatedOrPastUpdateIsStaleAndCountsOnce) {
   const auto first = answer("a");
   core_->on_update(first, 1);
   EXPECT_EQ(refusal(core_->on_update(first, 1)), Errc::stale);
-  update("b", 1);
-  update("c", 1);
+  updates({"b", "c"}, 1);
   EXPECT_EQ(core_->global(), (std::vector<float>{1, 1}));
   EXPECT_EQ(refusal(core_->on_update(first, 1)), Errc::stale);  // of the round before
 }
@@ -171,12 +160,10 @@ TEST_F(RoundCoordinatorTest, BeforeAnAttemptIsOpenAMessageIsStale) {
 
 TEST_F(RoundCoordinatorTest, WhoWithdrawsIsNotAwaitedUntilItJoinsAgain) {
   create();
-  core_->on_join("a", 0);
-  core_->on_join("b", 0);
+  join({"a", "b"}, 0);
   const auto start = core_->on_withdrawn("c", "its notes cannot be read", 1);
   EXPECT_EQ(find<StartRound>(start)->to, (Names{"a", "b"}));
-  update("a", 2);
-  const auto closed = update("b", 2);
+  const auto closed = updates({"a", "b"}, 2);
   const auto& absent = find<RoundClosed>(closed)->summary.absent;
   EXPECT_EQ(absent.at(0).cause, AbsenceCause::failed);
   EXPECT_EQ(absent.at(0).detail, "its notes cannot be read");
@@ -184,16 +171,14 @@ TEST_F(RoundCoordinatorTest, WhoWithdrawsIsNotAwaitedUntilItJoinsAgain) {
   const auto joined = core_->on_join("c", 3);
   EXPECT_EQ(find<StartRound>(joined), nullptr);
   EXPECT_EQ(refusal(update("c", 3)), Errc::stale);
-  update("a", 4);
-  const auto next = update("b", 4);
+  const auto next = updates({"a", "b"}, 4);
   EXPECT_EQ(causes(find<RoundClosed>(next)->summary).at("c"), AbsenceCause::late);
   EXPECT_EQ(find<StartRound>(next)->to, (Names{"a", "b", "c"}));
 }
 
 TEST_F(RoundCoordinatorTest, WithdrawingInTheMiddleOfARoundEndsTheWait) {
   open();
-  update("a", 1);
-  update("b", 1);
+  updates({"a", "b"}, 1);
   const auto effects = core_->on_withdrawn("c", "its disk is full", 2);
   EXPECT_EQ(causes(find<RoundClosed>(effects)->summary).at("c"), AbsenceCause::failed);
 }
@@ -215,8 +200,7 @@ TEST_F(RoundCoordinatorTest, WhoComesBackWhileAwaitedGetsTheRoundAgain) {
 TEST_F(RoundCoordinatorTest, WhoComesBackIsToldHowTheLastRoundEnded) {
   open();
   core_->on_lost("c", "cut", 1);
-  update("a", 2);
-  update("b", 2);
+  updates({"a", "b"}, 2);
   const auto closed = core_->on_tick(10);  // c's grace is over
   EXPECT_EQ(find<Announce>(closed)->to, (Names{"a", "b"}));
   const auto back = core_->on_join("c", 20);
@@ -253,13 +237,8 @@ TEST_F(RoundCoordinatorTest, WithoutAUsableResultTheRoundIsSkipped) {
   const std::vector<Result<std::vector<float>>> results{
       Error{Errc::mismatch, "x"}, std::vector<float>{1}, std::vector<float>{1, infinity}};
   for (const auto& result : results) {
-    core_ = std::make_unique<RoundCoordinator>(config_, std::make_unique<BrokenStrategy>(result),
-                                               collectors_, std::vector<float>{0, 0});
-    core_->start(0);
-    for (const auto& name : config_.hospitals) core_->on_join(name, 0);
-    update("a", 1);
-    update("b", 1);
-    const auto effects = update("c", 1);
+    open(std::make_unique<BrokenStrategy>(result));
+    const auto effects = updates({"a", "b", "c"}, 1);
     EXPECT_EQ(find<PersistGlobal>(effects)->values, (std::vector<float>{0, 0}));
     EXPECT_EQ(find<RoundClosed>(effects)->summary.outcome, RoundOutcome::skipped);
     EXPECT_FALSE(find<RoundClosed>(effects)->summary.note.empty());

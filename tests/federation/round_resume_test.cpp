@@ -7,10 +7,15 @@ namespace {
 
 using RoundResumeTest = CoordinatorTest;
 
-SavedRun saved_in(std::uint32_t round, std::uint32_t attempt, Names participants) {
+SavedRun saved_after(std::uint32_t rounds, std::vector<float> global = {5, 5}) {
   SavedRun saved;
-  saved.round = round - 1;
-  saved.global = {5, 5};
+  saved.round = rounds;
+  saved.global = std::move(global);
+  return saved;
+}
+
+SavedRun saved_in(std::uint32_t round, std::uint32_t attempt, Names participants) {
+  SavedRun saved = saved_after(round - 1);
   saved.attempt = PersistAttempt{round, attempt, std::move(participants), {}};
   return saved;
 }
@@ -25,8 +30,7 @@ TEST_F(RoundResumeTest, GoesOnInTheAttemptThatWasOpen) {
   EXPECT_EQ(find<StartRound>(back)->attempt, 2U);
   EXPECT_EQ(find<StartRound>(back)->values, (std::vector<float>{5, 5}));
   core_->on_join("a", 2);
-  update("a", 3);
-  update("b", 3);
+  updates({"a", "b"}, 3);
   // c does not come back: a grace period, no more.
   const auto effects = core_->on_tick(10);
   EXPECT_EQ(find<PersistGlobal>(effects)->round, 2U);
@@ -35,9 +39,7 @@ TEST_F(RoundResumeTest, GoesOnInTheAttemptThatWasOpen) {
 }
 
 TEST_F(RoundResumeTest, GoesOnBetweenRounds) {
-  SavedRun saved;
-  saved.round = 1;
-  saved.global = {5, 5};
+  SavedRun saved = saved_after(1);
   saved.last_closed = RoundSummary{};
   saved.last_closed->round = 1;
   EXPECT_EQ(find<WakeAt>(resume(saved))->time, 10);
@@ -49,10 +51,7 @@ TEST_F(RoundResumeTest, GoesOnBetweenRounds) {
 }
 
 TEST_F(RoundResumeTest, WhoDoesNotComeBackIsAwaitedForAGrace) {
-  SavedRun saved;
-  saved.round = 1;
-  saved.global = {5, 5};
-  resume(saved);
+  resume(saved_after(1));
   core_->on_join("a", 1);
   core_->on_join("c", 2);
   EXPECT_EQ(find<StartRound>(core_->on_tick(9.9)), nullptr);
@@ -61,27 +60,21 @@ TEST_F(RoundResumeTest, WhoDoesNotComeBackIsAwaitedForAGrace) {
 
 TEST_F(RoundResumeTest, AVoidAttemptStaysVoid) {
   resume(saved_in(2, 3, {}));
-  core_->on_join("a", 1);
-  core_->on_join("b", 1);
+  join({"a", "b"}, 1);
   const auto start = core_->on_tick(10);
   EXPECT_EQ(find<StartRound>(start)->attempt, 3U);
   EXPECT_EQ(find<PersistAttempt>(start)->participants, (Names{"a", "b"}));
 }
 
 TEST_F(RoundResumeTest, BeforeRoundOneNothingIsLost) {
-  SavedRun saved;
-  saved.global = {0, 0};
-  resume(saved);
+  resume(saved_after(0, {0, 0}));
   core_->on_join("a", 1);
   EXPECT_EQ(find<StartRound>(core_->on_join("b", 1)), nullptr);  // c is awaited
   EXPECT_NE(find<StartRound>(core_->on_join("c", 1)), nullptr);
 }
 
 TEST_F(RoundResumeTest, AFinishedRunStaysFinished) {
-  SavedRun saved;
-  saved.round = 3;
-  saved.global = {7, 7};
-  EXPECT_NE(find<Finish>(resume(saved)), nullptr);
+  EXPECT_NE(find<Finish>(resume(saved_after(3, {7, 7}))), nullptr);
   EXPECT_EQ(find<Finish>(core_->on_join("a", 1))->values, (std::vector<float>{7, 7}));
 }
 
@@ -126,9 +119,7 @@ TEST_F(RoundResumeTest, RefusesWhatDoesNotFit) {
         .error()
         .code;
   };
-  SavedRun longer;
-  longer.round = 4;
-  EXPECT_EQ(error_of(longer), Errc::mismatch);
+  EXPECT_EQ(error_of(saved_after(4)), Errc::mismatch);
   EXPECT_EQ(error_of(saved_in(1, 1, {"a", "x"})), Errc::mismatch);
   SavedRun another;
   another.strategy_state = {1};

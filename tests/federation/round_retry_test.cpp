@@ -49,7 +49,7 @@ TEST_F(RoundRetryTest, WithoutAQuorumThatIsThereItWaitsForOne) {
 
 TEST_F(RoundRetryTest, AfterTheLastRetryTheRunStopsAndKeepsWhatIsCommitted) {
   open();
-  for (const auto* name : {"a", "b", "c"}) update(name, 1, {3, 3});
+  updates({"a", "b", "c"}, 1, {3, 3});
   const auto all = pass({"a"}, 2, 500);
   const auto* failed = find<RunFailed>(all);
   ASSERT_NE(failed, nullptr);
@@ -70,10 +70,8 @@ TEST_F(RoundRetryTest, EveryRoundHasItsOwnRetries) {
       core_->on_update(without(name, UpdateStatus::failed, "x"), now + 1);
     }
     EXPECT_EQ(core_->attempt(), 2U);
-    core_->on_join("a", now + 5);
-    core_->on_join("b", now + 5);
-    core_->on_join("c", now + 5);
-    for (const auto* name : {"a", "b", "c"}) update(name, now + 6);
+    join({"a", "b", "c"}, now + 5);
+    updates({"a", "b", "c"}, now + 6);
   }
   EXPECT_TRUE(core_->finished());
 }
@@ -142,8 +140,7 @@ TEST_F(RoundUnmaskTest, ContributionsStayWhenTheirSenderDoesNotUnmask) {
 
 TEST_F(RoundUnmaskTest, WithoutEnoughToUnmaskTheRoundIsSkippedAndNotTriedAgain) {
   core_->on_tick(11);
-  core_->on_join("a", 11);
-  core_->on_join("b", 11);
+  join({"a", "b"}, 11);
   say("a", RoundMessageKind::unmask_shares, 12);
   const auto effects = pass({"a"}, 12, 21);
   EXPECT_EQ(find<PersistGlobal>(effects)->values, (std::vector<float>{0, 0}));

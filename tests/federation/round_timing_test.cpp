@@ -9,8 +9,7 @@ using RoundTimingTest = CoordinatorTest;
 
 TEST_F(RoundTimingTest, ASilentHospitalCostsOneGrace) {
   open();
-  update("a", 1);
-  update("b", 1);
+  updates({"a", "b"}, 1);
   EXPECT_EQ(find<RoundClosed>(core_->on_tick(9.9)), nullptr);
   const auto effects = core_->on_tick(10);
   const auto& summary = find<RoundClosed>(effects)->summary;
@@ -21,8 +20,7 @@ TEST_F(RoundTimingTest, ASilentHospitalCostsOneGrace) {
 
 TEST_F(RoundTimingTest, ALostConnectionCostsNoMoreAndItsCauseIsNamed) {
   open();
-  update("a", 1);
-  update("b", 1);
+  updates({"a", "b"}, 1);
   beat("c", 4);
   EXPECT_EQ(find<RoundClosed>(core_->on_lost("c", "connection reset", 5)), nullptr);
   const auto effects = core_->on_tick(14);
@@ -43,8 +41,7 @@ TEST_F(RoundTimingTest, AsksToBeWokenWhenTheNextGraceEnds) {
 
 TEST_F(RoundTimingTest, EverySignOfLifeCounts) {
   open();
-  update("a", 1);
-  update("b", 1);
+  updates({"a", "b"}, 1);
   beat("c", 9);
   EXPECT_TRUE(core_->on_tick(18).empty() || find<RoundClosed>(core_->on_tick(18)) == nullptr);
   core_->on_alive("c", 18);  // a piece of a message
@@ -58,8 +55,7 @@ TEST_F(RoundTimingTest, EverySignOfLifeCounts) {
 
 TEST_F(RoundTimingTest, SlowButAliveIsAwaitedUntilDeadlineAndGrace) {
   open();
-  update("a", 1);
-  update("b", 1);
+  updates({"a", "b"}, 1);
   EXPECT_EQ(find<RoundClosed>(pass({"c"}, 1, 109.9)), nullptr);
   const auto effects = core_->on_tick(110);
   const auto& summary = find<RoundClosed>(effects)->summary;
@@ -81,14 +77,12 @@ TEST_F(RoundTimingTest, WhoAnswersInTheGraceAfterTheDeadlineIsIn) {
 TEST_F(RoundTimingTest, AnUpdateAfterTheEndIsStaleAndItsSenderInTheNextRound) {
   open();
   const Update late = answer("c", {50, 50});
-  update("a", 1);
-  update("b", 1);
+  updates({"a", "b"}, 1);
   const auto end = pass({"a", "b", "c"}, 1, 110);
   EXPECT_EQ(find<StartRound>(end)->to, (Names{"a", "b", "c"}));
   EXPECT_EQ(refusal(core_->on_update(late, 111)), Errc::stale);
   EXPECT_EQ(core_->global(), (std::vector<float>{1, 1}));
-  update("a", 112);
-  update("b", 112);
+  updates({"a", "b"}, 112);
   EXPECT_EQ(find<RoundClosed>(update("c", 112))->summary.contributed.size(), 3U);
 }
 
@@ -108,8 +102,7 @@ TEST_F(RoundTimingTest, OneWithinItsGraceIsInTheRoundThatStarts) {
   open();
   update("c", 1);
   core_->on_lost("c", "cut", 2);
-  update("a", 3);
-  const auto second = update("b", 3);
+  const auto second = updates({"a", "b"}, 3);
   EXPECT_EQ(find<PersistAttempt>(second)->participants, (Names{"a", "b", "c"}));
   EXPECT_EQ(find<StartRound>(second)->to, (Names{"a", "b"}));  // it cannot be reached
   EXPECT_EQ(find<StartRound>(core_->on_join("c", 6))->round, 2U);
@@ -118,20 +111,17 @@ TEST_F(RoundTimingTest, OneWithinItsGraceIsInTheRoundThatStarts) {
 TEST_F(RoundTimingTest, BeforeRoundOneEverybodyIsAwaitedUntilTheDeadline) {
   create();
   pass({}, 0, 0);
-  core_->on_join("a", 0);
-  core_->on_join("b", 0);
+  join({"a", "b"}, 0);
   EXPECT_EQ(find<StartRound>(pass({"a", "b"}, 0, 99)), nullptr);
   const auto effects = core_->on_tick(100);
   EXPECT_EQ(find<StartRound>(effects)->to, (Names{"a", "b"}));
-  update("a", 101);
-  const auto closed = update("b", 101);
+  const auto closed = updates({"a", "b"}, 101);
   EXPECT_EQ(causes(find<RoundClosed>(closed)->summary).at("c"), AbsenceCause::never_joined);
 }
 
 TEST_F(RoundTimingTest, WhoJoinedAndFellSilentIsNotCountedAsThere) {
   create();
-  core_->on_join("a", 0);
-  core_->on_join("b", 0);
+  join({"a", "b"}, 0);
   const auto effects = pass({"b"}, 0, 100);
   EXPECT_EQ(find<StartRound>(effects), nullptr);
   const auto& summary = find<RoundClosed>(effects)->summary;

@@ -7,6 +7,8 @@
 #include "base/file.hpp"
 #include "federation/aggregator/run_store.hpp"
 #include "federation/common/run_record.hpp"
+#include "tests/federation/fails_with.hpp"
+#include "tests/support/temporary_folder.hpp"
 #include "tests/support/version_sentence.hpp"
 
 namespace hippocrypt::federation {
@@ -16,11 +18,8 @@ namespace fs = std::filesystem;
 
 class RunFilesTest : public ::testing::Test {
  protected:
-  void SetUp() override { fs::remove_all(folder_); }
-  void TearDown() override { fs::remove_all(folder_); }
-  fs::path folder_ =
-      fs::temp_directory_path() / (std::string{"hippocrypt_run_"} +
-                                   ::testing::UnitTest::GetInstance()->current_test_info()->name());
+  test_support::TemporaryFolder temporary_;
+  fs::path folder_ = temporary_.path() / "run";  ///< not there yet
 };
 
 TEST_F(RunFilesTest, GlobalVectorsComeBack) {
@@ -40,10 +39,7 @@ TEST_F(RunFilesTest, ARunThatNobodyHasClaimedIsInterrupted) {
     const auto claim = claim_run(folder_);
     ASSERT_TRUE(claim);
     EXPECT_EQ(load_run_record(folder_)->status, RunStatus::running);
-    const auto second = claim_run(folder_);
-    ASSERT_FALSE(second);
-    EXPECT_EQ(second.error().code, Errc::unavailable);
-    EXPECT_NE(second.error().detail.find("another process"), std::string::npos);
+    EXPECT_TRUE(fails_with(claim_run(folder_), Errc::unavailable, "another process"));
   }
   EXPECT_EQ(load_run_record(folder_)->status, RunStatus::interrupted);
   record.status = RunStatus::failed;

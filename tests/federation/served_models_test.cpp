@@ -8,6 +8,7 @@
 #include "protocol/client/server_setup.hpp"
 #include "protocol/core/messages.hpp"
 #include "protocol/in_process_transport.hpp"
+#include "tests/federation/fails_with.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::federation {
@@ -19,14 +20,13 @@ struct Rig {
   Rig() {
     encryption.params = "rlwe1024";
     server.threads = 1;
-    model::ModelLiteral shape;
-    shape.vocab = 40;
-    shape.hidden = 32;
-    shape.blocks = 2;
-    shape.heads = 2;
-    shape.kv_heads = 1;
-    shape.ffn = 48;
-    shape.max_context = 32;
+    const model::ModelLiteral shape{.vocab = 40,
+                                    .hidden = 32,
+                                    .blocks = 2,
+                                    .heads = 2,
+                                    .kv_heads = 1,
+                                    .ffn = 48,
+                                    .max_context = 32};
     const auto made = model::initial_model(model::ModelConfig::create(shape).value(), 3, 0.1);
     EXPECT_TRUE(model::save_model_folder(made, model));
   }
@@ -83,17 +83,11 @@ TEST(ServedModelsTest, PartsOfAModelHaveTheWholeModelsName) {
 TEST(ServedModelsTest, WhatCannotBeServedIsNamed) {
   const Rig rig;
   const auto absent = (rig.folder.path() / "absent").string();
-  const auto missing = rig.serve({{rig.model, {}}, {absent, {}}});
-  ASSERT_FALSE(missing);
-  EXPECT_EQ(missing.error().code, Errc::not_found);
-  EXPECT_NE(missing.error().detail.find(absent), std::string::npos);
+  EXPECT_TRUE(fails_with(rig.serve({{rig.model, {}}, {absent, {}}}), Errc::not_found, absent));
   const auto beyond = rig.serve({{rig.model, {1, 7}}});
-  ASSERT_FALSE(beyond);
-  EXPECT_EQ(beyond.error().code, Errc::out_of_range);
+  ASSERT_TRUE(fails_with(beyond, Errc::out_of_range));
   EXPECT_EQ(beyond.error().detail.rfind(rig.model + ": blocks 1 to 7 cannot be served", 0), 0U);
-  const auto twice = rig.serve({{rig.model, {}}, {rig.model, {}}});
-  ASSERT_FALSE(twice);
-  EXPECT_EQ(twice.error().code, Errc::mismatch);
+  EXPECT_TRUE(fails_with(rig.serve({{rig.model, {}}, {rig.model, {}}}), Errc::mismatch));
   EXPECT_EQ(rig.serve({}).error().code, Errc::not_found);
 }
 

@@ -4,24 +4,20 @@
 #include <gtest/gtest.h>
 
 #include <array>
-#include <atomic>
 #include <cmath>
 #include <memory>
 #include <mutex>
 
 #include "base/random.hpp"
 #include "crypto/core/params.hpp"
-#include "federation/client/hospital.hpp"
 #include "model/model_fingerprint.hpp"
 #include "protocol/core/messages.hpp"
 #include "protocol/in_process_transport.hpp"
 #include "protocol/server/product_service.hpp"
-#include "tests/support/tiny_federation.hpp"
+#include "tests/federation/training_fixture.hpp"
 
 namespace hippocrypt::federation {
 namespace {
-
-using test_support::TinyFederation;
 
 std::shared_ptr<const protocol::ProductService> make_service(const FederationConfig& config) {
   const auto model = model::load_model_folder(config.model.path).value();
@@ -60,22 +56,14 @@ RecordingTransport observe(const TinyFederation& tiny,
                            std::shared_ptr<const protocol::ProductService> service,
                            std::size_t index, const std::string& run, bool overflows = false) {
   RecordingTransport transport{std::move(service)};
-  HospitalOptions options;
-  options.config = std::make_shared<const FederationConfig>(tiny.config);
-  options.index = index;
-  options.run = run;
-  options.folder = tiny.folder() / (run + std::to_string(index));
-  options.ledger = options.folder / "ledger.sqlite";
-  std::filesystem::create_directories(options.folder);
+  const auto options = hospital_options(tiny, index, run + std::to_string(index), run);
   auto hospital = Hospital::create(options, &transport).value();
   EXPECT_TRUE(hospital->measure_start());
-  const auto model = model::load_model_folder(tiny.config.model.path).value();
   RoundStart start{1, 1, {}};
   start.values.resize(4 * 2 *
                       (32 + 16 + 16 + 32 + 48 + 48 + 32));  // rank 4, two blocks, B of all targets
   if (overflows) std::fill(start.values.begin(), start.values.end(), 3e38F);
-  const std::atomic<bool> stop{false};
-  const Update update = hospital->train(start, stop, [](const StepReport&) {});
+  const Update update = hospital->train(start, never_stops, ignore_step);
   EXPECT_EQ(update.status, overflows ? UpdateStatus::failed : UpdateStatus::contributed)
       << update.reason;
   return transport;

@@ -4,16 +4,14 @@
 
 #include <gtest/gtest.h>
 
-#include "federation/client/hospital.hpp"
 #include "federation/server/product_server.hpp"
 #include "federation/server/served_models.hpp"
 #include "protocol/in_process_transport.hpp"
-#include "tests/support/tiny_federation.hpp"
+#include "tests/federation/fails_with.hpp"
+#include "tests/federation/training_fixture.hpp"
 
 namespace hippocrypt::federation {
 namespace {
-
-using test_support::TinyFederation;
 
 class CountingTransport final : public protocol::ProductTransport {
  public:
@@ -37,24 +35,12 @@ std::shared_ptr<const SharedModel> share(const FederationConfig& config,
       .value();
 }
 
-HospitalOptions options_of(const TinyFederation& tiny, std::size_t index, const char* folder) {
-  HospitalOptions options;
-  options.config = std::make_shared<const FederationConfig>(tiny.config);
-  options.index = index;
-  options.folder = tiny.folder() / folder;
-  options.ledger = options.folder / "ledger.sqlite";
-  std::filesystem::create_directories(options.folder);
-  options.run = "test";
-  return options;
-}
-
 /// What a hospital says in one round, without noise.
 std::vector<float> one_round(HospitalOptions options) {
   const auto hospital = Hospital::create(std::move(options), nullptr).value();
   EXPECT_TRUE(hospital->measure_start());
   RoundStart start{1, 1, std::vector<float>(hospital->adapter_size())};
-  const std::atomic<bool> never{false};
-  return hospital->train(start, never, [](const StepReport&) {}).values;
+  return hospital->train(start, never_stops, ignore_step).values;
 }
 
 TEST(SharedModelTest, UpdatesAreThoseOfAModelOfItsOwn) {
@@ -64,8 +50,8 @@ TEST(SharedModelTest, UpdatesAreThoseOfAModelOfItsOwn) {
     tiny.config.encryption.oracle = oracle;
     const auto shared = share(tiny.config);
     for (std::size_t index = 0; index < 2; ++index) {
-      const auto own = one_round(options_of(tiny, index, "own"));
-      auto options = options_of(tiny, index, "shared");
+      const auto own = one_round(hospital_options(tiny, index, "own", "test"));
+      auto options = hospital_options(tiny, index, "shared", "test");
       options.model = shared;
       EXPECT_FALSE(own.empty());
       EXPECT_EQ(own, one_round(std::move(options))) << to_string(oracle) << ' ' << index;
@@ -86,7 +72,7 @@ TEST(SharedModelTest, HintsAreFetchedOnce) {
   const auto shared = share(tiny.config, &transport);
   EXPECT_EQ(transport.exchanges, 1);
   for (std::size_t index = 0; index < 2; ++index) {
-    auto options = options_of(tiny, index, index == 0 ? "0" : "1");
+    auto options = hospital_options(tiny, index, index == 0 ? "0" : "1", "test");
     options.model = shared;
     EXPECT_TRUE(Hospital::create(std::move(options), &transport));
   }
@@ -108,20 +94,16 @@ TEST(SharedModelTest, TheServersWeightsAreTheModels) {
     return SharedModel::create(tiny.config.encryption, open(), {}, &transport);
   };
   EXPECT_TRUE(shared(served({{foreign, {}}, {own, {}}}))) << "of one shape, told apart";
-  const auto refused = shared(served({{foreign, {}}}));
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, Errc::mismatch);
-  EXPECT_NE(refused.error().detail.find("has the same shape but different weights"),
-            std::string::npos)
-      << refused.error().detail;
+  EXPECT_TRUE(fails_with(shared(served({{foreign, {}}})), Errc::mismatch,
+                         "has the same shape but different weights"));
 }
 
 TEST(SharedModelTest, AnEncryptedOracleNeedsAServer) {
   TinyFederation tiny{"shared_no_server"};
   auto bundle = model::open_model(tiny.config.model.path.string()).value();
-  const auto shared = SharedModel::create(tiny.config.encryption, std::move(bundle), {}, nullptr);
-  ASSERT_FALSE(shared);
-  EXPECT_EQ(shared.error().code, Errc::unavailable);
+  EXPECT_TRUE(
+      fails_with(SharedModel::create(tiny.config.encryption, std::move(bundle), {}, nullptr),
+                 Errc::unavailable));
 }
 
 }  // namespace

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/federation/fails_with.hpp"
+
 namespace hippocrypt::federation {
 namespace {
 
@@ -17,9 +19,7 @@ TEST(ParseFailureTest, ReadsEveryKind) {
 TEST(ParseFailureTest, SaysWhatIsWrong) {
   const auto expect = [](const char* word, const char* part) {
     const auto failure = parse_failure(word);
-    ASSERT_FALSE(failure) << word;
-    EXPECT_EQ(failure.error().code, Errc::invalid_config);
-    EXPECT_NE(failure.error().detail.find(part), std::string::npos) << failure.error().detail;
+    ASSERT_TRUE(fails_with(failure, Errc::invalid_config, part)) << word;
     EXPECT_NE(failure.error().detail.find(word), std::string::npos) << failure.error().detail;
   };
   expect("crash", "no @");

@@ -2,13 +2,11 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/support/tiny_site.hpp"
+#include "tests/federation/fails_with.hpp"
+#include "tests/federation/training_fixture.hpp"
 
 namespace hippocrypt::federation {
 namespace {
-
-using test_support::TinyFederation;
-using test_support::TinySite;
 
 TEST(SoloPlanTest, StretchesEndAtRoundsAndCheckpoints) {
   const SoloPlan plan{3, 4, 5};
@@ -25,11 +23,9 @@ TEST(SoloPlanTest, StretchesEndAtRoundsAndCheckpoints) {
   EXPECT_EQ(next_stretch(plan, 6).count, 2U) << "a run may go on anywhere";
 }
 
-class SoloTrainerTest : public ::testing::Test {
+class SoloTrainerTest : public TrainingTest {
  protected:
-  SoloTrainerTest()
-      : tiny_{std::string{"solo_"} +
-              ::testing::UnitTest::GetInstance()->current_test_info()->name()} {
+  SoloTrainerTest() {
     tiny_.config.privacy.noise_multiplier = 0;
     tiny_.config.privacy.sampling_rate = 0.3;
     tiny_.config.training.learning_rate = 0.01;
@@ -49,7 +45,6 @@ class SoloTrainerTest : public ::testing::Test {
         });
   }
 
-  TinyFederation tiny_;
   SoloPlan plan_{3, 3, 4};
   std::vector<std::uint64_t> kept_;
   std::vector<float> saved_values_;
@@ -64,9 +59,7 @@ TEST_F(SoloTrainerTest, AnInterruptedRunGoesOnBitForBit) {
   for (const std::uint64_t stop_after : {1U, 3U, 4U, 7U}) {
     TinySite first{tiny_, "first" + std::to_string(stop_after) + ".sqlite"};
     auto values = first.site->start_values();
-    const Status stopped = train(first, values, stop_after);
-    ASSERT_FALSE(stopped);
-    EXPECT_EQ(stopped.error().code, Errc::cancelled);
+    EXPECT_TRUE(fails_with(train(first, values, stop_after), Errc::cancelled));
     EXPECT_EQ(kept_.back(), stop_after);
     TinySite second{tiny_, "second" + std::to_string(stop_after) + ".sqlite"};
     auto resumed = saved_values_;
@@ -92,14 +85,11 @@ TEST_F(SoloTrainerTest, ASpentBudgetKeepsWhatWasReached) {
   tiny_.config.privacy.noise_multiplier = 1;
   TinySite probe{tiny_, "probe.sqlite"};
   auto values = probe.site->start_values();
-  const std::atomic<bool> never{false};
-  ASSERT_TRUE(probe.site->trainer().take_steps({1, 0, 5}, values, never, [](const auto&) {}));
+  ASSERT_TRUE(take_steps(probe, {1, 0, 5}, values));
   tiny_.config.privacy.budget = probe.site->engine().status(1).spent.epsilon;
   TinySite tiny{tiny_, "budget.sqlite"};
   values = tiny.site->start_values();
-  const Status status = train(tiny, values);
-  ASSERT_FALSE(status);
-  EXPECT_EQ(status.error().code, Errc::budget_exhausted);
+  EXPECT_TRUE(fails_with(train(tiny, values), Errc::budget_exhausted));
   EXPECT_EQ(kept_, (std::vector<std::uint64_t>{4, 4})) << "due, and before the error";
 }
 
@@ -110,19 +100,15 @@ TEST_F(SoloTrainerTest, ADivergedTrainingIsNotKept) {
   tiny_.config.training.optimizer = OptimizerKind::sgd;
   TinySite tiny{tiny_, "diverged.sqlite"};
   auto values = tiny.site->start_values();
-  const Status status = train(tiny, values);
-  ASSERT_FALSE(status);
-  EXPECT_EQ(status.error().code, Errc::not_finite);
+  EXPECT_TRUE(fails_with(train(tiny, values), Errc::not_finite));
   EXPECT_TRUE(kept_.empty());
 }
 
 TEST_F(SoloTrainerTest, AnErrorOfTheKeeperEndsTheRun) {
   TinySite tiny{tiny_, "keeper.sqlite"};
   auto values = tiny.site->start_values();
-  const std::atomic<bool> never{false};
-  const Status status = train_solo(
-      tiny.site->trainer(), plan_, values, never, [](const auto&) {},
-      [] {
+  const Status status =
+      train_solo(tiny.site->trainer(), plan_, values, never_stops, ignore_step, [] {
         return Status{Error{Errc::io, "full"}};
       });
   ASSERT_FALSE(status);

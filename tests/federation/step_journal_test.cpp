@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/file.hpp"
+#include "tests/federation/fails_with.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/version_sentence.hpp"
 
@@ -116,9 +117,7 @@ TEST_F(StepJournalTest, AFlippedBitNeverGivesAnotherUpdate) {
     ASSERT_TRUE(write_file_atomically(path(), flipped));
     const auto journal = open(0);
     if (at < 80) {
-      ASSERT_FALSE(journal);
-      EXPECT_EQ(journal.error().code, Errc::tampered) << at;
-      EXPECT_NE(journal.error().detail.find("remove it"), std::string::npos);
+      EXPECT_TRUE(fails_with(journal, Errc::tampered, "remove it")) << at;
     } else {
       ASSERT_TRUE(journal);
       expect_read(0, (at - 80) / 68);
@@ -129,9 +128,7 @@ TEST_F(StepJournalTest, AFlippedBitNeverGivesAnotherUpdate) {
 TEST_F(StepJournalTest, BelongsToOneRun) {
   write(0, 2);
   run_.fill(6);
-  const auto journal = open(0);
-  ASSERT_FALSE(journal);
-  EXPECT_EQ(journal.error().code, Errc::mismatch);
+  EXPECT_TRUE(fails_with(open(0), Errc::mismatch));
 }
 
 TEST_F(StepJournalTest, IsOfNoUseToAnOlderCheckpoint) {

@@ -1,28 +1,42 @@
 #pragma once
 // FedAvgM (Hsu, Qi and Brown 2019, arXiv:1909.06335, section 3): momentum at the server.
 
-#include "federation/aggregator/strategies/strategy.hpp"
+#include "federation/aggregator/strategies/saved_state.hpp"
+#include "federation/aggregator/strategies/updates.hpp"
 
 namespace hippocrypt::federation {
 
-struct FedAvgMOptions {
-  double learning_rate = 1;
-  double momentum = 0.9;  ///< from 0, below 1; 0 with a learning rate of 1 is FedAvg
-};
-
-/// velocity = momentum·velocity + mean update; global += learning_rate·velocity.
+/// velocity = momentum·velocity + mean update; global += learning_rate·velocity. A momentum of 0
+/// with a learning rate of 1 is FedAvg.
 class FedAvgM : public Strategy {
  public:
-  explicit FedAvgM(FedAvgMOptions options) : options_{options} {}
+  explicit FedAvgM(const StrategySetup& setup) : config_{setup.config} {}
 
   Result<std::vector<float>> apply(std::span<const float> global,
-                                   const Contributions& contributions) override;
-  Bytes save() const override;
-  /// Errors: malformed, unsupported (another version).
-  Status restore(ByteView state) override;
+                                   const Contributions& contributions) override {
+    HIPPOCRYPT_TRY(const auto mean, mean_update(global.size(), contributions));
+    HIPPOCRYPT_TRY(auto velocity, state_of_size(velocity_, global.size(), 0.0F));
+    std::vector<float> out(global.size());
+    for (std::size_t i = 0; i < out.size(); ++i) {
+      velocity[i] =
+          static_cast<float>(config_.momentum * static_cast<double>(velocity[i]) + mean[i]);
+      out[i] = static_cast<float>(static_cast<double>(global[i]) +
+                                  config_.learning_rate * static_cast<double>(velocity[i]));
+    }
+    velocity_ = std::move(velocity);
+    return out;
+  }
+
+  Bytes save() const override { return encode_state(StrategyKind::fedavgm, {velocity_}); }
+
+  Status restore(ByteView state) override {
+    HIPPOCRYPT_TRY(auto lists, decode_state(StrategyKind::fedavgm, 1, state));
+    velocity_ = std::move(lists[0]);
+    return {};
+  }
 
  private:
-  FedAvgMOptions options_;
+  AggregationConfig config_;
   std::vector<float> velocity_;  ///< empty before the first round
 };
 

@@ -2,40 +2,70 @@
 // FedAdagrad, FedAdam and FedYogi (Reddi et al. 2021, arXiv:2003.00295, algorithm 2): the mean
 // update is taken for a gradient, and the server's step adapts to each value.
 
-#include "federation/aggregator/strategies/strategy.hpp"
-#include "federation/common/round_config.hpp"
+#include <algorithm>
+#include <cmath>
+
+#include "federation/aggregator/strategies/saved_state.hpp"
+#include "federation/aggregator/strategies/updates.hpp"
 
 namespace hippocrypt::federation {
-
-enum class AdaptiveRule : std::uint8_t { adagrad, adam, yogi };
-
-struct FedOptOptions {
-  AdaptiveRule rule = AdaptiveRule::adam;
-  double learning_rate = 1;  ///< eta; of the size of the change that a value should make in a round
-  double beta1 = 0.9;        ///< of the first moment; 0 for adagrad, as in the paper's experiments
-  double beta2 = 0.99;       ///< of the second; not adagrad's
-  double tau = 1e-3;         ///< degree of adaptivity, above 0
-};
 
 /// With D the mean update: m = beta1·m + (1 − beta1)·D;
 ///   adagrad: v += m²; adam: v = beta2·v + (1 − beta2)·m²;
 ///   yogi: v −= (1 − beta2)·m²·sign(v − m²);
-/// global += eta·m / (sqrt(v) + tau). m starts at 0, v at tau².
+/// global += learning_rate·m / (sqrt(v) + tau). m starts at 0, v at tau². The setup's strategy says
+/// which of the three it is.
 class FedOpt : public Strategy {
  public:
-  explicit FedOpt(FedOptOptions options) : options_{options} {}
+  explicit FedOpt(const StrategySetup& setup) : config_{setup.config} {
+    if (config_.strategy == StrategyKind::fedadagrad) config_.beta1 = 0;  // as the paper ran it
+  }
 
   Result<std::vector<float>> apply(std::span<const float> global,
-                                   const Contributions& contributions) override;
-  Bytes save() const override;
-  /// Errors: malformed, unsupported (another version).
-  Status restore(ByteView state) override;
+                                   const Contributions& contributions) override {
+    HIPPOCRYPT_TRY(const auto mean, mean_update(global.size(), contributions));
+    HIPPOCRYPT_TRY(auto first, state_of_size(first_, global.size(), 0.0F));
+    const auto start = static_cast<float>(config_.tau * config_.tau);
+    HIPPOCRYPT_TRY(auto second, state_of_size(second_, global.size(), start));
+    std::vector<float> out(global.size());
+    for (std::size_t i = 0; i < out.size(); ++i) {
+      const double moment =
+          config_.beta1 * static_cast<double>(first[i]) + (1 - config_.beta1) * mean[i];
+      const double spread = second_moment(static_cast<double>(second[i]), moment * moment);
+      first[i] = static_cast<float>(moment);
+      second[i] = static_cast<float>(spread);
+      out[i] = static_cast<float>(static_cast<double>(global[i]) +
+                                  config_.learning_rate * moment /
+                                      (std::sqrt(std::max(spread, 0.0)) + config_.tau));
+    }
+    first_ = std::move(first);
+    second_ = std::move(second);
+    return out;
+  }
+
+  Bytes save() const override { return encode_state(config_.strategy, {first_, second_}); }
+
+  Status restore(ByteView state) override {
+    HIPPOCRYPT_TRY(auto lists, decode_state(config_.strategy, 2, state));
+    if (lists[0].size() != lists[1].size()) {
+      return Error{Errc::malformed, "the strategy's saved moments have different sizes"};
+    }
+    first_ = std::move(lists[0]);
+    second_ = std::move(lists[1]);
+    return {};
+  }
 
  private:
-  StrategyKind kind() const;
-  double second_moment(double before, double square) const;
+  double second_moment(double before, double square) const {
+    if (config_.strategy == StrategyKind::fedadagrad) return before + square;
+    if (config_.strategy == StrategyKind::fedadam) {
+      return config_.beta2 * before + (1 - config_.beta2) * square;
+    }
+    const double sign = before > square ? 1.0 : (before < square ? -1.0 : 0.0);
+    return before - (1 - config_.beta2) * square * sign;
+  }
 
-  FedOptOptions options_;
+  AggregationConfig config_;
   std::vector<float> first_, second_;  ///< empty before the first round
 };
 

@@ -10,8 +10,15 @@
 #include "base/bytes.hpp"
 #include "base/result.hpp"
 #include "federation/aggregator/strategies/contributions.hpp"
+#include "federation/common/round_config.hpp"
 
 namespace hippocrypt::federation {
+
+/// What the constructor of a strategy with settings takes.
+struct StrategySetup {
+  AggregationConfig config;
+  std::uint64_t total_weight = 1;  ///< of all hospitals of the federation
+};
 
 class Strategy {
  public:

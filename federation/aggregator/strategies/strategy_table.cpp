@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <type_traits>
 
 #include "federation/aggregator/strategies/fed_avg.hpp"
 #include "federation/aggregator/strategies/fed_avg_m.hpp"
@@ -15,35 +16,14 @@
 namespace hippocrypt::federation {
 namespace {
 
-using Made = std::unique_ptr<Strategy>;
-
-Made fed_avg(const StrategySetup&) { return std::make_unique<FedAvg>(); }
-Made fed_avg_m(const StrategySetup& setup) {
-  return std::make_unique<FedAvgM>(
-      FedAvgMOptions{setup.config.learning_rate, setup.config.momentum});
+template <class Kind>
+std::unique_ptr<Strategy> make([[maybe_unused]] const StrategySetup& setup) {
+  if constexpr (std::is_default_constructible_v<Kind>) {
+    return std::make_unique<Kind>();
+  } else {
+    return std::make_unique<Kind>(setup);
+  }
 }
-Made fed_opt(const StrategySetup& setup, AdaptiveRule rule) {
-  const AggregationConfig& config = setup.config;
-  const double beta1 = rule == AdaptiveRule::adagrad ? 0.0 : config.beta1;
-  return std::make_unique<FedOpt>(
-      FedOptOptions{rule, config.learning_rate, beta1, config.beta2, config.tau});
-}
-Made fed_adam(const StrategySetup& setup) { return fed_opt(setup, AdaptiveRule::adam); }
-Made fed_yogi(const StrategySetup& setup) { return fed_opt(setup, AdaptiveRule::yogi); }
-Made fed_adagrad(const StrategySetup& setup) { return fed_opt(setup, AdaptiveRule::adagrad); }
-Made scaffold(const StrategySetup& setup) {
-  return std::make_unique<Scaffold>(
-      ScaffoldOptions{setup.config.learning_rate, setup.total_weight});
-}
-Made norm_bound(const StrategySetup& setup) {
-  return std::make_unique<NormBound>(setup.config.norm_bound);
-}
-Made median(const StrategySetup&) { return std::make_unique<Median>(); }
-Made trimmed_mean(const StrategySetup& setup) {
-  return std::make_unique<TrimmedMean>(setup.config.trim);
-}
-Made krum(const StrategySetup& setup) { return std::make_unique<Krum>(setup.config.faulty); }
-Made geometric_median(const StrategySetup&) { return std::make_unique<GeometricMedian>(); }
 
 /// An update of the same size in every round then moves the adapter by itself.
 double momentum_rate(const AggregationConfig& config) { return 1 - config.momentum; }
@@ -52,32 +32,32 @@ double adaptive_rate(const AggregationConfig&) { return 0.01; }
 
 /// A row's place is its StrategyKind, which saved states hold, so new rows come last.
 constexpr std::array table{
-    StrategyRow{"fedavg", fed_avg, false, false, "", "weighted mean of the updates",
+    StrategyRow{"fedavg", make<FedAvg>, false, "", "weighted mean of the updates",
                 "McMahan et al. 2017, arXiv:1602.05629"},
-    StrategyRow{"fedprox", fed_avg, false, false, "proximal",
+    StrategyRow{"fedprox", make<FedAvg>, false, "proximal",
                 "fedavg; hospitals are pulled back to the global adapter",
                 "Li et al. 2020, arXiv:1812.06127"},
-    StrategyRow{"fedavgm", fed_avg_m, false, false, "learning_rate momentum",
-                "momentum at the server", "Hsu et al. 2019, arXiv:1909.06335", momentum_rate},
-    StrategyRow{"fedadam", fed_adam, false, false, "learning_rate beta1 beta2 tau",
+    StrategyRow{"fedavgm", make<FedAvgM>, false, "learning_rate momentum", "momentum at the server",
+                "Hsu et al. 2019, arXiv:1909.06335", momentum_rate},
+    StrategyRow{"fedadam", make<FedOpt>, false, "learning_rate beta1 beta2 tau",
                 "Adam at the server", "Reddi et al. 2021, arXiv:2003.00295", adaptive_rate},
-    StrategyRow{"fedyogi", fed_yogi, false, false, "learning_rate beta1 beta2 tau",
+    StrategyRow{"fedyogi", make<FedOpt>, false, "learning_rate beta1 beta2 tau",
                 "Yogi at the server", "Reddi et al. 2021, arXiv:2003.00295", adaptive_rate},
-    StrategyRow{"fedadagrad", fed_adagrad, false, false, "learning_rate tau",
-                "Adagrad at the server", "Reddi et al. 2021, arXiv:2003.00295", adaptive_rate},
-    StrategyRow{"scaffold", scaffold, false, true, "learning_rate",
+    StrategyRow{"fedadagrad", make<FedOpt>, false, "learning_rate tau", "Adagrad at the server",
+                "Reddi et al. 2021, arXiv:2003.00295", adaptive_rate},
+    StrategyRow{"scaffold", make<Scaffold>, false, "learning_rate",
                 "control variates against drift between dissimilar hospitals; twice the bytes",
                 "Karimireddy et al. 2020, arXiv:1910.06378"},
-    StrategyRow{"norm-bound", norm_bound, true, false, "norm_bound",
+    StrategyRow{"norm-bound", make<NormBound>, true, "norm_bound",
                 "mean of the updates after clipping each to a norm",
                 "Sun et al. 2019, arXiv:1911.07963"},
-    StrategyRow{"median", median, true, false, "", "median of every value",
+    StrategyRow{"median", make<Median>, true, "", "median of every value",
                 "Yin et al. 2018, arXiv:1803.01498"},
-    StrategyRow{"trimmed-mean", trimmed_mean, true, false, "trim",
+    StrategyRow{"trimmed-mean", make<TrimmedMean>, true, "trim",
                 "mean of every value without its extremes", "Yin et al. 2018, arXiv:1803.01498"},
-    StrategyRow{"krum", krum, true, false, "faulty",
+    StrategyRow{"krum", make<Krum>, true, "faulty",
                 "the one update that is closest to its neighbours", "Blanchard et al. 2017"},
-    StrategyRow{"geometric-median", geometric_median, true, false, "",
+    StrategyRow{"geometric-median", make<GeometricMedian>, true, "",
                 "the point with the least sum of distances to all updates",
                 "Pillutla et al. 2022, arXiv:1912.13445"},
 };

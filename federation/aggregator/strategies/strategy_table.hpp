@@ -6,23 +6,16 @@
 #include <string_view>
 
 #include "federation/aggregator/strategies/strategy.hpp"
-#include "federation/common/round_config.hpp"
 
 namespace hippocrypt::federation {
-
-struct StrategySetup {
-  AggregationConfig config;
-  std::uint64_t total_weight = 1;  ///< of all hospitals of the federation
-};
 
 struct StrategyRow {
   const char* name = nullptr;
   std::unique_ptr<Strategy> (*make)(const StrategySetup& setup) = nullptr;
-  bool needs_each_update = false;   ///< so it excludes secure aggregation
-  bool doubles_the_vector = false;  ///< an update is [values, control variates]
-  std::string_view keys;            ///< of [aggregation] that it reads, with blanks between
-  std::string_view summary;         ///< one line
-  std::string_view source;          ///< of the algorithm
+  bool needs_each_update = false;  ///< so it excludes secure aggregation
+  std::string_view keys;           ///< of [aggregation] that it reads, with blanks between
+  std::string_view summary;        ///< one line
+  std::string_view source;         ///< of the algorithm
   /// The server's learning rate where the file gives none; null: 1.
   double (*usual_rate)(const AggregationConfig& config) = nullptr;
 

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdint>
 #include <string>
 
 namespace hippocrypt::federation {
+namespace {
 
 Status check_updates(std::size_t size, const Contributions& contributions) {
   HIPPOCRYPT_CHECK(!contributions.updates.empty());
@@ -20,6 +22,8 @@ Status check_updates(std::size_t size, const Contributions& contributions) {
   return {};
 }
 
+}  // namespace
+
 Status check_each_update(std::size_t size, const Contributions& contributions) {
   if (contributions.summed) {
     return Error{Errc::unsupported,
@@ -29,21 +33,32 @@ Status check_each_update(std::size_t size, const Contributions& contributions) {
   return check_updates(size, contributions);
 }
 
+Result<std::vector<double>> mean_update(std::size_t size, const Contributions& contributions) {
+  const auto& updates = contributions.updates;
+  HIPPOCRYPT_CHECK(contributions.weights.size() == contributions.hospitals.size());
+  HIPPOCRYPT_CHECK(updates.size() == (contributions.summed ? 1 : contributions.hospitals.size()));
+  HIPPOCRYPT_TRY_VOID(check_updates(size, contributions));
+  std::vector<double> mean(size);
+  std::uint64_t total = 0;
+  for (std::size_t i = 0; i < updates.size(); ++i) {
+    const std::uint32_t weight = contributions.summed ? 1 : contributions.weights[i];
+    HIPPOCRYPT_CHECK(weight > 0);
+    for (std::size_t k = 0; k < size; ++k) {
+      mean[k] += static_cast<double>(weight) * static_cast<double>(updates[i][k]);
+    }
+    total += weight;
+  }
+  const double share = 1.0 / static_cast<double>(total);
+  for (double& value : mean) value *= share;
+  return mean;
+}
+
 std::vector<float> moved(std::span<const float> global, std::span<const double> update) {
   std::vector<float> out(global.size());
   for (std::size_t i = 0; i < out.size(); ++i) {
     out[i] = static_cast<float>(static_cast<double>(global[i]) + update[i]);
   }
   return out;
-}
-
-double squared_distance(std::span<const float> a, std::span<const float> b) {
-  double sum = 0;
-  for (std::size_t i = 0; i < a.size(); ++i) {
-    const double difference = static_cast<double>(a[i]) - static_cast<double>(b[i]);
-    sum += difference * difference;
-  }
-  return sum;
 }
 
 }  // namespace hippocrypt::federation

@@ -5,23 +5,31 @@
 #include <span>
 #include <vector>
 
-#include "base/result.hpp"
-#include "federation/aggregator/strategies/contributions.hpp"
+#include "federation/aggregator/strategies/strategy.hpp"
 
 namespace hippocrypt::federation {
 
-/// Errors: mismatch (an update of another length than `size`), not_finite.
-Status check_updates(std::size_t size, const Contributions& contributions);
+/// The weighted mean of the updates (d = `size`), summed in the order given, in double. Errors:
+/// mismatch (an update of another length), not_finite.
+Result<std::vector<double>> mean_update(std::size_t size, const Contributions& contributions);
 
 /// For the robust rules: they need every hospital's own update, and count every hospital once,
 /// because a weight would give a hostile hospital a lever. Errors: unsupported (only a sum is
-/// there), those of check_updates.
+/// there), those of mean_update.
 Status check_each_update(std::size_t size, const Contributions& contributions);
 
 /// global + update, in double.
 std::vector<float> moved(std::span<const float> global, std::span<const double> update);
 
-/// Squared L2 distance, in double.
-double squared_distance(std::span<const float> a, std::span<const float> b);
+/// Squared L2 distance of two lists of floats or doubles, in double.
+template <class A, class B>
+double squared_distance(const A& a, const B& b) {
+  double sum = 0;
+  for (std::size_t i = 0; i < a.size(); ++i) {
+    const double difference = static_cast<double>(a[i]) - static_cast<double>(b[i]);
+    sum += difference * difference;
+  }
+  return sum;
+}
 
 }  // namespace hippocrypt::federation

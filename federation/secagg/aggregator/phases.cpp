@@ -1,4 +1,9 @@
-// How the phases of an attempt end: what is persisted, and what is sent then.
+// How an attempt moves from phase to phase: what is persisted and what is sent then, and how it
+// goes on after a crash of the aggregator or for a hospital that has come back.
+
+#include <fmt/format.h>
+
+#include <array>
 
 #include "federation/secagg/aggregator/secagg_collector.hpp"
 #include "federation/secagg/aggregator/unmasking.hpp"
@@ -7,10 +12,8 @@
 namespace hippocrypt::federation::secagg {
 namespace {
 
-std::string too_few(const char* what, std::size_t count, std::size_t needed) {
-  return std::string{what} + " came from " + std::to_string(count) + " hospitals; " +
-         std::to_string(needed) + " are needed";
-}
+/// What each stage gathers, in the order of SecAggCollector::Stage.
+constexpr std::array gathered{"keys", "shares", "masked updates", "signatures", "opened shares"};
 
 PhaseResult void_attempt(std::string reason) {
   PhaseResult result;
@@ -18,74 +21,39 @@ PhaseResult void_attempt(std::string reason) {
   return result;
 }
 
+Error out_of_order() {
+  return {Errc::malformed, "the journal's entries of secure aggregation are out of order"};
+}
+
 }  // namespace
 
 PhaseResult SecAggCollector::close_phase() {
-  switch (stage_) {
-    case Stage::keys:
-      return close_keys();
-    case Stage::shares:
-      return close_shares();
-    case Stage::updates:
-      return close_updates();
-    case Stage::signatures:
-      return close_signatures();
-    case Stage::opening:
-      return close_opening();
-    case Stage::done:
-      break;
+  if (stage_ == Stage::done) return void_attempt("this attempt is over");
+  if (!can_go_on()) {
+    return void_attempt(fmt::format("{} came from {} hospitals; {} are needed",
+                                    gathered.at(static_cast<std::size_t>(stage_)), arrived(),
+                                    needed()));
   }
-  return void_attempt("this attempt is over");
-}
-
-PhaseResult SecAggCollector::close_keys() {
-  if (!can_go_on()) return void_attempt(too_few("keys", arrived(), needed()));
-  enter_shares(key_book_, encode(*session_, key_book_));
+  if (stage_ == Stage::opening) return unmask();
   PhaseResult result;
-  result.persist_first = entry(JournalKind::key_book, key_book_body_);
-  for (const auto& [member, advert] : key_book_.adverts) {
-    result.send.push_back(outgoing(member, RoundMessageKind::key_book, key_book_body_));
+  if (stage_ == Stage::keys) {
+    enter_shares(key_book_, encode(*session_, key_book_));
+    result.persist_first = entry(JournalKind::key_book, key_book_body_);
+  } else if (stage_ == Stage::shares) {
+    result.persist_first = entry(JournalKind::bundles, encode_bundles(*session_, bundles_));
+    enter_updates(std::move(bundles_));
+  } else if (stage_ == Stage::updates) {
+    result.persist_first = entry(JournalKind::sum, encode_sum(*session_, sum_));
+    enter_signatures();
+  } else {
+    signers_ = keys_of(signatures_);
+    stage_ = Stage::opening;
   }
+  for (const MemberIndex member : missing()) result.send.push_back(request(stage_, member));
   return result;
 }
 
-PhaseResult SecAggCollector::close_shares() {
-  if (!can_go_on()) return void_attempt(too_few("shares", arrived(), needed()));
-  PhaseResult result;
-  result.persist_first = entry(JournalKind::bundles, encode_bundles(*session_, bundles_));
-  enter_updates(std::move(bundles_));
-  for (const MemberIndex member : sharers_) {
-    result.send.push_back(outgoing(member, RoundMessageKind::share_book, share_book_for(member)));
-  }
-  return result;
-}
-
-PhaseResult SecAggCollector::close_updates() {
-  if (!can_go_on()) return void_attempt(too_few("masked updates", arrived(), needed()));
-  PhaseResult result;
-  result.persist_first = entry(JournalKind::sum, encode_sum(*session_, sum_));
-  enter_signatures();
-  const Bytes body = encode(*session_, Survivors{survivors_});
-  for (const MemberIndex member : survivors_) {
-    result.send.push_back(outgoing(member, RoundMessageKind::survivors, body));
-  }
-  return result;
-}
-
-PhaseResult SecAggCollector::close_signatures() {
-  if (!can_go_on()) return void_attempt(too_few("signatures", arrived(), needed()));
-  signers_ = keys_of(signatures_);
-  stage_ = Stage::opening;
-  PhaseResult result;
-  const Bytes body = signature_book();
-  for (const MemberIndex member : signers_) {
-    result.send.push_back(outgoing(member, RoundMessageKind::signature_book, body));
-  }
-  return result;
-}
-
-PhaseResult SecAggCollector::close_opening() {
-  if (!can_go_on()) return void_attempt(too_few("opened shares", arrived(), needed()));
+PhaseResult SecAggCollector::unmask() {
   const auto left = masks_left({*session_, key_book_, sharers_, survivors_, opened_});
   stage_ = Stage::done;
   if (!left) return void_attempt(left.error().detail);
@@ -107,16 +75,6 @@ PhaseResult SecAggCollector::close_opening() {
   return result;
 }
 
-/// As many signatures as a hospital wants to see; it checks every one that it gets.
-Bytes SecAggCollector::signature_book() const {
-  SignatureBook book;
-  for (const auto& [member, signature] : signatures_) {
-    if (book.signatures.size() == needed()) break;
-    book.signatures.emplace(member, signature);
-  }
-  return encode(*session_, book);
-}
-
 void SecAggCollector::enter_shares(KeyBook book, Bytes body) {
   key_book_ = std::move(book);
   key_book_body_ = std::move(body);
@@ -136,12 +94,101 @@ void SecAggCollector::enter_signatures() {
   stage_ = Stage::signatures;
 }
 
-Bytes SecAggCollector::share_book_for(MemberIndex member) const {
-  SealedShares book;
-  for (const MemberIndex other : sharers_) {
-    if (other != member) book.shares.emplace(other, bundles_.at(other).shares.at(member));
+Outgoing SecAggCollector::request(Stage stage, MemberIndex to) const {
+  const auto send = [&](RoundMessageKind kind, Bytes body) {
+    const auto& place = session_->place();
+    return Outgoing{name_of(to), {name_of(to), place.round, place.attempt, kind, std::move(body)}};
+  };
+  if (stage == Stage::shares) return send(RoundMessageKind::key_book, key_book_body_);
+  if (stage == Stage::updates) {
+    SealedShares book;
+    for (const MemberIndex other : sharers_) {
+      if (other != to) book.shares.emplace(other, bundles_.at(other).shares.at(to));
+    }
+    return send(RoundMessageKind::share_book, encode_share_book(*session_, book));
   }
-  return encode_share_book(*session_, book);
+  if (stage == Stage::signatures) {
+    return send(RoundMessageKind::survivors, encode(*session_, Survivors{survivors_}));
+  }
+  // As many signatures as a hospital wants to see; it checks every one that it gets.
+  SignatureBook book;
+  for (const auto& [member, signature] : signatures_) {
+    if (book.signatures.size() == needed()) break;
+    book.signatures.emplace(member, signature);
+  }
+  return send(RoundMessageKind::signature_book, encode(*session_, book));
+}
+
+std::vector<Outgoing> SecAggCollector::remind(const std::string& hospital) const {
+  const auto member = setup_->roster->index_of(hospital);
+  if (!member || !missing().contains(*member)) return {};
+  std::vector<Outgoing> messages;
+  // All of them: what it has seen it answers as it did, and that answer is known here.
+  for (const Stage stage : {Stage::shares, Stage::updates, Stage::signatures, Stage::opening}) {
+    if (stage <= stage_) messages.push_back(request(stage, *member));
+  }
+  return messages;
+}
+
+Status SecAggCollector::restore(std::uint32_t round, std::uint32_t attempt,
+                                const std::vector<std::string>& participants,
+                                std::span<const JournalEntry> entries) {
+  begin(round, attempt, participants);
+  for (const JournalEntry& entry : entries) {
+    if (entry.round != round || entry.attempt != attempt) {
+      return Error{Errc::mismatch,
+                   "the journal's entries of secure aggregation belong to another attempt than the "
+                   "one to resume"};
+    }
+    HIPPOCRYPT_TRY_VOID(restore_entry(entry));
+  }
+  return {};
+}
+
+Status SecAggCollector::restore_entry(const JournalEntry& entry) {
+  switch (JournalKind{entry.kind}) {
+    case JournalKind::key_book: {
+      if (stage_ != Stage::keys) return out_of_order();
+      session_ = session_of_journal(session_, entry.body);
+      HIPPOCRYPT_TRY(KeyBook book, decode_key_book(*session_, entry.body));
+      enter_shares(std::move(book), entry.body);
+      return {};
+    }
+    case JournalKind::bundles: {
+      if (stage_ != Stage::shares) return out_of_order();
+      HIPPOCRYPT_TRY(Bundles bundles, decode_bundles(*session_, entry.body));
+      for (const auto& [member, bundle] : bundles) {
+        for (const auto& [other, sealed] : bundles) {
+          if (!key_book_.adverts.contains(member) ||
+              (other != member && !bundle.shares.contains(other))) {
+            return Error{Errc::malformed, "the journal's shares are incomplete"};
+          }
+        }
+      }
+      enter_updates(std::move(bundles));
+      return {};
+    }
+    case JournalKind::sum: {
+      if (stage_ != Stage::updates) return out_of_order();
+      HIPPOCRYPT_TRY(MaskedSum sum, decode_sum(*session_, entry.body));
+      if (sum.words().size() != setup_->value_count) {
+        return Error{Errc::mismatch, "the journal's sum has " + std::to_string(sum.words().size()) +
+                                         " values; the adapter has " +
+                                         std::to_string(setup_->value_count)};
+      }
+      for (const auto& [member, hash] : sum.updates()) {
+        if (!sharers_.contains(member)) {
+          return Error{Errc::malformed,
+                       "the journal's sum holds " + name_of(member) + ", which shared no keys"};
+        }
+      }
+      sum_ = std::move(sum);
+      enter_signatures();
+      return {};
+    }
+  }
+  return Error{Errc::malformed,
+               "the journal has an unknown entry of kind " + std::to_string(entry.kind)};
 }
 
 }  // namespace hippocrypt::federation::secagg

@@ -82,30 +82,18 @@ Status SecAggCollector::receive(RoundMessage message) {
     return Error{Errc::stale, message.hospital + ": its " + federation::to_string(message.kind) +
                                   " has already come, or nobody is waiting for it"};
   }
-  Status status;
-  switch (stage) {
-    case Stage::keys:
-      status = receive_advert(*from, message.body);
-      break;
-    case Stage::shares:
-      status = receive_bundle(*from, message.body);
-      break;
-    case Stage::updates: {
-      const auto masked = decode_masked_update(*session_, message.body);
-      status = masked ? sum_.add(*from, *masked) : Status{masked.error()};
-      break;
-    }
-    case Stage::signatures:
-      status = receive_signature(*from, message.body);
-      break;
-    case Stage::opening:
-      status = receive_opened(*from, message.body);
-      break;
-    case Stage::done:
-      break;
-  }
+  const Status status = receive_in(stage, *from, message.body);
   if (status) return {};
   return Error{status.error().code, message.hospital + ": " + status.error().detail};
+}
+
+Status SecAggCollector::receive_in(Stage stage, MemberIndex from, ByteView body) {
+  if (stage == Stage::keys) return receive_advert(from, body);
+  if (stage == Stage::shares) return receive_bundle(from, body);
+  if (stage == Stage::signatures) return receive_signature(from, body);
+  if (stage == Stage::opening) return receive_opened(from, body);
+  HIPPOCRYPT_TRY(const MaskedWords masked, decode_masked_update(*session_, body));
+  return sum_.add(from, masked);
 }
 
 Status SecAggCollector::receive_advert(MemberIndex from, ByteView body) {
@@ -229,11 +217,6 @@ std::vector<std::string> SecAggCollector::names_of(const Members& members) const
   std::vector<std::string> names;
   for (const MemberIndex member : members) names.push_back(name_of(member));
   return names;
-}
-
-Outgoing SecAggCollector::outgoing(MemberIndex to, RoundMessageKind kind, Bytes body) const {
-  const auto& place = session_->place();
-  return {name_of(to), {name_of(to), place.round, place.attempt, kind, std::move(body)}};
 }
 
 JournalEntry SecAggCollector::entry(JournalKind kind, Bytes body) const {

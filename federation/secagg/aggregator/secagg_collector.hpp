@@ -57,6 +57,7 @@ class SecAggCollector final : public Collector {
  private:
   enum class Stage : std::uint8_t { keys, shares, updates, signatures, opening, done };
 
+  Status receive_in(Stage stage, MemberIndex from, ByteView body);
   Status receive_advert(MemberIndex from, ByteView body);
   Status receive_bundle(MemberIndex from, ByteView body);
   Status receive_signature(MemberIndex from, ByteView body);
@@ -65,21 +66,16 @@ class SecAggCollector final : public Collector {
   std::size_t arrived() const;
   std::size_t needed() const;
 
-  PhaseResult close_keys();
-  PhaseResult close_shares();
-  PhaseResult close_updates();
-  PhaseResult close_signatures();
-  PhaseResult close_opening();
+  PhaseResult unmask();
   Status restore_entry(const JournalEntry& entry);
   void enter_shares(KeyBook book, Bytes body);
   void enter_updates(Bundles bundles);
   void enter_signatures();
-  Bytes share_book_for(MemberIndex member) const;
-  Bytes signature_book() const;
+  /// The message that asks a hospital for its part in `stage`, which is one after the keys.
+  Outgoing request(Stage stage, MemberIndex to) const;
 
   const std::string& name_of(MemberIndex member) const;
   std::vector<std::string> names_of(const Members& members) const;
-  Outgoing outgoing(MemberIndex to, RoundMessageKind kind, Bytes body) const;
   JournalEntry entry(JournalKind kind, Bytes body) const;
 
   std::shared_ptr<const CollectorSetup> setup_;

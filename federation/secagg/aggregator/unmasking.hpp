@@ -28,7 +28,7 @@ Status check_shares(const Session& session, const Members& sharers, const Member
 /// Rebuilds every secret from `threshold` shares and compares it with what its owner advertised
 /// (the public key, the commitment). If they do not agree, other shares are tried in turn, a
 /// bounded number of times; once a secret is found, the shares that do not lie on its polynomial
-/// name their senders, where they can (share_search.hpp). Errors: tampered (no tried set of shares
+/// name their senders, where they can (see ShareSearch). Errors: tampered (no tried set of shares
 /// gives a secret as advertised), unavailable (fewer than threshold answers).
 Result<MasksLeft> masks_left(const Unmasking& unmasking);
 

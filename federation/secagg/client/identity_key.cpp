@@ -20,23 +20,14 @@ SecretBytes draw(RandomSource& random) {
 
 }  // namespace
 
-struct IdentityKey::State {
-  std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key;
-};
-
-IdentityKey::IdentityKey(const SecretBytes& private_part) {
-  state_ = std::make_unique<State>(
-      State{{EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, nullptr, private_part.reveal().data(),
-                                          private_part.size()),
-             &EVP_PKEY_free}});
-  HIPPOCRYPT_CHECK(state_->key != nullptr);
+IdentityKey::IdentityKey(const SecretBytes& private_part)
+    : key_{EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, nullptr, private_part.reveal().data(),
+                                        private_part.size()),
+           &EVP_PKEY_free} {
+  HIPPOCRYPT_CHECK(key_ != nullptr);
   std::size_t size = public_part_.size();
-  HIPPOCRYPT_CHECK(EVP_PKEY_get_raw_public_key(state_->key.get(), public_part_.data(), &size) == 1);
+  HIPPOCRYPT_CHECK(EVP_PKEY_get_raw_public_key(key_.get(), public_part_.data(), &size) == 1);
 }
-
-IdentityKey::~IdentityKey() = default;
-IdentityKey::IdentityKey(IdentityKey&&) noexcept = default;
-IdentityKey& IdentityKey::operator=(IdentityKey&&) noexcept = default;
 
 IdentityKey IdentityKey::create(RandomSource& random) { return IdentityKey{draw(random)}; }
 
@@ -70,8 +61,7 @@ Signature IdentityKey::sign(ByteView statement) const {
   const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> context{EVP_MD_CTX_new(),
                                                                         &EVP_MD_CTX_free};
   HIPPOCRYPT_CHECK(context != nullptr);
-  HIPPOCRYPT_CHECK(
-      EVP_DigestSignInit(context.get(), nullptr, nullptr, nullptr, state_->key.get()) == 1);
+  HIPPOCRYPT_CHECK(EVP_DigestSignInit(context.get(), nullptr, nullptr, nullptr, key_.get()) == 1);
   Signature signature{};
   std::size_t size = signature.size();
   HIPPOCRYPT_CHECK(EVP_DigestSign(context.get(), signature.data(), &size, statement.data(),

@@ -7,6 +7,7 @@
 #include "base/random.hpp"
 #include "base/result.hpp"
 #include "base/secret.hpp"
+#include "federation/secagg/common/key_agreement.hpp"
 #include "federation/secagg/common/signatures.hpp"
 
 namespace hippocrypt::federation::secagg {
@@ -21,17 +22,13 @@ class IdentityKey {
   /// The same, made there first if there is none. Errors: io, those of load.
   static Result<IdentityKey> load_or_create(const std::filesystem::path& path,
                                             RandomSource& random);
-  ~IdentityKey();
-  IdentityKey(IdentityKey&&) noexcept;
-  IdentityKey& operator=(IdentityKey&&) noexcept;
 
   const PublicIdentity& public_part() const { return public_part_; }
   Signature sign(ByteView statement) const;
 
  private:
-  struct State;
   explicit IdentityKey(const SecretBytes& private_part);
-  std::unique_ptr<State> state_;
+  OpenSslKey key_;
   PublicIdentity public_part_{};
 };
 

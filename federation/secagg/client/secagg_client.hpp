@@ -84,7 +84,6 @@ class SecAggClient {
   std::map<MemberIndex, Peer> peers_;  ///< the others in the key book
   // Hashes of what came and went; nothing before it did.
   std::optional<Hash256> key_book_, share_book_, masked_, survivor_set_;
-  std::optional<Hash256> encoded_;  ///< of this process's own computation
   Bytes bundle_;
   Members sharers_;    ///< whose masks are on the update, itself included
   Members survivors_;  ///< what was signed

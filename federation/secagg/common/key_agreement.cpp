@@ -5,40 +5,28 @@
 #include "base/check.hpp"
 
 namespace hippocrypt::federation::secagg {
-namespace {
 
-using Key = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
-using KeyContext = std::unique_ptr<EVP_PKEY_CTX, decltype(&EVP_PKEY_CTX_free)>;
-
-}  // namespace
-
-struct KeyPair::State {
-  Key key;
-};
-
-KeyPair::KeyPair(std::unique_ptr<State> state) : state_{std::move(state)} {
+KeyPair::KeyPair(OpenSslKey key) : key_{std::move(key)} {
   std::size_t size = public_key_.size();
-  HIPPOCRYPT_CHECK(EVP_PKEY_get_raw_public_key(state_->key.get(), public_key_.data(), &size) == 1);
+  HIPPOCRYPT_CHECK(EVP_PKEY_get_raw_public_key(key_.get(), public_key_.data(), &size) == 1);
   HIPPOCRYPT_CHECK(size == public_key_.size());
 }
 
-KeyPair::~KeyPair() = default;
-KeyPair::KeyPair(KeyPair&&) noexcept = default;
-KeyPair& KeyPair::operator=(KeyPair&&) noexcept = default;
-
 KeyPair KeyPair::of(const SecretBytes& private_key) {
   HIPPOCRYPT_CHECK(private_key.size() == 32);
-  Key key{EVP_PKEY_new_raw_private_key(EVP_PKEY_X25519, nullptr, private_key.reveal().data(),
-                                       private_key.size()),
-          &EVP_PKEY_free};
+  OpenSslKey key{EVP_PKEY_new_raw_private_key(EVP_PKEY_X25519, nullptr, private_key.reveal().data(),
+                                              private_key.size()),
+                 &EVP_PKEY_free};
   HIPPOCRYPT_CHECK(key != nullptr);
-  return KeyPair{std::make_unique<State>(State{std::move(key)})};
+  return KeyPair{std::move(key)};
 }
 
 Result<SecretBytes> KeyPair::agree(const PublicKey& other) const {
-  const Key peer{EVP_PKEY_new_raw_public_key(EVP_PKEY_X25519, nullptr, other.data(), other.size()),
-                 &EVP_PKEY_free};
-  const KeyContext context{EVP_PKEY_CTX_new(state_->key.get(), nullptr), &EVP_PKEY_CTX_free};
+  const OpenSslKey peer{
+      EVP_PKEY_new_raw_public_key(EVP_PKEY_X25519, nullptr, other.data(), other.size()),
+      &EVP_PKEY_free};
+  const std::unique_ptr<EVP_PKEY_CTX, decltype(&EVP_PKEY_CTX_free)> context{
+      EVP_PKEY_CTX_new(key_.get(), nullptr), &EVP_PKEY_CTX_free};
   HIPPOCRYPT_CHECK(peer != nullptr && context != nullptr);
   HIPPOCRYPT_CHECK(EVP_PKEY_derive_init(context.get()) == 1);
   SecretBytes secret(32);

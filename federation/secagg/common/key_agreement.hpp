@@ -8,8 +8,12 @@
 #include "base/result.hpp"
 #include "base/secret.hpp"
 
+struct evp_pkey_st;
+
 namespace hippocrypt::federation::secagg {
 
+/// OpenSSL's EVP_PKEY, with the function that wipes and frees it.
+using OpenSslKey = std::unique_ptr<evp_pkey_st, void (*)(evp_pkey_st*)>;
 using PublicKey = std::array<std::uint8_t, 32>;
 
 /// A private key and its public key; move-only, wiped by OpenSSL when it dies.
@@ -17,9 +21,6 @@ class KeyPair {
  public:
   /// The pair whose private key is these 32 bytes.
   static KeyPair of(const SecretBytes& private_key);
-  ~KeyPair();
-  KeyPair(KeyPair&&) noexcept;
-  KeyPair& operator=(KeyPair&&) noexcept;
 
   const PublicKey& public_key() const { return public_key_; }
   /// 32 bytes that only the two owners can compute; a key for HKDF, not one to use as it is.
@@ -27,9 +28,8 @@ class KeyPair {
   Result<SecretBytes> agree(const PublicKey& other) const;
 
  private:
-  struct State;
-  explicit KeyPair(std::unique_ptr<State> state);
-  std::unique_ptr<State> state_;
+  explicit KeyPair(OpenSslKey key);
+  OpenSslKey key_;
   PublicKey public_key_{};
 };
 

@@ -1,8 +1,6 @@
 #include "federation/secagg/common/messages.hpp"
 
 #include <algorithm>
-#include <cstring>
-#include <type_traits>
 
 #include "base/byte_reader.hpp"
 
@@ -13,16 +11,13 @@ std::uint8_t number_of(RoundMessageKind kind) {
   return static_cast<std::uint8_t>(static_cast<unsigned>(kind) + 1);
 }
 
-ByteWriter start(const Session& session, RoundMessageKind kind) {
-  ByteWriter writer;
-  writer.write(body_version);
-  writer.write(number_of(kind));
-  writer.append(session.hash());
-  return writer;
-}
+/// Knows the size of the roster, which bounds the indices in lists.
+struct BodyReader : ByteReader {
+  std::size_t hospitals = 0;
+};
 
-Result<ByteReader> open(const Session& session, RoundMessageKind kind, ByteView body) {
-  ByteReader reader{body};
+Result<BodyReader> open(const Session& session, RoundMessageKind kind, ByteView body) {
+  BodyReader reader{ByteReader{body}, session.roster().size()};
   HIPPOCRYPT_TRY(const auto version, reader.read<std::uint8_t>());
   if (version != body_version) {
     return Error{Errc::unsupported,
@@ -43,11 +38,6 @@ Result<ByteReader> open(const Session& session, RoundMessageKind kind, ByteView 
                                      "parameters than this one, or to another starting adapter"};
   }
   return reader;
-}
-
-Status finish(const ByteReader& reader) {
-  if (reader.left() == 0) return {};
-  return Error{Errc::malformed, std::to_string(reader.left()) + " bytes follow the body"};
 }
 
 template <std::size_t size>
@@ -88,26 +78,28 @@ Status get(ByteReader& reader, UnmaskShare& share) {
   return get(reader, share.share);
 }
 
-/// The count and the indices of a list, each before its entry, strictly ascending.
-template <class Entry>
-void put_list(ByteWriter& writer, const std::map<MemberIndex, Entry>& list) {
-  writer.write(static_cast<std::uint16_t>(list.size()));
-  for (const auto& [index, entry] : list) {
-    writer.write(index);
-    put(writer, entry);
-  }
+void put(ByteWriter& writer, std::span<const std::uint32_t> words) {
+  writer.write(static_cast<std::uint32_t>(words.size()));
+  writer.append(raw_bytes(words));
 }
-/// Reads entries only as they come, so that a lying count costs nothing.
+Status get(ByteReader& reader, MaskedWords& words) {
+  HIPPOCRYPT_TRY(const auto count, reader.read<std::uint32_t>());
+  HIPPOCRYPT_TRY(words.bytes, reader.take(std::size_t{count} * sizeof(std::uint32_t)));
+  return {};
+}
+
+/// A list is its count and its indices, each before its entry, strictly ascending. Entries are read
+/// only as they come, so that a lying count costs nothing.
 template <class GetEntry>
-Status get_list(ByteReader& reader, const Session& session, const GetEntry& get_entry) {
+Status get_list(BodyReader& reader, const GetEntry& get_entry) {
   HIPPOCRYPT_TRY(const auto count, reader.read<std::uint16_t>());
   int last = -1;
   for (std::uint16_t i = 0; i < count; ++i) {
     HIPPOCRYPT_TRY(const auto index, reader.read<MemberIndex>());
-    if (index >= session.roster().size()) {
+    if (index >= reader.hospitals) {
       return Error{Errc::out_of_range, "hospital " + std::to_string(index) +
                                            " is not in a roster of " +
-                                           std::to_string(session.roster().size())};
+                                           std::to_string(reader.hospitals)};
     }
     if (int{index} <= last) {
       return Error{Errc::malformed, "a list of hospitals is not in the roster's order"};
@@ -119,127 +111,117 @@ Status get_list(ByteReader& reader, const Session& session, const GetEntry& get_
 }
 
 template <class Entry>
-Result<std::map<MemberIndex, Entry>> read_list(const Session& session, RoundMessageKind kind,
-                                               ByteView body) {
-  HIPPOCRYPT_TRY(ByteReader reader, open(session, kind, body));
-  std::map<MemberIndex, Entry> list;
-  const auto get_entry = [&](MemberIndex index) -> Status {
-    Entry entry{};
-    HIPPOCRYPT_TRY_VOID(get(reader, entry));
-    list.emplace(index, entry);
-    return {};
-  };
-  HIPPOCRYPT_TRY_VOID(get_list(reader, session, get_entry));
-  HIPPOCRYPT_TRY_VOID(finish(reader));
-  return list;
+void put(ByteWriter& writer, const std::map<MemberIndex, Entry>& list) {
+  writer.write(static_cast<std::uint16_t>(list.size()));
+  for (const auto& [index, entry] : list) {
+    writer.write(index);
+    put(writer, entry);
+  }
+}
+template <class Entry>
+Status get(BodyReader& reader, std::map<MemberIndex, Entry>& list) {
+  return get_list(reader, [&](MemberIndex index) { return get(reader, list[index]); });
 }
 
-template <class Entry>
-Bytes write_list(const Session& session, RoundMessageKind kind,
-                 const std::map<MemberIndex, Entry>& list) {
-  ByteWriter writer = start(session, kind);
-  put_list(writer, list);
+void put(ByteWriter& writer, const Members& members) {
+  writer.write(static_cast<std::uint16_t>(members.size()));
+  for (const MemberIndex index : members) writer.write(index);
+}
+Status get(BodyReader& reader, Members& members) {
+  return get_list(reader, [&](MemberIndex index) {
+    members.insert(index);
+    return Status{};
+  });
+}
+
+template <class Content>
+Bytes write_body(const Session& session, RoundMessageKind kind, const Content& content) {
+  ByteWriter writer;
+  writer.write(body_version);
+  writer.write(number_of(kind));
+  writer.append(session.hash());
+  put(writer, content);
   return std::move(writer).take();
+}
+
+/// Where a body has one field, `Content` is the type of that field.
+template <class Body, class Content = Body>
+Result<Body> read_body(const Session& session, RoundMessageKind kind, ByteView body) {
+  HIPPOCRYPT_TRY(BodyReader reader, open(session, kind, body));
+  Content content{};
+  HIPPOCRYPT_TRY_VOID(get(reader, content));
+  if (reader.left() == 0) return Body{std::move(content)};
+  return Error{Errc::malformed, std::to_string(reader.left()) + " bytes follow the body"};
+}
+
+template <class Body, class Entry>
+Result<Body> read_list(const Session& session, RoundMessageKind kind, ByteView body) {
+  return read_body<Body, std::map<MemberIndex, Entry>>(session, kind, body);
 }
 
 }  // namespace
 
 Bytes encode(const Session& session, const KeyAdvert& body) {
-  ByteWriter writer = start(session, RoundMessageKind::key_advert);
-  put(writer, body);
-  return std::move(writer).take();
+  return write_body(session, RoundMessageKind::key_advert, body);
 }
 Result<KeyAdvert> decode_key_advert(const Session& session, ByteView body) {
-  HIPPOCRYPT_TRY(ByteReader reader, open(session, RoundMessageKind::key_advert, body));
-  KeyAdvert advert;
-  HIPPOCRYPT_TRY_VOID(get(reader, advert));
-  HIPPOCRYPT_TRY_VOID(finish(reader));
-  return advert;
+  return read_body<KeyAdvert>(session, RoundMessageKind::key_advert, body);
 }
 
 Bytes encode(const Session& session, const KeyBook& body) {
-  return write_list(session, RoundMessageKind::key_book, body.adverts);
+  return write_body(session, RoundMessageKind::key_book, body.adverts);
 }
 Result<KeyBook> decode_key_book(const Session& session, ByteView body) {
-  HIPPOCRYPT_TRY(auto list, read_list<KeyAdvert>(session, RoundMessageKind::key_book, body));
-  return KeyBook{std::move(list)};
+  return read_list<KeyBook, KeyAdvert>(session, RoundMessageKind::key_book, body);
 }
 
 Bytes encode_bundle(const Session& session, const SealedShares& body) {
-  return write_list(session, RoundMessageKind::share_bundle, body.shares);
+  return write_body(session, RoundMessageKind::share_bundle, body.shares);
 }
 Result<SealedShares> decode_bundle(const Session& session, ByteView body) {
-  HIPPOCRYPT_TRY(auto list, read_list<SealedShare>(session, RoundMessageKind::share_bundle, body));
-  return SealedShares{std::move(list)};
+  return read_list<SealedShares, SealedShare>(session, RoundMessageKind::share_bundle, body);
 }
 
 Bytes encode_share_book(const Session& session, const SealedShares& body) {
-  return write_list(session, RoundMessageKind::share_book, body.shares);
+  return write_body(session, RoundMessageKind::share_book, body.shares);
 }
 Result<SealedShares> decode_share_book(const Session& session, ByteView body) {
-  HIPPOCRYPT_TRY(auto list, read_list<SealedShare>(session, RoundMessageKind::share_book, body));
-  return SealedShares{std::move(list)};
+  return read_list<SealedShares, SealedShare>(session, RoundMessageKind::share_book, body);
 }
 
 Bytes encode_masked_update(const Session& session, std::span<const std::uint32_t> words) {
-  ByteWriter writer = start(session, RoundMessageKind::masked_update);
-  writer.write(static_cast<std::uint32_t>(words.size()));
-  writer.append(raw_bytes(words));
-  return std::move(writer).take();
+  return write_body(session, RoundMessageKind::masked_update, words);
 }
 Result<MaskedWords> decode_masked_update(const Session& session, ByteView body) {
-  HIPPOCRYPT_TRY(ByteReader reader, open(session, RoundMessageKind::masked_update, body));
-  HIPPOCRYPT_TRY(const auto count, reader.read<std::uint32_t>());
-  HIPPOCRYPT_TRY(const ByteView words, reader.take(std::size_t{count} * sizeof(std::uint32_t)));
-  HIPPOCRYPT_TRY_VOID(finish(reader));
-  return MaskedWords{words};
+  return read_body<MaskedWords>(session, RoundMessageKind::masked_update, body);
 }
 
 Bytes encode(const Session& session, const Survivors& body) {
-  ByteWriter writer = start(session, RoundMessageKind::survivors);
-  writer.write(static_cast<std::uint16_t>(body.members.size()));
-  for (const MemberIndex index : body.members) writer.write(index);
-  return std::move(writer).take();
+  return write_body(session, RoundMessageKind::survivors, body.members);
 }
 Result<Survivors> decode_survivors(const Session& session, ByteView body) {
-  HIPPOCRYPT_TRY(ByteReader reader, open(session, RoundMessageKind::survivors, body));
-  Survivors survivors;
-  const auto insert = [&](MemberIndex index) -> Status {
-    survivors.members.insert(index);
-    return {};
-  };
-  HIPPOCRYPT_TRY_VOID(get_list(reader, session, insert));
-  HIPPOCRYPT_TRY_VOID(finish(reader));
-  return survivors;
+  return read_body<Survivors, Members>(session, RoundMessageKind::survivors, body);
 }
 
 Bytes encode(const Session& session, const SurvivorSignature& body) {
-  ByteWriter writer = start(session, RoundMessageKind::signature);
-  put(writer, body.signature);
-  return std::move(writer).take();
+  return write_body(session, RoundMessageKind::signature, body.signature);
 }
 Result<SurvivorSignature> decode_signature(const Session& session, ByteView body) {
-  HIPPOCRYPT_TRY(ByteReader reader, open(session, RoundMessageKind::signature, body));
-  SurvivorSignature out;
-  HIPPOCRYPT_TRY_VOID(get(reader, out.signature));
-  HIPPOCRYPT_TRY_VOID(finish(reader));
-  return out;
+  return read_body<SurvivorSignature, Signature>(session, RoundMessageKind::signature, body);
 }
 
 Bytes encode(const Session& session, const SignatureBook& body) {
-  return write_list(session, RoundMessageKind::signature_book, body.signatures);
+  return write_body(session, RoundMessageKind::signature_book, body.signatures);
 }
 Result<SignatureBook> decode_signature_book(const Session& session, ByteView body) {
-  HIPPOCRYPT_TRY(auto list, read_list<Signature>(session, RoundMessageKind::signature_book, body));
-  return SignatureBook{std::move(list)};
+  return read_list<SignatureBook, Signature>(session, RoundMessageKind::signature_book, body);
 }
 
 Bytes encode(const Session& session, const UnmaskShares& body) {
-  return write_list(session, RoundMessageKind::unmask_shares, body.shares);
+  return write_body(session, RoundMessageKind::unmask_shares, body.shares);
 }
 Result<UnmaskShares> decode_unmask_shares(const Session& session, ByteView body) {
-  HIPPOCRYPT_TRY(auto list, read_list<UnmaskShare>(session, RoundMessageKind::unmask_shares, body));
-  return UnmaskShares{std::move(list)};
+  return read_list<UnmaskShares, UnmaskShare>(session, RoundMessageKind::unmask_shares, body);
 }
 
 std::shared_ptr<const Session> session_of_journal(const std::shared_ptr<const Session>& session,

@@ -11,6 +11,7 @@
 
 #include "federation/report/metrics_reader.hpp"
 #include "federation/report/metrics_writer.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::federation::metrics {
 namespace {
@@ -19,12 +20,6 @@ namespace fs = std::filesystem;
 
 class MetricsTest : public ::testing::Test {
  protected:
-  void SetUp() override {
-    fs::remove_all(folder_);
-    fs::create_directories(folder_);
-  }
-  void TearDown() override { fs::remove_all(folder_); }
-
   MetricsWriter writer() const {
     return MetricsWriter{file_, "demo", [] {
                            return std::chrono::system_clock::time_point{
@@ -45,10 +40,8 @@ class MetricsTest : public ::testing::Test {
     return metrics ? *metrics : Metrics{};
   }
 
-  fs::path folder_ =
-      fs::temp_directory_path() / (std::string{"hippocrypt_metrics_"} +
-                                   ::testing::UnitTest::GetInstance()->current_test_info()->name());
-  fs::path file_ = folder_ / "metrics.jsonl";
+  test_support::TemporaryFolder folder_;
+  fs::path file_ = folder_.path() / "metrics.jsonl";
 };
 
 TEST_F(MetricsTest, EveryEventComesBack) {

@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "base/random.hpp"
+#include "tests/federation/fails_with.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace fixed_point_test {
@@ -34,10 +35,8 @@ TEST(FixedPointTest, RefusesWhatIsNoNumber) {
   for (const float bad :
        {std::numeric_limits<float>::quiet_NaN(), std::numeric_limits<float>::infinity(),
         -std::numeric_limits<float>::infinity()}) {
-    const auto encoded = encode(std::vector<float>{1, bad}, 1, params);
-    ASSERT_FALSE(encoded.has_value());
-    EXPECT_EQ(encoded.error().code, Errc::not_finite);
-    EXPECT_NE(encoded.error().detail.find("value 1"), std::string::npos);
+    EXPECT_TRUE(
+        fails_with(encode(std::vector<float>{1, bad}, 1, params), Errc::not_finite, "value 1"));
   }
 }
 

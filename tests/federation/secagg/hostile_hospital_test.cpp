@@ -6,7 +6,7 @@
 #include "base/random.hpp"
 #include "federation/secagg/client/share_box.hpp"
 #include "federation/secagg/common/agreement.hpp"
-#include "federation/secagg/common/fixed_point.hpp"
+#include "tests/federation/fails_with.hpp"
 #include "tests/federation/secagg/rig.hpp"
 
 namespace hippocrypt::federation::secagg {
@@ -14,36 +14,21 @@ namespace {
 
 using testing::HasSubstr;
 
-/// Five hospitals, threshold 3. answer() is left to the test; finish() expects the sum of all.
-struct Attack {
-  Rig rig;
-  Play play;
-  std::shared_ptr<const Session> session;
-  explicit Attack(int phases) : rig{options()}, play{rig}, session{rig.session()} {
-    play.advance(phases);
-  }
-  static Rig::Options options() {
-    Rig::Options options;
-    options.hospitals = 5;
-    return options;
-  }
+/// answer() is left to the test; finish() expects the sum of all.
+struct Attack : PlayOfFive {
+  using PlayOfFive::PlayOfFive;
+
   /// Hospital `member` sends `body`, which is refused.
   void refuse(MemberIndex member, RoundMessageKind kind, Bytes body, Errc code,
               const std::string& part = {}) {
     const auto status = play.collector().receive(play.said_by(member, kind, std::move(body)));
-    ASSERT_FALSE(status.has_value());
-    EXPECT_EQ(status.error().code, code) << to_string(status.error());
+    ASSERT_TRUE(fails_with(status, code, part));
     EXPECT_THAT(status.error().detail, HasSubstr(rig.name(member)));
-    EXPECT_THAT(status.error().detail, HasSubstr(part));
   }
   /// Plays on from `phase` to the end; nothing that was refused has left a trace.
   void finish(int phase) {
-    for (; phase < 5; ++phase) {
-      play.answer();
-      EXPECT_EQ(play.close().void_reason, "");
-    }
-    EXPECT_EQ(play.collector().take().value().updates.at(0),
-              decode_mean(rig.plain_sum(rig.everybody()), 5, rig.params()));
+    for (; phase < 5; ++phase) EXPECT_EQ(play.step().void_reason, "");
+    EXPECT_EQ(play.collector().take().value().updates.at(0), rig.mean_of(rig.everybody()));
     EXPECT_EQ(play.collector().note(), "");
   }
 };
@@ -150,8 +135,7 @@ TEST(HostileHospitalTest, UpdatesOfAnotherSizeAndSecondUpdatesAreRefused) {
 
 TEST(HostileHospitalTest, UpdatesWithoutSharedKeysAreRefused) {
   Attack attack{1};
-  attack.play.answer({4});
-  attack.play.close();
+  attack.play.step({4});
   const std::vector<std::uint32_t> words(40, 7);
   attack.refuse(4, RoundMessageKind::masked_update, encode_masked_update(*attack.session, words),
                 Errc::stale, "nobody is waiting for it");
@@ -188,8 +172,7 @@ TEST(HostileHospitalTest, SharesThatWereNotAskedForAreRefused) {
 
 TEST(HostileHospitalTest, SharesOfHospitalsOutsideTheAttemptAreRefused) {
   Attack attack{1};
-  attack.play.answer({4});
-  attack.play.close();
+  attack.play.step({4});
   attack.play.advance(2);
   const Bytes body = attack.play.client(0).on_signatures(attack.play.pending_for(0)).value();
   UnmaskShares opened = decode_unmask_shares(*attack.session, body).value();
@@ -205,7 +188,7 @@ PhaseResult open_with_liars(Play& play, const Rig& rig, const Members& liars, co
   SeededSequence random{9, "wrong shares"};
   for (const Outgoing& outgoing : play.pending()) {
     RoundMessage message = play.reply(outgoing).value();
-    const MemberIndex member = *rig.setup().roster->index_of(message.hospital);
+    const MemberIndex member = rig.index_of(message.hospital);
     if (silent.contains(member)) continue;
     if (liars.contains(member)) {
       UnmaskShares opened = decode_unmask_shares(*session, message.body).value();
@@ -224,21 +207,17 @@ PhaseResult open_with_liars(Play& play, const Rig& rig, const Members& liars, co
 /// An attempt of hospitals of which the last drops out after it has shared its keys, so that a
 /// mask key is rebuilt as well; the liars open wrong shares of it and of hospital 1.
 void expect_found(std::size_t hospitals, const Members& liars, const Members& named) {
-  Rig::Options options;
-  options.hospitals = hospitals;
-  const Rig rig{options};
+  const Rig rig{{.hospitals = hospitals}};
   const auto last = static_cast<MemberIndex>(hospitals - 1);
   Play play{rig};
   play.advance(2);
-  play.answer({last});
-  play.close();
+  play.step({last});
   play.advance(1);
   const auto result = open_with_liars(play, rig, liars, {}, {1, last});
   ASSERT_TRUE(result.done) << result.void_reason;
   Members rest = rig.everybody();
   rest.erase(last);
-  EXPECT_EQ(play.collector().take().value().updates.at(0),
-            decode_mean(rig.plain_sum(rest), rest.size(), rig.params()));
+  EXPECT_EQ(play.collector().take().value().updates.at(0), rig.mean_of(rest));
   std::string note = "1 dropped out after sharing keys, masks removed";
   for (const MemberIndex member : named) note += "; " + rig.name(member) + " opened a wrong share";
   if (named.empty()) note += "; wrong shares were opened, but it is unknown by whom";
@@ -257,9 +236,7 @@ TEST(HostileHospitalTest, NobodyIsNamedWhereItIsNotSure) {
 }
 
 TEST(HostileHospitalTest, LiesThatDoNoHarmGoUnnoticed) {
-  Rig::Options options;
-  options.hospitals = 8;
-  const Rig rig{options};
+  const Rig rig{{.hospitals = 8}};
   Play play{rig};
   play.advance(4);
   const auto result = open_with_liars(play, rig, {7}, {}, {1});
@@ -276,9 +253,7 @@ TEST(HostileHospitalTest, WrongSharesWithoutSparesVoidTheRound) {
 }
 
 TEST(HostileHospitalTest, MoreLiarsThanSparesVoidTheRound) {
-  Rig::Options options;
-  options.hospitals = 8;
-  const Rig rig{options};
+  const Rig rig{{.hospitals = 8}};
   Play play{rig};
   play.advance(4);
   const auto result = open_with_liars(play, rig, {0, 1, 2, 3}, {}, {2});
@@ -287,7 +262,7 @@ TEST(HostileHospitalTest, MoreLiarsThanSparesVoidTheRound) {
 }
 
 TEST(HostileHospitalTest, WrongSharesFromTheirOwnerVoidTheRoundAndNameIt) {
-  const Rig rig{Attack::options()};
+  const Rig rig{{.hospitals = 5}};
   const auto session = rig.session();
   Play play{rig};
   play.advance(1);
@@ -310,8 +285,7 @@ TEST(HostileHospitalTest, WrongSharesFromTheirOwnerVoidTheRoundAndNameIt) {
   }
   play.close();
   play.advance(2);
-  play.answer();
-  const auto result = play.close();
+  const auto result = play.step();
   EXPECT_FALSE(result.done);
   EXPECT_THAT(result.void_reason, HasSubstr("the masks of hospital-1 cannot be rebuilt"));
 }
@@ -327,7 +301,7 @@ Bytes spoiled(Bytes body, SeededSequence& random) {
 }
 
 TEST(HostileAggregatorTest, MutatedMessagesNeverCrashAHospitalNorChangeIt) {
-  const Rig rig{Attack::options()};
+  const Rig rig{{.hospitals = 5}};
   SeededSequence random{10, "mutations"};
   for (int stage = 1; stage < 5; ++stage) {
     Play play{rig};
@@ -349,20 +323,18 @@ TEST(HostileAggregatorTest, MutatedMessagesNeverCrashAHospitalNorChangeIt) {
       ASSERT_FALSE(is_accepted) << stage << ' ' << i;
     }
     play.advance(5 - stage);
-    EXPECT_EQ(play.collector().take().value().updates.at(0),
-              decode_mean(rig.plain_sum(rig.everybody()), 5, rig.params()));
+    EXPECT_EQ(play.collector().take().value().updates.at(0), rig.mean_of(rig.everybody()));
   }
 }
 
 TEST(HostileHospitalTest, MutatedMessagesNeverCrashTheCollector) {
-  const Rig rig{Attack::options()};
+  const Rig rig{{.hospitals = 5}};
   SeededSequence random{8, "mutations"};
   for (int stage = 0; stage < 5; ++stage) {
     Play honest{rig};
     honest.advance(stage);
     honest.answer();
-    std::vector<RoundMessage> sound;
-    for (const RoundMessage& message : honest.transcript()) sound.push_back(message);
+    const std::vector<RoundMessage>& sound = honest.transcript();
     for (int i = 0; i < 50; ++i) {
       Play play{rig};
       play.advance(stage);

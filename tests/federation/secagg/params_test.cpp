@@ -5,6 +5,7 @@
 
 #include "federation/secagg/common/configured.hpp"
 #include "federation/secagg/common/session.hpp"
+#include "tests/federation/fails_with.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace {
@@ -190,9 +191,8 @@ TEST(SessionTest, ParamsAndRosterMustBelongTogether) {
   auto heavier = literal_of(3);
   heavier.weights[1] = 2;
   for (const auto& literal : {literal_of(4), heavier}) {
-    const auto session = Session::create(Params::create(literal).value(), roster, {"run", 1, 1});
-    ASSERT_FALSE(session.has_value());
-    EXPECT_EQ(session.error().code, Errc::mismatch);
+    EXPECT_TRUE(fails_with(Session::create(Params::create(literal).value(), roster, {"run", 1, 1}),
+                           Errc::mismatch));
   }
 }
 

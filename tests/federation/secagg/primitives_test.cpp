@@ -13,6 +13,7 @@
 #include "federation/secagg/common/key_agreement.hpp"
 #include "federation/secagg/common/mask.hpp"
 #include "federation/secagg/common/shamir.hpp"
+#include "tests/federation/fails_with.hpp"
 #include "tests/support/seeded_random.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/version_sentence.hpp"
@@ -57,9 +58,7 @@ TEST(KeyAgreementTest, KeysOfLowOrderAreRefused) {
   const auto of_order_eight =
       array_of<32>("e0eb7a7c3b41b8ae1656e3faf19fc46ada098deb9c32b1fd866205165f49b800");
   for (const PublicKey& low : {PublicKey{}, one, of_order_eight}) {
-    const auto agreed = pair.agree(low);
-    ASSERT_FALSE(agreed.has_value()) << to_hex(low);
-    EXPECT_EQ(agreed.error().code, Errc::tampered);
+    EXPECT_TRUE(fails_with(pair.agree(low), Errc::tampered)) << to_hex(low);
   }
 }
 

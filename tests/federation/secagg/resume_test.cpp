@@ -2,18 +2,12 @@
 
 #include <gtest/gtest.h>
 
-#include "federation/secagg/common/fixed_point.hpp"
 #include "tests/federation/secagg/rig.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace {
 
-Rig::Options five() {
-  Rig::Options options;
-  options.hospitals = 5;
-  options.weighted = true;
-  return options;
-}
+constexpr Rig::Options five{.hospitals = 5, .weighted = true};
 
 /// A collector that knows nothing but the journal.
 std::unique_ptr<Collector> restored(const Rig& rig, const std::vector<JournalEntry>& journal) {
@@ -46,9 +40,9 @@ void remind_all(Play& play, const Rig& rig, const Members& silent) {
 }
 
 TEST(SecAggResumeTest, GoesOnFromEveryPointToTheSameSum) {
-  const Rig rig{five()};
+  const Rig rig{five};
   const Members rest{0, 1, 2, 4};
-  const auto expected = decode_mean(rig.plain_sum(rest), rig.weight_of(rest), rig.params());
+  const auto expected = rig.mean_of(rest);
   for (int phase = 0; phase < 5; ++phase) {
     for (const bool has_answers : {false, true}) {  // killed before or after the phase's answers
       Play play{rig};
@@ -71,7 +65,7 @@ TEST(SecAggResumeTest, GoesOnFromEveryPointToTheSameSum) {
 }
 
 TEST(SecAggResumeTest, BroughtToTheSamePhase) {
-  const Rig rig{five()};
+  const Rig rig{five};
   Play play{rig};
   const std::vector<PhaseKind> expected{PhaseKind::setup, PhaseKind::setup, PhaseKind::updates,
                                         PhaseKind::unmask};
@@ -80,13 +74,12 @@ TEST(SecAggResumeTest, BroughtToTheSamePhase) {
     EXPECT_EQ(collector->phase(), expected[phase]);
     EXPECT_EQ(collector->awaited(), play.collector().awaited());
     EXPECT_EQ(collector->contributors(), play.collector().contributors());
-    play.answer();
-    play.close();
+    play.step();
   }
 }
 
 TEST(SecAggResumeTest, WhatIsInTheSumIsRecognisedAfterwards) {
-  const Rig rig{five()};
+  const Rig rig{five};
   Play play{rig};
   play.advance(3);
   play.replace_collector(restored(rig, play.journal()));
@@ -100,7 +93,7 @@ TEST(SecAggResumeTest, WhatIsInTheSumIsRecognisedAfterwards) {
 }
 
 TEST(SecAggResumeTest, SharesOpenedForTheOneBeforeAreNoFault) {
-  const Rig rig{five()};
+  const Rig rig{five};
   Play play{rig};
   play.advance(4);
   play.answer();
@@ -112,10 +105,9 @@ TEST(SecAggResumeTest, SharesOpenedForTheOneBeforeAreNoFault) {
 }
 
 TEST(SecAggResumeTest, RemindsOnlyWhoIsAwaited) {
-  const Rig rig{five()};
+  const Rig rig{five};
   Play play{rig};
-  play.answer({4});
-  play.close();
+  play.step({4});
   EXPECT_TRUE(play.collector().remind(rig.name(4)).empty());
   EXPECT_TRUE(play.collector().remind("stranger").empty());
   ASSERT_EQ(play.collector().remind(rig.name(0)).size(), 1U);
@@ -129,7 +121,7 @@ Errc restore_error(const Rig& rig, const std::vector<JournalEntry>& journal) {
 }
 
 TEST(SecAggResumeTest, JournalsThatDoNotFitAreRefused) {
-  const Rig rig{five()};
+  const Rig rig{five};
   Play play{rig};
   play.advance(3);
   const auto journal = play.journal();
@@ -154,23 +146,20 @@ TEST(SecAggResumeTest, JournalsThatDoNotFitAreRefused) {
     changed[i].body.push_back(0);
     EXPECT_EQ(restore_error(rig, changed), Errc::malformed);
   }
-  Rig::Options other = five();
+  Rig::Options other = five;
   other.seed = 2;
   EXPECT_EQ(restore_error(Rig{other}, journal), Errc::mismatch);
-  other = five();
+  other = five;
   other.values = 41;
   EXPECT_EQ(restore_error(Rig{other}, journal), Errc::mismatch);
 }
 
 TEST(SecAggResumeTest, SumsOfStrangersAreRefused) {
-  const Rig rig{five()};
+  const Rig rig{five};
   Play play{rig};
-  play.answer();
-  play.close();
-  play.answer({4});
-  play.close();
-  play.answer();
-  play.close();
+  play.step();
+  play.step({4});
+  play.step();
   auto journal = play.journal();
   constexpr std::size_t first_member = 32 + 2;
   journal[2].body[first_member] = 4;  // it shared no keys

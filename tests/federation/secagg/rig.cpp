@@ -78,10 +78,10 @@ std::vector<std::uint32_t> Rig::plain_sum(const Members& members, std::uint32_t 
   return sum;
 }
 
-std::uint64_t Rig::weight_of(const Members& members) const {
+std::vector<float> Rig::mean_of(const Members& members) const {
   std::uint64_t weight = 0;
   for (const MemberIndex member : members) weight += (*setup_->roster)[member].weight;
-  return weight;
+  return decode_mean(plain_sum(members), weight, params());
 }
 
 Play::Play(const Rig& rig, std::uint32_t round, std::uint32_t attempt)
@@ -97,7 +97,7 @@ RoundMessage Play::said_by(MemberIndex member, RoundMessageKind kind, Bytes body
 }
 
 std::optional<RoundMessage> Play::reply(const Outgoing& outgoing) {
-  const MemberIndex member = *rig_.setup().roster->index_of(outgoing.to);
+  const MemberIndex member = rig_.index_of(outgoing.to);
   SecAggClient& client = clients_.at(member);
   const Bytes& body = outgoing.message.body;
   switch (outgoing.message.kind) {
@@ -133,7 +133,7 @@ void Play::answer(const Members& silent) {
     }
   }
   for (const Outgoing& outgoing : pending_) {
-    if (silent_.contains(*rig_.setup().roster->index_of(outgoing.to))) continue;
+    if (silent_.contains(rig_.index_of(outgoing.to))) continue;
     answers.push_back(reply(outgoing).value());
   }
   pending_.clear();

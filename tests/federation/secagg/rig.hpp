@@ -32,6 +32,7 @@ class Rig {
   const std::shared_ptr<const IdentityKey>& identity(MemberIndex member) const {
     return identities_.at(member);
   }
+  MemberIndex index_of(const std::string& name) const { return *setup_->roster->index_of(name); }
   std::vector<std::string> names() const;
   Members everybody() const;
 
@@ -46,7 +47,8 @@ class Rig {
   std::vector<std::uint32_t> encoded(MemberIndex member, std::uint32_t round = 1) const;
   /// The sum of some hospitals' words, in the clear.
   std::vector<std::uint32_t> plain_sum(const Members& members, std::uint32_t round = 1) const;
-  std::uint64_t weight_of(const Members& members) const;
+  /// The weighted mean that this sum stands for in round 1.
+  std::vector<float> mean_of(const Members& members) const;
 
  private:
   Options options_;
@@ -64,6 +66,11 @@ class Play {
   void answer(const Members& silent = {});
   /// Closes the phase and keeps what is to be sent for the next answer().
   PhaseResult close();
+  /// answer(silent) and close().
+  PhaseResult step(const Members& silent = {}) {
+    answer(silent);
+    return close();
+  }
   /// answer() and close(), which must not be void, `phases` times.
   void advance(int phases);
 
@@ -80,7 +87,6 @@ class Play {
     clients_.at(member) = std::move(client);
   }
   const std::vector<Outgoing>& pending() const { return pending_; }
-  void set_pending(std::vector<Outgoing> pending) { pending_ = std::move(pending); }
   /// The body that is to be sent to a hospital.
   const Bytes& pending_for(MemberIndex member) const;
   /// All that the aggregator heard.
@@ -97,6 +103,15 @@ class Play {
   bool advertised_ = false;
   std::vector<RoundMessage> transcript_;
   std::vector<JournalEntry> journal_;
+};
+
+/// A play of five hospitals (threshold 3) that has come through so many phases.
+struct PlayOfFive {
+  explicit PlayOfFive(int phases) { play.advance(phases); }
+
+  Rig rig{{.hospitals = 5}};
+  Play play{rig};
+  std::shared_ptr<const Session> session = rig.session();
 };
 
 }  // namespace hippocrypt::federation::secagg

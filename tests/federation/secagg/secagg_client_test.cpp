@@ -2,38 +2,26 @@
 
 #include "federation/secagg/client/secagg_client.hpp"
 
-#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "federation/secagg/common/agreement.hpp"
+#include "tests/federation/fails_with.hpp"
 #include "tests/federation/secagg/rig.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace {
 
-using testing::HasSubstr;
+/// Hospital 0 at a stage, and what it gets next.
+struct At : PlayOfFive {
+  using PlayOfFive::PlayOfFive;
 
-/// A play of five hospitals (threshold 3) that has come to a stage, and what hospital 0 gets next.
-struct At {
-  Rig rig;
-  Play play;
-  explicit At(int phases) : rig{options()}, play{rig} { play.advance(phases); }
-  static Rig::Options options() {
-    Rig::Options options;
-    options.hospitals = 5;
-    return options;
-  }
   SecAggClient& client() { return play.client(0); }
   const Bytes& next() const { return play.pending_for(0); }
-  const Session& session() { return *session_; }
-  std::shared_ptr<const Session> session_ = rig.session();
 };
 
 template <class Outcome>
 void expect_refused(const Outcome& outcome, Errc code, const std::string& part) {
-  ASSERT_FALSE(outcome.has_value());
-  EXPECT_EQ(outcome.error().code, code) << to_string(outcome.error());
-  EXPECT_THAT(outcome.error().detail, HasSubstr(part));
+  EXPECT_TRUE(fails_with(outcome, code, part));
 }
 
 TEST(SecAggClientTest, RefusesToStartWithAnotherIdentityOrRoot) {
@@ -65,15 +53,15 @@ TEST(SecAggClientTest, AnswersTheSameMessageAlikeAndNoOther) {
   EXPECT_EQ(client.on_signatures(signatures).value(), client.on_signatures(signatures).value());
 
   // Sound in themselves, but not what came first.
-  KeyBook smaller = decode_key_book(at.session(), key_book).value();
+  KeyBook smaller = decode_key_book(*at.session, key_book).value();
   smaller.adverts.erase(4);
-  expect_refused(client.on_key_book(encode(at.session(), smaller)), Errc::mismatch,
+  expect_refused(client.on_key_book(encode(*at.session, smaller)), Errc::mismatch,
                  "second, different key book");
-  SealedShares fewer = decode_share_book(at.session(), share_book).value();
+  SealedShares fewer = decode_share_book(*at.session, share_book).value();
   fewer.shares.erase(4);
-  expect_refused(client.on_share_book(encode_share_book(at.session(), fewer)), Errc::mismatch,
+  expect_refused(client.on_share_book(encode_share_book(*at.session, fewer)), Errc::mismatch,
                  "second, different share book");
-  expect_refused(client.on_survivors(encode(at.session(), Survivors{{0, 1, 2, 3}})), Errc::mismatch,
+  expect_refused(client.on_survivors(encode(*at.session, Survivors{{0, 1, 2, 3}})), Errc::mismatch,
                  "second, different survivor set");
   auto values = at.rig.encoded(0);
   EXPECT_TRUE(client.mask(values).has_value());
@@ -96,9 +84,9 @@ TEST(SecAggClientTest, RefusesMessagesBeforeTheirTime) {
 
 TEST(SecAggClientTest, RefusesKeyBooksThatAreNotTheHospitals) {
   At at{1};
-  const KeyBook book = decode_key_book(at.session(), at.next()).value();
+  const KeyBook book = decode_key_book(*at.session, at.next()).value();
   const auto outcome = [&](KeyBook changed) {
-    return at.client().on_key_book(encode(at.session(), changed));
+    return at.client().on_key_book(encode(*at.session, changed));
   };
   KeyBook changed = book;
   changed.adverts.at(2).mask = changed.adverts.at(3).mask;
@@ -123,8 +111,7 @@ TEST(SecAggClientTest, RefusesKeyBooksThatAreNotTheHospitals) {
 
   // Signed by their owner, and still no keys to work with.
   const auto resigned = [&](MemberIndex member, KeyAdvert advert) {
-    advert.signature =
-        at.rig.identity(member)->sign(advert_statement(at.session(), member, advert));
+    advert.signature = at.rig.identity(member)->sign(advert_statement(*at.session, member, advert));
     KeyBook with = book;
     with.adverts.at(member) = advert;
     return outcome(with);
@@ -141,9 +128,9 @@ TEST(SecAggClientTest, RefusesKeyBooksThatAreNotTheHospitals) {
 
 TEST(SecAggClientTest, RefusesSharesThatDoNotOpen) {
   At at{2};
-  const SealedShares book = decode_share_book(at.session(), at.next()).value();
+  const SealedShares book = decode_share_book(*at.session, at.next()).value();
   const auto outcome = [&](const SealedShares& changed) {
-    return at.client().on_share_book(encode_share_book(at.session(), changed));
+    return at.client().on_share_book(encode_share_book(*at.session, changed));
   };
   for (const std::size_t byte : {std::size_t{0}, std::size_t{63}, sealed_share_bytes - 1}) {
     SealedShares changed = book;
@@ -156,7 +143,7 @@ TEST(SecAggClientTest, RefusesSharesThatDoNotOpen) {
   // What hospital 1 sealed for hospital 2 is not for hospital 0.
   SealedShares foreign = book;
   foreign.shares.at(1) =
-      decode_share_book(at.session(), at.play.pending_for(2)).value().shares.at(1);
+      decode_share_book(*at.session, at.play.pending_for(2)).value().shares.at(1);
   expect_refused(outcome(foreign), Errc::tampered, "shares of hospital-1");
   SealedShares own = book;
   own.shares.emplace(0, book.shares.at(1));
@@ -170,15 +157,15 @@ TEST(SecAggClientTest, RefusesSharesThatDoNotOpen) {
 TEST(SecAggClientTest, SealedUnderAnotherKeyBookIsNotOpened) {
   // The aggregator shows hospital 0 a key book without hospital 4, and the others one with it.
   At at{1};
-  KeyBook smaller = decode_key_book(at.session(), at.next()).value();
+  KeyBook smaller = decode_key_book(*at.session, at.next()).value();
   smaller.adverts.erase(4);
-  ASSERT_TRUE(at.client().on_key_book(encode(at.session(), smaller)).has_value());
+  ASSERT_TRUE(at.client().on_key_book(encode(*at.session, smaller)).has_value());
   SealedShares shares;
   for (const MemberIndex other : Members{1, 2, 3}) {
     const Bytes bundle = at.play.client(other).on_key_book(at.next()).value();
-    shares.shares.emplace(other, decode_bundle(at.session(), bundle).value().shares.at(0));
+    shares.shares.emplace(other, decode_bundle(*at.session, bundle).value().shares.at(0));
   }
-  expect_refused(at.client().on_share_book(encode_share_book(at.session(), shares)), Errc::tampered,
+  expect_refused(at.client().on_share_book(encode_share_book(*at.session, shares)), Errc::tampered,
                  "sent different keys");
 }
 
@@ -186,7 +173,7 @@ TEST(SecAggClientTest, RefusesSurvivorsThatDoNotHideIt) {
   At at{3};
   ASSERT_TRUE(at.client().mask(at.rig.encoded(0)).has_value());
   const auto outcome = [&](Members members) {
-    return at.client().on_survivors(encode(at.session(), Survivors{std::move(members)}));
+    return at.client().on_survivors(encode(*at.session, Survivors{std::move(members)}));
   };
   expect_refused(outcome({1, 2, 3, 4}), Errc::mismatch, "leave hospital-0 out");
   expect_refused(outcome({0, 1}), Errc::unavailable, "2 hospitals, but a sum needs at least 3");
@@ -194,12 +181,10 @@ TEST(SecAggClientTest, RefusesSurvivorsThatDoNotHideIt) {
 }
 
 TEST(SecAggClientTest, RefusesSurvivorsWithoutSharedKeys) {
-  const Rig rig{At::options()};
+  const Rig rig{{.hospitals = 5}};
   Play play{rig};
-  play.answer();
-  play.close();
-  play.answer({4});  // hospital 4 showed keys and shared nothing
-  play.close();
+  play.step();
+  play.step({4});  // hospital 4 showed keys and shared nothing
   play.answer();
   expect_refused(play.client(0).on_survivors(encode(*rig.session(), Survivors{{0, 1, 2, 4}})),
                  Errc::mismatch, "hospital-4 is among the survivors but shared no keys");
@@ -207,10 +192,10 @@ TEST(SecAggClientTest, RefusesSurvivorsWithoutSharedKeys) {
 
 TEST(SecAggClientTest, OpensNothingWithoutTheOthersSignatures) {
   At at{4};
-  const SignatureBook book = decode_signature_book(at.session(), at.next()).value();
+  const SignatureBook book = decode_signature_book(*at.session, at.next()).value();
   ASSERT_EQ(book.signatures.size(), 3U);  // the threshold
   const auto outcome = [&](const SignatureBook& changed) {
-    return at.client().on_signatures(encode(at.session(), changed));
+    return at.client().on_signatures(encode(*at.session, changed));
   };
   SignatureBook few = book;
   few.signatures.erase(std::prev(few.signatures.end()));
@@ -228,29 +213,28 @@ TEST(SecAggClientTest, OpensNothingIfOthersSignedAnotherSet) {
   // The attack of a dishonest aggregator: tell hospital 0 that hospital 4 survived and the others
   // that it did not, and collect both secrets of hospital 4.
   At at{3};
-  const Bytes with = encode(at.session(), Survivors{{0, 1, 2, 3, 4}});
-  const Bytes without = encode(at.session(), Survivors{{0, 1, 2, 3}});
+  const Bytes with = encode(*at.session, Survivors{{0, 1, 2, 3, 4}});
+  const Bytes without = encode(*at.session, Survivors{{0, 1, 2, 3}});
   SignatureBook book;
   for (const MemberIndex member : Members{0, 1, 2, 3}) {
     SecAggClient& client = at.play.client(member);
     const auto signature = client.on_survivors(member == 0 ? with : without).value();
-    book.signatures.emplace(member, decode_signature(at.session(), signature)->signature);
+    book.signatures.emplace(member, decode_signature(*at.session, signature)->signature);
   }
   expect_refused(
-      at.client().on_signatures(encode(at.session(), book)), Errc::tampered,
+      at.client().on_signatures(encode(*at.session, book)), Errc::tampered,
       "signature of hospital-1 does not match the survivors that this hospital was sent");
   SignatureBook stranger;
   stranger.signatures.emplace(4, book.signatures.at(1));
-  expect_refused(at.play.client(1).on_signatures(encode(at.session(), stranger)), Errc::mismatch,
+  expect_refused(at.play.client(1).on_signatures(encode(*at.session, stranger)), Errc::mismatch,
                  "hospital-4 signed but is not among the survivors");
 }
 
 TEST(SecAggClientTest, NeverOpensBothSecretsOfOneHospital) {
-  const Rig rig{At::options()};
+  const Rig rig{{.hospitals = 5}};
   Play play{rig};
   play.advance(2);
-  play.answer({4});
-  play.close();
+  play.step({4});
   play.advance(1);
   play.answer();
   for (const RoundMessage& message : play.transcript()) {
@@ -275,7 +259,7 @@ SecAggClient made_anew(const Rig& rig, const std::vector<Bytes>& books, const By
 
 TEST(SecAggClientTest, MadeAnewAtAnyStageItSendsTheSameBytes) {
   for (int crash = 0; crash <= 4; ++crash) {
-    const Rig rig{At::options()};
+    const Rig rig{{.hospitals = 5}};
     Play plain{rig}, crashed{rig};
     std::vector<Bytes> books;  // what hospital 0 journals: what it was told, and its masked update
     Bytes masked;

@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "federation/secagg/common/fixed_point.hpp"
+#include "tests/federation/fails_with.hpp"
 #include "tests/federation/secagg/rig.hpp"
 
 namespace hippocrypt::federation::secagg {
@@ -52,8 +52,7 @@ void expect_sum_of(const Rig& rig, const Members& members, const Played& played)
   EXPECT_TRUE(all.summed);
   EXPECT_EQ(all.round, 1U);
   ASSERT_EQ(all.updates.size(), 1U);
-  EXPECT_EQ(all.updates[0],
-            decode_mean(rig.plain_sum(members), rig.weight_of(members), rig.params()));
+  EXPECT_EQ(all.updates[0], rig.mean_of(members));
   ASSERT_EQ(all.hospitals.size(), members.size());
   std::size_t i = 0;
   for (const MemberIndex member : members) {
@@ -71,20 +70,14 @@ Members without_last(const Rig& rig, std::size_t count) {
 
 TEST(SecAggCollectorTest, SumIsThatOfTheRingForThreeToTwentyHospitals) {
   for (std::size_t hospitals = 3; hospitals <= 20; ++hospitals) {
-    Rig::Options options;
-    options.hospitals = hospitals;
-    options.weighted = true;
-    const Rig rig{options};
+    const Rig rig{{.hospitals = hospitals, .weighted = true}};
     expect_sum_of(rig, rig.everybody(), play(rig, {}));
   }
 }
 
 TEST(SecAggCollectorTest, SurvivesEveryNumberOfDropoutsAtEveryStage) {
   for (const std::size_t hospitals : {3U, 4U, 5U, 8U, 13U, 20U}) {
-    Rig::Options options;
-    options.hospitals = hospitals;
-    options.weighted = true;
-    const Rig rig{options};
+    const Rig rig{{.hospitals = hospitals, .weighted = true}};
     for (int stage = 0; stage < stages; ++stage) {
       // Before the survivors are fixed a sum's minimum counts, then the threshold alone.
       const std::size_t kept = stage < 3 ? rig.params().smallest_sum() : rig.params().threshold();
@@ -102,9 +95,7 @@ TEST(SecAggCollectorTest, SurvivesEveryNumberOfDropoutsAtEveryStage) {
 }
 
 TEST(SecAggCollectorTest, SurvivesDropoutsAtAllStagesTogether) {
-  Rig::Options options;
-  options.hospitals = 11;  // threshold 6, so five may be lost
-  const Rig rig{options};
+  const Rig rig{{.hospitals = 11}};  // threshold 6, so five may be lost
   const std::array<Members, stages> silent{Members{1}, {3}, {5}, {7}, {9}};
   const auto played = play(rig, silent);
   expect_sum_of(rig, {0, 2, 4, 6, 7, 8, 9, 10}, played);
@@ -112,10 +103,7 @@ TEST(SecAggCollectorTest, SurvivesDropoutsAtAllStagesTogether) {
 }
 
 TEST(SecAggCollectorTest, FewerThanTheConfiguredMinimumAreVoid) {
-  Rig::Options options;
-  options.hospitals = 6;
-  options.min_contributors = 5;  // above the threshold of 4
-  const Rig rig{options};
+  const Rig rig{{.hospitals = 6, .min_contributors = 5}};  // above the threshold of 4
   expect_sum_of(rig, without_last(rig, 1), play(rig, last_silent(rig, 1, 2)));
   EXPECT_THAT(play(rig, last_silent(rig, 2, 2)).void_reason,
               HasSubstr("masked updates came from 4 hospitals; 5 are needed"));
@@ -123,9 +111,7 @@ TEST(SecAggCollectorTest, FewerThanTheConfiguredMinimumAreVoid) {
 }
 
 TEST(SecAggCollectorTest, SaysWhomItAwaitsInWhichPhase) {
-  Rig::Options options;
-  options.hospitals = 5;
-  const Rig rig{options};
+  const Rig rig{{.hospitals = 5}};
   Play play{rig};
   const auto everybody = rig.names();
   EXPECT_EQ(play.collector().awaited(),
@@ -136,8 +122,7 @@ TEST(SecAggCollectorTest, SaysWhomItAwaitsInWhichPhase) {
   EXPECT_TRUE(play.collector().can_go_on());
   EXPECT_EQ(play.close().send.size(), 4U);
   EXPECT_EQ(play.collector().phase(), PhaseKind::setup);
-  play.answer();
-  play.close();
+  play.step();
   EXPECT_EQ(play.collector().phase(), PhaseKind::updates);
   EXPECT_TRUE(play.collector().contributors().empty());
   play.answer();
@@ -157,8 +142,7 @@ TEST(SecAggCollectorTest, PersistsWhatHospitalsAcceptOnceBeforeItIsSent) {
   const std::vector<std::optional<JournalKind>> expected{
       JournalKind::key_book, JournalKind::bundles, JournalKind::sum, std::nullopt, std::nullopt};
   for (const auto& kind : expected) {
-    play.answer();
-    const auto result = play.close();
+    const auto result = play.step();
     EXPECT_EQ(result.persist_first.has_value(), kind.has_value());
     if (kind) {
       EXPECT_EQ(result.persist_first->kind, static_cast<std::uint32_t>(*kind));
@@ -172,9 +156,7 @@ TEST(SecAggCollectorTest, ResentMessagesChangeNothing) {
   for (int stage = 0; stage < stages; ++stage) {
     play.answer();
     for (const RoundMessage& message : play.transcript()) {
-      const auto status = play.collector().receive(message);
-      ASSERT_FALSE(status.has_value());
-      EXPECT_EQ(status.error().code, Errc::stale);
+      EXPECT_TRUE(fails_with(play.collector().receive(message), Errc::stale));
     }
     play.close();
   }
@@ -182,13 +164,9 @@ TEST(SecAggCollectorTest, ResentMessagesChangeNothing) {
 }
 
 TEST(SecAggCollectorTest, FactoryRefusesParamsOfAnotherRoster) {
-  Rig::Options larger;
-  larger.hospitals = 5;
   CollectorSetup setup = Rig{{}}.setup();
-  setup.params = Rig{larger}.params();
-  const auto factory = secagg_collectors(setup);
-  ASSERT_FALSE(factory.has_value());
-  EXPECT_EQ(factory.error().code, Errc::mismatch);
+  setup.params = Rig{{.hospitals = 5}}.params();
+  EXPECT_TRUE(fails_with(secagg_collectors(setup), Errc::mismatch));
 }
 
 TEST(SecAggCollectorTest, UpdatesInTheClearAreRefused) {

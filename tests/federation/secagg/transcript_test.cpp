@@ -21,7 +21,6 @@
 #include <numeric>
 
 #include "federation/secagg/common/agreement.hpp"
-#include "federation/secagg/common/fixed_point.hpp"
 #include "tests/federation/secagg/rig.hpp"
 
 namespace hippocrypt::federation::secagg {
@@ -46,7 +45,7 @@ std::vector<RoundMessage> transcript_of(const Rig& rig, const Updates& updates,
   for (int phase = 1; phase < 5; ++phase) {
     const auto pending = play.pending();
     for (const Outgoing& outgoing : pending) {
-      const MemberIndex member = *rig.setup().roster->index_of(outgoing.to);
+      const MemberIndex member = rig.index_of(outgoing.to);
       if (phase >= 2 && dropped.contains(member)) continue;
       if (outgoing.message.kind != RoundMessageKind::share_book) {
         collect(play.reply(outgoing).value());
@@ -95,19 +94,13 @@ struct Setting {
   Updates real;
   Words sum;
 
-  explicit Setting(std::uint64_t seed = 1, std::size_t values = 200) : rig{options(seed, values)} {
+  explicit Setting(std::uint64_t seed = 1, std::size_t values = 200)
+      : rig{{.hospitals = 5, .values = values, .seed = seed}} {
     everybody = rig.everybody();
     survivors = everybody;
     for (const MemberIndex member : dropped) survivors.erase(member);
     for (const MemberIndex member : survivors) real[member] = rig.encoded(member);
     sum = rig.plain_sum(survivors);
-  }
-  static Rig::Options options(std::uint64_t seed, std::size_t values) {
-    Rig::Options options;
-    options.hospitals = 5;
-    options.seed = seed;
-    options.values = values;
-    return options;
   }
 };
 
@@ -185,7 +178,7 @@ TEST(TranscriptTest, TwoSetsOfUpdatesWithOneSumGiveEqualBytes) {
     std::size_t seen = 0;
     for (const RoundMessage& message : transcript) {
       if (message.kind != RoundMessageKind::masked_update) continue;
-      const MemberIndex member = *setting.rig.setup().roster->index_of(message.hospital);
+      const MemberIndex member = setting.rig.index_of(message.hospital);
       EXPECT_EQ(encode_masked_update(*session, masks.on(member, updates.at(member))), message.body)
           << member;
       ++seen;
@@ -242,17 +235,21 @@ double chi_square(const std::vector<std::uint64_t>& left, const std::vector<std:
   return sum;
 }
 
-/// How often each byte value stands at each of the four places of a word.
+/// Counts how often each byte value stands at each of the four places of a word.
+void count_bytes(const Words& words, std::vector<std::uint64_t>& counts) {
+  for (const std::uint32_t word : words) {
+    for (std::uint32_t place = 0; place < 4; ++place) {
+      ++counts[256 * place + ((word >> (8 * place)) & 0xffU)];
+    }
+  }
+}
+
 std::vector<std::uint64_t> histogram(const Session& session,
                                      const std::vector<RoundMessage>& transcript) {
   std::vector<std::uint64_t> counts(4 * 256, 0);
   for (const RoundMessage& message : transcript) {
     if (message.kind != RoundMessageKind::masked_update) continue;
-    for (const std::uint32_t word : words_of(session, message)) {
-      for (std::uint32_t place = 0; place < 4; ++place) {
-        ++counts[256 * place + ((word >> (8 * place)) & 0xffU)];
-      }
-    }
+    count_bytes(words_of(session, message), counts);
   }
   return counts;
 }
@@ -269,13 +266,7 @@ TEST(TranscriptTest, MaskedWordsAreUniform) {
   // What is masked is not: the top bytes of small numbers take two values, and the limit is met
   // only through the masks.
   std::vector<std::uint64_t> plain(4 * 256, 0);
-  for (const auto& [member, words] : setting.real) {
-    for (const std::uint32_t word : words) {
-      for (std::uint32_t place = 0; place < 4; ++place) {
-        ++plain[256 * place + ((word >> (8 * place)) & 0xffU)];
-      }
-    }
-  }
+  for (const auto& [member, words] : setting.real) count_bytes(words, plain);
   EXPECT_GT(chi_square(plain), 100 * chi_square_limit);
 }
 
@@ -303,7 +294,7 @@ TEST(TranscriptTest, MaskedWordsDoNotCorrelateWithUpdates) {
   for (const RoundMessage& message : transcript) {
     if (message.kind != RoundMessageKind::masked_update) continue;
     const Words masked = words_of(*session, message);
-    const Words& plain = setting.real.at(*setting.rig.setup().roster->index_of(message.hospital));
+    const Words& plain = setting.real.at(setting.rig.index_of(message.hospital));
     // Signs, as an aggregator would guess them: right in half of the cases. The standard deviation
     // of the share is 0.5 / sqrt(50000) = 0.0022; 0.012 are 5.4 of them (probability 1e-7).
     std::size_t alike = 0;

@@ -19,8 +19,6 @@ class RoundsSimulator {
   explicit RoundsSimulator(Scenario scenario);
   /// Until the run ends, has stopped 100 times, or far too much time.
   Outcome run();
-  /// Called whenever a round is over, with its number.
-  std::function<void(std::uint32_t)> on_round = [](std::uint32_t) {};
 
  private:
   struct Site {

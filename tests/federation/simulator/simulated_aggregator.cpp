@@ -173,7 +173,6 @@ void RoundsSimulator::persist(const Effect& effect) {
     saved_->global = outcome_.global = global->values;
     saved_->strategy_state = global->strategy_state;
     saved_->last_closed = global->summary;
-    on_round(global->round);
   } else if (const auto* attempt = std::get_if<PersistAttempt>(&effect)) {
     if (scenario_.bug == Bug::forgets_attempts) return;
     saved_->attempt = *attempt;

@@ -1,13 +1,18 @@
 #pragma once
-// Contributions of hospitals h0, h1, … for the tests of strategies.
+// Strategies, and contributions of hospitals h0, h1, … for their tests.
 
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "federation/aggregator/strategies/contributions.hpp"
+#include "federation/aggregator/strategies/strategy.hpp"
 
 namespace hippocrypt::test_support {
+
+template <class Kind>
+Kind strategy_with(const federation::AggregationConfig& config, std::uint64_t total_weight = 1) {
+  return Kind{federation::StrategySetup{config, total_weight}};
+}
 
 inline federation::Contributions contributions_of(std::vector<std::vector<float>> updates,
                                                   std::vector<std::uint32_t> weights = {}) {

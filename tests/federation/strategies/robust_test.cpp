@@ -14,22 +14,20 @@
 #include "federation/aggregator/strategies/norm_bound.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/aggregator/strategies/trimmed_mean.hpp"
+#include "tests/federation/fails_with.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
 using test_support::contributions_of;
+using test_support::strategy_with;
 using Vectors = std::vector<std::vector<float>>;
 
 std::vector<std::unique_ptr<Strategy>> robust_rules() {
   std::vector<std::unique_ptr<Strategy>> rules;
   for (const StrategyRow& row : strategy_table()) {
     if (!row.needs_each_update) continue;
-    AggregationConfig config;
-    config.strategy = row.kind();
-    config.faulty = 2;
-    config.trim = 0.25;
-    rules.push_back(make_strategy({config, 9}));
+    rules.push_back(make_strategy({{.strategy = row.kind(), .trim = 0.25, .faulty = 2}, 9}));
   }
   return rules;
 }
@@ -46,15 +44,10 @@ Vectors honest_updates() {
   return updates;
 }
 
-double distance(const std::vector<float>& a, const std::vector<float>& b) {
-  double sum = 0;
-  for (std::size_t i = 0; i < a.size(); ++i) sum += std::pow(double{a[i]} - double{b[i]}, 2);
-  return std::sqrt(sum);
-}
-
 TEST(NormBoundTest, CutsLongUpdatesAndLeavesShortOnesAlone) {
   const auto all = contributions_of({{3, 4}, {0.3F, -0.4F}}, {1, 3});
-  const auto next = NormBound{1.0}.apply(std::vector<float>{0, 10}, all).value();
+  const auto next =
+      strategy_with<NormBound>({.norm_bound = 1}).apply(std::vector<float>{0, 10}, all).value();
   EXPECT_FLOAT_EQ(next[0], 0.6F / 4 + 0.9F / 4);
   EXPECT_FLOAT_EQ(next[1], 10 + 0.8F / 4 - 1.2F / 4);
 }
@@ -69,30 +62,31 @@ TEST(MedianTest, IsTheMiddleOfEveryValue) {
 }
 
 TEST(TrimmedMeanTest, LeavesTheExtremesOut) {
+  const auto trimming = [](double trim) { return strategy_with<TrimmedMean>({.trim = trim}); };
   const std::vector<float> one{1};
   const auto all = contributions_of({{100}, {1}, {2}, {6}, {-50}});
-  EXPECT_EQ(TrimmedMean{0.2}.apply(one, all).value(), (std::vector<float>{4}));
-  EXPECT_EQ(TrimmedMean{0.4}.apply(one, all).value(), (std::vector<float>{3}));
-  EXPECT_FLOAT_EQ(TrimmedMean{0.0}.apply(one, all).value()[0], 1 + 59.0F / 5);
+  EXPECT_EQ(trimming(0.2).apply(one, all).value(), (std::vector<float>{4}));
+  EXPECT_EQ(trimming(0.4).apply(one, all).value(), (std::vector<float>{3}));
+  EXPECT_FLOAT_EQ(trimming(0.0).apply(one, all).value()[0], 1 + 59.0F / 5);
   // 0.1 of ten is one, though 0.1 is not quite a tenth.
   Vectors ten(10, {1});
   ten[4] = {1000};
-  EXPECT_EQ(TrimmedMean{0.1}.apply(one, contributions_of(ten)).value(), (std::vector<float>{2}));
+  EXPECT_EQ(trimming(0.1).apply(one, contributions_of(ten)).value(), (std::vector<float>{2}));
 }
 
 TEST(KrumTest, ChoosesTheUpdateAmongItsNeighbours) {
   const std::vector<float> zero{0, 0};
   // Scores with f = 1 of 5: the two nearest others each.
   const auto all = contributions_of({{0, 0}, {1, 0}, {0, 2}, {0.5F, 0}, {50, 50}});
-  EXPECT_EQ(Krum{1}.apply(zero, all).value(), (std::vector<float>{0.5F, 0}));
+  EXPECT_EQ(strategy_with<Krum>({.faulty = 1}).apply(zero, all).value(),
+            (std::vector<float>{0.5F, 0}));
 }
 
 TEST(KrumTest, NeedsTwiceTheFaultyAndThree) {
   const auto four = contributions_of({{0}, {1}, {2}, {3}});
-  const auto refused = Krum{1}.apply(std::vector<float>{0}, four);
-  EXPECT_EQ(refused.error().code, Errc::out_of_range);
-  EXPECT_NE(refused.error().detail.find("5 contributors"), std::string::npos);
-  EXPECT_TRUE((Krum{0}.apply(std::vector<float>{0}, four).has_value()));
+  EXPECT_TRUE(fails_with(strategy_with<Krum>({.faulty = 1}).apply(std::vector<float>{0}, four),
+                         Errc::out_of_range, "5 contributors"));
+  EXPECT_TRUE((strategy_with<Krum>({.faulty = 0}).apply(std::vector<float>{0}, four).has_value()));
 }
 
 TEST(GeometricMedianTest, OfFourCornersIsWhereTheDiagonalsCross) {
@@ -129,9 +123,7 @@ TEST(RobustTest, WeightsGiveNoLeverButToTheNormBound) {
   const std::vector<float> global(20, 0.0F);
   for (const StrategyRow& row : strategy_table()) {
     if (!row.needs_each_update || row.kind() == StrategyKind::norm_bound) continue;
-    AggregationConfig config;
-    config.strategy = row.kind();
-    const auto rule = make_strategy({config, 9});
+    const auto rule = make_strategy({{.strategy = row.kind()}, 9});
     EXPECT_EQ(rule->apply(global, contributions_of(honest_updates())).value(),
               rule->apply(global, contributions_of(honest_updates(), {9, 1, 1, 1, 1, 1, 1, 1, 1}))
                   .value());
@@ -147,14 +139,15 @@ TEST(RobustTest, AHostileMinorityMovesTheMeanButNoRobustRule) {
     updates[0].assign(20, size);
     updates[6].assign(20, -3 * size);
     const auto attacked = contributions_of(updates);
-    EXPECT_GT(distance(FedAvg{}.apply(global, attacked).value(), truth), size / 2);
+    EXPECT_GT(std::sqrt(squared_distance(FedAvg{}.apply(global, attacked).value(), truth)),
+              size / 2);
     for (const auto& rule : robust_rules()) {
       const auto next = rule->apply(global, attacked).value();
       const bool bounds = dynamic_cast<NormBound*>(rule.get()) != nullptr;
       // Honest updates are within 0.1·sqrt(20) = 0.45 of their centre; norm bounding (at 1) only
       // limits two hostile hospitals of nine to 2/9 beyond what it takes from honest ones, whose
       // norm is 4.5.
-      EXPECT_LT(distance(next, truth), bounds ? 4.5 : 1.0);
+      EXPECT_LT(std::sqrt(squared_distance(next, truth)), bounds ? 4.5 : 1.0);
     }
   }
 }

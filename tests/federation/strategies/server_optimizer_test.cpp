@@ -13,6 +13,7 @@ namespace hippocrypt::federation {
 namespace {
 
 using test_support::contributions_of;
+using test_support::strategy_with;
 
 const std::vector<float> start{0.5F, -1.0F, 0.0F};
 
@@ -37,26 +38,31 @@ void expect_near(const std::vector<float>& found, const std::vector<double>& exp
   for (std::size_t i = 0; i < found.size(); ++i) EXPECT_NEAR(found[i], expected[i], 2e-6) << i;
 }
 
-FedOpt fed_opt(AdaptiveRule rule) {
-  return FedOpt{{rule, 0.1, rule == AdaptiveRule::adagrad ? 0.0 : 0.9, 0.99, 2e-2}};
+FedOpt fed_opt(StrategyKind kind) {
+  return strategy_with<FedOpt>(
+      {.strategy = kind, .learning_rate = 0.1, .beta1 = 0.9, .beta2 = 0.99, .tau = 2e-2});
+}
+
+FedAvgM fed_avg_m(double learning_rate, double momentum) {
+  return strategy_with<FedAvgM>({.learning_rate = learning_rate, .momentum = momentum});
 }
 
 TEST(FedOptTest, FollowsAlgorithmTwo) {
-  auto adagrad = fed_opt(AdaptiveRule::adagrad);
+  auto adagrad = fed_opt(StrategyKind::fedadagrad);
   expect_near(run(adagrad), {0.540086314, -0.945311401, 0.051008636});
-  auto adam = fed_opt(AdaptiveRule::adam);
+  auto adam = fed_opt(StrategyKind::fedadam);
   expect_near(run(adam), {0.540442787, -0.970071333, 0.012781757});
-  auto yogi = fed_opt(AdaptiveRule::yogi);
+  auto yogi = fed_opt(StrategyKind::fedyogi);
   expect_near(run(yogi), {0.540432271, -0.970373269, 0.012712988});
 }
 
 TEST(FedAvgMTest, AddsItsVelocity) {
-  FedAvgM strategy{{2.0, 0.5}};
+  auto strategy = fed_avg_m(2.0, 0.5);
   expect_near(run(strategy), {0.655, -0.65, 0.0725});
 }
 
 TEST(FedAvgMTest, WithoutMomentumIsFedAvg) {
-  FedAvgM strategy{{1.0, 0.0}};
+  auto strategy = fed_avg_m(1.0, 0.0);
   FedAvg plain;
   EXPECT_EQ(run(strategy), run(plain));
 }
@@ -75,15 +81,15 @@ void expect_resumes(const Make& make) {
 }
 
 TEST(ServerOptimizerTest, GoesOnFromItsSavedStateAsIfItHadNotStopped) {
-  expect_resumes([] { return FedAvgM{{2.0, 0.5}}; });
-  for (const auto rule : {AdaptiveRule::adagrad, AdaptiveRule::adam, AdaptiveRule::yogi}) {
+  expect_resumes([] { return fed_avg_m(2.0, 0.5); });
+  for (const auto rule : {StrategyKind::fedadagrad, StrategyKind::fedadam, StrategyKind::fedyogi}) {
     expect_resumes([rule] { return fed_opt(rule); });
   }
 }
 
 TEST(ServerOptimizerTest, TakesASumForTheUpdates) {
-  auto one = fed_opt(AdaptiveRule::adam);
-  auto other = fed_opt(AdaptiveRule::adam);
+  auto one = fed_opt(StrategyKind::fedadam);
+  auto other = fed_opt(StrategyKind::fedadam);
   const auto round = three_rounds()[0];
   const auto a = one.apply(start, round).value();
   const auto b = other.apply(start, test_support::summed(round)).value();
@@ -91,7 +97,7 @@ TEST(ServerOptimizerTest, TakesASumForTheUpdates) {
 }
 
 TEST(ServerOptimizerTest, AnErrorLeavesTheStateAsItWas) {
-  auto strategy = fed_opt(AdaptiveRule::yogi);
+  auto strategy = fed_opt(StrategyKind::fedyogi);
   ASSERT_TRUE(strategy.apply(start, three_rounds()[0]).has_value());
   const Bytes before = strategy.save();
   EXPECT_EQ(strategy.apply(start, contributions_of({{1}})).error().code, Errc::mismatch);
@@ -104,13 +110,13 @@ TEST(ServerOptimizerTest, AnErrorLeavesTheStateAsItWas) {
 }
 
 TEST(ServerOptimizerTest, RefusesForeignAndDamagedStates) {
-  auto adam = fed_opt(AdaptiveRule::adam);
-  FedAvgM momentum{{1.0, 0.9}};
+  auto adam = fed_opt(StrategyKind::fedadam);
+  auto momentum = fed_avg_m(1.0, 0.9);
   run(adam);
   run(momentum);
   const Bytes state = adam.save();
   EXPECT_EQ(momentum.restore(state).error().code, Errc::malformed);
-  EXPECT_EQ(fed_opt(AdaptiveRule::yogi).restore(state).error().code, Errc::malformed);
+  EXPECT_EQ(fed_opt(StrategyKind::fedyogi).restore(state).error().code, Errc::malformed);
   for (std::size_t size = 1; size < state.size(); ++size) {
     EXPECT_EQ(adam.restore(ByteView{state}.first(size)).error().code, Errc::malformed) << size;
   }

@@ -13,8 +13,7 @@ TEST(StrategyTableTest, EveryRowMakesAStrategyThatMovesByACommonUpdate) {
     EXPECT_EQ(&strategy_row(row.kind()), &row);
     EXPECT_FALSE(row.summary.empty());
     EXPECT_FALSE(row.source.empty());
-    AggregationConfig config;
-    config.strategy = row.kind();
+    const AggregationConfig config{.strategy = row.kind()};
     const auto strategy = make_strategy({config, 5});
     const std::vector<std::vector<float>> updates(5, std::vector<float>{0.25F, -0.25F});
     const auto next =
@@ -43,9 +42,7 @@ TEST(StrategyTableTest, RowsKeepThePlacesThatSavedStatesHold) {
 
 TEST(StrategyTableTest, OnlyKrumNeedsManyContributors) {
   for (const StrategyRow& row : strategy_table()) {
-    AggregationConfig config;
-    config.strategy = row.kind();
-    config.faulty = 2;
+    const AggregationConfig config{.strategy = row.kind(), .faulty = 2};
     EXPECT_EQ(fewest_contributors(config), row.kind() == StrategyKind::krum ? 7U : 1U);
   }
 }
