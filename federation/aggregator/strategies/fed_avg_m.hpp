@@ -23,6 +23,7 @@ class FedAvgM : public Strategy {
       out[i] = static_cast<float>(static_cast<double>(global[i]) +
                                   config_.learning_rate * static_cast<double>(velocity[i]));
     }
+    HIPPOCRYPT_TRY_VOID(check_state(velocity));
     velocity_ = std::move(velocity);
     return out;
   }

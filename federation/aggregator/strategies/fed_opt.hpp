@@ -38,6 +38,7 @@ class FedOpt : public Strategy {
                                   config_.learning_rate * moment /
                                       (std::sqrt(std::max(spread, 0.0)) + config_.tau));
     }
+    HIPPOCRYPT_TRY_VOID(check_state(second));  // the first is a mean of finite numbers
     first_ = std::move(first);
     second_ = std::move(second);
     return out;

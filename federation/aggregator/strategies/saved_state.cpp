@@ -17,13 +17,15 @@ Error malformed(const std::string& what) {
   return Error{Errc::malformed, "the strategy's saved state " + what};
 }
 
+bool is_finite(const std::vector<float>& values) {
+  return std::all_of(values.begin(), values.end(), [](float x) { return std::isfinite(x); });
+}
+
 Result<std::vector<float>> read_list(ByteReader& reader) {
   HIPPOCRYPT_TRY(const auto count, reader.read<std::uint64_t>());
   auto values = reader.read_list<float>(count);
   if (!values) return malformed("is cut short");
-  if (std::all_of(values->begin(), values->end(), [](float x) { return std::isfinite(x); })) {
-    return values;
-  }
+  if (is_finite(*values)) return values;
   return malformed("holds NaN or infinity");
 }
 
@@ -71,6 +73,12 @@ Result<std::vector<float>> state_of_size(const std::vector<float>& state, std::s
   if (state.size() == size) return state;
   return Error{Errc::mismatch, "the strategy's state has " + std::to_string(state.size()) +
                                    " values; the adapter has " + std::to_string(size)};
+}
+
+Status check_state(const std::vector<float>& state) {
+  if (is_finite(state)) return {};
+  return Error{Errc::not_finite,
+               "the updates are so large that the strategy's state would overflow"};
 }
 
 }  // namespace hippocrypt::federation

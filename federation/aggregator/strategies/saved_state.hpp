@@ -24,4 +24,8 @@ Result<std::vector<std::vector<float>>> decode_state(StrategyKind strategy, std:
 Result<std::vector<float>> state_of_size(const std::vector<float>& state, std::size_t size,
                                          float start);
 
+/// Whether a strategy may keep `state`: decode_state would refuse one that has overflowed, and the
+/// run could not be resumed. Errors: not_finite.
+Status check_state(const std::vector<float>& state);
+
 }  // namespace hippocrypt::federation

@@ -7,6 +7,7 @@
 #include "federation/aggregator/strategies/fed_avg.hpp"
 #include "federation/aggregator/strategies/fed_avg_m.hpp"
 #include "federation/aggregator/strategies/fed_opt.hpp"
+#include "tests/federation/fails_with.hpp"
 #include "tests/support/version_sentence.hpp"
 
 namespace hippocrypt::federation {
@@ -107,6 +108,23 @@ TEST(ServerOptimizerTest, AnErrorLeavesTheStateAsItWas) {
   // An adapter of another size than the moments.
   EXPECT_EQ(strategy.apply(std::vector<float>{1}, contributions_of({{1}})).error().code,
             Errc::mismatch);
+}
+
+TEST(ServerOptimizerTest, AnUpdateThatOverflowsTheStateIsRefusedAndTheRunCanBeResumed) {
+  const auto huge = contributions_of({{3e38F, 0, 0}});
+  const auto expect_refused = [&](Strategy& strategy) {
+    const Bytes before = strategy.save();
+    EXPECT_TRUE(fails_with(strategy.apply(start, huge), Errc::not_finite));
+    EXPECT_EQ(strategy.save(), before);
+    EXPECT_TRUE(strategy.restore(strategy.save()));
+  };
+  for (const auto kind : {StrategyKind::fedadagrad, StrategyKind::fedadam, StrategyKind::fedyogi}) {
+    auto adaptive = fed_opt(kind);
+    expect_refused(adaptive);
+  }
+  auto momentum = fed_avg_m(0.1, 0.9);
+  ASSERT_TRUE(momentum.apply(start, huge));  // the velocity holds one of them, but not two
+  expect_refused(momentum);
 }
 
 TEST(ServerOptimizerTest, RefusesForeignAndDamagedStates) {
