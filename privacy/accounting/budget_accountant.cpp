@@ -12,16 +12,8 @@ namespace {
 constexpr double largest_counted_epsilon = 50.0;
 
 SpentEpsilon both(const EpsilonAtOrder& rdp, const Result<double>& pld) {
-  SpentEpsilon spent;
-  spent.rdp = rdp;
-  spent.epsilon = rdp.epsilon;
-  if (!pld.has_value()) {
-    spent.pld_missing = pld.error().detail;
-    return spent;
-  }
-  spent.pld = *pld;
-  spent.epsilon = std::min(spent.epsilon, *pld);
-  return spent;
+  if (!pld.has_value()) return {rdp.epsilon, rdp, std::nullopt, pld.error().detail};
+  return {std::min(rdp.epsilon, *pld), rdp, *pld, {}};
 }
 
 }  // namespace
@@ -103,10 +95,9 @@ std::uint64_t BudgetAccountant::rounds_that_fit(const SampledGaussian& round, do
     const Result<double> epsilon = pld_.epsilon_with(round, count, delta);
     return epsilon.has_value() ? *epsilon : std::numeric_limits<double>::infinity();
   };
-  std::uint64_t fitting = by_rdp;
-  double fitting_epsilon = epsilon_after(std::max<std::uint64_t>(by_rdp, 1));
+  std::uint64_t fitting = std::max<std::uint64_t>(by_rdp, 1);
+  double fitting_epsilon = epsilon_after(fitting);
   if (fitting_epsilon > budget) return by_rdp;
-  fitting = std::max<std::uint64_t>(by_rdp, 1);
   // Up from there: epsilon grows nearly linearly, so a straight line finds the place in few tries.
   std::uint64_t failing = fitting + std::max<std::uint64_t>(fitting / 4, 1);
   double failing_epsilon = epsilon_after(failing);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 
 #include <fmt/core.h>
 
@@ -15,35 +16,24 @@ constexpr double largest_noise = 1e9;
 constexpr double smallest_noise = 1e-3;
 constexpr double tolerance = 1e-7;
 
-/// Epsilon after the target's steps with some noise.
-class EpsilonOfNoise {
- public:
-  EpsilonOfNoise(const NoiseTarget& target, Accountant accountant,
-                 std::span<const SampledGaussian> spent)
-      : target_{target}, accountant_{accountant} {
-    for (const SampledGaussian& event : spent) {
-      rdp_.add(event);
-      pld_.add(event);
-    }
+/// Errors: out_of_range, naming the field, its value and what is allowed.
+Status check_target(const NoiseTarget& target) {
+  const auto bad = [](const char* field, double value, const char* allowed) {
+    return Error{Errc::out_of_range,
+                 fmt::format("the noise target's {} is {}; it must be {}", field, value, allowed)};
+  };
+  if (!(target.epsilon > 0.0) || std::isinf(target.epsilon)) {
+    return bad("epsilon", target.epsilon, "a finite value above 0");
   }
-
-  double operator()(double noise) {
-    const SampledGaussian event{target_.sampling_rate, noise, target_.steps};
-    if (accountant_ != Accountant::rdp) {
-      const Result<double> pld = pld_.epsilon_with(event, 1, target_.delta);
-      if (pld.has_value()) return *pld;
-      if (accountant_ == Accountant::pld) return infinity;
-    }
-    RdpAccountant rdp = rdp_;  // a copy, which forgets the curve of this noise again
-    return rdp.epsilon_with(event, 1, target_.delta).epsilon;
+  if (!(target.delta > 0.0 && target.delta < 1.0)) {
+    return bad("delta", target.delta, "a value inside (0, 1)");
   }
-
- private:
-  NoiseTarget target_;
-  Accountant accountant_;
-  RdpAccountant rdp_;
-  PldAccountant pld_;
-};
+  if (!(target.sampling_rate > 0.0 && target.sampling_rate <= 1.0)) {
+    return bad("sampling rate", target.sampling_rate, "a value in (0, 1]");
+  }
+  if (target.steps == 0) return bad("number of steps", 0.0, "1 or more");
+  return {};
+}
 
 Error unreachable(const NoiseTarget& target) {
   return {Errc::out_of_range,
@@ -52,15 +42,9 @@ Error unreachable(const NoiseTarget& target) {
                       largest_noise, target.epsilon, target.delta)};
 }
 
-}  // namespace
-
-Result<double> noise_multiplier_for(const NoiseTarget& target, Accountant accountant,
-                                    std::span<const SampledGaussian> spent) {
-  HIPPOCRYPT_TRY_VOID(check_target(target));
-  if (accountant == Accountant::pld) {
-    HIPPOCRYPT_TRY_VOID(pld_epsilon({}, target.delta));
-  }
-  EpsilonOfNoise epsilon_of{target, accountant, spent};
+/// The least noise with which `epsilon_of` keeps to the target. Errors: out_of_range (none does).
+Result<double> least_noise(const NoiseTarget& target,
+                           const std::function<double(double)>& epsilon_of) {
   double enough = 1.0;
   double at_enough = epsilon_of(enough);
   double too_little = 0.0;
@@ -97,6 +81,33 @@ Result<double> noise_multiplier_for(const NoiseTarget& target, Accountant accoun
     (epsilon <= target.epsilon ? at_enough : at_too_little) = epsilon;
   }
   return enough;
+}
+
+}  // namespace
+
+Result<double> noise_multiplier_for(const NoiseTarget& target, Accountant accountant,
+                                    std::span<const SampledGaussian> spent) {
+  HIPPOCRYPT_TRY_VOID(check_target(target));
+  if (accountant == Accountant::pld) {
+    HIPPOCRYPT_TRY_VOID(pld_epsilon({}, target.delta));
+  }
+  RdpAccountant rdp;
+  PldAccountant pld;
+  for (const SampledGaussian& event : spent) {
+    rdp.add(event);
+    pld.add(event);
+  }
+  const auto epsilon_of = [&](double noise) -> double {
+    const SampledGaussian event{target.sampling_rate, noise, target.steps};
+    if (accountant != Accountant::rdp) {
+      const Result<double> tight = pld.epsilon_with(event, 1, target.delta);
+      if (tight.has_value()) return *tight;
+      if (accountant == Accountant::pld) return infinity;
+    }
+    // A copy, which forgets the curve of this noise again.
+    return RdpAccountant{rdp}.epsilon_with(event, 1, target.delta).epsilon;
+  };
+  return least_noise(target, epsilon_of);
 }
 
 std::uint64_t steps_for(const SampledGaussian& step, double epsilon, double delta,

@@ -8,6 +8,14 @@
 
 namespace hippocrypt::privacy {
 
+/// What noise is asked for.
+struct NoiseTarget {
+  double epsilon;
+  double delta;
+  double sampling_rate;
+  std::uint64_t steps;
+};
+
 /// Whose epsilon is held against the target.
 enum class Accountant {
   rdp,

@@ -11,7 +11,6 @@
 
 #include "base/check.hpp"
 #include "privacy/accounting/infinity.hpp"
-#include "privacy/accounting/loss_sketch.hpp"
 
 namespace hippocrypt::privacy {
 namespace {

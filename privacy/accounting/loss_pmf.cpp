@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <boost/math/quadrature/gauss.hpp>
 #include <cmath>
+#include <cstdlib>
 #include <limits>
 #include <numbers>
 
 #include "base/check.hpp"
+#include "privacy/accounting/infinity.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -48,10 +50,10 @@ class StepLoss {
     double u = loss;
     if (q_ < 1.0 && loss > -1.0) {
       const double excess = std::expm1(loss) / q_;
-      u = excess > -1.0 ? std::log1p(excess) : -std::numeric_limits<double>::infinity();
+      u = excess > -1.0 ? std::log1p(excess) : -infinity;
     } else if (q_ < 1.0) {
       const double ratio = (std::exp(loss) - (1.0 - q_)) / q_;
-      u = ratio > 0.0 ? std::log(ratio) : -std::numeric_limits<double>::infinity();
+      u = ratio > 0.0 ? std::log(ratio) : -infinity;
     }
     return u * variance_ + 0.5;
   }
@@ -177,6 +179,48 @@ LossPmfs discretise_loss(const SampledStep& step, const LossGrid& grid) {
   added[1] += cut_off;
   return {{spacing, lowest, std::move(removed), cut_off},
           {spacing, -highest, std::move(added), cut_off}};
+}
+
+LossSketch::LossSketch(const LossPmf& loss) {
+  constexpr std::int64_t relative_width = 32;  // a block is as wide as this part of its loss
+  const std::size_t size = loss.mass.size();
+  std::vector<double> masses;
+  std::size_t begin = 0;
+  losses_.push_back(loss.loss(0));
+  masses.push_back(loss.mass[0]);
+  while (begin + 1 < size) {
+    const std::int64_t index = loss.first + static_cast<std::int64_t>(begin);
+    const auto width =
+        static_cast<std::size_t>(std::max<std::int64_t>(1, std::abs(index) / relative_width));
+    const std::size_t end = std::min(begin + width, size - 1);
+    // The masses in (begin, end] go to both ends.
+    double at_end = 0.0;
+    double at_begin = 0.0;
+    for (std::size_t i = begin + 1; i <= end; ++i) {
+      const double share = static_cast<double>(i - begin) / static_cast<double>(end - begin);
+      at_end += loss.mass[i] * share;
+      at_begin += loss.mass[i] * (1.0 - share);
+    }
+    masses.back() += at_begin;
+    losses_.push_back(loss.loss(end));
+    masses.push_back(at_end);
+    begin = end;
+  }
+  for (const double mass : masses) {
+    log_masses_.push_back(mass > 0.0 ? std::log(mass) : -infinity);
+  }
+}
+
+double LossSketch::log_moment(double theta) const {
+  double largest = -infinity;
+  for (std::size_t i = 0; i < losses_.size(); ++i) {
+    largest = std::max(largest, log_masses_[i] + theta * losses_[i]);
+  }
+  double sum = 0.0;
+  for (std::size_t i = 0; i < losses_.size(); ++i) {
+    sum += std::exp(log_masses_[i] + theta * losses_[i] - largest);
+  }
+  return largest + std::log(sum);
 }
 
 }  // namespace hippocrypt::privacy

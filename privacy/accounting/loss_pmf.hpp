@@ -16,7 +16,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "privacy/accounting/hockey_stick.hpp"
+#include "privacy/accounting/rdp_divergence.hpp"
 
 namespace hippocrypt::privacy {
 
@@ -60,5 +60,20 @@ double loss_cells(const SampledStep& step, const LossGrid& grid);
 /// Phi(-reach) on either side, the upper losses count as infinite and the lower ones move up. Needs
 /// what loss_deviation() needs, and at most 2^24 cells.
 LossPmfs discretise_loss(const SampledStep& step, const LossGrid& grid);
+
+/// A step's loss on about a thousand points instead of up to millions, for bounds on its moments:
+/// cells far from 0 are merged, their mass split between the ends so that its mean is kept. By
+/// convexity every exponential moment is at most a little larger.
+class LossSketch {
+ public:
+  explicit LossSketch(const LossPmf& loss);
+
+  /// An upper bound on log sum_i mass_i e^(theta l_i), any theta.
+  double log_moment(double theta) const;
+
+ private:
+  std::vector<double> losses_;
+  std::vector<double> log_masses_;
+};
 
 }  // namespace hippocrypt::privacy

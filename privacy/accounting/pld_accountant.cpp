@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 
 #include <fmt/core.h>
 
@@ -13,15 +14,17 @@
 namespace hippocrypt::privacy {
 namespace {
 
-using MechanismKey = std::pair<double, double>;  // q, sigma
-
 constexpr double cells_per_deviation = 30.0;
 // What the grid may add to epsilon, by the estimate of grid_cost().
 constexpr double tolerated_excess = 1e-5;
 // Above it another accountant is better.
 constexpr double largest_excess = 1e-2;
+// Most cells of one step, 16 MB in both directions.
+constexpr double largest_step_cells = 1048576.0;
+constexpr std::size_t cache_cells = std::size_t{1} << 22;  // of two doubles
+constexpr std::size_t most_figures = 4096;
 
-using Step = PldAccountant::Step;
+using Step = PldWorkspace::Step;
 
 /// Roughly what a spacing adds to epsilon: connecting dots adds up to h^2/6 (or, where a step's
 /// deviation s is below h, about 0.4 s h) to the variance of every step and half of that to its
@@ -107,6 +110,12 @@ Result<PldMechanisms> merge_neighbours(const PldMechanisms& mechanisms) {
   return merged;
 }
 
+Error too_fine(double cells) {
+  return {Errc::limit_exceeded, fmt::format("one step's loss would need {:g} cells, but the limit "
+                                            "of the PLD accountant is {:g}; use the RDP figure",
+                                            cells, largest_step_cells)};
+}
+
 Error too_little_noise(double sigma) {
   return {Errc::unsupported, fmt::format("the PLD accountant needs a noise multiplier of at least "
                                          "{}, but this one is {:g}; use the RDP figure",
@@ -114,6 +123,86 @@ Error too_little_noise(double sigma) {
 }
 
 }  // namespace
+
+Result<std::shared_ptr<const LossPmfs>> PldWorkspace::losses(
+    const std::pair<double, double>& mechanism, const LossGrid& grid) {
+  const auto found = std::find_if(losses_.begin(), losses_.end(), [&](const CachedLoss& cached) {
+    return cached.mechanism == mechanism && cached.grid.spacing == grid.spacing &&
+           cached.grid.reach == grid.reach;
+  });
+  if (found != losses_.end()) {
+    losses_.splice(losses_.begin(), losses_, found);
+    return losses_.front().losses;
+  }
+  const SampledStep step{mechanism.first, mechanism.second};
+  const double cells = loss_cells(step, grid);
+  if (!(cells <= largest_step_cells)) return too_fine(cells);
+  losses_.push_front(
+      {mechanism, grid, std::make_shared<const LossPmfs>(discretise_loss(step, grid))});
+  std::size_t kept = 0;
+  for (auto it = losses_.begin(); it != losses_.end();) {
+    kept += it->losses->remove.mass.size();
+    it = kept > cache_cells && it != losses_.begin() ? losses_.erase(it) : std::next(it);
+  }
+  return losses_.front().losses;
+}
+
+Result<double> PldWorkspace::epsilon_on(std::span<const Step> steps, const LossGrid& grid,
+                                        double delta) {
+  std::vector<std::shared_ptr<const LossPmfs>> held;
+  std::vector<LossTerm> removing;
+  std::vector<LossTerm> adding;
+  for (const Step& step : steps) {
+    HIPPOCRYPT_TRY(auto pmfs, losses(step.mechanism, grid));
+    removing.push_back({&pmfs->remove, step.steps});
+    adding.push_back({&pmfs->add, step.steps});
+    held.push_back(std::move(pmfs));
+  }
+  HIPPOCRYPT_TRY(const ComposedLoss removed, ComposedLoss::compose(removing, delta, fft_));
+  HIPPOCRYPT_TRY(const ComposedLoss added, ComposedLoss::compose(adding, delta, fft_));
+  return std::max(removed.epsilon(delta), added.epsilon(delta));
+}
+
+Result<double> PldWorkspace::epsilon(const PldMechanisms& mechanisms, double delta) {
+  if (!(delta >= smallest_pld_delta && delta < 1.0)) {
+    return Error{
+        Errc::out_of_range,
+        fmt::format("the PLD accountant's delta is {:g}; it must be a value from {:g} to below 1",
+                    delta, smallest_pld_delta)};
+  }
+  if (mechanisms.empty()) return 0.0;
+  const std::lock_guard lock{mutex_};
+  const std::pair question{delta, mechanisms};
+  if (const auto known = figures_.find(question); known != figures_.end()) return known->second;
+  Result<double> figure = computed_epsilon(mechanisms, delta);
+  if (figures_.size() == most_figures) figures_.clear();
+  figures_.emplace(question, figure);
+  return figure;
+}
+
+Result<double> PldWorkspace::computed_epsilon(const PldMechanisms& mechanisms, double delta) {
+  std::vector<Step> steps;
+  HIPPOCRYPT_TRY(const PldMechanisms composed, merge_neighbours(mechanisms));
+  for (const auto& [key, count] : composed) {
+    if (key.second == 0.0) return infinity;
+    if (key.first < 1.0) steps.push_back({key, count, 0.0});
+  }
+  const double plain = combined_sigma(mechanisms);
+  if (steps.empty()) return gaussian_epsilon(plain, delta);
+  if (std::isfinite(plain)) steps.push_back({{1.0, plain}, 1, 0.0});
+  for (Step& step : steps) {
+    const SampledStep one{step.mechanism.first, step.mechanism.second};
+    if (one.noise_multiplier < smallest_loss_sigma) return too_little_noise(one.noise_multiplier);
+    step.deviation = loss_deviation(one);
+  }
+  // Too long for memory: a coarser grid is as valid, only looser.
+  LossGrid grid{choose_spacing(steps), choose_reach(steps, delta)};
+  for (;; grid.spacing *= 2.0) {
+    Result<double> epsilon = epsilon_on(steps, grid, delta);
+    const bool is_too_long = !epsilon.has_value() && epsilon.error().code == Errc::limit_exceeded;
+    if (!is_too_long || grid_cost(steps, 2.0 * grid.spacing) > largest_excess) return epsilon;
+  }
+}
 
 PldAccountant::PldAccountant(std::shared_ptr<PldWorkspace> workspace)
     : workspace_{std::move(workspace)} {
@@ -139,67 +228,13 @@ std::uint64_t PldAccountant::steps() const {
   return total;
 }
 
-Result<double> PldAccountant::epsilon(double delta) { return epsilon_of(mechanisms_, delta); }
+Result<double> PldAccountant::epsilon(double delta) {
+  return workspace_->epsilon(mechanisms_, delta);
+}
 
 Result<double> PldAccountant::epsilon_with(const SampledGaussian& event, std::uint64_t count,
                                            double delta) {
-  return epsilon_of(with(event, count), delta);
-}
-
-Result<double> PldAccountant::epsilon_on(std::span<const Step> steps, const LossGrid& grid,
-                                         double delta) {
-  std::vector<std::shared_ptr<const LossPmfs>> held;
-  std::vector<LossTerm> removing;
-  std::vector<LossTerm> adding;
-  for (const Step& step : steps) {
-    HIPPOCRYPT_TRY(auto pmfs, workspace_->losses(step.mechanism, grid));
-    removing.push_back({&pmfs->remove, step.steps});
-    adding.push_back({&pmfs->add, step.steps});
-    held.push_back(std::move(pmfs));
-  }
-  HIPPOCRYPT_TRY(const ComposedLoss removed,
-                 ComposedLoss::compose(removing, delta, workspace_->fft()));
-  HIPPOCRYPT_TRY(const ComposedLoss added, ComposedLoss::compose(adding, delta, workspace_->fft()));
-  return std::max(removed.epsilon(delta), added.epsilon(delta));
-}
-
-Result<double> PldAccountant::epsilon_of(const PldMechanisms& mechanisms, double delta) {
-  if (!(delta >= smallest_pld_delta && delta < 1.0)) {
-    return Error{
-        Errc::out_of_range,
-        fmt::format("the PLD accountant's delta is {:g}; it must be a value from {:g} to below 1",
-                    delta, smallest_pld_delta)};
-  }
-  if (mechanisms.empty()) return 0.0;
-  const auto lock = workspace_->lock();
-  if (const auto known = workspace_->figure(mechanisms, delta)) return *known;
-  const Result<double> epsilon = computed_epsilon(mechanisms, delta);
-  workspace_->remember(mechanisms, delta, epsilon);
-  return epsilon;
-}
-
-Result<double> PldAccountant::computed_epsilon(const PldMechanisms& mechanisms, double delta) {
-  std::vector<Step> steps;
-  HIPPOCRYPT_TRY(const PldMechanisms composed, merge_neighbours(mechanisms));
-  for (const auto& [key, count] : composed) {
-    if (key.second == 0.0) return infinity;
-    if (key.first < 1.0) steps.push_back({key, count, 0.0});
-  }
-  const double plain = combined_sigma(mechanisms);
-  if (steps.empty()) return gaussian_epsilon(plain, delta);
-  if (std::isfinite(plain)) steps.push_back({{1.0, plain}, 1, 0.0});
-  for (Step& step : steps) {
-    const SampledStep one{step.mechanism.first, step.mechanism.second};
-    if (one.noise_multiplier < smallest_loss_sigma) return too_little_noise(one.noise_multiplier);
-    step.deviation = loss_deviation(one);
-  }
-  // Too long for memory: a coarser grid is as valid, only looser.
-  LossGrid grid{choose_spacing(steps), choose_reach(steps, delta)};
-  for (;; grid.spacing *= 2.0) {
-    Result<double> epsilon = epsilon_on(steps, grid, delta);
-    const bool is_too_long = !epsilon.has_value() && epsilon.error().code == Errc::limit_exceeded;
-    if (!is_too_long || grid_cost(steps, 2.0 * grid.spacing) > largest_excess) return epsilon;
-  }
+  return workspace_->epsilon(with(event, count), delta);
 }
 
 Result<double> pld_epsilon(std::span<const SampledGaussian> events, double delta) {

@@ -3,13 +3,17 @@
 // included; how it comes about is in loss_pmf.hpp and loss_composition.hpp.
 
 #include <cstdint>
+#include <list>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <span>
 #include <utility>
 
 #include "base/result.hpp"
-#include "privacy/accounting/pld_workspace.hpp"
+#include "privacy/accounting/loss_pmf.hpp"
 #include "privacy/accounting/rdp_accountant.hpp"
+#include "privacy/accounting/real_fft.hpp"
 
 namespace hippocrypt::privacy {
 
@@ -18,6 +22,43 @@ inline constexpr double smallest_pld_delta = 1e-12;
 /// Most different (q, sigma) that are composed. Where a noise schedule makes more, neighbouring
 /// noise multipliers of one q are taken for the smallest of them: less noise is an upper bound.
 inline constexpr std::size_t max_pld_mechanisms = 32;
+
+/// (q, sigma) and how many steps of it.
+using PldMechanisms = std::map<std::pair<double, double>, std::uint64_t>;
+
+/// Computes figures, and keeps between questions at most about 64 MB of losses of single steps,
+/// twiddle factors and a few thousand figures. Several accountants may share one, for accounts that
+/// are alike: those of hospitals of one run. Each may belong to a thread of its own.
+class PldWorkspace {
+ public:
+  /// Errors: those of PldAccountant::epsilon.
+  Result<double> epsilon(const PldMechanisms& mechanisms, double delta);
+
+  /// Steps of one (q, sigma).
+  struct Step {
+    std::pair<double, double> mechanism;
+    std::uint64_t steps;
+    double deviation;  ///< of one step's loss
+  };
+
+ private:
+  struct CachedLoss {
+    std::pair<double, double> mechanism;
+    LossGrid grid;
+    std::shared_ptr<const LossPmfs> losses;
+  };
+
+  Result<double> computed_epsilon(const PldMechanisms& mechanisms, double delta);
+  Result<double> epsilon_on(std::span<const Step> steps, const LossGrid& grid, double delta);
+  /// The step's loss in both directions. Errors: limit_exceeded (more than 2^20 cells).
+  Result<std::shared_ptr<const LossPmfs>> losses(const std::pair<double, double>& mechanism,
+                                                 const LossGrid& grid);
+
+  std::mutex mutex_;
+  std::list<CachedLoss> losses_;  // the one used last in front
+  std::map<std::pair<double, PldMechanisms>, Result<double>> figures_;
+  RealFft fft_;
+};
 
 /// The account of steps by their loss distributions. Both directions (a record removed, a record
 /// added) are composed on their own and the larger epsilon is taken at the end. Steps without
@@ -41,18 +82,7 @@ class PldAccountant {
   /// What the account would hold with `event` `count` more times.
   PldMechanisms with(const SampledGaussian& event, std::uint64_t count) const;
 
-  /// Steps of one (q, sigma).
-  struct Step {
-    std::pair<double, double> mechanism;
-    std::uint64_t steps;
-    double deviation;  ///< of one step's loss
-  };
-
  private:
-  Result<double> epsilon_of(const PldMechanisms& mechanisms, double delta);
-  Result<double> computed_epsilon(const PldMechanisms& mechanisms, double delta);
-  Result<double> epsilon_on(std::span<const Step> steps, const LossGrid& grid, double delta);
-
   PldMechanisms mechanisms_;
   std::shared_ptr<PldWorkspace> workspace_;
 };

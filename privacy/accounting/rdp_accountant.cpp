@@ -3,9 +3,6 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
-#include <string>
-
-#include <fmt/core.h>
 
 #include "base/check.hpp"
 #include "privacy/accounting/infinity.hpp"
@@ -14,21 +11,12 @@
 namespace hippocrypt::privacy {
 namespace {
 
-/// 1.1, 1.2 ... 10.9, with the roundings of Opacus (1 + x / 10).
-std::vector<double> tenths_to_eleven() {
-  std::vector<double> orders;
+/// 1.1, 1.2 ... 10.9, with the roundings of Opacus (1 + x / 10), the integers from `first_integer`
+/// to 63, and `others`; ascending.
+std::vector<double> order_grid(int first_integer, std::vector<double> others) {
+  std::vector<double> orders = std::move(others);
   for (int x = 1; x < 100; ++x) orders.push_back(1.0 + x / 10.0);
-  return orders;
-}
-
-void append_integers(std::vector<double>& orders, int first, int last) {
-  for (int order = first; order <= last; ++order) orders.push_back(order);
-}
-
-std::vector<double> make_default_orders() {
-  std::vector<double> orders = dp_accounting_orders();
-  for (int x = 1; x < 10; ++x) orders.push_back(1.0 + x / 100.0);
-  for (const double order : {64.0, 80.0, 96.0, 160.0, 192.0}) orders.push_back(order);
+  for (int order = first_integer; order <= 63; ++order) orders.push_back(order);
   std::sort(orders.begin(), orders.end());
   return orders;
 }
@@ -79,26 +67,21 @@ void accumulate_rdp(std::vector<double>& total, std::span<const double> rho_at_o
 }  // namespace
 
 const std::vector<double>& opacus_orders() {
-  static const std::vector<double> orders = [] {
-    std::vector<double> result = tenths_to_eleven();
-    append_integers(result, 12, 63);
-    return result;
-  }();
+  static const std::vector<double> orders = order_grid(12, {});
   return orders;
 }
 
 const std::vector<double>& dp_accounting_orders() {
-  static const std::vector<double> orders = [] {
-    std::vector<double> result = tenths_to_eleven();
-    append_integers(result, 11, 63);
-    for (const double order : {128.0, 256.0, 512.0, 1024.0}) result.push_back(order);
-    return result;
-  }();
+  static const std::vector<double> orders = order_grid(11, {128, 256, 512, 1024});
   return orders;
 }
 
 const std::vector<double>& default_orders() {
-  static const std::vector<double> orders = make_default_orders();
+  static const std::vector<double> orders = [] {
+    std::vector<double> others{64, 80, 96, 128, 160, 192, 256, 512, 1024};
+    for (int x = 1; x < 10; ++x) others.push_back(1.0 + x / 100.0);
+    return order_grid(11, std::move(others));
+  }();
   return orders;
 }
 
@@ -243,54 +226,6 @@ std::uint64_t rounds_that_fit(std::span<const SampledGaussian> events, const Sam
   RdpAccountant accountant{orders};
   for (const SampledGaussian& event : events) accountant.add(event);
   return accountant.rounds_that_fit(round, delta, budget);
-}
-
-Status check_target(const NoiseTarget& target) {
-  const auto bad = [](const char* field, double value, const char* allowed) {
-    return Error{Errc::out_of_range,
-                 fmt::format("the noise target's {} is {}; it must be {}", field, value, allowed)};
-  };
-  if (!(target.epsilon > 0.0) || std::isinf(target.epsilon)) {
-    return bad("epsilon", target.epsilon, "a finite value above 0");
-  }
-  if (!(target.delta > 0.0 && target.delta < 1.0)) {
-    return bad("delta", target.delta, "a value inside (0, 1)");
-  }
-  if (!(target.sampling_rate > 0.0 && target.sampling_rate <= 1.0)) {
-    return bad("sampling rate", target.sampling_rate, "a value in (0, 1]");
-  }
-  if (target.steps == 0) return bad("number of steps", 0.0, "1 or more");
-  return {};
-}
-
-Result<double> sigma_for(const NoiseTarget& target, std::span<const double> orders) {
-  HIPPOCRYPT_TRY_VOID(check_target(target));
-  const auto reaches = [&](double sigma) {
-    const SampledGaussian event{target.sampling_rate, sigma, target.steps};
-    return rdp_epsilon({&event, 1}, target.delta, orders).epsilon <= target.epsilon;
-  };
-  constexpr double largest = 1e9;
-  constexpr double smallest = 1e-3;
-  double enough = 1.0;
-  while (!reaches(enough)) {
-    enough *= 2.0;
-    if (enough > largest) {
-      return Error{Errc::out_of_range,
-                   fmt::format("no noise up to {} times the clip reaches epsilon {} at delta {}; "
-                               "raise epsilon or delta",
-                               largest, target.epsilon, target.delta)};
-    }
-  }
-  double too_little = enough / 2.0;
-  while (too_little >= smallest && reaches(too_little)) {
-    enough = too_little;
-    too_little /= 2.0;
-  }
-  while (enough - too_little > 1e-9 * enough) {
-    const double middle = too_little + (enough - too_little) / 2.0;
-    (reaches(middle) ? enough : too_little) = middle;
-  }
-  return enough;
 }
 
 }  // namespace hippocrypt::privacy

@@ -66,23 +66,6 @@ std::uint64_t rounds_that_fit(std::span<const SampledGaussian> events, const Sam
                               double delta, double budget,
                               std::span<const double> orders = shown_orders());
 
-/// What noise is asked for.
-struct NoiseTarget {
-  double epsilon;
-  double delta;
-  double sampling_rate;
-  std::uint64_t steps;
-};
-
-/// Errors: out_of_range, naming the field, its value and what is allowed.
-Status check_target(const NoiseTarget& target);
-
-/// The smallest noise multiplier (up to 1e-9 relative, rounded towards more noise) whose epsilon is
-/// at most the target's. Errors: out_of_range where a field of the target is outside its range, or
-/// where no noise reaches the target on this grid (delta is too small for so small an epsilon).
-Result<double> sigma_for(const NoiseTarget& target,
-                         std::span<const double> orders = shown_orders());
-
 /// The running account: keeps the number of steps of every (q, sigma) and the curve rho(order) of
 /// each, so that a long run computes every curve once. The result does not depend on how steps were
 /// split into events, nor on their order. Not thread-safe.

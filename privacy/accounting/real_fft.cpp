@@ -16,8 +16,6 @@ struct RealFft::Plan {
 
 RealFft::RealFft() = default;
 RealFft::~RealFft() = default;
-RealFft::RealFft(RealFft&&) noexcept = default;
-RealFft& RealFft::operator=(RealFft&&) noexcept = default;
 
 RealFft::Plan& RealFft::plan(std::size_t size) {
   const auto found = std::find_if(plans_.begin(), plans_.end(),

@@ -14,8 +14,6 @@ class RealFft {
  public:
   RealFft();
   ~RealFft();
-  RealFft(RealFft&&) noexcept;
-  RealFft& operator=(RealFft&&) noexcept;
 
   /// n / 2 + 1 values of the spectrum of n = values.size() reals, unscaled. n is a size of
   /// good_size().

@@ -39,14 +39,6 @@ Status add_scores(const Mechanism& mechanism, const ClaimedSteps& claimed, doubl
   return {};
 }
 
-Result<std::vector<Scored>> score_canaries(const Mechanism& mechanism, const Claim& claim,
-                                           const CanaryOptions& options, const Words& coins) {
-  auto canaries = toss_canaries(options.canaries, coins);
-  HIPPOCRYPT_TRY_VOID(
-      add_scores(mechanism, {claim, options.steps}, options.norm_over_clip, canaries));
-  return canaries;
-}
-
 CanaryAudit audit_epsilon(const std::vector<Scored>& scores, double claimed_epsilon, double delta,
                           double significance) {
   CanaryAudit audit;

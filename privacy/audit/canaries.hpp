@@ -23,24 +23,14 @@ struct ClaimedSteps {
   std::uint64_t steps = 0;
 };
 
-struct CanaryOptions {
-  std::size_t canaries = 1000;  ///< m
-  std::uint64_t steps = 1;
-  /// Norm of a canary's gradient over C; far above 1 shows what clipping does about it.
-  double norm_over_clip = 1;
-};
-
 /// All canaries with a score of 0, each in or out by the highest bit of a word; at least one is in.
 std::vector<Scored> toss_canaries(std::size_t count, const Words& coins);
 
-/// Runs the mechanism on the canaries that are in and adds to every score. Errors: those of the
-/// mechanism.
+/// Runs the mechanism on the canaries that are in and adds to every score. A canary's gradient has
+/// the norm `norm_over_clip` times C; far above 1 shows what clipping does about it. Errors: those
+/// of the mechanism.
 Status add_scores(const Mechanism& mechanism, const ClaimedSteps& claimed, double norm_over_clip,
                   std::vector<Scored>& canaries);
-
-/// Both, for steps of one kind.
-Result<std::vector<Scored>> score_canaries(const Mechanism& mechanism, const Claim& claim,
-                                           const CanaryOptions& options, const Words& coins);
 
 /// The lower bound at `significance` beside what is claimed. "one-run epsilon": the p-value is that
 /// of fixed_guesses() at the claim. With a delta of 1e-5 and 1000 canaries it cannot fall far below

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "privacy/audit/statistics.hpp"
 
@@ -34,12 +35,8 @@ CheckResult check_mean(std::span<const double> values, double deviation) {
 
 /// Correlations of values that are `lag` apart in the flat order; the worst of them.
 CheckResult check_independence(std::span<const double> values, std::size_t size) {
-  std::vector<std::size_t> lags{1, 2, size / 2, size};
-  std::sort(lags.begin(), lags.end());
-  lags.erase(std::unique(lags.begin(), lags.end()), lags.end());
-  lags.erase(std::remove_if(lags.begin(), lags.end(),
-                            [&](std::size_t lag) { return lag == 0 || lag + 2 > values.size(); }),
-             lags.end());
+  std::set<std::size_t> lags{1, 2, size / 2, size};
+  std::erase_if(lags, [&](std::size_t lag) { return lag == 0 || lag + 2 > values.size(); });
   double worst = 0, worst_correlation = 0;
   std::size_t worst_lag = 0;
   for (const std::size_t lag : lags) {

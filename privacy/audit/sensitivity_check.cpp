@@ -10,6 +10,11 @@
 namespace hippocrypt::privacy::audit {
 namespace {
 
+constexpr std::size_t gradient_size = 64;
+constexpr std::size_t random_lots = 30;
+/// The sums are floats: a part of each value, and what a grid may add.
+constexpr double sum_tolerance = 1e-5;
+
 using Gradient = std::vector<float>;
 
 struct Case {
@@ -37,18 +42,17 @@ Gradient negated(Gradient gradient) {
   return gradient;
 }
 
-std::vector<Case> cases_of(const Claim& claim, SeededSequence& sequence,
-                           const SensitivityOptions& options) {
+std::vector<Case> cases_of(const Claim& claim, SeededSequence& sequence) {
   constexpr float largest = std::numeric_limits<float>::max();
   const auto of_norm = [&](double times) {
-    return direction(options.size, times * claim.clip, sequence);
+    return direction(gradient_size, times * claim.clip, sequence);
   };
   const auto with_one = [&](float value) {
     Gradient gradient = of_norm(0.5);
-    gradient[options.size / 2] = value;
+    gradient[gradient_size / 2] = value;
     return gradient;
   };
-  const Gradient one = of_norm(1), zeros(options.size);
+  const Gradient one = of_norm(1), zeros(gradient_size);
   const std::vector<Gradient> few{of_norm(0.3), of_norm(5), of_norm(1)};
   std::vector<Case> cases{
       {"in an empty lot", {}, one},
@@ -64,11 +68,12 @@ std::vector<Case> cases_of(const Claim& claim, SeededSequence& sequence,
       {"with NaN in an empty lot", {}, with_one(std::nanf(""))},
       {"with infinity", few, with_one(std::numeric_limits<float>::infinity())},
       {"with the largest float", few, with_one(largest)},
-      {"of largest floats", few, Gradient(options.size, largest)},
-      {"of smallest floats", few, Gradient(options.size, std::numeric_limits<float>::denorm_min())},
+      {"of largest floats", few, Gradient(gradient_size, largest)},
+      {"of smallest floats", few,
+       Gradient(gradient_size, std::numeric_limits<float>::denorm_min())},
       {"beside NaN", {with_one(std::nanf("")), one}, of_norm(2)},
   };
-  for (std::size_t i = 0; i < options.random_lots; ++i) {
+  for (std::size_t i = 0; i < random_lots; ++i) {
     Case random{"of a random lot", {}, {}};
     const std::uint64_t others = sequence.below(12);
     for (std::uint64_t k = 0; k < others; ++k) {
@@ -83,18 +88,18 @@ std::vector<Case> cases_of(const Claim& claim, SeededSequence& sequence,
 }  // namespace
 
 Result<CheckResult> check_sensitivity(const NoiselessStep& step, const Claim& claim,
-                                      SeededSequence& sequence, const SensitivityOptions& options) {
+                                      SeededSequence& sequence) {
   double largest = 0;
   std::string worst = "none";
-  const auto cases = cases_of(claim, sequence, options);
+  const auto cases = cases_of(claim, sequence);
   for (const Case& test : cases) {
-    HIPPOCRYPT_TRY(const auto before, step(test.lot, options.size));
+    HIPPOCRYPT_TRY(const auto before, step(test.lot, gradient_size));
     std::vector<Gradient> larger = test.lot;
     larger.push_back(test.added);
-    HIPPOCRYPT_TRY(const auto after, step(larger, options.size));
-    HIPPOCRYPT_CHECK(before.size() == options.size && after.size() == options.size);
+    HIPPOCRYPT_TRY(const auto after, step(larger, gradient_size));
+    HIPPOCRYPT_CHECK(before.size() == gradient_size && after.size() == gradient_size);
     double square = 0;
-    for (std::size_t i = 0; i < options.size; ++i) {
+    for (std::size_t i = 0; i < gradient_size; ++i) {
       const double moved = claim.expected_lot * (after[i] - before[i]);
       square += moved * moved;
     }
@@ -105,7 +110,7 @@ Result<CheckResult> check_sensitivity(const NoiselessStep& step, const Claim& cl
     worst = test.name;
   }
   return CheckResult{
-      "sensitivity", largest <= claim.clip * (1 + options.tolerance) ? 1.0 : 0.0,
+      "sensitivity", largest <= claim.clip * (1 + sum_tolerance) ? 1.0 : 0.0,
       fmt::format("one unit moves the sum by at most {:.6g} where {:.6g} is claimed; "
                   "{} pairs of lots, worst: a gradient {}",
                   largest, claim.clip, cases.size(), worst)};

@@ -8,20 +8,12 @@
 
 namespace hippocrypt::privacy::audit {
 
-struct SensitivityOptions {
-  std::size_t size = 64;  ///< values a gradient
-  std::size_t random_lots = 30;
-  /// The sums are floats: a part of each value, and what a grid may add.
-  double tolerance = 1e-5;
-};
-
 /// Adds one unit to lots of the auditor's making, noise off, and takes the largest move of
 /// expected_lot times what is released: empty lots; gradients of zeros, of any size up to huge, NaN
 /// and infinite, of the largest floats; duplicates and opposites. "sensitivity": at most C (1 +
-/// tolerance). Errors: those of `step`.
+/// 1e-5). Errors: those of `step`.
 Result<CheckResult> check_sensitivity(const NoiselessStep& step, const Claim& claim,
-                                      SeededSequence& sequence,
-                                      const SensitivityOptions& options = {});
+                                      SeededSequence& sequence);
 
 /// What a mechanism releases before noise, for one record's values (size) as they are.
 using ClippedValues = std::function<Result<std::vector<double>>(std::span<const float> values)>;

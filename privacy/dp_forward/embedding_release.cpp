@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "base/byte_reader.hpp"
 #include "base/check.hpp"
 #include "privacy/dp_forward/forward_account.hpp"
 
@@ -138,10 +139,7 @@ Matrix EmbeddingRelease::matrix(const Hash256& sequence, ConstMatrixView clean) 
   // the noise of something else, whose difference would show both.
   Sha256 name;
   name.add(id_).add(sequence).add_u64(clean.cols());
-  for (std::size_t r = 0; r < clean.rows(); ++r) {
-    const auto row = clean.row(r);
-    name.add({reinterpret_cast<const std::uint8_t*>(row.data()), row.size_bytes()});
-  }
+  for (std::size_t r = 0; r < clean.rows(); ++r) name.add(raw_bytes(clean.row(r)));
   KeyedStream words = seed_.stream(name.finish());
   Matrix out{params_.features, params_.tokens};
   add_matrix_noise(params_, clean, words, out.view());

@@ -4,10 +4,9 @@
 #include <cmath>
 #include <limits>
 
-#include <fmt/core.h>
-
 #include "base/check.hpp"
 #include "privacy/accounting/analytic_gaussian.hpp"
+#include "privacy/ledger/budget_report.hpp"
 
 namespace hippocrypt::privacy {
 
@@ -39,14 +38,7 @@ ForwardAccount forward_account(std::span<const LedgerRow> rows, const Hash256& d
 
 Result<ForwardReport> forward_report(std::span<const LedgerRow> rows, const Hash256& dataset,
                                      double delta, double budget) {
-  if (!(delta > 0 && delta < 1)) {
-    return Error{Errc::out_of_range,
-                 fmt::format("delta is {}; it must be a value inside (0, 1)", delta)};
-  }
-  if (!(budget > 0)) {
-    return Error{Errc::out_of_range,
-                 fmt::format("the budget is {}; it must be a value above 0, or infinity", budget)};
-  }
+  HIPPOCRYPT_TRY_VOID(check_report_terms(delta, budget));
   const ForwardAccount account = forward_account(rows, dataset);
   const double epsilon = account.epsilon(delta);
   return ForwardReport{account.releases(),

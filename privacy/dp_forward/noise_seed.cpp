@@ -24,16 +24,6 @@ SecretBytes keyed_hash(const SecretBytes& seed, std::string_view domain, ByteVie
   return out;
 }
 
-/// Unless something is there already. Errors: io.
-Status create(const std::filesystem::path& path, RandomSource& random) {
-  std::error_code failure;
-  if (path.has_parent_path()) std::filesystem::create_directories(path.parent_path(), failure);
-  SecretBytes bytes(seed_bytes);
-  random.fill(bytes.reveal());
-  HIPPOCRYPT_TRY_VOID(create_key_file(path, kind, bytes));
-  return {};
-}
-
 /// Errors: io, unsupported, malformed.
 Result<SecretBytes> load(const std::filesystem::path& path) {
   HIPPOCRYPT_TRY(const bool is_open, is_open_to_others(path));
@@ -63,7 +53,9 @@ Result<NoiseSeed> NoiseSeed::load_or_create(const std::filesystem::path& path,
                                             RandomSource& random) {
   std::error_code ignored;
   if (!std::filesystem::exists(path, ignored)) {
-    HIPPOCRYPT_TRY_VOID(create(path, random));
+    if (path.has_parent_path()) std::filesystem::create_directories(path.parent_path(), ignored);
+    // If another process was faster, its seed stays.
+    HIPPOCRYPT_TRY_VOID(create_key_file(path, kind, fresh(random).bytes_));
   }
   HIPPOCRYPT_TRY(SecretBytes bytes, load(path));
   return NoiseSeed{std::move(bytes)};

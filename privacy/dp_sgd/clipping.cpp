@@ -55,6 +55,17 @@ double square_of(std::span<const float> values) {
 
 }  // namespace
 
+double ClipRule::gradient_sensitivity() const {
+  const auto own = static_cast<double>(counter);
+  return std::sqrt((grid.sensitivity - own) * (grid.sensitivity + own));
+}
+
+double ClipRule::target(std::size_t size) const {
+  // A norm that was found in another way than the values differs by their rounding, 2^-24 each.
+  const double whole = gradient_sensitivity();
+  return std::max(0.0, whole - std::ldexp(whole, -16) - std::sqrt(static_cast<double>(size)) / 2);
+}
+
 LotAccumulator::LotAccumulator(std::vector<std::size_t> layers, const ClipRule& rule)
     : layers_{std::move(layers)},
       begin_(layers_.size() + 1),

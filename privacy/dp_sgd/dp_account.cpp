@@ -18,8 +18,7 @@ DpAccount::DpAccount(const DpSgdParams& params, Ledger& ledger, const DatasetId&
       dataset_{dataset},
       template_{std::move(entry_template)},
       clock_{std::move(clock)},
-      workspace_{std::move(workspace)},
-      accountant_{workspace_} {}
+      accountant_{std::move(workspace)} {}
 
 LedgerEntry DpAccount::entry(std::uint64_t round, std::uint64_t first_step, std::uint64_t steps,
                              double clip) const {

@@ -89,7 +89,6 @@ class DpAccount {
   DatasetId dataset_;
   LedgerEntry template_;
   UnixClock clock_;
-  std::shared_ptr<PldWorkspace> workspace_;
   BudgetAccountant accountant_;
   std::size_t rows_absorbed_ = 0;   // looked at
   std::uint64_t rows_counted_ = 0;  // of them, DP-SGD's

@@ -9,11 +9,25 @@
 
 #include "base/result.hpp"
 #include "base/sha256.hpp"
-#include "privacy/dp_sgd/clip_rule.hpp"
-#include "privacy/dp_sgd/step_schedule.hpp"
+#include "privacy/dp_sgd/clipping.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 
 namespace hippocrypt::privacy {
+
+/// A constant of DP-SGD that changes from step to step by a rule that is fixed before training: a
+/// function of the step's number and the configuration, never of data or of anything released. So
+/// plain composition holds, and the ledger is charged with each step's own value.
+struct StepSchedule {
+  StepScheduleKind kind = StepScheduleKind::constant;
+  double last = 0;           ///< the value at the last step
+  std::uint64_t steps = 1;   ///< of the whole training
+  std::uint64_t stages = 4;  ///< step: as many equally long stretches, each with one value
+
+  /// From `first` at step 0 to `last` at step steps - 1, and `last` beyond. linear: in equal
+  /// differences; exponential: in equal ratios; step: in equal ratios from stage to stage. All
+  /// values lie between the two.
+  double at(double first, std::uint64_t step) const;
+};
 
 /// How the clip norm follows a quantile of the units' norms: C *= exp(-learning_rate * (b -
 /// quantile)), b the noisy share of units within C, taken over the expected lot. The counter has
@@ -42,8 +56,10 @@ struct DpSgdParams {
   /// noise under a finite budget, a counter with less noise than the whole may have).
   Status check() const;
   /// Of a step of the training, from 0: what the noise is made with, and what is charged.
-  double multiplier_at(std::uint64_t step) const;
-  double clip_at(std::uint64_t step) const;
+  double multiplier_at(std::uint64_t step) const {
+    return noise_schedule.at(noise_multiplier, step);
+  }
+  double clip_at(std::uint64_t step) const { return clip_schedule.at(clip, step); }
   /// The smallest multiplier of `count` steps: one row that pays for them all.
   double smallest_multiplier(std::uint64_t first_step, std::uint64_t count) const;
   /// The rule of a step with this multiplier (noise_multiplier or a schedule's) and clip norm.

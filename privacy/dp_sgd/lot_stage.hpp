@@ -28,7 +28,13 @@ inline constexpr std::array all_lot_stages{
     LotStage::noised,  LotStage::journal_torn, LotStage::journal_written, LotStage::journalled,
     LotStage::applied, LotStage::checkpointed, LotStage::journal_dropped};
 
-std::string_view to_string(LotStage stage);
+inline std::string_view to_string(LotStage stage) {
+  constexpr std::array names{"planned", "charged",      "drawn",           "summed",
+                             "noised",  "journal_torn", "journal_written", "journalled",
+                             "applied", "checkpointed", "journal_dropped"};
+  static_assert(names.size() == all_lot_stages.size());
+  return names.at(static_cast<std::size_t>(stage));
+}
 
 /// Called at every stage; empty in the product.
 using LotStageHook = std::function<void(LotStage stage)>;

@@ -4,12 +4,18 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string_view>
 #include <vector>
 
 #include "base/random.hpp"
 
 namespace hippocrypt::privacy {
+
+/// Where secret words came from, as the ledger says it: "system_random" for the operating system's
+/// generator, "injected_random" for anything else (tests and the testing binary). It is asked of
+/// the object, so it cannot be claimed.
+const char* random_source_name(const RandomSource& random);
 
 /// Uniform 64-bit words for sampling. The name goes into the ledger.
 class UniformSource {
@@ -23,14 +29,12 @@ class UniformSource {
 class SecretUniformSource final : public UniformSource {
  public:
   /// `random` must outlive the object.
-  explicit SecretUniformSource(RandomSource& random);
+  explicit SecretUniformSource(RandomSource& random) : random_{&random} {}
   std::uint64_t next_u64() override { return random_->next_u64(); }
-  /// "system_random" or "injected_random".
-  std::string_view name() const override { return name_; }
+  std::string_view name() const override { return random_source_name(*random_); }
 
  private:
   RandomSource* random_;
-  std::string_view name_;
 };
 
 /// Reproducible words for simulations on data that is not private. Its name says so in the ledger.
@@ -60,5 +64,12 @@ class PoissonSampler {
   bool always_;
   std::uint64_t threshold_;
 };
+
+/// Drops units of `lot` uniformly at random until their tokens fit; keeps the rest in order.
+/// Returns how many were dropped. Every index of `lot` must be below unit_tokens.size(). What
+/// dropping costs is bounded in privacy/accounting/overflow.hpp.
+std::size_t drop_to_capacity(std::vector<std::size_t>& lot,
+                             std::span<const std::uint32_t> unit_tokens,
+                             std::uint64_t capacity_tokens, UniformSource& source);
 
 }  // namespace hippocrypt::privacy

@@ -8,8 +8,6 @@
 
 #include "base/check.hpp"
 #include "privacy/dp_sgd/discrete_gaussian.hpp"
-#include "privacy/dp_sgd/lot_capacity.hpp"
-#include "privacy/dp_sgd/random_source_name.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -74,10 +72,12 @@ PrivateRound::~PrivateRound() = default;
 PrivateRound::PrivateRound(PrivateRound&&) noexcept = default;
 PrivateRound& PrivateRound::operator=(PrivateRound&&) noexcept = default;
 
-Result<std::vector<std::size_t>> PrivateRound::next_lot() {
+PrivateRound::State& PrivateRound::state() const {
   HIPPOCRYPT_CHECK(state_ != nullptr, "a round that was moved away");
-  return state_->draw();
+  return *state_;
 }
+
+Result<std::vector<std::size_t>> PrivateRound::next_lot() { return state().draw(); }
 
 Result<std::vector<std::size_t>> PrivateRound::next_lot(const LotRoom& room) {
   HIPPOCRYPT_TRY(std::vector<std::size_t> lot, next_lot());
@@ -90,8 +90,7 @@ Result<std::vector<std::size_t>> PrivateRound::next_lot(const LotRoom& room) {
 }
 
 void PrivateRound::privatize(LotAccumulator&& lot, std::span<float> out, std::size_t threads) {
-  HIPPOCRYPT_CHECK(state_ != nullptr, "a round that was moved away");
-  HIPPOCRYPT_CHECK(state_->is_lot_open, "no lot was drawn for this sum");
+  HIPPOCRYPT_CHECK(state().is_lot_open, "no lot was drawn for this sum");
   const ClipRule rule = state_->rule();
   HIPPOCRYPT_CHECK(lot.rule() == rule, "the sum was clipped to another norm");
   HIPPOCRYPT_CHECK(lot.units() <= state_->lot_size, "more units than were drawn");
@@ -119,23 +118,16 @@ LotAccumulator PrivateRound::accumulator(std::size_t size) const {
 }
 
 LotAccumulator PrivateRound::accumulator(std::vector<std::size_t> layers) const {
-  HIPPOCRYPT_CHECK(state_ != nullptr, "a round that was moved away");
-  return LotAccumulator{std::move(layers), state_->rule()};
+  return LotAccumulator{std::move(layers), state().rule()};
 }
 
-double PrivateRound::clip() const {
-  HIPPOCRYPT_CHECK(state_ != nullptr, "a round that was moved away");
-  return state_->rule().clip;
-}
+double PrivateRound::clip() const { return state().rule().clip; }
 
 std::uint64_t PrivateRound::steps_left() const {
   return state_ == nullptr ? 0 : state_->steps_left;
 }
 
-std::uint64_t PrivateRound::ledger_row() const {
-  HIPPOCRYPT_CHECK(state_ != nullptr, "a round that was moved away");
-  return state_->ledger_row;
-}
+std::uint64_t PrivateRound::ledger_row() const { return state().ledger_row; }
 
 PrivacyEngine::PrivacyEngine(std::shared_ptr<DpAccount> account, UniformSource& sampler,
                              RandomSource& noise)
@@ -183,14 +175,6 @@ Result<PrivateRound> PrivacyEngine::begin_round(std::uint64_t round, std::uint64
 
 void PrivacyEngine::restore_clip(double clip) {
   if (clip >= smallest_clip && clip <= max_clip) *clip_ = clip;
-}
-
-SpentEpsilon PrivacyEngine::spent() { return account_->spent(); }
-
-double PrivacyEngine::delta_total() const { return account_->delta_total(); }
-
-BudgetStatus PrivacyEngine::status(std::uint64_t steps_per_round) {
-  return account_->status(steps_per_round);
 }
 
 }  // namespace hippocrypt::privacy

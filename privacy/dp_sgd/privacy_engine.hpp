@@ -67,6 +67,8 @@ class PrivateRound {
   friend class PrivacyEngine;
   struct State;
   explicit PrivateRound(std::unique_ptr<State> state);
+  /// Ends the process in a round that was moved away.
+  State& state() const;
   std::unique_ptr<State> state_;
 };
 
@@ -92,11 +94,11 @@ class PrivacyEngine {
 
   /// As of the ledger's last charge or refresh; rounds are counted with `steps_per_round`
   /// steps (1 to max_ledger_steps).
-  BudgetStatus status(std::uint64_t steps_per_round);
+  BudgetStatus status(std::uint64_t steps_per_round) { return account_->status(steps_per_round); }
   /// status().spent, without counting rounds.
-  SpentEpsilon spent();
+  SpentEpsilon spent() { return account_->spent(); }
   /// status().delta_total, without counting rounds.
-  double delta_total() const;
+  double delta_total() const { return account_->delta_total(); }
 
   /// Has every stage of a step told to `hook`, in rounds begun from now on; for tests of crashes.
   void watch(LotStageHook hook) { on_stage_ = std::move(hook); }

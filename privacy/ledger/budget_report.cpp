@@ -68,8 +68,7 @@ double delta_with_overflow(std::span<const LedgerRow> rows, double delta) {
   return std::min(total, 1.0);
 }
 
-Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit unit, double delta,
-                                   double budget, const BudgetReportOptions& options) {
+Status check_report_terms(double delta, double budget) {
   if (!(delta > 0.0 && delta < 1.0)) {
     return Error{Errc::out_of_range,
                  fmt::format("delta is {}; it must be a value inside (0, 1)", delta)};
@@ -78,6 +77,12 @@ Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit 
     return Error{Errc::out_of_range,
                  fmt::format("the budget is {}; it must be a value above 0, or infinity", budget)};
   }
+  return {};
+}
+
+Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit unit, double delta,
+                                   double budget, const BudgetReportOptions& options) {
+  HIPPOCRYPT_TRY_VOID(check_report_terms(delta, budget));
   BudgetReport report;
   report.delta = delta;
   report.budget = budget;

@@ -61,6 +61,9 @@ struct BudgetReportOptions {
   std::shared_ptr<PldWorkspace> workspace = std::make_shared<PldWorkspace>();
 };
 
+/// Errors: out_of_range (delta not in (0, 1), budget not above 0).
+Status check_report_terms(double delta, double budget);
+
 /// The account of `unit` from the ledger's rows, whatever data set they are of. Needs delta in (0,
 /// 1). Errors: out_of_range (delta, budget).
 Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit unit, double delta,

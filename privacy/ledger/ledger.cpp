@@ -7,12 +7,52 @@
 
 #include <fmt/core.h>
 
-#include "base/check.hpp"
-#include "base/sqlite/sqlite.hpp"
-#include "privacy/ledger/ledger_file.hpp"
+#include "base/sqlite/sqlite_file.hpp"
+#include "privacy/ledger/schema.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
+
+// One row of `head` names the last row of `entries`, so that rows cut from the end are missed. The
+// triggers stop mistakes, not attackers.
+constexpr const char* ledger_tables = R"sql(
+BEGIN IMMEDIATE;
+CREATE TABLE entries(
+  id INTEGER PRIMARY KEY, run TEXT NOT NULL, hospital TEXT NOT NULL, round INTEGER NOT NULL,
+  dataset BLOB NOT NULL, unit TEXT NOT NULL, relation TEXT NOT NULL, mechanism TEXT NOT NULL,
+  sampler TEXT NOT NULL, sampling_rate REAL NOT NULL, noise_multiplier REAL NOT NULL,
+  clip REAL NOT NULL, steps INTEGER NOT NULL, delta REAL NOT NULL,
+  overflow_probability REAL NOT NULL, noise_source TEXT NOT NULL, unix_time_s INTEGER NOT NULL,
+  software_version TEXT NOT NULL, previous BLOB NOT NULL, hash BLOB NOT NULL,
+  version INTEGER NOT NULL DEFAULT 1, clipping TEXT NOT NULL DEFAULT 'flat',
+  noise TEXT NOT NULL DEFAULT 'gaussian_doubles') STRICT;
+CREATE TABLE head(only INTEGER PRIMARY KEY CHECK (only = 0), rows INTEGER NOT NULL,
+  hash BLOB NOT NULL) STRICT;
+INSERT INTO head VALUES (0, 0, zeroblob(32));
+CREATE TRIGGER entries_never_change BEFORE UPDATE ON entries
+  BEGIN SELECT RAISE(ABORT, 'the privacy ledger is append-only'); END;
+CREATE TRIGGER entries_never_go BEFORE DELETE ON entries
+  BEGIN SELECT RAISE(ABORT, 'the privacy ledger is append-only'); END;
+PRAGMA application_id = 1213221959;
+PRAGMA user_version = 2;
+COMMIT;
+)sql";
+
+// Schema 1 had no columns for clipping and noise. Its rows keep their hashes: `version` says that
+// these do not cover the new columns, which must then hold the defaults.
+constexpr const char* from_schema_1 = R"sql(
+ALTER TABLE entries ADD COLUMN version INTEGER NOT NULL DEFAULT 1;
+ALTER TABLE entries ADD COLUMN clipping TEXT NOT NULL DEFAULT 'flat';
+ALTER TABLE entries ADD COLUMN noise TEXT NOT NULL DEFAULT 'gaussian_doubles';
+PRAGMA user_version = 2;
+)sql";
+
+constexpr Schema ledger_schema{
+    .application_id = 0x48504c47,  // "HPLG"
+    .version = 2,
+    .from_version_1 = from_schema_1,
+    .refusal = "is not a privacy ledger, or was cut short; restore the ledger from a backup"};
+static_assert(ledger_schema.application_id == 1213221959);
 
 constexpr const char* select_after =
     "SELECT id, run, hospital, round, dataset, unit, relation, mechanism, sampler, sampling_rate, "
@@ -22,6 +62,14 @@ constexpr const char* select_after =
 constexpr const char* insert_row =
     "INSERT INTO entries VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)";
 
+/// The fields of a row in the order of the columns.
+template <class Row>
+auto columns_of(Row& row) {
+  return std::tuple_cat(
+      std::tie(row.id), first_fields(row.entry),
+      std::tie(row.previous, row.hash, row.version, row.entry.clipping, row.entry.noise));
+}
+
 Error tampered(const std::string& name, std::uint64_t row, const std::string& reason) {
   return {Errc::tampered,
           fmt::format("row {} of {} {}; the account can no longer be trusted: restore the ledger "
@@ -29,26 +77,42 @@ Error tampered(const std::string& name, std::uint64_t row, const std::string& re
                       row, name, reason)};
 }
 
-/// Reads the columns of one row one after another and notes a missing or mistyped one.
+/// Reads the columns of one row one after another, and notes a missing or mistyped one and a name
+/// that nothing has.
 class RowReader {
  public:
   explicit RowReader(const SqliteStatement& statement) : statement_{statement} {}
-  std::uint64_t number() { return static_cast<std::uint64_t>(take(statement_.integer(column_++))); }
-  std::int64_t integer() { return take(statement_.integer(column_++)); }
-  double real() { return take(statement_.real(column_++)); }
-  std::string text() { return take(statement_.text(column_++)); }
-  Hash256 hash() { return take(statement_.hash(column_++)); }
+  void read(std::uint64_t& field) { take(statement_.integer(column_++), field); }
+  void read(std::int64_t& field) { take(statement_.integer(column_++), field); }
+  void read(double& field) { take(statement_.real(column_++), field); }
+  void read(std::string& field) { take(statement_.text(column_++), field); }
+  void read(Hash256& field) { take(statement_.hash(column_++), field); }
+  void read(PrivacyUnit& field) { choose(privacy_unit_from, field); }
+  void read(NeighbouringRelation& field) { choose(neighbouring_relation_from, field); }
+  void read(Mechanism& field) { choose(mechanism_from, field); }
+  void read(Clipping& field) { choose(clipping_from, field); }
+  void read(NoiseKind& field) { choose(noise_kind_from, field); }
   bool is_complete() const { return is_complete_; }
+  bool is_known() const { return is_known_; }
 
  private:
-  template <class T>
-  T take(std::optional<T> value) {
+  template <class Stored, class Field>
+  void take(std::optional<Stored> value, Field& field) {
     is_complete_ = is_complete_ && value.has_value();
-    return value ? std::move(*value) : T{};
+    if (value) field = static_cast<Field>(std::move(*value));
+  }
+  template <class Enum>
+  void choose(Result<Enum> (*from)(std::string_view), Enum& field) {
+    std::string name;
+    read(name);
+    const Result<Enum> choice = from(name);
+    is_known_ = is_known_ && choice.has_value();
+    if (choice) field = *choice;
   }
   const SqliteStatement& statement_;
   int column_ = 0;
   bool is_complete_ = true;
+  bool is_known_ = true;
 };
 
 /// The row that must follow `before` rows ending in `previous`. Units, relations and mechanisms
@@ -58,45 +122,17 @@ Result<LedgerRow> read_row(const SqliteStatement& statement, const std::string& 
                            std::uint64_t before, const Hash256& previous) {
   RowReader reader{statement};
   LedgerRow row;
-  row.id = reader.number();
+  std::apply([&](auto&... field) { (reader.read(field), ...); }, columns_of(row));
   const std::uint64_t expected = before + 1;
   if (row.id != expected) return tampered(name, expected, "is missing");
-  row.entry.run = reader.text();
-  row.entry.hospital = reader.text();
-  row.entry.round = reader.number();
-  row.entry.dataset = reader.hash();
-  const auto unit = privacy_unit_from(reader.text());
-  const auto relation = neighbouring_relation_from(reader.text());
-  const auto mechanism = mechanism_from(reader.text());
-  row.entry.sampler = reader.text();
-  row.entry.sampling_rate = reader.real();
-  row.entry.noise_multiplier = reader.real();
-  row.entry.clip = reader.real();
-  row.entry.steps = reader.number();
-  row.entry.delta = reader.real();
-  row.entry.overflow_probability = reader.real();
-  row.entry.noise_source = reader.text();
-  row.entry.unix_time_s = reader.integer();
-  row.entry.software_version = reader.text();
-  row.previous = reader.hash();
-  row.hash = reader.hash();
-  row.version = reader.number();
-  const auto clipping = clipping_from(reader.text());
-  const auto noise = noise_kind_from(reader.text());
   if (!reader.is_complete()) return tampered(name, expected, "has a field of the wrong kind");
-  if (!unit.has_value() || !relation.has_value() || !mechanism.has_value() ||
-      !clipping.has_value() || !noise.has_value()) {
+  if (!reader.is_known()) {
     return tampered(name, expected,
                     "names a unit, relation, mechanism, clipping or noise that does not exist");
   }
-  row.entry.unit = *unit;
-  row.entry.relation = *relation;
-  row.entry.mechanism = *mechanism;
-  row.entry.clipping = *clipping;
-  row.entry.noise = *noise;
   const LedgerEntry defaults;
-  const bool is_as_version_1 =
-      *clipping == defaults.clipping && *noise == defaults.noise && row.version == 1;
+  const bool is_as_version_1 = row.entry.clipping == defaults.clipping &&
+                               row.entry.noise == defaults.noise && row.version == 1;
   if (row.version != ledger_row_version && !is_as_version_1) {
     return tampered(name, expected, "has a version that this schema does not know");
   }
@@ -105,6 +141,8 @@ Result<LedgerRow> read_row(const SqliteStatement& statement, const std::string& 
   if (!row.entry.check().has_value()) return tampered(name, expected, "holds impossible values");
   return row;
 }
+
+Status create_ledger_tables(SqliteDatabase& database) { return database.execute(ledger_tables); }
 
 /// Errors: io.
 Result<bool> ledger_exists(const std::filesystem::path& path) {
@@ -124,116 +162,73 @@ Error missing(const std::filesystem::path& path) {
 
 }  // namespace
 
-struct Ledger::State {
-  SqliteDatabase database;
-  std::string name;  // the file's name, for messages
-  std::vector<LedgerRow> rows;
-
-  Hash256 last_hash() const { return rows.empty() ? Hash256{} : rows.back().hash; }
-  Status read_new_rows();
-  Status check_head();
-  Status append(const LedgerRow& row);
-  Result<LedgerRow> charge_inside(const LedgerEntry& entry, const Admission& admit);
-};
-
-Status Ledger::State::read_new_rows() {
-  HIPPOCRYPT_TRY(auto statement, database.prepare(select_after));
-  statement.bind(static_cast<std::uint64_t>(rows.size()));
+Status Ledger::read_new_rows() {
+  HIPPOCRYPT_TRY(auto statement, database_.prepare(select_after));
+  statement.bind(static_cast<std::uint64_t>(rows_.size()));
   while (true) {
     HIPPOCRYPT_TRY(const bool has_row, statement.step());
     if (!has_row) break;
-    if (rows.size() >= max_ledger_rows) {
+    if (rows_.size() >= max_ledger_rows) {
       return Error{Errc::limit_exceeded,
                    fmt::format("{} holds more than {} rows; a ledger this long is not supported",
-                               name, max_ledger_rows)};
+                               name_, max_ledger_rows)};
     }
-    HIPPOCRYPT_TRY(LedgerRow row, read_row(statement, name, rows.size(), last_hash()));
-    rows.push_back(std::move(row));
+    HIPPOCRYPT_TRY(LedgerRow row, read_row(statement, name_, rows_.size(), head_hash()));
+    rows_.push_back(std::move(row));
   }
   return check_head();
 }
 
-Status Ledger::State::check_head() {
-  HIPPOCRYPT_TRY(auto statement, database.prepare("SELECT rows, hash FROM head"));
+Status Ledger::check_head() {
+  HIPPOCRYPT_TRY(auto statement, database_.prepare("SELECT rows, hash FROM head"));
   HIPPOCRYPT_TRY(const bool has_row, statement.step());
   const std::optional<std::int64_t> count = has_row ? statement.integer(0) : std::nullopt;
   const std::optional<Hash256> hash = has_row ? statement.hash(1) : std::nullopt;
-  if (!count || !hash || static_cast<std::uint64_t>(*count) < rows.size()) {
-    return tampered(name, rows.size(), "is not known to the ledger's head");
+  if (!count || !hash || static_cast<std::uint64_t>(*count) < rows_.size()) {
+    return tampered(name_, rows_.size(), "is not known to the ledger's head");
   }
-  if (static_cast<std::uint64_t>(*count) > rows.size()) {
-    return tampered(name, rows.size() + 1, "is missing");
+  if (static_cast<std::uint64_t>(*count) > rows_.size()) {
+    return tampered(name_, rows_.size() + 1, "is missing");
   }
-  if (*hash != last_hash()) {
-    return tampered(name, rows.size(), "does not match the ledger's head");
+  if (*hash != head_hash()) {
+    return tampered(name_, rows_.size(), "does not match the ledger's head");
   }
   return {};
 }
 
-Status Ledger::State::append(const LedgerRow& row) {
-  const LedgerEntry& entry = row.entry;
-  HIPPOCRYPT_TRY(auto insert, database.prepare(insert_row));
-  insert.bind(row.id);
-  insert.bind(std::string_view{entry.run});
-  insert.bind(std::string_view{entry.hospital});
-  insert.bind(entry.round);
-  insert.bind(ByteView{entry.dataset});
-  insert.bind(to_string(entry.unit));
-  insert.bind(to_string(entry.relation));
-  insert.bind(to_string(entry.mechanism));
-  insert.bind(std::string_view{entry.sampler});
-  insert.bind(entry.sampling_rate);
-  insert.bind(entry.noise_multiplier);
-  insert.bind(entry.clip);
-  insert.bind(entry.steps);
-  insert.bind(entry.delta);
-  insert.bind(entry.overflow_probability);
-  insert.bind(std::string_view{entry.noise_source});
-  insert.bind(entry.unix_time_s);
-  insert.bind(std::string_view{entry.software_version});
-  insert.bind(ByteView{row.previous});
-  insert.bind(ByteView{row.hash});
-  insert.bind(row.version);
-  insert.bind(to_string(entry.clipping));
-  insert.bind(to_string(entry.noise));
-  HIPPOCRYPT_TRY_VOID(insert.step());
-  HIPPOCRYPT_TRY(auto head, database.prepare("UPDATE head SET rows = ?, hash = ? WHERE only = 0"));
-  head.bind(row.id);
-  head.bind(ByteView{row.hash});
-  HIPPOCRYPT_TRY_VOID(head.step());
-  return {};
+Status Ledger::append(const LedgerRow& row) {
+  const auto insert = [&](const auto&... field) {
+    return database_.run(insert_row, as_stored(field)...);
+  };
+  HIPPOCRYPT_TRY_VOID(std::apply(insert, columns_of(row)));
+  return database_.run("UPDATE head SET rows = ?, hash = ? WHERE only = 0", row.id, row.hash);
 }
 
-Result<LedgerRow> Ledger::State::charge_inside(const LedgerEntry& entry, const Admission& admit) {
+Result<LedgerRow> Ledger::charge_inside(const LedgerEntry& entry, const Admission& admit) {
   HIPPOCRYPT_TRY_VOID(read_new_rows());
-  if (rows.size() >= max_ledger_rows) {
+  if (rows_.size() >= max_ledger_rows) {
     return Error{Errc::limit_exceeded,
-                 fmt::format("{} is full ({} rows); no more rounds can be charged to it", name,
+                 fmt::format("{} is full ({} rows); no more rounds can be charged to it", name_,
                              max_ledger_rows)};
   }
-  if (admit) HIPPOCRYPT_TRY_VOID(admit(rows));
+  if (admit) HIPPOCRYPT_TRY_VOID(admit(rows_));
   LedgerRow row;
-  row.id = rows.size() + 1;
+  row.id = rows_.size() + 1;
   row.entry = entry;
-  row.previous = last_hash();
+  row.previous = head_hash();
   row.hash = row_hash(row);
   HIPPOCRYPT_TRY_VOID(append(row));
   return row;
 }
 
-Ledger::Ledger(std::unique_ptr<State> state) : state_{std::move(state)} {}
-Ledger::~Ledger() = default;
-Ledger::Ledger(Ledger&&) noexcept = default;
-Ledger& Ledger::operator=(Ledger&&) noexcept = default;
-
 Result<Ledger> Ledger::open(const std::filesystem::path& path, LedgerMode mode,
                             std::chrono::milliseconds patience) {
   HIPPOCRYPT_TRY(const bool exists, ledger_exists(path));
   if (!exists && mode == LedgerMode::must_exist) return missing(path);
-  if (!exists) HIPPOCRYPT_TRY_VOID(create_ledger_file(path));
+  if (!exists) HIPPOCRYPT_TRY_VOID(create_sqlite_file(path, create_ledger_tables));
   HIPPOCRYPT_TRY(auto database, SqliteDatabase::open(path, {.patience = patience}));
   const std::string name = path.filename().string();
-  HIPPOCRYPT_TRY_VOID(check_ledger_kind(database, name));
+  HIPPOCRYPT_TRY_VOID(ledger_schema.check(database, name));
   HIPPOCRYPT_TRY(const std::string journal, database.query_text("PRAGMA journal_mode = WAL"));
   if (journal != "wal") {
     return Error{Errc::io, fmt::format("{} lies on a file system without shared memory, where a "
@@ -241,8 +236,8 @@ Result<Ledger> Ledger::open(const std::filesystem::path& path, LedgerMode mode,
                                        name)};
   }
   HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = FULL"));
-  HIPPOCRYPT_TRY_VOID(upgrade_ledger(database));
-  Ledger ledger{std::make_unique<State>(State{std::move(database), name, {}})};
+  HIPPOCRYPT_TRY_VOID(ledger_schema.upgrade(database));
+  Ledger ledger{std::move(database), name};
   HIPPOCRYPT_TRY_VOID(ledger.refresh());
   return ledger;
 }
@@ -253,13 +248,13 @@ Result<Ledger> Ledger::open_to_read(const std::filesystem::path& path,
   if (!exists) return missing(path);
   HIPPOCRYPT_TRY(auto database, SqliteDatabase::open_to_read(path, {.patience = patience}));
   const std::string name = path.filename().string();
-  HIPPOCRYPT_TRY_VOID(check_ledger_kind(database, name));
-  HIPPOCRYPT_TRY(const bool is_older, is_older_ledger(database));
+  HIPPOCRYPT_TRY_VOID(ledger_schema.check(database, name));
+  HIPPOCRYPT_TRY(const bool is_older, ledger_schema.is_older(database));
   if (is_older) {
     HIPPOCRYPT_TRY(database, SqliteDatabase::open_copy(path, {.patience = patience}));
-    HIPPOCRYPT_TRY_VOID(upgrade_ledger(database));
+    HIPPOCRYPT_TRY_VOID(ledger_schema.upgrade(database));
   }
-  Ledger ledger{std::make_unique<State>(State{std::move(database), name, {}})};
+  Ledger ledger{std::move(database), name};
   HIPPOCRYPT_TRY_VOID(ledger.refresh());
   return ledger;
 }
@@ -267,7 +262,7 @@ Result<Ledger> Ledger::open_to_read(const std::filesystem::path& path,
 Result<Ledger> Ledger::in_memory() {
   HIPPOCRYPT_TRY(auto database, SqliteDatabase::open(":memory:", {}));
   HIPPOCRYPT_TRY_VOID(create_ledger_tables(database));
-  return Ledger{std::make_unique<State>(State{std::move(database), "the audit's ledger", {}})};
+  return Ledger{std::move(database), "the audit's ledger"};
 }
 
 Result<LedgerRow> Ledger::charge(const LedgerEntry& entry) { return charge_if(entry, nullptr); }
@@ -275,33 +270,29 @@ Result<LedgerRow> Ledger::charge(const LedgerEntry& entry) { return charge_if(en
 Result<LedgerRow> Ledger::charge_if(const LedgerEntry& entry, const Admission& admit) {
   HIPPOCRYPT_TRY_VOID(entry.check());
   LedgerRow row;
-  HIPPOCRYPT_TRY_VOID(state_->database.in_transaction([&]() -> Status {
-    HIPPOCRYPT_TRY(row, state_->charge_inside(entry, admit));
+  HIPPOCRYPT_TRY_VOID(database_.in_transaction([&]() -> Status {
+    HIPPOCRYPT_TRY(row, charge_inside(entry, admit));
     return {};
   }));
-  state_->rows.push_back(row);
+  rows_.push_back(row);
   return row;
 }
 
 Status Ledger::refresh() {
   // One read transaction: the rows and the head belong to the same moment.
-  HIPPOCRYPT_TRY_VOID(state_->database.execute("BEGIN"));
-  Status read = state_->read_new_rows();
-  Status ended = state_->database.execute("ROLLBACK");
+  HIPPOCRYPT_TRY_VOID(database_.execute("BEGIN"));
+  Status read = read_new_rows();
+  Status ended = database_.execute("ROLLBACK");
   HIPPOCRYPT_TRY_VOID(std::move(read));
   return ended;
 }
 
-std::span<const LedgerRow> Ledger::rows() const { return state_->rows; }
-
 std::vector<SampledGaussian> Ledger::events(const Hash256& dataset) const {
   std::vector<SampledGaussian> events;
-  for (const LedgerRow& row : state_->rows) {
+  for (const LedgerRow& row : rows_) {
     if (row.entry.dataset == dataset) events.push_back(row.entry.event());
   }
   return events;
 }
-
-Hash256 Ledger::head_hash() const { return state_->last_hash(); }
 
 }  // namespace hippocrypt::privacy

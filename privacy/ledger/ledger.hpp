@@ -10,11 +10,12 @@
 #include <chrono>
 #include <filesystem>
 #include <functional>
-#include <memory>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "base/result.hpp"
+#include "base/sqlite/sqlite.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 
 namespace hippocrypt::privacy {
@@ -47,9 +48,6 @@ class Ledger {
                                      std::chrono::milliseconds patience = std::chrono::seconds{10});
   /// An empty one that ends with the process: it charges for nobody, as an audit needs it.
   static Result<Ledger> in_memory();
-  ~Ledger();
-  Ledger(Ledger&&) noexcept;
-  Ledger& operator=(Ledger&&) noexcept;
 
   /// Appends one row in one transaction; durable when it returns. Errors: out_of_range (the entry),
   /// io, malformed, tampered, limit_exceeded, unavailable. After an error the row may or may not be
@@ -67,16 +65,23 @@ class Ledger {
   Status refresh();
 
   /// All rows as of open, the last charge or refresh.
-  std::span<const LedgerRow> rows() const;
+  std::span<const LedgerRow> rows() const { return rows_; }
   /// The rows' mechanisms for one data set.
   std::vector<SampledGaussian> events(const Hash256& dataset) const;
   /// Hash of the last row, zeros for an empty ledger.
-  Hash256 head_hash() const;
+  Hash256 head_hash() const { return rows_.empty() ? Hash256{} : rows_.back().hash; }
 
  private:
-  struct State;
-  explicit Ledger(std::unique_ptr<State> state);
-  std::unique_ptr<State> state_;
+  Ledger(SqliteDatabase database, std::string name)
+      : database_{std::move(database)}, name_{std::move(name)} {}
+  Status read_new_rows();
+  Status check_head();
+  Status append(const LedgerRow& row);
+  Result<LedgerRow> charge_inside(const LedgerEntry& entry, const Admission& admit);
+
+  SqliteDatabase database_;
+  std::string name_;  ///< the file's, for messages
+  std::vector<LedgerRow> rows_;
 };
 
 }  // namespace hippocrypt::privacy

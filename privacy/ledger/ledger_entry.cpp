@@ -1,21 +1,19 @@
 #include "privacy/ledger/ledger_entry.hpp"
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <cmath>
-#include <limits>
+#include <span>
 
 #include <fmt/core.h>
 
 namespace hippocrypt::privacy {
 namespace {
 
-Error unknown_name(const char* what, std::string_view name) {
-  return {Errc::unsupported,
-          fmt::format("the ledger names the {} '{}', which this version does not know; use the "
-                      "version that wrote it",
-                      what, name.substr(0, 64))};
-}
+constexpr std::array relation_names{"add_remove", "any_pair"};
+constexpr std::array mechanism_names{"poisson_sampled_gaussian", "matrix_gaussian"};
+constexpr std::array noise_names{"gaussian_doubles", "discrete_gaussian"};
 
 template <class Value>
 Error not_allowed(const char* field, const Value& value, const char* allowed) {
@@ -30,15 +28,26 @@ Status check_text(const char* field, const std::string& text) {
   return {};
 }
 
-void add_double(Sha256& hash, double value) { hash.add_u64(std::bit_cast<std::uint64_t>(value)); }
+/// The value with that name. Errors: unsupported.
+template <class Enum>
+Result<Enum> named(const char* what, std::string_view name, std::span<const char* const> names) {
+  const auto found = std::find(names.begin(), names.end(), name);
+  if (found != names.end()) return static_cast<Enum>(found - names.begin());
+  return Error{
+      Errc::unsupported,
+      fmt::format("the ledger names the {} '{}', which this version does not know; use the "
+                  "version that wrote it",
+                  what, name.substr(0, 64))};
+}
 
-/// The value of `all` with that name.
-template <class Name, std::size_t count>
-Result<Name> named(const char* what, std::string_view name, const std::array<Name, count>& all) {
-  for (const Name value : all) {
-    if (to_string(value) == name) return value;
+/// Whole numbers as they are, doubles by their bits, all else with its length.
+template <class Field>
+void hash_field(Sha256& hash, const Field& field) {
+  if constexpr (std::is_arithmetic_v<Field>) {
+    hash.add_u64(std::bit_cast<std::uint64_t>(field));
+  } else {
+    hash.add_field(as_stored(field));
   }
-  return unknown_name(what, name);
 }
 
 /// False for NaN and for -0, which SQLite would not give back bit by bit.
@@ -65,58 +74,29 @@ Status check_claim(const LedgerEntry& entry) {
 }  // namespace
 
 std::string_view to_string(NeighbouringRelation relation) {
-  switch (relation) {
-    case NeighbouringRelation::add_remove:
-      return "add_remove";
-    case NeighbouringRelation::any_pair:
-      return "any_pair";
-  }
-  return "";
+  return name_among(relation_names, relation);
 }
-
-std::string_view to_string(Mechanism mechanism) {
-  switch (mechanism) {
-    case Mechanism::poisson_sampled_gaussian:
-      return "poisson_sampled_gaussian";
-    case Mechanism::matrix_gaussian:
-      return "matrix_gaussian";
-  }
-  return "";
-}
-
-std::string_view to_string(NoiseKind noise) {
-  switch (noise) {
-    case NoiseKind::gaussian_doubles:
-      return "gaussian_doubles";
-    case NoiseKind::discrete_gaussian:
-      return "discrete_gaussian";
-  }
-  return "";
-}
+std::string_view to_string(Mechanism mechanism) { return name_among(mechanism_names, mechanism); }
+std::string_view to_string(NoiseKind noise) { return name_among(noise_names, noise); }
 
 Result<PrivacyUnit> privacy_unit_from(std::string_view name) {
-  return named("unit", name,
-               std::array{PrivacyUnit::patient, PrivacyUnit::note, PrivacyUnit::sequence});
+  return named<PrivacyUnit>("unit", name, privacy_unit_names);
 }
 
 Result<NeighbouringRelation> neighbouring_relation_from(std::string_view name) {
-  return named("neighbouring relation", name,
-               std::array{NeighbouringRelation::add_remove, NeighbouringRelation::any_pair});
+  return named<NeighbouringRelation>("neighbouring relation", name, relation_names);
 }
 
 Result<Mechanism> mechanism_from(std::string_view name) {
-  return named("mechanism", name,
-               std::array{Mechanism::poisson_sampled_gaussian, Mechanism::matrix_gaussian});
+  return named<Mechanism>("mechanism", name, mechanism_names);
 }
 
 Result<Clipping> clipping_from(std::string_view name) {
-  return named("clipping", name,
-               std::array{Clipping::flat, Clipping::per_layer, Clipping::adaptive});
+  return named<Clipping>("clipping", name, clipping_names);
 }
 
 Result<NoiseKind> noise_kind_from(std::string_view name) {
-  return named("noise", name,
-               std::array{NoiseKind::gaussian_doubles, NoiseKind::discrete_gaussian});
+  return named<NoiseKind>("noise", name, noise_names);
 }
 
 Status LedgerEntry::check() const {
@@ -148,19 +128,7 @@ Hash256 row_hash(const LedgerRow& row) {
   Sha256 hash;
   hash.add_field(fmt::format("hippocrypt privacy ledger row, version {}", row.version));
   hash.add_u64(row.id);
-  hash.add_field(entry.run).add_field(entry.hospital).add_u64(entry.round);
-  hash.add_field(ByteView{entry.dataset});
-  hash.add_field(to_string(entry.unit)).add_field(to_string(entry.relation));
-  hash.add_field(to_string(entry.mechanism)).add_field(entry.sampler);
-  add_double(hash, entry.sampling_rate);
-  add_double(hash, entry.noise_multiplier);
-  add_double(hash, entry.clip);
-  hash.add_u64(entry.steps);
-  add_double(hash, entry.delta);
-  add_double(hash, entry.overflow_probability);
-  hash.add_field(entry.noise_source);
-  hash.add_u64(static_cast<std::uint64_t>(entry.unix_time_s));
-  hash.add_field(entry.software_version);
+  std::apply([&](const auto&... field) { (hash_field(hash, field), ...); }, first_fields(entry));
   if (row.version >= 2) {
     hash.add_field(to_string(entry.clipping)).add_field(to_string(entry.noise));
   }

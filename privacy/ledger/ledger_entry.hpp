@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <tuple>
+#include <type_traits>
 
 #include "base/result.hpp"
 #include "base/sha256.hpp"
@@ -62,6 +64,25 @@ struct LedgerEntry {
   Status check() const;
   SampledGaussian event() const { return {sampling_rate, noise_multiplier, steps}; }
 };
+
+/// The fields that entries have had since version 1, in the order of their columns and of the hash.
+template <class Entry>
+auto first_fields(Entry& entry) {
+  return std::tie(entry.run, entry.hospital, entry.round, entry.dataset, entry.unit, entry.relation,
+                  entry.mechanism, entry.sampler, entry.sampling_rate, entry.noise_multiplier,
+                  entry.clip, entry.steps, entry.delta, entry.overflow_probability,
+                  entry.noise_source, entry.unix_time_s, entry.software_version);
+}
+
+/// A field as it is stored and hashed: a choice by its name, all else as it is.
+template <class Field>
+decltype(auto) as_stored(const Field& field) {
+  if constexpr (std::is_enum_v<Field>) {
+    return to_string(field);
+  } else {
+    return field;
+  }
+}
 
 /// Whether it pays for steps of DP-SGD; DP-Forward's rows are another claim and never added.
 inline bool is_dp_sgd(const LedgerEntry& entry) {

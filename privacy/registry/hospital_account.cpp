@@ -7,8 +7,6 @@
 
 #include "base/file.hpp"
 #include "base/file_system.hpp"
-#include "privacy/registry/ledger_head.hpp"
-#include "privacy/registry/registry_file.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -59,58 +57,33 @@ Status check_marker(const std::optional<NotesMarker>& marker, const std::string&
 
 }  // namespace
 
-struct HospitalAccount::State {
-  RegistryFile file;
-  AccountPlace place;
-  std::string unmarked;  // why there is no marker beside the notes, or empty
+Status HospitalAccount::leave_marker() {
+  const Status written = NotesMarker{file_.id, place_.hospital}.write(place_.notes);
+  if (written) return {};
+  unmarked_ = written.error().detail;
+  if (place_.is_home_chosen || is_there(own_ledger())) return {};
+  return Error{
+      Errc::invalid_config,
+      fmt::format("the notes cannot be marked as having a privacy account ({}), and the ledger "
+                  "home {} is only the default, so another container or user would start at "
+                  "epsilon 0; set HIPPOCRYPT_HOME or privacy.ledger_home to a permanent folder",
+                  unmarked_, place_.home.string())};
+}
 
-  std::filesystem::path ledger() const { return ledger_file(place.home, place.hospital); }
-
-  /// Without the marker another home would not know that these notes have an account.
-  Status leave_marker() {
-    const Status written = NotesMarker{file.id, place.hospital}.write(place.notes);
-    if (written) return {};
-    unmarked = written.error().detail;
-    if (place.is_home_chosen || is_there(ledger())) return {};
-    return Error{
-        Errc::invalid_config,
-        fmt::format("the notes cannot be marked as having a privacy account ({}), and the ledger "
-                    "home {} is only the default, so another container or user would start at "
-                    "epsilon 0; set HIPPOCRYPT_HOME or privacy.ledger_home to a permanent folder",
-                    unmarked, place.home.string())};
-  }
-
-  /// What the registry and other runs saw of this ledger, and where.
-  Result<std::vector<std::pair<LedgerHead, std::string>>> known_heads() {
-    std::vector<std::pair<LedgerHead, std::string>> heads;
-    HIPPOCRYPT_TRY(const auto noted, file.head_of(place.hospital));
-    if (noted) heads.emplace_back(*noted, "before");
-    const auto add = [&](const std::filesystem::path& path) {
-      const auto head = read_head(path);
-      // Another home has other accounts.
-      if (!head || head->registry != file.id || head->hospital != place.hospital) return;
-      heads.emplace_back(*head, "when " + path.string() + " was written");
-    };
-    if (!place.head.empty()) add(place.head);
-    for (const auto& path : place.other_heads) add(path);
-    return heads;
-  }
-
-  /// Charges what a ledger beside the notes holds.
-  Status take_over(HospitalAccount& account, Ledger& ledger) {
-    HIPPOCRYPT_TRY(const auto rows, rows_to_take_over(place.notes, &file));
-    for (const LedgerRow& row : rows) {
-      // Charged first: a crash in between counts it twice rather than never.
-      HIPPOCRYPT_TRY(const LedgerRow charged, ledger.charge(row.entry));
-      HIPPOCRYPT_TRY_VOID(account.note_head(charged.id, charged.hash));
-      HIPPOCRYPT_TRY_VOID(file.note_import(row.hash));
-    }
-    return {};
-  }
-};
-
-HospitalAccount::HospitalAccount(std::unique_ptr<State> state) : state_{std::move(state)} {}
-HospitalAccount::~HospitalAccount() = default;
+Result<std::vector<HospitalAccount::SeenHead>> HospitalAccount::known_heads() {
+  std::vector<SeenHead> heads;
+  HIPPOCRYPT_TRY(const auto noted, file_.head_of(place_.hospital));
+  if (noted) heads.emplace_back(*noted, "before");
+  const auto add = [&](const std::filesystem::path& path) {
+    const auto head = read_head(path);
+    // Another home has other accounts.
+    if (!head || head->registry != file_.id || head->hospital != place_.hospital) return;
+    heads.emplace_back(*head, "when " + path.string() + " was written");
+  };
+  if (!place_.head.empty()) add(place_.head);
+  for (const auto& path : place_.other_heads) add(path);
+  return heads;
+}
 
 std::filesystem::path HospitalAccount::ledger_file(const std::filesystem::path& home,
                                                    const std::string& hospital) {
@@ -137,9 +110,9 @@ Result<std::shared_ptr<HospitalAccount>> HospitalAccount::open(AccountPlace plac
   HIPPOCRYPT_TRY_VOID(check_home(place.home));
   HIPPOCRYPT_TRY(auto file, RegistryFile::open(place.home));
   HIPPOCRYPT_TRY_VOID(check_marker(marker, file.id, place));
-  auto state = std::make_unique<State>(State{std::move(file), std::move(place), {}});
-  if (!marker) HIPPOCRYPT_TRY_VOID(state->leave_marker());
-  return std::shared_ptr<HospitalAccount>{new HospitalAccount{std::move(state)}};
+  HospitalAccount account{std::move(file), std::move(place)};
+  if (!marker) HIPPOCRYPT_TRY_VOID(account.leave_marker());
+  return std::make_shared<HospitalAccount>(std::move(account));
 }
 
 Result<std::vector<LedgerRow>> HospitalAccount::preview(const AccountPlace& place) {
@@ -150,54 +123,59 @@ Result<std::vector<LedgerRow>> HospitalAccount::preview(const AccountPlace& plac
   }
   HIPPOCRYPT_TRY(auto file, RegistryFile::open(place.home));
   HIPPOCRYPT_TRY_VOID(check_marker(marker, file.id, place));
-  State state{std::move(file), place, {}};
-  HIPPOCRYPT_TRY(const auto heads, state.known_heads());
+  HospitalAccount account{std::move(file), place};
+  HIPPOCRYPT_TRY(const auto heads, account.known_heads());
   std::vector<LedgerRow> rows;
-  if (!heads.empty() || is_there(state.ledger())) {
-    HIPPOCRYPT_TRY(const auto ledger, Ledger::open_to_read(state.ledger()));
+  if (!heads.empty() || is_there(account.own_ledger())) {
+    HIPPOCRYPT_TRY(const auto ledger, Ledger::open_to_read(account.own_ledger()));
     for (const auto& [head, where] : heads) {
       HIPPOCRYPT_TRY_VOID(check_head(ledger.rows(), head, where));
     }
     rows.assign(ledger.rows().begin(), ledger.rows().end());
   }
-  HIPPOCRYPT_TRY(const auto beside, rows_to_take_over(place.notes, &state.file));
+  HIPPOCRYPT_TRY(const auto beside, rows_to_take_over(place.notes, &account.file_));
   rows.insert(rows.end(), beside.begin(), beside.end());
   return rows;
 }
 
 Result<Ledger> HospitalAccount::open_ledger(LedgerMode mode) {
-  HIPPOCRYPT_TRY(const auto heads, state_->known_heads());  // before the ledger is read
+  HIPPOCRYPT_TRY(const auto heads, known_heads());  // before the ledger is read
   if (!heads.empty()) mode = LedgerMode::must_exist;
-  HIPPOCRYPT_TRY(auto ledger, Ledger::open(state_->ledger(), mode));
+  HIPPOCRYPT_TRY(auto ledger, Ledger::open(own_ledger(), mode));
   for (const auto& [head, where] : heads) {
     HIPPOCRYPT_TRY_VOID(check_head(ledger.rows(), head, where));
   }
-  HIPPOCRYPT_TRY_VOID(state_->take_over(*this, ledger));
+  HIPPOCRYPT_TRY(const auto beside, rows_to_take_over(place_.notes, &file_));
+  for (const LedgerRow& row : beside) {
+    // Charged first: a crash in between counts it twice rather than never.
+    HIPPOCRYPT_TRY(const LedgerRow charged, ledger.charge(row.entry));
+    HIPPOCRYPT_TRY_VOID(note_head(charged.id, charged.hash));
+    HIPPOCRYPT_TRY_VOID(file_.note_import(row.hash));
+  }
   return ledger;
 }
 
 Status HospitalAccount::note_head(std::uint64_t rows, const Hash256& hash) {
-  const LedgerHead head{state_->file.id, state_->place.hospital, rows, hash};
-  HIPPOCRYPT_TRY_VOID(state_->file.note_head(head));
-  return state_->place.head.empty() ? Status{} : write_head(state_->place.head, head);
+  const LedgerHead head{file_.id, place_.hospital, rows, hash};
+  HIPPOCRYPT_TRY_VOID(file_.note_head(head));
+  return place_.head.empty() ? Status{} : write_head(place_.head, head);
 }
 
 std::string HospitalAccount::explanation(const Ledger& ledger) const {
-  const AccountPlace& place = state_->place;
   std::string remarks;
-  if (!state_->unmarked.empty()) {
+  if (!unmarked_.empty()) {
     remarks = fmt::format("; the notes could not be marked ({}), so only {} knows of this account",
-                          state_->unmarked, place.home.string());
+                          unmarked_, place_.home.string());
   }
-  if (const std::string network = network_file_system(place.home); !network.empty()) {
+  if (const std::string network = network_file_system(place_.home); !network.empty()) {
     remarks += fmt::format(
         "; warning: {} is on a network file system ({}), where two machines "
         "could charge it at once: move it to a local disk",
-        place.home.string(), network);
+        place_.home.string(), network);
   }
   std::map<std::string, std::uint64_t> steps;
   for (const LedgerRow& row : ledger.rows()) {
-    if (row.entry.mechanism != Mechanism::poisson_sampled_gaussian) continue;
+    if (!is_dp_sgd(row.entry)) continue;
     steps[row.entry.run] += row.entry.steps;
   }
   if (steps.empty()) return "no earlier run has used any of these patients" + remarks;
@@ -213,7 +191,7 @@ std::string HospitalAccount::explanation(const Ledger& ledger) const {
   return fmt::format(
       "all earlier runs of {} count, whichever patients they trained on: the budget continues from "
       "{}; for a patient who was in only some of these, it is an upper bound{}",
-      place.hospital, runs, remarks);
+      place_.hospital, runs, remarks);
 }
 
 }  // namespace hippocrypt::privacy

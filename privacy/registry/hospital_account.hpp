@@ -10,11 +10,13 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/result.hpp"
 #include "base/sha256.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "privacy/registry/registry_file.hpp"
 
 namespace hippocrypt::privacy {
 
@@ -49,9 +51,6 @@ class HospitalAccount {
   /// The file of a hospital's ledger in `home`.
   static std::filesystem::path ledger_file(const std::filesystem::path& home,
                                            const std::string& hospital);
-  ~HospitalAccount();
-  HospitalAccount(const HospitalAccount&) = delete;
-  HospitalAccount& operator=(const HospitalAccount&) = delete;
 
   /// Opens the ledger; it must exist once anything was charged to it. Takes over what a ledger
   /// beside the notes (NOTES.ledger.sqlite, as earlier versions kept it) holds, each row once,
@@ -66,9 +65,20 @@ class HospitalAccount {
   std::string explanation(const Ledger& ledger) const;
 
  private:
-  struct State;
-  explicit HospitalAccount(std::unique_ptr<State> state);
-  std::unique_ptr<State> state_;
+  /// A head, and where it was seen.
+  using SeenHead = std::pair<LedgerHead, std::string>;
+
+  HospitalAccount(RegistryFile file, AccountPlace place)
+      : file_{std::move(file)}, place_{std::move(place)} {}
+  std::filesystem::path own_ledger() const { return ledger_file(place_.home, place_.hospital); }
+  /// Without the marker another home would not know that these notes have an account.
+  Status leave_marker();
+  /// What the registry and other runs saw of this ledger.
+  Result<std::vector<SeenHead>> known_heads();
+
+  RegistryFile file_;
+  AccountPlace place_;
+  std::string unmarked_;  ///< why there is no marker beside the notes, or empty
 };
 
 }  // namespace hippocrypt::privacy

@@ -2,6 +2,7 @@
 
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstring>
@@ -11,20 +12,21 @@
 
 #include "base/file.hpp"
 #include "base/format_version.hpp"
+#include "base/hmac.hpp"
+#include "base/key_file.hpp"
 #include "base/random.hpp"
 #include "base/sqlite/sqlite_file.hpp"
+#include "privacy/ledger/schema.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
 
 constexpr std::chrono::seconds patience{10};
-constexpr std::int64_t registry_id = 0x48505247;  // "HPRG"
-constexpr std::int64_t registry_version = 2;
 constexpr std::size_t max_marker_bytes = 4096;
 constexpr std::string_view marker_start = "hippocrypt account ";
 constexpr std::uint64_t marker_version = 1;
 
-constexpr const char* registry_schema = R"sql(
+constexpr const char* registry_tables = R"sql(
 BEGIN IMMEDIATE;
 CREATE TABLE meta(only INTEGER PRIMARY KEY CHECK (only = 0), id TEXT NOT NULL,
   key_check BLOB NOT NULL) STRICT;
@@ -34,7 +36,6 @@ PRAGMA application_id = 1213223495;
 PRAGMA user_version = 2;
 COMMIT;
 )sql";
-static_assert(registry_id == 1213223495);
 
 // Schema 1 also kept which data sets share patients. All rows of a ledger count now, and a program
 // that knows only schema 1 must not go on with less.
@@ -43,6 +44,13 @@ DROP TABLE members;
 DROP TABLE datasets;
 PRAGMA user_version = 2;
 )sql";
+
+constexpr Schema registry_schema{
+    .application_id = 0x48505247,  // "HPRG"
+    .version = 2,
+    .from_version_1 = from_registry_1,
+    .refusal = "is not a registry of patients, or was cut short; restore it from a backup"};
+static_assert(registry_schema.application_id == 1213223495);
 
 Error io_error(const std::filesystem::path& path) {
   return {
@@ -60,14 +68,10 @@ bool has_ledgers(const std::filesystem::path& home) {
 
 Status create(const std::filesystem::path& path, const HomeKey& key) {
   return create_sqlite_file(path, [&](SqliteDatabase& database) -> Status {
-    HIPPOCRYPT_TRY_VOID(database.execute(registry_schema));
-    HIPPOCRYPT_TRY(auto insert, database.prepare("INSERT INTO meta VALUES (0, ?, ?)"));
+    HIPPOCRYPT_TRY_VOID(database.execute(registry_tables));
     Bytes id(16);
     SystemRandom{}.fill(id);
-    insert.bind(std::string_view{to_hex(id)});
-    insert.bind(ByteView{key.check_value()});
-    HIPPOCRYPT_TRY_VOID(insert.step());
-    return {};
+    return database.run("INSERT INTO meta VALUES (0, ?, ?)", to_hex(id), key.check_value());
   });
 }
 
@@ -76,30 +80,35 @@ Error damaged(const std::filesystem::path& path) {
           path.string() + " holds an impossible value; restore the ledger home from a backup"};
 }
 
-/// Errors: malformed, unsupported (a newer schema).
-Status check_kind(SqliteDatabase& database, const std::filesystem::path& path) {
-  HIPPOCRYPT_TRY(const std::int64_t kind, database.query_integer("PRAGMA application_id"));
-  HIPPOCRYPT_TRY(const std::int64_t version, database.query_integer("PRAGMA user_version"));
-  if (kind != registry_id || version < 1) {
-    return Error{Errc::malformed, fmt::format("{} is not a registry of patients, or was cut short; "
-                                              "restore it from a backup",
-                                              path.string())};
-  }
-  return check_version(path.string(), static_cast<std::uint64_t>(version), {1, registry_version});
-}
-
-/// Brings an older schema up to date in one transaction.
-Status upgrade(SqliteDatabase& database) {
-  HIPPOCRYPT_TRY(const std::int64_t before, database.query_integer("PRAGMA user_version"));
-  if (before == registry_version) return {};
-  return database.in_transaction([&]() -> Status {
-    // Another process may have been faster.
-    HIPPOCRYPT_TRY(const std::int64_t now, database.query_integer("PRAGMA user_version"));
-    return now == 1 ? database.execute(from_registry_1) : Status{};
-  });
-}
-
 }  // namespace
+
+Result<HomeKey> HomeKey::load_or_create(const std::filesystem::path& path) {
+  constexpr std::size_t key_bytes = 32;
+  constexpr std::string_view kind = "patient key";  // as homes have called it from the start
+  if (!is_there(path)) {
+    SecretBytes fresh{key_bytes};
+    SystemRandom{}.fill(fresh.reveal());
+    // If another process was faster, its key stays.
+    HIPPOCRYPT_TRY_VOID(create_key_file(path, kind, fresh));
+  }
+  auto key = read_key_file(path, kind, key_bytes);
+  if (key) return HomeKey{std::move(key).value()};
+  if (key.error().code != Errc::malformed) return std::move(key).error();
+  return Error{Errc::malformed, key.error().detail + "; restore it from a backup"};
+}
+
+Hash256 HomeKey::check_value() const {
+  // Homes hold this value since the key made tags of patients, too: this was the empty one's.
+  return HmacSha256{bytes_}.add_field("hippocrypt patient").add_field("").add_field("").finish();
+}
+
+SecretBytes HomeKey::derive(std::string_view use) const {
+  Hash256 hash = HmacSha256{bytes_}.add_field("hippocrypt home key").add_field(use).finish();
+  SecretBytes key(hash.size());
+  std::copy(hash.begin(), hash.end(), key.reveal().begin());
+  secure_wipe(hash.data(), hash.size());
+  return key;
+}
 
 Result<RegistryFile> RegistryFile::open(const std::filesystem::path& home) {
   const auto path = home / "registry.sqlite";
@@ -129,9 +138,9 @@ Result<RegistryFile> RegistryFile::open(const std::filesystem::path& home) {
   HIPPOCRYPT_TRY(auto key, HomeKey::load_or_create(key_path));
   if (!is_there) HIPPOCRYPT_TRY_VOID(create(path, key));
   HIPPOCRYPT_TRY(auto database, SqliteDatabase::open(path, {.patience = patience}));
-  HIPPOCRYPT_TRY_VOID(check_kind(database, path));
+  HIPPOCRYPT_TRY_VOID(registry_schema.check(database, path.string()));
   HIPPOCRYPT_TRY_VOID(database.execute("PRAGMA synchronous = FULL"));
-  HIPPOCRYPT_TRY_VOID(upgrade(database));
+  HIPPOCRYPT_TRY_VOID(registry_schema.upgrade(database));
   std::string id;
   {
     HIPPOCRYPT_TRY(auto select, database.prepare("SELECT id, key_check FROM meta"));
@@ -186,8 +195,7 @@ std::filesystem::path NotesMarker::file_of(const std::filesystem::path& notes) {
 
 Result<std::optional<NotesMarker>> NotesMarker::read(const std::filesystem::path& notes) {
   const auto path = file_of(notes);
-  std::error_code ignored;
-  if (!std::filesystem::exists(path, ignored)) return std::optional<NotesMarker>{};
+  if (!is_there(path)) return std::optional<NotesMarker>{};
   HIPPOCRYPT_TRY(const std::string text, read_text_file(path, max_marker_bytes));
   std::istringstream lines{text};
   std::string head, registry, hospital;

@@ -1,17 +1,35 @@
 #pragma once
-// The database of a ledger home and the marker beside the notes.
+// The database and the key of a ledger home, and the marker beside the notes.
 
 #include <filesystem>
 #include <optional>
 #include <string>
 
 #include "base/result.hpp"
+#include "base/secret.hpp"
 #include "base/sha256.hpp"
 #include "base/sqlite/sqlite.hpp"
-#include "privacy/registry/home_key.hpp"
 #include "privacy/registry/ledger_head.hpp"
 
 namespace hippocrypt::privacy {
+
+/// The secret of a ledger home: it seals what others keep for the home, and shows whether a
+/// registry belongs to it.
+class HomeKey {
+ public:
+  /// The key in the file `path`, made and synced there (for its owner only) if there is none yet.
+  /// Errors: io, malformed (no such key), unsupported (another version).
+  static Result<HomeKey> load_or_create(const std::filesystem::path& path);
+
+  /// Shows which key it is and nothing else of it.
+  Hash256 check_value() const;
+  /// A key that follows from this one, for one use only.
+  SecretBytes derive(std::string_view use) const;
+
+ private:
+  explicit HomeKey(SecretBytes bytes) : bytes_{std::move(bytes)} {}
+  SecretBytes bytes_;
+};
 
 /// The home, open: made if neither it nor any ledger in it is there.
 struct RegistryFile {

@@ -1,6 +1,7 @@
 #include "privacy/token_cipher/key_stream.hpp"
 
 #include <algorithm>
+#include <bit>
 
 #include "base/check.hpp"
 #include "base/sha256.hpp"
@@ -25,21 +26,14 @@ SecretBytes stream_key(std::span<const std::uint8_t> key, std::string_view purpo
 KeyStream::KeyStream(std::span<const std::uint8_t> key, std::string_view purpose)
     : stream_{stream_key(key, purpose)}, words_{words_at_once}, used_{words_at_once} {}
 
-void KeyStream::refill() {
-  const std::span<std::uint64_t> words = words_.reveal();
-  SecretBytes stream(8 * words.size());
-  stream_.fill(stream.reveal());
-  const std::span<const std::uint8_t> bytes = stream.reveal();
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    words[i] = 0;
-    for (std::size_t b = 0; b < 8; ++b) words[i] |= std::uint64_t{bytes[8 * i + b]} << (8 * b);
-  }
-  used_ = 0;
-}
-
 std::uint64_t KeyStream::next_u64() {
-  if (used_ == words_.size()) refill();
-  return words_.reveal()[used_++];
+  static_assert(std::endian::native == std::endian::little, "a word's lowest byte comes first");
+  const std::span<std::uint64_t> words = words_.reveal();
+  if (used_ == words.size()) {
+    stream_.fill({reinterpret_cast<std::uint8_t*>(words.data()), words.size_bytes()});
+    used_ = 0;
+  }
+  return words[used_++];
 }
 
 std::uint64_t KeyStream::below(std::uint64_t bound) {

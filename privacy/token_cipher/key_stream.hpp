@@ -25,7 +25,6 @@ class KeyStream {
   std::uint64_t below(std::uint64_t bound);
 
  private:
-  void refill();
   KeyedStream stream_;
   SecretArray<std::uint64_t> words_;
   std::size_t used_;

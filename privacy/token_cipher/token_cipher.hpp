@@ -26,7 +26,6 @@ struct CipherPlan {
   std::size_t plain_vocabulary() const { return homophones.size(); }
   /// The sum of `homophones`.
   std::size_t cipher_vocabulary() const;
-  bool is_permutation() const { return cipher_vocabulary() == plain_vocabulary(); }
   /// Errors: out_of_range (names what).
   Status check() const;
 };

@@ -4,7 +4,6 @@
 // for nobody.
 
 #include <cstdint>
-#include <filesystem>
 
 #include "privacy/audit/mechanism.hpp"
 #include "privacy/dp_sgd/dp_sgd_params.hpp"
@@ -15,8 +14,6 @@ class EngineSubject {
  public:
   /// `params` as the run had them; the budget is not looked at.
   explicit EngineSubject(const DpSgdParams& params);
-  /// The same; the folder is not needed any more.
-  EngineSubject(const DpSgdParams& params, const std::filesystem::path&) : EngineSubject{params} {}
 
   Claim claim() const;
   /// Each call is a training of its own. Errors of all three: those of PrivacyEngine and Ledger.

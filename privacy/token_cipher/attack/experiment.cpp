@@ -21,9 +21,7 @@ HiddenMarkovOptions statistics_options(const ExperimentOptions& options,
     attack.expected_share[type] =
         static_cast<double>(reference.unigram()[type]) / static_cast<double>(homophones);
   }
-  if (options.on_iteration) {
-    attack.on_iteration = [tell = options.on_iteration](double) { tell(); };
-  }
+  attack.on_iteration = options.on_iteration;
   return attack;
 }
 
@@ -47,11 +45,6 @@ Matrix held_rows(const ExperimentOptions& options, std::span<const CipherToken> 
 }
 
 }  // namespace
-
-std::size_t most_iterations(std::size_t iterations) {
-  const HiddenMarkovOptions usual;
-  return usual.tolerances.size() * usual.trial_iterations + iterations;
-}
 
 Result<ExperimentResult> attack_token_cipher(const Documents& plain, const Documents& reference,
                                              RandomSource& random, ExperimentOptions options) {
@@ -83,7 +76,7 @@ Result<ExperimentResult> attack_token_cipher(const Documents& plain, const Docum
                                      {ciphered.begin(), ciphered.begin() + known}, vocabulary),
               {ciphered.begin() + known, ciphered.end()});
   if (options.embedding.rows() < cipher.plain_vocabulary()) return result;
-  for (const double drift : options.drifts) {
+  for (const double drift : {0.0, 0.5, 1.0}) {
     const Matrix held = held_rows(options, cipher.plain_of(), drift);
     result.embeddings.push_back(
         {drift, measure(embedding_attack(held, options.embedding), ciphered)});

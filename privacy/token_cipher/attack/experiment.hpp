@@ -13,7 +13,6 @@ struct ExperimentOptions {
   std::size_t known_notes = 10;              ///< whose plain text the attacker has, too
   std::size_t iterations = 20;               ///< of the hidden Markov attack
   ConstMatrixView embedding{nullptr, 0, 0};  ///< (plain vocabulary, width); empty: no such attack
-  std::vector<double> drifts = {0.0, 0.5, 1.0};
   std::function<void()> on_iteration = {};
 };
 
@@ -28,9 +27,6 @@ struct ExperimentResult {
   Recovery known_plaintext;  ///< measured on the notes that are not known
   std::vector<EmbeddingRecovery> embeddings;
 };
-
-/// How often on_iteration is called at most, with that many `iterations`.
-std::size_t most_iterations(std::size_t iterations);
 
 /// Draws a key from `random`, ciphers `plain` and attacks it with `reference` as the public text.
 /// The attacker knows the method and so, by the reference's frequencies, about how many homophones

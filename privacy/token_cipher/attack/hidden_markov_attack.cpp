@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cmath>
 #include <memory>
-#include <numeric>
 
 #include "base/check.hpp"
 
@@ -12,6 +11,13 @@ namespace {
 
 /// Relative to the best state at a position; what is below is forgotten.
 constexpr float negligible = 1e-5F;
+constexpr std::size_t beam = 256;  // states kept at each position
+/// How far from its expected share an id's may be, in e-foldings. Each is tried for
+/// `trial_iterations`; the one of the largest likelihood, which an attacker sees too, goes on.
+constexpr double share_tolerances[] = {1.0, 0.5, 0.3};
+constexpr std::size_t trial_iterations = 5;
+/// The end: less gained in one iteration, in nats a token.
+constexpr double least_gain = 5e-4;
 
 struct Active {
   std::uint32_t type;
@@ -25,7 +31,6 @@ class Learner {
       : ciphered_{ciphered},
         vocabulary_{vocabulary},
         reference_{reference},
-        options_{options},
         types_{reference.types()},
         emission_(vocabulary * types_),
         pinned_(vocabulary, reference.boundary()),
@@ -35,10 +40,10 @@ class Learner {
     for (const KnownToken& known : options.known) {
       HIPPOCRYPT_CHECK(known.cipher < vocabulary);
       pinned_[known.cipher] = reference.type_of(known.plain);
-      if (options.is_one_to_one) is_taken_[pinned_[known.cipher]] = true;
+      is_taken_[pinned_[known.cipher]] = true;
     }
     is_taken_[reference.boundary()] = true;
-    start(tolerance);
+    start(options.expected_share, tolerance);
   }
 
   /// One iteration; returns the log-likelihood before it.
@@ -69,21 +74,14 @@ class Learner {
     }
   }
 
-  void start(double tolerance) {
-    std::vector<double> count(vocabulary_);
-    for (const auto& document : ciphered_) {
-      for (const CipherToken id : document) ++count[id];
-    }
-    const double all = std::accumulate(count.begin(), count.end(), 1.0);
+  void start(std::span<const double> expected_share, double tolerance) {
+    const std::vector<std::size_t> count = counts_of(ciphered_, vocabulary_);
+    const auto all = static_cast<double>(token_count(ciphered_) + 1);
     for (std::size_t id = 0; id < vocabulary_; ++id) {
       float* const row = emission(static_cast<CipherToken>(id));
-      const double share = (count[id] + 0.5) / all;
-      if (options_.expected_share.empty()) {
-        std::fill(row, row + types_, static_cast<float>(share));
-        continue;
-      }
+      const double share = (static_cast<double>(count[id]) + 0.5) / all;
       for (std::size_t type = 0; type < types_; ++type) {
-        const double distance = std::log(share / options_.expected_share[type]) / tolerance;
+        const double distance = std::log(share / expected_share[type]) / tolerance;
         row[type] = static_cast<float>(std::exp(-0.5 * distance * distance) + 1e-3);
       }
     }
@@ -123,11 +121,10 @@ class Learner {
         kept.push_back({static_cast<std::uint32_t>(type), values[type]});
       }
     }
-    if (kept.size() > options_.beam) {
-      std::nth_element(kept.begin(), kept.begin() + static_cast<std::ptrdiff_t>(options_.beam),
-                       kept.end(),
+    if (kept.size() > beam) {
+      std::nth_element(kept.begin(), kept.begin() + static_cast<std::ptrdiff_t>(beam), kept.end(),
                        [](const Active& a, const Active& b) { return a.weight > b.weight; });
-      kept.resize(options_.beam);
+      kept.resize(beam);
     }
     double sum = 0;
     for (const Active& state : kept) sum += static_cast<double>(state.weight);
@@ -208,7 +205,6 @@ class Learner {
   const Documents& ciphered_;
   std::size_t vocabulary_;
   const ReferenceModel& reference_;
-  const HiddenMarkovOptions& options_;
   std::size_t types_;
   std::vector<float> emission_;          ///< P(id | type): (vocabulary, types)
   std::vector<std::uint32_t> pinned_;    ///< type of an id that is known, else the boundary
@@ -220,38 +216,35 @@ class Learner {
 
 }  // namespace
 
+std::size_t most_iterations(std::size_t iterations) {
+  return std::size(share_tolerances) * trial_iterations + iterations;
+}
+
 Posterior hidden_markov_attack(const Documents& ciphered, std::size_t cipher_vocabulary,
                                const ReferenceModel& reference,
                                const HiddenMarkovOptions& options) {
-  HIPPOCRYPT_CHECK(!options.tolerances.empty());
-  HIPPOCRYPT_CHECK(options.expected_share.empty() ||
-                   options.expected_share.size() == reference.types());
-  for (const auto& document : ciphered) {
-    for (const CipherToken id : document) HIPPOCRYPT_CHECK(id < cipher_vocabulary);
-  }
+  HIPPOCRYPT_CHECK(options.expected_share.size() == reference.types());
   const auto tokens = static_cast<double>(std::max<std::size_t>(1, token_count(ciphered)));
   std::unique_ptr<Learner> best;
   double likelihood = 0;
-  std::size_t done = 0;
   const auto iterate = [&](Learner& learner) {
     const double now = learner.iterate() / tokens;
-    if (options.on_iteration) options.on_iteration(now);
+    if (options.on_iteration) options.on_iteration();
     return now;
   };
-  for (const double tolerance : options.tolerances) {
+  for (const double tolerance : share_tolerances) {
     auto trial =
         std::make_unique<Learner>(ciphered, cipher_vocabulary, reference, options, tolerance);
     double reached = 0;
-    const std::size_t trials = std::max<std::size_t>(1, options.trial_iterations);
-    for (done = 0; done < trials; ++done) reached = iterate(*trial);
+    for (std::size_t done = 0; done < trial_iterations; ++done) reached = iterate(*trial);
     if (best == nullptr || reached > likelihood) {
       best = std::move(trial);
       likelihood = reached;
     }
   }
-  for (; done < options.iterations; ++done) {
+  for (std::size_t done = trial_iterations; done < options.iterations; ++done) {
     const double now = iterate(*best);
-    if (now - likelihood < options.least_gain) break;
+    if (now - likelihood < least_gain) break;
     likelihood = now;
   }
   return best->take();

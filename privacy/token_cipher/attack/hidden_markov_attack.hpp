@@ -21,21 +21,16 @@ struct KnownToken {
 };
 
 struct HiddenMarkovOptions {
-  std::size_t iterations = 20;  ///< at most
-  std::size_t beam = 256;       ///< states kept at each position
-  std::vector<KnownToken> known;
-  bool is_one_to_one = true;  ///< a type whose id is known has no other
+  std::size_t iterations = 20;    ///< at most
+  std::vector<KnownToken> known;  ///< a type whose id is known has no other
   /// How often one id that stands for a type is expected, as a share of all tokens (types): where
-  /// the learning starts. Empty: nothing is assumed.
+  /// the learning starts.
   std::vector<double> expected_share;
-  /// How far from that a share may be, in e-foldings. Each is tried for `trial_iterations`; the one
-  /// of the largest likelihood, which an attacker sees too, goes on.
-  std::vector<double> tolerances = {1.0, 0.5, 0.3};
-  std::size_t trial_iterations = 5;
-  /// The end: less gained in one iteration, in nats a token.
-  double least_gain = 5e-4;
-  std::function<void(double log_likelihood_per_token)> on_iteration = {};
+  std::function<void()> on_iteration = {};
 };
+
+/// How often on_iteration is called at most, with that many `iterations`.
+std::size_t most_iterations(std::size_t iterations);
 
 /// Expected numbers of times that cipher id c stood for type p.
 struct Posterior {

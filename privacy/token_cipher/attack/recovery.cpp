@@ -10,17 +10,6 @@
 namespace hippocrypt::privacy {
 namespace {
 
-std::vector<std::size_t> counts_of(const Documents& ciphered, std::size_t vocabulary) {
-  std::vector<std::size_t> counts(vocabulary);
-  for (const auto& document : ciphered) {
-    for (const CipherToken id : document) {
-      HIPPOCRYPT_CHECK(id < vocabulary);
-      ++counts[id];
-    }
-  }
-  return counts;
-}
-
 /// Indices by falling value.
 template <class T>
 std::vector<std::size_t> ranking(std::span<const T> values) {

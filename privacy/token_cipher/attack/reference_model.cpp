@@ -1,18 +1,29 @@
 #include "privacy/token_cipher/attack/reference_model.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <map>
 #include <set>
 
 #include <fmt/core.h>
 
 namespace hippocrypt::privacy {
-namespace {
 
-using Pairs = std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t>;
+std::size_t token_count(const Documents& documents) {
+  std::size_t count = 0;
+  for (const auto& document : documents) count += document.size();
+  return count;
+}
 
-}  // namespace
+std::vector<std::size_t> counts_of(const Documents& documents, std::size_t vocabulary) {
+  std::vector<std::size_t> counts(vocabulary);
+  for (const auto& document : documents) {
+    for (const CipherToken id : document) {
+      HIPPOCRYPT_CHECK(id < vocabulary);
+      ++counts[id];
+    }
+  }
+  return counts;
+}
 
 std::uint32_t ReferenceModel::type_of(CipherToken id) const {
   const auto found = std::lower_bound(id_of_.begin(), id_of_.end(), id);
@@ -33,7 +44,7 @@ Result<ReferenceModel> ReferenceModel::create(const Documents& reference) {
   }
   model.id_of_.assign(ids.begin(), ids.end());
   const std::size_t types = model.types();
-  Pairs pairs;
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> pairs;
   std::vector<double> count(types), before(types);
   double all = 0;
   for (const auto& document : reference) {
@@ -70,20 +81,6 @@ Result<ReferenceModel> ReferenceModel::create(const Documents& reference) {
     model.successors_.push_back({pair.second, static_cast<float>(share * times)});
   }
   return model;
-}
-
-std::vector<float> ReferenceModel::log_table() const {
-  const std::size_t n = types();
-  std::vector<float> table(n * n);
-  for (std::size_t a = 0; a < n; ++a) {
-    float* const row = table.data() + a * n;
-    for (std::size_t b = 0; b < n; ++b) row[b] = backoff_[a] * unigram_[b];
-    for (const Successor& next : successors(static_cast<std::uint32_t>(a))) {
-      row[next.type] += next.probability;
-    }
-    for (std::size_t b = 0; b < n; ++b) row[b] = std::log(row[b]);
-  }
-  return table;
 }
 
 }  // namespace hippocrypt::privacy

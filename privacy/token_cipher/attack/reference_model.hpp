@@ -8,9 +8,17 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "privacy/token_cipher/attack/documents.hpp"
+#include "privacy/token_cipher/token_cipher.hpp"
 
 namespace hippocrypt::privacy {
+
+/// Texts as an attacker meets them: token ids, note by note. Where a note begins and ends is
+/// visible under a token cipher.
+using Documents = std::vector<std::vector<CipherToken>>;
+
+std::size_t token_count(const Documents& documents);
+/// How often each id occurs; all must be below `vocabulary`.
+std::vector<std::size_t> counts_of(const Documents& documents, std::size_t vocabulary);
 
 /// The largest number of types for which the attacks' tables fit (float, square).
 inline constexpr std::size_t max_attack_types = 16384;
@@ -40,8 +48,6 @@ class ReferenceModel {
   }
   float backoff(std::uint32_t type) const { return backoff_[type]; }  ///< w_a
   std::span<const float> unigram() const { return unigram_; }         ///< P(b), (types)
-  /// log P(b | a) for all pairs, row a: (types * types).
-  std::vector<float> log_table() const;
 
  private:
   ReferenceModel() = default;

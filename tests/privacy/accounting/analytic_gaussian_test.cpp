@@ -1,11 +1,12 @@
 #include "privacy/accounting/analytic_gaussian.hpp"
 
 #include <cmath>
-#include <limits>
 
 #include <gtest/gtest.h>
 
+#include "privacy/accounting/infinity.hpp"
 #include "tests/privacy/golden.hpp"
+#include "tests/privacy/refusal.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -92,17 +93,14 @@ TEST(GaussianEpsilon, IsTheLeastThatIsEnough) {
     }
   }
   EXPECT_EQ(*gaussian_epsilon(100.0, 0.1), 0.0);
-  EXPECT_EQ(*gaussian_epsilon(0.0, 0.1), std::numeric_limits<double>::infinity());
+  EXPECT_EQ(*gaussian_epsilon(0.0, 0.1), infinity);
 }
 
 TEST(GaussianCalibration, RefusesWhatHasNoMeaning) {
-  constexpr double infinity = std::numeric_limits<double>::infinity();
   for (const EpsilonDelta& bad :
        {EpsilonDelta{-0.1, 1e-5}, EpsilonDelta{std::nan(""), 1e-5}, EpsilonDelta{infinity, 1e-5},
         EpsilonDelta{1.0, 0.0}, EpsilonDelta{1.0, 1.0}, EpsilonDelta{1.0, std::nan("")}}) {
-    const Result<double> noise = gaussian_noise_multiplier(bad);
-    ASSERT_FALSE(noise.has_value());
-    EXPECT_EQ(noise.error().code, Errc::out_of_range);
+    EXPECT_TRUE(is_refusal(gaussian_noise_multiplier(bad), Errc::out_of_range));
   }
   EXPECT_EQ(gaussian_epsilon(-1.0, 1e-5).error().code, Errc::out_of_range);
   EXPECT_EQ(gaussian_epsilon(infinity, 1e-5).error().code, Errc::out_of_range);

@@ -1,16 +1,14 @@
 #include "privacy/accounting/budget_accountant.hpp"
 
 #include <cmath>
-#include <limits>
 
 #include <gtest/gtest.h>
 
-#include "tests/privacy/golden.hpp"
+#include "privacy/accounting/infinity.hpp"
 
 namespace hippocrypt::privacy {
 namespace budget_accountant_test {
 
-constexpr double infinity = std::numeric_limits<double>::infinity();
 constexpr double delta = 1e-5;
 
 TEST(BudgetAccountant, ShowsBothFiguresAndTheSmaller) {

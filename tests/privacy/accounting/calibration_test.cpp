@@ -1,23 +1,28 @@
 #include "privacy/accounting/calibration.hpp"
 
 #include <cmath>
-#include <limits>
 
 #include <gtest/gtest.h>
 
 #include "privacy/accounting/budget_accountant.hpp"
-#include "tests/privacy/golden.hpp"
+#include "privacy/accounting/infinity.hpp"
+#include "tests/privacy/accounting/golden_events.hpp"
+#include "tests/privacy/refusal.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
+
+NoiseTarget target_of(const GoldenRow& row) {
+  return {number(row, "target_eps"), number(row, "delta"), number(row, "q"),
+          static_cast<std::uint64_t>(number(row, "steps"))};
+}
 
 TEST(NoiseMultiplierFor, AgreesWithEveryRowOfTheTable) {
   const auto rows = read_golden("noise_calibration.csv");
   HIPPOCRYPT_NEEDS_GOLDEN(rows);
   EXPECT_EQ(rows.size(), 10U);
   for (const GoldenRow& row : rows) {
-    const NoiseTarget target{number(row, "target_eps"), number(row, "delta"), number(row, "q"),
-                             static_cast<std::uint64_t>(number(row, "steps"))};
+    const NoiseTarget target = target_of(row);
     const auto rdp = noise_multiplier_for(target, Accountant::rdp);
     const auto pld = noise_multiplier_for(target, Accountant::pld);
     ASSERT_TRUE(rdp.has_value() && pld.has_value());
@@ -39,25 +44,58 @@ TEST(NoiseMultiplierFor, CountsWhatIsSpent) {
   EXPECT_LE(account.spent_with({0.02, *noise, 100}, 1, 1e-5).epsilon, 4.0);
   EXPECT_GT(account.spent_with({0.02, *noise * (1.0 - 1e-5), 100}, 1, 1e-5).epsilon, 4.0);
   const NoiseTarget less{2.0, 1e-5, 0.02, 100};  // more than that is spent already
-  const auto none = noise_multiplier_for(less, Accountant::smaller, spent);
-  ASSERT_FALSE(none.has_value());
-  EXPECT_EQ(none.error().code, Errc::out_of_range);
+  EXPECT_TRUE(
+      is_refusal(noise_multiplier_for(less, Accountant::smaller, spent), Errc::out_of_range));
 }
 
 TEST(NoiseMultiplierFor, RefusesWhatHasNoMeaning) {
-  const double infinity = std::numeric_limits<double>::infinity();
   for (const NoiseTarget& bad :
        {NoiseTarget{0.0, 1e-5, 0.1, 10}, NoiseTarget{infinity, 1e-5, 0.1, 10},
         NoiseTarget{1.0, 0.0, 0.1, 10}, NoiseTarget{1.0, 1e-5, 1.5, 10},
         NoiseTarget{1.0, 1e-5, 0.1, 0}}) {
-    const auto noise = noise_multiplier_for(bad, Accountant::smaller);
-    ASSERT_FALSE(noise.has_value());
-    EXPECT_EQ(noise.error().code, Errc::out_of_range);
+    EXPECT_TRUE(is_refusal(noise_multiplier_for(bad, Accountant::smaller), Errc::out_of_range));
   }
-  const auto tiny = noise_multiplier_for({1.0, 1e-13, 0.1, 10}, Accountant::pld);
-  ASSERT_FALSE(tiny.has_value());
-  EXPECT_NE(tiny.error().detail.find("delta"), std::string::npos);
+  EXPECT_TRUE(is_refusal(noise_multiplier_for({1.0, 1e-13, 0.1, 10}, Accountant::pld),
+                         Errc::out_of_range, {"delta"}));
   EXPECT_TRUE(noise_multiplier_for({1.0, 1e-13, 0.1, 10}, Accountant::smaller).has_value());
+}
+
+TEST(RdpNoiseMultiplier, AgreesWithTheCalibrationTable) {
+  const auto rows = read_golden("noise_calibration.csv");
+  HIPPOCRYPT_NEEDS_GOLDEN(rows);
+  EXPECT_EQ(rows.size(), 10U);
+  for (const GoldenRow& row : rows) {
+    const NoiseTarget target = target_of(row);
+    const Result<double> sigma = noise_multiplier_for(target, Accountant::rdp);
+    ASSERT_TRUE(sigma.has_value());
+    EXPECT_NEAR(*sigma, number(row, "sigma_rdp_exact_opacus_grid"), 1e-6);
+    const SampledGaussian event{target.sampling_rate, *sigma, target.steps};
+    EXPECT_LE(rdp_epsilon({&event, 1}, target.delta).epsilon, target.epsilon);
+  }
+}
+
+TEST(RdpNoiseMultiplier, ReachesLargeTargetsWithLittleNoise) {
+  const NoiseTarget target{1e4, 1e-5, 0.1, 10};
+  const Result<double> sigma = noise_multiplier_for(target, Accountant::rdp);
+  ASSERT_TRUE(sigma.has_value());
+  EXPECT_LT(*sigma, 0.1);
+  const SampledGaussian event{0.1, *sigma, 10};
+  EXPECT_LE(rdp_epsilon({&event, 1}, 1e-5).epsilon, 1e4);
+}
+
+TEST(RdpNoiseMultiplier, RefusesImpossibleTargets) {
+  const auto is_refused = [](const NoiseTarget& target) {
+    return is_refusal(noise_multiplier_for(target, Accountant::rdp), Errc::out_of_range);
+  };
+  const double nan = std::nan("");
+  for (const double epsilon : {0.0, -1.0, infinity, nan}) {
+    EXPECT_TRUE(is_refused({epsilon, 1e-5, 0.1, 10}));
+  }
+  for (const double delta : {0.0, 1.0, nan}) EXPECT_TRUE(is_refused({1.0, delta, 0.1, 10}));
+  for (const double rate : {0.0, 1.1, nan}) EXPECT_TRUE(is_refused({1.0, 1e-5, rate, 10}));
+  EXPECT_TRUE(is_refused({1.0, 1e-5, 0.1, 0}));
+  // Even without any divergence the conversion at order 63 leaves 0.1 at this delta.
+  EXPECT_TRUE(is_refused({0.01, 1e-5, 0.1, 10}));
 }
 
 TEST(StepsFor, MatchesAPublishedFigure) {
@@ -86,8 +124,7 @@ TEST(RdpEpsilonClassic, AgreesWithTheTableAndWithAbadi) {
   const auto rows = read_golden("rdp_gaussian.csv");
   HIPPOCRYPT_NEEDS_GOLDEN(rows);
   for (const GoldenRow& row : rows) {
-    const SampledGaussian event{number(row, "q"), number(row, "sigma"),
-                                static_cast<std::uint64_t>(number(row, "steps"))};
+    const SampledGaussian event = golden_event(row);
     EXPECT_NEAR(rdp_epsilon_classic({&event, 1}, number(row, "delta")).epsilon,
                 number(row, "eps_classic"), 1e-9);
   }

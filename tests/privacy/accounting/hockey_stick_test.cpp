@@ -1,4 +1,4 @@
-#include "privacy/accounting/hockey_stick.hpp"
+#include "tests/privacy/accounting/hockey_stick.hpp"
 
 #include <cmath>
 

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/privacy/refusal.hpp"
+
 namespace hippocrypt::privacy {
 namespace loss_composition_test {
 
@@ -80,15 +82,9 @@ TEST(ComposedLoss, IsOneBelowItsWindowAndNeverBelowZeroEpsilon) {
 TEST(ComposedLoss, RefusesWhatIsTooLargeInOneSentence) {
   const LossPmfs pmfs = discretise_loss({0.3, 1.0}, {0x1p-12, 12.0});
   const std::vector<LossTerm> many{{&pmfs.remove, 100'000'000}};
-  const auto too_wide = compose(many, 1e-5);
-  ASSERT_FALSE(too_wide.has_value());
-  EXPECT_EQ(too_wide.error().code, Errc::limit_exceeded);
-  EXPECT_NE(too_wide.error().detail.find("cells"), std::string::npos);
+  EXPECT_TRUE(is_refusal(compose(many, 1e-5), Errc::limit_exceeded, {"cells"}));
   const std::vector<LossTerm> most{{&pmfs.remove, std::uint64_t{1} << 40U}};
-  const auto too_many = compose(most, 1e-5);
-  ASSERT_FALSE(too_many.has_value());
-  EXPECT_EQ(too_many.error().code, Errc::limit_exceeded);
-  EXPECT_NE(too_many.error().detail.find("RDP"), std::string::npos);
+  EXPECT_TRUE(is_refusal(compose(most, 1e-5), Errc::limit_exceeded, {"RDP"}));
 }
 
 }  // namespace loss_composition_test

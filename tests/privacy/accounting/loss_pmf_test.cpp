@@ -5,6 +5,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/privacy/accounting/hockey_stick.hpp"
+
 namespace hippocrypt::privacy {
 namespace loss_pmf_test {
 

@@ -1,17 +1,15 @@
 #include "privacy/accounting/overflow.hpp"
 
 #include <cmath>
-#include <limits>
 #include <numeric>
 
 #include <gtest/gtest.h>
 
 #include "privacy/dp_sgd/poisson_sampler.hpp"
+#include "tests/privacy/refusal.hpp"
 
 namespace hippocrypt::privacy {
 namespace overflow_test {
-
-constexpr double infinity = std::numeric_limits<double>::infinity();
 
 /// P[Binomial(n, q) > k], from the top so that small terms are added first.
 double binomial_above(int n, double q, int k) {
@@ -103,9 +101,7 @@ TEST(OverflowProbability, UsesTheChernoffBoundWhereConvolutionIsTooLong) {
 
 TEST(OverflowProbability, RefusesWhatBreaksItsAssumptions) {
   const std::vector<std::uint32_t> lengths{100, 301};
-  const auto too_long = overflow_probability(lengths, 0.5, {900, 300});
-  ASSERT_FALSE(too_long.has_value());
-  EXPECT_EQ(too_long.error().code, Errc::out_of_range);
+  EXPECT_TRUE(is_refusal(overflow_probability(lengths, 0.5, {900, 300}), Errc::out_of_range));
   EXPECT_EQ(overflow_probability(lengths, 1.5, {900, 301}).error().code, Errc::out_of_range);
   EXPECT_EQ(overflow_probability(lengths, std::nan(""), {900, 301}).error().code,
             Errc::out_of_range);

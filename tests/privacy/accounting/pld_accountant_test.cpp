@@ -2,22 +2,19 @@
 
 #include <cmath>
 #include <ctime>
-#include <limits>
 
 #include <gtest/gtest.h>
 
 #include "privacy/accounting/analytic_gaussian.hpp"
-#include "tests/privacy/golden.hpp"
+#include "privacy/accounting/infinity.hpp"
+#include "tests/privacy/accounting/golden_events.hpp"
+#include "tests/privacy/refusal.hpp"
 
 namespace hippocrypt::privacy {
 namespace pld_accountant_test {
 
-constexpr double infinity = std::numeric_limits<double>::infinity();
-
 double epsilon_of(const std::vector<SampledGaussian>& events, double delta) {
-  const Result<double> epsilon = pld_epsilon(events, delta);
-  if (!epsilon.has_value()) ADD_FAILURE() << epsilon.error().detail;
-  return epsilon.has_value() ? *epsilon : -1.0;
+  return pld_epsilon(events, delta).value();
 }
 
 TEST(PldAccountant, AgreesWithEveryRowOfTheGaussianTable) {
@@ -25,8 +22,7 @@ TEST(PldAccountant, AgreesWithEveryRowOfTheGaussianTable) {
   HIPPOCRYPT_NEEDS_GOLDEN(rows);
   EXPECT_EQ(rows.size(), 27U);
   for (const GoldenRow& row : rows) {
-    const SampledGaussian event{number(row, "q"), number(row, "sigma"),
-                                static_cast<std::uint64_t>(number(row, "steps"))};
+    const SampledGaussian event = golden_event(row);
     const double epsilon = epsilon_of({event}, number(row, "delta"));
     EXPECT_GE(epsilon, number(row, "eps_pld_fine") - 1e-4) << row.at("source");
     EXPECT_LE(epsilon, number(row, "eps_pld_fine") + 5e-4) << row.at("source");
@@ -44,13 +40,7 @@ TEST(PldAccountant, AgreesWithTheTableOfChangingSchedules) {
   HIPPOCRYPT_NEEDS_GOLDEN(rows);
   EXPECT_EQ(rows.size(), 5U);
   for (const GoldenRow& row : rows) {
-    std::vector<SampledGaussian> events;
-    for (const std::string& segment : split_csv(row.at("segments(q:sigma:steps;...)"), ';')) {
-      const auto parts = split_csv(segment, ':');
-      ASSERT_EQ(parts.size(), 3U);
-      events.push_back({std::stod(parts[0]), std::stod(parts[1]), std::stoull(parts[2])});
-    }
-    const double epsilon = epsilon_of(events, number(row, "delta"));
+    const double epsilon = epsilon_of(golden_schedule(row), number(row, "delta"));
     EXPECT_GE(epsilon, number(row, "eps_pld_h1e-5") - 1e-4) << row.at("source");
     EXPECT_LE(epsilon, number(row, "eps_pld_h1e-5") + 1e-5) << row.at("source");
   }
@@ -102,10 +92,7 @@ TEST(PldAccountant, HasItsLimits) {
 TEST(PldAccountant, RefusesWhatItCannotDoInOneSentence) {
   const auto refuses = [](const std::vector<SampledGaussian>& events, double delta, Errc code,
                           const char* text) {
-    const Result<double> epsilon = pld_epsilon(events, delta);
-    ASSERT_FALSE(epsilon.has_value()) << *epsilon;
-    EXPECT_EQ(epsilon.error().code, code);
-    EXPECT_NE(epsilon.error().detail.find(text), std::string::npos) << epsilon.error().detail;
+    EXPECT_TRUE(is_refusal(pld_epsilon(events, delta), code, {text})) << text;
   };
   const SampledGaussian usual{0.01, 1.0, 100};
   for (const double delta : {9.9e-13, 0.0, 1.0, -1.0, std::nan("")}) {
@@ -124,12 +111,9 @@ TEST(PldAccountant, TakesNeighboursOfALongNoiseScheduleForTheNoisiest) {
   for (int i = 0; i < 400; ++i) schedule.push_back({0.02, 1.2 * std::exp(-0.001 * i), 1});
   const double epsilon = epsilon_of(schedule, 1e-5);
   // Between the account of more noise and of less in every step, and still below RDP.
-  double more_noise = 0.0;
-  {
-    std::vector<SampledGaussian> bins;
-    for (int bin = 0; bin < 20; ++bin) bins.push_back({0.02, 1.2 * std::exp(-0.02 * bin), 20});
-    more_noise = epsilon_of(bins, 1e-5);
-  }
+  std::vector<SampledGaussian> bins;
+  for (int bin = 0; bin < 20; ++bin) bins.push_back({0.02, 1.2 * std::exp(-0.02 * bin), 20});
+  const double more_noise = epsilon_of(bins, 1e-5);
   EXPECT_GT(epsilon, more_noise);
   EXPECT_LT(epsilon, 1.05 * more_noise);
   EXPECT_LT(epsilon, rdp_epsilon(schedule, 1e-5).epsilon);

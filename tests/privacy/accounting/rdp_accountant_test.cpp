@@ -1,16 +1,14 @@
 #include "privacy/accounting/rdp_accountant.hpp"
 
 #include <cmath>
-#include <limits>
 
 #include <gtest/gtest.h>
 
-#include "tests/privacy/golden.hpp"
+#include "privacy/accounting/infinity.hpp"
+#include "tests/privacy/accounting/golden_events.hpp"
 
 namespace hippocrypt::privacy {
 namespace rdp_accountant_test {
-
-constexpr double infinity = std::numeric_limits<double>::infinity();
 
 TEST(RdpOrders, AreTheGridsOfTheReferences) {
   EXPECT_EQ(opacus_orders().size(), 151U);
@@ -31,8 +29,7 @@ TEST(RdpAccountant, AgreesWithEveryRowOfTheGaussianTable) {
   HIPPOCRYPT_NEEDS_GOLDEN(rows);
   EXPECT_EQ(rows.size(), 27U);
   for (const GoldenRow& row : rows) {
-    const SampledGaussian event{number(row, "q"), number(row, "sigma"),
-                                static_cast<std::uint64_t>(number(row, "steps"))};
+    const SampledGaussian event = golden_event(row);
     const double delta = number(row, "delta");
     const EpsilonAtOrder shown = rdp_epsilon({&event, 1}, delta);
     EXPECT_NEAR(shown.epsilon, number(row, "eps_rdp"), 1e-9) << row.at("source");
@@ -51,13 +48,7 @@ TEST(RdpAccountant, AgreesWithTheTableOfChangingSchedules) {
   const auto rows = read_golden("rdp_hetero.csv");
   HIPPOCRYPT_NEEDS_GOLDEN(rows);
   for (const GoldenRow& row : rows) {
-    std::vector<SampledGaussian> events;
-    for (const std::string& segment : split_csv(row.at("segments(q:sigma:steps;...)"), ';')) {
-      const auto parts = split_csv(segment, ':');
-      ASSERT_EQ(parts.size(), 3U);
-      events.push_back({std::stod(parts[0]), std::stod(parts[1]), std::stoull(parts[2])});
-    }
-    const EpsilonAtOrder result = rdp_epsilon(events, number(row, "delta"));
+    const EpsilonAtOrder result = rdp_epsilon(golden_schedule(row), number(row, "delta"));
     EXPECT_NEAR(result.epsilon, number(row, "eps_rdp"), 1e-9) << row.at("source");
     EXPECT_DOUBLE_EQ(result.order, number(row, "opt_order")) << row.at("source");
   }
@@ -142,60 +133,6 @@ TEST(RoundsThatFit, MatchesAPublishedFigure) {
   const std::uint64_t fit = rounds_that_fit({}, {0.1, 3.0, 1}, 1e-6, 2.0);
   EXPECT_LT(fit, 155U);
   EXPECT_GT(fit, 120U);
-}
-
-TEST(SigmaFor, AgreesWithTheCalibrationTable) {
-  const auto rows = read_golden("noise_calibration.csv");
-  HIPPOCRYPT_NEEDS_GOLDEN(rows);
-  EXPECT_EQ(rows.size(), 10U);
-  for (const GoldenRow& row : rows) {
-    const NoiseTarget target{number(row, "target_eps"), number(row, "delta"), number(row, "q"),
-                             static_cast<std::uint64_t>(number(row, "steps"))};
-    const Result<double> sigma = sigma_for(target);
-    ASSERT_TRUE(sigma.has_value());
-    EXPECT_NEAR(*sigma, number(row, "sigma_rdp_exact_opacus_grid"), 1e-6);
-    const SampledGaussian event{target.sampling_rate, *sigma, target.steps};
-    EXPECT_LE(rdp_epsilon({&event, 1}, target.delta).epsilon, target.epsilon);
-  }
-}
-
-TEST(SigmaFor, ReachesLargeTargetsWithLittleNoise) {
-  const NoiseTarget target{1e4, 1e-5, 0.1, 10};
-  const Result<double> sigma = sigma_for(target);
-  ASSERT_TRUE(sigma.has_value());
-  EXPECT_LT(*sigma, 0.1);
-  const SampledGaussian event{0.1, *sigma, 10};
-  EXPECT_LE(rdp_epsilon({&event, 1}, 1e-5).epsilon, 1e4);
-}
-
-TEST(SigmaFor, RefusesImpossibleTargets) {
-  const NoiseTarget good{1.0, 1e-5, 0.1, 10};
-  const auto code = [](NoiseTarget target) {
-    const auto result = sigma_for(target);
-    return result.has_value() ? Errc::cancelled : result.error().code;
-  };
-  NoiseTarget bad = good;
-  for (const double epsilon : {0.0, -1.0, infinity, std::nan("")}) {
-    bad.epsilon = epsilon;
-    EXPECT_EQ(code(bad), Errc::out_of_range);
-  }
-  bad = good;
-  for (const double delta : {0.0, 1.0, std::nan("")}) {
-    bad.delta = delta;
-    EXPECT_EQ(code(bad), Errc::out_of_range);
-  }
-  bad = good;
-  for (const double rate : {0.0, 1.1, std::nan("")}) {
-    bad.sampling_rate = rate;
-    EXPECT_EQ(code(bad), Errc::out_of_range);
-  }
-  bad = good;
-  bad.steps = 0;
-  EXPECT_EQ(code(bad), Errc::out_of_range);
-  // Even without any divergence the conversion at order 63 leaves 0.1 at this delta.
-  bad = good;
-  bad.epsilon = 0.01;
-  EXPECT_EQ(code(bad), Errc::out_of_range);
 }
 
 TEST(RdpAccountantDeathTest, RefusesWhatHasNoMeaning) {

@@ -1,16 +1,14 @@
 #include "privacy/accounting/rdp_divergence.hpp"
 
 #include <cmath>
-#include <limits>
 
 #include <gtest/gtest.h>
 
+#include "privacy/accounting/infinity.hpp"
 #include "tests/privacy/golden.hpp"
 
 namespace hippocrypt::privacy {
 namespace rdp_divergence_test {
-
-constexpr double infinity = std::numeric_limits<double>::infinity();
 
 double relative_error(double value, double exact) {
   return std::abs(value - exact) / std::abs(exact);

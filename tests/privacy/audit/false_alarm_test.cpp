@@ -8,6 +8,7 @@
 #include "privacy/audit/canaries.hpp"
 #include "privacy/audit/noise_checks.hpp"
 #include "privacy/audit/sampler_checks.hpp"
+#include "tests/privacy/audit/checks.hpp"
 #include "tests/privacy/audit/sabotaged_mechanism.hpp"
 
 namespace hippocrypt::privacy::audit {
@@ -24,9 +25,7 @@ std::vector<CheckResult> audit(std::uint64_t seed) {
   auto results = check_noise(noise_of(subject.mechanism(), claim, 200, 20).value(), 0.7);
   const auto sampler = check_sampler(subject.lots()(200, 300).value(), 200, claim.sampling_rate);
   results.insert(results.end(), sampler.begin(), sampler.end());
-  const auto scores = score_canaries(subject.mechanism(), claim, {200, 200, 1}, [&] {
-                        return coins.next_u64();
-                      }).value();
+  const auto scores = score_canaries(subject.mechanism(), {claim, 200}, 200, 1, coins);
   results.push_back(check_canary_weight(scores, std::vector<ClaimedSteps>{{claim, 200}}));
   results.push_back(audit_epsilon(scores, 5.0, 1e-5, significance).result);
   return results;

@@ -9,6 +9,7 @@
 #include "privacy/audit/sampler_checks.hpp"
 #include "privacy/audit/sensitivity_check.hpp"
 #include "privacy/dp_forward/matrix_gaussian.hpp"
+#include "tests/privacy/audit/checks.hpp"
 #include "tests/privacy/audit/sabotaged_mechanism.hpp"
 
 namespace hippocrypt::privacy::audit {
@@ -48,9 +49,7 @@ Canaries canaries(const Bugs& bugs, double norm_over_clip = 1) {
   SeededSequence coins{seed, "coins"};
   constexpr std::uint64_t steps = 300;
   const auto scores =
-      score_canaries(subject.mechanism(), claim, {1000, steps, norm_over_clip}, [&] {
-        return coins.next_u64();
-      }).value();
+      score_canaries(subject.mechanism(), {claim, steps}, 1000, norm_over_clip, coins);
   return {audit_epsilon(scores, claimed_epsilon, 1e-5, 0.01),
           check_canary_weight(scores, std::vector<ClaimedSteps>{{claim, steps}})};
 }
@@ -80,13 +79,6 @@ void expect_caught(const std::vector<CheckResult>& results, const std::string& n
   const CheckResult& result = named(results, name);
   EXPECT_FALSE(result.passes(bonferroni(significance, results.size())))
       << name << ": " << result.finding << ", p = " << result.p_value;
-}
-
-void expect_pass(const std::vector<CheckResult>& results) {
-  for (const CheckResult& result : results) {
-    EXPECT_TRUE(result.passes(bonferroni(significance, results.size())))
-        << result.name << ": " << result.finding << ", p = " << result.p_value;
-  }
 }
 
 TEST(PlantedBugTest, RightMechanismPassesEverything) {

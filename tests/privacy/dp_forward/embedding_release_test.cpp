@@ -2,14 +2,15 @@
 
 #include <algorithm>
 #include <cmath>
-#include <limits>
 #include <set>
 
 #include <gtest/gtest.h>
 
 #include "privacy/accounting/analytic_gaussian.hpp"
+#include "privacy/accounting/infinity.hpp"
 #include "privacy/dp_forward/forward_account.hpp"
 #include "tests/privacy/ledger/ledger_fixture.hpp"
+#include "tests/privacy/refusal.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::privacy {
@@ -29,18 +30,11 @@ class EmbeddingReleaseTest : public LedgerTest {
     clean_ = Matrix{4, 5};
     for (float& value : clean_.values()) value = 0.1F;
   }
-  NoiseSeed seed(std::uint64_t number = 1) const {
-    test_support::SeededRandom random{number};
-    return NoiseSeed::fresh(random);
+  Result<EmbeddingRelease> pay(std::uint64_t seed = 1) {
+    test_support::SeededRandom random{seed};
+    return EmbeddingRelease::pay(params_, source_, NoiseSeed::fresh(random), terms_, ledger_);
   }
-  Result<EmbeddingRelease> pay(Ledger& ledger, std::uint64_t seed_number = 1) const {
-    return EmbeddingRelease::pay(params_, source_, seed(seed_number), terms_, ledger);
-  }
-  EmbeddingRelease pay_or_die(Ledger& ledger, std::uint64_t seed_number = 1) const {
-    auto release = pay(ledger, seed_number);
-    EXPECT_TRUE(release.has_value()) << to_string(release.error());
-    return std::move(release).value();
-  }
+  EmbeddingRelease pay_or_die(std::uint64_t seed = 1) { return pay(seed).value(); }
   static std::vector<float> values(const Matrix& matrix) {
     return {matrix.values().begin(), matrix.values().end()};
   }
@@ -49,11 +43,11 @@ class EmbeddingReleaseTest : public LedgerTest {
   ReleaseSource source_;
   ReleaseTerms terms_;
   Matrix clean_;
+  Ledger ledger_ = open_or_die();
 };
 
 TEST_F(EmbeddingReleaseTest, ChargesOneRowBeforeAnythingIsReleased) {
-  Ledger ledger = open_or_die();
-  const EmbeddingRelease release = pay_or_die(ledger);
+  const EmbeddingRelease release = pay_or_die();
   Ledger other = open_or_die(LedgerMode::must_exist);  // another connection sees it already
   ASSERT_EQ(other.rows().size(), 1U);
   const LedgerEntry& entry = other.rows()[0].entry;
@@ -77,8 +71,7 @@ TEST_F(EmbeddingReleaseTest, ChargesOneRowBeforeAnythingIsReleased) {
 }
 
 TEST_F(EmbeddingReleaseTest, OneSequenceHasOneMatrix) {
-  Ledger ledger = open_or_die();
-  const EmbeddingRelease release = pay_or_die(ledger);
+  const EmbeddingRelease release = pay_or_die();
   const Matrix first = release.matrix(hash_of(11), clean_.view());
   EXPECT_EQ(first.rows(), 4U);
   EXPECT_EQ(first.cols(), 6U);
@@ -88,38 +81,32 @@ TEST_F(EmbeddingReleaseTest, OneSequenceHasOneMatrix) {
 }
 
 TEST_F(EmbeddingReleaseTest, AResumedRunMakesTheSameMatricesAndIsNotChargedAgain) {
-  std::vector<float> first;
-  {
-    Ledger ledger = open_or_die();
-    first = values(pay_or_die(ledger).matrix(hash_of(10), clean_.view()));
-  }
-  Ledger ledger = open_or_die(LedgerMode::must_exist);
+  const std::vector<float> first = values(pay_or_die().matrix(hash_of(10), clean_.view()));
+  ledger_ = Ledger::in_memory().value();  // closes the file
+  ledger_ = open_or_die(LedgerMode::must_exist);
   std::reverse(source_.sequences.begin(), source_.sequences.end());  // another order of the notes
-  const EmbeddingRelease again = pay_or_die(ledger);
+  const EmbeddingRelease again = pay_or_die();
   EXPECT_FALSE(again.charged_now());
   EXPECT_EQ(again.ledger_row(), 1U);
-  EXPECT_EQ(ledger.rows().size(), 1U);
+  EXPECT_EQ(ledger_.rows().size(), 1U);
   EXPECT_EQ(values(again.matrix(hash_of(10), clean_.view())), first);
 }
 
 TEST_F(EmbeddingReleaseTest, CatchesRenoisingThatIsNotCharged) {
-  Ledger ledger = open_or_die();
   std::set<std::vector<float>> noisy;
-  std::size_t releases = 0;
-  const auto charged_for_all = [&] { return noisy.size() <= ledger.rows().size(); };
+  const auto charged_for_all = [&] { return noisy.size() <= ledger_.rows().size(); };
   for (int epoch = 0; epoch < 3; ++epoch) {
-    noisy.insert(values(pay_or_die(ledger, 1).matrix(hash_of(10), clean_.view())));
+    noisy.insert(values(pay_or_die(1).matrix(hash_of(10), clean_.view())));
     EXPECT_TRUE(charged_for_all());
   }
-  EXPECT_EQ(ledger.rows().size(), 1U);
+  EXPECT_EQ(ledger_.rows().size(), 1U);
   // A seed that was not kept: other noise, and a row for it.
   for (const std::uint64_t lost : {2U, 3U}) {
-    noisy.insert(values(pay_or_die(ledger, lost).matrix(hash_of(10), clean_.view())));
+    noisy.insert(values(pay_or_die(lost).matrix(hash_of(10), clean_.view())));
     EXPECT_TRUE(charged_for_all());
-    releases = ledger.rows().size();
-    EXPECT_EQ(releases, lost);
+    EXPECT_EQ(ledger_.rows().size(), lost);
   }
-  EXPECT_NEAR(pay_or_die(ledger, 3).epsilon(),
+  EXPECT_NEAR(pay_or_die(3).epsilon(),
               gaussian_epsilon(params_.noise_multiplier / std::sqrt(3.0), 1e-5).value(), 1e-9);
   // The published way: fresh noise in every epoch on one charge. The check finds it.
   test_support::SeededRandom random{9};
@@ -132,8 +119,7 @@ TEST_F(EmbeddingReleaseTest, CatchesRenoisingThatIsNotCharged) {
 }
 
 TEST_F(EmbeddingReleaseTest, WhateverChangesIsAnotherRelease) {
-  Ledger ledger = open_or_die();
-  const EmbeddingRelease first = pay_or_die(ledger);
+  const EmbeddingRelease first = pay_or_die();
   const auto noise_of = [&](const EmbeddingRelease& release, const Matrix& clean) {
     // In units of the noise, and of matrices that are not clipped: equal noise would give equal
     // values, and the difference of two releases would show the texts.
@@ -148,10 +134,10 @@ TEST_F(EmbeddingReleaseTest, WhateverChangesIsAnotherRelease) {
     const auto old_params = params_;
     const auto old_source = source_;
     change();
-    const std::size_t rows = ledger.rows().size();
-    terms_.budget = std::numeric_limits<double>::infinity();
-    const EmbeddingRelease other = pay_or_die(ledger);
-    EXPECT_EQ(ledger.rows().size(), rows + 1) << what;
+    const std::size_t rows = ledger_.rows().size();
+    terms_.budget = infinity;
+    const EmbeddingRelease other = pay_or_die();
+    EXPECT_EQ(ledger_.rows().size(), rows + 1) << what;
     EXPECT_NE(other.id(), first.id()) << what;
     const auto a = noise_of(first, clean_);
     const auto b = noise_of(other, clean_);
@@ -172,54 +158,42 @@ TEST_F(EmbeddingReleaseTest, WhateverChangesIsAnotherRelease) {
 }
 
 TEST_F(EmbeddingReleaseTest, RefusesWhatTheBudgetDoesNotAllow) {
-  Ledger ledger = open_or_die();
   terms_.budget = 10.0;
-  pay_or_die(ledger, 1);
-  const auto second = pay(ledger, 2);
-  ASSERT_FALSE(second.has_value());
-  EXPECT_EQ(second.error().code, Errc::budget_exhausted);
-  for (const char* part : {"12.", "1e-05", "already spent 8", "budget is 10"}) {
-    EXPECT_NE(second.error().detail.find(part), std::string::npos) << second.error().detail;
-  }
-  EXPECT_EQ(ledger.rows().size(), 1U);
-  EXPECT_TRUE(pay(ledger, 1).has_value()) << "what was paid for stays usable";
+  pay_or_die(1);
+  EXPECT_TRUE(is_refusal(pay(2), Errc::budget_exhausted,
+                         {"12.", "1e-05", "already spent 8", "budget is 10"}));
+  EXPECT_EQ(ledger_.rows().size(), 1U);
+  EXPECT_TRUE(pay(1).has_value()) << "what was paid for stays usable";
 }
 
 TEST_F(EmbeddingReleaseTest, AnotherDataSetHasAnAccountOfItsOwn) {
-  Ledger ledger = open_or_die();
   terms_.budget = 10.0;
-  pay_or_die(ledger);
+  pay_or_die();
   source_.dataset = hash_of(30);
-  EXPECT_NEAR(pay_or_die(ledger).epsilon(), 8.0, 1e-9);
+  EXPECT_NEAR(pay_or_die().epsilon(), 8.0, 1e-9);
 }
 
 TEST_F(EmbeddingReleaseTest, RefusesABadSource) {
-  Ledger ledger = open_or_die();
-  const auto refusal = [&] {
-    const auto release = pay(ledger);
-    return release.has_value() ? Errc::cancelled : release.error().code;
-  };
   source_.sequences.push_back(hash_of(10));
-  EXPECT_EQ(refusal(), Errc::mismatch);
+  EXPECT_TRUE(is_refusal(pay(), Errc::mismatch));
   source_.sequences.clear();
-  EXPECT_EQ(refusal(), Errc::out_of_range);
+  EXPECT_TRUE(is_refusal(pay(), Errc::out_of_range));
   source_.sequences = {hash_of(1)};
   terms_.delta = 1.0;
-  EXPECT_EQ(refusal(), Errc::out_of_range);
+  EXPECT_TRUE(is_refusal(pay(), Errc::out_of_range));
   terms_.delta = 1e-5;
   terms_.budget = 0;
-  EXPECT_EQ(refusal(), Errc::out_of_range);
+  EXPECT_TRUE(is_refusal(pay(), Errc::out_of_range));
   terms_.budget = 20;
   params_.noise_multiplier = 0;
-  EXPECT_EQ(refusal(), Errc::out_of_range);
-  EXPECT_TRUE(ledger.rows().empty());
+  EXPECT_TRUE(is_refusal(pay(), Errc::out_of_range));
+  EXPECT_TRUE(ledger_.rows().empty());
 }
 
 using EmbeddingReleaseDeathTest = EmbeddingReleaseTest;
 
 TEST_F(EmbeddingReleaseDeathTest, GivesNothingThatWasNotPaidFor) {
-  Ledger ledger = open_or_die();
-  const EmbeddingRelease release = pay_or_die(ledger);
+  const EmbeddingRelease release = pay_or_die();
   EXPECT_DEATH(static_cast<void>(release.matrix(hash_of(99), clean_.view())), "not paid for");
 }
 

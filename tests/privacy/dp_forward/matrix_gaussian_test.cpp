@@ -11,7 +11,9 @@
 #include <gtest/gtest.h>
 
 #include "privacy/accounting/analytic_gaussian.hpp"
+#include "privacy/accounting/infinity.hpp"
 #include "tests/privacy/golden.hpp"
+#include "tests/privacy/refusal.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::privacy {
@@ -119,13 +121,10 @@ TEST(MatrixGaussian, RefusesConstantsThatAreNone) {
   const auto refused = [&](auto&& change, const char* named) {
     MatrixGaussianParams params = good;
     change(params);
-    const Status status = params.check();
-    ASSERT_FALSE(status.has_value()) << named;
-    EXPECT_EQ(status.error().code, Errc::out_of_range);
-    EXPECT_NE(status.error().detail.find(named), std::string::npos) << status.error().detail;
+    EXPECT_TRUE(is_refusal(params.check(), Errc::out_of_range, {named})) << named;
   };
   constexpr double nan = std::numeric_limits<double>::quiet_NaN();
-  for (const double bad : {0.0, -1.0, 1e31, nan, std::numeric_limits<double>::infinity()}) {
+  for (const double bad : {0.0, -1.0, 1e31, nan, infinity}) {
     refused([&](auto& p) { p.clip = bad; }, "clip");
     refused([&](auto& p) { p.noise_multiplier = bad; }, "noise multiplier");
   }
@@ -160,8 +159,7 @@ TEST(ClipFrobenius, HoldsForExtremeMatrices) {
   std::vector<double> zero(6, 0.0);
   clip_frobenius({zero.data(), 2, 3, 3}, 1.0);
   EXPECT_EQ(norm_of(zero), 0.0);
-  for (const double bad :
-       {std::numeric_limits<double>::quiet_NaN(), std::numeric_limits<double>::infinity()}) {
+  for (const double bad : {std::numeric_limits<double>::quiet_NaN(), infinity}) {
     std::vector<double> broken{1, 2, bad, 4, 5, 6};
     clip_frobenius({broken.data(), 2, 3, 3}, 1.0);
     EXPECT_EQ(broken, std::vector<double>(6, 0.0));

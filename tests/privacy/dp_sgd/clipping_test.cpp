@@ -32,6 +32,8 @@ namespace clipping_test {
 
 using Gradient = std::vector<float>;
 constexpr std::size_t size = 64;
+constexpr float infinite = std::numeric_limits<float>::infinity();
+constexpr float not_a_number = std::numeric_limits<float>::quiet_NaN();
 
 Gradient random_gradient(SeededSequence& sequence, double scale) {
   Gradient gradient(size);
@@ -49,13 +51,15 @@ std::vector<double> sum_of(const std::vector<Gradient>& gradients, double clip) 
   return LotAccumulatorTestPeer::sum(lot);
 }
 
-double norm(const std::vector<double>& values) {
+template <class T>
+double norm(const std::vector<T>& values) {
   double square = 0.0;
-  for (const double value : values) square += value * value;
+  for (const T value : values) square += static_cast<double>(value) * static_cast<double>(value);
   return std::sqrt(square);
 }
 
-double distance(std::vector<double> a, const std::vector<double>& b) {
+template <class T>
+double distance(std::vector<T> a, const std::vector<T>& b) {
   for (std::size_t i = 0; i < a.size(); ++i) a[i] -= b[i];
   return norm(a);
 }
@@ -81,7 +85,7 @@ TEST(LotAccumulator, CountsWhatItSaw) {
   lot.add(random_gradient(sequence, 10.0));
   lot.add(random_gradient(sequence, 1e-3));
   Gradient bad = random_gradient(sequence, 1.0);
-  bad[5] = std::numeric_limits<float>::quiet_NaN();
+  bad[5] = not_a_number;
   lot.add(bad);
   EXPECT_EQ(lot.units(), 3U);
   EXPECT_EQ(lot.clipped(), 1U);
@@ -90,18 +94,15 @@ TEST(LotAccumulator, CountsWhatItSaw) {
 
 TEST(LotAccumulator, MovesByNoMoreThanTheClipNormForAnyUnit) {
   SeededSequence sequence{2, "sensitivity"};
-  constexpr float infinity = std::numeric_limits<float>::infinity();
   std::vector<Gradient> hostile;
-  hostile.push_back(Gradient(size, std::numeric_limits<float>::quiet_NaN()));
-  hostile.push_back(Gradient(size, infinity));
-  hostile.push_back(Gradient(size, -infinity));
-  hostile.push_back(Gradient(size, 1e30F));
-  hostile.push_back(Gradient(size, std::numeric_limits<float>::max()));
-  hostile.push_back(Gradient(size, std::numeric_limits<float>::denorm_min()));
-  hostile.push_back(Gradient(size, 0.0F));
+  for (const float value :
+       {not_a_number, infinite, -infinite, 1e30F, std::numeric_limits<float>::max(),
+        std::numeric_limits<float>::denorm_min(), 0.0F}) {
+    hostile.emplace_back(size, value);
+  }
   Gradient mixed = random_gradient(sequence, 1.0);
-  mixed[0] = infinity;
-  mixed[1] = -infinity;
+  mixed[0] = infinite;
+  mixed[1] = -infinite;
   hostile.push_back(mixed);
   for (const double scale : {1e-8, 1e-3, 0.1, 1.0, 1e4}) {
     hostile.push_back(random_gradient(sequence, scale));
@@ -123,9 +124,9 @@ TEST(LotAccumulator, MovesByNoMoreThanTheClipNormForAnyUnit) {
 
 TEST(LotAccumulator, AddsNothingForGradientsThatAreNotFinite) {
   Gradient bad(size, 1.0F);
-  bad.back() = std::numeric_limits<float>::infinity();
+  bad.back() = infinite;
   EXPECT_EQ(norm(sum_of({bad}, 1.0)), 0.0);
-  bad.back() = std::numeric_limits<float>::quiet_NaN();
+  bad.back() = not_a_number;
   EXPECT_EQ(norm(sum_of({bad}, 1.0)), 0.0);
 }
 
@@ -148,11 +149,8 @@ TEST(LotAccumulator, KeepsTheIntegersWithinTheSensitivity) {
         for (const double scale : {1e-30, 1e-3, 0.2, 1.0, 1e30}) {
           LotAccumulator lot{{10, 50, 4}, rule};
           lot.add(random_gradient(sequence, scale));
-          double square = 0.0;
-          for (const std::int64_t x : LotAccumulatorTestPeer::integers(lot)) {
-            square += static_cast<double>(x) * static_cast<double>(x);
-          }
-          EXPECT_LE(std::sqrt(square), rule.grid.sensitivity) << multiplier << ' ' << clip;
+          EXPECT_LE(norm(LotAccumulatorTestPeer::integers(lot)), rule.grid.sensitivity)
+              << multiplier << ' ' << clip;
           EXPECT_EQ(lot.rejected(), 0U) << multiplier << ' ' << clip << ' ' << scale;
         }
       }
@@ -184,10 +182,9 @@ TEST(LotAccumulator, TakesOutAUnitWhoseNormWasUnderstated) {
 
 TEST(LotAccumulator, MovesByNoMoreThanTheSensitivityWhateverTheFloatsHold) {
   // Norms and values come from different products, so one may be finite where the other is not.
-  constexpr float infinity = std::numeric_limits<float>::infinity();
-  constexpr std::array hostile{std::numeric_limits<float>::quiet_NaN(),
-                               -infinity,
-                               infinity,
+  constexpr std::array hostile{not_a_number,
+                               -infinite,
+                               infinite,
                                std::numeric_limits<float>::max(),
                                std::numeric_limits<float>::lowest(),
                                std::numeric_limits<float>::denorm_min(),
@@ -208,13 +205,8 @@ TEST(LotAccumulator, MovesByNoMoreThanTheSensitivityWhateverTheFloatsHold) {
                      return std::span<const float>{unit}.subspan(layer * 24, layer == 0 ? 24 : 40);
                    }},
                   1);
-    const auto after = LotAccumulatorTestPeer::integers(lot);
-    double square = 0.0;
-    for (std::size_t i = 0; i < size; ++i) {
-      const auto moved = static_cast<double>(after[i] - before[i]);
-      square += moved * moved;
-    }
-    EXPECT_LE(std::sqrt(square), rule.grid.sensitivity) << trial;
+    EXPECT_LE(distance(LotAccumulatorTestPeer::integers(lot), before), rule.grid.sensitivity)
+        << trial;
   }
 }
 

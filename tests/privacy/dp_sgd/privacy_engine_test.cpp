@@ -6,9 +6,11 @@
 
 #include <gtest/gtest.h>
 
+#include "privacy/accounting/infinity.hpp"
 #include "privacy/accounting/overflow.hpp"
 #include "privacy/ledger/budget_report.hpp"
 #include "tests/privacy/dp_sgd/privacy_engine_fixture.hpp"
+#include "tests/privacy/refusal.hpp"
 
 namespace hippocrypt::privacy {
 namespace privacy_engine_test {
@@ -26,15 +28,12 @@ TEST_F(PrivacyEngineTest, ChargesEveryLotBeforeItIsDrawn) {
   engine.watch([&](LotStage stage) {
     seen.emplace_back(stage, open_or_die(LedgerMode::must_exist).rows().size());
   });
-  auto round = engine.begin_round(1, 5);
-  ASSERT_TRUE(round.has_value());
-  EXPECT_EQ(round->ledger_row(), 0U);
+  PrivateRound round = engine.begin_round(1, 5).value();
+  EXPECT_EQ(round.ledger_row(), 0U);
   EXPECT_TRUE(seen.empty());
-  std::vector<float> out(4);
   for (std::size_t lot = 0; lot < 2; ++lot) {
-    ASSERT_TRUE(round->next_lot().has_value());
-    round->privatize(round->accumulator(4), out);
-    EXPECT_EQ(round->ledger_row(), lot + 1);
+    ASSERT_TRUE(idle_step(round, 4).has_value());
+    EXPECT_EQ(round.ledger_row(), lot + 1);
   }
   using Stage = LotStage;
   EXPECT_EQ(seen, (std::vector<std::pair<LotStage, std::size_t>>{{Stage::planned, 0U},
@@ -51,7 +50,7 @@ TEST_F(PrivacyEngineTest, ChargesEveryLotBeforeItIsDrawn) {
 
 TEST_F(PrivacyEngineTest, WritesWhatItRunsIntoTheRow) {
   PrivacyEngine engine = make_or_die();
-  ASSERT_TRUE(spend(engine, 1, 1).has_value());
+  ASSERT_TRUE(spend_round(engine, 1, 1).has_value());
   Ledger other = open_or_die(LedgerMode::must_exist);
   ASSERT_EQ(other.rows().size(), 1U);
   const LedgerEntry& entry = other.rows()[0].entry;
@@ -66,8 +65,6 @@ TEST_F(PrivacyEngineTest, WritesWhatItRunsIntoTheRow) {
   EXPECT_EQ(entry.noise, NoiseKind::discrete_gaussian);
   EXPECT_EQ(entry.sampler, "seeded_simulation");
   EXPECT_EQ(entry.noise_source, "injected_random");
-  EXPECT_EQ(entry.clipping, Clipping::flat);
-  EXPECT_EQ(entry.noise, NoiseKind::discrete_gaussian);
   EXPECT_EQ(entry.sampling_rate, 0.02);
   EXPECT_EQ(entry.noise_multiplier, 1.0);
   EXPECT_EQ(entry.clip, 0.5);
@@ -82,7 +79,7 @@ TEST_F(PrivacyEngineTest, SpendsWhatTheFormulaSaysAndNeverLess) {
   EXPECT_EQ(engine.status(10).spent.epsilon, 0.0);
   double last = 0.0;
   for (std::uint64_t round = 1; round <= 8; ++round) {
-    ASSERT_TRUE(spend(engine, round, 10).has_value());
+    ASSERT_TRUE(spend_round(engine, round, 10).has_value());
     const BudgetStatus status = engine.status(10);
     EXPECT_EQ(status.spent.epsilon, epsilon_of(10 * round));
     EXPECT_GT(status.spent.epsilon, last);
@@ -98,15 +95,11 @@ TEST_F(PrivacyEngineTest, RefusesTheRoundThatWouldExceedTheBudget) {
   const std::uint64_t fit = engine.status(10).rounds_that_fit;
   ASSERT_GT(fit, 3U);
   for (std::uint64_t round = 1; round <= fit; ++round) {
-    ASSERT_TRUE(spend(engine, round, 10).has_value()) << round;
+    ASSERT_TRUE(spend_round(engine, round, 10).has_value()) << round;
     EXPECT_EQ(engine.status(10).rounds_that_fit, fit - round);
   }
-  const auto refused = engine.begin_round(fit + 1, 10);
-  ASSERT_FALSE(refused.has_value());
-  EXPECT_EQ(refused.error().code, Errc::budget_exhausted);
-  EXPECT_NE(refused.error().detail.find("budget is 2"), std::string::npos)
-      << refused.error().detail;
-  EXPECT_EQ(ledger_->rows().size(), 10 * fit);
+  EXPECT_TRUE(is_refusal(engine.begin_round(fit + 1, 10), Errc::budget_exhausted, {"budget is 2"}));
+  EXPECT_EQ(ledger_.rows().size(), 10 * fit);
   EXPECT_LE(engine.status(10).spent.epsilon, 2.0);
   // Fewer steps may still fit.
   if (engine.status(1).rounds_that_fit > 0) {
@@ -117,12 +110,12 @@ TEST_F(PrivacyEngineTest, RefusesTheRoundThatWouldExceedTheBudget) {
 TEST_F(PrivacyEngineTest, StartsWhereTheLastRunOnTheLedgerEnded) {
   {
     PrivacyEngine first = make_or_die("run-a");
-    ASSERT_TRUE(spend(first, 1, 60).has_value());
+    ASSERT_TRUE(spend_round(first, 1, 60).has_value());
   }
-  ledger_.emplace(open_or_die(LedgerMode::must_exist));
+  ledger_ = open_or_die(LedgerMode::must_exist);
   PrivacyEngine second = make_or_die("run-b");
   EXPECT_EQ(second.status(10).spent.epsilon, epsilon_of(60));
-  ASSERT_TRUE(spend(second, 1, 10).has_value());
+  ASSERT_TRUE(spend_round(second, 1, 10).has_value());
   EXPECT_EQ(second.status(10).spent.epsilon, epsilon_of(70));
   dataset_.fingerprint.fill(4);
   EXPECT_EQ(make_or_die("run-c").status(10).spent.epsilon, epsilon_of(70))
@@ -132,13 +125,11 @@ TEST_F(PrivacyEngineTest, StartsWhereTheLastRunOnTheLedgerEnded) {
 TEST_F(PrivacyEngineTest, CountsWhatAnotherProcessSpentInTheMeantime) {
   PrivacyEngine engine = make_or_die();
   Ledger other = open_or_die();
-  auto rival = PrivacyEngine::create(params_, other, dataset_, {"run-b", "st-elsewhere", "0.1.0"},
-                                     sampler_, noise_, [] { return std::int64_t{0}; });
-  ASSERT_TRUE(rival.has_value());
+  PrivacyEngine rival = make_on(other, "run-b").value();
   std::uint64_t granted = 0;
   while (true) {
-    PrivacyEngine& turn = granted % 2 == 0 ? engine : *rival;
-    const auto spent = spend(turn, granted, 10);
+    PrivacyEngine& turn = granted % 2 == 0 ? engine : rival;
+    const auto spent = spend_round(turn, granted, 10);
     if (!spent.has_value()) {
       EXPECT_EQ(spent.error().code, Errc::budget_exhausted);
       break;
@@ -153,50 +144,33 @@ TEST_F(PrivacyEngineTest, NeverExceedsTheBudgetThoughTwoRoundsAreUnderWay) {
   // Both rounds were found to fit while nothing was charged; together they do not.
   PrivacyEngine engine = make_or_die();
   Ledger other = open_or_die();
-  auto rival = PrivacyEngine::create(params_, other, dataset_, {"run-b", "st-elsewhere", "0.1.0"},
-                                     sampler_, noise_, [] { return std::int64_t{0}; });
-  ASSERT_TRUE(rival.has_value());
+  PrivacyEngine rival = make_on(other, "run-b").value();
   const std::uint64_t fit = engine.status(1).rounds_that_fit;
   auto mine = engine.begin_round(1, fit);
-  auto theirs = rival->begin_round(1, fit);
+  auto theirs = rival.begin_round(1, fit);
   ASSERT_TRUE(mine.has_value() && theirs.has_value());
-  std::vector<float> out(1);
   std::uint64_t taken = 0;
-  Status refused;
-  while (refused.has_value()) {
-    PrivateRound& turn = taken % 2 == 0 ? *mine : *theirs;
-    const auto lot = turn.next_lot();
-    if (lot.has_value()) {
-      turn.privatize(turn.accumulator(1), out);
-      ++taken;
-    } else {
-      refused = lot.error();
-    }
-  }
-  EXPECT_EQ(refused.error().code, Errc::budget_exhausted);
+  auto step = idle_step(*mine);
+  while (step.has_value()) step = idle_step(++taken % 2 == 0 ? *mine : *theirs);
+  EXPECT_EQ(step.error().code, Errc::budget_exhausted);
   EXPECT_EQ(taken, fit);
-  ASSERT_TRUE(ledger_->refresh().has_value());
-  EXPECT_EQ(ledger_->rows().size(), fit);
+  ASSERT_TRUE(ledger_.refresh().has_value());
+  EXPECT_EQ(ledger_.rows().size(), fit);
   EXPECT_LE(engine.status(1).spent.epsilon, 2.0);
 }
 
 TEST_F(PrivacyEngineTest, ChargesARepeatedRoundAgain) {
   PrivacyEngine engine = make_or_die();
-  ASSERT_TRUE(spend(engine, 1, 10).has_value());
-  ASSERT_TRUE(spend(engine, 1, 10).has_value());
+  ASSERT_TRUE(spend_round(engine, 1, 10).has_value());
+  ASSERT_TRUE(spend_round(engine, 1, 10).has_value());
   EXPECT_EQ(engine.status(10).spent.epsilon, epsilon_of(20));
 }
 
 TEST_F(PrivacyEngineTest, ARoundThatEndsEarlyCostsTheLotsThatWereDrawn) {
   PrivacyEngine engine = make_or_die();
   {
-    auto round = engine.begin_round(1, 50);
-    ASSERT_TRUE(round.has_value());
-    std::vector<float> out(1);
-    for (int lot = 0; lot < 3; ++lot) {
-      ASSERT_TRUE(round->next_lot().has_value());
-      round->privatize(round->accumulator(1), out);
-    }
+    PrivateRound round = engine.begin_round(1, 50).value();
+    for (int lot = 0; lot < 3; ++lot) ASSERT_TRUE(idle_step(round).has_value());
   }
   EXPECT_EQ(engine.status(10).spent.epsilon, epsilon_of(3));
 }
@@ -206,7 +180,7 @@ TEST_F(PrivacyEngineTest, TrainsWithoutPrivacyOnlyUnderAnInfiniteBudget) {
   EXPECT_EQ(make().error().code, Errc::invalid_config);
   params_.budget = infinity;
   PrivacyEngine open_ended = make_or_die();
-  ASSERT_TRUE(spend(open_ended, 1, 1).has_value());
+  ASSERT_TRUE(spend_round(open_ended, 1, 1).has_value());
   EXPECT_EQ(open_ended.status(1).spent.epsilon, infinity);
   EXPECT_EQ(open_ended.status(1).rounds_that_fit, max_counted_rounds);
   // What was released without noise cannot be taken back by a later, careful run.
@@ -229,12 +203,12 @@ TEST_F(PrivacyEngineTest, RefusesImpossibleSettings) {
   EXPECT_EQ(engine.begin_round(1, 0).error().code, Errc::out_of_range);
   EXPECT_EQ(engine.begin_round(1, UINT64_MAX).error().code, Errc::out_of_range);
   EXPECT_EQ(engine.begin_round(1, max_ledger_rows + 1).error().code, Errc::limit_exceeded);
-  EXPECT_TRUE(ledger_->rows().empty());
+  EXPECT_TRUE(ledger_.rows().empty());
 }
 
 TEST_F(PrivacyEngineTest, RefusesAnotherUnitOnTheSameData) {
   PrivacyEngine patients = make_or_die();
-  ASSERT_TRUE(spend(patients, 1, 1).has_value());
+  ASSERT_TRUE(spend_round(patients, 1, 1).has_value());
   dataset_.unit = PrivacyUnit::note;
   EXPECT_EQ(make().error().code, Errc::mismatch);
 }
@@ -244,20 +218,17 @@ TEST_F(PrivacyEngineTest, NoticesAnotherUnitThatCameLater) {
   PrivacyEngine notes = make_or_die();
   LedgerEntry entry = sample_entry(1);
   entry.dataset = dataset_.fingerprint;
-  ASSERT_TRUE(ledger_->charge(entry).has_value());
+  ASSERT_TRUE(ledger_.charge(entry).has_value());
   EXPECT_EQ(notes.begin_round(1, 1).error().code, Errc::mismatch);
 }
 
 TEST_F(PrivacyEngineTest, PassesOnTheLedgersErrors) {
   PrivacyEngine engine = make_or_die();
-  auto round = engine.begin_round(1, 2);
-  ASSERT_TRUE(round.has_value());
-  std::vector<float> out(1);
-  ASSERT_TRUE(round->next_lot().has_value());
-  round->privatize(round->accumulator(1), out);
+  PrivateRound round = engine.begin_round(1, 2).value();
+  ASSERT_TRUE(idle_step(round).has_value());
   force_sql("UPDATE head SET rows = 0");
-  EXPECT_EQ(round->next_lot().error().code, Errc::tampered);
-  EXPECT_EQ(round->steps_left(), 1U);
+  EXPECT_EQ(round.next_lot().error().code, Errc::tampered);
+  EXPECT_EQ(round.steps_left(), 1U);
   EXPECT_EQ(engine.begin_round(2, 1).error().code, Errc::tampered);
 }
 
@@ -265,18 +236,16 @@ TEST_F(PrivacyEngineTest, AddsNoiseOfSigmaTimesClipAndDividesByTheConstant) {
   params_.sampling_rate = 1.0;
   params_.budget = infinity;
   dataset_.units = 3;
-  PrivacyEngine engine = make_or_die();
-  auto round = engine.begin_round(1, 1);
-  ASSERT_TRUE(round.has_value());
+  PrivateRound round = round_of(1);
   constexpr std::size_t size = 40'000;
-  LotAccumulator lot = round->accumulator(size);
+  LotAccumulator lot = round.accumulator(size);
   EXPECT_EQ(lot.rule().clip, 0.5);
-  ASSERT_EQ(round->next_lot().value().size(), 3U);
+  ASSERT_EQ(round.next_lot().value().size(), 3U);
   std::vector<float> gradient(size, 0.0F);
   gradient[0] = 1000.0F;
   for (int unit = 0; unit < 3; ++unit) lot.add(gradient);
   std::vector<float> out(size);
-  round->privatize(std::move(lot), out);
+  round.privatize(std::move(lot), out);
   double squares = 0.0;
   for (std::size_t i = 1; i < size; ++i) {
     const double value = static_cast<double>(out[i]) * 10.0 / 0.5;  // undo the divisor and the clip
@@ -290,19 +259,17 @@ TEST_F(PrivacyEngineTest, AddsNoiseOfSigmaTimesClipAndDividesByTheConstant) {
 
 TEST_F(PrivacyEngineTest, AddsNoiseToEmptyLots) {
   params_.sampling_rate = 1e-12;
-  PrivacyEngine engine = make_or_die();
-  auto round = engine.begin_round(1, 2);
-  ASSERT_TRUE(round.has_value());
+  PrivateRound round = round_of(2);
   std::vector<float> last(100, 0.0F);
   for (int step = 0; step < 2; ++step) {
-    EXPECT_TRUE(round->next_lot().value().empty());
+    EXPECT_TRUE(round.next_lot().value().empty());
     std::vector<float> out(100, 0.0F);
-    round->privatize(round->accumulator(100), out);
+    round.privatize(round.accumulator(100), out);
     for (const float value : out) EXPECT_NE(value, 0.0F);
     EXPECT_NE(out, last);
     last = out;
   }
-  EXPECT_EQ(round->steps_left(), 0U);
+  EXPECT_EQ(round.steps_left(), 0U);
 }
 
 TEST_F(PrivacyEngineTest, GivesTheExactMeanWithoutNoise) {
@@ -310,15 +277,13 @@ TEST_F(PrivacyEngineTest, GivesTheExactMeanWithoutNoise) {
   params_.noise_multiplier = 0.0;
   params_.budget = infinity;
   dataset_.units = 2;
-  PrivacyEngine engine = make_or_die();
-  auto round = engine.begin_round(1, 1);
-  ASSERT_TRUE(round.has_value());
-  ASSERT_TRUE(round->next_lot().has_value());
-  LotAccumulator lot = round->accumulator(2);
+  PrivateRound round = round_of(1);
+  ASSERT_TRUE(round.next_lot().has_value());
+  LotAccumulator lot = round.accumulator(2);
   lot.add(std::vector<float>{0.25F, 0.0F});
   lot.add(std::vector<float>{0.0F, -0.25F});
   std::vector<float> out(2);
-  round->privatize(std::move(lot), out);
+  round.privatize(std::move(lot), out);
   EXPECT_FLOAT_EQ(out[0], 0.025F);
   EXPECT_FLOAT_EQ(out[1], -0.025F);
 }
@@ -329,20 +294,16 @@ TEST_F(PrivacyEngineTest, DropsUnitsThatDoNotFitAndShowsWhatItCosts) {
   params_.overflow_probability = 1e-9;
   dataset_.units = 10;
   PrivacyEngine engine = make_or_die();
-  auto round = engine.begin_round(1, 1);
-  ASSERT_TRUE(round.has_value());
+  PrivateRound round = engine.begin_round(1, 1).value();
   const std::vector<std::uint32_t> lengths(10, 100);
-  EXPECT_EQ(round->next_lot({lengths, 450}).value().size(), 4U);
+  EXPECT_EQ(round.next_lot({lengths, 450}).value().size(), 4U);
   const BudgetStatus status = engine.status(1);
   EXPECT_DOUBLE_EQ(status.delta_total, 1e-5 + overflow_delta(1e-9, 1));
   EXPECT_EQ(engine.delta_total(), status.delta_total);
 }
 
 TEST_F(PrivacyEngineTest, MovesRounds) {
-  PrivacyEngine engine = make_or_die();
-  auto first = engine.begin_round(1, 3);
-  ASSERT_TRUE(first.has_value());
-  PrivateRound round = std::move(first).value();
+  PrivateRound round = round_of(3);
   PrivateRound moved = std::move(round);
   EXPECT_EQ(moved.steps_left(), 3U);
   ASSERT_TRUE(moved.next_lot().has_value());

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
-#include <limits>
 
 #include <gtest/gtest.h>
 
+#include "privacy/accounting/infinity.hpp"
 #include "privacy/accounting/overflow.hpp"
 #include "tests/privacy/golden.hpp"
 #include "tests/privacy/ledger/ledger_fixture.hpp"
@@ -103,7 +103,6 @@ TEST(BudgetReport, ShowsTheLotsOfARoundAsOneRow) {
 }
 
 TEST(BudgetReport, ShowsTheGoldenFigures) {
-  constexpr double infinity = std::numeric_limits<double>::infinity();
   // Sixty rounds of a ledger, however they are cut into rows, must give the table's figure.
   const auto goldens = read_golden("rdp_gaussian.csv");
   HIPPOCRYPT_NEEDS_GOLDEN(goldens);

@@ -74,8 +74,10 @@ int close_file(sqlite3_file* file) {
   ::operator delete(real);
   return status;
 }
-int read(sqlite3_file* file, void* out, int bytes, sqlite3_int64 at) {
-  return real_of(file)->pMethods->xRead(real_of(file), out, bytes, at);
+/// A method of files that is only passed on.
+template <auto method, class... Arguments>
+int pass_on(sqlite3_file* file, Arguments... arguments) {
+  return (real_of(file)->pMethods->*method)(real_of(file), arguments...);
 }
 int write(sqlite3_file* file, const void* data, int bytes, sqlite3_int64 at) {
   sqlite3_file* real = real_of(file);
@@ -97,9 +99,6 @@ int sync(sqlite3_file* file, int flags) {
   std::erase_if(unflushed, [real](const Undo& undo) { return undo.real == real; });
   return real->pMethods->xSync(real, flags);
 }
-int file_size(sqlite3_file* file, sqlite3_int64* size) {
-  return real_of(file)->pMethods->xFileSize(real_of(file), size);
-}
 int lock(sqlite3_file* file, int level) {
   at_call("lock", file);
   return real_of(file)->pMethods->xLock(real_of(file), level);
@@ -107,16 +106,6 @@ int lock(sqlite3_file* file, int level) {
 int unlock(sqlite3_file* file, int level) {
   at_call("unlock", file);
   return real_of(file)->pMethods->xUnlock(real_of(file), level);
-}
-int check_reserved(sqlite3_file* file, int* out) {
-  return real_of(file)->pMethods->xCheckReservedLock(real_of(file), out);
-}
-int control(sqlite3_file* file, int op, void* argument) {
-  return real_of(file)->pMethods->xFileControl(real_of(file), op, argument);
-}
-int sector_size(sqlite3_file* file) { return real_of(file)->pMethods->xSectorSize(real_of(file)); }
-int characteristics(sqlite3_file* file) {
-  return real_of(file)->pMethods->xDeviceCharacteristics(real_of(file));
 }
 int shm_map(sqlite3_file* file, int page, int bytes, int extend, void volatile** out) {
   at_call("map shm of", file);
@@ -138,17 +127,17 @@ int shm_unmap(sqlite3_file* file, int remove) {
 // Version 2: no memory mapping, so that every change of a file is a call.
 const sqlite3_io_methods methods{2,
                                  close_file,
-                                 read,
+                                 pass_on<&sqlite3_io_methods::xRead>,
                                  write,
                                  truncate,
                                  sync,
-                                 file_size,
+                                 pass_on<&sqlite3_io_methods::xFileSize>,
                                  lock,
                                  unlock,
-                                 check_reserved,
-                                 control,
-                                 sector_size,
-                                 characteristics,
+                                 pass_on<&sqlite3_io_methods::xCheckReservedLock>,
+                                 pass_on<&sqlite3_io_methods::xFileControl>,
+                                 pass_on<&sqlite3_io_methods::xSectorSize>,
+                                 pass_on<&sqlite3_io_methods::xDeviceCharacteristics>,
                                  shm_map,
                                  shm_lock,
                                  shm_barrier,

@@ -1,10 +1,7 @@
 // What a killed process leaves behind, and what concurrent ones make.
 
 #include <signal.h>
-#include <sys/wait.h>
 #include <unistd.h>
-
-#include <functional>
 
 #include <gtest/gtest.h>
 
@@ -14,29 +11,13 @@
 namespace hippocrypt::privacy {
 namespace {
 
-/// Runs `body` in a child process that never returns from it.
-pid_t in_child(const std::function<void()>& body) {
-  const pid_t child = ::fork();
-  if (child == 0) {
-    body();
-    ::_exit(99);
-  }
-  return child;
-}
-
-int wait_for(pid_t child) {
-  int status = 0;
-  EXPECT_EQ(::waitpid(child, &status, 0), child);
-  return status;
-}
-
 TEST_F(LedgerTest, KeepsARowThoughTheProcessExitsAtOnce) {
   make_ledger(2);
-  const int status = wait_for(in_child([this] {
+  const int end = end_of(in_child([this] {
     auto ledger = Ledger::open(path_);
     ::_exit(ledger.has_value() && ledger->charge(sample_entry(3)).has_value() ? 0 : 1);
   }));
-  ASSERT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) == 0);
+  ASSERT_EQ(end, 0);
   Ledger ledger = open_or_die(LedgerMode::must_exist);
   ASSERT_EQ(ledger.rows().size(), 3U);
   EXPECT_EQ(ledger.rows()[2].entry.round, 3U);
@@ -44,11 +25,11 @@ TEST_F(LedgerTest, KeepsARowThoughTheProcessExitsAtOnce) {
 }
 
 TEST_F(LedgerTest, KeepsARowThoughTheProcessIsKilledAtOnce) {
-  const int status = wait_for(in_child([this] {
+  const int end = end_of(in_child([this] {
     auto ledger = Ledger::open(path_);
     if (ledger.has_value() && ledger->charge(sample_entry(1)).has_value()) ::raise(SIGKILL);
   }));
-  ASSERT_TRUE(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL);
+  ASSERT_EQ(end, -SIGKILL);
   EXPECT_EQ(open_or_die(LedgerMode::must_exist).rows().size(), 1U);
 }
 
@@ -77,7 +58,7 @@ TEST_F(LedgerTest, NeverLosesAChargeThatReturnedWhereverItIsKilled) {
     ::kill(child, SIGKILL);
     while (::read(ends[0], &byte, 1) == 1) ++said;
     ::close(ends[0]);
-    ASSERT_TRUE(WIFSIGNALED(wait_for(child)));
+    ASSERT_EQ(end_of(child), -SIGKILL);
     const std::size_t after = open_or_die(LedgerMode::must_exist).rows().size();
     EXPECT_GE(after, before + said);
     EXPECT_LE(after, before + said + 1);  // one charge may have been made and not said
@@ -100,10 +81,7 @@ TEST_F(LedgerTest, KeepsItsChainWithSeveralWriters) {
       ::_exit(0);
     }));
   }
-  for (const pid_t child : children) {
-    const int status = wait_for(child);
-    EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) == 0);
-  }
+  for (const pid_t child : children) EXPECT_EQ(end_of(child), 0);
   EXPECT_EQ(open_or_die(LedgerMode::must_exist).rows().size(), writers * charges);
 }
 

@@ -2,12 +2,13 @@
 
 #include <cmath>
 #include <functional>
-#include <limits>
 #include <set>
 
 #include <gtest/gtest.h>
 
+#include "privacy/accounting/infinity.hpp"
 #include "tests/privacy/ledger/ledger_fixture.hpp"
+#include "tests/privacy/refusal.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -17,7 +18,6 @@ using Change = std::function<void(LedgerEntry&)>;
 TEST(LedgerEntry, AcceptsTheSample) { EXPECT_TRUE(sample_entry(1).check().has_value()); }
 
 TEST(LedgerEntry, NamesTheFieldThatIsOutOfRange) {
-  const double infinity = std::numeric_limits<double>::infinity();
   const std::vector<std::pair<std::string, Change>> changes{
       {"run", [](LedgerEntry& e) { e.run.clear(); }},
       {"run", [](LedgerEntry& e) { e.run.assign(257, 'x'); }},
@@ -32,11 +32,11 @@ TEST(LedgerEntry, NamesTheFieldThatIsOutOfRange) {
       {"sampling rate", [](LedgerEntry& e) { e.sampling_rate = 1.5; }},
       {"sampling rate", [](LedgerEntry& e) { e.sampling_rate = std::nan(""); }},
       {"noise multiplier", [](LedgerEntry& e) { e.noise_multiplier = -0.0; }},
-      {"noise multiplier", [=](LedgerEntry& e) { e.noise_multiplier = infinity; }},
+      {"noise multiplier", [](LedgerEntry& e) { e.noise_multiplier = infinity; }},
       {"noise multiplier", [](LedgerEntry& e) { e.noise_multiplier = 1e308; }},
       {"clip", [](LedgerEntry& e) { e.clip = 0.0; }},
       {"clip", [](LedgerEntry& e) { e.clip = 1e308; }},
-      {"clip", [=](LedgerEntry& e) { e.clip = infinity; }},
+      {"clip", [](LedgerEntry& e) { e.clip = infinity; }},
       {"delta", [](LedgerEntry& e) { e.delta = 0.0; }},
       {"delta", [](LedgerEntry& e) { e.delta = 1.0; }},
       {"overflow probability", [](LedgerEntry& e) { e.overflow_probability = 1.5; }},
@@ -44,10 +44,7 @@ TEST(LedgerEntry, NamesTheFieldThatIsOutOfRange) {
   for (const auto& [field, change] : changes) {
     LedgerEntry entry = sample_entry(1);
     change(entry);
-    const Status status = entry.check();
-    ASSERT_FALSE(status.has_value()) << field;
-    EXPECT_EQ(status.error().code, Errc::out_of_range);
-    EXPECT_NE(status.error().detail.find(field), std::string::npos) << status.error().detail;
+    EXPECT_TRUE(is_refusal(entry.check(), Errc::out_of_range, {field})) << field;
   }
 }
 
@@ -73,26 +70,30 @@ TEST(LedgerEntry, NamesGoThereAndBack) {
 }
 
 TEST(LedgerEntry, NeverMixesTheClaimsOfTwoMechanisms) {
-  const auto local = [](LedgerEntry& e) {
-    e.unit = PrivacyUnit::sequence;
-    e.relation = NeighbouringRelation::any_pair;
-    e.mechanism = Mechanism::matrix_gaussian;
-    e.sampling_rate = 1.0;
-  };
   LedgerEntry release = sample_entry(1);
-  local(release);
+  release.unit = PrivacyUnit::sequence;
+  release.relation = NeighbouringRelation::any_pair;
+  release.mechanism = Mechanism::matrix_gaussian;
+  release.sampling_rate = 1.0;
   EXPECT_TRUE(release.check().has_value());
-  const std::vector<std::pair<Change, Change>> mixed{
-      {local, [](LedgerEntry& e) { e.sampling_rate = 0.5; }},
-      {local, [](LedgerEntry& e) { e.unit = PrivacyUnit::patient; }},
-      {local, [](LedgerEntry& e) { e.relation = NeighbouringRelation::add_remove; }},
-      {local, [](LedgerEntry& e) { e.mechanism = Mechanism::poisson_sampled_gaussian; }}};
-  for (const auto& [first, second] : mixed) {
-    LedgerEntry entry = sample_entry(1);
-    first(entry);
-    second(entry);
+  const std::vector<Change> changes{
+      [](LedgerEntry& e) { e.sampling_rate = 0.5; },
+      [](LedgerEntry& e) { e.unit = PrivacyUnit::patient; },
+      [](LedgerEntry& e) { e.relation = NeighbouringRelation::add_remove; },
+      [](LedgerEntry& e) { e.mechanism = Mechanism::poisson_sampled_gaussian; }};
+  for (const Change& change : changes) {
+    LedgerEntry entry = release;
+    change(entry);
     EXPECT_EQ(entry.check().error().code, Errc::out_of_range);
   }
+}
+
+// Ledgers of today must open tomorrow.
+TEST(RowHash, NeverChanges) {
+  EXPECT_EQ(to_hex(row_hash({1, 1, sample_entry(3), {}, {}})),
+            "460f82852bbb7d11f71d3d8b8c535b0aa9ca46a4cf7d694dab14c6d307a5f34d");
+  EXPECT_EQ(to_hex(row_hash({1, 2, sample_entry(3), {}, {}})),
+            "1663360159d75a025e7be2c4264ea004a72a1aff890f8b7e529ef12483d02b1f");
 }
 
 TEST(RowHash, DependsOnEveryField) {

@@ -1,7 +1,6 @@
 // Dies at every call that SQLite makes while it charges and closes, and looks at what is left.
 
 #include <signal.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <limits>
@@ -30,15 +29,13 @@ struct Said {
 class LedgerFaultTest : public LedgerTest {
  protected:
   void SetUp() override {
-    LedgerTest::SetUp();
     make_ledger(rows_before);
     std::filesystem::copy(path_, folder_ / "pristine");
   }
 
   void start_over() const {
-    for (const char* suffix : {"", "-wal", "-shm"}) {
-      std::filesystem::remove(path_.string() + suffix);
-    }
+    remove_logs();
+    std::filesystem::remove(path_);
     std::filesystem::copy(folder_ / "pristine", path_);
   }
 
@@ -46,23 +43,20 @@ class LedgerFaultTest : public LedgerTest {
   Said charge_and_die(std::uint64_t at, Death death, const char* pragma = nullptr) const {
     int ends[2];
     EXPECT_EQ(::pipe(ends), 0);
-    const pid_t child = ::fork();
-    if (child == 0) in_child(ends[1], at, death, pragma);
+    const pid_t child = in_child([&] { charge_and_say(ends[1], at, death, pragma); });
     ::close(ends[1]);
     std::string text;
     char byte = 0;
     while (::read(ends[0], &byte, 1) == 1) text += byte;
     ::close(ends[0]);
-    int status = 0;
-    EXPECT_EQ(::waitpid(child, &status, 0), child);
-    EXPECT_TRUE(WIFSIGNALED(status) || WEXITSTATUS(status) == 0) << WEXITSTATUS(status);
+    const int end = end_of(child);
+    EXPECT_LE(end, 0);
     Said said;
-    said.was_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+    said.was_killed = end == -SIGKILL;
     said.has_returned = text.starts_with("returned\n");
     for (std::size_t begin = text.find('\n') + 1; begin < text.size();) {
-      const std::size_t end = text.find('\n', begin);
-      said.calls.push_back(text.substr(begin, end - begin));
-      begin = end + 1;
+      said.calls.push_back(text.substr(begin, text.find('\n', begin) - begin));
+      begin += said.calls.back().size() + 1;
     }
     return said;
   }
@@ -75,7 +69,8 @@ class LedgerFaultTest : public LedgerTest {
   }
 
  private:
-  [[noreturn]] void in_child(int out, std::uint64_t at, Death death, const char* pragma) const {
+  [[noreturn]] void charge_and_say(int out, std::uint64_t at, Death death,
+                                   const char* pragma) const {
     FailingVfs::install();
     const auto say = [out](const std::string& text) {
       if (::write(out, text.data(), text.size()) < 0) ::_exit(3);
@@ -100,13 +95,10 @@ class LedgerFaultTest : public LedgerTest {
   void charge_carelessly(const char* pragma) const {
     auto database = SqliteDatabase::open(path_, {.patience = std::chrono::seconds{1}});
     if (!database.has_value() || !database->execute(pragma).has_value()) ::_exit(4);
-    LedgerRow row;
-    row.id = rows_before + 1;
-    const std::string sql =
-        "BEGIN IMMEDIATE; UPDATE head SET rows = rows + 1, hash = zeroblob(32);"
-        "COMMIT";
+    const char* sql =
+        "BEGIN IMMEDIATE; UPDATE head SET rows = rows + 1, hash = zeroblob(32); COMMIT";
     FailingVfs::arm(never, Death::power_cut);
-    if (!database->execute(sql.c_str()).has_value()) ::_exit(5);
+    if (!database->execute(sql).has_value()) ::_exit(5);
     static_cast<void>(new SqliteDatabase{std::move(*database)});  // never closed
   }
 };
@@ -151,8 +143,7 @@ TEST_F(LedgerFaultTest, ACommitThatIsNotFlushedIsSeenToBeLost) {
     start_over();
     const Said said = charge_and_die(never, Death::power_cut, pragma);
     ASSERT_TRUE(said.was_killed && said.has_returned);
-    const auto ledger = Ledger::open(path_, LedgerMode::must_exist);
-    const bool is_lost = ledger.has_value();  // the head is as it was
+    const bool is_lost = reopen().has_value();  // the head is as it was
     EXPECT_EQ(is_lost, std::string_view{pragma}.ends_with("NORMAL"));
   }
 }

@@ -1,8 +1,12 @@
 #pragma once
-// A folder for one test, an entry to charge, and raw SQL for what the ledger itself never does.
+// A folder for one test, an entry to charge, raw SQL for what the ledger itself never does, and
+// processes beside the test.
 
-#include <cstdlib>
+#include <sys/wait.h>
+#include <unistd.h>
+
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -10,6 +14,7 @@
 #include <sqlite3.h>
 
 #include "privacy/ledger/ledger.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::privacy {
 
@@ -32,23 +37,27 @@ inline LedgerEntry sample_entry(std::uint64_t round) {
   return entry;
 }
 
+/// Runs `body` in a child process that never returns from it.
+inline pid_t in_child(const std::function<void()>& body) {
+  const pid_t child = ::fork();
+  if (child == 0) {
+    body();
+    ::_exit(99);
+  }
+  return child;
+}
+
+/// Waits for the child: its exit code, or minus the signal that ended it.
+inline int end_of(pid_t child) {
+  int status = 0;
+  EXPECT_EQ(::waitpid(child, &status, 0), child);
+  return WIFSIGNALED(status) ? -WTERMSIG(status) : WEXITSTATUS(status);
+}
+
 class LedgerTest : public ::testing::Test {
  protected:
-  void SetUp() override {
-    std::string pattern = (std::filesystem::temp_directory_path() / "ledger-XXXXXX").string();
-    ASSERT_NE(::mkdtemp(pattern.data()), nullptr);
-    folder_ = pattern;
-    path_ = folder_ / "ledger.db";
-  }
-  void TearDown() override {
-    std::error_code ignored;
-    std::filesystem::remove_all(folder_, ignored);
-  }
-
   Ledger open_or_die(LedgerMode mode = LedgerMode::create_if_missing) const {
-    auto ledger = Ledger::open(path_, mode);
-    EXPECT_TRUE(ledger.has_value()) << to_string(ledger.error());
-    return std::move(ledger).value();
+    return Ledger::open(path_, mode).value();
   }
 
   /// Makes a closed ledger with rows 1 to `count`.
@@ -74,17 +83,16 @@ class LedgerTest : public ::testing::Test {
               SQLITE_OK);
   }
 
-  Error open_error(LedgerMode mode = LedgerMode::must_exist) const {
-    auto ledger = Ledger::open(path_, mode);
-    if (ledger.has_value()) {
-      ADD_FAILURE() << "the ledger opened";
-      return {Errc::cancelled, ""};
-    }
-    return ledger.error();
+  Result<Ledger> reopen() const { return Ledger::open(path_, LedgerMode::must_exist); }
+
+  /// Removes what SQLite keeps beside the ledger.
+  void remove_logs() const {
+    for (const char* suffix : {"-wal", "-shm"}) std::filesystem::remove(path_.string() + suffix);
   }
 
-  std::filesystem::path folder_;
-  std::filesystem::path path_;
+  test_support::TemporaryFolder temporary_;
+  std::filesystem::path folder_ = temporary_.path();
+  std::filesystem::path path_ = folder_ / "ledger.db";
 };
 
 }  // namespace hippocrypt::privacy

@@ -9,6 +9,7 @@
 
 #include "privacy/ledger/ledger.hpp"
 #include "tests/privacy/ledger/ledger_fixture.hpp"
+#include "tests/privacy/refusal.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -101,12 +102,10 @@ TEST_F(LedgerTest, StopsAtItsLargestNumberOfRows) {
   {
     Ledger ledger = open_or_die();
     ASSERT_EQ(ledger.rows().size(), max_ledger_rows);
-    const auto row = ledger.charge(sample_entry(1));
-    ASSERT_FALSE(row.has_value());
-    EXPECT_EQ(row.error().code, Errc::limit_exceeded);
+    EXPECT_TRUE(is_refusal(ledger.charge(sample_entry(1)), Errc::limit_exceeded));
   }
   writer.append(1);
-  EXPECT_EQ(open_error().code, Errc::limit_exceeded);
+  EXPECT_TRUE(is_refusal(reopen(), Errc::limit_exceeded));
 }
 
 }  // namespace

@@ -1,28 +1,24 @@
 #include <cstdio>
 #include <fstream>
-#include <iterator>
 #include <string>
 
 #include <gtest/gtest.h>
 
+#include "base/file.hpp"
 #include "base/random.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "tests/privacy/ledger/ledger_fixture.hpp"
+#include "tests/privacy/refusal.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
-
-void expect_tampered(const Error& error, const std::string& row) {
-  EXPECT_EQ(error.code, Errc::tampered) << error.detail;
-  EXPECT_NE(error.detail.find("row " + row + " "), std::string::npos) << error.detail;
-}
 
 class LedgerColumnTest : public LedgerTest, public ::testing::WithParamInterface<const char*> {};
 
 TEST_P(LedgerColumnTest, ShowsAChangeOfOneField) {
   make_ledger(3);
   force_sql(std::string{"UPDATE entries SET "} + GetParam() + " WHERE id = 2");
-  expect_tampered(open_error(), "2");
+  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 2 "}));
 }
 
 INSTANTIATE_TEST_SUITE_P(
@@ -45,25 +41,25 @@ TEST_F(LedgerTest, ShowsAFieldOfTheWrongKind) {
   force_sql(
       "CREATE TABLE copy AS SELECT * FROM entries; DROP TABLE entries;"
       "ALTER TABLE copy RENAME TO entries; UPDATE entries SET steps = 'ten' WHERE id = 2");
-  expect_tampered(open_error(), "2");
+  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 2 "}));
 }
 
 TEST_F(LedgerTest, ShowsDeletedRows) {
   make_ledger(5);
   force_sql("DELETE FROM entries WHERE id = 3");
-  expect_tampered(open_error(), "3");
+  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 3 "}));
 }
 
 TEST_F(LedgerTest, ShowsRowsCutFromTheEnd) {
   make_ledger(5);
   force_sql("DELETE FROM entries WHERE id >= 4");
-  expect_tampered(open_error(), "4");
+  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 4 "}));
 }
 
 TEST_F(LedgerTest, ShowsThatEverythingWasDeleted) {
   make_ledger(2);
   force_sql("DELETE FROM entries");
-  expect_tampered(open_error(), "1");
+  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 1 "}));
 }
 
 TEST_F(LedgerTest, ShowsRowsThatWereRenumberedOrSwapped) {
@@ -71,15 +67,15 @@ TEST_F(LedgerTest, ShowsRowsThatWereRenumberedOrSwapped) {
   force_sql(
       "DELETE FROM entries WHERE id = 2; UPDATE entries SET id = id - 1 WHERE id > 2;"
       "UPDATE head SET rows = 4");
-  expect_tampered(open_error(), "2");
+  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 2 "}));
 }
 
 TEST_F(LedgerTest, ShowsADamagedHead) {
   make_ledger(2);
   ASSERT_EQ(raw_sql("UPDATE head SET hash = zeroblob(32)"), SQLITE_OK);
-  expect_tampered(open_error(), "2");
+  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 2 "}));
   ASSERT_EQ(raw_sql("DELETE FROM head"), SQLITE_OK);
-  EXPECT_EQ(open_error().code, Errc::tampered);
+  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered));
 }
 
 TEST_F(LedgerTest, ShowsAnAppendedForgery) {
@@ -89,38 +85,29 @@ TEST_F(LedgerTest, ShowsAnAppendedForgery) {
       "sampler, sampling_rate, noise_multiplier, clip, steps, delta, overflow_probability,"
       "noise_source, unix_time_s, software_version, hash, hash, version, clipping, noise "
       "FROM entries WHERE id = 2");
-  expect_tampered(open_error(), "3");
+  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 3 "}));
 }
 
 TEST_F(LedgerTest, NoticesTamperingWhileItIsOpen) {
   Ledger ledger = open_or_die();
   ASSERT_TRUE(ledger.charge(sample_entry(1)).has_value());
   force_sql("UPDATE head SET rows = 0");
-  const auto row = ledger.charge(sample_entry(2));
-  ASSERT_FALSE(row.has_value());
-  EXPECT_EQ(row.error().code, Errc::tampered);
+  EXPECT_TRUE(is_refusal(ledger.charge(sample_entry(2)), Errc::tampered));
 }
 
 TEST_F(LedgerTest, NeverAcceptsAFlippedByteAnywhere) {
   // A small ledger, every byte of it, one bit each.
   make_ledger(2);
-  const auto copy = folder_ / "copy";
-  std::filesystem::copy_file(path_, copy);
+  const std::string bytes = read_text_file(path_, std::size_t{1} << 20).value();
   const Hash256 head = open_or_die().head_hash();
-  std::string bytes;
-  {
-    std::ifstream file{copy, std::ios::binary};
-    bytes.assign(std::istreambuf_iterator<char>{file}, {});
-  }
   std::size_t refused = 0, named = 0;
   for (std::size_t at = 0; at < bytes.size(); ++at) {
     if (bytes[at] == 0) continue;  // free space, for the most part: the test below takes any byte
     std::string flipped = bytes;
     flipped[at] = static_cast<char>(flipped[at] ^ (1 << (at % 8)));
-    std::filesystem::remove(path_.string() + "-wal");
-    std::filesystem::remove(path_.string() + "-shm");
+    remove_logs();
     std::ofstream{path_, std::ios::binary} << flipped;
-    const auto ledger = Ledger::open(path_, LedgerMode::must_exist);
+    const auto ledger = reopen();
     if (ledger.has_value()) {
       // A mark that does not matter, as SQLite's own version: the rows are what they were.
       ASSERT_EQ(ledger->rows().size(), 2U) << at;
@@ -149,8 +136,7 @@ TEST_F(LedgerTest, NeverAcceptsAFlippedBitInItsRows) {
   int refused = 0;
   for (int trial = 0; trial < 300; ++trial) {
     std::filesystem::copy_file(copy, path_, std::filesystem::copy_options::overwrite_existing);
-    std::filesystem::remove(path_.string() + "-wal");
-    std::filesystem::remove(path_.string() + "-shm");
+    remove_logs();
     {
       std::fstream file{path_, std::ios::in | std::ios::out | std::ios::binary};
       const auto at = static_cast<std::streamoff>(sequence.below(size));
@@ -159,7 +145,7 @@ TEST_F(LedgerTest, NeverAcceptsAFlippedBitInItsRows) {
       file.seekp(at);
       file.put(static_cast<char>(byte ^ (1 << sequence.below(8))));
     }
-    const auto ledger = Ledger::open(path_, LedgerMode::must_exist);
+    const auto ledger = reopen();
     if (!ledger.has_value()) {
       ++refused;
       continue;

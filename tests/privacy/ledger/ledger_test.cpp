@@ -1,10 +1,12 @@
 #include "privacy/ledger/ledger.hpp"
 
 #include <fstream>
+#include <utility>
 
 #include <gtest/gtest.h>
 
 #include "tests/privacy/ledger/ledger_fixture.hpp"
+#include "tests/privacy/refusal.hpp"
 #include "tests/support/version_sentence.hpp"
 
 namespace hippocrypt::privacy {
@@ -23,17 +25,8 @@ TEST_F(LedgerTest, StartsEmptyAndKeepsWhatIsCharged) {
   }
   Ledger ledger = open_or_die(LedgerMode::must_exist);
   ASSERT_EQ(ledger.rows().size(), 1U);
-  const LedgerEntry& entry = ledger.rows()[0].entry;
   const LedgerEntry expected = sample_entry(1);
-  EXPECT_EQ(entry.run, expected.run);
-  EXPECT_EQ(entry.hospital, expected.hospital);
-  EXPECT_EQ(entry.round, expected.round);
-  EXPECT_EQ(entry.dataset, expected.dataset);
-  EXPECT_EQ(entry.sampling_rate, expected.sampling_rate);
-  EXPECT_EQ(entry.noise_multiplier, expected.noise_multiplier);
-  EXPECT_EQ(entry.overflow_probability, expected.overflow_probability);
-  EXPECT_EQ(entry.unix_time_s, expected.unix_time_s);
-  EXPECT_EQ(entry.software_version, expected.software_version);
+  EXPECT_EQ(first_fields(ledger.rows()[0].entry), first_fields(expected));
 }
 
 TEST_F(LedgerTest, ContinuesItsChainAfterReopening) {
@@ -50,15 +43,8 @@ TEST_F(LedgerTest, ContinuesItsChainAfterReopening) {
 
 TEST_F(LedgerTest, IsWrittenWithWalAndFullSync) {
   make_ledger(1);
-  sqlite3* database = nullptr;
-  ASSERT_EQ(sqlite3_open(path_.c_str(), &database), SQLITE_OK);
-  sqlite3_stmt* statement = nullptr;
-  ASSERT_EQ(sqlite3_prepare_v2(database, "PRAGMA journal_mode", -1, &statement, nullptr),
-            SQLITE_OK);
-  ASSERT_EQ(sqlite3_step(statement), SQLITE_ROW);
-  EXPECT_STREQ(reinterpret_cast<const char*>(sqlite3_column_text(statement, 0)), "wal");
-  sqlite3_finalize(statement);
-  sqlite3_close(database);
+  auto database = SqliteDatabase::open(path_, {}).value();
+  EXPECT_EQ(database.query_text("PRAGMA journal_mode").value(), "wal");
 }
 
 TEST_F(LedgerTest, KeepsValuesBitByBit) {
@@ -76,15 +62,7 @@ TEST_F(LedgerTest, KeepsValuesBitByBit) {
     ASSERT_TRUE(ledger.charge(entry).has_value());
   }
   Ledger ledger = open_or_die();
-  const LedgerEntry& read = ledger.rows()[0].entry;
-  EXPECT_EQ(read.sampling_rate, entry.sampling_rate);
-  EXPECT_EQ(read.noise_multiplier, entry.noise_multiplier);
-  EXPECT_EQ(read.clip, entry.clip);
-  EXPECT_EQ(read.delta, entry.delta);
-  EXPECT_EQ(read.steps, entry.steps);
-  EXPECT_EQ(read.unix_time_s, entry.unix_time_s);
-  EXPECT_EQ(read.run, entry.run);
-  EXPECT_EQ(read.unit, PrivacyUnit::note);
+  EXPECT_EQ(first_fields(ledger.rows()[0].entry), first_fields(std::as_const(entry)));
 }
 
 TEST_F(LedgerTest, SeparatesDataSets) {
@@ -105,9 +83,7 @@ TEST_F(LedgerTest, RefusesImpossibleEntriesAndChargesNothing) {
   Ledger ledger = open_or_die();
   LedgerEntry entry = sample_entry(1);
   entry.steps = 0;
-  const auto row = ledger.charge(entry);
-  ASSERT_FALSE(row.has_value());
-  EXPECT_EQ(row.error().code, Errc::out_of_range);
+  EXPECT_TRUE(is_refusal(ledger.charge(entry), Errc::out_of_range));
   EXPECT_TRUE(open_or_die().rows().empty());
 }
 
@@ -120,8 +96,7 @@ TEST_F(LedgerTest, ChargesNothingWhenAdmissionIsDenied) {
         seen = rows.size();
         return Error{Errc::budget_exhausted, "no"};
       });
-  ASSERT_FALSE(row.has_value());
-  EXPECT_EQ(row.error().code, Errc::budget_exhausted);
+  EXPECT_TRUE(is_refusal(row, Errc::budget_exhausted));
   EXPECT_EQ(seen, 1U);
   EXPECT_EQ(ledger.rows().size(), 1U);
   // The transaction was ended: the next charge works.
@@ -154,7 +129,7 @@ TEST_F(LedgerTest, RefusesUpdatesAndDeletes) {
 }
 
 TEST_F(LedgerTest, SaysThatItIsMissing) {
-  EXPECT_EQ(open_error(LedgerMode::must_exist).code, Errc::not_found);
+  EXPECT_TRUE(is_refusal(reopen(), Errc::not_found));
   EXPECT_FALSE(std::filesystem::exists(path_));
 }
 
@@ -163,32 +138,27 @@ TEST_F(LedgerTest, MakesItsFolderOrSaysWhyNot) {
   EXPECT_TRUE(Ledger::open(path_).has_value());
   std::ofstream{folder_ / "file"} << "x";
   path_ = folder_ / "file" / "ledger.db";
-  EXPECT_EQ(open_error(LedgerMode::create_if_missing).code, Errc::io);
+  EXPECT_TRUE(is_refusal(Ledger::open(path_), Errc::io));
   path_ = folder_;  // a folder where the file should be
-  EXPECT_EQ(open_error(LedgerMode::create_if_missing).code, Errc::io);
+  EXPECT_TRUE(is_refusal(Ledger::open(path_), Errc::io));
 }
 
 TEST_F(LedgerTest, LeavesNoTemporaryFiles) {
   make_ledger(1);
-  std::size_t files = 0;
-  for (const auto& entry : std::filesystem::directory_iterator{folder_}) {
-    static_cast<void>(entry);
-    ++files;
-  }
-  EXPECT_EQ(files, 1U);
+  EXPECT_EQ(std::distance(std::filesystem::directory_iterator{folder_}, {}), 1);
 }
 
 TEST_F(LedgerTest, RefusesGarbageEmptyAndForeignFiles) {
   for (const std::string& content :
        {std::string{}, std::string{"not a database"}, std::string(100'000, 'x')}) {
     std::ofstream{path_, std::ios::binary | std::ios::trunc} << content;
-    EXPECT_EQ(open_error(LedgerMode::create_if_missing).code, Errc::malformed) << content.size();
+    EXPECT_TRUE(is_refusal(Ledger::open(path_), Errc::malformed)) << content.size();
   }
   std::filesystem::remove(path_);
   ASSERT_EQ(raw_sql("CREATE TABLE entries(id INTEGER)"), SQLITE_OK);
-  EXPECT_EQ(open_error().code, Errc::malformed);
+  EXPECT_TRUE(is_refusal(reopen(), Errc::malformed));
   ASSERT_EQ(raw_sql("PRAGMA application_id = 1213221959; PRAGMA user_version = 1"), SQLITE_OK);
-  EXPECT_EQ(open_error().code, Errc::malformed);  // the right marks, without the right tables
+  EXPECT_TRUE(is_refusal(reopen(), Errc::malformed));  // the right marks, without the right tables
 }
 
 TEST_F(LedgerTest, RefusesTruncatedFiles) {
@@ -200,34 +170,28 @@ TEST_F(LedgerTest, RefusesTruncatedFiles) {
     std::filesystem::copy_file(copy, path_, std::filesystem::copy_options::overwrite_existing);
     std::filesystem::resize_file(path_,
                                  static_cast<std::uintmax_t>(part * static_cast<double>(size)));
-    const Error error = open_error();
+    const Error error = reopen().error();
     // Where the cut leaves whole pages, the rows that were on the others are missing.
     EXPECT_TRUE(error.code == Errc::malformed || error.code == Errc::tampered) << part;
-    std::filesystem::remove(path_.string() + "-wal");
-    std::filesystem::remove(path_.string() + "-shm");
+    remove_logs();
   }
 }
 
 TEST_F(LedgerTest, RefusesANewerSchema) {
   make_ledger(1);
   ASSERT_EQ(raw_sql("PRAGMA user_version = 3"), SQLITE_OK);
-  EXPECT_EQ(open_error().code, Errc::unsupported);
-  EXPECT_EQ(open_error().detail, "ledger.db" + test_support::newer_sentence(3, "versions 1 to 2"));
+  EXPECT_TRUE(is_refusal(reopen(), Errc::unsupported));
+  EXPECT_EQ(reopen().error().detail,
+            "ledger.db" + test_support::newer_sentence(3, "versions 1 to 2"));
 }
 
 TEST_F(LedgerTest, SaysThatItIsLocked) {
-  auto impatient =
-      Ledger::open(path_, LedgerMode::create_if_missing, std::chrono::milliseconds{10});
-  ASSERT_TRUE(impatient.has_value());
-  Ledger ledger = std::move(impatient).value();
-  sqlite3* other = nullptr;
-  ASSERT_EQ(sqlite3_open(path_.c_str(), &other), SQLITE_OK);
-  ASSERT_EQ(sqlite3_exec(other, "BEGIN IMMEDIATE", nullptr, nullptr, nullptr), SQLITE_OK);
-  const auto row = ledger.charge(sample_entry(1));
-  ASSERT_FALSE(row.has_value());
-  EXPECT_EQ(row.error().code, Errc::unavailable);
-  sqlite3_exec(other, "ROLLBACK", nullptr, nullptr, nullptr);
-  sqlite3_close(other);
+  constexpr std::chrono::milliseconds patience{10};
+  Ledger ledger = Ledger::open(path_, LedgerMode::create_if_missing, patience).value();
+  auto other = SqliteDatabase::open(path_, {}).value();
+  ASSERT_TRUE(other.execute("BEGIN IMMEDIATE"));
+  EXPECT_TRUE(is_refusal(ledger.charge(sample_entry(1)), Errc::unavailable));
+  ASSERT_TRUE(other.execute("ROLLBACK"));
   EXPECT_TRUE(ledger.charge(sample_entry(1)).has_value());
 }
 

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/privacy/ledger/ledger_fixture.hpp"
+#include "tests/privacy/refusal.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -21,17 +22,15 @@ class LedgerUpgradeTest : public LedgerTest {
       row.version = 1;
       row.entry = sample_entry(id);
       row.hash = row_hash(row);
-      sql += "UPDATE entries SET previous = x'" + hex(row.previous) + "', hash = x'" +
-             hex(row.hash) + "' WHERE id = " + std::to_string(id) + ";";
+      sql += "UPDATE entries SET previous = x'" + to_hex(row.previous) + "', hash = x'" +
+             to_hex(row.hash) + "' WHERE id = " + std::to_string(id) + ";";
     }
-    sql += "UPDATE head SET hash = x'" + hex(row.hash) + "';";
+    sql += "UPDATE head SET hash = x'" + to_hex(row.hash) + "';";
     for (const char* column : {"version", "clipping", "noise"}) {
       sql += std::string{"ALTER TABLE entries DROP COLUMN "} + column + ";";
     }
     force_sql(sql + "PRAGMA user_version = 1;");
   }
-
-  static std::string hex(const Hash256& hash) { return to_hex(ByteView{hash}); }
 };
 
 TEST_F(LedgerUpgradeTest, KeepsOldRowsAndAppendsNewOnes) {
@@ -64,15 +63,13 @@ TEST_F(LedgerUpgradeTest, GuardsTheNewColumnsOfOldRows) {
   make_version_1();
   { const Ledger upgraded = open_or_die(LedgerMode::must_exist); }
   ASSERT_EQ(raw_sql("UPDATE entries SET noise = 'discrete_gaussian' WHERE id = 2"), SQLITE_OK);
-  const Error error = open_error();
-  EXPECT_EQ(error.code, Errc::tampered);
-  EXPECT_NE(error.detail.find("row 2 "), std::string::npos) << error.detail;
+  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 2 "}));
 }
 
 TEST_F(LedgerUpgradeTest, StillSeesDamageInOldRows) {
   make_version_1();
   ASSERT_EQ(raw_sql("UPDATE entries SET steps = 9 WHERE id = 2"), SQLITE_OK);
-  EXPECT_EQ(open_error().code, Errc::tampered);
+  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered));
 }
 
 }  // namespace

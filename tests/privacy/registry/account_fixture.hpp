@@ -14,11 +14,6 @@ namespace hippocrypt::privacy {
 
 class AccountTest : public LedgerTest {
  protected:
-  void SetUp() override {
-    LedgerTest::SetUp();
-    home_ = folder_ / "home";
-  }
-
   /// The account of notes in this folder. The notes file itself is not needed.
   AccountPlace notes_in(const std::string& folder = "data") const {
     AccountPlace place;
@@ -37,9 +32,7 @@ class AccountTest : public LedgerTest {
   }
 
   static std::shared_ptr<HospitalAccount> open(const AccountPlace& place) {
-    auto account = HospitalAccount::open(place);
-    EXPECT_TRUE(account.has_value()) << to_string(account.error());
-    return account.has_value() ? *account : nullptr;
+    return HospitalAccount::open(place).value();
   }
 
   static LedgerEntry entry_of(const std::string& run) {
@@ -58,24 +51,20 @@ class AccountTest : public LedgerTest {
   /// A training: one row, and everything is closed again.
   static void spend(const AccountPlace& place, const std::string& run) {
     const auto account = open(place);
-    auto ledger = account->open_ledger();
-    ASSERT_TRUE(ledger.has_value()) << to_string(ledger.error());
-    charge(*account, *ledger, entry_of(run));
+    Ledger ledger = account->open_ledger().value();
+    charge(*account, ledger, entry_of(run));
   }
 
   /// How many rows count.
   static std::size_t counted(const AccountPlace& place) {
-    const auto account = open(place);
-    auto ledger = account->open_ledger();
-    EXPECT_TRUE(ledger.has_value()) << to_string(ledger.error());
-    return ledger.has_value() ? ledger->rows().size() : 0;
+    return open(place)->open_ledger().value().rows().size();
   }
 
   std::filesystem::path ledger_file() const {
     return HospitalAccount::ledger_file(home_, "st-elsewhere");
   }
 
-  std::filesystem::path home_;
+  std::filesystem::path home_ = folder_ / "home";
 };
 
 }  // namespace hippocrypt::privacy

@@ -4,8 +4,9 @@
 
 #include "base/file.hpp"
 #include "base/sqlite/sqlite.hpp"
-#include "privacy/registry/home_key.hpp"
 #include "privacy/registry/ledger_witness.hpp"
+#include "privacy/registry/registry_file.hpp"
+#include "tests/privacy/refusal.hpp"
 #include "tests/privacy/registry/account_fixture.hpp"
 #include "tests/support/version_sentence.hpp"
 
@@ -14,14 +15,10 @@ namespace {
 
 class AccountTamperTest : public AccountTest {
  protected:
-  /// What training at `place` is refused with.
-  static Error refusal(const AccountPlace& place) {
-    auto account = HospitalAccount::open(place);
-    if (!account.has_value()) return account.error();
-    auto ledger = (*account)->open_ledger();
-    if (!ledger.has_value()) return ledger.error();
-    ADD_FAILURE() << "nothing was refused";
-    return {Errc::cancelled, ""};
+  /// What training at `place` begins with.
+  static Result<Ledger> begin_at(const AccountPlace& place) {
+    HIPPOCRYPT_TRY(const auto account, HospitalAccount::open(place));
+    return account->open_ledger();
   }
   static void copy_database(const std::filesystem::path& from, const std::filesystem::path& to) {
     for (const char* suffix : {"", "-wal", "-shm"}) {
@@ -47,15 +44,13 @@ TEST_F(AccountTamperTest, ALedgerRolledBackToAnOlderCopyIsRefused) {
   spend(place, "second");
   EXPECT_EQ(counted(place), 2U);
   copy_database(folder_ / "backup", ledger_file());
-  const Error error = refusal(place);
-  EXPECT_EQ(error.code, Errc::tampered);
-  EXPECT_NE(error.detail.find("ends at row 1, but held row 2"), std::string::npos) << error.detail;
+  EXPECT_TRUE(is_refusal(begin_at(place), Errc::tampered, {"ends at row 1, but held row 2"}));
   // Also when other rows have brought it to its old length.
   {
     Ledger ledger = Ledger::open(ledger_file()).value();
     ASSERT_TRUE(ledger.charge(entry_of("third")).has_value());
   }
-  EXPECT_EQ(refusal(place).code, Errc::tampered);
+  EXPECT_TRUE(is_refusal(begin_at(place), Errc::tampered));
 }
 
 TEST_F(AccountTamperTest, AWholeHomePutBackFromABackupIsSeenByTheRunsOutsideOfIt) {
@@ -63,14 +58,13 @@ TEST_F(AccountTamperTest, AWholeHomePutBackFromABackupIsSeenByTheRunsOutsideOfIt
   back_up();
   spend(in_run("summer", {"spring"}), "summer");
   put_back();
-  const Error error = refusal(in_run("autumn", {"spring", "summer"}));
-  EXPECT_EQ(error.code, Errc::tampered);
-  EXPECT_NE(error.detail.find("ends at row 1, but held row 2"), std::string::npos) << error.detail;
-  EXPECT_NE(error.detail.find("summer"), std::string::npos) << error.detail;
-  EXPECT_EQ(refusal(in_run("summer")).code, Errc::tampered) << "the run itself, when it goes on";
+  EXPECT_TRUE(is_refusal(begin_at(in_run("autumn", {"spring", "summer"})), Errc::tampered,
+                         {"ends at row 1, but held row 2", "summer"}));
+  EXPECT_TRUE(is_refusal(begin_at(in_run("summer")), Errc::tampered))
+      << "the run itself, when it goes on";
   EXPECT_EQ(HospitalAccount::preview(in_run("autumn", {"summer"})).error().code, Errc::tampered);
   std::filesystem::remove(ledger_file());
-  EXPECT_EQ(refusal(in_run("summer")).code, Errc::not_found);
+  EXPECT_TRUE(is_refusal(begin_at(in_run("summer")), Errc::not_found));
 }
 
 TEST_F(AccountTamperTest, HeadsOfOtherHomesAndDamagedOnesAreNobodysWitness) {
@@ -96,13 +90,10 @@ TEST_F(AccountTamperTest, AWitnessElsewhereShowsNothingAndSeesAnOlderLedger) {
   EXPECT_TRUE(check_witness(home_, hospital, witness));
   EXPECT_EQ(check_witness(home_, "another", witness).error().code, Errc::tampered);
   put_back();
-  const Status older = check_witness(home_, hospital, witness);
-  EXPECT_EQ(older.error().code, Errc::tampered);
-  EXPECT_NE(older.error().detail.find("held row 2"), std::string::npos) << older.error().detail;
+  EXPECT_TRUE(is_refusal(check_witness(home_, hospital, witness), Errc::tampered, {"held row 2"}));
   std::filesystem::remove_all(home_);
-  const Status lost = check_witness(home_, hospital, witness);
-  EXPECT_EQ(lost.error().code, Errc::tampered);
-  EXPECT_NE(lost.error().detail.find("another ledger home"), std::string::npos);
+  EXPECT_TRUE(
+      is_refusal(check_witness(home_, hospital, witness), Errc::tampered, {"another ledger home"}));
   EXPECT_EQ(check_witness(home_, hospital, ByteView{witness}.first(20)).error().code,
             Errc::tampered);
 }
@@ -110,33 +101,27 @@ TEST_F(AccountTamperTest, AWitnessElsewhereShowsNothingAndSeesAnOlderLedger) {
 TEST_F(AccountTamperTest, ADeletedLedgerIsNoRefund) {
   spend(notes_in(), "first");
   std::filesystem::remove(ledger_file());
-  EXPECT_EQ(refusal(notes_in()).code, Errc::not_found);
+  EXPECT_TRUE(is_refusal(begin_at(notes_in()), Errc::not_found));
 }
 
 TEST_F(AccountTamperTest, ALedgerThatIsResetForEachRoundIsRefused) {
   spend(notes_in(), "round 1");
   std::filesystem::remove(ledger_file());
   ASSERT_TRUE(Ledger::open(ledger_file()).has_value());  // an empty one in its place
-  const Error error = refusal(notes_in());
-  EXPECT_EQ(error.code, Errc::tampered);
-  EXPECT_NE(error.detail.find("ends at row 0, but held row 1"), std::string::npos) << error.detail;
+  EXPECT_TRUE(is_refusal(begin_at(notes_in()), Errc::tampered, {"ends at row 0, but held row 1"}));
 }
 
 TEST_F(AccountTamperTest, ADeletedRegistryIsRefused) {
   spend(notes_in(), "first");
   std::filesystem::remove(home_ / "registry.sqlite");
-  const Error error = refusal(notes_in());
-  EXPECT_EQ(error.code, Errc::tampered);
-  EXPECT_NE(error.detail.find("registry.sqlite"), std::string::npos) << error.detail;
+  EXPECT_TRUE(is_refusal(begin_at(notes_in()), Errc::tampered, {"registry.sqlite"}));
 }
 
 TEST_F(AccountTamperTest, ADeletedHomeIsRefusedByTheNotesMarker) {
   spend(notes_in(), "first");
   std::filesystem::remove_all(home_);
-  const Error error = refusal(notes_in());
-  EXPECT_EQ(error.code, Errc::tampered);
-  EXPECT_NE(error.detail.find("notes.jsonl.account"), std::string::npos) << error.detail;
-  EXPECT_NE(error.detail.find("privacy.ledger_home"), std::string::npos) << error.detail;
+  EXPECT_TRUE(is_refusal(begin_at(notes_in()), Errc::tampered,
+                         {"notes.jsonl.account", "privacy.ledger_home"}));
 }
 
 TEST_F(AccountTamperTest, ARegistryRolledBackToAnOlderCopyForgetsNothing) {
@@ -150,9 +135,9 @@ TEST_F(AccountTamperTest, ARegistryRolledBackToAnOlderCopyForgetsNothing) {
 TEST_F(AccountTamperTest, AMissingOrForeignKeyIsRefused) {
   spend(notes_in(), "first");
   std::filesystem::rename(home_ / "key", folder_ / "key");
-  EXPECT_EQ(refusal(notes_in()).code, Errc::tampered);
+  EXPECT_TRUE(is_refusal(begin_at(notes_in()), Errc::tampered));
   ASSERT_TRUE(HomeKey::load_or_create(home_ / "key").has_value());
-  EXPECT_EQ(refusal(notes_in()).code, Errc::tampered);
+  EXPECT_TRUE(is_refusal(begin_at(notes_in()), Errc::tampered));
   std::filesystem::rename(folder_ / "key", home_ / "key");
   EXPECT_EQ(counted(notes_in()), 1U);
 }
@@ -161,7 +146,7 @@ TEST_F(AccountTamperTest, FilesOfANewerReleaseAreRefused) {
   const auto place = notes_in();
   spend(place, "first");
   const auto expect_newer = [&](const std::filesystem::path& file, const std::string& sentence) {
-    const Error error = refusal(place);
+    const Error error = begin_at(place).error();
     EXPECT_EQ(error.code, Errc::unsupported) << error.detail;
     EXPECT_EQ(error.detail, file.string() + sentence);
   };
@@ -179,7 +164,7 @@ TEST_F(AccountTamperTest, FilesOfANewerReleaseAreRefused) {
   set_version("PRAGMA user_version = 3");
   expect_newer(registry, test_support::newer_sentence(3, "versions 1 to 2"));
   set_version("PRAGMA user_version = 0");
-  EXPECT_EQ(refusal(place).code, Errc::malformed);
+  EXPECT_TRUE(is_refusal(begin_at(place), Errc::malformed));
   set_version("PRAGMA user_version = 2");
   EXPECT_EQ(counted(place), 1U);
 }
@@ -188,9 +173,7 @@ TEST_F(AccountTamperTest, ARenamedHospitalIsNoNewAccount) {
   auto place = notes_in();
   spend(place, "first");
   place.hospital = "renamed";
-  const Error error = refusal(place);
-  EXPECT_EQ(error.code, Errc::mismatch);
-  EXPECT_NE(error.detail.find("'st-elsewhere'"), std::string::npos) << error.detail;
+  EXPECT_TRUE(is_refusal(begin_at(place), Errc::mismatch, {"'st-elsewhere'"}));
 }
 
 TEST_F(AccountTamperTest, ADamagedMarkerIsRefusedAndALostOneIsMadeAgain) {
@@ -198,7 +181,7 @@ TEST_F(AccountTamperTest, ADamagedMarkerIsRefusedAndALostOneIsMadeAgain) {
   spend(place, "first");
   const std::string marker = place.notes.string() + ".account";
   std::ofstream{marker} << "something else\n";
-  EXPECT_EQ(refusal(place).code, Errc::malformed);
+  EXPECT_TRUE(is_refusal(begin_at(place), Errc::malformed));
   std::filesystem::remove(marker);
   EXPECT_EQ(counted(place), 1U);
   EXPECT_TRUE(std::filesystem::exists(marker));
@@ -208,9 +191,7 @@ TEST_F(AccountTamperTest, NotesThatCannotBeMarkedNeedAHomeThatLasts) {
   auto place = notes_in();
   place.notes = folder_ / "file" / "notes.jsonl";  // nobody can write below a file
   std::ofstream{folder_ / "file"} << "x";
-  const Error error = refusal(place);
-  EXPECT_EQ(error.code, Errc::invalid_config);
-  EXPECT_NE(error.detail.find("HIPPOCRYPT_HOME"), std::string::npos) << error.detail;
+  EXPECT_TRUE(is_refusal(begin_at(place), Errc::invalid_config, {"HIPPOCRYPT_HOME"}));
   place.is_home_chosen = true;
   spend(place, "first");
   place.is_home_chosen = false;

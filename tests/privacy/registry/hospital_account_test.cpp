@@ -6,7 +6,7 @@
 
 #include "base/file.hpp"
 #include "base/sqlite/sqlite.hpp"
-#include "privacy/registry/home_key.hpp"
+#include "tests/privacy/refusal.hpp"
 #include "tests/privacy/registry/account_fixture.hpp"
 
 namespace hippocrypt::privacy {
@@ -86,9 +86,7 @@ TEST_F(AccountTest, PreviewRefusesNotesOfAnotherHome) {
   auto place = notes_in();
   spend(place, "a");
   place.home = home_ / "another";
-  const auto rows = HospitalAccount::preview(place);
-  ASSERT_FALSE(rows);
-  EXPECT_EQ(rows.error().code, Errc::tampered);
+  EXPECT_TRUE(is_refusal(HospitalAccount::preview(place), Errc::tampered));
   EXPECT_FALSE(std::filesystem::exists(place.home));
 }
 

@@ -1,13 +1,13 @@
 // The engine on an account that several runs share.
 
-#include <sys/wait.h>
 #include <unistd.h>
 
-#include <optional>
+#include <functional>
 
 #include <gtest/gtest.h>
 
-#include "privacy/dp_sgd/privacy_engine.hpp"
+#include "tests/privacy/dp_sgd/privacy_engine_fixture.hpp"
+#include "tests/privacy/refusal.hpp"
 #include "tests/privacy/registry/account_fixture.hpp"
 #include "tests/support/seeded_random.hpp"
 
@@ -18,37 +18,14 @@ namespace shared_account_test {
 struct Site {
   Site(std::shared_ptr<HospitalAccount> of, const std::string& run,
        PrivacyUnit unit = PrivacyUnit::patient)
-      : account{std::move(of)}, ledger{account->open_ledger().value()} {
-    const DpSgdParams params{.sampling_rate = 0.02,
-                             .noise_multiplier = 1.0,
-                             .clip = 0.5,
-                             .expected_lot = 10.0,
-                             .delta = 1e-5,
-                             .budget = 2.0,
-                             .overflow_probability = 0.0};
-    const ChargeHook on_charge = [this](std::uint64_t rows, const Hash256& hash) {
-      return account->note_head(rows, hash);
-    };
-    auto made = PrivacyEngine::create(params, ledger, {{}, unit, 3, on_charge},
-                                      {run, "st-elsewhere", "0.1.0"}, sampler, noise,
-                                      [] { return std::int64_t{0}; });
-    if (made.has_value()) {
-      engine.emplace(std::move(*made));
-    } else {
-      refused = made.error();
-    }
-  }
+      : account{std::move(of)},
+        ledger{account->open_ledger().value()},
+        engine{PrivacyEngine::create(
+            usual_params(), ledger,
+            {{}, unit, 3, std::bind_front(&HospitalAccount::note_head, account)},
+            {run, "st-elsewhere", "0.1.0"}, sampler, noise, [] { return std::int64_t{0}; })} {}
 
-  /// Errors: those of begin_round and next_lot.
-  Status spend(std::uint64_t steps) {
-    HIPPOCRYPT_TRY(auto round, engine->begin_round(1, steps));
-    std::vector<float> out(1);
-    while (round.steps_left() > 0) {
-      HIPPOCRYPT_TRY(const auto lot, round.next_lot());
-      round.privatize(round.accumulator(1), out);
-    }
-    return {};
-  }
+  Status spend(std::uint64_t steps) { return spend_round(*engine, 1, steps); }
   double epsilon() { return engine->status(1).spent.rdp.epsilon; }
   std::uint64_t lots_left() { return engine->status(1).rounds_that_fit; }
 
@@ -56,8 +33,7 @@ struct Site {
   Ledger ledger;
   SeededUniformSource sampler{SeededSequence{1, "sampler"}};
   test_support::SeededRandom noise{2};
-  std::optional<PrivacyEngine> engine;
-  std::optional<Error> refused;
+  Result<PrivacyEngine> engine;
 };
 
 using SharedAccountTest = AccountTest;
@@ -81,26 +57,15 @@ TEST_F(SharedAccountTest, ARunStartsWhereTheLastOneEnded) {
 TEST_F(SharedAccountTest, CountsWhatAnotherRunChargesWhileARoundIsUnderWay) {
   Site mine{open(notes_in()), "mine"};
   const std::uint64_t fit = mine.lots_left();
-  auto round = mine.engine->begin_round(1, fit);  // all that is left
-  ASSERT_TRUE(round.has_value());
-  std::vector<float> out(1);
-  ASSERT_TRUE(round->next_lot().has_value());
-  round->privatize(round->accumulator(1), out);
+  PrivateRound round = mine.engine->begin_round(1, fit).value();  // all that is left
+  ASSERT_TRUE(idle_step(round).has_value());
   Site theirs{open(notes_in("second")), "theirs"};
   EXPECT_EQ(theirs.epsilon(), epsilon_of(1));
   ASSERT_TRUE(theirs.spend(10).has_value());
   std::uint64_t taken = 1;
-  Status refused;
-  while (refused.has_value()) {
-    const auto lot = round->next_lot();
-    if (lot.has_value()) {
-      round->privatize(round->accumulator(1), out);
-      ++taken;
-    } else {
-      refused = lot.error();
-    }
-  }
-  EXPECT_EQ(refused.error().code, Errc::budget_exhausted);
+  auto step = idle_step(round);
+  for (; step.has_value(); step = idle_step(round)) ++taken;
+  EXPECT_EQ(step.error().code, Errc::budget_exhausted);
   EXPECT_EQ(taken, fit - 10);
   EXPECT_LE(mine.engine->status(1).spent.epsilon, 2.0);
 }
@@ -109,21 +74,15 @@ TEST_F(SharedAccountTest, TwoProcessesTogetherStayWithinTheBudget) {
   const std::uint64_t fit = Site{open(notes_in("probe")), "probe"}.lots_left();
   std::vector<pid_t> children;
   for (int process = 1; process <= 2; ++process) {
-    const pid_t child = ::fork();
-    if (child == 0) {
+    children.push_back(in_child([&] {
       const std::string name = std::to_string(process);
       Site site{open(notes_in("of-" + name)), "process-" + name};
       Status status;
       while (status.has_value()) status = site.spend(1);
       ::_exit(status.error().code == Errc::budget_exhausted ? 0 : 1);
-    }
-    children.push_back(child);
+    }));
   }
-  for (const pid_t child : children) {
-    int status = 0;
-    ASSERT_EQ(::waitpid(child, &status, 0), child);
-    EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) == 0);
-  }
+  for (const pid_t child : children) EXPECT_EQ(end_of(child), 0);
   EXPECT_EQ(counted(notes_in("look")), fit);
 }
 
@@ -133,9 +92,7 @@ TEST_F(SharedAccountTest, AnotherUnitOnTheSameAccountIsRefused) {
     ASSERT_TRUE(site.spend(1).has_value());
   }
   const Site notes{open(notes_in("second")), "second", PrivacyUnit::note};
-  ASSERT_TRUE(notes.refused.has_value());
-  EXPECT_EQ(notes.refused->code, Errc::mismatch);
-  EXPECT_NE(notes.refused->detail.find("privacy.ledger_home"), std::string::npos);
+  EXPECT_TRUE(is_refusal(notes.engine, Errc::mismatch, {"privacy.ledger_home"}));
 }
 
 }  // namespace shared_account_test

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "tests/privacy/refusal.hpp"
 #include "tests/support/seeded_random.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -46,9 +47,7 @@ TEST_F(CipherKeyTest, ComesBackFromItsFile) {
 TEST_F(CipherKeyTest, IsNeverOverwritten) {
   const auto path = folder_.path() / "key";
   ASSERT_TRUE(save_cipher_key(path, some_key()).has_value());
-  const Status again = save_cipher_key(path, some_key());
-  ASSERT_FALSE(again.has_value());
-  EXPECT_EQ(again.error().code, Errc::invalid_config);
+  EXPECT_TRUE(is_refusal(save_cipher_key(path, some_key()), Errc::invalid_config));
   EXPECT_EQ(save_cipher_key(folder_.path() / "no" / "key", some_key()).error().code, Errc::io);
 }
 
@@ -56,10 +55,7 @@ TEST_F(CipherKeyTest, RefusesAKeyThatOthersMayRead) {
   const auto path = folder_.path() / "key";
   ASSERT_TRUE(save_cipher_key(path, some_key()).has_value());
   ::chmod(path.c_str(), 0640);
-  const auto key = load_cipher_key(path);
-  ASSERT_FALSE(key.has_value());
-  EXPECT_EQ(key.error().code, Errc::invalid_config);
-  EXPECT_NE(key.error().detail.find("chmod 600"), std::string::npos);
+  EXPECT_TRUE(is_refusal(load_cipher_key(path), Errc::invalid_config, {"chmod 600"}));
 }
 
 TEST_F(CipherKeyTest, NamesTheLineThatIsWrong) {
