@@ -67,7 +67,9 @@ TEST_F(BadConfigProgramTest, NoNoiseWithoutABudgetRunsAndSaysInfinite) {
   EXPECT_TRUE(contains(outcome.out, "unlimited")) << outcome.out;
   const Outcome budget = run({"budget", "out/tiny", "--json"});
   ASSERT_EQ(budget.exit_code, 0) << budget.err;
-  for (const auto& hospital : nlohmann::json::parse(budget.out).at("hospitals")) {
+  const nlohmann::json accounts = nlohmann::json::parse(budget.out).at("hospitals");
+  ASSERT_EQ(accounts.size(), 3U);
+  for (const auto& hospital : accounts) {
     EXPECT_TRUE(hospital.at("epsilon").is_null());
   }
 }

@@ -152,7 +152,9 @@ TEST_F(BudgetProgramTest, WhenNobodyHasBudgetTheExitCodeSaysSo) {
   expect_refused(simulate_plain({"--set", "privacy.budget=0.01"}), 3, {"budget"});
   const Outcome budget = run({"budget", "out/tiny", "--json"});
   ASSERT_EQ(budget.exit_code, 0) << budget.err;
-  for (const json& hospital : json::parse(budget.out).at("hospitals")) {
+  const json accounts = json::parse(budget.out).at("hospitals");
+  ASSERT_EQ(accounts.size(), 3U);
+  for (const json& hospital : accounts) {
     EXPECT_EQ(hospital.at("epsilon"), 0.0);
   }
 }
@@ -163,7 +165,9 @@ TEST_F(BudgetProgramTest, ALedgerOfTheDataSetGoesOnInTheNextRun) {
   ASSERT_EQ(simulate_plain(flags).exit_code, 0);
   const Outcome budget = run({"budget", "out/tiny-2", "--json"});
   ASSERT_EQ(budget.exit_code, 0) << budget.err;
-  for (const json& hospital : json::parse(budget.out).at("hospitals")) {
+  const json accounts = json::parse(budget.out).at("hospitals");
+  ASSERT_EQ(accounts.size(), 3U);
+  for (const json& hospital : accounts) {
     ASSERT_EQ(hospital.at("rounds").size(), 4U);
     EXPECT_EQ(hospital.at("rounds").front().at("run"), "tiny");
     EXPECT_EQ(hospital.at("rounds").back().at("run"), "tiny-2");

@@ -201,7 +201,9 @@ TEST_F(SimulateProgramTest, CtrlCEndsALongRunAndKeepsItsRounds) {
   // What the hospitals spent until then is on record.
   const Outcome budget = run({"budget", "out/tiny", "--json"});
   ASSERT_EQ(budget.exit_code, 0) << budget.err;
-  for (const auto& hospital : json::parse(budget.out).at("hospitals")) {
+  const json accounts = json::parse(budget.out).at("hospitals");
+  ASSERT_EQ(accounts.size(), 3U);
+  for (const auto& hospital : accounts) {
     EXPECT_GT(hospital.at("epsilon").get<double>(), 0);
     EXPECT_TRUE(hospital.at("budget").is_null());
     EXPECT_TRUE(hospital.at("rounds_left").is_null());
