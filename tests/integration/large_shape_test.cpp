@@ -3,8 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include <cmath>
-
 #include "base/random.hpp"
 #include "model/plain_oracle.hpp"
 #include "model/transformer.hpp"
@@ -12,6 +10,7 @@
 #include "protocol/client/encrypted_oracle.hpp"
 #include "protocol/in_process_transport.hpp"
 #include "protocol/server/deployment.hpp"
+#include "tests/integration/agreement.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt {
@@ -98,16 +97,6 @@ Outcome step(const model::ModelConfig& config, model::LinearOracle& oracle) {
   return out;
 }
 
-double cosine(const std::vector<float>& a, const std::vector<float>& b) {
-  double ab = 0, aa = 0, bb = 0;
-  for (std::size_t i = 0; i < a.size(); ++i) {
-    ab += static_cast<double>(a[i]) * static_cast<double>(b[i]);
-    aa += static_cast<double>(a[i]) * static_cast<double>(a[i]);
-    bb += static_cast<double>(b[i]) * static_cast<double>(b[i]);
-  }
-  return ab / std::sqrt(aa * bb);
-}
-
 TEST(LargeShapeTest, AStepWithMappedHintsAgreesWithThePlainOne) {
   const auto config = small_llama();
   const auto params = crypto::Params::named("rlwe1024").value();
@@ -138,7 +127,7 @@ TEST(LargeShapeTest, AStepWithMappedHintsAgreesWithThePlainOne) {
         setup, transport, random, {.tile_tokens = params.ring_dim(), .threads = 2}};
     const Outcome own = step(config, oracle);
     EXPECT_NEAR(own.loss, plain.loss, 1e-3 * plain.loss);
-    EXPECT_GE(cosine(own.gradient, plain.gradient), 0.9995);
+    EXPECT_GE(test_support::agreement_of(own.gradient, plain.gradient).cosine(), 0.9995);
     EXPECT_EQ(oracle.requests(), 15U) << "four products a block and direction, but three backward "
                                          "in the first block";
   }

@@ -95,9 +95,8 @@ TEST_F(RealEncrypted, IsAsNearToFp32AsInt8WeightsAre) {
   }
   EXPECT_GE(static_cast<double>(all.same), least_agreement * static_cast<double>(all.positions));
 
-  const auto text =
-      read_text_file(test_support::models_folder / "reference" / "text.txt", 1 << 20).value();
-  const std::vector<model::Tokens> documents{bundle.tokenizer.encode(text).value()};
+  const std::vector<model::Tokens> documents{
+      bundle.tokenizer.encode(test_support::reference_text()).value()};
   const auto windows = model::windows_of(documents, window, {});
   const model::Json reference = test_support::reference_json("perplexity.json");
   ASSERT_EQ(documents[0].size(), reference.at("tokens").get<std::size_t>());

@@ -15,11 +15,9 @@ namespace {
 
 /// The perplexity of the reference's text over PyTorch's.
 double relative_perplexity(const model::Decoder& decoder, const model::ModelConfig& config) {
-  const auto text =
-      read_text_file(test_support::models_folder / "reference/text.txt", 1 << 20).value();
   const std::vector<model::Tokens> documents{
       model::open_model_text(test_support::real_model_path.string())
-          ->tokenizer.encode(text)
+          ->tokenizer.encode(test_support::reference_text())
           .value()};
   double sum = 0, count = 0;
   for (const model::Tokens& window : model::windows_of(documents, 512, {})) {

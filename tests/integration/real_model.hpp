@@ -16,6 +16,7 @@
 #include "model/files/open_weights.hpp"
 #include "model/plain_oracle.hpp"
 #include "model/transformer.hpp"
+#include "tests/integration/agreement.hpp"
 
 namespace hippocrypt::test_support {
 
@@ -27,6 +28,11 @@ inline const std::filesystem::path real_model_path =
 inline model::Json reference_json(std::string_view name) {
   const auto path = models_folder / "reference" / name;
   return *model::parse_json(*read_text_file(path, std::size_t{4} << 20), path.string());
+}
+
+/// The text whose perplexity the reference knows.
+inline std::string reference_text() {
+  return read_text_file(models_folder / "reference" / "text.txt", 1 << 20).value();
 }
 
 inline std::size_t test_threads() {

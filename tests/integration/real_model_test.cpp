@@ -12,6 +12,7 @@
 namespace hippocrypt {
 namespace real_model_test {
 
+using test_support::agreement_of;
 using test_support::column;
 using test_support::largest;
 using test_support::RealModel;
@@ -92,12 +93,7 @@ TEST(RealModel, GivesTheHiddenStatesOfTheReference) {
     ASSERT_EQ(wanted.rows(), hidden->cols());
     for (std::size_t t = 0; t < wanted.rows(); ++t) {
       // A few channels of the residual stream are in the thousands: relative to the token's norm.
-      double difference = 0.0, norm = 0.0;
-      for (std::size_t r = 0; r < wanted.cols(); ++r) {
-        difference += std::pow(double{(*hidden)(r, t)} - double{wanted(t, r)}, 2);
-        norm += std::pow(double{wanted(t, r)}, 2);
-      }
-      const double relative = std::sqrt(difference / norm);
+      const double relative = agreement_of(column(*hidden, t), wanted.row(t)).relative_error();
       EXPECT_LE(relative, blocks == 0 ? 0.0 : 1e-5) << "block " << blocks << ", token " << t;
       worst = std::max(worst, relative);
     }

@@ -36,9 +36,8 @@ TEST(RealText, HasThePerplexityOfTheReference) {
   HIPPOCRYPT_NEED_REAL_MODEL();
   const auto tokenizer = tokenizer_of(test_support::real_model_path);
   ASSERT_TRUE(tokenizer.has_value()) << to_string(tokenizer.error());
-  const auto text = read_text_file(test_support::models_folder / "reference" / "text.txt", 1 << 20);
   const model::Json wanted = reference_json("perplexity.json");
-  const std::vector<model::Tokens> documents{*tokenizer->encode(*text)};
+  const std::vector<model::Tokens> documents{*tokenizer->encode(test_support::reference_text())};
   EXPECT_EQ(documents[0].size(), wanted.at("tokens").get<std::size_t>());
   const auto windows = model::windows_of(documents, 512, {});
   const RealModel real;

@@ -147,22 +147,6 @@ struct RealTraining {
   model::HeadPlace head = model::HeadPlace::local;
 };
 
-/// Σ over pairs of values.
-struct Agreement {
-  double ab = 0, aa = 0, bb = 0, largest_difference = 0;
-  void add(const Matrix& a, const Matrix& b) {
-    ASSERT_EQ(a.size(), b.size());
-    for (std::size_t i = 0; i < a.size(); ++i) {
-      const double x = static_cast<double>(a.values()[i]), y = static_cast<double>(b.values()[i]);
-      ab += x * y;
-      aa += x * x;
-      bb += y * y;
-      largest_difference = std::max(largest_difference, std::abs(x - y));
-    }
-  }
-  double cosine() const { return ab / std::sqrt(aa * bb); }
-};
-
 /// All of an adapter's tensors beside those of a reference file, and the worst of them.
 struct AdapterAgreement {
   Agreement whole;
@@ -184,9 +168,8 @@ struct AdapterAgreement {
  private:
   void compare(const Matrix& mine, const Matrix& theirs, const model::AdapterTensor& at,
                const char* factor) {
-    Agreement here;
-    here.add(mine, theirs);
-    whole.add(mine, theirs);
+    const Agreement here = agreement_of(mine.values(), theirs.values());
+    whole.add(mine.values(), theirs.values());
     if (here.cosine() >= worst) return;
     worst = here.cosine();
     worst_name = "block " + std::to_string(at.block) + " " + at.module + " " + factor;

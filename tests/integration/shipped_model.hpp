@@ -1,5 +1,5 @@
 #pragma once
-// The shipped model's inputs as a training step sees them.
+// The shipped model's inputs as a training step sees them, and its blind server.
 
 #include <filesystem>
 
@@ -7,8 +7,12 @@
 #include "federation/client/hospital_data.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/lora_adapter.hpp"
+#include "model/model_fingerprint.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "model/transformer.hpp"
+#include "protocol/client/encrypted_oracle.hpp"
+#include "protocol/in_process_transport.hpp"
+#include "protocol/server/product_service.hpp"
 
 namespace hippocrypt::test_support {
 
@@ -48,5 +52,31 @@ inline model::LoraAdapter busy_adapter(const model::ModelConfig& config) {
   }
   return adapter;
 }
+
+/// An encrypted oracle with a blind server in this process.
+class BlindProducts {
+ public:
+  BlindProducts(const model::Model& model, const crypto::Params& params)
+      : transport_{serve(model, params)},
+        oracle_{protocol::ServerSetup::fetch(transport_, params, model.config).value(),
+                transport_,
+                random_,
+                {0, params.ring_dim()}} {}
+  model::LinearOracle& oracle() { return oracle_; }
+
+ private:
+  static std::shared_ptr<const protocol::ProductService> serve(const model::Model& model,
+                                                               const crypto::Params& params) {
+    crypto::MaskNonce nonce;
+    SystemRandom{}.fill(nonce);
+    const auto fingerprint = model::model_fingerprint(model.config, model.base);
+    return protocol::ProductService::create(model.config, model.base, fingerprint, params, nonce, 2)
+        .value();
+  }
+
+  SystemRandom random_;
+  protocol::InProcessTransport transport_;
+  protocol::EncryptedOracle oracle_;
+};
 
 }  // namespace hippocrypt::test_support

@@ -7,6 +7,7 @@
 
 #include "actors/simulation.hpp"
 #include "cli/config/load_config.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt {
 namespace {
@@ -16,22 +17,20 @@ struct Shipped {
   std::map<std::string, double> losses;  ///< "hospital round step"
 };
 
-Shipped run(const std::string& name, std::vector<std::string> overrides) {
-  const auto runs = std::filesystem::temp_directory_path() / ("hippocrypt_shipped_" + name);
-  std::filesystem::remove_all(runs);
+Shipped run(std::vector<std::string> overrides) {
+  const test_support::TemporaryFolder folder;
   overrides.insert(overrides.begin(), "privacy.ledger=run");
   std::map<std::string, double> losses;
   actors::SimulationOptions options;
   options.config =
       cli::load_config(HIPPOCRYPT_SOURCE_DIR "/configs/three_hospitals.toml", overrides).value();
-  options.runs = runs;
+  options.runs = folder.path() / "runs";
   options.on_progress = [&losses](const federation::Progress& event) {
     if (event.kind != federation::ProgressKind::step) return;
     losses[event.source + ' ' + std::to_string(event.round) + ' ' + std::to_string(event.step)] =
         event.loss;
   };
   auto result = actors::simulate(options).value();
-  std::filesystem::remove_all(runs);
   return {std::move(result), std::move(losses)};
 }
 
@@ -47,8 +46,7 @@ double worst_difference(const Shipped& a, const Shipped& b) {
 
 TEST(ShippedRunTest, FiftyStepsWithoutNoiseAgreeWhateverTheOracle) {
   const auto with = [](const char* oracle) {
-    return run(std::string{"fifty_"} + oracle,
-               {"privacy.noise_multiplier=0", "privacy.budget=inf", "run.rounds=10",
+    return run({"privacy.noise_multiplier=0", "privacy.budget=inf", "run.rounds=10",
                 "run.steps_per_round=5", std::string{"encryption.oracle="} + oracle,
                 // A smaller lot of the same shape, so that the test fits its time.
                 "privacy.sampling_rate=0.01", "privacy.expected_lot=8", "encryption.train_tiles=1",
@@ -66,8 +64,7 @@ TEST(ShippedRunTest, FiftyStepsWithoutNoiseAgreeWhateverTheOracle) {
 
 TEST(ShippedRunTest, HeldOutLossFallsAtEveryHospitalWithinTheBudget) {
   for (const int seed : {1, 2, 3}) {
-    const auto done =
-        run("falls", {"run.seed=" + std::to_string(seed), "encryption.oracle=plain-int8"});
+    const auto done = run({"run.seed=" + std::to_string(seed), "encryption.oracle=plain-int8"});
     for (const auto& hospital : done.result.record.hospitals) {
       std::printf("seed %d %s: %.4f -> %.4f (%.2f %%), epsilon %.3f\n", seed, hospital.name.c_str(),
                   hospital.loss_before, hospital.loss_after,

@@ -2,7 +2,6 @@
 // the training loss and held-out loss that each reaches.
 
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include <atomic>
 #include <cmath>
@@ -11,24 +10,15 @@
 #include "model/plain_oracle.hpp"
 #include "model/source/open_model.hpp"
 #include "model/unit_gradient.hpp"
+#include "tests/integration/agreement.hpp"
 #include "tests/integration/shipped_model.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt {
 namespace top_gradient_test {
 
 using federation::Backprop;
 using test_support::data_folder;
-
-struct Sums {
-  double exact = 0, top = 0, both = 0;
-  void add(float a, float b) {
-    const double x = static_cast<double>(a), y = static_cast<double>(b);
-    exact += x * x;
-    top += y * y;
-    both += x * y;
-  }
-  double cosine() const { return both / std::sqrt(exact * top); }
-};
 
 std::vector<float> gradient(const model::Model& model, const model::LoraAdapter& adapter,
                             model::Backprop backprop) {
@@ -58,22 +48,20 @@ TEST(TopGradientTest, PointsMuchTheSameWayAtTheTopAndLessBelow) {
   const auto top_flat = gradient(model, adapter, model::Backprop::top_gradient);
   model::scatter<float>(exact_flat, model::Trainable::b_only, exact);
   model::scatter<float>(top_flat, model::Trainable::b_only, top);
-  Sums whole;
+  test_support::Agreement whole;
   std::vector<double> of_block;
   for (std::size_t block = 0; block < adapter.blocks(); ++block) {
-    Sums sums;
+    test_support::Agreement sums;
     for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
       const auto a = exact.at(block, i).b.values(), b = top.at(block, i).b.values();
-      for (std::size_t j = 0; j < a.size(); ++j) {
-        sums.add(a[j], b[j]);
-        whole.add(a[j], b[j]);
-      }
+      sums.add(a, b);
+      whole.add(a, b);
     }
     of_block.push_back(sums.cosine());
     std::printf("block %zu: cosine with the exact gradient %.4f\n", block, sums.cosine());
   }
   std::printf("whole: cosine %.4f, norm %.3f of the exact one\n", whole.cosine(),
-              std::sqrt(whole.top / whole.exact));
+              std::sqrt(whole.bb / whole.aa));
   EXPECT_GT(of_block.back(), of_block.front());
   EXPECT_GT(of_block.back(), 0.7);
   EXPECT_GT(whole.cosine(), 0.2);
@@ -106,11 +94,10 @@ Outcome train(Backprop backprop) {
   auto plan = federation::make_local_plan(config, 0, {bundle.tokenizer, bundle.special},
                                           bundle.model.config)
                   .value();
+  const test_support::TemporaryFolder folder;
   federation::LocalSiteOptions options;
   options.config = std::make_shared<const federation::FederationConfig>(config);
-  options.ledger = std::filesystem::path{testing::TempDir()} /
-                   ("top_gradient_" + std::to_string(::getpid()) + ".sqlite");
-  std::filesystem::remove(options.ledger);
+  options.ledger = folder.path() / "ledger.sqlite";
   options.run = "top";
   options.threads = 2;
   const auto site = federation::LocalSite::create(
@@ -124,7 +111,6 @@ Outcome train(Backprop backprop) {
   const std::atomic<bool> never{false};
   EXPECT_TRUE(site->trainer().take_steps({1, 0, steps}, values, never, [](const auto&) {}));
   outcome.after = site->trainer().evaluate(values, site->heldout()).value();
-  std::filesystem::remove(options.ledger);
   return outcome;
 }
 

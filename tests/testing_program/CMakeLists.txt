@@ -1,5 +1,5 @@
 # Never installed: whoever has its seed knows every secret of its runs.
-hippocrypt_program(hippocrypt-testing SOURCES main.cpp roles.cpp LIBS cli_hospital aggregator_process server_process)
+hippocrypt_program(hippocrypt-testing SOURCES main.cpp LIBS cli_hospital aggregator_process server_process)
 
 hippocrypt_test(federation_crash_test SOURCES federation_crash_test.cpp RUNS HIPPOCRYPT_TESTING_PROGRAM=hippocrypt-testing
   LIBS cli_hospital LABELS slow federation TIMEOUT 600)

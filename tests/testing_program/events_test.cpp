@@ -1,7 +1,5 @@
 // What happens to a federation in a year, with the programs that its parties run.
 
-#include <gmock/gmock.h>
-#include <gtest/gtest.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
@@ -10,7 +8,7 @@
 #include "base/descriptor.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/ledger/ledger.hpp"
-#include "tests/testing_program/events_fixture.hpp"
+#include "tests/testing_program/network_fixture.hpp"
 
 namespace hippocrypt::testing_program {
 namespace {
@@ -18,7 +16,7 @@ namespace {
 TEST_F(EventsTest, ASecondLookWithPreflightLeavesTheRunAlone) {
   aggregator();
   auto& first = join("cardiology");
-  ASSERT_TRUE(first.wait_for("connected to the aggregator", patience)) << first.output();
+  ASSERT_TRUE(says(first, "connected to the aggregator"));
   auto& look =
       start("preflight", {HIPPOCRYPT_PROGRAM, "preflight", network_.site("cardiology").string()});
   EXPECT_TRUE(look.wait(patience).has_value());
@@ -37,11 +35,11 @@ TEST_F(EventsTest, AReplacedHospitalSaysByWhomAndEndsForGood) {
            fs::copy_options::recursive);
   aggregator();
   auto& first = join("cardiology");
-  ASSERT_TRUE(first.wait_for("connected to the aggregator", patience)) << first.output();
+  ASSERT_TRUE(says(first, "connected to the aggregator"));
   auto& second =
       start("second", {HIPPOCRYPT_PROGRAM, "join", (network_.folder() / "copy/site.toml").string(),
                        "--set", "hospital.folder=\"elsewhere\""});
-  ASSERT_TRUE(second.wait_for("connected to the aggregator", patience)) << second.output();
+  ASSERT_TRUE(says(second, "connected to the aggregator"));
   EXPECT_EQ(first.wait(patience), 2) << "a unit does not start it again";
   EXPECT_THAT(first.output(), HasSubstr("from 127.0.0.1: another process takes part"));
 }
@@ -52,14 +50,13 @@ TEST_F(EventsTest, ABrokenLineInOneHospitalsNotesEndsTheRunForNobody) {
   std::ofstream{notes, std::ios::app} << "{\"patient_id\": \"T1-9\", \"text\": \n";
   auto& look = start("preflight", {HIPPOCRYPT_PROGRAM, "preflight", "--offline",
                                    network_.site("oncology").string()});
-  EXPECT_EQ(look.wait(patience), 1);
-  EXPECT_THAT(look.output(), HasSubstr("FAILED   notes"));
+  EXPECT_TRUE(ends(look, 1, "FAILED   notes"));
   running_.erase("preflight");
   auto& centre = aggregator();
   all_hospitals();
-  EXPECT_EQ(running_["oncology"]->wait(patience), 1) << "its unit starts it again";
-  EXPECT_THAT(running_["oncology"]->output(), HasSubstr("oncology.jsonl:"));
-  ASSERT_TRUE(centre.wait_for("oncology cannot take part", patience)) << centre.output();
+  EXPECT_EQ(party("oncology").wait(patience), 1) << "its unit starts it again";
+  EXPECT_THAT(party("oncology").output(), HasSubstr("oncology.jsonl:"));
+  ASSERT_TRUE(says(centre, "oncology cannot take part"));
   std::ofstream{notes} << whole;
   join("oncology");
   expect_end();
@@ -70,9 +67,9 @@ TEST_F(EventsTest, ASpentBudgetStartsNoServiceAgain) {
   auto& spent = join("cardiology", {"--set", "hospital.budget=2.5"});
   join("oncology");
   join("neurology");
-  EXPECT_EQ(centre.wait(patience), 3) << centre.output();
-  EXPECT_EQ(spent.wait(patience), 3) << spent.output();
-  EXPECT_EQ(running_["oncology"]->wait(patience), 1) << running_["oncology"]->output();
+  EXPECT_TRUE(ends(centre, 3));
+  EXPECT_TRUE(ends(spent, 3));
+  EXPECT_TRUE(ends(party("oncology"), 1));
 }
 
 TEST_F(EventsTest, AnotherSitesCertificateIsNamedBeforeAnythingIsSent) {
@@ -80,24 +77,19 @@ TEST_F(EventsTest, AnotherSitesCertificateIsNamedBeforeAnythingIsSent) {
     fs::copy_file(network_.folder() / "cardiology" / file, network_.folder() / "oncology" / file,
                   fs::copy_options::overwrite_existing);
   }
-  auto& wrong = join("oncology");
-  EXPECT_EQ(wrong.wait(patience), 2) << wrong.output();
-  EXPECT_THAT(wrong.output(), HasSubstr("this is the certificate of hospital cardiology"));
+  EXPECT_TRUE(ends(join("oncology"), 2, "this is the certificate of hospital cardiology"));
 }
 
 TEST_F(EventsTest, AnAddressThatIsNotInTheCertificateNamesTheSetting) {
   aggregator();
   replace(network_.site("oncology"), "server_name = \"localhost\"\n", "");
-  auto& wrong = join("oncology");
-  EXPECT_TRUE(wrong.wait_for("set server_name to a name in its certificate", patience))
-      << wrong.output();
+  EXPECT_TRUE(says(join("oncology"), "set server_name to a name in its certificate"));
 }
 
 TEST_F(EventsTest, HospitalsToldWhomTheyWaitFor) {
   aggregator();
   auto& first = join("cardiology");
-  EXPECT_TRUE(first.wait_for("waiting for oncology, neurology, not connected since", patience))
-      << first.output();
+  EXPECT_TRUE(says(first, "waiting for oncology, neurology, not connected since"));
   first.signal(SIGTERM);
   EXPECT_EQ(first.wait(std::chrono::seconds{5}), 130) << "at once, though it waits";
 }
@@ -110,16 +102,14 @@ TEST_F(EventsTest, SaysWhenItCanBeReloaded) {
   address.sun_family = AF_UNIX;
   place.string().copy(address.sun_path, sizeof address.sun_path - 1);
   ASSERT_EQ(::bind(socket.get(), reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
-  auto& waiting =
-      start("cardiology", {HIPPOCRYPT_PROGRAM, "join", network_.site("cardiology").string()},
-            {{"NOTIFY_SOCKET", place.string()}});
+  auto& waiting = join("cardiology", {}, {{"NOTIFY_SOCKET", place.string()}});
   std::string word(64, '\0');
   const ssize_t size = ::recv(socket.get(), word.data(), word.size(), 0);
   ASSERT_GT(size, 0);
   word.resize(static_cast<std::size_t>(size));
   EXPECT_EQ(word, "READY=1");
   waiting.signal(SIGHUP);
-  EXPECT_TRUE(waiting.wait_for("revocation list reloaded", patience)) << waiting.output();
+  EXPECT_TRUE(says(waiting, "revocation list reloaded"));
 }
 
 TEST_F(EventsTest, AStudyGoesOnFromAnEarlierAdapter) {
@@ -144,7 +134,7 @@ TEST_F(EventsTest, AStudyGoesOnFromAnEarlierAdapter) {
   expect_end();
   EXPECT_FALSE(adapter_of("more") == first);
   // Round 0 is what the new run began from.
-  EXPECT_THAT(running_["aggregator"]->output(), HasSubstr("begins from the adapter"));
+  EXPECT_THAT(party("aggregator").output(), HasSubstr("begins from the adapter"));
 }
 
 TEST_F(EventsTest, WhoMissedTheEndFetchesTheAdapter) {
@@ -152,11 +142,11 @@ TEST_F(EventsTest, WhoMissedTheEndFetchesTheAdapter) {
   replace(network_.federation(), "[encryption]", "[secagg]\nenabled = false\n[encryption]");
   aggregator({"--farewell", "0"});
   all_hospitals();
-  auto& away = *running_["neurology"];
-  ASSERT_TRUE(away.wait_for("round 1/3", patience)) << away.output();
+  auto& away = party("neurology");
+  ASSERT_TRUE(says(away, "round 1/3"));
   away.signal(SIGKILL);
   away.wait(patience);
-  ASSERT_TRUE(running_["aggregator"]->wait(patience).has_value());
+  ASSERT_TRUE(party("aggregator").wait(patience).has_value());
   const std::string run = only_run();
   aggregator({"--resume", run, "--farewell", "8"});
   join("neurology");
@@ -167,7 +157,7 @@ TEST_F(EventsTest, WhoMissedTheEndFetchesTheAdapter) {
 TEST_F(EventsTest, LogsAndMetricsAreForMachinesToo) {
   aggregator({"--log-format", "json"});
   auto& hospital = join("cardiology", {"--log-format", "json", "--metrics-port", "0"});
-  ASSERT_TRUE(hospital.wait_for("connected to the aggregator", patience)) << hospital.output();
+  ASSERT_TRUE(says(hospital, "connected to the aggregator"));
   std::istringstream lines{hospital.output()};
   std::string line, metrics;
   while (std::getline(lines, line)) {
@@ -178,8 +168,7 @@ TEST_F(EventsTest, LogsAndMetricsAreForMachinesToo) {
   }
   ASSERT_FALSE(metrics.empty());
   auto& page = start("page", {"/usr/bin/curl", "-s", metrics});
-  EXPECT_EQ(page.wait(patience), 0);
-  EXPECT_THAT(page.output(), HasSubstr("\nhippocrypt_connected 1\n"));
+  EXPECT_TRUE(ends(page, 0, "\nhippocrypt_connected 1\n"));
   EXPECT_THAT(page.output(), HasSubstr("hippocrypt_epsilon_budget"));
 }
 
@@ -191,7 +180,7 @@ class BlindEventsTest : public EventsTest {
 };
 
 TEST_F(BlindEventsTest, AHospitalsPartOfAModelWritesTextThroughTheBlindServer) {
-  start("server", {HIPPOCRYPT_SERVER, network_.site("server").string()});
+  server();
   const std::vector<std::string> question{"--prompt",     "The patient", "--greedy",
                                           "--max-tokens", "5",           "--json"};
   std::vector<std::string> remote{HIPPOCRYPT_PROGRAM, "generate", "--site",
@@ -203,8 +192,8 @@ TEST_F(BlindEventsTest, AHospitalsPartOfAModelWritesTextThroughTheBlindServer) {
     words->insert(words->end(), question.begin(), question.end());
   auto& asked = start("remote", remote);
   auto& known = start("local", local);
-  ASSERT_EQ(asked.wait(patience), 0) << asked.output();
-  ASSERT_EQ(known.wait(patience), 0) << known.output();
+  ASSERT_TRUE(ends(asked, 0));
+  ASSERT_TRUE(ends(known, 0));
   const auto tokens = [](const ChildProcess& program) {
     const std::string text = program.output();
     const std::size_t begin = text.find("{\n"), end = text.find("\n}\n", begin);
@@ -221,20 +210,19 @@ class LyingServerEventsTest : public EventsTest {
 
 TEST_F(LyingServerEventsTest, HospitalsNameItAndEndForGoodWithTheirLotCharged) {
   network_.leave_only_its_part("oncology");
-  const std::string server = network_.site("server").string();
-  start("server", {HIPPOCRYPT_TESTING_PROGRAM, "server", server, "--lie"});
+  start("server",
+        {HIPPOCRYPT_TESTING_PROGRAM, "server", network_.site("server").string(), "--lie"});
   aggregator();
   all_hospitals();
   for (const auto& name : network_.hospitals()) {
-    EXPECT_EQ(running_[name]->wait(patience), 4) << running_[name]->output();
-    EXPECT_THAT(running_[name]->output(),
-                HasSubstr("the blind server 127.0.0.1:" + std::to_string(network_.server_port) +
-                          " sent a wrong product"));
+    EXPECT_TRUE(ends(party(name), 4,
+                     "the blind server 127.0.0.1:" + std::to_string(network_.server_port) +
+                         " sent a wrong product"));
   }
-  start("server", {HIPPOCRYPT_SERVER, server});
+  server();
   aggregator({"--resume", only_run()});
   EXPECT_EQ(join("oncology").wait(patience), 4) << "a restart is no second try";
-  EXPECT_THAT(running_["oncology"]->output(), HasSubstr("server_caught.txt"));
+  EXPECT_THAT(party("oncology").output(), HasSubstr("server_caught.txt"));
   for (const auto& name : network_.hospitals()) {
     EXPECT_TRUE(fs::remove(network_.folder() / name / "state" / only_run() / "hospitals" / name /
                            "server_caught.txt"));

@@ -1,6 +1,7 @@
 #pragma once
 // A federation of processes on this machine, and the simulation that it is held against.
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "federation/common/run_record.hpp"
@@ -9,57 +10,103 @@
 
 namespace hippocrypt::testing_program {
 
+namespace fs = std::filesystem;
 using federation::RunStatus;
 using test_support::ChildProcess;
 using test_support::patience;
 using test_support::TinyNetwork;
+using testing::HasSubstr;
+using testing::Not;
 
+using Words = std::vector<std::string>;
 using Environment = std::map<std::string, std::string>;
 
-class Parties {
- public:
-  explicit Parties(const TinyNetwork& network) : network_{network} {}
+/// Whether the process prints `part`, in time.
+inline testing::AssertionResult says(const ChildProcess& process, const std::string& part) {
+  if (process.wait_for(part, patience)) return testing::AssertionSuccess();
+  return testing::AssertionFailure() << process.output();
+}
 
+/// Whether the process ends in time with this exit code, and has printed `part` by then.
+inline testing::AssertionResult ends(ChildProcess& process, int exit_code,
+                                     const std::string& part = {}) {
+  const int found = process.wait(patience).value_or(-1);
+  const std::string output = process.output();
+  if (found == exit_code && output.find(part) != std::string::npos)
+    return testing::AssertionSuccess();
+  return testing::AssertionFailure() << "exit code " << found << ":\n" << output;
+}
+
+/// A tiny federation whose parties are the programs that users run.
+class EventsTest : public testing::Test {
+ protected:
+  explicit EventsTest(const std::string& sections = TinyNetwork::plain())
+      : network_{
+            std::string{"net_"} + testing::UnitTest::GetInstance()->current_test_info()->name(),
+            sections} {}
+
+  /// Kills the process that has this name already.
+  ChildProcess& start(const std::string& name, const Words& words,
+                      const Environment& environment = {}) {
+    running_.erase(name);
+    running_[name] =
+        std::make_unique<ChildProcess>(words, network_.folder() / (name + ".log"), environment);
+    return party(name);
+  }
   /// `more`: flags of the program.
-  ChildProcess& aggregator(const Environment& environment = {},
-                           const std::vector<std::string>& more = {}) {
-    std::vector<std::string> words{"aggregator", network_.site("aggregator").string()};
-    words.insert(words.end(), more.begin(), more.end());
-    return start("aggregator", words, environment);
+  ChildProcess& aggregator(const Words& more = {}, const Environment& environment = {}) {
+    return start_party("aggregator", aggregator_command_, more, environment);
   }
-  ChildProcess& hospital(const std::string& name, const Environment& environment = {},
-                         const std::vector<std::string>& more = {}) {
-    std::vector<std::string> words{"join", network_.site(name).string()};
-    words.insert(words.end(), more.begin(), more.end());
-    return start(name, words, environment);
+  ChildProcess& join(const std::string& hospital, const Words& more = {},
+                     const Environment& environment = {}) {
+    return start_party(hospital, join_command_, more, environment);
   }
-  ChildProcess& server() {
-    return start("server", {"server", network_.site("server").string()}, {});
-  }
+  ChildProcess& server() { return start_party("server", server_command_, {}, {}); }
   void all_hospitals() {
-    for (const auto& name : network_.hospitals()) hospital(name);
+    for (const auto& name : network_.hospitals()) join(name);
   }
-  ChildProcess& operator[](const std::string& name) { return *running_.at(name); }
+  ChildProcess& party(const std::string& name) { return *running_.at(name); }
 
   /// Every party ends well by itself, but the server, which is told to.
   void expect_end() {
     for (auto& [name, process] : running_) {
       if (name == "server") continue;
-      EXPECT_EQ(process->wait(patience), 0) << name << ":\n" << process->output();
+      EXPECT_TRUE(ends(*process, 0)) << name;
     }
   }
+  static void replace(const fs::path& file, const std::string& from, const std::string& to) {
+    std::string text = read_text_file(file, 1 << 24).value();
+    const std::size_t at = text.find(from);
+    ASSERT_NE(at, std::string::npos) << from << " in " << text;
+    text.replace(at, from.size(), to);
+    std::ofstream{file, std::ios::binary} << text;
+  }
+  /// Both are in the federation's folder.
+  void copy_over(const fs::path& from, const fs::path& to) const {
+    fs::copy_file(network_.folder() / from, network_.folder() / to,
+                  fs::copy_options::overwrite_existing);
+  }
+  /// The name of the run that the aggregator has held.
+  std::string only_run() const {
+    for (const auto& each : fs::directory_iterator{network_.folder() / "aggregator/runs"}) {
+      if (each.is_directory()) return each.path().filename();
+    }
+    return {};
+  }
+
+  Words aggregator_command_{HIPPOCRYPT_AGGREGATOR};
+  Words join_command_{HIPPOCRYPT_PROGRAM, "join"};
+  Words server_command_{HIPPOCRYPT_SERVER};
+  TinyNetwork network_;
+  std::map<std::string, std::unique_ptr<ChildProcess>> running_;
 
  private:
-  ChildProcess& start(const std::string& name, std::vector<std::string> words,
-                      const Environment& environment) {
-    words.insert(words.begin(), HIPPOCRYPT_TESTING_PROGRAM);
-    running_.erase(name);
-    running_[name] =
-        std::make_unique<ChildProcess>(words, network_.folder() / (name + ".log"), environment);
-    return *running_[name];
+  ChildProcess& start_party(const std::string& name, Words words, const Words& more,
+                            const Environment& environment) {
+    words.push_back(network_.site(name).string());
+    words.insert(words.end(), more.begin(), more.end());
+    return start(name, words, environment);
   }
-  const TinyNetwork& network_;
-  std::map<std::string, std::unique_ptr<ChildProcess>> running_;
 };
 
 inline Bytes adapter_in(const std::filesystem::path& run_folder) {
@@ -80,12 +127,15 @@ inline std::filesystem::path only_in(const std::filesystem::path& folder) {
   return entries.empty() ? std::filesystem::path{} : entries.front();
 }
 
-class NetworkRunTest : public ::testing::Test {
+/// The parties are the tests' own program, whose secrets follow from the seed.
+class NetworkRunTest : public EventsTest {
  protected:
   explicit NetworkRunTest(const std::string& sections = TinyNetwork::plain())
-      : network_{
-            std::string{"net_"} + ::testing::UnitTest::GetInstance()->current_test_info()->name(),
-            sections} {}
+      : EventsTest{sections} {
+    aggregator_command_ = {HIPPOCRYPT_TESTING_PROGRAM, "aggregator"};
+    join_command_ = {HIPPOCRYPT_TESTING_PROGRAM, "join"};
+    server_command_ = {HIPPOCRYPT_TESTING_PROGRAM, "server"};
+  }
   std::filesystem::path run_folder() const {
     return only_in(network_.folder() / "aggregator/runs");
   }
@@ -116,9 +166,6 @@ class NetworkRunTest : public ::testing::Test {
       EXPECT_EQ(record->hospitals[0].failure, "");
     }
   }
-
-  TinyNetwork network_;
-  Parties parties_{network_};
 };
 
 }  // namespace hippocrypt::testing_program

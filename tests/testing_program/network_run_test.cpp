@@ -1,8 +1,6 @@
 // A federation of processes on this machine: the global adapter is that of the simulation with the
 // same seeds, byte for byte, whoever is killed meanwhile.
 
-#include <gtest/gtest.h>
-
 #include "cli/config/site_config.hpp"
 #include "cli/plan/run_plan.hpp"
 #include "federation/report/metrics_reader.hpp"
@@ -53,9 +51,9 @@ class PlannedRunTest : public NetworkRunTest {
 };
 
 TEST_F(PlannedRunTest, ProcessesGetTheSimulationsAdapter) {
-  parties_.all_hospitals();  // before there is anybody to reach
-  parties_.aggregator();
-  parties_.expect_end();
+  all_hospitals();  // before there is anybody to reach
+  aggregator();
+  expect_end();
   expect_as_simulated();
   const auto budgets = federation::read_reported_budgets(run_folder(), run_folder().filename());
   ASSERT_TRUE(budgets) << to_string(budgets.error());
@@ -111,187 +109,158 @@ class EncryptedNetworkRunTest : public PlannedRunTest {
 };
 
 TEST_F(EncryptedNetworkRunTest, ProcessesGetTheSimulationsAdapter) {
-  parties_.aggregator();
-  parties_.all_hospitals();
-  parties_.server();
-  parties_.expect_end();
-  parties_["server"].signal(SIGTERM);
-  EXPECT_EQ(parties_["server"].wait(patience), 0) << parties_["server"].output();
+  aggregator();
+  all_hospitals();
+  server();
+  expect_end();
+  party("server").signal(SIGTERM);
+  EXPECT_TRUE(ends(party("server"), 0));
   expect_as_simulated();
   expect_bytes_as_planned();
   expect_some_hints_streamed();
 }
 
 TEST_F(EncryptedNetworkRunTest, AKilledServerAndHospitalGoOn) {
-  parties_.server();
-  parties_.aggregator();
-  parties_.all_hospitals();
-  auto& victim = parties_.hospital("oncology", {{"HIPPOCRYPT_KILL", "oncology:noised:2"}});
-  ASSERT_EQ(victim.wait(patience), 128 + SIGKILL) << victim.output();
-  parties_["server"].signal(SIGKILL);
-  EXPECT_EQ(parties_["server"].wait(patience), 128 + SIGKILL);
-  parties_.hospital("oncology");
-  parties_.server();
-  parties_.expect_end();
+  server();
+  aggregator();
+  all_hospitals();
+  auto& victim = join("oncology", {}, {{"HIPPOCRYPT_KILL", "oncology:noised:2"}});
+  ASSERT_TRUE(ends(victim, 128 + SIGKILL));
+  party("server").signal(SIGKILL);
+  EXPECT_EQ(party("server").wait(patience), 128 + SIGKILL);
+  join("oncology");
+  server();
+  expect_end();
   expect_as_simulated();
   expect_some_hints_streamed();
 }
 
 TEST_F(NetworkRunTest, AKilledHospitalGoesOn) {
-  parties_.aggregator();
-  parties_.all_hospitals();
-  auto& victim = parties_.hospital("oncology", {{"HIPPOCRYPT_KILL", "oncology:noised:2"}});
-  ASSERT_EQ(victim.wait(patience), 128 + SIGKILL) << victim.output();
-  parties_.hospital("oncology");
-  parties_.expect_end();
+  aggregator();
+  all_hospitals();
+  auto& victim = join("oncology", {}, {{"HIPPOCRYPT_KILL", "oncology:noised:2"}});
+  ASSERT_TRUE(ends(victim, 128 + SIGKILL));
+  join("oncology");
+  expect_end();
   expect_as_simulated();
 }
 
 TEST_F(NetworkRunTest, AHospitalThatIsKilledWhenAllIsOverGetsItsAdapter) {
-  parties_.aggregator();
-  parties_.all_hospitals();
-  auto& victim =
-      parties_.hospital("oncology", {{"HIPPOCRYPT_KILL", "oncology:final adapter came:3"}});
-  ASSERT_EQ(victim.wait(patience), 128 + SIGKILL) << victim.output();
-  parties_.hospital("oncology");
-  parties_.expect_end();
+  aggregator();
+  all_hospitals();
+  auto& victim = join("oncology", {}, {{"HIPPOCRYPT_KILL", "oncology:final adapter came:3"}});
+  ASSERT_TRUE(ends(victim, 128 + SIGKILL));
+  join("oncology");
+  expect_end();
   expect_as_simulated();
 }
 
 TEST_F(NetworkRunTest, AKilledAggregatorGoesOn) {
-  auto& victim = parties_.aggregator({{"HIPPOCRYPT_KILL", "aggregator:before global:2"}});
-  parties_.all_hospitals();
-  ASSERT_EQ(victim.wait(patience), 128 + SIGKILL) << victim.output();
-  parties_.aggregator({}, {"--resume", run_folder().string()});
-  parties_.expect_end();
+  auto& victim = aggregator({}, {{"HIPPOCRYPT_KILL", "aggregator:before global:2"}});
+  all_hospitals();
+  ASSERT_TRUE(ends(victim, 128 + SIGKILL));
+  aggregator({"--resume", run_folder().string()});
+  expect_end();
   expect_as_simulated();
 }
 
 TEST_F(NetworkRunTest, AnAggregatorThatIsKilledBeforeAllKnowTheEndTellsThem) {
-  auto& victim = parties_.aggregator({{"HIPPOCRYPT_KILL", "aggregator:before the end:0"}});
-  parties_.all_hospitals();
-  ASSERT_EQ(victim.wait(patience), 128 + SIGKILL) << victim.output();
-  parties_.aggregator({}, {"--resume", run_folder().string()});
-  parties_.expect_end();
+  auto& victim = aggregator({}, {{"HIPPOCRYPT_KILL", "aggregator:before the end:0"}});
+  all_hospitals();
+  ASSERT_TRUE(ends(victim, 128 + SIGKILL));
+  aggregator({"--resume", run_folder().string()});
+  expect_end();
   expect_as_simulated();
 }
 
 TEST_F(NetworkRunTest, AStoppedAggregatorTellsEverybodyAndGoesOn) {
-  parties_.aggregator();
-  parties_.hospital("cardiology");
-  ASSERT_TRUE(parties_["aggregator"].wait_for("cardiology: connected", patience));
-  parties_["aggregator"].signal(SIGTERM);
-  EXPECT_EQ(parties_["aggregator"].wait(patience), 1);
-  EXPECT_EQ(parties_["cardiology"].wait(patience), 1);
-  EXPECT_NE(parties_["cardiology"].output().find("the aggregator was stopped"), std::string::npos)
-      << parties_["cardiology"].output();
+  aggregator();
+  join("cardiology");
+  ASSERT_TRUE(says(party("aggregator"), "cardiology: connected"));
+  party("aggregator").signal(SIGTERM);
+  EXPECT_EQ(party("aggregator").wait(patience), 1);
+  EXPECT_TRUE(ends(party("cardiology"), 1, "the aggregator was stopped"));
   EXPECT_EQ(federation::load_run_record(run_folder())->status, RunStatus::interrupted);
-  parties_.aggregator({}, {"--resume", run_folder().string()});
-  parties_.all_hospitals();
-  parties_.expect_end();
+  aggregator({"--resume", run_folder().string()});
+  all_hospitals();
+  expect_end();
   expect_as_simulated();
 }
 
 TEST_F(NetworkRunTest, TheAggregatorSaysForWhomItWaits) {
-  parties_.aggregator();
-  parties_.hospital("cardiology");
-  EXPECT_TRUE(parties_["aggregator"].wait_for("waiting for oncology", patience))
-      << parties_["aggregator"].output();
+  aggregator();
+  join("cardiology");
+  EXPECT_TRUE(says(party("aggregator"), "waiting for oncology"));
 }
 
 TEST_F(NetworkRunTest, ASecondProcessLeavesTheFirstAlone) {
-  parties_.aggregator();
-  auto& first = parties_.hospital("cardiology");
-  ASSERT_TRUE(first.wait_for("connected to the aggregator", patience)) << first.output();
+  aggregator();
+  auto& first = join("cardiology");
+  ASSERT_TRUE(says(first, "connected to the aggregator"));
   ChildProcess second{{HIPPOCRYPT_TESTING_PROGRAM, "join", network_.site("cardiology").string()},
                       network_.folder() / "second.log"};
-  EXPECT_EQ(second.wait(patience), 1);
-  EXPECT_NE(second.output().find("another process already takes part for this hospital"),
-            std::string::npos)
-      << second.output();
-  parties_.hospital("oncology");
-  parties_.hospital("neurology");
-  parties_.expect_end();
+  EXPECT_TRUE(ends(second, 1, "another process already takes part for this hospital"));
+  join("oncology");
+  join("neurology");
+  expect_end();
   expect_as_simulated();
 }
 
 TEST_F(NetworkRunTest, AHospitalWithOtherSettingsIsToldWhich) {
   const auto other = network_.folder() / "other.toml";
-  std::string text = *read_text_file(network_.federation(), 1 << 20);
-  text.replace(text.find("rank = 2"), 8, "rank = 3");
-  std::ofstream{other} << text;
-  auto site = *read_text_file(network_.site("oncology"), 1 << 20);
-  site.replace(site.find("../federation.toml"), 18, "../other.toml");
-  std::ofstream{network_.site("oncology")} << site;
-  parties_.aggregator();
-  auto& refuser = parties_.hospital("oncology");
-  EXPECT_EQ(refuser.wait(patience), 1);
-  EXPECT_NE(refuser.output().find(
-                "the aggregator runs with adapter.rank = 2, but this hospital's file has 3"),
-            std::string::npos)
-      << refuser.output();
+  fs::copy_file(network_.federation(), other);
+  replace(other, "rank = 2", "rank = 3");
+  replace(network_.site("oncology"), "../federation.toml", "../other.toml");
+  aggregator();
+  EXPECT_TRUE(ends(join("oncology"), 1,
+                   "the aggregator runs with adapter.rank = 2, but this hospital's file has 3"));
   EXPECT_EQ(state_of("oncology"), "");
 }
 
 TEST_F(NetworkRunTest, AHospitalWithAnotherSigningKeyRefuses) {
-  std::filesystem::copy_file(network_.folder() / "cardiology/signing.key",
-                             network_.folder() / "oncology/signing.key",
-                             std::filesystem::copy_options::overwrite_existing);
-  parties_.aggregator();
-  auto& refuser = parties_.hospital("oncology");
-  EXPECT_EQ(refuser.wait(patience), 1);
-  EXPECT_NE(refuser.output().find("is not the signing key of this hospital's certificate"),
-            std::string::npos)
-      << refuser.output();
+  copy_over("cardiology/signing.key", "oncology/signing.key");
+  aggregator();
+  EXPECT_TRUE(ends(join("oncology"), 1, "is not the signing key of this hospital's certificate"));
 }
 
 TEST_F(NetworkRunTest, ARenewedCertificateIsLetInOnceItIsInTheFolder) {
-  parties_.aggregator();
-  ASSERT_TRUE(parties_["aggregator"].wait_for("listening at", patience));
+  aggregator();
+  ASSERT_TRUE(says(party("aggregator"), "listening at"));
   network_.provision(net::Role::hospital, "oncology");  // once more, with the same keys
-  parties_.all_hospitals();
-  EXPECT_TRUE(parties_["aggregator"].wait_for(
-      "urn:hippocrypt:study:hospital:oncology belongs to no hospital of this run", patience))
-      << parties_["aggregator"].output();
-  std::filesystem::copy_file(network_.folder() / "oncology/site.crt",
-                             network_.folder() / "certificates/oncology.crt",
-                             std::filesystem::copy_options::overwrite_existing);
-  parties_["aggregator"].signal(SIGHUP);
-  parties_.expect_end();
+  all_hospitals();
+  EXPECT_TRUE(says(party("aggregator"),
+                   "urn:hippocrypt:study:hospital:oncology belongs to no hospital of this run"));
+  copy_over("oncology/site.crt", "certificates/oncology.crt");
+  party("aggregator").signal(SIGHUP);
+  expect_end();
   expect_as_simulated();
-  EXPECT_NE(parties_["aggregator"].output().find("revocation list reloaded"), std::string::npos);
+  EXPECT_NE(party("aggregator").output().find("revocation list reloaded"), std::string::npos);
 }
 
 TEST_F(NetworkRunTest, ARevokedHospitalShutsNobodyElseOut) {
-  parties_.aggregator();
-  ASSERT_TRUE(parties_["aggregator"].wait_for("listening at", patience));
+  aggregator();
+  ASSERT_TRUE(says(party("aggregator"), "listening at"));
   network_.revoke("oncology");
   network_.provision(net::Role::hospital, "cardiology");  // renewed, with the same keys
-  std::filesystem::copy_file(network_.folder() / "cardiology/site.crt",
-                             network_.folder() / "certificates/cardiology.crt",
-                             std::filesystem::copy_options::overwrite_existing);
-  parties_["aggregator"].signal(SIGHUP);
-  EXPECT_TRUE(parties_["aggregator"].wait_for(
-      "hospital oncology may not connect: the authority has revoked the certificate", patience))
-      << parties_["aggregator"].output();
-  parties_.hospital("cardiology");
-  EXPECT_TRUE(parties_["aggregator"].wait_for("cardiology: connected", patience))
-      << parties_["aggregator"].output();
-  parties_.hospital("oncology");
-  EXPECT_TRUE(parties_["oncology"].wait_for("revoked", patience)) << parties_["oncology"].output();
+  copy_over("cardiology/site.crt", "certificates/cardiology.crt");
+  party("aggregator").signal(SIGHUP);
+  EXPECT_TRUE(says(party("aggregator"),
+                   "hospital oncology may not connect: the authority has revoked the certificate"));
+  join("cardiology");
+  EXPECT_TRUE(says(party("aggregator"), "cardiology: connected"));
+  join("oncology");
+  EXPECT_TRUE(says(party("oncology"), "revoked"));
 }
 
 TEST_F(NetworkRunTest, PartiesOfAnotherFederationDoNotMeet) {
   const TinyNetwork other{"net_other"};
-  parties_.aggregator();
-  ASSERT_TRUE(parties_["aggregator"].wait_for("listening at", patience));
-  auto site = *read_text_file(other.site("oncology"), 1 << 20);
-  const std::string port = "port = " + std::to_string(other.port);
-  site.replace(site.find(port), port.size(), "port = " + std::to_string(network_.port));
-  std::ofstream{other.site("oncology")} << site;
+  aggregator();
+  ASSERT_TRUE(says(party("aggregator"), "listening at"));
+  replace(other.site("oncology"), "port = " + std::to_string(other.port),
+          "port = " + std::to_string(network_.port));
   ChildProcess stranger{{HIPPOCRYPT_TESTING_PROGRAM, "join", other.site("oncology").string()},
                         other.folder() / "stranger.log"};
-  EXPECT_TRUE(stranger.wait_for("cannot be reached", patience)) << stranger.output();
+  EXPECT_TRUE(says(stranger, "cannot be reached"));
   EXPECT_FALSE(stranger.wait(std::chrono::milliseconds{0}));
 }
 

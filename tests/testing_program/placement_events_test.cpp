@@ -1,6 +1,6 @@
 // The oracle "auto" and two trips a block, between real processes.
 
-#include "tests/testing_program/events_fixture.hpp"
+#include "tests/testing_program/network_fixture.hpp"
 
 namespace hippocrypt::testing_program {
 namespace {
@@ -21,13 +21,10 @@ class PlacementEventsTest : public EventsTest {
   std::string output_of(std::vector<std::string> words) {
     words.insert(words.begin(), HIPPOCRYPT_PROGRAM);
     auto& program = start("command", words);
-    EXPECT_EQ(program.wait(patience), 0) << program.output();
+    EXPECT_TRUE(ends(program, 0));
     return program.output();
   }
-  void serve() {
-    auto& server = start("server", {HIPPOCRYPT_SERVER, network_.site("server").string()});
-    ASSERT_TRUE(server.wait_for("listening on", patience)) << server.output();
-  }
+  void serve() { ASSERT_TRUE(says(server(), "listening on")); }
 };
 
 TEST_F(PlacementEventsTest, HospitalsOfOneRunMultiplyInDifferentPlaces) {
@@ -37,12 +34,12 @@ TEST_F(PlacementEventsTest, HospitalsOfOneRunMultiplyInDifferentPlaces) {
   serve();
   aggregator();
   auto& first = join("neurology");
-  ASSERT_TRUE(first.wait_for("training units", patience)) << first.output();
+  ASSERT_TRUE(says(first, "training units"));
   EXPECT_THAT(first.output(), HasSubstr("all blocks at the server, which is fastest here"));
   all_hospitals();
   expect_end();
-  EXPECT_THAT(running_["neurology"]->output(), HasSubstr("as before in this run"));
-  EXPECT_THAT(running_["oncology"]->output(), HasSubstr("1 of 2 blocks at the server"));
+  EXPECT_THAT(party("neurology").output(), HasSubstr("as before in this run"));
+  EXPECT_THAT(party("oncology").output(), HasSubstr("1 of 2 blocks at the server"));
 }
 
 TEST_F(PlacementEventsTest, WithoutTheServerHospitalsMultiplyAtHome) {
@@ -50,7 +47,7 @@ TEST_F(PlacementEventsTest, WithoutTheServerHospitalsMultiplyAtHome) {
   aggregator();
   all_hospitals();
   expect_end();
-  EXPECT_THAT(running_["oncology"]->output(),
+  EXPECT_THAT(party("oncology").output(),
               HasSubstr("all blocks at home, because the blind server could not be measured"));
 }
 
