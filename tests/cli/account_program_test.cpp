@@ -8,44 +8,35 @@
 namespace hippocrypt::cli {
 namespace {
 
-using nlohmann::json;
 using test_support::ChildProcess;
 
 constexpr std::chrono::seconds patience{60};
 
 class AccountProgramTest : public SimulateProgramTest {
  protected:
-  std::vector<std::string> training(const std::vector<std::string>& more = {}) const {
-    std::vector<std::string> words{
-        "train",      "federation.toml", "--runs",     "out",   "--oracle",
-        "plain-fp32", "--hospital",      "cardiology", "--set", "privacy.ledger=dataset"};
-    words.insert(words.end(), more.begin(), more.end());
-    return words;
+  static Words training(const Words& more = {}) {
+    return SimulateProgramTest::training(concat({"--set", "privacy.ledger=dataset"}, more));
   }
 
   /// Runs the program as a user who may write only where everybody may: root may write to read-only
   /// files. The home is `home`, and no ledger home is named unless `ledger_home` does.
-  Outcome run_as_other(const std::vector<std::string>& arguments, const std::string& home,
+  Outcome run_as_other(const Words& arguments, const std::string& home,
                        const std::string& ledger_home = {}) const {
     const auto program = folder() / "hippocrypt";  // the build folder may be closed to others
     std::filesystem::copy_file(HIPPOCRYPT_PROGRAM, program,
                                std::filesystem::copy_options::skip_existing);
-    std::vector<std::string> words{
-        "/usr/bin/env",  "-C", folder().string(), "-u",
-        "XDG_DATA_HOME", "-u", "HIPPOCRYPT_HOME", "HOME=" + (folder() / home).string()};
+    Words words{"/usr/bin/env",  "-C", folder().string(), "-u",
+                "XDG_DATA_HOME", "-u", "HIPPOCRYPT_HOME", "HOME=" + (folder() / home).string()};
     if (!ledger_home.empty())
       words.push_back("HIPPOCRYPT_HOME=" + (folder() / ledger_home).string());
     if (::geteuid() == 0) {
       words.insert(words.end(), {"setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"});
     }
     words.push_back(program.string());
-    words.insert(words.end(), arguments.begin(), arguments.end());
     const auto log = folder() / ("log-" + std::to_string(++logs_));
-    ChildProcess child{words, log};
-    Outcome outcome;
-    outcome.exit_code = child.wait(patience).value_or(-1);
-    outcome.out = outcome.err = child.output();
-    return outcome;
+    ChildProcess child{concat(words, arguments), log};
+    const int exit_code = child.wait(patience).value_or(-1);
+    return {exit_code, 0, child.output(), child.output()};
   }
   /// Files that everybody may read and nobody may write, as on a read-only mount.
   static void make_read_only(const std::filesystem::path& path) {
@@ -95,9 +86,8 @@ TEST_F(AccountProgramTest, AContainerMadeAnewForgetsNothingOrRefusesToBegin) {
   mount_notes_read_only();
   const auto words = training({"--set", "hospital.cardiology.notes=mounted/notes.jsonl"});
   for (const char* container : {"first", "second"}) {
-    const Outcome refused = run_as_other(words, shared_folder(container));
-    EXPECT_EQ(refused.exit_code, 2) << refused.err;
-    EXPECT_TRUE(contains(refused.err, "set HIPPOCRYPT_HOME or privacy.ledger_home")) << refused.err;
+    expect_failure(run_as_other(words, shared_folder(container)), 2,
+                   {"set HIPPOCRYPT_HOME or privacy.ledger_home"});
   }
   shared_folder("volume");
   const Outcome once = run_as_other(words, "first", "volume");
@@ -108,7 +98,7 @@ TEST_F(AccountProgramTest, AContainerMadeAnewForgetsNothingOrRefusesToBegin) {
 }
 
 TEST_F(AccountProgramTest, AccountsAreListedRunByRun) {
-  const auto with_home = [&](std::vector<std::string> words) {
+  const auto with_home = [&](Words words) {
     words.insert(words.begin(), {"/usr/bin/env", "-C", folder().string(), HIPPOCRYPT_PROGRAM});
     const auto log = folder() / "accounts.log";
     std::filesystem::remove(log);
@@ -146,11 +136,7 @@ TEST_F(AccountProgramTest, WhoMayOnlyReadCanAudit) {
   make_read_only(folder() / "out");
   make_read_only(home());
   const std::string here = shared_folder("auditor");
-  const auto look = [&](std::vector<std::string> words) {
-    const Outcome outcome = run_as_other(words, here);
-    EXPECT_EQ(outcome.exit_code, 0) << words.front() << ": " << outcome.err;
-    return outcome;
-  };
+  const auto look = [&](const Words& words) { return succeeded(run_as_other(words, here)); };
   EXPECT_TRUE(contains(look({"ledger", "verify", "home"}).out, "8 rows, each follows"));
   EXPECT_EQ(lines_with(look({"budget", "out/tiny"}).out, {"cardiology  tiny"}), 4U);
   EXPECT_TRUE(contains(look({"budget", "out/tiny", "--statement"}).out, "ledger head"));
@@ -164,7 +150,7 @@ TEST_F(AccountProgramTest, WhoMayOnlyReadCanAudit) {
 TEST_F(AccountProgramTest, ASnapshotOfAKilledRunShowsAllThatWasCharged) {
   const auto words = training({"--set", "run.rounds=100000", "--set", "privacy.budget=inf", "--set",
                                "training.log_every=1"});
-  Child child{folder(), words};
+  RunningProgram child{folder(), words};
   ASSERT_TRUE(child.wait_for_line("step 3"));
   child.kill();
   EXPECT_EQ(child.wait().signal, SIGKILL);
@@ -178,9 +164,8 @@ TEST_F(AccountProgramTest, ASnapshotOfAKilledRunShowsAllThatWasCharged) {
   }
   make_read_only(snapshot);
   std::filesystem::permissions(folder(), std::filesystem::perms{0755});
-  const Outcome verified =
-      run_as_other({"ledger", "verify", "snapshot/ledger.sqlite"}, shared_folder("auditor"));
-  EXPECT_EQ(verified.exit_code, 0) << verified.err;
+  const Outcome verified = succeeded(
+      run_as_other({"ledger", "verify", "snapshot/ledger.sqlite"}, shared_folder("auditor")));
   const auto rows = privacy::Ledger::open_to_read(ledger)->rows().size();
   EXPECT_GE(rows, 3U);
   EXPECT_TRUE(contains(verified.out, std::to_string(rows) + " rows, each follows")) << verified.out;
@@ -197,9 +182,8 @@ TEST_F(AccountProgramTest, ASnapshotOfAKilledRunShowsAllThatWasCharged) {
 
 TEST_F(AccountProgramTest, TheWorstOfUnlimitedAccountsIsTheOneThatSpentMost) {
   // The first hospital never takes part; the others have no limit.
-  const Outcome outcome =
-      simulate_plain({"--set", "privacy.budget=inf", "--set", "hospital.cardiology.budget=0.001"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(
+      simulate_plain({"--set", "privacy.budget=inf", "--set", "hospital.cardiology.budget=0.001"}));
   EXPECT_EQ(lines_with(outcome.out, {"privacy: worst epsilon", "of no limit"}), 1U) << outcome.out;
   EXPECT_EQ(lines_with(outcome.out, {"privacy: worst epsilon 0.00"}), 0U) << outcome.out;
 }
@@ -207,18 +191,10 @@ TEST_F(AccountProgramTest, TheWorstOfUnlimitedAccountsIsTheOneThatSpentMost) {
 TEST_F(AccountProgramTest, OnePatientMovesNoBudget) {
   // A study of its own, and one whose notes share a single patient with it.
   const auto spent_before = [&](const std::filesystem::path& notes) {
-    const Outcome plan =
-        run({"plan", "federation.toml", "--json", "--set", "privacy.ledger=dataset", "--set",
-             "hospital.cardiology.notes='" + notes.string() + "'"});
-    EXPECT_EQ(plan.exit_code, 0) << plan.err;
-    if (plan.exit_code != 0) return -1.0;
-    return json::parse(plan.out)
-        .at("hospitals")
-        .at(0)
-        .at("privacy")
-        .at("now")
-        .at("epsilon")
-        .get<double>();
+    const json plan =
+        printed_json(run({"plan", "federation.toml", "--json", "--set", "privacy.ledger=dataset",
+                          "--set", "hospital.cardiology.notes='" + notes.string() + "'"}));
+    return plan.at("hospitals").at(0).at("privacy").at("now").at("epsilon").get<double>();
   };
   ASSERT_EQ(run(training()).exit_code, 0);
   const double spent = spent_before(notes_of(0));

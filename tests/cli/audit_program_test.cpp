@@ -1,23 +1,13 @@
 // `hippocrypt audit` as its users meet it.
 
-#include <fstream>
-
 #include "tests/cli/simulate_fixture.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-using nlohmann::json;
-
 class AuditProgramTest : public SimulateProgramTest {
  protected:
-  json audit(const std::vector<std::string>& more, int exit_code) const {
-    std::vector<std::string> arguments{"audit", "out/tiny", "--quick", "--json"};
-    arguments.insert(arguments.end(), more.begin(), more.end());
-    const Outcome outcome = run(arguments);
-    EXPECT_EQ(outcome.exit_code, exit_code) << outcome.out << outcome.err;
-    return json::parse(outcome.out);
-  }
+  json audit() const { return printed_json(run({"audit", "out/tiny", "--quick", "--json"})); }
   static const json& named(const json& report, const std::string& name) {
     for (const json& check : report["checks"]) {
       if (check["name"] == name) return check;
@@ -29,7 +19,7 @@ class AuditProgramTest : public SimulateProgramTest {
 
 TEST_F(AuditProgramTest, ARightRunPasses) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
-  const json report = audit({}, 0);
+  const json report = audit();
   EXPECT_EQ(report["passed"], true);
   for (const char* name : {"noise variance", "noise reuse", "lot size variance", "sensitivity",
                            "canary weight", "one-run epsilon", "membership inference"}) {
@@ -51,8 +41,8 @@ TEST_F(AuditProgramTest, ARightRunPasses) {
 
 TEST_F(AuditProgramTest, SaysThatItCannotConfirm) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
-  const Outcome outcome = run({"audit", "out/tiny", "--quick", "--hospital", "oncology"});
-  EXPECT_EQ(outcome.exit_code, 0) << outcome.out << outcome.err;
+  const Outcome outcome =
+      succeeded(run({"audit", "out/tiny", "--quick", "--hospital", "oncology"}));
   EXPECT_TRUE(contains(outcome.out, "can refute a claim and never confirm one")) << outcome.out;
   EXPECT_EQ(lines_with(outcome.out, {"membership inference"}), 1U) << outcome.out;
 }
@@ -60,7 +50,7 @@ TEST_F(AuditProgramTest, SaysThatItCannotConfirm) {
 TEST_F(AuditProgramTest, AChangedConfigurationIsNotTakenForTheRuns) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
   write_config("# changed\n");
-  const json report = audit({}, 0);
+  const json report = audit();
   EXPECT_TRUE(contains(report["skipped"][0], "has changed since the run")) << report["skipped"];
   EXPECT_TRUE(report["membership"].empty());
 }
@@ -87,10 +77,8 @@ TEST_F(AuditProgramTest, RefusesInOneSentence) {
 }
 
 TEST_F(AuditProgramTest, ARunWithoutNoiseClaimsNothing) {
-  ASSERT_EQ(simulate_plain({"--set", "privacy.noise_multiplier=0", "--set", "privacy.budget=inf"})
-                .exit_code,
-            0);
-  const json report = audit({}, 0);
+  succeeded(simulate_plain({"--set", "privacy.noise_multiplier=0", "--set", "privacy.budget=inf"}));
+  const json report = audit();
   EXPECT_TRUE(report["epsilon"].empty());
   EXPECT_TRUE(contains(report["skipped"][0], "claims no privacy")) << report["skipped"];
 }

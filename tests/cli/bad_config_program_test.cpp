@@ -21,7 +21,7 @@ TEST_F(BadConfigProgramTest, AnUnknownKeyIsNamedWithFileLineAndSuggestion) {
 }
 
 TEST_F(BadConfigProgramTest, ValuesOutsideTheirRangeAreNamed) {
-  const std::vector<std::pair<std::string, std::vector<std::string>>> cases{
+  const std::vector<std::pair<std::string, Words>> cases{
       {"privacy.delta=1.5", {"above 0 and below 1"}},
       {"privacy.delta=1", {"above 0 and below 1"}},
       {"privacy.delta=0", {"above 0 and below 1"}},
@@ -58,16 +58,10 @@ TEST_F(BadConfigProgramTest, NoNoiseUnderAFiniteBudgetSaysWhy) {
 }
 
 TEST_F(BadConfigProgramTest, NoNoiseWithoutABudgetRunsAndSaysInfinite) {
-  const std::vector<std::string> flags{"--set", "privacy.noise_multiplier=0",
-                                       "--set", "privacy.budget=inf",
-                                       "--set", "run.rounds=1"};
-  const Outcome outcome = simulate_plain(flags);
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  EXPECT_TRUE(contains(outcome.out, "infinite")) << outcome.out;
-  EXPECT_TRUE(contains(outcome.out, "unlimited")) << outcome.out;
-  const Outcome budget = run({"budget", "out/tiny", "--json"});
-  ASSERT_EQ(budget.exit_code, 0) << budget.err;
-  const nlohmann::json accounts = nlohmann::json::parse(budget.out).at("hospitals");
+  const Outcome outcome = succeeded(simulate_plain(
+      overriding({"privacy.noise_multiplier=0", "privacy.budget=inf", "run.rounds=1"})));
+  EXPECT_TRUE(contains_all(outcome.out, {"infinite", "unlimited"}));
+  const json accounts = printed_json(run({"budget", "out/tiny", "--json"})).at("hospitals");
   ASSERT_EQ(accounts.size(), 3U);
   for (const auto& hospital : accounts) {
     EXPECT_TRUE(hospital.at("epsilon").is_null());

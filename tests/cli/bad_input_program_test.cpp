@@ -3,15 +3,12 @@
 
 #include <algorithm>
 #include <cstring>
-#include <fstream>
 #include <limits>
 
 #include "tests/cli/simulate_fixture.hpp"
 
 namespace hippocrypt::cli {
 namespace {
-
-using nlohmann::json;
 
 class BadInputProgramTest : public SimulateProgramTest {
  protected:
@@ -25,7 +22,7 @@ class BadInputProgramTest : public SimulateProgramTest {
            "\"split\": \"train\", \"text\": \"" + text + "\"}\n";
   }
   // A loading error comes before the run has a folder.
-  void expect_no_start(const std::vector<std::string>& parts) const {
+  void expect_no_start(const Words& parts) const {
     for (const char* oracle : {"plain-int8", "encrypted"}) {
       expect_refused(simulate({"--oracle", oracle}), 1, parts);
       EXPECT_FALSE(std::filesystem::exists(folder() / "out"));
@@ -45,8 +42,7 @@ class BadInputProgramTest : public SimulateProgramTest {
 
 TEST_F(BadInputProgramTest, AnEmptyNoteFileStopsOneHospitalOnly) {
   write_bytes(notes_of(1), "");
-  const Outcome outcome = simulate({"--json"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(simulate({"--json"}));
   EXPECT_TRUE(lines_with(outcome.err, {"  oncology", "failed"}) > 0) << outcome.err;
   EXPECT_TRUE(contains(outcome.err, "oncology.jsonl: no notes")) << outcome.err;
   const json document = json::parse(outcome.out);
@@ -56,14 +52,12 @@ TEST_F(BadInputProgramTest, AnEmptyNoteFileStopsOneHospitalOnly) {
   EXPECT_TRUE(oncology.at("loss_after").is_null()) << oncology;
   EXPECT_EQ(oncology.at("epsilon"), 0.0);
   EXPECT_EQ(document.at("hospitals").at(0).at("steps"), 4);
-  const Outcome budget = run({"budget", "out/tiny"});
-  EXPECT_EQ(budget.exit_code, 0) << budget.err;
+  succeeded(run({"budget", "out/tiny"}));
 }
 
 TEST_F(BadInputProgramTest, TheTableNamesTheCauseOfAFailedHospital) {
   write_bytes(notes_of(1), "\n\n");
-  const Outcome outcome = simulate_plain();
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(simulate_plain());
   EXPECT_EQ(lines_with(outcome.out, {"no notes"}), 2U) << outcome.out;
   EXPECT_FALSE(contains(outcome.out, "nan")) << outcome.out;
   EXPECT_EQ(lines_with(outcome.out, {"no notes", "0.0000"}), 0U) << outcome.out;
@@ -80,8 +74,7 @@ TEST_F(BadInputProgramTest, WhenEveryNoteFileIsEmptyTheRunFails) {
 
 TEST_F(BadInputProgramTest, ABrokenLineIsNamedWithFileAndLine) {
   write_bytes(notes_of(0), "{\"patient_id\": \"1\"}\n" + read_bytes(notes_of(0)));
-  const Outcome outcome = simulate_plain();
-  EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(simulate_plain());
   EXPECT_TRUE(contains(outcome.err, "cardiology.jsonl:1: ")) << outcome.err;
 }
 
@@ -91,12 +84,10 @@ TEST_F(BadInputProgramTest, ANoteBeyondTheContextIsCutAndCounted) {
   for (int i = 0; i < 2000; ++i) text += "chest pain at rest ";
   append_notes(0, note_line("long", text));
   // Beyond the context of 96 tokens, whatever the file allows.
-  const std::vector<std::string> room{"--set", "training.max_note_tokens=128"};
-  const Outcome after = simulate_plain(room);
-  ASSERT_EQ(after.exit_code, 0) << after.err;
+  const Words room{"--set", "training.max_note_tokens=128"};
+  const Outcome after = succeeded(simulate_plain(room));
   EXPECT_GE(reported(after, "cardiology", "notes cut to max_note_tokens"), 1) << after.err;
-  const Outcome narrow = simulate_plain();
-  ASSERT_EQ(narrow.exit_code, 0) << narrow.err;
+  const Outcome narrow = succeeded(simulate_plain());
   EXPECT_EQ(reported(narrow, "cardiology", "notes cut to max_note_tokens"),
             std::max(0, reported(before, "cardiology", "notes cut to max_note_tokens")) + 1)
       << narrow.err;
@@ -105,8 +96,7 @@ TEST_F(BadInputProgramTest, ANoteBeyondTheContextIsCutAndCounted) {
 TEST_F(BadInputProgramTest, BytesThatAreNotUtf8AreRepairedAndCounted) {
   append_notes(0, note_line("latin", "Fi\xE8vre \xFF\xC0 depuis hier") +
                       note_line("cut", "caf\xC3") + note_line("plain", "febrile since yesterday"));
-  const Outcome outcome = simulate_plain({"--json"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(simulate_plain({"--json"}));
   EXPECT_EQ(reported(outcome, "cardiology", "lines repaired that were not UTF-8"), 2)
       << outcome.err;
   EXPECT_EQ(lines_with(outcome.err, {"not UTF-8"}), 1U) << outcome.err;
@@ -136,10 +126,8 @@ TEST_F(BadInputProgramTest, AContextOfOneTokenLeavesNothingToPredict) {
 }
 
 TEST_F(BadInputProgramTest, ATokenizerOfAnotherModelIsNamed) {
-  ASSERT_EQ(run({"train-tokenizer", "--notes", "oncology.jsonl", "--vocab", "500", "--out",
-                 "model/tokenizer.json"})
-                .exit_code,
-            0);
+  succeeded(run({"train-tokenizer", "--notes", "oncology.jsonl", "--vocab", "500", "--out",
+                 "model/tokenizer.json"}));
   expect_refused(simulate_plain(), 1, {"the tokenizer has 500 tokens", "different models"});
 }
 

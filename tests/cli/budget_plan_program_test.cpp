@@ -7,16 +7,10 @@
 namespace hippocrypt::cli {
 namespace {
 
-using nlohmann::json;
-
 class BudgetPlanProgramTest : public SimulateProgramTest {
  protected:
-  json plan(std::vector<std::string> more) {
-    std::vector<std::string> arguments{"budget", "--plan", "--json"};
-    arguments.insert(arguments.end(), more.begin(), more.end());
-    const Outcome outcome = run(arguments);
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    return json::parse(outcome.out, nullptr, false);
+  json plan(const Words& more) const {
+    return printed_json(run({"budget", "--plan", "--json"}, more));
   }
 };
 
@@ -44,13 +38,11 @@ TEST_F(BudgetPlanProgramTest, FindsStepsAndNoiseForATarget) {
 }
 
 TEST_F(BudgetPlanProgramTest, TextSaysWhatIsAssumed) {
-  const Outcome outcome = run({"budget", "--plan", "--sampling-rate", "0.016", "--noise-multiplier",
-                               "1", "--steps", "300"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  for (const char* part : {"delta 1e-05", "PLD ", "1.7423", "RDP ", "2.0918", "classic", "2.5608",
-                           "not amplified", "assumed: Poisson sampling"}) {
-    EXPECT_TRUE(contains(outcome.out, part)) << part << '\n' << outcome.out;
-  }
+  const Outcome outcome = succeeded(run({"budget", "--plan", "--sampling-rate", "0.016",
+                                         "--noise-multiplier", "1", "--steps", "300"}));
+  EXPECT_TRUE(
+      contains_all(outcome.out, {"delta 1e-05", "PLD ", "1.7423", "RDP ", "2.0918", "classic",
+                                 "2.5608", "not amplified", "assumed: Poisson sampling"}));
 }
 
 TEST_F(BudgetPlanProgramTest, ExplainsAZeroAndAMissingFigure) {
@@ -64,12 +56,10 @@ TEST_F(BudgetPlanProgramTest, ExplainsAZeroAndAMissingFigure) {
 }
 
 TEST_F(BudgetPlanProgramTest, NamesTheFlagThatIsMissingOrWrong) {
-  const std::vector<std::string> good{
-      "budget", "--plan", "--sampling-rate", "0.1", "--noise-multiplier", "1", "--steps", "10"};
-  const auto with = [&](std::vector<std::string> more) {
-    std::vector<std::string> arguments = good;
-    arguments.insert(arguments.end(), more.begin(), more.end());
-    return run(arguments);
+  const auto with = [&](const Words& more) {
+    return run(
+        {"budget", "--plan", "--sampling-rate", "0.1", "--noise-multiplier", "1", "--steps", "10"},
+        more);
   };
   expect_refused(run({"budget", "--plan"}), 2, {"--sampling-rate"});
   expect_refused(run({"budget", "--plan", "--sampling-rate", "1.5", "--steps", "3"}), 2,

@@ -1,7 +1,5 @@
 // `hippocrypt budget` as its users meet it, on the ledgers of runs that just ended.
 
-#include <sqlite3.h>
-
 #include "privacy/accounting/pld_accountant.hpp"
 #include "privacy/accounting/rdp_accountant.hpp"
 #include "privacy/ledger/ledger.hpp"
@@ -9,20 +7,6 @@
 
 namespace hippocrypt::cli {
 namespace {
-
-using nlohmann::json;
-
-/// Runs SQL on a file as somebody would who wants to change the account.
-void change(const std::filesystem::path& path, const std::string& sql) {
-  sqlite3* database = nullptr;
-  ASSERT_EQ(sqlite3_open(path.c_str(), &database), SQLITE_OK);
-  EXPECT_EQ(sqlite3_exec(database, ("DROP TRIGGER entries_never_change; " + sql).c_str(), nullptr,
-                         nullptr, nullptr),
-            SQLITE_OK)
-      << sqlite3_errmsg(database);
-  EXPECT_GE(sqlite3_changes(database), 1);
-  sqlite3_close(database);
-}
 
 const json& hospital_of(const json& document, const std::string& name) {
   for (const json& hospital : document.at("hospitals"))
@@ -35,8 +19,7 @@ class BudgetProgramTest : public SimulateProgramTest {};
 
 TEST_F(BudgetProgramTest, JsonGivesTheAccountOfEveryHospitalAndRound) {
   ASSERT_EQ(simulate_plain({"--set", "run.rounds=3"}).exit_code, 0);
-  const Outcome outcome = run({"budget", "out/tiny", "--json"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(run({"budget", "out/tiny", "--json"}));
   EXPECT_EQ(outcome.err, "");
   const json document = json::parse(outcome.out);
   const auto& privacy = tiny_.config.privacy;
@@ -70,8 +53,7 @@ TEST_F(BudgetProgramTest, JsonGivesTheAccountOfEveryHospitalAndRound) {
 
 TEST_F(BudgetProgramTest, TheTableHasARowForEveryHospitalAndRound) {
   ASSERT_EQ(simulate_plain({"--set", "run.rounds=3"}).exit_code, 0);
-  const Outcome outcome = run({"budget", "out/tiny"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(run({"budget", "out/tiny"}));
   for (const auto& hospital : tiny_.config.hospitals) {
     EXPECT_EQ(lines_with(outcome.out, {hospital.name + " ", " tiny "}), 3U) << outcome.out;
     EXPECT_EQ(lines_with(outcome.out, {hospital.name}), 3U + 2U)
@@ -101,20 +83,18 @@ TEST_F(BudgetProgramTest, ADamagedRecordIsAnError) {
 
 TEST_F(BudgetProgramTest, AChangedRowIsTampering) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
-  change(run_folder() / "hospitals" / "oncology" / "ledger.sqlite",
-         "UPDATE entries SET noise_multiplier = 1.5 WHERE id = 2");
-  for (const bool as_json : {false, true}) {
-    std::vector<std::string> arguments{"budget", "out/tiny"};
-    if (as_json) arguments.emplace_back("--json");
-    expect_refused(run(arguments), 4, {"row 2", "ledger.sqlite", "hash"});
+  change_ledger(run_folder() / "hospitals" / "oncology" / "ledger.sqlite",
+                "UPDATE entries SET noise_multiplier = 1.5 WHERE id = 2");
+  for (const Words& format : {Words{}, Words{"--json"}}) {
+    expect_refused(run({"budget", "out/tiny"}, format), 4, {"row 2", "ledger.sqlite", "hash"});
   }
 }
 
 TEST_F(BudgetProgramTest, NobodyTrainsOnATamperedLedgerOfTheDataSet) {
-  const std::vector<std::string> flags{"--set", "privacy.ledger=dataset"};
+  const Words flags{"--set", "privacy.ledger=dataset"};
   ASSERT_EQ(simulate_plain(flags).exit_code, 0);
-  change(home() / "hospitals" / "oncology" / "ledger.sqlite",
-         "UPDATE entries SET steps = 2 WHERE id = 1");
+  change_ledger(home() / "hospitals" / "oncology" / "ledger.sqlite",
+                "UPDATE entries SET steps = 2 WHERE id = 1");
   const Outcome outcome = simulate_plain(flags);
   expect_refused(outcome, 4, {"row 1", "ledger.sqlite"});
   EXPECT_TRUE(lines_with(outcome.err, {"  oncology", "failed"}) > 0) << outcome.err;
@@ -127,8 +107,7 @@ TEST_F(BudgetProgramTest, AMissingLedgerIsNotARefund) {
 }
 
 TEST_F(BudgetProgramTest, AHospitalWithTooSmallABudgetSitsOutAndHasSpentNothing) {
-  const Outcome outcome = simulate({"--set", "hospital.oncology.budget=0.01", "--json"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(simulate({"--set", "hospital.oncology.budget=0.01", "--json"}));
   EXPECT_EQ(lines_with(outcome.err, {"  oncology", "sits out: round "}), 2U) << outcome.err;
   EXPECT_TRUE(contains(outcome.err, "the budget is 0.01")) << outcome.err;
   EXPECT_EQ(lines_with(outcome.err, {"2 contributed, 1 absent"}), 2U) << outcome.err;
@@ -137,9 +116,7 @@ TEST_F(BudgetProgramTest, AHospitalWithTooSmallABudgetSitsOutAndHasSpentNothing)
   EXPECT_EQ(hospital_of(result, "oncology").at("steps"), 0);
   EXPECT_EQ(hospital_of(result, "oncology").at("epsilon"), 0.0);
   EXPECT_EQ(hospital_of(result, "neurology").at("steps"), 4);
-  const Outcome budget = run({"budget", "out/tiny", "--json"});
-  ASSERT_EQ(budget.exit_code, 0) << budget.err;
-  const json document = json::parse(budget.out);
+  const json document = printed_json(run({"budget", "out/tiny", "--json"}));
   const json& oncology = hospital_of(document, "oncology");
   EXPECT_EQ(oncology.at("epsilon"), 0.0);
   EXPECT_EQ(oncology.at("budget"), 0.01);
@@ -150,9 +127,7 @@ TEST_F(BudgetProgramTest, AHospitalWithTooSmallABudgetSitsOutAndHasSpentNothing)
 
 TEST_F(BudgetProgramTest, WhenNobodyHasBudgetTheExitCodeSaysSo) {
   expect_refused(simulate_plain({"--set", "privacy.budget=0.01"}), 3, {"budget"});
-  const Outcome budget = run({"budget", "out/tiny", "--json"});
-  ASSERT_EQ(budget.exit_code, 0) << budget.err;
-  const json accounts = json::parse(budget.out).at("hospitals");
+  const json accounts = printed_json(run({"budget", "out/tiny", "--json"})).at("hospitals");
   ASSERT_EQ(accounts.size(), 3U);
   for (const json& hospital : accounts) {
     EXPECT_EQ(hospital.at("epsilon"), 0.0);
@@ -160,12 +135,10 @@ TEST_F(BudgetProgramTest, WhenNobodyHasBudgetTheExitCodeSaysSo) {
 }
 
 TEST_F(BudgetProgramTest, ALedgerOfTheDataSetGoesOnInTheNextRun) {
-  const std::vector<std::string> flags{"--set", "privacy.ledger=dataset"};
+  const Words flags{"--set", "privacy.ledger=dataset"};
   ASSERT_EQ(simulate_plain(flags).exit_code, 0);
   ASSERT_EQ(simulate_plain(flags).exit_code, 0);
-  const Outcome budget = run({"budget", "out/tiny-2", "--json"});
-  ASSERT_EQ(budget.exit_code, 0) << budget.err;
-  const json accounts = json::parse(budget.out).at("hospitals");
+  const json accounts = printed_json(run({"budget", "out/tiny-2", "--json"})).at("hospitals");
   ASSERT_EQ(accounts.size(), 3U);
   for (const json& hospital : accounts) {
     ASSERT_EQ(hospital.at("rounds").size(), 4U);
@@ -175,18 +148,13 @@ TEST_F(BudgetProgramTest, ALedgerOfTheDataSetGoesOnInTheNextRun) {
 }
 
 TEST_F(BudgetProgramTest, ARunThatSatOutStillShowsWhatItsDataSetHasSpent) {
-  const std::vector<std::string> flags{"--set", "privacy.ledger=dataset", "--json"};
+  const Words flags{"--set", "privacy.ledger=dataset", "--json"};
   ASSERT_EQ(simulate_plain(flags).exit_code, 0);
-  auto second = flags;
-  second.insert(second.end(), {"--set", "hospital.oncology.budget=0.01"});
-  const Outcome outcome = simulate_plain(second);
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  const double spent =
-      hospital_of(json::parse(outcome.out), "oncology").at("epsilon").get<double>();
+  const json second =
+      printed_json(simulate_plain(concat(flags, {"--set", "hospital.oncology.budget=0.01"})));
+  const double spent = hospital_of(second, "oncology").at("epsilon").get<double>();
   EXPECT_GT(spent, 0.01);
-  const Outcome budget = run({"budget", "out/tiny-2", "--json"});
-  ASSERT_EQ(budget.exit_code, 0) << budget.err;
-  const json document = json::parse(budget.out);
+  const json document = printed_json(run({"budget", "out/tiny-2", "--json"}));
   EXPECT_EQ(hospital_of(document, "oncology").at("epsilon").get<double>(), spent);
   EXPECT_EQ(hospital_of(document, "oncology").at("rounds_left"), 0);
 }

@@ -7,18 +7,14 @@
 namespace hippocrypt::cli {
 namespace {
 
-using nlohmann::json;
-
 class BudgetViewProgramTest : public SimulateProgramTest {};
 
 TEST_F(BudgetViewProgramTest, DrawsAllRunsOfTheDataSet) {
-  const std::vector<std::string> flags{"--set", "privacy.ledger=dataset", "--set",
-                                       "privacy.budget=30"};
+  const Words flags{"--set", "privacy.ledger=dataset", "--set", "privacy.budget=30"};
   ASSERT_EQ(simulate_plain(flags).exit_code, 0);
   ASSERT_EQ(simulate_plain(flags).exit_code, 0);
-  const Outcome outcome =
-      run({"budget", "out/tiny-2", "--width", "90", "--ascii", "--png", "e.png", "--svg", "e.svg"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(run(
+      {"budget", "out/tiny-2", "--width", "90", "--ascii", "--png", "e.png", "--svg", "e.svg"}));
   EXPECT_TRUE(contains(outcome.out, "Privacy spent: tiny-2")) << outcome.out;
   EXPECT_EQ(lines_with(outcome.out, {"tiny-2 from round 3"}), 3U) << outcome.out;
   EXPECT_TRUE(contains(outcome.out, "neighbours: one patient added or removed")) << outcome.out;
@@ -30,22 +26,19 @@ TEST_F(BudgetViewProgramTest, DrawsAllRunsOfTheDataSet) {
 }
 
 TEST_F(BudgetViewProgramTest, ARoundIsOnePointWhereSigmaFollowsASchedule) {
-  const std::vector<std::string> flags{
-      "--set", "privacy.ledger=dataset",        "--set", "privacy.budget=8",
-      "--set", "privacy.noise_schedule=linear", "--set", "privacy.final_noise_multiplier=2"};
+  const Words flags =
+      overriding({"privacy.ledger=dataset", "privacy.budget=8", "privacy.noise_schedule=linear",
+                  "privacy.final_noise_multiplier=2"});
   ASSERT_EQ(simulate_plain(flags).exit_code, 0);
   ASSERT_EQ(simulate_plain(flags).exit_code, 0);
-  const Outcome outcome = run({"budget", "out/tiny-2", "--ascii", "--width", "110"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(run({"budget", "out/tiny-2", "--ascii", "--width", "110"}));
   EXPECT_EQ(lines_with(outcome.out, {"tiny-2 from round 3"}), 3U) << outcome.out;
 }
 
 TEST_F(BudgetViewProgramTest, AnswersWhatIfs) {
   ASSERT_EQ(simulate_plain({"--set", "privacy.budget=30"}).exit_code, 0);
-  const Outcome outcome =
-      run({"budget", "out/tiny", "--json", "--target-epsilon", "20", "--sigma-for-rounds", "5"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  const json document = json::parse(outcome.out);
+  const json document = printed_json(
+      run({"budget", "out/tiny", "--json", "--target-epsilon", "20", "--sigma-for-rounds", "5"}));
   for (const json& hospital : document.at("what_if").at("hospitals")) {
     EXPECT_GT(hospital.at("rounds_that_fit"), 0);
     EXPECT_GT(hospital.at("sigma"), 0.0);
@@ -53,12 +46,11 @@ TEST_F(BudgetViewProgramTest, AnswersWhatIfs) {
   // As many rounds as the target lets in, then its hospitals stand still: the count is the truth.
   const std::uint64_t rounds =
       document.at("what_if").at("hospitals").at(0).at("rounds_that_fit").get<std::uint64_t>();
-  const Outcome all =
+  const Outcome all = succeeded(
       run({"budget", "--plan", "--json", "--sampling-rate",
            std::to_string(tiny_.config.privacy.sampling_rate), "--noise-multiplier",
            std::to_string(tiny_.config.privacy.noise_multiplier), "--delta",
-           std::to_string(tiny_.config.privacy.delta), "--steps", std::to_string(4 + 2 * rounds)});
-  ASSERT_EQ(all.exit_code, 0) << all.err;
+           std::to_string(tiny_.config.privacy.delta), "--steps", std::to_string(4 + 2 * rounds)}));
   EXPECT_LE(json::parse(all.out).at("epsilon"), 20.0);
   const Outcome text = run({"budget", "out/tiny", "--target-epsilon", "20"});
   EXPECT_EQ(lines_with(text.out, {"more rounds of 2 steps", "keep epsilon to 20"}), 3U) << text.out;
@@ -74,17 +66,13 @@ TEST_F(BudgetViewProgramTest, AnInfiniteBudgetHasNoSigma) {
 
 TEST_F(BudgetViewProgramTest, TheStatementSaysWhatIsClaimedAndAssumed) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
-  const Outcome outcome = run({"budget", "out/tiny", "--statement"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  for (const char* part : {"Privacy statement: run tiny", "one patient with all their notes",
-                           "add_remove", "poisson_sampled_gaussian", "by RDP", "by PLD",
-                           "not amplified", "total delta", "ledger head", "covered:", "assumed:",
-                           "no hyper-parameters were searched", "the sampler was seeded"}) {
-    EXPECT_TRUE(contains(outcome.out, part)) << part << '\n' << outcome.out;
-  }
-  const Outcome as_json = run({"budget", "out/tiny", "--statement", "--json"});
-  ASSERT_EQ(as_json.exit_code, 0) << as_json.err;
-  const json document = json::parse(as_json.out);
+  const Outcome outcome = succeeded(run({"budget", "out/tiny", "--statement"}));
+  EXPECT_TRUE(contains_all(
+      outcome.out, {"Privacy statement: run tiny", "one patient with all their notes", "add_remove",
+                    "poisson_sampled_gaussian", "by RDP", "by PLD", "not amplified", "total delta",
+                    "ledger head", "covered:", "assumed:", "no hyper-parameters were searched",
+                    "the sampler was seeded"}));
+  const json document = printed_json(run({"budget", "out/tiny", "--statement", "--json"}));
   ASSERT_EQ(document.at("hospitals").size(), 3U);
   for (const json& hospital : document.at("hospitals")) {
     EXPECT_EQ(hospital.at("ledger_head").get<std::string>().size(), 64U);
@@ -96,14 +84,14 @@ TEST_F(BudgetViewProgramTest, TheStatementSaysWhatIsClaimedAndAssumed) {
 }
 
 TEST_F(BudgetViewProgramTest, WatchFollowsARunToItsEnd) {
-  Child training{folder(),
-                 {"simulate", "federation.toml", "--runs", "out", "--oracle", "plain-int8", "--set",
-                  "run.rounds=3"}};
+  RunningProgram training{folder(),
+                          {"simulate", "federation.toml", "--runs", "out", "--oracle", "plain-int8",
+                           "--set", "run.rounds=3"}};
   ASSERT_TRUE(training.wait_for_line("round 1/3"));
   std::filesystem::create_directories(folder() / "watcher");  // with an out.txt of its own
-  Child watcher{folder() / "watcher", {"budget", "../out/tiny", "--watch", "--width", "60"}};
-  const Outcome watched = watcher.wait();
-  EXPECT_EQ(watched.exit_code, 0) << watched.err;
+  RunningProgram watcher{folder() / "watcher",
+                         {"budget", "../out/tiny", "--watch", "--width", "60"}};
+  const Outcome watched = succeeded(watcher.wait());
   EXPECT_EQ(training.wait().exit_code, 0);
   EXPECT_TRUE(contains(watched.out, "the run has ended: finished")) << watched.out;
   // It may have drawn the last round while it was half done; what it drew last is whole.

@@ -7,29 +7,22 @@
 namespace hippocrypt::cli {
 namespace {
 
-using nlohmann::json;
-
 constexpr const char* two_arms = "[[arm]]\nname = 'a'\n[[arm]]\nname = 'b'\n";
 
 class CompareProgramTest : public SimulateProgramTest {
  protected:
   /// In a folder of its own, so that paths have a way to go.
   void write_comparison(const std::string& rest) const {
-    std::filesystem::create_directories(folder() / "study");
     write_bytes(folder() / "study/c.toml",
                 "[compare]\nconfig = '../federation.toml'\nseeds = 2\n"
                 "set.encryption.oracle = 'plain-fp32'\n" +
                     rest);
   }
-  Outcome try_compare(std::vector<std::string> more = {}) const {
-    more.insert(more.begin(), {"compare", "study/c.toml"});
-    return run(more);
+  Outcome try_compare(const Words& more = {}) const {
+    return run({"compare", "study/c.toml"}, more);
   }
-  json arms(std::vector<std::string> more = {}) const {
-    more.emplace_back("--json");
-    const Outcome outcome = try_compare(more);
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    return json::parse(outcome.out).at("arms");
+  json arms(const Words& more = {}) const {
+    return printed_json(try_compare(concat(more, {"--json"}))).at("arms");
   }
   std::filesystem::path first_seed(const json& arm) const {
     return folder() / arm.at("folder").get<std::string>() / "seed-1";
@@ -65,11 +58,9 @@ TEST_F(CompareProgramTest, TheLossIsTheOneThatTheRunReports) {
 }
 
 TEST_F(CompareProgramTest, EpsilonReplacesTheNoiseAndBudgetsOfAFederationsFile) {
-  const Outcome outcome =
+  const json found = printed_json(
       run({"compare", "federation.toml", "--epsilon", "8,1,inf", "--seeds", "2", "--json", "--set",
-           "encryption.oracle=plain-int8", "--set", "hospital.0.budget=0.1"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  const json found = json::parse(outcome.out);
+           "encryption.oracle=plain-int8", "--set", "hospital.0.budget=0.1"}));
   EXPECT_NEAR(found["arms"][2]["epsilon"]["mean"], 0.85, 0.15);
   EXPECT_NEAR(found["arms"][1]["epsilon"]["mean"], 7, 1);
   EXPECT_TRUE(found["arms"][0]["epsilon"]["mean"].is_null());
@@ -93,12 +84,12 @@ TEST_F(CompareProgramTest, OnlyWhatHasChangedRunsAgain) {
 
 TEST_F(CompareProgramTest, ItGoesOnAfterAStopAndAfterAKill) {
   write_comparison(two_arms);
-  Child stopped{folder(), {"compare", "study/c.toml", "--seeds", "12"}};
+  RunningProgram stopped{folder(), {"compare", "study/c.toml", "--seeds", "12"}};
   ASSERT_TRUE(stopped.wait_for_line("6/24"));
   stopped.interrupt();
   expect_refused(stopped.wait(), 130, {"of 24 runs", "the same command goes on"});
   const json early = arms();
-  Child killed{folder(), {"compare", "study/c.toml", "--seeds", "12"}};
+  RunningProgram killed{folder(), {"compare", "study/c.toml", "--seeds", "12"}};
   ASSERT_TRUE(killed.wait_for_line("12/24"));
   killed.kill();
   killed.wait();
@@ -128,10 +119,8 @@ TEST_F(CompareProgramTest, HospitalsTrainAloneOrPooledAtTheSameEpsilon) {
 }
 
 TEST_F(CompareProgramTest, F1AndAccuracyAreThoseOfEval) {
-  ASSERT_EQ(run({"synth", "--task", "extraction", "--form", "letter", "--speciality", "cardiology",
-                 "--patients", "12", "--heldout", "0.3", "--out", "cardiology.jsonl"})
-                .exit_code,
-            0);
+  succeeded(run({"synth", "--task", "extraction", "--form", "letter", "--speciality", "cardiology",
+                 "--patients", "12", "--heldout", "0.3", "--out", "cardiology.jsonl"}));
   tiny_.config.hospitals.resize(1);
   write_config();
   const std::string model = "data/extraction/model", questions = "data/questions/medical.jsonl";
@@ -155,7 +144,7 @@ TEST_F(CompareProgramTest, AnArmThatRanOutOfBudgetIsPointedOut) {
 }
 
 TEST_F(CompareProgramTest, MistakesAndPatientsAreRefusedBeforeAnyRun) {
-  const auto refused = [&](const std::string& text, const std::vector<std::string>& parts) {
+  const auto refused = [&](const std::string& text, const Words& parts) {
     write_comparison(text);
     expect_refused(try_compare(), 2, parts);
     EXPECT_FALSE(std::filesystem::exists(folder() / "comparisons/c/arms"));

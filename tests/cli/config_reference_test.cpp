@@ -2,30 +2,22 @@
 
 #include "cli/config/reference.hpp"
 
-#include <gtest/gtest.h>
 #include <toml++/toml.h>
 
 #include <algorithm>
-#include <filesystem>
-#include <fstream>
-#include <sstream>
 
 #include "cli/config/schema.hpp"
+#include "tests/cli/program_runner.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-using nlohmann::json;
-
 const std::filesystem::path source{HIPPOCRYPT_SOURCE_DIR};
 
 TEST(ConfigReferenceTest, ThePageHoldsTheTables) {
-  std::ostringstream page;
-  page << std::ifstream{source / "docs" / "configuration.md"}.rdbuf();
+  const std::string page = read_bytes(source / "docs" / "configuration.md");
   const Reference reference;
-  const auto holds = [&](const std::string& tables) {
-    return page.str().find('\n' + tables) != std::string::npos;
-  };
+  const auto holds = [&](const std::string& tables) { return contains(page, '\n' + tables); };
   EXPECT_TRUE(holds(markdown_of(reference.federation_file(), "##")))
       << "replace the tables of docs/configuration.md by the output of hippocrypt config reference";
   EXPECT_TRUE(holds(markdown_of(reference.site_file(), "###")))

@@ -1,4 +1,3 @@
-#include <nlohmann/json.hpp>
 
 #include "tests/cli/program_runner.hpp"
 
@@ -8,9 +7,7 @@ namespace {
 using DemoProgramTest = ProgramRunner;
 
 TEST_F(DemoProgramTest, EveryStepShowsWhatItClaimsAndNoFileIsLeft) {
-  const Outcome outcome = run("demo --json");
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  const auto shown = nlohmann::json::parse(outcome.out);
+  const auto shown = printed_json(run("demo --json"));
   EXPECT_GT(shown["product"]["relative_error"], 0);
   EXPECT_LT(shown["product"]["relative_error"], 0.005);
   EXPECT_NEAR(shown["server"]["equal_bits"], 0.5, 0.02);

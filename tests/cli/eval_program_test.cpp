@@ -7,8 +7,6 @@
 namespace hippocrypt::cli {
 namespace {
 
-using nlohmann::json;
-
 const std::string questions =
     R"({"question": "Which?", "options": {"A": "pain", "B": "fever"}, "answer_idx": "B", )"
     R"("meta_info": "one"})"
@@ -19,15 +17,11 @@ const std::string questions =
 
 class EvalProgramTest : public SimulateProgramTest {
  protected:
-  Outcome perplexity(std::vector<std::string> more = {}) const {
-    std::vector<std::string> arguments{"eval", "perplexity", "--model", "model"};
-    arguments.insert(arguments.end(), more.begin(), more.end());
-    return run(arguments);
+  Outcome perplexity(const Words& more = {}) const {
+    return run({"eval", "perplexity", "--model", "model"}, more);
   }
-  Outcome choice(std::vector<std::string> more = {}) const {
-    std::vector<std::string> arguments{"eval", "choice", "--model", "model"};
-    arguments.insert(arguments.end(), more.begin(), more.end());
-    return run(arguments);
+  Outcome choice(const Words& more = {}) const {
+    return run({"eval", "choice", "--model", "model"}, more);
   }
   void write(const std::string& name, const std::string& text) const {
     write_bytes(folder() / name, text);
@@ -35,9 +29,8 @@ class EvalProgramTest : public SimulateProgramTest {
 };
 
 TEST_F(EvalProgramTest, PerplexityIsTheExponentialOfTheMeanOverTheNotes) {
-  const Outcome outcome = perplexity({"--text", notes_of(0).string(), "--window", "32", "--json"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  const json document = json::parse(outcome.out);
+  const json document =
+      printed_json(perplexity({"--text", notes_of(0).string(), "--window", "32", "--json"}));
   const double nll = document.at("mean_nll").get<double>();
   EXPECT_NEAR(document.at("perplexity").get<double>(), std::exp(nll), 1e-9);
   EXPECT_EQ(
@@ -52,10 +45,8 @@ TEST_F(EvalProgramTest, PerplexityIsTheExponentialOfTheMeanOverTheNotes) {
 TEST_F(EvalProgramTest, EveryOracleGivesNearlyTheSamePerplexity) {
   write("a.txt", "Chest pain at rest since yesterday. Troponin raised. No fever, no cough.");
   const auto nll = [&](const char* oracle) {
-    const Outcome outcome = perplexity({"--text", "a.txt", "--window", "16", "--json", "--oracle",
-                                        oracle, "--params", "rlwe1024"});
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    const json document = json::parse(outcome.out);
+    const json document = printed_json(perplexity({"--text", "a.txt", "--window", "16", "--json",
+                                                   "--oracle", oracle, "--params", "rlwe1024"}));
     EXPECT_EQ(document.at("bytes_up").get<std::uint64_t>() > 0,
               std::string{oracle}.rfind("encrypted", 0) == 0);
     return document.at("mean_nll").get<double>();
@@ -69,12 +60,9 @@ TEST_F(EvalProgramTest, EveryOracleGivesNearlyTheSamePerplexity) {
 
 TEST_F(EvalProgramTest, ABlindHeadGivesNearlyTheSamePerplexity) {
   write("a.txt", "Chest pain at rest since yesterday. Troponin raised. No fever, no cough.");
-  const auto document = [&](std::vector<std::string> more) {
-    more.insert(more.end(),
-                {"--text", "a.txt", "--window", "16", "--json", "--params", "rlwe1024"});
-    const Outcome outcome = perplexity(more);
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    return json::parse(outcome.out);
+  const auto document = [&](const Words& more) {
+    return printed_json(perplexity(
+        concat(more, {"--text", "a.txt", "--window", "16", "--json", "--params", "rlwe1024"})));
   };
   const json exact = document({});
   for (const char* oracle : {"plain-fp32", "plain-int8", "encrypted"}) {
@@ -89,11 +77,10 @@ TEST_F(EvalProgramTest, ABlindHeadGivesNearlyTheSamePerplexity) {
 
 TEST_F(EvalProgramTest, AFullTileOfSeveralWindowsTakesOnePass) {
   const auto up = [&](const char* batch_tokens) {
-    const Outcome outcome =
+    const json document = printed_json(
         perplexity({"--text", notes_of(0).string(), "--window", "8", "--json", "--oracle",
-                    "encrypted", "--params", "rlwe1024", "--batch-tokens", batch_tokens});
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    return json::parse(outcome.out).at("bytes_up").get<std::uint64_t>();
+                    "encrypted", "--params", "rlwe1024", "--batch-tokens", batch_tokens}));
+    return document.at("bytes_up").get<std::uint64_t>();
   };
   // Only tokens travel, so packing saves no bytes but the frames' heads.
   EXPECT_LT(up("1024"), up("256"));
@@ -102,10 +89,8 @@ TEST_F(EvalProgramTest, AFullTileOfSeveralWindowsTakesOnePass) {
 TEST_F(EvalProgramTest, ChoiceCountsRightAnswersOverallAndBySubject) {
   write("q.jsonl", questions);
   for (const char* oracle : {"plain-fp32", "encrypted"}) {
-    const Outcome outcome =
-        choice({"--data", "q.jsonl", "--json", "--oracle", oracle, "--params", "rlwe1024"});
-    ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-    const json document = json::parse(outcome.out);
+    const json document = printed_json(
+        choice({"--data", "q.jsonl", "--json", "--oracle", oracle, "--params", "rlwe1024"}));
     EXPECT_EQ(document.at("questions"), 2);
     EXPECT_EQ(document.at("decided_by"), "mean");
     EXPECT_EQ(document.at("accuracy"), document.at("accuracy_by_mean"));
@@ -120,17 +105,15 @@ TEST_F(EvalProgramTest, ChoiceCountsRightAnswersOverallAndBySubject) {
 
 TEST_F(EvalProgramTest, ChoiceShowsATableAndWhatDecided) {
   write("q.jsonl", questions);
-  const Outcome outcome = choice({"--data", "q.jsonl", "--by", "sum", "--limit", "1"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(choice({"--data", "q.jsonl", "--by", "sum", "--limit", "1"}));
   EXPECT_TRUE(contains(outcome.out, "decided by the summed log-likelihood")) << outcome.out;
   EXPECT_EQ(lines_with(outcome.out, {"one", "1"}), 1U) << outcome.out;
   EXPECT_EQ(lines_with(outcome.out, {"two"}), 0U) << outcome.out;
 }
 
 TEST_F(EvalProgramTest, TheShippedQuestionsCanBeRead) {
-  const Outcome outcome =
-      choice({"--data", HIPPOCRYPT_SOURCE_DIR "/data/questions/medical.jsonl", "--json"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(
+      choice({"--data", HIPPOCRYPT_SOURCE_DIR "/data/questions/medical.jsonl", "--json"}));
   EXPECT_EQ(json::parse(outcome.out).at("questions"), 20);
 }
 
@@ -154,7 +137,6 @@ TEST_F(EvalProgramTest, FilesThatAreWrongAreNamed) {
   write("short.txt", "a");
   write("bad.jsonl", "{\"text\": \"a\"}\n{\"other\": 1}\n");
   write("q.jsonl", questions + "{\"question\": \"no options\"}\n");
-  const std::vector<std::string> window{"--window", "8"};
   const auto text = [&](const char* file) { return perplexity({"--text", file, "--window", "8"}); };
   expect_refused(text("none.txt"), 1, {"none.txt"});
   expect_refused(text("empty.txt"), 1, {"empty.txt", "no text"});

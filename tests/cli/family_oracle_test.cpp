@@ -3,14 +3,13 @@
 
 #include <gtest/gtest.h>
 
-#include <algorithm>
-#include <cmath>
 #include <filesystem>
 
 #include "cli/session/oracle_session.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/plain_oracle.hpp"
 #include "model/transformer.hpp"
+#include "tests/integration/agreement.hpp"
 #include "tests/model/files/file_fixture.hpp"
 
 namespace hippocrypt::cli {
@@ -40,13 +39,9 @@ TEST_P(FamilyOracle, EncryptedLogitsAreThoseOfInt8Weights) {
   ASSERT_TRUE(session.has_value()) << to_string(session.error());
   (*session)->set_capacity(0);
   const Matrix got = logits((*session)->oracle());
-  double difference = 0.0, size = 0.0;
-  for (std::size_t i = 0; i < wanted.size(); ++i) {
-    difference += std::pow(double{got.values()[i]} - double{wanted.values()[i]}, 2);
-    size += std::pow(double{wanted.values()[i]}, 2);
-  }
-  EXPECT_GT(difference, 0.0);  // the noise of encryption
-  EXPECT_LT(std::sqrt(difference / size), 0.02);
+  const double error = test_support::agreement_of(got.values(), wanted.values()).relative_error();
+  EXPECT_GT(error, 0.0);  // the noise of encryption
+  EXPECT_LT(error, 0.02);
 }
 
 INSTANTIATE_TEST_SUITE_P(Models, FamilyOracle,

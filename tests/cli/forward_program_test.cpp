@@ -14,27 +14,15 @@
 namespace hippocrypt::cli {
 namespace {
 
-using nlohmann::json;
-
 class ForwardProgramTest : public SimulateProgramTest {
  protected:
-  Outcome embed(const std::string& out, const std::vector<std::string>& more = {}) const {
-    std::vector<std::string> arguments{"embed", "--model", "model",    "--notes", notes(),
-                                       "--out", out,       "--tokens", "64"};
-    arguments.insert(arguments.end(), more.begin(), more.end());
-    return run(arguments);
+  Outcome embed(const std::string& out, const Words& more = {}) const {
+    return run({"embed", "--model", "model", "--notes", notes(), "--out", out, "--tokens", "64"},
+               more);
   }
-  Outcome train(std::vector<std::string> more = {}) const {
-    std::vector<std::string> arguments{"train",    "federation.toml", "--runs",     "out",
-                                       "--oracle", "plain-fp32",      "--hospital", "cardiology"};
-    arguments.insert(arguments.end(), more.begin(), more.end());
-    return run(arguments);
-  }
-  static std::vector<std::string> with_forward(const std::vector<std::string>& more = {}) {
-    std::vector<std::string> arguments{"--set", "privacy.dp_forward.epsilon=8", "--set",
-                                       "privacy.dp_forward.delta=1e-6"};
-    for (const std::string& text : more) arguments.insert(arguments.end(), {"--set", text});
-    return arguments;
+  static Words with_forward(const Words& more = {}) {
+    return overriding(
+        concat({"privacy.dp_forward.epsilon=8", "privacy.dp_forward.delta=1e-6"}, more));
   }
   std::string notes() const { return notes_of(0).filename().string(); }
   std::vector<privacy::LedgerRow> rows(const std::filesystem::path& ledger) const {
@@ -46,9 +34,7 @@ class ForwardProgramTest : public SimulateProgramTest {
 };
 
 TEST_F(ForwardProgramTest, EmbedChargesAndWritesOneTensorANote) {
-  const Outcome outcome = embed("release", {"--json"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  const json document = json::parse(outcome.out);
+  const json document = printed_json(embed("release", {"--json"}));
   EXPECT_EQ(document, json::parse(read_bytes(folder() / "release" / "metadata.json")));
   EXPECT_EQ(document.at("unit"), "sequence");
   EXPECT_EQ(document.at("relation"), "any_pair");
@@ -84,8 +70,7 @@ TEST_F(ForwardProgramTest, EmbedChargesAndWritesOneTensorANote) {
 
 TEST_F(ForwardProgramTest, EmbedAgainGivesTheSameBytesAndChargesNothing) {
   ASSERT_EQ(embed("a").exit_code, 0);
-  const Outcome again = embed("b");
-  ASSERT_EQ(again.exit_code, 0) << again.err;
+  const Outcome again = succeeded(embed("b"));
   EXPECT_TRUE(contains(again.out, "already paid for in row 1")) << again.out;
   const char* file = "embeddings-00001-of-00001.safetensors";
   EXPECT_EQ(read_bytes(folder() / "a" / file), read_bytes(folder() / "b" / file));
@@ -95,12 +80,10 @@ TEST_F(ForwardProgramTest, EmbedAgainGivesTheSameBytesAndChargesNothing) {
   EXPECT_EQ(status.st_mode & 0777U, 0600U);
 
   // Without the secret it is other noise, and charged until the budget ends.
-  const Outcome forgotten = embed("c", {"--forget-seed", "--budget", "13"});
-  ASSERT_EQ(forgotten.exit_code, 0) << forgotten.err;
+  const Outcome forgotten = succeeded(embed("c", {"--forget-seed", "--budget", "13"}));
   EXPECT_NE(read_bytes(folder() / "a" / file), read_bytes(folder() / "c" / file));
   EXPECT_EQ(rows(embed_ledger()).size(), 2U);
-  EXPECT_TRUE(contains(forgotten.out, "epsilon 8.0000 at delta 1e-05")) << forgotten.out;
-  EXPECT_TRUE(contains(forgotten.out, "12.2")) << forgotten.out;
+  EXPECT_TRUE(contains_all(forgotten.out, {"epsilon 8.0000 at delta 1e-05", "12.2"}));
   const Outcome refused = embed("d", {"--forget-seed", "--budget", "13"});
   expect_refused(refused, 3, {"epsilon to 15.", "budget is 13"});
   EXPECT_FALSE(std::filesystem::exists(folder() / "d"));
@@ -108,12 +91,10 @@ TEST_F(ForwardProgramTest, EmbedAgainGivesTheSameBytesAndChargesNothing) {
 }
 
 TEST_F(ForwardProgramTest, EmbedSaysWhatIsClaimed) {
-  const Outcome outcome = embed("release");
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  for (const char* part : {"any pair of sequences", "not by patient", "models trained on it",
-                           "signal has a norm of at most 1", "(64 x 32 values)"}) {
-    EXPECT_TRUE(contains(outcome.out, part)) << part << "\n" << outcome.out;
-  }
+  const Outcome outcome = succeeded(embed("release"));
+  EXPECT_TRUE(
+      contains_all(outcome.out, {"any pair of sequences", "not by patient", "models trained on it",
+                                 "signal has a norm of at most 1", "(64 x 32 values)"}));
 }
 
 TEST_F(ForwardProgramTest, EmbedRefusesWhatItCannotDo) {
@@ -126,12 +107,9 @@ TEST_F(ForwardProgramTest, EmbedRefusesWhatItCannotDo) {
 }
 
 TEST_F(ForwardProgramTest, TrainsOnNoisyEmbeddingsAndShowsTwoAccounts) {
-  const Outcome outcome = train(with_forward());
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  for (const char* part : {"DP-Forward", "an account of its own", "8.0000", "1e-06", "clean tokens",
-                           "not added up", "a ratio of"}) {
-    EXPECT_TRUE(contains(outcome.out, part)) << part << "\n" << outcome.out;
-  }
+  const Outcome outcome = succeeded(train(with_forward()));
+  EXPECT_TRUE(contains_all(outcome.out, {"DP-Forward", "an account of its own", "8.0000", "1e-06",
+                                         "clean tokens", "not added up", "a ratio of"}));
   const auto ledger = rows(std::filesystem::path{"out/tiny/hospitals/cardiology/ledger.sqlite"});
   ASSERT_GE(ledger.size(), 2U);
   EXPECT_TRUE(privacy::is_forward(ledger[0].entry)) << "charged before the first step";
@@ -139,8 +117,7 @@ TEST_F(ForwardProgramTest, TrainsOnNoisyEmbeddingsAndShowsTwoAccounts) {
     EXPECT_FALSE(privacy::is_forward(ledger[i].entry));
   }
   // The adapter's epsilon is what it is without DP-Forward.
-  const Outcome plain = train({"--json"});
-  ASSERT_EQ(plain.exit_code, 0) << plain.err;
+  const Outcome plain = succeeded(train({"--json"}));
   const json record = json::parse(read_bytes(run_folder() / "run.json"));
   EXPECT_EQ(record.at("hospitals").at(0).at("epsilon"),
             json::parse(plain.out).at("epsilon").get<double>());
@@ -150,20 +127,16 @@ TEST_F(ForwardProgramTest, TrainsOnNoisyEmbeddingsAndShowsTwoAccounts) {
 }
 
 TEST_F(ForwardProgramTest, LossRespondsToTheNoise) {
-  const auto loss = [&](const std::vector<std::string>& more) {
-    std::vector<std::string> arguments = more;
-    arguments.insert(arguments.end(),
-                     {"--json", "--set", "run.rounds=1", "--set",
-                      std::string{"model.path="} + HIPPOCRYPT_SOURCE_DIR + "/data/model"});
-    const Outcome outcome = train(arguments);
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    return json::parse(outcome.out).at("loss_before").get<double>();
+  const auto loss = [&](const Words& more) {
+    const Words shipped =
+        overriding({"run.rounds=1", "model.path=" HIPPOCRYPT_SOURCE_DIR "/data/model"});
+    const json document = printed_json(run(training(more), concat({"--json"}, shipped)));
+    return document.at("loss_before").get<double>();
   };
   const double clean = loss({});
   const auto noisy = [](const char* multiplier) {
-    return std::vector<std::string>{
-        "--set", "privacy.dp_forward.clip=1000", "--set",
-        std::string{"privacy.dp_forward.noise_multiplier="} + multiplier};
+    return Words{"--set", "privacy.dp_forward.clip=1000", "--set",
+                 std::string{"privacy.dp_forward.noise_multiplier="} + multiplier};
   };
   EXPECT_NEAR(loss(noisy("1e-6")), clean, 2e-2);
   const double middle = loss(noisy("1e-4"));
@@ -173,58 +146,42 @@ TEST_F(ForwardProgramTest, LossRespondsToTheNoise) {
 
 TEST_F(ForwardProgramTest, AResumedRunIsNotChargedAgain) {
   const auto ledger = std::filesystem::path{"out/tiny/hospitals/cardiology/ledger.sqlite"};
-  const auto count_forward = [&] {
+  const auto count_forward = [&](const std::filesystem::path& file) {
     std::size_t count = 0;
-    for (const auto& row : rows(ledger)) count += privacy::is_forward(row.entry) ? 1U : 0U;
+    for (const auto& row : rows(file)) count += privacy::is_forward(row.entry) ? 1U : 0U;
     return count;
   };
-  auto flags = with_forward({"run.rounds=12", "training.checkpoint_every=2"});
-  auto first = flags;
-  first.insert(first.end(), {"--set", "privacy.budget=5"});
+  const Words flags = with_forward({"run.rounds=12", "training.checkpoint_every=2"});
+  const Words first = concat(flags, {"--set", "privacy.budget=5"});
   const Outcome stopped = train(first);
   EXPECT_EQ(stopped.exit_code, 3) << stopped.err;
   ASSERT_GT(rows(ledger).size(), 1U);
-  EXPECT_EQ(count_forward(), 1U);
-  flags.insert(flags.end(), {"--resume", "tiny"});
-  const Outcome resumed = train(flags);
-  EXPECT_EQ(resumed.exit_code, 0) << resumed.err;
-  EXPECT_EQ(count_forward(), 1U);
+  EXPECT_EQ(count_forward(ledger), 1U);
+  succeeded(train(concat(flags, {"--resume", "tiny"})));
+  EXPECT_EQ(count_forward(ledger), 1U);
   // Without its secret the same run makes other noise, and pays for it.
-  flags.resize(flags.size() - 2);
   ASSERT_EQ(train(first).exit_code, 3);  // tiny-2
   const auto second = std::filesystem::path{"out/tiny-2/hospitals/cardiology"};
   ASSERT_TRUE(std::filesystem::remove(folder() / second / "dp_forward.seed"));
-  flags.insert(flags.end(), {"--resume", "tiny-2"});
-  ASSERT_EQ(train(flags).exit_code, 0);
-  std::size_t releases = 0;
-  for (const auto& row : rows(second / "ledger.sqlite")) {
-    releases += privacy::is_forward(row.entry) ? 1U : 0U;
-  }
-  EXPECT_EQ(releases, 2U);
+  ASSERT_EQ(train(concat(flags, {"--resume", "tiny-2"})).exit_code, 0);
+  EXPECT_EQ(count_forward(second / "ledger.sqlite"), 2U);
 }
 
 TEST_F(ForwardProgramTest, SimulateKeepsASeedForEveryHospital) {
-  const Outcome outcome = simulate_plain(with_forward());
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(simulate_plain(with_forward()));
   EXPECT_EQ(lines_with(outcome.out, {"DP-Forward: noisy embeddings"}), 1U) << outcome.out;
   for (const char* name : {"cardiology", "oncology", "neurology"}) {
     const auto seed = run_folder() / "hospitals" / name / "dp_forward.seed";
     EXPECT_TRUE(read_key_file(seed, "noise seed", 32).has_value());
   }
-  const Outcome budget = run({"budget", run_folder().string()});
-  ASSERT_EQ(budget.exit_code, 0) << budget.err;
+  const Outcome budget = succeeded(run({"budget", run_folder().string()}));
   EXPECT_TRUE(contains(budget.out, "adding or removing one patient")) << budget.out;
   EXPECT_EQ(lines_with(budget.out, {"DP-Forward: noisy embeddings", "any pair"}), 1U) << budget.out;
   EXPECT_EQ(lines_with(budget.out, {"cardiology", " 8.0000 ", "1e-06"}), 1U) << budget.out;
   const Outcome budget_json = run({"budget", run_folder().string(), "--json"});
   EXPECT_EQ(json::parse(budget_json.out).at("dp_forward").size(), 3U);
 
-  const Outcome json_outcome = simulate_plain([&] {
-    auto flags = with_forward();
-    flags.emplace_back("--json");
-    return flags;
-  }());
-  const json document = json::parse(json_outcome.out);
+  const json document = printed_json(simulate_plain(concat(with_forward(), {"--json"})));
   ASSERT_EQ(document.at("dp_forward").size(), 3U);
   EXPECT_EQ(document.at("dp_forward").at(0).at("relation"), "any_pair");
   EXPECT_EQ(document.at("dp_forward").at(0).at("unit"), "sequence");

@@ -1,15 +1,9 @@
 // hippocrypt generate as its users meet it, on the tiny model.
 
-#include <sys/wait.h>
-
-#include <cstdlib>
-
 #include "tests/cli/simulate_fixture.hpp"
 
 namespace hippocrypt::cli {
 namespace {
-
-using nlohmann::json;
 
 const std::string chatml =
     "{% for message in messages %}{{'<|im_start|>' + message['role'] + '\\n' + message['content'] "
@@ -19,36 +13,27 @@ const std::string chatml =
 
 class GenerateProgramTest : public SimulateProgramTest {
  protected:
-  Outcome generate(std::vector<std::string> more = {}) const {
-    std::vector<std::string> arguments{"generate", "--model", "model"};
-    arguments.insert(arguments.end(), more.begin(), more.end());
-    return run(arguments);
+  Outcome generate(const Words& more = {}) const {
+    return run({"generate", "--model", "model"}, more);
   }
   /// The program with `input` as its standard input.
   Outcome converse(const std::string& input, const std::string& arguments) const {
     write_bytes(folder() / "in.txt", input);
-    const std::string command = "cd '" + folder().string() + "' && '" + HIPPOCRYPT_PROGRAM +
-                                "' generate --model model " + arguments +
-                                " <in.txt >out.txt 2>err.txt";
-    const int status = std::system(command.c_str());
-    return {WIFEXITED(status) ? WEXITSTATUS(status) : -1, 0, read_bytes(folder() / "out.txt"),
-            read_bytes(folder() / "err.txt")};
+    return run_in_shell(folder(), "generate --model model " + arguments + " <in.txt");
   }
   /// Gives the model a template of the family that its special tokens do not matter for.
   void write_template(const std::string& text) const {
     write_bytes(folder() / "model" / "tokenizer_config.json", json{{"chat_template", text}}.dump());
   }
-  json generated(std::vector<std::string> more) const {
-    more.insert(more.end(), {"--json", "--prompt", "Chest pain", "--max-tokens", "8"});
-    const Outcome outcome = generate(more);
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    return json::parse(outcome.out);
+  json generated(const Words& more) const {
+    return printed_json(
+        generate(concat(more, {"--json", "--prompt", "Chest pain", "--max-tokens", "8"})));
   }
 };
 
 TEST_F(GenerateProgramTest, TextGoesToStandardOutputAndCostsToStandardError) {
-  const Outcome outcome = generate({"--prompt", "Chest pain", "--greedy", "--max-tokens", "8"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome =
+      succeeded(generate({"--prompt", "Chest pain", "--greedy", "--max-tokens", "8"}));
   EXPECT_EQ(outcome.out.back(), '\n');
   EXPECT_EQ(lines_with(outcome.err, {"prompt:", "s per token", "MB up"}), 1U) << outcome.err;
   const json document = generated({"--greedy"});
@@ -65,8 +50,8 @@ TEST_F(GenerateProgramTest, AnyTokenThatTheModelsFilesNameEndsAText) {
 }
 
 TEST_F(GenerateProgramTest, TheSeedDecidesWhatIsDrawn) {
-  const auto tokens = [&](std::vector<std::string> more) {
-    return generated(std::move(more)).at("outputs").at(0).at("tokens");
+  const auto tokens = [&](const Words& more) {
+    return generated(more).at("outputs").at(0).at("tokens");
   };
   const json one = tokens({"--temperature", "1.5", "--top-k", "0", "--top-p", "1", "--seed", "7"});
   EXPECT_EQ(one, tokens({"--temperature", "1.5", "--top-k", "0", "--top-p", "1", "--seed", "7"}));
@@ -76,9 +61,9 @@ TEST_F(GenerateProgramTest, TheSeedDecidesWhatIsDrawn) {
 }
 
 TEST_F(GenerateProgramTest, EncryptedTrafficFollowsTheNumberOfTokens) {
-  const auto up = [&](std::vector<std::string> more) {
-    more.insert(more.end(), {"--greedy", "--oracle", "encrypted", "--params", "rlwe1024"});
-    const json document = generated(std::move(more));
+  const auto up = [&](const Words& more) {
+    const json document =
+        generated(concat(more, {"--greedy", "--oracle", "encrypted", "--params", "rlwe1024"}));
     EXPECT_GT(document.at("bytes_down"), 0);
     return document.at("bytes_up").get<double>();
   };
@@ -89,9 +74,8 @@ TEST_F(GenerateProgramTest, EncryptedTrafficFollowsTheNumberOfTokens) {
 }
 
 TEST_F(GenerateProgramTest, ABlindHeadCostsTrafficAndSaysTheSame) {
-  const auto with = [&](std::vector<std::string> more) {
-    more.insert(more.end(), {"--greedy", "--params", "rlwe1024"});
-    return generated(std::move(more));
+  const auto with = [&](const Words& more) {
+    return generated(concat(more, {"--greedy", "--params", "rlwe1024"}));
   };
   EXPECT_EQ(with({"--blind-head"}).at("outputs"), with({}).at("outputs"));
   const json local = with({"--oracle", "encrypted"});
@@ -110,17 +94,16 @@ TEST_F(GenerateProgramTest, CopiesAreReportedEach) {
 
 TEST_F(GenerateProgramTest, ThePromptMayStandInAFile) {
   write_bytes(folder() / "prompt.txt", "Chest pain");
-  const Outcome file =
-      generate({"--prompt-file", "prompt.txt", "--greedy", "--max-tokens", "8", "--json"});
-  ASSERT_EQ(file.exit_code, 0) << file.err;
+  const Outcome file = succeeded(
+      generate({"--prompt-file", "prompt.txt", "--greedy", "--max-tokens", "8", "--json"}));
   EXPECT_EQ(json::parse(file.out).at("outputs"), generated({"--greedy"}).at("outputs"));
 }
 
 TEST_F(GenerateProgramTest, TheContextEndsATextThatIsTooLong) {
-  const Outcome outcome = generate({"--prompt", "Chest pain", "--temperature", "3", "--top-k", "0",
-                                    "--top-p", "1", "--max-tokens", "100000", "--json"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  const std::string finish = json::parse(outcome.out).at("outputs").at(0).at("finish");
+  const json document =
+      printed_json(generate({"--prompt", "Chest pain", "--temperature", "3", "--top-k", "0",
+                             "--top-p", "1", "--max-tokens", "100000", "--json"}));
+  const std::string finish = document.at("outputs").at(0).at("finish");
   EXPECT_TRUE(finish == "context" || finish == "stop") << finish;
 }
 
@@ -128,9 +111,7 @@ TEST_F(GenerateProgramTest, AConversationAnswersEveryLineKnowingTheOnesBefore) {
   write_template(chatml);
   const std::string flags = "--greedy --max-tokens 2 --json ";
   const auto answers = [&](const std::string& input, const std::string& more) {
-    const Outcome outcome = converse(input, flags + more);
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    return json::parse(outcome.out);
+    return printed_json(converse(input, flags + more));
   };
   const json two = answers("a\nb", "--chat");
   ASSERT_EQ(two.at("outputs").size(), 2U);
@@ -152,26 +133,21 @@ TEST_F(GenerateProgramTest, AConversationAnswersEveryLineKnowingTheOnesBefore) {
 TEST_F(GenerateProgramTest, AWrittenConversationIsAnsweredLikeASpokenOne) {
   write_template(chatml);
   const std::string flags = "--greedy --max-tokens 2 --json";
-  const Outcome spoken = converse("Hi\nNo\n", "--chat " + flags);
-  ASSERT_EQ(spoken.exit_code, 0) << spoken.err;
-  const json answers = json::parse(spoken.out).at("outputs");
+  const json answers = printed_json(converse("Hi\nNo\n", "--chat " + flags)).at("outputs");
   const json said{{{"role", "user"}, {"content", "Hi"}},
                   {{"role", "assistant"}, {"content", answers.at(0).at("text")}},
                   {{"role", "user"}, {"content", "No"}}};
-  const Outcome written = converse(said.dump(), "--conversation /dev/stdin " + flags);
-  ASSERT_EQ(written.exit_code, 0) << written.err;
+  const Outcome written = succeeded(converse(said.dump(), "--conversation /dev/stdin " + flags));
   EXPECT_EQ(json::parse(written.out).at("outputs").at(0).at("text"), answers.at(1).at("text"));
-  const Outcome wrong =
-      converse(R"([{"role": "assistant", "content": "Hi"}])", "--conversation /dev/stdin " + flags);
-  EXPECT_EQ(wrong.exit_code, 1);
-  EXPECT_TRUE(contains(wrong.err, "the last message must be the user's")) << wrong.err;
+  expect_failure(
+      converse(R"([{"role": "assistant", "content": "Hi"}])", "--conversation /dev/stdin " + flags),
+      1, {"the last message must be the user's"});
 }
 
 TEST_F(GenerateProgramTest, ARecordedRequestIsWhatTheServerGotAndNeverTheSame) {
   const auto record = [this](const char* file) {
-    const Outcome outcome = generate({"--prompt", "Chest pain", "--max-tokens", "1", "--oracle",
-                                      "encrypted", "--record-request", file});
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
+    succeeded(generate({"--prompt", "Chest pain", "--max-tokens", "1", "--oracle", "encrypted",
+                        "--record-request", file}));
     return read_bytes(folder() / file);
   };
   const std::string first = record("first"), second = record("second");
@@ -194,9 +170,9 @@ TEST_F(GenerateProgramTest, AConversationNeedsATemplateThatWeKnow) {
 }
 
 TEST_F(GenerateProgramTest, CtrlCKeepsWhatThereIs) {
-  Child child{folder(),
-              {"generate", "--model", "model", "--prompt", "Chest pain", "--oracle", "encrypted",
-               "--greedy", "--max-tokens", "80", "--json", "--batch", "200"}};
+  RunningProgram child{folder(),
+                       {"generate", "--model", "model", "--prompt", "Chest pain", "--oracle",
+                        "encrypted", "--greedy", "--max-tokens", "80", "--json", "--batch", "200"}};
   // However fast the machine: it is installed before the model is opened, and looked at after every
   // token.
   ASSERT_TRUE(child.wait_for_interrupt_handler());
@@ -208,7 +184,7 @@ TEST_F(GenerateProgramTest, CtrlCKeepsWhatThereIs) {
 }
 
 TEST_F(GenerateProgramTest, MistakesOnTheCommandLineExitWithTwo) {
-  const std::vector<std::pair<std::vector<std::string>, std::string>> mistakes{
+  const std::vector<std::pair<Words, std::string>> mistakes{
       {{}, "prompt"},
       {{"--prompt", ""}, "empty"},
       {{"--prompt", "a", "--prompt-file", "b"}, "prompt"},

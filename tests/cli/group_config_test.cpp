@@ -20,25 +20,24 @@ const std::string sound_group =
 
 TEST_F(ConfigTest, ExpandsGroupsBehindTheHospitals) {
   write("data/d.jsonl", "{}\n");
-  const auto loaded = load_text(with_groups(
+  const auto loaded = succeeded(load_text(with_groups(
       sound_group +
           "patients = 18\nskew = 0.5\nweight = 2\nbudget = 4\nspeed = 0.5\nlink_mbit = 20\n"
           "link_ms = 15\nfailures = [\"crash@3:restart\", \"slow@5:x4\"]\n",
       "[[group]]\nname = \"city\"\ncount = 1000\nnotes = \"data/c.jsonl\"\nshare = 0.001\n"
       "[[hospital]]\nname = \"own\"\nnotes = \"data/d.jsonl\"\nspeed = 0.25\n"
-      "[simulation]\nworkers = 5\nevaluate_every = 10\n"));
-  ASSERT_TRUE(loaded.has_value()) << loaded.error().detail;
-  EXPECT_EQ(loaded->simulation.workers, 5U);
-  EXPECT_EQ(loaded->simulation.evaluate_every, 10U);
-  ASSERT_EQ(loaded->hospitals.size(), 1004U);
-  const auto& own = loaded->hospitals[0];
+      "[simulation]\nworkers = 5\nevaluate_every = 10\n")));
+  EXPECT_EQ(loaded.simulation.workers, 5U);
+  EXPECT_EQ(loaded.simulation.evaluate_every, 10U);
+  ASSERT_EQ(loaded.hospitals.size(), 1004U);
+  const auto& own = loaded.hospitals[0];
   EXPECT_EQ(own.name, "own");
   EXPECT_TRUE(own.deal.pool.empty());
   EXPECT_EQ(own.site.speed, 0.25);
-  const auto& rural = loaded->hospitals[3];
+  const auto& rural = loaded.hospitals[3];
   EXPECT_EQ(rural.name, "rural-003");
-  EXPECT_EQ(rural.deal.pool, (std::vector<std::filesystem::path>{folder_ / "data" / "a.jsonl",
-                                                                 folder_ / "data" / "b.jsonl"}));
+  EXPECT_EQ(rural.deal.pool, (std::vector<std::filesystem::path>{folder() / "data" / "a.jsonl",
+                                                                 folder() / "data" / "b.jsonl"}));
   EXPECT_EQ(rural.deal.patients, 18U);
   EXPECT_EQ(rural.deal.skew, 0.5);
   EXPECT_EQ(rural.weight, 2U);
@@ -47,23 +46,21 @@ TEST_F(ConfigTest, ExpandsGroupsBehindTheHospitals) {
   EXPECT_EQ(rural.site.link_ms, 15);
   EXPECT_TRUE(rural.site.fails(FailureKind::crash, 3));
   EXPECT_EQ(rural.site.slowness(5), 8);
-  EXPECT_EQ(loaded->hospitals[4].name, "city-0001");
-  EXPECT_TRUE(std::isinf(loaded->hospitals[4].deal.skew));
-  EXPECT_TRUE(std::isnan(loaded->hospitals[4].budget));
+  EXPECT_EQ(loaded.hospitals[4].name, "city-0001");
+  EXPECT_TRUE(std::isinf(loaded.hospitals[4].deal.skew));
+  EXPECT_TRUE(std::isnan(loaded.hospitals[4].budget));
 }
 
 TEST_F(ConfigTest, AGroupIsEnough) {
-  const auto config = load_text(with_groups(sound_group));
-  ASSERT_TRUE(config.has_value()) << config.error().detail;
-  EXPECT_EQ(config->hospitals.size(), 3U);
-  EXPECT_EQ(config->simulation.workers, 0U);
-  EXPECT_EQ(config->simulation.evaluate_every, 0U);
+  const auto config = succeeded(load_text(with_groups(sound_group)));
+  EXPECT_EQ(config.hospitals.size(), 3U);
+  EXPECT_EQ(config.simulation.workers, 0U);
+  EXPECT_EQ(config.simulation.evaluate_every, 0U);
 }
 
 TEST_F(ConfigTest, OverridesReachGroupsByName) {
-  const auto config = load_text(with_groups(sound_group), {"group.rural.count=2"});
-  ASSERT_TRUE(config.has_value()) << config.error().detail;
-  EXPECT_EQ(config->hospitals.size(), 2U);
+  const auto config = succeeded(load_text(with_groups(sound_group), {"group.rural.count=2"}));
+  EXPECT_EQ(config.hospitals.size(), 2U);
   expect_error(load_text(with_groups(sound_group), {"group.rurl.count=2"}),
                {"there is no group 'rurl'", "rural"});
 }

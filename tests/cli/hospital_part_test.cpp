@@ -2,8 +2,6 @@
 
 #include "cli/session/hospital_part.hpp"
 
-#include <gtest/gtest.h>
-
 #include <atomic>
 #include <fstream>
 #include <limits>
@@ -15,6 +13,7 @@
 #include "federation/server/product_server.hpp"
 #include "model/source/write_model.hpp"
 #include "protocol/in_process_transport.hpp"
+#include "tests/cli/outcome.hpp"
 #include "tests/support/tiny_federation.hpp"
 #include "tests/testing_program/step_prf.hpp"
 
@@ -61,12 +60,13 @@ class HospitalPartTest : public testing::Test {
   std::string whole() const { return (tiny_.folder() / "model").string(); }
   std::string part() const { return (tiny_.folder() / "part").string(); }
 
+  std::shared_ptr<const protocol::FrameService> serve(const std::string& spec, model::Model model) {
+    auto server = federation::start_product_server(tiny_.config.encryption, tiny_.config.server,
+                                                   spec, model.config, std::move(model.base));
+    return server->service;
+  }
   std::shared_ptr<const protocol::FrameService> serve() {
-    auto model = model::load_model_folder(whole()).value();
-    return federation::start_product_server(tiny_.config.encryption, tiny_.config.server, whole(),
-                                            model.config, std::move(model.base))
-        .value()
-        .service;
+    return serve(whole(), model::load_model_folder(whole()).value());
   }
   HospitalOptions options(const std::string& spec, std::shared_ptr<protocol::HintKeeper> keeper) {
     HospitalOptions made;
@@ -110,12 +110,8 @@ struct Round {
 };
 
 Round one_round(HospitalOptions options, protocol::ProductTransport& server) {
-  auto made = Hospital::create(std::move(options), &server);
-  if (!made) {
-    ADD_FAILURE() << to_string(made.error());
-    return {};
-  }
-  Hospital& hospital = **made;
+  const auto made = succeeded(Hospital::create(std::move(options), &server));
+  Hospital& hospital = *made;
   EXPECT_TRUE(hospital.measure_start());
   const std::atomic<bool> never{false};
   const federation::RoundStart start{1, 1, std::vector<float>(hospital.adapter_size())};
@@ -156,11 +152,7 @@ TEST_F(HospitalPartTest, TheShippedModelIsTheSameToo) {
   const std::string own = (tiny_.folder() / "shipped").string();
   ASSERT_TRUE(model::write_hospital_part(bundle, made, own));
   ASSERT_TRUE(federation::add_check_key(bundle.model, made, own));
-  WatchedTransport server{
-      federation::start_product_server(tiny_.config.encryption, tiny_.config.server, shipped,
-                                       bundle.model.config, std::move(bundle.model.base))
-          .value()
-          .service};
+  WatchedTransport server{serve(shipped, std::move(bundle.model))};
   const Round want = one_round(options(shipped, nullptr), server);
   // Half of its hints stay, half are streamed.
   const std::uint64_t half = server.largest / 2;
@@ -213,9 +205,8 @@ TEST_F(HospitalPartTest, PreflightKnowsTheWeightsThatThePartIsOf) {
 TEST_F(HospitalPartTest, PlainOraclesNeedTheWholeModel) {
   for (const OracleKind oracle : {OracleKind::plain_fp32, OracleKind::plain_int8}) {
     tiny_.config.encryption.oracle = oracle;
-    const std::string sentence = refusal(options(part(), nullptr), nullptr);
-    EXPECT_NE(sentence.find("holds only a hospital's part of a model"), std::string::npos)
-        << sentence;
+    EXPECT_THAT(refusal(options(part(), nullptr), nullptr),
+                HasSubstr("holds only a hospital's part of a model"));
   }
   EXPECT_EQ(model::open_model(part()).error().code, Errc::unsupported);
   const auto maker = hint_maker(part(), false, 1)();
@@ -233,10 +224,7 @@ TEST_F(HospitalPartTest, OtherWeightsAndChannelsAreRefused) {
   tiny_.config.encryption.exact_channels = channels;
   auto changed = model::load_model_folder(whole()).value();
   changed.base.blocks[1][2](0, 0) += 1;
-  auto others = federation::start_product_server(tiny_.config.encryption, tiny_.config.server,
-                                                 whole(), changed.config, std::move(changed.base))
-                    .value();
-  WatchedTransport foreign{others.service};
+  WatchedTransport foreign{serve(whole(), std::move(changed))};
   EXPECT_NE(refusal(options(part(), nullptr), &foreign).find("made from different weights"),
             std::string::npos);
 }
@@ -246,11 +234,7 @@ TEST_F(HospitalPartTest, ABlindHeadIsNamedToo) {
   tiny_.config.encryption.blind_head = true;
   auto model = model::load_model_folder(whole()).value();
   model::offer_head(model);
-  WatchedTransport server{federation::start_product_server(tiny_.config.encryption,
-                                                           tiny_.config.server, whole(),
-                                                           model.config, std::move(model.base))
-                              .value()
-                              .service};
+  WatchedTransport server{serve(whole(), std::move(model))};
   EXPECT_EQ(one_round(options(part(), keeper("s", HintSource::download, 0)), server),
             one_round(options(whole(), nullptr), server));
 }

@@ -1,7 +1,5 @@
 // Models with Gaussian kernel attention, from pretraining to generated text.
 
-#include <gmock/gmock.h>
-
 #include "tests/cli/program_runner.hpp"
 
 namespace hippocrypt::cli {
@@ -10,9 +8,7 @@ namespace {
 class KernelAttentionTest : public ProgramRunner {
  protected:
   std::string output_of(const std::string& arguments) const {
-    const Outcome outcome = run(arguments);
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    return outcome.out;
+    return succeeded(run(arguments)).out;
   }
 };
 
@@ -25,22 +21,21 @@ TEST_F(KernelAttentionTest, AModelKeepsItThroughTrainingAndMerging) {
       "--set run.rounds=1 --set run.steps_per_round=2 --set training.warmup_steps=0 --set "
       "run.name=one");
   output_of("merge --model made --adapter runs/one/adapter --out merged");
-  EXPECT_THAT(read("merged/config.json"), testing::HasSubstr("\"gaussian_llama\""));
-  EXPECT_THAT(output_of("model inspect merged"), testing::HasSubstr("Gaussian kernel"));
+  EXPECT_THAT(read("merged/config.json"), HasSubstr("\"gaussian_llama\""));
+  EXPECT_THAT(output_of("model inspect merged"), HasSubstr("Gaussian kernel"));
 }
 
 TEST_F(KernelAttentionTest, TheShippedModelWritesNotes) {
   EXPECT_THAT(output_of("generate --model data/gaussian_model --temperature 0 --max-tokens 20 "
                         "--prompt 'I saw this 54 year'"),
-              testing::HasSubstr(" old "));
+              HasSubstr(" old "));
 }
 
 TEST_F(KernelAttentionTest, AModelWithTheOtherKindIsRefused) {
-  const Outcome outcome = run("simulate three_hospitals --set model.attention=gaussian");
-  EXPECT_EQ(outcome.exit_code, 2);
-  EXPECT_THAT(outcome.err, testing::HasSubstr("pretrain --attention gaussian"));
+  expect_failure(run("simulate three_hospitals --set model.attention=gaussian"), 2,
+                 {"pretrain --attention gaussian"});
   EXPECT_THAT(run("simulate three_hospitals --set model.attention=gauss").err,
-              testing::HasSubstr("must be softmax or gaussian"));
+              HasSubstr("must be softmax or gaussian"));
 }
 
 }  // namespace

@@ -1,43 +1,22 @@
 // `hippocrypt ledger` and accounts of patients as their users meet them.
 
-#include <sqlite3.h>
-
 #include "privacy/ledger/ledger.hpp"
 #include "tests/cli/simulate_fixture.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-using nlohmann::json;
-
 class LedgerProgramTest : public SimulateProgramTest {
  protected:
   /// train federation.toml at the first hospital, on the account of its patients.
-  Outcome train(const std::vector<std::string>& more = {}) const {
-    std::vector<std::string> arguments{
-        "train",      "federation.toml", "--runs",     "out",   "--oracle",
-        "plain-fp32", "--hospital",      "cardiology", "--set", "privacy.ledger=dataset",
-        "--json"};
-    arguments.insert(arguments.end(), more.begin(), more.end());
-    return run(arguments);
+  Outcome train(const Words& more = {}) const {
+    return run(training({"--set", "privacy.ledger=dataset", "--json"}), more);
   }
   std::filesystem::path ledger() const {
     return run_folder() / "hospitals" / "cardiology" / "ledger.sqlite";
   }
-  static void change(const std::filesystem::path& path, const std::string& sql) {
-    sqlite3* database = nullptr;
-    ASSERT_EQ(sqlite3_open(path.c_str(), &database), SQLITE_OK);
-    EXPECT_EQ(
-        sqlite3_exec(
-            database,
-            ("DROP TRIGGER entries_never_change; DROP TRIGGER entries_never_go; " + sql).c_str(),
-            nullptr, nullptr, nullptr),
-        SQLITE_OK);
-    sqlite3_close(database);
-  }
   static double epsilon_of(const Outcome& outcome) {
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    return outcome.exit_code == 0 ? json::parse(outcome.out).at("epsilon").get<double>() : 0;
+    return printed_json(outcome).at("epsilon").get<double>();
   }
   /// federation.toml with the first hospital's notes in another file.
   void point_at(const std::filesystem::path& notes) {
@@ -48,14 +27,12 @@ class LedgerProgramTest : public SimulateProgramTest {
 
 TEST_F(LedgerProgramTest, VerifiesShowsAndExportsARun) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
-  const Outcome verified = run({"ledger", "verify", "out/tiny"});
-  ASSERT_EQ(verified.exit_code, 0) << verified.err;
+  const Outcome verified = succeeded(run({"ledger", "verify", "out/tiny"}));
   EXPECT_EQ(lines_with(verified.out, {"ledger.sqlite: 4 rows"}), 3U) << verified.out;
   const std::string head =
       to_hex(privacy::Ledger::open(ledger(), privacy::LedgerMode::must_exist)->head_hash());
   EXPECT_TRUE(contains(verified.out, head)) << verified.out;
-  const Outcome shown = run({"ledger", "show", ledger().string()});
-  ASSERT_EQ(shown.exit_code, 0) << shown.err;
+  const Outcome shown = succeeded(run({"ledger", "show", ledger().string()}));
   EXPECT_EQ(lines_with(shown.out, {"cardiology", " tiny ", "patient"}), 2U) << "one line a round";
   EXPECT_EQ(lines_with(shown.out, {"1-2 ", "20"}), 1U) << shown.out;
   EXPECT_EQ(lines_with(shown.out, {"head " + head}), 1U) << shown.out;
@@ -67,14 +44,11 @@ TEST_F(LedgerProgramTest, ExportsEveryRowAsCsvAndJson) {
   const auto opened = privacy::Ledger::open(ledger(), privacy::LedgerMode::must_exist);
   ASSERT_TRUE(opened);
   const auto& last = opened->rows().back();
-  const Outcome csv = run({"ledger", "export", "out/tiny"});
-  ASSERT_EQ(csv.exit_code, 0) << csv.err;
+  const Outcome csv = succeeded(run({"ledger", "export", "out/tiny"}));
   EXPECT_EQ(lines_with(csv.out, {","}), 1U + 12U);
   EXPECT_TRUE(csv.out.starts_with("ledger,id,run,hospital,round,dataset,unit,"));
   EXPECT_EQ(lines_with(csv.out, {",4,tiny,cardiology,2,", to_hex(last.hash)}), 1U) << csv.out;
-  const Outcome document = run({"ledger", "export", ledger().string(), "--format", "json"});
-  ASSERT_EQ(document.exit_code, 0) << document.err;
-  const json rows = json::parse(document.out);
+  const json rows = printed_json(run({"ledger", "export", ledger().string(), "--format", "json"}));
   ASSERT_EQ(rows.size(), 4U);
   EXPECT_EQ(rows.back().at("hash"), to_hex(last.hash));
   EXPECT_EQ(rows.back().at("previous"), rows.at(2).at("hash"));
@@ -86,10 +60,9 @@ TEST_F(LedgerProgramTest, ExportsEveryRowAsCsvAndJson) {
 
 TEST_F(LedgerProgramTest, NamesTheDamagedRowAndLooksAtTheOtherLedgers) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
-  change(ledger(), "UPDATE entries SET noise_multiplier = 9 WHERE id = 3");
+  change_ledger(ledger(), "UPDATE entries SET noise_multiplier = 9 WHERE id = 3");
   const Outcome changed = run({"ledger", "verify", "out/tiny"});
-  EXPECT_EQ(changed.exit_code, 4);
-  EXPECT_TRUE(contains(changed.err, "row 3 of ledger.sqlite")) << changed.err;
+  expect_failure(changed, 4, {"row 3 of ledger.sqlite"});
   EXPECT_EQ(lines_with(changed.out, {"4 rows, each follows"}), 2U) << changed.out;
   const json document = json::parse(run({"ledger", "verify", "out/tiny", "--json"}).out);
   EXPECT_EQ(document.at("ledgers").at(0).at("is_sound"), false);
@@ -101,10 +74,9 @@ TEST_F(LedgerProgramTest, NamesTheDamagedRowAndLooksAtTheOtherLedgers) {
 
 TEST_F(LedgerProgramTest, NamesTheDeletedRow) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
-  change(ledger(), "DELETE FROM entries WHERE id = 2");
-  const Outcome outcome = run({"ledger", "verify", ledger().string()});
-  EXPECT_EQ(outcome.exit_code, 4);
-  EXPECT_TRUE(contains(outcome.err, "row 2 of ledger.sqlite is missing")) << outcome.err;
+  change_ledger(ledger(), "DELETE FROM entries WHERE id = 2");
+  expect_failure(run({"ledger", "verify", ledger().string()}), 4,
+                 {"row 2 of ledger.sqlite is missing"});
 }
 
 TEST_F(LedgerProgramTest, SaysWhatItLookedFor) {
@@ -124,8 +96,7 @@ TEST_F(LedgerProgramTest, ACopyOfTheNotesGoesOnWithTheAccount) {
   EXPECT_GT(twice, once);
   EXPECT_EQ(lines_with(second.err, {"all earlier runs of cardiology count", "tiny (4 steps)"}), 1U)
       << second.err;
-  const Outcome shown = run({"ledger", "show", copy.string()});
-  ASSERT_EQ(shown.exit_code, 0) << shown.err;
+  const Outcome shown = succeeded(run({"ledger", "show", copy.string()}));
   EXPECT_EQ(lines_with(shown.out, {"cardiology", "patient"}), 4U) << shown.out;
 }
 
@@ -140,9 +111,7 @@ TEST_F(LedgerProgramTest, AddedAndRemovedNotesGoOnWithTheAccountAndTheBudgetShow
   point_at(edited);
   const double twice = epsilon_of(train());
   EXPECT_GT(twice, once);
-  const Outcome budget = run({"budget", "out/tiny-2", "--json"});
-  ASSERT_EQ(budget.exit_code, 0) << budget.err;
-  const json hospital = json::parse(budget.out).at("hospitals").at(0);
+  const json hospital = printed_json(run({"budget", "out/tiny-2", "--json"})).at("hospitals").at(0);
   EXPECT_EQ(hospital.at("epsilon"), twice);
   EXPECT_EQ(hospital.at("rounds").size(), 4U);
 }

@@ -1,13 +1,12 @@
 // The commands that work on models and adapters, on a model folder as a user has it.
 
-#include <cmath>
-
 #include "base/random.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/plain_oracle.hpp"
 #include "model/transformer.hpp"
 #include "tests/cli/simulate_fixture.hpp"
+#include "tests/integration/agreement.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -16,6 +15,13 @@ class ModelProgramTest : public SimulateProgramTest {
  protected:
   std::filesystem::path model_folder() const { return folder() / "model"; }
   model::Model base() const { return model::load_model_folder(model_folder()).value(); }
+
+  Outcome merge(const Words& more) const {
+    return run({"merge", "--model", "model", "--adapter", "adapter"}, more);
+  }
+  Outcome export_adapter(const Words& more) const {
+    return run({"adapter", "export", "--model", "model", "--adapter", "adapter"}, more);
+  }
 
   /// An adapter with B different from zero, in the folder "adapter".
   model::LoraAdapter save_adapter() const {
@@ -43,20 +49,13 @@ class ModelProgramTest : public SimulateProgramTest {
     return transformer.logits(batch, adapter, model::LogitPositions::all).value();
   }
   static double largest_difference(const Matrix& a, const Matrix& b) {
-    double largest = 0.0;
-    for (std::size_t i = 0; i < a.size(); ++i) {
-      largest = std::max(largest, std::abs(double{a.values()[i]} - double{b.values()[i]}));
-    }
-    return largest;
+    return test_support::agreement_of(a.values(), b.values()).largest_difference;
   }
 };
 
 TEST_F(ModelProgramTest, MergesBaseAndAdapterIntoAModelWithTheirLogits) {
   const model::LoraAdapter adapter = save_adapter();
-  const Outcome outcome =
-      run({"merge", "--model", "model", "--adapter", "adapter", "--out", "merged", "--json"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  const auto said = nlohmann::json::parse(outcome.out);
+  const auto said = printed_json(merge({"--out", "merged", "--json"}));
   EXPECT_EQ(said.at("text_files").at(0), "tokenizer.json");
   EXPECT_EQ(read_bytes(folder() / "merged" / "tokenizer.json"),
             read_bytes(model_folder() / "tokenizer.json"));
@@ -68,9 +67,7 @@ TEST_F(ModelProgramTest, MergesBaseAndAdapterIntoAModelWithTheirLogits) {
   const auto special = model::load_special_token_ids(folder() / "merged");
   EXPECT_EQ(special->eos, model::load_special_token_ids(model_folder())->eos);
 
-  const Outcome narrow = run(
-      {"merge", "--model", "model", "--adapter", "adapter", "--out", "narrow", "--dtype", "bf16"});
-  ASSERT_EQ(narrow.exit_code, 0) << narrow.err;
+  const Outcome narrow = succeeded(merge({"--out", "narrow", "--dtype", "bf16"}));
   EXPECT_TRUE(contains(narrow.out, "rank 2 added to 3 matrices"));
   EXPECT_LT(std::filesystem::file_size(folder() / "narrow" / "model.safetensors"),
             std::filesystem::file_size(folder() / "merged" / "model.safetensors") * 6 / 10);
@@ -78,48 +75,35 @@ TEST_F(ModelProgramTest, MergesBaseAndAdapterIntoAModelWithTheirLogits) {
 
 TEST_F(ModelProgramTest, MergeSaysWhatIsWrongBeforeItWrites) {
   save_adapter();
-  expect_refused(run({"merge", "--model", "model", "--adapter", "adapter", "--out", "merged",
-                      "--dtype", "int4"}),
-                 2, {"--dtype", "f32, f16 or bf16"});
+  expect_refused(merge({"--out", "merged", "--dtype", "int4"}), 2, {"--dtype", "f32, f16 or bf16"});
   expect_refused(run({"merge", "--model", "model", "--adapter", "absent", "--out", "merged"}), 1,
                  {"absent/adapter_config.json"});
   expect_refused(run({"merge", "--model", "absent", "--adapter", "adapter", "--out", "merged"}), 1,
                  {"absent"});
   EXPECT_FALSE(std::filesystem::exists(folder() / "merged"));
-  expect_refused(run({"merge", "--model", "model", "--adapter", "adapter", "--out", "model"}), 2,
-                 {"write to another"});
+  expect_refused(merge({"--out", "model"}), 2, {"write to another"});
 }
 
 TEST_F(ModelProgramTest, ExportsAnAdapterForLlamaCpp) {
   save_adapter();
-  const Outcome outcome = run({"adapter", "export", "--model", "model", "--adapter", "adapter",
-                               "--gguf", "adapter.gguf", "--dtype", "f16"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(export_adapter({"--gguf", "adapter.gguf", "--dtype", "f16"}));
   EXPECT_TRUE(contains(outcome.out, "adapter for llama, rank 2, alpha 3"));
   const std::string bytes = read_bytes(folder() / "adapter.gguf");
   EXPECT_EQ(bytes.substr(0, 4), "GGUF");
-  for (const char* part :
-       {"adapter.lora.alpha", "blk.0.attn_q.weight.lora_a", "blk.1.ffn_down.weight.lora_b"}) {
-    EXPECT_TRUE(contains(bytes, part)) << part;
-  }
-  const Outcome named =
-      run({"adapter", "export", "--model", "model", "--adapter", "adapter", "--gguf",
-           "adapter.gguf", "--architecture", "qwen2", "--peft", "again", "--json"});
-  ASSERT_EQ(named.exit_code, 0) << named.err;
+  EXPECT_TRUE(contains_all(
+      bytes, {"adapter.lora.alpha", "blk.0.attn_q.weight.lora_a", "blk.1.ffn_down.weight.lora_b"}));
+  const Outcome named = succeeded(export_adapter(
+      {"--gguf", "adapter.gguf", "--architecture", "qwen2", "--peft", "again", "--json"}));
   EXPECT_EQ(read_bytes(folder() / "again" / "adapter_model.safetensors"),
             read_bytes(folder() / "adapter" / "adapter_model.safetensors"));
-  expect_refused(run({"adapter", "export", "--model", "model", "--adapter", "adapter"}), 2,
-                 {"--gguf FILE, --peft FOLDER"});
+  expect_refused(export_adapter({}), 2, {"--gguf FILE, --peft FOLDER"});
   EXPECT_EQ(nlohmann::json::parse(named.out).at("architecture"), "qwen2");
-  expect_refused(run({"adapter", "export", "--model", "model", "--adapter", "adapter", "--gguf",
-                      "adapter.gguf", "--architecture", "gpt2"}),
-                 1, {"gpt2", "only llama, qwen2, qwen3 and gemma3"});
+  expect_refused(export_adapter({"--gguf", "adapter.gguf", "--architecture", "gpt2"}), 1,
+                 {"gpt2", "only llama, qwen2, qwen3 and gemma3"});
 }
 
 TEST_F(ModelProgramTest, InspectsShapeCostsAndErrors) {
-  const Outcome outcome = run({"model", "inspect", "model", "--json"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  const auto said = nlohmann::json::parse(outcome.out);
+  const auto said = printed_json(run({"model", "inspect", "model", "--json"}));
   const model::ModelConfig config = base().config;
   EXPECT_EQ(said.at("shape").at("hidden"), config->hidden);
   EXPECT_EQ(said.at("shape").at("family"), "llama");
@@ -140,12 +124,9 @@ TEST_F(ModelProgramTest, InspectsShapeCostsAndErrors) {
   EXPECT_GT(error, 0.001);
   EXPECT_LT(error, 0.02);
 
-  const Outcome text = run({"model", "inspect", "model", "--blocks"});
-  ASSERT_EQ(text.exit_code, 0) << text.err;
-  for (const char* part :
-       {"hints at N = 2048", "worst row", "block 0 qkv", "family", "byte-level BPE"}) {
-    EXPECT_TRUE(contains(text.out, part)) << part;
-  }
+  const Outcome text = succeeded(run({"model", "inspect", "model", "--blocks"}));
+  EXPECT_TRUE(contains_all(
+      text.out, {"hints at N = 2048", "worst row", "block 0 qkv", "family", "byte-level BPE"}));
   EXPECT_FALSE(contains(text.out, "warning"));
   expect_refused(run({"model", "inspect", "absent"}), 1, {"absent"});
 }
@@ -160,9 +141,8 @@ TEST_F(ModelProgramTest, SmoothsOutlierChannelsThatInspectWarnsOf) {
   const Outcome before = run({"model", "inspect", "model"});
   EXPECT_TRUE(contains(before.out, "the worst is channel 3 of block 1 gate_up")) << before.out;
 
-  const Outcome smoothed = run({"model", "smooth", "model", "even", "--strength", "1", "--json"});
-  ASSERT_EQ(smoothed.exit_code, 0) << smoothed.err;
-  const auto said = nlohmann::json::parse(smoothed.out);
+  const auto said =
+      printed_json(run({"model", "smooth", "model", "even", "--strength", "1", "--json"}));
   EXPECT_LT(said.at("relative_frobenius_after"), said.at("relative_frobenius_before"));
   EXPECT_FALSE(contains(run({"model", "inspect", "even"}).out, "warning"));
   const auto even = model::load_model_folder(folder() / "even");
@@ -170,8 +150,7 @@ TEST_F(ModelProgramTest, SmoothsOutlierChannelsThatInspectWarnsOf) {
   EXPECT_EQ(largest_difference(logits(*even, nullptr), logits(model, nullptr)), 0.0);
 
   write_bytes(folder() / "text", "Blood pressure 120/80. Discharged home in good condition.");
-  const Outcome by_text = run({"model", "smooth", "model", "by_text", "--text", "text"});
-  ASSERT_EQ(by_text.exit_code, 0) << by_text.err;
+  const Outcome by_text = succeeded(run({"model", "smooth", "model", "by_text", "--text", "text"}));
   EXPECT_TRUE(contains(by_text.out, "the same function"));
   EXPECT_EQ(
       largest_difference(logits(model::load_model_folder(folder() / "by_text").value(), nullptr),

@@ -1,46 +1,30 @@
 // hippocrypt notes as its users meet it.
 
-#include <gmock/gmock.h>
-#include <gtest/gtest.h>
-
-#include <fstream>
-#include <nlohmann/json.hpp>
-
 #include "notes/note_file.hpp"
 #include "tests/cli/program_runner.hpp"
 
+namespace hippocrypt::cli {
 namespace {
 
-using hippocrypt::cli::Outcome;
-using testing::HasSubstr;
-using testing::Not;
-
-class NotesProgramTest : public hippocrypt::cli::ProgramRunner {
+class NotesProgramTest : public ProgramRunner {
  protected:
-  void write(const std::string& name, const std::string& text) const {
-    std::ofstream{folder() / name, std::ios::binary} << text;
-  }
-
   const std::string table_ =
       "SUBJECT_ID;WARD;TEXT\n1;B2;\"Chest clear; home.\"\n1.0;B2;\n2;B2;Well.\n";
 };
 
 TEST_F(NotesProgramTest, CheckSaysHowAFileIsRead) {
   write("export.csv", table_);
-  const Outcome outcome = run("notes check export.csv");
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  EXPECT_THAT(outcome.out, HasSubstr("export.csv: 2 notes of 2 patients, 1 of them held out"));
-  EXPECT_THAT(outcome.out, HasSubstr("separated by ';' in UTF-8"));
-  EXPECT_THAT(outcome.out, HasSubstr("text from TEXT, patient from SUBJECT_ID"));
-  EXPECT_THAT(outcome.out, HasSubstr("ignored: WARD"));
-  EXPECT_THAT(outcome.out, HasSubstr("left out, as there is no text to learn from: 1"));
+  const Outcome outcome = succeeded(run("notes check export.csv"));
+  EXPECT_TRUE(contains_all(outcome.out,
+                           {"export.csv: 2 notes of 2 patients, 1 of them held out",
+                            "separated by ';' in UTF-8", "text from TEXT, patient from SUBJECT_ID",
+                            "ignored: WARD", "left out, as there is no text to learn from: 1"}));
   EXPECT_THAT(outcome.out, Not(HasSubstr("Chest")));
 }
 
 TEST_F(NotesProgramTest, JsonHoldsNoText) {
   write("export.csv", table_);
-  const Outcome outcome = run("notes check export.csv --json");
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(run("notes check export.csv --json"));
   const auto json = nlohmann::json::parse(outcome.out);
   EXPECT_EQ(json.at("format"), "table");
   EXPECT_EQ(json.at("fields").at("patient"), "SUBJECT_ID");
@@ -54,18 +38,15 @@ TEST_F(NotesProgramTest, ExamplesAreForTerminals) {
   for (const char* const arguments :
        {"notes check export.csv --examples", "notes check export.csv --examples --json"}) {
     const Outcome outcome = run(arguments);
-    EXPECT_EQ(outcome.exit_code, 2);
-    EXPECT_THAT(outcome.err, HasSubstr("only on a terminal"));
+    expect_failure(outcome, 2, {"only on a terminal"});
     EXPECT_THAT(outcome.out, Not(HasSubstr("Chest")));
   }
 }
 
 TEST_F(NotesProgramTest, ConvertsWithNamedColumns) {
   write("export.csv", "FALL,BEFUND,REPORT\nA,Gut.,x\nB,Besser.,y\n");
-  ASSERT_EQ(run("notes convert export.csv --text BEFUND --patient FALL -o notes.jsonl").exit_code,
-            0)
-      << read("err.txt");
-  const auto notes = hippocrypt::notes::read_notes(folder() / "notes.jsonl").value().notes;
+  succeeded(run("notes convert export.csv --text BEFUND --patient FALL -o notes.jsonl"));
+  const auto notes = notes::read_notes(folder() / "notes.jsonl").value().notes;
   ASSERT_EQ(notes.size(), 2U);
   EXPECT_EQ(notes[0].patient_id, "A");
   EXPECT_EQ(notes[1].text, "Besser.");
@@ -80,3 +61,4 @@ TEST_F(NotesProgramTest, ConvertNeitherInventsPatientsNorOverwritesItsInput) {
 }
 
 }  // namespace
+}  // namespace hippocrypt::cli

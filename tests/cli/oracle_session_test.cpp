@@ -4,6 +4,7 @@
 
 #include <cmath>
 
+#include "tests/integration/agreement.hpp"
 #include "tests/protocol/small_model.hpp"
 
 namespace hippocrypt::cli {
@@ -38,17 +39,12 @@ class OracleSessionTest : public testing::Test {
 
 TEST_F(OracleSessionTest, EveryKindGivesTheSameProduct) {
   const Matrix exact = product(OracleKind::plain_fp32);
-  double norm = 0;
-  for (const float value : exact.values()) norm += std::pow(static_cast<double>(value), 2);
   for (const auto kind :
        {OracleKind::plain_int8, OracleKind::encrypted, OracleKind::encrypted_lwe}) {
     const Matrix y = product(kind);
-    double error = 0;
-    for (std::size_t i = 0; i < y.size(); ++i) {
-      error += std::pow(static_cast<double>(y.values()[i] - exact.values()[i]), 2);
-    }
+    const double error = test_support::agreement_of(y.values(), exact.values()).relative_error();
     // int8 weights: about 0.3 % of the largest weight in each; the toy ring's noise is smaller.
-    EXPECT_LT(std::sqrt(error / norm), 0.02) << to_string(kind);
+    EXPECT_LT(error, 0.02) << to_string(kind);
   }
 }
 

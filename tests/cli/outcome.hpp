@@ -1,9 +1,23 @@
 #pragma once
-// How a run of the program ended, and what it printed.
+// How a run of the program ended and what it printed, and what tests expect of it.
 
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <nlohmann/json.hpp>
+#include <stdexcept>
 #include <string>
+#include <vector>
+
+#include "base/result.hpp"
 
 namespace hippocrypt::cli {
+
+using nlohmann::json;
+using testing::HasSubstr;
+using testing::Not;
+using Words = std::vector<std::string>;
 
 struct Outcome {
   int exit_code = -1;
@@ -14,6 +28,42 @@ struct Outcome {
 
 inline bool contains(const std::string& text, const std::string& part) {
   return text.find(part) != std::string::npos;
+}
+
+inline testing::AssertionResult contains_all(const std::string& text, const Words& parts) {
+  for (const std::string& part : parts) {
+    if (contains(text, part)) continue;
+    return testing::AssertionFailure() << part << "\nis not in\n" << text;
+  }
+  return testing::AssertionSuccess();
+}
+
+/// The value of a step that the test cannot do without. An error ends the test as a failed ASSERT
+/// does, and names the caller's line.
+template <class T>
+T succeeded(Result<T> result, const char* file = __builtin_FILE(), int line = __builtin_LINE()) {
+  if (result) return std::move(result).value();
+  throw std::runtime_error{fmt::format("{}:{}: {}", file, line, to_string(result.error()))};
+}
+
+/// The same for a run of the program, whose exit code must be 0.
+inline Outcome succeeded(Outcome outcome, const char* file = __builtin_FILE(),
+                         int line = __builtin_LINE()) {
+  if (outcome.exit_code == 0) return outcome;
+  throw std::runtime_error{fmt::format("{}:{}: exit code {}\n{}{}", file, line, outcome.exit_code,
+                                       outcome.out, outcome.err)};
+}
+
+/// The document on the standard output of a run that must succeed.
+inline json printed_json(Outcome outcome, const char* file = __builtin_FILE(),
+                         int line = __builtin_LINE()) {
+  return json::parse(succeeded(std::move(outcome), file, line).out);
+}
+
+/// Expects this exit code, and all of `parts` on standard error.
+inline void expect_failure(const Outcome& outcome, int exit_code, const Words& parts) {
+  EXPECT_EQ(outcome.exit_code, exit_code) << outcome.err;
+  EXPECT_TRUE(contains_all(outcome.err, parts));
 }
 
 }  // namespace hippocrypt::cli

@@ -8,63 +8,55 @@ namespace hippocrypt::cli {
 namespace {
 
 TEST_F(ConfigTest, OverrideReplacesAValue) {
-  const auto config = load({}, {"run.rounds = 3", "privacy.delta=1e-6"});
-  ASSERT_TRUE(config.has_value()) << config.error().detail;
-  EXPECT_EQ(config->run.rounds, 3U);
-  EXPECT_EQ(config->privacy.delta, 1e-6);
+  const auto config = succeeded(load({}, {"run.rounds = 3", "privacy.delta=1e-6"}));
+  EXPECT_EQ(config.run.rounds, 3U);
+  EXPECT_EQ(config.privacy.delta, 1e-6);
 }
 
 TEST_F(ConfigTest, DpForwardIsUsedWhereTheFileOrAnOverrideHasIt) {
   EXPECT_FALSE(load()->dp_forward.has_value());
-  const auto written = load("[privacy.dp_forward]\nclip = 12.5\n");
-  ASSERT_TRUE(written.has_value()) << written.error().detail;
-  ASSERT_TRUE(written->dp_forward.has_value());
-  EXPECT_EQ(written->dp_forward->clip, 12.5);
-  EXPECT_EQ(written->dp_forward->epsilon, 8);
-  const auto config = load({}, {"privacy.dp_forward.epsilon=2", "privacy.dp_forward.tokens=200"});
-  ASSERT_TRUE(config.has_value()) << config.error().detail;
-  ASSERT_TRUE(config->dp_forward.has_value());
-  EXPECT_EQ(config->dp_forward->epsilon, 2);
-  EXPECT_EQ(config->dp_forward->tokens, 200U);
+  const auto written = succeeded(load("[privacy.dp_forward]\nclip = 12.5\n"));
+  ASSERT_TRUE(written.dp_forward.has_value());
+  EXPECT_EQ(written.dp_forward->clip, 12.5);
+  EXPECT_EQ(written.dp_forward->epsilon, 8);
+  const auto config =
+      succeeded(load({}, {"privacy.dp_forward.epsilon=2", "privacy.dp_forward.tokens=200"}));
+  ASSERT_TRUE(config.dp_forward.has_value());
+  EXPECT_EQ(config.dp_forward->epsilon, 2);
+  EXPECT_EQ(config.dp_forward->tokens, 200U);
 }
 
 TEST_F(ConfigTest, LastOverrideOfAKeyWins) {
-  const auto config = load({}, {"run.rounds=3", "run.rounds=5"});
-  ASSERT_TRUE(config.has_value()) << config.error().detail;
-  EXPECT_EQ(config->run.rounds, 5U);
+  const auto config = succeeded(load({}, {"run.rounds=3", "run.rounds=5"}));
+  EXPECT_EQ(config.run.rounds, 5U);
 }
 
 TEST_F(ConfigTest, OverrideTakesBareAndQuotedWords) {
-  const auto config = load({}, {"run.name=night-2", "adapter.mode=\"lora\""});
-  ASSERT_TRUE(config.has_value()) << config.error().detail;
-  EXPECT_EQ(config->run.name, "night-2");
-  EXPECT_EQ(config->adapter.mode, federation::AdapterMode::lora);
+  const auto config = succeeded(load({}, {"run.name=night-2", "adapter.mode=\"lora\""}));
+  EXPECT_EQ(config.run.name, "night-2");
+  EXPECT_EQ(config.adapter.mode, federation::AdapterMode::lora);
 }
 
 TEST_F(ConfigTest, OverrideTakesLists) {
-  const auto config = load({}, {"adapter.targets=[\"q\",\"o\"]"});
-  ASSERT_TRUE(config.has_value()) << config.error().detail;
-  EXPECT_EQ(config->adapter.targets, (std::vector<std::string>{"q", "o"}));
+  const auto config = succeeded(load({}, {"adapter.targets=[\"q\",\"o\"]"}));
+  EXPECT_EQ(config.adapter.targets, (std::vector<std::string>{"q", "o"}));
 }
 
 TEST_F(ConfigTest, OverrideFindsAHospitalByPositionAndByName) {
-  const auto config = load({}, {"hospital.0.budget=2", "hospital.st.b.budget=inf"});
-  ASSERT_TRUE(config.has_value()) << config.error().detail;
-  EXPECT_EQ(config->hospitals[0].budget, 2.0);
-  EXPECT_TRUE(std::isinf(config->hospitals[1].budget));
+  const auto config = succeeded(load({}, {"hospital.0.budget=2", "hospital.st.b.budget=inf"}));
+  EXPECT_EQ(config.hospitals[0].budget, 2.0);
+  EXPECT_TRUE(std::isinf(config.hospitals[1].budget));
 }
 
 TEST_F(ConfigTest, OverrideReplacesAWholeSection) {
-  const auto config = load({}, {"run={name=\"x\", rounds=2}"});
-  ASSERT_TRUE(config.has_value()) << config.error().detail;
-  EXPECT_EQ(config->run.name, "x");
-  EXPECT_EQ(config->run.rounds, 2U);
+  const auto config = succeeded(load({}, {"run={name=\"x\", rounds=2}"}));
+  EXPECT_EQ(config.run.name, "x");
+  EXPECT_EQ(config.run.rounds, 2U);
 }
 
 TEST_F(ConfigTest, OverridesPathStartsAtTheFilesFolder) {
-  const auto config = load({}, {"hospital.0.notes=data/c.jsonl"});
-  ASSERT_TRUE(config.has_value()) << config.error().detail;
-  EXPECT_EQ(config->hospitals[0].notes, folder_ / "data" / "c.jsonl");
+  const auto config = succeeded(load({}, {"hospital.0.notes=data/c.jsonl"}));
+  EXPECT_EQ(config.hospitals[0].notes, folder() / "data" / "c.jsonl");
 }
 
 TEST_F(ConfigTest, OverridesErrorNamesItAndNotALine) {

@@ -1,53 +1,39 @@
 // Runs that multiply in different places, keep hidden states or spill, as a user starts them.
 
-#include <gmock/gmock.h>
-
 #include "tests/cli/simulate_fixture.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-using testing::HasSubstr;
-
 class PlacementProgramTest : public SimulateProgramTest {
  protected:
-  using Settings = std::vector<std::string>;
-
   /// Without noise, so that runs can be compared.
-  Outcome with(Settings settings,
-               std::vector<std::string> words = {"simulate", "federation.toml"}) const {
-    settings.insert(settings.begin(),
-                    {"privacy.noise_multiplier=0", "privacy.budget=inf",
-                     "training.learning_rate=0.01", "encryption.oracle=plain-int8"});
-    for (const auto& setting : settings) words.insert(words.end(), {"--set", setting});
-    words.emplace_back("--json");
-    return run(words);
-  }
-  static nlohmann::json result(const Outcome& outcome) {
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    return nlohmann::json::parse(outcome.out);
+  Outcome with(const Words& settings, const Words& words = {"simulate", "federation.toml"}) const {
+    const Words usual{"privacy.noise_multiplier=0", "privacy.budget=inf",
+                      "training.learning_rate=0.01", "encryption.oracle=plain-int8"};
+    return run(concat(words, overriding(concat(usual, settings))), {"--json"});
   }
   static double loss(const Outcome& outcome) {
-    return result(outcome)["hospitals"][0]["loss_after"];
+    return printed_json(outcome)["hospitals"][0]["loss_after"];
   }
   std::filesystem::path folder_of(const Outcome& outcome) const {
-    return tiny_.folder() / "runs" / result(outcome)["run"].get<std::string>();
+    return tiny_.folder() / "runs" / printed_json(outcome)["run"].get<std::string>();
   }
   std::filesystem::path a_file_of_states() const {
     return std::filesystem::directory_iterator { tiny_.folder() / "runs/hidden_states" } -> path();
   }
 
-  const Settings kept_{"adapter.blocks=last:1", "training.hidden_states=keep"};
+  const Words kept_{"adapter.blocks=last:1", "training.hidden_states=keep"};
 };
 
 TEST_F(PlacementProgramTest, EverySplitGivesTheLossOfInt8) {
   const Outcome plain = with({});
-  EXPECT_LT(loss(plain) + 0.01, result(plain)["hospitals"][0]["loss_before"].get<double>());
+  EXPECT_LT(loss(plain) + 0.01, printed_json(plain)["hospitals"][0]["loss_before"].get<double>());
   std::vector<double> bytes;
   for (const std::string blocks : {"0", "1", "2"}) {
     const Outcome split = with({"encryption.oracle=auto", "encryption.server_blocks=" + blocks});
     EXPECT_NEAR(loss(split), loss(plain), 1e-3);
-    bytes.push_back(result(split)["bytes_up"]);
+    bytes.push_back(printed_json(split)["bytes_up"]);
   }
   EXPECT_EQ(bytes[0], 0);
   EXPECT_NEAR(bytes[1] / bytes[2], 0.5, 0.05);
@@ -59,7 +45,7 @@ TEST_F(PlacementProgramTest, ARunKeepsItsChoice) {
   const auto file = folder_of(first) / "placement.json";
   ASSERT_TRUE(std::filesystem::exists(file));
   write_bytes(file, R"({"version": 1, "server_blocks": 1})");
-  const std::vector<std::string> resume{"simulate", "--resume", folder_of(first).string()};
+  const Words resume{"simulate", "--resume", folder_of(first).string()};
   EXPECT_THAT(run(resume).err, HasSubstr("1 of 2 blocks at the server, as before in this run"));
   write_bytes(file, R"({"version": 2})");
   EXPECT_THAT(run(resume).err, HasSubstr("has version 2, but this program reads version 1"));
@@ -92,10 +78,9 @@ TEST_F(PlacementProgramTest, HiddenStatesServeLaterRunsAndAreMadeAgainWhenDamage
 }
 
 TEST_F(PlacementProgramTest, OtherNotesOrWeightsGetOtherHiddenStates) {
-  result(with(kept_));
+  printed_json(with(kept_));
   for (const char* change : {"encryption.oracle=plain-fp32", "training.max_note_tokens=40"}) {
-    Settings changed = kept_;
-    changed.emplace_back(change);
+    const Words changed = concat(kept_, {change});
     EXPECT_EQ(lines_with(with(changed).err, {"computing the hidden states"}), 3U) << change;
   }
 }
@@ -107,19 +92,20 @@ TEST_F(PlacementProgramTest, AnAdapterOfTheLastBlocksIsAnOrdinaryAdapter) {
           .dump(),
       "[1]");
   EXPECT_FALSE(contains(read_bytes(adapter / "adapter_model.safetensors"), "layers.0."));
-  result(run({"generate", "--model", "model", "--adapter", adapter.string(), "--prompt", "The",
-              "--max-tokens", "2", "--json"}));
+  printed_json(run({"generate", "--model", "model", "--adapter", adapter.string(), "--prompt",
+                    "The", "--max-tokens", "2", "--json"}));
 }
 
 TEST_F(PlacementProgramTest, PlanHasATableOfLines) {
-  const auto table = result(with(kept_, {"plan", "federation.toml", "--line", "0.1"}))["placement"];
+  const auto table =
+      printed_json(with(kept_, {"plan", "federation.toml", "--line", "0.1"}))["placement"];
   ASSERT_EQ(table["lines"].size(), 4U);
   EXPECT_EQ(table["lines"][0]["fastest"]["server_blocks"], 0);
   EXPECT_GT(table["lines"][1]["server"]["run_seconds"], table["lines"][2]["server"]["run_seconds"]);
 }
 
 TEST_F(PlacementProgramTest, WrongSettingsNameTheirCause) {
-  const std::vector<std::pair<Settings, std::string>> cases{
+  const std::vector<std::pair<Words, std::string>> cases{
       {{"adapter.blocks=last:3"}, "the model has only 2 blocks"},
       {{"adapter.blocks=last:0"}, "a number above 0"},
       {{"adapter.blocks=first:1"}, "such as \"last:8\""},
@@ -127,11 +113,7 @@ TEST_F(PlacementProgramTest, WrongSettingsNameTheirCause) {
       {{"encryption.oracle=auto", "encryption.blind_head=true"}, "must be false"},
       {{"encryption.oracle=auto", "encryption.scale=checked", "encryption.pad_mib=1"},
        "must be 0"}};
-  for (const auto& [settings, cause] : cases) {
-    const Outcome outcome = with(settings);
-    EXPECT_EQ(outcome.exit_code, 2) << cause;
-    EXPECT_THAT(outcome.err, HasSubstr(cause));
-  }
+  for (const auto& [settings, cause] : cases) expect_failure(with(settings), 2, {cause});
 }
 
 TEST_F(PlacementProgramTest, ArmsAndSeedsOfAComparisonShareHiddenStates) {
@@ -146,7 +128,7 @@ set = { adapter.rank = 1, adapter.blocks = "last:1", encryption.oracle = "plain-
 name = "two"
 set = { adapter.rank = 2, adapter.blocks = "last:1", encryption.oracle = "plain-int8" }
 )");
-  result(run({"compare", "ranks.toml", "--json"}));
+  printed_json(run({"compare", "ranks.toml", "--json"}));
   std::size_t files = 0;
   for (const auto& entry : std::filesystem::recursive_directory_iterator{tiny_.folder()}) {
     if (entry.path().extension() == ".states") ++files;
@@ -157,14 +139,12 @@ set = { adapter.rank = 2, adapter.blocks = "last:1", encryption.oracle = "plain-
 TEST_F(PlacementProgramTest, AStepHasHardlyMoreRoomThanItsLargestLot) {
   for (const int patients : {20, 31, 70}) {
     const std::string file = std::to_string(patients) + ".toml";
-    ASSERT_EQ(run({"init", "--model=model", "--notes=oncology.jsonl", "--epsilon=8", "--patients",
+    succeeded(run({"init", "--model=model", "--notes=oncology.jsonl", "--epsilon=8", "--patients",
                    std::to_string(patients), "--set=privacy.sampling_rate=1.0",
-                   "--set=privacy.ledger=run", "-o", file})
-                  .exit_code,
-              0);
+                   "--set=privacy.ledger=run", "-o", file}));
     EXPECT_THAT(read_bytes(tiny_.folder() / file), HasSubstr("oracle = 'auto'"));
-    const int tokens = result(run({"plan", file, "--oracle=encrypted", "--no-calibration",
-                                   "--json"}))["network"]["step_tokens"];
+    const int tokens = printed_json(run({"plan", file, "--oracle=encrypted", "--no-calibration",
+                                         "--json"}))["network"]["step_tokens"];
     EXPECT_GE(tokens, (patients + 2) * 256);
     EXPECT_LE(tokens, 1.05 * (patients + 2) * 256);
   }
@@ -172,11 +152,9 @@ TEST_F(PlacementProgramTest, AStepHasHardlyMoreRoomThanItsLargestLot) {
 
 TEST_F(PlacementProgramTest, ACacheThatCannotBeWrittenNamesTheWayOut) {
   for (const char* use : {"training.hidden_states=keep", "training.activation_mib=0"}) {
-    const Outcome outcome =
-        with({"adapter.blocks=last:1", "training.cache=federation.toml/cache", use},
-             {"train", "federation.toml", "--hospital=oncology"});
-    EXPECT_EQ(outcome.exit_code, 1);
-    EXPECT_THAT(outcome.err, HasSubstr("with training.cache"));
+    expect_failure(with({"adapter.blocks=last:1", "training.cache=federation.toml/cache", use},
+                        {"train", "federation.toml", "--hospital=oncology"}),
+                   1, {"with training.cache"});
   }
   EXPECT_EQ(lines_with(run({"runs"}).out, {"failed"}), 2U);
 }

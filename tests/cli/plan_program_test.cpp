@@ -5,26 +5,17 @@
 namespace hippocrypt::cli {
 namespace {
 
-using nlohmann::json;
-
 class PlanProgramTest : public SimulateProgramTest {
  protected:
-  json plan(std::vector<std::string> more) const {
-    more.insert(more.begin(), {"plan", "federation.toml", "--json"});
-    const Outcome outcome = run(more);
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    return json::parse(outcome.out);
+  json plan(const Words& more) const {
+    return printed_json(run({"plan", "federation.toml", "--json"}, more));
   }
-  json simulated(std::vector<std::string> more) const {
-    more.push_back("--json");
-    const Outcome outcome = simulate(more);
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    return json::parse(outcome.out);
+  /// The plan without a step that is timed.
+  json forecast(const Words& overrides) const {
+    return plan(concat(overriding(overrides), {"--no-calibration"}));
   }
-  static std::vector<std::string> set(const std::vector<std::string>& values) {
-    std::vector<std::string> words;
-    for (const auto& value : values) words.insert(words.end(), {"--set", value});
-    return words;
+  json simulated(const Words& overrides) const {
+    return printed_json(simulate(concat(overriding(overrides), {"--json"})));
   }
   /// Three hospitals in town and two farms, that share all notes.
   void write_groups() {
@@ -40,11 +31,9 @@ class PlanProgramTest : public SimulateProgramTest {
     write_config(group("town", 3) + group("farm", 2));
   }
   /// Bytes to and from the blind server, epsilon and delta, to the last digit.
-  void expect_foreseen(const std::vector<std::string>& overrides) const {
-    auto arguments = set(overrides);
-    const json real = simulated(arguments);
-    arguments.push_back("--no-calibration");
-    const json foreseen = plan(arguments);
+  void expect_foreseen(const Words& overrides) const {
+    const json real = simulated(overrides);
+    const json foreseen = forecast(overrides);
     EXPECT_EQ(foreseen["server"]["run"]["up"], real["bytes_up"]);
     EXPECT_EQ(foreseen["server"]["run"]["down"], real["bytes_down"]);
     ASSERT_EQ(foreseen["hospitals"].size(), real["hospitals"].size());
@@ -60,9 +49,7 @@ class PlanProgramTest : public SimulateProgramTest {
 TEST_F(PlanProgramTest, ForeseesBytesAndEpsilonOfARun) { expect_foreseen({}); }
 
 TEST_F(PlanProgramTest, DeltaIsTheSameWhateverTheNotes) {
-  auto arguments = set({});
-  arguments.push_back("--no-calibration");
-  const json foreseen = plan(arguments);
+  const json foreseen = forecast({});
   for (const json& hospital : foreseen["hospitals"]) {
     const json& privacy = hospital["privacy"];
     EXPECT_DOUBLE_EQ(privacy["delta_total"].get<double>(), 1.005 * privacy["delta"].get<double>());
@@ -96,13 +83,11 @@ TEST_F(PlanProgramTest, ForeseesTheApproximateBackward) {
 }
 
 TEST_F(PlanProgramTest, ForeseesWhereABudgetEnds) {
-  const json two = plan({"--no-calibration"});
+  const json two = forecast({});
   const double epsilon = two["hospitals"][0]["privacy"]["end"]["epsilon"];
   const std::string poor = "hospital.cardiology.budget=" + std::to_string(epsilon * 1.01);
   expect_foreseen({"run.rounds=4", poor});
-  auto arguments = set({"run.rounds=4", poor});
-  arguments.push_back("--no-calibration");
-  const json foreseen = plan(arguments);
+  const json foreseen = forecast({"run.rounds=4", poor});
   EXPECT_EQ(foreseen["hospitals"][0]["privacy"]["last_round"], 2);
   EXPECT_EQ(foreseen["hospitals"][1]["privacy"]["last_round"], 4);
   EXPECT_EQ(foreseen["budgets_suffice"], false);
@@ -121,7 +106,7 @@ TEST_F(PlanProgramTest, ForeseesScaffoldAndFedSb) {
 TEST_F(PlanProgramTest, ForeseesARunOfGroups) {
   write_groups();
   expect_foreseen({});
-  const json foreseen = plan({"--no-calibration"});
+  const json foreseen = forecast({});
   ASSERT_EQ(foreseen["hospitals"].size(), 5U);
   EXPECT_EQ(foreseen["hospitals"][0]["name"], "town-001");
   EXPECT_EQ(foreseen["hospitals"][4]["name"], "farm-002");
@@ -130,11 +115,10 @@ TEST_F(PlanProgramTest, ForeseesARunOfGroups) {
 
 TEST_F(PlanProgramTest, KrumRaisesTheQuorumToWhatItNeeds) {
   write_groups();
-  auto arguments = set({"aggregation.strategy=\"krum\""});
-  arguments.push_back("--no-calibration");
-  EXPECT_EQ(plan(arguments)["quorum"], 5) << "2·1 + 3, where a majority is 3";
-  const Outcome outcome =
-      simulate_plain(set({"aggregation.strategy=\"krum\"", "group.farm.failures=[\"crash@2\"]"}));
+  EXPECT_EQ(forecast({"aggregation.strategy=\"krum\""})["quorum"], 5)
+      << "2·1 + 3, where a majority is 3";
+  const Outcome outcome = simulate_plain(
+      overriding({"aggregation.strategy=\"krum\"", "group.farm.failures=[\"crash@2\"]"}));
   expect_refused(outcome, 1,
                  {"the run stopped because ", "the quorum is 5", "after 1 of 2 rounds",
                   "continue with: hippocrypt simulate --resume out/tiny"});
@@ -149,17 +133,15 @@ TEST_F(PlanProgramTest, KrumRaisesTheQuorumToWhatItNeeds) {
 }
 
 TEST_F(PlanProgramTest, CountsWhatThePatientsAccountHoldsAndChargesNothing) {
-  const auto arguments = set({"privacy.ledger=\"dataset\""});
-  auto look = arguments;
-  look.push_back("--no-calibration");
-  const json before = plan(look);
+  const Words on_account{"privacy.ledger=\"dataset\""};
+  const json before = forecast(on_account);
   EXPECT_EQ(before["hospitals"][0]["privacy"]["now"]["epsilon"], 0);
   EXPECT_FALSE(std::filesystem::exists(home())) << "nothing is enrolled";
-  const json first = simulated(arguments);
-  const json between = plan(look);
+  const json first = simulated(on_account);
+  const json between = forecast(on_account);
   EXPECT_EQ(between["hospitals"][0]["privacy"]["now"]["epsilon"], first["hospitals"][0]["epsilon"]);
-  EXPECT_EQ(plan(look), between);
-  const json second = simulated(arguments);
+  EXPECT_EQ(forecast(on_account), between);
+  const json second = simulated(on_account);
   EXPECT_EQ(between["hospitals"][0]["privacy"]["end"]["epsilon"],
             second["hospitals"][0]["epsilon"]);
 }
@@ -170,10 +152,8 @@ TEST_F(PlanProgramTest, TimesARealStepOnALedgerThatIsThrownAway) {
   EXPECT_GT(foreseen["time"]["run_seconds"], 0);
   EXPECT_GT(foreseen["memory"]["peak_bytes"], 1'000'000);
   EXPECT_FALSE(std::filesystem::exists(folder() / "out"));
-  const Outcome text = run({"plan", "federation.toml"});
-  EXPECT_EQ(text.exit_code, 0) << text.err;
-  EXPECT_TRUE(contains(text.out, "all 2")) << text.out;
-  EXPECT_TRUE(contains(text.out, "time:     ")) << text.out;
+  const Outcome text = succeeded(run({"plan", "federation.toml"}));
+  EXPECT_TRUE(contains_all(text.out, {"all 2", "time:     "}));
 }
 
 TEST_F(PlanProgramTest, RefusesWhatSimulateRefuses) {
@@ -182,29 +162,24 @@ TEST_F(PlanProgramTest, RefusesWhatSimulateRefuses) {
 }
 
 TEST_F(PlanProgramTest, SimulateComparesWithHospitalsAlone) {
-  const Outcome outcome = simulate_plain({"--compare-alone", "--json"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  const json compared = json::parse(outcome.out)["compared"];
+  const json compared = printed_json(simulate_plain({"--compare-alone", "--json"}))["compared"];
   EXPECT_EQ(compared, json::parse(read_bytes(run_folder() / "alone.json")));
   EXPECT_EQ(compared["alone"].size(), 3U);
   EXPECT_GT(compared["pooled_tokens"], 0);
 }
 
 TEST_F(PlanProgramTest, SimulateComparesUnderSecureAggregationAndWithEveryKindOfUpdate) {
-  const std::vector<std::vector<std::string>> kinds{
+  const std::vector<Words> kinds{
       {},
       {"aggregation.strategy=\"scaffold\"", "training.optimizer=\"sgd\""},
       {"adapter.mode=\"fed-sb\""},
       {"adapter.mode=\"rolora\""}};
   for (std::size_t i = 0; i < kinds.size(); ++i) {
     SCOPED_TRACE(i);
-    auto overrides = kinds[i];
-    overrides.push_back("secagg.enabled=true");
-    overrides.push_back("run.name=kind-" + std::to_string(i));
-    auto arguments = set(overrides);
-    arguments.insert(arguments.end(), {"--compare-alone", "--json"});
-    const Outcome outcome = simulate_plain(arguments);
-    ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+    const Words overrides =
+        concat(kinds[i], {"secagg.enabled=true", "run.name=kind-" + std::to_string(i)});
+    const Outcome outcome =
+        succeeded(simulate_plain(concat(overriding(overrides), {"--compare-alone", "--json"})));
     EXPECT_EQ(lines_with(outcome.err, {"aggregator: secure aggregation:"}), 1U);
     const json document = json::parse(outcome.out);
     EXPECT_EQ(document["rounds"], 2);

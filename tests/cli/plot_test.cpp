@@ -1,17 +1,13 @@
 #include "cli/plot/epsilon_plot.hpp"
 
-#include <gtest/gtest.h>
-
 #include <cmath>
-#include <filesystem>
-#include <fstream>
 #include <limits>
 #include <sstream>
 
 #include "cli/plot/cairo_plot.hpp"
 #include "cli/plot/terminal_plot.hpp"
 #include "cli/support/text_table.hpp"
-#include "tests/support/temporary_folder.hpp"
+#include "tests/cli/program_runner.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -24,12 +20,6 @@ EpsilonPlot sample() {
       {"st-anna", {1.0, 2.0, 3.0, 4.0}, {2.0, 3.0, 4.0, 5.0}, {{2, "demo-2"}}, 8});
   plot.curves.push_back({"riverside", {1.0, 2.0}, {2.0, 3.0}, {}, infinity});
   return plot;
-}
-
-std::string read(const std::filesystem::path& file) {
-  std::ostringstream text;
-  text << std::ifstream{file, std::ios::binary}.rdbuf();
-  return text.str();
 }
 
 TEST(AxisScale, HasRoundSteps) {
@@ -76,11 +66,10 @@ TEST(TerminalPlot, KeepsToItsWidth) {
 
 TEST(TerminalPlot, ShowsCurvesBudgetBoundaryAndLegend) {
   const std::string text = terminal_plot(sample(), {100, 14, true});
-  for (const char* part :
-       {"Privacy spent: demo", "a st-anna: epsilon 4.0000 (RDP 5.0000) of 8", "demo-2 from round 3",
-        "b riverside: epsilon 2.0000", "╌", "┊", "rounds", "unit: patient; delta 1e-05", "*"}) {
-    EXPECT_NE(text.find(part), std::string::npos) << part << '\n' << text;
-  }
+  EXPECT_TRUE(contains_all(
+      text,
+      {"Privacy spent: demo", "a st-anna: epsilon 4.0000 (RDP 5.0000) of 8", "demo-2 from round 3",
+       "b riverside: epsilon 2.0000", "╌", "┊", "rounds", "unit: patient; delta 1e-05", "*"}));
   // The first curve goes on alone where the second ended: its letter is in the upper rows only.
   EXPECT_NE(text.find("aaa"), std::string::npos) << text;
 }
@@ -88,25 +77,23 @@ TEST(TerminalPlot, ShowsCurvesBudgetBoundaryAndLegend) {
 TEST(TerminalPlot, SurvivesEmptyAndInfiniteCurves) {
   EpsilonPlot plot{"t", {}, {{"x", {}, {}, {}, infinity}, {"y", {infinity}, {infinity}, {}, 3.0}}};
   const std::string text = terminal_plot(plot, {});
-  EXPECT_NE(text.find("a x: nothing spent"), std::string::npos) << text;
-  EXPECT_NE(text.find("b y: epsilon inf"), std::string::npos) << text;
+  EXPECT_TRUE(contains_all(text, {"a x: nothing spent", "b y: epsilon inf"}));
 }
 
 TEST(CairoPlot, WritesPngAndSvg) {
   const test_support::TemporaryFolder folder;
   ASSERT_TRUE(write_png(sample(), folder.path() / "e.png").has_value());
   ASSERT_TRUE(write_svg(sample(), folder.path() / "e.svg").has_value());
-  const std::string png = read(folder.path() / "e.png");
+  const std::string png = read_bytes(folder.path() / "e.png");
   EXPECT_EQ(png.substr(0, 8), "\x89PNG\r\n\x1a\n");
   EXPECT_EQ(png.substr(16, 8), std::string("\0\0\x06\x40\0\0\x03\x84", 8));  // 1600 x 900
-  const std::string svg = read(folder.path() / "e.svg");
-  EXPECT_NE(svg.find("<svg"), std::string::npos);
-  EXPECT_NE(svg.find("</svg>"), std::string::npos);
+  const std::string svg = read_bytes(folder.path() / "e.svg");
+  EXPECT_TRUE(contains_all(svg, {"<svg", "</svg>"}));
   // More of a curve is another picture.
   EpsilonPlot longer = sample();
   longer.curves[0].epsilon.back() = 4.5;
   ASSERT_TRUE(write_png(longer, folder.path() / "f.png").has_value());
-  EXPECT_NE(read(folder.path() / "f.png"), png);
+  EXPECT_NE(read_bytes(folder.path() / "f.png"), png);
 }
 
 TEST(CairoPlot, NamesTheFileThatItCannotWrite) {

@@ -1,14 +1,9 @@
 // `hippocrypt preflight` as its users meet it.
 
-#include <nlohmann/json.hpp>
-
-#include "base/file.hpp"
 #include "tests/cli/program_runner.hpp"
 
 namespace hippocrypt::cli {
 namespace {
-
-using nlohmann::json;
 
 class PreflightProgramTest : public ProgramRunner {
  protected:
@@ -21,13 +16,7 @@ class PreflightProgramTest : public ProgramRunner {
     must("provision request --federation study --role aggregator --name hub --dns localhost hub");
     must("provision sign --authority ca hub/hub.csr");
   }
-  void must(const std::string& arguments) const {
-    const Outcome outcome = run(arguments);
-    ASSERT_EQ(outcome.exit_code, 0) << arguments << ": " << outcome.err;
-  }
-  void write(const char* name, const std::string& text) const {
-    ASSERT_TRUE(write_file_atomically(folder() / name, as_bytes(text)).has_value());
-  }
+  void must(const std::string& arguments) const { succeeded(run(arguments)); }
   /// hub.toml, with the certificates of all hospitals.
   void write_aggregator() const {
     for (const char* name : {"riverside", "northgate"}) {
@@ -63,8 +52,7 @@ class PreflightProgramTest : public ProgramRunner {
 
 TEST_F(PreflightProgramTest, PassesAHospitalThatIsReady) {
   write_hospital();
-  const Outcome outcome = run("preflight site.toml --offline");
-  EXPECT_EQ(outcome.exit_code, 0) << outcome.out << outcome.err;
+  const Outcome outcome = succeeded(run("preflight site.toml --offline"));
   EXPECT_EQ(outcome.out.rfind("PASSED ", 0), 0U) << outcome.out;
   EXPECT_NE(outcome.out.find("hospital st-anna of the federation study"), std::string::npos);
   const json checks = json::parse(run("preflight site.toml --offline --json").out);
@@ -118,8 +106,7 @@ TEST_F(PreflightProgramTest, MistakesInTheFileExitWithTwo) {
 /// What a hospital's own file makes of `plan`: the figures of the federation's, of one hospital.
 TEST_F(PreflightProgramTest, PlanTakesAHospitalsFile) {
   write_hospital();
-  const Outcome text = run("plan site.toml");
-  EXPECT_EQ(text.exit_code, 0) << text.err;
+  const Outcome text = succeeded(run("plan site.toml"));
   EXPECT_NE(text.out.find("3 hospitals, of which st-anna joins from here"), std::string::npos);
   const json site = json::parse(run("plan site.toml --json").out);
   const json all = json::parse(
@@ -149,13 +136,9 @@ TEST_F(PreflightProgramTest, PlanForeseesStreamedHints) {
 TEST_F(PreflightProgramTest, PlanRefusesOtherPartiesAndAnotherOracle) {
   write_hospital();
   write_aggregator();
-  const Outcome hub = run("plan hub.toml");
-  EXPECT_EQ(hub.exit_code, 2);
-  EXPECT_NE(hub.err.find("hub.toml has role = \"aggregator\""), std::string::npos) << hub.err;
-  const Outcome oracle = run("plan site.toml --oracle encrypted");
-  EXPECT_EQ(oracle.exit_code, 2);
-  EXPECT_NE(oracle.err.find("--oracle is for a federation's file"), std::string::npos)
-      << oracle.err;
+  expect_failure(run("plan hub.toml"), 2, {"hub.toml has role = \"aggregator\""});
+  expect_failure(run("plan site.toml --oracle encrypted"), 2,
+                 {"--oracle is for a federation's file"});
 }
 
 }  // namespace

@@ -1,30 +1,19 @@
 // The program as its users meet it: output, standard error and exit codes of the built binary.
 
-#include <gtest/gtest.h>
-
-#include <filesystem>
-#include <fstream>
-#include <nlohmann/json.hpp>
-#include <string>
-
 #include "tests/cli/program_runner.hpp"
 
+namespace hippocrypt::cli {
 namespace {
 
-using hippocrypt::cli::Outcome;
-using ProgramTest = hippocrypt::cli::ProgramRunner;
+using ProgramTest = ProgramRunner;
 
 TEST_F(ProgramTest, HelpAndVersionGoToStandardOutput) {
-  const Outcome help = run("--help");
-  EXPECT_EQ(help.exit_code, 0);
-  EXPECT_TRUE(contains(help.out, "synth"));
-  EXPECT_TRUE(contains(help.out, "Exit codes"));
+  const Outcome help = succeeded(run("--help"));
+  EXPECT_TRUE(contains_all(help.out, {"synth", "Exit codes"}));
   EXPECT_EQ(help.err, "");
-  const Outcome version = run("--version");
-  EXPECT_EQ(version.exit_code, 0);
+  const Outcome version = succeeded(run("--version"));
   EXPECT_TRUE(contains(version.out, "hippocrypt 0.")) << version.out;
-  const Outcome synth = run("synth --help");
-  EXPECT_EQ(synth.exit_code, 0);
+  const Outcome synth = succeeded(run("synth --help"));
   EXPECT_TRUE(contains(synth.out, "Example:")) << synth.out;
 }
 
@@ -44,16 +33,13 @@ TEST_F(ProgramTest, MistakesOnTheCommandLineExitWithTwo) {
 }
 
 TEST_F(ProgramTest, ListsItsStrategiesWithoutAConfiguration) {
-  const Outcome outcome = run("simulate --list-strategies");
-  EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-  EXPECT_NE(outcome.out.find("geometric-median  no"), std::string::npos) << outcome.out;
-  EXPECT_NE(outcome.out.find("scaffold          yes"), std::string::npos) << outcome.out;
+  const Outcome outcome = succeeded(run("simulate --list-strategies"));
+  EXPECT_TRUE(contains_all(outcome.out, {"geometric-median  no", "scaffold          yes"}));
   EXPECT_TRUE(outcome.err.empty());
 }
 
 TEST_F(ProgramTest, ExplainsSettings) {
-  const Outcome one = run("config explain privacy.delta");
-  EXPECT_EQ(one.exit_code, 0) << one.err;
+  const Outcome one = succeeded(run("config explain privacy.delta"));
   EXPECT_TRUE(contains(one.out, "privacy.delta, in the federation's file\n")) << one.out;
   EXPECT_TRUE(contains(one.out, "values:  above 0 and below 1\n  default: 1e-5\n")) << one.out;
   EXPECT_EQ(run("config explain sampling_rate").out,
@@ -63,9 +49,7 @@ TEST_F(ProgramTest, ExplainsSettings) {
   const auto section = nlohmann::json::parse(run("config explain aggregation --json").out);
   EXPECT_EQ(section.at("settings").at(0).at("key"), "aggregation.strategy");
   EXPECT_EQ(section.at("settings").at(0).at("decides_result"), true);
-  const Outcome unknown = run("config explain privacy.dleta");
-  EXPECT_EQ(unknown.exit_code, 2);
-  EXPECT_TRUE(contains(unknown.err, "did you mean 'privacy.delta'?")) << unknown.err;
+  expect_failure(run("config explain privacy.dleta"), 2, {"did you mean 'privacy.delta'?"});
 }
 
 TEST_F(ProgramTest, PrintsTheReferenceAndTheSchemaOfBothFiles) {
@@ -81,23 +65,21 @@ TEST_F(ProgramTest, MistakesNameTheCommandsHelp) {
 
 TEST_F(ProgramTest, SynthWritesTheSameNotesForTheSameFlags) {
   const std::string flags = "synth --seed 7 --patients 20 --speciality cardiology --heldout 0.2 ";
-  const Outcome first = run(flags + "--json --out a.jsonl");
-  ASSERT_EQ(first.exit_code, 0) << first.err;
+  const Outcome first = succeeded(run(flags + "--json --out a.jsonl"));
   const auto json = nlohmann::json::parse(first.out);
   EXPECT_EQ(json.at("path"), "a.jsonl");
   EXPECT_EQ(json.at("train_patients"), 16);
   EXPECT_EQ(json.at("heldout_patients"), 4);
   EXPECT_EQ(first.err, "");
-  const Outcome second = run(flags + "--out b.jsonl");
-  ASSERT_EQ(second.exit_code, 0) << second.err;
+  const Outcome second = succeeded(run(flags + "--out b.jsonl"));
   EXPECT_TRUE(contains(second.out, "of 20 patients, 4 of them held out"));
   EXPECT_EQ(read(folder() / "a.jsonl"), read(folder() / "b.jsonl"));
 }
 
 TEST_F(ProgramTest, TrainTokenizerLearnsFromNotes) {
   ASSERT_EQ(run("synth --patients 20 --speciality cardiology --out a.jsonl").exit_code, 0);
-  const Outcome outcome = run("train-tokenizer --notes a.jsonl --vocab 300 --out t.json --json");
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome =
+      succeeded(run("train-tokenizer --notes a.jsonl --vocab 300 --out t.json --json"));
   EXPECT_EQ(nlohmann::json::parse(outcome.out).at("vocab_size"), 300);
   EXPECT_TRUE(contains(read(folder() / "t.json"), "<|eos|>"));
 }
@@ -105,17 +87,14 @@ TEST_F(ProgramTest, TrainTokenizerLearnsFromNotes) {
 TEST_F(ProgramTest, TrainTokenizerRefusesTooSmallAVocabularyAndMissingNotes) {
   ASSERT_EQ(run("synth --patients 2 --speciality cardiology --out a.jsonl").exit_code, 0);
   EXPECT_EQ(run("train-tokenizer --notes a.jsonl --vocab 257 --out t.json").exit_code, 2);
-  const Outcome missing = run("train-tokenizer --notes none.jsonl --out t.json");
-  EXPECT_EQ(missing.exit_code, 1);
-  EXPECT_TRUE(contains(missing.err, "none.jsonl")) << missing.err;
+  expect_failure(run("train-tokenizer --notes none.jsonl --out t.json"), 1, {"none.jsonl"});
   EXPECT_FALSE(std::filesystem::exists(folder() / "t.json"));
 }
 
 TEST_F(ProgramTest, AFullStandardOutputIsAFailure) {
-  const Outcome outcome =
-      run("synth --patients 2 --speciality cardiology --out a.jsonl >/dev/full");
-  EXPECT_EQ(outcome.exit_code, 1);
-  EXPECT_TRUE(contains(outcome.err, "standard output")) << outcome.err;
+  expect_failure(run("synth --patients 2 --speciality cardiology --out a.jsonl >/dev/full"), 1,
+                 {"standard output"});
 }
 
 }  // namespace
+}  // namespace hippocrypt::cli

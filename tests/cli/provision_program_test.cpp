@@ -1,7 +1,5 @@
 // `hippocrypt provision` as its users meet it.
 
-#include <nlohmann/json.hpp>
-
 #include "base/file.hpp"
 #include "cli/provision/expiry.hpp"
 #include "federation/secagg/client/identity_key.hpp"
@@ -12,7 +10,6 @@
 namespace hippocrypt::cli {
 namespace {
 
-using nlohmann::json;
 using namespace std::chrono_literals;
 
 class ProvisionProgramTest : public ProgramRunner {
@@ -25,9 +22,7 @@ class ProvisionProgramTest : public ProgramRunner {
 
   /// What a command that must succeed prints with --json.
   json run_json(const std::string& arguments) const {
-    const Outcome outcome = run(arguments + " --json");
-    EXPECT_EQ(outcome.exit_code, 0) << arguments << ": " << outcome.err;
-    return outcome.exit_code == 0 ? json::parse(outcome.out) : json{};
+    return printed_json(run(arguments + " --json"));
   }
   void expect_refused(const std::string& arguments, int exit_code, const std::string& part) const {
     const Outcome outcome = run(arguments);
@@ -44,16 +39,11 @@ class ProvisionProgramTest : public ProgramRunner {
 };
 
 TEST_F(ProvisionProgramTest, MakesCertificatesInThreeCommands) {
-  const Outcome made = run("provision init --federation study --days 400 ca");
-  ASSERT_EQ(made.exit_code, 0) << made.err;
-  EXPECT_TRUE(contains(made.out, "authority of the federation study")) << made.out;
-  EXPECT_TRUE(contains(made.out, "(400 days left)")) << made.out;
-  const Outcome asked = run(hospital);
-  ASSERT_EQ(asked.exit_code, 0) << asked.err;
-  EXPECT_TRUE(contains(asked.out, "st-anna/st-anna.key and st-anna/signing.key never leave"))
-      << asked.out;
-  const Outcome signed_ = run("provision sign --authority ca st-anna/st-anna.csr");
-  ASSERT_EQ(signed_.exit_code, 0) << signed_.err;
+  const Outcome made = succeeded(run("provision init --federation study --days 400 ca"));
+  EXPECT_TRUE(contains_all(made.out, {"authority of the federation study", "(400 days left)"}));
+  const Outcome asked = succeeded(run(hospital));
+  EXPECT_THAT(asked.out, HasSubstr("st-anna/st-anna.key and st-anna/signing.key never leave"));
+  const Outcome signed_ = succeeded(run("provision sign --authority ca st-anna/st-anna.csr"));
   EXPECT_EQ(signed_.err, "");
   EXPECT_EQ(signed_.out.rfind("hospital st-anna of the federation study\n", 0), 0U);
   const auto at = asked.out.find("fingerprint ");
@@ -113,10 +103,8 @@ TEST_F(ProvisionProgramTest, RenewsByTheSameRequestAndSaysSo) {
   run_json(hospital);
   run_json("provision sign --authority ca st-anna/st-anna.csr --days 5");
   const Outcome renewed =
-      run("provision sign --authority ca st-anna/st-anna.csr --out st-anna/2.crt");
-  EXPECT_EQ(renewed.exit_code, 0);
-  EXPECT_TRUE(contains(renewed.err, "warning: hospital st-anna has another certificate"))
-      << renewed.err;
+      succeeded(run("provision sign --authority ca st-anna/st-anna.csr --out st-anna/2.crt"));
+  EXPECT_THAT(renewed.err, HasSubstr("warning: hospital st-anna has another certificate"));
   const Outcome shown = run("provision show ca");
   EXPECT_EQ(shown.err, "") << "the renewed one is not warned about";
   const auto list = run_json("provision show ca").at("certificates");
@@ -139,8 +127,7 @@ TEST_F(ProvisionProgramTest, RevokesByNameSerialAndFile) {
         .verify(read_file(folder() / file, 10'000).value(), std::chrono::system_clock::now())
         .has_value();
   };
-  const Outcome by_file = run("provision revoke --authority ca 2.crt");
-  ASSERT_EQ(by_file.exit_code, 0) << by_file.err;
+  const Outcome by_file = succeeded(run("provision revoke --authority ca 2.crt"));
   EXPECT_TRUE(contains(by_file.out, "revoked: server gpu, serial ")) << by_file.out;
   EXPECT_FALSE(state("2.crt"));
   EXPECT_TRUE(state("3.crt"));
@@ -211,10 +198,8 @@ TEST_F(ProvisionProgramTest, ShowsEveryFileAndWarnsInTime) {
   run_json("provision sign --authority ca gpu/gpu.csr");
   const Outcome certificate = run("provision show gpu/gpu.crt");
   EXPECT_TRUE(contains(certificate.out, "host        gpu.example")) << certificate.out;
-  EXPECT_TRUE(contains(certificate.err, "warning: the certificate of server gpu expires in"))
-      << certificate.err;
-  const Outcome authority = run("provision show ca");
-  EXPECT_EQ(authority.exit_code, 0);
+  EXPECT_THAT(certificate.err, HasSubstr("warning: the certificate of server gpu expires in"));
+  const Outcome authority = succeeded(run("provision show ca"));
   EXPECT_TRUE(contains(authority.err, "warning: the authority's certificate expires in"));
   EXPECT_TRUE(contains(authority.out, "server  gpu")) << authority.out;
   EXPECT_EQ(run_json("provision show ca/authority.crt").at("federation"), "study");

@@ -7,7 +7,6 @@
 namespace hippocrypt::cli {
 namespace {
 
-using nlohmann::json;
 namespace fs = std::filesystem;
 
 const fs::path released{HIPPOCRYPT_SOURCE_DIR "/../shared/released/362f703"};
@@ -43,21 +42,17 @@ class ReleasedProgramTest : public SimulateProgramTest {
   }
   /// The run's first account.
   json budget_of(const std::string& name) const {
-    const Outcome outcome = run({"budget", name, "--json"});
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    return outcome.exit_code == 0 ? json::parse(outcome.out).at("hospitals").at(0) : json{};
+    return printed_json(run({"budget", name, "--json"})).at("hospitals").at(0);
   }
 };
 
 TEST_F(ReleasedProgramTest, EveryRunAndLedgerOpens) {
-  const Outcome listed = run({"runs"});
-  ASSERT_EQ(listed.exit_code, 0) << listed.err;
+  const Outcome listed = succeeded(run({"runs"}));
   for (const char* name : {"study ", "solo ", "cut ", "killed "}) {
     EXPECT_EQ(lines_with(listed.out, {name}), 1U) << listed.out;
   }
   EXPECT_EQ(lines_with(listed.out, {"damaged"}), 0U) << listed.out;
-  const Outcome verified = run({"ledger", "verify", "home"});
-  EXPECT_EQ(verified.exit_code, 0) << verified.err;
+  const Outcome verified = succeeded(run({"ledger", "verify", "home"}));
   EXPECT_EQ(lines_with(verified.out, {"each follows the one before"}), 3U) << verified.out;
   for (const std::string name : {"study", "solo", "killed"}) {
     const json record = json::parse(read_bytes(folder() / "runs" / name / "run.json"));
@@ -67,17 +62,15 @@ TEST_F(ReleasedProgramTest, EveryRunAndLedgerOpens) {
     EXPECT_EQ(run({"report", name}).exit_code, 0) << name;
   }
   EXPECT_EQ(run({"provision", "show", "authority"}).exit_code, 0);
-  const Outcome text =
-      run({"generate", "--model", "model", "--adapter", "runs/study/adapter", "--oracle",
-           "plain-int8", "--prompt", "The patient", "--max-tokens", "3"});
-  EXPECT_EQ(text.exit_code, 0) << text.err;
+  succeeded(run({"generate", "--model", "model", "--adapter", "runs/study/adapter", "--oracle",
+                 "plain-int8", "--prompt", "The patient", "--max-tokens", "3"}));
 }
 
 TEST_F(ReleasedProgramTest, ATrainingThatWasCutGoesOn) {
   const double before = budget_of("cut").at("epsilon").get<double>();
-  Child child{folder(),
-              {"train", "solo.toml", "--resume", "cut", "--set", "run.name=cut", "--set",
-               "run.rounds=300", "--set", "privacy.budget=40"}};
+  RunningProgram child{folder(),
+                       {"train", "solo.toml", "--resume", "cut", "--set", "run.name=cut", "--set",
+                        "run.rounds=300", "--set", "privacy.budget=40"}};
   ASSERT_TRUE(child.wait_for_line("continues after step 90"));
   ASSERT_TRUE(child.wait_for_line("step 110/900"));
   child.interrupt();
@@ -87,7 +80,7 @@ TEST_F(ReleasedProgramTest, ATrainingThatWasCutGoesOn) {
 
 TEST_F(ReleasedProgramTest, AFederationThatWasKilledGoesOn) {
   const double before = budget_of("killed").at("epsilon").get<double>();
-  Child child{folder(), {"simulate", "--resume", "killed"}};
+  RunningProgram child{folder(), {"simulate", "--resume", "killed"}};
   ASSERT_TRUE(child.wait_for_line("round 40/400: 3 contributed"));
   child.interrupt();
   EXPECT_EQ(child.wait().exit_code, 130);

@@ -1,13 +1,24 @@
 #pragma once
 // Runs as a report meets them, without running any.
 
+#include <expat.h>
+#include <gtest/gtest.h>
+
 #include <cmath>
-#include <limits>
+#include <memory>
 #include <string>
 
 #include "cli/report/report_data.hpp"
 
 namespace hippocrypt::cli {
+
+inline void expect_well_formed(const std::string& page) {
+  const std::unique_ptr<std::remove_pointer_t<XML_Parser>, decltype(&XML_ParserFree)> parser{
+      XML_ParserCreate("UTF-8"), &XML_ParserFree};
+  const auto status = XML_Parse(parser.get(), page.data(), static_cast<int>(page.size()), XML_TRUE);
+  EXPECT_EQ(status, XML_STATUS_OK) << XML_ErrorString(XML_GetErrorCode(parser.get())) << " in line "
+                                   << XML_GetCurrentLineNumber(parser.get());
+}
 
 /// A finished run in which hospital `i` misses every (11 + i)-th round.
 inline ReportData sample_report(std::uint32_t hospitals, std::uint32_t rounds) {

@@ -1,30 +1,16 @@
 // The HTML report: a whole, self-contained, well-formed page that hostile text cannot break.
 
-#include <expat.h>
-#include <gtest/gtest.h>
-
-#include <filesystem>
-#include <fstream>
-#include <memory>
-#include <regex>
+#include <limits>
 
 #include "cli/report/chart.hpp"
 #include "cli/report/html_report.hpp"
 #include "cli/report/svg_text.hpp"
 #include "cli/support/quantities.hpp"
-#include "tests/cli/outcome.hpp"
+#include "tests/cli/program_runner.hpp"
 #include "tests/cli/report_fixture.hpp"
 
 namespace hippocrypt::cli {
 namespace {
-
-void expect_well_formed(const std::string& page) {
-  const std::unique_ptr<std::remove_pointer_t<XML_Parser>, decltype(&XML_ParserFree)> parser{
-      XML_ParserCreate("UTF-8"), &XML_ParserFree};
-  const auto status = XML_Parse(parser.get(), page.data(), static_cast<int>(page.size()), XML_TRUE);
-  EXPECT_EQ(status, XML_STATUS_OK) << XML_ErrorString(XML_GetErrorCode(parser.get())) << " in line "
-                                   << XML_GetCurrentLineNumber(parser.get());
-}
 
 /// Nothing that a browser would fetch or run.
 void expect_self_contained(const std::string& page) {
@@ -38,36 +24,34 @@ TEST(ReportTest, ShowsTheRunsFigures) {
   const std::string page = html_report(sample_report(3, 6));
   expect_well_formed(page);
   expect_self_contained(page);
-  for (const char* part : {"Run demo",
-                           "finished",
-                           "6 of 6",
-                           "encrypted",
-                           "5 m 21 s",
-                           "runs/demo/adapter",
-                           "hospital-1",
-                           "2026-01-31 12:00 UTC",
-                           "Federated against alone",
-                           "4.4500",
-                           "-12.75 %",
-                           "beats 3 of the 3",
-                           "120000 tokens",
-                           "Training loss",
-                           "budget 8",
-                           "more rounds that fit",
-                           "1.003e-05",
-                           "unit: patient",
-                           "relation: add or remove one",
-                           "delta 1e-05",
-                           "Assumed:",
-                           "Every hospital took part in every round.",
-                           "secagg.enabled",
-                           "63.0 MB",
-                           "14.5 GB up",
-                           "prefers-color-scheme: dark",
-                           "@media print",
-                           "aria-label="}) {
-    EXPECT_TRUE(contains(page, part)) << part;
-  }
+  EXPECT_TRUE(contains_all(page, {"Run demo",
+                                  "finished",
+                                  "6 of 6",
+                                  "encrypted",
+                                  "5 m 21 s",
+                                  "runs/demo/adapter",
+                                  "hospital-1",
+                                  "2026-01-31 12:00 UTC",
+                                  "Federated against alone",
+                                  "4.4500",
+                                  "-12.75 %",
+                                  "beats 3 of the 3",
+                                  "120000 tokens",
+                                  "Training loss",
+                                  "budget 8",
+                                  "more rounds that fit",
+                                  "1.003e-05",
+                                  "unit: patient",
+                                  "relation: add or remove one",
+                                  "delta 1e-05",
+                                  "Assumed:",
+                                  "Every hospital took part in every round.",
+                                  "secagg.enabled",
+                                  "63.0 MB",
+                                  "14.5 GB up",
+                                  "prefers-color-scheme: dark",
+                                  "@media print",
+                                  "aria-label="}));
 }
 
 TEST(ReportTest, CallsHospitalsByTheirTitles) {
@@ -87,12 +71,9 @@ TEST(ReportTest, AHundredHospitalsStayReadable) {
   expect_well_formed(page);
   expect_self_contained(page);
   EXPECT_LT(page.size(), 2'000'000U);
-  EXPECT_TRUE(contains(page, "100 hospitals"));
-  EXPECT_TRUE(contains(page, "their mean"));
-  EXPECT_TRUE(contains(page, "best hospital alone"));
-  EXPECT_TRUE(contains(page, "All 100 accounts"));
-  EXPECT_TRUE(contains(page, "late: 40 s after the deadline"));
-  EXPECT_TRUE(contains(page, "hospital-100"));
+  EXPECT_TRUE(
+      contains_all(page, {"100 hospitals", "their mean", "best hospital alone", "All 100 accounts",
+                          "late: 40 s after the deadline", "hospital-100"}));
 }
 
 TEST(ReportTest, AThousandRoundsAreOnePageToo) {
@@ -118,9 +99,8 @@ TEST(ReportTest, AnEmptyRunSaysSo) {
   const std::string page = html_report(data);
   expect_well_formed(page);
   expect_self_contained(page);
-  EXPECT_TRUE(contains(page, "There is no final adapter."));
-  EXPECT_TRUE(contains(page, "nothing is on record"));
-  EXPECT_TRUE(contains(page, "No round is on record."));
+  EXPECT_TRUE(contains_all(
+      page, {"There is no final adapter.", "nothing is on record", "No round is on record."}));
 }
 
 TEST(ReportTest, HeldOutLossIsACurveWhereHospitalsLooked) {
@@ -133,9 +113,8 @@ TEST(ReportTest, HeldOutLossIsACurveWhereHospitalsLooked) {
   expect_well_formed(page);
   EXPECT_TRUE(contains(page, "Held out, by round"));
   // By the rounds that were over: what round 3 began with is what two rounds made.
-  EXPECT_TRUE(contains(page, "hospital-2: 0, 5.125"));
-  EXPECT_TRUE(contains(page, "hospital-2: 2, 4.875"));
-  EXPECT_TRUE(contains(page, "hospital-2: 4, 4.625"));
+  EXPECT_TRUE(
+      contains_all(page, {"hospital-2: 0, 5.125", "hospital-2: 2, 4.875", "hospital-2: 4, 4.625"}));
   EXPECT_TRUE(contains(page, "hospital-2: 6, 4.43")) << "at the end";
 }
 
@@ -150,9 +129,8 @@ TEST(ReportTest, UnknownFiguresLeaveGaps) {
   const std::string page = html_report(data);
   expect_well_formed(page);
   expect_self_contained(page);
-  EXPECT_TRUE(contains(page, "Hospitals that failed"));
-  EXPECT_TRUE(contains(page, "notes.jsonl: cannot be opened"));
-  EXPECT_TRUE(contains(page, "unlimited"));
+  EXPECT_TRUE(
+      contains_all(page, {"Hospitals that failed", "notes.jsonl: cannot be opened", "unlimited"}));
 }
 
 TEST(ReportTest, HostileTextIsShownAndNotRun) {
@@ -216,20 +194,13 @@ TEST(ReportTest, AxesAreOfRoundNumbers) {
   EXPECT_GT(flat.high, 3);
 }
 
-class ComparisonTest : public ::testing::Test {
- protected:
-  void SetUp() override { std::filesystem::create_directories(folder_); }
-  void TearDown() override { std::filesystem::remove_all(folder_); }
-  void write(const std::string& text) const { std::ofstream{folder_ / "alone.json"} << text; }
-  std::filesystem::path folder_ = std::filesystem::temp_directory_path() /
-                                  (std::string{"hippocrypt_alone_"} +
-                                   ::testing::UnitTest::GetInstance()->current_test_info()->name());
-};
+using ComparisonTest = FolderTest;
 
 TEST_F(ComparisonTest, ComesFromAloneJsonIfThereIsOne) {
-  EXPECT_FALSE(load_comparison(folder_).value().has_value());
-  write(R"({"pooled_tokens": 12, "start": 5, "federated": 4.5, "alone": {"a": 4.75, "b": null}})");
-  const auto comparison = load_comparison(folder_).value();
+  EXPECT_FALSE(load_comparison(folder()).value().has_value());
+  write("alone.json",
+        R"({"pooled_tokens": 12, "start": 5, "federated": 4.5, "alone": {"a": 4.75, "b": null}})");
+  const auto comparison = load_comparison(folder()).value();
   ASSERT_TRUE(comparison.has_value());
   EXPECT_EQ(comparison->pooled_tokens, 12U);
   EXPECT_EQ(comparison->start, 5);
@@ -239,37 +210,32 @@ TEST_F(ComparisonTest, ComesFromAloneJsonIfThereIsOne) {
 }
 
 TEST_F(ComparisonTest, DamageIsAnError) {
-  write("{\"pooled_tokens\": 12");
-  EXPECT_EQ(load_comparison(folder_).error().code, Errc::malformed);
-  write("{\"pooled_tokens\": 12}");
-  const auto missing = load_comparison(folder_);
+  write("alone.json", "{\"pooled_tokens\": 12");
+  EXPECT_EQ(load_comparison(folder()).error().code, Errc::malformed);
+  write("alone.json", "{\"pooled_tokens\": 12}");
+  const auto missing = load_comparison(folder());
   EXPECT_EQ(missing.error().code, Errc::malformed);
   EXPECT_NE(missing.error().detail.find("start"), std::string::npos);
 }
 
 TEST_F(ComparisonTest, FactsComeFromExtractionJsonIfThereIsOne) {
-  const auto write_facts = [&](const std::string& text) {
-    std::ofstream{folder_ / fact_results_file} << text;
-  };
-  EXPECT_FALSE(load_fact_results(folder_).value().has_value());
+  EXPECT_FALSE(load_fact_results(folder()).value().has_value());
   // As the first version is written, less the parts that the report does not show.
-  write_facts(
-      R"({"version": 1, "notes": 512, "patients": 300, "models": [{"model": "base <model>", )"
-      R"("all": {"strict": {"f1": 0.188, "f1_low": 0.17, "f1_high": 0.208}, )"
-      R"("lenient": {"f1": 0.243}}}]})");
+  write(fact_results_file,
+        R"({"version": 1, "notes": 512, "patients": 300, "models": [{"model": "base <model>", )"
+        R"("all": {"strict": {"f1": 0.188, "f1_low": 0.17, "f1_high": 0.208}, )"
+        R"("lenient": {"f1": 0.243}}}]})");
   ReportData data = sample_report(3, 6);
-  data.facts = load_fact_results(folder_).value();
+  data.facts = load_fact_results(folder()).value();
   ASSERT_TRUE(data.facts.has_value());
   const std::string page = html_report(data);
   expect_well_formed(page);
-  for (const char* part : {"512 notes of 300 held-out patients", "base &lt;model&gt;", "18.8 %",
-                           "17.0 % to 20.8 %", "24.3 %"}) {
-    EXPECT_TRUE(contains(page, part)) << part;
-  }
-  write_facts("{\"version\": 2}");
-  EXPECT_EQ(load_fact_results(folder_).error().code, Errc::unsupported);
-  write_facts("{\"version\": 1}");
-  EXPECT_EQ(load_fact_results(folder_).error().code, Errc::malformed);
+  EXPECT_TRUE(contains_all(page, {"512 notes of 300 held-out patients", "base &lt;model&gt;",
+                                  "18.8 %", "17.0 % to 20.8 %", "24.3 %"}));
+  write(fact_results_file, "{\"version\": 2}");
+  EXPECT_EQ(load_fact_results(folder()).error().code, Errc::unsupported);
+  write(fact_results_file, "{\"version\": 1}");
+  EXPECT_EQ(load_fact_results(folder()).error().code, Errc::malformed);
 }
 
 }  // namespace

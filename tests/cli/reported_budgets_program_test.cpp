@@ -1,19 +1,17 @@
 // `hippocrypt budget` and `report` of an aggregator's run, whose ledgers are with the hospitals.
 
 #include <future>
-#include <nlohmann/json.hpp>
 
 #include "federation/common/run_record.hpp"
 #include "federation/report/reported_budgets.hpp"
 #include "federation/secagg/client/identity_key.hpp"
-#include "tests/cli/program_runner.hpp"
+#include "tests/cli/simulate_fixture.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
 using federation::RunStatus;
-using nlohmann::json;
 
 class ReportedBudgetsProgramTest : public ProgramRunner {
  protected:
@@ -65,22 +63,16 @@ class ReportedBudgetsProgramTest : public ProgramRunner {
 };
 
 TEST_F(ReportedBudgetsProgramTest, AreShownByHospitalAndRoundAndMarked) {
-  const Outcome outcome = run("budget heart");
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  std::istringstream lines{outcome.out};
-  std::size_t marked = 0;
-  for (std::string line; std::getline(lines, line);) marked += contains(line, "reported (signed)");
-  EXPECT_EQ(marked, 3U) << outcome.out;
-  EXPECT_TRUE(contains(outcome.out, "2.2713")) << outcome.out;
-  EXPECT_TRUE(contains(outcome.out, "no report from northgate")) << outcome.out;
+  const Outcome outcome = succeeded(run("budget heart"));
+  EXPECT_EQ(lines_with(outcome.out, {"reported (signed)"}), 3U) << outcome.out;
+  EXPECT_TRUE(contains_all(outcome.out, {"2.2713", "no report from northgate"}));
   EXPECT_TRUE(contains(outcome.out, to_hex(key_.public_part()).substr(0, 16))) << outcome.out;
   EXPECT_FALSE(contains(outcome.out, "NOT SIGNED")) << outcome.out;
 }
 
 TEST_F(ReportedBudgetsProgramTest, AnAlteredReportIsShownAsSuch) {
   tamper();
-  const Outcome outcome = run("budget heart");
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(run("budget heart"));
   EXPECT_TRUE(contains(outcome.out, "NOT SIGNED: altered, or not the hospital's")) << outcome.out;
   const json document = json::parse(run("budget heart --json").out);
   ASSERT_EQ(document["reported"].size(), 3U);
@@ -103,32 +95,24 @@ TEST_F(ReportedBudgetsProgramTest, WatchFollowsUntilTheRunHasEnded) {
   report("st-anna", 3, 2.4351, key_);
   record_.status = RunStatus::finished;
   save();
-  const Outcome outcome = watching.get();
-  EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-  EXPECT_TRUE(contains(outcome.out, "2.4351")) << outcome.out;
-  EXPECT_TRUE(contains(outcome.out, "the run has ended: finished")) << outcome.out;
+  const Outcome outcome = succeeded(watching.get());
+  EXPECT_TRUE(contains_all(outcome.out, {"2.4351", "the run has ended: finished"}));
 }
 
 TEST_F(ReportedBudgetsProgramTest, WhatOnlyLedgersCanSayIsRefused) {
   for (const char* flag : {"--statement", "--png e.png", "--target-epsilon 5"}) {
-    const Outcome outcome = run(std::string{"budget heart "} + flag);
-    EXPECT_EQ(outcome.exit_code, 2) << flag;
-    EXPECT_TRUE(contains(outcome.err, "with its hospitals")) << outcome.err;
+    expect_failure(run(std::string{"budget heart "} + flag), 2, {"with its hospitals"});
   }
 }
 
 TEST_F(ReportedBudgetsProgramTest, TheReportShowsThemLikewise) {
   tamper();
-  const Outcome outcome = run("report heart");
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  succeeded(run("report heart"));
   const std::string page = read(run_folder() / "report.html");
-  EXPECT_TRUE(contains(page, "reported (signed)"));
-  EXPECT_TRUE(contains(page, "NOT SIGNED"));
-  EXPECT_TRUE(contains(page, "northgate has not reported its budget"));
-  EXPECT_TRUE(contains(page, "ε 2.27 (st-anna, as reported)"));
-  EXPECT_TRUE(contains(page, "Losses stay with the hospitals"));
-  EXPECT_TRUE(contains(page, "Every round&#39;s reports"));
-  EXPECT_TRUE(contains(page, "Ledgers stay with the hospitals"));
+  EXPECT_TRUE(contains_all(
+      page, {"reported (signed)", "NOT SIGNED", "northgate has not reported its budget",
+             "ε 2.27 (st-anna, as reported)", "Losses stay with the hospitals",
+             "Every round&#39;s reports", "Ledgers stay with the hospitals"}));
 }
 
 }  // namespace

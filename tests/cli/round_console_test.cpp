@@ -2,10 +2,11 @@
 
 #include "cli/support/round_console.hpp"
 
-#include <gtest/gtest.h>
-
+#include <algorithm>
 #include <limits>
 #include <sstream>
+
+#include "tests/cli/outcome.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -75,9 +76,8 @@ TEST_F(RoundConsoleTest, WhatHospitalsSawOfTheirHeldOutNotesIsTheirMean) {
   round.heldout_loss = 4.75;
   round.aggregation_error = 0.25;
   console_.hear(round);
-  EXPECT_NE(text().find("; held-out loss before the round 4.7500; aggregation error 0.25\n"),
-            std::string::npos)
-      << text();
+  EXPECT_THAT(text(),
+              HasSubstr("; held-out loss before the round 4.7500; aggregation error 0.25\n"));
 }
 
 TEST_F(RoundConsoleTest, OfManyHospitalsOnlyTheRemarkableGetALine) {
@@ -85,10 +85,7 @@ TEST_F(RoundConsoleTest, OfManyHospitalsOnlyTheRemarkableGetALine) {
   for (int i = 0; i < 98; ++i) contribute("h" + std::to_string(i));
   contribute("h98", 7.5);
   close({{"h99", {"silent", ""}}});
-  std::istringstream lines{text()};
-  std::size_t count = 0;
-  for (std::string line; std::getline(lines, line);) ++count;
-  EXPECT_EQ(count, 3U) << text();
+  EXPECT_EQ(std::ranges::count(text(), '\n'), 3) << text();
   EXPECT_NE(text().find("\n  h98  ok    3 m 58 s  21.0 MB up  eps 7.50/8.00\n"), std::string::npos);
   EXPECT_NE(text().find("\n  h99  silent\n"), std::string::npos);
 }

@@ -1,16 +1,11 @@
 // `runs` and `report` as their users meet them.
 
-#include <expat.h>
-
-#include <memory>
-
+#include "tests/cli/report_fixture.hpp"
 #include "tests/cli/simulate_fixture.hpp"
 #include "tests/support/version_sentence.hpp"
 
 namespace hippocrypt::cli {
 namespace {
-
-using nlohmann::json;
 
 class RunsProgramTest : public SimulateProgramTest {};
 
@@ -18,10 +13,8 @@ TEST_F(RunsProgramTest, RunsListsWhatIsThereAndWhatIsDamaged) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
   ASSERT_EQ(simulate_plain({"--set", "run.rounds=1"}).exit_code, 0);
   std::filesystem::create_directories(folder() / "out" / "bare");
-  std::filesystem::create_directories(folder() / "out" / "torn");
   write_bytes(folder() / "out" / "torn" / "run.json", "{\"run\": ");
-  const Outcome listed = run({"runs", "--runs", "out"});
-  ASSERT_EQ(listed.exit_code, 0) << listed.err;
+  const Outcome listed = succeeded(run({"runs", "--runs", "out"}));
   EXPECT_EQ(lines_with(listed.out, {"tiny ", "finished", "2/2", "3", "plain-int8"}), 1U)
       << listed.out;
   EXPECT_EQ(lines_with(listed.out, {"tiny-2 ", "finished", "1/1"}), 1U) << listed.out;
@@ -29,9 +22,7 @@ TEST_F(RunsProgramTest, RunsListsWhatIsThereAndWhatIsDamaged) {
   EXPECT_TRUE(contains(listed.out, "bare: there is no run.json in it")) << listed.out;
   EXPECT_EQ(lines_with(listed.out, {"torn: malformed"}), 1U) << listed.out;
 
-  const Outcome twin = run({"runs", "--runs", "out", "--json"});
-  ASSERT_EQ(twin.exit_code, 0) << twin.err;
-  const json runs = json::parse(twin.out).at("runs");
+  const json runs = printed_json(run({"runs", "--runs", "out", "--json"})).at("runs");
   ASSERT_EQ(runs.size(), 4U);
   const json tiny = runs.at(2);  // damaged folders have no time, so that they come first
   EXPECT_EQ(tiny.at("run"), "tiny");
@@ -51,8 +42,7 @@ TEST_F(RunsProgramTest, AccountsThatAreElsewhereAreNotShownAsZero) {
     hospital["epsilon"] = 0;
   }
   write_bytes(run_folder() / "run.json", record.dump());
-  const Outcome runs = run({"runs", "--runs", "out", "--json"});
-  ASSERT_EQ(runs.exit_code, 0) << runs.err;
+  const Outcome runs = succeeded(run({"runs", "--runs", "out", "--json"}));
   EXPECT_TRUE(json::parse(runs.out).at("runs").at(0).at("worst_account").is_null()) << runs.out;
 }
 
@@ -67,10 +57,7 @@ TEST_F(RunsProgramTest, AKilledRunIsInterruptedAndARunningOneIsNot) {
     const Outcome runs = run({"runs", "--runs", "out"});
     return lines_with(runs.out, {"tiny ", status}) == 1;
   };
-  Child child{
-      folder(),
-      {"simulate", "federation.toml", "--runs", "out", "--oracle", "plain-int8", "--set",
-       "run.rounds=100000", "--set", "privacy.budget=inf", "--set", "encryption.train_tiles=16"}};
+  RunningProgram child{folder(), long_run("plain-int8")};
   ASSERT_TRUE(child.wait_for_line("round 1/100000: 3 contributed"));
   EXPECT_TRUE(listed("running"));
   expect_refused(run({"simulate", "--resume", "out/tiny"}), 1, {"another process", "out/tiny"});
@@ -84,22 +71,15 @@ TEST_F(RunsProgramTest, AKilledRunIsInterruptedAndARunningOneIsNot) {
 }
 
 TEST_F(RunsProgramTest, AnotherProcessMayStopARun) {
-  Child child{
-      folder(),
-      {"simulate", "federation.toml", "--runs", "out", "--oracle", "plain-int8", "--set",
-       "run.rounds=100000", "--set", "privacy.budget=inf", "--set", "encryption.train_tiles=16"}};
+  RunningProgram child{folder(), long_run("plain-int8")};
   ASSERT_TRUE(child.wait_for_line("round 1/100000: 3 contributed"));
-  const Outcome stopped = run({"stop", "out/tiny"});
-  EXPECT_EQ(stopped.exit_code, 0) << stopped.err;
+  succeeded(run({"stop", "out/tiny"}));
   EXPECT_EQ(child.wait().exit_code, 130);
   expect_refused(run({"stop", "out/tiny"}), 1, {"out/tiny is not being run by any process"});
 }
 
 TEST_F(RunsProgramTest, ARefusedResumeLeavesTheRunAsItWas) {
-  Child child{
-      folder(),
-      {"simulate", "federation.toml", "--runs", "out", "--oracle", "plain-int8", "--set",
-       "run.rounds=100000", "--set", "privacy.budget=inf", "--set", "encryption.train_tiles=16"}};
+  RunningProgram child{folder(), long_run("plain-int8")};
   ASSERT_TRUE(child.wait_for_line("round 1/100000: 3 contributed"));
   child.interrupt();
   EXPECT_EQ(child.wait().exit_code, 130);
@@ -114,21 +94,15 @@ TEST_F(RunsProgramTest, ARefusedResumeLeavesTheRunAsItWas) {
 
 TEST_F(RunsProgramTest, ReportWritesOnePage) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
-  const Outcome outcome = run({"report", "out/tiny"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(run({"report", "out/tiny"}));
   EXPECT_EQ(outcome.out, "out/tiny/report.html\n");
   const std::string page = read_bytes(run_folder() / "report.html");
-  const std::unique_ptr<std::remove_pointer_t<XML_Parser>, decltype(&XML_ParserFree)> parser{
-      XML_ParserCreate("UTF-8"), &XML_ParserFree};
-  EXPECT_EQ(XML_Parse(parser.get(), page.data(), static_cast<int>(page.size()), XML_TRUE),
-            XML_STATUS_OK);
+  expect_well_formed(page);
   for (const auto& hospital : tiny_.config.hospitals) {
     EXPECT_TRUE(contains(page, hospital.name)) << hospital.name;
   }
-  for (const char* part : {"Run tiny", "finished", "2 of 2", "plain-int8", "Training loss",
-                           "Participation", "unit: patient"}) {
-    EXPECT_TRUE(contains(page, part)) << part;
-  }
+  EXPECT_TRUE(contains_all(page, {"Run tiny", "finished", "2 of 2", "plain-int8", "Training loss",
+                                  "Participation", "unit: patient"}));
   EXPECT_FALSE(contains(page, "http"));
   EXPECT_FALSE(contains(page, "Federated against alone"));
 }
@@ -137,8 +111,7 @@ TEST_F(RunsProgramTest, ReportShowsTheComparisonAndGoesWhereItIsTold) {
   ASSERT_EQ(simulate_plain({"--set", "run.rounds=1"}).exit_code, 0);
   write_bytes(run_folder() / "alone.json",
               R"({"pooled_tokens": 99, "start": 5.0, "federated": 4.5, "alone": {"a": 4.75}})");
-  const Outcome outcome = run({"report", "out/tiny", "-o", "page.html", "--json"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(run({"report", "out/tiny", "-o", "page.html", "--json"}));
   EXPECT_EQ(json::parse(outcome.out).at("report"), "page.html");
   EXPECT_EQ(json::parse(outcome.out).at("damaged_lines"), 0);
   EXPECT_TRUE(contains(read_bytes(folder() / "page.html"), "Federated against alone"));
@@ -173,8 +146,7 @@ TEST_F(RunsProgramTest, ReportOutlivesDamagedMetrics) {
   ASSERT_EQ(simulate_plain({"--set", "run.rounds=1"}).exit_code, 0);
   const std::string metrics = read_bytes(run_folder() / "metrics.jsonl");
   write_bytes(run_folder() / "metrics.jsonl", "garbage\n" + metrics + "{\"torn");
-  const Outcome damaged = run({"report", "out/tiny", "--json"});
-  ASSERT_EQ(damaged.exit_code, 0) << damaged.err;
+  const Outcome damaged = succeeded(run({"report", "out/tiny", "--json"}));
   EXPECT_EQ(json::parse(damaged.out).at("damaged_lines"), 2);
   std::filesystem::remove(run_folder() / "metrics.jsonl");
   EXPECT_EQ(run({"report", "out/tiny"}).exit_code, 0);

@@ -1,41 +1,26 @@
 // What ships with the program is found from any folder, under the names that the documentation
 // uses.
 
-#include <filesystem>
-#include <fstream>
-
 #include "tests/cli/program_runner.hpp"
 
+namespace hippocrypt::cli {
 namespace {
 
-using hippocrypt::cli::Outcome;
-
-class ShippedFilesTest : public hippocrypt::cli::ProgramRunner {
- protected:
-  void write(const std::filesystem::path& name, const std::string& text) const {
-    std::filesystem::create_directories((folder() / name).parent_path());
-    std::ofstream{folder() / name} << text;
-  }
-};
+using ShippedFilesTest = ProgramRunner;
 
 TEST_F(ShippedFilesTest, ExamplesGoByTheirNames) {
-  const Outcome plan = run("plan three_hospitals --no-calibration");
-  EXPECT_EQ(plan.exit_code, 0) << plan.err;
+  const Outcome plan = succeeded(run("plan three_hospitals --no-calibration"));
   EXPECT_EQ(plan.out.rfind("three_hospitals: 3 hospitals", 0), 0U) << plan.out;
   EXPECT_EQ(run("plan configs/three_hospitals.toml --no-calibration").out, plan.out);
 }
 
 TEST_F(ShippedFilesTest, FilesOfOnesOwnComeFirst) {
   write("three_hospitals", "rounds = ");
-  const Outcome plan = run("plan three_hospitals");
-  EXPECT_EQ(plan.exit_code, 2);
-  EXPECT_NE(plan.err.find("three_hospitals:1"), std::string::npos) << plan.err;
+  expect_failure(run("plan three_hospitals"), 2, {"three_hospitals:1"});
 }
 
 TEST_F(ShippedFilesTest, AMissingFileKeepsItsName) {
-  const Outcome plan = run("plan data/mine.toml");
-  EXPECT_EQ(plan.exit_code, 2);
-  EXPECT_NE(plan.err.find("data/mine.toml: no such file"), std::string::npos) << plan.err;
+  expect_failure(run("plan data/mine.toml"), 2, {"data/mine.toml: no such file"});
   EXPECT_EQ(run("plan four_hospital").exit_code, 2);
 }
 
@@ -43,21 +28,16 @@ TEST_F(ShippedFilesTest, ModelsNotesAndQuestionsAreFound) {
   EXPECT_EQ(run("model inspect data/model").exit_code, 0);
   const Outcome notes = run("notes check data/hospitals/lakeview.jsonl");
   EXPECT_NE(notes.out.find("923 notes of 500 patients"), std::string::npos) << notes.out;
-  const Outcome choice = run("eval choice --model data/model --data data/questions/medical.jsonl");
-  EXPECT_EQ(choice.exit_code, 0) << choice.err;
+  succeeded(run("eval choice --model data/model --data data/questions/medical.jsonl"));
 }
 
 TEST_F(ShippedFilesTest, ACopyOfAnExampleWorksAnywhere) {
   const Outcome list = run("config example");
   EXPECT_NE(list.out.find("train_one_hospital  One hospital"), std::string::npos) << list.out;
-  const Outcome copy = run("config example train_one_hospital");
-  EXPECT_EQ(copy.exit_code, 0) << copy.err;
+  const Outcome copy = succeeded(run("config example train_one_hospital"));
   write("studies/mine.toml", copy.out);
-  const Outcome plan = run("plan studies/mine.toml --no-calibration");
-  EXPECT_EQ(plan.exit_code, 0) << plan.err;
-  const Outcome unknown = run("config example mine");
-  EXPECT_EQ(unknown.exit_code, 2) << unknown.err;
-  EXPECT_NE(unknown.err.find("no example is called 'mine'"), std::string::npos) << unknown.err;
+  succeeded(run("plan studies/mine.toml --no-calibration"));
+  expect_failure(run("config example mine"), 2, {"no example is called 'mine'"});
 }
 
 TEST_F(ShippedFilesTest, BashCompletesCommandsFlagsAndExamples) {
@@ -75,3 +55,4 @@ TEST_F(ShippedFilesTest, BashCompletesCommandsFlagsAndExamples) {
 }
 
 }  // namespace
+}  // namespace hippocrypt::cli

@@ -1,7 +1,7 @@
 #include "tests/cli/simulate_fixture.hpp"
 
 #include <fcntl.h>
-#include <fmt/format.h>
+#include <sqlite3.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
@@ -10,7 +10,6 @@
 #include <cerrno>
 #include <chrono>
 #include <csignal>
-#include <fstream>
 #include <sstream>
 #include <thread>
 
@@ -34,19 +33,18 @@ constexpr unsigned longest_run_s = 60;
 
 }  // namespace
 
-std::string read_bytes(const std::filesystem::path& path) {
-  std::ostringstream text;
-  text << std::ifstream{path, std::ios::binary}.rdbuf();
-  return text.str();
+Words concat(Words first, const Words& second) {
+  first.insert(first.end(), second.begin(), second.end());
+  return first;
 }
 
-void write_bytes(const std::filesystem::path& path, const std::string& bytes) {
-  std::ofstream file{path, std::ios::binary};
-  file << bytes;
-  ASSERT_TRUE(file.flush().good()) << path;
+Words overriding(const Words& settings) {
+  Words words;
+  for (const std::string& setting : settings) words.insert(words.end(), {"--set", setting});
+  return words;
 }
 
-std::size_t lines_with(const std::string& text, const std::vector<std::string>& parts) {
+std::size_t lines_with(const std::string& text, const Words& parts) {
   std::istringstream lines{text};
   std::size_t count = 0;
   for (std::string line; std::getline(lines, line);) {
@@ -56,10 +54,20 @@ std::size_t lines_with(const std::string& text, const std::vector<std::string>& 
   return count;
 }
 
-Child::Child(const std::filesystem::path& folder, const std::vector<std::string>& arguments)
+void change_ledger(const std::filesystem::path& path, const std::string& sql) {
+  const std::string all =
+      "DROP TRIGGER entries_never_change; DROP TRIGGER entries_never_go; " + sql;
+  sqlite3* database = nullptr;
+  ASSERT_EQ(sqlite3_open(path.c_str(), &database), SQLITE_OK);
+  EXPECT_EQ(sqlite3_exec(database, all.c_str(), nullptr, nullptr, nullptr), SQLITE_OK)
+      << sqlite3_errmsg(database);
+  EXPECT_GE(sqlite3_changes(database), 1);
+  sqlite3_close(database);
+}
+
+RunningProgram::RunningProgram(const std::filesystem::path& folder, const Words& arguments)
     : folder_{folder} {
-  std::vector<std::string> words{"hippocrypt"};
-  words.insert(words.end(), arguments.begin(), arguments.end());
+  Words words = concat({"hippocrypt"}, arguments);
   std::vector<char*> pointers;
   for (std::string& word : words) pointers.push_back(word.data());
   pointers.push_back(nullptr);
@@ -72,7 +80,7 @@ Child::Child(const std::filesystem::path& folder, const std::vector<std::string>
   EXPECT_GT(pid_, 0);
 }
 
-Child::~Child() {
+RunningProgram::~RunningProgram() {
   if (pid_ > 0 && !waited_) {
     ::kill(pid_, SIGKILL);
     ::waitpid(pid_, nullptr, 0);
@@ -80,7 +88,7 @@ Child::~Child() {
   ::close(err_pipe_);
 }
 
-bool Child::read_more() {
+bool RunningProgram::read_more() {
   std::array<char, 4096> buffer{};
   ssize_t size = 0;
   do {
@@ -91,7 +99,7 @@ bool Child::read_more() {
   return true;
 }
 
-bool Child::wait_for_line(const std::string& part) {
+bool RunningProgram::wait_for_line(const std::string& part) {
   while (true) {
     const std::size_t whole = err_.rfind('\n');
     if (whole != std::string::npos && contains(err_.substr(0, whole), part)) return true;
@@ -99,7 +107,7 @@ bool Child::wait_for_line(const std::string& part) {
   }
 }
 
-bool Child::wait_for_interrupt_handler() const {
+bool RunningProgram::wait_for_interrupt_handler() const {
   const std::string path = "/proc/" + std::to_string(pid_) + "/status";
   while (true) {
     const std::string status = read_bytes(path);
@@ -111,11 +119,11 @@ bool Child::wait_for_interrupt_handler() const {
   }
 }
 
-void Child::interrupt() const { EXPECT_EQ(::kill(pid_, SIGINT), 0); }
+void RunningProgram::interrupt() const { EXPECT_EQ(::kill(pid_, SIGINT), 0); }
 
-void Child::kill() const { EXPECT_EQ(::kill(-pid_, SIGKILL), 0); }
+void RunningProgram::kill() const { EXPECT_EQ(::kill(-pid_, SIGKILL), 0); }
 
-Outcome Child::wait() {
+Outcome RunningProgram::wait() {
   while (read_more()) {
   }
   int status = 0;
@@ -129,7 +137,7 @@ Outcome Child::wait() {
   return outcome;
 }
 
-bool Child::group_is_gone() const { return ::kill(-pid_, 0) != 0 && errno == ESRCH; }
+bool RunningProgram::group_is_gone() const { return ::kill(-pid_, 0) != 0 && errno == ESRCH; }
 
 void SimulateProgramTest::write_config(const std::string& more) const {
   const auto& config = tiny_.config;
@@ -160,23 +168,33 @@ void SimulateProgramTest::write_config(const std::string& more) const {
   write_bytes(folder() / "federation.toml", text + more);
 }
 
-Outcome SimulateProgramTest::run(const std::vector<std::string>& arguments) const {
-  return Child{folder(), arguments}.wait();
+Outcome SimulateProgramTest::run(const Words& arguments, const Words& more) const {
+  return RunningProgram{folder(), concat(arguments, more)}.wait();
 }
 
-Outcome SimulateProgramTest::simulate(const std::vector<std::string>& more) const {
-  std::vector<std::string> arguments{"simulate", "federation.toml", "--runs", "out"};
-  arguments.insert(arguments.end(), more.begin(), more.end());
-  return run(arguments);
+Outcome SimulateProgramTest::simulate(const Words& more) const {
+  return run({"simulate", "federation.toml", "--runs", "out"}, more);
 }
 
-Outcome SimulateProgramTest::simulate_plain(std::vector<std::string> more) const {
-  more.insert(more.end(), {"--oracle", "plain-int8"});
-  return simulate(more);
+Outcome SimulateProgramTest::simulate_plain(const Words& more) const {
+  return simulate(concat(more, {"--oracle", "plain-int8"}));
+}
+
+Words SimulateProgramTest::training(const Words& more) {
+  const Words words =
+      concat({"train", "federation.toml", "--runs", "out", "--oracle", "plain-fp32"}, more);
+  const bool is_named = std::find(more.begin(), more.end(), "--hospital") != more.end();
+  return is_named ? words : concat(words, {"--hospital", "cardiology"});
+}
+
+Words SimulateProgramTest::long_run(const std::string& oracle) {
+  return concat(
+      {"simulate", "federation.toml", "--runs", "out", "--oracle", oracle},
+      overriding({"run.rounds=100000", "privacy.budget=inf", "encryption.train_tiles=16"}));
 }
 
 void SimulateProgramTest::expect_refused(const Outcome& outcome, int exit_code,
-                                         const std::vector<std::string>& parts) {
+                                         const Words& parts) {
   EXPECT_EQ(outcome.signal, 0);
   EXPECT_EQ(outcome.exit_code, exit_code) << outcome.err;
   EXPECT_EQ(outcome.out, "");
@@ -186,11 +204,10 @@ void SimulateProgramTest::expect_refused(const Outcome& outcome, int exit_code,
   EXPECT_TRUE(begin == 0 || outcome.err[begin - 1] == '\n') << outcome.err;
   const std::string line = outcome.err.substr(begin);
   EXPECT_EQ(std::count(line.begin(), line.end(), '\n'), 1) << line;
-  for (const std::string& part : parts) EXPECT_TRUE(contains(line, part)) << part << "\n" << line;
+  EXPECT_TRUE(contains_all(line, parts));
 }
 
-void SimulateProgramTest::expect_config_error(const std::vector<std::string>& more,
-                                              const std::vector<std::string>& parts) const {
+void SimulateProgramTest::expect_config_error(const Words& more, const Words& parts) const {
   const Outcome outcome = simulate(more);
   expect_refused(outcome, 2, parts);
   EXPECT_EQ(outcome.err.rfind("error: ", 0), 0U) << outcome.err;

@@ -3,32 +3,29 @@
 // program run in it. The program is a child process, so that a crash is seen as the signal that it
 // was.
 
-#include <gtest/gtest.h>
 #include <unistd.h>
 
-#include <cstdlib>
-#include <filesystem>
-#include <nlohmann/json.hpp>
-#include <string>
-#include <vector>
-
-#include "tests/cli/outcome.hpp"
+#include "tests/cli/program_runner.hpp"
 #include "tests/support/tiny_federation.hpp"
 
 namespace hippocrypt::cli {
 
-std::string read_bytes(const std::filesystem::path& path);
-void write_bytes(const std::filesystem::path& path, const std::string& bytes);
+Words concat(Words first, const Words& second);
+/// "--set" in front of each of `settings`.
+Words overriding(const Words& settings);
 /// How many lines of `text` hold every one of `parts`.
-std::size_t lines_with(const std::string& text, const std::vector<std::string>& parts);
+std::size_t lines_with(const std::string& text, const Words& parts);
+
+/// Runs SQL on a ledger as somebody would who wants to change the account.
+void change_ledger(const std::filesystem::path& path, const std::string& sql);
 
 /// A child that runs the program in `folder`. Standard output goes to out.txt there.
-class Child {
+class RunningProgram {
  public:
-  Child(const std::filesystem::path& folder, const std::vector<std::string>& arguments);
-  ~Child();
-  Child(const Child&) = delete;
-  Child& operator=(const Child&) = delete;
+  RunningProgram(const std::filesystem::path& folder, const Words& arguments);
+  ~RunningProgram();
+  RunningProgram(const RunningProgram&) = delete;
+  RunningProgram& operator=(const RunningProgram&) = delete;
 
   /// Reads standard error until a line holds `part`; false when it ends before.
   bool wait_for_line(const std::string& part);
@@ -68,19 +65,24 @@ class SimulateProgramTest : public testing::Test {
   /// federation.toml from tiny_.config, with `more` at the end.
   void write_config(const std::string& more = {}) const;
   /// Runs the program in the folder.
-  Outcome run(const std::vector<std::string>& arguments) const;
+  Outcome run(const Words& arguments, const Words& more = {}) const;
   /// simulate federation.toml --runs out, and `more`.
-  Outcome simulate(const std::vector<std::string>& more = {}) const;
+  Outcome simulate(const Words& more = {}) const;
   /// simulate() with the fast oracle.
-  Outcome simulate_plain(std::vector<std::string> more = {}) const;
+  Outcome simulate_plain(const Words& more = {}) const;
+  /// The arguments that train with the exact plain oracle: at the first hospital, unless `more`
+  /// names one.
+  static Words training(const Words& more = {});
+  Outcome train(const Words& more = {}) const { return run(training(more)); }
+  /// The arguments of 100,000 rounds, with tiles for everybody at once so that no lot overflows in
+  /// so many.
+  static Words long_run(const std::string& oracle);
 
   /// Expects a clean refusal: this exit code, nothing on standard output and, as the last line on
   /// standard error, the only "error: " line with all of `parts`.
-  static void expect_refused(const Outcome& outcome, int exit_code,
-                             const std::vector<std::string>& parts);
+  static void expect_refused(const Outcome& outcome, int exit_code, const Words& parts);
   /// Expects a refusal by simulate() before any work: exit code 2 and no run folder.
-  void expect_config_error(const std::vector<std::string>& more,
-                           const std::vector<std::string>& parts) const;
+  void expect_config_error(const Words& more, const Words& parts) const;
 
   std::filesystem::path folder() const { return tiny_.folder(); }
   /// The ledger home.

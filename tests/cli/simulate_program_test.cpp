@@ -5,25 +5,19 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <cstdlib>
-#include <fstream>
-
 #include "tests/cli/simulate_fixture.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-using nlohmann::json;
-
-std::vector<std::string> keys_of(const nlohmann::ordered_json& object) {
-  std::vector<std::string> keys;
+Words keys_of(const nlohmann::ordered_json& object) {
+  Words keys;
   for (const auto& [key, value] : object.items()) keys.push_back(key);
   return keys;
 }
 
 TEST_F(SimulateProgramTest, JsonIsOneDocumentAndProgressGoesToStandardError) {
-  const Outcome outcome = simulate({"--json"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(simulate({"--json"}));
   const auto document = nlohmann::ordered_json::parse(outcome.out);  // one document, nothing else
   for (const char* key :
        {"run", "oracle", "rounds", "seconds", "bytes_up", "bytes_down", "adapter", "hospitals"}) {
@@ -40,9 +34,9 @@ TEST_F(SimulateProgramTest, JsonIsOneDocumentAndProgressGoesToStandardError) {
   EXPECT_GT(document.at("bytes_down").get<std::uint64_t>(), 0U);
   ASSERT_EQ(document.at("hospitals").size(), 3U);
   for (const auto& hospital : document.at("hospitals")) {
-    EXPECT_EQ(keys_of(hospital), (std::vector<std::string>{"name", "loss_before", "loss_after",
-                                                           "epsilon", "delta_total", "budget",
-                                                           "steps", "rounds_sat_out", "failure"}));
+    EXPECT_EQ(keys_of(hospital),
+              (Words{"name", "loss_before", "loss_after", "epsilon", "delta_total", "budget",
+                     "steps", "rounds_sat_out", "failure"}));
     EXPECT_GT(hospital.at("loss_before").get<double>(), 0);
     EXPECT_GT(hospital.at("loss_after").get<double>(), 0);
     EXPECT_GT(hospital.at("epsilon").get<double>(), 0);
@@ -54,20 +48,17 @@ TEST_F(SimulateProgramTest, JsonIsOneDocumentAndProgressGoesToStandardError) {
   const std::filesystem::path adapter = folder() / document.at("adapter").get<std::string>();
   EXPECT_TRUE(std::filesystem::is_regular_file(adapter / "adapter_model.safetensors"));
   EXPECT_TRUE(std::filesystem::is_regular_file(adapter / "adapter_config.json"));
-  EXPECT_TRUE(contains(outcome.err, "round 1/2: 3 contributed")) << outcome.err;
-  EXPECT_TRUE(contains(outcome.err, "round 2/2: 3 contributed")) << outcome.err;
+  EXPECT_TRUE(contains_all(outcome.err, {"round 1/2: 3 contributed", "round 2/2: 3 contributed"}));
   EXPECT_EQ(lines_with(outcome.err, {"training units"}), 3U) << outcome.err;
 }
 
 TEST_F(SimulateProgramTest, HumanOutputShowsLossesAndEpsilons) {
-  const Outcome outcome = simulate_plain();
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-  for (const char* part : {"held-out loss before", "after", "change", "epsilon", "budget",
-                           "rounds that fit", "adding or removing one patient", "run.seed",
-                           "2 rounds in ", "outcome: finished, 2 of 2 rounds; 3 of 3 hospitals",
-                           "privacy: worst epsilon", "oracle plain-int8", "adapter: ", "run: "}) {
-    EXPECT_TRUE(contains(outcome.out, part)) << part << "\n" << outcome.out;
-  }
+  const Outcome outcome = succeeded(simulate_plain());
+  EXPECT_TRUE(contains_all(
+      outcome.out, {"held-out loss before", "after", "change", "epsilon", "budget",
+                    "rounds that fit", "adding or removing one patient", "run.seed", "2 rounds in ",
+                    "outcome: finished, 2 of 2 rounds; 3 of 3 hospitals", "privacy: worst epsilon",
+                    "oracle plain-int8", "adapter: ", "run: "}));
   for (const auto& hospital : tiny_.config.hospitals) {
     // The losses, one row for each of the two rounds, and the summary.
     const std::size_t worst = lines_with(outcome.out, {"privacy: worst", hospital.name});
@@ -79,11 +70,9 @@ TEST_F(SimulateProgramTest, HumanOutputShowsLossesAndEpsilons) {
 
 TEST_F(SimulateProgramTest, ABlindHeadTrainsWithMoreTraffic) {
   const auto document = [&](const std::string& head) {
-    const Outcome outcome =
+    return printed_json(
         simulate({"--json", "--set", "run.rounds=1", "--set", "run.name=head-" + head, "--set",
-                  "encryption.blind_head=" + head});
-    EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    return json::parse(outcome.out);
+                  "encryption.blind_head=" + head}));
   };
   const json local = document("false"), blind = document("true");
   EXPECT_GT(blind.at("bytes_up").get<double>(), local.at("bytes_up").get<double>());
@@ -97,10 +86,8 @@ TEST_F(SimulateProgramTest, ABlindHeadTrainsWithMoreTraffic) {
 TEST_F(SimulateProgramTest, OverridesAndOraclesComeFromTheCommandLine) {
   for (const char* name : {"plain-fp32", "plain-int8", "encrypted"}) {
     const std::string oracle = name;
-    const Outcome outcome = simulate(
-        {"--json", "--oracle", oracle, "--set", "run.rounds=1", "--set", "run.name=" + oracle});
-    ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-    const json document = json::parse(outcome.out);
+    const json document = printed_json(simulate(
+        {"--json", "--oracle", oracle, "--set", "run.rounds=1", "--set", "run.name=" + oracle}));
     EXPECT_EQ(document.at("oracle"), oracle);
     EXPECT_EQ(document.at("rounds"), 1);
     EXPECT_EQ(document.at("bytes_up").get<std::uint64_t>() > 0, oracle == "encrypted");
@@ -117,17 +104,14 @@ TEST_F(SimulateProgramTest, AWrongOracleIsRefusedWithTheChoices) {
 TEST_F(SimulateProgramTest, ASecondRunGetsAFolderOfItsOwn) {
   ASSERT_EQ(simulate_plain({"--set", "run.rounds=1"}).exit_code, 0);
   const std::string first = read_bytes(run_folder() / "run.json");
-  const Outcome second = simulate_plain({"--set", "run.rounds=1", "--json"});
-  ASSERT_EQ(second.exit_code, 0) << second.err;
+  const Outcome second = succeeded(simulate_plain({"--set", "run.rounds=1", "--json"}));
   EXPECT_EQ(json::parse(second.out).at("run"), "tiny-2");
   EXPECT_EQ(read_bytes(run_folder() / "run.json"), first);
 }
 
 TEST_F(SimulateProgramTest, AClosedStandardErrorDoesNotEndUpInTheRunsFiles) {
-  const std::string command = "cd '" + folder().string() + "' && '" + HIPPOCRYPT_PROGRAM +
-                              "' simulate federation.toml --runs out --oracle plain-int8 " +
-                              ">out.txt <&- 2>&-";
-  ASSERT_EQ(std::system(command.c_str()), 0);
+  succeeded(
+      run_in_shell(folder(), "simulate federation.toml --runs out --oracle plain-int8 <&- 2>&-"));
   std::ifstream metrics{run_folder() / "metrics.jsonl"};
   std::size_t lines = 0;
   for (std::string line; std::getline(metrics, line); ++lines) {
@@ -138,8 +122,7 @@ TEST_F(SimulateProgramTest, AClosedStandardErrorDoesNotEndUpInTheRunsFiles) {
 }
 
 TEST_F(SimulateProgramTest, ARoundIsALineAndAHospitalsPartInItOneToo) {
-  const Outcome outcome = simulate_plain();
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(simulate_plain());
   EXPECT_EQ(lines_with(outcome.err, {"round "}), 2U) << outcome.err;
   for (const auto& hospital : tiny_.config.hospitals) {
     EXPECT_EQ(lines_with(outcome.err, {"  " + hospital.name, " ok ", " eps ", "/1000.00"}), 2U)
@@ -164,31 +147,18 @@ TEST_F(SimulateProgramTest, ATakenMetricsPortIsRefusedBeforeAnyWork) {
 }
 
 TEST_F(SimulateProgramTest, MetricsPortSaysWhereThePageIs) {
-  const Outcome outcome = simulate_plain({"--metrics-port", "0"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(simulate_plain({"--metrics-port", "0"}));
   EXPECT_EQ(lines_with(outcome.err, {"metrics: http://127.0.0.1:", "/metrics"}), 1U) << outcome.err;
 }
 
 TEST_F(SimulateProgramTest, AFullStandardOutputIsAFailure) {
-  const std::string command = "cd '" + folder().string() + "' && '" + HIPPOCRYPT_PROGRAM +
-                              "' simulate federation.toml --runs out --oracle plain-int8 " +
-                              ">/dev/full 2>err.txt";
-  EXPECT_NE(std::system(command.c_str()), 0);
-  EXPECT_TRUE(contains(read_bytes(folder() / "err.txt"), "error: standard output"));
-}
-
-// A run of 100,000 rounds, with tiles for everybody at once so that no lot overflows in so many.
-std::vector<std::string> long_run(const std::string& oracle) {
-  return {"simulate", "federation.toml",
-          "--runs",   "out",
-          "--oracle", oracle,
-          "--set",    "run.rounds=100000",
-          "--set",    "privacy.budget=inf",
-          "--set",    "encryption.train_tiles=16"};
+  const Outcome outcome =
+      run_in_shell(folder(), "simulate federation.toml --runs out --oracle plain-int8 >/dev/full");
+  expect_failure(outcome, 1, {"error: standard output"});
 }
 
 TEST_F(SimulateProgramTest, CtrlCEndsALongRunAndKeepsItsRounds) {
-  Child child{folder(), long_run("plain-int8")};
+  RunningProgram child{folder(), long_run("plain-int8")};
   ASSERT_TRUE(child.wait_for_line("round 1/100000: 3 contributed"));
   child.interrupt();
   const Outcome outcome = child.wait();
@@ -199,9 +169,7 @@ TEST_F(SimulateProgramTest, CtrlCEndsALongRunAndKeepsItsRounds) {
   EXPECT_GE(record.at("rounds").get<int>(), 1);
   EXPECT_LT(record.at("rounds").get<int>(), 100000);
   // What the hospitals spent until then is on record.
-  const Outcome budget = run({"budget", "out/tiny", "--json"});
-  ASSERT_EQ(budget.exit_code, 0) << budget.err;
-  const json accounts = json::parse(budget.out).at("hospitals");
+  const json accounts = printed_json(run({"budget", "out/tiny", "--json"})).at("hospitals");
   ASSERT_EQ(accounts.size(), 3U);
   for (const auto& hospital : accounts) {
     EXPECT_GT(hospital.at("epsilon").get<double>(), 0);
@@ -211,7 +179,7 @@ TEST_F(SimulateProgramTest, CtrlCEndsALongRunAndKeepsItsRounds) {
 }
 
 TEST_F(SimulateProgramTest, CtrlCEndsAnEncryptedRun) {
-  Child child{folder(), long_run("encrypted")};
+  RunningProgram child{folder(), long_run("encrypted")};
   ASSERT_TRUE(child.wait_for_line("round 1/100000: 3 contributed"));
   child.interrupt();
   expect_refused(child.wait(), 130, {"stopped by the user after "});
@@ -220,7 +188,7 @@ TEST_F(SimulateProgramTest, CtrlCEndsAnEncryptedRun) {
 }
 
 TEST_F(SimulateProgramTest, CtrlCBeforeTheFirstRoundEndsTheRunToo) {
-  Child child{folder(), long_run("encrypted")};
+  RunningProgram child{folder(), long_run("encrypted")};
   ASSERT_TRUE(child.wait_for_line("training units"));
   child.interrupt();
   expect_refused(child.wait(), 130, {"stopped by the user after "});

@@ -16,7 +16,7 @@ class SiteConfigTest : public ConfigTest {
   void SetUp() override {
     ConfigTest::SetUp();
     for (const char* name : {"ca.crt", "own.crt", "own.key", "revoked.crl"}) write(name, "PEM\n");
-    std::filesystem::create_directories(folder_ / "certificates");
+    std::filesystem::create_directories(folder() / "certificates");
     write("federation.toml", sound() + "[secagg]\nenabled = false\n");
   }
 
@@ -39,62 +39,55 @@ class SiteConfigTest : public ConfigTest {
   Result<federation::SiteFile> load_site_text(const std::string& text,
                                               const std::vector<std::string>& overrides = {}) {
     write("site.toml", text);
-    return load_site(folder_ / "site.toml", overrides);
+    return load_site(folder() / "site.toml", overrides);
   }
   void expect_refused(const std::string& text, const std::vector<std::string>& parts) {
-    const auto site = load_site_text(text);
-    ASSERT_FALSE(site.has_value()) << text;
-    EXPECT_EQ(site.error().code, Errc::invalid_config);
-    for (const auto& part : parts) {
-      EXPECT_NE(site.error().detail.find(part), std::string::npos)
-          << "no \"" << part << "\" in: " << site.error().detail;
-    }
+    SCOPED_TRACE(text);
+    expect_error(load_site_text(text), parts);
   }
 };
 
 TEST_F(SiteConfigTest, ReadsAHospital) {
-  const auto site = load_site_text(
+  const auto site = succeeded(load_site_text(
       hospital(
           "budget = 2.5\nreport_budget = true\nhint_cache = \"4GB\"\nhint_source = \"compute\"\n") +
       "server_name = \"a.example\"\nproxy = \"http://proxy:3128\"\n"
       "[[server]]\nhost = \"s1\"\nport = 1\nblocks = "
-      "\"0-15\"\n[[server]]\nhost = \"s2\"\nport = 2\n");
-  ASSERT_TRUE(site.has_value()) << site.error().detail;
-  EXPECT_EQ(site->role, PartyRole::hospital);
-  EXPECT_EQ(site->name, "st-anna");
-  EXPECT_EQ(site->federation, folder_ / "federation.toml");
-  EXPECT_EQ(site->tls.authority, folder_ / "ca.crt");
-  EXPECT_TRUE(site->tls.revoked.empty());
-  EXPECT_EQ(site->hospital.folder, folder_ / "state");
-  EXPECT_EQ(site->hospital.signing_key, folder_ / "signing.key") << "beside the other key";
-  EXPECT_EQ(site->hospital.budget, 2.5);
-  EXPECT_TRUE(site->hospital.report_budget);
-  EXPECT_EQ(site->hospital.hint_cache_bytes, 4'000'000'000U);
-  EXPECT_EQ(site->hospital.hint_source, federation::HintSource::compute);
-  EXPECT_EQ(site->hospital.aggregator.host, "aggregator.example");
-  EXPECT_EQ(site->hospital.aggregator.port, 8443);
-  EXPECT_EQ(site->hospital.aggregator.server_name, "a.example");
-  EXPECT_EQ(site->hospital.aggregator.proxy, "http://proxy:3128");
-  ASSERT_EQ(site->hospital.servers.size(), 2U);
-  EXPECT_EQ(site->hospital.servers[0].blocks, (protocol::BlockRange{0, 15}));
-  EXPECT_TRUE(site->hospital.servers[1].blocks.holds(1000)) << "all where none are given";
+      "\"0-15\"\n[[server]]\nhost = \"s2\"\nport = 2\n"));
+  EXPECT_EQ(site.role, PartyRole::hospital);
+  EXPECT_EQ(site.name, "st-anna");
+  EXPECT_EQ(site.federation, folder() / "federation.toml");
+  EXPECT_EQ(site.tls.authority, folder() / "ca.crt");
+  EXPECT_TRUE(site.tls.revoked.empty());
+  EXPECT_EQ(site.hospital.folder, folder() / "state");
+  EXPECT_EQ(site.hospital.signing_key, folder() / "signing.key") << "beside the other key";
+  EXPECT_EQ(site.hospital.budget, 2.5);
+  EXPECT_TRUE(site.hospital.report_budget);
+  EXPECT_EQ(site.hospital.hint_cache_bytes, 4'000'000'000U);
+  EXPECT_EQ(site.hospital.hint_source, federation::HintSource::compute);
+  EXPECT_EQ(site.hospital.aggregator.host, "aggregator.example");
+  EXPECT_EQ(site.hospital.aggregator.port, 8443);
+  EXPECT_EQ(site.hospital.aggregator.server_name, "a.example");
+  EXPECT_EQ(site.hospital.aggregator.proxy, "http://proxy:3128");
+  ASSERT_EQ(site.hospital.servers.size(), 2U);
+  EXPECT_EQ(site.hospital.servers[0].blocks, (protocol::BlockRange{0, 15}));
+  EXPECT_TRUE(site.hospital.servers[1].blocks.holds(1000)) << "all where none are given";
 }
 
 TEST_F(SiteConfigTest, ReadsAServer) {
-  const auto site = load_site_text(
+  const auto site = succeeded(load_site_text(
       server("blocks = \"3\"\n[limits]\nsessions = 9\nqueue = 8\nmessages_per_s = 2.5\n"
-             "memory = \"500MB\"\n"));
-  ASSERT_TRUE(site.has_value()) << site.error().detail;
-  ASSERT_EQ(site->server.models.size(), 1U);
-  EXPECT_EQ(site->server.models[0].path, folder_ / "data" / "model");
-  EXPECT_EQ(site->server.models[0].blocks, (protocol::BlockRange{3, 3}));
-  EXPECT_EQ(site->server.listen.port, 8443);
-  EXPECT_EQ(site->server.listen.address, "::");
-  EXPECT_EQ(site->server.limits.sessions, 9U);
-  EXPECT_EQ(site->server.limits.queue, 8U);
-  EXPECT_EQ(site->server.limits.messages_per_s, 2.5);
-  EXPECT_EQ(site->server.limits.memory_bytes, 500'000'000U);
-  EXPECT_TRUE(site->server.certificates.empty());
+             "memory = \"500MB\"\n")));
+  ASSERT_EQ(site.server.models.size(), 1U);
+  EXPECT_EQ(site.server.models[0].path, folder() / "data" / "model");
+  EXPECT_EQ(site.server.models[0].blocks, (protocol::BlockRange{3, 3}));
+  EXPECT_EQ(site.server.listen.port, 8443);
+  EXPECT_EQ(site.server.listen.address, "::");
+  EXPECT_EQ(site.server.limits.sessions, 9U);
+  EXPECT_EQ(site.server.limits.queue, 8U);
+  EXPECT_EQ(site.server.limits.messages_per_s, 2.5);
+  EXPECT_EQ(site.server.limits.memory_bytes, 500'000'000U);
+  EXPECT_TRUE(site.server.certificates.empty());
 }
 
 TEST_F(SiteConfigTest, TakesAFolderOfNotes) {
@@ -102,27 +95,24 @@ TEST_F(SiteConfigTest, TakesAFolderOfNotes) {
   const std::string file = "data/c.jsonl";
   const auto at = text.find(file);
   text.replace(at, file.size(), "data");
-  const auto site = load_site_text(text);
-  ASSERT_TRUE(site.has_value()) << site.error().detail;
-  EXPECT_EQ(site->hospital.notes, folder_ / "data");
+  const auto site = succeeded(load_site_text(text));
+  EXPECT_EQ(site.hospital.notes, folder() / "data");
   expect_refused(text.replace(at, 4, "none"),
                  {"hospital.notes", "there is no file or folder", "for example a CSV file"});
 }
 
 TEST_F(SiteConfigTest, ReadsAnAggregator) {
-  const auto site = load_site_text(aggregator("address = \"127.0.0.1\"\n"));
-  ASSERT_TRUE(site.has_value()) << site.error().detail;
-  EXPECT_EQ(site->aggregator.certificates, folder_ / "certificates");
-  EXPECT_EQ(site->aggregator.runs, folder_ / "runs");
-  EXPECT_EQ(site->aggregator.listen.address, "127.0.0.1");
+  const auto site = succeeded(load_site_text(aggregator("address = \"127.0.0.1\"\n")));
+  EXPECT_EQ(site.aggregator.certificates, folder() / "certificates");
+  EXPECT_EQ(site.aggregator.runs, folder() / "runs");
+  EXPECT_EQ(site.aggregator.listen.address, "127.0.0.1");
 }
 
 TEST_F(SiteConfigTest, OverridesLieOverTheFile) {
-  const auto site = load_site_text(hospital() + "[[server]]\nhost = \"s\"\nport = 1\n",
-                                   {"aggregator.port=1234", "server.0.port=77"});
-  ASSERT_TRUE(site.has_value()) << site.error().detail;
-  EXPECT_EQ(site->hospital.aggregator.port, 1234);
-  EXPECT_EQ(site->hospital.servers[0].peer.port, 77);
+  const auto site = succeeded(load_site_text(hospital() + "[[server]]\nhost = \"s\"\nport = 1\n",
+                                             {"aggregator.port=1234", "server.0.port=77"}));
+  EXPECT_EQ(site.hospital.aggregator.port, 1234);
+  EXPECT_EQ(site.hospital.servers[0].peer.port, 77);
 }
 
 TEST_F(SiteConfigTest, RefusesWhatNoPartyCouldStartWith) {
@@ -174,46 +164,33 @@ TEST_F(SiteConfigTest, RefusesWrongValues) {
 
 TEST_F(SiteConfigTest, AProgramRunsOneRole) {
   write("site.toml", aggregator());
-  EXPECT_TRUE(load_site_of(PartyRole::aggregator, folder_ / "site.toml", {}).has_value());
-  const auto wrong = load_site_of(PartyRole::hospital, folder_ / "site.toml", {});
-  ASSERT_FALSE(wrong.has_value());
-  EXPECT_EQ(wrong.error().code, Errc::invalid_config);
-  EXPECT_NE(wrong.error().detail.find("has role = \"aggregator\""), std::string::npos);
+  EXPECT_TRUE(load_site_of(PartyRole::aggregator, folder() / "site.toml", {}).has_value());
+  expect_error(load_site_of(PartyRole::hospital, folder() / "site.toml", {}),
+               {"has role = \"aggregator\""});
 }
 
 TEST_F(SiteConfigTest, AHospitalsNotesAndBudgetComeFromItsOwnFile) {
   write("federation.toml",
         "[model]\npath = \"data/model\"\n[[hospital]]\nname = \"other\"\n[[hospital]]\nname = "
         "\"st-anna\"\nnotes = \"nowhere.jsonl\"\n[secagg]\nenabled = false\n");
-  const auto site = load_site_text(hospital("budget = 2.5\n"));
-  ASSERT_TRUE(site.has_value()) << site.error().detail;
-  const auto config = load_federation_of(*site);
-  ASSERT_TRUE(config.has_value()) << config.error().detail;
-  EXPECT_EQ(hospital_index(*config, *site), 1U);
-  EXPECT_EQ(config->hospitals[1].notes, folder_ / "data" / "c.jsonl");
-  EXPECT_EQ(config->hospitals[1].budget, 2.5);
-  EXPECT_TRUE(std::isnan(config->hospitals[0].budget));
+  const auto site = succeeded(load_site_text(hospital("budget = 2.5\n")));
+  const auto config = succeeded(load_federation_of(site));
+  EXPECT_EQ(hospital_index(config, site), 1U);
+  EXPECT_EQ(config.hospitals[1].notes, folder() / "data" / "c.jsonl");
+  EXPECT_EQ(config.hospitals[1].budget, 2.5);
+  EXPECT_TRUE(std::isnan(config.hospitals[0].budget));
 }
 
 TEST_F(SiteConfigTest, TheFederationMustListTheHospital) {
   write("federation.toml", "[model]\npath = \"data/model\"\n[[hospital]]\nname = \"other\"\n");
-  const auto site = load_site_text(hospital());
-  ASSERT_TRUE(site.has_value()) << site.error().detail;
-  const auto config = load_federation_of(*site);
-  ASSERT_FALSE(config.has_value());
-  EXPECT_EQ(config.error().code, Errc::invalid_config);
-  EXPECT_NE(config.error().detail.find("lists no hospital 'st-anna'; it has other"),
-            std::string::npos)
-      << config.error().detail;
+  const auto site = succeeded(load_site_text(hospital()));
+  expect_error(load_federation_of(site), {"lists no hospital 'st-anna'; it has other"});
 }
 
 TEST_F(SiteConfigTest, OnlyASimulationDealsNotes) {
   write("federation.toml", sound() + "[[group]]\nname = \"g\"\ncount = 2\n");
-  const auto site = load_site_text(hospital());
-  ASSERT_TRUE(site.has_value()) << site.error().detail;
-  const auto config = load_federation_of(*site);
-  ASSERT_FALSE(config.has_value());
-  EXPECT_NE(config.error().detail.find("only a simulation can deal notes"), std::string::npos);
+  const auto site = succeeded(load_site_text(hospital()));
+  expect_error(load_federation_of(site), {"only a simulation can deal notes"});
 }
 
 }  // namespace

@@ -1,20 +1,13 @@
 // The program where its surroundings are not as usual: no home, full disks, pipes, odd locales.
 
-#include <gmock/gmock.h>
-#include <gtest/gtest.h>
-
-#include <filesystem>
-#include <fstream>
-
 #include "tests/cli/program_runner.hpp"
 
+namespace hippocrypt::cli {
 namespace {
 
-using hippocrypt::cli::Outcome;
-using testing::HasSubstr;
 using testing::StartsWith;
 
-class SurroundingsTest : public hippocrypt::cli::ProgramRunner {
+class SurroundingsTest : public ProgramRunner {
  protected:
   void SetUp() override {
     std::ofstream notes{folder() / "notes.jsonl"};
@@ -25,10 +18,7 @@ class SurroundingsTest : public hippocrypt::cli::ProgramRunner {
   }
   /// The same with `before` in front of the program, as "env -u HOME".
   Outcome run_after(const std::string& before, const std::string& arguments) const {
-    const std::string command = "cd '" + folder().string() + "' && " + before + " '" +
-                                HIPPOCRYPT_PROGRAM + "' " + arguments + " >out.txt 2>err.txt";
-    const int status = std::system(command.c_str());
-    return {WIFEXITED(status) ? WEXITSTATUS(status) : -1, read("out.txt"), read("err.txt")};
+    return run_in_shell(folder(), arguments, before);
   }
 };
 
@@ -66,12 +56,10 @@ name = "a"
 notes = "notes.jsonl"
 )";
   const std::string before = "env LD_PRELOAD=" HIPPOCRYPT_ODD_FILE_SYSTEM " ODD_FILE_SYSTEM=";
-  const Outcome network = run_after(before + "nfs", "train c.toml");
-  EXPECT_EQ(network.exit_code, 1);
-  EXPECT_THAT(network.err, HasSubstr("is on a network file system (NFS)"));
+  expect_failure(run_after(before + "nfs", "train c.toml"), 1,
+                 {"is on a network file system (NFS)"});
   EXPECT_FALSE(std::filesystem::exists(folder() / "home/registry.sqlite"));
-  const Outcome simple = run_after(before + "no-links", "train c.toml");
-  EXPECT_EQ(simple.exit_code, 0) << simple.err;
+  succeeded(run_after(before + "no-links", "train c.toml"));
   const Outcome moved = run_after(before + "nfs", "train c.toml");
   EXPECT_EQ(moved.exit_code, 3) << "an account that is there goes on, and counts: " << moved.err;
   EXPECT_THAT(moved.err, HasSubstr("warning: "));
@@ -83,20 +71,17 @@ TEST_F(SurroundingsTest, AReaderThatHasHadEnoughIsNoError) {
                          "' >/dev/null) &")
                             .c_str()),
             0);
-  const Outcome outcome = run("deidentify notes.jsonl >pipe");
-  EXPECT_EQ(outcome.exit_code, 0);
-  EXPECT_THAT(outcome.err, testing::Not(HasSubstr("error")));
+  const Outcome outcome = succeeded(run("deidentify notes.jsonl >pipe"));
+  EXPECT_THAT(outcome.err, Not(HasSubstr("error")));
 }
 
 TEST_F(SurroundingsTest, AFullDiskIsAnErrorThatBlamesNoLine) {
-  const Outcome outcome = run("deidentify notes.jsonl >/dev/full");
-  EXPECT_EQ(outcome.exit_code, 1);
-  EXPECT_THAT(outcome.err, HasSubstr("error: standard output could not be written"));
+  expect_failure(run("deidentify notes.jsonl >/dev/full"), 1,
+                 {"error: standard output could not be written"});
 }
 
 TEST_F(SurroundingsTest, ReadsNotesAndConfigurationsFromPipes) {
-  const Outcome notes = run_after("cat notes.jsonl |", "notes check /dev/stdin");
-  EXPECT_EQ(notes.exit_code, 0) << notes.err;
+  const Outcome notes = succeeded(run_after("cat notes.jsonl |", "notes check /dev/stdin"));
   EXPECT_THAT(notes.out, HasSubstr("2000 notes of 2000 patients"));
   const Outcome config = run_after("printf '[run]\\nname = \\n' |", "plan /dev/stdin");
   EXPECT_EQ(config.exit_code, 2);
@@ -104,9 +89,7 @@ TEST_F(SurroundingsTest, ReadsNotesAndConfigurationsFromPipes) {
 }
 
 TEST_F(SurroundingsTest, OddLocalesAndTimeZonesDoNotMatter) {
-  const Outcome outcome =
-      run_after("env LC_ALL=xx_YY.UTF-8 TZ=Nowhere/Land", "notes check notes.jsonl");
-  EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
+  succeeded(run_after("env LC_ALL=xx_YY.UTF-8 TZ=Nowhere/Land", "notes check notes.jsonl"));
 }
 
 TEST_F(SurroundingsTest, TooLittleMemoryIsOneSentence) {
@@ -120,3 +103,4 @@ TEST_F(SurroundingsTest, TooLittleMemoryIsOneSentence) {
 }
 
 }  // namespace
+}  // namespace hippocrypt::cli

@@ -1,36 +1,18 @@
 // `hippocrypt train` as its users meet it: output, checkpoints, going on, exit codes.
 
-#include <fmt/format.h>
-
 #include "tests/cli/simulate_fixture.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-using nlohmann::json;
-
 class TrainProgramTest : public SimulateProgramTest {
  protected:
-  /// train federation.toml at the first hospital with the fast oracle, and `more`.
-  Outcome train(std::vector<std::string> more = {}) const {
-    std::vector<std::string> arguments{"train", "federation.toml", "--runs",
-                                       "out",   "--oracle",        "plain-fp32"};
-    arguments.insert(arguments.end(), more.begin(), more.end());
-    if (std::find(more.begin(), more.end(), "--hospital") == more.end()) {
-      arguments.insert(arguments.end(), {"--hospital", "cardiology"});
-    }
-    return run(arguments);
-  }
   /// Plain fine-tuning of 12 steps.
-  static std::vector<std::string> plain(const std::vector<std::string>& more = {}) {
-    std::vector<std::string> arguments;
-    for (const char* text :
-         {"privacy.noise_multiplier=0", "privacy.budget=inf", "run.rounds=6",
-          "training.checkpoint_every=5", "training.log_every=4", "training.schedule=cosine"}) {
-      arguments.insert(arguments.end(), {"--set", text});
-    }
-    arguments.insert(arguments.end(), more.begin(), more.end());
-    return arguments;
+  static Words plain(const Words& more = {}) {
+    return concat(overriding({"privacy.noise_multiplier=0", "privacy.budget=inf", "run.rounds=6",
+                              "training.checkpoint_every=5", "training.log_every=4",
+                              "training.schedule=cosine"}),
+                  more);
   }
   std::string adapter_bytes(const std::string& run) const {
     return read_bytes(folder() / "out" / run / "adapter" / "adapter_model.safetensors");
@@ -38,8 +20,7 @@ class TrainProgramTest : public SimulateProgramTest {
 };
 
 TEST_F(TrainProgramTest, TrainsAndLeavesAnAdapterCheckpointsAndMetrics) {
-  const Outcome outcome = train({"--json"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(train({"--json"}));
   const json document = json::parse(outcome.out);
   EXPECT_EQ(document.at("run"), "out/tiny");
   EXPECT_EQ(document.at("hospital"), "cardiology");
@@ -66,15 +47,13 @@ TEST_F(TrainProgramTest, TrainsAndLeavesAnAdapterCheckpointsAndMetrics) {
   EXPECT_EQ(lines_with(metrics, {"\"event\":\"run_end\"", "finished"}), 1U) << metrics;
   const Outcome page = run({"report", "out/tiny", "--out", "-"});
   EXPECT_TRUE(contains(page.out, "Every hospital took part in every round.")) << page.err;
-  const Outcome budget = run({"budget", "out/tiny"});
-  EXPECT_EQ(budget.exit_code, 0) << budget.err;
+  const Outcome budget = succeeded(run({"budget", "out/tiny"}));
   EXPECT_EQ(lines_with(budget.out, {"cardiology", " tiny "}), 2U) << budget.out;
 }
 
 TEST_F(TrainProgramTest, ThroughTheBlindServerItSendsBytesAndTrains) {
-  const Outcome outcome = run({"train", "federation.toml", "--runs", "out", "--hospital",
-                               "oncology", "--json", "--set", "run.rounds=1"});
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(run({"train", "federation.toml", "--runs", "out", "--hospital",
+                                         "oncology", "--json", "--set", "run.rounds=1"}));
   const json document = json::parse(outcome.out);
   EXPECT_EQ(document.at("oracle"), "encrypted");
   EXPECT_GT(document.at("bytes_up").get<std::uint64_t>(), 0U);
@@ -84,15 +63,11 @@ TEST_F(TrainProgramTest, ThroughTheBlindServerItSendsBytesAndTrains) {
 TEST_F(TrainProgramTest, ABlindHeadTrainsOnEveryOracle) {
   std::vector<double> losses, bytes;
   for (const char* oracle : {"plain-fp32", "plain-int8", "encrypted"}) {
-    std::vector<std::string> arguments{"train", "federation.toml", "--runs",
-                                       "out",   "--json",          "--oracle",
-                                       oracle,  "--hospital",      "oncology"};
     const auto more =
         plain({"--set", "encryption.blind_head=true", "--set", "run.name=" + std::string{oracle}});
-    arguments.insert(arguments.end(), more.begin(), more.end());
-    const Outcome outcome = run(arguments);
-    ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
-    const json document = json::parse(outcome.out);
+    const json document = printed_json(run({"train", "federation.toml", "--runs", "out", "--json",
+                                            "--oracle", oracle, "--hospital", "oncology"},
+                                           more));
     losses.push_back(document.at("loss_after").get<double>());
     bytes.push_back(document.at("bytes_down").get<double>());
   }
@@ -103,18 +78,16 @@ TEST_F(TrainProgramTest, ABlindHeadTrainsOnEveryOracle) {
 }
 
 TEST_F(TrainProgramTest, WithoutNoiseItSaysSo) {
-  const Outcome outcome = train(plain());
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome = succeeded(train(plain()));
   EXPECT_EQ(lines_with(outcome.err, {"warning: ", "without differential privacy"}), 1U);
-  EXPECT_TRUE(contains(outcome.out, "no differential privacy")) << outcome.out;
-  EXPECT_TRUE(contains(outcome.out, "held-out loss")) << outcome.out;
+  EXPECT_TRUE(contains_all(outcome.out, {"no differential privacy", "held-out loss"}));
   EXPECT_FALSE(contains(outcome.err, "epsilon")) << outcome.err;
 }
 
 TEST_F(TrainProgramTest, LotsThatDoNotFitAreMentioned) {
-  const Outcome outcome = train(plain({"--set", "privacy.sampling_rate=1.0", "--set",
-                                       "encryption.train_tiles=1", "--set", "run.rounds=1"}));
-  ASSERT_EQ(outcome.exit_code, 0) << outcome.err;
+  const Outcome outcome =
+      succeeded(train(plain({"--set", "privacy.sampling_rate=1.0", "--set",
+                             "encryption.train_tiles=1", "--set", "run.rounds=1"})));
   EXPECT_EQ(lines_with(outcome.err, {"more than fits into its tiles", "training.accumulate"}), 1U);
   EXPECT_FALSE(contains(train(plain()).err, "more than fits into its tiles"));
 }
@@ -126,20 +99,15 @@ TEST_F(TrainProgramTest, ACheckpointGoesOnToTheSameBytes) {
   const auto cut = folder() / "out" / "cut";
   std::filesystem::remove_all(cut / "adapter");
   ASSERT_TRUE(std::filesystem::remove(cut / "checkpoints" / "step_000000000012.ckpt"));
-  const Outcome resumed = train(plain({"--set", "run.name=cut", "--resume", "cut"}));
-  ASSERT_EQ(resumed.exit_code, 0) << resumed.err;
+  const Outcome resumed = succeeded(train(plain({"--set", "run.name=cut", "--resume", "cut"})));
   EXPECT_EQ(lines_with(resumed.err, {"continues after step 10 of 12"}), 1U) << resumed.err;
   EXPECT_EQ(adapter_bytes("cut"), adapter_bytes("whole"));
   EXPECT_GT(adapter_bytes("cut").size(), 1000U);
 }
 
 TEST_F(TrainProgramTest, CtrlCKeepsACheckpointAndSaysHowToGoOn) {
-  const std::vector<std::string> settings =
-      plain({"--set", "run.rounds=600", "--set", "training.log_every=1"});
-  std::vector<std::string> arguments{"train",    "federation.toml", "--runs",     "out",
-                                     "--oracle", "plain-fp32",      "--hospital", "cardiology"};
-  arguments.insert(arguments.end(), settings.begin(), settings.end());
-  Child child{folder(), arguments};
+  RunningProgram child{
+      folder(), training(plain({"--set", "run.rounds=600", "--set", "training.log_every=1"}))};
   ASSERT_TRUE(child.wait_for_line("step 3/1200"));
   child.interrupt();
   const Outcome outcome = child.wait();
@@ -188,17 +156,16 @@ TEST_F(TrainProgramTest, AMissingLedgerIsNoRefund) {
 }
 
 TEST_F(TrainProgramTest, ASpentBudgetEndsWithItsOwnCodeAndKeepsTheAdapter) {
-  const Outcome probe = train({"--json", "--set", "run.name=probe", "--set", "run.rounds=2"});
-  ASSERT_EQ(probe.exit_code, 0) << probe.err;
-  const auto spent = json::parse(probe.out).at("epsilon").get<double>();
+  const json probe =
+      printed_json(train({"--json", "--set", "run.name=probe", "--set", "run.rounds=2"}));
+  const auto spent = probe.at("epsilon").get<double>();
   expect_refused(train({"--set", "run.rounds=4", "--set", fmt::format("privacy.budget={}", spent)}),
                  3, {"stopped after step 4 of 8", "the adapter so far is in out/tiny/adapter"});
   expect_refused(train({"--set", "run.rounds=4", "--set", fmt::format("privacy.budget={}", spent),
                         "--resume", "tiny"}),
                  3, {"stopped after step 4 of 8"});
   // A larger budget may be given to a run that began with a smaller one.
-  const Outcome more = train({"--set", "run.rounds=4", "--resume", "tiny", "--json"});
-  ASSERT_EQ(more.exit_code, 0) << more.err;
+  const Outcome more = succeeded(train({"--set", "run.rounds=4", "--resume", "tiny", "--json"}));
   EXPECT_EQ(json::parse(more.out).at("steps"), 8);
 }
 
