@@ -7,7 +7,6 @@
 #include <thread>
 #include <utility>
 
-#include "net/http/blocking_stream.hpp"
 #include "net/http/connection.hpp"
 
 namespace hippocrypt::net {
@@ -65,20 +64,18 @@ Result<std::unique_ptr<asio::ssl::context>> tls_of(const HttpServerOptions& opti
                                          "; give a certificate and its private key as PEM files"};
 }
 
-}  // namespace
-
 /// All of it is touched by its thread only, but for what start() does before there is one.
-class HttpServer::Listener {
+class RunningServer final : public HttpServer {
  public:
-  Listener(HttpServerOptions options, HttpHandler handler)
+  RunningServer(HttpServerOptions options, HttpHandler handler)
       : options_{std::move(options)}, handler_{std::move(handler)} {}
-  ~Listener() {
+  ~RunningServer() override {
     context_.stop();
     if (thread_.joinable()) thread_.join();
     for (Client& client : clients_) client.stream().close();  // all at once, then one by one
   }
-  Listener(const Listener&) = delete;
-  Listener& operator=(const Listener&) = delete;
+  RunningServer(const RunningServer&) = delete;
+  RunningServer& operator=(const RunningServer&) = delete;
 
   Status start() {
     HIPPOCRYPT_TRY(tls_, tls_of(options_));
@@ -103,7 +100,7 @@ class HttpServer::Listener {
     thread_ = std::thread{[this] { context_.run(); }};
     return {};
   }
-  std::uint16_t port() const { return port_; }
+  std::uint16_t port() const override { return port_; }
 
  private:
   void accept() {
@@ -148,16 +145,13 @@ class HttpServer::Listener {
   std::thread thread_;
 };
 
-HttpServer::HttpServer(std::unique_ptr<Listener> listener) : listener_{std::move(listener)} {}
-HttpServer::~HttpServer() = default;
+}  // namespace
 
 Result<std::unique_ptr<HttpServer>> HttpServer::start(const HttpServerOptions& options,
                                                       HttpHandler handler) {
-  auto listener = std::make_unique<Listener>(options, std::move(handler));
-  HIPPOCRYPT_TRY_VOID(listener->start());
-  return std::unique_ptr<HttpServer>{new HttpServer{std::move(listener)}};
+  auto server = std::make_unique<RunningServer>(options, std::move(handler));
+  HIPPOCRYPT_TRY_VOID(server->start());
+  return std::unique_ptr<HttpServer>{std::move(server)};
 }
-
-std::uint16_t HttpServer::port() const { return listener_->port(); }
 
 }  // namespace hippocrypt::net

@@ -37,17 +37,9 @@ class HttpServer {
   static Result<std::unique_ptr<HttpServer>> start(const HttpServerOptions& options,
                                                    HttpHandler handler);
   /// Closes all connections and waits for their handlers.
-  ~HttpServer();
-  HttpServer(const HttpServer&) = delete;
-  HttpServer& operator=(const HttpServer&) = delete;
-
+  virtual ~HttpServer() = default;
   /// Where it listens.
-  std::uint16_t port() const;
-
- private:
-  class Listener;
-  explicit HttpServer(std::unique_ptr<Listener> listener);
-  std::unique_ptr<Listener> listener_;
+  virtual std::uint16_t port() const = 0;
 };
 
 }  // namespace hippocrypt::net

@@ -18,13 +18,10 @@ Result<std::vector<FolderCertificate>> hospital_certificates(const std::filesyst
   for (const auto& file : files) {
     if (file.path().extension() != ".crt") continue;
     HIPPOCRYPT_TRY(const auto bytes, read_file(file.path(), max_pem_bytes));
-    const auto certificate = parse_certificate(bytes);
-    if (!certificate) {
-      return Error{Errc::malformed, file.path().string() + ": " + certificate.error().detail};
-    }
-    auto facts = facts_of(**certificate);
+    HIPPOCRYPT_TRY(const auto certificate, in_file(file.path(), parse_certificate(bytes)));
+    auto facts = facts_of(*certificate);
     if (!facts || facts->identity.role != Role::hospital) continue;
-    found.push_back({to_der(**certificate), std::move(facts).value()});
+    found.push_back({to_der(*certificate), std::move(facts).value()});
   }
   return found;
 }

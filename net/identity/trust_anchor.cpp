@@ -17,10 +17,6 @@ Error no_authority() {
                "'hippocrypt provision init' makes)"};
 }
 
-Error in_file(const std::filesystem::path& path, const Error& error) {
-  return Error{error.code, path.string() + ": " + error.detail};
-}
-
 Error refusal(int reason) {
   ERR_clear_error();
   switch (reason) {
@@ -68,25 +64,21 @@ Result<AuthorityFacts> authority_facts(const x509_st& certificate) {
 Result<TrustAnchor> TrustAnchor::load(const std::filesystem::path& authority,
                                       const std::filesystem::path& revoked) {
   HIPPOCRYPT_TRY(const Bytes bytes, read_file(authority, max_pem_bytes));
-  const auto certificate = parse_certificate(bytes);
-  if (!certificate) return in_file(authority, certificate.error());
-  auto facts = authority_facts(**certificate);
-  if (!facts) return in_file(authority, facts.error());
+  HIPPOCRYPT_TRY(const auto certificate, in_file(authority, parse_certificate(bytes)));
   TrustAnchor anchor;
-  anchor.facts_ = std::move(facts).value();
+  HIPPOCRYPT_TRY(anchor.facts_, in_file(authority, authority_facts(*certificate)));
   anchor.store_.reset(X509_STORE_new(), &X509_STORE_free);
   HIPPOCRYPT_CHECK(anchor.store_ != nullptr &&
-                   X509_STORE_add_cert(anchor.store_.get(), certificate->get()) == 1);
+                   X509_STORE_add_cert(anchor.store_.get(), certificate.get()) == 1);
   if (revoked.empty()) return anchor;
   HIPPOCRYPT_TRY(const Bytes list_bytes, read_file(revoked, max_pem_bytes));
-  const auto list = parse_revocation_list(list_bytes);
-  if (!list) return in_file(revoked, list.error());
-  if (X509_CRL_verify(list->get(), X509_get0_pubkey(certificate->get())) != 1) {
+  HIPPOCRYPT_TRY(const auto list, in_file(revoked, parse_revocation_list(list_bytes)));
+  if (X509_CRL_verify(list.get(), X509_get0_pubkey(certificate.get())) != 1) {
     ERR_clear_error();
     return Error{Errc::mismatch, revoked.string() + ": the authority in " + authority.string() +
                                      " did not sign this list; fetch it from the authority again"};
   }
-  HIPPOCRYPT_CHECK(X509_STORE_add_crl(anchor.store_.get(), list->get()) == 1 &&
+  HIPPOCRYPT_CHECK(X509_STORE_add_crl(anchor.store_.get(), list.get()) == 1 &&
                    X509_STORE_set_flags(anchor.store_.get(), X509_V_FLAG_CRL_CHECK) == 1);
   return anchor;
 }

@@ -2,6 +2,7 @@
 // OpenSSL's X.509 objects: who owns them, and their bytes there and back.
 
 #include <chrono>
+#include <filesystem>
 #include <memory>
 #include <string>
 
@@ -32,6 +33,13 @@ using BioPointer = std::unique_ptr<bio_st, FreeX509>;
 
 /// The largest file that is read as one of them, bytes.
 inline constexpr std::size_t max_pem_bytes = std::size_t{1} << 20;
+
+/// The result; its error names the file that it is about.
+template <class T>
+Result<T> in_file(const std::filesystem::path& path, Result<T> result) {
+  if (result) return result;
+  return Error{result.error().code, path.string() + ": " + result.error().detail};
+}
 
 /// OpenSSL reads from `bytes`, which must outlive it.
 BioPointer reader_of(ByteView bytes);

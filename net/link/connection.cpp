@@ -115,7 +115,7 @@ void Connection::on_header() {
       if (!error) self->on_header();
     });
   }
-  const auto place = source->begin_block(*header, header->length);
+  const auto place = source->begin_block(*header);
   if (!place) return break_rules(place.error());
   if (place->empty() == channel_->is_message_done()) return read_payload(*place, 0);
   break_rules({Errc::malformed, "the peer sent a block whose length is not the one in its header"});

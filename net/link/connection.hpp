@@ -24,8 +24,7 @@ class BlockSource {
   /// How long to wait before this block may be taken; 0: now. Asked until it is 0.
   virtual std::chrono::milliseconds wait_for(const BlockHeader& header) = 0;
   /// Where the block's payload belongs. Errors: the peer broke the rules.
-  virtual Result<std::span<std::uint8_t>> begin_block(const BlockHeader& header,
-                                                      std::size_t payload_bytes) = 0;
+  virtual Result<std::span<std::uint8_t>> begin_block(const BlockHeader& header) = 0;
   virtual void commit_block() = 0;
   /// The connection is over: once, and nothing else of it afterwards.
   virtual void on_lost(const Error& reason) = 0;

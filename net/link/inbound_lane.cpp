@@ -80,7 +80,7 @@ void InboundLane::commit() {
 }
 
 void InboundLane::finish() {
-  Whole whole{std::move(assembly_->message), std::move(assembly_->reservation)};
+  Delivery whole{lane_, std::move(assembly_->message), std::move(assembly_->reservation)};
   const ByteView view{assembly_->bytes.get(), assembly_->length};
   whole.message.body = SharedBytes{std::move(assembly_->bytes), view};
   whole_.push_back(std::move(whole));
@@ -99,10 +99,9 @@ void InboundLane::cut() {
 
 std::optional<Delivery> InboundLane::next(bool regardless) {
   if (whole_.empty() || (unreleased_ >= limits_.messages && !regardless)) return std::nullopt;
-  Whole& first = whole_.front();
+  Delivery& first = whole_.front();
   if (!reserve(first.reservation, first.message.body->size()) && !regardless) return std::nullopt;
-  std::optional<Delivery> delivery{
-      Delivery{lane_, std::move(first.message), std::move(first.reservation)}};
+  std::optional<Delivery> delivery{std::move(first)};
   whole_.pop_front();
   ++unreleased_;
   return delivery;

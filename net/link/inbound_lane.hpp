@@ -58,10 +58,6 @@ class InboundLane {
     std::size_t length = 0, filled = 0;
     Reservation reservation;
   };
-  struct Whole {
-    Message message;
-    Reservation reservation;
-  };
   bool reserve(Reservation& reservation, std::size_t bytes) const;
   Status check(const BlockHeader& header) const;
   void finish();
@@ -72,7 +68,7 @@ class InboundLane {
   std::optional<Assembly> assembly_;
   std::uint32_t open_length_ = 0;
   bool is_open_ = false;  // between begin and commit
-  std::deque<Whole> whole_;
+  std::deque<Delivery> whole_;
   std::uint32_t unreleased_ = 0;
   std::uint64_t received_ = 0, acknowledged_ = 0;
 };

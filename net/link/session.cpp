@@ -174,12 +174,11 @@ std::chrono::milliseconds Session::wait_for(const BlockHeader& header) {
   return counts ? rate_.take(Clock::now()) : std::chrono::milliseconds{};
 }
 
-Result<std::span<std::uint8_t>> Session::begin_block(const BlockHeader& header,
-                                                     std::size_t payload_bytes) {
+Result<std::span<std::uint8_t>> Session::begin_block(const BlockHeader& header) {
   std::vector<SharedBytes> needless;  // outlives the lock: a body may hold this session's credit
   const std::lock_guard lock{mutex_};
-  coming_bytes_ = block_header_bytes + payload_bytes;
-  auto place = core_.begin(header, payload_bytes);
+  coming_bytes_ = block_header_bytes + header.length;
+  auto place = core_.begin(header, header.length);
   needless = core_.take_needless();
   return place;
 }

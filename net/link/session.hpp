@@ -66,8 +66,7 @@ class Session final : public Link,
  private:
   std::optional<OutboundBlock> next_block() override;
   std::chrono::milliseconds wait_for(const BlockHeader& header) override;
-  Result<std::span<std::uint8_t>> begin_block(const BlockHeader& header,
-                                              std::size_t payload_bytes) override;
+  Result<std::span<std::uint8_t>> begin_block(const BlockHeader& header) override;
   void commit_block() override;
   void on_lost(const Error& reason) override;
   void on_closed_by_peer(std::uint16_t code, const std::string& reason) override;

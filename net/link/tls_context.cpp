@@ -61,21 +61,21 @@ Result<std::shared_ptr<const TlsContext>> TlsContext::load(const TlsFiles& files
                                                            TlsStream::Side side) {
   HIPPOCRYPT_TRY(TrustAnchor anchor, TrustAnchor::load(files.authority, files.revoked));
   HIPPOCRYPT_TRY(const Bytes bytes, read_file(files.certificate, max_pem_bytes));
-  const auto own = anchor.verify(bytes, std::chrono::system_clock::now());
-  if (!own) return Error{own.error().code, files.certificate.string() + ": " + own.error().detail};
-  if (!files.party.empty() && own->identity.name != files.party) {
-    return Error{Errc::invalid_config,
-                 files.certificate.string() + ": this is the certificate of " +
-                     to_string(own->identity.role) + " " + own->identity.name +
-                     ", but site.name is " + files.party +
-                     "; correct the name, or use the other certificate"};
+  HIPPOCRYPT_TRY(const auto own, in_file(files.certificate,
+                                         anchor.verify(bytes, std::chrono::system_clock::now())));
+  if (!files.party.empty() && own.identity.name != files.party) {
+    return Error{Errc::invalid_config, files.certificate.string() +
+                                           ": this is the certificate of " +
+                                           to_string(own.identity.role) + " " + own.identity.name +
+                                           ", but site.name is " + files.party +
+                                           "; correct the name, or use the other certificate"};
   }
   const bool is_server = side == TlsStream::Side::server;
-  if (is_server ? !own->may_be_server : !own->may_be_client) {
+  if (is_server ? !own.may_be_server : !own.may_be_client) {
     return Error{
         Errc::unsupported,
         files.certificate.string() + ": this certificate is for the role " +
-            to_string(own->identity.role) +
+            to_string(own.identity.role) +
             (is_server ? ", which never accepts connections" : ", which never opens connections")};
   }
   HIPPOCRYPT_TRY(const CertificatePointer certificate, parse_certificate(bytes));

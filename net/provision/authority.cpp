@@ -8,7 +8,6 @@
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
 #include "base/plain_name.hpp"
-#include "net/provision/revocations.hpp"
 
 namespace hippocrypt::net {
 namespace {
@@ -31,6 +30,56 @@ Result<FileLock> lock(const std::filesystem::path& folder) {
 
 std::filesystem::path record_path(const std::filesystem::path& folder, const std::string& serial) {
   return folder / "issued" / (serial + ".crt");
+}
+
+/// An authority's revocation list, read to be continued.
+struct Revocations {
+  std::vector<Revocation> revoked;
+  std::uint64_t number = 0;
+
+  bool holds(std::string_view serial_hex) const {
+    const auto serial = from_hex(serial_hex);
+    return serial && std::any_of(revoked.begin(), revoked.end(),
+                                 [&](const Revocation& each) { return each.serial == *serial; });
+  }
+};
+
+Bytes serial_bytes(const ASN1_INTEGER& number) {
+  const ByteView view{ASN1_STRING_get0_data(&number),
+                      static_cast<std::size_t>(ASN1_STRING_length(&number))};
+  return {view.begin(), view.end()};
+}
+
+std::uint64_t number_of(const X509_CRL& list) {
+  const std::unique_ptr<ASN1_INTEGER, decltype(&ASN1_INTEGER_free)> number{
+      static_cast<ASN1_INTEGER*>(X509_CRL_get_ext_d2i(&list, NID_crl_number, nullptr, nullptr)),
+      &ASN1_INTEGER_free};
+  std::uint64_t value = 0;
+  if (number != nullptr) ASN1_INTEGER_get_uint64(&value, number.get());
+  ERR_clear_error();
+  return value;
+}
+
+/// Errors: not_found, io, limit_exceeded, malformed, mismatch (another authority's).
+Result<Revocations> read_revocations(const std::filesystem::path& path, const x509_st& authority) {
+  HIPPOCRYPT_TRY(const Bytes bytes, read_file(path, max_pem_bytes));
+  HIPPOCRYPT_TRY(const auto list, in_file(path, parse_revocation_list(bytes)));
+  const bool is_signed = X509_CRL_verify(list.get(), X509_get0_pubkey(&authority)) == 1;
+  ERR_clear_error();
+  if (!is_signed) {
+    return Error{Errc::mismatch, path.string() +
+                                     ": the authority did not sign this list; restore the "
+                                     "authority's own list from a backup"};
+  }
+  Revocations revocations;
+  revocations.number = number_of(*list);
+  STACK_OF(X509_REVOKED)* const entries = X509_CRL_get_REVOKED(list.get());
+  for (int i = 0; i < sk_X509_REVOKED_num(entries); ++i) {
+    const X509_REVOKED* const entry = sk_X509_REVOKED_value(entries, i);
+    HIPPOCRYPT_TRY(const auto at, time_of(X509_REVOKED_get0_revocationDate(entry)));
+    revocations.revoked.push_back({serial_bytes(*X509_REVOKED_get0_serialNumber(entry)), at});
+  }
+  return revocations;
 }
 
 }  // namespace
@@ -66,24 +115,19 @@ Result<Authority> Authority::create(const std::filesystem::path& folder,
 }
 
 Result<Authority> Authority::open(const std::filesystem::path& folder) {
-  HIPPOCRYPT_TRY(const Bytes pem, read_file(folder / authority_file, max_pem_bytes));
-  const auto named = [&](const Error& error) {
-    return Error{error.code, (folder / authority_file).string() + ": " + error.detail};
-  };
-  auto certificate = parse_certificate(pem);
-  if (!certificate) return named(certificate.error());
-  auto facts = authority_facts(**certificate);
-  if (!facts) return named(facts.error());
+  const auto path = folder / authority_file;
+  HIPPOCRYPT_TRY(const Bytes pem, read_file(path, max_pem_bytes));
+  HIPPOCRYPT_TRY(auto certificate, in_file(path, parse_certificate(pem)));
+  HIPPOCRYPT_TRY(auto facts, in_file(path, authority_facts(*certificate)));
   HIPPOCRYPT_TRY(auto key, KeyPair::load(folder / authority_key_file));
-  const bool belongs = X509_check_private_key(certificate->get(), &key.handle()) == 1;
+  const bool belongs = X509_check_private_key(certificate.get(), &key.handle()) == 1;
   ERR_clear_error();
   if (!belongs) {
     return Error{Errc::mismatch, folder.string() + ": " + authority_key_file +
                                      " is not the key of " + authority_file +
                                      "; both come from one 'hippocrypt provision init'"};
   }
-  return Authority{folder, std::move(facts).value(), std::move(certificate).value(),
-                   std::move(key)};
+  return Authority{folder, std::move(facts), std::move(certificate), std::move(key)};
 }
 
 Result<Issued> Authority::sign(const Request& request, std::optional<unsigned> days, Time now,
@@ -127,12 +171,9 @@ Result<std::vector<IssuedRecord>> Authority::issued(const std::filesystem::path&
        !failure && entry != end; entry.increment(failure)) {
     if (entry->path().extension() != ".crt") continue;
     HIPPOCRYPT_TRY(const Bytes pem, read_file(entry->path(), max_pem_bytes));
-    auto facts = facts_of_bytes(pem);
-    if (!facts) {
-      return Error{facts.error().code, entry->path().string() + ": " + facts.error().detail};
-    }
-    const bool is_revoked = list.holds(facts->serial);
-    records.push_back({std::move(facts).value(), is_revoked});
+    HIPPOCRYPT_TRY(auto facts, in_file(entry->path(), facts_of_bytes(pem)));
+    const bool is_revoked = list.holds(facts.serial);
+    records.push_back({std::move(facts), is_revoked});
   }
   if (failure) {
     return Error{Errc::io, (folder / "issued").string() + ": cannot list: " + failure.message()};

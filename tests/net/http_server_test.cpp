@@ -7,6 +7,7 @@
 #include <atomic>
 #include <thread>
 
+#include "tests/net/expect_error.hpp"
 #include "tests/net/raw_client.hpp"
 
 namespace hippocrypt::net {
@@ -95,10 +96,8 @@ TEST(HttpServerTest, ItsEndReachesHandlersThatWait) {
 TEST(HttpServerTest, NamesACertificateThatIsNone) {
   HttpServerOptions options;
   options.tls = HttpServerOptions::Tls{"/nowhere/certificate.pem", "/nowhere/key.pem"};
-  const auto server = HttpServer::start(options, [](HttpExchange&) {});
-  ASSERT_FALSE(server.has_value());
-  EXPECT_EQ(server.error().code, Errc::invalid_config);
-  EXPECT_NE(server.error().detail.find("/nowhere/certificate.pem"), std::string::npos);
+  expect_error(HttpServer::start(options, [](HttpExchange&) {}), Errc::invalid_config,
+               "/nowhere/certificate.pem");
 }
 
 }  // namespace http_server_test

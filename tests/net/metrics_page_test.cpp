@@ -27,16 +27,12 @@ std::string ask(const HttpServer& server, const std::string& request) {
   return client.receive();
 }
 
-bool starts_with(const std::string& text, const std::string& start) {
-  return text.rfind(start, 0) == 0;
-}
-
 const std::string get_metrics = "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n";
 
 TEST(MetricsPageTest, ShowsThePage) {
   const auto server = serve();
   const std::string answer = ask(*server, get_metrics);
-  EXPECT_TRUE(starts_with(answer, "HTTP/1.1 200 OK\r\n")) << answer;
+  EXPECT_TRUE(answer.starts_with("HTTP/1.1 200 OK\r\n")) << answer;
   EXPECT_NE(answer.find("Content-Type: text/plain; version=0.0.4; charset=utf-8\r\n"),
             std::string::npos);
   EXPECT_NE(answer.find("Content-Length: 10\r\n"), std::string::npos);
@@ -47,7 +43,7 @@ TEST(MetricsPageTest, ShowsThePage) {
 TEST(MetricsPageTest, HeadIsThePageWithoutItsBody) {
   const auto server = serve();
   const std::string answer = ask(*server, "HEAD /metrics?x=1 HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
-  EXPECT_TRUE(starts_with(answer, "HTTP/1.1 200 OK\r\n")) << answer;
+  EXPECT_TRUE(answer.starts_with("HTTP/1.1 200 OK\r\n")) << answer;
   EXPECT_NE(answer.find("Content-Length: 10\r\n"), std::string::npos);
   EXPECT_TRUE(answer.ends_with("\r\n\r\n")) << answer;
 }
@@ -79,20 +75,19 @@ TEST(MetricsPageTest, OtherPathsMethodsAndHostsAreRefused) {
 TEST(MetricsPageTest, AnOversizedRequestIsRefusedAndReadNoFurther) {
   const auto server = serve();
   const std::string big = "GET /metrics HTTP/1.1\r\nHost: localhost\r\nX: ";
-  EXPECT_TRUE(
-      starts_with(ask(*server, big + std::string(9000, 'x') + "\r\n\r\n"), "HTTP/1.1 431 "));
-  EXPECT_TRUE(starts_with(ask(*server, "GET /" + std::string(9000, 'x')), "HTTP/1.1 431 "));
+  EXPECT_TRUE(ask(*server, big + std::string(9000, 'x') + "\r\n\r\n").starts_with("HTTP/1.1 431 "));
+  EXPECT_TRUE(ask(*server, "GET /" + std::string(9000, 'x')).starts_with("HTTP/1.1 431 "));
   (void)ask(*server, big + std::string(std::size_t{8} << 20, 'x'));  // ends all the same
-  EXPECT_TRUE(starts_with(ask(*server, get_metrics), "HTTP/1.1 200 "));
+  EXPECT_TRUE(ask(*server, get_metrics).starts_with("HTTP/1.1 200 "));
 }
 
 TEST(MetricsPageTest, ASlowClientDoesNotBlockOthers) {
   const auto server = serve();
   const Client slow{server->port()};
   slow.send("GET /met");
-  EXPECT_TRUE(starts_with(ask(*server, get_metrics), "HTTP/1.1 200 "));
+  EXPECT_TRUE(ask(*server, get_metrics).starts_with("HTTP/1.1 200 "));
   slow.send("rics HTTP/1.1\r\nHost: localhost\r\n\r\n");  // late, and still served
-  EXPECT_TRUE(starts_with(slow.receive(), "HTTP/1.1 200 "));
+  EXPECT_TRUE(slow.receive().starts_with("HTTP/1.1 200 "));
 }
 
 TEST(MetricsPageTest, IdleClientsCannotShutOthersOut) {
@@ -102,7 +97,7 @@ TEST(MetricsPageTest, IdleClientsCannotShutOthersOut) {
   const auto server = serve(options);
   std::vector<std::unique_ptr<Client>> idle;
   for (int i = 0; i < 50; ++i) idle.push_back(std::make_unique<Client>(server->port()));
-  EXPECT_TRUE(starts_with(ask(*server, get_metrics), "HTTP/1.1 200 "));
+  EXPECT_TRUE(ask(*server, get_metrics).starts_with("HTTP/1.1 200 "));
   EXPECT_EQ(idle.front()->receive(), "");  // closed, without waiting for its timeout
 }
 
@@ -144,7 +139,7 @@ TEST(MetricsPageTest, ManyClientsAtOnceAreAllServed) {
   for (int t = 0; t < 8; ++t) {
     threads.emplace_back([&] {
       for (int i = 0; i < 20; ++i) {
-        if (starts_with(ask(*server, get_metrics), "HTTP/1.1 200 ")) ++served;
+        if (ask(*server, get_metrics).starts_with("HTTP/1.1 200 ")) ++served;
       }
     });
   }

@@ -1,27 +1,21 @@
 #pragma once
 // HTTP as raw sockets see it.
 
-#include <arpa/inet.h>
 #include <gtest/gtest.h>
-#include <netinet/in.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <string>
 #include <string_view>
 
+#include "tests/net/link/relay.hpp"
+
 namespace hippocrypt::net {
 
 /// A client that sends what it is told to.
 class Client {
  public:
-  explicit Client(std::uint16_t port) : fd_{::socket(AF_INET, SOCK_STREAM, 0)} {
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(port);
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    EXPECT_EQ(::connect(fd_, reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
-  }
+  explicit Client(std::uint16_t port) : fd_{loopback_socket(port)} { EXPECT_GE(fd_, 0); }
   ~Client() { ::close(fd_); }
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;

@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "net/identity/x509.hpp"
+#include "tests/net/expect_error.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/test_authority.hpp"
 
@@ -40,15 +41,10 @@ TEST_F(CertificateFolderTest, HoldsTheHospitalsCertificates) {
 }
 
 TEST_F(CertificateFolderTest, NamesWhatCannotBeRead) {
-  const auto absent = hospital_certificates(folder_.path() / "absent");
-  ASSERT_FALSE(absent);
-  EXPECT_EQ(absent.error().code, Errc::not_found);
-  EXPECT_NE(absent.error().detail.find("absent cannot be read"), std::string::npos);
+  expect_error(hospital_certificates(folder_.path() / "absent"), Errc::not_found,
+               "absent cannot be read");
   std::ofstream{certificates_ / "damaged.crt"} << "no certificate";
-  const auto damaged = hospital_certificates(certificates_);
-  ASSERT_FALSE(damaged);
-  EXPECT_EQ(damaged.error().code, Errc::malformed);
-  EXPECT_NE(damaged.error().detail.find("damaged.crt: "), std::string::npos);
+  expect_error(hospital_certificates(certificates_), Errc::malformed, "damaged.crt: ");
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "net/identity/certificate.hpp"
 
+#include "tests/net/expect_error.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/test_authority.hpp"
 
@@ -54,28 +55,22 @@ TEST_F(CertificateTest, TakesAddressesForHosts) {
 }
 
 TEST_F(CertificateTest, RefusesWhatHasNoIdentity) {
-  const auto authority = facts_of_bytes(read(authority_.authority().certificate_path()));
-  ASSERT_FALSE(authority.has_value());
-  EXPECT_EQ(authority.error().code, Errc::malformed);
-  EXPECT_NE(authority.error().detail.find("names"), std::string::npos);
+  expect_error(facts_of_bytes(read(authority_.authority().certificate_path())), Errc::malformed,
+               "names");
 }
 
 TEST_F(CertificateTest, RefusesNamesThatAreNone) {
   SubjectNames names = authority_.names(Role::server, "gpu-1");
   names.dns_names = {"not a host"};
-  const auto facts = facts_of_bytes(read(authority_.odd_party(spec(names)).certificate));
-  ASSERT_FALSE(facts.has_value());
-  EXPECT_EQ(facts.error().code, Errc::malformed);
-  EXPECT_NE(facts.error().detail.find("host name"), std::string::npos);
+  expect_error(facts_of_bytes(read(authority_.odd_party(spec(names)).certificate)), Errc::malformed,
+               "host name");
 }
 
 TEST_F(CertificateTest, RefusesOneWithoutUsages) {
   auto odd = spec(authority_.names(Role::hospital, "st-anna"));
   odd.may_be_client = false;
-  const auto facts = facts_of_bytes(read(authority_.odd_party(odd).certificate));
-  ASSERT_FALSE(facts.has_value());
-  EXPECT_EQ(facts.error().code, Errc::malformed);
-  EXPECT_NE(facts.error().detail.find("key usages"), std::string::npos);
+  expect_error(facts_of_bytes(read(authority_.odd_party(odd).certificate)), Errc::malformed,
+               "key usages");
 }
 
 TEST_F(CertificateTest, RefusesGarbage) {
@@ -87,9 +82,7 @@ TEST_F(CertificateTest, RefusesGarbage) {
   EXPECT_FALSE(facts_of_bytes(der).has_value());
   EXPECT_FALSE(facts_of_bytes({}).has_value());
   EXPECT_FALSE(facts_of_bytes(Bytes(max_pem_bytes + 1, 0x30)).has_value());
-  const auto text = facts_of_bytes(as_bytes("-----BEGIN CERTIFICATE-----\nAAAA\n"));
-  ASSERT_FALSE(text.has_value());
-  EXPECT_EQ(text.error().code, Errc::malformed);
+  expect_error(facts_of_bytes(as_bytes("-----BEGIN CERTIFICATE-----\nAAAA\n")), Errc::malformed);
 }
 
 TEST_F(CertificateTest, NamesTheUsageThatIsNotItsRoles) {
@@ -101,10 +94,7 @@ TEST_F(CertificateTest, NamesTheUsageThatIsNotItsRoles) {
       odd.may_be_server = server;
       const auto facts = facts_of_bytes(read(authority_.odd_party(odd).certificate));
       ASSERT_TRUE(facts.has_value());
-      const Status usage = check_usage(*facts);
-      ASSERT_FALSE(usage.has_value());
-      EXPECT_EQ(usage.error().code, Errc::mismatch);
-      EXPECT_NE(usage.error().detail.find("does not fit its role"), std::string::npos);
+      expect_error(check_usage(*facts), Errc::mismatch, "does not fit its role");
     }
   }
 }

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/net/expect_error.hpp"
+
 namespace hippocrypt::net {
 namespace {
 
@@ -17,9 +19,8 @@ TEST(IdentityTest, RefusesEverythingElse) {
         "urn:hippocrypt:a:nurse:b", "urn:hippocrypt::hospital:b", "urn:hippocrypt:a:hospital:",
         "urn:hippocrypt:a:hospital:b:c", "urn:hippocrypt:a:hospital:b/c",
         "urn:hippocrypt:a:hospital:.b", "URN:hippocrypt:a:hospital:b"}) {
-    const auto identity = parse_identity(uri);
-    ASSERT_FALSE(identity.has_value()) << uri;
-    EXPECT_EQ(identity.error().code, Errc::malformed) << uri;
+    SCOPED_TRACE(uri);
+    expect_error(parse_identity(uri), Errc::malformed);
   }
 }
 

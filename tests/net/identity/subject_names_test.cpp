@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "net/identity/x509.hpp"
+#include "tests/net/expect_error.hpp"
 
 namespace hippocrypt::net {
 namespace {
@@ -63,11 +64,7 @@ TEST(SubjectNamesTest, RefusesEverythingElse) {
            {{anna, {GEN_DNS, std::string("a.example\0.evil", 14)}}, "host name"},
            {{anna, {GEN_DNS, "*.example"}}, "host name"},
            {{anna, {GEN_IPADD, "12345"}}, "neither IPv4 nor IPv6"}}) {
-    const auto read_back = read(names);
-    ASSERT_FALSE(read_back.has_value()) << sentence;
-    EXPECT_EQ(read_back.error().code, Errc::malformed);
-    EXPECT_NE(read_back.error().detail.find(sentence), std::string::npos)
-        << read_back.error().detail;
+    expect_error(read(names), Errc::malformed, sentence);
   }
 }
 
@@ -78,31 +75,19 @@ TEST(SubjectNamesTest, KnowsWhichRoleMayHaveWhichNames) {
   EXPECT_TRUE(check_names(hospital).has_value());
   EXPECT_TRUE(check_names(server).has_value());
   EXPECT_TRUE(check_names(by_address).has_value());
-  const auto refuses = [](SubjectNames names, auto change, const std::string& sentence) {
+  const auto refuses = [](SubjectNames names, const std::string& sentence, auto change) {
     change(names);
-    const Status status = check_names(names);
-    ASSERT_FALSE(status.has_value()) << sentence;
-    EXPECT_EQ(status.error().code, Errc::malformed);
-    EXPECT_NE(status.error().detail.find(sentence), std::string::npos) << status.error().detail;
+    expect_error(check_names(names), Errc::malformed, sentence);
   };
-  refuses(
-      hospital, [](auto& n) { n.signing_key.reset(); }, "no signing key");
-  refuses(
-      hospital, [](auto& n) { n.dns_names = {"a.example"}; }, "nobody connects to hospitals");
-  refuses(
-      hospital, [](auto& n) { n.identity.name = "a b"; }, "letters");
-  refuses(
-      hospital, [](auto& n) { n.identity.federation = ""; }, "letters");
-  refuses(
-      hospital, [](auto& n) { n.identity.federation = "signing-key"; }, "cannot be named");
-  refuses(
-      server, [](auto& n) { n.dns_names.clear(); }, "no host");
-  refuses(
-      server, [](auto& n) { n.signing_key.emplace(); }, "only hospitals");
-  refuses(
-      server, [](auto& n) { n.dns_names = {"a..b"}; }, "neither a DNS name");
-  refuses(
-      by_address, [](auto& n) { n.addresses = {"1.2.3"}; }, "neither a DNS name");
+  refuses(hospital, "no signing key", [](auto& n) { n.signing_key.reset(); });
+  refuses(hospital, "nobody connects to hospitals", [](auto& n) { n.dns_names = {"a.example"}; });
+  refuses(hospital, "letters", [](auto& n) { n.identity.name = "a b"; });
+  refuses(hospital, "letters", [](auto& n) { n.identity.federation = ""; });
+  refuses(hospital, "cannot be named", [](auto& n) { n.identity.federation = "signing-key"; });
+  refuses(server, "no host", [](auto& n) { n.dns_names.clear(); });
+  refuses(server, "only hospitals", [](auto& n) { n.signing_key.emplace(); });
+  refuses(server, "neither a DNS name", [](auto& n) { n.dns_names = {"a..b"}; });
+  refuses(by_address, "neither a DNS name", [](auto& n) { n.addresses = {"1.2.3"}; });
 }
 
 TEST(SubjectNamesTest, KnowsHostsAndAddresses) {

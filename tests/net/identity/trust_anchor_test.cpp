@@ -1,5 +1,6 @@
 #include "net/identity/trust_anchor.hpp"
 
+#include "tests/net/expect_error.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/test_authority.hpp"
 
@@ -19,10 +20,7 @@ class TrustAnchorTest : public testing::Test {
   static void expect_refused(const TrustAnchor& anchor, const std::filesystem::path& certificate,
                              Errc code, const std::string& sentence,
                              Clock::time_point now = Clock::now()) {
-    const auto facts = anchor.verify(read_file(certificate, max_pem_bytes).value(), now);
-    ASSERT_FALSE(facts.has_value()) << sentence;
-    EXPECT_EQ(facts.error().code, code) << facts.error().detail;
-    EXPECT_NE(facts.error().detail.find(sentence), std::string::npos) << facts.error().detail;
+    expect_error(anchor.verify(read_file(certificate, max_pem_bytes).value(), now), code, sentence);
   }
   std::filesystem::path file(const char* name, ByteView content) const {
     const auto path = folder_.path() / name;
@@ -52,10 +50,9 @@ TEST_F(TrustAnchorTest, RefusesAnotherAuthoritysThoughItHasTheSameName) {
   test_support::TestAuthority theirs{folder_.path() / "theirs", "study", 2};
   const auto files = theirs.party(Role::hospital, "st-anna");
   expect_refused(load(ours_), files.certificate, Errc::mismatch, "did not sign");
-  const auto mixed =
-      TrustAnchor::load(ours_.authority().certificate_path(), theirs.authority().revoked_path());
-  ASSERT_FALSE(mixed.has_value());
-  EXPECT_EQ(mixed.error().code, Errc::mismatch);
+  expect_error(
+      TrustAnchor::load(ours_.authority().certificate_path(), theirs.authority().revoked_path()),
+      Errc::mismatch);
 }
 
 TEST_F(TrustAnchorTest, RefusesWhatIsNotValidNow) {
@@ -112,10 +109,7 @@ TEST_F(TrustAnchorTest, NamesTheFileThatIsWrong) {
            {party.certificate, {}, Errc::malformed, "not the certificate of a federation's"},
            {good, folder_.path() / "none", Errc::not_found, "none"},
            {good, garbage, Errc::malformed, "garbage"}}) {
-    const auto anchor = TrustAnchor::load(authority, revoked);
-    ASSERT_FALSE(anchor.has_value()) << sentence;
-    EXPECT_EQ(anchor.error().code, code);
-    EXPECT_NE(anchor.error().detail.find(sentence), std::string::npos) << anchor.error().detail;
+    expect_error(TrustAnchor::load(authority, revoked), code, sentence);
   }
   expect_refused(load(ours_), garbage, Errc::malformed, "not a certificate");
 }

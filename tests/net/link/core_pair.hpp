@@ -12,6 +12,18 @@
 
 namespace hippocrypt::net {
 
+inline LinkLimits small_limits() {
+  LinkLimits limits;
+  limits.block_bytes = 100;
+  limits.window_blocks = 4;
+  limits.control_bytes = 250;
+  limits.message_bytes = 2000;
+  limits.inbound_messages = 3;
+  limits.outbound_control_bytes = 4000;
+  limits.outbound_data_bytes = 20'000;
+  return limits;
+}
+
 inline Message message_of(std::uint64_t id, std::size_t size) {
   Bytes bytes(size);
   for (std::size_t i = 0; i < size; ++i) bytes[i] = static_cast<std::uint8_t>(id * 31 + i);

@@ -9,86 +9,61 @@
 #include "base/file.hpp"
 #include "base/random.hpp"
 #include "net/link/endpoints.hpp"
-#include "net/provision/authority.hpp"
-#include "net/provision/key_pair.hpp"
 #include "tests/support/link_recorder.hpp"
 #include "tests/support/temporary_folder.hpp"
+#include "tests/support/test_authority.hpp"
 
 namespace hippocrypt::net {
 
 /// What one authority signs. Servers and aggregators are at localhost and 127.0.0.1.
 class Study {
  public:
-  explicit Study(const std::string& federation = "study")
-      : authority_{Authority::create(folder_.path() / "ca", federation, 30,
-                                     std::chrono::system_clock::now() - std::chrono::hours{1},
-                                     random_)
-                       .value()},
-        federation_{federation} {}
-
   const std::filesystem::path& folder() const { return folder_.path(); }
-  const Authority& authority() const { return authority_; }
+  const Authority& authority() const { return authority_.authority(); }
 
   /// The files of a party, made at the first call.
   TlsFiles files(Role role, const std::string& name) {
-    const TlsFiles paths = paths_of(role, name);
+    const std::string stem = std::string{to_string(role)} + "-" + name;
+    const TlsFiles paths{authority().certificate_path(), folder() / (stem + ".crt"),
+                         folder() / (stem + ".key"), authority().revoked_path()};
     if (std::filesystem::exists(paths.certificate)) return paths;
     const KeyPair key = KeyPair::load_or_create(paths.key, random_).value();
     const auto request = read_request(as_bytes(make_request(names_of(role, name), key).value()));
     const auto issued =
-        authority_.sign(request.value(), std::nullopt, std::chrono::system_clock::now(), random_);
+        authority().sign(request.value(), std::nullopt, std::chrono::system_clock::now(), random_);
     EXPECT_TRUE(write_file_atomically(paths.certificate, as_bytes(issued.value().pem)));
     return paths;
   }
   /// The same with a certificate that no honest authority would sign.
   TlsFiles odd_files(Role role, const std::string& name,
                      const std::function<void(CertificateSpec&)>& change) {
-    TlsFiles paths = files(role, name);
     CertificateSpec spec;
     spec.names = names_of(role, name);
-    spec.serial[15] = 77;
     const auto now = std::chrono::system_clock::now();
     spec.validity = {now - std::chrono::hours{1}, now + std::chrono::hours{1}};
     spec.may_be_client = role == Role::hospital;
     spec.may_be_server = role != Role::hospital;
     change(spec);
-    const KeyPair key = KeyPair::load(paths.key).value();
-    const KeyPair authority_key = KeyPair::load(folder_.path() / "ca" / authority_key_file).value();
-    const auto authority =
-        parse_certificate(read_file(authority_.certificate_path(), max_pem_bytes).value());
-    const auto certificate =
-        write_certificate(spec, key.handle(), *authority.value(), authority_key.handle());
-    EXPECT_TRUE(write_file_atomically(paths.certificate, as_bytes(to_pem(*certificate))));
-    return paths;
+    return authority_.odd_party(spec);
   }
   void revoke(Role role, const std::string& name) {
-    const auto facts = facts_of_bytes(read_file(paths_of(role, name).certificate, 1 << 20).value());
-    EXPECT_TRUE(authority_.revoke({facts.value().serial}, std::chrono::system_clock::now()));
+    authority_.revoke(files(role, name).certificate);
   }
 
  private:
-  TlsFiles paths_of(Role role, const std::string& name) const {
-    const std::string stem = std::string{to_string(role)} + "-" + name;
-    return {authority_.certificate_path(), folder_.path() / (stem + ".crt"),
-            folder_.path() / (stem + ".key"), authority_.revoked_path()};
-  }
   SubjectNames names_of(Role role, const std::string& name) const {
-    SubjectNames names;
-    names.identity = {federation_, role, name};
-    if (role == Role::hospital) {
-      names.signing_key.emplace();
-      names.signing_key->fill(7);
-    } else {
-      names.dns_names = {"localhost"};
-      names.addresses = {"127.0.0.1"};
-    }
+    SubjectNames names = authority_.names(role, name);
+    if (role != Role::hospital) names.addresses = {"127.0.0.1"};
     return names;
   }
 
   test_support::TemporaryFolder folder_;
   SystemRandom random_;
-  Authority authority_;
-  const std::string federation_;
+  test_support::TestAuthority authority_{folder_.path(), "study", random_.next_u64()};
+};
+
+struct StudyTest : testing::Test {
+  Study study;
 };
 
 inline LinkLimits quick_limits() {
@@ -103,13 +78,19 @@ inline LinkLimits quick_limits() {
   return limits;
 }
 
+/// The options of an aggregator on this machine.
+inline ListenerOptions serving(Study& study) {
+  ListenerOptions options;
+  options.tls = study.files(Role::aggregator, "centre");
+  options.address = "127.0.0.1";
+  options.limits = quick_limits();
+  return options;
+}
+
 /// An aggregator that listens, for hospitals to come.
 struct Centre {
   explicit Centre(Study& study, std::function<void(ListenerOptions&)> change = {}) {
-    ListenerOptions options;
-    options.tls = study.files(Role::aggregator, "centre");
-    options.address = "127.0.0.1";
-    options.limits = quick_limits();
+    ListenerOptions options = serving(study);
     if (change) change(options);
     auto started = Listener::start(options, events);
     EXPECT_TRUE(started.has_value()) << to_string(started.error());
@@ -131,6 +112,16 @@ inline ConnectorOptions reach(const TlsFiles& files, std::uint16_t port) {
   options.first_wait = std::chrono::milliseconds{10};
   options.longest_wait = std::chrono::milliseconds{100};
   return options;
+}
+
+/// The first refusal that is heard in time; the test fails without one.
+inline Status first_refusal(test_support::LinkRecorder& events) {
+  Status refusal;
+  EXPECT_TRUE(events.wait([&] {
+    if (!events.refused.empty()) refusal = events.refused.front();
+    return !refusal;
+  }));
+  return refusal;
 }
 
 /// A hospital that reaches out.

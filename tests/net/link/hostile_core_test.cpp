@@ -6,18 +6,8 @@
 namespace hippocrypt::net {
 namespace {
 
-LinkLimits limits_of_test() {
-  LinkLimits limits;
-  limits.block_bytes = 100;
-  limits.window_blocks = 4;
-  limits.control_bytes = 250;
-  limits.message_bytes = 2000;
-  limits.inbound_messages = 3;
-  return limits;
-}
-
 struct Victim {
-  Victim() : core{limits_of_test(), capacity_of(limits_of_test()), ample_memory()} {}
+  Victim() : core{small_limits(), capacity_of(small_limits()), ample_memory()} {}
   /// Takes the block with bytes of the length that it claims.
   Status take(BlockHeader header) {
     return net::take(core, {encode(header), Bytes(header.length, 1)});
@@ -186,7 +176,7 @@ TEST(HostileCoreTest, TenThousandMutatedBlocksChangeNothingOrAreRefused) {
   std::size_t refused = 0;
   for (int i = 0; i < 10'000; ++i) {
     const auto memory = std::make_shared<MemoryBudget>(10'000, nullptr);
-    CorePair pair{limits_of_test(), memory};
+    CorePair pair{small_limits(), memory};
     for (std::uint64_t id = 1; id <= 3; ++id) {
       ASSERT_TRUE(pair.a.core.send(id == 2 ? Lane::control : Lane::data, message_of(id, id * 80)));
     }

@@ -126,10 +126,7 @@ class Echo final : public LinkEvents {
 TEST(HostilePeerTest, AFloodOfOneThatNeverReads) {
   Study study;
   const auto recorder = std::make_shared<LinkRecorder>();
-  ListenerOptions options;
-  options.tls = study.files(Role::aggregator, "centre");
-  options.address = "127.0.0.1";
-  options.limits = quick_limits();
+  ListenerOptions options = serving(study);
   options.messages_per_s = 0;
   const auto listener = Listener::start(options, std::make_shared<Echo>(recorder)).value();
   const std::uint64_t before = resident_bytes();
@@ -186,10 +183,7 @@ TEST(HostilePeerTest, MoreMessagesThanAllowedWait) {
 TEST(HostilePeerTest, MessagesOfAllPeersStayWithinTheMemory) {
   Study study;
   const auto events = std::make_shared<LinkRecorder>(LinkRecorder::Credits::kept);
-  ListenerOptions options;
-  options.tls = study.files(Role::aggregator, "centre");
-  options.address = "127.0.0.1";
-  options.limits = quick_limits();
+  ListenerOptions options = serving(study);
   options.memory_bytes = std::size_t{1} << 20;
   const auto listener = Listener::start(options, events).value();
   std::vector<std::unique_ptr<Site>> sites;

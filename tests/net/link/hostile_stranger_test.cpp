@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "base/resident_memory.hpp"
+#include "tests/net/expect_error.hpp"
 #include "tests/net/link/hostile_peer.hpp"
 
 namespace hippocrypt::net {
@@ -14,8 +15,9 @@ namespace {
 
 using std::chrono::milliseconds;
 
-TEST(HostileStrangerTest, Garbage) {
-  Study study;
+using HostileStrangerTest = StudyTest;
+
+TEST_F(HostileStrangerTest, Garbage) {
   Centre centre{study};
   SeededSequence random{1, "garbage"};
   const std::uint64_t before = resident_bytes();
@@ -30,8 +32,7 @@ TEST(HostileStrangerTest, Garbage) {
   EXPECT_LT(resident_bytes(), before + (std::uint64_t{64} << 20));
 }
 
-TEST(HostileStrangerTest, IdleConnectionsKeepNobodyOut) {
-  Study study;
+TEST_F(HostileStrangerTest, IdleConnectionsKeepNobodyOut) {
   Centre centre{study, [](ListenerOptions& o) { o.limits.handshake = milliseconds{5000}; }};
   std::vector<std::unique_ptr<HostilePeer>> idle;
   for (int i = 0; i < 60; ++i) idle.push_back(std::make_unique<HostilePeer>(centre.port()));
@@ -39,8 +40,7 @@ TEST(HostileStrangerTest, IdleConnectionsKeepNobodyOut) {
   for (const auto& peer : idle) EXPECT_TRUE(peer->hears_end());  // evicted, or too late
 }
 
-TEST(HostileStrangerTest, AClientHelloThatEndsEarlyOrComesByteByByte) {
-  Study study;
+TEST_F(HostileStrangerTest, AClientHelloThatEndsEarlyOrComesByteByByte) {
   Centre centre{study, [](ListenerOptions& o) { o.limits.handshake = milliseconds{2000}; }};
   const Bytes start{0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3, 3, 1, 2, 3, 4, 5};
   {
@@ -63,7 +63,7 @@ TEST(HostileStrangerTest, AClientHelloThatEndsEarlyOrComesByteByByte) {
   EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds{15});
 }
 
-TEST(HostileStrangerTest, DescriptorsRunOut) {
+TEST_F(HostileStrangerTest, DescriptorsRunOut) {
   int orders[2], reports[2];
   ASSERT_TRUE(::pipe(orders) == 0 && ::pipe(reports) == 0);
   const pid_t crowd = ::fork();  // whose own descriptors are not ours
@@ -78,7 +78,6 @@ TEST(HostileStrangerTest, DescriptorsRunOut) {
     (void)!::read(orders[0], &ended, 1);
     ::_exit(0);
   }
-  Study study;
   Centre centre{study, [](ListenerOptions& o) {
                   o.strangers = o.strangers_per_address = 1000;
                   o.limits.handshake = std::chrono::seconds{60};
@@ -110,8 +109,8 @@ TEST(HostileStrangerTest, DescriptorsRunOut) {
   for (const int fd : {orders[0], reports[0], reports[1]}) ::close(fd);
 }
 
-TEST(HostileStrangerTest, AForeignAuthority) {
-  Study study, foreign;
+TEST_F(HostileStrangerTest, AForeignAuthority) {
+  Study foreign;
   Centre centre{study};
   auto options = reach(foreign.files(Role::hospital, "st-anna"), centre.port());
   options.tls.authority = study.authority().certificate_path();  // it knows ours
@@ -121,17 +120,14 @@ TEST(HostileStrangerTest, AForeignAuthority) {
   HostilePeer peer{centre.port()};
   (void)peer.tls(&files);
   EXPECT_TRUE(peer.hears_tls_end());
-  ASSERT_TRUE(centre.events->wait([&] { return !centre.events->refused.empty(); }));
-  EXPECT_EQ(centre.events->refused[0].code, Errc::mismatch);
+  expect_error(first_refusal(*centre.events), Errc::mismatch);
   // The other way round: a hospital that meets a stranger.
   Site lost{foreign, "st-anna", centre.port()};
-  ASSERT_TRUE(lost.events->wait([&] { return !lost.events->refused.empty(); }));
-  EXPECT_EQ(lost.events->refused[0].code, Errc::mismatch);
+  expect_error(first_refusal(*lost.events), Errc::mismatch);
   EXPECT_TRUE(is_served(study, "st-anna", centre));
 }
 
-TEST(HostileStrangerTest, NoCertificate) {
-  Study study;
+TEST_F(HostileStrangerTest, NoCertificate) {
   Centre centre{study};
   HostilePeer peer{centre.port()};
   (void)peer.tls(nullptr);
@@ -140,8 +136,7 @@ TEST(HostileStrangerTest, NoCertificate) {
   EXPECT_EQ(centre.events->ups.size(), 1U);
 }
 
-TEST(HostileStrangerTest, AnOlderTls) {
-  Study study;
+TEST_F(HostileStrangerTest, AnOlderTls) {
   Centre centre{study};
   const std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)> context{SSL_CTX_new(TLS_method()),
                                                                   &SSL_CTX_free};
@@ -154,8 +149,7 @@ TEST(HostileStrangerTest, AnOlderTls) {
   EXPECT_TRUE(is_served(study, "st-anna", centre));
 }
 
-TEST(HostileStrangerTest, TheWrongKeyUsageOrRole) {
-  Study study;
+TEST_F(HostileStrangerTest, TheWrongKeyUsageOrRole) {
   Centre centre{study};
   const TlsFiles odd = study.odd_files(Role::hospital, "odd", [](CertificateSpec& spec) {
     spec.may_be_client = false;
@@ -174,16 +168,12 @@ TEST(HostileStrangerTest, TheWrongKeyUsageOrRole) {
   EXPECT_EQ(centre.events->ups.size(), 1U);
 }
 
-TEST(HostileStrangerTest, TheWrongServerOfTheRightAuthority) {
-  Study study;
+TEST_F(HostileStrangerTest, TheWrongServerOfTheRightAuthority) {
   Centre centre{study};
   auto options = reach(study.files(Role::hospital, "st-anna"), centre.port());
   options.server_name = "other.example";
   Site misled{options};
-  ASSERT_TRUE(misled.events->wait([&] { return !misled.events->refused.empty(); }));
-  EXPECT_EQ(misled.events->refused[0].code, Errc::mismatch);
-  EXPECT_NE(misled.events->refused[0].detail.find("is not for 'other.example'"), std::string::npos)
-      << misled.events->refused[0].detail;
+  expect_error(first_refusal(*misled.events), Errc::mismatch, "is not for 'other.example'");
   options.server_name.clear();
   options.role = Role::server;
   Site asks_for_another{options};
@@ -194,8 +184,7 @@ TEST(HostileStrangerTest, TheWrongServerOfTheRightAuthority) {
   EXPECT_TRUE(misled.events->ups.empty() && asks_for_another.events->ups.empty());
 }
 
-TEST(HostileStrangerTest, WhoIsNotAdmittedHearsWhy) {
-  Study study;
+TEST_F(HostileStrangerTest, WhoIsNotAdmittedHearsWhy) {
   Centre centre{study, [](ListenerOptions& o) {
                   o.sessions = 1;
                   o.admit = [](const PeerInfo& peer) -> Status {
@@ -209,8 +198,7 @@ TEST(HostileStrangerTest, WhoIsNotAdmittedHearsWhy) {
   Site first{study, "st-anna", centre.port()};
   ASSERT_TRUE(first.events->wait_for_up());
   Site second{study, "st-berta", centre.port()};
-  ASSERT_TRUE(second.events->wait([&] { return !second.events->refused.empty(); }));
-  EXPECT_NE(second.events->refused[0].detail.find("maximum number of peers"), std::string::npos);
+  expect_error(first_refusal(*second.events), Errc::unavailable, "maximum number of peers");
 }
 
 }  // namespace

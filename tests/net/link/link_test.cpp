@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "net/link/hello.hpp"
+#include "tests/net/expect_error.hpp"
 #include "tests/net/link/federation_rig.hpp"
 #include "tests/net/link/relay.hpp"
 
@@ -18,8 +19,9 @@ Bytes pattern(std::uint64_t id, std::size_t size) {
   return bytes;
 }
 
-TEST(LinkTest, CarriesMessagesThereAndBackAndNamesThePeers) {
-  Study study;
+using LinkTest = StudyTest;
+
+TEST_F(LinkTest, CarriesMessagesThereAndBackAndNamesThePeers) {
   Centre centre{study};
   Site site{study, "st-anna", centre.port()};
   ASSERT_TRUE(site.events->wait_for_up() && centre.events->wait_for_up());
@@ -50,8 +52,7 @@ TEST(LinkTest, CarriesMessagesThereAndBackAndNamesThePeers) {
   EXPECT_EQ(up->counters().connections, 1U);
 }
 
-TEST(LinkTest, ClosingHandsOverWhatIsQueuedAndSaysWhy) {
-  Study study;
+TEST_F(LinkTest, ClosingHandsOverWhatIsQueuedAndSaysWhy) {
   Centre centre{study};
   Site site{study, "st-anna", centre.port()};
   ASSERT_TRUE(site.events->wait_for_up());
@@ -69,8 +70,7 @@ TEST(LinkTest, ClosingHandsOverWhatIsQueuedAndSaysWhy) {
   EXPECT_TRUE(site.events->wait_for_up(2));  // a connector goes on
 }
 
-TEST(LinkTest, EndsOfProgramsAreHeard) {
-  Study study;
+TEST_F(LinkTest, EndsOfProgramsAreHeard) {
   auto centre = std::make_unique<Centre>(study);
   const auto events = centre->events;
   Site site{study, "st-anna", centre->port()};
@@ -84,8 +84,7 @@ TEST(LinkTest, EndsOfProgramsAreHeard) {
   EXPECT_TRUE(site.events->wait([&] { return !site.events->refused.empty(); }));
 }
 
-TEST(LinkTest, SurvivesCutsWithoutLossAndResendsAtMostAWindow) {
-  Study study;
+TEST_F(LinkTest, SurvivesCutsWithoutLossAndResendsAtMostAWindow) {
   Centre centre{study};
   Relay relay{centre.port()};
   Site site{study, "st-anna", relay.port()};
@@ -110,8 +109,7 @@ TEST(LinkTest, SurvivesCutsWithoutLossAndResendsAtMostAWindow) {
   EXPECT_TRUE(site.events->downs.empty());
 }
 
-TEST(LinkTest, AStoppedLineIsGivenUpAndComesBack) {
-  Study study;
+TEST_F(LinkTest, AStoppedLineIsGivenUpAndComesBack) {
   Centre centre{study, [](ListenerOptions& o) { o.limits.stall = milliseconds{600}; }};
   Relay relay{centre.port()};
   auto options = reach(study.files(Role::hospital, "st-anna"), relay.port());
@@ -128,8 +126,7 @@ TEST(LinkTest, AStoppedLineIsGivenUpAndComesBack) {
   EXPECT_TRUE(centre.events->wait_for_messages(1));
 }
 
-TEST(LinkTest, WithoutAConnectionForTooLongTheSessionIsOver) {
-  Study study;
+TEST_F(LinkTest, WithoutAConnectionForTooLongTheSessionIsOver) {
   Centre centre{study, [](ListenerOptions& o) { o.limits.resume = milliseconds{300}; }};
   auto relay = std::make_unique<Relay>(centre.port());
   auto options = reach(study.files(Role::hospital, "st-anna"), relay->port());
@@ -142,8 +139,7 @@ TEST(LinkTest, WithoutAConnectionForTooLongTheSessionIsOver) {
   EXPECT_EQ(centre.events->downs[0].code, Errc::unavailable);
 }
 
-TEST(LinkTest, ARestartedPeerMeansANewSession) {
-  Study study;
+TEST_F(LinkTest, ARestartedPeerMeansANewSession) {
   auto first = std::make_unique<Centre>(study);
   Relay relay{first->port()};
   Site site{study, "st-anna", relay.port()};
@@ -159,8 +155,7 @@ TEST(LinkTest, ARestartedPeerMeansANewSession) {
   EXPECT_EQ(site.events->downs[0].code, Errc::stale);
 }
 
-TEST(LinkTest, TheNewerSessionOfOneIdentityWins) {
-  Study study;
+TEST_F(LinkTest, TheNewerSessionOfOneIdentityWins) {
   Centre centre{study};
   Site older{study, "st-anna", centre.port()};
   ASSERT_TRUE(older.events->wait_for_up());
@@ -176,8 +171,7 @@ TEST(LinkTest, TheNewerSessionOfOneIdentityWins) {
   EXPECT_TRUE(newer.events->downs.empty());
 }
 
-TEST(LinkTest, TheOlderSessionDoesNotWinByComingBackAfterACut) {
-  Study study;
+TEST_F(LinkTest, TheOlderSessionDoesNotWinByComingBackAfterACut) {
   Centre centre{study};
   Relay relay{centre.port()};
   Site older{study, "st-anna", relay.port()};
@@ -195,13 +189,9 @@ TEST(LinkTest, TheOlderSessionDoesNotWinByComingBackAfterACut) {
   EXPECT_TRUE(newer.events->downs.empty());
 }
 
-TEST(LinkTest, DataWaitsForCreditAndControlDoesNot) {
-  Study study;
+TEST_F(LinkTest, DataWaitsForCreditAndControlDoesNot) {
   const auto events = std::make_shared<LinkRecorder>(LinkRecorder::Credits::kept);
-  ListenerOptions options;
-  options.tls = study.files(Role::aggregator, "centre");
-  options.address = "127.0.0.1";
-  options.limits = quick_limits();
+  ListenerOptions options = serving(study);
   options.limits.inbound_messages = 2;
   const auto listener = Listener::start(options, events).value();
   Site site{study, "st-anna", listener->port()};
@@ -239,12 +229,8 @@ class CreditInTheReply final : public LinkEvents {
   const Bytes too_long_ = Bytes(quick_limits().message_bytes + 1);
 };
 
-TEST(LinkTest, ACreditMayDieWithTheReplyThatThePeerAcknowledgesOrTheLinkRefuses) {
-  Study study;
-  ListenerOptions options;
-  options.tls = study.files(Role::aggregator, "centre");
-  options.address = "127.0.0.1";
-  options.limits = quick_limits();
+TEST_F(LinkTest, ACreditMayDieWithTheReplyThatThePeerAcknowledgesOrTheLinkRefuses) {
+  ListenerOptions options = serving(study);
   options.limits.inbound_messages = 1;
   const auto listener = Listener::start(options, std::make_shared<CreditInTheReply>()).value();
   Site site{study, "st-anna", listener->port()};
@@ -256,8 +242,7 @@ TEST(LinkTest, ACreditMayDieWithTheReplyThatThePeerAcknowledgesOrTheLinkRefuses)
   EXPECT_EQ(site.events->messages[4].message.id, 8U);
 }
 
-TEST(LinkTest, ManyHospitalsAtOnce) {
-  Study study;
+TEST_F(LinkTest, ManyHospitalsAtOnce) {
   Centre centre{study};
   std::vector<std::unique_ptr<Site>> sites;
   for (int i = 0; i < 6; ++i) {
@@ -273,8 +258,7 @@ TEST(LinkTest, ManyHospitalsAtOnce) {
   EXPECT_TRUE(centre.events->wait_for_messages(60));
 }
 
-TEST(LinkTest, WrongFilesAreNamed) {
-  Study study;
+TEST_F(LinkTest, WrongFilesAreNamed) {
   const auto code = [&](const TlsFiles& files) {
     ListenerOptions options;
     options.tls = files;
@@ -300,15 +284,14 @@ TEST(LinkTest, WrongFilesAreNamed) {
   EXPECT_EQ(code(good), Errc::budget_exhausted);  // none
   study.revoke(Role::aggregator, "centre");
   EXPECT_EQ(code(good), Errc::stale);
-  Study other{"study"};
+  Study other;
   files = good;
   files.authority = other.authority().certificate_path();
   files.revoked.clear();
   EXPECT_EQ(code(files), Errc::mismatch);
-  const auto connector =
-      Connector::start(reach(study.files(Role::server, "s"), 1), std::make_shared<LinkRecorder>());
-  ASSERT_FALSE(connector.has_value());
-  EXPECT_EQ(connector.error().code, Errc::unsupported);
+  expect_error(
+      Connector::start(reach(study.files(Role::server, "s"), 1), std::make_shared<LinkRecorder>()),
+      Errc::unsupported);
 }
 
 }  // namespace

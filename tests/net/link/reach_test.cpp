@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/net/expect_error.hpp"
 #include "tests/net/link/federation_rig.hpp"
 #include "tests/net/link/relay.hpp"
 
@@ -11,8 +12,9 @@ namespace {
 using std::chrono::milliseconds;
 using test_support::LinkRecorder;
 
-TEST(ReachTest, GoesThroughAConnectProxy) {
-  Study study;
+using ReachTest = StudyTest;
+
+TEST_F(ReachTest, GoesThroughAConnectProxy) {
   Centre centre{study};
   Relay proxy{centre.port(), Relay::Kind::proxy};
   auto options = reach(study.files(Role::hospital, "st-anna"), centre.port());
@@ -25,26 +27,21 @@ TEST(ReachTest, GoesThroughAConnectProxy) {
                                  "\r\n\r\n");
 }
 
-TEST(ReachTest, ARefusingProxyIsQuoted) {
-  Study study;
+TEST_F(ReachTest, ARefusingProxyIsQuoted) {
   Relay proxy{1, Relay::Kind::refusing_proxy};
   auto options = reach(study.files(Role::hospital, "st-anna"), 443);
   options.proxy = "http://127.0.0.1:" + std::to_string(proxy.port());
   Site site{options};
-  ASSERT_TRUE(site.events->wait([&] { return !site.events->refused.empty(); }));
-  EXPECT_EQ(site.events->refused[0].code, Errc::unavailable);
-  EXPECT_NE(site.events->refused[0].detail.find("403 Forbidden"), std::string::npos);
+  expect_error(first_refusal(*site.events), Errc::unavailable, "403 Forbidden");
 }
 
-TEST(ReachTest, LogsInAtAProxyThatAsks) {
-  Study study;
+TEST_F(ReachTest, LogsInAtAProxyThatAsks) {
   Centre centre{study};
   Relay proxy{centre.port(), Relay::Kind::guarded_proxy};
   auto options = reach(study.files(Role::hospital, "st-anna"), centre.port());
   options.proxy = "http://127.0.0.1:" + std::to_string(proxy.port());
   Site stranger{options};
-  ASSERT_TRUE(stranger.events->wait([&] { return !stranger.events->refused.empty(); }));
-  EXPECT_NE(stranger.events->refused[0].detail.find("it wants a login"), std::string::npos);
+  expect_error(first_refusal(*stranger.events), Errc::unavailable, "it wants a login");
   stranger.connector.reset();
   options.proxy = "http://anna:open%20sesame@127.0.0.1:" + std::to_string(proxy.port());
   Site site{options};
@@ -54,8 +51,7 @@ TEST(ReachTest, LogsInAtAProxyThatAsks) {
       << proxy.request();
 }
 
-TEST(ReachTest, ASessionBesideLeavesTheIdentitysOwnAlone) {
-  Study study;
+TEST_F(ReachTest, ASessionBesideLeavesTheIdentitysOwnAlone) {
   Centre centre{study};
   Site own{study, "st-anna", centre.port()};
   ASSERT_TRUE(own.events->wait_for_up());
@@ -68,15 +64,13 @@ TEST(ReachTest, ASessionBesideLeavesTheIdentitysOwnAlone) {
     EXPECT_TRUE(centre.events->ups.back()->peer().is_beside);
   }
   Site fifth{options};
-  ASSERT_TRUE(fifth.events->wait([&] { return !fifth.events->refused.empty(); }));
-  EXPECT_NE(fifth.events->refused[0].detail.find("too many sessions"), std::string::npos);
+  expect_error(first_refusal(*fifth.events), Errc::unavailable, "too many sessions");
   ASSERT_TRUE(own.events->ups[0]->send(Lane::control, {1, 1, {}}));
   ASSERT_TRUE(centre.events->wait_for_messages(1));
   EXPECT_TRUE(own.events->downs.empty() && centre.events->downs.empty());
 }
 
-TEST(ReachTest, APeerThatEndsEverySessionIsLeftAloneLonger) {
-  Study study;
+TEST_F(ReachTest, APeerThatEndsEverySessionIsLeftAloneLonger) {
   Centre centre{study};
   auto options = reach(study.files(Role::hospital, "st-anna"), centre.port());
   options.longest_wait = milliseconds{2000};
@@ -90,12 +84,9 @@ TEST(ReachTest, APeerThatEndsEverySessionIsLeftAloneLonger) {
   EXPECT_GE(std::chrono::steady_clock::now() - began, milliseconds{635});
 }
 
-TEST(ReachTest, WrongAddressesAreNamed) {
-  Study study;
+TEST_F(ReachTest, WrongAddressesAreNamed) {
   Centre centre{study};
-  ListenerOptions listening;
-  listening.tls = study.files(Role::aggregator, "centre");
-  listening.address = "127.0.0.1";
+  ListenerOptions listening = serving(study);
   listening.port = centre.port();
   EXPECT_EQ(Listener::start(listening, centre.events).error().code, Errc::unavailable);
   listening.address = "everywhere";

@@ -8,18 +8,6 @@
 namespace hippocrypt::net {
 namespace {
 
-LinkLimits small_limits() {
-  LinkLimits limits;
-  limits.block_bytes = 100;
-  limits.window_blocks = 4;
-  limits.control_bytes = 250;
-  limits.message_bytes = 2000;
-  limits.inbound_messages = 3;
-  limits.outbound_control_bytes = 4000;
-  limits.outbound_data_bytes = 20'000;
-  return limits;
-}
-
 TEST(SessionCoreTest, CutsMessagesIntoBlocksAndPutsThemTogether) {
   CorePair pair{small_limits()};
   const std::vector<std::size_t> sizes{0, 1, 99, 100, 101, 200, 1999, 2000};

@@ -4,6 +4,7 @@
 
 #include "net/probe/answer.hpp"
 #include "net/probe/probe_messages.hpp"
+#include "tests/net/expect_error.hpp"
 #include "tests/support/fake_link.hpp"
 #include "tests/support/link_recorder.hpp"
 
@@ -42,12 +43,6 @@ class LineProbeTest : public testing::Test {
     FakeLinks links{{test_support::peer_info(Role::server, "gpu"), probe_},
                     {test_support::peer_info(Role::hospital, "st-anna"), peer}};
     return probe_->measure();
-  }
-  static void expect_error(const Result<LineReport>& report, Errc code,
-                           const std::string& sentence) {
-    ASSERT_FALSE(report.has_value()) << sentence;
-    EXPECT_EQ(report.error().code, code);
-    EXPECT_NE(report.error().detail.find(sentence), std::string::npos) << report.error().detail;
   }
 
   std::shared_ptr<LineProbe> probe_ = std::make_shared<LineProbe>(brief());

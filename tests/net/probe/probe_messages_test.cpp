@@ -4,17 +4,12 @@
 
 #include <algorithm>
 
+#include "tests/net/expect_error.hpp"
+
 namespace hippocrypt::net {
 namespace {
 
 using Clock = std::chrono::system_clock;
-
-template <class T>
-void expect_error(const Result<T>& result, Errc code, const std::string& sentence) {
-  ASSERT_FALSE(result.has_value()) << sentence;
-  EXPECT_EQ(result.error().code, code);
-  EXPECT_NE(result.error().detail.find(sentence), std::string::npos) << result.error().detail;
-}
 
 TEST(ProbeMessagesTest, AreReadAsTheyWereWritten) {
   EXPECT_EQ(decode_probe(*encode_probe({0}))->reply_bytes, 0U);

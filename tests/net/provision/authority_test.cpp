@@ -3,6 +3,7 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
+#include "tests/net/expect_error.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/test_authority.hpp"
 
@@ -26,12 +27,6 @@ class AuthorityTest : public testing::Test {
     }
     const auto pem = make_request(names, KeyPair::create(random_)).value();
     return read_request(as_bytes(pem)).value();
-  }
-  template <class T>
-  static void expect_error(const Result<T>& result, Errc code, const std::string& sentence) {
-    ASSERT_FALSE(result.has_value()) << sentence;
-    EXPECT_EQ(result.error().code, code);
-    EXPECT_NE(result.error().detail.find(sentence), std::string::npos) << result.error().detail;
   }
 
   test_support::TemporaryFolder folder_;

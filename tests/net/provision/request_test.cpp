@@ -6,6 +6,7 @@
 #include <openssl/x509.h>
 
 #include "net/provision/certificate_writer.hpp"
+#include "tests/net/expect_error.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::net {
@@ -14,10 +15,7 @@ namespace {
 class RequestTest : public testing::Test {
  protected:
   static void expect_refused(const std::string& pem, Errc code, const std::string& sentence) {
-    const auto request = read_request(as_bytes(pem));
-    ASSERT_FALSE(request.has_value()) << sentence;
-    EXPECT_EQ(request.error().code, code);
-    EXPECT_NE(request.error().detail.find(sentence), std::string::npos) << request.error().detail;
+    expect_error(read_request(as_bytes(pem)), code, sentence);
   }
 
   test_support::SeededRandom random_{3};
@@ -46,9 +44,7 @@ TEST_F(RequestTest, HasAFingerprintOfAllThatItSays) {
 
 TEST_F(RequestTest, IsNotMadeForNamesThatItsRoleMayNotHave) {
   names_.identity.role = Role::hospital;
-  const auto made = make_request(names_, key_);
-  ASSERT_FALSE(made.has_value());
-  EXPECT_EQ(made.error().code, Errc::malformed);
+  expect_error(make_request(names_, key_), Errc::malformed);
   expect_refused(to_pem(*write_request(names_, key_.handle())), Errc::malformed,
                  "nobody connects to hospitals");
 }
