@@ -9,7 +9,7 @@ hippocrypt_library(server_process
   COLD gateways/product_ingress.cpp processes/server_process.cpp
   LIBS actors_server net)
 hippocrypt_library(aggregator_process
-  COLD gateways/hospital_gateway.cpp gateways/hospital_ingress.cpp processes/aggregator_process.cpp processes/roll_call.cpp
+  COLD gateways/hospital_gateway.cpp processes/aggregator_process.cpp processes/roll_call.cpp
   LIBS actors_aggregator)
 
 # A hospital, and simulations of all three roles.

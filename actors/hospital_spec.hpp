@@ -3,13 +3,20 @@
 // of its own.
 
 #include "actors/hospital_client.hpp"
+#include "actors/secure_terms.hpp"
 
 namespace hippocrypt::actors {
 
-/// The hospital `index` with its places in a run folder: ledger, secrets and rounds. Random
-/// sources, peers and what hospitals of one process share are the caller's to add.
+/// A hospital's part in secure aggregation.
+struct SecurePart {
+  std::shared_ptr<const SecureTerms> terms;  ///< null: updates travel in the clear
+  std::shared_ptr<const federation::secagg::IdentityKey> identity;
+};
+
+/// The hospital `index` with its randomness and its places in a run folder: ledger, secrets and
+/// rounds. Peers and what hospitals of one process share are the caller's to add.
 std::shared_ptr<HospitalSpec> make_hospital_spec(
     std::shared_ptr<const federation::FederationConfig> config, std::size_t index,
-    const std::filesystem::path& run_folder);
+    const std::filesystem::path& run_folder, const RandomFactory& random, const SecurePart& secure);
 
 }  // namespace hippocrypt::actors

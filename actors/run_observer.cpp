@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "base/resident_memory.hpp"
+#include "federation/adapter/adapter_output.hpp"
 #include "federation/report/round_event.hpp"
 
 namespace hippocrypt::actors {
@@ -12,7 +13,8 @@ namespace metrics = federation::metrics;
 
 RunObserver::RunObserver(const std::filesystem::path& run_folder, federation::RunRecord& record,
                          Listeners listeners)
-    : record_{record},
+    : run_folder_{run_folder},
+      record_{record},
       listeners_{std::move(listeners)},
       metrics_{run_folder / "metrics.jsonl", record.run} {}
 
@@ -22,10 +24,18 @@ double RunObserver::Losses::mean() const {
 
 void RunObserver::begin(const metrics::RunStart& start) { tell(start); }
 
-void RunObserver::end(const std::string& cause) {
+Status RunObserver::keep_adapter(const federation::FederationConfig& config,
+                                 model::LoraAdapter start) {
+  const auto folder = run_folder_ / "adapter";
+  HIPPOCRYPT_TRY_VOID(write_adapter(config, std::move(start), *final_, folder));
+  record_.adapter = folder.string();
+  return {};
+}
+
+Status RunObserver::end(const Status& outcome) {
   metrics::RunEnd end;
   end.status = to_string(record_.status);
-  end.cause = cause;
+  if (!outcome) end.cause = outcome.error().detail;
   for (const auto& hospital : record_.hospitals) {
     if (!hospital.failure.empty()) end.failing[hospital.name] = hospital.failure;
   }
@@ -33,6 +43,8 @@ void RunObserver::end(const std::string& cause) {
   end.rounds = record_.rounds;
   end.seconds = record_.seconds;
   tell(end);
+  HIPPOCRYPT_TRY_VOID(federation::save_run_record(run_folder_, record_));
+  return outcome;
 }
 
 void RunObserver::tell(const metrics::Event& event) {

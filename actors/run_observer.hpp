@@ -12,6 +12,7 @@
 #include "actors/observer.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/report/metrics_writer.hpp"
+#include "model/lora_adapter.hpp"
 
 namespace hippocrypt::actors {
 
@@ -29,8 +30,12 @@ class RunObserver {
   /// The run begins, or goes on.
   void begin(const federation::metrics::RunStart& start);
   void hear(const Heard& heard);
-  /// The run has ended as the record says; `cause` where it did not end well.
-  void end(const std::string& cause);
+  /// Writes the final adapter, which must be there, into the run's folder and names it in the
+  /// record. Errors: those of federation::write_adapter.
+  Status keep_adapter(const federation::FederationConfig& config, model::LoraAdapter start);
+  /// The run has ended as the record says: tells so, and saves the record. Errors: those of
+  /// save_run_record, else that of `outcome`.
+  Status end(const Status& outcome);
   /// The aggregator's actor ended, whatever it said before.
   void lose_aggregator(const std::string& reason);
   /// Every hospital has reported, and the last adapter is there or the aggregator has said why
@@ -67,6 +72,7 @@ class RunObserver {
   double take_mean_loss();
   double mean_heldout_loss(std::uint32_t round) const;
 
+  std::filesystem::path run_folder_;
   federation::RunRecord& record_;
   Listeners listeners_;
   federation::metrics::MetricsWriter metrics_;

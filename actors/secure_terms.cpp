@@ -21,9 +21,9 @@ std::uint32_t SecureTerms::smallest_sum() const {
   return least;
 }
 
-Result<SecureTerms> make_secure_terms(const federation::FederationConfig& config,
-                                      const std::vector<secagg::Member>& members,
-                                      const std::string& run) {
+Result<std::shared_ptr<const SecureTerms>> make_secure_terms(
+    const federation::FederationConfig& config, const std::vector<secagg::Member>& members,
+    const std::string& run) {
   SecureTerms terms{{}, run};
   for (const auto& place : secagg::groups_of(config.hospitals.size())) {
     const auto first = members.begin() + static_cast<std::ptrdiff_t>(place.first);
@@ -33,7 +33,7 @@ Result<SecureTerms> make_secure_terms(const federation::FederationConfig& config
     terms.groups.push_back(
         {std::move(params), std::make_shared<const secagg::Roster>(std::move(roster))});
   }
-  return terms;
+  return std::make_shared<const SecureTerms>(std::move(terms));
 }
 
 }  // namespace hippocrypt::actors

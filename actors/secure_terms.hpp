@@ -28,8 +28,8 @@ struct SecureTerms {
 };
 
 /// `members` in the configuration's order. Errors: those of secagg::params_of and Roster::create.
-Result<SecureTerms> make_secure_terms(const federation::FederationConfig& config,
-                                      const std::vector<federation::secagg::Member>& members,
-                                      const std::string& run);
+Result<std::shared_ptr<const SecureTerms>> make_secure_terms(
+    const federation::FederationConfig& config,
+    const std::vector<federation::secagg::Member>& members, const std::string& run);
 
 }  // namespace hippocrypt::actors

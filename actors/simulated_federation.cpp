@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <caf/all.hpp>
+#include <mutex>
+#include <vector>
 
+#include "actors/actor_threads.hpp"
 #include "actors/aggregator_spec.hpp"
 #include "actors/blind_server.hpp"
 #include "actors/hospital_spec.hpp"
-#include "actors/secure_federation.hpp"
+#include "actors/simulated_link.hpp"
 
 namespace hippocrypt::actors {
 namespace {
@@ -20,36 +23,47 @@ federation::CrashHook hook_of(const SimulationOptions& options, const std::strin
   };
 }
 
-Result<std::shared_ptr<AggregatorSpec>> aggregator_spec(const FederationParts& parts,
-                                                        const SecureFederation* secure) {
-  return make_aggregator_spec({parts.options.config, parts.start.model_config, parts.start.adapter,
-                               parts.journal, secure != nullptr ? &secure->terms : nullptr,
-                               parts.observer, parts.options.restart_hospitals,
-                               hook_of(parts.options, "aggregator"), parts.options.continues});
+/// Every hospital's part in secure aggregation, with the identity key in its folder, made there if
+/// there is none. In a real federation the public keys come with certificates. Errors: those of
+/// IdentityKey::load_or_create and make_secure_terms.
+Result<std::vector<SecurePart>> secure_parts(const FederationParts& parts) {
+  namespace secagg = federation::secagg;
+  const auto& config = parts.options.config;
+  if (!config.masks_sums()) return std::vector<SecurePart>(config.hospitals.size());
+  std::vector<SecurePart> all;
+  std::vector<secagg::Member> members;
+  for (const auto& hospital : config.hospitals) {
+    const auto folder = parts.run_folder / "hospitals" / hospital.name;
+    std::error_code ignored;  // what cannot be made shows at once
+    std::filesystem::create_directories(folder, ignored);
+    const auto source = make_random(parts.options.random, hospital.name + ", identity");
+    HIPPOCRYPT_TRY(auto key, secagg::IdentityKey::load_or_create(folder / "identity.key", *source));
+    members.push_back({hospital.name, key.public_part(), hospital.weight});
+    all.push_back({nullptr, std::make_shared<const secagg::IdentityKey>(std::move(key))});
+  }
+  HIPPOCRYPT_TRY(const auto terms,
+                 make_secure_terms(config, members, parts.run_folder.filename().string()));
+  for (SecurePart& part : all) part.terms = terms;
+  return all;
 }
 
+using SpecOf = std::function<std::shared_ptr<HospitalSpec>(std::size_t index)>;
+
 /// What every start of a hospital needs; the run's options are a copy.
-HospitalSpawner::SpecOf hospital_specs(const FederationParts& parts, const BlindServerActor& server,
-                                       const AggregatorActor& aggregator,
-                                       const std::shared_ptr<const SecureFederation>& secure) {
+SpecOf hospital_specs(const FederationParts& parts, const BlindServerActor& server,
+                      const AggregatorActor& aggregator, const std::vector<SecurePart>& secure) {
   return [options = parts.options,
           config = std::make_shared<const FederationConfig>(parts.options.config),
           folder = parts.run_folder, model = parts.start.model, notes = parts.start.notes,
           slots = parts.start.slots, workspace = std::make_shared<privacy::PldWorkspace>(),
           observer = parts.observer, server, aggregator, secure](std::size_t i) {
-    const std::string& name = config->hospitals[i].name;
-    auto spec = make_hospital_spec(config, i, folder);
+    auto spec = make_hospital_spec(config, i, folder, options.random, secure[i]);
     spec->options.model = model;
     spec->options.notes = notes[i];
     spec->options.tokens = options.tokens;
     spec->options.slots = slots;
     spec->options.workspace = workspace;
-    spec->options.random = make_random(options.random, name);
-    spec->options.on_point = hook_of(options, name);
-    if (secure) {
-      spec->secure = secure->runs[i];
-      spec->secure_random = make_random(options.random, name + ", secure aggregation");
-    }
+    spec->options.on_point = hook_of(options, config->hospitals[i].name);
     spec->server = server;
     spec->aggregator = aggregator;
     spec->observer = observer;
@@ -66,12 +80,35 @@ bool needs_link(const federation::SiteConfig& site) {
          });
 }
 
-template <class Handle>
-void end_actor(const Handle& actor) {
-  if (actor) caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
-}
-
 }  // namespace
+
+/// Starts a run's hospitals, and again those whose actor came to grief.
+class HospitalSpawner : public std::enable_shared_from_this<HospitalSpawner> {
+ public:
+  /// `needs_all`: no round can do without any of them.
+  HospitalSpawner(caf::actor_system& system, const FederationParts& parts, SpecOf spec_of,
+                  bool needs_all)
+      : system_{system},
+        spec_of_{std::move(spec_of)},
+        restarts_{parts.options.restart_hospitals},
+        needs_all_{needs_all},
+        rounds_over_{parts.rounds_over},
+        all_(parts.options.config.hospitals.size()) {}
+
+  void spawn_hospital(std::size_t index);
+  /// Ends all of them, for good.
+  void end();
+
+ private:
+  caf::actor_system& system_;
+  const SpecOf spec_of_;
+  const bool restarts_, needs_all_;
+  const std::shared_ptr<const std::atomic<std::uint32_t>> rounds_over_;
+  std::mutex mutex_;
+  bool ending_ = false;
+  std::vector<HospitalActor> all_;
+  std::vector<LinkActor> links_;
+};
 
 void HospitalSpawner::spawn_hospital(std::size_t index) {
   const std::lock_guard lock{mutex_};
@@ -101,20 +138,21 @@ void HospitalSpawner::spawn_hospital(std::size_t index) {
 void HospitalSpawner::end() {
   const std::lock_guard lock{mutex_};
   ending_ = true;
-  for (const auto& link : links_) end_actor(link);
-  for (const auto& hospital : all_) end_actor(hospital);
+  for (const auto& link : links_) end_actors(link);
+  for (const auto& hospital : all_) end_actors(hospital);
 }
 
 Result<std::unique_ptr<SimulatedFederation>> SimulatedFederation::create(
     caf::actor_system& system, const FederationParts& parts) {
-  const auto& config = parts.options.config;
-  std::shared_ptr<const SecureFederation> secure;
-  if (config.masks_sums()) {
-    HIPPOCRYPT_TRY(secure,
-                   SecureFederation::create(config, parts.run_folder, parts.options.random));
-  }
-  tell_note(parts.options, "aggregator", describe(secure ? &secure->terms : nullptr));
-  HIPPOCRYPT_TRY(auto spec, aggregator_spec(parts, secure.get()));
+  const auto& options = parts.options;
+  const auto& config = options.config;
+  HIPPOCRYPT_TRY(const auto secure, secure_parts(parts));
+  const SecureTerms* const terms = secure.empty() ? nullptr : secure.front().terms.get();
+  tell_note(options, "aggregator", describe(terms));
+  HIPPOCRYPT_TRY(auto spec, make_aggregator_spec(
+                                {config, parts.start.model_config, parts.start.adapter,
+                                 parts.journal, terms, parts.observer, options.restart_hospitals,
+                                 hook_of(options, "aggregator"), options.continues}));
   std::unique_ptr<SimulatedFederation> all{new SimulatedFederation};
   const bool needs_all = spec->coordinator.rules.quorum == config.hospitals.size();
   spec->lost_links_return = needs_all;
@@ -123,19 +161,14 @@ Result<std::unique_ptr<SimulatedFederation>> SimulatedFederation::create(
     all->server_ = system.spawn<caf::detached>(blind_server, parts.start.service);
   }
   all->hospitals_ = std::make_shared<HospitalSpawner>(
-      system, config.hospitals.size(),
-      hospital_specs(parts, all->server_, all->aggregator_, secure),
-      parts.options.restart_hospitals);
-  all->hospitals_->set_rounds_over(parts.rounds_over);
-  if (needs_all) all->hospitals_->need_all();
+      system, parts, hospital_specs(parts, all->server_, all->aggregator_, secure), needs_all);
   for (std::size_t i = 0; i < config.hospitals.size(); ++i) all->hospitals_->spawn_hospital(i);
   return all;
 }
 
 SimulatedFederation::~SimulatedFederation() {
   if (hospitals_) hospitals_->end();
-  end_actor(aggregator_);
-  end_actor(server_);
+  end_actors(aggregator_, server_);
 }
 
 }  // namespace hippocrypt::actors

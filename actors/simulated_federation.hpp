@@ -2,13 +2,11 @@
 // Internal to actors/simulation: the actors of one federation.
 
 #include <atomic>
+#include <caf/actor.hpp>
+#include <caf/actor_system.hpp>
 #include <memory>
-#include <mutex>
-#include <vector>
 
-#include "actors/fedavg_aggregator.hpp"
-#include "actors/hospital_client.hpp"
-#include "actors/simulated_link.hpp"
+#include "actors/interfaces.hpp"
 #include "actors/simulation_start.hpp"
 
 namespace hippocrypt::actors {
@@ -23,33 +21,7 @@ struct FederationParts {
   std::shared_ptr<const std::atomic<std::uint32_t>> rounds_over;  ///< as far as it has heard
 };
 
-/// Starts a run's hospitals, and again those whose actor came to grief.
-class HospitalSpawner : public std::enable_shared_from_this<HospitalSpawner> {
- public:
-  using SpecOf = std::function<std::shared_ptr<HospitalSpec>(std::size_t index)>;
-  HospitalSpawner(caf::actor_system& system, std::size_t hospitals, SpecOf spec_of, bool restarts)
-      : system_{system}, spec_of_{std::move(spec_of)}, restarts_{restarts}, all_(hospitals) {}
-  /// Before any is spawned.
-  void set_rounds_over(std::shared_ptr<const std::atomic<std::uint32_t>> rounds_over) {
-    rounds_over_ = std::move(rounds_over);
-  }
-  /// The same: no round can do without any of them.
-  void need_all() { needs_all_ = true; }
-
-  void spawn_hospital(std::size_t index);
-  /// Ends all of them, for good.
-  void end();
-
- private:
-  caf::actor_system& system_;
-  SpecOf spec_of_;
-  bool restarts_, needs_all_ = false;
-  std::mutex mutex_;
-  bool ending_ = false;
-  std::vector<HospitalActor> all_;
-  std::vector<LinkActor> links_;
-  std::shared_ptr<const std::atomic<std::uint32_t>> rounds_over_;
-};
+class HospitalSpawner;
 
 /// Ends its actors when it dies.
 class SimulatedFederation {

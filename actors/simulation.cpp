@@ -12,7 +12,6 @@
 #include "actors/run_observer.hpp"
 #include "actors/simulated_federation.hpp"
 #include "base/phase_timer.hpp"
-#include "federation/adapter/adapter_output.hpp"
 #include "federation/common/run_settings.hpp"
 #include "federation/report/run_start.hpp"
 
@@ -67,8 +66,8 @@ std::string way_on(const SimulationResult& result) {
       result.run_folder.string());
 }
 
-Status conclude(const SimulationOptions& options, const SharedStart& start,
-                const RunObserver& observer, SimulationResult& result) {
+Status conclude(const SimulationOptions& options, const SharedStart& start, RunObserver& observer,
+                SimulationResult& result) {
   auto& record = result.record;
   record.status = federation::RunStatus::failed;  // until the end
   const bool anybody = std::any_of(record.hospitals.begin(), record.hospitals.end(),
@@ -82,10 +81,7 @@ Status conclude(const SimulationOptions& options, const SharedStart& start,
     return Error{Errc::unavailable, "the run stopped because " + observer.aggregator_failure() +
                                         ", " + way_on(result)};
   }
-  const auto folder = result.run_folder / "adapter";
-  HIPPOCRYPT_TRY_VOID(
-      write_adapter(options.config, start.adapter, *observer.final_adapter(), folder));
-  record.adapter = folder.string();
+  HIPPOCRYPT_TRY_VOID(observer.keep_adapter(options.config, start.adapter));
   record.status = federation::RunStatus::finished;
   return {};
 }
@@ -102,13 +98,13 @@ std::vector<federation::Setting> settings_of(const FederationConfig& config,
 Result<bool> hold_run(const SimulationOptions& options, const SharedStart& start,
                       const OpenRun& run, RunObserver& observer) {
   const SimulationResult& result = run.result;
-  caf::actor_system_config system_config;
-  caf::actor_system system{with_few_threads(system_config)};  // waits for its actors when it dies
-  caf::scoped_actor self{system};
+  ActorThreads threads;
+  caf::scoped_actor self{threads.system};
   const auto rounds_over = std::make_shared<std::atomic<std::uint32_t>>(result.record.rounds);
-  HIPPOCRYPT_TRY(const auto actors, SimulatedFederation::create(
-                                        system, {options, result.run_folder, start, run.journal,
-                                                 caf::actor_cast<caf::actor>(self), rounds_over}));
+  HIPPOCRYPT_TRY(const auto actors,
+                 SimulatedFederation::create(threads.system,
+                                             {options, result.run_folder, start, run.journal,
+                                              caf::actor_cast<caf::actor>(self), rounds_over}));
   self->monitor(actors->aggregator());
   return listen(self, observer, result.record, *rounds_over, *options.stop);
 }
@@ -143,9 +139,7 @@ Result<SimulationResult> simulate(const SimulationOptions& options) {
     record.status = federation::RunStatus::interrupted;
     outcome = Error{Errc::cancelled, "stopped by the user " + way_on(result)};
   }
-  observer.end(outcome ? std::string{} : outcome.error().detail);
-  HIPPOCRYPT_TRY_VOID(federation::save_run_record(result.run_folder, record));
-  if (!outcome) return std::move(outcome).error();
+  HIPPOCRYPT_TRY_VOID(observer.end(outcome));
   return std::move(result);
 }
 

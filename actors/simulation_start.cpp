@@ -1,9 +1,10 @@
 #include "actors/simulation_start.hpp"
 
+#include <malloc.h>
+
 #include <algorithm>
 #include <utility>
 
-#include "actors/process_memory.hpp"
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/dealt_notes.hpp"
@@ -23,16 +24,19 @@ std::size_t workers(const FederationConfig& config) {
   return machine_threads() * (config.encryption.uses_server() ? 2 : 1);
 }
 
+/// At most so many heaps from now on. glibc gives every thread one, up to eight a core, and keeps
+/// what was once needed in each: a hundred hospitals that train two at a time held 1 GB so, against
+/// 0.3 GB. For the whole process.
+void limit_heaps(std::size_t count) {
+  static_cast<void>(mallopt(M_ARENA_MAX, static_cast<int>(std::clamp<std::size_t>(count, 1, 64))));
+}
+
 }  // namespace
 
 void tell_note(const SimulationOptions& options, const char* source, std::string text) {
   if (options.on_event) options.on_event(federation::metrics::Note{source, 0, text});
   if (!options.on_progress) return;
-  federation::Progress progress;
-  progress.kind = federation::ProgressKind::note;
-  progress.source = source;
-  progress.text = std::move(text);
-  options.on_progress(progress);
+  options.on_progress({federation::ProgressKind::note, source, 0, 0, 0, std::move(text)});
 }
 
 Result<SharedStart> make_start(const SimulationOptions& options) {

@@ -126,14 +126,11 @@ RoundActors::RoundActors(const LinkParties& parties, std::size_t message_bytes,
   ingress_ = std::make_shared<actors::HospitalIngress>(actors::HospitalIngress::Parts{
       centre, aggregator_, frame_of(federation::Welcome{}), aggregator_observer_});
   listener_ = net::Listener::start(serving(parties.aggregator(), block_bytes), ingress_).value();
-  gateway_ =
-      site.spawn(actors::aggregator_gateway, actors::AggregatorGatewaySpec{hospital_observer_});
+  gateway_ = actors::spawn_aggregator_gateway(site, {hospital_observer_, "hospital"});
   hospital_ = site.spawn(hospital_end, gateway_, at_hospital_,
                          frame_of(federation::Join{"hospital", {}, {}}));
   connector_ = net::Connector::start(reaching(parties.hospital(), listener_->port(), block_bytes),
-                                     std::make_shared<actors::AggregatorEvents>(
-                                         gateway_, hospital_observer_, "hospital",
-                                         std::make_shared<std::atomic<bool>>(false)))
+                                     std::make_shared<actors::LinkRelay>(gateway_))
                    .value();
   at_aggregator_->wait(1);  // it has joined
 }
@@ -142,11 +139,7 @@ RoundActors::~RoundActors() {
   connector_.reset();
   listener_.reset();
   ingress_.reset();
-  for (const auto& each :
-       {caf::actor_cast<caf::actor>(hospital_), caf::actor_cast<caf::actor>(gateway_),
-        caf::actor_cast<caf::actor>(aggregator_), aggregator_observer_, hospital_observer_}) {
-    caf::anon_send_exit(each, caf::exit_reason::user_shutdown);
-  }
+  actors::end_actors(hospital_, gateway_, aggregator_, aggregator_observer_, hospital_observer_);
 }
 
 void RoundActors::to_aggregator(std::size_t count) {
@@ -169,16 +162,10 @@ ProductActors::ProductActors(const LinkParties& parties, std::size_t message_byt
     : long_request_{request_of(message_bytes)},
       short_request_{request_of(0)},
       long_reply_{reply_of(message_bytes)},
+      server_{server_machine_.system, std::make_shared<ReadyReplies>(long_reply_)},
       asker_{hospital_machine_.system} {
-  auto& centre = server_machine_.system;
-  server_ = centre.spawn<caf::detached>(
-      actors::blind_server,
-      std::shared_ptr<const protocol::FrameService>{std::make_shared<ReadyReplies>(long_reply_)});
-  ingress_ = centre.spawn(
-      actors::product_ingress,
-      std::make_shared<actors::IngressOptions>(actors::IngressOptions{server_, 32, {}, {}}));
   listener_ = net::Listener::start(serving(parties.server(), block_bytes),
-                                   std::make_shared<actors::LinkRelay>(ingress_))
+                                   std::make_shared<actors::LinkRelay>(server_.ingress))
                   .value();
   auto server = reaching(parties.hospital(), listener_->port(), block_bytes);
   server.role = net::Role::server;
@@ -188,13 +175,6 @@ ProductActors::ProductActors(const LinkParties& parties, std::size_t message_byt
   transport_ = std::make_unique<actors::CafTransport>(hospital_machine_.system,
                                                       connections_->actor(), patience, never);
   round_trip();  // it is there
-}
-
-ProductActors::~ProductActors() {
-  connections_.reset();
-  listener_.reset();
-  caf::anon_send_exit(ingress_, caf::exit_reason::user_shutdown);
-  caf::anon_send_exit(server_, caf::exit_reason::user_shutdown);
 }
 
 void ProductActors::exchange(std::size_t count) {

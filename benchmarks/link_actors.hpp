@@ -2,28 +2,18 @@
 // Actors of two processes with the product's own gateways and a link on loopback between them, for
 // link_bench.cpp. Both processes are in this one, each with an actor system of its own.
 
-#include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
 #include <caf/scoped_actor.hpp>
 #include <memory>
 
 #include "actors/actor_threads.hpp"
-#include "actors/blind_server.hpp"
 #include "actors/caf_transport.hpp"
 #include "actors/gateways/aggregator_gateway.hpp"
-#include "actors/gateways/hospital_ingress.hpp"
+#include "actors/gateways/hospital_gateway.hpp"
 #include "actors/gateways/product_ingress.hpp"
 #include "actors/gateways/server_connections.hpp"
 #include "benchmarks/link_rig.hpp"
 
 namespace hippocrypt::bench {
-
-/// The actors of one process.
-struct ActorMachine {
-  ActorMachine() : system{actors::with_few_threads(config)} {}
-  caf::actor_system_config config;
-  caf::actor_system system;
-};
 
 /// Sends so many of this frame to the other end.
 using go_atom = caf::atom_constant<caf::atom("go")>;
@@ -49,7 +39,7 @@ class RoundActors {
   std::size_t message_bytes() const { return from_hospital_.bytes->size(); }
 
  private:
-  ActorMachine aggregator_machine_, hospital_machine_;
+  actors::ActorThreads aggregator_machine_, hospital_machine_;
   std::shared_ptr<Arrivals> at_aggregator_ = std::make_shared<Arrivals>(),
                             at_hospital_ = std::make_shared<Arrivals>();
   caf::actor aggregator_observer_, hospital_observer_;
@@ -67,9 +57,6 @@ class ProductActors {
  public:
   /// `message_bytes`: about the length of a long request and of a long reply.
   ProductActors(const LinkParties& parties, std::size_t message_bytes, std::size_t block_bytes);
-  ~ProductActors();
-  ProductActors(const ProductActors&) = delete;
-  ProductActors& operator=(const ProductActors&) = delete;
 
   /// So many long ones, all asked at once.
   void exchange(std::size_t count);
@@ -79,10 +66,9 @@ class ProductActors {
   std::size_t exchange_bytes() const { return long_request_->size() + long_reply_->size(); }
 
  private:
-  ActorMachine server_machine_, hospital_machine_;
+  actors::ActorThreads server_machine_, hospital_machine_;
   const SharedBytes long_request_, short_request_, long_reply_;
-  actors::BlindServerActor server_;
-  actors::ProductIngressActor ingress_;
+  const actors::ServerActors server_;
   std::unique_ptr<net::Listener> listener_;
   std::unique_ptr<actors::ServerConnections> connections_;
   caf::scoped_actor asker_;

@@ -1,21 +1,34 @@
 #include "actors/gateways/aggregator_gateway.hpp"
 
 #include <caf/all.hpp>
+#include <optional>
 #include <utility>
 
+#include "actors/gateways/sparse_log.hpp"
 #include "actors/observer.hpp"
 
 namespace hippocrypt::actors {
 namespace {
 
+struct AggregatorGatewayState {
+  static constexpr const char* name = "aggregator_gateway";
+  AggregatorGatewaySpec spec;
+  net::LinkPointer link;  ///< null while there is no session
+  bool is_welcome = false;
+  bool keeps_witnesses = false;  ///< the aggregator does
+  HospitalActor hospital;        ///< that has joined
+  std::optional<Frame> join;     ///< said again in every session
+  std::string last_refusal;      ///< told already
+  Reminder<std::chrono::steady_clock> reminder;
+
+  void note(std::string text) const { tell_note(spec.observer, spec.hospital, std::move(text)); }
+};
+
 using GatewaySelf = AggregatorGatewayActor::stateful_pointer<AggregatorGatewayState>;
 
 void send(GatewaySelf self, net::Lane lane, LinkMessageType type, const Frame& frame) {
   const auto& state = self->state;
-  if (!state.link || !state.is_welcome) return;
-  const auto sent = state.link->send(lane, link_message(type, frame));
-  // One that is over tells so itself.
-  if (!sent && sent.error().code != Errc::unavailable) state.link->close(sent.error().detail);
+  if (state.link && state.is_welcome) send_or_close(*state.link, lane, type, frame);
 }
 
 /// In the lane of the signs of life, so that none of them overtakes it.
@@ -34,7 +47,7 @@ void on_witness(GatewaySelf self, const federation::LedgerWitness& witness) {
   state.link = nullptr;
 }
 
-void on_inbound(GatewaySelf self, const LinkInbound& message) {
+void on_inbound(GatewaySelf self, const LinkEvent& message) {
   auto& state = self->state;
   if (message.link != state.link) return;
   const Frame frame = message.frame();
@@ -60,8 +73,52 @@ void on_inbound(GatewaySelf self, const LinkInbound& message) {
     self->request(state.hospital, caf::infinite, deliver_atom::value, frame)
         .then([message] {}, [message](const caf::error&) {});
   } else {
-    state.link->close("a message of type " + std::to_string(message.inbound->message.type) +
+    state.link->close("a message of type " + std::to_string(message.inbound.message.type) +
                       ", which no aggregator sends");
+  }
+}
+
+void on_refused(AggregatorGatewayState& state, const LinkEvent& event) {
+  const auto now = std::chrono::steady_clock::now();
+  std::string text =
+      "the aggregator at " + event.address + " cannot be reached: " + to_string(event.reason);
+  if (text == state.last_refusal) {  // it may take hours
+    if (state.reminder.is_due(now)) state.note("still waiting: " + text);
+    return;
+  }
+  state.reminder.begin(now);
+  state.last_refusal = text;
+  state.note(std::move(text));
+}
+
+void on_event(GatewaySelf self, const LinkEvent& event) {
+  auto& state = self->state;
+  switch (event.kind) {
+    case LinkEvent::Kind::up:
+      state.note("connected to the aggregator at " + event.link->peer().address);
+      *state.spec.is_up = true;
+      state.link = event.link;
+      state.is_welcome = state.keeps_witnesses = false;
+      return state.last_refusal.clear();
+    case LinkEvent::Kind::message:
+      return on_inbound(self, event);
+    case LinkEvent::Kind::down:
+      state.note("disconnected from the aggregator: " + event.reason.detail);
+      *state.spec.is_up = false;
+      if (state.link == event.link) state.link = nullptr;
+      return;
+    case LinkEvent::Kind::cut:
+      return state.note("connection to the aggregator lost: " + event.reason.detail);
+    case LinkEvent::Kind::resumed:
+      return state.note("reconnected to the aggregator");
+    case LinkEvent::Kind::replaced:
+      *state.spec.is_replaced = true;
+      return tell(state.spec.observer,
+                  Error{Errc::invalid_config,
+                        event.reason.detail +
+                            ": another process takes part for this hospital; stop one of the two"});
+    case LinkEvent::Kind::refused:
+      return on_refused(state, event);
   }
 }
 
@@ -71,8 +128,6 @@ net::Lane lane_of(const Frame& frame) {
   return is_short && federation::decode<federation::Heartbeat>(*frame.bytes) ? net::Lane::control
                                                                              : net::Lane::data;
 }
-
-}  // namespace
 
 AggregatorGatewayActor::behavior_type aggregator_gateway(GatewaySelf self,
                                                          AggregatorGatewaySpec spec) {
@@ -87,15 +142,7 @@ AggregatorGatewayActor::behavior_type aggregator_gateway(GatewaySelf self,
         send(self, lane_of(frame), LinkMessageType::deliver, frame);
       },
       [](tick_atom) {},
-      [self](up_atom, const LinkChange& change) {
-        self->state.link = change.link;
-        self->state.is_welcome = false;
-        self->state.keeps_witnesses = false;
-      },
-      [self](inbound_atom, const LinkInbound& message) { on_inbound(self, message); },
-      [self](down_atom, const LinkChange& change) {
-        if (self->state.link == change.link) self->state.link = nullptr;
-      },
+      [self](const LinkEvent& event) { on_event(self, event); },
       [self](budget_atom, const Frame& frame) {
         send(self, net::Lane::data, LinkMessageType::budget_report, frame);
       },
@@ -109,49 +156,11 @@ AggregatorGatewayActor::behavior_type aggregator_gateway(GatewaySelf self,
   };
 }
 
-void AggregatorEvents::on_up(const net::LinkPointer& link) {
-  tell_note(observer_, hospital_, "connected to the aggregator at " + link->peer().address);
-  *is_up_ = true;
-  last_refusal_.clear();
-  caf::anon_send(gateway_, up_atom::value, LinkChange{link});
-}
+}  // namespace
 
-void AggregatorEvents::on_message(const net::LinkPointer& link, net::Inbound message) {
-  caf::anon_send(gateway_, inbound_atom::value,
-                 LinkInbound{link, std::make_shared<const net::Inbound>(std::move(message))});
-}
-
-void AggregatorEvents::on_down(const net::LinkPointer& link, const Error& reason) {
-  tell_note(observer_, hospital_, "disconnected from the aggregator: " + reason.detail);
-  *is_up_ = false;
-  caf::anon_send(gateway_, down_atom::value, LinkChange{link});
-}
-
-void AggregatorEvents::on_cut(const net::LinkPointer&, const Error& reason) {
-  tell_note(observer_, hospital_, "connection to the aggregator lost: " + reason.detail);
-}
-
-void AggregatorEvents::on_resumed(const net::LinkPointer&) {
-  tell_note(observer_, hospital_, "reconnected to the aggregator");
-}
-
-void AggregatorEvents::on_replaced(const Error& reason) {
-  is_replaced_ = true;
-  tell(observer_, Error{Errc::invalid_config,
-                        reason.detail + ": another process takes part for this hospital; stop one "
-                                        "of the two"});
-}
-
-void AggregatorEvents::on_refused(const std::string& address, const Error& reason) {
-  const auto now = std::chrono::steady_clock::now();
-  std::string text = "the aggregator at " + address + " cannot be reached: " + to_string(reason);
-  if (text == last_refusal_) {  // it may take hours
-    if (refusal_.is_due(now)) tell_note(observer_, hospital_, "still waiting: " + text);
-    return;
-  }
-  refusal_.begin(now);
-  last_refusal_ = text;
-  tell_note(observer_, hospital_, std::move(text));
+AggregatorGatewayActor spawn_aggregator_gateway(caf::actor_system& system,
+                                                AggregatorGatewaySpec spec) {
+  return system.spawn(aggregator_gateway, std::move(spec));
 }
 
 }  // namespace hippocrypt::actors

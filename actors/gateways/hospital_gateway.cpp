@@ -4,119 +4,227 @@
 #include <optional>
 #include <utility>
 
+#include "actors/actor_threads.hpp"
 #include "actors/observer.hpp"
+#include "federation/common/round_messages.hpp"
 #include "federation/common/sender.hpp"
+#include "federation/common/site_messages.hpp"
 #include "federation/secagg/common/signatures.hpp"
 
 namespace hippocrypt::actors {
 namespace {
 
-using Self = HospitalGatewayActor::stateful_pointer<HospitalGatewayState>;
+using Self = HospitalGatewayActor::pointer;
 
-const net::CertificateFacts& certificate(Self self) {
-  return self->state.spec.link->peer().certificate;
+/// What a gateway works with.
+struct Peer {
+  net::LinkPointer link;
+  HospitalIngress::Parts parts;
+  std::shared_ptr<DoneHospitals> done;  ///< gets its name once all that it said was passed on
+
+  const net::CertificateFacts& certificate() const { return link->peer().certificate; }
+};
+
+const std::string& name_of(const net::LinkPointer& link) {
+  return link->peer().certificate.identity.name;
 }
 
 /// The hospital breaks the rules: its session ends.
-void refuse(Self self, const std::string& what) {
-  tell_note(self->state.spec.observer, "aggregator",
-            "refused " + certificate(self).identity.name + ": " + what);
-  self->state.spec.link->close(what);
+void refuse(const Peer& peer, const std::string& what) {
+  tell_note(peer.parts.observer, "aggregator", "refused " + name_of(peer.link) + ": " + what);
+  peer.link->close(what);
 }
 
 /// Nobody but the holder of its certificate speaks for a hospital. Errors: those of sender_of,
 /// mismatch.
-Status check_sender(Self self, ByteView frame) {
+Status check_sender(const Peer& peer, ByteView frame) {
   HIPPOCRYPT_TRY(const auto sender, federation::sender_of(frame));
-  if (sender == certificate(self).identity.name) return {};
+  if (sender == name_of(peer.link)) return {};
   return Error{Errc::mismatch, "it sent a message in the name of " + sender};
 }
 
 /// The observer hears what the hospital has signed. Errors: mismatch (no key, another one's
 /// signature).
-Status pass_on_budget(Self self, ByteView frame) {
+Status pass_on_budget(const Peer& peer, ByteView frame) {
   HIPPOCRYPT_TRY(const auto statement, federation::decode<federation::BudgetStatement>(frame));
-  const auto& key = certificate(self).signing_key;
+  const auto& key = peer.certificate().signing_key;
   const bool is_its_own =
       key && federation::secagg::is_signed_by(*key, federation::statement_bytes(statement),
                                               statement.signature);
   if (!is_its_own) {
     return Error{Errc::mismatch, "its budget statement is not signed with its key"};
   }
-  tell(self->state.spec.observer, statement);
+  tell(peer.parts.observer, statement);
   return {};
 }
 
 /// What was kept for the hospital; empty the first time. Nothing where none are kept.
-std::optional<Frame> kept_witness(Self self) {
-  const auto& spec = self->state.spec;
-  if (!spec.witnesses) return std::nullopt;
-  const auto& identity = certificate(self).identity;
-  auto sealed = spec.witnesses->of(net::to_uri(identity));
+std::optional<Frame> kept_witness(const Peer& peer) {
+  if (!peer.parts.witnesses) return std::nullopt;
+  const auto& identity = peer.certificate().identity;
+  auto sealed = peer.parts.witnesses->of(net::to_uri(identity));
   if (sealed) return frame_of(federation::LedgerWitness{identity.name, std::move(*sealed)});
-  tell_note(spec.observer, identity.name,
+  tell_note(peer.parts.observer, identity.name,
             "its ledger witness cannot be read: " + to_string(sealed.error()));
   return std::nullopt;
 }
 
-void keep_witness(Self self, const Frame& frame) {
-  const auto& spec = self->state.spec;
+void keep_witness(const Peer& peer, const Frame& frame) {
   const auto witness = federation::decode<federation::LedgerWitness>(*frame.bytes);
-  if (!witness || !spec.witnesses) return;
-  const auto& identity = certificate(self).identity;
-  const Status kept = spec.witnesses->keep(net::to_uri(identity), witness->sealed);
+  if (!witness || !peer.parts.witnesses) return;
+  const auto& identity = peer.certificate().identity;
+  const Status kept = peer.parts.witnesses->keep(net::to_uri(identity), witness->sealed);
   if (kept) return;
-  tell_note(spec.observer, identity.name,
+  tell_note(peer.parts.observer, identity.name,
             "its ledger witness could not be saved: " + to_string(kept.error()));
 }
 
 /// A message that has come; its credit goes with the copy that waits for the answer.
-void on_inbound(Self self, const LinkInbound& message) {
-  const auto& spec = self->state.spec;
+void on_inbound(Self self, const Peer& peer, const LinkEvent& message) {
   const Frame frame = message.frame();
   const bool is_budget = message.type() == LinkMessageType::budget_report;
-  auto status = check_sender(self, *frame.bytes);
-  if (status && is_budget) status = pass_on_budget(self, *frame.bytes);
-  if (!status) return refuse(self, status.error().detail);
+  auto status = check_sender(peer, *frame.bytes);
+  if (status && is_budget) status = pass_on_budget(peer, *frame.bytes);
+  if (!status) return refuse(peer, status.error().detail);
   const auto let_go = [message] {};
   const auto aggregator_gone = [message](const caf::error&) {};
   if (message.type() == LinkMessageType::join) {
-    self->request(spec.aggregator, caf::infinite, join_atom::value,
+    self->request(peer.parts.aggregator, caf::infinite, join_atom::value,
                   caf::actor_cast<HospitalActor>(self), frame)
         .then(let_go, aggregator_gone);
   } else if (message.type() == LinkMessageType::deliver) {
-    self->request(spec.aggregator, caf::infinite, deliver_atom::value, frame)
+    self->request(peer.parts.aggregator, caf::infinite, deliver_atom::value, frame)
         .then(let_go, aggregator_gone);
   } else if (message.type() == LinkMessageType::ledger_witness) {
-    keep_witness(self, frame);
+    keep_witness(peer, frame);
   } else if (!is_budget) {
-    refuse(self, "it sent a message of type " + std::to_string(message.inbound->message.type) +
+    refuse(peer, "it sent a message of type " + std::to_string(message.inbound.message.type) +
                      ", which no hospital sends");
   }
 }
 
-}  // namespace
+void on_end(Self self, const Peer& peer, const Error& reason) {
+  const bool is_done =
+      reason.code == Errc::cancelled && reason.detail.find(hospital_is_done) != std::string::npos;
+  if (is_done) peer.done->insert(name_of(peer.link));
+  self->quit(is_done ? caf::exit_reason::normal : caf::exit_reason::remote_link_unreachable);
+}
 
-HospitalGatewayActor::behavior_type hospital_gateway(Self self, HospitalGatewaySpec spec) {
-  self->state.spec = std::move(spec);
-  const auto send = [self](LinkMessageType type, const Frame& frame) {
-    const auto& link = self->state.spec.link;
-    const auto sent = link->send(net::Lane::data, link_message(type, frame));
-    // One that is over tells so itself.
-    if (!sent && sent.error().code != Errc::unavailable) link->close(sent.error().detail);
+/// Lives as long as the session; the aggregator's actor sees it end. A hospital that speaks for
+/// another, or says what no hospital says, loses its session. A message's credit is kept until the
+/// aggregator's actor has dealt with it.
+HospitalGatewayActor::behavior_type hospital_gateway(Self self, const Peer& peer) {
+  const auto send = [link = peer.link](LinkMessageType type, const Frame& frame) {
+    send_or_close(*link, net::Lane::data, type, frame);
   };
-  send(LinkMessageType::welcome, self->state.spec.welcome);
-  if (const auto witness = kept_witness(self)) send(LinkMessageType::deliver, *witness);
+  send(LinkMessageType::welcome, peer.parts.welcome);
+  if (const auto witness = kept_witness(peer)) send(LinkMessageType::deliver, *witness);
   return {
       [send](deliver_atom, const Frame& frame) { send(LinkMessageType::deliver, frame); },
       [](join_atom) {},
-      [self](inbound_atom, const LinkInbound& message) { on_inbound(self, message); },
-      [self](down_atom, const LinkChange& change) {
-        if (change.is_done) self->state.spec.done->insert(certificate(self).identity.name);
-        self->quit(change.is_done ? caf::exit_reason::normal
-                                  : caf::exit_reason::remote_link_unreachable);
+      [self, peer](const LinkEvent& event) {
+        if (event.kind == LinkEvent::Kind::down) return on_end(self, peer, event.reason);
+        on_inbound(self, peer, event);
       },
   };
+}
+
+}  // namespace
+
+HospitalIngress::~HospitalIngress() {
+  for (const auto& [link, gateway] : gateways_) {
+    link->close("the aggregator ended");
+    end_actors(gateway);
+  }
+}
+
+void HospitalIngress::tell(const net::LinkPointer& link, const std::string& text) const {
+  tell_note(parts_.observer, name_of(link), text);
+}
+
+HospitalGatewayActor HospitalIngress::gateway_of(const net::LinkPointer& link) const {
+  const std::lock_guard lock{mutex_};
+  const auto found = gateways_.find(link);
+  return found != gateways_.end() ? found->second : HospitalGatewayActor{};
+}
+
+void HospitalIngress::on_up(const net::LinkPointer& link) {
+  if (link->peer().is_beside) {
+    tell(link, "checks its line from " + link->peer().address);
+    // With it the hospital sees whether its settings are the run's.
+    const auto message = link_message(LinkMessageType::welcome, parts_.welcome);
+    return static_cast<void>(link->send(net::Lane::data, message).has_value());
+  }
+  {
+    const std::lock_guard lock{mutex_};
+    gateways_[link] = parts_.system.spawn(hospital_gateway, Peer{link, parts_, done_});
+    done_->erase(name_of(link));
+  }
+  tell(link, "connected from " + link->peer().address);
+}
+
+void HospitalIngress::on_message(const net::LinkPointer& link, net::Inbound message) {
+  if (net::answer_probe(link, message)) return;
+  const auto gateway = gateway_of(link);
+  if (!gateway) return;
+  caf::anon_send(gateway, LinkEvent{LinkEvent::Kind::message, 0, link, std::move(message)});
+}
+
+void HospitalIngress::on_down(const net::LinkPointer& link, const Error& reason) {
+  if (link->peer().is_beside) return;
+  const auto gateway = gateway_of(link);
+  {
+    const std::lock_guard lock{mutex_};
+    gateways_.erase(link);
+  }
+  tell(link, "disconnected: " + reason.detail);
+  if (gateway) caf::anon_send(gateway, LinkEvent{LinkEvent::Kind::down, 0, link, {}, reason});
+}
+
+void HospitalIngress::on_cut(const net::LinkPointer& link, const Error& reason) {
+  tell(link, "connection lost, waiting for it to come back: " + reason.detail);
+}
+
+void HospitalIngress::on_resumed(const net::LinkPointer& link) {
+  tell(link, "reconnected from " + link->peer().address);
+}
+
+void HospitalIngress::on_refused(const std::string& address, const Error& reason) {
+  std::string text = "refused a connection from " + address + ": " + to_string(reason);
+  std::optional<std::size_t> untold;
+  {
+    const std::lock_guard lock{mutex_};
+    untold = refusals_.next();
+  }
+  if (!untold) return;
+  if (*untold > 0) text += " (and " + std::to_string(*untold) + " before it)";
+  tell_note(parts_.observer, "aggregator", std::move(text));
+}
+
+void HospitalIngress::stop(const std::string& reason) {
+  const Frame frame = frame_of(federation::RunEnded{reason});
+  const std::lock_guard lock{mutex_};
+  for (const auto& [link, gateway] : gateways_) {
+    // Who does not hear it sees the session end.
+    static_cast<void>(link->send(net::Lane::data, link_message(LinkMessageType::deliver, frame)));
+    link->close(reason);
+  }
+}
+
+void HospitalIngress::tell_hospitals(const std::string& text) {
+  const Frame frame = frame_of(federation::Notice{text});
+  const std::lock_guard lock{mutex_};
+  for (const auto& [link, gateway] : gateways_) {
+    // Who does not read it will not miss it.
+    static_cast<void>(link->send(net::Lane::data, link_message(LinkMessageType::deliver, frame)));
+  }
+}
+
+std::set<std::string> HospitalIngress::present() const {
+  const std::lock_guard lock{mutex_};
+  std::set<std::string> names;
+  for (const auto& [link, gateway] : gateways_) names.insert(name_of(link));
+  return names;
 }
 
 }  // namespace hippocrypt::actors

@@ -1,23 +1,25 @@
 #pragma once
-// A hospital of another process as an actor of this one: to the aggregator's actor it is a
-// hospital, and what comes over the link from the hospital goes to the aggregator's actor.
+// Hospitals of other processes as actors of this one. Each session has a gateway: to the
+// aggregator's actor it is the hospital, and what comes over the link goes to the aggregator's
+// actor.
 
+#include <caf/actor_system.hpp>
+#include <chrono>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <set>
 #include <string>
 
 #include "actors/gateways/link_messages.hpp"
+#include "actors/gateways/sparse_log.hpp"
 #include "actors/interfaces.hpp"
 #include "federation/aggregator/ledger_witnesses.hpp"
 
 namespace hippocrypt::actors {
 
-using HospitalGatewayActor = HospitalActor::extend<
-    // A message from the hospital.
-    caf::reacts_to<inbound_atom, LinkInbound>,
-    // Its session is over.
-    caf::reacts_to<down_atom, LinkChange>>;
+/// It hears the messages of its session, and its end.
+using HospitalGatewayActor = HospitalActor::extend<caf::reacts_to<LinkEvent>>;
 
 /// Hospitals that have said that they need nothing more. For any number of threads.
 class DoneHospitals {
@@ -40,25 +42,46 @@ class DoneHospitals {
   std::set<std::string> names_;
 };
 
-struct HospitalGatewaySpec {
-  net::LinkPointer link;
-  AggregatorActor aggregator;
-  Frame welcome;                        ///< the first that the hospital hears
-  caf::actor observer;                  ///< hears notes, and what hospitals report of their budgets
-  std::shared_ptr<DoneHospitals> done;  ///< gets its name once all that it said was passed on
-  /// Where the hospital's witness is kept; null: none is.
-  std::shared_ptr<federation::LedgerWitnesses> witnesses;
-};
+/// Starts a gateway for every session. For any number of threads.
+class HospitalIngress final : public net::LinkEvents {
+ public:
+  struct Parts {
+    caf::actor_system& system;  ///< outlives the ingress
+    AggregatorActor aggregator;
+    Frame welcome;        ///< the first that a hospital hears
+    caf::actor observer;  ///< hears notes, and what hospitals report of their budgets
+    /// Of all hospitals; null: none are kept.
+    std::shared_ptr<federation::LedgerWitnesses> witnesses = nullptr;
+  };
+  explicit HospitalIngress(Parts parts) : parts_{std::move(parts)} {}
+  /// Ends all sessions and their gateways.
+  ~HospitalIngress() override;
 
-struct HospitalGatewayState {
-  static constexpr const char* name = "hospital_gateway";
-  HospitalGatewaySpec spec;
-};
+  void on_up(const net::LinkPointer& link) override;
+  void on_message(const net::LinkPointer& link, net::Inbound message) override;
+  void on_down(const net::LinkPointer& link, const Error& reason) override;
+  void on_cut(const net::LinkPointer& link, const Error& reason) override;
+  void on_resumed(const net::LinkPointer& link) override;
+  void on_refused(const std::string& address, const Error& reason) override;
 
-/// Lives as long as the session; the aggregator's actor sees it end. A hospital that speaks for
-/// another, or says what no hospital says, loses its session. A message's credit is kept until the
-/// aggregator's actor has dealt with it.
-HospitalGatewayActor::behavior_type hospital_gateway(
-    HospitalGatewayActor::stateful_pointer<HospitalGatewayState> self, HospitalGatewaySpec spec);
+  /// The run stops before its end: every hospital is told why, and its session ends.
+  void stop(const std::string& reason);
+  /// Every hospital's people read the sentence.
+  void tell_hospitals(const std::string& text);
+  /// Hospitals that said that they have the final adapter.
+  std::set<std::string> done() const { return done_->names(); }
+  /// Hospitals with a session.
+  std::set<std::string> present() const;
+
+ private:
+  HospitalGatewayActor gateway_of(const net::LinkPointer& link) const;
+  void tell(const net::LinkPointer& link, const std::string& text) const;
+
+  Parts parts_;
+  mutable std::mutex mutex_;
+  std::map<net::LinkPointer, HospitalGatewayActor> gateways_;
+  std::shared_ptr<DoneHospitals> done_ = std::make_shared<DoneHospitals>();
+  SparseLog refusals_{std::chrono::seconds{10}};
+};
 
 }  // namespace hippocrypt::actors

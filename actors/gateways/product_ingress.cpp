@@ -4,7 +4,10 @@
 #include <caf/all.hpp>
 #include <utility>
 
-#include "actors/gateways/link_messages.hpp"
+#include "actors/actor_threads.hpp"
+#include "actors/blind_server.hpp"
+#include "actors/gateways/fair_queue.hpp"
+#include "actors/gateways/sparse_log.hpp"
 #include "protocol/core/error_frame.hpp"
 #include "protocol/core/messages.hpp"
 
@@ -12,6 +15,27 @@ namespace hippocrypt::actors {
 namespace {
 
 using protocol::error_frame;
+
+struct IngressState {
+  static constexpr const char* name = "product_ingress";
+  /// The credit of a request is kept until the peer has its reply: so many of a peer as its link
+  /// allows are here, the next ones wait on its own machine.
+  using Request = net::Inbound;
+
+  IngressOptions options;
+  BlindServerActor server;
+  FairQueue<net::LinkPointer, Request> queue;
+  std::vector<net::LinkPointer> links;
+  std::size_t working = 0;
+  bool is_stopping = false;
+  SparseLog turned_away{std::chrono::seconds{5}};
+  std::vector<caf::typed_response_promise<stop_atom>> stopped;
+
+  void log(const std::string& line) const {
+    if (options.log) options.log(line);
+  }
+};
+
 using Self = ProductIngressActor::stateful_pointer<IngressState>;
 using Request = IngressState::Request;
 
@@ -105,8 +129,7 @@ void pump(Self self) {
     if (!next) break;
     ++state.working;
     const auto& [link, request] = *next;
-    self->request(state.options.server, caf::infinite, exchange_atom::value,
-                  Frame{request.message.body})
+    self->request(state.server, caf::infinite, exchange_atom::value, Frame{request.message.body})
         .then([self, link = link,
                request = request](const Frame& reply) { finish(self, link, request, reply.bytes); },
               [self, link = link, request = request](const caf::error&) {
@@ -140,7 +163,7 @@ void lose(Self self, const net::LinkPointer& link, const Error& reason) {
   state.options.counters->peers = state.links.size();
   state.options.counters->dropped += state.queue.drop(link);
   state.options.counters->queued = state.queue.size();
-  if (state.options.log) state.options.log(name_of(link) + " disconnected: " + reason.detail);
+  state.log(name_of(link) + " disconnected: " + reason.detail);
   conclude_stop(self);
 }
 
@@ -148,23 +171,19 @@ void welcome(Self self, const net::LinkPointer& link) {
   auto& state = self->state;
   state.links.push_back(link);
   state.options.counters->peers = state.links.size();
-  if (state.options.log) {
-    state.options.log(name_of(link) + " connected, with " + link->peer().software);
-  }
+  state.log(name_of(link) + " connected, with " + link->peer().software);
   if (state.is_stopping) link->close(stop_reason);
 }
 
 void log_refusal(Self self, const LinkEvent& event) {
   auto& state = self->state;
   const auto others = state.turned_away.next();
-  if (!others || !state.options.log) return;
-  state.options.log(
-      event.address + " was turned away: " + event.reason.detail +
-      (*others == 0 ? "" : " (and " + std::to_string(*others) + " others before it)"));
+  if (!others) return;
+  state.log(event.address + " was turned away: " + event.reason.detail +
+            (*others == 0 ? "" : " (and " + std::to_string(*others) + " others before it)"));
 }
 
 void hear(Self self, const LinkEvent& event) {
-  const auto& log = self->state.options.log;
   switch (event.kind) {
     case LinkEvent::Kind::up:
       return welcome(self, event.link);
@@ -173,22 +192,20 @@ void hear(Self self, const LinkEvent& event) {
     case LinkEvent::Kind::down:
       return lose(self, event.link, event.reason);
     case LinkEvent::Kind::cut:
-      if (log) log(name_of(event.link) + " lost its connection: " + event.reason.detail);
-      return;
+      return self->state.log(name_of(event.link) + " lost its connection: " + event.reason.detail);
     case LinkEvent::Kind::resumed:
-      if (log) log(name_of(event.link) + " reconnected");
+      return self->state.log(name_of(event.link) + " reconnected");
+    case LinkEvent::Kind::replaced:  // only connectors are
       return;
     case LinkEvent::Kind::refused:
       return log_refusal(self, event);
   }
 }
 
-}  // namespace
-
-ProductIngressActor::behavior_type product_ingress(
-    ProductIngressActor::stateful_pointer<IngressState> self,
-    std::shared_ptr<IngressOptions> options) {
-  self->state.options = std::move(*options);
+ProductIngressActor::behavior_type product_ingress(Self self, BlindServerActor server,
+                                                   IngressOptions options) {
+  self->state.server = std::move(server);
+  self->state.options = std::move(options);
   if (self->state.options.counters == nullptr) {
     self->state.options.counters = std::make_shared<IngressCounters>();
   }
@@ -203,5 +220,15 @@ ProductIngressActor::behavior_type product_ingress(
       },
   };
 }
+
+}  // namespace
+
+ServerActors::ServerActors(caf::actor_system& system,
+                           std::shared_ptr<const protocol::FrameService> service,
+                           IngressOptions options)
+    : blind{system.spawn<caf::detached>(blind_server, std::move(service))},
+      ingress{system.spawn(product_ingress, blind, std::move(options))} {}
+
+ServerActors::~ServerActors() { end_actors(ingress, blind); }
 
 }  // namespace hippocrypt::actors

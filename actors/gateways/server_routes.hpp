@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/gateways/reminder.hpp"
+#include "actors/gateways/sparse_log.hpp"
 #include "actors/server_directory.hpp"
 #include "net/link/link.hpp"
 #include "protocol/core/block_range.hpp"

@@ -1,6 +1,7 @@
 #pragma once
-// Lines of a kind that strangers can cause: they must not fill a disk.
+// Lines for people that would come too often: when one of them is due.
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <optional>
@@ -8,6 +9,7 @@
 
 namespace hippocrypt::actors {
 
+/// Lines of a kind that strangers can cause: they must not fill a disk.
 class SparseLog {
  public:
   /// Between two lines.
@@ -28,6 +30,29 @@ class SparseLog {
   std::chrono::steady_clock::duration pause_;
   std::chrono::steady_clock::time_point quiet_until_{};
   std::size_t left_out_ = 0;
+};
+
+/// When to say again that something still lasts: soon, then less and less often.
+template <class Clock>
+class Reminder {
+ public:
+  using Time = typename Clock::time_point;
+
+  void begin(Time now) {
+    pause_ = first_pause;
+    next_ = now + pause_;
+  }
+  bool is_due(Time now) {
+    if (now < next_) return false;
+    pause_ = std::min(4 * pause_, longest_pause);
+    next_ = now + pause_;
+    return true;
+  }
+
+ private:
+  static constexpr std::chrono::seconds first_pause{5}, longest_pause{600};
+  std::chrono::seconds pause_{first_pause};
+  Time next_{};
 };
 
 }  // namespace hippocrypt::actors

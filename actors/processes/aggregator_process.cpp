@@ -8,12 +8,12 @@
 #include <set>
 
 #include "actors/actor_threads.hpp"
-#include "actors/gateways/hospital_ingress.hpp"
+#include "actors/gateways/hospital_gateway.hpp"
 #include "actors/processes/members.hpp"
 #include "actors/processes/roll_call.hpp"
 #include "actors/run_observer.hpp"
+#include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/adapter/adapter_output.hpp"
 #include "federation/common/site_messages.hpp"
 #include "federation/report/budget_keeper.hpp"
 #include "federation/report/run_start.hpp"
@@ -81,7 +81,7 @@ class Aggregation {
   ~Aggregation() {
     listener_.reset();
     ingress_.reset();
-    if (aggregator_) caf::anon_send_exit(aggregator_, caf::exit_reason::user_shutdown);
+    end_actors(aggregator_);
   }
   Aggregation(const Aggregation&) = delete;
   Aggregation& operator=(const Aggregation&) = delete;
@@ -289,10 +289,9 @@ class Watch {
 
 Result<Ending> hold_run(const AggregatorProcessOptions& options, const Start& start,
                         const OpenRun& run, RunObserver& observer) {
-  caf::actor_system_config system_config;
-  caf::actor_system system{with_few_threads(system_config)};  // waits for its actors when it dies
-  caf::scoped_actor self{system};
-  Aggregation aggregation{system, caf::actor_cast<caf::actor>(self)};
+  ActorThreads threads;
+  caf::scoped_actor self{threads.system};
+  Aggregation aggregation{threads.system, caf::actor_cast<caf::actor>(self)};
   HIPPOCRYPT_TRY_VOID(aggregation.start(options, start, run));
   self->monitor(aggregation.aggregator());
   if (options.on_listening) options.on_listening(aggregation.port());
@@ -300,7 +299,7 @@ Result<Ending> hold_run(const AggregatorProcessOptions& options, const Start& st
 }
 
 Status conclude(const AggregatorProcessOptions& options, const Start& start, Ending ending,
-                const RunObserver& observer, RunResult& result) {
+                RunObserver& observer, RunResult& result) {
   auto& record = result.record;
   if (ending == Ending::stopped) {
     record.status = federation::RunStatus::interrupted;
@@ -313,10 +312,7 @@ Status conclude(const AggregatorProcessOptions& options, const Start& start, End
     return Error{ending == Ending::spent ? Errc::budget_exhausted : Errc::unavailable,
                  "the run stopped: " + observer.aggregator_failure()};
   }
-  const auto folder = result.run_folder / "adapter";
-  HIPPOCRYPT_TRY_VOID(
-      write_adapter(options.config, start.adapter, *observer.final_adapter(), folder));
-  record.adapter = folder.string();
+  HIPPOCRYPT_TRY_VOID(observer.keep_adapter(options.config, start.adapter));
   record.rounds = record.rounds_planned;  // an earlier process may have held some
   record.status = federation::RunStatus::finished;
   return {};
@@ -337,7 +333,7 @@ Result<RunResult> run_aggregator(const AggregatorProcessOptions& options) {
   RunObserver observer{result.run_folder, record, {own.on_progress, own.on_event}};
   observer.begin(federation::metrics::run_start(own.config, record.rounds + 1));
   const auto ending = hold_run(own, start, run, observer);
-  record.seconds += std::chrono::duration<double>(Clock::now() - began).count();
+  record.seconds += seconds_since(began);
   Status outcome;
   if (ending) {
     outcome = conclude(own, start, *ending, observer, result);
@@ -345,9 +341,7 @@ Result<RunResult> run_aggregator(const AggregatorProcessOptions& options) {
     record.status = federation::RunStatus::failed;
     outcome = ending.error();
   }
-  observer.end(outcome ? std::string{} : outcome.error().detail);
-  HIPPOCRYPT_TRY_VOID(federation::save_run_record(result.run_folder, record));
-  if (!outcome) return std::move(outcome).error();
+  HIPPOCRYPT_TRY_VOID(observer.end(outcome));
   return std::move(result);
 }
 

@@ -10,9 +10,9 @@
 #include "actors/processes/participation.hpp"
 #include "actors/run_observer.hpp"
 #include "base/file_lock.hpp"
+#include "base/phase_timer.hpp"
 #include "base/plain_name.hpp"
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/adapter/adapter_output.hpp"
 #include "federation/client/own_account.hpp"
 #include "federation/common/round_messages.hpp"
 #include "federation/common/site_messages.hpp"
@@ -55,8 +55,7 @@ Status check_welcome(const Own& own, const Welcome& welcome) {
 }
 
 /// Errors: those of check_members, mismatch.
-Result<std::shared_ptr<const federation::SecureRun>> secure_run(const Own& own,
-                                                                const Welcome& welcome) {
+Result<SecurePart> secure_part(const Own& own, const Welcome& welcome) {
   const auto& config = own.options.config;
   HIPPOCRYPT_TRY(const auto members, check_members(config, welcome.certificates, own.authority));
   if (members.facts[own.options.index].signing_key != own.identity->public_part()) {
@@ -65,11 +64,7 @@ Result<std::shared_ptr<const federation::SecureRun>> secure_run(const Own& own,
                                      "restore the key that the certificate was requested with"};
   }
   HIPPOCRYPT_TRY(const auto terms, secure_terms(config, members, welcome.run));
-  if (terms == nullptr) return std::shared_ptr<const federation::SecureRun>{};
-  const SecureGroup& group = terms->group_of(own.options.index);
-  return std::make_shared<const federation::SecureRun>(
-      federation::SecureRun{terms->run, own.hospital.name, group.params, group.roster, own.identity,
-                            own.hospital.weight});
+  return SecurePart{terms, own.identity};
 }
 
 /// A run is paid for anew, so nobody slips from one into another because an aggregator has lost its
@@ -185,7 +180,7 @@ Status take_part(const Own& own, const Welcome& first, Participation& participat
 }
 
 /// Errors: unavailable (why the hospital could not take part).
-Status conclude(const Own& own, const Participation& participation, const RunObserver& observer,
+Status conclude(const Own& own, const Participation& participation, RunObserver& observer,
                 RunResult& result) {
   auto& record = result.record;
   const std::string& failure = record.hospitals.front().failure;
@@ -196,9 +191,7 @@ Status conclude(const Own& own, const Participation& participation, const RunObs
   const auto& config = own.options.config;
   HIPPOCRYPT_TRY(const auto model_config, model::open_config(config.model.path.string()));
   HIPPOCRYPT_TRY(auto start, federation::make_initial_adapter(config, model_config));
-  const auto folder = result.run_folder / "adapter";
-  HIPPOCRYPT_TRY_VOID(write_adapter(config, std::move(start), *observer.final_adapter(), folder));
-  record.adapter = folder.string();
+  HIPPOCRYPT_TRY_VOID(observer.keep_adapter(config, std::move(start)));
   record.rounds = record.rounds_planned;  // an earlier process may have heard of some
   return {};
 }
@@ -257,16 +250,10 @@ federation::metrics::RunStart run_start(const Own& own, const RunResult& result)
 /// The rest of a run that this hospital may join. Errors: those of its parts.
 Status hold_run(const Own& own, const Welcome& welcome, Participation& participation,
                 RunObserver& observer, RunResult& result) {
-  HIPPOCRYPT_TRY(const auto secure, secure_run(own, welcome));
+  HIPPOCRYPT_TRY(const auto secure, secure_part(own, welcome));
   HIPPOCRYPT_TRY_VOID(participation.start_hospital(result, secure));
   HIPPOCRYPT_TRY_VOID(take_part(own, welcome, participation, observer));
   return conclude(own, participation, observer, result);
-}
-
-federation::RunStatus status_of(const Status& outcome) {
-  if (outcome) return federation::RunStatus::finished;
-  // Whatever it was, the same command may go on.
-  return federation::RunStatus::interrupted;
 }
 
 Result<RunResult> take_part(const Own& own, Participation& participation) {
@@ -284,11 +271,11 @@ Result<RunResult> take_part(const Own& own, Participation& participation) {
                          listeners(own, welcome.run, participation)};
     observer.begin(run_start(own, result));
     const auto outcome = hold_run(own, welcome, participation, observer, result);
-    result.record.seconds += std::chrono::duration<double>(Clock::now() - began).count();
-    result.record.status = status_of(outcome);
-    observer.end(outcome ? std::string{} : outcome.error().detail);
-    HIPPOCRYPT_TRY_VOID(federation::save_run_record(result.run_folder, result.record));
-    if (!outcome) return outcome.error();
+    result.record.seconds += seconds_since(began);
+    // Whatever went wrong, the same command may go on.
+    result.record.status =
+        outcome ? federation::RunStatus::finished : federation::RunStatus::interrupted;
+    HIPPOCRYPT_TRY_VOID(observer.end(outcome));
   }
   if (own.options.report_budget) participation.report_budget(statement_of(own, result.record));
   participation.say_done();
@@ -314,9 +301,8 @@ Result<RunResult> join_federation(const HospitalProcessOptions& options) {
   HospitalProcessOptions own_options = options;
   if (own_options.stop == nullptr) own_options.stop = &never;
   HIPPOCRYPT_TRY(const auto own, make_own(own_options));
-  caf::actor_system_config system_config;
-  caf::actor_system system{with_few_threads(system_config)};  // waits for its actors when it dies
-  Participation participation{system, own};
+  ActorThreads threads;
+  Participation participation{threads.system, own};
   return take_part(own, participation);
 }
 

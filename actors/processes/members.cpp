@@ -91,8 +91,7 @@ Result<std::shared_ptr<const SecureTerms>> secure_terms(const FederationConfig& 
     roster.push_back(
         {config.hospitals[i].name, *members.facts[i].signing_key, config.hospitals[i].weight});
   }
-  HIPPOCRYPT_TRY(auto terms, make_secure_terms(config, roster, run));
-  return std::make_shared<const SecureTerms>(std::move(terms));
+  return make_secure_terms(config, roster, run);
 }
 
 }  // namespace hippocrypt::actors

@@ -3,7 +3,7 @@
 #include <caf/all.hpp>
 #include <chrono>
 
-#include "actors/hospital_spec.hpp"
+#include "actors/actor_threads.hpp"
 #include "base/parallel.hpp"
 #include "federation/client/own_account.hpp"
 
@@ -16,37 +16,30 @@ Participation::Participation(caf::actor_system& system, const Own& own)
     return refusal->keep(
         federation::check_ledger_witness(own.options.config, own.options.index, sealed));
   };
-  gateway_ = system_.spawn(aggregator_gateway, AggregatorGatewaySpec{observer_, check});
-  events_ = std::make_shared<AggregatorEvents>(gateway_, observer_, own.hospital.name,
-                                               own.options.connected);
+  gateway_ = spawn_aggregator_gateway(
+      system_, {observer_, own.hospital.name, check, own.options.connected, is_replaced_});
 }
 
 Participation::~Participation() {
   connector_.reset();
-  for (const auto& actor :
-       {caf::actor_cast<caf::actor>(hospital_), caf::actor_cast<caf::actor>(gateway_)}) {
-    if (actor) caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
-  }
+  end_actors(hospital_, gateway_);
 }
 
 Status Participation::connect() {
-  HIPPOCRYPT_TRY(connector_, net::Connector::start(own_.options.aggregator, events_));
+  HIPPOCRYPT_TRY(connector_, net::Connector::start(own_.options.aggregator,
+                                                   std::make_shared<LinkRelay>(gateway_)));
   return {};
 }
 
-Status Participation::start_hospital(const RunResult& result,
-                                     const std::shared_ptr<const federation::SecureRun>& secure) {
+Status Participation::start_hospital(const RunResult& result, const SecurePart& secure) {
   const auto& options = own_.options;
   const std::string& name = own_.hospital.name;
   auto spec =
       make_hospital_spec(std::make_shared<const federation::FederationConfig>(options.config),
-                         options.index, result.run_folder);
-  spec->options.random = make_random(options.random, name);
+                         options.index, result.run_folder, options.random, secure);
   spec->options.threads = machine_threads();
   spec->options.lots = options.lots;
   spec->options.on_point = options.on_point;
-  spec->secure = secure;
-  if (secure) spec->secure_random = make_random(options.random, name + ", secure aggregation");
   if (options.config.encryption.uses_server()) {
     ServerRoutes::Options routes;
     routes.note = [observer = observer_, name](const std::string& text) {

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "actors/gateways/aggregator_gateway.hpp"
-#include "actors/hospital_client.hpp"
+#include "actors/hospital_spec.hpp"
 #include "actors/observer.hpp"
 #include "actors/processes/hospital_process.hpp"
 #include "actors/run_folder.hpp"
@@ -59,15 +59,14 @@ class Participation {
   /// Errors: those of net::Connector::start.
   Status connect();
   /// Errors: those of ServerConnections::start.
-  Status start_hospital(const RunResult& result,
-                        const std::shared_ptr<const federation::SecureRun>& secure);
+  Status start_hospital(const RunResult& result, const SecurePart& secure);
 
   /// What there is to hear, for at most a tenth of a second.
   void receive(const std::function<void(const Heard&)>& hear);
   /// How the hospital's actor ended, once it has; all that it had to say has been heard then.
   const std::optional<std::string>& hospital_end() const { return end_; }
   /// Another process has taken this one's place at the aggregator.
-  bool is_replaced() const { return events_->is_replaced(); }
+  bool is_replaced() const { return *is_replaced_; }
   /// Errors: tampered (the ledger is older than what the aggregator has kept).
   Status ledger_status() const { return refusal_->status(); }
 
@@ -85,8 +84,8 @@ class Participation {
   caf::scoped_actor self_;
   caf::actor observer_;
   std::shared_ptr<LedgerRefusal> refusal_ = std::make_shared<LedgerRefusal>();
+  std::shared_ptr<std::atomic<bool>> is_replaced_ = std::make_shared<std::atomic<bool>>(false);
   AggregatorGatewayActor gateway_;
-  std::shared_ptr<AggregatorEvents> events_;
   std::unique_ptr<ServerConnections> servers_;
   HospitalClientActor hospital_;
   std::optional<std::string> end_;

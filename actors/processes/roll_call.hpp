@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/gateways/reminder.hpp"
+#include "actors/gateways/sparse_log.hpp"
 
 namespace hippocrypt::actors {
 

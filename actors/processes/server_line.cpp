@@ -15,7 +15,6 @@ constexpr std::chrono::seconds deadline{600};
 
 class ServerLine final : public protocol::ProductTransport {
  public:
-  ServerLine() : system_{with_few_threads(config_)} {}
   ~ServerLine() override { *is_over_ = true; }
   Status open(const std::vector<ServerConnections::Server>& servers,
               std::function<void(const std::string&)> note, const std::atomic<bool>& stop) {
@@ -24,9 +23,9 @@ class ServerLine final : public protocol::ProductTransport {
     routes.note = [note = std::move(note), is_over = is_over_](const std::string& text) {
       if (!*is_over) note(text);
     };
-    HIPPOCRYPT_TRY(connections_, ServerConnections::start(system_, servers, routes));
-    transport_ = std::make_unique<CafTransport>(system_, connections_->actor(), deadline, stop,
-                                                connections_->directory());
+    HIPPOCRYPT_TRY(connections_, ServerConnections::start(threads_.system, servers, routes));
+    transport_ = std::make_unique<CafTransport>(threads_.system, connections_->actor(), deadline,
+                                                stop, connections_->directory());
     return {};
   }
   Result<SharedBytes> exchange(SharedBytes request) override {
@@ -39,8 +38,7 @@ class ServerLine final : public protocol::ProductTransport {
 
  private:
   const std::shared_ptr<std::atomic<bool>> is_over_ = std::make_shared<std::atomic<bool>>(false);
-  caf::actor_system_config config_;
-  caf::actor_system system_;  // waits for its actors when it dies
+  ActorThreads threads_;
   std::unique_ptr<ServerConnections> connections_;
   std::unique_ptr<CafTransport> transport_;
 };

@@ -60,44 +60,9 @@ class AllowList {
   std::set<std::string> serials_;
 };
 
-/// The actors and the listener; ends them when it dies.
-class Serving {
- public:
-  Serving(caf::actor_system& system, const ServerProcessOptions& options)
-      : blind_{system.spawn<caf::detached>(blind_server, options.service)},
-        ingress_{system.spawn(product_ingress, std::make_shared<IngressOptions>(IngressOptions{
-                                                   blind_, 2 * BlindServerState::max_batch,
-                                                   options.counters, options.log}))} {}
-  ~Serving() {
-    listener_.reset();
-    caf::anon_send_exit(ingress_, caf::exit_reason::user_shutdown);
-    caf::anon_send_exit(blind_, caf::exit_reason::user_shutdown);
-  }
-  Serving(const Serving&) = delete;
-  Serving& operator=(const Serving&) = delete;
-
-  Status listen(net::ListenerOptions options, const std::shared_ptr<AllowList>& allowed) {
-    options.admit = [allowed](const net::PeerInfo& peer) { return allowed->admit(peer); };
-    HIPPOCRYPT_TRY(listener_,
-                   net::Listener::start(std::move(options), std::make_shared<LinkRelay>(ingress_)));
-    return {};
-  }
-  net::Listener& listener() { return *listener_; }
-  /// Waits until all is sent and every session is over, but for so long at most.
-  void stop(caf::scoped_actor& self, std::chrono::seconds patience) {
-    self->request(ingress_, patience, stop_atom::value)
-        .receive([](stop_atom) {}, [](const caf::error&) {});
-  }
-
- private:
-  BlindServerActor blind_;
-  ProductIngressActor ingress_;
-  std::unique_ptr<net::Listener> listener_;
-};
-
-void reload(const ServerProcessOptions& options, Serving& serving, AllowList& allowed) {
+void reload(const ServerProcessOptions& options, net::Listener& listener, AllowList& allowed) {
   Status status = allowed.reload();
-  if (status) status = serving.listener().reload();  // whom the list refuses now ends
+  if (status) status = listener.reload();  // whom the list refuses now ends
   if (!options.log) return;
   options.log(status ? "certificates and revocation list reloaded"
                      : "kept the old certificates: " + to_string(status.error()));
@@ -108,20 +73,27 @@ void reload(const ServerProcessOptions& options, Serving& serving, AllowList& al
 Status run_server(const ServerProcessOptions& options) {
   HIPPOCRYPT_CHECK(options.service != nullptr && options.stop != nullptr);
   HIPPOCRYPT_TRY(const auto allowed, AllowList::create(options));
-  caf::actor_system_config config;
-  caf::actor_system system{with_few_threads(config)};  // waits for its actors when it dies
-  caf::scoped_actor self{system};
-  Serving serving{system, options};
-  HIPPOCRYPT_TRY_VOID(serving.listen(options.listen, allowed));
-  if (options.on_listening) options.on_listening(serving.listener().port());
+  ActorThreads threads;
+  caf::scoped_actor self{threads.system};
+  const ServerActors actors{threads.system,
+                            options.service,
+                            {2 * BlindServerState::max_batch, options.counters, options.log}};
+  auto listen = options.listen;
+  listen.admit = [allowed](const net::PeerInfo& peer) { return allowed->admit(peer); };
+  HIPPOCRYPT_TRY(
+      const auto listener,
+      net::Listener::start(std::move(listen), std::make_shared<LinkRelay>(actors.ingress)));
+  if (options.on_listening) options.on_listening(listener->port());
   while (!*options.stop) {
     if (options.reload != nullptr && options.reload->exchange(false)) {
-      reload(options, serving, *allowed);
+      reload(options, *listener, *allowed);
     }
     std::this_thread::sleep_for(look_every);
   }
   if (options.log) options.log("finishing the work in progress, then stopping");
-  serving.stop(self, options.patience);
+  // Until all is sent and every session is over, but for so long at most.
+  self->request(actors.ingress, options.patience, stop_atom::value)
+      .receive([](stop_atom) {}, [](const caf::error&) {});
   return {};
 }
 

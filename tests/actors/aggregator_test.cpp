@@ -5,9 +5,9 @@
 #include <caf/all.hpp>
 #include <optional>
 
+#include "actors/actor_threads.hpp"
 #include "actors/observer.hpp"
-#include "federation/aggregator/plain_collector.hpp"
-#include "federation/aggregator/strategies/fed_avg.hpp"
+#include "benchmarks/stand_ins.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::actors {
@@ -31,51 +31,34 @@ struct Ending {
 std::shared_ptr<AggregatorSpec> spec_of(const std::vector<std::string>& hospitals,
                                         const std::filesystem::path& folder,
                                         const caf::scoped_actor& observer) {
-  auto spec = std::make_shared<AggregatorSpec>();
-  spec->coordinator.hospitals = hospitals;
-  spec->coordinator.rounds = 3;
-  spec->coordinator.rules.quorum = static_cast<std::uint32_t>(hospitals.size());
-  spec->strategy = std::make_unique<federation::FedAvg>();
-  spec->collectors = [hospitals] {
-    std::map<std::string, std::uint32_t> weights;
-    for (const auto& name : hospitals) weights[name] = 1;
-    return std::make_unique<federation::PlainCollector>(weights, 2);
-  };
-  spec->initial = {0, 0};
+  auto spec = bench::plain_aggregator(hospitals, 2, folder, observer);
   spec->adapter_fingerprint = fingerprint;
-  spec->journal =
-      std::make_shared<federation::RunJournal>(federation::RunJournal::open(folder, {}).value());
-  spec->observer = caf::actor_cast<caf::actor>(observer);
   return spec;
 }
 
 Ending hear_of_a_join(const Hash256& start) {
   const test_support::TemporaryFolder folder;
   Ending ending;
-  {
-    caf::actor_system_config config;
-    caf::actor_system system{config};
-    caf::scoped_actor observer{system};
-    const auto aggregator =
-        system.spawn(fedavg_aggregator, spec_of({"a"}, folder.path(), observer));
-    const auto hospital = system.spawn(silent_hospital);
-    caf::anon_send(aggregator, join_atom::value, hospital,
-                   frame_of(federation::Join{"a", start, {}}));
-    bool timed_out = false;
-    while (!timed_out && !(ending.report && !ending.why_stopped.empty())) {
-      observer->receive(
-          [&ending](deliver_atom, const HeardPointer& heard) {
-            ending.final_adapter |= std::holds_alternative<federation::FinalAdapter>(*heard);
-            if (const auto* report = std::get_if<federation::Report>(heard.get())) {
-              if (report->hospital == "a") ending.report = *report;
-              if (report->hospital == "aggregator") ending.why_stopped = report->failure;
-            }
-          },
-          caf::after(std::chrono::seconds{20}) >> [&timed_out] { timed_out = true; });
-    }
-    caf::anon_send_exit(hospital, caf::exit_reason::user_shutdown);
-    caf::anon_send_exit(aggregator, caf::exit_reason::user_shutdown);
+  caf::actor_system_config config;
+  caf::actor_system system{config};
+  caf::scoped_actor observer{system};
+  const auto aggregator = system.spawn(fedavg_aggregator, spec_of({"a"}, folder.path(), observer));
+  const auto hospital = system.spawn(silent_hospital);
+  caf::anon_send(aggregator, join_atom::value, hospital,
+                 frame_of(federation::Join{"a", start, {}}));
+  bool timed_out = false;
+  while (!timed_out && !(ending.report && !ending.why_stopped.empty())) {
+    observer->receive(
+        [&ending](deliver_atom, const HeardPointer& heard) {
+          ending.final_adapter |= std::holds_alternative<federation::FinalAdapter>(*heard);
+          if (const auto* report = std::get_if<federation::Report>(heard.get())) {
+            if (report->hospital == "a") ending.report = *report;
+            if (report->hospital == "aggregator") ending.why_stopped = report->failure;
+          }
+        },
+        caf::after(std::chrono::seconds{20}) >> [&timed_out] { timed_out = true; });
   }
+  end_actors(hospital, aggregator);
   return ending;
 }
 
@@ -131,8 +114,7 @@ TEST(FedavgAggregatorTest, HospitalsHearWhyARunStopsEarlyAlsoThoseThatComeLater)
   EXPECT_EQ(reason(), "1 hospitals can take part; the quorum is 2");
   join("b", fingerprint);
   EXPECT_EQ(reason(), "1 hospitals can take part; the quorum is 2");
-  caf::anon_send_exit(hospital, caf::exit_reason::user_shutdown);
-  caf::anon_send_exit(aggregator, caf::exit_reason::user_shutdown);
+  end_actors(hospital, aggregator);
 }
 
 }  // namespace

@@ -64,9 +64,12 @@ bool says(const Outcome& outcome, std::uint32_t round, const std::string& part) 
   return found != outcome.rounds.end() && found->second.find(part) != std::string::npos;
 }
 
-TEST(ScaleTest, TheAdapterIsTheSameWithAnyNumberOfWorkers) {
-  const TinyFederation tiny{"workers"};
-  auto config = many(tiny);
+struct ScaleTest : testing::Test {
+  const TinyFederation tiny{"scale"};
+  federation::FederationConfig config = many(tiny);
+};
+
+TEST_F(ScaleTest, TheAdapterIsTheSameWithAnyNumberOfWorkers) {
   std::vector<Bytes> adapters;
   for (const std::uint32_t workers : {1U, 2U, 5U}) {
     config.simulation.workers = workers;
@@ -76,9 +79,7 @@ TEST(ScaleTest, TheAdapterIsTheSameWithAnyNumberOfWorkers) {
   EXPECT_EQ(adapters[0], adapters[2]);
 }
 
-TEST(ScaleTest, LinesAndSpeedTakeTimeAndChangeNothingElse) {
-  const TinyFederation tiny{"lines"};
-  auto config = many(tiny);
+TEST_F(ScaleTest, LinesAndSpeedTakeTimeAndChangeNothingElse) {
   const Bytes plain = adapter_of(run(tiny, config));
   config.hospitals[0].site.speed = 0.5;
   config.hospitals[1].site.link_mbit = 100;
@@ -87,9 +88,7 @@ TEST(ScaleTest, LinesAndSpeedTakeTimeAndChangeNothingElse) {
   EXPECT_EQ(adapter_of(run(tiny, config)), plain);
 }
 
-TEST(ScaleTest, ACrashEndsAHospitalAndTheRestGoesOn) {
-  const TinyFederation tiny{"crash"};
-  auto config = many(tiny);
+TEST_F(ScaleTest, ACrashEndsAHospitalAndTheRestGoesOn) {
   config.hospitals[2].site.failures = {{FailureKind::crash, 2, 2, false, 1}};
   const Outcome outcome = run(tiny, config);
   EXPECT_TRUE(says(outcome, 1, "8 contributed"));
@@ -101,9 +100,7 @@ TEST(ScaleTest, ACrashEndsAHospitalAndTheRestGoesOn) {
   EXPECT_EQ(outcome.result.record.hospitals[3].failure, "");
 }
 
-TEST(ScaleTest, AHospitalThatWasOfflineComesBack) {
-  const TinyFederation tiny{"offline"};
-  auto config = many(tiny);
+TEST_F(ScaleTest, AHospitalThatWasOfflineComesBack) {
   config.run.rounds = 6;
   config.hospitals[4].site.failures = {{FailureKind::offline, 2, 3, false, 1}};
   // So that the rounds after it take longer than coming back.
@@ -116,9 +113,7 @@ TEST(ScaleTest, AHospitalThatWasOfflineComesBack) {
   EXPECT_GE(outcome.result.record.hospitals[4].steps, 2U);
 }
 
-TEST(ScaleTest, ARoundThatNeedsEverybodyWaitsForWhoeverIsOffline) {
-  const TinyFederation tiny{"awaited"};
-  auto config = many(tiny);
+TEST_F(ScaleTest, ARoundThatNeedsEverybodyWaitsForWhoeverIsOffline) {
   config.run.rounds = 3;
   config.rounds.quorum = static_cast<std::uint32_t>(config.hospitals.size());
   config.hospitals[4].site.failures = {{FailureKind::offline, 2, 3, false, 1}};
@@ -127,9 +122,7 @@ TEST(ScaleTest, ARoundThatNeedsEverybodyWaitsForWhoeverIsOffline) {
   EXPECT_TRUE(says(outcome, 3, "8 contributed")) << outcome.rounds.at(3);
 }
 
-TEST(ScaleTest, AHospitalThatCrashedIsStartedAgain) {
-  const TinyFederation tiny{"restart"};
-  auto config = many(tiny);
+TEST_F(ScaleTest, AHospitalThatCrashedIsStartedAgain) {
   config.run.rounds = 6;
   config.hospitals[4].site.failures = {{FailureKind::crash, 2, 2, true, 1}};
   config.hospitals[0].site.link_ms = 200;
@@ -138,9 +131,7 @@ TEST(ScaleTest, AHospitalThatCrashedIsStartedAgain) {
   EXPECT_EQ(outcome.result.record.hospitals[4].failure, "");
 }
 
-TEST(ScaleTest, ADamagedUpdateIsRefusedForOneRound) {
-  const TinyFederation tiny{"corrupt"};
-  auto config = many(tiny);
+TEST_F(ScaleTest, ADamagedUpdateIsRefusedForOneRound) {
   config.hospitals[7].site.failures = {{FailureKind::corrupt, 3, 3, false, 1}};
   const Outcome outcome = run(tiny, config);
   EXPECT_TRUE(says(outcome, 2, "8 contributed"));
@@ -148,10 +139,9 @@ TEST(ScaleTest, ADamagedUpdateIsRefusedForOneRound) {
   EXPECT_TRUE(says(outcome, 4, "8 contributed"));
 }
 
-TEST(ScaleTest, TooFewPatientsEndTheSimulationBeforeItBegins) {
-  const TinyFederation tiny{"too_few"};
+TEST_F(ScaleTest, TooFewPatientsEndTheSimulationBeforeItBegins) {
   SimulationOptions options;
-  options.config = many(tiny);
+  options.config = config;
   options.config.hospitals[0].deal.patients = 1000;
   options.runs = tiny.folder() / "runs";
   const auto result = simulate(options);

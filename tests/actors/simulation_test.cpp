@@ -28,12 +28,16 @@ struct SimulationRun {
   std::vector<federation::metrics::Round> rounds;
 };
 
-SimulationRun run(const TinyFederation& tiny, const std::atomic<bool>* stop = nullptr) {
-  SimulationRun out{Error{Errc::unavailable, ""}, {}, {}, {}};
+SimulationOptions options_of(const TinyFederation& tiny) {
   SimulationOptions options;
   options.config = tiny.config;
   options.runs = tiny.folder() / "runs";
-  options.stop = stop;
+  return options;
+}
+
+SimulationRun run(const TinyFederation& tiny) {
+  SimulationRun out{Error{Errc::unavailable, ""}, {}, {}, {}};
+  SimulationOptions options = options_of(tiny);
   options.on_progress = [&out](const federation::Progress& event) {
     if (event.kind == federation::ProgressKind::step) {
       out.step_losses[event.source + ' ' + std::to_string(event.round) + ' ' +
@@ -51,8 +55,18 @@ SimulationRun run(const TinyFederation& tiny, const std::atomic<bool>* stop = nu
   return out;
 }
 
-TEST(SimulationTest, EncryptedRunLeavesAdapterLedgersAndRecord) {
-  TinyFederation tiny{"encrypted_run"};
+struct SimulationTest : testing::Test {
+  /// The adapter that a run began with, and the one that it wrote.
+  std::pair<model::LoraAdapter, model::LoraAdapter> adapters_of(const SimulationRun& done) const {
+    const auto model = model::load_model_folder(tiny.config.model.path).value();
+    return {federation::make_initial_adapter(tiny.config, model.config).value(),
+            model::load_lora_adapter(done.result->record.adapter, model.config).value()};
+  }
+
+  TinyFederation tiny{"simulation"};
+};
+
+TEST_F(SimulationTest, EncryptedRunLeavesAdapterLedgersAndRecord) {
   const SimulationRun done = run(tiny);
   ASSERT_TRUE(done.result) << to_string(done.result.error());
   const auto& record = done.result->record;
@@ -75,8 +89,7 @@ TEST(SimulationTest, EncryptedRunLeavesAdapterLedgersAndRecord) {
             federation::RunStatus::finished);
 }
 
-TEST(SimulationTest, TrafficDependsOnTheConfigurationOnly) {
-  TinyFederation tiny{"traffic"};
+TEST_F(SimulationTest, TrafficDependsOnTheConfigurationOnly) {
   const SimulationRun done = run(tiny);
   ASSERT_TRUE(done.result);
   tiny.config.privacy.sampling_rate = 0.01;  // mostly empty lots
@@ -87,8 +100,7 @@ TEST(SimulationTest, TrafficDependsOnTheConfigurationOnly) {
   EXPECT_EQ(done.result->record.bytes_down, sparse.result->record.bytes_down);
 }
 
-TEST(SimulationTest, WithoutNoiseEncryptedFollowsPlainInt8) {
-  TinyFederation tiny{"follows"};
+TEST_F(SimulationTest, WithoutNoiseEncryptedFollowsPlainInt8) {
   tiny.config.privacy.noise_multiplier = 0;
   tiny.config.encryption.oracle = OracleKind::plain_int8;
   const SimulationRun plain = run(tiny);
@@ -101,8 +113,7 @@ TEST(SimulationTest, WithoutNoiseEncryptedFollowsPlainInt8) {
   }
 }
 
-TEST(SimulationTest, SameSeedWithoutNoiseGivesTheSameLosses) {
-  TinyFederation tiny{"same_seed"};
+TEST_F(SimulationTest, SameSeedWithoutNoiseGivesTheSameLosses) {
   tiny.config.privacy.noise_multiplier = 0;
   tiny.config.encryption.oracle = OracleKind::plain_fp32;
   const SimulationRun first = run(tiny);
@@ -115,8 +126,7 @@ TEST(SimulationTest, SameSeedWithoutNoiseGivesTheSameLosses) {
   }
 }
 
-TEST(SimulationTest, ALearningRateOfZeroMovesNothing) {
-  TinyFederation tiny{"zero_rate"};
+TEST_F(SimulationTest, ALearningRateOfZeroMovesNothing) {
   tiny.config.training.learning_rate = 0;
   tiny.config.encryption.oracle = OracleKind::plain_int8;
   const SimulationRun done = run(tiny);
@@ -126,16 +136,13 @@ TEST(SimulationTest, ALearningRateOfZeroMovesNothing) {
   }
 }
 
-TEST(SimulationTest, PlainLoraTrainsBothFactorsWithNotesAsUnits) {
-  TinyFederation tiny{"plain_lora"};
+TEST_F(SimulationTest, PlainLoraTrainsBothFactorsWithNotesAsUnits) {
   tiny.config.adapter.mode = federation::AdapterMode::lora;
   tiny.config.privacy.unit = federation::PrivacyUnit::note;
   tiny.config.privacy.sampling_rate = 0.1;
   const SimulationRun done = run(tiny);
   ASSERT_TRUE(done.result) << to_string(done.result.error());
-  const auto model = model::load_model_folder(tiny.config.model.path).value();
-  const auto trained = model::load_lora_adapter(done.result->record.adapter, model.config).value();
-  const auto start = federation::make_initial_adapter(tiny.config, model.config).value();
+  const auto [start, trained] = adapters_of(done);
   const auto differs = [](const Matrix& a, const Matrix& b) {
     return !std::equal(a.values().begin(), a.values().end(), b.values().begin());
   };
@@ -145,8 +152,7 @@ TEST(SimulationTest, PlainLoraTrainsBothFactorsWithNotesAsUnits) {
   }
 }
 
-TEST(SimulationTest, PlainLoraSaysWhatAveragingBothFactorsGotWrong) {
-  TinyFederation tiny{"lora_error"};
+TEST_F(SimulationTest, PlainLoraSaysWhatAveragingBothFactorsGotWrong) {
   tiny.config.adapter.mode = federation::AdapterMode::lora;
   tiny.config.encryption.oracle = OracleKind::plain_int8;
   tiny.config.secagg.enabled = false;
@@ -160,8 +166,7 @@ TEST(SimulationTest, PlainLoraSaysWhatAveragingBothFactorsGotWrong) {
   }
 }
 
-TEST(SimulationTest, FedSbTrainsCoresAndWritesAnOrdinaryAdapter) {
-  TinyFederation tiny{"fed_sb"};
+TEST_F(SimulationTest, FedSbTrainsCoresAndWritesAnOrdinaryAdapter) {
   tiny.config.adapter.mode = federation::AdapterMode::fed_sb;
   tiny.config.encryption.oracle = OracleKind::plain_int8;
   tiny.config.training.learning_rate = 0.05;
@@ -172,9 +177,7 @@ TEST(SimulationTest, FedSbTrainsCoresAndWritesAnOrdinaryAdapter) {
   tiny.config.run.rounds = 6;
   const SimulationRun done = run(tiny);
   ASSERT_TRUE(done.result) << to_string(done.result.error());
-  const auto model = model::load_model_folder(tiny.config.model.path).value();
-  const auto trained = model::load_lora_adapter(done.result->record.adapter, model.config).value();
-  const auto start = federation::make_initial_adapter(tiny.config, model.config).value();
+  const auto [start, trained] = adapters_of(done);
   EXPECT_EQ(trained.config().rank(), tiny.config.adapter.rank);
   for (std::size_t i = 0; i < start.shapes().size(); ++i) {
     EXPECT_TRUE(std::ranges::equal(trained.at(0, i).a.values(), start.at(0, i).a.values()));
@@ -186,8 +189,7 @@ TEST(SimulationTest, FedSbTrainsCoresAndWritesAnOrdinaryAdapter) {
   }
 }
 
-TEST(SimulationTest, EveryStrategyHoldsRounds) {
-  TinyFederation tiny{"strategies"};
+TEST_F(SimulationTest, EveryStrategyHoldsRounds) {
   tiny.config.encryption.oracle = OracleKind::plain_int8;
   tiny.config.training.optimizer = federation::OptimizerKind::sgd;
   tiny.config.aggregation.faulty = 0;  // krum, of three hospitals
@@ -206,14 +208,11 @@ TEST(SimulationTest, EveryStrategyHoldsRounds) {
   }
 }
 
-TEST(SimulationTest, FfaLoraLeavesAOrthonormalAndAlone) {
-  TinyFederation tiny{"ffa_lora"};
+TEST_F(SimulationTest, FfaLoraLeavesAOrthonormalAndAlone) {
   tiny.config.encryption.oracle = OracleKind::plain_int8;
   const SimulationRun done = run(tiny);
   ASSERT_TRUE(done.result) << to_string(done.result.error());
-  const auto model = model::load_model_folder(tiny.config.model.path).value();
-  const auto trained = model::load_lora_adapter(done.result->record.adapter, model.config).value();
-  const auto start = federation::make_initial_adapter(tiny.config, model.config).value();
+  const auto [start, trained] = adapters_of(done);
   for (std::size_t i = 0; i < start.shapes().size(); ++i) {
     const auto& a = trained.at(1, i).a;
     EXPECT_TRUE(
@@ -230,8 +229,7 @@ TEST(SimulationTest, FfaLoraLeavesAOrthonormalAndAlone) {
   }
 }
 
-TEST(SimulationTest, AHospitalWithoutBudgetSitsOutAndSaysSo) {
-  TinyFederation tiny{"sits_out"};
+TEST_F(SimulationTest, AHospitalWithoutBudgetSitsOutAndSaysSo) {
   tiny.config.encryption.oracle = OracleKind::plain_int8;
   tiny.config.hospitals[1].budget = 0.01;
   const SimulationRun done = run(tiny);
@@ -245,8 +243,7 @@ TEST(SimulationTest, AHospitalWithoutBudgetSitsOutAndSaysSo) {
   EXPECT_TRUE(said);
 }
 
-TEST(SimulationTest, ALedgerOfTheDataSetContinuesInTheNextRun) {
-  TinyFederation tiny{"dataset_ledger"};
+TEST_F(SimulationTest, ALedgerOfTheDataSetContinuesInTheNextRun) {
   tiny.config.encryption.oracle = OracleKind::plain_int8;
   tiny.config.privacy.ledger = federation::LedgerPlace::dataset;
   tiny.config.privacy.ledger_home = tiny.folder() / "home";
@@ -256,8 +253,7 @@ TEST(SimulationTest, ALedgerOfTheDataSetContinuesInTheNextRun) {
   EXPECT_GT(second.result->record.hospitals[0].epsilon, first.result->record.hospitals[0].epsilon);
 }
 
-TEST(SimulationTest, ABrokenHospitalIsNamedAndTheRestGoesOn) {
-  TinyFederation tiny{"broken"};
+TEST_F(SimulationTest, ABrokenHospitalIsNamedAndTheRestGoesOn) {
   tiny.config.encryption.oracle = OracleKind::plain_int8;
   ASSERT_TRUE(write_file_atomically(tiny.config.hospitals[2].notes, {}));  // an empty note file
   const SimulationRun done = run(tiny);
@@ -266,8 +262,7 @@ TEST(SimulationTest, ABrokenHospitalIsNamedAndTheRestGoesOn) {
   EXPECT_EQ(done.result->record.hospitals[0].steps, 4U);
 }
 
-TEST(SimulationTest, TilesTooFewForTheLotsAreRefused) {
-  TinyFederation tiny{"overflow"};
+TEST_F(SimulationTest, TilesTooFewForTheLotsAreRefused) {
   tiny.config.encryption.oracle = OracleKind::plain_int8;
   tiny.config.encryption.train_tiles = 1;
   tiny.config.privacy.sampling_rate = 0.5;
@@ -277,8 +272,7 @@ TEST(SimulationTest, TilesTooFewForTheLotsAreRefused) {
       << done.result.error().detail;
 }
 
-TEST(SimulationTest, NobodyLeftIsAnError) {
-  TinyFederation tiny{"nobody"};
+TEST_F(SimulationTest, NobodyLeftIsAnError) {
   tiny.config.encryption.oracle = OracleKind::plain_int8;
   for (const auto& hospital : tiny.config.hospitals) {
     ASSERT_TRUE(write_file_atomically(hospital.notes, {}));
@@ -288,12 +282,9 @@ TEST(SimulationTest, NobodyLeftIsAnError) {
   EXPECT_EQ(done.result.error().code, Errc::unavailable);
 }
 
-TEST(SimulationTest, AnAggregatorThatDiesEndsTheRunAndItGoesOnFromItsFiles) {
-  TinyFederation tiny{"aggregator_dies"};
+TEST_F(SimulationTest, AnAggregatorThatDiesEndsTheRunAndItGoesOnFromItsFiles) {
   tiny.config.encryption.oracle = OracleKind::plain_int8;
-  SimulationOptions options;
-  options.config = tiny.config;
-  options.runs = tiny.folder() / "runs";
+  SimulationOptions options = options_of(tiny);
   options.on_point = [](const std::string& who, std::string_view point, std::uint64_t round) {
     if (who == "aggregator" && point == "global kept" && round == 1) {
       throw std::runtime_error{"planted"};
@@ -314,8 +305,7 @@ TEST(SimulationTest, AnAggregatorThatDiesEndsTheRunAndItGoesOnFromItsFiles) {
   EXPECT_EQ(resumed->record.rounds, 2U);
 }
 
-TEST(SimulationTest, HospitalsLookAtTheirHeldOutNotesWhereTheyAreAskedTo) {
-  TinyFederation tiny{"looks"};
+TEST_F(SimulationTest, HospitalsLookAtTheirHeldOutNotesWhereTheyAreAskedTo) {
   tiny.config.encryption.oracle = OracleKind::plain_fp32;
   tiny.config.privacy.noise_multiplier = 0;
   tiny.config.run.rounds = 5;
@@ -341,15 +331,12 @@ TEST(SimulationTest, HospitalsLookAtTheirHeldOutNotesWhereTheyAreAskedTo) {
   for (const auto& round : without.rounds) EXPECT_TRUE(std::isnan(round.heldout_loss));
 }
 
-TEST(SimulationTest, StoppingKeepsWhatWasCommitted) {
-  TinyFederation tiny{"stopped"};
+TEST_F(SimulationTest, StoppingKeepsWhatWasCommitted) {
   tiny.config.run.rounds = 1000;
   tiny.config.encryption.oracle = OracleKind::plain_int8;
   tiny.config.privacy.budget = std::numeric_limits<double>::infinity();
   std::atomic<bool> stop{false};
-  SimulationOptions options;
-  options.config = tiny.config;
-  options.runs = tiny.folder() / "runs";
+  SimulationOptions options = options_of(tiny);
   options.stop = &stop;
   options.on_progress = [&stop](const federation::Progress& event) {
     if (event.kind == federation::ProgressKind::round && event.round == 2) stop = true;

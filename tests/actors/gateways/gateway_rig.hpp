@@ -11,13 +11,11 @@
 #include <mutex>
 #include <optional>
 
-#include "actors/fedavg_aggregator.hpp"
+#include "actors/actor_threads.hpp"
 #include "actors/gateways/aggregator_gateway.hpp"
-#include "actors/gateways/hospital_ingress.hpp"
-#include "actors/hospital_client.hpp"
+#include "actors/gateways/hospital_gateway.hpp"
 #include "actors/observer.hpp"
-#include "federation/aggregator/plain_collector.hpp"
-#include "federation/aggregator/strategies/fed_avg.hpp"
+#include "benchmarks/stand_ins.hpp"
 #include "tests/support/fake_link.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -66,47 +64,21 @@ class Gate {
 };
 
 /// In the place of the worker that trains: its update depends on hospital, round and start.
-struct ScriptedWorker {
-  static constexpr const char* name = "scripted_worker";
-  std::shared_ptr<HospitalWorkerSpec> spec;
-  std::shared_ptr<Gate> gate;
-
-  const std::string& hospital() const {
-    return spec->options.config->hospitals[spec->options.index].name;
-  }
-};
-
-using ScriptedSelf = HospitalWorkerActor::stateful_pointer<ScriptedWorker>;
-
-inline void answer(ScriptedSelf self, const federation::RoundStart& start) {
-  auto& state = self->state;
-  state.gate->pass(state.hospital(), start.round);
-  auto update = std::make_shared<federation::Update>();
-  update->hospital = state.hospital();
-  update->round = start.round;
-  for (std::size_t i = 0; i < start.values.size(); ++i) {
-    update->values.push_back(0.5F * start.values[i] +
-                             static_cast<float>((state.spec->options.index + 1) * (i % 7 + 1)) *
-                                 static_cast<float>(start.round) / 16);
-  }
-  self->send(state.spec->client, trained_atom::value, std::move(update));
-}
-
-inline HospitalWorkerActor::behavior_type scripted_worker(ScriptedSelf self, ScriptedWorker setup) {
-  self->state = std::move(setup);
-  return {
-      [self](join_atom) {
-        auto ready = std::make_shared<HospitalReady>();
-        ready->join = federation::Join{self->state.hospital(), {}, {}};
-        self->send(self->state.spec->client, ready_atom::value,
-                   HospitalReadyPointer{std::move(ready)});
-      },
-      [self](train_atom, const RoundStartPointer& start) { answer(self, *start); },
-      [](settle_atom, std::uint32_t, bool) {},
-      [self](finish_atom, const FinalAdapterPointer&) {
-        self->send(self->state.spec->client, finish_atom::value);
-      },
+inline bench::StandIn scripted_worker(std::size_t index, const std::shared_ptr<Gate>& gate) {
+  const std::string& name = rig_hospitals[index];
+  const auto train = [=](const federation::RoundStart& start) {
+    gate->pass(name, start.round);
+    federation::Update update;
+    update.hospital = name;
+    update.round = start.round;
+    for (std::size_t i = 0; i < start.values.size(); ++i) {
+      update.values.push_back(0.5F * start.values[i] +
+                              static_cast<float>((index + 1) * (i % 7 + 1)) *
+                                  static_cast<float>(start.round) / 16);
+    }
+    return update;
   };
+  return {[name] { return HospitalReady{federation::Join{name, {}, {}}, {}}; }, train};
 }
 
 /// What an observer has heard.
@@ -150,27 +122,27 @@ inline Frame rig_welcome() {
   return frame_of(welcome);
 }
 
+/// The aggregator's end is left, the hospital's right.
+inline std::unique_ptr<test_support::FakeLinks> session_of(net::PeerInfo hospital,
+                                                           std::shared_ptr<net::LinkEvents> left,
+                                                           std::shared_ptr<net::LinkEvents> right,
+                                                           const net::LinkLimits& limits = {}) {
+  using test_support::FakeEnd;
+  return std::make_unique<test_support::FakeLinks>(
+      FakeEnd{std::move(hospital), std::move(left)},
+      FakeEnd{test_support::peer_info(net::Role::aggregator, "aggregator"), std::move(right)},
+      limits);
+}
+
 /// The aggregator's side, and hospitals on request.
 class GatewayRig {
  public:
   /// `grace_s`: longer than a busy machine may hold up a heartbeat.
   explicit GatewayRig(double grace_s = 25) : observer{system_}, far_observer{system_} {
-    auto spec = std::make_shared<AggregatorSpec>();
-    std::map<std::string, std::uint32_t> weights;
-    for (const auto& name : rig_hospitals) weights[name] = 1;
-    spec->coordinator.hospitals = rig_hospitals;
-    spec->coordinator.rounds = 3;
+    auto spec = bench::plain_aggregator(rig_hospitals, rig_values, folder_.path(), observer);
     spec->coordinator.rules.quorum = 2;
     spec->coordinator.rules.grace_s = grace_s;
-    spec->strategy = std::make_unique<federation::FedAvg>();
-    spec->collectors = [weights] {
-      return std::make_unique<federation::PlainCollector>(weights, rig_values);
-    };
-    spec->initial.resize(rig_values);
     spec->chunk_bytes = 1024;
-    spec->journal = std::make_shared<federation::RunJournal>(
-        federation::RunJournal::open(folder_.path(), {}).value());
-    spec->observer = caf::actor_cast<caf::actor>(observer);
     spec->hospitals_return = true;
     aggregator = system_.spawn(fedavg_aggregator, std::move(spec));
     ingress = std::make_shared<HospitalIngress>(HospitalIngress::Parts{
@@ -179,32 +151,20 @@ class GatewayRig {
   ~GatewayRig() {
     gate->open();
     links.clear();
-    for (const auto& hospital : hospitals_) {
-      caf::anon_send_exit(hospital, caf::exit_reason::user_shutdown);
-    }
-    for (const auto& [name, gateway] : gateways) {
-      caf::anon_send_exit(gateway, caf::exit_reason::user_shutdown);
-    }
+    for (const auto& hospital : hospitals_) end_actors(hospital);
+    for (const auto& [name, gateway] : gateways) end_actors(gateway);
     ingress.reset();
-    caf::anon_send_exit(aggregator, caf::exit_reason::user_shutdown);
+    end_actors(aggregator);
   }
 
   /// A hospital that knows `to` as its aggregator.
   void add_hospital(std::size_t index, const AggregatorActor& to) {
-    auto spec = std::make_shared<HospitalSpec>();
     federation::FederationConfig config;
-    for (const auto& name : rig_hospitals) config.hospitals.push_back({.name = name, .notes = {}});
     config.rounds.chunk_kib = 1;
     config.rounds.heartbeat_s = 0.1;
-    spec->options.config = std::make_shared<const federation::FederationConfig>(config);
-    spec->options.index = index;
+    auto spec = bench::stand_in_hospital(rig_hospitals, index, scripted_worker(index, gate),
+                                         far_observer, config);
     spec->aggregator = to;
-    spec->observer = caf::actor_cast<caf::actor>(far_observer);
-    spec->make_worker = [waits = gate](caf::actor_system& system,
-                                       std::shared_ptr<HospitalWorkerSpec> work) {
-      return HospitalWorkerActor{
-          system.spawn<caf::detached>(scripted_worker, ScriptedWorker{std::move(work), waits})};
-    };
     hospitals_.push_back(system_.spawn(hospital_client, std::move(spec)));
   }
   /// The gateway that stands for the aggregator at a hospital; made when it is first asked for.
@@ -212,25 +172,22 @@ class GatewayRig {
     const std::string& name = rig_hospitals[index];
     const auto far = caf::actor_cast<caf::actor>(far_observer);
     if (gateways.count(name) == 0) {
-      gateways[name] = system_.spawn(aggregator_gateway, AggregatorGatewaySpec{far});
+      gateways[name] = spawn_aggregator_gateway(system_, {far, name});
     }
-    return std::make_shared<AggregatorEvents>(gateways[name], far, name,
-                                              std::make_shared<std::atomic<bool>>(false));
+    return std::make_shared<LinkRelay>(gateways[name]);
   }
   /// A session of the hospital; one that was there before is over.
-  test_support::FakeLinks& connect(std::size_t index, const net::LinkLimits& limits = {}) {
+  void connect(std::size_t index) {
     const std::string& name = rig_hospitals[index];
     links.erase(name);
-    links[name] = std::make_unique<test_support::FakeLinks>(
-        test_support::FakeEnd{test_support::peer_info(net::Role::hospital, name), ingress},
-        test_support::FakeEnd{test_support::peer_info(net::Role::aggregator, "aggregator"),
-                              far_end(index)},
-        limits);
-    return *links[name];
+    links[name] =
+        session_of(test_support::peer_info(net::Role::hospital, name), ingress, far_end(index));
   }
-  void add_far_hospital(std::size_t index) {
-    connect(index);
-    add_hospital(index, caf::actor_cast<AggregatorActor>(gateways[rig_hospitals[index]]));
+  void add_far_hospitals() {
+    for (std::size_t i = 0; i < rig_hospitals.size(); ++i) {
+      connect(i);
+      add_hospital(i, caf::actor_cast<AggregatorActor>(gateways[rig_hospitals[i]]));
+    }
   }
   /// Everything that the aggregator's observer hears until the run is over.
   Log& listen_to_the_end() {
@@ -238,6 +195,11 @@ class GatewayRig {
     return heard;
   }
   void listen_until(const std::function<bool()>& over) { listen(observer, heard, over); }
+  /// Whether a note with this part comes in time.
+  bool hears(const std::string& part) {
+    listen_until([&] { return heard.noted(part); });
+    return heard.noted(part);
+  }
 
  private:
   test_support::TemporaryFolder folder_;

@@ -6,13 +6,13 @@
 #include "federation/secagg/client/identity_key.hpp"
 #include "net/probe/probe_messages.hpp"
 #include "tests/actors/gateways/gateway_rig.hpp"
+#include "tests/actors/server_rig.hpp"
 #include "tests/support/link_recorder.hpp"
 
 namespace hippocrypt::actors {
 namespace {
 
 using federation::RoundMessageKind;
-using test_support::FakeEnd;
 using test_support::FakeLinks;
 using test_support::LinkRecorder;
 using test_support::peer_info;
@@ -25,7 +25,7 @@ std::vector<float> result_in_process() {
 
 TEST(GatewaysTest, TheSameScenarioInProcessAndOverLinksGivesTheSame) {
   GatewayRig rig;
-  for (std::size_t i = 0; i < rig_hospitals.size(); ++i) rig.add_far_hospital(i);
+  rig.add_far_hospitals();
   const auto& heard = rig.listen_to_the_end();
   ASSERT_TRUE(heard.final.has_value());
   EXPECT_EQ(*heard.final, result_in_process());
@@ -36,12 +36,11 @@ TEST(GatewaysTest, TheSameScenarioInProcessAndOverLinksGivesTheSame) {
 TEST(GatewaysTest, ASessionThatIsOnlyCutIsNotNoticed) {
   GatewayRig rig;
   rig.gate->hold("b", 2);
-  for (std::size_t i = 0; i < rig_hospitals.size(); ++i) rig.add_far_hospital(i);
+  rig.add_far_hospitals();
   ASSERT_TRUE(rig.gate->wait_for("b", 2));
   rig.links.at("b")->cut();
   rig.gate->open();
-  rig.listen_until(
-      [&] { return rig.heard.noted("b: connection lost, waiting for it to come back"); });
+  EXPECT_TRUE(rig.hears("b: connection lost, waiting for it to come back"));
   rig.links.at("b")->resume();
   const auto& heard = rig.listen_to_the_end();
   ASSERT_TRUE(heard.final.has_value());
@@ -55,7 +54,7 @@ TEST(GatewaysTest, ASessionThatEndsIsALostHospitalThatJoinsAgain) {
   rig.gate->hold("b", 1);
   rig.gate->hold("c", 2);
   rig.gate->hold("c", 3);  // until b is back
-  for (std::size_t i = 0; i < rig_hospitals.size(); ++i) rig.add_far_hospital(i);
+  rig.add_far_hospitals();
   ASSERT_TRUE(rig.gate->wait_for("b", 1));
   rig.links.at("b")->end(Error{Errc::unavailable, "no connection for too long"});
   rig.listen_until([&] { return !rig.heard.rounds.empty(); });
@@ -90,8 +89,7 @@ class HostilePeer {
     SystemRandom random;
     keys.emplace(federation::secagg::IdentityKey::create(random));
     info.certificate.signing_key = keys->public_part();
-    links_.emplace(FakeEnd{info, rig.ingress},
-                   FakeEnd{peer_info(net::Role::aggregator, "aggregator"), recorder});
+    links_ = session_of(info, rig.ingress, recorder);
     EXPECT_TRUE(recorder->wait_for_messages(1));
     EXPECT_EQ(recorder->messages[0].message.type, 1U);
     EXPECT_TRUE(
@@ -105,8 +103,7 @@ class HostilePeer {
     ASSERT_FALSE(recorder->downs.empty());
     EXPECT_EQ(recorder->downs[0].code, Errc::cancelled);
     EXPECT_NE(recorder->downs[0].detail.find(why), std::string::npos) << recorder->downs[0].detail;
-    rig_.listen_until([&] { return rig_.heard.noted("refused a: " + why); });
-    EXPECT_TRUE(rig_.heard.noted("refused a: " + why)) << why;
+    EXPECT_TRUE(rig_.hears("refused a: " + why)) << why;
   }
 
   std::shared_ptr<LinkRecorder> recorder = std::make_shared<LinkRecorder>();
@@ -114,7 +111,7 @@ class HostilePeer {
 
  private:
   GatewayRig& rig_;
-  std::optional<FakeLinks> links_;
+  std::unique_ptr<FakeLinks> links_;
 };
 
 federation::Update update_of(const std::string& hospital, std::size_t values = 2) {
@@ -159,8 +156,7 @@ TEST(GatewaysTest, NotEvenInPieces) {
   for (auto& piece : federation::split_frame("a", 1, lie, 256)) {
     peer.send(3, Frame{SharedBytes{std::move(piece)}});
   }
-  rig.listen_until([&] { return rig.heard.noted("refused: a sent a message in the name of b"); });
-  EXPECT_TRUE(rig.heard.noted("refused: a sent a message in the name of b"));
+  EXPECT_TRUE(rig.hears("refused: a sent a message in the name of b"));
 }
 
 TEST(GatewaysTest, WhatNoHospitalSaysIsRefused) {
@@ -202,9 +198,8 @@ TEST(GatewaysTest, BudgetStatementsMustBeSignedByTheHospital) {
 
 TEST(GatewaysTest, AHospitalThatHasAllIsDone) {
   GatewayRig rig;
-  const auto links = std::make_unique<FakeLinks>(
-      FakeEnd{peer_info(net::Role::hospital, "a"), rig.ingress},
-      FakeEnd{peer_info(net::Role::aggregator, "aggregator"), std::make_shared<LinkRecorder>()});
+  const auto links = session_of(peer_info(net::Role::hospital, "a"), rig.ingress,
+                                std::make_shared<LinkRecorder>());
   rig.listen_until([&] { return rig.ingress->present().count("a") > 0; });
   EXPECT_EQ(rig.ingress->present(), (std::set<std::string>{"a"}));
   EXPECT_TRUE(rig.ingress->done().empty());
@@ -217,20 +212,28 @@ TEST(GatewaysTest, AHospitalThatHasAllIsDone) {
 TEST(GatewaysTest, ProbesOfTheLineAreAnswered) {
   GatewayRig rig;
   const auto prober = std::make_shared<LinkRecorder>();
-  const FakeLinks links{FakeEnd{peer_info(net::Role::hospital, "a"), rig.ingress},
-                        FakeEnd{peer_info(net::Role::aggregator, "aggregator"), prober}};
+  const auto links = session_of(peer_info(net::Role::hospital, "a"), rig.ingress, prober);
   ASSERT_TRUE(prober->wait_for_messages(1));  // the welcome
-  ASSERT_TRUE(links.right()->send(net::Lane::data, {net::probe_type, 7, net::encode_probe({})}));
+  ASSERT_TRUE(links->right()->send(net::Lane::data, {net::probe_type, 7, net::encode_probe({})}));
   ASSERT_TRUE(prober->wait_for_messages(2));
   EXPECT_EQ(prober->messages[1].message.type, net::probe_reply_type);
   EXPECT_EQ(prober->messages[1].message.id, 7U);
 }
 
+TEST(GatewaysTest, AHospitalAnswersNoProbeOfItsAggregator) {
+  GatewayRig rig;
+  const auto prober = std::make_shared<LinkRecorder>();
+  const auto links = session_of(peer_info(net::Role::hospital, "a"), prober, rig.far_end(0));
+  ASSERT_TRUE(links->left()->send(net::Lane::data, {net::probe_type, 7, net::encode_probe({})}));
+  ASSERT_TRUE(prober->wait_for_down());
+  EXPECT_EQ(prober->downs[0].detail, "a message of type 7, which no aggregator sends");
+  EXPECT_TRUE(prober->messages.empty());
+}
+
 TEST(GatewaysTest, ARunThatStopsTellsEveryHospital) {
   GatewayRig rig;
   const auto recorder = std::make_shared<LinkRecorder>();
-  const FakeLinks links{FakeEnd{peer_info(net::Role::hospital, "a"), rig.ingress},
-                        FakeEnd{peer_info(net::Role::aggregator, "aggregator"), recorder}};
+  const auto links = session_of(peer_info(net::Role::hospital, "a"), rig.ingress, recorder);
   ASSERT_TRUE(recorder->wait_for_messages(1));
   rig.ingress->stop("maintenance");
   ASSERT_TRUE(recorder->wait_for_messages(2));
@@ -246,11 +249,10 @@ TEST(GatewaysTest, StrangersDoNotFillTheLog) {
     rig.ingress->on_refused("192.0.2.7", Error{Errc::mismatch, "foreign authority"});
   }
   rig.ingress->stop("nobody is there");
-  listen(rig.observer, rig.heard, [&] { return rig.heard.noted("192.0.2.7"); });
-  listen(rig.observer, rig.heard,
-         [until = std::chrono::steady_clock::now() + std::chrono::milliseconds{50}] {
-           return std::chrono::steady_clock::now() > until;
-         });
+  EXPECT_TRUE(rig.hears("192.0.2.7"));
+  rig.listen_until([until = std::chrono::steady_clock::now() + std::chrono::milliseconds{50}] {
+    return std::chrono::steady_clock::now() > until;
+  });
   EXPECT_EQ(
       std::count_if(rig.heard.notes.begin(), rig.heard.notes.end(),
                     [](const auto& note) { return note.find("192.0.2.7") != std::string::npos; }),
@@ -287,19 +289,17 @@ TEST(GatewaysTest, ACreditIsKeptUntilTheMessageWasDealtWith) {
     const auto ingress = std::make_shared<HospitalIngress>(
         HospitalIngress::Parts{system, caf::actor_cast<AggregatorActor>(slow), rig_welcome(),
                                caf::actor_cast<caf::actor>(observer)});
-    const FakeLinks links{FakeEnd{peer_info(net::Role::hospital, "a"), ingress},
-                          FakeEnd{peer_info(net::Role::aggregator, "aggregator"), far}, limits};
+    const auto links = session_of(peer_info(net::Role::hospital, "a"), ingress, far, limits);
     ASSERT_TRUE(far->wait_for_messages(1));
     const Frame frame = frame_of(update_of("a"));
     for (int i = 0; i < 5; ++i) {
-      ASSERT_TRUE(links.right()->send(net::Lane::data, {3, 0, frame.bytes}));
+      ASSERT_TRUE(links->right()->send(net::Lane::data, {3, 0, frame.bytes}));
     }
     const auto expect_taken = [&](int count) {
-      const auto until = std::chrono::steady_clock::now() + std::chrono::seconds{20};
-      while (taken < count && std::chrono::steady_clock::now() < until) std::this_thread::yield();
+      EXPECT_TRUE(eventually([&] { return taken >= count; }));
       EXPECT_EQ(taken, count);
       const auto size = frame.bytes->size();
-      EXPECT_EQ(links.left()->counters().bytes_received, static_cast<std::size_t>(count) * size)
+      EXPECT_EQ(links->left()->counters().bytes_received, static_cast<std::size_t>(count) * size)
           << "no more than the credit";
     };
     for (const int count : {2, 4, 5}) {
@@ -307,7 +307,7 @@ TEST(GatewaysTest, ACreditIsKeptUntilTheMessageWasDealtWith) {
       caf::anon_send(slow, tick_atom::value);
     }
   }
-  caf::anon_send_exit(slow, caf::exit_reason::user_shutdown);
+  end_actors(slow);
 }
 
 }  // namespace

@@ -5,14 +5,12 @@
 
 #include <caf/all.hpp>
 #include <chrono>
-#include <condition_variable>
 #include <map>
-#include <mutex>
 
-#include "actors/blind_server.hpp"
-#include "actors/gateways/link_messages.hpp"
+#include "actors/actor_threads.hpp"
 #include "net/probe/probe_messages.hpp"
 #include "protocol/core/messages.hpp"
+#include "tests/actors/server_rig.hpp"
 #include "tests/support/fake_link.hpp"
 #include "tests/support/link_recorder.hpp"
 
@@ -21,196 +19,111 @@ namespace product_ingress_test {
 
 using namespace std::chrono_literals;
 using test_support::FakeLinks;
+using test_support::LinkRecorder;
 using test_support::peer_info;
 using ::testing::Contains;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
-/// Echoes; keeps the first byte of every request in the order of service, which it can hold up.
-class EchoService final : public protocol::FrameService {
- public:
-  void answer_all(std::span<const ByteView> requests,
-                  const Deliver& deliver) const noexcept override {
-    for (std::size_t i = 0; i < requests.size(); ++i) {
-      {
-        std::unique_lock lock{mutex};
-        served.push_back(requests[i].front());
-        changed.notify_all();
-        changed.wait(lock, [this] { return is_open; });
-      }
-      deliver(i, SharedBytes{Bytes(requests[i].begin(), requests[i].end())});
-    }
-  }
-  void open(bool now = true) const {
-    const std::scoped_lock lock{mutex};
-    is_open = now;
-    changed.notify_all();
-  }
-  void wait_for_the_first() const {
-    std::unique_lock lock{mutex};
-    ASSERT_TRUE(changed.wait_for(lock, 20s, [this] { return !served.empty(); }));
-  }
-  std::vector<int> order() const {
-    const std::scoped_lock lock{mutex};
-    return served;
-  }
+struct Rig {
+  explicit Rig(std::size_t at_once = 32)
+      : server{threads.system, service, {at_once, counters, log.writer()}} {}
+  ~Rig() { service->hold(false); }
 
-  mutable std::mutex mutex;
-  mutable std::condition_variable changed;
-  mutable std::vector<int> served;
-  mutable bool is_open = true;
+  std::shared_ptr<WatchedService> service = std::make_shared<WatchedService>();
+  std::shared_ptr<IngressCounters> counters = std::make_shared<IngressCounters>();
+  Lines log;
+  ActorThreads threads;
+  ServerActors server;
 };
 
 /// A hospital that keeps its replies.
-class Hospital final : public net::LinkEvents {
- public:
-  void on_up(const net::LinkPointer&) override {}
-  void on_message(const net::LinkPointer&, net::Inbound message) override {
-    const std::scoped_lock lock{mutex_};
-    replies_.push_back(std::move(message));
-    changed_.notify_all();
+struct Hospital {
+  Hospital(const Rig& rig, const std::string& name, const net::LinkLimits& limits = {})
+      : links{
+            {peer_info(net::Role::hospital, name), std::make_shared<LinkRelay>(rig.server.ingress)},
+            {peer_info(net::Role::server, "products"), events},
+            limits} {}
+
+  void send(const net::Message& message, net::Lane lane = net::Lane::data) const {
+    ASSERT_TRUE(links.right()->send(lane, message));
   }
-  void on_down(const net::LinkPointer&, const Error& reason) override {
-    const std::scoped_lock lock{mutex_};
-    end_ = reason.detail;
-    changed_.notify_all();
+  void ask(std::uint8_t byte, std::uint64_t id = 0) const {
+    send(link_message(LinkMessageType::request, Frame{SharedBytes{Bytes{byte, 0}}}, id));
   }
   /// Waits for so many.
-  std::vector<net::Message> replies(std::size_t count) {
-    std::unique_lock lock{mutex_};
-    changed_.wait_for(lock, 20s, [&] { return replies_.size() >= count; });
+  std::vector<net::Message> replies(std::size_t count) const {
+    EXPECT_TRUE(events->wait_for_messages(count));
     std::vector<net::Message> all;
-    for (const auto& reply : replies_) {
-      EXPECT_EQ(reply.lane, net::Lane::data);
-      EXPECT_EQ(static_cast<LinkMessageType>(reply.message.type), LinkMessageType::reply);
-      all.push_back(reply.message);
-    }
+    events->wait([&] {  // for its lock
+      for (const auto& reply : events->messages) {
+        EXPECT_EQ(reply.lane, net::Lane::data);
+        EXPECT_EQ(static_cast<LinkMessageType>(reply.message.type), LinkMessageType::reply);
+        all.push_back(reply.message);
+      }
+      return true;
+    });
     EXPECT_EQ(all.size(), count);
     return all;
   }
-  std::string wait_for_end() {
-    std::unique_lock lock{mutex_};
-    changed_.wait_for(lock, 20s, [&] { return !end_.empty(); });
-    return end_;
+  std::string wait_for_end() const {
+    return events->wait_for_down() ? events->downs[0].detail : "";
   }
-  void forget_replies() {
-    const std::scoped_lock lock{mutex_};
-    replies_.clear();
+  void forget_replies() const {
+    events->wait([this] {  // for its lock
+      events->messages.clear();
+      return true;
+    });
   }
 
- private:
-  std::mutex mutex_;
-  std::condition_variable changed_;
-  std::vector<net::Inbound> replies_;
-  std::string end_;
+  std::shared_ptr<LinkRecorder> events =
+      std::make_shared<LinkRecorder>(LinkRecorder::Credits::kept);
+  FakeLinks links;
 };
-
-struct Rig {
-  explicit Rig(std::size_t at_once = 32)
-      : system{config}, blind{system.spawn<caf::detached>(blind_server, service)} {
-    ingress = system.spawn(product_ingress, std::make_shared<IngressOptions>(IngressOptions{
-                                                blind, at_once, counters, [this](const auto& line) {
-                                                  const std::scoped_lock lock{mutex};
-                                                  lines.push_back(line);
-                                                }}));
-  }
-  ~Rig() {
-    service->open();
-    caf::anon_send_exit(ingress, caf::exit_reason::user_shutdown);
-    caf::anon_send_exit(blind, caf::exit_reason::user_shutdown);
-  }
-  /// The server's end is left.
-  std::unique_ptr<FakeLinks> connect(const std::string& name,
-                                     const std::shared_ptr<Hospital>& hospital,
-                                     const net::LinkLimits& limits = {}) {
-    return std::make_unique<FakeLinks>(
-        test_support::FakeEnd{peer_info(net::Role::hospital, name),
-                              std::make_shared<LinkRelay>(ingress)},
-        test_support::FakeEnd{peer_info(net::Role::server, "products"), hospital}, limits);
-  }
-  template <class Condition>
-  bool eventually(Condition condition) const {
-    const auto until = std::chrono::steady_clock::now() + 20s;
-    while (!condition()) {
-      if (std::chrono::steady_clock::now() > until) return false;
-      std::this_thread::sleep_for(1ms);
-    }
-    return true;
-  }
-  std::vector<std::string> log() {
-    const std::scoped_lock lock{mutex};
-    return lines;
-  }
-
-  std::shared_ptr<const EchoService> service = std::make_shared<const EchoService>();
-  std::shared_ptr<IngressCounters> counters = std::make_shared<IngressCounters>();
-  std::mutex mutex;
-  std::vector<std::string> lines;
-  caf::actor_system_config config;
-  caf::actor_system system;
-  BlindServerActor blind;
-  ProductIngressActor ingress;
-};
-
-void ask(const net::LinkPointer& link, std::uint8_t byte, std::uint64_t id = 0) {
-  ASSERT_TRUE(link->send(net::Lane::data, link_message(LinkMessageType::request,
-                                                       Frame{SharedBytes{Bytes{byte, 0}}}, id)));
-}
-
-std::string said(const net::Message& reply) {
-  const auto frame = protocol::open_frame(*reply.body);
-  if (!frame || frame->type != protocol::MessageType::error_reply) return "a reply";
-  return to_string(protocol::decode<protocol::ErrorReply>(*frame)->to_error());
-}
 
 TEST(ProductIngressTest, EveryReplyGoesToWhoAskedWithItsId) {
   Rig rig;
-  const auto anna = std::make_shared<Hospital>(), bert = std::make_shared<Hospital>();
-  const auto a = rig.connect("anna", anna), b = rig.connect("bert", bert);
+  Hospital anna{rig, "anna"}, bert{rig, "bert"};
   for (std::uint8_t i = 0; i < 6; ++i) {
-    ask(a->right(), i, 100U + i);
-    ask(b->right(), static_cast<std::uint8_t>(50 + i), 100U + i);  // the same ids
+    anna.ask(i, 100U + i);
+    bert.ask(static_cast<std::uint8_t>(50 + i), 100U + i);  // the same ids
   }
-  for (const auto& [hospital, first] : {std::pair{anna, 0}, std::pair{bert, 50}}) {
+  for (const auto& [hospital, first] : {std::pair{&anna, 0}, std::pair{&bert, 50}}) {
     for (const auto& reply : hospital->replies(6)) {
       EXPECT_EQ((*reply.body)[0], first + static_cast<int>(reply.id) - 100);
     }
   }
   EXPECT_EQ(rig.counters->requests, 12U);
   EXPECT_EQ(rig.counters->bytes_in, 24U);
-  EXPECT_TRUE(rig.eventually([&] { return rig.counters->bytes_out == 24U; }));
-  EXPECT_THAT(rig.log(), Contains("anna (192.0.2.1) connected, with test"));
+  EXPECT_TRUE(eventually([&] { return rig.counters->bytes_out == 24U; }));
+  EXPECT_THAT(rig.log.all(), Contains("anna (192.0.2.1) connected, with test"));
 }
 
 TEST(ProductIngressTest, ProbesOfTheLineAreAnsweredWithoutTheServer) {
   Rig rig;
-  const auto prober = std::make_shared<test_support::LinkRecorder>();
-  FakeLinks links{
-      {peer_info(net::Role::hospital, "anna"), std::make_shared<LinkRelay>(rig.ingress)},
-      {peer_info(net::Role::server, "products"), prober}};
-  ASSERT_TRUE(links.right()->send(net::Lane::data, {net::probe_type, 7, net::encode_probe({})}));
-  ASSERT_TRUE(prober->wait_for_messages(1));
-  EXPECT_EQ(prober->messages[0].message.type, net::probe_reply_type);
-  EXPECT_EQ(prober->messages[0].message.id, 7U);
+  Hospital anna{rig, "anna"};
+  anna.send({net::probe_type, 7, net::encode_probe({})});
+  ASSERT_TRUE(anna.events->wait_for_messages(1));
+  EXPECT_EQ(anna.events->messages[0].message.type, net::probe_reply_type);
+  EXPECT_EQ(anna.events->messages[0].message.id, 7U);
   EXPECT_EQ(rig.counters->requests, 0U);
 }
 
 TEST(ProductIngressTest, ASetupWithAllHintsIsNotForTheNetwork) {
   Rig rig;
-  const auto anna = std::make_shared<Hospital>();
-  const auto link = rig.connect("anna", anna);
+  Hospital anna{rig, "anna"};
   for (const bool with_hints : {true, false}) {
     protocol::SetupRequest request;
     request.with_hints = with_hints;
-    ASSERT_TRUE(link->right()->send(
-        net::Lane::data, link_message(LinkMessageType::request,
-                                      Frame{SharedBytes{protocol::encode(request)}}, with_hints)));
+    anna.send(link_message(LinkMessageType::request, Frame{SharedBytes{protocol::encode(request)}},
+                           with_hints));
   }
-  for (const auto& reply : anna->replies(2)) {
+  for (const auto& reply : anna.replies(2)) {
     if (reply.id == 0) {
-      EXPECT_EQ(said(reply), "a reply") << "without hints it goes on to the server";
+      EXPECT_EQ(said(reply.body), "a reply") << "without hints it goes on to the server";
     } else {
-      EXPECT_THAT(said(reply), HasSubstr("hints cannot be sent over a network in one message"));
+      EXPECT_THAT(said(reply.body),
+                  HasSubstr("hints cannot be sent over a network in one message"));
     }
   }
   EXPECT_EQ(rig.service->order().size(), 1U);
@@ -218,20 +131,19 @@ TEST(ProductIngressTest, ASetupWithAllHintsIsNotForTheNetwork) {
 
 TEST(ProductIngressTest, AHospitalOfManyRequestsDoesNotHoldUpOneOfFew) {
   Rig rig{1};
-  rig.service->open(false);
-  const auto busy = std::make_shared<Hospital>(), modest = std::make_shared<Hospital>();
+  rig.service->hold(true);
   net::LinkLimits many;
   many.inbound_messages = 100;
-  const auto a = rig.connect("busy", busy, many), b = rig.connect("modest", modest, many);
-  for (std::uint8_t i = 0; i < 40; ++i) ask(a->right(), i);
-  rig.service->wait_for_the_first();
-  ASSERT_TRUE(rig.eventually([&] { return rig.counters->queued == 39; }));
-  ask(b->right(), 200);
-  ask(b->right(), 201);
-  ASSERT_TRUE(rig.eventually([&] { return rig.counters->queued == 41; }));
-  rig.service->open();
-  modest->replies(2);
-  busy->replies(40);
+  Hospital busy{rig, "busy", many}, modest{rig, "modest", many};
+  for (std::uint8_t i = 0; i < 40; ++i) busy.ask(i);
+  rig.service->wait_for(1);
+  ASSERT_TRUE(eventually([&] { return rig.counters->queued == 39; }));
+  modest.ask(200);
+  modest.ask(201);
+  ASSERT_TRUE(eventually([&] { return rig.counters->queued == 41; }));
+  rig.service->hold(false);
+  modest.replies(2);
+  busy.replies(40);
   const auto order = rig.service->order();
   const auto place = [&](int byte) {
     return std::find(order.begin(), order.end(), byte) - order.begin();
@@ -242,73 +154,67 @@ TEST(ProductIngressTest, AHospitalOfManyRequestsDoesNotHoldUpOneOfFew) {
 
 TEST(ProductIngressTest, BeyondItsCreditAHospitalWaitsOnItsOwnMachine) {
   Rig rig;
-  rig.service->open(false);
-  const auto hospital = std::make_shared<Hospital>();
+  rig.service->hold(true);
   net::LinkLimits two;
   two.inbound_messages = 2;
-  const auto link = rig.connect("anna", hospital, two);
-  for (std::uint8_t i = 0; i < 5; ++i) ask(link->right(), i);
-  ASSERT_TRUE(rig.eventually([&] { return rig.counters->requests == 2; }));
-  rig.service->open();
+  Hospital hospital{rig, "anna", two};
+  for (std::uint8_t i = 0; i < 5; ++i) hospital.ask(i);
+  ASSERT_TRUE(eventually([&] { return rig.counters->requests == 2; }));
+  rig.service->hold(false);
   // It keeps the replies, so the credit of their requests does not come back.
-  hospital->replies(2);
+  hospital.replies(2);
   EXPECT_EQ(rig.counters->requests, 2U) << "replies that are not released hold the credit";
-  hospital->forget_replies();
-  ASSERT_TRUE(rig.eventually([&] {
-    hospital->forget_replies();
+  hospital.forget_replies();
+  ASSERT_TRUE(eventually([&] {
+    hospital.forget_replies();
     return rig.counters->requests == 5;
   }));
 }
 
 TEST(ProductIngressTest, WhatIsNoRequestGetsAnError) {
   Rig rig;
-  const auto hospital = std::make_shared<Hospital>();
-  const auto link = rig.connect("anna", hospital);
-  ASSERT_TRUE(link->right()->send(
-      net::Lane::data, link_message(LinkMessageType::join, Frame{SharedBytes{Bytes{1}}}, 7)));
-  ASSERT_TRUE(link->right()->send(net::Lane::control, {9999, 8, SharedBytes{Bytes{1}}}));
-  ASSERT_TRUE(link->right()->send(net::Lane::data, link_message(LinkMessageType::request, {}, 9)));
+  Hospital hospital{rig, "anna"};
+  hospital.send(link_message(LinkMessageType::join, Frame{SharedBytes{Bytes{1}}}, 7));
+  hospital.send({9999, 8, SharedBytes{Bytes{1}}}, net::Lane::control);
+  hospital.send(link_message(LinkMessageType::request, {}, 9));
   std::map<std::uint64_t, std::string> answers;
-  for (const auto& reply : hospital->replies(3)) answers[reply.id] = said(reply);
+  for (const auto& reply : hospital.replies(3)) answers[reply.id] = said(reply.body);
   EXPECT_THAT(answers[7], HasSubstr("unsupported"));
   EXPECT_THAT(answers[8], HasSubstr("not messages of kind 9999"));
   EXPECT_THAT(answers[9], HasSubstr("malformed"));
-  EXPECT_TRUE(rig.eventually([&] { return rig.counters->refusals == 3; }));
-  ask(link->right(), 1);
-  hospital->replies(4);
+  EXPECT_TRUE(eventually([&] { return rig.counters->refusals == 3; }));
+  hospital.ask(1);
+  hospital.replies(4);
 }
 
 TEST(ProductIngressTest, WhatAPeerThatWentAwayHadWaitingIsForgotten) {
   Rig rig{1};
-  rig.service->open(false);
-  const auto gone = std::make_shared<Hospital>(), there = std::make_shared<Hospital>();
-  auto a = rig.connect("gone", gone);
-  const auto b = rig.connect("there", there);
-  for (std::uint8_t i = 0; i < 4; ++i) ask(a->right(), i);
-  rig.service->wait_for_the_first();
-  ASSERT_TRUE(rig.eventually([&] { return rig.counters->queued == 3; }));
-  ask(b->right(), 9);
-  ASSERT_TRUE(rig.eventually([&] { return rig.counters->queued == 4; }));
-  a->end({Errc::unavailable, "no connection for 600 s"});
-  ASSERT_TRUE(rig.eventually([&] { return rig.counters->queued == 1; }));
+  rig.service->hold(true);
+  Hospital gone{rig, "gone"}, there{rig, "there"};
+  for (std::uint8_t i = 0; i < 4; ++i) gone.ask(i);
+  rig.service->wait_for(1);
+  ASSERT_TRUE(eventually([&] { return rig.counters->queued == 3; }));
+  there.ask(9);
+  ASSERT_TRUE(eventually([&] { return rig.counters->queued == 4; }));
+  gone.links.end({Errc::unavailable, "no connection for 600 s"});
+  ASSERT_TRUE(eventually([&] { return rig.counters->queued == 1; }));
   EXPECT_EQ(rig.counters->peers, 1U);
-  rig.service->open();
-  there->replies(1);
+  rig.service->hold(false);
+  there.replies(1);
   EXPECT_THAT(rig.service->order(), ElementsAre(0, 9));
-  EXPECT_TRUE(rig.eventually([&] { return rig.counters->dropped == 4; }));
-  EXPECT_THAT(rig.log(), Contains("gone (192.0.2.1) disconnected: no connection for 600 s"));
+  EXPECT_TRUE(eventually([&] { return rig.counters->dropped == 4; }));
+  EXPECT_THAT(rig.log.all(), Contains("gone (192.0.2.1) disconnected: no connection for 600 s"));
 }
 
 TEST(ProductIngressTest, CutsAndStrangersAreLogged) {
   Rig rig;
-  const auto hospital = std::make_shared<Hospital>();
-  const auto link = rig.connect("anna", hospital);
-  link->cut();
-  link->resume();
-  LinkRelay relay{rig.ingress};
+  Hospital hospital{rig, "anna"};
+  hospital.links.cut();
+  hospital.links.resume();
+  LinkRelay relay{rig.server.ingress};
   for (int i = 0; i < 50; ++i) relay.on_refused("198.51.100.7", {Errc::malformed, "no TLS"});
-  ASSERT_TRUE(rig.eventually([&] { return rig.log().size() >= 4; }));
-  const auto log = rig.log();
+  ASSERT_TRUE(eventually([&] { return rig.log.all().size() >= 4; }));
+  const auto log = rig.log.all();
   EXPECT_THAT(log, Contains("anna (192.0.2.1) lost its connection: the test cut it"));
   EXPECT_THAT(log, Contains("anna (192.0.2.1) reconnected"));
   EXPECT_EQ(std::count(log.begin(), log.end(), "198.51.100.7 was turned away: no TLS"), 1);
@@ -316,36 +222,33 @@ TEST(ProductIngressTest, CutsAndStrangersAreLogged) {
 
 TEST(ProductIngressTest, AtTheEndWhatIsBeingComputedIsFinishedAndTheRestLeft) {
   Rig rig{2};
-  rig.service->open(false);
-  const auto anna = std::make_shared<Hospital>(), bert = std::make_shared<Hospital>();
-  const auto a = rig.connect("anna", anna), b = rig.connect("bert", bert);
-  for (std::uint8_t i = 0; i < 4; ++i) ask(a->right(), i);
-  ASSERT_TRUE(rig.eventually([&] { return rig.counters->queued == 2; }));
-  caf::scoped_actor self{rig.system};
+  rig.service->hold(true);
+  Hospital anna{rig, "anna"}, bert{rig, "bert"};
+  for (std::uint8_t i = 0; i < 4; ++i) anna.ask(i);
+  ASSERT_TRUE(eventually([&] { return rig.counters->queued == 2; }));
+  caf::scoped_actor self{rig.threads.system};
   bool is_stopped = false;
   std::jthread opener{[&] {
     std::this_thread::sleep_for(50ms);
-    rig.service->open();
+    rig.service->hold(false);
   }};
-  self->request(rig.ingress, 20s, stop_atom::value)
+  self->request(rig.server.ingress, 20s, stop_atom::value)
       .receive([&](stop_atom) { is_stopped = true; }, [](const caf::error&) {});
   EXPECT_TRUE(is_stopped);
   EXPECT_THAT(rig.service->order(), ElementsAre(0, 1));
-  anna->replies(2);
-  EXPECT_EQ(anna->wait_for_end(), "the blind server is stopping");
-  EXPECT_EQ(bert->wait_for_end(), "the blind server is stopping");
-  const auto late = std::make_shared<Hospital>();
-  const auto c = rig.connect("late", late);
-  EXPECT_EQ(late->wait_for_end(), "the blind server is stopping");
+  anna.replies(2);
+  EXPECT_EQ(anna.wait_for_end(), "the blind server is stopping");
+  EXPECT_EQ(bert.wait_for_end(), "the blind server is stopping");
+  Hospital late{rig, "late"};
+  EXPECT_EQ(late.wait_for_end(), "the blind server is stopping");
 }
 
 TEST(ProductIngressTest, WithoutABlindServerRequestsGetAnError) {
   Rig rig;
-  const auto hospital = std::make_shared<Hospital>();
-  const auto link = rig.connect("anna", hospital);
-  caf::anon_send_exit(rig.blind, caf::exit_reason::kill);
-  ask(link->right(), 1);
-  const std::string text = said(hospital->replies(1).at(0));
+  Hospital hospital{rig, "anna"};
+  caf::anon_send_exit(rig.server.blind, caf::exit_reason::kill);
+  hospital.ask(1);
+  const std::string text = said(hospital.replies(1).at(0).body);
   // It may have been answered before the end.
   if (text != "a reply") {
     EXPECT_THAT(text, HasSubstr("unavailable"));

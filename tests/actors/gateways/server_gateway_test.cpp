@@ -1,7 +1,7 @@
 // A hospital's oracle through gateway, link and ingress to a blind server, and what the oracle sees
 // when they fail.
 
-#include "actors/gateways/server_gateway.hpp"
+#include "actors/gateways/server_connections.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,10 +9,11 @@
 #include <caf/all.hpp>
 #include <thread>
 
-#include "actors/blind_server.hpp"
+#include "actors/actor_threads.hpp"
 #include "actors/caf_transport.hpp"
 #include "actors/gateways/product_ingress.hpp"
 #include "tests/actors/blind_products.hpp"
+#include "tests/actors/server_rig.hpp"
 #include "tests/support/fake_link.hpp"
 
 namespace hippocrypt::actors {
@@ -26,83 +27,31 @@ using test_support::peer_info;
 using ::testing::Contains;
 using ::testing::HasSubstr;
 
-const std::atomic<bool> never{false};
-
-/// Sees the requests of another service, and can hold them up.
-class WatchedService final : public protocol::FrameService {
- public:
-  explicit WatchedService(std::shared_ptr<const protocol::FrameService> real)
-      : real_{std::move(real)} {}
-  void answer_all(std::span<const ByteView> requests,
-                  const Deliver& deliver) const noexcept override {
-    {
-      std::unique_lock lock{mutex};
-      for (const ByteView request : requests) seen.push_back(sha256(request));
-      changed.notify_all();
-      changed.wait(lock, [this] { return !is_held; });
-    }
-    real_->answer_all(requests, deliver);
-  }
-  /// How many it has seen by then.
-  std::size_t hold(bool now) const {
-    const std::scoped_lock lock{mutex};
-    is_held = now;
-    changed.notify_all();
-    return seen.size();
-  }
-  void wait_for(std::size_t count) const {
-    std::unique_lock lock{mutex};
-    ASSERT_TRUE(changed.wait_for(lock, 20s, [&] { return seen.size() >= count; }));
-  }
-
-  mutable std::mutex mutex;
-  mutable std::condition_variable changed;
-  mutable std::vector<Hash256> seen;
-  mutable bool is_held = false;
-
- private:
-  const std::shared_ptr<const protocol::FrameService> real_;
-};
-
 /// A server's process: its actor system, blind server and ingress.
 struct ServerMachine {
   explicit ServerMachine(std::shared_ptr<const protocol::FrameService> service)
-      : system{config}, blind{system.spawn<caf::detached>(blind_server, std::move(service))} {
-    ingress = system.spawn(product_ingress,
-                           std::make_shared<IngressOptions>(IngressOptions{blind, 32, {}, {}}));
-  }
-  ~ServerMachine() {
-    caf::anon_send_exit(ingress, caf::exit_reason::user_shutdown);
-    caf::anon_send_exit(blind, caf::exit_reason::user_shutdown);
-  }
-  caf::actor_system_config config;
-  caf::actor_system system;
-  BlindServerActor blind;
-  ProductIngressActor ingress;
+      : actors{threads.system, std::move(service)} {}
+  ActorThreads threads;
+  ServerActors actors;
 };
 
 /// A hospital's process.
 struct HospitalMachine {
   explicit HospitalMachine(std::vector<ServerRoutes::Server> servers,
                            std::chrono::milliseconds deadline = 60s)
-      : system{config},
-        gateway{system.spawn(server_gateway,
-                             std::make_shared<ServerRoutes::Options>(
-                                 ServerRoutes::Options{std::move(servers), deadline, 8, {}}))},
-        transport{system, gateway, 60s, never} {}
-  ~HospitalMachine() { caf::anon_send_exit(gateway, caf::exit_reason::user_shutdown); }
+      : gateway{spawn_server_gateway(threads.system, {std::move(servers), deadline, 8, {}})} {}
+  ~HospitalMachine() { end_actors(gateway); }
 
   std::unique_ptr<FakeLinks> connect(std::size_t line, const ServerMachine& server) {
     return std::make_unique<FakeLinks>(FakeEnd{peer_info(net::Role::server, "products"),
                                                std::make_shared<LinkRelay>(gateway, line)},
                                        FakeEnd{peer_info(net::Role::hospital, "anna"),
-                                               std::make_shared<LinkRelay>(server.ingress)});
+                                               std::make_shared<LinkRelay>(server.actors.ingress)});
   }
 
-  caf::actor_system_config config;
-  caf::actor_system system;
+  ActorThreads threads;
   ServerGatewayActor gateway;
-  CafTransport transport;
+  CafTransport transport{threads.system, gateway, 60s, never};
 };
 
 TEST(ServerGatewayTest, ProductsAreThoseOfTheSameProcessToTheLastBit) {
@@ -120,8 +69,8 @@ TEST(ServerGatewayTest, TwoServersOfHalfTheBlocksGiveTheSame) {
 }
 
 TEST(ServerGatewayTest, AServerThatDiesInTheMiddleIsAskedAgainWithTheSameBytes) {
-  const auto first = std::make_shared<const WatchedService>(service_of({}));
-  const auto second = std::make_shared<const WatchedService>(service_of({}));
+  const auto first = std::make_shared<WatchedService>(service_of({}));
+  const auto second = std::make_shared<WatchedService>(service_of({}));
   HospitalMachine hospital{{{"one:1", {}}}};
   auto before = std::make_unique<ServerMachine>(first);
   auto link = hospital.connect(0, *before);
@@ -156,7 +105,7 @@ TEST(ServerGatewayTest, WhoWaitsWhenItEndsIsTold) {
   Result<std::vector<Matrix>> got{Error{Errc::cancelled, ""}};
   std::jthread training{[&] { got = products(hospital.transport); }};
   std::this_thread::sleep_for(50ms);  // either way it is told
-  caf::anon_send_exit(hospital.gateway, caf::exit_reason::user_shutdown);
+  end_actors(hospital.gateway);
   training.join();
   ASSERT_FALSE(got);
   EXPECT_EQ(got.error().code, Errc::unavailable);

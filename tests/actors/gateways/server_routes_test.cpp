@@ -7,13 +7,12 @@
 
 #include "actors/gateways/link_messages.hpp"
 #include "protocol/core/messages.hpp"
-#include "tests/actors/gateways/recording_link.hpp"
+#include "tests/actors/server_rig.hpp"
 
 namespace hippocrypt::actors {
 namespace server_routes_test {
 
 using protocol::BlockRange;
-using test_support::RecordingLink;
 using namespace std::chrono_literals;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
@@ -39,12 +38,24 @@ SharedBytes setup_of(std::uint32_t first, std::uint32_t last) {
   }
 }
 
-/// What an error_reply says; "a reply" of anything else.
-std::string said(const SharedBytes& reply) {
-  const auto frame = protocol::open_frame(*reply);
-  if (!frame || frame->type != protocol::MessageType::error_reply) return "a reply";
-  return to_string(protocol::decode<protocol::ErrorReply>(*frame)->to_error());
-}
+/// A link that keeps what is sent on it.
+class RecordingLink final : public net::Link {
+ public:
+  const net::PeerInfo& peer() const override { return info; }
+  Status send(net::Lane lane, net::Message message) override {
+    if (!outcome) return outcome;
+    lanes.push_back(lane);
+    sent.push_back(std::move(message));
+    return {};
+  }
+  void close(std::string /*reason*/) override {}
+  net::LinkCounters counters() const override { return {}; }
+
+  net::PeerInfo info;
+  Status outcome;  ///< of send()
+  std::vector<net::Lane> lanes;
+  std::vector<net::Message> sent;
+};
 
 struct Rig {
   explicit Rig(std::vector<ServerRoutes::Server> servers = {{"low:1", {0, 4}}, {"high:2", {5, 9}}})

@@ -6,29 +6,29 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <caf/all.hpp>
-#include <condition_variable>
-#include <mutex>
 #include <thread>
 
+#include "actors/actor_threads.hpp"
 #include "actors/caf_transport.hpp"
-#include "actors/gateways/link_messages.hpp"
 #include "actors/gateways/server_connections.hpp"
 #include "tests/actors/blind_products.hpp"
+#include "tests/actors/server_rig.hpp"
+#include "tests/net/expect_error.hpp"
 #include "tests/net/link/federation_rig.hpp"
 
 namespace hippocrypt::actors {
 namespace server_process_test {
 
 using namespace std::chrono_literals;
+using net::expect_error;
 using net::Role;
 using net::Study;
 using protocol::BlockRange;
 using ::testing::Contains;
-using ::testing::HasSubstr;
+using ::testing::StartsWith;
 
-const std::atomic<bool> never{false};
+using ServerProcessTest = net::StudyTest;
 
 net::LinkLimits limits() {
   net::LinkLimits limits;
@@ -41,7 +41,7 @@ net::LinkLimits limits() {
 class ServerThread {
  public:
   explicit ServerThread(Study& study, BlockRange blocks = {}, std::uint16_t port = 0,
-                        const std::function<void(ServerProcessOptions&)>& change = {}) {
+                        const std::filesystem::path& certificates = {}) {
     options_.service = service_of(blocks);
     options_.listen.tls = study.files(Role::server, "products");
     options_.listen.address = "127.0.0.1";
@@ -51,26 +51,14 @@ class ServerThread {
     options_.stop = &stop_;
     options_.reload = &reload_;
     options_.counters = std::make_shared<IngressCounters>();
-    options_.log = [this](const std::string& line) {
-      const std::scoped_lock lock{mutex_};
-      lines_.push_back(line);
-      changed_.notify_all();
-    };
-    options_.on_listening = [this](std::uint16_t at) {
-      const std::scoped_lock lock{mutex_};
-      port_ = at;
-      changed_.notify_all();
-    };
-    if (change) change(options_);
+    options_.log = log.writer();
+    options_.on_listening = [this](std::uint16_t at) { port_ = at; };
+    options_.certificates = certificates;
     thread_ = std::thread{[this] {
-      const Status status = run_server(options_);
-      const std::scoped_lock lock{mutex_};
-      result_ = status;
+      result_ = run_server(options_);
       is_over_ = true;
-      changed_.notify_all();
     }};
-    std::unique_lock lock{mutex_};
-    changed_.wait_for(lock, 20s, [this] { return port_ != 0 || is_over_; });
+    EXPECT_TRUE(eventually([this] { return port_ != 0 || is_over_; }));
   }
   ~ServerThread() { static_cast<void>(end()); }
 
@@ -82,23 +70,13 @@ class ServerThread {
     if (thread_.joinable()) thread_.join();
     return result_;
   }
-  bool hears(const std::string& part) {
-    std::unique_lock lock{mutex_};
-    return changed_.wait_for(lock, 20s, [&] {
-      return std::any_of(lines_.begin(), lines_.end(), [&](const std::string& line) {
-        return line.find(part) != std::string::npos;
-      });
-    });
-  }
+
+  Lines log;
 
  private:
   ServerProcessOptions options_;
-  std::atomic<bool> stop_{false}, reload_{false};
-  std::mutex mutex_;
-  std::condition_variable changed_;
-  std::vector<std::string> lines_;
-  std::uint16_t port_ = 0;
-  bool is_over_ = false;
+  std::atomic<bool> stop_{false}, reload_{false}, is_over_{false};
+  std::atomic<std::uint16_t> port_{0};
   Status result_;
   std::thread thread_;
 };
@@ -115,29 +93,17 @@ ServerConnections::Server way_to(Study& study, const std::string& hospital, std:
 struct HospitalMachine {
   explicit HospitalMachine(const std::vector<ServerConnections::Server>& servers,
                            std::chrono::milliseconds deadline = 60s)
-      : connections{ServerConnections::start(system, servers, options(deadline)).value()},
-        transport{system, connections->actor(), 60s, never} {}
-  ServerRoutes::Options options(std::chrono::milliseconds deadline) {
-    return {{}, deadline, 8, [this](const std::string& note) {
-              const std::scoped_lock lock{mutex};
-              notes.push_back(note);
-            }};
-  }
-  std::vector<std::string> heard() {
-    const std::scoped_lock lock{mutex};
-    return notes;
-  }
+      : connections{
+            ServerConnections::start(threads.system, servers, {{}, deadline, 8, notes.writer()})
+                .value()} {}
 
-  std::mutex mutex;
-  std::vector<std::string> notes;
-  caf::actor_system_config config;
-  caf::actor_system system{config};
+  Lines notes;
+  ActorThreads threads;
   std::unique_ptr<ServerConnections> connections;
-  CafTransport transport;
+  CafTransport transport{threads.system, connections->actor(), 60s, never};
 };
 
-TEST(ServerProcessTest, ProductsOverTlsAreThoseOfOneProcessToTheLastBit) {
-  Study study;
+TEST_F(ServerProcessTest, ProductsOverTlsAreThoseOfOneProcessToTheLastBit) {
   ServerThread server{study};
   HospitalMachine anna{{way_to(study, "anna", server.port())}};
   HospitalMachine bert{{way_to(study, "bert", server.port())}};
@@ -148,11 +114,10 @@ TEST(ServerProcessTest, ProductsOverTlsAreThoseOfOneProcessToTheLastBit) {
   expect_same_as_in_process(of_bert);
   EXPECT_GE(server.counters().products, 2U * 16 * 2);
   EXPECT_EQ(server.counters().refusals, 0U);
-  EXPECT_TRUE(server.hears("anna (127.0.0.1"));
+  EXPECT_TRUE(server.log.hear("anna (127.0.0.1"));
 }
 
-TEST(ServerProcessTest, HalfTheBlocksEachAndOneIsRestartedInTheMiddle) {
-  Study study;
+TEST_F(ServerProcessTest, HalfTheBlocksEachAndOneIsRestartedInTheMiddle) {
   ServerThread low{study, {0, 0}};
   auto high = std::make_unique<ServerThread>(study, BlockRange{1, 1});
   const std::uint16_t port = high->port();
@@ -165,108 +130,76 @@ TEST(ServerProcessTest, HalfTheBlocksEachAndOneIsRestartedInTheMiddle) {
       expect_same_as_in_process(products(anna.transport));
     }
   }};
-  const auto until = std::chrono::steady_clock::now() + 20s;
-  while (high->counters().products < 20 && std::chrono::steady_clock::now() < until) {
-    std::this_thread::sleep_for(1ms);
-  }
-  EXPECT_GE(high->counters().products, 20U);
+  EXPECT_TRUE(eventually([&] { return high->counters().products >= 20; }));
   high.reset();
   high = std::make_unique<ServerThread>(study, BlockRange{1, 1}, port);
   is_back = true;
   training.join();
   EXPECT_GT(high->counters().products, 0U);
-  const auto heard = anna.heard();
+  const auto heard = anna.notes.all();
   const std::string name = "the blind server 127.0.0.1:" + std::to_string(port) + " (block 1) is ";
-  EXPECT_EQ(std::count_if(
-                heard.begin(), heard.end(),
-                [&](const auto& note) { return note.rfind(name + "no longer reachable", 0) == 0; }),
-            1);
-  EXPECT_EQ(std::count_if(heard.begin(), heard.end(),
-                          [&](const auto& note) { return note.rfind(name + "connected", 0) == 0; }),
-            1);
+  EXPECT_THAT(heard, Contains(StartsWith(name + "no longer reachable")).Times(1));
+  EXPECT_THAT(heard, Contains(StartsWith(name + "connected")).Times(1));
 }
 
-TEST(ServerProcessTest, AServerOfOtherBlocksThanTheSiteSaysIsNoticed) {
-  Study study;
+TEST_F(ServerProcessTest, AServerOfOtherBlocksThanTheSiteSaysIsNoticed) {
   ServerThread server{study};
   HospitalMachine anna{{way_to(study, "anna", server.port(), {0, 0})}};
-  const auto got = products(anna.transport);
-  ASSERT_FALSE(got);
-  EXPECT_EQ(got.error().code, Errc::mismatch);
-  EXPECT_THAT(got.error().detail,
-              HasSubstr("it holds blocks 0 to 1, but this site expects block 0"));
+  expect_error(products(anna.transport), Errc::mismatch,
+               "it holds blocks 0 to 1, but this site expects block 0");
 }
 
-TEST(ServerProcessTest, OnlyTheFederationsHospitalsComeIn) {
-  Study study;
+TEST_F(ServerProcessTest, OnlyTheFederationsHospitalsComeIn) {
   ServerThread server{study};
   HospitalMachine stranger{{way_to(study, "carla", server.port())}, 2s};
-  const auto got = products(stranger.transport);
-  ASSERT_FALSE(got);
-  EXPECT_EQ(got.error().code, Errc::unavailable);
-  EXPECT_TRUE(server.hears("is not a hospital in this server's federation file"));
+  expect_error(products(stranger.transport), Errc::unavailable);
+  EXPECT_TRUE(server.log.hear("is not a hospital in this server's federation file"));
   HospitalMachine anna{{way_to(study, "anna", server.port())}};
   EXPECT_TRUE(products(anna.transport));
 }
 
-TEST(ServerProcessTest, AFolderOfCertificatesIsAnAllowListThatCanChange) {
-  Study study;
+TEST_F(ServerProcessTest, AFolderOfCertificatesIsAnAllowListThatCanChange) {
   const test_support::TemporaryFolder allowed;
   const auto allow = [&](const std::string& name) {
     std::filesystem::copy_file(study.files(Role::hospital, name).certificate,
                                allowed.path() / (name + ".crt"));
   };
   allow("anna");
-  ServerThread server{
-      study, {}, 0, [&](ServerProcessOptions& options) { options.certificates = allowed.path(); }};
+  ServerThread server{study, {}, 0, allowed.path()};
   HospitalMachine anna{{way_to(study, "anna", server.port())}};
   EXPECT_TRUE(products(anna.transport));
   HospitalMachine bert{{way_to(study, "bert", server.port())}};
-  EXPECT_TRUE(server.hears("is not among those in"));
+  EXPECT_TRUE(server.log.hear("is not among those in"));
   allow("bert");
   server.reload();
-  EXPECT_TRUE(server.hears("revocation list reloaded"));
+  EXPECT_TRUE(server.log.hear("revocation list reloaded"));
   EXPECT_TRUE(products(bert.transport)) << "it kept trying, and comes in now";
 }
 
-TEST(ServerProcessTest, AListThatCannotBeReadLeavesTheOldOne) {
-  Study study;
+TEST_F(ServerProcessTest, AListThatCannotBeReadLeavesTheOldOne) {
   const test_support::TemporaryFolder allowed;
   std::filesystem::copy_file(study.files(Role::hospital, "anna").certificate,
                              allowed.path() / "anna.crt");
-  ServerThread server{
-      study, {}, 0, [&](ServerProcessOptions& options) { options.certificates = allowed.path(); }};
+  ServerThread server{study, {}, 0, allowed.path()};
   HospitalMachine anna{{way_to(study, "anna", server.port())}};
   EXPECT_TRUE(products(anna.transport));
   std::ofstream{allowed.path() / "damaged.crt"} << "no certificate";
   server.reload();
-  EXPECT_TRUE(server.hears("kept the old certificates: malformed"));
+  EXPECT_TRUE(server.log.hear("kept the old certificates: malformed"));
   EXPECT_TRUE(products(anna.transport));
 }
 
-TEST(ServerProcessTest, WhatCannotStartSaysWhy) {
-  Study study;
+TEST_F(ServerProcessTest, WhatCannotStartSaysWhy) {
   ServerThread first{study};
   ServerThread second{study, {}, first.port()};
-  const Status taken = second.end();
-  ASSERT_FALSE(taken);
-  EXPECT_EQ(taken.error().code, Errc::unavailable);
-  ServerThread third{study, {}, 0, [&](ServerProcessOptions& options) {
-                       options.certificates = study.folder() / "absent";
-                     }};
-  const Status absent = third.end();
-  ASSERT_FALSE(absent);
-  EXPECT_EQ(absent.error().code, Errc::not_found);
-  EXPECT_THAT(absent.error().detail, HasSubstr("absent"));
+  expect_error(second.end(), Errc::unavailable);
+  ServerThread third{study, {}, 0, study.folder() / "absent"};
+  expect_error(third.end(), Errc::not_found, "absent");
 }
 
-TEST(ServerProcessTest, AHospitalThatSendsGarbageGetsErrorsAndTheOthersProducts) {
-  Study study;
+TEST_F(ServerProcessTest, AHospitalThatSendsGarbageGetsErrorsAndTheOthersProducts) {
   ServerThread server{study};
-  net::ConnectorOptions options = net::reach(study.files(Role::hospital, "bert"), server.port());
-  options.role = Role::server;
-  options.limits = limits();
-  net::Site bert{options};
+  net::Site bert{way_to(study, "bert", server.port()).connector};
   ASSERT_TRUE(bert.events->wait_for_up());
   const auto& link = bert.events->ups[0];
   const auto& m = world();
@@ -292,17 +225,12 @@ TEST(ServerProcessTest, AHospitalThatSendsGarbageGetsErrorsAndTheOthersProducts)
   EXPECT_GT(server.counters().refusals, count / 2);
 }
 
-TEST(ServerProcessTest, AtTheEndHospitalsHearWhy) {
-  Study study;
+TEST_F(ServerProcessTest, AtTheEndHospitalsHearWhy) {
   auto server = std::make_unique<ServerThread>(study);
   HospitalMachine anna{{way_to(study, "anna", server->port())}};
   EXPECT_TRUE(products(anna.transport));
   EXPECT_TRUE(server->end());
-  const auto until = std::chrono::steady_clock::now() + 20s;
-  while (anna.heard().empty() && std::chrono::steady_clock::now() < until) {
-    std::this_thread::sleep_for(1ms);
-  }
-  EXPECT_THAT(anna.heard(), Contains(HasSubstr("the blind server is stopping")));
+  EXPECT_TRUE(anna.notes.hear("the blind server is stopping"));
 }
 
 }  // namespace server_process_test
