@@ -6,7 +6,6 @@
 #include <limits>
 
 #include "actors/observer.hpp"
-#include "federation/session/for_aggregator.hpp"
 
 namespace hippocrypt::actors {
 namespace {
@@ -44,10 +43,8 @@ void give_up(ClientSelf self, const Error& error) {
   note(self, 0, to_string(error));
   report_failure(self, to_string(error));
   tell(self->state.spec.observer, Error{error.code, name_of(self) + ": " + error.detail});
-  federation::Update update;
-  update.hospital = name_of(self);
-  update.status = federation::UpdateStatus::failed;
-  send_up(self, frame_of(federation::for_aggregator(std::move(update))));
+  const federation::Update none{name_of(self), 0, 0, federation::UpdateStatus::failed, {}, {}};
+  send_up(self, frame_of(none));
   self->quit();
 }
 
@@ -63,24 +60,22 @@ class ActionVisitor {
     auto& signals = *self_->state.signals;
     signals.stop = false;
     signals.step = 0;
-    self_->send(self_->state.worker, train_atom::value,
-                std::make_shared<federation::RoundStart>(std::move(action.start)));
+    self_->send(self_->state.worker, train_atom::value, std::move(action.start));
   }
   void operator()(const federation::StopTraining&) const { self_->state.signals->stop = true; }
   void operator()(const federation::SettleRound& action) const {
     self_->send(self_->state.worker, settle_atom::value, action.round, action.counted);
   }
-  void operator()(const federation::FinishRun& action) const {
+  void operator()(federation::FinishRun& action) const {
     reach("final adapter came");
-    self_->send(self_->state.worker, finish_atom::value,
-                std::make_shared<const federation::FinalAdapter>(action.final));
+    self_->send(self_->state.worker, finish_atom::value, std::move(action.final));
   }
   void operator()(const federation::LeaveRun& action) const {
     auto& state = self_->state;
     note(self_, state.session->heartbeat().round,
          "the run stopped before its last round: " + action.reason);
     state.signals->stop = true;
-    self_->send(state.worker, finish_atom::value, FinalAdapterPointer{});
+    self_->send(state.worker, finish_atom::value);
   }
   void operator()(const federation::TellHospital& action) const {
     note(self_, action.round, action.text);
@@ -183,8 +178,8 @@ HospitalClientActor::behavior_type hospital_client(ClientSelf self,
       [self](deliver_atom, const Frame& frame) { on_frame(self, frame); },
       [](join_atom) {},
       [self](ready_atom, const HospitalReadyPointer& ready) { on_ready(self, *ready); },
-      [self](trained_atom, const UpdatePointer& update) {
-        act(self, self->state.session->on_trained(std::move(*update)));
+      [self](trained_atom, federation::Update& update) {
+        act(self, self->state.session->on_trained(std::move(update)));
       },
       [self](finish_atom) { self->quit(); },
       [self](tick_atom) { on_tick(self); },

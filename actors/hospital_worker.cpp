@@ -20,11 +20,11 @@ const std::string& name_of(WorkerSelf self) {
 
 /// What the hospital begins with, in one line for its own eyes.
 std::string describe(const federation::Hospital& hospital) {
-  std::string text = federation::describe(hospital.data_report(), hospital.train_units());
-  if (!hospital.account_note().empty()) text += "; " + hospital.account_note();
-  if (hospital.last_round() > 0) {
-    text += "; continues after round " + std::to_string(hospital.last_round());
-  }
+  const federation::LocalSite& site = hospital.site();
+  std::string text = federation::describe(site.data_report(), site.train_units());
+  if (!site.account_note().empty()) text += "; " + site.account_note();
+  const std::uint32_t answered = hospital.rounds().state().round;
+  if (answered > 0) text += "; continues after round " + std::to_string(answered);
   return text;
 }
 
@@ -60,7 +60,7 @@ Status set_up(WorkerSelf self, HospitalReady& ready) {
                  federation::HospitalJournal::open(options.folder, state.hospital->identity()));
   if (state.spec.signals->stop) return Error{Errc::cancelled, "the run is over already"};
   note(self, describe(*state.hospital));
-  for (const std::string& warning : state.hospital->data_report().warnings) {
+  for (const std::string& warning : state.hospital->site().data_report().warnings) {
     note(self, "warning: " + warning);
   }
   const std::string unchecked = federation::unchecked_server_warning(*options.config);
@@ -121,7 +121,7 @@ void tell_round(WorkerSelf self, const federation::Update& update, double heldou
 
 /// A hospital that has caught its blind server leaves the run before it pays for another lot.
 bool withdraws(WorkerSelf self) {
-  const Status verdict = self->state.hospital ? self->state.hospital->server_verdict() : Status{};
+  const Status verdict = self->state.hospital ? self->state.hospital->oracle().verdict() : Status{};
   if (verdict) return false;
   const Status kept =
       write_file_atomically(caught_file(self), as_bytes(verdict.error().detail + "\n"));
@@ -146,17 +146,15 @@ void train(WorkerSelf self, const federation::RoundStart& start) {
   if (withdraws(self)) return;
   const auto began = std::chrono::steady_clock::now();
   const auto before = self->state.hospital->costs();
-  auto update = std::make_shared<federation::Update>(
-      self->state.hospital->train(start, spec.signals->stop, on_step));
-  const std::string wraps = self->state.hospital->scale_warning();
+  auto update = self->state.hospital->train(start, spec.signals->stop, on_step);
+  const std::string wraps = wrap_warning(self->state.hospital->oracle());
   if (!wraps.empty()) note(self, wraps);
-  tell_round(self, *update, before_it, began, before);
+  tell_round(self, update, before_it, began, before);
   if (!withdraws(self)) self->send(spec.client, trained_atom::value, std::move(update));
 }
 
-void finish(WorkerSelf self, const FinalAdapterPointer& final) {
-  auto& hospital = *self->state.hospital;
-  tell(self->state.spec.observer, final ? hospital.finish(*final) : hospital.leave());
+void finish(WorkerSelf self, federation::Report report) {
+  tell(self->state.spec.observer, std::move(report));
   if (!withdraws(self)) self->send(self->state.spec.client, finish_atom::value);
 }
 
@@ -172,11 +170,14 @@ HospitalWorkerActor::behavior_type hospital_worker(WorkerSelf self,
         if (withdraws(self)) return;
         self->send(self->state.spec.client, ready_atom::value, std::move(ready));
       },
-      [self](train_atom, const RoundStartPointer& start) { train(self, *start); },
+      [self](train_atom, const federation::RoundStart& start) { train(self, start); },
       [self](settle_atom, std::uint32_t round, bool counted) {
-        self->state.hospital->settle(round, counted);
+        self->state.hospital->rounds().settle(round, counted);
       },
-      [self](finish_atom, const FinalAdapterPointer& final) { finish(self, final); },
+      [self](finish_atom, const federation::FinalAdapter& final) {
+        finish(self, self->state.hospital->finish(final));
+      },
+      [self](finish_atom) { finish(self, self->state.hospital->leave()); },
   };
 }
 

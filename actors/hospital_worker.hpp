@@ -27,19 +27,13 @@ struct HospitalReady {
 };
 using HospitalReadyPointer = std::shared_ptr<HospitalReady>;
 
-// Whoever gets one of these is its only owner: an update has megabytes, which are handed over and
-// not encoded for the thread beside.
-using RoundStartPointer = std::shared_ptr<federation::RoundStart>;
-using UpdatePointer = std::shared_ptr<federation::Update>;
-/// Null: the run ended before its last round.
-using FinalAdapterPointer = std::shared_ptr<const federation::FinalAdapter>;
-
 }  // namespace hippocrypt::actors
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(hippocrypt::actors::HospitalReadyPointer)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(hippocrypt::actors::RoundStartPointer)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(hippocrypt::actors::UpdatePointer)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(hippocrypt::actors::FinalAdapterPointer)
+// An update has megabytes, which are moved to the thread beside and not encoded.
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(hippocrypt::federation::RoundStart)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(hippocrypt::federation::Update)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(hippocrypt::federation::FinalAdapter)
 
 namespace hippocrypt::actors {
 
@@ -52,17 +46,19 @@ using finish_atom = caf::atom_constant<caf::atom("finish")>;
 /// The hospital's actor as its worker sees it.
 using HospitalClientActor = HospitalActor::extend<caf::reacts_to<ready_atom, HospitalReadyPointer>,
                                                   // What became of a round.
-                                                  caf::reacts_to<trained_atom, UpdatePointer>,
+                                                  caf::reacts_to<trained_atom, federation::Update>,
                                                   // The final report is with the observer.
                                                   caf::reacts_to<finish_atom>,
                                                   // It is time for a sign of life.
                                                   caf::reacts_to<tick_atom>>;
 
 using HospitalWorkerActor =
-    caf::typed_actor<caf::reacts_to<join_atom>, caf::reacts_to<train_atom, RoundStartPointer>,
+    caf::typed_actor<caf::reacts_to<join_atom>, caf::reacts_to<train_atom, federation::RoundStart>,
                      // Whether the update of this round is in it.
                      caf::reacts_to<settle_atom, std::uint32_t, bool>,
-                     caf::reacts_to<finish_atom, FinalAdapterPointer>>;
+                     caf::reacts_to<finish_atom, federation::FinalAdapter>,
+                     // The run has ended before its last round.
+                     caf::reacts_to<finish_atom>>;
 
 struct HospitalWorkerSpec {
   federation::HospitalOptions options;

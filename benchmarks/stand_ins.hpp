@@ -51,14 +51,14 @@ inline actors::HospitalWorkerActor::behavior_type stand_in_worker(
         self->send(client, actors::ready_atom::value,
                    std::make_shared<actors::HospitalReady>(stand_in.set_up()));
       },
-      [=](actors::train_atom, const actors::RoundStartPointer& start) {
-        self->send(client, actors::trained_atom::value,
-                   std::make_shared<federation::Update>(stand_in.train(*start)));
+      [=](actors::train_atom, const federation::RoundStart& start) {
+        self->send(client, actors::trained_atom::value, stand_in.train(start));
       },
       [](actors::settle_atom, std::uint32_t, bool) {},
-      [=](actors::finish_atom, const actors::FinalAdapterPointer&) {
+      [=](actors::finish_atom, const federation::FinalAdapter&) {
         self->send(client, actors::finish_atom::value);
       },
+      [=](actors::finish_atom) { self->send(client, actors::finish_atom::value); },
   };
 }
 

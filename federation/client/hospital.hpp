@@ -6,8 +6,10 @@
 #include <filesystem>
 #include <memory>
 
+#include "federation/client/durable_rounds.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/local_trainer.hpp"
+#include "federation/client/oracle_factory.hpp"
 #include "federation/client/shared_model.hpp"
 #include "federation/client/work_slots.hpp"
 #include "federation/common/crash_point.hpp"
@@ -48,23 +50,17 @@ class Hospital {
   /// the encrypted oracle only; must outlive the hospital). Errors: those of its parts.
   static Result<std::unique_ptr<Hospital>> create(HospitalOptions options,
                                                   protocol::ProductTransport* server);
-  ~Hospital();
-  Hospital(const Hospital&) = delete;
-  Hospital& operator=(const Hospital&) = delete;
 
-  Join join() const;
-  const DataReport& data_report() const;
-  std::size_t train_units() const;
+  Join join() const { return {site_->name(), site_->adapter_hash(), {}}; }
+  const LocalSite& site() const { return *site_; }
+  HospitalOracle& oracle() const { return *oracle_; }
+  DurableRounds& rounds() const { return *rounds_; }
   /// Values of the adapter that travel.
-  std::size_t adapter_size() const;
-  /// See LocalSite.
-  const std::string& account_note() const;
+  std::size_t adapter_size() const { return site_->start_values().size(); }
 
   /// What must stay as it is for this hospital to go on with a run: its settings, what its notes
   /// hold and the adapter that it starts from.
   std::vector<Setting> identity() const;
-  /// The last round that an earlier process of it has answered; 0: none.
-  std::uint32_t last_round() const;
 
   /// What it has cost until now.
   struct Costs {
@@ -75,9 +71,6 @@ class Hospital {
   };
   Costs costs() const;
 
-  /// See wrap_warning().
-  std::string scale_warning() const;
-
   /// LocalSite::prepare(), then the held-out loss of the adapter as it starts, unless an earlier
   /// process has measured it. Errors: those of the oracle, io.
   Status measure_start(const Watcher& watcher = {});
@@ -86,17 +79,13 @@ class Hospital {
   /// Never fails: what went wrong is the update's status and reason. The session fills in hospital
   /// and attempt.
   Update train(const RoundStart& start, const std::atomic<bool>& stop, const StepCallback& on_step);
-  /// Errors: tampered, once the blind server has failed a check; the hospital cannot go on then.
-  Status server_verdict() const;
-  /// Whether the update of `round` is in its round (LocalTrainer::settle_round).
-  void settle(std::uint32_t round, bool counted);
   /// Held-out loss of the final adapter and what the run has cost.
   Report finish(const FinalAdapter& final);
   /// The same of a run that ended before its last round: there is no final adapter to measure.
   Report leave();
 
  private:
-  struct Parts;
+  Hospital() = default;
   /// Held-out loss of adapter values, or of a whole global vector; `what` tells its randomness from
   /// that of other looks.
   Result<double> loss_of(const std::vector<float>& values, const std::string& what,
@@ -104,8 +93,14 @@ class Hospital {
   Result<double> loss_of_global(const std::vector<float>& global, const std::string& what,
                                 std::uint32_t round);
   Report account() const;
-  explicit Hospital(std::unique_ptr<Parts> parts);
-  std::unique_ptr<Parts> parts_;
+  DurableRounds::Traffic traffic() const { return {oracle_->bytes_up(), oracle_->bytes_down()}; }
+
+  std::unique_ptr<HospitalOracle> oracle_;
+  std::unique_ptr<LocalSite> site_;  // after the oracle that it uses
+  std::unique_ptr<DurableRounds> rounds_;
+  std::shared_ptr<WorkSlots> slots_;  ///< null: no limit
+  Report report_;
+  bool is_measured_ = false;  ///< by an earlier process
 };
 
 }  // namespace hippocrypt::federation

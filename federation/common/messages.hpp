@@ -52,7 +52,7 @@ struct Update {
   std::uint32_t round = 0;
   std::uint32_t attempt = 0;
   UpdateStatus status = UpdateStatus::contributed;
-  std::string reason;  ///< stays within the hospital's process (session/for_aggregator.hpp)
+  std::string reason;  ///< stays within the hospital's process (for_aggregator)
   std::vector<float> values;
 
   template <class Codec, class Self>
@@ -64,6 +64,14 @@ struct Update {
     codec.values(self.values);
   }
 };
+
+/// The update as the aggregator may see it: that there is none, and whether for want of budget. Why
+/// stays at the hospital, since a reason can name files, notes and patients, or say what is spent;
+/// and without one, every update that is none has the same length.
+inline Update for_aggregator(Update update) {
+  update.reason.clear();
+  return update;
+}
 
 /// aggregator → hospital: the final adapter.
 struct FinalAdapter {

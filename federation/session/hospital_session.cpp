@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/check.hpp"
-#include "federation/session/for_aggregator.hpp"
 
 namespace hippocrypt::federation {
 
@@ -118,12 +117,8 @@ SessionActions HospitalSession::on_trained(Update update) {
 }
 
 void HospitalSession::send_status(UpdateStatus status, SessionActions& out) {
-  Update update;
-  update.hospital = parts_.hospital;
-  update.round = round_->id.round;
-  update.attempt = round_->id.attempt;
-  update.status = status;
-  out.emplace_back(SendFrame{encode(for_aggregator(std::move(update)))});
+  const Update none{parts_.hospital, round_->id.round, round_->id.attempt, status, {}, {}};
+  out.emplace_back(SendFrame{encode(none)});
 }
 
 /// As soon as both the update and the masks are there.
