@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks the Markdown files: links that lead nowhere, examples that no longer hold.
 
-  check_docs.py links                             all relative links and anchors
+  check_docs.py links                             all relative links, anchors and names of sources
   check_docs.py commands --program PATH PAGE...   the examples of these pages
 
 An example is a fenced block of type `console`. Lines that start with `$ ` are run (a
@@ -41,6 +41,7 @@ LINK = re.compile(
     r"|^\s*\[[^\]]+\]:\s+(\S+)"  # [name]: link
     r"|\s(?:href|src|srcset)=\"([^\"]+)\""
 )
+SOURCE = re.compile(r"`((?:[a-z_]+/)+[a-z0-9_]+\.(?:cpp|hpp|inl|cmake|py))`")
 ANCHOR = re.compile(r"<[^>]+\s(?:id|name)=\"([^\"]+)\"")
 HASH_OR_NUMBER = re.compile(r"\b[0-9a-f]{16,}\b|[-+]?\d[\d.,]*(?:e[-+]?\d+)?")
 
@@ -126,6 +127,10 @@ def check_links(root: Path) -> int:
                 link = next(filter(None, found.groups()))
                 if problem := problem_of(root, page, link):
                     print(f"{name}:{number}: {link}: {problem}")
+                    problems += 1
+            for source in SOURCE.findall(line):
+                if not any((root / folder / source).exists() for folder in name.parents):
+                    print(f"{name}:{number}: {source}: there is no such file in the repository")
                     problems += 1
     return problems
 

@@ -51,6 +51,14 @@ class CheckDocsTest(unittest.TestCase):
         code, _ = self.links('<img src="none.svg">\n')
         self.assertEqual(code, 1)
 
+    def test_names_of_sources_must_exist(self) -> None:
+        (self.folder / "base").mkdir()
+        (self.folder / "base" / "here.cpp").touch()
+        self.assertEqual(self.links("`base/here.cpp` `base/NAME.cpp`\n"), (0, ""))
+        code, output = self.links("`base/gone.cpp`\n")
+        self.assertEqual(code, 1)
+        self.assertIn("page.md:1: base/gone.cpp: ", output)
+
     def test_sound_examples_pass(self) -> None:
         code, output = self.example(
             "```console\n$ scripts/run 'loss  1.25' --- x \\\n    'last words'\n"
