@@ -6,8 +6,8 @@
 #include <map>
 #include <set>
 
+#include "base/utf8.hpp"
 #include "notes/note_file.hpp"
-#include "notes/utf8.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -22,8 +22,8 @@ Result<KnownNote> known_note(const notes::Note& note, const std::string& path) {
   auto facts = notes::parse_facts(note.text);
   if (!facts) {
     return Error{Errc::malformed,
-                 fmt::format("{}: note {} of patient {}: {}", path, notes::shown(note.note_id),
-                             notes::shown(note.patient_id), facts.error().detail)};
+                 fmt::format("{}: note {} of patient {}: {}", path, hippocrypt::shown(note.note_id),
+                             hippocrypt::shown(note.patient_id), facts.error().detail)};
   }
   return KnownNote{path + '\n' + note.patient_id, question_of(note.prompt),
                    std::move(facts).value()};

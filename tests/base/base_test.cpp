@@ -15,8 +15,8 @@
 #include "base/random.hpp"
 #include "base/secret.hpp"
 #include "base/sha256.hpp"
-#include "tests/base/values.hpp"
 #include "tests/support/temporary_folder.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "base/cpu.hpp"
 #include "base/gemm_int16.inl"
-#include "tests/base/values.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt {
 

@@ -15,9 +15,9 @@
 #include "crypto/client/tile_cipher.hpp"
 #include "crypto/core/masks.hpp"
 #include "crypto/core/modulus.hpp"
-#include "tests/base/values.hpp"
 #include "tests/crypto/product_case.hpp"
 #include "tests/support/seeded_random.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::crypto {
 

@@ -8,8 +8,8 @@
 #include <thread>
 
 #include "crypto/server/gpu/gpu_device.hpp"
-#include "tests/base/values.hpp"
 #include "tests/crypto/product_case.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::crypto {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "base/bytes.hpp"
 #include "crypto/core/modulus.hpp"
-#include "tests/base/values.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::crypto {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "base/cpu.hpp"
 #include "crypto/server/kernel_choice.hpp"
-#include "tests/base/values.hpp"
 #include "tests/crypto/product_case.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::crypto {
 namespace {

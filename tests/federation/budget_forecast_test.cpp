@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "privacy/dp_sgd/privacy_engine.hpp"
-#include "tests/federation/fails_with.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "tests/federation/fails_with.hpp"
 #include "tests/federation/training_fixture.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation {
 namespace {

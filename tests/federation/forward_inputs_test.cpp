@@ -9,8 +9,8 @@
 #include <set>
 
 #include "privacy/dp_forward/forward_account.hpp"
-#include "tests/federation/fails_with.hpp"
 #include "tests/federation/training_fixture.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation {
 namespace forward_inputs_test {

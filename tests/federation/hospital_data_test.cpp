@@ -5,8 +5,8 @@
 #include "base/file.hpp"
 #include "federation/client/text_beginning.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
-#include "tests/federation/fails_with.hpp"
 #include "tests/federation/training_fixture.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -7,8 +7,8 @@
 #include <cmath>
 
 #include "federation/aggregator/strategies/updates.hpp"
-#include "tests/federation/fails_with.hpp"
 #include "tests/federation/training_fixture.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation {
 namespace local_trainer_test {

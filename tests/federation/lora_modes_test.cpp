@@ -9,8 +9,8 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/aggregator/aggregation_error.hpp"
 #include "federation/aggregator/strategies/fed_avg.hpp"
-#include "tests/federation/fails_with.hpp"
 #include "tests/federation/training_fixture.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -7,7 +7,7 @@
 #include "base/file.hpp"
 #include "federation/aggregator/run_store.hpp"
 #include "federation/common/run_record.hpp"
-#include "tests/federation/fails_with.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/version_sentence.hpp"
 

@@ -8,7 +8,7 @@
 #include "protocol/client/server_setup.hpp"
 #include "protocol/core/messages.hpp"
 #include "protocol/in_process_transport.hpp"
-#include "tests/federation/fails_with.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::federation {

@@ -7,8 +7,8 @@
 #include "federation/server/product_server.hpp"
 #include "federation/server/served_models.hpp"
 #include "protocol/in_process_transport.hpp"
-#include "tests/federation/fails_with.hpp"
 #include "tests/federation/training_fixture.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation {
 namespace {

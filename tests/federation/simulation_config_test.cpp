@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/federation/fails_with.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation {
 namespace {

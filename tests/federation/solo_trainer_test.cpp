@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/federation/fails_with.hpp"
 #include "tests/federation/training_fixture.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation {
 namespace {

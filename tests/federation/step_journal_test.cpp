@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/file.hpp"
-#include "tests/federation/fails_with.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/version_sentence.hpp"
 

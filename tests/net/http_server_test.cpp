@@ -7,8 +7,8 @@
 #include <atomic>
 #include <thread>
 
-#include "tests/net/expect_error.hpp"
 #include "tests/net/raw_client.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::net {
 namespace http_server_test {

@@ -4,8 +4,8 @@
 
 #include <cstring>
 
-#include "tests/base/values.hpp"
 #include "tests/protocol/sample_messages.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::protocol {
 namespace envelope_test {

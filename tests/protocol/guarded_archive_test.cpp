@@ -7,7 +7,7 @@
 
 #include "base/random.hpp"
 #include "protocol/core/envelope.hpp"
-#include "tests/base/values.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::protocol {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "base/random.hpp"
 #include "crypto/core/params.hpp"
-#include "tests/base/values.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::protocol {
 namespace {

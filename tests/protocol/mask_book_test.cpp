@@ -4,8 +4,8 @@
 
 #include <fstream>
 
-#include "tests/base/values.hpp"
 #include "tests/support/temporary_folder.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::protocol {
 namespace {

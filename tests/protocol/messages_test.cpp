@@ -5,9 +5,9 @@
 #include <limits>
 
 #include "protocol/core/setup_layout.hpp"
-#include "tests/base/values.hpp"
 #include "tests/protocol/sample_messages.hpp"
 #include "tests/support/golden_frames.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::protocol {
 namespace messages_test {

@@ -13,10 +13,10 @@
 #include "protocol/core/error_frame.hpp"
 #include "protocol/in_process_transport.hpp"
 #include "protocol/server/deployment.hpp"
-#include "tests/base/values.hpp"
 #include "tests/protocol/small_model.hpp"
 #include "tests/support/seeded_random.hpp"
 #include "tests/support/temporary_folder.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::protocol {
 

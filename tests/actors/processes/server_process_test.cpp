@@ -14,14 +14,13 @@
 #include "actors/gateways/server_connections.hpp"
 #include "tests/actors/blind_products.hpp"
 #include "tests/actors/server_rig.hpp"
-#include "tests/net/expect_error.hpp"
 #include "tests/net/link/federation_rig.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::actors {
 namespace server_process_test {
 
 using namespace std::chrono_literals;
-using net::expect_error;
 using net::Role;
 using net::Study;
 using protocol::BlockRange;

@@ -6,7 +6,7 @@
 #include <limits>
 
 #include "base/random.hpp"
-#include "tests/federation/fails_with.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace fixed_point_test {

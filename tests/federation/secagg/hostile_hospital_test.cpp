@@ -6,8 +6,8 @@
 #include "base/random.hpp"
 #include "federation/secagg/client/share_box.hpp"
 #include "federation/secagg/common/agreement.hpp"
-#include "tests/federation/fails_with.hpp"
 #include "tests/federation/secagg/rig.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace {

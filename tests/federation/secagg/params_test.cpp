@@ -5,7 +5,7 @@
 
 #include "federation/secagg/common/configured.hpp"
 #include "federation/secagg/common/session.hpp"
-#include "tests/federation/fails_with.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace {

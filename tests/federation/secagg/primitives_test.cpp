@@ -13,7 +13,7 @@
 #include "federation/secagg/common/key_agreement.hpp"
 #include "federation/secagg/common/mask.hpp"
 #include "federation/secagg/common/shamir.hpp"
-#include "tests/federation/fails_with.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/seeded_random.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/version_sentence.hpp"

@@ -5,8 +5,8 @@
 #include <gtest/gtest.h>
 
 #include "federation/secagg/common/agreement.hpp"
-#include "tests/federation/fails_with.hpp"
 #include "tests/federation/secagg/rig.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace {

@@ -14,7 +14,7 @@
 #include "federation/aggregator/strategies/norm_bound.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/aggregator/strategies/trimmed_mean.hpp"
-#include "tests/federation/fails_with.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -7,7 +7,7 @@
 #include "federation/aggregator/strategies/fed_avg.hpp"
 #include "federation/aggregator/strategies/fed_avg_m.hpp"
 #include "federation/aggregator/strategies/fed_opt.hpp"
-#include "tests/federation/fails_with.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/version_sentence.hpp"
 
 namespace hippocrypt::federation {

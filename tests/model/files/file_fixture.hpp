@@ -12,6 +12,7 @@
 #include "base/bytes.hpp"
 #include "base/file.hpp"
 #include "model/files/json.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::model {
@@ -44,16 +45,6 @@ inline void update_json(const std::filesystem::path& path, const Json& changes) 
   Json json = json_in(path);
   json.update(changes);
   write_text(path, json_text(json));
-}
-
-/// Checks that `result` is an error of `code` whose sentence contains `phrase`.
-template <class T>
-void expect_error(const Result<T>& result, Errc code, std::string_view phrase,
-                  const char* file = __builtin_FILE(), int line = __builtin_LINE()) {
-  const testing::ScopedTrace caller{file, line, std::string{phrase}};
-  ASSERT_FALSE(result.has_value());
-  EXPECT_EQ(result.error().code, code) << to_string(result.error());
-  EXPECT_NE(result.error().detail.find(phrase), std::string::npos) << result.error().detail;
 }
 
 inline std::filesystem::path reference_path(std::string_view name) {

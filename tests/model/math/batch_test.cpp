@@ -6,7 +6,7 @@
 #include <limits>
 
 #include "math_support.hpp"
-#include "tests/base/values.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::model {
 namespace batch_test {

@@ -12,7 +12,7 @@
 #include "model/residual_oracle.hpp"
 #include "model/transformer.hpp"
 #include "model/unit_gradient.hpp"
-#include "tests/base/values.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::model {
 namespace blind_head_test {

@@ -10,7 +10,7 @@
 #include "model/plain_oracle.hpp"
 #include "model/pretrain.hpp"
 #include "model/residual_oracle.hpp"
-#include "tests/base/values.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::model {
 namespace channel_residuals_test {

@@ -5,7 +5,7 @@
 #include "math_support.hpp"
 #include "model/plain_oracle.hpp"
 #include "model/trainable_oracle.hpp"
-#include "tests/base/values.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::model {
 namespace oracle_test {

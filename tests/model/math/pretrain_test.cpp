@@ -5,7 +5,7 @@
 #include "math_support.hpp"
 #include "model/copying_heads.hpp"
 #include "model/transformer.hpp"
-#include "tests/base/values.hpp"
+#include "tests/support/values.hpp"
 
 namespace hippocrypt::model {
 namespace {

@@ -4,7 +4,7 @@
 #include <fstream>
 
 #include "net/identity/x509.hpp"
-#include "tests/net/expect_error.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/test_authority.hpp"
 

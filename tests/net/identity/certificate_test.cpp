@@ -1,6 +1,6 @@
 #include "net/identity/certificate.hpp"
 
-#include "tests/net/expect_error.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/test_authority.hpp"
 

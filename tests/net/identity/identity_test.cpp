@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/net/expect_error.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::net {
 namespace {

@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "net/identity/x509.hpp"
-#include "tests/net/expect_error.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::net {
 namespace {

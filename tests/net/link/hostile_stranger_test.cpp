@@ -7,8 +7,8 @@
 #include <thread>
 
 #include "base/resident_memory.hpp"
-#include "tests/net/expect_error.hpp"
 #include "tests/net/link/hostile_peer.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::net {
 namespace {

@@ -3,9 +3,9 @@
 #include <gtest/gtest.h>
 
 #include "net/link/hello.hpp"
-#include "tests/net/expect_error.hpp"
 #include "tests/net/link/federation_rig.hpp"
 #include "tests/net/link/relay.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::net {
 namespace {

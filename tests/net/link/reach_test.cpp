@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/net/expect_error.hpp"
 #include "tests/net/link/federation_rig.hpp"
 #include "tests/net/link/relay.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::net {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "net/probe/answer.hpp"
 #include "net/probe/probe_messages.hpp"
-#include "tests/net/expect_error.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/fake_link.hpp"
 #include "tests/support/link_recorder.hpp"
 

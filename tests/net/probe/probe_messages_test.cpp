@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "tests/net/expect_error.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::net {
 namespace {

@@ -4,7 +4,7 @@
 #include <openssl/evp.h>
 
 #include "base/file.hpp"
-#include "tests/net/expect_error.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/seeded_random.hpp"
 #include "tests/support/temporary_folder.hpp"
 

@@ -6,7 +6,7 @@
 #include <openssl/x509.h>
 
 #include "net/provision/certificate_writer.hpp"
-#include "tests/net/expect_error.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::net {

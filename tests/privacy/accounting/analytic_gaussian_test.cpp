@@ -6,7 +6,7 @@
 
 #include "privacy/accounting/infinity.hpp"
 #include "tests/privacy/golden.hpp"
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -100,7 +100,7 @@ TEST(GaussianCalibration, RefusesWhatHasNoMeaning) {
   for (const EpsilonDelta& bad :
        {EpsilonDelta{-0.1, 1e-5}, EpsilonDelta{std::nan(""), 1e-5}, EpsilonDelta{infinity, 1e-5},
         EpsilonDelta{1.0, 0.0}, EpsilonDelta{1.0, 1.0}, EpsilonDelta{1.0, std::nan("")}}) {
-    EXPECT_TRUE(is_refusal(gaussian_noise_multiplier(bad), Errc::out_of_range));
+    EXPECT_TRUE(fails_with(gaussian_noise_multiplier(bad), Errc::out_of_range));
   }
   EXPECT_EQ(gaussian_epsilon(-1.0, 1e-5).error().code, Errc::out_of_range);
   EXPECT_EQ(gaussian_epsilon(infinity, 1e-5).error().code, Errc::out_of_range);

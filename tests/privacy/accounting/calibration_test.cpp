@@ -7,7 +7,7 @@
 #include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/accounting/infinity.hpp"
 #include "tests/privacy/accounting/golden_events.hpp"
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -45,7 +45,7 @@ TEST(NoiseMultiplierFor, CountsWhatIsSpent) {
   EXPECT_GT(account.spent_with({0.02, *noise * (1.0 - 1e-5), 100}, 1, 1e-5).epsilon, 4.0);
   const NoiseTarget less{2.0, 1e-5, 0.02, 100};  // more than that is spent already
   EXPECT_TRUE(
-      is_refusal(noise_multiplier_for(less, Accountant::smaller, spent), Errc::out_of_range));
+      fails_with(noise_multiplier_for(less, Accountant::smaller, spent), Errc::out_of_range));
 }
 
 TEST(NoiseMultiplierFor, RefusesWhatHasNoMeaning) {
@@ -53,9 +53,9 @@ TEST(NoiseMultiplierFor, RefusesWhatHasNoMeaning) {
        {NoiseTarget{0.0, 1e-5, 0.1, 10}, NoiseTarget{infinity, 1e-5, 0.1, 10},
         NoiseTarget{1.0, 0.0, 0.1, 10}, NoiseTarget{1.0, 1e-5, 1.5, 10},
         NoiseTarget{1.0, 1e-5, 0.1, 0}}) {
-    EXPECT_TRUE(is_refusal(noise_multiplier_for(bad, Accountant::smaller), Errc::out_of_range));
+    EXPECT_TRUE(fails_with(noise_multiplier_for(bad, Accountant::smaller), Errc::out_of_range));
   }
-  EXPECT_TRUE(is_refusal(noise_multiplier_for({1.0, 1e-13, 0.1, 10}, Accountant::pld),
+  EXPECT_TRUE(fails_with(noise_multiplier_for({1.0, 1e-13, 0.1, 10}, Accountant::pld),
                          Errc::out_of_range, {"delta"}));
   EXPECT_TRUE(noise_multiplier_for({1.0, 1e-13, 0.1, 10}, Accountant::smaller).has_value());
 }
@@ -85,7 +85,7 @@ TEST(RdpNoiseMultiplier, ReachesLargeTargetsWithLittleNoise) {
 
 TEST(RdpNoiseMultiplier, RefusesImpossibleTargets) {
   const auto is_refused = [](const NoiseTarget& target) {
-    return is_refusal(noise_multiplier_for(target, Accountant::rdp), Errc::out_of_range);
+    return fails_with(noise_multiplier_for(target, Accountant::rdp), Errc::out_of_range);
   };
   const double nan = std::nan("");
   for (const double epsilon : {0.0, -1.0, infinity, nan}) {

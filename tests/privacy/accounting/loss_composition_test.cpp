@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::privacy {
 namespace loss_composition_test {
@@ -82,9 +82,9 @@ TEST(ComposedLoss, IsOneBelowItsWindowAndNeverBelowZeroEpsilon) {
 TEST(ComposedLoss, RefusesWhatIsTooLargeInOneSentence) {
   const LossPmfs pmfs = discretise_loss({0.3, 1.0}, {0x1p-12, 12.0});
   const std::vector<LossTerm> many{{&pmfs.remove, 100'000'000}};
-  EXPECT_TRUE(is_refusal(compose(many, 1e-5), Errc::limit_exceeded, {"cells"}));
+  EXPECT_TRUE(fails_with(compose(many, 1e-5), Errc::limit_exceeded, {"cells"}));
   const std::vector<LossTerm> most{{&pmfs.remove, std::uint64_t{1} << 40U}};
-  EXPECT_TRUE(is_refusal(compose(most, 1e-5), Errc::limit_exceeded, {"RDP"}));
+  EXPECT_TRUE(fails_with(compose(most, 1e-5), Errc::limit_exceeded, {"RDP"}));
 }
 
 }  // namespace loss_composition_test

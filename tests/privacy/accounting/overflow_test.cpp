@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "privacy/dp_sgd/poisson_sampler.hpp"
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::privacy {
 namespace overflow_test {
@@ -101,7 +101,7 @@ TEST(OverflowProbability, UsesTheChernoffBoundWhereConvolutionIsTooLong) {
 
 TEST(OverflowProbability, RefusesWhatBreaksItsAssumptions) {
   const std::vector<std::uint32_t> lengths{100, 301};
-  EXPECT_TRUE(is_refusal(overflow_probability(lengths, 0.5, {900, 300}), Errc::out_of_range));
+  EXPECT_TRUE(fails_with(overflow_probability(lengths, 0.5, {900, 300}), Errc::out_of_range));
   EXPECT_EQ(overflow_probability(lengths, 1.5, {900, 301}).error().code, Errc::out_of_range);
   EXPECT_EQ(overflow_probability(lengths, std::nan(""), {900, 301}).error().code,
             Errc::out_of_range);

@@ -8,7 +8,7 @@
 #include "privacy/accounting/analytic_gaussian.hpp"
 #include "privacy/accounting/infinity.hpp"
 #include "tests/privacy/accounting/golden_events.hpp"
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::privacy {
 namespace pld_accountant_test {
@@ -92,7 +92,7 @@ TEST(PldAccountant, HasItsLimits) {
 TEST(PldAccountant, RefusesWhatItCannotDoInOneSentence) {
   const auto refuses = [](const std::vector<SampledGaussian>& events, double delta, Errc code,
                           const char* text) {
-    EXPECT_TRUE(is_refusal(pld_epsilon(events, delta), code, {text})) << text;
+    EXPECT_TRUE(fails_with(pld_epsilon(events, delta), code, {text})) << text;
   };
   const SampledGaussian usual{0.01, 1.0, 100};
   for (const double delta : {9.9e-13, 0.0, 1.0, -1.0, std::nan("")}) {

@@ -10,7 +10,7 @@
 #include "privacy/accounting/infinity.hpp"
 #include "privacy/dp_forward/forward_account.hpp"
 #include "tests/privacy/ledger/ledger_fixture.hpp"
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::privacy {
@@ -160,7 +160,7 @@ TEST_F(EmbeddingReleaseTest, WhateverChangesIsAnotherRelease) {
 TEST_F(EmbeddingReleaseTest, RefusesWhatTheBudgetDoesNotAllow) {
   terms_.budget = 10.0;
   pay_or_die(1);
-  EXPECT_TRUE(is_refusal(pay(2), Errc::budget_exhausted,
+  EXPECT_TRUE(fails_with(pay(2), Errc::budget_exhausted,
                          {"12.", "1e-05", "already spent 8", "budget is 10"}));
   EXPECT_EQ(ledger_.rows().size(), 1U);
   EXPECT_TRUE(pay(1).has_value()) << "what was paid for stays usable";
@@ -175,18 +175,18 @@ TEST_F(EmbeddingReleaseTest, AnotherDataSetHasAnAccountOfItsOwn) {
 
 TEST_F(EmbeddingReleaseTest, RefusesABadSource) {
   source_.sequences.push_back(hash_of(10));
-  EXPECT_TRUE(is_refusal(pay(), Errc::mismatch));
+  EXPECT_TRUE(fails_with(pay(), Errc::mismatch));
   source_.sequences.clear();
-  EXPECT_TRUE(is_refusal(pay(), Errc::out_of_range));
+  EXPECT_TRUE(fails_with(pay(), Errc::out_of_range));
   source_.sequences = {hash_of(1)};
   terms_.delta = 1.0;
-  EXPECT_TRUE(is_refusal(pay(), Errc::out_of_range));
+  EXPECT_TRUE(fails_with(pay(), Errc::out_of_range));
   terms_.delta = 1e-5;
   terms_.budget = 0;
-  EXPECT_TRUE(is_refusal(pay(), Errc::out_of_range));
+  EXPECT_TRUE(fails_with(pay(), Errc::out_of_range));
   terms_.budget = 20;
   params_.noise_multiplier = 0;
-  EXPECT_TRUE(is_refusal(pay(), Errc::out_of_range));
+  EXPECT_TRUE(fails_with(pay(), Errc::out_of_range));
   EXPECT_TRUE(ledger_.rows().empty());
 }
 

@@ -13,7 +13,7 @@
 #include "privacy/accounting/analytic_gaussian.hpp"
 #include "privacy/accounting/infinity.hpp"
 #include "tests/privacy/golden.hpp"
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::privacy {
@@ -121,7 +121,7 @@ TEST(MatrixGaussian, RefusesConstantsThatAreNone) {
   const auto refused = [&](auto&& change, const char* named) {
     MatrixGaussianParams params = good;
     change(params);
-    EXPECT_TRUE(is_refusal(params.check(), Errc::out_of_range, {named})) << named;
+    EXPECT_TRUE(fails_with(params.check(), Errc::out_of_range, {named})) << named;
   };
   constexpr double nan = std::numeric_limits<double>::quiet_NaN();
   for (const double bad : {0.0, -1.0, 1e31, nan, infinity}) {

@@ -6,7 +6,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/seeded_random.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/version_sentence.hpp"
@@ -57,17 +57,17 @@ TEST_F(NoiseSeedFileTest, KeepsTheSeedForItsOwnerOnly) {
 TEST_F(NoiseSeedFileTest, RefusesASeedThatOthersMayRead) {
   ASSERT_TRUE(load().has_value());
   ::chmod(path_.c_str(), 0640);
-  EXPECT_TRUE(is_refusal(load(), Errc::unsupported));
+  EXPECT_TRUE(fails_with(load(), Errc::unsupported));
 }
 
 TEST_F(NoiseSeedFileTest, RefusesADamagedSeedAndAFolder) {
   ASSERT_TRUE(load().has_value());
   std::filesystem::resize_file(path_, 31);
-  EXPECT_TRUE(is_refusal(load(), Errc::malformed));
+  EXPECT_TRUE(fails_with(load(), Errc::malformed));
   std::filesystem::remove(path_);
   std::filesystem::create_directory(path_);
   ::chmod(path_.c_str(), 0700);
-  EXPECT_TRUE(is_refusal(load(), Errc::io));
+  EXPECT_TRUE(fails_with(load(), Errc::io));
 }
 
 TEST_F(NoiseSeedFileTest, RefusesASeedOfANewerRelease) {
@@ -77,13 +77,13 @@ TEST_F(NoiseSeedFileTest, RefusesASeedOfANewerRelease) {
     file.seekp(22);  // "hippocrypt noise seed 1"
     file << '2';
   }
-  EXPECT_TRUE(is_refusal(load(), Errc::unsupported));
+  EXPECT_TRUE(fails_with(load(), Errc::unsupported));
   EXPECT_EQ(load().error().detail, path_.string() + test_support::newer_sentence(2));
 }
 
 TEST_F(NoiseSeedFileTest, SaysWhenTheFileCannotBeMade) {
   std::ofstream{folder_.path() / "deep"} << "a file, no folder";
-  EXPECT_TRUE(is_refusal(load(), Errc::io));
+  EXPECT_TRUE(fails_with(load(), Errc::io));
 }
 
 }  // namespace

@@ -6,7 +6,7 @@
 
 #include "privacy/accounting/infinity.hpp"
 #include "tests/privacy/dp_sgd/privacy_engine_fixture.hpp"
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::privacy {
 namespace dp_sgd_params_test {
@@ -40,7 +40,7 @@ TEST(DpSgdParams, NamesTheFieldItsValueAndWhatIsAllowed) {
     for (const double value : c.bad) {
       DpSgdParams params = usual_params();
       params.*c.member = value;
-      EXPECT_TRUE(is_refusal(params.check(), Errc::out_of_range, {c.field, "it must be"}))
+      EXPECT_TRUE(fails_with(params.check(), Errc::out_of_range, {c.field, "it must be"}))
           << c.field << " " << value;
     }
   }
@@ -49,7 +49,7 @@ TEST(DpSgdParams, NamesTheFieldItsValueAndWhatIsAllowed) {
 TEST(DpSgdParams, WantsNoiseUnderAFiniteBudget) {
   DpSgdParams params = usual_params();
   params.noise_multiplier = 0.0;
-  EXPECT_TRUE(is_refusal(params.check(), Errc::invalid_config, {"noise_multiplier", "budget"}));
+  EXPECT_TRUE(fails_with(params.check(), Errc::invalid_config, {"noise_multiplier", "budget"}));
 }
 
 TEST(StepSchedule, RunsFromTheFirstValueToTheLast) {

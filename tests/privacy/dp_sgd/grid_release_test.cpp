@@ -6,7 +6,7 @@
 
 #include "privacy/accounting/infinity.hpp"
 #include "tests/privacy/dp_sgd/privacy_engine_fixture.hpp"
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -71,7 +71,7 @@ TEST_F(GridReleaseTest, GivesAnAdaptiveGradientTheNoiseThatTheCounterLeavesIt) {
 TEST_F(GridReleaseTest, RefusesACounterWithTooLittleNoise) {
   params_.clipping = Clipping::adaptive;
   params_.adaptive.count_noise = 0.5;
-  EXPECT_TRUE(is_refusal(make(), Errc::invalid_config, {"clip_count_noise"}));
+  EXPECT_TRUE(fails_with(make(), Errc::invalid_config, {"clip_count_noise"}));
   params_.adaptive = {1.5, 0.2, 10};
   EXPECT_EQ(make().error().code, Errc::out_of_range);
   params_.adaptive = {0.5, 0.0, 10};

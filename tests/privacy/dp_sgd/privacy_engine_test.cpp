@@ -10,7 +10,7 @@
 #include "privacy/accounting/overflow.hpp"
 #include "privacy/ledger/budget_report.hpp"
 #include "tests/privacy/dp_sgd/privacy_engine_fixture.hpp"
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::privacy {
 namespace privacy_engine_test {
@@ -98,7 +98,7 @@ TEST_F(PrivacyEngineTest, RefusesTheRoundThatWouldExceedTheBudget) {
     ASSERT_TRUE(spend_round(engine, round, 10).has_value()) << round;
     EXPECT_EQ(engine.status(10).rounds_that_fit, fit - round);
   }
-  EXPECT_TRUE(is_refusal(engine.begin_round(fit + 1, 10), Errc::budget_exhausted, {"budget is 2"}));
+  EXPECT_TRUE(fails_with(engine.begin_round(fit + 1, 10), Errc::budget_exhausted, {"budget is 2"}));
   EXPECT_EQ(ledger_.rows().size(), 10 * fit);
   EXPECT_LE(engine.status(10).spent.epsilon, 2.0);
   // Fewer steps may still fit.

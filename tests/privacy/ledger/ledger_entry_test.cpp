@@ -8,7 +8,7 @@
 
 #include "privacy/accounting/infinity.hpp"
 #include "tests/privacy/ledger/ledger_fixture.hpp"
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -44,7 +44,7 @@ TEST(LedgerEntry, NamesTheFieldThatIsOutOfRange) {
   for (const auto& [field, change] : changes) {
     LedgerEntry entry = sample_entry(1);
     change(entry);
-    EXPECT_TRUE(is_refusal(entry.check(), Errc::out_of_range, {field})) << field;
+    EXPECT_TRUE(fails_with(entry.check(), Errc::out_of_range, {field})) << field;
   }
 }
 

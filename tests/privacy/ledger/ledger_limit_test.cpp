@@ -9,7 +9,7 @@
 
 #include "privacy/ledger/ledger.hpp"
 #include "tests/privacy/ledger/ledger_fixture.hpp"
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -102,10 +102,10 @@ TEST_F(LedgerTest, StopsAtItsLargestNumberOfRows) {
   {
     Ledger ledger = open_or_die();
     ASSERT_EQ(ledger.rows().size(), max_ledger_rows);
-    EXPECT_TRUE(is_refusal(ledger.charge(sample_entry(1)), Errc::limit_exceeded));
+    EXPECT_TRUE(fails_with(ledger.charge(sample_entry(1)), Errc::limit_exceeded));
   }
   writer.append(1);
-  EXPECT_TRUE(is_refusal(reopen(), Errc::limit_exceeded));
+  EXPECT_TRUE(fails_with(reopen(), Errc::limit_exceeded));
 }
 
 }  // namespace

@@ -8,7 +8,7 @@
 #include "base/random.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "tests/privacy/ledger/ledger_fixture.hpp"
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -18,7 +18,7 @@ class LedgerColumnTest : public LedgerTest, public ::testing::WithParamInterface
 TEST_P(LedgerColumnTest, ShowsAChangeOfOneField) {
   make_ledger(3);
   force_sql(std::string{"UPDATE entries SET "} + GetParam() + " WHERE id = 2");
-  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 2 "}));
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 2 "}));
 }
 
 INSTANTIATE_TEST_SUITE_P(
@@ -41,25 +41,25 @@ TEST_F(LedgerTest, ShowsAFieldOfTheWrongKind) {
   force_sql(
       "CREATE TABLE copy AS SELECT * FROM entries; DROP TABLE entries;"
       "ALTER TABLE copy RENAME TO entries; UPDATE entries SET steps = 'ten' WHERE id = 2");
-  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 2 "}));
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 2 "}));
 }
 
 TEST_F(LedgerTest, ShowsDeletedRows) {
   make_ledger(5);
   force_sql("DELETE FROM entries WHERE id = 3");
-  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 3 "}));
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 3 "}));
 }
 
 TEST_F(LedgerTest, ShowsRowsCutFromTheEnd) {
   make_ledger(5);
   force_sql("DELETE FROM entries WHERE id >= 4");
-  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 4 "}));
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 4 "}));
 }
 
 TEST_F(LedgerTest, ShowsThatEverythingWasDeleted) {
   make_ledger(2);
   force_sql("DELETE FROM entries");
-  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 1 "}));
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 1 "}));
 }
 
 TEST_F(LedgerTest, ShowsRowsThatWereRenumberedOrSwapped) {
@@ -67,15 +67,15 @@ TEST_F(LedgerTest, ShowsRowsThatWereRenumberedOrSwapped) {
   force_sql(
       "DELETE FROM entries WHERE id = 2; UPDATE entries SET id = id - 1 WHERE id > 2;"
       "UPDATE head SET rows = 4");
-  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 2 "}));
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 2 "}));
 }
 
 TEST_F(LedgerTest, ShowsADamagedHead) {
   make_ledger(2);
   ASSERT_EQ(raw_sql("UPDATE head SET hash = zeroblob(32)"), SQLITE_OK);
-  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 2 "}));
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 2 "}));
   ASSERT_EQ(raw_sql("DELETE FROM head"), SQLITE_OK);
-  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered));
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered));
 }
 
 TEST_F(LedgerTest, ShowsAnAppendedForgery) {
@@ -85,14 +85,14 @@ TEST_F(LedgerTest, ShowsAnAppendedForgery) {
       "sampler, sampling_rate, noise_multiplier, clip, steps, delta, overflow_probability,"
       "noise_source, unix_time_s, software_version, hash, hash, version, clipping, noise "
       "FROM entries WHERE id = 2");
-  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 3 "}));
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 3 "}));
 }
 
 TEST_F(LedgerTest, NoticesTamperingWhileItIsOpen) {
   Ledger ledger = open_or_die();
   ASSERT_TRUE(ledger.charge(sample_entry(1)).has_value());
   force_sql("UPDATE head SET rows = 0");
-  EXPECT_TRUE(is_refusal(ledger.charge(sample_entry(2)), Errc::tampered));
+  EXPECT_TRUE(fails_with(ledger.charge(sample_entry(2)), Errc::tampered));
 }
 
 TEST_F(LedgerTest, NeverAcceptsAFlippedByteAnywhere) {

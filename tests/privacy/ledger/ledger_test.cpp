@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/privacy/ledger/ledger_fixture.hpp"
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/version_sentence.hpp"
 
 namespace hippocrypt::privacy {
@@ -83,7 +83,7 @@ TEST_F(LedgerTest, RefusesImpossibleEntriesAndChargesNothing) {
   Ledger ledger = open_or_die();
   LedgerEntry entry = sample_entry(1);
   entry.steps = 0;
-  EXPECT_TRUE(is_refusal(ledger.charge(entry), Errc::out_of_range));
+  EXPECT_TRUE(fails_with(ledger.charge(entry), Errc::out_of_range));
   EXPECT_TRUE(open_or_die().rows().empty());
 }
 
@@ -96,7 +96,7 @@ TEST_F(LedgerTest, ChargesNothingWhenAdmissionIsDenied) {
         seen = rows.size();
         return Error{Errc::budget_exhausted, "no"};
       });
-  EXPECT_TRUE(is_refusal(row, Errc::budget_exhausted));
+  EXPECT_TRUE(fails_with(row, Errc::budget_exhausted));
   EXPECT_EQ(seen, 1U);
   EXPECT_EQ(ledger.rows().size(), 1U);
   // The transaction was ended: the next charge works.
@@ -129,7 +129,7 @@ TEST_F(LedgerTest, RefusesUpdatesAndDeletes) {
 }
 
 TEST_F(LedgerTest, SaysThatItIsMissing) {
-  EXPECT_TRUE(is_refusal(reopen(), Errc::not_found));
+  EXPECT_TRUE(fails_with(reopen(), Errc::not_found));
   EXPECT_FALSE(std::filesystem::exists(path_));
 }
 
@@ -138,9 +138,9 @@ TEST_F(LedgerTest, MakesItsFolderOrSaysWhyNot) {
   EXPECT_TRUE(Ledger::open(path_).has_value());
   std::ofstream{folder_ / "file"} << "x";
   path_ = folder_ / "file" / "ledger.db";
-  EXPECT_TRUE(is_refusal(Ledger::open(path_), Errc::io));
+  EXPECT_TRUE(fails_with(Ledger::open(path_), Errc::io));
   path_ = folder_;  // a folder where the file should be
-  EXPECT_TRUE(is_refusal(Ledger::open(path_), Errc::io));
+  EXPECT_TRUE(fails_with(Ledger::open(path_), Errc::io));
 }
 
 TEST_F(LedgerTest, LeavesNoTemporaryFiles) {
@@ -152,13 +152,13 @@ TEST_F(LedgerTest, RefusesGarbageEmptyAndForeignFiles) {
   for (const std::string& content :
        {std::string{}, std::string{"not a database"}, std::string(100'000, 'x')}) {
     std::ofstream{path_, std::ios::binary | std::ios::trunc} << content;
-    EXPECT_TRUE(is_refusal(Ledger::open(path_), Errc::malformed)) << content.size();
+    EXPECT_TRUE(fails_with(Ledger::open(path_), Errc::malformed)) << content.size();
   }
   std::filesystem::remove(path_);
   ASSERT_EQ(raw_sql("CREATE TABLE entries(id INTEGER)"), SQLITE_OK);
-  EXPECT_TRUE(is_refusal(reopen(), Errc::malformed));
+  EXPECT_TRUE(fails_with(reopen(), Errc::malformed));
   ASSERT_EQ(raw_sql("PRAGMA application_id = 1213221959; PRAGMA user_version = 1"), SQLITE_OK);
-  EXPECT_TRUE(is_refusal(reopen(), Errc::malformed));  // the right marks, without the right tables
+  EXPECT_TRUE(fails_with(reopen(), Errc::malformed));  // the right marks, without the right tables
 }
 
 TEST_F(LedgerTest, RefusesTruncatedFiles) {
@@ -180,7 +180,7 @@ TEST_F(LedgerTest, RefusesTruncatedFiles) {
 TEST_F(LedgerTest, RefusesANewerSchema) {
   make_ledger(1);
   ASSERT_EQ(raw_sql("PRAGMA user_version = 3"), SQLITE_OK);
-  EXPECT_TRUE(is_refusal(reopen(), Errc::unsupported));
+  EXPECT_TRUE(fails_with(reopen(), Errc::unsupported));
   EXPECT_EQ(reopen().error().detail,
             "ledger.db" + test_support::newer_sentence(3, "versions 1 to 2"));
 }
@@ -190,7 +190,7 @@ TEST_F(LedgerTest, SaysThatItIsLocked) {
   Ledger ledger = Ledger::open(path_, LedgerMode::create_if_missing, patience).value();
   auto other = SqliteDatabase::open(path_, {}).value();
   ASSERT_TRUE(other.execute("BEGIN IMMEDIATE"));
-  EXPECT_TRUE(is_refusal(ledger.charge(sample_entry(1)), Errc::unavailable));
+  EXPECT_TRUE(fails_with(ledger.charge(sample_entry(1)), Errc::unavailable));
   ASSERT_TRUE(other.execute("ROLLBACK"));
   EXPECT_TRUE(ledger.charge(sample_entry(1)).has_value());
 }

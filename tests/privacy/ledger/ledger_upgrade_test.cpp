@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/privacy/ledger/ledger_fixture.hpp"
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -63,13 +63,13 @@ TEST_F(LedgerUpgradeTest, GuardsTheNewColumnsOfOldRows) {
   make_version_1();
   { const Ledger upgraded = open_or_die(LedgerMode::must_exist); }
   ASSERT_EQ(raw_sql("UPDATE entries SET noise = 'discrete_gaussian' WHERE id = 2"), SQLITE_OK);
-  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered, {"row 2 "}));
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 2 "}));
 }
 
 TEST_F(LedgerUpgradeTest, StillSeesDamageInOldRows) {
   make_version_1();
   ASSERT_EQ(raw_sql("UPDATE entries SET steps = 9 WHERE id = 2"), SQLITE_OK);
-  EXPECT_TRUE(is_refusal(reopen(), Errc::tampered));
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered));
 }
 
 }  // namespace

@@ -6,8 +6,8 @@
 #include "base/sqlite/sqlite.hpp"
 #include "privacy/registry/ledger_witness.hpp"
 #include "privacy/registry/registry_file.hpp"
-#include "tests/privacy/refusal.hpp"
 #include "tests/privacy/registry/account_fixture.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/version_sentence.hpp"
 
 namespace hippocrypt::privacy {
@@ -44,13 +44,13 @@ TEST_F(AccountTamperTest, ALedgerRolledBackToAnOlderCopyIsRefused) {
   spend(place, "second");
   EXPECT_EQ(counted(place), 2U);
   copy_database(folder_ / "backup", ledger_file());
-  EXPECT_TRUE(is_refusal(begin_at(place), Errc::tampered, {"ends at row 1, but held row 2"}));
+  EXPECT_TRUE(fails_with(begin_at(place), Errc::tampered, {"ends at row 1, but held row 2"}));
   // Also when other rows have brought it to its old length.
   {
     Ledger ledger = Ledger::open(ledger_file()).value();
     ASSERT_TRUE(ledger.charge(entry_of("third")).has_value());
   }
-  EXPECT_TRUE(is_refusal(begin_at(place), Errc::tampered));
+  EXPECT_TRUE(fails_with(begin_at(place), Errc::tampered));
 }
 
 TEST_F(AccountTamperTest, AWholeHomePutBackFromABackupIsSeenByTheRunsOutsideOfIt) {
@@ -58,13 +58,13 @@ TEST_F(AccountTamperTest, AWholeHomePutBackFromABackupIsSeenByTheRunsOutsideOfIt
   back_up();
   spend(in_run("summer", {"spring"}), "summer");
   put_back();
-  EXPECT_TRUE(is_refusal(begin_at(in_run("autumn", {"spring", "summer"})), Errc::tampered,
+  EXPECT_TRUE(fails_with(begin_at(in_run("autumn", {"spring", "summer"})), Errc::tampered,
                          {"ends at row 1, but held row 2", "summer"}));
-  EXPECT_TRUE(is_refusal(begin_at(in_run("summer")), Errc::tampered))
+  EXPECT_TRUE(fails_with(begin_at(in_run("summer")), Errc::tampered))
       << "the run itself, when it goes on";
   EXPECT_EQ(HospitalAccount::preview(in_run("autumn", {"summer"})).error().code, Errc::tampered);
   std::filesystem::remove(ledger_file());
-  EXPECT_TRUE(is_refusal(begin_at(in_run("summer")), Errc::not_found));
+  EXPECT_TRUE(fails_with(begin_at(in_run("summer")), Errc::not_found));
 }
 
 TEST_F(AccountTamperTest, HeadsOfOtherHomesAndDamagedOnesAreNobodysWitness) {
@@ -90,10 +90,10 @@ TEST_F(AccountTamperTest, AWitnessElsewhereShowsNothingAndSeesAnOlderLedger) {
   EXPECT_TRUE(check_witness(home_, hospital, witness));
   EXPECT_EQ(check_witness(home_, "another", witness).error().code, Errc::tampered);
   put_back();
-  EXPECT_TRUE(is_refusal(check_witness(home_, hospital, witness), Errc::tampered, {"held row 2"}));
+  EXPECT_TRUE(fails_with(check_witness(home_, hospital, witness), Errc::tampered, {"held row 2"}));
   std::filesystem::remove_all(home_);
   EXPECT_TRUE(
-      is_refusal(check_witness(home_, hospital, witness), Errc::tampered, {"another ledger home"}));
+      fails_with(check_witness(home_, hospital, witness), Errc::tampered, {"another ledger home"}));
   EXPECT_EQ(check_witness(home_, hospital, ByteView{witness}.first(20)).error().code,
             Errc::tampered);
 }
@@ -101,26 +101,26 @@ TEST_F(AccountTamperTest, AWitnessElsewhereShowsNothingAndSeesAnOlderLedger) {
 TEST_F(AccountTamperTest, ADeletedLedgerIsNoRefund) {
   spend(notes_in(), "first");
   std::filesystem::remove(ledger_file());
-  EXPECT_TRUE(is_refusal(begin_at(notes_in()), Errc::not_found));
+  EXPECT_TRUE(fails_with(begin_at(notes_in()), Errc::not_found));
 }
 
 TEST_F(AccountTamperTest, ALedgerThatIsResetForEachRoundIsRefused) {
   spend(notes_in(), "round 1");
   std::filesystem::remove(ledger_file());
   ASSERT_TRUE(Ledger::open(ledger_file()).has_value());  // an empty one in its place
-  EXPECT_TRUE(is_refusal(begin_at(notes_in()), Errc::tampered, {"ends at row 0, but held row 1"}));
+  EXPECT_TRUE(fails_with(begin_at(notes_in()), Errc::tampered, {"ends at row 0, but held row 1"}));
 }
 
 TEST_F(AccountTamperTest, ADeletedRegistryIsRefused) {
   spend(notes_in(), "first");
   std::filesystem::remove(home_ / "registry.sqlite");
-  EXPECT_TRUE(is_refusal(begin_at(notes_in()), Errc::tampered, {"registry.sqlite"}));
+  EXPECT_TRUE(fails_with(begin_at(notes_in()), Errc::tampered, {"registry.sqlite"}));
 }
 
 TEST_F(AccountTamperTest, ADeletedHomeIsRefusedByTheNotesMarker) {
   spend(notes_in(), "first");
   std::filesystem::remove_all(home_);
-  EXPECT_TRUE(is_refusal(begin_at(notes_in()), Errc::tampered,
+  EXPECT_TRUE(fails_with(begin_at(notes_in()), Errc::tampered,
                          {"notes.jsonl.account", "privacy.ledger_home"}));
 }
 
@@ -135,9 +135,9 @@ TEST_F(AccountTamperTest, ARegistryRolledBackToAnOlderCopyForgetsNothing) {
 TEST_F(AccountTamperTest, AMissingOrForeignKeyIsRefused) {
   spend(notes_in(), "first");
   std::filesystem::rename(home_ / "key", folder_ / "key");
-  EXPECT_TRUE(is_refusal(begin_at(notes_in()), Errc::tampered));
+  EXPECT_TRUE(fails_with(begin_at(notes_in()), Errc::tampered));
   ASSERT_TRUE(HomeKey::load_or_create(home_ / "key").has_value());
-  EXPECT_TRUE(is_refusal(begin_at(notes_in()), Errc::tampered));
+  EXPECT_TRUE(fails_with(begin_at(notes_in()), Errc::tampered));
   std::filesystem::rename(folder_ / "key", home_ / "key");
   EXPECT_EQ(counted(notes_in()), 1U);
 }
@@ -164,7 +164,7 @@ TEST_F(AccountTamperTest, FilesOfANewerReleaseAreRefused) {
   set_version("PRAGMA user_version = 3");
   expect_newer(registry, test_support::newer_sentence(3, "versions 1 to 2"));
   set_version("PRAGMA user_version = 0");
-  EXPECT_TRUE(is_refusal(begin_at(place), Errc::malformed));
+  EXPECT_TRUE(fails_with(begin_at(place), Errc::malformed));
   set_version("PRAGMA user_version = 2");
   EXPECT_EQ(counted(place), 1U);
 }
@@ -173,7 +173,7 @@ TEST_F(AccountTamperTest, ARenamedHospitalIsNoNewAccount) {
   auto place = notes_in();
   spend(place, "first");
   place.hospital = "renamed";
-  EXPECT_TRUE(is_refusal(begin_at(place), Errc::mismatch, {"'st-elsewhere'"}));
+  EXPECT_TRUE(fails_with(begin_at(place), Errc::mismatch, {"'st-elsewhere'"}));
 }
 
 TEST_F(AccountTamperTest, ADamagedMarkerIsRefusedAndALostOneIsMadeAgain) {
@@ -181,7 +181,7 @@ TEST_F(AccountTamperTest, ADamagedMarkerIsRefusedAndALostOneIsMadeAgain) {
   spend(place, "first");
   const std::string marker = place.notes.string() + ".account";
   std::ofstream{marker} << "something else\n";
-  EXPECT_TRUE(is_refusal(begin_at(place), Errc::malformed));
+  EXPECT_TRUE(fails_with(begin_at(place), Errc::malformed));
   std::filesystem::remove(marker);
   EXPECT_EQ(counted(place), 1U);
   EXPECT_TRUE(std::filesystem::exists(marker));
@@ -191,7 +191,7 @@ TEST_F(AccountTamperTest, NotesThatCannotBeMarkedNeedAHomeThatLasts) {
   auto place = notes_in();
   place.notes = folder_ / "file" / "notes.jsonl";  // nobody can write below a file
   std::ofstream{folder_ / "file"} << "x";
-  EXPECT_TRUE(is_refusal(begin_at(place), Errc::invalid_config, {"HIPPOCRYPT_HOME"}));
+  EXPECT_TRUE(fails_with(begin_at(place), Errc::invalid_config, {"HIPPOCRYPT_HOME"}));
   place.is_home_chosen = true;
   spend(place, "first");
   place.is_home_chosen = false;

@@ -6,8 +6,8 @@
 
 #include "base/file.hpp"
 #include "base/sqlite/sqlite.hpp"
-#include "tests/privacy/refusal.hpp"
 #include "tests/privacy/registry/account_fixture.hpp"
+#include "tests/support/errors.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -86,7 +86,7 @@ TEST_F(AccountTest, PreviewRefusesNotesOfAnotherHome) {
   auto place = notes_in();
   spend(place, "a");
   place.home = home_ / "another";
-  EXPECT_TRUE(is_refusal(HospitalAccount::preview(place), Errc::tampered));
+  EXPECT_TRUE(fails_with(HospitalAccount::preview(place), Errc::tampered));
   EXPECT_FALSE(std::filesystem::exists(place.home));
 }
 

@@ -7,8 +7,8 @@
 #include <gtest/gtest.h>
 
 #include "tests/privacy/dp_sgd/privacy_engine_fixture.hpp"
-#include "tests/privacy/refusal.hpp"
 #include "tests/privacy/registry/account_fixture.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::privacy {
@@ -92,7 +92,7 @@ TEST_F(SharedAccountTest, AnotherUnitOnTheSameAccountIsRefused) {
     ASSERT_TRUE(site.spend(1).has_value());
   }
   const Site notes{open(notes_in("second")), "second", PrivacyUnit::note};
-  EXPECT_TRUE(is_refusal(notes.engine, Errc::mismatch, {"privacy.ledger_home"}));
+  EXPECT_TRUE(fails_with(notes.engine, Errc::mismatch, {"privacy.ledger_home"}));
 }
 
 }  // namespace shared_account_test

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <fstream>
 
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/seeded_random.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -47,7 +47,7 @@ TEST_F(CipherKeyTest, ComesBackFromItsFile) {
 TEST_F(CipherKeyTest, IsNeverOverwritten) {
   const auto path = folder_.path() / "key";
   ASSERT_TRUE(save_cipher_key(path, some_key()).has_value());
-  EXPECT_TRUE(is_refusal(save_cipher_key(path, some_key()), Errc::invalid_config));
+  EXPECT_TRUE(fails_with(save_cipher_key(path, some_key()), Errc::invalid_config));
   EXPECT_EQ(save_cipher_key(folder_.path() / "no" / "key", some_key()).error().code, Errc::io);
 }
 
@@ -55,7 +55,7 @@ TEST_F(CipherKeyTest, RefusesAKeyThatOthersMayRead) {
   const auto path = folder_.path() / "key";
   ASSERT_TRUE(save_cipher_key(path, some_key()).has_value());
   ::chmod(path.c_str(), 0640);
-  EXPECT_TRUE(is_refusal(load_cipher_key(path), Errc::invalid_config, {"chmod 600"}));
+  EXPECT_TRUE(fails_with(load_cipher_key(path), Errc::invalid_config, {"chmod 600"}));
 }
 
 TEST_F(CipherKeyTest, NamesTheLineThatIsWrong) {

@@ -6,7 +6,7 @@
 #include <map>
 #include <numeric>
 
-#include "tests/privacy/refusal.hpp"
+#include "tests/support/errors.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::privacy {
@@ -110,7 +110,7 @@ TEST(TokenCipherTest, HomophonesFollowFrequenciesAndFlattenThem) {
 TEST(TokenCipherTest, RefusesWhatCannotBe) {
   const SecretBytes key = key_of(1);
   const auto refused = [&](const CipherPlan& plan) {
-    EXPECT_TRUE(is_refusal(TokenCipher::create(plan, key.reveal()), Errc::out_of_range));
+    EXPECT_TRUE(fails_with(TokenCipher::create(plan, key.reveal()), Errc::out_of_range));
   };
   refused({{}, {}});
   refused({{}, {1, 0}});

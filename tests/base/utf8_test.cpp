@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace hippocrypt::notes {
+namespace hippocrypt {
 namespace {
 
 const std::string mark = "\xEF\xBF\xBD";
@@ -50,4 +50,4 @@ TEST(Shown, HasNoControlCharactersAndIsShort) {
 }
 
 }  // namespace
-}  // namespace hippocrypt::notes
+}  // namespace hippocrypt
