@@ -22,6 +22,7 @@ hippocrypt_library(cli_hospital
   COLD commands compare demo extraction session .
        ${CMAKE_CURRENT_BINARY_DIR}/console_asset.cpp ${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp
   LIBS cli_common actors_hospital PRIVATE PkgConfig::CAIRO)
+set_target_properties(cli_hospital_cold PROPERTIES UNITY_BUILD_BATCH_SIZE 76)
 
 # The commit; a tree without git or without commits has none, which is no error. It is looked up
 # again after every commit, checkout and pull.

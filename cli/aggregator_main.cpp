@@ -9,8 +9,8 @@
 #include "base/resident_memory.hpp"
 #include "cli/config/site_config.hpp"
 #include "cli/network/site_endpoints.hpp"
+#include "cli/support/flags.hpp"
 #include "cli/support/interrupt.hpp"
-#include "cli/support/metrics_page.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/program.hpp"
 #include "cli/support/progress.hpp"
@@ -132,10 +132,9 @@ int run(int argc, const char* const* argv) {
   app.set_version_flag("--version", [] { return version_text(); });
   AggregatorFlags flags;
   int exit_code = exit_ok;
-  app.add_option("site", flags.site, "The aggregator's TOML file")->required();
-  app.add_option("--set", flags.overrides,
-                 "Override a setting of the file, such as listen.port=0; repeatable")
-      ->allow_extra_args(false);
+  add_required(app, "site", flags.site, "The aggregator's TOML file");
+  add_repeatable(app, "--set", flags.overrides,
+                 "Override a setting of the file, such as listen.port=0; repeatable");
   auto* resume =
       app.add_option("--resume", flags.resume,
                      "Continue this run, a name or a folder, whatever run.name says; one "
@@ -148,11 +147,9 @@ int run(int argc, const char* const* argv) {
          "Begin a new run from the adapter of an earlier one: a run's name, or an adapter's "
          "folder")
       ->excludes(resume);
-  app.add_option("--farewell", flags.farewell_s,
-                 "Seconds that hospitals may take to fetch the final adapter")
-      ->capture_default_str();
-  app.add_option("--metrics-port", flags.metrics_port,
-                 "Serve metrics for Prometheus at http://127.0.0.1:PORT/metrics; 0: any free port");
+  add_defaulted(app, "--farewell", flags.farewell_s,
+                "Seconds that hospitals may take to fetch the final adapter");
+  add_metrics_port(app, flags.metrics_port);
   flags.log.add_to(app);
   app.add_flag("--verbose", flags.verbose, "Also say how secure aggregation is set up");
   app.add_flag("--json", flags.json, "Print the result as JSON");

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "cli/support/output.hpp"
 #include "cli/support/text_table.hpp"
 
 namespace hippocrypt::cli {
@@ -12,17 +13,15 @@ namespace {
 bool bounds_epsilon(const AuditedCheck& check) { return check.result.name == "one-run epsilon"; }
 
 nlohmann::ordered_json to_json(const AuditReport::Epsilon& epsilon) {
-  return {
-      {"hospitals", epsilon.hospitals},
-      {"claimed_rdp", epsilon.audit.claimed_rdp},
-      {"claimed_pld", epsilon.audit.claimed_pld ? nlohmann::ordered_json(*epsilon.audit.claimed_pld)
-                                                : nlohmann::ordered_json(nullptr)},
-      {"lower_bound", epsilon.audit.bound.epsilon},
-      {"lower_bound_if_gaussian", epsilon.audit.bound.epsilon_gaussian},
-      {"lower_bound_without_noise", epsilon.audit.without_noise.epsilon},
-      {"confidence", 0.95},
-      {"canaries", epsilon.audit.canaries},
-      {"steps", epsilon.audit.steps}};
+  return {{"hospitals", epsilon.hospitals},
+          {"claimed_rdp", epsilon.audit.claimed_rdp},
+          {"claimed_pld", or_null(epsilon.audit.claimed_pld)},
+          {"lower_bound", epsilon.audit.bound.epsilon},
+          {"lower_bound_if_gaussian", epsilon.audit.bound.epsilon_gaussian},
+          {"lower_bound_without_noise", epsilon.audit.without_noise.epsilon},
+          {"confidence", 0.95},
+          {"canaries", epsilon.audit.canaries},
+          {"steps", epsilon.audit.steps}};
 }
 
 nlohmann::ordered_json to_json(const AuditReport::Membership& membership) {

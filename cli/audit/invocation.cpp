@@ -22,21 +22,6 @@ Result<std::string> hash_of(const std::filesystem::path& path) {
   return to_hex(sha256(bytes));
 }
 
-}  // namespace
-
-Status save_invocation(const std::filesystem::path& run_folder, const Invocation& invocation) {
-  HIPPOCRYPT_TRY(const std::string hash, hash_of(invocation.config));
-  std::error_code ignored;
-  const nlohmann::ordered_json json{
-      {"version", file_version},
-      {"config", std::filesystem::absolute(invocation.config, ignored).string()},
-      {"sha256", hash},
-      {"overrides", invocation.overrides}};
-  return write_file_atomically(file_in(run_folder), as_bytes(json.dump(2) + "\n"));
-}
-
-namespace {
-
 struct SavedInvocation {
   Invocation invocation;
   std::string hash;
@@ -78,6 +63,17 @@ Result<SavedInvocation> load_invocation(const std::filesystem::path& run_folder)
 }
 
 }  // namespace
+
+Status save_invocation(const std::filesystem::path& run_folder, const Invocation& invocation) {
+  HIPPOCRYPT_TRY(const std::string hash, hash_of(invocation.config));
+  std::error_code ignored;
+  const nlohmann::ordered_json json{
+      {"version", file_version},
+      {"config", std::filesystem::absolute(invocation.config, ignored).string()},
+      {"sha256", hash},
+      {"overrides", invocation.overrides}};
+  return write_file_atomically(file_in(run_folder), as_bytes(json.dump(2) + "\n"));
+}
 
 Result<Invocation> invocation_of_run(const std::filesystem::path& run_folder) {
   HIPPOCRYPT_TRY(auto saved, load_invocation(run_folder));

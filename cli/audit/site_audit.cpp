@@ -101,8 +101,7 @@ std::vector<DataUnit> thinned(std::vector<DataUnit> units, std::size_t most) {
 }  // namespace
 
 Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
-                                           const std::filesystem::path& adapter, std::size_t most,
-                                           const std::function<void()>& on_unit) {
+                                           const std::filesystem::path& adapter, std::size_t most) {
   HIPPOCRYPT_TRY(auto opened, open(options));
   const auto& config = options.config;
   const model::ModelConfig model_config = opened.bundle.model.config;
@@ -142,7 +141,6 @@ Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
                      site->trainer().evaluate(site->start_values(), unit.sequences));
       HIPPOCRYPT_TRY(const double with, site->trainer().evaluate(*after, unit.sequences));
       scores.push_back(base - with);
-      if (on_unit) on_unit();
     }
     return {};
   };

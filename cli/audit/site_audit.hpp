@@ -29,8 +29,7 @@ struct MembershipScores {
 /// the notes and the adapter; mismatch (an adapter of another shape); out_of_range (fewer than 2 of
 /// a kind); cancelled.
 Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
-                                           const std::filesystem::path& adapter, std::size_t most,
-                                           const std::function<void()>& on_unit);
+                                           const std::filesystem::path& adapter, std::size_t most);
 
 /// How lots are sent.
 enum class SentTiles : std::uint8_t {

@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 
 #include <filesystem>
-#include <iostream>
-#include <memory>
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
@@ -48,47 +46,38 @@ Status export_adapter(const ExportFlags& flags) {
     written.push_back(flags.peft);
   }
   const std::size_t tensors = 2 * adapter.adapted_blocks() * adapter.shapes().size();
-  if (flags.json) {
-    print_json(std::cout, {{"paths", written},
-                           {"architecture", architecture},
-                           {"rank", adapter.config().rank()},
-                           {"alpha", adapter.config().alpha()},
-                           {"tensors", tensors}});
-  } else {
-    std::cout << fmt::format("{}: adapter for {}, rank {}, alpha {:g}, {} tensors\n",
-                             fmt::join(written, ", "), architecture, adapter.config().rank(),
-                             adapter.config().alpha(), tensors);
-  }
+  print_either(
+      flags.json,
+      {{"paths", written},
+       {"architecture", architecture},
+       {"rank", adapter.config().rank()},
+       {"alpha", adapter.config().alpha()},
+       {"tensors", tensors}},
+      fmt::format("{}: adapter for {}, rank {}, alpha {:g}, {} tensors\n", fmt::join(written, ", "),
+                  architecture, adapter.config().rank(), adapter.config().alpha(), tensors));
   return {};
 }
 
 }  // namespace
 
 void add_adapter(CLI::App& app, int& exit_code) {
-  CLI::App* group = app.add_subcommand("adapter", "Adapters in the formats of other software");
-  group->require_subcommand(1);
-  CLI::App* command = group->add_subcommand("export", "Write an adapter for llama.cpp or PEFT");
-  const auto flags = std::make_shared<ExportFlags>();
-  command->add_option("--model", flags->model, "The base: a folder, a GGUF file or ollama:NAME")
-      ->required();
-  command->add_option("--adapter", flags->adapter, "Adapter folder, PEFT's layout")->required();
-  command->add_option("--gguf", flags->gguf, "GGUF file to write, for llama.cpp");
-  command->add_option("--peft", flags->peft, "Folder to write in PEFT's layout, scale alpha/r");
-  command->add_option("--dtype", flags->dtype, "Type of the GGUF's values: f32 or f16")
-      ->capture_default_str();
-  command->add_option(
-      "--architecture", flags->architecture,
+  CLI::App& group = add_group(app, "adapter", "Adapters in the formats of other software");
+  CLI::App& command = *group.add_subcommand("export", "Write an adapter for llama.cpp or PEFT");
+  auto& flags = set_work<ExportFlags>(command, export_adapter, exit_code);
+  add_required(command, "--model", flags.model, "The base: a folder, a GGUF file or ollama:NAME");
+  add_required(command, "--adapter", flags.adapter, "Adapter folder, PEFT's layout");
+  command.add_option("--gguf", flags.gguf, "GGUF file to write, for llama.cpp");
+  command.add_option("--peft", flags.peft, "Folder to write in PEFT's layout, scale alpha/r");
+  add_defaulted(command, "--dtype", flags.dtype, "Type of the GGUF's values: f32 or f16");
+  command.add_option(
+      "--architecture", flags.architecture,
       "general.architecture of the base's GGUF: llama, qwen2, qwen3 or gemma3 (default: by the "
       "model)");
-  command->add_flag("--json", flags->json, "Print the result as JSON");
-  command->footer(
+  command.add_flag("--json", flags.json, "Print the result as JSON");
+  command.footer(
       "Example:\n"
       "  hippocrypt adapter export --model base.gguf --adapter run/adapter --gguf adapter.gguf\n"
       "  llama-cli -m base.gguf --lora adapter.gguf");
-  command->callback([flags, &exit_code] {
-    const Status status = export_adapter(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
 }
 
 }  // namespace hippocrypt::cli

@@ -4,9 +4,9 @@
 
 #include <chrono>
 #include <iostream>
-#include <memory>
 #include <tuple>
 
+#include "base/file.hpp"
 #include "base/phase_timer.hpp"
 #include "cli/audit/audit_report.hpp"
 #include "cli/audit/invocation.hpp"
@@ -172,14 +172,6 @@ class Audit {
     return {*config_, hospital, scratch_.next(), &interrupt_flag()};
   }
 
-  /// What the hospital's claim for this run is, for the limit on what anybody may find.
-  double claimed_epsilon(const std::string& hospital) const {
-    for (const auto& record : record_.hospitals) {
-      if (record.name == hospital) return record.epsilon;
-    }
-    return std::numeric_limits<double>::infinity();
-  }
-
   Status audit_members() {
     if (record_.adapter.empty()) {
       report_.skipped.push_back("membership inference: the run has no adapter yet");
@@ -190,15 +182,15 @@ class Audit {
       if (!is_chosen(hospital.name) || !index || hospital.steps == 0) continue;
       const std::size_t most = flags_.quick ? 100 : 0;
       progress_.begin("patients of " + hospital.name, 1);
-      auto scores = membership_scores(site_options(*index), adapter_folder(), most, {});
+      auto scores = membership_scores(site_options(*index), adapter_folder(), most);
       if (!scores && scores.error().code == Errc::out_of_range) {
         report_.skipped.push_back(hospital.name + ": " + scores.error().detail);
         continue;
       }
       HIPPOCRYPT_TRY(const auto found, std::move(scores));
       progress_.end("done");
-      auto report = privacy::audit::membership_inference(
-          found.trained_on, found.held_out, claimed_epsilon(hospital.name), record_.delta);
+      auto report = privacy::audit::membership_inference(found.trained_on, found.held_out,
+                                                         hospital.epsilon, record_.delta);
       report_.add(hospital.name, {report.result});
       report_.memberships.push_back({hospital.name, std::move(report)});
     }
@@ -207,9 +199,8 @@ class Audit {
 
   /// As recorded, or where the run folder is now.
   std::filesystem::path adapter_folder() const {
-    std::error_code ignored;
     const std::filesystem::path recorded{record_.adapter};
-    return std::filesystem::exists(recorded, ignored) ? recorded : folder_ / recorded.filename();
+    return is_there(recorded) ? recorded : folder_ / recorded.filename();
   }
 
   Status audit_server_view() {
@@ -265,45 +256,31 @@ Result<bool> audit_passes(const AuditFlags& flags) {
   HIPPOCRYPT_TRY(const auto scratch, ScratchFolder::create("audit"));
   HIPPOCRYPT_TRY(const AuditReport report,
                  (Audit{flags, folder, std::move(record), *scratch}.run()));
-  if (flags.json) {
-    print_json(std::cout, audit_json(report));
-  } else {
-    std::cout << audit_text(report);
-  }
+  print_either(flags.json, audit_json(report), audit_text(report));
   return report.passed();
 }
 
 }  // namespace
 
 void add_audit(CLI::App& app, int& exit_code) {
-  CLI::App* command =
-      app.add_subcommand("audit", "Test what a run does against what its ledger claims");
-  const auto flags = std::make_shared<AuditFlags>();
-  command->add_option("run", flags->run, "A run's name under runs/, or its folder")->required();
-  command->add_option("--config", flags->config,
-                      "The run's TOML file, if the run does not name it or it has moved");
+  CLI::App& command =
+      *app.add_subcommand("audit", "Test what a run does against what its ledger claims");
+  auto& flags = set_work<AuditFlags>(command, audit_passes, exit_code);
+  add_required(command, "run", flags.run, "A run's name under runs/, or its folder");
+  command.add_option("--config", flags.config,
+                     "The run's TOML file, if the run does not name it or it has moved");
+  add_repeatable(command, "--set", flags.overrides,
+                 "Override a setting of --config: key=value; repeatable");
+  command.add_option("--hospital", flags.hospital, "Audit only this hospital");
   command
-      ->add_option("--set", flags->overrides,
-                   "Override a setting of --config: key=value; repeatable")
-      ->allow_extra_args(false);
-  command->add_option("--hospital", flags->hospital, "Audit only this hospital");
-  command
-      ->add_option("--server-steps", flags->server_steps,
-                   "Training steps for the server's view (30, with --quick 8)")
+      .add_option("--server-steps", flags.server_steps,
+                  "Training steps for the server's view (30, with --quick 8)")
       ->check(CLI::Range(std::size_t{3}, std::size_t{100'000}));
-  command->add_flag("--quick", flags->quick, "Take smaller samples, which find gross errors only");
-  command->add_flag("--json", flags->json, "Print JSON");
-  command->footer(
+  command.add_flag("--quick", flags.quick, "Take smaller samples, which find gross errors only");
+  command.add_flag("--json", flags.json, "Print JSON");
+  command.footer(
       "Exit code 1 when a check fails. Nothing is charged and nothing leaves this machine.\n"
       "Example:\n  hippocrypt audit three_hospitals");
-  command->callback([flags, &exit_code] {
-    const Result<bool> passed = audit_passes(*flags);
-    if (!passed) {
-      exit_code = report_error(std::cerr, passed.error());
-    } else {
-      exit_code = passed.value() ? exit_ok : exit_failure;
-    }
-  });
 }
 
 }  // namespace hippocrypt::cli

@@ -7,15 +7,10 @@
 #include <chrono>
 #include <functional>
 #include <iostream>
-#include <memory>
 #include <optional>
 #include <thread>
 
-#include "cli/commands/budget_accounts.hpp"
-#include "cli/commands/budget_plan.hpp"
-#include "cli/commands/budget_plot.hpp"
-#include "cli/commands/budget_statement.hpp"
-#include "cli/commands/budget_what_if.hpp"
+#include "cli/commands/budget.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/forward_accounts.hpp"
 #include "cli/commands/run_budgets.hpp"
@@ -124,10 +119,7 @@ Status watch_ledgers(const std::filesystem::path& folder, const BudgetFlags& fla
 
 /// What an aggregator knows of its hospitals' budgets: what they have reported.
 Status show_reported(const std::filesystem::path& folder, const BudgetFlags& flags) {
-  const bool asks = flags.statement || !flags.png.empty() || !flags.svg.empty() ||
-                    flags.what_if.target_epsilon.has_value() ||
-                    flags.what_if.sigma_for_rounds.has_value();
-  if (asks) {
+  if (flags.statement || !flags.png.empty() || !flags.svg.empty() || flags.what_if.asks()) {
     return Error{Errc::invalid_config,
                  "the ledgers of this run are with its hospitals, so only they can draw plots, "
                  "print statements and answer what-ifs; leave these flags out to see what the "
@@ -139,18 +131,13 @@ Status show_reported(const std::filesystem::path& folder, const BudgetFlags& fla
   };
   if (flags.watch) return watch(look);
   HIPPOCRYPT_TRY(const auto view, read_reported(folder));
-  if (flags.json) {
-    print_json(std::cout, reported_json(view));
-  } else {
-    std::cout << reported_text(view);
-  }
+  print_either(flags.json, reported_json(view), reported_text(view));
   return {};
 }
 
 Status show_view(const RunView& view, const BudgetFlags& flags) {
   HIPPOCRYPT_TRY(const auto answers, answer(flags.what_if, view.record, view.budgets));
-  const bool asks =
-      flags.what_if.target_epsilon.has_value() || flags.what_if.sigma_for_rounds.has_value();
+  const bool asks = flags.what_if.asks();
   HIPPOCRYPT_TRY_VOID(write_pictures(view, flags));
   if (flags.json) {
     auto document = flags.statement ? statement_json(view.record, view.budgets)
@@ -169,15 +156,16 @@ Status show_view(const RunView& view, const BudgetFlags& flags) {
   return {};
 }
 
-Status show_budget(BudgetFlags flags) {
+Status show_budget(const BudgetFlags& flags) {
   if (flags.plan) {
     if (flags.run.has_value()) {
       return Error{Errc::invalid_config, "--plan takes no run; leave '" + *flags.run + "' out"};
     }
-    flags.question.target_epsilon = flags.what_if.target_epsilon;
-    return show_plan(flags.question, flags.json, std::cout);
+    PlanQuestion question = flags.question;
+    question.target_epsilon = flags.what_if.target_epsilon;
+    return show_plan(question, flags.json);
   }
-  if (flags.accounts) return show_accounts(flags.question.delta, flags.json, std::cout);
+  if (flags.accounts) return show_accounts(flags.question.delta, flags.json);
   if (!flags.run.has_value()) {
     return Error{Errc::invalid_config, "name a run or give --plan; see hippocrypt budget --help"};
   }
@@ -230,11 +218,11 @@ void add_flags(CLI::App& command, BudgetFlags& flags) {
 }  // namespace
 
 void add_budget(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand(
+  CLI::App& command = *app.add_subcommand(
       "budget", "Show the privacy budget of a run, by hospital and round, or of a plan");
-  const auto flags = std::make_shared<BudgetFlags>();
-  add_flags(*command, *flags);
-  command->footer(
+  auto& flags = set_work<BudgetFlags>(command, show_budget, exit_code);
+  add_flags(command, flags);
+  command.footer(
       "An aggregator has no ledgers; for its runs, this shows what hospitals chose to report.\n"
       "Examples:\n"
       "  hippocrypt budget three_hospitals --png epsilon.png\n"
@@ -243,10 +231,6 @@ void add_budget(CLI::App& app, int& exit_code) {
       "  hippocrypt budget --accounts\n"
       "  hippocrypt budget --plan --sampling-rate 0.02 --noise-multiplier 0.7 --steps 1000 --delta "
       "1e-5");
-  command->callback([flags, &exit_code] {
-    const Status status = show_budget(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
 }
 
 }  // namespace hippocrypt::cli

@@ -1,12 +1,13 @@
-#include "cli/commands/budget_accounts.hpp"
+// budget --accounts: what the hospitals of this machine have spent, over all their runs.
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <limits>
 #include <nlohmann/json.hpp>
-#include <ostream>
 
+#include "base/file.hpp"
+#include "cli/commands/budget.hpp"
 #include "cli/commands/ledger_target.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/quantities.hpp"
@@ -63,8 +64,7 @@ Result<Account> read_account(const std::filesystem::path& file, double delta) {
 
 Result<std::vector<Account>> read_accounts(const std::filesystem::path& home, double delta) {
   std::vector<Account> accounts;
-  std::error_code ignored;
-  if (!std::filesystem::exists(home / "hospitals", ignored)) return accounts;
+  if (!is_there(home / "hospitals")) return accounts;
   HIPPOCRYPT_TRY(const auto files, ledgers_of(home.string(), home));
   for (const auto& file : files) {
     HIPPOCRYPT_TRY(Account account, read_account(file, delta));
@@ -114,16 +114,14 @@ std::string accounts_text(const std::filesystem::path& home, const std::vector<A
 
 }  // namespace
 
-Status show_accounts(double delta, bool as_json, std::ostream& out) {
+Status show_accounts(double delta, bool as_json) {
   HIPPOCRYPT_TRY(const auto home, federation::ledger_home({}));
   HIPPOCRYPT_TRY(const auto accounts, read_accounts(home, delta));
-  if (!as_json) {
-    out << accounts_text(home, accounts, delta);
-    return {};
-  }
+
   ordered_json list = ordered_json::array();
   for (const Account& account : accounts) list.push_back(account_json(account));
-  print_json(out, {{"home", home.string()}, {"delta", delta}, {"accounts", std::move(list)}});
+  print_either(as_json, {{"home", home.string()}, {"delta", delta}, {"accounts", std::move(list)}},
+               accounts_text(home, accounts, delta));
   return {};
 }
 

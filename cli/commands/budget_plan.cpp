@@ -1,13 +1,14 @@
-#include "cli/commands/budget_plan.hpp"
+// What a training would cost, before there is any: every accountant's epsilon of planned steps.
 
 #include <fmt/format.h>
 
 #include <cmath>
 #include <limits>
 #include <nlohmann/json.hpp>
-#include <ostream>
 
+#include "cli/commands/budget.hpp"
 #include "cli/support/output.hpp"
+#include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
 #include "privacy/accounting/amplification.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
@@ -77,9 +78,7 @@ Plan plan_of(const SampledGaussian& event, double delta) {
           unamplified.has_value() ? *unamplified : std::numeric_limits<double>::infinity()};
 }
 
-std::string figure(double value) {
-  return std::isfinite(value) ? fmt::format("{:.6f}", value) : std::string{"infinite"};
-}
+std::string figure(double value) { return figure_text(value, 6, "infinite"); }
 
 std::string to_text(const Plan& plan) {
   std::string text =
@@ -115,15 +114,14 @@ ordered_json to_json(const Plan& plan) {
           {"rdp_order", plan.spent.rdp.order},
           {"epsilon_rdp_any_order", plan.refined.epsilon},
           {"epsilon_rdp_classic", plan.classic.epsilon},
-          {"epsilon_pld",
-           plan.spent.pld.has_value() ? ordered_json(*plan.spent.pld) : ordered_json(nullptr)},
+          {"epsilon_pld", or_null(plan.spent.pld)},
           {"epsilon_without_amplification", plan.unamplified},
           {"remarks", privacy::remarks(plan.spent, plan.event.steps, plan.delta)}};
 }
 
 }  // namespace
 
-Status show_plan(const PlanQuestion& question, bool as_json, std::ostream& out) {
+Status show_plan(const PlanQuestion& question, bool as_json) {
   HIPPOCRYPT_TRY_VOID(check(question));
   ordered_json document;
   std::string text;
@@ -154,13 +152,9 @@ Status show_plan(const PlanQuestion& question, bool as_json, std::ostream& out) 
     text += fmt::format("{} steps need sigma {:.6g} for epsilon {:g}\n", target.steps, sigma,
                         target.epsilon);
   }
-  if (as_json) {
-    document["relation"] = "add_remove";
-    document["sampler"] = "poisson";
-    print_json(out, document);
-  } else {
-    out << text << assumptions;
-  }
+  document["relation"] = "add_remove";
+  document["sampler"] = "poisson";
+  print_either(as_json, document, text + assumptions);
   return {};
 }
 

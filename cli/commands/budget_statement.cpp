@@ -1,4 +1,4 @@
-#include "cli/commands/budget_statement.hpp"
+// The privacy statement: what a data-protection officer signs, hospital by hospital.
 
 #include <fmt/format.h>
 
@@ -9,6 +9,8 @@
 #include <map>
 
 #include "base/bytes.hpp"
+#include "cli/commands/budget.hpp"
+#include "cli/support/output.hpp"
 #include "cli/support/privacy_claim.hpp"
 #include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
@@ -27,12 +29,6 @@ std::string date_of(std::int64_t unix_time_s) {
   std::array<char, 32> text{};
   const std::size_t size = std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M UTC", &calendar);
   return {text.data(), size};
-}
-
-/// The first line of the version.
-std::string software() {
-  const std::string text = version_text();
-  return text.substr(0, text.find('\n'));
 }
 
 struct Mechanism {
@@ -111,7 +107,7 @@ std::string statement_text(const federation::RunRecord& record,
   std::string text = fmt::format(
       "Privacy statement: run {}, {}\n{}\nAll runs on the hospital's ledger count, not only "
       "this one.\n\n",
-      record.run, software(), claim_sentence(unit_of(budgets)));
+      record.run, version_line(), claim_sentence(unit_of(budgets)));
   for (const HospitalBudget& budget : budgets) text += of_hospital(budget) + '\n';
   text += "covered:\n";
   for (const char* line : claim_covers) text += fmt::format("- {}\n", line);
@@ -146,8 +142,7 @@ ordered_json statement_json(const federation::RunRecord& record,
                   {"steps", std::move(mechanisms)},
                   {"epsilon_rdp", report.spent.rdp.epsilon},
                   {"rdp_order", report.spent.rdp.order},
-                  {"epsilon_pld", report.spent.pld.has_value() ? ordered_json(*report.spent.pld)
-                                                               : ordered_json(nullptr)},
+                  {"epsilon_pld", or_null(report.spent.pld)},
                   {"epsilon_without_amplification", without_amplification(report)},
                   {"last_charge", date_of(last.unix_time_s)},
                   {"ledger_head", to_hex(budget.head)},
@@ -156,7 +151,7 @@ ordered_json statement_json(const federation::RunRecord& record,
     hospitals.push_back(std::move(one));
   }
   return {{"run", record.run},
-          {"software", software()},
+          {"software", version_line()},
           {"hospitals", std::move(hospitals)},
           {"covered", claim_covers},
           {"assumed", claim_assumes}};

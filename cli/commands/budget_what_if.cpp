@@ -1,9 +1,11 @@
-#include "cli/commands/budget_what_if.hpp"
+// What would fit: more rounds for an epsilon, and the noise for a number of rounds.
 
 #include <fmt/format.h>
 
 #include <cmath>
 
+#include "cli/commands/budget.hpp"
+#include "cli/support/output.hpp"
 #include "privacy/accounting/calibration.hpp"
 
 namespace hippocrypt::cli {
@@ -95,7 +97,7 @@ ordered_json to_json(const WhatIf& question, const std::vector<WhatIfAnswer>& an
     ordered_json hospital{{"name", one.hospital}};
     if (one.rounds.has_value()) hospital["rounds_that_fit"] = *one.rounds;
     if (question.sigma_for_rounds.has_value()) {
-      hospital["sigma"] = one.sigma.has_value() ? ordered_json(*one.sigma) : ordered_json(nullptr);
+      hospital["sigma"] = or_null(one.sigma);
       if (!one.no_sigma.empty()) hospital["no_sigma"] = one.no_sigma;
     }
     hospitals.push_back(std::move(hospital));

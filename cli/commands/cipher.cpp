@@ -4,12 +4,10 @@
 
 #include <fstream>
 #include <iostream>
-#include <memory>
 
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/note_tokens.hpp"
-#include "cli/support/output.hpp"
 #include "cli/support/shipped_files.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "notes/note_file.hpp"
@@ -161,47 +159,41 @@ Status decode(const CipherFlags& flags) {
   return {};
 }
 
-using Work = Status (*)(const CipherFlags& flags);
-
-CLI::App* add_part(CLI::App& parent, const char* name, const char* help,
-                   const std::shared_ptr<CipherFlags>& flags, Work work, int& exit_code) {
-  CLI::App* part = parent.add_subcommand(name, help);
-  part->add_option("--tokenizer", flags->tokenizer, "tokenizer.json")->capture_default_str();
-  part->add_option("--key", flags->key, "The key file")->required();
-  part->callback([flags, work, &exit_code] {
-    const Status status = work(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
-  return part;
+/// As set_work, and adds the flags that every part has.
+CipherFlags& set_cipher_work(CLI::App& part, Status (*work)(const CipherFlags&), int& exit_code) {
+  auto& flags = set_work(part, work, exit_code);
+  add_defaulted(part, "--tokenizer", flags.tokenizer, "tokenizer.json");
+  add_required(part, "--key", flags.key, "The key file");
+  return flags;
 }
 
 }  // namespace
 
 void add_cipher(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand(
-      "cipher", "Substitute token ids under a key (obfuscation only, see 'attack token-cipher')");
-  command->require_subcommand(1);
-  const auto flags = std::make_shared<CipherFlags>();
-  CLI::App* keygen = add_part(*command, "keygen", "Make a key file", flags, make_key, exit_code);
-  keygen->add_option("--variant", flags->variant, "permutation or homophonic")
-      ->capture_default_str()
-      ->check(CLI::IsMember({"permutation", "homophonic"}));
-  keygen
-      ->add_option("--substitutes", flags->substitutes,
-                   "Cipher ids for each id on average, in the homophonic variant")
-      ->capture_default_str()
+  CLI::App& command =
+      add_group(app, "cipher",
+                "Substitute token ids under a key (obfuscation only, see 'attack token-cipher')");
+  CLI::App& keygen = *command.add_subcommand("keygen", "Make a key file");
+  auto& of_keygen = set_cipher_work(keygen, make_key, exit_code);
+  add_choice(keygen, "--variant", of_keygen.variant, "permutation or homophonic",
+             {"permutation", "homophonic"});
+  add_defaulted(keygen, "--substitutes", of_keygen.substitutes,
+                "Cipher ids for each id on average, in the homophonic variant")
       ->check(CLI::Range(std::size_t{1}, std::size_t{16}));
-  keygen->add_option("--frequencies", flags->frequencies,
-                     "Note files that show how often each token occurs; repeatable");
-  CLI::App* encoding =
-      add_part(*command, "encode", "Write notes as substituted ids", flags, encode, exit_code);
-  encoding->add_option("--notes", flags->notes, "The note file")->required();
-  encoding->add_option("--out", flags->out, "The file to write")->required();
-  CLI::App* decoding =
-      add_part(*command, "decode", "Write substituted ids as notes", flags, decode, exit_code);
-  decoding->add_option("--in", flags->in, "What encode wrote")->required();
-  decoding->add_option("--out", flags->out, "The note file to write")->required();
-  command->footer(
+  keygen.add_option("--frequencies", of_keygen.frequencies,
+                    "Note files that show how often each token occurs; repeatable");
+
+  CLI::App& encoding = *command.add_subcommand("encode", "Write notes as substituted ids");
+  auto& of_encoding = set_cipher_work(encoding, encode, exit_code);
+  add_required(encoding, "--notes", of_encoding.notes, "The note file");
+  add_required(encoding, "--out", of_encoding.out, "The file to write");
+
+  CLI::App& decoding = *command.add_subcommand("decode", "Write substituted ids as notes");
+  auto& of_decoding = set_cipher_work(decoding, decode, exit_code);
+  add_required(decoding, "--in", of_decoding.in, "What encode wrote");
+  add_required(decoding, "--out", of_decoding.out, "The note file to write");
+
+  command.footer(
       "Example:\n"
       "  hippocrypt cipher keygen --key cipher.key\n"
       "  hippocrypt cipher encode --key cipher.key --notes notes.jsonl --out ids.jsonl");

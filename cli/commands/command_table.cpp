@@ -3,9 +3,6 @@
 #include <string_view>
 
 #include "cli/commands/commands.hpp"
-#include "cli/compare/command.hpp"
-#include "cli/demo/command.hpp"
-#include "cli/extraction/commands.hpp"
 #include "cli/support/exit_codes.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/support/program.hpp"

@@ -3,7 +3,7 @@
 // that command was chosen, parsing runs it and `exit_code` says how it ended. To add a command,
 // declare it here and name it in command_table.cpp.
 
-#include <CLI/CLI.hpp>
+#include "cli/support/flags.hpp"
 
 namespace hippocrypt::cli {
 
@@ -21,6 +21,8 @@ void add_audit(CLI::App& app, int& exit_code);
 void add_budget(CLI::App& app, int& exit_code);
 /// Substitutes token ids under a key.
 void add_cipher(CLI::App& app, int& exit_code);
+/// Runs a controlled experiment on a simulated federation.
+void add_compare(CLI::App& app, int& exit_code);
 /// Explains the settings of configuration files.
 void add_config(CLI::App& app, int& exit_code);
 void add_completion(CLI::App& app, int& exit_code);
@@ -28,10 +30,16 @@ void add_completion(CLI::App& app, int& exit_code);
 void add_console(CLI::App& app, int& exit_code);
 /// Releases notes' embeddings with noise on them.
 void add_embed(CLI::App& app, int& exit_code);
+/// Takes a tour of the whole system on the shipped model.
+void add_demo(CLI::App& app, int& exit_code);
 /// Masks what identifies patients in notes.
 void add_deidentify(CLI::App& app, int& exit_code);
 /// Measures a model on texts or questions.
 void add_eval(CLI::App& app, int& exit_code);
+/// The part of `eval` that measures precision, recall and F1 of a model's facts.
+void add_eval_extraction(CLI::App& eval, int& exit_code);
+/// Writes a table of the facts in notes.
+void add_extract(CLI::App& app, int& exit_code);
 /// Continues a prompt.
 void add_generate(CLI::App& app, int& exit_code);
 /// Takes part in a real federation as a hospital.

@@ -56,14 +56,13 @@ complete -o default -F _hippocrypt hippocrypt
 }  // namespace
 
 void add_completion(CLI::App& app, int& /*exit_code*/) {
-  CLI::App* command =
-      app.add_subcommand("completion", "Print the completion of commands and flags for a shell");
+  CLI::App& command =
+      *app.add_subcommand("completion", "Print the completion of commands and flags for a shell");
   const auto shell = std::make_shared<std::string>();
-  command->add_option("shell", *shell, "bash (zsh reads it too, after bashcompinit)")
-      ->required()
+  add_required(command, "shell", *shell, "bash (zsh reads it too, after bashcompinit)")
       ->check(CLI::IsMember({"bash"}));
-  command->footer("Example:\n  source <(hippocrypt completion bash)");
-  command->callback([&app, shell] {  // the option writes to `shell`
+  command.footer("Example:\n  source <(hippocrypt completion bash)");
+  command.callback([&app, shell] {  // the option writes to `shell`
     std::string lines;
     add_lines(app, app.get_name(), lines);
     std::cout << "declare -A _hippocrypt_words=(\n" << lines << ')' << bash_function;

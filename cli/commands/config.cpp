@@ -149,19 +149,15 @@ Status print_example(const ConfigFlags& flags) {
 }  // namespace
 
 void add_config(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand("config", "Explain the settings of configuration files");
-  command->require_subcommand(1);
+  CLI::App& command = add_group(app, "config", "Explain the settings of configuration files");
   const auto flags = std::make_shared<ConfigFlags>();
   const auto add = [&](const char* name, const char* help, Status (*action)(const ConfigFlags&)) {
-    CLI::App* task = command->add_subcommand(name, help);
-    task->callback([flags, action, &exit_code] {
-      const Status status = action(*flags);
-      exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-    });
+    CLI::App* task = command.add_subcommand(name, help);
+    task->callback([flags, action, &exit_code] { exit_code = conclude(action(*flags)); });
     return task;
   };
   CLI::App* one = add("explain", "Say what a setting means, or list those of a section", explain);
-  one->add_option("key", flags->key, "privacy.delta, delta or privacy")->required();
+  add_required(*one, "key", flags->key, "privacy.delta, delta or privacy");
   one->add_flag("--json", flags->json, "Print JSON");
   constexpr const char* site = "Of a party's own file (site.toml), not of the federation's";
   add("reference", "Print all settings as Markdown tables", print_reference)
@@ -171,7 +167,7 @@ void add_config(CLI::App& app, int& exit_code) {
   add("example", "Print a configuration that ships with the program, to start from, or list all",
       print_example)
       ->add_option("name", flags->example, "Such as three_hospitals; default: list them");
-  command->footer(
+  command.footer(
       "Examples:\n  hippocrypt config explain privacy.delta\n"
       "  hippocrypt config example three_hospitals >study.toml\n"
       "  hippocrypt config schema >federation.schema.json");

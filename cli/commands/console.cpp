@@ -4,7 +4,6 @@
 #include <csignal>
 #include <cstdlib>
 #include <iostream>
-#include <memory>
 
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
@@ -32,8 +31,8 @@ Result<std::string> password_in(const std::string& file) {
                file + ": the password in its first line is too short; take at least 8 characters"};
 }
 
-Status serve(ConsoleFlags flags) {
-  ConsoleOptions& options = flags.options;
+Status serve(const ConsoleFlags& flags) {
+  ConsoleOptions options = flags.options;
   options.runs = flags.runs;
   if (!flags.certificate.empty()) {
     options.tls = net::HttpServerOptions::Tls{flags.certificate, flags.key};
@@ -59,32 +58,28 @@ Status serve(ConsoleFlags flags) {
 }  // namespace
 
 void add_console(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand(
+  CLI::App& command = *app.add_subcommand(
       "console",
       "Train, watch and try models in a browser: a page that only this machine can open");
-  const auto flags = std::make_shared<ConsoleFlags>();
-  command->add_option("--runs", flags->runs, "Where run folders are")->capture_default_str();
-  command->add_option("--port", flags->options.port, "Default: 8470, or any free one; 0: any");
-  command->add_flag("--control", flags->options.may_control,
-                    "Also stop this machine's part in a run that others take part in");
-  command->add_option("--address", flags->options.address, "Address of this machine to listen on")
-      ->capture_default_str();
-  auto* certificate = command->add_option("--certificate", flags->certificate,
-                                          "For other machines: PEM file of a certificate");
-  auto* key = command->add_option("--key", flags->key, "PEM file of its private key");
+  auto& flags = set_work<ConsoleFlags>(command, serve, exit_code);
+  add_defaulted(command, "--runs", flags.runs, "Where run folders are");
+  command.add_option("--port", flags.options.port, "Default: 8470, or any free one; 0: any");
+  command.add_flag("--control", flags.options.may_control,
+                   "Also stop this machine's part in a run that others take part in");
+  add_defaulted(command, "--address", flags.options.address,
+                "Address of this machine to listen on");
+  auto* certificate = command.add_option("--certificate", flags.certificate,
+                                         "For other machines: PEM file of a certificate");
+  auto* key = command.add_option("--key", flags.key, "PEM file of its private key");
   certificate->needs(key);
   key->needs(certificate);
-  command->add_option("--password-file", flags->password_file,
-                      "File with the password that is asked for, in place of the link's token");
-  command->footer(
+  command.add_option("--password-file", flags.password_file,
+                     "File with the password that is asked for, in place of the link's token");
+  command.footer(
       "It works in the current folder: configurations are written here, uploads go to notes/, "
       "runs\n"
       "to runs/.\n"
       "Example:\n  hippocrypt console");
-  command->callback([flags, &exit_code] {
-    const Status status = serve(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
 }
 
 }  // namespace hippocrypt::cli

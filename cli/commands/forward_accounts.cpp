@@ -5,16 +5,13 @@
 #include <cmath>
 #include <limits>
 
-#include "cli/commands/forward_output.hpp"
+#include "base/file.hpp"
+#include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
 #include "privacy/ledger/ledger.hpp"
 
 namespace hippocrypt::cli {
 namespace {
-
-std::string number(double value, const char* if_infinite) {
-  return std::isfinite(value) ? fmt::format("{:.4f}", value) : std::string{if_infinite};
-}
 
 /// A row of the data set that this hospital used in this run, or used last; null without any.
 const privacy::LedgerRow* row_of(std::span<const privacy::LedgerRow> rows,
@@ -38,8 +35,7 @@ Result<std::vector<HospitalForward>> read_forward_accounts(const std::filesystem
   std::vector<HospitalForward> accounts;
   for (const auto& hospital : record.hospitals) {
     const auto path = run_folder / hospital.ledger;
-    std::error_code ignored;
-    if (!std::filesystem::exists(path, ignored)) continue;  // read_budgets knows whether it may
+    if (!is_there(path)) continue;  // read_budgets knows whether it may
     HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(path));
     const auto* row = row_of(ledger.rows(), hospital.name, record.run);
     if (row == nullptr) continue;
@@ -48,6 +44,13 @@ Result<std::vector<HospitalForward>> read_forward_accounts(const std::filesystem
     if (report.releases > 0) accounts.push_back({hospital.name, report});
   }
   return accounts;
+}
+
+std::string noise_sentence(const privacy::MatrixGaussianParams& params) {
+  return fmt::format(
+      "a sequence's signal has a norm of at most {:g}, its noise one of about {:.4g} ({} x {} "
+      "values): a ratio of {:.2g}",
+      params.clip, params.noise_norm(), params.tokens, params.features, params.signal_to_noise());
 }
 
 std::string forward_text(const federation::RunRecord& record,
@@ -60,8 +63,8 @@ std::string forward_text(const federation::RunRecord& record,
                    {"left", Align::right},
                    {"delta", Align::right}}};
   for (const auto& [name, report] : accounts) {
-    table.add_row({name, std::to_string(report.releases), number(report.epsilon, "infinite"),
-                   number(report.budget, "unlimited"), number(report.remaining, "unlimited"),
+    table.add_row({name, std::to_string(report.releases), epsilon_text(report.epsilon),
+                   budget_figure(report.budget), budget_figure(report.remaining),
                    fmt::format("{:g}", report.delta)});
   }
   std::string text =

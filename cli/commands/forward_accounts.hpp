@@ -9,6 +9,7 @@
 #include "base/result.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/dp_forward/forward_account.hpp"
+#include "privacy/dp_forward/matrix_gaussian.hpp"
 
 namespace hippocrypt::cli {
 
@@ -21,6 +22,9 @@ struct HospitalForward {
 /// this run or another. Errors: those of privacy::Ledger::open and privacy::forward_report.
 Result<std::vector<HospitalForward>> read_forward_accounts(const std::filesystem::path& run_folder,
                                                            const federation::RunRecord& record);
+
+/// The norms of a sequence's signal and noise, and their ratio.
+std::string noise_sentence(const privacy::MatrixGaussianParams& params);
 
 /// For people, with what is claimed and what is not; empty without accounts.
 std::string forward_text(const federation::RunRecord& record,

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <functional>
 #include <iostream>
 #include <memory>
 #include <optional>
@@ -97,7 +98,7 @@ Json to_json(const model::GeneratedSequence& sequence, const model::Tokenizer& t
           {"finish", to_string(sequence.reason)}};
 }
 
-void print_costs(const Costs& costs, Json outputs, const ModelSession& session) {
+void print_outputs(const Costs& costs, Json outputs, const ModelSession& session) {
   const OracleSession& oracle = session.oracle();
   print_json(std::cout, {{"outputs", std::move(outputs)},
                          {"prompt_tokens", costs.prompt_tokens},
@@ -129,7 +130,7 @@ class Screen {
  public:
   Screen(const model::Tokenizer& tokenizer, bool quiet, const std::atomic<bool>& interrupted)
       : text_{tokenizer}, quiet_{quiet}, interrupted_{interrupted} {}
-  bool show(std::size_t copy, std::uint32_t token) {
+  bool operator()(std::size_t copy, std::uint32_t token) {
     if (copy == 0 && !quiet_) std::cout << text_.push(token) << std::flush;
     return !interrupted_.load() && std::cout.good();  // nobody may read any more
   }
@@ -170,7 +171,13 @@ struct Task {
                                            session.config()->vocab),
             .filter = filter};
   }
-  Status end() const {
+  /// Prints what is left to say. Errors: cancelled.
+  Status end(const Costs& costs, Json outputs, const ModelSession& session) const {
+    if (flags.json) {
+      print_outputs(costs, std::move(outputs), session);
+    } else {
+      print_costs(costs, flags.batch, session);
+    }
     if (interrupted.load()) return Error{Errc::cancelled, "stopped before the end of the text"};
     return {};
   }
@@ -185,22 +192,15 @@ Status continue_prompt(const Task& task, ModelSession& session, const std::strin
   Screen screen{session.bundle().tokenizer, flags.json, task.interrupted};
   HIPPOCRYPT_TRY(const auto report,
                  model::generate(decoder, session.config(), cache, prompt, task.options(session),
-                                 flags.cache_mib * mib, [&](std::size_t copy, std::uint32_t token) {
-                                   return screen.show(copy, token);
-                                 }));
+                                 flags.cache_mib * mib, std::ref(screen)));
   screen.end();
   Costs costs;
   costs.add(report, prompt.size());
-  if (flags.json) {
-    Json outputs = Json::array();
-    for (const model::GeneratedSequence& sequence : report.sequences) {
-      outputs.push_back(to_json(sequence, session.bundle().tokenizer));
-    }
-    print_costs(costs, std::move(outputs), session);
-  } else {
-    print_costs(costs, flags.batch, session);
+  Json outputs = Json::array();
+  for (const model::GeneratedSequence& sequence : report.sequences) {
+    outputs.push_back(to_json(sequence, session.bundle().tokenizer));
   }
-  return task.end();
+  return task.end(costs, std::move(outputs), session);
 }
 
 /// One message, or lines of standard input until it ends.
@@ -223,23 +223,16 @@ Status converse(const Task& task, ModelSession& session) {
        message = flags.chat ? next() : std::nullopt) {
     Screen screen{session.bundle().tokenizer, flags.json, task.interrupted};
     HIPPOCRYPT_TRY(const auto report,
-                   conversation.answer(*message, task.options(session),
-                                       [&](std::size_t copy, std::uint32_t token) {
-                                         return screen.show(copy, token);
-                                       }));
+                   conversation.answer(*message, task.options(session), std::ref(screen)));
     screen.end();
     costs.add(report, conversation.prompt_tokens());
     outputs.push_back(to_json(report.sequences.front(), session.bundle().tokenizer));
   }
-  if (flags.json) {
-    print_costs(costs, std::move(outputs), session);
-  } else {
-    print_costs(costs, 1, session);
-  }
-  return task.end();
+  return task.end(costs, std::move(outputs), session);
 }
 
-Status generate(GenerateFlags flags) {
+Status generate(const GenerateFlags& given) {
+  GenerateFlags flags = given;
   if (!flags.conversation.empty()) {
     HIPPOCRYPT_TRY(const std::string text,
                    read_text_file(flags.conversation, model::max_text_bytes));
@@ -267,67 +260,53 @@ Status generate(GenerateFlags flags) {
 }
 
 void add_sampling_flags(CLI::App& command, GenerateFlags& flags) {
-  command.add_option("--temperature", flags.sampling.temperature, "0: greedy")
-      ->capture_default_str();
-  command.add_option("--top-k", flags.sampling.top_k, "Draw from the k likeliest; 0: from all")
-      ->capture_default_str();
-  command
-      .add_option("--top-p", flags.sampling.top_p,
-                  "Draw from the fewest tokens that together reach this probability")
-      ->capture_default_str();
-  command.add_option("--seed", flags.seed, "The same seed draws the same tokens")
-      ->capture_default_str();
+  add_defaulted(command, "--temperature", flags.sampling.temperature, "0: greedy");
+  add_defaulted(command, "--top-k", flags.sampling.top_k, "Draw from the k likeliest; 0: from all");
+  add_defaulted(command, "--top-p", flags.sampling.top_p,
+                "Draw from the fewest tokens that together reach this probability");
+  add_defaulted(command, "--seed", flags.seed, "The same seed draws the same tokens");
   command.add_flag("--greedy", flags.greedy, "Always take the likeliest token");
 }
 
 }  // namespace
 
 void add_generate(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand("generate", "Continue a prompt or hold a conversation");
-  const auto flags = std::make_shared<GenerateFlags>();
-  add_model_flags(*command, flags->model);
-  CLI::Option_group* source = command->add_option_group("prompt", "What to continue");
-  source->add_option("--prompt", flags->prompt, "Text");
-  source->add_option("--prompt-file", flags->prompt_file, "File of text");
-  source->add_option("--message", flags->message,
+  CLI::App& command = *app.add_subcommand("generate", "Continue a prompt or hold a conversation");
+  auto& flags = set_work<GenerateFlags>(command, generate, exit_code);
+  add_model_flags(command, flags.model);
+  CLI::Option_group* source = command.add_option_group("prompt", "What to continue");
+  source->add_option("--prompt", flags.prompt, "Text");
+  source->add_option("--prompt-file", flags.prompt_file, "File of text");
+  source->add_option("--message", flags.message,
                      "A user's message, for models made for conversations");
   source->add_option(
-      "--conversation", flags->conversation,
+      "--conversation", flags.conversation,
       "JSON file of messages, [{\"role\": \"user\", \"content\": \"...\"}, ...]; the last "
       "is answered");
-  source->add_flag("--chat", flags->chat,
+  source->add_flag("--chat", flags.chat,
                    "Hold a conversation: each line of standard input is a message");
   source->require_option(1);
-  command->add_option("--system", flags->system, "What the model is told before a conversation");
-  command->add_option("--context", flags->context, "Most tokens of a conversation")
-      ->capture_default_str()
+  command.add_option("--system", flags.system, "What the model is told before a conversation");
+  add_defaulted(command, "--context", flags.context, "Most tokens of a conversation")
       ->check(CLI::PositiveNumber);
-  command->add_option("--max-tokens", flags->max_tokens, "Stop after this many tokens")
-      ->capture_default_str()
+  add_defaulted(command, "--max-tokens", flags.max_tokens, "Stop after this many tokens")
       ->check(CLI::PositiveNumber);
-  add_sampling_flags(*command, *flags);
-  command
-      ->add_option("--batch", flags->batch,
-                   "Copies that are continued side by side, for measuring; the first is shown")
-      ->capture_default_str()
+  add_sampling_flags(command, flags);
+  add_defaulted(command, "--batch", flags.batch,
+                "Copies that are continued side by side, for measuring; the first is shown")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
-  command->add_option("--cache-mib", flags->cache_mib, "Most memory for keys and values")
-      ->capture_default_str()
+  add_defaulted(command, "--cache-mib", flags.cache_mib, "Most memory for keys and values")
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1} << 24));
-  command->add_option("--schema", flags->schema,
-                      "File with a JSON Schema; only JSON that fits it is written");
-  command->add_option("--record-request", flags->model.record,
-                      "Write the first request to the blind server into this file, as it was sent");
-  command->add_flag("--json", flags->json, "Print texts and costs as JSON at the end");
-  command->footer(
+  command.add_option("--schema", flags.schema,
+                     "File with a JSON Schema; only JSON that fits it is written");
+  command.add_option("--record-request", flags.model.record,
+                     "Write the first request to the blind server into this file, as it was sent");
+  command.add_flag("--json", flags.json, "Print texts and costs as JSON at the end");
+  command.footer(
       "Text goes to standard output as it comes, costs to standard error.\n"
       "Example:\n"
       "  hippocrypt generate --model model.gguf --greedy --prompt 'The patient presents with'\n"
       "  hippocrypt generate --model model.gguf --chat --oracle encrypted");
-  command->callback([flags, &exit_code] {
-    const Status status = generate(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
 }
 
 }  // namespace hippocrypt::cli

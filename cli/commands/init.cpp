@@ -12,7 +12,6 @@
 #include "base/plain_name.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/init_party.hpp"
-#include "cli/commands/questions.hpp"
 #include "cli/config/load_config.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/shipped_files.hpp"
@@ -276,59 +275,50 @@ void add_party_flags(CLI::App& command, PartyFlags& flags) {
   role->check(CLI::IsMember({"hospital", "server", "aggregator"}));
   command.add_option("--name", flags.name, "With --role: its name, as in its certificate")
       ->needs(role);
-  command.add_option("--federation", flags.federation, "With --role: the federation's file")
-      ->capture_default_str()
+  add_defaulted(command, "--federation", flags.federation, "With --role: the federation's file")
       ->needs(role);
   command.add_option("--aggregator", flags.aggregator, "Of a hospital: HOST or HOST:PORT")
       ->needs(role);
-  command
-      .add_option("--server", flags.servers,
-                  "Of a hospital: HOST or HOST:PORT of a blind server; repeatable")
-      ->allow_extra_args(false)
+  add_repeatable(command, "--server", flags.servers,
+                 "Of a hospital: HOST or HOST:PORT of a blind server; repeatable")
       ->needs(role);
 }
 
 }  // namespace
 
 void add_init(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand("init", "Write a configuration from four answers");
+  CLI::App& command = *app.add_subcommand("init", "Write a configuration from four answers");
   const auto flags = std::make_shared<InitFlags>();
-  auto* const output =
-      command->add_option("-o,--output", flags->output, "The file to write")->capture_default_str();
-  command->add_option("--model", flags->model, "A folder, a GGUF file or ollama:NAME");
-  command->add_option("--notes", flags->notes, "The notes of each hospital: files or folders");
-  command->add_option("--text", flags->fields.text, "The field or column with the text");
-  command->add_option("--patient", flags->fields.patient, "The one with the patient's id");
-  command->add_option("--epsilon", flags->epsilon, "What the training may cost a patient");
-  command->add_option("--patients", flags->patients,
-                      "A round number of patients that no hospital exceeds by much");
-  command->add_option("--rounds", flags->rounds, "How long to train; default: 10");
-  command
-      ->add_option("--oracle", flags->oracle,
-                   "Who multiplies: encrypted (a blind server), plain-int8 (this machine), or auto "
-                   "(the faster)")
-      ->capture_default_str();
-  command
-      ->add_option("--set", flags->settings,
-                   "Another setting for the file, such as training.learning_rate=1e-4; repeatable")
-      ->allow_extra_args(false);
-  command->add_flag("--practice", flags->is_practice,
-                    "The notes are invented: charge no account of real patients");
-  add_party_flags(*command, flags->party);
-  command->footer(
+  auto* const output = add_defaulted(command, "-o,--output", flags->output, "The file to write");
+  command.add_option("--model", flags->model, "A folder, a GGUF file or ollama:NAME");
+  command.add_option("--notes", flags->notes, "The notes of each hospital: files or folders");
+  command.add_option("--text", flags->fields.text, "The field or column with the text");
+  command.add_option("--patient", flags->fields.patient, "The one with the patient's id");
+  command.add_option("--epsilon", flags->epsilon, "What the training may cost a patient");
+  command.add_option("--patients", flags->patients,
+                     "A round number of patients that no hospital exceeds by much");
+  command.add_option("--rounds", flags->rounds, "How long to train; default: 10");
+  add_defaulted(command, "--oracle", flags->oracle,
+                "Who multiplies: encrypted (a blind server), plain-int8 (this machine), or auto "
+                "(the faster)");
+  add_repeatable(command, "--set", flags->settings,
+                 "Another setting for the file, such as training.learning_rate=1e-4; repeatable");
+  command.add_flag("--practice", flags->is_practice,
+                   "The notes are invented: charge no account of real patients");
+  add_party_flags(command, flags->party);
+  command.footer(
       "It asks for what the flags leave open. With --role it writes the file of one party of a "
       "real\n"
       "federation instead: site.toml, server.toml or aggregator.toml.\n"
       "Examples:\n"
       "  hippocrypt init --model data/model --notes export.csv --epsilon 8 --patients 500\n"
       "  hippocrypt init --role hospital --name st-anna --aggregator sums.example.org");
-  command->callback([flags, output, &exit_code] {
+  command.callback([flags, output, &exit_code] {
     const std::string notes = flags->notes.empty() ? "" : flags->notes.front();
-    const Status status = flags->party.role.empty()
-                              ? init(*flags)
-                              : init_party(flags->party, output->count() > 0 ? flags->output : "",
-                                           notes, flags->model);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
+    exit_code = conclude(flags->party.role.empty()
+                             ? init(*flags)
+                             : init_party(flags->party, output->count() > 0 ? flags->output : "",
+                                          notes, flags->model));
   });
 }
 

@@ -1,12 +1,14 @@
 #include "cli/commands/init_party.hpp"
 
 #include <fmt/format.h>
+#include <toml++/toml.h>
 
+#include <algorithm>
 #include <iostream>
+#include <sstream>
 
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
-#include "cli/commands/questions.hpp"
 #include "net/link/place.hpp"
 
 namespace hippocrypt::cli {
@@ -101,8 +103,7 @@ void say_next(const PartyFlags& flags, const std::string& output) {
 Status init_party(PartyFlags flags, std::string output, const std::string& notes,
                   const std::string& model) {
   if (output.empty()) output = flags.role == "hospital" ? "site.toml" : flags.role + ".toml";
-  std::error_code error;
-  if (std::filesystem::exists(output, error)) {
+  if (is_there(output)) {
     return Error{Errc::invalid_config,
                  output + " exists already; remove it, or choose another name with --output"};
   }
@@ -123,6 +124,26 @@ Status init_party(PartyFlags flags, std::string output, const std::string& notes
   HIPPOCRYPT_TRY_VOID(write_file_atomically(output, as_bytes(common_part(flags, output) + own)));
   say_next(flags, output);
   return {};
+}
+
+Result<std::string> ask(const Question& question) {
+  std::cerr << question.text << "\n> " << std::flush;
+  std::string answer;
+  if (std::getline(std::cin, answer)) {
+    const auto blank = [](char c) { return c == ' ' || c == '\t' || c == '\r'; };
+    answer.erase(std::find_if_not(answer.rbegin(), answer.rend(), blank).base(), answer.end());
+    answer.erase(answer.begin(), std::find_if_not(answer.begin(), answer.end(), blank));
+    return answer;
+  }
+  std::cerr << '\n';
+  return Error{Errc::invalid_config,
+               fmt::format("there is no answer to read; give {}", question.flag)};
+}
+
+std::string toml_text(const std::string& text) {
+  std::ostringstream out;
+  out << toml::value<std::string>{text};
+  return out.str();
 }
 
 }  // namespace hippocrypt::cli

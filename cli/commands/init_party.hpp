@@ -1,5 +1,5 @@
 #pragma once
-// hippocrypt init --role: the file of one party of a real federation.
+// The parts of `init`: how it asks, and with --role the file of one party of a real federation.
 
 #include <string>
 #include <vector>
@@ -7,6 +7,17 @@
 #include "base/result.hpp"
 
 namespace hippocrypt::cli {
+
+struct Question {
+  const char* flag;  ///< that answers it too
+  const char* text;
+};
+
+/// An answer without the blanks around it. Errors: invalid_config (there is nobody to ask).
+Result<std::string> ask(const Question& question);
+
+/// As it stands in a TOML file, quotes included.
+std::string toml_text(const std::string& text);
 
 struct PartyFlags {
   std::string role;  ///< hospital, server or aggregator; empty: no party's file

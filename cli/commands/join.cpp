@@ -18,7 +18,6 @@
 #include "cli/placement/choice.hpp"
 #include "cli/session/hint_maker.hpp"
 #include "cli/support/interrupt.hpp"
-#include "cli/support/metrics_page.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "cli/support/round_console.hpp"
@@ -160,30 +159,26 @@ Status join(const JoinFlags& flags) {
 }  // namespace
 
 void add_join(CLI::App& app, int& exit_code) {
-  CLI::App* command =
-      app.add_subcommand("join", "Take part in a federation as a hospital; listens on no port");
+  CLI::App& command =
+      *app.add_subcommand("join", "Take part in a federation as a hospital; listens on no port");
   const auto flags = std::make_shared<JoinFlags>();
-  command->add_option("site", flags->site, "This hospital's TOML file")->required();
-  command
-      ->add_option("--set", flags->overrides,
-                   "Override a setting of the file, such as hospital.budget=4; repeatable")
-      ->allow_extra_args(false);
-  command->add_flag("--first-use", flags->first_use,
-                    "State that these patients were never trained on: needed once, when the "
-                    "hospital has no privacy account yet");
-  command->add_option("--run", flags->run,
-                      "Take part only in this run of the aggregator; needed to leave an "
-                      "unfinished run for another");
-  command->add_option(
-      "--metrics-port", flags->metrics_port,
-      "Serve metrics for Prometheus at http://127.0.0.1:PORT/metrics; 0: any free port");
-  flags->log.add_to(*command);
-  command->add_flag("--json", flags->json, "Print the result as JSON");
-  command->footer(
+  add_required(command, "site", flags->site, "This hospital's TOML file");
+  add_repeatable(command, "--set", flags->overrides,
+                 "Override a setting of the file, such as hospital.budget=4; repeatable");
+  command.add_flag("--first-use", flags->first_use,
+                   "State that these patients were never trained on: needed once, when the "
+                   "hospital has no privacy account yet");
+  command.add_option("--run", flags->run,
+                     "Take part only in this run of the aggregator; needed to leave an "
+                     "unfinished run for another");
+  add_metrics_port(command, flags->metrics_port);
+  flags->log.add_to(command);
+  command.add_flag("--json", flags->json, "Print the result as JSON");
+  command.footer(
       "Waits for the aggregator, takes part until the run is over and leaves the final adapter in\n"
       "the hospital's folder. After a crash or a stop, the same command continues the run.\n"
       "Examples:\n  hippocrypt join site.toml --first-use\n  hippocrypt join site.toml");
-  command->callback([flags, &exit_code] {
+  command.callback([flags, &exit_code] {
     const Status status = join(*flags);
     exit_code = status.has_value() ? exit_ok : log_error(flags->log.format(), status.error());
   });

@@ -5,16 +5,21 @@
 #include <filesystem>
 #include <iostream>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
 
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/ledger_export.hpp"
 #include "cli/commands/ledger_target.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "privacy/ledger/ledger_entry.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -30,13 +35,44 @@ struct LedgerFlags {
   bool json = false;
 };
 
-Result<std::vector<std::filesystem::path>> chosen(const LedgerFlags& flags) {
-  return ledgers_of(flags.target, flags.home);
+ordered_json to_json(const privacy::LedgerRow& row) {
+  const privacy::LedgerEntry& entry = row.entry;
+  return {{"id", row.id},
+          {"run", entry.run},
+          {"hospital", entry.hospital},
+          {"round", entry.round},
+          {"dataset", to_hex(entry.dataset)},
+          {"unit", to_string(entry.unit)},
+          {"relation", to_string(entry.relation)},
+          {"mechanism", to_string(entry.mechanism)},
+          {"sampler", entry.sampler},
+          {"q", entry.sampling_rate},
+          {"noise_multiplier", entry.noise_multiplier},
+          {"clip", entry.clip},
+          {"clipping", to_string(entry.clipping)},
+          {"noise", to_string(entry.noise)},
+          {"noise_source", entry.noise_source},
+          {"steps", entry.steps},
+          {"delta", entry.delta},
+          {"overflow_probability", entry.overflow_probability},
+          {"unix_time_s", entry.unix_time_s},
+          {"software_version", entry.software_version},
+          {"row_version", row.version},
+          {"previous", to_hex(row.previous)},
+          {"hash", to_hex(row.hash)}};
+}
+
+/// Follow each other, of one round, and with the same constants: shown as one.
+bool is_same_round(const privacy::LedgerEntry& a, const privacy::LedgerEntry& b) {
+  return a.run == b.run && a.hospital == b.hospital && a.round == b.round &&
+         a.dataset == b.dataset && a.unit == b.unit && a.mechanism == b.mechanism &&
+         a.sampling_rate == b.sampling_rate && a.noise_multiplier == b.noise_multiplier &&
+         a.sampler == b.sampler && a.noise == b.noise;
 }
 
 /// Looks at every ledger, though one is damaged; the first error decides the exit code.
 Status verify(const LedgerFlags& flags) {
-  HIPPOCRYPT_TRY(const auto paths, chosen(flags));
+  HIPPOCRYPT_TRY(const auto paths, ledgers_of(flags.target, flags.home));
   std::optional<Error> first;
   ordered_json list = ordered_json::array();
   for (const auto& path : paths) {
@@ -78,14 +114,10 @@ std::string table_of(std::span<const privacy::LedgerRow> rows, bool all) {
                    {"randomness"}}};
   for (std::size_t i = 0; i < rows.size();) {
     const privacy::LedgerEntry& entry = rows[i].entry;
-    std::size_t end = i;
-    std::uint64_t steps = 0;
-    for (; end < rows.size() && is_same_round(rows[end].entry, entry); ++end) {
+    std::size_t end = i + 1;
+    std::uint64_t steps = entry.steps;
+    for (; !all && end < rows.size() && is_same_round(rows[end].entry, entry); ++end) {
       steps += rows[end].entry.steps;
-      if (all) {
-        ++end;
-        break;
-      }
     }
     const privacy::LedgerRow& last = rows[end - 1];
     table.add_row(
@@ -100,14 +132,14 @@ std::string table_of(std::span<const privacy::LedgerRow> rows, bool all) {
 }
 
 Status show(const LedgerFlags& flags) {
-  HIPPOCRYPT_TRY(const auto paths, chosen(flags));
+  HIPPOCRYPT_TRY(const auto paths, ledgers_of(flags.target, flags.home));
   ordered_json list = ordered_json::array();
   for (const auto& path : paths) {
     HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(path));
     const std::string head = to_hex(ledger.head_hash());
     if (flags.json) {
       ordered_json rows = ordered_json::array();
-      for (const auto& row : ledger.rows()) rows.push_back(cli::to_json(row));
+      for (const auto& row : ledger.rows()) rows.push_back(to_json(row));
       list.push_back({{"ledger", path.string()}, {"head", head}, {"rows", std::move(rows)}});
       continue;
     }
@@ -118,29 +150,42 @@ Status show(const LedgerFlags& flags) {
   return {};
 }
 
-Status write(const LedgerFlags& flags, const std::string& text) {
-  if (!flags.out.empty()) return write_file_atomically(flags.out, as_bytes(text));
-  std::cout << text;
-  return {};
+ordered_json exported(const std::string& ledger, const privacy::LedgerRow& row) {
+  ordered_json entry{{"ledger", ledger}};
+  entry.update(to_json(row));
+  return entry;
+}
+
+/// The names of the columns and a line for each entry. Texts with a comma, a quote or a line break
+/// are quoted (RFC 4180). Doubles have as many digits as give the same double again.
+std::string csv_of(const ordered_json& entries) {
+  const ordered_json blank = exported("", {});
+  std::vector<std::string> cells;
+  for (const auto& column : blank.items()) cells.push_back(column.key());
+  std::string csv = fmt::format("{}\n", fmt::join(cells, ","));
+  for (const ordered_json& entry : entries) {
+    cells.clear();
+    for (const ordered_json& value : entry) {
+      cells.push_back(value.is_string()         ? csv_cell(value.get<std::string>())
+                      : value.is_number_float() ? fmt::format("{}", value.get<double>())
+                                                : value.dump());
+    }
+    csv += fmt::format("{}\n", fmt::join(cells, ","));
+  }
+  return csv;
 }
 
 Status export_rows(const LedgerFlags& flags) {
-  HIPPOCRYPT_TRY(const auto paths, chosen(flags));
-  std::string csv = csv_header();
+  HIPPOCRYPT_TRY(const auto paths, ledgers_of(flags.target, flags.home));
   ordered_json list = ordered_json::array();
   for (const auto& path : paths) {
     HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(path));
-    for (const auto& row : ledger.rows()) {
-      if (flags.format == "csv") {
-        csv += csv_line(path.string(), row);
-        continue;
-      }
-      ordered_json entry{{"ledger", path.string()}};
-      entry.update(cli::to_json(row));
-      list.push_back(std::move(entry));
-    }
+    for (const auto& row : ledger.rows()) list.push_back(exported(path.string(), row));
   }
-  return write(flags, flags.format == "csv" ? csv : list.dump(2) + "\n");
+  const std::string text = flags.format == "csv" ? csv_of(list) : list.dump(2) + "\n";
+  if (!flags.out.empty()) return write_file_atomically(flags.out, as_bytes(text));
+  std::cout << text;
+  return {};
 }
 
 using LedgerAction = Status (*)(const LedgerFlags&);
@@ -148,44 +193,35 @@ using LedgerAction = Status (*)(const LedgerFlags&);
 CLI::App* add_action(CLI::App& app, const char* name, const char* help, LedgerAction action,
                      const std::shared_ptr<LedgerFlags>& flags, int& exit_code) {
   CLI::App* command = app.add_subcommand(name, help);
-  command
-      ->add_option("target", flags->target,
-                   "A ledger, a run (name or folder), notes that were trained on or their folder, "
-                   "or a ledger home")
-      ->required();
+  add_required(*command, "target", flags->target,
+               "A ledger, a run (name or folder), notes that were trained on or their folder, "
+               "or a ledger home");
   command->add_option("--home", flags->home,
                       "The ledger home in which accounts of notes are looked up (default: "
                       "$HIPPOCRYPT_HOME, or hippocrypt in the user's data folder)");
-  command->callback([flags, action, &exit_code] {
-    const Status status = action(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
+  command->callback([flags, action, &exit_code] { exit_code = conclude(action(*flags)); });
   return command;
 }
 
 }  // namespace
 
 void add_ledger(CLI::App& app, int& exit_code) {
-  CLI::App* command =
-      app.add_subcommand("ledger", "Verify, show or export the privacy ledgers of runs or notes");
-  command->require_subcommand(1);
+  CLI::App& command =
+      add_group(app, "ledger", "Verify, show or export the privacy ledgers of runs or notes");
   const auto flags = std::make_shared<LedgerFlags>();
-  CLI::App* check =
-      add_action(*command, "verify", "Check every row's hash and that none is missing", verify,
-                 flags, exit_code);
+  CLI::App* check = add_action(command, "verify", "Check every row's hash and that none is missing",
+                               verify, flags, exit_code);
   check->add_flag("--json", flags->json, "Print JSON");
   CLI::App* table =
-      add_action(*command, "show", "Print the rows, with one line for all lots of a round", show,
+      add_action(command, "show", "Print the rows, with one line for all lots of a round", show,
                  flags, exit_code);
   table->add_flag("--all", flags->all, "One line per row");
   table->add_flag("--json", flags->json, "Print JSON, one object per row");
-  CLI::App* rows = add_action(*command, "export", "Write every row with its hashes as CSV or JSON",
+  CLI::App* rows = add_action(command, "export", "Write every row with its hashes as CSV or JSON",
                               export_rows, flags, exit_code);
-  rows->add_option("--format", flags->format, "csv or json")
-      ->check(CLI::IsMember({"csv", "json"}))
-      ->capture_default_str();
+  add_choice(*rows, "--format", flags->format, "csv or json", {"csv", "json"});
   rows->add_option("--out", flags->out, "Write to this file instead of standard output");
-  command->footer(
+  command.footer(
       "Examples:\n  hippocrypt ledger verify three_hospitals\n"
       "  hippocrypt ledger show data/cardiology.jsonl\n"
       "  hippocrypt ledger export three_hospitals --format csv --out rows.csv");

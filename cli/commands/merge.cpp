@@ -2,9 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <iostream>
-#include <memory>
-
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
 #include "cli/support/output.hpp"
@@ -29,39 +26,31 @@ Status merge(const MergeFlags& flags) {
   const std::size_t blocks = only.empty() ? bundle.model.config->blocks : only.size();
   const std::size_t matrices = adapter.config.target_modules.size();
   HIPPOCRYPT_TRY(const auto text_files, model::write_model(bundle, flags.out, {.dtype = dtype}));
-  if (flags.json) {
-    print_json(std::cout, {{"path", flags.out},
-                           {"dtype", flags.dtype},
-                           {"blocks", blocks},
-                           {"matrices", blocks * matrices},
-                           {"text_files", text_files}});
-  } else {
-    std::cout << fmt::format("{}: rank {} added to {} matrices of {} blocks, values as {}; {}\n",
-                             flags.out, adapter.config.rank, matrices, blocks, flags.dtype,
-                             fmt::join(text_files, ", "));
-  }
+  print_either(
+      flags.json,
+      {{"path", flags.out},
+       {"dtype", flags.dtype},
+       {"blocks", blocks},
+       {"matrices", blocks * matrices},
+       {"text_files", text_files}},
+      fmt::format("{}: rank {} added to {} matrices of {} blocks, values as {}; {}\n", flags.out,
+                  adapter.config.rank, matrices, blocks, flags.dtype, fmt::join(text_files, ", ")));
   return {};
 }
 
 }  // namespace
 
 void add_merge(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand("merge", "Write a model and an adapter as one model");
-  const auto flags = std::make_shared<MergeFlags>();
-  command->add_option("--model", flags->model, "The base: a folder, a GGUF file or ollama:NAME")
-      ->required();
-  command->add_option("--adapter", flags->adapter, "Adapter folder")->required();
-  command->add_option("--out", flags->out, "Model folder to write")->required();
-  command->add_option("--dtype", flags->dtype, "Type of the values: f32, f16 or bf16")
-      ->capture_default_str();
-  command->add_flag("--json", flags->json, "Print the result as JSON");
-  command->footer(
+  CLI::App& command = *app.add_subcommand("merge", "Write a model and an adapter as one model");
+  auto& flags = set_work<MergeFlags>(command, merge, exit_code);
+  add_required(command, "--model", flags.model, "The base: a folder, a GGUF file or ollama:NAME");
+  add_required(command, "--adapter", flags.adapter, "Adapter folder");
+  add_required(command, "--out", flags.out, "Model folder to write");
+  add_defaulted(command, "--dtype", flags.dtype, "Type of the values: f32, f16 or bf16");
+  command.add_flag("--json", flags.json, "Print the result as JSON");
+  command.footer(
       "Example:\n"
       "  hippocrypt merge --model base --adapter run/adapter --out merged --dtype bf16");
-  command->callback([flags, &exit_code] {
-    const Status status = merge(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
 }
 
 }  // namespace hippocrypt::cli

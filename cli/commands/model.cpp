@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <iostream>
-#include <memory>
 
 #include "base/file.hpp"
 #include "base/parallel.hpp"
@@ -55,11 +54,8 @@ struct PartFlags {
 Status inspect(const InspectFlags& flags) {
   HIPPOCRYPT_TRY(const auto bundle, model::open_model(flags.model));
   HIPPOCRYPT_TRY(const auto reports, report_matrices(bundle.model));
-  if (flags.json) {
-    print_json(std::cout, inspection_json(bundle, reports));
-  } else {
-    std::cout << inspection_text(bundle, reports, flags.blocks);
-  }
+  print_either(flags.json, inspection_json(bundle, reports),
+               inspection_text(bundle, reports, flags.blocks));
   return {};
 }
 
@@ -101,17 +97,16 @@ Status smooth(const SmoothFlags& flags) {
   HIPPOCRYPT_TRY_VOID(model::write_model(bundle, flags.out, {.dtype = dtype}));
   const double error_before = summarise(before).relative_frobenius;
   const double error_after = summarise(after).relative_frobenius;
-  if (flags.json) {
-    print_json(std::cout, {{"path", flags.out},
-                           {"strength", flags.strength},
-                           {"relative_frobenius_before", error_before},
-                           {"relative_frobenius_after", error_after}});
-  } else {
-    std::cout << fmt::format(
-        "{}: the int8 error of the weights is {:.5f}, was {:.5f}; the model computes the same "
-        "function, but adapters of the original do not fit it\n",
-        flags.out, error_after, error_before);
-  }
+  print_either(
+      flags.json,
+      {{"path", flags.out},
+       {"strength", flags.strength},
+       {"relative_frobenius_before", error_before},
+       {"relative_frobenius_after", error_after}},
+      fmt::format(
+          "{}: the int8 error of the weights is {:.5f}, was {:.5f}; the model computes the same "
+          "function, but adapters of the original do not fit it\n",
+          flags.out, error_after, error_before));
   return {};
 }
 
@@ -149,81 +144,63 @@ Status write_part(const PartFlags& flags) {
   return {};
 }
 
-template <class Flags>
-void run_with(CLI::App* command, const std::shared_ptr<Flags>& flags, int& exit_code,
-              Status (*work)(const Flags&)) {
-  command->callback([flags, work, &exit_code] {
-    const Status status = work(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
-}
-
 void add_inspect(CLI::App& group, int& exit_code) {
-  CLI::App* command =
-      group.add_subcommand("inspect", "Show a model's shape, its costs and its int8 error");
-  const auto flags = std::make_shared<InspectFlags>();
-  command->add_option("model", flags->model, "A folder, a GGUF file or ollama:NAME")->required();
-  command->add_flag("--blocks", flags->blocks, "Errors of every block, not only of every group");
-  command->add_flag("--json", flags->json, "Print the result as JSON");
-  command->footer("Example:\n  hippocrypt model inspect model.gguf");
-  run_with(command, flags, exit_code, inspect);
+  CLI::App& command =
+      *group.add_subcommand("inspect", "Show a model's shape, its costs and its int8 error");
+  auto& flags = set_work<InspectFlags>(command, inspect, exit_code);
+  add_required(command, "model", flags.model, "A folder, a GGUF file or ollama:NAME");
+  command.add_flag("--blocks", flags.blocks, "Errors of every block, not only of every group");
+  command.add_flag("--json", flags.json, "Print the result as JSON");
+  command.footer("Example:\n  hippocrypt model inspect model.gguf");
 }
 
 void add_smooth(CLI::App& group, int& exit_code) {
-  CLI::App* command = group.add_subcommand(
+  CLI::App& command = *group.add_subcommand(
       "smooth",
       "Even out the input channels of qkv and gate_up; the model computes the same function");
-  const auto flags = std::make_shared<SmoothFlags>();
-  command->add_option("model", flags->model, "A folder, a GGUF file or ollama:NAME")->required();
-  command->add_option("out", flags->out, "Model folder to write")->required();
-  command->add_option("--strength", flags->strength, "0 does nothing, 1 evens out completely")
-      ->check(CLI::Range(0.0, 1.0))
-      ->capture_default_str();
-  command->add_option("--text", flags->text,
-                      "Public text; channels that carry large values there get finer steps");
-  command->add_option("--window", flags->window, "Tokens of one window of the text")
-      ->capture_default_str();
-  command->add_option("--dtype", flags->dtype, "Type of the values: f32, f16 or bf16")
-      ->capture_default_str();
-  command->add_flag("--json", flags->json, "Print the result as JSON");
-  command->footer("Example:\n  hippocrypt model smooth model.gguf smoothed --text public.txt");
-  run_with(command, flags, exit_code, smooth);
+  auto& flags = set_work<SmoothFlags>(command, smooth, exit_code);
+  add_required(command, "model", flags.model, "A folder, a GGUF file or ollama:NAME");
+  add_required(command, "out", flags.out, "Model folder to write");
+  add_defaulted(command, "--strength", flags.strength, "0 does nothing, 1 evens out completely")
+      ->check(CLI::Range(0.0, 1.0));
+  command.add_option("--text", flags.text,
+                     "Public text; channels that carry large values there get finer steps");
+  add_defaulted(command, "--window", flags.window, "Tokens of one window of the text");
+  add_defaulted(command, "--dtype", flags.dtype, "Type of the values: f32, f16 or bf16");
+  command.add_flag("--json", flags.json, "Print the result as JSON");
+  command.footer("Example:\n  hippocrypt model smooth model.gguf smoothed --text public.txt");
 }
 
 void add_client_part(CLI::App& group, int& exit_code) {
-  CLI::App* command = group.add_subcommand(
+  CLI::App& command = *group.add_subcommand(
       "client-part", "Write what a hospital needs of a model whose matrices a blind server holds");
-  const auto flags = std::make_shared<PartFlags>();
-  command->add_option("model", flags->model, "A folder, a GGUF file or ollama:NAME")->required();
-  command->add_option("out", flags->out, "Folder to write")->required();
-  command
-      ->add_option("--exact-channels", flags->exact_channels,
-                   "Channels of each matrix kept exact, as in the federation's "
-                   "encryption.exact_channels")
-      ->check(CLI::Range(0, 4096))
-      ->capture_default_str();
-  command->add_option(
-      "--home-blocks", flags->home_blocks,
+  auto& flags = set_work<PartFlags>(command, write_part, exit_code);
+  add_required(command, "model", flags.model, "A folder, a GGUF file or ollama:NAME");
+  add_required(command, "out", flags.out, "Folder to write");
+  add_defaulted(command, "--exact-channels", flags.exact_channels,
+                "Channels of each matrix kept exact, as in the federation's "
+                "encryption.exact_channels")
+      ->check(CLI::Range(0, 4096));
+  command.add_option(
+      "--home-blocks", flags.home_blocks,
       "Add so many of the last blocks in int8, which the oracle auto may multiply at home");
-  command->add_flag("--two-trips", flags->two_trips,
-                    "Add the checks that encryption.two_trips needs");
-  command->add_flag("--json", flags->json, "Print the result as JSON");
-  command->footer(
+  command.add_flag("--two-trips", flags.two_trips,
+                   "Add the checks that encryption.two_trips needs");
+  command.add_flag("--json", flags.json, "Print the result as JSON");
+  command.footer(
       "The part holds a secret with which one hospital checks the server. Make a part for "
       "each\nhospital, and do not let the server's operator make or see it.\n\nExample:\n  "
       "hippocrypt model client-part model hospital-model");
-  run_with(command, flags, exit_code, write_part);
 }
 
 }  // namespace
 
 void add_model(CLI::App& app, int& exit_code) {
-  CLI::App* group =
-      app.add_subcommand("model", "Inspect a model, or prepare it for int8 or for a hospital");
-  group->require_subcommand(1);
-  add_inspect(*group, exit_code);
-  add_smooth(*group, exit_code);
-  add_client_part(*group, exit_code);
+  CLI::App& group =
+      add_group(app, "model", "Inspect a model, or prepare it for int8 or for a hospital");
+  add_inspect(group, exit_code);
+  add_smooth(group, exit_code);
+  add_client_part(group, exit_code);
 }
 
 }  // namespace hippocrypt::cli

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "cli/commands/model_costs.hpp"
 #include "model/quantization_error.hpp"
 #include "model/source/open_model.hpp"
 

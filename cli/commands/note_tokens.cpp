@@ -1,18 +1,10 @@
 #include "cli/commands/note_tokens.hpp"
 
 namespace hippocrypt::cli {
-namespace {
-
-std::optional<model::TokenId> first_of(std::optional<model::TokenId> named,
-                                       std::optional<model::TokenId> other) {
-  return named ? named : other;
-}
-
-}  // namespace
 
 Result<NoteTokens> note_tokens(const model::Tokenizer& tokenizer, const notes::Note& note) {
-  const auto bos = first_of(tokenizer.bos(), tokenizer.special("<|bos|>"));
-  const auto eos = first_of(tokenizer.eos(), tokenizer.special("<|eos|>"));
+  const auto bos = tokenizer.bos() ? tokenizer.bos() : tokenizer.special("<|bos|>");
+  const auto eos = tokenizer.eos() ? tokenizer.eos() : tokenizer.special("<|eos|>");
   HIPPOCRYPT_TRY(NoteTokens ids, tokenizer.encode(notes::whole_text(note)));
   if (bos) ids.insert(ids.begin(), *bos);
   if (eos) ids.push_back(*eos);

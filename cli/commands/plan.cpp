@@ -1,12 +1,9 @@
 // hippocrypt plan: what a run will cost, before it starts.
 
-#include <iostream>
-#include <memory>
-
 #include "cli/commands/commands.hpp"
 #include "cli/config/load_config.hpp"
 #include "cli/config/site_config.hpp"
-#include "cli/plan/plan_report.hpp"
+#include "cli/plan/run_plan.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/scratch_folder.hpp"
 
@@ -24,8 +21,7 @@ struct PlanFlags {
 
 /// A federation as one process runs it.
 Result<PlanOptions> options_of_run(const PlanFlags& flags) {
-  std::vector<std::string> overrides = flags.overrides;
-  if (flags.oracle) overrides.push_back("encryption.oracle=\"" + *flags.oracle + "\"");
+  const auto overrides = with_oracle(flags.overrides, flags.oracle);
   PlanOptions options;
   HIPPOCRYPT_TRY(options.config, load_config(flags.config, overrides));
   return options;
@@ -54,51 +50,36 @@ Status plan(const PlanFlags& flags) {
   options.assumed = flags.assumed;
   options.calibrate = !flags.no_calibration;
   HIPPOCRYPT_TRY(const auto foreseen, plan_run(options));
-  if (flags.json) {
-    print_json(std::cout, plan_json(foreseen));
-  } else {
-    std::cout << plan_text(foreseen);
-  }
+  print_either(flags.json, plan_json(foreseen), plan_text(foreseen));
   return {};
 }
 
 }  // namespace
 
 void add_plan(CLI::App& app, int& exit_code) {
-  CLI::App* command =
-      app.add_subcommand("plan", "Forecast what a run will cost: bytes, epsilon, memory, time");
-  const auto flags = std::make_shared<PlanFlags>();
-  command->add_option("config", flags->config, "The federation's TOML file, or a hospital's own")
-      ->required();
+  CLI::App& command =
+      *app.add_subcommand("plan", "Forecast what a run will cost: bytes, epsilon, memory, time");
+  auto& flags = set_work<PlanFlags>(command, plan, exit_code);
+  add_required(command, "config", flags.config, "The federation's TOML file, or a hospital's own");
+  add_repeatable(command, "--set", flags.overrides,
+                 "Override a setting of the file: key=value; repeatable");
+  add_oracle(command, flags.oracle);
   command
-      ->add_option("--set", flags->overrides,
-                   "Override a setting of the file: key=value; repeatable")
-      ->allow_extra_args(false);
-  command->add_option(
-      "--oracle", flags->oracle,
-      "auto, plain-fp32, plain-int8, encrypted or encrypted-lwe, instead of the file's");
-  command
-      ->add_option("--line", flags->assumed.megabits,
-                   "Mbit/s of a line to a blind server, for the table of where to multiply")
+      .add_option("--line", flags.assumed.megabits,
+                  "Mbit/s of a line to a blind server, for the table of where to multiply")
       ->check(CLI::Range(0.1, 4e5));
-  command
-      ->add_option("--server-speed", flags->assumed.speed,
-                   "How many times as fast as this machine that server is, unless it is measured")
-      ->check(CLI::Range(0.01, 1e6))
-      ->capture_default_str();
-  command->add_flag("--no-calibration", flags->no_calibration,
-                    "Time no steps: forecast memory from shapes alone, and no time");
-  command->add_flag("--json", flags->json, "Print the result as JSON");
-  command->footer(
+  add_defaulted(command, "--server-speed", flags.assumed.speed,
+                "How many times as fast as this machine that server is, unless it is measured")
+      ->check(CLI::Range(0.01, 1e6));
+  command.add_flag("--no-calibration", flags.no_calibration,
+                   "Time no steps: forecast memory from shapes alone, and no time");
+  command.add_flag("--json", flags.json, "Print the result as JSON");
+  command.footer(
       "Nothing is charged: the timed steps use a ledger that is thrown away.\n"
       "A file with one hospital is planned as `train` runs it, one with several as `simulate`\n"
       "does, and a hospital's own file (site.toml) as `join` does, with the notes on this\n"
       "machine.\n"
       "Example:\n  hippocrypt plan configs/three_hospitals.toml --set run.rounds=20");
-  command->callback([flags, &exit_code] {
-    const Status status = plan(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
 }
 
 }  // namespace hippocrypt::cli

@@ -1,8 +1,5 @@
 // hippocrypt preflight: whether a party of a federation is ready.
 
-#include <iostream>
-#include <memory>
-
 #include "cli/commands/commands.hpp"
 #include "cli/config/site_config.hpp"
 #include "cli/placement/choice.hpp"
@@ -32,38 +29,28 @@ Result<bool> run_preflight(const PreflightFlags& flags) {
   auto checks = preflight(options, std::chrono::system_clock::now());
   if (!placed) checks.push_back(failed("blocks", placed.error().detail));
   if (placed && !placed->empty()) checks.push_back(passed("blocks", *placed));
-  if (flags.json) {
-    print_json(std::cout, checks_json(checks));
-  } else {
-    std::cout << checks_text(checks);
-  }
+  print_either(flags.json, checks_json(checks), checks_text(checks));
   return all_passed(checks);
 }
 
 }  // namespace
 
 void add_preflight(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand(
+  CLI::App& command = *app.add_subcommand(
       "preflight", "Check that a hospital, server or aggregator is ready for a run");
-  const auto flags = std::make_shared<PreflightFlags>();
-  command->add_option("site", flags->site, "The party's TOML file")->required();
-  command
-      ->add_option("--set", flags->overrides,
-                   "Override a setting of the file: key=value; repeatable")
-      ->allow_extra_args(false);
-  command->add_flag("--offline", flags->offline, "Connect to nobody");
-  command->add_flag("--json", flags->json, "Print the checks as JSON");
-  command->footer(
+  auto& flags = set_work<PreflightFlags>(command, run_preflight, exit_code);
+  add_required(command, "site", flags.site, "The party's TOML file");
+  add_repeatable(command, "--set", flags.overrides,
+                 "Override a setting of the file: key=value; repeatable");
+  command.add_flag("--offline", flags.offline, "Connect to nobody");
+  command.add_flag("--json", flags.json, "Print the checks as JSON");
+  command.footer(
       "Checks names, certificate, keys, model, memory, disk and the party's own port. A hospital "
       "also\nreads its notes and its privacy account, connects to the aggregator and its servers, "
       "and checks\nport, clock, bandwidth (some seconds of traffic), round trip and settings. A "
       "run "
       "that is under way\ngoes on meanwhile.\n"
       "Exit code 1 if a check failed.\nExample:\n  hippocrypt preflight site.toml");
-  command->callback([flags, &exit_code] {
-    const auto ready = run_preflight(*flags);
-    exit_code = !ready ? report_error(std::cerr, ready.error()) : *ready ? exit_ok : exit_failure;
-  });
 }
 
 }  // namespace hippocrypt::cli

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <iostream>
-#include <memory>
 
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
@@ -100,7 +99,7 @@ Result<model::Tokenizer> beginning_with(const model::Tokenizer& tokenizer, model
   return model::Tokenizer::create(std::move(parts));
 }
 
-Status pretrain(PretrainFlags flags) {
+Status pretrain(const PretrainFlags& flags) {
   HIPPOCRYPT_TRY(const auto tokenizer, model::read_tokenizer_json(flags.tokenizer));
   const auto bos = tokenizer.special("<|bos|>");
   const auto eos = tokenizer.special("<|eos|>");
@@ -110,10 +109,11 @@ Status pretrain(PretrainFlags flags) {
                      ": needs the special tokens <|bos|> and <|eos|>; `hippocrypt "
                      "train-tokenizer` makes them"};
   }
-  flags.shape.vocab = tokenizer.vocab_size();
-  flags.shape.tied_head = !flags.untied;
-  if (flags.attention == "gaussian") flags.shape.attention = model::Attention::gaussian;
-  auto config = model::ModelConfig::create(flags.shape);
+  model::ModelLiteral shape = flags.shape;
+  shape.vocab = tokenizer.vocab_size();
+  shape.tied_head = !flags.untied;
+  if (flags.attention == "gaussian") shape.attention = model::Attention::gaussian;
+  auto config = model::ModelConfig::create(shape);
   if (!config) return Error{Errc::invalid_config, config.error().detail};
   HIPPOCRYPT_TRY(const Corpus corpus, read_corpus(flags, tokenizer, *bos, *eos));
   Progress progress{std::cerr, {progress_style_of_stderr(), terminal_columns()}};
@@ -138,75 +138,59 @@ Status pretrain(PretrainFlags flags) {
   HIPPOCRYPT_TRY(const auto final_tokenizer, beginning_with(tokenizer, *bos));
   HIPPOCRYPT_TRY_VOID(model::write_tokenizer_json(
       final_tokenizer, std::filesystem::path{flags.out} / "tokenizer.json"));
-  if (flags.json) {
-    print_json(std::cout, {{"path", flags.out},
-                           {"sequences", corpus.train.size()},
-                           {"tokens", corpus.train_tokens},
-                           {"steps", last.steps},
-                           {"loss", last.loss},
-                           {"heldout_loss", heldout}});
-  } else {
-    std::cout << fmt::format("{}: {} tokens in {} steps, loss {:.4f}, held-out loss {:.4f}\n",
-                             flags.out, corpus.train_tokens, last.steps, last.loss, heldout);
-  }
+  print_either(flags.json,
+               {{"path", flags.out},
+                {"sequences", corpus.train.size()},
+                {"tokens", corpus.train_tokens},
+                {"steps", last.steps},
+                {"loss", last.loss},
+                {"heldout_loss", heldout}},
+               fmt::format("{}: {} tokens in {} steps, loss {:.4f}, held-out loss {:.4f}\n",
+                           flags.out, corpus.train_tokens, last.steps, last.loss, heldout));
   return {};
 }
 
 void add_shape_options(CLI::App& command, model::ModelLiteral& shape) {
-  command.add_option("--hidden", shape.hidden, "Width")->capture_default_str();
-  command.add_option("--blocks", shape.blocks, "Transformer blocks")->capture_default_str();
-  command.add_option("--heads", shape.heads, "Query heads")->capture_default_str();
-  command.add_option("--kv-heads", shape.kv_heads, "Key and value heads")->capture_default_str();
-  command.add_option("--ffn", shape.ffn, "Width of gate and up")->capture_default_str();
-  command.add_option("--context", shape.max_context, "Longest sequence, tokens")
-      ->capture_default_str();
+  add_defaulted(command, "--hidden", shape.hidden, "Width");
+  add_defaulted(command, "--blocks", shape.blocks, "Transformer blocks");
+  add_defaulted(command, "--heads", shape.heads, "Query heads");
+  add_defaulted(command, "--kv-heads", shape.kv_heads, "Key and value heads");
+  add_defaulted(command, "--ffn", shape.ffn, "Width of gate and up");
+  add_defaulted(command, "--context", shape.max_context, "Longest sequence, tokens");
 }
 
 }  // namespace
 
 void add_pretrain(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand(
+  CLI::App& command = *app.add_subcommand(
       "pretrain", "Pretrain a small Llama in plaintext on notes without patients");
-  const auto flags = std::make_shared<PretrainFlags>();
-  command->add_option("--notes", flags->notes, "JSON Lines of notes; repeatable")->required();
-  command->add_option("--tokenizer", flags->tokenizer, "tokenizer.json")->required();
-  command->add_option("--out", flags->out, "Model folder to write")->required();
-  add_shape_options(*command, flags->shape);
-  command
-      ->add_option("--loss", flags->loss,
-                   "all: learn every token; completion: of prompts with completions only these")
-      ->capture_default_str()
-      ->check(CLI::IsMember({"all", "completion"}));
-  command
-      ->add_option("--attention", flags->attention,
-                   "softmax, or gaussian: a Gaussian kernel, which other programs cannot run")
-      ->capture_default_str()
-      ->check(CLI::IsMember({"softmax", "gaussian"}));
-  command->add_option("--rope-theta", flags->shape.rope_theta, "Base of the rotary embedding")
-      ->capture_default_str();
-  command->add_flag("--copying-heads", flags->options.copying_heads,
-                    "Start with attention that copies, for tasks that repeat words of the prompt");
-  command->add_flag("--untied", flags->untied, "Give the output head weights of its own");
-  auto& options = flags->options;
-  command->add_option("--epochs", options.epochs, "Passes over the notes")->capture_default_str();
-  command->add_option("--steps", options.steps, "Steps; replaces --epochs if above 0");
-  command->add_option("--batch-tokens", options.batch_tokens, "Tokens in a step")
-      ->capture_default_str();
-  command->add_option("--learning-rate", options.learning_rate, "Peak learning rate")
-      ->capture_default_str();
-  command
-      ->add_option("--threads", options.threads, "Threads; their number does not change the result")
-      ->capture_default_str();
-  command->add_option("--seed", options.seed, "Seed of the weights and of the order of notes")
-      ->capture_default_str();
-  command->add_flag("--json", flags->json, "Print the result as JSON");
-  command->footer(
+  auto& flags = set_work<PretrainFlags>(command, pretrain, exit_code);
+  add_required(command, "--notes", flags.notes, "JSON Lines of notes; repeatable");
+  add_required(command, "--tokenizer", flags.tokenizer, "tokenizer.json");
+  add_required(command, "--out", flags.out, "Model folder to write");
+  add_shape_options(command, flags.shape);
+  add_choice(command, "--loss", flags.loss,
+             "all: learn every token; completion: of prompts with completions only these",
+             {"all", "completion"});
+  add_choice(command, "--attention", flags.attention,
+             "softmax, or gaussian: a Gaussian kernel, which other programs cannot run",
+             {"softmax", "gaussian"});
+  add_defaulted(command, "--rope-theta", flags.shape.rope_theta, "Base of the rotary embedding");
+  command.add_flag("--copying-heads", flags.options.copying_heads,
+                   "Start with attention that copies, for tasks that repeat words of the prompt");
+  command.add_flag("--untied", flags.untied, "Give the output head weights of its own");
+  auto& options = flags.options;
+  add_defaulted(command, "--epochs", options.epochs, "Passes over the notes");
+  command.add_option("--steps", options.steps, "Steps; replaces --epochs if above 0");
+  add_defaulted(command, "--batch-tokens", options.batch_tokens, "Tokens in a step");
+  add_defaulted(command, "--learning-rate", options.learning_rate, "Peak learning rate");
+  add_defaulted(command, "--threads", options.threads,
+                "Threads; their number does not change the result");
+  add_defaulted(command, "--seed", options.seed, "Seed of the weights and of the order of notes");
+  command.add_flag("--json", flags.json, "Print the result as JSON");
+  command.footer(
       "Example:\n"
       "  hippocrypt pretrain --notes notes.jsonl --tokenizer tokenizer.json --out model");
-  command->callback([flags, &exit_code] {
-    const Status status = pretrain(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
 }
 
 }  // namespace hippocrypt::cli

@@ -112,8 +112,7 @@ Status sign(const ProvisionFlags& flags) {
   const auto& identity = asked->names.identity;
   const auto out = flags.out.empty() ? source.parent_path() / (identity.name + ".crt")
                                      : std::filesystem::path{flags.out};
-  std::error_code ignored;
-  if (std::filesystem::exists(out, ignored)) {
+  if (is_there(out)) {
     return Error{Errc::io, out.string() +
                                " already exists and is not overwritten; move it away, or name "
                                "another file with --out"};
@@ -207,59 +206,42 @@ Status revoke(const ProvisionFlags& flags) {
 
 Status show(const ProvisionFlags& flags) {
   HIPPOCRYPT_TRY(const Shown shown, show_provisioned(flags.target, wall_time()));
-  if (flags.json) {
-    print_json(std::cout, shown.json);
-  } else {
-    std::cout << shown.text;
-  }
+  print_either(flags.json, shown.json, shown.text);
   warn(shown.warnings);
   return {};
 }
 
-using Action = Status (*)(const ProvisionFlags&);
-
-CLI::App* add_action(CLI::App& app, const char* name, const char* help, Action action,
-                     const std::shared_ptr<ProvisionFlags>& flags, int& exit_code) {
-  CLI::App* command = app.add_subcommand(name, help);
-  command->add_flag("--json", flags->json, "Print JSON");
-  command->callback([flags, action, &exit_code] {
-    const Status status = action(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
-  return command;
-}
-
 void add_authority(CLI::App& command, ProvisionFlags& flags) {
-  command.add_option("--authority", flags.authority, "The authority's folder")->required();
+  add_required(command, "--authority", flags.authority, "The authority's folder");
 }
 
 }  // namespace
 
 void add_provision(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand(
-      "provision", "Make the certificates of a federation: init, request at each site, sign");
-  command->require_subcommand(1);
+  CLI::App& command = add_group(
+      app, "provision", "Make the certificates of a federation: init, request at each site, sign");
   const auto flags = std::make_shared<ProvisionFlags>();
-  const auto add = [&](const char* name, const char* help, Action action) {
-    return add_action(*command, name, help, action, flags, exit_code);
+  const auto add = [&](const char* name, const char* help,
+                       Status (*action)(const ProvisionFlags&)) {
+    CLI::App* part = command.add_subcommand(name, help);
+    part->add_flag("--json", flags->json, "Print JSON");
+    part->callback([flags, action, &exit_code] { exit_code = conclude(action(*flags)); });
+    return part;
   };
   CLI::App* part = add("init", "Make the federation's authority", init);
-  part->add_option("--federation", flags->federation, "The federation's name")->required();
-  part->add_option("--days", flags->days, "Its lifetime in days: at least as long as the study")
-      ->required();
-  part->add_option("out", flags->out, "The folder to create")->required();
+  add_required(*part, "--federation", flags->federation, "The federation's name");
+  add_required(*part, "--days", flags->days, "Its lifetime in days: at least as long as the study");
+  add_required(*part, "out", flags->out, "The folder to create");
 
   part =
       add("request", "Make a site's keys, on its own machine, and the request for its certificate",
           request);
-  part->add_option("--federation", flags->federation, "The federation's name")->required();
-  part->add_option("--role", flags->role, "hospital, server or aggregator")->required();
-  part->add_option("--name", flags->name, "The party's name")->required();
-  part->add_option(
-          "--dns", flags->hosts,
-          "Host name or address at which hospitals reach it; repeatable, not for hospitals")
-      ->allow_extra_args(false);
-  part->add_option("out", flags->out, "The folder for keys and request")->required();
+  add_required(*part, "--federation", flags->federation, "The federation's name");
+  add_required(*part, "--role", flags->role, "hospital, server or aggregator");
+  add_required(*part, "--name", flags->name, "The party's name");
+  add_repeatable(*part, "--dns", flags->hosts,
+                 "Host name or address at which hospitals reach it; repeatable, not for hospitals");
+  add_required(*part, "out", flags->out, "The folder for keys and request");
 
   part = add("sign", "Sign a request, after comparing its fingerprint", sign);
   add_authority(*part, *flags);
@@ -267,18 +249,17 @@ void add_provision(CLI::App& app, int& exit_code) {
                    "Its lifetime in days (default: as long as the authority)")
       ->check(CLI::PositiveNumber);
   part->add_option("--out", flags->out, "The certificate (default: NAME.crt beside the request)");
-  part->add_option("request", flags->target, "The request")->required();
+  add_required(*part, "request", flags->target, "The request");
 
   part = add("revoke", "Put certificates on the revocation list", revoke);
   add_authority(*part, *flags);
-  part->add_option("whom", flags->whom, "A party's name, a serial number or a certificate's file")
-      ->required();
+  add_required(*part, "whom", flags->whom,
+               "A party's name, a serial number or a certificate's file");
 
   part = add("show", "Show what a file or folder holds, and until when it is valid", show);
-  part->add_option("target", flags->target,
-                   "A certificate, a request, an authority's folder, or a folder of certificates")
-      ->required();
-  command->footer(
+  add_required(*part, "target", flags->target,
+               "A certificate, a request, an authority's folder, or a folder of certificates");
+  command.footer(
       "Example:\n"
       "  hippocrypt provision init --federation study --days 400 authority\n"
       "  hippocrypt provision request --federation study --role hospital --name st-anna st-anna\n"

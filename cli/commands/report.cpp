@@ -1,11 +1,9 @@
 // hippocrypt report: a run as one HTML page.
 
 #include <iostream>
-#include <memory>
 
 #include "base/file.hpp"
 #include "base/format_version.hpp"
-#include "cli/commands/budget_plot.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/run_budgets.hpp"
 #include "cli/report/html_report.hpp"
@@ -62,8 +60,7 @@ Result<ReportData> gather(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY_VOID(gather_budgets(folder, data));
   HIPPOCRYPT_TRY(data.comparison, load_comparison(folder));
   HIPPOCRYPT_TRY(data.facts, load_fact_results(folder));
-  const std::string version = version_text();
-  data.software = version.substr(0, version.find('\n'));
+  data.software = version_line();
   use_titles(data);
   return data;
 }
@@ -93,35 +90,29 @@ Status report(const ReportFlags& flags) {
     return {};
   }
   HIPPOCRYPT_TRY(const auto file, write_page(folder, flags, page));
-  if (flags.json) {
-    print_json(std::cout, {{"run", data.record.run},
-                           {"report", file.string()},
-                           {"bytes", page.size()},
-                           {"damaged_lines", data.damaged_lines}});
-  } else {
-    std::cout << file.string() << '\n';
-  }
+  print_either(flags.json,
+               {{"run", data.record.run},
+                {"report", file.string()},
+                {"bytes", page.size()},
+                {"damaged_lines", data.damaged_lines}},
+               file.string() + '\n');
   return {};
 }
 
 }  // namespace
 
 void add_report(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand(
+  CLI::App& command = *app.add_subcommand(
       "report", "Write a run as one HTML page: losses, budgets, who took part, time and traffic");
-  const auto flags = std::make_shared<ReportFlags>();
-  command->add_option("run", flags->run, "A run folder, or its name under runs/")->required();
-  command->add_option("-o,--out", flags->out,
-                      "The file, or - for standard output; default: report.html in the run folder, "
-                      "or RUN.html here if that folder is read-only");
-  command->add_flag("--json", flags->json, "Print the page's path as JSON");
-  command->footer(
+  auto& flags = set_work<ReportFlags>(command, report, exit_code);
+  add_required(command, "run", flags.run, "A run folder, or its name under runs/");
+  command.add_option("-o,--out", flags.out,
+                     "The file, or - for standard output; default: report.html in the run folder, "
+                     "or RUN.html here if that folder is read-only");
+  command.add_flag("--json", flags.json, "Print the page's path as JSON");
+  command.footer(
       "The page needs no network and no scripts. It opens in any browser and can be printed.\n"
       "Example:\n  hippocrypt report three_hospitals -o three_hospitals.html");
-  command->callback([flags, &exit_code] {
-    const Status status = report(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
 }
 
 }  // namespace hippocrypt::cli

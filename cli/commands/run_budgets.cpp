@@ -4,6 +4,8 @@
 
 #include <cmath>
 
+#include "base/file.hpp"
+#include "cli/support/output.hpp"
 #include "cli/support/privacy_claim.hpp"
 #include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
@@ -16,14 +18,6 @@ namespace hippocrypt::cli {
 namespace {
 
 using nlohmann::ordered_json;
-
-std::string budget_figure(double value, int digits = 4) {
-  return std::isfinite(value) ? fmt::format("{:.{}f}", value, digits) : std::string{"unlimited"};
-}
-
-ordered_json optional_number(const std::optional<double>& value) {
-  return value.has_value() ? ordered_json(*value) : ordered_json(nullptr);
-}
 
 std::string optional_text(const std::optional<double>& value) {
   return value.has_value() ? epsilon_text(*value) : std::string{"-"};
@@ -79,8 +73,7 @@ Result<std::vector<HospitalBudget>> read_budgets(const std::filesystem::path& ru
   for (const auto& hospital : record.hospitals) {
     if (hospital.ledger.empty()) continue;  // it is with the hospital
     const auto path = run_folder / hospital.ledger;
-    std::error_code ignored;
-    if (hospital.steps == 0 && !std::filesystem::exists(path, ignored)) {
+    if (hospital.steps == 0 && !is_there(path)) {
       budgets.push_back({hospital.name, untouched(hospital, record, options)});
       continue;
     }
@@ -110,14 +103,14 @@ ordered_json to_json(double delta, const std::vector<HospitalBudget>& budgets) {
                         {"steps", row.steps},
                         {"epsilon", row.epsilon},
                         {"epsilon_rdp", row.rdp},
-                        {"epsilon_pld", optional_number(row.pld)},
+                        {"epsilon_pld", or_null(row.pld)},
                         {"run", row.run}});
     }
     hospitals.push_back({{"name", name},
                          {"budget", report.budget},
                          {"epsilon", report.spent.epsilon},
                          {"epsilon_rdp", report.spent.rdp.epsilon},
-                         {"epsilon_pld", optional_number(report.spent.pld)},
+                         {"epsilon_pld", or_null(report.spent.pld)},
                          {"remarks", remarks_of(report)},
                          {"rounds_left", endless(report) ? ordered_json(nullptr)
                                                          : ordered_json(report.rounds_that_fit)},
@@ -187,6 +180,40 @@ std::string account_note(const std::vector<HospitalBudget>& budgets) {
         name, report.steps_of_other_unit, to_string(report.unit));
   }
   return note;
+}
+
+EpsilonPlot budget_plot(const federation::RunRecord& record,
+                        const std::vector<HospitalBudget>& budgets) {
+  EpsilonPlot plot;
+  plot.title = "Privacy spent: " + record.run;
+  std::string unit = "patient";
+  for (const HospitalBudget& budget : budgets) {
+    EpsilonCurve curve;
+    curve.hospital = budget.name;
+    curve.budget = budget.report.budget;
+    const privacy::BudgetReportRow* last = nullptr;
+    for (const auto& row : budget.report.rows) {
+      if (last != nullptr && row.run != last->run) {
+        curve.boundaries.push_back({curve.epsilon.size(), row.run});
+      }
+      if (last != nullptr && row.is_of_the_round_of(*last)) {
+        curve.epsilon.pop_back();  // a point is a round, not a row
+        curve.rdp.pop_back();
+      }
+      curve.epsilon.push_back(row.epsilon);
+      curve.rdp.push_back(row.rdp);
+      last = &row;
+    }
+    if (!curve.epsilon.empty()) unit = to_string(budget.report.unit);
+    plot.curves.push_back(std::move(curve));
+  }
+  plot.caption = {
+      fmt::format("unit: {}; neighbours: one {} added or removed; delta {:g}; DP-SGD with Poisson "
+                  "sampling",
+                  unit, unit, record.delta),
+      "epsilon is the smaller of two upper bounds (PLD and RDP) for everything on record for each "
+      "data set"};
+  return plot;
 }
 
 }  // namespace hippocrypt::cli

@@ -9,6 +9,7 @@
 
 #include "base/result.hpp"
 #include "base/sha256.hpp"
+#include "cli/plot/epsilon_plot.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/ledger/budget_report.hpp"
 
@@ -41,5 +42,9 @@ std::string round_table(const std::vector<HospitalBudget>& budgets);
 std::string summary_table(const std::vector<HospitalBudget>& budgets);
 /// What the columns mean, and what is remarkable.
 std::string account_note(const std::vector<HospitalBudget>& budgets);
+
+/// The accounts as a plot.
+EpsilonPlot budget_plot(const federation::RunRecord& record,
+                        const std::vector<HospitalBudget>& budgets);
 
 }  // namespace hippocrypt::cli

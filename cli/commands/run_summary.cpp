@@ -4,19 +4,13 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iostream>
 
 #include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
+#include "federation/common/federation_config.hpp"
 
 namespace hippocrypt::cli {
-namespace {
-
-/// "-" where there is none, as for a hospital that could not take part.
-std::string loss_text(double loss) {
-  return std::isfinite(loss) ? fmt::format("{:.4f}", loss) : std::string{"-"};
-}
-
-}  // namespace
 
 double budget_share(double epsilon, double budget) {
   return std::isfinite(budget) ? epsilon / budget : epsilon * 1e-9;
@@ -31,10 +25,10 @@ std::string loss_table(const federation::RunRecord& record) {
                    {"rounds sat out", Align::right},
                    {"failure"}}};
   for (const auto& hospital : record.hospitals) {
-    table.add_row({hospital.name, loss_text(hospital.loss_before), loss_text(hospital.loss_after),
-                   change_text(hospital.loss_before, hospital.loss_after),
-                   std::to_string(hospital.steps), std::to_string(hospital.rounds_sat_out),
-                   hospital.failure});
+    table.add_row(
+        {hospital.name, figure_text(hospital.loss_before), figure_text(hospital.loss_after),
+         change_text(hospital.loss_before, hospital.loss_after), std::to_string(hospital.steps),
+         std::to_string(hospital.rounds_sat_out), hospital.failure});
   }
   return table.str();
 }
@@ -72,6 +66,12 @@ std::string end_summary(const federation::RunRecord& record,
                             report.spent.epsilon,
                             endless ? "no limit" : fmt::format("{:g}", report.budget), worst->name,
                             endless ? "infinitely many" : std::to_string(report.rounds_that_fit));
+}
+
+void warn_of_parameters(const federation::EncryptionConfig& encryption) {
+  const auto params = federation::params_of(encryption);
+  if (!encryption.uses_server() || !params || params->warning().empty()) return;
+  std::cerr << "warning: " << params->warning() << '\n';
 }
 
 }  // namespace hippocrypt::cli

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "cli/commands/run_budgets.hpp"
+#include "federation/common/federation_config.hpp"
 #include "federation/common/run_record.hpp"
 
 namespace hippocrypt::cli {
@@ -20,5 +21,8 @@ std::string rounds_or_where(const federation::RunRecord& record,
 /// How it ended, who failed, and the account that is nearest to its budget.
 std::string end_summary(const federation::RunRecord& record,
                         const std::vector<HospitalBudget>& budgets);
+
+/// On every run, whatever its output: nobody should have to look for it.
+void warn_of_parameters(const federation::EncryptionConfig& encryption);
 
 }  // namespace hippocrypt::cli

@@ -6,13 +6,11 @@
 #include <algorithm>
 #include <cmath>
 #include <iostream>
-#include <memory>
 #include <optional>
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/run_budgets.hpp"
 #include "cli/commands/run_summary.hpp"
-#include "cli/report/html_parts.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
@@ -220,17 +218,13 @@ Status list_runs(const RunsFlags& flags) {
 }  // namespace
 
 void add_runs(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand("runs", "List runs: how far each got and what it spent");
-  const auto flags = std::make_shared<RunsFlags>();
-  command->add_option("--runs", flags->runs, "Where run folders are")->capture_default_str();
-  command->add_flag("--json", flags->json, "Print the list as JSON");
-  command->footer(
+  CLI::App& command = *app.add_subcommand("runs", "List runs: how far each got and what it spent");
+  auto& flags = set_work<RunsFlags>(command, list_runs, exit_code);
+  add_defaulted(command, "--runs", flags.runs, "Where run folders are");
+  command.add_flag("--json", flags.json, "Print the list as JSON");
+  command.footer(
       "Oldest first. A run that was killed is shown as interrupted, a damaged folder as damaged.\n"
       "Example:\n  hippocrypt runs");
-  command->callback([flags, &exit_code] {
-    const Status status = list_runs(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
 }
 
 }  // namespace hippocrypt::cli

@@ -3,38 +3,50 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cmath>
+#include <filesystem>
 #include <iostream>
-#include <memory>
+#include <nlohmann/json.hpp>
 #include <optional>
+#include <string>
 
 #include "actors/simulation.hpp"
+#include "base/file.hpp"
+#include "base/parallel.hpp"
 #include "base/resident_memory.hpp"
+#include "base/result.hpp"
 #include "cli/audit/invocation.hpp"
-#include "cli/commands/alone.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/forward_accounts.hpp"
 #include "cli/commands/run_budgets.hpp"
 #include "cli/commands/run_summary.hpp"
-#include "cli/commands/strategy_list.hpp"
 #include "cli/config/load_config.hpp"
 #include "cli/placement/choice.hpp"
+#include "cli/report/report_data.hpp"
 #include "cli/support/interrupt.hpp"
-#include "cli/support/metrics_page.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/privacy_claim.hpp"
 #include "cli/support/progress.hpp"
+#include "cli/support/quantities.hpp"
 #include "cli/support/round_console.hpp"
 #include "cli/support/run_lookup.hpp"
+#include "cli/support/service.hpp"
 #include "cli/support/stop_request.hpp"
 #include "cli/support/text_table.hpp"
+#include "federation/aggregator/run_store.hpp"
+#include "federation/aggregator/strategies/strategy_table.hpp"
+#include "federation/client/alone_training.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "federation/common/run_record.hpp"
 #include "federation/report/metrics_writer.hpp"
 #include "federation/report/prometheus_page.hpp"
 #include "federation/secagg/common/configured.hpp"
 
 namespace hippocrypt::cli {
 namespace {
+
+using federation::AloneComparison;
 
 struct SimulateFlags {
   std::string config;
@@ -131,16 +143,72 @@ void print_result(const actors::SimulationResult& result, federation::PrivacyUni
              result.run_folder.string());
 }
 
-/// On every run, whatever its output: nobody should have to look for it.
-void warn_of_parameters(const federation::EncryptionConfig& encryption) {
-  const auto params = federation::params_of(encryption);
-  if (!encryption.uses_server() || !params || params->warning().empty()) return;
-  std::cerr << "warning: " << params->warning() << '\n';
+/// One line a strategy, from the table that the aggregator chooses from.
+std::string strategy_list() {
+  TextTable table{
+      {{"strategy"}, {"secagg"}, {"what it does"}, {"keys of [aggregation]"}, {"source"}}};
+  for (const federation::StrategyRow& row : federation::strategy_table()) {
+    table.add_row({row.name, row.needs_each_update ? "no" : "yes", std::string{row.summary},
+                   std::string{row.keys}, std::string{row.source}});
+  }
+  return table.str();
+}
+
+/// {version, pooled_tokens, start, federated, alone: {hospital: loss}}; losses a token.
+nlohmann::ordered_json alone_json(const AloneComparison& comparison) {
+  nlohmann::ordered_json alone = nlohmann::ordered_json::object();
+  for (const auto& [name, loss] : comparison.alone) alone[name] = loss;
+  return {{"version", comparison_version},
+          {"pooled_tokens", comparison.pooled_tokens},
+          {"start", comparison.start},
+          {"federated", comparison.federated},
+          {"alone", std::move(alone)}};
+}
+
+/// After the federation: trains every hospital alone and writes RUN/alone.json. Errors: those of
+/// compare_alone and of reading the last global adapter; io.
+Result<AloneComparison> compare_with_alone(const federation::FederationConfig& config,
+                                           const std::filesystem::path& run_folder,
+                                           const federation::RunRecord& record,
+                                           const std::atomic<bool>& stop, Progress& progress) {
+  federation::AloneOptions options;
+  options.config = config;
+  HIPPOCRYPT_TRY(options.federated, federation::RunStore{run_folder}.load_global(record.rounds));
+  if (config.aggregation.strategy == federation::StrategyKind::scaffold) {
+    options.federated.resize(options.federated.size() / 2);  // the rest are control variates
+  }
+  options.folder = run_folder / "alone";
+  options.run = record.run;
+  options.threads = machine_threads();
+  options.stop = &stop;
+  progress.begin("alone", config.hospitals.size());
+  options.on_trained = [&progress](const std::string& hospital) { progress.advance(1, hospital); };
+  HIPPOCRYPT_TRY(const auto comparison, federation::compare_alone(options));
+  progress.end(fmt::format("{} hospitals trained by themselves", comparison.alone.size()));
+  HIPPOCRYPT_TRY_VOID(write_file_atomically(run_folder / "alone.json",
+                                            as_bytes(alone_json(comparison).dump(2) + "\n")));
+  return comparison;
+}
+
+/// A table and what it is of.
+std::string alone_text(const AloneComparison& comparison) {
+  TextTable table{{{"adapter"}, {"loss", Align::right}, {"change", Align::right}}};
+  const auto row = [&](const std::string& name, double loss) {
+    table.add_row({name, fmt::format("{:.4f}", loss), change_text(comparison.start, loss)});
+  };
+  row("at the start", comparison.start);
+  row("federated", comparison.federated);
+  for (const auto& [name, loss] : comparison.alone) row(name + " alone", loss);
+  return fmt::format("all hospitals' held-out notes together, {} tokens\n",
+                     comparison.pooled_tokens) +
+         table.str();
 }
 
 Status simulate(const SimulateFlags& flags) {
-  std::vector<std::string> overrides = flags.overrides;
-  if (flags.oracle) overrides.push_back("encryption.oracle=\"" + *flags.oracle + "\"");
+  if (flags.config.empty() == !flags.resume) {
+    throw CLI::ValidationError("simulate", "takes a config, or --resume RUN");
+  }
+  const auto overrides = with_oracle(flags.overrides, flags.oracle);
   actors::SimulationOptions options;
   Invocation invocation{flags.config, overrides};
   if (flags.resume) {
@@ -207,58 +275,43 @@ Status simulate(const SimulateFlags& flags) {
 }  // namespace
 
 void add_simulate(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand(
+  CLI::App& command = *app.add_subcommand(
       "simulate", "Run a whole federation in this process: hospitals, blind server, aggregator");
-  const auto flags = std::make_shared<SimulateFlags>();
-  command->add_option("config", flags->config, "The federation's TOML file");
-  command
-      ->add_option(
-          "--set", flags->overrides,
-          "Override a setting of the file, such as run.rounds=3 or hospital.st-anna.budget=4; "
-          "repeatable")
-      ->allow_extra_args(false);
-  command->add_option(
-      "--oracle", flags->oracle,
-      "auto, plain-fp32, plain-int8, encrypted or encrypted-lwe, instead of the file's");
-  command->add_option("--runs", flags->runs, "Where run folders go")->capture_default_str();
+  auto& flags = set_work<SimulateFlags>(command, simulate, exit_code);
+  command.add_option("config", flags.config, "The federation's TOML file");
+  add_repeatable(
+      command, "--set", flags.overrides,
+      "Override a setting of the file, such as run.rounds=3 or hospital.st-anna.budget=4; "
+      "repeatable");
+  add_oracle(command, flags.oracle);
+  add_defaulted(command, "--runs", flags.runs, "Where run folders go");
   auto* const alone =
-      command->add_flag("--compare-alone", flags->compare_alone,
-                        "Also train every hospital by itself, for as long and from the same start, "
-                        "and compare all adapters on all held-out notes");
+      command.add_flag("--compare-alone", flags.compare_alone,
+                       "Also train every hospital by itself, for as long and from the same start, "
+                       "and compare all adapters on all held-out notes");
   auto* const resume =
-      command->add_option("--resume", flags->resume,
-                          "Continue this run, a name under runs/ or a folder, where it stopped");
+      command.add_option("--resume", flags.resume,
+                         "Continue this run, a name under runs/ or a folder, where it stopped");
   command
-      ->add_option("--continue", flags->continues,
-                   "Begin a new run from the adapter of an earlier one: a run's name, or an "
-                   "adapter's folder")
+      .add_option("--continue", flags.continues,
+                  "Begin a new run from the adapter of an earlier one: a run's name, or an "
+                  "adapter's folder")
       ->excludes(alone)
       ->excludes(resume);
-  command->add_option(
-      "--metrics-port", flags->metrics_port,
-      "Serve metrics for Prometheus at http://127.0.0.1:PORT/metrics; 0: any free port");
-  command->add_option(
-      "--events", flags->events,
-      "Also write what happens to this file or pipe, in the lines of metrics.jsonl");
-  command->add_flag("--verbose", flags->verbose, "Also say how secure aggregation is set up");
-  command->add_flag("--json", flags->json, "Print the result as JSON");
+  add_metrics_port(command, flags.metrics_port);
+  command.add_option("--events", flags.events,
+                     "Also write what happens to this file or pipe, in the lines of metrics.jsonl");
+  command.add_flag("--verbose", flags.verbose, "Also say how secure aggregation is set up");
+  command.add_flag("--json", flags.json, "Print the result as JSON");
+  const auto list = [] {
+    std::cout << strategy_list();
+    throw CLI::Success{};
+  };
   command
-      ->add_flag_callback(
-          "--list-strategies",
-          [] {
-            std::cout << strategy_list();
-            throw CLI::Success{};
-          },
-          "List the values of aggregation.strategy and exit")
+      .add_flag_callback("--list-strategies", list,
+                         "List the values of aggregation.strategy and exit")
       ->trigger_on_parse();
-  command->footer("Example:\n  hippocrypt simulate configs/three_hospitals.toml --set run.seed=2");
-  command->callback([flags, &exit_code] {
-    if (flags->config.empty() == !flags->resume) {
-      throw CLI::ValidationError("simulate", "takes a config, or --resume RUN");
-    }
-    const Status status = simulate(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
+  command.footer("Example:\n  hippocrypt simulate configs/three_hospitals.toml --set run.seed=2");
 }
 
 }  // namespace hippocrypt::cli

@@ -5,19 +5,20 @@
 #include <algorithm>
 #include <cmath>
 #include <iostream>
-#include <memory>
 #include <optional>
 
 #include "cli/audit/invocation.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/forward_accounts.hpp"
+#include "cli/commands/run_summary.hpp"
 #include "cli/config/load_config.hpp"
 #include "cli/config/suggest.hpp"
 #include "cli/placement/choice.hpp"
-#include "cli/report/html_parts.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/privacy_claim.hpp"
+#include "cli/support/quantities.hpp"
+#include "cli/support/run_lookup.hpp"
 #include "cli/support/stop_request.hpp"
 #include "cli/training/train_run.hpp"
 #include "federation/common/federation_config.hpp"
@@ -44,13 +45,7 @@ std::string quoted(const std::string& word) {
   };
   if (!word.empty() && std::all_of(word.begin(), word.end(), plain)) return word;
   std::string out = "'";
-  for (const char c : word) {
-    if (c == '\'') {
-      out += "'\\''";
-    } else {
-      out.push_back(c);
-    }
-  }
+  for (const char c : word) out += c == '\'' ? "'\\''" : std::string(1, c);
   return out + "'";
 }
 
@@ -77,14 +72,6 @@ Result<std::size_t> choose_hospital(const TrainFlags& flags,
   if (found != names.end()) return static_cast<std::size_t>(found - names.begin());
   return Error{Errc::invalid_config,
                "--hospital " + *flags.hospital + ": no such hospital; choose " + list};
-}
-
-/// The run's folder: the name under --runs, or a path. Errors: not_found.
-Result<std::filesystem::path> resumed_folder(const TrainFlags& flags) {
-  const auto named = std::filesystem::path{flags.runs} / *flags.resume;
-  std::error_code ignored;
-  if (std::filesystem::is_regular_file(named / "run.json", ignored)) return named;
-  return federation::find_run_folder(*flags.resume);
 }
 
 void show(const TrainProgress& progress, bool is_private) {
@@ -127,9 +114,7 @@ std::string claim_text(const federation::RunRecord& record, federation::PrivacyU
   if (!(record.noise_multiplier > 0)) return "the adapter has no differential privacy\n";
   const auto& hospital = record.hospitals.front();
   return fmt::format("epsilon {} at delta {:.6g}; budget {}\n", figure_text(hospital.epsilon, 4),
-                     record.delta + hospital.delta_overflow,
-                     std::isfinite(hospital.budget) ? fmt::format("{:g}", hospital.budget)
-                                                    : std::string{"unlimited"}) +
+                     record.delta + hospital.delta_overflow, budget_text(hospital.budget)) +
          claim_line(to_string(unit));
 }
 
@@ -155,21 +140,17 @@ void warn(const federation::FederationConfig& config) {
     std::cerr << "warning: privacy.noise_multiplier is 0: this adapter is trained without "
                  "differential privacy and may repeat what patients' notes say\n";
   }
-  const auto params = federation::params_of(config.encryption);
-  if (config.encryption.uses_server() && params && !params->warning().empty()) {
-    std::cerr << "warning: " << params->warning() << '\n';
-  }
+  warn_of_parameters(config.encryption);
 }
 
 Status run_train(const TrainFlags& flags) {
-  std::vector<std::string> overrides = flags.overrides;
-  if (flags.oracle) overrides.push_back("encryption.oracle=\"" + *flags.oracle + "\"");
+  const auto overrides = with_oracle(flags.overrides, flags.oracle);
   TrainOptions options;
   HIPPOCRYPT_TRY(options.config, load_config(flags.config, overrides));
   HIPPOCRYPT_TRY_VOID(federation::check_ledger_place(options.config.privacy));
   HIPPOCRYPT_TRY(options.hospital, choose_hospital(flags, options.config.hospitals));
   if (flags.resume) {
-    HIPPOCRYPT_TRY(options.resume, resumed_folder(flags));
+    HIPPOCRYPT_TRY(options.resume, find_run_in(flags.runs, *flags.resume));
   }
   options.runs = flags.runs;
   std::optional<StopRequests> stop_requests;
@@ -199,30 +180,22 @@ Status run_train(const TrainFlags& flags) {
 }  // namespace
 
 void add_train(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand(
+  CLI::App& command = *app.add_subcommand(
       "train", "Fine-tune an adapter at one hospital, without a federation; can be resumed");
-  const auto flags = std::make_shared<TrainFlags>();
-  command->add_option("config", flags->config, "The hospital's TOML file")->required();
-  command
-      ->add_option("--set", flags->overrides,
-                   "Override a setting of the file, such as run.rounds=3 or "
-                   "training.learning_rate=1e-4; repeatable")
-      ->allow_extra_args(false);
-  command->add_option(
-      "--oracle", flags->oracle,
-      "auto, plain-fp32, plain-int8, encrypted or encrypted-lwe, instead of the file's");
-  command->add_option("--hospital", flags->hospital, "Which hospital, if the file names several");
-  command->add_option("--resume", flags->resume,
-                      "Continue this run (its name or folder) from its newest checkpoint");
-  command->add_option("--runs", flags->runs, "Where run folders go")->capture_default_str();
-  command->add_flag("--json", flags->json, "Print the result as JSON");
-  command->footer(
+  auto& flags = set_work<TrainFlags>(command, run_train, exit_code);
+  add_required(command, "config", flags.config, "The hospital's TOML file");
+  add_repeatable(command, "--set", flags.overrides,
+                 "Override a setting of the file, such as run.rounds=3 or "
+                 "training.learning_rate=1e-4; repeatable");
+  add_oracle(command, flags.oracle);
+  command.add_option("--hospital", flags.hospital, "Which hospital, if the file names several");
+  command.add_option("--resume", flags.resume,
+                     "Continue this run (its name or folder) from its newest checkpoint");
+  add_defaulted(command, "--runs", flags.runs, "Where run folders go");
+  command.add_flag("--json", flags.json, "Print the result as JSON");
+  command.footer(
       "Examples:\n  hippocrypt train configs/train_one_hospital.toml\n"
       "  hippocrypt train configs/train_one_hospital.toml --resume train_one_hospital");
-  command->callback([flags, &exit_code] {
-    const Status status = run_train(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
 }
 
 }  // namespace hippocrypt::cli

@@ -1,12 +1,12 @@
-#include "cli/compare/command.hpp"
+// hippocrypt compare: a controlled experiment on a simulated federation.
 
 #include <algorithm>
 #include <iostream>
-#include <memory>
 #include <sstream>
 
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/compare/findings.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
@@ -70,41 +70,28 @@ Status run_compare(const CompareFlags& flags) {
 }  // namespace
 
 void add_compare(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand(
+  CLI::App& command = *app.add_subcommand(
       "compare", "Simulate a federation with different settings, and test which does better");
-  const auto flags = std::make_shared<CompareFlags>();
-  command
-      ->add_option("config", flags->file,
-                   "A comparison's TOML file, or with --epsilon a federation's")
-      ->required();
-  command
-      ->add_option("--epsilon", flags->epsilons,
-                   "Run every arm at each of these, such as 1,4,inf; inf means no noise")
-      ->delimiter(',')
-      ->allow_extra_args(false);
-  command->add_option("--seeds", flags->seeds, "How often each arm runs; default: the file's, or 5")
+  auto& flags = set_work<CompareFlags>(command, run_compare, exit_code);
+  add_required(command, "config", flags.file,
+               "A comparison's TOML file, or with --epsilon a federation's");
+  add_repeatable(command, "--epsilon", flags.epsilons,
+                 "Run every arm at each of these, such as 1,4,inf; inf means no noise")
+      ->delimiter(',');
+  command.add_option("--seeds", flags.seeds, "How often each arm runs; default: the file's, or 5")
       ->check(CLI::Range(compare::fewest_seeds, compare::most_seeds));
-  command
-      ->add_option("--measures", flags->measures,
-                   "Some of loss,f1,accuracy,epsilon,bytes,seconds, instead of the file's")
-      ->delimiter(',')
-      ->allow_extra_args(false);
-  command
-      ->add_option("--set", flags->overrides,
-                   "Override a setting of the federation, such as run.rounds=3; repeatable")
-      ->allow_extra_args(false);
-  command->add_option("--out", flags->out,
-                      "Folder for runs and results; default: comparisons/NAME");
-  command->add_flag("--json", flags->json, "Print the result as JSON");
-  command->footer(
+  add_repeatable(command, "--measures", flags.measures,
+                 "Some of loss,f1,accuracy,epsilon,bytes,seconds, instead of the file's")
+      ->delimiter(',');
+  add_repeatable(command, "--set", flags.overrides,
+                 "Override a setting of the federation, such as run.rounds=3; repeatable");
+  command.add_option("--out", flags.out, "Folder for runs and results; default: comparisons/NAME");
+  command.add_flag("--json", flags.json, "Print the result as JSON");
+  command.footer(
       "It is for synthetic or public notes only. After a stop, the same command goes on.\n"
       "Examples:\n"
       "  hippocrypt compare configs/compare/adapter.toml\n"
       "  hippocrypt compare configs/compare/base.toml --epsilon 1,2,4,8,16,inf");
-  command->callback([flags, &exit_code] {
-    const Status status = run_compare(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
 }
 
 }  // namespace hippocrypt::cli

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "base/file.hpp"
 #include "cli/config/section_reader.hpp"
 #include "cli/config/suggest.hpp"
 #include "cli/support/shipped_files.hpp"
@@ -20,9 +21,8 @@ settings::Row row(const char* key, settings::Field field) {
 /// A path starts at the comparison's folder. If nothing is there, it may name a shipped file.
 std::filesystem::path located(const Document& document, const std::string& name) {
   const auto beside = std::filesystem::absolute(document.path().parent_path() / name);
-  std::error_code error;
   const std::string shipped = own_or_example(name);
-  if (std::filesystem::exists(beside, error) || !std::filesystem::exists(shipped, error)) {
+  if (is_there(beside) || !is_there(shipped)) {
     return beside.lexically_normal();
   }
   return std::filesystem::absolute(shipped);
@@ -166,10 +166,7 @@ Result<Comparison> read_comparison(const std::filesystem::path& file) {
   comparison.config = file;
   comparison.measures = measures_named({"loss", "epsilon", "seconds"}).value();
   if (document.find("compare") != nullptr || document.find("arm") != nullptr) {
-    for (const auto& [key, node] : document.root()) {
-      if (key == "compare" || key == "arm") continue;
-      return unknown_key(document, std::string{key.str()}, "", {"compare", "arm"});
-    }
+    HIPPOCRYPT_TRY_VOID(check_sections(document, {"compare", "arm"}));
     HIPPOCRYPT_TRY_VOID(read_head(document, comparison));
   }
   HIPPOCRYPT_TRY(comparison.sections, read_sections(document));

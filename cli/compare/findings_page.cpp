@@ -62,7 +62,7 @@ std::string measure_section(const Findings& findings, const MeasureValues& taken
         "better.");
   }
   if (taken.measure.is_random()) body += measure_chart(findings, taken);
-  return html_section(title, body + html_table("", columns, {rows.begin() + 1, rows.end()}));
+  return html_section(title, body + html_table(columns, {rows.begin() + 1, rows.end()}));
 }
 
 }  // namespace

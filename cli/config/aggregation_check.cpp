@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <array>
 #include <sstream>
 
 #include "cli/config/sections.hpp"
@@ -47,7 +46,7 @@ Status check_secagg(const Document& document, const FederationConfig& config,
     if (!row.needs_each_update) others.emplace_back(row.name);
   }
   return document.problem_at_first(
-      std::array<std::string, 2>{"aggregation.strategy", "secagg.enabled"},
+      {"aggregation.strategy", "secagg.enabled"},
       std::string{chosen.name} +
           " needs every hospital's own update, but secure aggregation shows the aggregator only "
           "their sum; set secagg.enabled to false (the aggregator then sees each update), or "
@@ -60,7 +59,7 @@ Status check_krum(const Document& document, const FederationConfig& config) {
   const std::string withstand =
       "krum needs 2·faulty + 3 = " + std::to_string(needed) +
       " hospitals for faulty = " + std::to_string(config.aggregation.faulty);
-  const std::array<std::string, 2> keys{"aggregation.faulty", "aggregation.strategy"};
+  const std::vector<std::string> keys{"aggregation.faulty", "aggregation.strategy"};
   if (config.hospitals.size() < needed) {
     return document.problem_at_first(keys, withstand + ", but there are only " +
                                                std::to_string(config.hospitals.size()) +
@@ -77,7 +76,7 @@ Status check_trim(const Document& document, const FederationConfig& config) {
   const double cut = config.aggregation.trim * static_cast<double>(config.hospitals.size());
   if (cut + 1e-9 >= 1) return {};
   return document.problem_at_first(
-      std::array<std::string, 2>{"aggregation.trim", "aggregation.strategy"},
+      {"aggregation.trim", "aggregation.strategy"},
       "with " + std::to_string(config.hospitals.size()) +
           " hospitals this share trims nobody, so one hostile hospital can move the mean as far "
           "as it likes; raise aggregation.trim or choose median");
@@ -88,7 +87,7 @@ Status check_trim(const Document& document, const FederationConfig& config) {
 Status check_scaffold(const Document& document, const FederationConfig& config) {
   const auto refuse = [&](const char* key, const std::string& what, const char* way_out) {
     return document.problem_at_first(
-        std::array<std::string, 2>{key, "aggregation.strategy"},
+        {key, "aggregation.strategy"},
         "scaffold computes a hospital's mean gradient from the change in its adapter, but " + what +
             "; set " + way_out + ", or choose fedprox to limit drift");
   };

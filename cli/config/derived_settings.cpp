@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 
 #include "cli/config/sections.hpp"
@@ -154,7 +153,7 @@ class Derivation {
     const std::uint64_t passes = passes_for(needed, pass);
     if (passes > most_passes) {
       return document_.problem_at_first(
-          std::array<std::string, 2>{"privacy.sampling_rate", "privacy.patients"},
+          {"privacy.sampling_rate", "privacy.patients"},
           fmt::format("lots of up to {} patients are too large for a step; lower "
                       "privacy.sampling_rate",
                       patients));

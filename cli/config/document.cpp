@@ -177,7 +177,7 @@ Error Document::problem(std::string_view key, std::string_view sentence) const {
   return invalid(detail.append(sentence));
 }
 
-Error Document::problem_at_first(std::span<const std::string> keys,
+Error Document::problem_at_first(const std::vector<std::string>& keys,
                                  std::string_view sentence) const {
   // What an override changed is what the user has just touched.
   for (const std::string& key : keys)

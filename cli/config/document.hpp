@@ -41,7 +41,7 @@ class Document {
   /// An invalid_config error: "place: key = value: sentence", without " = value" for a missing key.
   Error problem(std::string_view key, std::string_view sentence) const;
   /// The same, at the first of `keys` that is written down, else at the first.
-  Error problem_at_first(std::span<const std::string> keys, std::string_view sentence) const;
+  Error problem_at_first(const std::vector<std::string>& keys, std::string_view sentence) const;
 
  private:
   struct Override {

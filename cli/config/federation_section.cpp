@@ -1,5 +1,3 @@
-#include <array>
-
 #include "cli/config/section_reader.hpp"
 #include "cli/config/sections.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
@@ -11,7 +9,7 @@ Result<federation::RoundRules> read_rounds(const Document& document) {
   HIPPOCRYPT_TRY_VOID(read_section(document, "federation", settings_of(rules)));
   if (rules.grace_s >= 3 * rules.heartbeat_s) return rules;
   return document.problem_at_first(
-      std::array<std::string, 2>{"federation.grace_s", "federation.heartbeat_s"},
+      {"federation.grace_s", "federation.heartbeat_s"},
       "grace_s must be at least three times heartbeat_s, or one lost heartbeat would be enough to "
       "drop a hospital");
 }

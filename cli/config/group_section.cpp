@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <set>
 #include <system_error>
@@ -131,7 +130,7 @@ Status check_groups(const Document& document, const FederationConfig& config) {
                                  [](const auto& hospital) { return !hospital.deal.pool.empty(); });
   if (!dealt || config.privacy.ledger == federation::LedgerPlace::run) return {};
   return document.problem_at_first(
-      std::array<std::string, 2>{"privacy.ledger", "group"},
+      {"privacy.ledger", "group"},
       "the hospitals of a [[group]] are simulated and share note files, which can have only one "
       "account; set privacy.ledger = \"run\"");
 }

@@ -1,6 +1,6 @@
 #include <algorithm>
-#include <system_error>
 
+#include "base/file.hpp"
 #include "cli/config/section_reader.hpp"
 #include "cli/config/sections.hpp"
 
@@ -32,15 +32,13 @@ Result<federation::HospitalConfig> read_hospital(
     reader.complain(config.title.empty() ? "name" : "title",
                     "is what reports call " + other.name + "; every hospital needs its own");
   }
-  std::error_code error;
   if (notes == NotesRule::needed) {
     reader.require(
         "notes",
         "the hospital's notes, for example a CSV file; in a real federation the hospital's own "
         "site.toml names them, and you give that file to 'join', 'preflight' or 'plan'");
   }
-  if (notes == NotesRule::needed && reader.has("notes") &&
-      !std::filesystem::exists(config.notes, error)) {
+  if (notes == NotesRule::needed && reader.has("notes") && !is_there(config.notes)) {
     reader.complain("notes", "there is no file or folder " + config.notes.string() +
                                  "; give the hospital's notes, for example a CSV file");
   }

@@ -9,7 +9,7 @@
 namespace hippocrypt::cli {
 namespace {
 
-Status check_sections(const Document& document) {
+Status check_federation_sections(const Document& document) {
   const std::vector<std::string> known = {
       "run",        "model",  "adapter",     "training",   "privacy",  "encryption", "server",
       "federation", "secagg", "aggregation", "simulation", "hospital", "group"};
@@ -17,16 +17,11 @@ Status check_sections(const Document& document) {
     return document.problem(
         "compare", "this file is a comparison, not a federation; `hippocrypt compare` runs it");
   }
-  for (const auto& [key, node] : document.root()) {
-    const std::string word{key.str()};
-    if (std::find(known.begin(), known.end(), word) == known.end())
-      return unknown_key(document, word, "", known);
-  }
-  return {};
+  return check_sections(document, known);
 }
 
 Result<federation::FederationConfig> read(const Document& document, NotesRule notes) {
-  HIPPOCRYPT_TRY_VOID(check_sections(document));
+  HIPPOCRYPT_TRY_VOID(check_federation_sections(document));
   federation::FederationConfig config;
   HIPPOCRYPT_TRY_VOID(read_section(document, "run", settings_of(config.run)));
   HIPPOCRYPT_TRY(config.model, read_model(document));

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <array>
 #include <system_error>
 
 #include "cli/config/section_reader.hpp"
@@ -106,7 +105,7 @@ Result<federation::TrainingConfig> read_training(const Document& document) {
   HIPPOCRYPT_TRY_VOID(reader.finish());
   if (reader.has("max_patient_tokens") && config.max_patient_tokens < config.max_note_tokens) {
     return document.problem_at_first(
-        std::array<std::string, 2>{"training.max_patient_tokens", "training.max_note_tokens"},
+        {"training.max_patient_tokens", "training.max_note_tokens"},
         "max_patient_tokens (" + std::to_string(config.max_patient_tokens) +
             ") must be at least max_note_tokens (" + std::to_string(config.max_note_tokens) +
             "), or no patient could contribute a whole note");

@@ -1,6 +1,7 @@
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
-#include <sstream>
 
 #include "cli/config/section_reader.hpp"
 #include "cli/config/sections.hpp"
@@ -10,12 +11,6 @@ namespace {
 
 using federation::Clipping;
 using federation::StepScheduleKind;
-
-std::string shown(double value) {
-  std::ostringstream text;
-  text << value;
-  return text.str();
-}
 
 void check_clipping(SectionReader& reader, const federation::PrivacyConfig& config) {
   if (config.clipping != Clipping::adaptive) {
@@ -28,10 +23,11 @@ void check_clipping(SectionReader& reader, const federation::PrivacyConfig& conf
   }
   const double largest = std::max(config.noise_multiplier, config.final_noise_multiplier);
   if (largest < 2 * config.clip_count_noise) return;
-  reader.complain(reader.has("clip_count_noise") ? "clip_count_noise" : "clipping",
-                  "the count of units within the clip norm needs clip_count_noise (" +
-                      shown(config.clip_count_noise) + ") above half of the noise multiplier (" +
-                      shown(largest) + "); raise clip_count_noise");
+  reader.complain(
+      reader.has("clip_count_noise") ? "clip_count_noise" : "clipping",
+      fmt::format("the count of units within the clip norm needs clip_count_noise ({:g}) "
+                  "above half of the noise multiplier ({:g}); raise clip_count_noise",
+                  config.clip_count_noise, largest));
 }
 
 /// A schedule and the value at its end, which stays at `start` without one.

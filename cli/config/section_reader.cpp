@@ -31,8 +31,7 @@ const char* missing_kind(const std::filesystem::path& path, settings::Exists exp
   return nullptr;
 }
 
-}  // namespace
-
+/// The complaint about `key`, which is not among `known` (the keys of `section`, "" for the file).
 Error unknown_key(const Document& document, const std::string& key, std::string_view section,
                   const std::vector<std::string>& known) {
   const std::string full = section.empty() ? key : std::string{section} + "." + key;
@@ -43,6 +42,18 @@ Error unknown_key(const Document& document, const std::string& key, std::string_
   sentence.append(section.empty() ? "the file's sections are: " : "the section's keys are: ");
   return document.problem(full, sentence.append(word_list(known, "and")));
 }
+
+Status check_known(const Document& document, const toml::table& table, std::string_view section,
+                   const std::vector<std::string>& known) {
+  for (const auto& [key, node] : table) {
+    const std::string word{key.str()};
+    if (std::find(known.begin(), known.end(), word) == known.end())
+      return unknown_key(document, word, section, known);
+  }
+  return {};
+}
+
+}  // namespace
 
 SectionReader::SectionReader(const Document& document, std::string prefix)
     : document_{document}, prefix_{std::move(prefix)} {
@@ -218,15 +229,13 @@ void SectionReader::take(const Row& row, const settings::FormedList& field) {
 }
 
 Status SectionReader::finish() {
-  if (table_ != nullptr) {
-    for (const auto& [key, node] : *table_) {
-      const std::string word{key.str()};
-      if (std::find(known_.begin(), known_.end(), word) == known_.end())
-        return unknown_key(document_, word, prefix_, known_);
-    }
-  }
+  if (table_ != nullptr) HIPPOCRYPT_TRY_VOID(check_known(document_, *table_, prefix_, known_));
   if (problem_) return std::move(*problem_);
   return {};
+}
+
+Status check_sections(const Document& document, const std::vector<std::string>& known) {
+  return check_known(document, document.root(), "", known);
 }
 
 Status read_section(const Document& document, std::string name,

@@ -71,9 +71,8 @@ class SectionReader {
   std::optional<Error> problem_;
 };
 
-/// The complaint about `key`, which is not among `known` (the keys of `section`, "" for the file).
-Error unknown_key(const Document& document, const std::string& key, std::string_view section,
-                  const std::vector<std::string>& known);
+/// Errors: invalid_config (the file has a section that is not among `known`).
+Status check_sections(const Document& document, const std::vector<std::string>& known);
 
 /// Reads a section that has no rules of its own. Errors: those of SectionReader::finish.
 Status read_section(const Document& document, std::string name,

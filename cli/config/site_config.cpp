@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
-#include <system_error>
 
+#include "base/file.hpp"
 #include "cli/config/load_config.hpp"
 #include "cli/config/section_reader.hpp"
 #include "cli/config/suggest.hpp"
@@ -24,17 +24,6 @@ std::vector<std::string> sections_of(PartyRole role) {
       break;
   }
   return {"site", "tls", "listen"};
-}
-
-Status check_sections(const Document& document, PartyRole role) {
-  const auto known = sections_of(role);
-  for (const auto& [key, node] : document.root()) {
-    const std::string word{key.str()};
-    if (std::find(known.begin(), known.end(), word) == known.end()) {
-      return unknown_key(document, word, "", known);
-    }
-  }
-  return {};
 }
 
 Status read_identity(const Document& document, SiteFile& site) {
@@ -79,8 +68,7 @@ Status read_server_site(const Document& document, federation::ServerSite& site) 
     auto& model = site.models.emplace_back();
     SectionReader reader{document, "model." + std::to_string(i)};
     reader.read(settings_of(model));
-    std::error_code error;
-    if (reader.has("path") && !std::filesystem::exists(model.path, error)) {
+    if (reader.has("path") && !is_there(model.path)) {
       reader.complain("path", "there is no folder or file " + model.path.string());
     }
     HIPPOCRYPT_TRY_VOID(reader.finish());
@@ -95,7 +83,7 @@ Result<SiteFile> load_site(const std::filesystem::path& path,
   HIPPOCRYPT_TRY(const Document document, Document::load(path, overrides));
   SiteFile site;
   HIPPOCRYPT_TRY_VOID(read_identity(document, site));
-  HIPPOCRYPT_TRY_VOID(check_sections(document, site.role));
+  HIPPOCRYPT_TRY_VOID(check_sections(document, sections_of(site.role)));
   HIPPOCRYPT_TRY_VOID(read_section(document, "tls", settings_of(site.tls)));
   if (site.role == PartyRole::hospital) {
     site.tls.party = site.name;

@@ -1,4 +1,5 @@
-#include <array>
+#include <fmt/format.h>
+
 #include <cmath>
 
 #include "cli/config/sections.hpp"
@@ -30,8 +31,7 @@ Status check_train_tiles(const Document& document, const federation::FederationC
       std::uint64_t{config.encryption.train_tiles} * std::uint64_t{config.encryption.tile_tokens};
   if (room >= config.training.max_patient_tokens) return {};
   return document.problem_at_first(
-      std::array<std::string, 3>{"encryption.train_tiles", "encryption.tile_tokens",
-                                 "training.max_patient_tokens"},
+      {"encryption.train_tiles", "encryption.tile_tokens", "training.max_patient_tokens"},
       "train_tiles (" + std::to_string(config.encryption.train_tiles) + ") times tile_tokens (" +
           std::to_string(config.encryption.tile_tokens) +
           ") must be at least training.max_patient_tokens (" +
@@ -44,8 +44,7 @@ Status check_eval_tiles(const Document& document, const federation::FederationCo
       std::uint64_t{config.encryption.eval_tiles} * std::uint64_t{config.encryption.tile_tokens};
   if (room >= config.training.max_note_tokens) return {};
   return document.problem_at_first(
-      std::array<std::string, 3>{"encryption.eval_tiles", "encryption.tile_tokens",
-                                 "training.max_note_tokens"},
+      {"encryption.eval_tiles", "encryption.tile_tokens", "training.max_note_tokens"},
       "eval_tiles (" + std::to_string(config.encryption.eval_tiles) + ") times tile_tokens (" +
           std::to_string(config.encryption.tile_tokens) +
           ") must be at least training.max_note_tokens (" +
@@ -58,11 +57,10 @@ Status check_warmup(const Document& document, const federation::FederationConfig
       std::uint64_t{config.run.rounds} * std::uint64_t{config.run.steps_per_round};
   if (config.training.warmup_steps <= steps) return {};
   return document.problem_at_first(
-      std::array<std::string, 3>{"training.warmup_steps", "run.rounds", "run.steps_per_round"},
-      "the warm-up (" + std::to_string(config.training.warmup_steps) +
-          " steps) is longer than the training, which has rounds (" +
-          std::to_string(config.run.rounds) + ") times steps_per_round (" +
-          std::to_string(config.run.steps_per_round) + ") steps");
+      {"training.warmup_steps", "run.rounds", "run.steps_per_round"},
+      fmt::format("the warm-up ({} steps) is longer than the training, which has rounds ({}) "
+                  "times steps_per_round ({}) steps",
+                  config.training.warmup_steps, config.run.rounds, config.run.steps_per_round));
 }
 
 /// What has no gradient would get nothing but the noise of differential privacy.
@@ -71,7 +69,7 @@ Status check_backprop(const Document& document, const federation::FederationConf
   for (const std::string& target : config.adapter.targets) {
     if (target == "o" || target == "down") continue;
     return document.problem_at_first(
-        std::array<std::string, 2>{"adapter.targets", "training.backprop"},
+        {"adapter.targets", "training.backprop"},
         "'" + target +
             "' has no gradient when training.backprop is top_gradient; set adapter.targets to "
             "[\"o\", \"down\"] or one of them, or training.backprop to exact");
@@ -89,10 +87,10 @@ Status check_dp_forward(const Document& document, const federation::FederationCo
   if (!config.dp_forward || config.dp_forward->tokens == 0) return {};
   if (config.dp_forward->tokens >= config.training.max_note_tokens) return {};
   return document.problem_at_first(
-      std::array<std::string, 2>{"privacy.dp_forward.tokens", "training.max_note_tokens"},
-      "every sequence is padded to tokens (" + std::to_string(config.dp_forward->tokens) +
-          "), which must be at least training.max_note_tokens (" +
-          std::to_string(config.training.max_note_tokens) + ")");
+      {"privacy.dp_forward.tokens", "training.max_note_tokens"},
+      fmt::format("every sequence is padded to tokens ({}), which must be at least "
+                  "training.max_note_tokens ({})",
+                  config.dp_forward->tokens, config.training.max_note_tokens));
 }
 
 Status check_secagg(const Document& document, const federation::FederationConfig& config) {
@@ -100,9 +98,8 @@ Status check_secagg(const Document& document, const federation::FederationConfig
   const auto params = federation::secagg::params_of(config);
   if (params) return {};
   return document.problem_at_first(
-      std::array<std::string, 8>{"secagg.min_contributors", "secagg.threshold", "secagg.colluders",
-                                 "secagg.value_bits", "secagg.range", "hospital.0.weight", "secagg",
-                                 "hospital"},
+      {"secagg.min_contributors", "secagg.threshold", "secagg.colluders", "secagg.value_bits",
+       "secagg.range", "hospital.0.weight", "secagg", "hospital"},
       params.error().detail);
 }
 

@@ -1,5 +1,9 @@
+// The runs of the workplace, and what can be asked about each.
+
 #include <thread>
 
+#include "base/file.hpp"
+#include "base/plain_name.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
 
@@ -39,8 +43,7 @@ void follow(net::HttpCall& call, Workplace& workplace) {
 }
 
 Result<Json> list(const net::HttpCall& call, const Workplace& workplace) {
-  std::error_code ignored;
-  if (!std::filesystem::exists(workplace.runs(), ignored)) return Json{{"runs", Json::array()}};
+  if (!is_there(workplace.runs())) return Json{{"runs", Json::array()}};
   return json_of({"runs", "--runs=" + workplace.runs().string()}, call.exchange);
 }
 
@@ -72,6 +75,11 @@ Result<Json> statement(const net::HttpCall& call, const Workplace& workplace) {
   return Json{{"statement", text}};
 }
 
+/// A party of a real federation, which others wait for. Its run has no configuration of its own.
+bool is_federated(const std::filesystem::path& folder) {
+  return !is_there(folder / "invocation.json");
+}
+
 }  // namespace
 
 void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
@@ -99,6 +107,41 @@ void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
              HIPPOCRYPT_TRY_VOID(workplace.trainings().resume(call.names.front()));
              return Json::object();
            });
+}
+
+Result<std::filesystem::path> Workplace::folder_of(const std::string& run) const {
+  const auto folder = runs_ / run;
+  if (is_plain_name(run) && is_there(folder / "run.json")) return folder;
+  return Error{Errc::not_found, "there is no run '" + run + "' in " + runs_.string()};
+}
+
+Result<nlohmann::ordered_json> Workplace::look(const std::string& run) {
+  const auto folder = folder_of(run);
+  const auto word = trainings_.word_of(run);
+  if (!folder && word.is_null()) return folder.error();
+  if (!folder) return word;
+  std::shared_ptr<LiveRun> live;
+  {
+    const std::lock_guard lock{mutex_};
+    auto& known = live_[run];
+    if (known == nullptr) known = std::make_shared<LiveRun>(*folder);
+    live = known;
+  }
+  HIPPOCRYPT_TRY(auto state, live->look());
+  if (!word.is_null() && state["status"] != "running") {
+    if (word["status"] == "starting") state["status"] = "starting";
+    if (word["failure"] != "") state["failure"] = word["failure"];
+  }
+  state["federated"] = is_federated(*folder);
+  state["control"] = check_control(run).has_value();
+  return state;
+}
+
+Status Workplace::check_control(const std::string& run) const {
+  HIPPOCRYPT_TRY(const auto folder, folder_of(run));
+  if (may_control_ || !is_federated(folder)) return {};
+  return Error{Errc::unavailable,
+               "others take part in this run; start the console with --control to stop it here"};
 }
 
 }  // namespace hippocrypt::cli

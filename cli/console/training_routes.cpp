@@ -1,13 +1,18 @@
 // A new training: notes, a configuration and what it will cost.
 
+#include <algorithm>
+#include <cmath>
 #include <set>
+#include <string>
 
 #include "base/file.hpp"
 #include "cli/config/load_config.hpp"
-#include "cli/console/epsilon_curve.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
+#include "cli/report/chart.hpp"
 #include "cli/support/shipped_files.hpp"
+#include "federation/common/federation_config.hpp"
+#include "privacy/accounting/budget_accountant.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -63,6 +68,34 @@ Result<Json> check_chosen_notes(const net::HttpCall& call, const Json& body) {
   arguments.push_back(text_in(body, "path"));
   HIPPOCRYPT_TRY(const std::string output, output_of(arguments, call.exchange));
   return Json::parse(output, nullptr, false);
+}
+
+/// Epsilon after each round against the budget, as an SVG; a sentence without noise.
+std::string epsilon_curve(const federation::FederationConfig& config) {
+  constexpr std::uint32_t most_points = 20;
+  const std::uint32_t rounds = config.run.rounds;
+  const auto& settings = config.privacy;
+  ChartSeries series{"epsilon", {}};
+  const privacy::SampledGaussian round{settings.sampling_rate, settings.noise_multiplier,
+                                       config.run.steps_per_round};
+  const bool is_private = settings.noise_multiplier > 0;
+  const std::uint32_t stride = std::max(1U, rounds / most_points);
+  privacy::BudgetAccountant account;
+  for (std::uint32_t i = 1; is_private && i <= rounds; ++i) {
+    account.add(round);
+    if (i % stride != 0 && i != rounds) continue;
+    series.points.push_back({static_cast<double>(i), account.spent(settings.delta).epsilon});
+  }
+  LineChart chart;
+  chart.title = "Epsilon after each round";
+  chart.x_label = "round";
+  chart.y_label = "epsilon";
+  chart.series = {std::move(series)};
+  chart.from_zero = true;
+  const double budget =
+      config.hospitals.empty() ? settings.budget : config.budget_of(config.hospitals.front());
+  if (std::isfinite(budget)) chart.levels = {{budget, "budget"}};
+  return line_chart(chart);
 }
 
 /// Configurations that the wizard has written and nobody has started yet.

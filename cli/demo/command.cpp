@@ -1,4 +1,4 @@
-#include "cli/demo/command.hpp"
+// hippocrypt demo: a tour of the whole system on the shipped model.
 
 #include <fmt/format.h>
 
@@ -6,6 +6,7 @@
 #include <iostream>
 #include <sstream>
 
+#include "cli/commands/commands.hpp"
 #include "cli/demo/steps.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
@@ -67,20 +68,16 @@ Status run_demo(const DemoFlags& flags) {
 }  // namespace
 
 void add_demo(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand("demo", "Take a short tour of the whole system");
-  const auto flags = std::make_shared<DemoFlags>();
+  CLI::App& command = *app.add_subcommand("demo", "Take a short tour of the whole system");
+  auto& flags = set_work<DemoFlags>(command, run_demo, exit_code);
   std::vector<std::string> names(demo_steps.size());
   for (std::size_t i = 0; i < names.size(); ++i) names[i] = demo_steps[i].name;
-  command->add_option("step", flags->steps, "Only these steps")->check(CLI::IsMember(names));
-  command->add_option("--text", flags->text, "The sentence that the first three steps work on");
-  command->add_flag("--json", flags->json, "Print the figures as JSON");
-  command->footer(
+  command.add_option("step", flags.steps, "Only these steps")->check(CLI::IsMember(names));
+  command.add_option("--text", flags.text, "The sentence that the first three steps work on");
+  command.add_flag("--json", flags.json, "Print the figures as JSON");
+  command.footer(
       "It uses the model and the synthetic notes that ship with the program, and leaves no files.\n"
       "Examples:\n  hippocrypt demo\n  hippocrypt demo bootstrap --json");
-  command->callback([flags, &exit_code] {
-    const Status status = run_demo(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
 }
 
 }  // namespace hippocrypt::cli

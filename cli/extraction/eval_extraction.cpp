@@ -6,9 +6,9 @@
 
 #include "base/file.hpp"
 #include "cli/audit/invocation.hpp"
-#include "cli/extraction/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/extraction/known_facts.hpp"
-#include "cli/report/fact_results.hpp"
+#include "cli/report/report_data.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
@@ -106,37 +106,35 @@ Status evaluate(const ExtractionFlags& flags) {
 }  // namespace
 
 void add_eval_extraction(CLI::App& eval, int& exit_code) {
-  CLI::App* command = eval.add_subcommand("extraction", "How many facts of notes it finds");
+  CLI::App& command = *eval.add_subcommand("extraction", "How many facts of notes it finds");
   const auto flags = std::make_shared<ExtractionFlags>();
-  add_model_flags(*command, flags->model);
-  CLI::Option* model = command->get_option("--model")->required(false);
-  CLI::Option* data = command->add_option(
+  add_model_flags(command, flags->model);
+  CLI::Option* model = command.get_option("--model")->required(false);
+  CLI::Option* data = command.add_option(
       "--data", flags->data,
       "Notes as prompts with their facts as JSON completions, of which those of held-out patients "
       "are asked for; repeatable");
-  CLI::Option* run = command->add_option(
+  CLI::Option* run = command.add_option(
       "--run", flags->run,
       "A run: its model, its adapters and its hospitals' notes; `report` then shows the result");
   run->excludes(model)->excludes(data);
-  command->add_option("--versus", flags->versus,
-                      "Another adapter to hold against the same notes, as FOLDER or NAME=FOLDER; "
-                      "repeatable");
-  command->add_option("--batch", flags->batch, "Most notes in one pass")
-      ->capture_default_str()
+  command.add_option("--versus", flags->versus,
+                     "Another adapter to hold against the same notes, as FOLDER or NAME=FOLDER; "
+                     "repeatable");
+  add_defaulted(command, "--batch", flags->batch, "Most notes in one pass")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
-  command->add_flag("--json", flags->json, "Print the result as JSON");
-  command->footer(
+  command.add_flag("--json", flags->json, "Print the result as JSON");
+  command.footer(
       "Strict F1 counts the same words, lenient F1 overlapping ones.\n"
       "Examples:\n"
       "  hippocrypt eval extraction --run extraction\n"
       "  hippocrypt eval extraction --model data/extraction/model --adapter my/adapter --data "
       "notes.jsonl");
-  command->callback([flags, model, data, run, &exit_code] {
+  command.callback([flags, model, data, run, &exit_code] {
     if (run->count() == 0 && (model->count() == 0 || data->count() == 0)) {
       throw CLI::RequiredError("--run, or --model with --data,");
     }
-    const Status status = evaluate(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
+    exit_code = conclude(evaluate(*flags));
   });
 }
 

@@ -4,15 +4,21 @@
 
 #include <algorithm>
 #include <iostream>
-#include <memory>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
 
-#include "cli/extraction/commands.hpp"
+#include "cli/commands/commands.hpp"
 #include "cli/extraction/fact_finder.hpp"
-#include "cli/extraction/fact_table.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "cli/support/text_output.hpp"
+#include "cli/support/text_table.hpp"
+#include "notes/fact_place.hpp"
+#include "notes/facts.hpp"
 #include "notes/note_file.hpp"
 
 namespace hippocrypt::cli {
@@ -27,6 +33,44 @@ struct ExtractFlags {
   std::string format = "csv";
   std::size_t batch = 32;
 };
+
+/// One found fact as a row of a table.
+struct FactRow {
+  std::string patient, note;
+  notes::Fact fact;
+  std::optional<notes::TextPlace> place;  ///< in characters; nothing: the note does not hold it
+};
+
+/// Looks for the fact in the text of its note.
+FactRow fact_row(std::string patient, std::string note, notes::Fact fact, std::string_view text) {
+  auto place = notes::find_value(text, fact.value);
+  if (place) {
+    const std::size_t begin = display_width(text.substr(0, place->begin));
+    place = {begin, begin + display_width(text.substr(place->begin, place->end - place->begin))};
+  }
+  return {std::move(patient), std::move(note), std::move(fact), place};
+}
+
+constexpr const char* csv_fact_header = "patient,note,kind,value,begin,end,in_note";
+
+std::string csv_row(const FactRow& row) {
+  const std::string place =
+      row.place ? fmt::format("{},{},yes", row.place->begin, row.place->end) : ",,no";
+  return fmt::format("{},{},{},{},{}", csv_text_cell(row.patient), csv_text_cell(row.note),
+                     csv_text_cell(row.fact.kind), csv_text_cell(row.fact.value), place);
+}
+
+std::string json_row(const FactRow& row) {
+  nlohmann::ordered_json json{
+      {"patient", row.patient},          {"note", row.note}, {"kind", row.fact.kind},
+      {"value", row.fact.value},         {"begin", nullptr}, {"end", nullptr},
+      {"in_note", row.place.has_value()}};
+  if (row.place) {
+    json["begin"] = row.place->begin;
+    json["end"] = row.place->end;
+  }
+  return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+}
 
 struct ExtractionTotals {
   std::size_t facts = 0, unplaced = 0, empty = 0, divided = 0, unanswered = 0;
@@ -76,7 +120,7 @@ Status extract(const ExtractFlags& flags) {
   HIPPOCRYPT_TRY(const auto finder,
                  FactFinder::create(*session, {.kinds = flags.kinds, .batch = flags.batch}));
   HIPPOCRYPT_TRY(TextOutput out, TextOutput::create(flags.out));
-  if (flags.format == "csv" && !out.line(csv_fact_header())) return out.status();
+  if (flags.format == "csv" && !out.line(csv_fact_header)) return out.status();
   Progress progress{std::cerr, {progress_style_of_stderr(), terminal_columns()}};
   progress.begin("extract", file.notes.size());
   ExtractionTotals totals;
@@ -99,36 +143,27 @@ Status extract(const ExtractFlags& flags) {
 }  // namespace
 
 void add_extract(CLI::App& app, int& exit_code) {
-  CLI::App* command =
-      app.add_subcommand("extract", "Write the facts of notes as a table: drugs, diagnoses, ...");
-  const auto flags = std::make_shared<ExtractFlags>();
-  command->add_option("notes", flags->input, "Notes in any format that `notes check` reads")
-      ->required();
-  add_model_flags(*command, flags->model);
-  command->add_option("--text", flags->fields.text, "The field or column with the text");
-  command->add_option("--patient", flags->fields.patient, "The one with the patient's id");
-  command->add_option("--note", flags->fields.note, "The one with the note's id");
-  command->add_option("--kind", flags->kinds,
-                      "A kind of fact that the model was trained on; "
-                      "repeatable; default: those of `synth --task extraction`");
-  command->add_option("-o,--out", flags->out, "The file to write; -: standard output")
-      ->capture_default_str();
-  command->add_option("--format", flags->format, "csv or jsonl")
-      ->capture_default_str()
-      ->check(CLI::IsMember({"csv", "jsonl"}));
-  command->add_option("--batch", flags->batch, "Most notes in one pass")
-      ->capture_default_str()
+  CLI::App& command =
+      *app.add_subcommand("extract", "Write the facts of notes as a table: drugs, diagnoses, ...");
+  auto& flags = set_work<ExtractFlags>(command, extract, exit_code);
+  add_required(command, "notes", flags.input, "Notes in any format that `notes check` reads");
+  add_model_flags(command, flags.model);
+  command.add_option("--text", flags.fields.text, "The field or column with the text");
+  command.add_option("--patient", flags.fields.patient, "The one with the patient's id");
+  command.add_option("--note", flags.fields.note, "The one with the note's id");
+  command.add_option("--kind", flags.kinds,
+                     "A kind of fact that the model was trained on; "
+                     "repeatable; default: those of `synth --task extraction`");
+  add_defaulted(command, "-o,--out", flags.out, "The file to write; -: standard output");
+  add_choice(command, "--format", flags.format, "csv or jsonl", {"csv", "jsonl"});
+  add_defaulted(command, "--batch", flags.batch, "Most notes in one pass")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
-  command->footer(
+  command.footer(
       "begin and end count characters of the note from 0. In CSV, a text that a spreadsheet would "
       "take\nfor a formula begins with an apostrophe.\n"
       "Example:\n"
       "  hippocrypt extract notes.csv --model data/extraction/model --adapter "
       "runs/extraction/adapter -o facts.csv");
-  command->callback([flags, &exit_code] {
-    const Status status = extract(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
 }
 
 }  // namespace hippocrypt::cli

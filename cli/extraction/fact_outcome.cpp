@@ -5,7 +5,7 @@
 #include <array>
 #include <utility>
 
-#include "cli/report/fact_results.hpp"
+#include "cli/report/report_data.hpp"
 #include "cli/support/text_table.hpp"
 
 namespace hippocrypt::cli {

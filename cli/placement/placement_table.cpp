@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "cli/support/output.hpp"
 #include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
 
@@ -108,8 +109,7 @@ ordered_json placement_json(const PlacementTable& table) {
   }
   return {{"blocks", table.blocks},
           {"server_blocks", table.server_blocks},
-          {"break_even_mbit",
-           table.break_even_megabits ? ordered_json(*table.break_even_megabits) : nullptr},
+          {"break_even_mbit", or_null(table.break_even_megabits)},
           {"assumes", table.assumptions},
           {"lines", std::move(lines)}};
 }

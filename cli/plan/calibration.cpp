@@ -82,7 +82,7 @@ class Bench {
     const FederationConfig& config = options_.config;
     HIPPOCRYPT_TRY(auto bundle, model::open_model(config.model.path.string()));
     HIPPOCRYPT_TRY_VOID(check_size(bundle.model.config));
-    HIPPOCRYPT_TRY_VOID(open_session(bundle));
+    HIPPOCRYPT_TRY(session_, OracleSession::of_run(config, bundle.model, options_.threads));
     weights_ = std::make_shared<const model::ClientWeights>(std::move(bundle.model.client));
     out_.base_bytes = resident_bytes();
     out_.set_up_seconds = all.seconds();
@@ -114,18 +114,6 @@ class Bench {
     return Error{Errc::limit_exceeded,
                  "the model is too large to set up for a calibration; run one round, or use the "
                  "figures of a small model, instead"};
-  }
-
-  Status open_session(model::ModelBundle& bundle) {
-    const FederationConfig& config = options_.config;
-    HIPPOCRYPT_TRY(auto residuals,
-                   federation::residuals_for(config.encryption, bundle.model, options_.threads));
-    if (config.encryption.blind_head) model::offer_head(bundle.model);
-    HIPPOCRYPT_TRY(session_,
-                   OracleSession::create({config.encryption, config.server, options_.threads,
-                                          config.model.path.string(), std::move(residuals)},
-                                         bundle.model.config, std::move(bundle.model.base)));
-    return {};
   }
 
   /// Steps, as many as there is time for, and an evaluation.

@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <functional>
 #include <memory>
 #include <string>
 
@@ -22,7 +21,6 @@ struct CalibrationOptions {
   std::size_t threads = 1;        ///< of the hospital's own work, as the run will have
   double seconds = 8;             ///< no step is begun that would end later, after the set-up
   std::filesystem::path scratch;  ///< for ledgers that charge for nobody
-  std::function<void(const std::string&)> on_note;  ///< may be empty
 };
 
 /// Of one hospital that has the machine to itself.

@@ -1,10 +1,13 @@
-#include "cli/plan/plan_report.hpp"
+// A plan as people and programs read it.
 
 #include <fmt/format.h>
 
 #include <cmath>
 
+#include "cli/plan/run_plan.hpp"
+#include "cli/support/output.hpp"
 #include "cli/support/privacy_claim.hpp"
+#include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
 
 namespace hippocrypt::cli {
@@ -20,10 +23,6 @@ std::string planned_bytes_text(std::uint64_t bytes) {
   if (value >= 1e9) return fmt::format("{:.3f} GB", value / 1e9);
   if (value >= 1e6) return fmt::format("{:.2f} MB", value / 1e6);
   return fmt::format("{:.2f} kB", value / 1e3);
-}
-
-std::string planned_epsilon_text(double value) {
-  return std::isfinite(value) ? fmt::format("{:.4f}", value) : std::string{"unlimited"};
 }
 
 std::string seconds_text(double seconds) {
@@ -77,11 +76,10 @@ std::string budget_table(const RunPlan& plan) {
                    {"delta with overflow", Align::right}}};
   for (const auto& hospital : plan.hospitals) {
     const BudgetForecast& budget = hospital.budget;
-    table.add_row({hospital.name, planned_epsilon_text(budget.before.epsilon),
-                   planned_epsilon_text(budget.after.epsilon),
-                   planned_epsilon_text(budget.after.rdp.epsilon),
-                   budget.after.pld ? planned_epsilon_text(*budget.after.pld) : std::string{"-"},
-                   planned_epsilon_text(budget.budget), rounds_text(budget, plan.config.run.rounds),
+    table.add_row({hospital.name, budget_figure(budget.before.epsilon),
+                   budget_figure(budget.after.epsilon), budget_figure(budget.after.rdp.epsilon),
+                   budget.after.pld ? budget_figure(*budget.after.pld) : std::string{"-"},
+                   budget_figure(budget.budget), rounds_text(budget, plan.config.run.rounds),
                    fmt::format("{:.6g}", budget.delta_total)});
   }
   return table.str();
@@ -236,7 +234,7 @@ ordered_json to_json(const Traffic& traffic) {
 ordered_json to_json(const privacy::SpentEpsilon& spent) {
   return {{"epsilon", spent.epsilon},
           {"epsilon_rdp", spent.rdp.epsilon},
-          {"epsilon_pld", spent.pld ? ordered_json(*spent.pld) : ordered_json(nullptr)}};
+          {"epsilon_pld", or_null(spent.pld)}};
 }
 
 ordered_json to_json(const BudgetForecast& budget) {

@@ -1,6 +1,7 @@
 #include "cli/plan/run_plan.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <numeric>
 #include <optional>
@@ -78,8 +79,7 @@ class Outlook {
     out_.values = model::trainable_count(shape, plan.adapter.config(),
                                          federation::trainable_of(config.adapter.mode));
     largest_pass_ = std::max(largest_pass_, pass_tokens(config, plan));
-    HospitalPlan found{
-        config.hospitals[hospital].name, plan.data.train.size(), plan.data.report.warnings, {}, {}};
+    HospitalPlan found{config.hospitals[hospital].name, plan.data.report.warnings, {}, {}};
     HIPPOCRYPT_TRY(found.budget, budget_of(hospital, plan.params));
     if (!out_.is_alone()) {
       HIPPOCRYPT_TRY(found.aggregator,
@@ -128,15 +128,7 @@ Result<std::optional<PlacementTable>> plan_placement(PlanOptions& options) {
 }  // namespace
 
 const char* to_string(PlannedFor command) {
-  switch (command) {
-    case PlannedFor::train:
-      return "train";
-    case PlannedFor::simulate:
-      return "simulate";
-    case PlannedFor::join:
-      break;
-  }
-  return "join";
+  return std::array{"train", "simulate", "join"}.at(static_cast<std::size_t>(command));
 }
 
 Traffic RunPlan::server_round() const { return server.step * config.run.steps_per_round; }
@@ -224,8 +216,8 @@ Result<RunPlan> plan_run(PlanOptions options) {
                      : "--no-calibration";
     return out;
   }
-  auto calibration = calibrate({config, 0, notes[0], out.is_alone() ? out.processors : 1, 8,
-                                options.scratch, options.on_note});
+  auto calibration =
+      calibrate({config, 0, notes[0], out.is_alone() ? out.processors : 1, 8, options.scratch});
   if (calibration) {
     // The measured hospital works unseen in what the opened model has freed, and the others cannot.
     if (!out.is_alone()) {

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <functional>
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,7 +31,6 @@ const char* to_string(PlannedFor command);
 
 struct HospitalPlan {
   std::string name;
-  std::size_t units = 0;  ///< patients or notes that are trained on
   std::vector<std::string> warnings;
   federation::AggregatorTraffic aggregator;  ///< zeros where one hospital trains alone
   federation::BudgetForecast budget;
@@ -85,7 +84,6 @@ struct PlanOptions {
   std::optional<PlannedSite> site;  ///< that joins over the network; none: all run in one process
   bool calibrate = true;            ///< never of a site: its products are the server's
   std::filesystem::path scratch;
-  std::function<void(const std::string&)> on_note;  ///< may be empty
   AssumedServer assumed;
 };
 
@@ -93,5 +91,10 @@ struct PlanOptions {
 /// Errors: those of opening the model, of make_local_plan, of the forecasts and of calibrate, but
 /// for limit_exceeded, which leaves the calibration out.
 Result<RunPlan> plan_run(PlanOptions options);
+
+/// Tables and sentences.
+std::string plan_text(const RunPlan& plan);
+/// Bytes, seconds and epsilons as numbers; what is not known or has no bound is null.
+nlohmann::ordered_json plan_json(const RunPlan& plan);
 
 }  // namespace hippocrypt::cli

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "cli/support/output.hpp"
 
@@ -10,17 +11,7 @@ namespace hippocrypt::cli {
 namespace {
 
 const char* to_string(CheckState state) {
-  switch (state) {
-    case CheckState::passed:
-      return "PASSED";
-    case CheckState::warning:
-      return "WARNING";
-    case CheckState::failed:
-      return "FAILED";
-    case CheckState::skipped:
-      return "SKIPPED";
-  }
-  return "unknown";
+  return std::array{"PASSED", "WARNING", "FAILED", "SKIPPED"}.at(static_cast<std::size_t>(state));
 }
 
 }  // namespace

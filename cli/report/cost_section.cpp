@@ -73,8 +73,7 @@ std::string round_table(const ReportData& data, const std::vector<Round>& rounds
                         : std::string{"-"},
                     round.note});
   }
-  return html_table("",
-                    {{"round", "number"},
+  return html_table({{"round", "number"},
                      {"outcome", ""},
                      {"void attempts", "number"},
                      {"contributed", "number"},
@@ -129,8 +128,8 @@ std::string settings_section(const ReportData& data) {
       if (row[0].rfind(section, 0) == 0) of_rounds.push_back(row);
     }
   }
-  if (!of_rounds.empty()) body += html_table("", columns, of_rounds);
-  body += html_details("All settings that affect the result", html_table("", columns, rows));
+  if (!of_rounds.empty()) body += html_table(columns, of_rounds);
+  body += html_details("All settings that affect the result", html_table(columns, rows));
   if (data.damaged_lines > 0) {
     body += html_paragraph(
         fmt::format("{} damaged lines of metrics.jsonl were left out.", data.damaged_lines));
@@ -143,7 +142,7 @@ std::string settings_section(const ReportData& data) {
   if (!notes.empty()) {
     body += html_details(
         fmt::format("Messages during the run ({})", notes.size()),
-        html_table("", {{"round", "number"}, {"source", "name"}, {"note", "text"}}, notes));
+        html_table({{"round", "number"}, {"source", "name"}, {"note", "text"}}, notes));
   }
   return html_section("Settings", body);
 }

@@ -42,8 +42,7 @@ std::string worst_reported(const ReportedView& view) {
     if (reported.is_signed && (worst == nullptr || said.epsilon > worst->epsilon)) worst = &said;
   }
   if (worst == nullptr) return "-";
-  return fmt::format("ε {} ({}, as reported)",
-                     std::isfinite(worst->epsilon) ? figure_text(worst->epsilon, 2) : "unlimited",
+  return fmt::format("ε {} ({}, as reported)", figure_text(worst->epsilon, 2, "unlimited"),
                      worst->hospital);
 }
 
@@ -81,7 +80,7 @@ std::string failures(const ReportData& data) {
   }
   if (rows.empty()) return {};
   return "<h3 class=\"bad\">Hospitals that failed</h3>\n" +
-         html_table("", {{"hospital", "name"}, {"cause", "text"}}, rows);
+         html_table({{"hospital", "name"}, {"cause", "text"}}, rows);
 }
 
 }  // namespace
@@ -108,10 +107,7 @@ std::string header_section(const ReportData& data) {
 std::string comparison_section(const ReportData& data) {
   if (!data.comparison) return {};
   const Comparison& comparison = *data.comparison;
-  const auto change = [&](double loss) {
-    const double percent = 100 * (loss / comparison.start - 1);
-    return std::isfinite(percent) ? fmt::format("{:+.2f} %", percent) : std::string{"-"};
-  };
+  const auto change = [&](double loss) { return change_text(comparison.start, loss); };
   std::vector<std::vector<std::string>> rows;
   std::vector<double> losses;
   for (const auto& [name, loss] : comparison.alone) {
@@ -143,10 +139,10 @@ std::string comparison_section(const ReportData& data) {
       fmt::format("Held-out loss on the patients of all hospitals together, {} tokens. The "
                   "federated adapter beats {} of the {} that hospitals trained alone.",
                   comparison.pooled_tokens, beaten, comparison.alone.size()));
-  body += html_table("", columns, top);
+  body += html_table(columns, top);
   if (!rows.empty()) {
-    body += html_details(fmt::format("All {} hospitals alone", rows.size()),
-                         html_table("", columns, rows));
+    body +=
+        html_details(fmt::format("All {} hospitals alone", rows.size()), html_table(columns, rows));
   }
   return html_section("Federated against alone", body);
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cli/report/report_data.hpp"
+#include "cli/support/quantities.hpp"
 
 namespace hippocrypt::cli {
 
@@ -20,8 +21,9 @@ struct HtmlColumn {
   const char* css = "";  ///< of its cells: "number", "name", "text" or nothing
 };
 /// Cells are escaped here.
-std::string html_table(const std::string& caption, const std::vector<HtmlColumn>& columns,
-                       const std::vector<std::vector<std::string>>& rows);
+std::string html_table(const std::vector<HtmlColumn>& columns,
+                       const std::vector<std::vector<std::string>>& rows,
+                       const std::string& caption = "");
 /// The same, but above 15 rows only the first few, and all of them when asked for.
 std::string html_long_table(const std::string& what, const std::vector<HtmlColumn>& columns,
                             const std::vector<std::vector<std::string>>& rows);
@@ -29,10 +31,6 @@ std::string html_section(const std::string& heading, const std::string& body);
 std::string html_paragraph(const std::string& text);
 /// Shown when asked for.
 std::string html_details(const std::string& summary, const std::string& body);
-
-/// "-" for what is not finite.
-std::string figure_text(double value, int digits = 4);
-std::string budget_text(double budget);
 
 /// Rounds on record that the run can have had: nothing else's numbers are believed.
 std::vector<federation::metrics::Round> rounds_of(const ReportData& data);

@@ -10,8 +10,9 @@
 
 namespace hippocrypt::cli {
 
-std::string html_table(const std::string& caption, const std::vector<HtmlColumn>& columns,
-                       const std::vector<std::vector<std::string>>& rows) {
+std::string html_table(const std::vector<HtmlColumn>& columns,
+                       const std::vector<std::vector<std::string>>& rows,
+                       const std::string& caption) {
   std::string out = "<div class=\"scroll\"><table>";
   if (!caption.empty()) out += "<caption>" + markup_text(caption) + "</caption>";
   out += "<thead><tr>";
@@ -33,10 +34,10 @@ std::string html_table(const std::string& caption, const std::vector<HtmlColumn>
 std::string html_long_table(const std::string& what, const std::vector<HtmlColumn>& columns,
                             const std::vector<std::vector<std::string>>& rows) {
   constexpr std::size_t most_open = 15, few = 8;
-  if (rows.size() <= most_open) return html_table("", columns, rows);
-  return html_table(fmt::format("the first {} of {}", few, rows.size()), columns,
-                    {rows.begin(), rows.begin() + few}) +
-         html_details(fmt::format("All {} {}", rows.size(), what), html_table("", columns, rows));
+  if (rows.size() <= most_open) return html_table(columns, rows);
+  return html_table(columns, {rows.begin(), rows.begin() + few},
+                    fmt::format("the first {} of {}", few, rows.size())) +
+         html_details(fmt::format("All {} {}", rows.size(), what), html_table(columns, rows));
 }
 
 std::string html_section(const std::string& heading, const std::string& body) {
@@ -47,14 +48,6 @@ std::string html_paragraph(const std::string& text) { return "<p>" + markup_text
 
 std::string html_details(const std::string& summary, const std::string& body) {
   return "<details><summary>" + markup_text(summary) + "</summary>\n" + body + "</details>\n";
-}
-
-std::string figure_text(double value, int digits) {
-  return std::isfinite(value) ? fmt::format("{:.{}f}", value, digits) : std::string{"-"};
-}
-
-std::string budget_text(double budget) {
-  return std::isfinite(budget) ? fmt::format("{:g}", budget) : std::string{"unlimited"};
 }
 
 std::vector<federation::metrics::Round> rounds_of(const ReportData& data) {

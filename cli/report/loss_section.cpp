@@ -1,4 +1,4 @@
-// Losses: on held-out patients and in training.
+// How good the adapters are: losses on held-out patients and in training, and facts found in notes.
 
 #include <fmt/format.h>
 
@@ -80,15 +80,13 @@ std::string before_and_after(const ReportData& data) {
   std::vector<std::vector<std::string>> rows;
   for (const auto& hospital : data.record.hospitals) {
     chart.rows.push_back({hospital.name, hospital.loss_before, hospital.loss_after});
-    const double change = 100 * (hospital.loss_after / hospital.loss_before - 1);
     rows.push_back({hospital.name, figure_text(hospital.loss_before),
                     figure_text(hospital.loss_after),
-                    std::isfinite(change) ? fmt::format("{:+.2f} %", change) : std::string{"-"},
+                    change_text(hospital.loss_before, hospital.loss_after),
                     std::to_string(hospital.steps), std::to_string(hospital.rounds_sat_out)});
   }
   return (chart.rows.size() < many_hospitals ? change_chart(chart) : long_change_chart(chart)) +
-         html_details("The same in figures", html_table("",
-                                                        {{"hospital", "name"},
+         html_details("The same in figures", html_table({{"hospital", "name"},
                                                          {"before", "number"},
                                                          {"after", "number"},
                                                          {"change", "number"},
@@ -112,6 +110,30 @@ std::string loss_section(const ReportData& data) {
   body += "<h3>Held out, before and after</h3>\n" + before_and_after(data);
   body += "<h3>Training loss</h3>\n" + line_chart(training_loss(data));
   return html_section("Loss", body);
+}
+
+std::string fact_section(const ReportData& data) {
+  if (!data.facts || data.facts->adapters.empty()) return {};
+  const auto percent = [](double share) { return fmt::format("{:.1f} %", 100 * share); };
+  std::vector<std::vector<std::string>> rows;
+  for (const FactResult& result : data.facts->adapters) {
+    rows.push_back({result.adapter, percent(result.strict),
+                    percent(result.strict_low) + " to " + percent(result.strict_high),
+                    percent(result.lenient)});
+  }
+  return html_section(
+      "Facts found in notes",
+      html_paragraph(fmt::format(
+          "Diagnoses, drugs, findings and procedures in {} notes of {} held-out patients. F1 is "
+          "100 "
+          "% when every fact is found and nothing else. Strict counts the very words, lenient also "
+          "overlapping ones.",
+          data.facts->notes, data.facts->patients)) +
+          html_table({{"adapter", "name"},
+                      {"strict F1", "number"},
+                      {"95 % interval", "number"},
+                      {"lenient F1", "number"}},
+                     rows));
 }
 
 }  // namespace hippocrypt::cli

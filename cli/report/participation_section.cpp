@@ -131,7 +131,7 @@ std::string participation_section(const ReportData& data) {
   std::string body = (is_long ? long_grid_chart(chart) : grid_chart(chart)) + key(chart);
   const auto rows = absences(data, rounds);
   const std::string table =
-      html_table("", {{"hospital", "name"}, {"rounds", "number"}, {"cause", "text"}}, rows);
+      html_table({{"hospital", "name"}, {"rounds", "number"}, {"cause", "text"}}, rows);
   constexpr std::size_t most_open = 12;
   if (rows.empty() && chart.columns > 0) {
     body += html_paragraph("Every hospital took part in every round.");

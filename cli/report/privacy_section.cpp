@@ -98,8 +98,7 @@ std::string reported_section(const ReportedView& view) {
            html_long_table("last reports", reported_columns, reported_rows(latest));
   }
   if (all.size() > latest.size()) {
-    body +=
-        html_details("Every round's reports", html_table("", reported_columns, reported_rows(all)));
+    body += html_details("Every round's reports", html_table(reported_columns, reported_rows(all)));
   }
   for (const std::string& name : view.silent) {
     body += html_paragraph(name + " has not reported its budget.");

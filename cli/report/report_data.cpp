@@ -15,6 +15,47 @@ double loss_from(const nlohmann::json& value) {
   return value.is_null() ? std::numeric_limits<double>::quiet_NaN() : value.get<double>();
 }
 
+Result<Comparison> comparison_in(const nlohmann::json& value, const std::string& file) {
+  // The first releases wrote none.
+  HIPPOCRYPT_TRY_VOID(
+      check_version(file, value.value("version", std::uint64_t{1}), comparison_version));
+  Comparison comparison;
+  comparison.pooled_tokens = value.at("pooled_tokens").get<std::uint64_t>();
+  comparison.start = loss_from(value.at("start"));
+  comparison.federated = loss_from(value.at("federated"));
+  for (const auto& [name, loss] : value.at("alone").items()) {
+    comparison.alone[name] = loss_from(loss);
+  }
+  return comparison;
+}
+
+Result<FactResults> fact_results_in(const nlohmann::json& value, const std::string& file) {
+  HIPPOCRYPT_TRY_VOID(check_version(file, value.at("version"), fact_results_version));
+  FactResults results{value.at("notes"), value.at("patients"), {}};
+  for (const auto& model : value.at("models")) {
+    const auto& strict = model.at("all").at("strict");
+    results.adapters.push_back({model.at("model"), strict.at("f1"), strict.at("f1_low"),
+                                strict.at("f1_high"), model.at("all").at("lenient").at("f1")});
+  }
+  return results;
+}
+
+/// Nothing where there is no such file; `read` may throw what the JSON library throws.
+template <class Value>
+Result<std::optional<Value>> load_if_there(const std::filesystem::path& file,
+                                           Result<Value> (*read)(const nlohmann::json&,
+                                                                 const std::string&)) {
+  const auto text = read_text_file(file, most_bytes);
+  if (!text && text.error().code == Errc::not_found) return std::optional<Value>{};
+  if (!text) return text.error();
+  try {
+    HIPPOCRYPT_TRY(Value value, read(nlohmann::json::parse(*text), file.string()));
+    return std::optional{std::move(value)};
+  } catch (const nlohmann::json::exception& error) {
+    return Error{Errc::malformed, file.string() + ": " + error.what()};
+  }
+}
+
 }  // namespace
 
 void use_titles(ReportData& data) {
@@ -49,26 +90,11 @@ void use_titles(ReportData& data) {
 }
 
 Result<std::optional<Comparison>> load_comparison(const std::filesystem::path& run_folder) {
-  const auto file = run_folder / "alone.json";
-  const auto text = read_text_file(file, most_bytes);
-  if (!text && text.error().code == Errc::not_found) return std::optional<Comparison>{};
-  if (!text) return text.error();
-  try {
-    const auto value = nlohmann::json::parse(*text);
-    // The first releases wrote none.
-    HIPPOCRYPT_TRY_VOID(
-        check_version(file.string(), value.value("version", std::uint64_t{1}), comparison_version));
-    Comparison comparison;
-    comparison.pooled_tokens = value.at("pooled_tokens").get<std::uint64_t>();
-    comparison.start = loss_from(value.at("start"));
-    comparison.federated = loss_from(value.at("federated"));
-    for (const auto& [name, loss] : value.at("alone").items()) {
-      comparison.alone[name] = loss_from(loss);
-    }
-    return std::optional{comparison};
-  } catch (const nlohmann::json::exception& error) {
-    return Error{Errc::malformed, file.string() + ": " + error.what()};
-  }
+  return load_if_there(run_folder / "alone.json", comparison_in);
+}
+
+Result<std::optional<FactResults>> load_fact_results(const std::filesystem::path& run_folder) {
+  return load_if_there(run_folder / fact_results_file, fact_results_in);
 }
 
 }  // namespace hippocrypt::cli

@@ -1,6 +1,7 @@
 #pragma once
 // All that a report shows, gathered before any of it is drawn.
 
+#include <cstdint>
 #include <filesystem>
 #include <map>
 #include <optional>
@@ -9,7 +10,6 @@
 
 #include "base/result.hpp"
 #include "cli/plot/epsilon_plot.hpp"
-#include "cli/report/fact_results.hpp"
 #include "cli/report/reported_view.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/report/run_history.hpp"
@@ -35,6 +35,22 @@ struct Comparison {
   std::map<std::string, double> alone;  ///< by hospital
 };
 
+/// Of extraction.json, which `eval extraction --run` writes.
+inline constexpr std::uint64_t fact_results_version = 1;
+inline constexpr const char* fact_results_file = "extraction.json";
+
+/// F1 on held-out patients, from 0 to 1, with 95 % intervals.
+struct FactResult {
+  std::string adapter;
+  double strict = 0, strict_low = 0, strict_high = 0;
+  double lenient = 0;
+};
+
+struct FactResults {
+  std::uint64_t notes = 0, patients = 0;
+  std::vector<FactResult> adapters;  ///< the base model first
+};
+
 struct ReportData {
   federation::RunRecord record;
   federation::metrics::RunHistory history;
@@ -54,5 +70,8 @@ void use_titles(ReportData& data);
 /// alone.json of a run folder; nothing where there is none. Errors: io, malformed (names the key),
 /// unsupported (another version).
 Result<std::optional<Comparison>> load_comparison(const std::filesystem::path& run_folder);
+
+/// The same for extraction.json.
+Result<std::optional<FactResults>> load_fact_results(const std::filesystem::path& run_folder);
 
 }  // namespace hippocrypt::cli

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <map>
 
+#include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
 
 namespace hippocrypt::cli {
@@ -74,8 +75,7 @@ std::string reported_text(const ReportedView& view) {
                    {"mark"}}};
   for (const auto& reported : view.budgets.statements) {
     const auto& said = reported.statement;
-    table.add_row({said.hospital, std::to_string(said.round),
-                   std::isfinite(said.epsilon) ? fmt::format("{:.4f}", said.epsilon) : "infinite",
+    table.add_row({said.hospital, std::to_string(said.round), epsilon_text(said.epsilon),
                    fmt::format("{:g}", said.delta), std::to_string(said.steps), said.unit,
                    mark_of(reported)});
   }

@@ -10,8 +10,8 @@
 #include "cli/config/site_config.hpp"
 #include "cli/network/site_endpoints.hpp"
 #include "cli/server/server_page.hpp"
+#include "cli/support/flags.hpp"
 #include "cli/support/interrupt.hpp"
-#include "cli/support/metrics_page.hpp"
 #include "cli/support/program.hpp"
 #include "cli/support/service.hpp"
 #include "cli/support/version.hpp"
@@ -113,12 +113,10 @@ int run(int argc, const char* const* argv) {
       "Example:\n  hippocrypt-server site.toml --metrics-port 9100");
   ServerFlags flags;
   int exit_code = exit_ok;
-  app.add_option("site", flags.site, "This server's TOML file")->required();
-  app.add_option("--set", flags.overrides,
-                 "Override a setting of the file, such as listen.port=0; repeatable")
-      ->allow_extra_args(false);
-  app.add_option("--metrics-port", flags.metrics_port,
-                 "Serve metrics for Prometheus at http://127.0.0.1:PORT/metrics; 0: any free port");
+  add_required(app, "site", flags.site, "This server's TOML file");
+  add_repeatable(app, "--set", flags.overrides,
+                 "Override a setting of the file, such as listen.port=0; repeatable");
+  add_metrics_port(app, flags.metrics_port);
   flags.log.add_to(app);
   app.callback([&] {
     const Status status = serve(flags);

@@ -1,9 +1,9 @@
 #include "cli/session/model_flags.hpp"
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 
 #include "base/parallel.hpp"
+#include "cli/support/flags.hpp"
 #include "federation/common/settings/tables.hpp"
 
 namespace hippocrypt::cli {
@@ -33,24 +33,19 @@ void add_model_flags(CLI::App& command, ModelFlags& flags) {
                   "federation multiply, and the hospital's part of the model is enough here")
       ->excludes(model);
   command.add_option("--adapter", flags.adapter, "Folder of a LoRA adapter; default: none");
-  command
-      .add_option("--oracle", flags.oracle,
-                  "What multiplies by the model's matrices: plain-fp32, plain-int8, encrypted or "
-                  "encrypted-lwe. The traffic of the encrypted ones shows how many tokens there "
-                  "are, but nothing else about them")
-      ->capture_default_str();
-  command
-      .add_option("--params", flags.params, "Parameters of the encryption: rlwe2048 or rlwe1024")
-      ->capture_default_str();
+  add_defaulted(command, "--oracle", flags.oracle,
+                "What multiplies by the model's matrices: plain-fp32, plain-int8, encrypted or "
+                "encrypted-lwe. The traffic of the encrypted ones shows how many tokens there "
+                "are, but nothing else about them");
+  add_defaulted(command, "--params", flags.params,
+                "Parameters of the encryption: rlwe2048 or rlwe1024");
   command.add_flag("--blind-head", flags.blind_head,
                    "The oracle multiplies by the output head too: less work here, more traffic");
   command.add_option("--hint-cache", flags.hint_cache,
                      "Folder in which hints are kept between runs");
-  command.add_option("--pad-mib", flags.pad_mib, "MiB of encryption pads made ahead")
-      ->capture_default_str()
+  add_defaulted(command, "--pad-mib", flags.pad_mib, "MiB of encryption pads made ahead")
       ->check(CLI::Range(std::uint32_t{0}, most_pad_mib));
-  command.add_option("--threads", flags.threads, "Threads; 0: as many as the machine has")
-      ->capture_default_str()
+  add_defaulted(command, "--threads", flags.threads, "Threads; 0: as many as the machine has")
       ->check(CLI::Range(std::uint32_t{0}, most_threads));
 }
 

@@ -1,11 +1,41 @@
 #include "cli/session/oracle_session.hpp"
 
+#include <atomic>
+#include <filesystem>
 #include <utility>
 
-#include "cli/session/recording_transport.hpp"
+#include "base/file.hpp"
+#include "protocol/core/frame.hpp"
+#include "protocol/core/transport.hpp"
 #include "protocol/in_process_transport.hpp"
 
 namespace hippocrypt::cli {
+namespace {
+
+/// Shows users what the blind server sees: passes everything on, and writes the first product
+/// request into a file, as it was sent.
+class RecordingTransport final : public protocol::ProductTransport {
+ public:
+  /// `next` must outlive it.
+  RecordingTransport(protocol::ProductTransport& next, std::filesystem::path file)
+      : next_{next}, file_{std::move(file)} {}
+  /// Errors also: io (the file).
+  Result<SharedBytes> exchange(SharedBytes request) override {
+    const auto frame = protocol::open_frame(*request);
+    const bool is_product = frame && frame->type == protocol::MessageType::product_request;
+    if (is_product && !has_recorded_.exchange(true)) {
+      HIPPOCRYPT_TRY_VOID(write_file_atomically(file_, *request));
+    }
+    return next_.exchange(std::move(request));
+  }
+
+ private:
+  protocol::ProductTransport& next_;
+  const std::filesystem::path file_;
+  std::atomic<bool> has_recorded_{false};
+};
+
+}  // namespace
 
 Result<std::unique_ptr<OracleSession>> OracleSession::create(const Options& options,
                                                              const model::ModelConfig& config,
@@ -28,6 +58,15 @@ Result<std::unique_ptr<OracleSession>> OracleSession::create(const Options& opti
                                        options.encryption, config, std::move(base), transport,
                                        options.client_threads, options.residuals, std::move(key)));
   return session;
+}
+
+Result<std::unique_ptr<OracleSession>> OracleSession::of_run(
+    const federation::FederationConfig& config, model::Model& model, std::size_t threads) {
+  HIPPOCRYPT_TRY(auto residuals, federation::residuals_for(config.encryption, model, threads));
+  if (config.encryption.blind_head) model::offer_head(model);
+  return create(
+      {config.encryption, config.server, threads, config.model.path.string(), std::move(residuals)},
+      model.config, std::move(model.base));
 }
 
 std::unique_ptr<OracleSession> OracleSession::over(

@@ -8,6 +8,7 @@
 #include "federation/client/oracle_factory.hpp"
 #include "federation/server/product_server.hpp"
 #include "model/two_trips.hpp"
+#include "model/weights.hpp"
 
 namespace hippocrypt::cli {
 
@@ -28,6 +29,10 @@ class OracleSession {
   static Result<std::unique_ptr<OracleSession>> create(const Options& options,
                                                        const model::ModelConfig& config,
                                                        model::BaseWeights base);
+  /// As a run has it; takes the frozen weights out of `model`. Errors also: those of residuals_for.
+  static Result<std::unique_ptr<OracleSession>> of_run(const federation::FederationConfig& config,
+                                                       model::Model& model, std::size_t threads);
+
   /// Over a server of others.
   static std::unique_ptr<OracleSession> over(std::unique_ptr<protocol::ProductTransport> server,
                                              const federation::EncryptionConfig& encryption,

@@ -27,24 +27,24 @@ extern "C" void on_interrupt(int) {
 
 extern "C" void on_hangup(int) { reload_requested.store(true); }
 
+void handle_signal(int signal, void (*handler)(int)) {
+  struct sigaction action {};
+  action.sa_handler = handler;
+  sigemptyset(&action.sa_mask);
+  action.sa_flags = SA_RESTART;  // reads and writes under way finish
+  HIPPOCRYPT_CHECK(::sigaction(signal, &action, nullptr) == 0);
+}
+
 }  // namespace
 
 const std::atomic<bool>& install_interrupt_handler() {
-  struct sigaction action {};
-  action.sa_handler = on_interrupt;
-  sigemptyset(&action.sa_mask);
-  action.sa_flags = SA_RESTART;  // reads and writes under way finish
-  HIPPOCRYPT_CHECK(::sigaction(SIGINT, &action, nullptr) == 0);
-  HIPPOCRYPT_CHECK(::sigaction(SIGTERM, &action, nullptr) == 0);
+  handle_signal(SIGINT, on_interrupt);
+  handle_signal(SIGTERM, on_interrupt);
   return stop_requested;
 }
 
 std::atomic<bool>& install_reload_handler() {
-  struct sigaction action {};
-  action.sa_handler = on_hangup;
-  sigemptyset(&action.sa_mask);
-  action.sa_flags = SA_RESTART;
-  HIPPOCRYPT_CHECK(::sigaction(SIGHUP, &action, nullptr) == 0);
+  handle_signal(SIGHUP, on_hangup);
   return reload_requested;
 }
 

@@ -3,7 +3,7 @@
 #include <poll.h>
 #include <unistd.h>
 
-#include <ostream>
+#include <iostream>
 
 namespace hippocrypt::cli {
 namespace {
@@ -29,6 +29,11 @@ bool is_reader_gone() {
 
 void print_json(std::ostream& out, const nlohmann::ordered_json& value) {
   out << value.dump(indent, ' ', false, nlohmann::ordered_json::error_handler_t::replace) << '\n';
+}
+
+void print_either(bool as_json, const nlohmann::ordered_json& json, const std::string& text) {
+  if (as_json) return print_json(std::cout, json);
+  std::cout << text;
 }
 
 std::string without_controls(std::string_view text) {

@@ -40,8 +40,16 @@ std::string change_text(double before, double after) {
   return std::isfinite(change) ? fmt::format("{:+.2f} %", change) : std::string{"-"};
 }
 
-std::string epsilon_text(double value) {
-  return std::isfinite(value) ? fmt::format("{:.4f}", value) : std::string{"infinite"};
+std::string figure_text(double value, int digits, const char* otherwise) {
+  return std::isfinite(value) ? fmt::format("{:.{}f}", value, digits) : std::string{otherwise};
 }
+
+std::string budget_text(double budget) {
+  return std::isfinite(budget) ? fmt::format("{:g}", budget) : std::string{"unlimited"};
+}
+
+std::string epsilon_text(double value) { return figure_text(value, 4, "infinite"); }
+
+std::string budget_figure(double value) { return figure_text(value, 4, "unlimited"); }
 
 }  // namespace hippocrypt::cli

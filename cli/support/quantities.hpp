@@ -16,7 +16,13 @@ std::string utc_text(std::int64_t unix_time_s);
 /// "+1.25 %"
 std::string change_text(double before, double after);
 
+/// With so many decimals; `otherwise` for what is not finite.
+std::string figure_text(double value, int digits = 4, const char* otherwise = "-");
+/// "8", "0.5" or "unlimited".
+std::string budget_text(double budget);
 /// Four decimals, or "infinite".
 std::string epsilon_text(double value);
+/// Four decimals, or "unlimited".
+std::string budget_figure(double value);
 
 }  // namespace hippocrypt::cli

@@ -16,10 +16,6 @@ namespace metrics = federation::metrics;
 constexpr std::size_t most_with_lines = 12;
 constexpr double nearly_spent = 0.9;  // of a budget
 
-std::string budget_text(double budget) {
-  return std::isfinite(budget) ? fmt::format("{:.2f}", budget) : std::string{"unlimited"};
-}
-
 bool is_nearly_spent(const metrics::Hospital& part) {
   return std::isfinite(part.budget) && part.epsilon >= nearly_spent * part.budget;
 }
@@ -38,7 +34,7 @@ std::string line_of(const metrics::Hospital& part, std::size_t name_columns) {
   if (std::isfinite(part.seconds)) line += "  " + duration_text(part.seconds);
   if (part.bytes_up > 0) line += "  " + bytes_text(static_cast<double>(part.bytes_up)) + " up";
   if (std::isfinite(part.epsilon)) {
-    line += fmt::format("  eps {:.2f}/{}", part.epsilon, budget_text(part.budget));
+    line += fmt::format("  eps {:.2f}/{}", part.epsilon, figure_text(part.budget, 2, "unlimited"));
   }
   if (!contributed && !part.detail.empty() && part.detail != part.status) {
     line += "  " + part.detail;

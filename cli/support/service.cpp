@@ -13,6 +13,7 @@
 #include <ctime>
 #include <iostream>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "base/descriptor.hpp"
 #include "cli/support/output.hpp"
@@ -75,6 +76,14 @@ void say_ready() {
       ::sendto(socket.get(), message.data(), message.size(), MSG_NOSIGNAL,
                reinterpret_cast<const sockaddr*>(&address),
                static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + length));
+}
+
+Result<std::unique_ptr<net::HttpServer>> serve_metrics(const std::optional<std::uint16_t>& port,
+                                                       std::function<std::string()> page) {
+  if (!port) return std::unique_ptr<net::HttpServer>{};
+  net::MetricsPageOptions options;
+  options.port = *port;
+  return net::serve_metrics_page(options, std::move(page));
 }
 
 }  // namespace hippocrypt::cli

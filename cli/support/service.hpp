@@ -1,6 +1,9 @@
 #pragma once
 // What the programs of a real federation do because they run as services.
 
+#include <cstdint>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -8,6 +11,7 @@
 #include "base/result.hpp"
 #include "cli/support/command_line.hpp"
 #include "cli/support/exit_codes.hpp"
+#include "net/http/metrics_page.hpp"
 
 namespace hippocrypt::cli {
 
@@ -39,5 +43,10 @@ ExitCode log_error(LogFormat format, const Error& error);
 /// Tells a service manager (systemd's Type=notify) that signals are handled from now on. Does
 /// nothing where none asks.
 void say_ready();
+
+/// Serves `page` at the port (0: any free one) as long as the result lives; null where there is no
+/// port. Errors: unavailable (the port).
+Result<std::unique_ptr<net::HttpServer>> serve_metrics(const std::optional<std::uint16_t>& port,
+                                                       std::function<std::string()> page);
 
 }  // namespace hippocrypt::cli

@@ -1,5 +1,5 @@
 #pragma once
-// Aligned columns for a terminal.
+// Tables as text: aligned columns for a terminal, and cells of CSV files.
 
 #include <string>
 #include <string_view>
@@ -30,5 +30,12 @@ class TextTable {
 
 /// How many columns `text` (UTF-8) takes in a terminal, with every character one column wide.
 std::size_t display_width(std::string_view text);
+
+/// With quotes where the text needs them.
+std::string csv_cell(std::string_view text);
+
+/// Text that somebody else has written: an apostrophe goes before one that a spreadsheet would take
+/// for a formula (it begins with =, +, -, @, a tab or a line break).
+std::string csv_text_cell(std::string_view text);
 
 }  // namespace hippocrypt::cli

@@ -312,8 +312,7 @@ Result<TrainResult> train(const TrainOptions& options) {
   if (!own.on_note) own.on_note = [](const std::string&) {};
   if (!own.on_progress) own.on_progress = [](const TrainProgress&) {};
   const FederationConfig& config = own.config;
-  const std::string spec = config.model.path.string();
-  HIPPOCRYPT_TRY(auto bundle, model::open_model(spec));
+  HIPPOCRYPT_TRY(auto bundle, model::open_model(config.model.path.string()));
   model::Model& model = bundle.model;
   Checkpoint state;
   std::optional<FileLock> claim;
@@ -329,13 +328,7 @@ Result<TrainResult> train(const TrainOptions& options) {
   auto settings = settings_of(own, model, plan, codec);
   if (own.resume) HIPPOCRYPT_TRY_VOID(check_checkpoint(own, state, settings));
   state.settings = std::move(settings);
-  HIPPOCRYPT_TRY(auto residuals,
-                 federation::residuals_for(config.encryption, model, machine_threads()));
-  if (config.encryption.blind_head) model::offer_head(model);
-  HIPPOCRYPT_TRY(auto session,
-                 OracleSession::create({config.encryption, config.server, machine_threads(), spec,
-                                        std::move(residuals)},
-                                       model.config, std::move(model.base)));
+  HIPPOCRYPT_TRY(auto session, OracleSession::of_run(config, model, machine_threads()));
   if (!session->server_note().empty()) own.on_note("blind server: " + session->server_note());
   std::filesystem::path folder;
   if (own.resume) {

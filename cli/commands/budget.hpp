@@ -1,0 +1,63 @@
+#pragma once
+// The parts of `hippocrypt budget`: plans, accounts, the privacy statement, and what would fit.
+
+#include <cstdint>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.hpp"
+#include "cli/commands/run_budgets.hpp"
+
+namespace hippocrypt::cli {
+
+struct PlanQuestion {
+  std::optional<double> sampling_rate;
+  std::optional<double> noise_multiplier;
+  std::optional<std::uint64_t> steps;
+  double delta = 1e-5;
+  std::optional<double> target_epsilon;
+};
+
+/// Prints epsilon of (q, sigma, steps); with a target also the steps that fit it and the sigma that
+/// it needs. Sigma may be missing where a target is given. Errors: invalid_config (a flag is
+/// missing or its value is not allowed; named).
+Status show_plan(const PlanQuestion& question, bool as_json);
+
+/// The accounts in the user's ledger home, at `delta`. JSON: {home, delta, accounts[{hospital,
+/// unit, epsilon, steps, runs[{run, rounds, steps, epsilon, last_charge}]}]}, where a run's epsilon
+/// is that of the account after it. Errors: out_of_range (delta), those of ledger_home and of
+/// reading a ledger.
+Status show_accounts(double delta, bool as_json);
+
+std::string statement_text(const federation::RunRecord& record,
+                           const std::vector<HospitalBudget>& budgets);
+nlohmann::ordered_json statement_json(const federation::RunRecord& record,
+                                      const std::vector<HospitalBudget>& budgets);
+
+struct WhatIf {
+  std::optional<double> target_epsilon;
+  std::optional<std::uint64_t> sigma_for_rounds;
+
+  bool asks() const { return target_epsilon || sigma_for_rounds; }
+};
+
+struct WhatIfAnswer {
+  std::string hospital;
+  std::optional<std::uint64_t> rounds;  ///< more rounds, as the run takes them, up to the target
+  std::optional<double> sigma;          ///< for that many more rounds within the budget
+  std::string no_sigma;                 ///< or why there is none
+};
+
+/// Rounds have the run's q, sigma and steps. Errors: invalid_config (a target that is not a number
+/// above 0, no rounds, an infinite budget to keep to).
+Result<std::vector<WhatIfAnswer>> answer(const WhatIf& question,
+                                         const federation::RunRecord& record,
+                                         const std::vector<HospitalBudget>& budgets);
+
+std::string to_text(const WhatIf& question, const federation::RunRecord& record,
+                    const std::vector<WhatIfAnswer>& answers);
+nlohmann::ordered_json to_json(const WhatIf& question, const std::vector<WhatIfAnswer>& answers);
+
+}  // namespace hippocrypt::cli

@@ -1,0 +1,45 @@
+#include "cli/support/flags.hpp"
+
+#include <iostream>
+
+#include "cli/support/output.hpp"
+
+namespace hippocrypt::cli {
+
+ExitCode conclude(const Status& status) {
+  return status ? exit_ok : report_error(std::cerr, status.error());
+}
+
+ExitCode conclude(const Result<bool>& has_passed) {
+  if (!has_passed) return report_error(std::cerr, has_passed.error());
+  return *has_passed ? exit_ok : exit_failure;
+}
+
+CLI::App& add_group(CLI::App& app, const char* name, const char* help) {
+  return *app.add_subcommand(name, help)->require_subcommand(1);
+}
+
+void add_choice(CLI::App& command, const char* name, std::string& value, const char* help,
+                const std::vector<std::string>& words) {
+  add_defaulted(command, name, value, help)->check(CLI::IsMember(words));
+}
+
+void add_metrics_port(CLI::App& command, std::optional<std::uint16_t>& port) {
+  command.add_option(
+      "--metrics-port", port,
+      "Serve metrics for Prometheus at http://127.0.0.1:PORT/metrics; 0: any free port");
+}
+
+void add_oracle(CLI::App& command, std::optional<std::string>& oracle) {
+  command.add_option(
+      "--oracle", oracle,
+      "auto, plain-fp32, plain-int8, encrypted or encrypted-lwe, instead of the file's");
+}
+
+std::vector<std::string> with_oracle(std::vector<std::string> overrides,
+                                     const std::optional<std::string>& oracle) {
+  if (oracle) overrides.push_back("encryption.oracle=\"" + *oracle + "\"");
+  return overrides;
+}
+
+}  // namespace hippocrypt::cli
