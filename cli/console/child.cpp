@@ -126,7 +126,8 @@ std::vector<std::string> own_command() {
   return has_loader ? words : std::vector<std::string>{"/proc/self/exe"};
 }
 
-Result<Child> Child::start(const std::vector<std::string>& arguments, const std::string& input) {
+Result<OwnProcess> OwnProcess::start(const std::vector<std::string>& arguments,
+                                     const std::string& input) {
   const Descriptor given{::memfd_create("input", MFD_CLOEXEC)};
   const bool is_given = given.get() >= 0 && write_all(given.get(), as_bytes(input)) &&
                         ::lseek(given.get(), 0, SEEK_SET) == 0;
@@ -138,22 +139,22 @@ Result<Child> Child::start(const std::vector<std::string>& arguments, const std:
   const Descriptor end{pipe[1]};
   const Actions actions{given.get(), end.get(), errors->get()};
   HIPPOCRYPT_TRY(const pid_t process, actions.spawn(arguments));
-  return Child{process, std::move(output), std::move(errors)};
+  return OwnProcess{process, std::move(output), std::move(errors)};
 }
 
-Child::Child(Child&& other) noexcept
+OwnProcess::OwnProcess(OwnProcess&& other) noexcept
     : process_{std::exchange(other.process_, 0)},
       output_{std::move(other.output_)},
       errors_{std::move(other.errors_)} {}
 
-Child::~Child() {
+OwnProcess::~OwnProcess() {
   if (process_ == 0) return;
   // It only reads, so nothing is lost.
   ::kill(process_, SIGKILL);
   wait_for(process_);
 }
 
-std::optional<std::string> Child::read() {
+std::optional<std::string> OwnProcess::read() {
   constexpr int moment_ms = 200;
   pollfd file{output_->get(), POLLIN, 0};
   if (::poll(&file, 1, moment_ms) <= 0) return std::nullopt;
@@ -163,7 +164,7 @@ std::optional<std::string> Child::read() {
   return piece;
 }
 
-Status Child::finish() {
+Status OwnProcess::finish() {
   const int exit_code = wait_for(std::exchange(process_, 0));
   if (exit_code == exit_ok) return {};
   return error_in(all_of(errors_->get()), exit_code);

@@ -19,13 +19,14 @@ namespace hippocrypt::cli {
 std::vector<std::string> own_command();
 
 /// A command whose output is read. It is killed with this object.
-class Child {
+class OwnProcess {
  public:
   /// Errors: io.
-  static Result<Child> start(const std::vector<std::string>& arguments, const std::string& input);
-  Child(Child&& other) noexcept;
-  Child& operator=(Child&&) = delete;
-  ~Child();
+  static Result<OwnProcess> start(const std::vector<std::string>& arguments,
+                                  const std::string& input);
+  OwnProcess(OwnProcess&& other) noexcept;
+  OwnProcess& operator=(OwnProcess&&) = delete;
+  ~OwnProcess();
 
   /// What it has printed since the last call; empty once there will be nothing more. Nothing where
   /// a moment has passed without a byte, so that the caller may look whether it is still wanted.
@@ -34,7 +35,7 @@ class Child {
   Status finish();
 
  private:
-  Child(pid_t process, std::unique_ptr<Descriptor> output, std::unique_ptr<Descriptor> errors)
+  OwnProcess(pid_t process, std::unique_ptr<Descriptor> output, std::unique_ptr<Descriptor> errors)
       : process_{process}, output_{std::move(output)}, errors_{std::move(errors)} {}
 
   pid_t process_;  ///< 0: it has ended and was waited for

@@ -65,7 +65,7 @@ void add_json_stream(net::HttpRouter& router, const char* method, const char* pa
 
 Status stream_of(const std::vector<std::string>& arguments, const net::HttpExchange& exchange,
                  const std::string& input, const std::function<Status(std::string_view)>& take) {
-  HIPPOCRYPT_TRY(Child child, Child::start(arguments, input));
+  HIPPOCRYPT_TRY(OwnProcess child, OwnProcess::start(arguments, input));
   while (exchange.is_open()) {
     const auto piece = child.read();
     if (!piece) continue;
