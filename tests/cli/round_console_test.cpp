@@ -86,6 +86,7 @@ TEST_F(RoundConsoleTest, OfManyHospitalsOnlyTheRemarkableGetALine) {
   contribute("h98", 7.5);
   close({{"h99", {"silent", ""}}});
   EXPECT_EQ(std::ranges::count(text(), '\n'), 3) << text();
+  EXPECT_TRUE(text().ends_with('\n')) << text();
   EXPECT_NE(text().find("\n  h98  ok    3 m 58 s  21.0 MB up  eps 7.50/8.00\n"), std::string::npos);
   EXPECT_NE(text().find("\n  h99  silent\n"), std::string::npos);
 }

@@ -83,6 +83,7 @@ class LoraModesTest : public TrainingTest {
     double largest = 0;
     for (std::size_t k = 0; k < mean.size(); ++k) {
       largest = std::max(largest, std::abs(mean[k]));
+      EXPECT_TRUE(std::isfinite(mean[k] - averaged[k])) << k;
       outcome.dense = std::max(outcome.dense, std::abs(mean[k] - averaged[k]));
     }
     EXPECT_GT(largest, 0.0);

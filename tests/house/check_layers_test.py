@@ -67,7 +67,8 @@ class CheckLayersTest(unittest.TestCase):
     def test_single_headers_are_allowed_one_by_one(self) -> None:
         self.expect_found({"protocol/server/ops.cpp": '#include "model/ops.hpp"\n'},
                           "protocol/server may not include model/ops.hpp")
-        self.expect_found({"model/tokenizer/bpe.cpp": '#include "model/files/half.hpp"\n'},
+        self.expect_found({"model/tokenizer/README.md": "",
+                           "model/tokenizer/bpe.cpp": '#include "model/files/half.hpp"\n'},
                           "model/tokenizer may not include model/files/half.hpp")
 
     def test_the_folder_above_may_not_include_its_parts(self) -> None:
