@@ -49,7 +49,9 @@ Result<SharedStart> make_start(const SimulationOptions& options) {
   HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(config, model_config));
   SharedStart start{model_config, std::move(adapter), nullptr, nullptr, {}, {}, nullptr};
   HIPPOCRYPT_TRY(start.notes, federation::deal_notes(config));
-  start.slots = std::make_shared<federation::WorkSlots>(workers(config));
+  if (workers(config) < config.hospitals.size()) {
+    start.slots = std::make_shared<federation::WorkSlots>(workers(config));
+  }
   limit_heaps(workers(config));
   start.weights = model::model_fingerprint(model_config, bundle.model.base);
   if (config.encryption.blind_head) model::offer_head(bundle.model);

@@ -19,7 +19,7 @@ struct SharedStart {
   std::shared_ptr<const federation::SharedModel> model;       ///< every hospital's
   Hash256 weights{};                                          ///< names the frozen weights
   std::vector<std::shared_ptr<const notes::NoteFile>> notes;  ///< what each was dealt, or null
-  std::shared_ptr<federation::WorkSlots> slots;               ///< of all hospitals
+  std::shared_ptr<federation::WorkSlots> slots;               ///< null: all hospitals work at once
 };
 
 /// A line for people, from `source`.

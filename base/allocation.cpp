@@ -26,6 +26,15 @@ void keep_freed_memory() {
 #endif
 }
 
+void keep_memory_between_steps() {
+#ifdef __GLIBC__
+  static_cast<void>(mallopt(M_TRIM_THRESHOLD, -1));
+  // Other threads than the first have heaps of 64 MiB, which go when empty unless the pad needs
+  // them.
+  static_cast<void>(mallopt(M_TOP_PAD, 64 << 20));
+#endif
+}
+
 void announce_memory(const char* what, std::uint64_t bytes) {
   const std::lock_guard lock{mutex};
   if (bytes > largest_bytes) {

@@ -12,6 +12,12 @@ namespace hippocrypt {
 /// no effect with other C libraries.
 void keep_freed_memory();
 
+/// From now on no thread's heap shrinks. A training step frees gigabytes at its end, and getting
+/// them anew takes a seventh of the next one. The peak stays the same unless threads take turns
+/// with their steps, so this is for a process whose hospitals all work at once, after it has set
+/// up.
+void keep_memory_between_steps();
+
 /// Tells that `what`, a constant such as "the weights", is about to take so much memory, for
 /// no_memory_text(). Of several, the largest counts.
 void announce_memory(const char* what, std::uint64_t bytes);

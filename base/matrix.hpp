@@ -1,10 +1,12 @@
 #pragma once
 // Dense row-major matrices and views. Activations are feature-major: (features, tokens).
 
+#include <algorithm>
 #include <cstddef>
+#include <cstring>
 #include <memory>
-#include <new>
 #include <span>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -74,59 +76,61 @@ class MatrixViewT {
   std::size_t rows_, cols_, stride_;
 };
 
-namespace detail {
-/// Leaves new values as they are in memory when a vector is resized without one.
-template <class T>
-struct UninitialisedAllocator : std::allocator<T> {
-  template <class U>
-  struct rebind {
-    using other = UninitialisedAllocator<U>;
-  };
-  template <class U>
-  void construct(U* place) noexcept {
-    ::new (static_cast<void*>(place)) U;
-  }
-  template <class U, class... Args>
-  void construct(U* place, Args&&... args) {
-    ::new (static_cast<void*>(place)) U(std::forward<Args>(args)...);
-  }
-};
-}  // namespace detail
-
-/// Owns its values; zero-initialised unless made for_overwrite().
+/// Owns its values; zero-initialised unless made for_overwrite(). They are not in a std::vector,
+/// whose loops over every value stay in code that is compiled with -O1.
 template <class T>
 class MatrixT {
+  static_assert(std::is_trivially_copyable_v<T>);
+
  public:
   MatrixT() = default;
-  MatrixT(std::size_t rows, std::size_t cols)
-      : values_(rows * cols, T{}), rows_{rows}, cols_{cols} {}
+  MatrixT(std::size_t rows, std::size_t cols) : MatrixT{for_overwrite(rows, cols)} {
+    std::memset(static_cast<void*>(data()), 0, size() * sizeof(T));
+  }
   /// Values are whatever was in memory: every one must be written before it is read. Large matrices
   /// save a pass through memory.
   static MatrixT for_overwrite(std::size_t rows, std::size_t cols) {
     MatrixT made;
-    made.values_.resize(rows * cols);
+    made.values_ = std::make_unique_for_overwrite<T[]>(rows * cols);
     made.rows_ = rows;
     made.cols_ = cols;
     return made;
   }
+  MatrixT(const MatrixT& other) { *this = other; }
+  MatrixT(MatrixT&& other) noexcept { *this = std::move(other); }
+  /// Views stay valid if the shape is the same.
+  MatrixT& operator=(const MatrixT& other) {
+    if (this == &other) return *this;
+    if (rows_ != other.rows_ || cols_ != other.cols_)
+      *this = for_overwrite(other.rows_, other.cols_);
+    std::copy_n(other.data(), size(), data());
+    return *this;
+  }
+  /// `other` is empty afterwards.
+  MatrixT& operator=(MatrixT&& other) noexcept {
+    values_ = std::move(other.values_);
+    rows_ = std::exchange(other.rows_, 0);
+    cols_ = std::exchange(other.cols_, 0);
+    return *this;
+  }
 
   std::size_t rows() const { return rows_; }
   std::size_t cols() const { return cols_; }
-  std::size_t size() const { return values_.size(); }
-  T* data() { return values_.data(); }
-  const T* data() const { return values_.data(); }
-  std::span<T> values() { return values_; }
-  std::span<const T> values() const { return values_; }
-  std::span<T> row(std::size_t r) { return {values_.data() + r * cols_, cols_}; }
-  std::span<const T> row(std::size_t r) const { return {values_.data() + r * cols_, cols_}; }
-  T& operator()(std::size_t r, std::size_t c) { return values_[r * cols_ + c]; }
-  const T& operator()(std::size_t r, std::size_t c) const { return values_[r * cols_ + c]; }
-  MatrixViewT<T> view() { return {values_.data(), rows_, cols_, cols_}; }
-  ConstMatrixViewT<T> view() const { return {values_.data(), rows_, cols_, cols_}; }
+  std::size_t size() const { return rows_ * cols_; }
+  T* data() { return values_.get(); }
+  const T* data() const { return values_.get(); }
+  std::span<T> values() { return {data(), size()}; }
+  std::span<const T> values() const { return {data(), size()}; }
+  std::span<T> row(std::size_t r) { return {data() + r * cols_, cols_}; }
+  std::span<const T> row(std::size_t r) const { return {data() + r * cols_, cols_}; }
+  T& operator()(std::size_t r, std::size_t c) { return data()[r * cols_ + c]; }
+  const T& operator()(std::size_t r, std::size_t c) const { return data()[r * cols_ + c]; }
+  MatrixViewT<T> view() { return {data(), rows_, cols_, cols_}; }
+  ConstMatrixViewT<T> view() const { return {data(), rows_, cols_, cols_}; }
   operator ConstMatrixViewT<T>() const { return view(); }  // NOLINT(google-explicit-constructor)
 
  private:
-  std::vector<T, detail::UninitialisedAllocator<T>> values_;
+  std::unique_ptr<T[]> values_;
   std::size_t rows_ = 0, cols_ = 0;
 };
 

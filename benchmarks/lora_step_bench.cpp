@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/allocation.hpp"
 #include "benchmarks/alternate.hpp"
 #include "benchmarks/plain_products.hpp"
 #include "benchmarks/sections.hpp"
@@ -41,6 +42,7 @@ Section lora_step_section(const Options& options) {
     section.notes.push_back(to_string(rig.error()));
     return section;
   }
+  if (options.keep_memory) keep_memory_between_steps();
   const double sgemm_before = sgemm_gmac_per_s(options);
   const model::Batch batch = (*rig)->batch(sequences, length);
   std::vector<TrainingRig::StepTimes> steps;

@@ -33,7 +33,7 @@ endif()
 # Three kinds of code. HOT code has the options of the build type. VECTORIZED code has loops that must become vector
 # instructions, most of which -O2 of GCC 12 leaves scalar. In COLD code nothing computes for long, and -O1 compiles it in
 # half the time, though GCC 12 is then wrong about std::string. The linker may take its inline functions for everybody,
-# and without -ffinite-loops those count through every matrix that they free.
+# and without -ffinite-loops those count through every vector with an allocator of its own that they free.
 set(HIPPOCRYPT_VECTORIZED_OPTIONS $<$<NOT:$<CONFIG:Debug>>:-O3>)
 set(HIPPOCRYPT_COLD_OPTIONS $<$<CONFIG:Release>:-O1> -ffinite-loops
     "$<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow;-Wno-stringop-overread>")

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <memory>
 
+#include "base/allocation.hpp"
 #include "base/parallel.hpp"
 #include "cli/session/oracle_session.hpp"
 #include "cli/training/model_identity.hpp"
@@ -117,6 +118,7 @@ class Run {
 
   Result<TrainResult> run() {
     HIPPOCRYPT_TRY_VOID(federation::save_run_record(folder_, record_));
+    keep_memory_between_steps();
     events_.begin(site_->trainer().steps_done());
     const auto& config = options_.config;
     session_->set_capacity(federation::step_room(config.training, config.encryption).pass_tokens);

@@ -2,6 +2,7 @@
 
 #include <limits>
 
+#include "base/allocation.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/text_beginning.hpp"
 #include "federation/common/round_vector.hpp"
@@ -134,6 +135,7 @@ Result<double> Hospital::measure(const RoundStart& start) {
 Update Hospital::train(const RoundStart& start, const std::atomic<bool>& stop,
                        const StepCallback& on_step) {
   auto slot = WorkSlots::acquire(slots_.get());
+  if (!slots_) keep_memory_between_steps();
   const auto began = std::chrono::steady_clock::now();
   const FederationConfig& config = site_->config();
   oracle_->set_capacity(step_room(config.training, config.encryption).pass_tokens);

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <string>
+#include <thread>
 #include <vector>
 
 namespace hippocrypt {
@@ -24,6 +25,25 @@ TEST(AllocationTest, ABlockOfMegabytesIsNotTakenFromTheSystemTwice) {
   const long before = page_faults();
   for (int i = 0; i < 10; ++i) const std::vector<std::uint8_t> again(size, 1);
   EXPECT_LT(page_faults() - before, 1000);
+#else
+  GTEST_SKIP() << "only with glibc's own allocator";
+#endif
+}
+
+TEST(AllocationTest, AThreadKeepsTheMemoryOfAWholeStep) {
+#if defined(__GLIBC__) && !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+  keep_freed_memory();
+  keep_memory_between_steps();
+  std::thread{[] {
+    const auto step = [] {
+      std::vector<std::vector<std::uint8_t>> blocks(20);  // 61,440 pages in four heaps
+      for (auto& block : blocks) block.assign(std::size_t{12} << 20, 1);
+    };
+    step();
+    const long before = page_faults();
+    step();
+    EXPECT_LT(page_faults() - before, 1000);
+  }}.join();
 #else
   GTEST_SKIP() << "only with glibc's own allocator";
 #endif

@@ -18,6 +18,18 @@ TEST(MatrixTest, StartsAtZeroEvenInMemoryThatWasUsed) {
   EXPECT_EQ(z(1, 2), std::complex<double>{});
 }
 
+TEST(MatrixTest, AssignmentCopiesAndKeepsViewsOfTheSameShape) {
+  Matrix from{2, 3}, same{2, 3}, other{4, 1};
+  const ConstMatrixView view = same;
+  from(1, 2) = 5;
+  same = from;
+  other = from;
+  from(1, 2) = 6;
+  EXPECT_EQ(view(1, 2), 5);
+  ASSERT_EQ(other.rows(), 2U);
+  EXPECT_EQ(other(1, 2), 5);
+}
+
 TEST(MatrixTest, ForOverwriteHasTheShapeAndTakesValues) {
   auto x = Matrix::for_overwrite(3, 5);
   EXPECT_EQ(x.rows(), 3U);
