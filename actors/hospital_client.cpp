@@ -165,7 +165,7 @@ HospitalState::~HospitalState() {
 }
 
 HospitalClientActor::behavior_type hospital_client(ClientSelf self,
-                                                   std::shared_ptr<HospitalSpec> spec) {
+                                                   const std::shared_ptr<HospitalSpec>& spec) {
   auto& state = self->state;
   state.spec = std::move(*spec);
   const auto& rules = state.spec.options.config->rounds;

@@ -46,6 +46,7 @@ struct HospitalState {
 };
 
 HospitalClientActor::behavior_type hospital_client(
-    HospitalClientActor::stateful_pointer<HospitalState> self, std::shared_ptr<HospitalSpec> spec);
+    HospitalClientActor::stateful_pointer<HospitalState> self,
+    const std::shared_ptr<HospitalSpec>& spec);
 
 }  // namespace hippocrypt::actors

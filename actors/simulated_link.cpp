@@ -172,7 +172,7 @@ LinkState::~LinkState() {
   if (far_end) caf::anon_send_exit(far_end, caf::exit_reason::user_shutdown);
 }
 
-LinkActor::behavior_type simulated_link(LinkSelf self, std::shared_ptr<LinkSpec> spec) {
+LinkActor::behavior_type simulated_link(LinkSelf self, const std::shared_ptr<LinkSpec>& spec) {
   self->state.spec = std::move(*spec);
   self->set_down_handler([self](const caf::down_msg& down) { on_down(self, down); });
   start_hospital(self);

@@ -48,6 +48,6 @@ struct LinkState {
 };
 
 LinkActor::behavior_type simulated_link(LinkActor::stateful_pointer<LinkState> self,
-                                        std::shared_ptr<LinkSpec> spec);
+                                        const std::shared_ptr<LinkSpec>& spec);
 
 }  // namespace hippocrypt::actors

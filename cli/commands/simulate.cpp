@@ -183,7 +183,7 @@ Result<AloneComparison> compare_with_alone(const federation::FederationConfig& c
   options.stop = &stop;
   progress.begin("alone", config.hospitals.size());
   options.on_trained = [&progress](const std::string& hospital) { progress.advance(1, hospital); };
-  HIPPOCRYPT_TRY(const auto comparison, federation::compare_alone(options));
+  HIPPOCRYPT_TRY(auto comparison, federation::compare_alone(options));
   progress.end(fmt::format("{} hospitals trained by themselves", comparison.alone.size()));
   HIPPOCRYPT_TRY_VOID(write_file_atomically(run_folder / "alone.json",
                                             as_bytes(alone_json(comparison).dump(2) + "\n")));

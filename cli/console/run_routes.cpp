@@ -110,14 +110,14 @@ void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
 }
 
 Result<std::filesystem::path> Workplace::folder_of(const std::string& run) const {
-  const auto folder = runs_ / run;
+  auto folder = runs_ / run;
   if (is_plain_name(run) && is_there(folder / "run.json")) return folder;
   return Error{Errc::not_found, "there is no run '" + run + "' in " + runs_.string()};
 }
 
 Result<nlohmann::ordered_json> Workplace::look(const std::string& run) {
   const auto folder = folder_of(run);
-  const auto word = trainings_.word_of(run);
+  auto word = trainings_.word_of(run);
   if (!folder && word.is_null()) return folder.error();
   if (!folder) return word;
   std::shared_ptr<LiveRun> live;

@@ -105,7 +105,7 @@ constexpr std::array event_names{"run_start", "step", "round", "hospital", "note
 static_assert(event_names.size() == std::variant_size_v<Event>);
 
 struct LineWriter {
-  ordered_json line;
+  ordered_json line = ordered_json::object();
 
   void stated(const char* key, ordered_json value) { line[key] = std::move(value); }
   void optional(const char* key, ordered_json value) { stated(key, std::move(value)); }

@@ -95,7 +95,7 @@ Result<std::shared_ptr<const Int8Weights>> load_home_blocks(const std::filesyste
                  part.string() + " lacks blocks that are to be multiplied at home" + way_out};
   }
   HIPPOCRYPT_TRY_VOID(check_room_for("the blocks at home", count * int8_block_bytes(config)));
-  const Error damaged{Errc::malformed, path + " is damaged or belongs to another model" + way_out};
+  Error damaged{Errc::malformed, path + " is damaged or belongs to another model" + way_out};
   std::ifstream in{path, std::ios::binary};
   if (!in) return Error{Errc::io, "cannot read " + path + "; check its permissions"};
   std::array<std::uint32_t, 2> header{};

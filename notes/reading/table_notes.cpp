@@ -93,7 +93,7 @@ Result<bool> TableReader::next() {
   while (true) {
     cells_.assign(1, {});
     place_ = Place::plain;
-    const Result<bool> is_row = lines_.next();
+    Result<bool> is_row = lines_.next();
     line_ = lines_.number();
     if (!is_row || !is_row.value()) return is_row;
     take_line(lines_.line());

@@ -43,12 +43,12 @@ TEST_F(ProvisionProgramTest, MakesCertificatesInThreeCommands) {
   EXPECT_TRUE(contains_all(made.out, {"authority of the federation study", "(400 days left)"}));
   const Outcome asked = succeeded(run(hospital));
   EXPECT_THAT(asked.out, HasSubstr("st-anna/st-anna.key and st-anna/signing.key never leave"));
-  const Outcome signed_ = succeeded(run("provision sign --authority ca st-anna/st-anna.csr"));
-  EXPECT_EQ(signed_.err, "");
-  EXPECT_EQ(signed_.out.rfind("hospital st-anna of the federation study\n", 0), 0U);
+  const Outcome issued = succeeded(run("provision sign --authority ca st-anna/st-anna.csr"));
+  EXPECT_EQ(issued.err, "");
+  EXPECT_EQ(issued.out.rfind("hospital st-anna of the federation study\n", 0), 0U);
   const auto at = asked.out.find("fingerprint ");
   ASSERT_NE(at, std::string::npos);
-  EXPECT_TRUE(contains(signed_.out, asked.out.substr(at, 51))) << "the same on both sides";
+  EXPECT_TRUE(contains(issued.out, asked.out.substr(at, 51))) << "the same on both sides";
   for (const char* secret : {"ca/authority.key", "st-anna/st-anna.key", "st-anna/signing.key"}) {
     EXPECT_EQ(mode(secret), std::filesystem::perms{0600}) << secret;
   }

@@ -1,5 +1,7 @@
 // `hippocrypt cipher` and `hippocrypt attack token-cipher` as their users meet them.
 
+#include <fmt/format.h>
+
 #include "notes/note_file.hpp"
 #include "tests/cli/program_runner.hpp"
 
@@ -16,12 +18,13 @@ TEST_F(TokenCipherProgramTest, NotesComeBackExactly) {
   const std::string frequencies = " --variant homophonic --frequencies '" + notes_file + "'";
   for (const std::string& variant : {std::string{}, frequencies}) {
     const std::string key = variant.empty() ? "permutation.key" : "homophonic.key";
-    const Outcome made = succeeded(run("cipher keygen --key " + key + tokenizer + variant));
+    const Outcome made =
+        succeeded(run(fmt::format("cipher keygen --key {}{}{}", key, tokenizer, variant)));
     EXPECT_NE(made.err.find("This is obfuscation"), std::string::npos);
-    succeeded(
-        run("cipher encode --key " + key + tokenizer + " --notes '" + notes_file + "' --out ids"));
+    succeeded(run(fmt::format("cipher encode --key {}{} --notes '{}' --out ids", key, tokenizer,
+                              notes_file)));
     EXPECT_EQ(read("ids").find("year old"), std::string::npos);
-    succeeded(run("cipher decode --key " + key + tokenizer + " --in ids --out back"));
+    succeeded(run(fmt::format("cipher decode --key {}{} --in ids --out back", key, tokenizer)));
     EXPECT_EQ(notes::read_notes(folder() / "back")->notes, notes::read_notes(notes_file)->notes);
   }
 }

@@ -60,7 +60,8 @@ TEST(SetupServiceTest, GivesAnyPieceOfHints) {
         EXPECT_EQ(static_cast<const HintRange&>(*reply), request);
         std::vector<std::uint32_t> got(words);
         ASSERT_TRUE(unpack_hints(frame.body, got));
-        EXPECT_TRUE(same_bytes(raw_bytes(got), range.of(whole.body).subspan(first * 4, words * 4)));
+        EXPECT_TRUE(
+            same_bytes(raw_bytes(got), range.of(whole.body).subspan(first * 4UL, words * 4UL)));
       }
     }
   }

@@ -116,7 +116,7 @@ TEST(StreamedHintsTest, WrongHintsNeverGiveAProduct) {
   EXPECT_EQ(with([](HintReply&, Bytes& b) { std::fill_n(b.begin(), 8, 255); }), Errc::malformed);
   EXPECT_EQ(with([](HintReply& r, Bytes&) { r.first_word += 16; }), Errc::mismatch);
   EXPECT_EQ(with([](HintReply&, Bytes& b) { b.pop_back(); }), Errc::malformed);
-  const SharedBytes too_fast = error_frame({Errc::limit_exceeded, "too fast"});
+  SharedBytes too_fast = error_frame({Errc::limit_exceeded, "too fast"});
   EXPECT_EQ(refusal([&](const SharedBytes&) { return too_fast; }), Errc::limit_exceeded);
   int attempts = 0;
   EXPECT_EQ(refusal([&](const SharedBytes&) -> Result<SharedBytes> {

@@ -116,7 +116,7 @@ std::string invent_vin(SeededSequence& random) {
 std::string invent_iban(SeededSequence& random) {
   const std::string account = fill_shape("##################", random);
   for (int check = 2; check <= 98; ++check) {
-    const std::string iban = fmt::format("DE{:02}{}", check, account);
+    std::string iban = fmt::format("DE{:02}{}", check, account);
     if (is_iban(iban)) return iban;
   }
   return "DE" + account;

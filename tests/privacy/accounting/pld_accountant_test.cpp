@@ -112,6 +112,7 @@ TEST(PldAccountant, TakesNeighboursOfALongNoiseScheduleForTheNoisiest) {
   const double epsilon = epsilon_of(schedule, 1e-5);
   // Between the account of more noise and of less in every step, and still below RDP.
   std::vector<SampledGaussian> bins;
+  bins.reserve(20);
   for (int bin = 0; bin < 20; ++bin) bins.push_back({0.02, 1.2 * std::exp(-0.02 * bin), 20});
   const double more_noise = epsilon_of(bins, 1e-5);
   EXPECT_GT(epsilon, more_noise);
