@@ -27,7 +27,10 @@ void add_assets(net::HttpRouter& router) {
   add(router, "/", "text/html; charset=utf-8", console_asset("index"));
   add(router, "/report.css", "text/css; charset=utf-8", report_asset("report"));
   add(router, "/console.css", "text/css; charset=utf-8", console_asset("console"));
-  add(router, "/icon.svg", "image/svg+xml", console_asset("icon"));
+  // A browser asks for /favicon.ico when a page, such as the welcome or a report, names no icon.
+  for (const char* path : {"/icon.svg", "/favicon.ico"}) {
+    add(router, path, "image/svg+xml", console_asset("icon"));
+  }
   for (const char* name : {"main", "elements", "server", "runs", "run", "wizard", "budget",
                            "playground", "sent_bytes", "picture", "settings"}) {
     add(router, std::string{"/"} + name + ".js", "text/javascript; charset=utf-8",

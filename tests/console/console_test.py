@@ -229,6 +229,12 @@ class ConsoleTest(unittest.TestCase):
         self.go("#/budget")
         browser.see("Accounts on this machine")
 
+    def test_a_page_that_names_no_icon_gets_one(self) -> None:
+        """A browser asks for it now and then on its way through the welcome page."""
+        answer = self.browser.driver.execute_async_script(
+            "fetch('/favicon.ico').then(got => arguments[0]([got.status, got.headers.get('Content-Type')]))")
+        self.assertEqual(answer, [200, "image/svg+xml"])
+
 
 if __name__ == "__main__":
     unittest.main()
