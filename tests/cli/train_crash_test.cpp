@@ -1,6 +1,7 @@
 // A training that is killed at every stage of its steps and goes on: what was drawn is always paid
 // for, and at most one lot is paid for in vain.
 
+#include <omp.h>
 #include <signal.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
@@ -63,6 +64,8 @@ class TrainCrashTest : public testing::Test {
   /// Trains in a child that is killed at stage number `dies_at`; true if it was.
   bool train_in_child(bool resume, std::uint64_t dies_at) {
     shared_->stages = 0;
+    // The child would wait forever for the OpenMP threads that an earlier test has left.
+    omp_pause_resource_all(omp_pause_soft);
     const pid_t child = ::fork();
     if (child == 0) {
       TrainOptions options;
