@@ -1,10 +1,8 @@
 #include "actors/simulation_start.hpp"
 
-#include <malloc.h>
-
-#include <algorithm>
 #include <utility>
 
+#include "base/allocation.hpp"
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/dealt_notes.hpp"
@@ -22,13 +20,6 @@ using federation::FederationConfig;
 std::size_t workers(const FederationConfig& config) {
   if (config.simulation.workers > 0) return config.simulation.workers;
   return machine_threads() * (config.encryption.uses_server() ? 2 : 1);
-}
-
-/// At most so many heaps from now on. glibc gives every thread one, up to eight a core, and keeps
-/// what was once needed in each: a hundred hospitals that train two at a time held 1 GB so, against
-/// 0.3 GB. For the whole process.
-void limit_heaps(std::size_t count) {
-  static_cast<void>(mallopt(M_ARENA_MAX, static_cast<int>(std::clamp<std::size_t>(count, 1, 64))));
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <sys/resource.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>  // tells which C library this is
 #include <mutex>
@@ -32,6 +33,12 @@ void keep_memory_between_steps() {
   // Other threads than the first have heaps of 64 MiB, which go when empty unless the pad needs
   // them.
   static_cast<void>(mallopt(M_TOP_PAD, 64 << 20));
+#endif
+}
+
+void limit_heaps([[maybe_unused]] std::size_t count) {
+#ifdef __GLIBC__
+  static_cast<void>(mallopt(M_ARENA_MAX, static_cast<int>(std::clamp<std::size_t>(count, 1, 64))));
 #endif
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // How the process keeps memory, and what it says when there is too little.
 
+#include <cstddef>
 #include <cstdint>
 
 namespace hippocrypt {
@@ -17,6 +18,11 @@ void keep_freed_memory();
 /// with their steps, so this is for a process whose hospitals all work at once, after it has set
 /// up.
 void keep_memory_between_steps();
+
+/// From now on the process has at most so many heaps. glibc gives every thread one, up to eight a
+/// core, and keeps what was once needed in each: a hundred hospitals that train two at a time held
+/// 1 GB so, against 0.3 GB.
+void limit_heaps(std::size_t count);
 
 /// Tells that `what`, a constant such as "the weights", is about to take so much memory, for
 /// no_memory_text(). Of several, the largest counts.

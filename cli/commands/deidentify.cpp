@@ -4,10 +4,8 @@
 
 #include <memory>
 
-#include <iostream>
-
 #include "cli/commands/commands.hpp"
-#include "cli/support/output.hpp"
+#include "cli/support/flags.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -82,8 +80,7 @@ void add_deidentify(CLI::App& app, int& exit_code) {
       "  hippocrypt deidentify --evaluate --seed 1");
   command->callback([flags, evaluate, &exit_code] {
     evaluate->json = flags->json;
-    const Status status = run(*flags, *evaluate);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
+    exit_code = conclude(run(*flags, *evaluate));
   });
 }
 

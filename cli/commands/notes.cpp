@@ -10,6 +10,7 @@
 
 #include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/support/flags.hpp"
 #include "cli/support/output.hpp"
 #include "federation/common/federation_config.hpp"
 #include "notes/note_file.hpp"
@@ -149,10 +150,7 @@ CLI::App* add_notes_part(CLI::App& parent, const char* name, const char* help, N
   } else {
     part->add_option("-o,--out", flags->out, "The file to write")->required();
   }
-  part->callback([flags, work, &exit_code] {
-    const Status status = work(*flags);
-    exit_code = status.has_value() ? exit_ok : report_error(std::cerr, status.error());
-  });
+  part->callback([flags, work, &exit_code] { exit_code = conclude(work(*flags)); });
   return part;
 }
 

@@ -6,6 +6,8 @@
 #include <boost/asio/ip/network_v6.hpp>
 #include <cstdlib>
 
+#include "base/text.hpp"
+
 namespace hippocrypt::cli {
 namespace {
 
@@ -19,14 +21,6 @@ std::string variable(const char* name, const char* other) {
     if (value != nullptr && *value != '\0') return value;
   }
   return {};
-}
-
-std::string lower_case(std::string_view text) {
-  std::string out{text};
-  for (char& c : out) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return out;
 }
 
 bool is_in_network(const ip::address& address, const std::string& network) {
@@ -61,17 +55,15 @@ bool is_this_machine(const std::string& host) {
 }  // namespace
 
 bool is_listed(const std::string& host, std::string_view list) {
-  const std::string name = lower_case(host);
+  const std::string name = lower(host);
   while (!list.empty()) {
-    const std::size_t comma = std::min(list.find(','), list.size());
-    if (matches(name, lower_case(list.substr(0, comma)))) return true;
-    list.remove_prefix(std::min(comma + 1, list.size()));
+    if (matches(name, lower(cut_at(list, ',')))) return true;
   }
   return false;
 }
 
 std::string environment_proxy(const std::string& host) {
-  if (is_this_machine(lower_case(host))) return {};
+  if (is_this_machine(lower(host))) return {};
   std::string proxy = variable("HTTPS_PROXY", "https_proxy");
   if (proxy.empty() || is_listed(host, variable("NO_PROXY", "no_proxy"))) return {};
   return proxy.find("://") == std::string::npos ? "http://" + proxy : proxy;

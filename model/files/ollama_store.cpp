@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/file.hpp"
+#include "base/text.hpp"
 #include "model/files/json.hpp"
 
 namespace hippocrypt::model {
@@ -24,15 +25,8 @@ constexpr std::size_t max_text_layer_bytes = std::size_t{1} << 20;
 constexpr std::size_t max_listed = 20;
 constexpr std::string_view layer_prefix = "application/vnd.ollama.image.";
 
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-
-char small(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
 /// Whether Ollama takes both for the same: it ignores the case of letters.
-bool same_ollama_part(std::string_view a, std::string_view b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                    [](char x, char y) { return small(x) == small(y); });
-}
+bool same_ollama_part(std::string_view a, std::string_view b) { return lower(a) == lower(b); }
 
 /// Addresses of pages that people copy, and the registries that have their models.
 std::string registry_of(std::string_view host) {
@@ -44,9 +38,7 @@ std::string registry_of(std::string_view host) {
 /// Whether `text` can be a folder of the store, and never a way out of one. Letters, digits, '.',
 /// '_' and '-', the first a letter or digit.
 bool is_ollama_part(std::string_view text) {
-  const auto is_alphanumeric = [](char c) {
-    return (small(c) >= 'a' && small(c) <= 'z') || is_digit(c);
-  };
+  const auto is_alphanumeric = [](char c) { return is_lower(to_lower(c)) || is_digit(c); };
   return !text.empty() && text.size() <= max_part_bytes && is_alphanumeric(text.front()) &&
          std::all_of(text.begin(), text.end(), [&](char c) {
            return is_alphanumeric(c) || c == '.' || c == '_' || c == '-';
