@@ -105,7 +105,8 @@ class ConsoleTest(unittest.TestCase):
         browser.click("Continue the text")
         browser.see("Base model")
         browser.wait(lambda: any(len(one) > len(PROMPT) + 20 for one in self.answers()), "sentence")
-        self.assertTrue(self.answers()[0].startswith(PROMPT))
+        # The base model answers after the fine-tuned one.
+        browser.wait(lambda: [one.startswith(PROMPT) for one in self.answers()] == [True, True], "second answer")
         browser.click("What does the server see?")
         browser.see("First time")
         self.assertEqual(browser.complaints(), [])
