@@ -18,7 +18,7 @@ if(HIPPOCRYPT_WERROR)
 endif()
 if(HIPPOCRYPT_SANITIZE)
   target_compile_options(hippocrypt_options INTERFACE
-    -fsanitize=${HIPPOCRYPT_SANITIZE} -fno-omit-frame-pointer -g)
+    -fsanitize=${HIPPOCRYPT_SANITIZE} -fno-omit-frame-pointer -g1)  # reports need only line numbers
   target_link_options(hippocrypt_options INTERFACE -fsanitize=${HIPPOCRYPT_SANITIZE})
 endif()
 if(HIPPOCRYPT_FUZZERS)
