@@ -6,6 +6,7 @@
 #include "base/format_version.hpp"
 #include "base/sha256.hpp"
 #include "cli/config/load_config.hpp"
+#include "federation/common/run_record.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -67,11 +68,12 @@ Result<SavedInvocation> load_invocation(const std::filesystem::path& run_folder)
 Status save_invocation(const std::filesystem::path& run_folder, const Invocation& invocation) {
   HIPPOCRYPT_TRY(const std::string hash, hash_of(invocation.config));
   std::error_code ignored;
-  const nlohmann::ordered_json json{
-      {"version", file_version},
-      {"config", std::filesystem::absolute(invocation.config, ignored).string()},
-      {"sha256", hash},
-      {"overrides", invocation.overrides}};
+  const std::string config = std::filesystem::absolute(invocation.config, ignored);
+  HIPPOCRYPT_TRY_VOID(federation::check_recordable(config));
+  const nlohmann::ordered_json json{{"version", file_version},
+                                    {"config", config},
+                                    {"sha256", hash},
+                                    {"overrides", invocation.overrides}};
   return write_file_atomically(file_in(run_folder), as_bytes(json.dump(2) + "\n"));
 }
 

@@ -17,7 +17,8 @@ struct Invocation {
   std::vector<std::string> overrides;
 };
 
-/// Into the run folder; with the file's hash, so that a change is seen. Errors: io.
+/// Into the run folder; with the file's hash, so that a change is seen. Errors: io, those of
+/// check_recordable.
 Status save_invocation(const std::filesystem::path& run_folder, const Invocation& invocation);
 
 /// What the run was started with, whether or not the file is still the same. Errors: not_found (the

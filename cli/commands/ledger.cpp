@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/file.hpp"
+#include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/ledger_target.hpp"
 #include "cli/support/output.hpp"
@@ -151,7 +152,7 @@ Status show(const LedgerFlags& flags) {
 }
 
 ordered_json exported(const std::string& ledger, const privacy::LedgerRow& row) {
-  ordered_json entry{{"ledger", ledger}};
+  ordered_json entry{{"ledger", replace_invalid_utf8(ledger).text}};
   entry.update(to_json(row));
   return entry;
 }

@@ -7,6 +7,7 @@
 
 #include "base/file.hpp"
 #include "base/format_version.hpp"
+#include "base/utf8.hpp"
 #include "federation/common/ledger_place.hpp"
 
 namespace hippocrypt::federation {
@@ -129,16 +130,27 @@ const char* to_string(RunStatus status) {
   return "unknown";
 }
 
+Status check_recordable(const std::string& path) {
+  if (valid_utf8_prefix(path) == path.size()) return {};
+  return Error{Errc::invalid_config,
+               "a run must record the path " + replace_invalid_utf8(path).text +
+                   ", but a name in it is not UTF-8; rename that file or folder"};
+}
+
 Status save_run_record(const std::filesystem::path& run_folder, const RunRecord& record) {
+  HIPPOCRYPT_TRY_VOID(check_recordable(run_folder));  // the adapter's path will begin with it
   json value{{"version", record_version}, {"dp_forward", nullptr}, {"hospitals", json::array()}};
   run_fields(FieldWriter{value}, record);
   if (record.dp_forward) forward_fields(FieldWriter{value["dp_forward"]}, *record.dp_forward);
   for (const HospitalRecord& hospital : record.hospitals) {
+    HIPPOCRYPT_TRY_VOID(check_recordable(hospital.ledger));
     json& entry = value["hospitals"].emplace_back();
     hospital_fields(FieldWriter{entry}, hospital);
     if (!hospital.title.empty()) entry["title"] = hospital.title;
   }
-  return write_file_atomically(run_folder / "run.json", as_bytes(value.dump(2) + "\n"));
+  // A hospital's failure may name any file.
+  const std::string text = value.dump(2, ' ', false, json::error_handler_t::replace) + '\n';
+  return write_file_atomically(run_folder / "run.json", as_bytes(text));
 }
 
 Result<RunRecord> load_run_record(const std::filesystem::path& run_folder) {

@@ -55,7 +55,10 @@ struct RunRecord {
   std::vector<HospitalRecord> hospitals;
 };
 
-/// Atomic. Infinite and unknown numbers are null. Errors: io.
+/// Whether JSON can hold a path that will be read back. Errors: invalid_config (it is not UTF-8).
+Status check_recordable(const std::string& path);
+
+/// Atomic. Infinite and unknown numbers are null. Errors: io, those of check_recordable.
 Status save_run_record(const std::filesystem::path& run_folder, const RunRecord& record);
 /// A run that says it is running, but that no process has claimed, was killed: it is interrupted.
 /// Errors: not_found (no such run), io, malformed (names the key), unsupported (another version).

@@ -126,6 +126,31 @@ TEST_F(LedgerProgramTest, ALedgerPutBackFromABackupIsRefused) {
   expect_refused(train(), 4, {"older copy", "ends at row 4, but held row 8"});
 }
 
+TEST_F(LedgerProgramTest, APathThatARunCannotRecordIsRefusedBeforeAnyCharge) {
+  const std::string latin1 = "M\xe4rz";
+  const Words sentence{"M\uFFFDrz", "not UTF-8; rename"};
+  expect_refused(run({"simulate", "federation.toml", "--runs", latin1}), 2, sentence);
+  EXPECT_FALSE(std::filesystem::exists(folder() / latin1 / "tiny" / "hospitals"));
+
+  std::filesystem::copy_file(folder() / "federation.toml", folder() / (latin1 + ".toml"));
+  expect_refused(run({"simulate", latin1 + ".toml", "--runs", "out"}), 2, sentence);
+  EXPECT_FALSE(std::filesystem::exists(ledger()));
+
+  ::setenv("HIPPOCRYPT_HOME", (folder() / latin1).c_str(), 1);
+  expect_refused(train(), 2, sentence);
+  const auto account =
+      privacy::Ledger::open(folder() / latin1 / "hospitals/cardiology/ledger.sqlite");
+  ASSERT_TRUE(account);
+  EXPECT_TRUE(account->rows().empty());
+}
+
+TEST_F(LedgerProgramTest, ExportsARunInAFolderWhoseNameIsNotUtf8) {
+  ASSERT_EQ(simulate_plain().exit_code, 0);
+  std::filesystem::rename(folder() / "out", folder() / "M\xe4rz");
+  const json rows = printed_json(run({"ledger", "export", "M\xe4rz/tiny", "--format", "json"}));
+  EXPECT_THAT(rows.at(0).at("ledger").get<std::string>(), HasSubstr("M\uFFFDrz"));
+}
+
 TEST_F(LedgerProgramTest, ALostHomeIsRefused) {
   epsilon_of(train());
   std::filesystem::remove_all(home());
