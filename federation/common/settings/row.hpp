@@ -10,6 +10,7 @@
 #include <functional>
 #include <limits>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -154,7 +155,9 @@ struct Row {
   /// by the section's reader.
   const char* meaning = nullptr;
 
-  bool is_required() const { return default_text == required; }
+  bool is_required() const {
+    return default_text != nullptr && std::string_view{default_text} == required;
+  }
 };
 
 /// The value that the field's variable has now; "" for what has a form of its own. A number reads
