@@ -12,6 +12,7 @@
 #include "actors/run_observer.hpp"
 #include "actors/simulated_federation.hpp"
 #include "base/phase_timer.hpp"
+#include "federation/client/forward_inputs.hpp"
 #include "federation/common/run_settings.hpp"
 #include "federation/report/run_start.hpp"
 
