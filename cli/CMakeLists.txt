@@ -1,5 +1,6 @@
 find_package(CLI11 REQUIRED)
 find_package(tomlplusplus REQUIRED)
+find_package(CURL REQUIRED)
 
 hippocrypt_program(hippocrypt SOURCES main.cpp LIBS cli_hospital)
 hippocrypt_program(hippocrypt-aggregator SOURCES aggregator_main.cpp LIBS cli_common aggregator_process)
@@ -12,6 +13,10 @@ hippocrypt_library(cli_common
   LIBS federation_common net privacy_accounting text_encoding CLI11::CLI11 tomlplusplus::tomlplusplus
   PRIVATE PkgConfig::RE2)
 
+# libcurl is loaded when a download begins, so only its headers are used here.
+hippocrypt_library(cli_hub COLD hub LIBS cli_common model_files PRIVATE OpenSSL::Crypto ${CMAKE_DL_LIBS})
+target_include_directories(cli_hub_cold SYSTEM PRIVATE ${CURL_INCLUDE_DIRS})
+
 file(GLOB console_page CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/console/page/*)
 hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/console_asset.cpp cli/console/assets.hpp
   hippocrypt::cli console_asset ${console_page})
@@ -21,7 +26,7 @@ hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp cli/report/html_pa
 hippocrypt_library(cli_hospital
   COLD commands compare demo extraction session .
        ${CMAKE_CURRENT_BINARY_DIR}/console_asset.cpp ${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp
-  LIBS cli_common actors_hospital PRIVATE PkgConfig::CAIRO)
+  LIBS cli_common cli_hub actors_hospital PRIVATE PkgConfig::CAIRO)
 set_target_properties(cli_hospital_cold PROPERTIES UNITY_BUILD_BATCH_SIZE 76)
 
 # The commit; a tree without git or without commits has none, which is no error. It is looked up

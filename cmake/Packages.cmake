@@ -10,6 +10,8 @@ set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS adduser)
+# `model download` loads libcurl when it runs, which dpkg-shlibdeps cannot see.
+set(CPACK_DEBIAN_HIPPOCRYPT_PACKAGE_DEPENDS "adduser, ca-certificates, libcurl4")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
 # hippocrypt_package(COMPONENT NAME UNIT SECTION SUMMARY TEXT)

@@ -2,10 +2,13 @@
 # they run on any distribution. python/hippocrypt/_program.py starts them through that loader.
 install(TARGETS hippocrypt hippocrypt-server hippocrypt-aggregator COMPONENT wheel EXCLUDE_FROM_ALL)
 hippocrypt_install_data(wheel EXCLUDE_FROM_ALL)
+find_package(CURL REQUIRED)
 install(CODE "
-  file(GET_RUNTIME_DEPENDENCIES RESOLVED_DEPENDENCIES_VAR libraries EXECUTABLES
+  file(REAL_PATH \"${CURL_LIBRARIES}\" curl)  # `model download` loads it, so no program names it
+  file(GET_RUNTIME_DEPENDENCIES RESOLVED_DEPENDENCIES_VAR libraries LIBRARIES \"\${curl}\" EXECUTABLES
     \"$<TARGET_FILE:hippocrypt>\" \"$<TARGET_FILE:hippocrypt-server>\" \"$<TARGET_FILE:hippocrypt-aggregator>\")
   file(MAKE_DIRECTORY \"\${CMAKE_INSTALL_PREFIX}/lib\")
+  file(COPY_FILE \"\${curl}\" \"\${CMAKE_INSTALL_PREFIX}/lib/libcurl.so.4\")
   foreach(library IN LISTS libraries)
     get_filename_component(name \"\${library}\" NAME)
     file(COPY_FILE \"\${library}\" \"\${CMAKE_INSTALL_PREFIX}/lib/\${name}\")  # a wheel has no links

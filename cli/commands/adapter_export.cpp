@@ -64,7 +64,8 @@ void add_adapter(CLI::App& app, int& exit_code) {
   CLI::App& group = add_group(app, "adapter", "Adapters in the formats of other software");
   CLI::App& command = *group.add_subcommand("export", "Write an adapter for llama.cpp or PEFT");
   auto& flags = set_work<ExportFlags>(command, export_adapter, exit_code);
-  add_required(command, "--model", flags.model, "The base: a folder, a GGUF file or ollama:NAME");
+  add_required(command, "--model", flags.model,
+               "The base: a folder, a GGUF file, a Hugging Face name or ollama:NAME");
   add_required(command, "--adapter", flags.adapter, "Adapter folder, PEFT's layout");
   command.add_option("--gguf", flags.gguf, "GGUF file to write, for llama.cpp");
   command.add_option("--peft", flags.peft, "Folder to write in PEFT's layout, scale alpha/r");

@@ -268,7 +268,8 @@ void add_embed(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand(
       "embed", "Release notes' embeddings with noise on them (DP-Forward), charged to a ledger");
   auto& flags = set_work<EmbedFlags>(command, embed, exit_code);
-  add_required(command, "--model", flags.model, "A model folder, GGUF file or ollama:NAME");
+  add_required(command, "--model", flags.model,
+               "A folder, a GGUF file, a Hugging Face name or ollama:NAME");
   add_required(command, "--notes", flags.notes, "The notes, a JSONL file");
   add_required(command, "--out", flags.out, "A new folder for the release");
   add_choice(command, "--split", flags.split, "Which notes", {"train", "heldout"});

@@ -15,6 +15,7 @@
 #include "cli/config/load_config.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/shipped_files.hpp"
+#include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"
 #include "notes/note_file.hpp"
 
@@ -41,7 +42,9 @@ struct NotesSource {
 };
 
 constexpr Question base_model_question{
-    "--model", "Model: a folder, a GGUF file or ollama:NAME (data/model is a small one to try)"};
+    "--model",
+    "Model: a folder, a GGUF file, a Hugging Face name or ollama:NAME (data/model is a small one "
+    "to try)"};
 constexpr Question notes_question{
     "--notes", "Notes of a hospital: a CSV or JSON file, or a folder of texts (empty: no more)"};
 constexpr Question text_question{"--text",
@@ -145,6 +148,11 @@ std::string from_folder(const std::string& path, const std::filesystem::path& fo
       .string();
 }
 
+/// Returns the model as the file in `folder` has to name it. A Hub name stays as it is.
+std::string model_from_folder(const std::string& spec, const std::filesystem::path& folder) {
+  return model::is_hub_name(spec) && !is_there(spec) ? spec : from_folder(spec, folder);
+}
+
 /// A name that can be a folder's, from that of the notes.
 std::string plain_name_of(const std::string& stem) {
   std::string name;
@@ -221,7 +229,7 @@ std::string file_text(const InitFlags& flags, const std::vector<NotesSource>& ho
       "epsilon = {3}  # what the whole training may cost a patient; the noise follows from it\n"
       "patients = {4}  # public; no hospital trains on more\n",
       output.filename().string(), toml_text(plain_name_of(output.stem().string())),
-      toml_text(from_folder(flags.model, folder)), toml_number(flags.epsilon),
+      toml_text(model_from_folder(flags.model, folder)), toml_number(flags.epsilon),
       toml_number(flags.patients), rounds_line(flags));
   if (flags.is_practice) {
     text += "ledger = \"run\"  # the notes are nobody's, so no account is charged\n";
@@ -290,7 +298,8 @@ void add_init(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand("init", "Write a configuration from four answers");
   const auto flags = std::make_shared<InitFlags>();
   auto* const output = add_defaulted(command, "-o,--output", flags->output, "The file to write");
-  command.add_option("--model", flags->model, "A folder, a GGUF file or ollama:NAME");
+  command.add_option("--model", flags->model,
+                     "A folder, a GGUF file, a Hugging Face name or ollama:NAME");
   command.add_option("--notes", flags->notes, "The notes of each hospital: files or folders");
   command.add_option("--text", flags->fields.text, "The field or column with the text");
   command.add_option("--patient", flags->fields.patient, "The one with the patient's id");

@@ -43,7 +43,8 @@ Status merge(const MergeFlags& flags) {
 void add_merge(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand("merge", "Write a model and an adapter as one model");
   auto& flags = set_work<MergeFlags>(command, merge, exit_code);
-  add_required(command, "--model", flags.model, "The base: a folder, a GGUF file or ollama:NAME");
+  add_required(command, "--model", flags.model,
+               "The base: a folder, a GGUF file, a Hugging Face name or ollama:NAME");
   add_required(command, "--adapter", flags.adapter, "Adapter folder");
   add_required(command, "--out", flags.out, "Model folder to write");
   add_defaulted(command, "--dtype", flags.dtype, "Type of the values: f32, f16 or bf16");

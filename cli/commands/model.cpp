@@ -1,5 +1,5 @@
-// hippocrypt model inspect | smooth | client-part: what a model is, the same model easier to round
-// to int8, and what a hospital needs of it beside a blind server.
+// hippocrypt model download | inspect | smooth | client-part: a model from the Hub, what it is, the
+// same model easier to round to int8, and what a hospital needs of it beside a blind server.
 
 #include <fmt/format.h>
 
@@ -10,8 +10,11 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
 #include "cli/commands/model_inspect.hpp"
+#include "cli/hub/download.hpp"
 #include "cli/session/hospital_part.hpp"
+#include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
+#include "cli/support/quantities.hpp"
 #include "federation/client/own_check_key.hpp"
 #include "federation/common/federation_config.hpp"
 #include "model/composed_weights.hpp"
@@ -28,6 +31,11 @@ namespace {
 /// Text to measure activations on; what is longer is cut, as the mean square settles long before.
 constexpr std::size_t max_measured_bytes = std::size_t{16} << 20;
 constexpr std::size_t max_measured_tokens = 8192;
+
+struct DownloadFlags {
+  std::string name;
+  bool json = false;
+};
 
 struct InspectFlags {
   std::string model;
@@ -50,6 +58,24 @@ struct PartFlags {
   bool two_trips = false;
   bool json = false;
 };
+
+Status download(const DownloadFlags& flags) {
+  const std::atomic<bool>& stop = install_interrupt_handler();
+  Progress progress{std::cerr, {progress_style_of_stderr(), terminal_columns()}};
+  HIPPOCRYPT_TRY(const DownloadedModel got, download_model(flags.name, progress, stop));
+  print_either(
+      flags.json,
+      {{"name", flags.name},
+       {"commit", got.commit},
+       {"path", got.snapshot.string()},
+       {"files", got.files},
+       {"bytes", got.bytes},
+       {"received_bytes", got.received_bytes}},
+      fmt::format("{}: {} files, {}{}\n{}\n", flags.name, got.files.size(),
+                  bytes_text(static_cast<double>(got.bytes)),
+                  got.received_bytes == 0 ? ", already in the cache" : "", got.snapshot.string()));
+  return {};
+}
 
 Status inspect(const InspectFlags& flags) {
   HIPPOCRYPT_TRY(const auto bundle, model::open_model(flags.model));
@@ -144,11 +170,25 @@ Status write_part(const PartFlags& flags) {
   return {};
 }
 
+void add_download(CLI::App& group, int& exit_code) {
+  CLI::App& command =
+      *group.add_subcommand("download", "Download a model into the Hugging Face cache");
+  auto& flags = set_work<DownloadFlags>(command, download, exit_code);
+  add_required(command, "name", flags.name, "Name of the model on Hugging Face, as ORG/NAME");
+  command.add_flag("--json", flags.json, "Print the result as JSON");
+  command.footer(
+      "Afterwards the name works as --model and as model.path, without a network. An interrupted\n"
+      "download resumes. HF_HOME moves the cache, HF_TOKEN gives access to gated and private\n"
+      "models, HF_ENDPOINT names a mirror, and HTTPS_PROXY a proxy.\n"
+      "Example:\n  hippocrypt model download HuggingFaceTB/SmolLM2-135M");
+}
+
 void add_inspect(CLI::App& group, int& exit_code) {
   CLI::App& command =
       *group.add_subcommand("inspect", "Show a model's shape, its costs and its int8 error");
   auto& flags = set_work<InspectFlags>(command, inspect, exit_code);
-  add_required(command, "model", flags.model, "A folder, a GGUF file or ollama:NAME");
+  add_required(command, "model", flags.model,
+               "A folder, a GGUF file, a Hugging Face name or ollama:NAME");
   command.add_flag("--blocks", flags.blocks, "Errors of every block, not only of every group");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer("Example:\n  hippocrypt model inspect model.gguf");
@@ -159,7 +199,8 @@ void add_smooth(CLI::App& group, int& exit_code) {
       "smooth",
       "Even out the input channels of qkv and gate_up; the model computes the same function");
   auto& flags = set_work<SmoothFlags>(command, smooth, exit_code);
-  add_required(command, "model", flags.model, "A folder, a GGUF file or ollama:NAME");
+  add_required(command, "model", flags.model,
+               "A folder, a GGUF file, a Hugging Face name or ollama:NAME");
   add_required(command, "out", flags.out, "Model folder to write");
   add_defaulted(command, "--strength", flags.strength, "0 does nothing, 1 evens out completely")
       ->check(CLI::Range(0.0, 1.0));
@@ -175,7 +216,8 @@ void add_client_part(CLI::App& group, int& exit_code) {
   CLI::App& command = *group.add_subcommand(
       "client-part", "Write what a hospital needs of a model whose matrices a blind server holds");
   auto& flags = set_work<PartFlags>(command, write_part, exit_code);
-  add_required(command, "model", flags.model, "A folder, a GGUF file or ollama:NAME");
+  add_required(command, "model", flags.model,
+               "A folder, a GGUF file, a Hugging Face name or ollama:NAME");
   add_required(command, "out", flags.out, "Folder to write");
   add_defaulted(command, "--exact-channels", flags.exact_channels,
                 "Channels of each matrix kept exact, as in the federation's "
@@ -196,8 +238,9 @@ void add_client_part(CLI::App& group, int& exit_code) {
 }  // namespace
 
 void add_model(CLI::App& app, int& exit_code) {
-  CLI::App& group =
-      add_group(app, "model", "Inspect a model, or prepare it for int8 or for a hospital");
+  CLI::App& group = add_group(
+      app, "model", "Download or inspect a model, or prepare it for int8 or for a hospital");
+  add_download(group, exit_code);
   add_inspect(group, exit_code);
   add_smooth(group, exit_code);
   add_client_part(group, exit_code);

@@ -7,6 +7,7 @@
 #include "cli/config/section_reader.hpp"
 #include "cli/config/suggest.hpp"
 #include "cli/support/shipped_files.hpp"
+#include "model/files/hub_cache.hpp"
 #include "model/files/ollama_store.hpp"
 
 namespace hippocrypt::cli::compare {
@@ -38,11 +39,17 @@ void locate_paths(const Document& document, toml::node& node) {
   }
 }
 
+/// Returns whether a model's path is a Hub name that no file beside the comparison has.
+bool names_hub_model(const Document& document, const toml::node& node) {
+  const std::string text = node.value_or(std::string{});
+  return model::is_hub_name(text) && !is_there(located(document, text));
+}
+
 /// Keys may be dotted, quoted or nested; all become "section.key=value".
 void flatten(const Document& document, const std::string& key, toml::node& node,
              std::vector<std::string>& overrides) {
   if (key == "model.path" || key.ends_with(".notes")) {
-    locate_paths(document, node);
+    if (key != "model.path" || !names_hub_model(document, node)) locate_paths(document, node);
     if (auto* table = node.as_table()) table->is_inline(true);
   } else if (auto* table = node.as_table()) {
     const std::string prefix = key.empty() ? key : key + '.';

@@ -1,10 +1,12 @@
 #include <algorithm>
 #include <system_error>
 
+#include "base/file.hpp"
 #include "cli/config/section_reader.hpp"
 #include "cli/config/sections.hpp"
 #include "cli/config/suggest.hpp"
 #include "model/files/gguf/gguf_file.hpp"
+#include "model/files/hub_cache.hpp"
 #include "model/files/ollama_store.hpp"
 #include "model/files/open_weights.hpp"
 
@@ -70,6 +72,17 @@ void check_schedule(SectionReader& reader, const federation::TrainingConfig& con
 
 }  // namespace
 
+void resolve_model_path(SectionReader& reader, const toml::node* written,
+                        std::filesystem::path& path) {
+  const std::string text = written == nullptr ? "" : written->value_or(std::string{});
+  const auto resolved = model::resolve_hub_model(text, path);
+  if (!resolved) return reader.complain("path", resolved.error().detail);
+  path = *resolved;
+  if (is_there(path) || !model::is_hub_name(text)) return;
+  reader.complain("path",
+                  "there is no folder or file " + path.string() + model::uncached_hub_advice(text));
+}
+
 Result<federation::ModelSource> read_model(const Document& document) {
   federation::ModelSource config;
   SectionReader reader{document, "model"};
@@ -80,6 +93,7 @@ Result<federation::ModelSource> read_model(const Document& document) {
   if (model::ollama_name(spec).has_value()) {
     config.path = spec;  // a name, not a path
   } else if (reader.has("path")) {
+    resolve_model_path(reader, node, config.path);
     check_model_path(reader, config.path, rows.front().meaning);
   }
   if (reader.has("attention")) check_attention(reader, config);

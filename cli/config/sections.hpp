@@ -14,7 +14,12 @@
 
 namespace hippocrypt::cli {
 
-/// The folder must exist.
+/// Turns the "path" of a model's section, which `reader` has read into `path`, into the snapshot
+/// where it means a model in a Hugging Face cache. Complains of a Hub name that is not cached.
+void resolve_model_path(SectionReader& reader, const toml::node* written,
+                        std::filesystem::path& path);
+
+/// The model must exist.
 Result<federation::ModelSource> read_model(const Document& document);
 Result<federation::AdapterConfig> read_adapter(const Document& document);
 Result<federation::TrainingConfig> read_training(const Document& document);

@@ -6,6 +6,7 @@
 #include "base/file.hpp"
 #include "cli/config/load_config.hpp"
 #include "cli/config/section_reader.hpp"
+#include "cli/config/sections.hpp"
 #include "cli/config/suggest.hpp"
 
 namespace hippocrypt::cli {
@@ -66,8 +67,10 @@ Status read_server_site(const Document& document, federation::ServerSite& site) 
   }
   for (std::size_t i = 0; i < models; ++i) {
     auto& model = site.models.emplace_back();
-    SectionReader reader{document, "model." + std::to_string(i)};
+    const std::string section = "model." + std::to_string(i);
+    SectionReader reader{document, section};
     reader.read(settings_of(model));
+    resolve_model_path(reader, document.find(section + ".path"), model.path);
     if (reader.has("path") && !is_there(model.path)) {
       reader.complain("path", "there is no folder or file " + model.path.string());
     }

@@ -4,11 +4,13 @@
 #include <array>
 
 #include "base/file.hpp"
+#include "cli/audit/invocation.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/report/chart.hpp"
 #include "cli/support/scratch_folder.hpp"
 #include "cli/support/shipped_files.hpp"
+#include "model/files/hub_cache.hpp"
 #include "model/files/ollama_store.hpp"
 #include "model/files/open_weights.hpp"
 #include "protocol/core/frame.hpp"
@@ -23,7 +25,13 @@ constexpr std::size_t most_shown_bytes = 192;
 std::string base_of(const std::filesystem::path& adapter) {
   const auto text = read_text_file(adapter / "adapter_config.json", std::size_t{1} << 20);
   const Json config = text ? Json::parse(*text, nullptr, false) : Json{};
-  return config.is_object() ? text_in(config, "base_model_name_or_path") : std::string{};
+  std::string base = config.is_object() ? text_in(config, "base_model_name_or_path") : "";
+  if (!model::is_hub_name(base) || is_there(base)) return base;
+  // The run may have used another snapshot, or another cache, than the name means here.
+  const auto run = config_of_run(adapter.parent_path(), {});
+  if (!run) return base;
+  const auto located = model::locate_model(base);
+  return located && *located == run->model.path ? base : run->model.path.string();
 }
 
 /// What can be tried: adapters of the runs here, by name, and models.
@@ -42,6 +50,9 @@ Result<Json> models(const Workplace& workplace) {
   std::sort(adapters.begin(), adapters.end(),
             [](const Json& a, const Json& b) { return a["run"] < b["run"]; });
   Json names = Json::array({"data/model"});
+  for (const std::string& name : model::list_hub_models(model::default_hub_cache())) {
+    if (model::open_config(name)) names.push_back(name);
+  }
   for (const std::string& name : model::list_ollama_models(model::default_ollama_store())) {
     names.push_back("ollama:" + name);
   }

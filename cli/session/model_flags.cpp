@@ -25,8 +25,8 @@ Result<OracleKind> oracle_kind(const std::string& name) {
 }  // namespace
 
 void add_model_flags(CLI::App& command, ModelFlags& flags) {
-  auto* const model =
-      command.add_option("--model", flags.model, "Hugging Face folder, GGUF file or ollama:NAME");
+  auto* const model = command.add_option(
+      "--model", flags.model, "A folder, a GGUF file, a Hugging Face name or ollama:NAME");
   command
       .add_option("--site", flags.site,
                   "Instead of a model: a hospital's own file (site.toml). The blind servers of its "

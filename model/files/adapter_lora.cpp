@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "model/files/hub_cache.hpp"
+
 namespace hippocrypt::model {
 
 AdapterFolder to_adapter_folder(const LoraAdapter& adapter, std::string base_model) {
@@ -69,6 +71,7 @@ bool is_lora_of_projections(const AdapterFolder& folder) {
 
 Status save_lora_adapter(const LoraAdapter& adapter, std::string base_model,
                          const std::filesystem::path& folder) {
+  if (auto name = hub_name_of(base_model)) base_model = std::move(*name);
   return write_adapter_folder(to_adapter_folder(adapter, std::move(base_model)), folder);
 }
 

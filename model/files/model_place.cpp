@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "model/files/gguf/gguf_file.hpp"
+#include "model/files/hub_cache.hpp"
 #include "model/files/mistaken_file.hpp"
 
 namespace hippocrypt::model {
@@ -75,6 +76,9 @@ Status check_folder(const fs::path& folder) {
   if (const auto below = model_below(entries); !below.empty()) {
     return refuse("has no config.json; give the folder that has one, " + below.string());
   }
+  if (const auto hub_name = hub_name_of(folder)) {
+    return refuse("has no config.json; run: " + hub_download_command(*hub_name));
+  }
   std::error_code ignored;
   if (fs::is_directory(folder / "manifests", ignored)) {
     return refuse("is an Ollama store; give the name of a model in it, as in ollama:NAME");
@@ -102,18 +106,13 @@ Status check_file(const fs::path& file) {
       name + ": is not a GGUF file; give one, or a folder with config.json and safetensors"};
 }
 
-/// "organisation/model", as Hugging Face names models.
-bool is_hub_name(const std::string& text) {
-  const std::size_t slash = text.find('/');
-  return slash != text.npos && slash > 0 && slash + 1 < text.size() && text.front() != '.' &&
-         text.find('/', slash + 1) == text.npos;
-}
-
 }  // namespace
 
 Status check_model_place(const fs::path& path) {
   if (path.empty()) {
-    return Error{Errc::not_found, "no model is named; give a folder, a GGUF file or ollama:NAME"};
+    return Error{
+        Errc::not_found,
+        "no model is named; give a folder, a GGUF file, a Hugging Face name or ollama:NAME"};
   }
   std::error_code failure;
   const fs::file_status status = fs::status(path, failure);
@@ -126,15 +125,18 @@ Status check_model_place(const fs::path& path) {
   Error error = missing_file(path);
   if (error.detail.ends_with("does not exist")) {
     error.detail += is_hub_name(path.string())
-                        ? "; if it is a name on Hugging Face, download the model first: hf "
-                          "download " +
-                              path.string() + " --local-dir FOLDER"
-                        : "; give a folder with config.json, a GGUF file or ollama:NAME";
+                        ? uncached_hub_advice(path.string())
+                        : "; give a folder with config.json, a GGUF file, a Hugging Face name or "
+                          "ollama:NAME";
   }
   return error;
 }
 
 Error missing_weights(const fs::path& folder) {
+  if (const auto name = hub_name_of(folder)) {
+    return Error{Errc::not_found,
+                 folder.string() + ": has no safetensors; run: " + hub_download_command(*name)};
+  }
   std::vector<fs::path> entries = entries_of(folder);
   // Where Hugging Face's own program keeps what it has not finished.
   for (fs::path& entry : entries_of(folder / ".cache/huggingface/download")) {

@@ -2,8 +2,10 @@
 
 #include <optional>
 
+#include "base/file.hpp"
 #include "model/files/gguf/gguf_model.hpp"
 #include "model/files/hf_model.hpp"
+#include "model/files/hub_cache.hpp"
 #include "model/files/model_place.hpp"
 #include "model/files/ollama_store.hpp"
 #include "model/model_fingerprint.hpp"
@@ -14,7 +16,9 @@ Result<std::filesystem::path> locate_model(const std::string& spec) {
   if (const auto name = ollama_name(spec); name.has_value()) {
     return find_ollama_model(*name, default_ollama_store());
   }
-  return std::filesystem::path{spec};
+  HIPPOCRYPT_TRY(std::filesystem::path path, resolve_hub_model(spec, spec));
+  if (is_hub_name(spec) && !is_there(path)) HIPPOCRYPT_TRY_VOID(check_model_place(path));
+  return path;
 }
 
 Result<Model> open_weights(const std::string& spec, const BlockSink& sink) {

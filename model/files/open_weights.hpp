@@ -11,11 +11,13 @@
 namespace hippocrypt::model {
 
 /// The folder or file that `spec` means: for "ollama:NAME[:TAG]" the GGUF file in the default
-/// store, else `spec` itself. Errors: those of find_ollama_model.
+/// store; for a Hub name that is no existing path, or a model's folder in a Hugging Face cache, the
+/// snapshot; else `spec` itself. Errors: those of find_ollama_model and find_hub_snapshot,
+/// not_found (a Hub name that is not cached).
 Result<std::filesystem::path> locate_model(const std::string& spec);
 
-/// `spec` is a Hugging Face folder, a GGUF file (told apart by looking) or the name of a model of
-/// Ollama. `sink` may take blocks away as they are read. Errors: those of locate_model,
+/// `spec` is a Hugging Face folder, a GGUF file (told apart by looking) or a name that locate_model
+/// knows. `sink` may take blocks away as they are read. Errors: those of locate_model,
 /// check_model_place, load_model_folder and load_gguf_model.
 Result<Model> open_weights(const std::string& spec, const BlockSink& sink = {});
 

@@ -28,7 +28,7 @@ from hippocrypt._run import (
 )
 
 __all__ = ["HippocryptError", "HospitalBudget", "HospitalResult", "Plan", "Report", "Round", "RoundBudget", "Run",
-           "call", "generate", "plan", "print_round", "simulate"]
+           "call", "download", "generate", "plan", "print_round", "simulate"]
 
 Settings = Mapping[str, object]
 
@@ -93,9 +93,17 @@ def plan(config: str | Path, *, settings: Settings | None = None) -> Plan:
                 tuple(f"{one['name']}: {text}" for one in hospitals for text in one["warnings"]))
 
 
+def download(name: str) -> Path:
+    """Downloads a model into the Hugging Face cache, where its name then finds it, and returns its folder."""
+    return Path(call("model", "download", name)["path"])
+
+
 def generate(prompt: str, *, model: str | Path = "data/model", adapter: str | Path | Run | None = None,
              max_tokens: int = 256, greedy: bool = False) -> str:
-    """Continues a prompt. `model` is a folder, a GGUF file or ollama:NAME; the default ships with the program."""
+    """Continues a prompt.
+
+    `model` is a folder, a GGUF file, a Hugging Face name or ollama:NAME; the default ships with the program.
+    """
     arguments: list[str | Path] = ["generate", "--model", model, "--max-tokens", str(max_tokens), f"--prompt={prompt}"]
     if adapter is not None:
         arguments += ["--adapter", adapter.adapter if isinstance(adapter, Run) else adapter]

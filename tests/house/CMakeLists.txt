@@ -65,7 +65,7 @@ function(hippocrypt_blind_test name)
     if(target STREQUAL "privacy_accounting")  # arithmetic on the numbers of a public configuration
       continue()
     endif()
-    if(target MATCHES "client|hospital|model_text|privacy|notes")
+    if(target MATCHES "client|hospital|cli_hub|model_text|privacy|notes")
       message(SEND_ERROR "${ARGN} must stay blind, but would link ${target}.")
     endif()
     get_target_property(type ${target} TYPE)
@@ -93,6 +93,9 @@ endif()
 add_test(NAME House.NoProgramNeedsCafNetworking
          COMMAND Python3::Interpreter ${scripts}/check_needed.py ${PROJECT_BINARY_DIR})
 set_tests_properties(House.NoProgramNeedsCafNetworking PROPERTIES LABELS "unit+network" TIMEOUT 120)
+add_test(NAME House.NoProgramNeedsCurlToStart
+         COMMAND Python3::Interpreter ${scripts}/check_needed.py --library libcurl ${PROJECT_BINARY_DIR})
+set_tests_properties(House.NoProgramNeedsCurlToStart PROPERTIES LABELS "unit+network" TIMEOUT 120)
 if(TARGET actors_test)
   add_test(NAME House.NeededCheckSeesALibrary
            COMMAND Python3::Interpreter ${scripts}/check_needed.py --library libcaf_core $<TARGET_FILE:actors_test>)

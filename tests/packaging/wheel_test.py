@@ -23,7 +23,8 @@ class Wheel(Scratch):
         output_of(programs / "pip", "install", "--disable-pip-version-check", wheel, "nbclient", "ipykernel", "pandas")
 
         libraries = self.folder.glob("user/lib/python*/site-packages/hippocrypt/lib/*")
-        self.assertLessEqual({"ld-linux-x86-64.so.2", "libc.so.6"}, {library.name for library in libraries})
+        self.assertLessEqual({"ld-linux-x86-64.so.2", "libc.so.6", "libcurl.so.4", "libnghttp2.so.14"},
+                             {library.name for library in libraries})
         for program in ("hippocrypt", "hippocrypt-server", "hippocrypt-aggregator"):
             self.assertIn("hippocrypt ", output_of(programs / program, "--version", folder=self.folder))
 

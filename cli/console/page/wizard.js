@@ -148,7 +148,7 @@ function modelStep(answers, way) {
     choice(null, "Another one on this machine: ", other));
   check();
   return [element("h2", {}, "Which model is to learn?"),
-    element("p", {}, "Models of the Llama family: a folder of Hugging Face, a GGUF file, or what Ollama has on this machine."), place, result, row];
+    element("p", {}, "Models of the Llama family: a folder, a GGUF file, or what Ollama or the Hugging Face cache has on this machine."), place, result, row];
 }
 
 // Privacy

@@ -175,7 +175,8 @@ SettingRows settings_of(BlindServerPeer& config) {
 
 SettingRows settings_of(ServedModel& config) {
   return {
-      {"path", path(config.path), Use::other, "a model that it serves", required,
+      {"path", path(config.path), Use::other,
+       "a model that it serves: a folder, a GGUF file or a Hugging Face name", required,
        "the model's folder or GGUF file"},
       {"blocks", block_range(config.blocks), Use::other,
        "the blocks that this server multiplies by", "(all)"},

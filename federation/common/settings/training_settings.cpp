@@ -33,11 +33,11 @@ SettingRows settings_of(RunConfig& config) {
 SettingRows settings_of(ModelSource& config) {
   return {
       {"path", path(config.path), Use::other,
-       "a folder with `config.json`, safetensors and `tokenizer.json`, a GGUF file, or "
-       "`ollama:NAME[:TAG]`; [models.md](models.md) lists what is supported",
+       "a folder with `config.json`, safetensors and `tokenizer.json`, a GGUF file, a Hugging Face "
+       "name (`ORG/NAME`), or `ollama:NAME[:TAG]`; [models.md](models.md) lists what is supported",
        required,
-       "the folder that holds config.json, model.safetensors and tokenizer.json, a GGUF file, or "
-       "ollama:NAME"},
+       "the folder that holds config.json, model.safetensors and tokenizer.json, a GGUF file, a "
+       "Hugging Face name, or ollama:NAME"},
       {"attention", settings::Text{&config.attention, {"softmax", "gaussian"}}, Use::other,
        "the [attention](models.md#kernel-attention) that the model must have been pretrained with",
        "the model's"},

@@ -32,7 +32,7 @@ TEST_F(ModelPlace, IsAFolderWithConfigJsonOrAGgufFile) {
 TEST_F(ModelPlace, ThatIsNotThereIsSaidSo) {
   expect_error(check("absent"), Errc::not_found, "absent: does not exist; give");
   expect_error(check_model_place("someone/a-model"), Errc::not_found,
-               "hf download someone/a-model --local-dir FOLDER");
+               "hippocrypt model download someone/a-model");
   expect_error(check_model_place(""), Errc::not_found, "no model is named");
   add("model.gguf.part");
   expect_error(check("model.gguf"), Errc::not_found, "finish the download");

@@ -1,0 +1,52 @@
+"""Runs the program in an empty folder, with an environment that knows no cache, token or proxy of the user."""
+
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+SOURCE = Path(__file__).resolve().parents[2]
+PROGRAM = Path(sys.argv.pop(1)).resolve() if len(sys.argv) > 1 else SOURCE / "build/dev/cli/hippocrypt"
+MODEL = SOURCE / "data/model"
+
+
+class ProgramTest(unittest.TestCase):
+    def setUp(self) -> None:
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.folder = Path(scratch.name).resolve()
+        self.environment = {"PATH": os.environ["PATH"], "HOME": str(self.folder / "home"),
+                            "HIPPOCRYPT_HOME": str(self.folder / "accounts"), "OMP_WAIT_POLICY": "passive"}
+        self.cache = self.folder / "home/.cache/huggingface/hub"
+
+    def start(self, *arguments: str | Path, **variables: str) -> subprocess.Popen[str]:
+        process = subprocess.Popen([PROGRAM, *arguments], cwd=self.folder, env=self.environment | variables, text=True,
+                                   stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        return process
+
+    def succeed(self, *arguments: str | Path, **variables: str) -> str:
+        """Returns the standard output of a command that must succeed."""
+        process = self.start(*arguments, **variables)
+        output, errors = process.communicate()
+        self.assertEqual(process.returncode, 0, errors)
+        return output
+
+    def refusal(self, *arguments: str | Path, **variables: str) -> str:
+        """Returns the one error line of a command that must fail."""
+        process = self.start(*arguments, **variables)
+        _, errors = process.communicate()
+        self.assertGreater(process.returncode, 0, errors)
+        self.assertEqual(errors.count("error: "), 1, errors)
+        self.assertTrue(errors.splitlines()[-1].startswith("error: "), errors)
+        return errors.splitlines()[-1]
+
+    def write_study(self, model: str | Path, hospitals: int = 1, output: str = "study.toml") -> None:
+        """Writes the configuration of a short run on the shipped notes."""
+        notes = sorted((SOURCE / "data/hospitals").glob("*.jsonl"))[:hospitals]
+        self.succeed("init", "--model", model, "--notes", *notes, "--epsilon", "8", "--patients", "500",
+                     "--rounds", "2", "--practice", "--oracle", "plain-int8", "--set", "run.steps_per_round=2",
+                     "--output", output)
