@@ -62,6 +62,7 @@ SpecOf hospital_specs(const FederationParts& parts, const BlindServerActor& serv
     spec->options.notes = notes[i];
     spec->options.tokens = options.tokens;
     spec->options.slots = slots;
+    spec->options.on_work = options.on_work;
     spec->options.workspace = workspace;
     spec->options.on_point = hook_of(options, config->hospitals[i].name);
     spec->server = server;

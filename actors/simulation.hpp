@@ -9,6 +9,7 @@
 #include "actors/run_folder.hpp"
 #include "base/random.hpp"
 #include "federation/client/token_memo.hpp"
+#include "federation/client/work_report.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/report/metrics_event.hpp"
@@ -35,6 +36,7 @@ struct SimulationOptions {
   /// Folder of the adapter that a new run begins from; empty: a fresh one.
   std::filesystem::path continues = {};
   federation::TokenMemo* tokens = nullptr;  ///< shared with other runs of this model; may be null
+  federation::WorkListener on_work = {};    ///< called on the hospitals' threads
 };
 
 using SimulationResult = RunResult;

@@ -9,6 +9,7 @@
 #include "actors/run_folder.hpp"
 #include "base/random.hpp"
 #include "federation/client/local_site.hpp"
+#include "federation/client/work_report.hpp"
 #include "federation/common/crash_point.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/report/metrics_event.hpp"
@@ -44,6 +45,7 @@ struct HospitalProcessOptions {
   std::function<void(const federation::metrics::Event&)> on_event;  ///< lines of metrics.jsonl
   std::function<Status(const std::filesystem::path&)> on_run_folder;
   federation::CrashHook on_point;
+  federation::WorkListener on_work;  ///< unlike those above, called on the thread that trains
 };
 
 /// Takes part until the run is over. The folder of the run, folder/RUN, is laid out as a

@@ -6,9 +6,11 @@
 #include <chrono>
 #include <functional>
 #include <iostream>
+#include <utility>
 
 #include "cli/commands/commands.hpp"
 #include "cli/session/model_session.hpp"
+#include "cli/session/open_session.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
@@ -24,10 +26,13 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-/// Is told how much is done, and says whether to go on.
-std::function<bool(std::size_t)> showing(Progress& progress, const std::atomic<bool>& interrupted) {
-  return [&progress, &interrupted, shown = std::size_t{0}](std::size_t done) mutable {
-    progress.advance(done - shown);
+/// Is told how many items are done, and says whether to go on. `tokens_of` returns the tokens of
+/// the items from one count to the next.
+std::function<bool(std::size_t)> showing(
+    Progress& progress, const std::atomic<bool>& interrupted,
+    const std::function<std::size_t(std::size_t, std::size_t)>& tokens_of) {
+  return [&progress, &interrupted, tokens_of, shown = std::size_t{0}](std::size_t done) mutable {
+    progress.advance_tokens(done - shown, tokens_of(shown, done));
     shown = done;
     return !interrupted.load();
   };
@@ -63,15 +68,20 @@ Result<std::vector<model::Tokens>> windows_of(const PerplexityFlags& flags,
 
 Status evaluate(const PerplexityFlags& flags) {
   const std::atomic<bool>& interrupted = install_interrupt_handler();
-  HIPPOCRYPT_TRY(const auto session, ModelSession::open(flags.model));
+  Progress progress{std::cerr, Progress::for_stderr()};
+  HIPPOCRYPT_TRY(const auto session, open_session(flags.model, progress));
   HIPPOCRYPT_TRY_VOID(check(flags, session->config()));
   HIPPOCRYPT_TRY(const auto windows, windows_of(flags, *session));
-  Progress progress{std::cerr, {progress_style_of_stderr(), terminal_columns()}};
+  const auto tokens_of = [&windows](std::size_t first, std::size_t end) {
+    std::size_t tokens = 0;
+    for (std::size_t i = first; i < end; ++i) tokens += windows[i].size();
+    return tokens;
+  };
   progress.begin("perplexity", windows.size());
   const auto begin = std::chrono::steady_clock::now();
   HIPPOCRYPT_TRY(const model::PerplexityReport report,
                  model::perplexity(session->transformer(), session->adapter(), windows,
-                                   flags.batch_tokens, showing(progress, interrupted)));
+                                   flags.batch_tokens, showing(progress, interrupted, tokens_of)));
   const std::chrono::duration<double> time = std::chrono::steady_clock::now() - begin;
   const double per_token = time.count() / static_cast<double>(report.tokens);
   progress.end(fmt::format("{} tokens, {:.4f} s per token", report.tokens, per_token));
@@ -182,15 +192,28 @@ void print(const ChoiceFlags& flags, const std::vector<model::Question>& questio
 Status evaluate(const ChoiceFlags& flags) {
   HIPPOCRYPT_TRY(const auto questions, questions_of(flags));
   const std::atomic<bool>& interrupted = install_interrupt_handler();
-  HIPPOCRYPT_TRY(const auto session, ModelSession::open(flags.model));
+  Progress progress{std::cerr, Progress::for_stderr()};
+  HIPPOCRYPT_TRY(const auto session, open_session(flags.model, progress));
   const model::Decoder decoder = session->decoder(session->config()->max_context);
-  Progress progress{std::cerr, {progress_style_of_stderr(), terminal_columns()}};
+  // Questions are encoded just before they are scored, once with each option. What a text shares
+  // with the one before it is computed once, and so counts once.
+  std::size_t encoded = 0;
+  model::Tokens previous;
+  const auto encode = [&](std::string_view text) {
+    auto tokens = session->encode(text);
+    if (!tokens) return tokens;
+    const auto own =
+        std::mismatch(tokens->begin(), tokens->end(), previous.begin(), previous.end());
+    encoded += static_cast<std::size_t>(tokens->end() - own.first);
+    previous = *tokens;
+    return tokens;
+  };
+  const auto tokens_of = [&encoded](std::size_t, std::size_t) { return std::exchange(encoded, 0); };
   progress.begin("choice", questions.size());
   HIPPOCRYPT_TRY(const auto scored,
-                 model::score_questions(
-                     decoder, session->config(), questions,
-                     [&](std::string_view text) { return session->encode(text); },
-                     {.batch_tokens = flags.batch_tokens}, showing(progress, interrupted)));
+                 model::score_questions(decoder, session->config(), questions, encode,
+                                        {.batch_tokens = flags.batch_tokens},
+                                        showing(progress, interrupted, tokens_of)));
   progress.end(fmt::format("{} questions", questions.size()));
   print(flags, questions, scored, session->oracle());
   return {};

@@ -23,6 +23,7 @@
 #include "cli/support/round_console.hpp"
 #include "cli/support/service.hpp"
 #include "cli/support/stop_request.hpp"
+#include "cli/training/training_display.hpp"
 #include "federation/client/own_account.hpp"
 #include "federation/report/prometheus_page.hpp"
 
@@ -111,14 +112,15 @@ Status join(const JoinFlags& flags) {
   options.report_budget = site.hospital.report_budget;
   options.run = flags.run;
   options.is_first_use = flags.first_use;
-  Progress progress{std::cerr,
-                    {progress_style_of_stderr(), terminal_columns(), flags.log.format()}};
+  Progress progress{std::cerr, Progress::for_stderr(flags.log.format())};
   RoundConsole console{progress};
   HIPPOCRYPT_TRY(const auto account, federation::account_place(options.config, options.index));
   if (flags.first_use && privacy::HospitalAccount::is_known(account)) {
     progress.note("--first-use is no longer needed: " + account.hospital +
                   " has a privacy account; leave it out, so that a lost account is noticed");
   }
+  TrainingDisplay display{progress, 1, options.config.run.rounds};
+  options.on_work = display.listener();
   HIPPOCRYPT_TRY(const std::string placed,
                  place_blocks(options.config, unfinished_run(options), &site));
   if (!placed.empty()) progress.note(placed);
@@ -138,6 +140,7 @@ Status join(const JoinFlags& flags) {
   options.on_run_folder = [&](const std::filesystem::path& folder) -> Status {
     HIPPOCRYPT_TRY_VOID(keep_placement(options.config.encryption, folder));
     has_run = true;
+    progress.show({"preparing the model and the notes"});
     stop_requests.emplace(folder);
     progress.note("joined; this hospital keeps the run in " + folder.string());
     return Status{};
@@ -146,7 +149,9 @@ Status join(const JoinFlags& flags) {
   options.on_progress = [&](const federation::Progress& event) {
     if (!has_run) progress.note(event.source + ": " + event.text);
   };
+  progress.show({"waiting for the aggregator"});
   HIPPOCRYPT_TRY(const auto result, actors::join_federation(options));
+  progress.hide();
   HIPPOCRYPT_TRY(const auto budgets, read_budgets(result.run_folder, result.record));
   if (flags.json) {
     print_json(std::cout, to_json(result));

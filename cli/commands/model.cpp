@@ -61,7 +61,7 @@ struct PartFlags {
 
 Status download(const DownloadFlags& flags) {
   const std::atomic<bool>& stop = install_interrupt_handler();
-  Progress progress{std::cerr, {progress_style_of_stderr(), terminal_columns()}};
+  Progress progress{std::cerr, Progress::for_stderr()};
   HIPPOCRYPT_TRY(const DownloadedModel got, download_model(flags.name, progress, stop));
   print_either(
       flags.json,

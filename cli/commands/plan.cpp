@@ -1,10 +1,13 @@
 // hippocrypt plan: what a run will cost, before it starts.
 
+#include <iostream>
+
 #include "cli/commands/commands.hpp"
 #include "cli/config/load_config.hpp"
 #include "cli/config/site_config.hpp"
 #include "cli/plan/run_plan.hpp"
 #include "cli/support/output.hpp"
+#include "cli/support/progress.hpp"
 #include "cli/support/scratch_folder.hpp"
 
 namespace hippocrypt::cli {
@@ -49,7 +52,10 @@ Status plan(const PlanFlags& flags) {
   options.scratch = scratch->next();
   options.assumed = flags.assumed;
   options.calibrate = !flags.no_calibration;
+  Progress progress{std::cerr, Progress::for_stderr()};
+  progress.show({options.calibrate ? "reading the notes and timing steps" : "reading the notes"});
   HIPPOCRYPT_TRY(const auto foreseen, plan_run(options));
+  progress.hide();
   print_either(flags.json, plan_json(foreseen), plan_text(foreseen));
   return {};
 }

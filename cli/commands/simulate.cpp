@@ -34,6 +34,7 @@
 #include "cli/support/service.hpp"
 #include "cli/support/stop_request.hpp"
 #include "cli/support/text_table.hpp"
+#include "cli/training/training_display.hpp"
 #include "federation/aggregator/run_store.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/client/alone_training.hpp"
@@ -233,7 +234,7 @@ Status simulate(const SimulateFlags& flags) {
     HIPPOCRYPT_TRY(options.continues, find_adapter(flags.runs, flags.continues));
   }
   options.stop = &install_interrupt_handler();
-  Progress progress{std::cerr, {style_of_rounds(), terminal_columns()}};
+  Progress progress{std::cerr, {style_of_rounds(), terminal_columns(), LogFormat::plain, true}};
   RoundConsole console{progress};
   federation::metrics::PrometheusPage page{options.config.run.name};
   std::optional<federation::metrics::MetricsWriter> events;
@@ -248,10 +249,15 @@ Status simulate(const SimulateFlags& flags) {
   if (server) {
     progress.note(fmt::format("metrics: http://127.0.0.1:{}/metrics", server->port()));
   }
+  progress.show({"measuring this machine"});
   HIPPOCRYPT_TRY(const std::string placed, place_blocks(options.config, options.resume));
+  progress.hide();
   if (!placed.empty()) progress.note(placed);
   warn_of_parameters(options.config.encryption);
+  TrainingDisplay display{progress, options.config.hospitals.size(), options.config.run.rounds};
+  options.on_work = display.listener();
   HIPPOCRYPT_TRY(const auto result, actors::simulate(options));
+  progress.hide();
   if (events && !events->status())
     std::cerr << "warning: " << events->status().error().detail << '\n';
   HIPPOCRYPT_TRY(const auto budgets, read_budgets(result.run_folder, result.record));

@@ -21,6 +21,7 @@
 #include "cli/support/run_lookup.hpp"
 #include "cli/support/stop_request.hpp"
 #include "cli/training/train_run.hpp"
+#include "cli/training/training_display.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/ledger_place.hpp"
 
@@ -74,7 +75,7 @@ Result<std::size_t> choose_hospital(const TrainFlags& flags,
                "--hospital " + *flags.hospital + ": no such hospital; choose " + list};
 }
 
-void show(const TrainProgress& progress, bool is_private) {
+std::string interval_line(const TrainProgress& progress, bool is_private) {
   std::string line =
       fmt::format("step {}/{}: loss {}, learning rate {:.3g}, ", progress.step, progress.steps,
                   figure_text(progress.loss, 4), progress.learning_rate);
@@ -83,7 +84,7 @@ void show(const TrainProgress& progress, bool is_private) {
   if (progress.rejected > 0) {
     line += fmt::format(", {} gradients were NaN or infinite and were left out", progress.rejected);
   }
-  std::cerr << line << '\n' << std::flush;
+  return line;
 }
 
 nlohmann::ordered_json to_json(const TrainResult& result, federation::PrivacyUnit unit,
@@ -162,12 +163,20 @@ Status run_train(const TrainFlags& flags) {
   options.resume_command = resume_command(flags);
   options.stop = &install_interrupt_handler();
   const bool is_private = options.config.privacy.noise_multiplier > 0;
-  options.on_progress = [is_private](const TrainProgress& progress) { show(progress, is_private); };
-  options.on_note = [](const std::string& line) { std::cerr << line << '\n' << std::flush; };
+  Progress progress{std::cerr, Progress::for_stderr()};
+  options.on_progress = [&progress, is_private](const TrainProgress& interval) {
+    progress.note(interval_line(interval, is_private));
+  };
+  options.on_note = [&progress](const std::string& line) { progress.note(line); };
+  progress.show({"measuring this machine"});
   HIPPOCRYPT_TRY(const std::string placed, place_blocks(options.config, options.resume));
+  progress.hide();
   if (!placed.empty()) options.on_note(placed);
   warn(options.config);
+  TrainingDisplay display{progress, 1, options.config.run.rounds};
+  options.on_work = display.listener();
   HIPPOCRYPT_TRY(const auto result, train(options));
+  progress.hide();
   HIPPOCRYPT_TRY(const auto forward, read_forward_accounts(result.run_folder, result.record));
   if (flags.json) {
     print_json(std::cout, to_json(result, options.config.privacy.unit, forward));

@@ -9,6 +9,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/extraction/known_facts.hpp"
 #include "cli/report/report_data.hpp"
+#include "cli/session/open_session.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
@@ -69,8 +70,8 @@ Result<FactOutcome> measure(const ExtractionFlags& flags, const AdapterCompariso
   ModelFlags model = flags.model;
   model.model = comparison.model;
   model.adapter = adapter.folder;
-  HIPPOCRYPT_TRY(const auto session, ModelSession::open(model));
-  Progress progress{std::cerr, {progress_style_of_stderr(), terminal_columns()}};
+  Progress progress{std::cerr, Progress::for_stderr()};
+  HIPPOCRYPT_TRY(const auto session, open_session(model, progress));
   return find_known_facts(*session, adapter.name, known, flags.batch, progress, stop);
 }
 

@@ -12,6 +12,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/extraction/fact_finder.hpp"
+#include "cli/session/open_session.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
@@ -91,12 +92,13 @@ std::string summary(std::size_t notes, const ExtractionTotals& totals) {
 /// The rows of some notes. Errors: those of FactFinder::find.
 Result<std::vector<std::string>> rows_of(std::span<const notes::Note> some, bool has_patients,
                                          const ExtractFlags& flags, FactFinder& finder,
-                                         const std::atomic<bool>& stop, ExtractionTotals& totals) {
+                                         Progress& progress, const std::atomic<bool>& stop,
+                                         ExtractionTotals& totals) {
   std::vector<FactQuestion> questions;
   for (const notes::Note& note : some) {
     questions.push_back({note.prompt.empty() ? whole_text(note) : question_of(note.prompt).text});
   }
-  HIPPOCRYPT_TRY(const auto answers, finder.find(questions, stop));
+  HIPPOCRYPT_TRY(const auto answers, finder.find(questions, progress, stop));
   std::vector<std::string> rows;
   for (std::size_t i = 0; i < some.size(); ++i) {
     totals.divided += answers[i].parts > 1 ? 1U : 0U;
@@ -116,23 +118,23 @@ Result<std::vector<std::string>> rows_of(std::span<const notes::Note> some, bool
 Status extract(const ExtractFlags& flags) {
   const std::atomic<bool>& stop = install_interrupt_handler();
   HIPPOCRYPT_TRY(const notes::NoteFile file, notes::read_notes(flags.input, flags.fields));
-  HIPPOCRYPT_TRY(const auto session, ModelSession::open(flags.model));
+  Progress progress{std::cerr, Progress::for_stderr()};
+  HIPPOCRYPT_TRY(const auto session, open_session(flags.model, progress));
   HIPPOCRYPT_TRY(const auto finder,
                  FactFinder::create(*session, {.kinds = flags.kinds, .batch = flags.batch}));
   HIPPOCRYPT_TRY(TextOutput out, TextOutput::create(flags.out));
   if (flags.format == "csv" && !out.line(csv_fact_header)) return out.status();
-  Progress progress{std::cerr, {progress_style_of_stderr(), terminal_columns()}};
   progress.begin("extract", file.notes.size());
   ExtractionTotals totals;
   for (std::size_t done = 0; done < file.notes.size(); done += FactFinder::at_once) {
     const std::size_t count = std::min(FactFinder::at_once, file.notes.size() - done);
     HIPPOCRYPT_TRY(const auto rows,
                    rows_of(std::span{file.notes}.subspan(done, count), file.report.has_patients,
-                           flags, *finder, stop, totals));
+                           flags, *finder, progress, stop, totals));
+    const Progress::Pause pause{progress};  // The rows may go to the same terminal.
     for (const std::string& row : rows) {
       if (!out.line(row)) return out.status();  // which is no error if the reader has had enough
     }
-    progress.advance(count);
   }
   HIPPOCRYPT_TRY_VOID(out.commit());
   progress.end(fmt::format("{} notes", file.notes.size()));

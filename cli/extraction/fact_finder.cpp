@@ -87,16 +87,19 @@ Status FactFinder::divide(const std::string& text, const FactQuestion& question,
 }
 
 Result<std::vector<FactAnswer>> FactFinder::find(std::span<const FactQuestion> questions,
+                                                 Progress& progress,
                                                  const std::atomic<bool>& stop) {
   std::vector<FactAnswer> answers(questions.size());
   std::vector<Part> parts;
+  std::vector<std::size_t> open_parts(questions.size());
   for (std::size_t i = 0; i < questions.size(); ++i) {
     const std::size_t before = parts.size();
     HIPPOCRYPT_TRY(const auto question_alone, session_.encode(questions[i].question));
     if (question_alone.size() < longest_prompt_) {
       HIPPOCRYPT_TRY_VOID(divide(questions[i].text, questions[i], i, parts));
     }
-    answers[i].parts = parts.size() - before;
+    answers[i].parts = open_parts[i] = parts.size() - before;
+    if (open_parts[i] == 0) progress.advance_tokens(1, 0);
   }
   std::vector<std::vector<std::uint32_t>> prompts;
   std::size_t longest = 0;
@@ -124,6 +127,8 @@ Result<std::vector<FactAnswer>> FactFinder::find(std::span<const FactQuestion> q
           fact.value = trimmed(fact.value);
           if (!fact.value.empty()) found[part].push_back(std::move(fact));
         }
+        const bool is_answered = --open_parts[parts[part].question] == 0;
+        progress.advance_tokens(is_answered ? 1 : 0, prompts[part].size() + answer.tokens.size());
         return !stop.load();
       }));
   for (std::size_t i = 0; i < parts.size(); ++i) {

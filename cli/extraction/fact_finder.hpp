@@ -10,6 +10,7 @@
 
 #include "base/result.hpp"
 #include "cli/session/model_session.hpp"
+#include "cli/support/progress.hpp"
 #include "model/inference/many_prompts.hpp"
 #include "notes/facts.hpp"
 
@@ -33,7 +34,7 @@ struct FactAnswer {
 
 class FactFinder {
  public:
-  static constexpr std::size_t at_once = 256;  ///< questions between two looks at a progress bar
+  static constexpr std::size_t at_once = 256;  ///< questions for one call of find
 
   struct Options {
     std::vector<std::string> kinds;  ///< of the facts, in any order
@@ -43,8 +44,9 @@ class FactFinder {
   /// `session` must outlive it. Errors: those of json_automaton.
   static Result<std::unique_ptr<FactFinder>> create(ModelSession& session, const Options& options);
 
-  /// One answer for each question. Errors: cancelled (by `stop`); those of answer_prompts.
-  Result<std::vector<FactAnswer>> find(std::span<const FactQuestion> questions,
+  /// One answer for each question; each advances `progress` by one. Errors: cancelled (by `stop`);
+  /// those of answer_prompts.
+  Result<std::vector<FactAnswer>> find(std::span<const FactQuestion> questions, Progress& progress,
                                        const std::atomic<bool>& stop);
 
  private:

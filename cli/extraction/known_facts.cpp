@@ -47,10 +47,9 @@ Result<std::vector<FactAnswer>> ask(FactFinder& finder, const std::vector<KnownN
   std::vector<FactAnswer> answers;
   while (answers.size() < questions.size()) {
     const std::size_t count = std::min(FactFinder::at_once, questions.size() - answers.size());
-    HIPPOCRYPT_TRY(const auto more,
-                   finder.find(std::span{questions}.subspan(answers.size(), count), stop));
+    HIPPOCRYPT_TRY(const auto more, finder.find(std::span{questions}.subspan(answers.size(), count),
+                                                progress, stop));
     answers.insert(answers.end(), more.begin(), more.end());
-    progress.advance(count);
   }
   progress.end(fmt::format("{} notes", questions.size()));
   return answers;

@@ -1,18 +1,22 @@
 #include "cli/support/progress.hpp"
 
+#include <fmt/format.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cmath>
 #include <ostream>
 
 #include "base/check.hpp"
+#include "base/phase_timer.hpp"
+#include "cli/support/quantities.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
 constexpr std::size_t default_columns = 80;
-constexpr std::size_t bar_columns = 24;
+constexpr std::size_t bar_columns = 24, least_bar_columns = 8;
 constexpr std::uint64_t quarters = 4;
 
 // In double, so that no count overflows.
@@ -21,7 +25,29 @@ std::uint64_t share(std::uint64_t done, std::uint64_t total, std::uint64_t parts
                                     static_cast<double>(parts));
 }
 
+std::string bar_of(double filled_share, std::size_t columns) {
+  const auto filled =
+      static_cast<std::size_t>(std::clamp(filled_share, 0.0, 1.0) * static_cast<double>(columns));
+  std::string bar(filled, '=');
+  if (filled < columns) bar.append(">").append(columns - filled - 1, ' ');
+  return bar;
+}
+
+/// Returns "3:07" or "1:03:07".
+std::string clock_text(double elapsed) {
+  const auto seconds = static_cast<std::uint64_t>(elapsed);
+  if (seconds < 3600) return fmt::format("{}:{:02}", seconds / 60, seconds % 60);
+  return fmt::format("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60);
+}
+
 }  // namespace
+
+std::string pace_text(std::uint64_t tokens, double seconds, double times_left) {
+  const double rate = static_cast<double>(tokens) / std::max(seconds, 1e-3);
+  const double left = seconds * times_left;
+  return fmt::format("{:.{}f} tokens/s, {} left", rate, rate < 10 ? 1 : 0,
+                     left < 100 ? fmt::format("{:.0f} s", std::ceil(left)) : duration_text(left));
+}
 
 ProgressStyle progress_style_of_stderr() {
   return ::isatty(STDERR_FILENO) == 1 ? ProgressStyle::bar : ProgressStyle::lines;
@@ -33,9 +59,33 @@ std::size_t terminal_columns() {
   return size.ws_col;
 }
 
-Progress::Progress(std::ostream& out, Options options) : out_{out}, options_{options} {}
+Progress::Options Progress::for_stderr(LogFormat format) {
+  return {progress_style_of_stderr(), terminal_columns(), format, true};
+}
 
-Progress::~Progress() { clear(); }
+Progress::Progress(std::ostream& out, Options options) : out_{out}, options_{options} {
+  if (options_.has_clock && options_.style == ProgressStyle::bar) {
+    clock_ = std::thread{[this] { redraw_until_destroyed(); }};
+  }
+}
+
+Progress::~Progress() {
+  {
+    const std::lock_guard lock{mutex_};
+    is_destroyed_ = true;
+  }
+  destruction_.notify_all();
+  if (clock_.joinable()) clock_.join();
+  clear();
+}
+
+void Progress::redraw_until_destroyed() {
+  std::unique_lock lock{mutex_};
+  while (!destruction_.wait_for(lock, std::chrono::milliseconds{250},
+                                [this] { return is_destroyed_; })) {
+    draw();
+  }
+}
 
 void Progress::begin(std::string title, std::uint64_t total) {
   HIPPOCRYPT_CHECK(total > 0);
@@ -47,6 +97,8 @@ void Progress::begin(std::string title, std::uint64_t total) {
   total_ = total;
   done_ = 0;
   quarters_said_ = 0;
+  tokens_ = 0;
+  stage_began_ = Clock::now();
   if (options_.style == ProgressStyle::lines) write(title_ + " ...");
   draw();
 }
@@ -54,8 +106,24 @@ void Progress::begin(std::string title, std::uint64_t total) {
 void Progress::advance(std::uint64_t count, std::string_view detail) {
   const std::lock_guard lock{mutex_};
   if (!running_) return;  // a straggler after the end of its stage
-  done_ += std::min(count, total_ - done_);
   detail_ = detail;
+  advance_locked(count);
+}
+
+void Progress::advance_tokens(std::uint64_t count, std::uint64_t tokens) {
+  const std::lock_guard lock{mutex_};
+  if (!running_) return;
+  tokens_ += tokens;
+  const std::uint64_t done = done_ + std::min(count, total_ - done_);
+  if (done > 0) {
+    detail_ = pace_text(tokens_, seconds_since(stage_began_),
+                        static_cast<double>(total_ - done) / static_cast<double>(done));
+  }
+  advance_locked(count);
+}
+
+void Progress::advance_locked(std::uint64_t count) {
+  done_ += std::min(count, total_ - done_);
   const std::uint64_t quarter = share(done_, total_, quarters);
   // The last quarter is said by end().
   if (options_.style == ProgressStyle::lines && quarter > quarters_said_ && quarter < quarters) {
@@ -70,6 +138,7 @@ void Progress::end(std::string_view summary) {
   clear();
   running_ = false;
   if (options_.style != ProgressStyle::quiet) write(title_ + ": " + std::string{summary});
+  draw();
 }
 
 void Progress::note(std::string_view line) {
@@ -79,27 +148,54 @@ void Progress::note(std::string_view line) {
   draw();
 }
 
+void Progress::show(State state) {
+  const std::lock_guard lock{mutex_};
+  const bool is_log =
+      options_.style == ProgressStyle::lines || options_.style == ProgressStyle::ends;
+  if (is_log && state.share && Clock::now() - last_line_ >= std::chrono::minutes{1}) {
+    write(state.title + ": " + state.detail);
+  }
+  shown_ = std::move(state);
+  draw();
+}
+
+void Progress::hide() {
+  const std::lock_guard lock{mutex_};
+  shown_.reset();
+  clear();
+  draw();
+}
+
 void Progress::write(const std::string& line) {
+  last_line_ = Clock::now();
   out_ << log_line(options_.format, line) << std::flush;
 }
 
 std::string Progress::bar_line() const {
-  const auto filled = static_cast<std::size_t>(share(done_, total_, bar_columns));
-  std::string line = title_ + " [" + std::string(filled, '=');
-  if (filled < bar_columns) line.append(">").append(bar_columns - filled - 1, ' ');
-  line.append("] ").append(std::to_string(done_)).append("/").append(std::to_string(total_));
-  if (!detail_.empty()) line.append(" ").append(detail_);
+  const State state = shown_.value_or(
+      State{title_, static_cast<double>(done_) / static_cast<double>(total_),
+            fmt::format("{}/{}{}{}", done_, total_, detail_.empty() ? "" : " ", detail_)});
+  std::string line = options_.has_clock ? clock_text(seconds_since(created_)) + ' ' : "";
+  line += state.title;
+  if (state.share) {
+    // The bar gives way to the figures.
+    const std::size_t others = line.size() + state.detail.size() + std::string_view{" []  "}.size();
+    const std::size_t room = options_.columns - std::min(options_.columns, others);
+    line += " [" + bar_of(*state.share, std::clamp(room, least_bar_columns, bar_columns)) + "] ";
+    line += state.detail;
+  }
   // A line that wraps could not be redrawn.
   if (line.size() >= options_.columns) line.resize(options_.columns > 0 ? options_.columns - 1 : 0);
   return line;
 }
 
 void Progress::draw() {
-  if (options_.style != ProgressStyle::bar || !running_) return;
+  if (options_.style != ProgressStyle::bar || !(running_ || shown_)) return;
   std::string line = bar_line();
   if (line == drawn_) return;
   const std::size_t left_over = drawn_.size() > line.size() ? drawn_.size() - line.size() : 0;
-  out_ << '\r' << line << std::string(left_over, ' ') << std::flush;
+  // With the cursor at the line's start, a warning that others print meanwhile overwrites it.
+  out_ << '\r' + line + std::string(left_over, ' ') + (shown_ ? "\r" : "") << std::flush;
   drawn_ = std::move(line);
 }
 

@@ -2,11 +2,15 @@
 // Progress of long work: a bar that redraws itself on a terminal, plain lines elsewhere. It goes to
 // standard error, so that --json on standard output stays clean.
 
+#include <chrono>
+#include <condition_variable>
 #include <cstdint>
 #include <iosfwd>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <thread>
 
 #include "cli/support/service.hpp"
 
@@ -24,6 +28,10 @@ ProgressStyle progress_style_of_stderr();
 /// Columns of the terminal on standard error; 80 if it has none to tell.
 std::size_t terminal_columns();
 
+/// Returns "412 tokens/s, 12 m 03 s left" for work that took `seconds`, of which `times_left` as
+/// much remains.
+std::string pace_text(std::uint64_t tokens, double seconds, double times_left);
+
 /// One stage of work after another, each with its bar: begin, advance..., end. Every function may
 /// be called from any thread.
 class Progress {
@@ -32,6 +40,17 @@ class Progress {
     ProgressStyle style = ProgressStyle::lines;
     std::size_t columns = 80;  ///< a bar's line is kept shorter than this
     LogFormat format = LogFormat::plain;
+    /// A bar's line begins with the time since construction, and is redrawn every second.
+    bool has_clock = false;
+  };
+  /// Returns the options for long work on standard error.
+  static Options for_stderr(LogFormat format = LogFormat::plain);
+
+  /// Describes work that does not come in stages.
+  struct State {
+    std::string title;
+    std::optional<double> share = {};  ///< It runs from 0 to 1; without it there is no bar.
+    std::string detail = {};
   };
 
   /// `out` must outlive this.
@@ -45,12 +64,32 @@ class Progress {
   void begin(std::string title, std::uint64_t total);
   /// `count` more steps are done; `detail` stands behind the bar ("st-anna").
   void advance(std::uint64_t count = 1, std::string_view detail = {});
+  /// Advances by `count` steps that had `tokens`, and shows the stage's speed and time left.
+  void advance_tokens(std::uint64_t count, std::uint64_t tokens);
   /// Ends the stage with one lasting line, "title: summary".
   void end(std::string_view summary);
   /// A lasting line of its own, above the bar.
   void note(std::string_view line);
 
+  /// Draws `state` in the place of any stage until hide(). Off a terminal, a state with a share
+  /// becomes a line if there has been none for a minute.
+  void show(State state);
+  void hide();
+
+  /// Keeps the line off the terminal while it lives, so that results can be printed there. Its
+  /// thread must not call the Progress meanwhile.
+  class Pause {
+   public:
+    explicit Pause(Progress& progress) : lock_{progress.mutex_} { progress.clear(); }
+
+   private:
+    std::lock_guard<std::mutex> lock_;
+  };
+
  private:
+  using Clock = std::chrono::steady_clock;
+  void advance_locked(std::uint64_t count);
+  void redraw_until_destroyed();
   void write(const std::string& line);
   std::string bar_line() const;
   void draw();
@@ -66,6 +105,13 @@ class Progress {
   std::uint64_t total_ = 1;
   std::uint64_t done_ = 0;
   std::uint64_t quarters_said_ = 0;
+  std::uint64_t tokens_ = 0;
+  std::optional<State> shown_;
+  const Clock::time_point created_ = Clock::now();
+  Clock::time_point stage_began_ = created_, last_line_ = created_;
+  bool is_destroyed_ = false;
+  std::condition_variable destruction_;
+  std::thread clock_;
 };
 
 }  // namespace hippocrypt::cli

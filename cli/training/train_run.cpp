@@ -14,6 +14,7 @@
 #include "cli/training/train_metrics.hpp"
 #include "federation/client/checkpoint_store.hpp"
 #include "federation/client/durable_steps.hpp"
+#include "federation/client/heldout_loss.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/solo_trainer.hpp"
 #include "federation/client/text_beginning.hpp"
@@ -124,6 +125,7 @@ class Run {
     session_->set_capacity(federation::step_room(config.training, config.encryption).pass_tokens);
     const federation::SoloPlan plan{config.run.rounds, config.run.steps_per_round,
                                     config.training.checkpoint_every};
+    report_work(nullptr);
     const Status trained = federation::train_solo(
         site_->trainer(), plan, state_.values, *options_.stop,
         [this](const auto& report) { on_step(report); }, [this] { return keep(); });
@@ -143,9 +145,21 @@ class Run {
     return std::uint64_t{options_.config.run.rounds} * options_.config.run.steps_per_round;
   }
   double epsilon() { return site_->engine().spent().epsilon; }
-  Result<double> heldout_loss() {
+  Result<double> heldout_loss(federation::WorkKind kind) {
     session_->set_capacity(federation::eval_capacity(options_.config.encryption));
-    return site_->trainer().evaluate(state_.values, site_->heldout());
+    return federation::heldout_loss_of(*site_, state_.values, kind, options_.on_work);
+  }
+
+  /// Reports a step, which counts through the whole run, as one of its round. A report without
+  /// `report` says that training begins.
+  void report_work(const federation::StepReport* report) {
+    if (!options_.on_work) return;
+    const std::uint64_t steps = options_.config.run.steps_per_round;
+    const std::uint64_t before = report ? report->step - 1 : site_->trainer().steps_done();
+    if (before >= total_steps()) return;
+    options_.on_work({federation::WorkKind::training, options_.hospital,
+                      static_cast<std::uint32_t>(before / steps + 1),
+                      report ? before % steps + 1 : 0, steps, report ? report->tokens : 0});
   }
 
   /// This can take minutes, so a new run that ends here says how it ended.
@@ -161,7 +175,7 @@ class Run {
 
   Status measure_start() {
     state_.values = site_->start_values();
-    HIPPOCRYPT_TRY(state_.loss_before, heldout_loss());
+    HIPPOCRYPT_TRY(state_.loss_before, heldout_loss(federation::WorkKind::loss_before));
     metrics_.write_loss("start", 0, state_.loss_before);
     entry().loss_before = state_.loss_before;
     return {};
@@ -206,6 +220,7 @@ class Run {
     reach(privacy::LotStage::applied);
     metrics_.add(report);
     events_.add(report);
+    report_work(&report);
     if (events_.ends_round(report.step)) end_round(report.step);
     const bool due = report.step % options_.config.training.log_every == 0;
     if (due || report.step == total_steps()) {
@@ -268,7 +283,7 @@ class Run {
   }
 
   Status finish() {
-    HIPPOCRYPT_TRY(entry().loss_after, heldout_loss());
+    HIPPOCRYPT_TRY(entry().loss_after, heldout_loss(federation::WorkKind::loss_after));
     metrics_.write_loss("end", site_->trainer().steps_done(), entry().loss_after);
     const auto folder = folder_ / "adapter";
     HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(site_->trainer().adapter_of(state_.values),

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "federation/client/work_report.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/dp_sgd/lot_stage.hpp"
@@ -37,6 +38,7 @@ struct TrainOptions {
   const std::atomic<bool>* stop = nullptr;  ///< set it to end cleanly; outlives the call
   std::function<void(const TrainProgress&)> on_progress;
   std::function<void(const std::string&)> on_note;  ///< one line for people
+  federation::WorkListener on_work;
 };
 
 struct TrainResult {

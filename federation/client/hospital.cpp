@@ -4,6 +4,7 @@
 
 #include "base/allocation.hpp"
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/client/heldout_loss.hpp"
 #include "federation/client/text_beginning.hpp"
 #include "federation/common/round_vector.hpp"
 #include "model/source/open_model.hpp"
@@ -63,6 +64,7 @@ Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options,
   const SharedModel& model = *opened.model;
   std::unique_ptr<Hospital> hospital{new Hospital};
   hospital->slots_ = options.slots;
+  hospital->on_work_ = std::move(options.on_work);
   hospital->oracle_ = HospitalOracle::create(config.encryption, model.oracle, server,
                                              options.threads, options.random);
   LocalSiteOptions site;
@@ -107,29 +109,30 @@ Status Hospital::measure_start(const Watcher& watcher) {
   const auto slot = WorkSlots::acquire(slots_.get());
   HIPPOCRYPT_TRY_VOID(site_->prepare(*oracle_, watcher));
   if (is_measured_) return {};
-  HIPPOCRYPT_TRY(report_.loss_before, loss_of(site_->start_values(), "evaluation before", 0));
+  HIPPOCRYPT_TRY(report_.loss_before,
+                 loss_of(site_->start_values(), "evaluation before", 0, WorkKind::loss_before));
   return rounds_->keep_start(report_.loss_before);
 }
 
 Result<double> Hospital::loss_of(const std::vector<float>& values, const std::string& what,
-                                 std::uint32_t round) {
+                                 std::uint32_t round, WorkKind kind) {
   oracle_->set_capacity(eval_capacity(site_->config().encryption));
   site_->random().seek(what, round, 0, 0);
-  return site_->trainer().evaluate(values, site_->heldout());
+  return heldout_loss_of(*site_, values, kind, kind == WorkKind::training ? nullptr : on_work_);
 }
 
 Result<double> Hospital::loss_of_global(const std::vector<float>& global, const std::string& what,
-                                        std::uint32_t round) {
+                                        std::uint32_t round, WorkKind kind) {
   if (global.size() != site_->trainer().round_size()) {
     return Error{Errc::mismatch, "the adapter to measure has the wrong size"};
   }
-  return loss_of(adapter_part(site_->config().aggregation.strategy, global), what, round);
+  return loss_of(adapter_part(site_->config().aggregation.strategy, global), what, round, kind);
 }
 
 Result<double> Hospital::measure(const RoundStart& start) {
   if (start.round == 1) return report_.loss_before;  // the same adapter
   const auto slot = WorkSlots::acquire(slots_.get());
-  return loss_of_global(start.values, "evaluation", start.round);
+  return loss_of_global(start.values, "evaluation", start.round, WorkKind::training);
 }
 
 Update Hospital::train(const RoundStart& start, const std::atomic<bool>& stop,
@@ -139,7 +142,17 @@ Update Hospital::train(const RoundStart& start, const std::atomic<bool>& stop,
   const auto began = std::chrono::steady_clock::now();
   const FederationConfig& config = site_->config();
   oracle_->set_capacity(step_room(config.training, config.encryption).pass_tokens);
-  auto answer = rounds_->train(start, stop, on_step, [this] { return traffic(); });
+  const auto report_work = [&](std::uint64_t step, std::uint64_t tokens) {
+    if (!on_work_) return;
+    on_work_({WorkKind::training, site_->index(), start.round, step, config.run.steps_per_round,
+              tokens});
+  };
+  const auto after_step = [&](const StepReport& report) {
+    on_step(report);
+    report_work(report.step, report.tokens);
+  };
+  report_work(0, 0);
+  auto answer = rounds_->train(start, stop, after_step, [this] { return traffic(); });
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
   slot.release();
   wait_out(took * (site_->hospital().site.slowness(start.round) - 1), stop);
@@ -180,7 +193,7 @@ Report Hospital::leave() {
 
 Report Hospital::finish(const FinalAdapter& final) {
   const auto slot = WorkSlots::acquire(slots_.get());
-  const auto loss = loss_of_global(final.values, "evaluation after", 0);
+  const auto loss = loss_of_global(final.values, "evaluation after", 0, WorkKind::loss_after);
   Report report = account();
   if (loss) {
     report.loss_after = *loss;

@@ -11,6 +11,7 @@
 #include "federation/client/local_trainer.hpp"
 #include "federation/client/oracle_factory.hpp"
 #include "federation/client/shared_model.hpp"
+#include "federation/client/work_report.hpp"
 #include "federation/client/work_slots.hpp"
 #include "federation/common/crash_point.hpp"
 #include "federation/common/messages.hpp"
@@ -40,6 +41,7 @@ struct HospitalOptions {
   LotSource lots = LotSource::seeded_by_step;
   std::filesystem::path folder;  ///< where its rounds are kept, to go on from after a crash; needed
   CrashHook on_point;
+  WorkListener on_work;
   std::size_t threads = 1;      ///< they change no result
   TokenMemo* tokens = nullptr;  ///< of `model`; may be null
 };
@@ -87,11 +89,11 @@ class Hospital {
  private:
   Hospital() = default;
   /// Held-out loss of adapter values, or of a whole global vector; `what` tells its randomness from
-  /// that of other looks.
+  /// that of other looks. Only the first and the last evaluation report their progress.
   Result<double> loss_of(const std::vector<float>& values, const std::string& what,
-                         std::uint32_t round);
+                         std::uint32_t round, WorkKind kind);
   Result<double> loss_of_global(const std::vector<float>& global, const std::string& what,
-                                std::uint32_t round);
+                                std::uint32_t round, WorkKind kind);
   Report account() const;
   DurableRounds::Traffic traffic() const { return {oracle_->bytes_up(), oracle_->bytes_down()}; }
 
@@ -99,6 +101,7 @@ class Hospital {
   std::unique_ptr<LocalSite> site_;  // after the oracle that it uses
   std::unique_ptr<DurableRounds> rounds_;
   std::shared_ptr<WorkSlots> slots_;  ///< null: no limit
+  WorkListener on_work_;
   Report report_;
   bool is_measured_ = false;  ///< by an earlier process
 };

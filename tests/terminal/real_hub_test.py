@@ -18,7 +18,7 @@ class RealHubTest(ProgramTest):
         if is_offline and os.environ.get("CI") != "true":
             self.skipTest("the Hugging Face Hub cannot be reached: " + errors)
         self.assertEqual(process.returncode, 0, errors)
-        text = self.succeed("generate", "--model", NAME, "--greedy", "--max-tokens", "2", "--prompt", "one, two, three,")
+        text = self.succeed("generate", "--model", NAME, "--greedy", "--max-tokens=2", "--prompt=one, two, three,")
         self.assertIn("four", text)
 
 

@@ -1,0 +1,20 @@
+#pragma once
+// Opens a model while the terminal says so, because a large one takes a while.
+
+#include <memory>
+
+#include "cli/session/model_session.hpp"
+#include "cli/support/progress.hpp"
+
+namespace hippocrypt::cli {
+
+/// Errors: those of ModelSession::open.
+inline Result<std::unique_ptr<ModelSession>> open_session(const ModelFlags& flags,
+                                                          Progress& progress) {
+  progress.show({"opening the model"});
+  auto session = ModelSession::open(flags);
+  progress.hide();
+  return session;
+}
+
+}  // namespace hippocrypt::cli

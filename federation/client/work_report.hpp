@@ -1,0 +1,26 @@
+#pragma once
+// How far a hospital's work has come. Token counts and times depend on its patients, so this is no
+// message and no event: it reaches the hospital's own display by a call, and has no encoding.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+
+namespace hippocrypt::federation {
+
+enum class WorkKind : std::uint8_t { loss_before, training, loss_after };
+
+/// Each evaluation and each round begins with a report in which `done` is 0.
+struct WorkReport {
+  WorkKind kind = WorkKind::training;
+  std::size_t hospital = 0;  ///< The index in the configuration's hospitals.
+  std::uint32_t round = 0;   ///< It counts from 1, and is 0 outside training.
+  std::uint64_t done = 0;    ///< The steps of the round, or the tokens of the evaluation.
+  std::uint64_t total = 0;
+  std::uint64_t tokens = 0;  ///< The tokens since the hospital's last report.
+};
+
+/// It is called on the thread that does the work, and may be empty.
+using WorkListener = std::function<void(const WorkReport&)>;
+
+}  // namespace hippocrypt::federation
