@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <cmath>
+
 #include "cli/support/output.hpp"
 #include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
@@ -81,7 +83,12 @@ PlacementTable placement_table(const federation::FederationConfig& config,
   return table;
 }
 
-std::string placement_text(const PlacementTable& table) {
+std::string placement_text(const PlacementTable& table, bool is_relative) {
+  const double local_seconds = table.rows.front().home.run_seconds;
+  const auto time_text = [&](double seconds) {
+    if (!is_relative || !std::isfinite(seconds)) return duration_text(seconds);
+    return fmt::format("{:.2f} x", seconds / local_seconds);
+  };
   const bool all_fit = table.rows.front().home.server_blocks == 0;
   TextTable text{{{"line"},
                   {all_fit ? "at home" : "at home what fits", Align::right},
@@ -90,12 +97,14 @@ std::string placement_text(const PlacementTable& table) {
                   {"with"}}};
   for (const PlacementTable::Row& row : table.rows) {
     text.add_row({rate_text(row.megabits) + (row.is_measured ? " (measured)" : ""),
-                  duration_text(row.home.run_seconds), duration_text(row.server.run_seconds),
-                  duration_text(row.best.run_seconds),
+                  time_text(row.home.run_seconds), time_text(row.server.run_seconds),
+                  time_text(row.best.run_seconds),
                   split_text(row.best.server_blocks, table.blocks)});
   }
-  return "where to multiply: the whole run of one hospital that has this machine to itself\n" +
-         text.str() + "assumes:  " + table.assumptions + '\n' + advice_text(table);
+  const char* title = is_relative ? "where to multiply: time relative to multiplying locally\n"
+                                  : "where to multiply: the whole run of one hospital, if every "
+                                    "patient has the greatest length\n";
+  return title + text.str() + "assumes:  " + table.assumptions + '\n' + advice_text(table);
 }
 
 ordered_json placement_json(const PlacementTable& table) {

@@ -33,7 +33,9 @@ struct PlacementTable {
 PlacementTable placement_table(const federation::FederationConfig& config,
                                const model::ModelConfig& shape, const Survey& found,
                                AssumedServer assumed);
-std::string placement_text(const PlacementTable& table);
+/// The table's times assume patients of the greatest length. Beside a measured time they would be a
+/// second forecast, so with `is_relative` they are shown as multiples of the first local one.
+std::string placement_text(const PlacementTable& table, bool is_relative);
 nlohmann::ordered_json placement_json(const PlacementTable& table);
 
 }  // namespace hippocrypt::cli

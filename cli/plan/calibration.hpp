@@ -21,6 +21,7 @@ struct CalibrationOptions {
   std::size_t threads = 1;        ///< of the hospital's own work, as the run will have
   double seconds = 8;             ///< no step is begun that would end later, after the set-up
   std::filesystem::path scratch;  ///< for ledgers that charge for nobody
+  double batch_tokens = 0;        ///< of the step whose time is wanted, where compute is local
 };
 
 /// Of one hospital that has the machine to itself.

@@ -181,16 +181,21 @@ std::string memory_text(const RunPlan& plan) {
 std::string machine_text(const RunPlan& plan) {
   std::string text = fmt::format("memory:   {} at the peak in one process ({})\n",
                                  planned_bytes_text(plan.peak_bytes()), memory_text(plan));
-  if (!plan.calibration) return text + "time:     unknown: " + plan.calibration_missing + '\n';
+  if (!plan.calibration) {
+    const char* lead = plan.placement ? "only the table's estimate: " : "unknown: ";
+    return text + "time:     " + lead + plan.calibration_missing + '\n';
+  }
   const Calibration& calibration = *plan.calibration;
   text += fmt::format(
       "time:     {} on this machine's {} processors, including {} of set-up; {} per round\n",
       seconds_text(plan.run_seconds()), plan.processors, seconds_text(calibration.set_up_seconds),
       seconds_text(plan.round_seconds()));
   text += fmt::format(
-      "          measured: {} step{} of one hospital, {:.3f} s each ({:.3f} s of processor "
+      "          measured: {} step{} of one hospital on {} thread{}, {:.3f} s each ({:.3f} s of "
+      "processor "
       "time){}\n",
-      calibration.steps, calibration.steps == 1 ? "" : "s", calibration.step_seconds,
+      calibration.steps, calibration.steps == 1 ? "" : "s", plan.hospital_threads(),
+      plan.hospital_threads() == 1 ? "" : "s", calibration.step_seconds,
       calibration.step_processor_seconds,
       calibration.share < 1
           ? fmt::format(", scaled up from {:.0f} % of its tokens", 100 * calibration.share)
@@ -306,7 +311,7 @@ std::string plan_text(const RunPlan& plan) {
   }
   text += '\n' + budget_table(plan);
   text += claim_line(to_string(plan.config.privacy.unit)) + "nothing was charged\n\n";
-  if (plan.placement) text += placement_text(*plan.placement) + '\n';
+  if (plan.placement) text += placement_text(*plan.placement, plan.calibration.has_value()) + '\n';
   return text + rounds_text(plan) + network_text(plan) + machine_text(plan);
 }
 

@@ -70,6 +70,9 @@ class Outlook {
     return {};
   }
 
+  /// Returns the expected tokens of a batch, as the mean over the hospitals.
+  double batch_tokens() const { return batch_tokens_ / static_cast<double>(out_.hospitals.size()); }
+
  private:
   Status look_at(std::size_t hospital, const federation::TextCodec& codec,
                  const model::ModelConfig& shape) {
@@ -79,6 +82,10 @@ class Outlook {
     out_.values = model::trainable_count(shape, plan.adapter.config(),
                                          federation::trainable_of(config.adapter.mode));
     largest_pass_ = std::max(largest_pass_, pass_tokens(config, plan));
+    const auto room = federation::step_room(config.training, config.encryption);
+    batch_tokens_ +=
+        std::min(plan.params.sampling_rate * static_cast<double>(plan.data.training_tokens()),
+                 static_cast<double>(room.lot_capacity()));
     HospitalPlan found{config.hospitals[hospital].name, plan.data.report.warnings, {}, {}};
     HIPPOCRYPT_TRY(found.budget, budget_of(hospital, plan.params));
     if (!out_.is_alone()) {
@@ -107,6 +114,7 @@ class Outlook {
   const Notes& notes_;
   RunPlan& out_;
   std::size_t largest_pass_ = 0;
+  double batch_tokens_ = 0;
   std::map<std::pair<double, double>, federation::BudgetForecast> alike_;
 };
 
@@ -166,17 +174,29 @@ std::uint64_t RunPlan::peak_bytes() const {
          (hospitals.size() - at_work()) * calibration->idle_bytes;
 }
 
+std::size_t RunPlan::hospital_threads() const {
+  if (config.encryption.uses_server() && !is_alone()) return 1;
+  return std::max<std::size_t>(1, processors / at_work());
+}
+
+double RunPlan::seconds_for_all(double seconds, double processor_seconds) const {
+  const double sites_per_core =
+      static_cast<double>(hospitals.size()) / static_cast<double>(processors);
+  if (config.encryption.uses_server()) return std::max(seconds, sites_per_core * processor_seconds);
+  // Local work keeps all cores busy, as those that a hospital leaves go to the others.
+  return sites_per_core * static_cast<double>(hospital_threads()) * seconds;
+}
+
 double RunPlan::round_seconds() const {
-  const double cores = static_cast<double>(processors);
-  const double all = static_cast<double>(hospitals.size()) * calibration->step_processor_seconds;
-  return config.run.steps_per_round * std::max(calibration->step_seconds, all / cores);
+  return config.run.steps_per_round *
+         seconds_for_all(calibration->step_seconds, calibration->step_processor_seconds);
 }
 
 double RunPlan::run_seconds() const {
   const double cores = static_cast<double>(processors);
   const double sites = static_cast<double>(hospitals.size());
-  const double evaluation = std::max(calibration->evaluation_seconds,
-                                     sites * calibration->evaluation_processor_seconds / cores);
+  const double evaluation =
+      seconds_for_all(calibration->evaluation_seconds, calibration->evaluation_processor_seconds);
   std::uint32_t rounds = 0;
   for (const auto& hospital : hospitals) rounds = std::max(rounds, hospital.budget.rounds);
   return calibration->set_up_seconds + calibration->site_seconds * std::max(1.0, sites / cores) +
@@ -216,8 +236,8 @@ Result<RunPlan> plan_run(PlanOptions options) {
                      : "--no-calibration";
     return out;
   }
-  auto calibration =
-      calibrate({config, 0, notes[0], out.is_alone() ? out.processors : 1, 8, options.scratch});
+  auto calibration = calibrate(
+      {config, 0, notes[0], out.hospital_threads(), 8, options.scratch, outlook.batch_tokens()});
   if (calibration) {
     // The measured hospital works unseen in what the opened model has freed, and the others cannot.
     if (!out.is_alone()) {

@@ -61,6 +61,11 @@ struct RunPlan {
 
   /// Hospitals of one process that work at a time, as `simulate` lets them.
   std::size_t at_work() const;
+  /// Returns the threads of one hospital while all of those are at work.
+  std::size_t hospital_threads() const;
+  /// Returns how long all hospitals take together for work that one has done alone, on its threads,
+  /// in `seconds` and `processor_seconds`.
+  double seconds_for_all(double seconds, double processor_seconds) const;
   /// Measured where there is a calibration, else from shapes.
   std::uint64_t peak_bytes() const;
   /// Of all hospitals in this process, seconds; they share the processors. Need the calibration.
