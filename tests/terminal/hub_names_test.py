@@ -4,6 +4,7 @@
 import json
 import shutil
 import unittest
+import urllib.request
 from pathlib import Path
 
 from program import MODEL, SOURCE, ProgramTest
@@ -84,6 +85,28 @@ class NamesTest(ProgramTest):
             self.succeed("adapter", "export", "--model", model, "--adapter", "runs/study/adapter", "--peft", "out")
             self.assertEqual(self.base_of("out"), base)
             shutil.rmtree(self.folder / "out")
+
+    def test_an_arm_of_a_comparison_takes_a_name(self) -> None:
+        self.write_study(MODEL, hospitals=3)
+        (self.folder / "arms.toml").write_text(
+            '[compare]\nconfig = "study.toml"\n[[arm]]\nname = "shipped"\n'
+            f'[[arm]]\nname = "named"\nset = {{ model.path = "{NAME}" }}\n')
+        self.assertIn(COMMAND, self.refusal("compare", "arms.toml"))
+
+    def test_the_console_offers_cached_models_and_finds_the_base_of_a_run(self) -> None:
+        fill(self.cache)
+        (self.cache / "models--clinic--unfinished").mkdir()
+        snapshot = fill(self.folder / "other") / "snapshots/9fff"
+        self.write_study(snapshot)
+        self.succeed("train", "study.toml")
+        console = self.start("console", "--port=0")
+        assert console.stdout is not None
+        address, token = console.stdout.readline().removeprefix("console: ").strip().split("?token=")
+        request = urllib.request.Request(address + "api/models", headers={"Authorization": "Bearer " + token})
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as reply:
+            offered = json.load(reply)
+        self.assertEqual([name for name in offered["models"] if name.startswith("clinic/")], [NAME])
+        self.assertEqual(offered["adapters"][0]["model"], str(snapshot))
 
     def test_a_servers_file_takes_a_name(self) -> None:
         self.succeed("init", "--role", "server", "--name", "blind", "--model", NAME)

@@ -24,7 +24,7 @@ class ProgramTest(unittest.TestCase):
     def start(self, *arguments: str | Path, **variables: str) -> subprocess.Popen[str]:
         process = subprocess.Popen([PROGRAM, *arguments], cwd=self.folder, env=self.environment | variables, text=True,
                                    stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-        self.addCleanup(process.wait)
+        self.enterContext(process)
         self.addCleanup(process.kill)
         return process
 

@@ -197,7 +197,7 @@ TEST_F(OllamaStore, OpensAModelByItsName) {
   EXPECT_EQ(model->config->hidden, 64u);
   expect_error(open_weights("ollama:huge"), Errc::not_found, "tiny:latest");
   EXPECT_EQ(*locate_model("ollama:tiny"), *find("tiny"));
-  EXPECT_EQ(*locate_model("some/folder"), "some/folder");
+  EXPECT_EQ(*locate_model("./some/folder"), "./some/folder");
   ASSERT_EQ(::unsetenv("OLLAMA_MODELS"), 0);
 }
 
