@@ -55,7 +55,11 @@ Status set_up(WorkerSelf self, HospitalReady& ready) {
         std::make_unique<CafTransport>(self->system(), state.spec.server, state.spec.deadline,
                                        *state.spec.stop, state.spec.directory);
   }
-  HIPPOCRYPT_TRY(state.hospital, federation::Hospital::create(options, state.transport.get()));
+  const federation::Watcher watcher{
+      [self](const std::string& text) { note(self, text); },
+      [&state] { return *state.spec.stop || state.spec.signals->stop; }};
+  HIPPOCRYPT_TRY(state.hospital,
+                 federation::Hospital::create(options, state.transport.get(), watcher));
   HIPPOCRYPT_TRY(ready.journal,
                  federation::HospitalJournal::open(options.folder, state.hospital->identity()));
   if (state.spec.signals->stop) return Error{Errc::cancelled, "the run is over already"};
@@ -65,9 +69,6 @@ Status set_up(WorkerSelf self, HospitalReady& ready) {
   }
   const std::string unchecked = federation::unchecked_server_warning(*options.config);
   if (!unchecked.empty()) note(self, "warning: " + unchecked);
-  const federation::Watcher watcher{
-      [self](const std::string& text) { note(self, text); },
-      [&state] { return *state.spec.stop || state.spec.signals->stop; }};
   HIPPOCRYPT_TRY_VOID(state.hospital->measure_start(watcher));
   ready.join = state.hospital->join();
   return {};

@@ -10,6 +10,7 @@
 #include "actors/blind_server.hpp"
 #include "actors/hospital_spec.hpp"
 #include "actors/simulated_link.hpp"
+#include "base/parallel.hpp"
 
 namespace hippocrypt::actors {
 namespace {
@@ -62,6 +63,7 @@ SpecOf hospital_specs(const FederationParts& parts, const BlindServerActor& serv
     spec->options.notes = notes[i];
     spec->options.tokens = options.tokens;
     spec->options.slots = slots;
+    if (!config->encryption.uses_server()) spec->options.threads = machine_threads();
     spec->options.on_work = options.on_work;
     spec->options.workspace = workspace;
     spec->options.on_point = hook_of(options, config->hospitals[i].name);

@@ -6,23 +6,15 @@
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/dealt_notes.hpp"
+#include "federation/client/run_model.hpp"
+#include "federation/client/simulation_workers.hpp"
 #include "federation/server/product_server.hpp"
-#include "model/model_fingerprint.hpp"
 #include "model/source/open_model.hpp"
 #include "protocol/in_process_transport.hpp"
 
 namespace hippocrypt::actors {
-namespace {
 
 using federation::FederationConfig;
-
-/// A hospital that waits for the blind server leaves the machine to others.
-std::size_t workers(const FederationConfig& config) {
-  if (config.simulation.workers > 0) return config.simulation.workers;
-  return machine_threads() * (config.encryption.uses_server() ? 2 : 1);
-}
-
-}  // namespace
 
 void tell_note(const SimulationOptions& options, const char* source, std::string text) {
   if (options.on_event) options.on_event(federation::metrics::Note{source, 0, text});
@@ -35,19 +27,23 @@ Result<SharedStart> make_start(const SimulationOptions& options) {
   const std::string spec = config.model.path.string();
   // With the text side, which only hospitals need: without it none could start, and that should not
   // leave a run behind.
-  HIPPOCRYPT_TRY(auto bundle, model::open_model(spec));
+  const federation::Watcher watcher{
+      [&options](const std::string& text) { tell_note(options, "model", text); },
+      [&options] { return options.stop != nullptr && *options.stop; }};
+  HIPPOCRYPT_TRY(auto bundle, federation::open_model_for(config.encryption, spec, watcher));
   const model::ModelConfig model_config = bundle.model.config;
   HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(config, model_config));
   SharedStart start{model_config, std::move(adapter), nullptr, nullptr, {}, {}, nullptr};
   HIPPOCRYPT_TRY(start.notes, federation::deal_notes(config));
-  if (workers(config) < config.hospitals.size()) {
-    start.slots = std::make_shared<federation::WorkSlots>(workers(config));
+  const std::size_t workers = simulation_workers(config, machine_threads());
+  if (workers < config.hospitals.size()) {
+    start.slots = std::make_shared<federation::WorkSlots>(workers);
   }
-  limit_heaps(workers(config));
-  start.weights = model::model_fingerprint(model_config, bundle.model.base);
+  limit_heaps(workers);
+  start.weights = model::model_fingerprint(bundle);
   if (config.encryption.blind_head) model::offer_head(bundle.model);
   HIPPOCRYPT_TRY(auto residuals,
-                 federation::residuals_for(config.encryption, bundle.model, machine_threads()));
+                 federation::residuals_for(config.encryption, bundle, machine_threads()));
   HIPPOCRYPT_TRY(auto key, federation::check_key_for(config.encryption, bundle));
   std::unique_ptr<protocol::ProductTransport> transport;
   if (config.encryption.uses_server()) {

@@ -15,8 +15,8 @@ void keep_freed_memory();
 
 /// From now on no thread's heap shrinks. A training step frees gigabytes at its end, and getting
 /// them anew takes a seventh of the next one. The peak stays the same unless threads take turns
-/// with their steps, so this is for a process whose hospitals all work at once, after it has set
-/// up.
+/// with their steps, so this is for a process whose hospitals all work at once or in small
+/// micro-batches, after it has set up.
 void keep_memory_between_steps();
 
 /// From now on the process has at most so many heaps. glibc gives every thread one, up to eight a

@@ -1,7 +1,6 @@
 #pragma once
-// General matrix products on row-major data, by Eigen compiled once per instruction set and chosen
-// at run time. Single-threaded: callers split the work, so results do not depend on the thread
-// count.
+// General matrix products on row-major data, compiled once per instruction set and chosen at run
+// time. They use one thread; callers split the work.
 
 #include <complex>
 #include <cstddef>
@@ -14,6 +13,8 @@ enum class Transpose : bool { no, yes };
 
 /// C = op(A)·op(B), or C += op(A)·op(B) when `accumulate`. op(A) is (m, k), op(B) (k, n), C (m, n);
 /// shapes are checked. C may not overlap A or B. Instantiated for float, double, complex<double>.
+/// With float, the bits of an entry depend only on its row of op(A), its column of op(B) and its
+/// earlier value, so a product may be split in any way. AVX2 and AVX-512 give the same bits.
 /// With double and integer values whose partial sums stay below 2^53 the result is exact.
 template <class T>
 void gemm(Transpose transpose_a, ConstMatrixViewT<T> a, Transpose transpose_b,

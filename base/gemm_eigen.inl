@@ -7,6 +7,7 @@
 #include <Eigen/Core>
 
 #include "base/gemm_kernels.hpp"
+#include "base/gemm_ordered.inl"
 
 namespace hippocrypt::gemm_kernels {
 namespace {
@@ -51,7 +52,9 @@ void run(const Operands<T>& o) {
 
 }  // namespace
 
-void HIPPOCRYPT_PASTE(HIPPOCRYPT_GEMM_ISA, _f32)(const Operands<float>& operands) { run(operands); }
+void HIPPOCRYPT_PASTE(HIPPOCRYPT_GEMM_ISA, _f32)(const Operands<float>& operands) {
+  OrderedProduct{operands}.multiply();
+}
 void HIPPOCRYPT_PASTE(HIPPOCRYPT_GEMM_ISA, _f64)(const Operands<double>& operands) {
   run(operands);
 }

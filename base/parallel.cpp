@@ -7,9 +7,27 @@
 #include <cstdlib>
 #include <exception>
 
+#include "base/check.hpp"
 #include "base/machine_limits.hpp"
 
 namespace hippocrypt {
+namespace {
+
+std::atomic<std::size_t> core_shares{0};
+thread_local bool has_core_share = false;
+
+}  // namespace
+
+CoreShare::CoreShare() {
+  HIPPOCRYPT_CHECK(!has_core_share);
+  has_core_share = true;
+  ++core_shares;
+}
+
+CoreShare::~CoreShare() {
+  --core_shares;
+  has_core_share = false;
+}
 
 std::size_t machine_threads() {
   static const std::size_t count = allowed_processors();
@@ -30,6 +48,7 @@ namespace {
 }  // namespace
 
 void run(std::size_t pieces, std::size_t threads, Piece piece, const void* context) {
+  if (has_core_share) threads = std::min(threads, (machine_threads() - 1) / core_shares + 1);
   const std::size_t workers = std::min(threads, pieces);
   if (workers <= 1) {
     for (std::size_t i = 0; i < pieces; ++i) piece(context, i, 0);

@@ -1,6 +1,6 @@
 #pragma once
-// Work in fixed pieces on several threads. How the work is cut depends on its size only, never on
-// the number of threads, so that results do not either: every sum is taken in one order.
+// Work in pieces on several threads. No result may depend on the number of threads: a sum that
+// crosses pieces needs pieces of a fixed size, and adds them up in one order.
 
 #include <algorithm>
 #include <cstddef>
@@ -9,6 +9,17 @@ namespace hippocrypt {
 
 /// Threads that this machine can run at once, at least 1.
 std::size_t machine_threads();
+
+/// While it lives, the thread that made it shares the machine's cores evenly with the other
+/// threads that have one. Each call of parallel::run() takes no more than the share of that moment,
+/// so the cores of a task that ends go to those that are still working.
+class CoreShare {
+ public:
+  CoreShare();
+  ~CoreShare();
+  CoreShare(const CoreShare&) = delete;
+  CoreShare& operator=(const CoreShare&) = delete;
+};
 
 namespace parallel {
 /// One piece of work; `worker` is below the number of threads and names the one that runs it.

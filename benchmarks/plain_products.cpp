@@ -41,9 +41,9 @@ PlainProduct openblas_sgemm(Shape, int) {
 }
 #endif
 
-PlainProduct eigen_sgemm(Shape shape, int threads) {
+PlainProduct own_sgemm(Shape shape, int threads) {
   const auto m = std::make_shared<Matrices>(shape);
-  return {"eigen sgemm", [m, shape, threads] {
+  return {"own sgemm", [m, shape, threads] {
             const auto parts = static_cast<std::int64_t>(threads);
             const std::size_t width = (shape.tokens + static_cast<std::size_t>(threads) - 1) /
                                       static_cast<std::size_t>(threads);

@@ -25,9 +25,9 @@ struct PlainProduct {
 
 /// fp32, row-major.
 PlainProduct openblas_sgemm(Shape shape, int threads);
-/// fp32 by Eigen, as base/gemm.hpp compiles it for the best instruction set; tokens are split over
+/// fp32 by base/gemm.hpp, for the best instruction set; tokens are split over
 /// threads.
-PlainProduct eigen_sgemm(Shape shape, int threads);
+PlainProduct own_sgemm(Shape shape, int threads);
 /// Unsigned 8-bit activations by signed 8-bit weights to 32-bit sums, and bf16 to fp32, as an
 /// inference engine would run them: weights reordered ahead into the layout that oneDNN asks for,
 /// activations as rows of tokens.

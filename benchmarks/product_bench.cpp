@@ -65,7 +65,7 @@ void add_shape(Shape shape, const Options& options, Section& section) {
                            }});
   }
   for (PlainProduct& peer : std::vector<PlainProduct>{
-           openblas_sgemm(shape, options.threads), eigen_sgemm(shape, options.threads),
+           openblas_sgemm(shape, options.threads), own_sgemm(shape, options.threads),
            onednn_u8s8s32(shape, options.threads), onednn_bf16(shape, options.threads)}) {
     if (peer.run) contestants.push_back({peer.name, std::move(peer.run)});
     if (section.rows.empty() && !peer.missing.empty()) section.notes.push_back(peer.missing);
@@ -96,7 +96,7 @@ Section product_section(const Options& options) {
                               {"median_ms", "ms", 1},
                               {"gmac_per_s", "G MAC/s", 1},
                               {"ratio_to_sgemm", "of sgemm", 2},
-                              {"ratio_to_eigen_sgemm", "of Eigen", 2},
+                              {"ratio_to_own_sgemm", "of own", 2},
                               {"ratio_to_onednn_u8s8s32", "of u8s8s32", 2},
                               {"ratio_to_onednn_bf16", "of bf16", 2},
                               {"bytes_per_weight", "bytes/weight", 2},

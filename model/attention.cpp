@@ -112,22 +112,29 @@ void softmax_backward(const Tile& tile, T scale, ConstMatrixViewT<T> p, MatrixVi
   }
 }
 
+/// Calls body(head, tile) for every tile of one sequence in the heads that share `kv_head`.
+template <class Body>
+void for_tiles_of_group(const ModelConfig& config, const SequenceSpan& span, std::size_t block,
+                        std::size_t kv_head, const Body& body) {
+  const std::size_t group = config->heads / config->kv_heads;
+  for (std::size_t head = kv_head * group; head < (kv_head + 1) * group; ++head) {
+    for (std::size_t column = 0; column < span.count; column += tile_queries) {
+      body(head, make_tile(span, column, config.window_of(block)));
+    }
+  }
+}
+
 /// Calls body(worker, head, span, tile) for every tile of every sequence of every head. The heads
 /// of one sequence that share keys are one piece of work, in order, as they add to one gradient.
 template <class Body>
 void for_each_tile(const ModelConfig& config, std::span<const SequenceSpan> sequences,
                    std::size_t block, std::size_t threads, const Body& body) {
-  const std::size_t reach = config.window_of(block);
-  const std::size_t group = config->heads / config->kv_heads;
   run_pieces(sequences.size() * config->kv_heads, threads,
              [&](std::size_t piece, std::size_t worker) {
                const SequenceSpan& span = sequences[piece / config->kv_heads];
-               const std::size_t first_head = piece % config->kv_heads * group;
-               for (std::size_t head = first_head; head < first_head + group; ++head) {
-                 for (std::size_t column = 0; column < span.count; column += tile_queries) {
-                   body(worker, head, span, make_tile(span, column, reach));
-                 }
-               }
+               for_tiles_of_group(
+                   config, span, block, piece % config->kv_heads,
+                   [&](std::size_t head, const Tile& tile) { body(worker, head, span, tile); });
              });
 }
 
@@ -159,6 +166,7 @@ T score_scale(const ModelConfig& config) {
 
 template <class T>
 void fill_zero(MatrixViewT<T> x) {
+  if (x.stride() == x.cols()) x = {x.data(), 1, x.rows() * x.cols(), x.rows() * x.cols()};
   for (std::size_t r = 0; r < x.rows(); ++r) std::fill_n(x.row(r).data(), x.cols(), T{});
 }
 
@@ -187,6 +195,24 @@ void attend(const ModelConfig& config, const Tile& tile, const HeadTile<T>& head
             MatrixViewT<T> scores, MatrixViewT<T> out) {
   weigh_keys(config, tile, head, scores);
   gemm<T>(Transpose::no, head.value, Transpose::no, scores, out);
+}
+
+/// Does the same, bit for bit, for a single token and all heads that share these keys and values,
+/// which are then read once. heads.query and out are (heads·head_dim, 1).
+template <class T>
+void attend_with_one_token(const ModelConfig& config, const HeadTile<T>& heads,
+                           MatrixViewT<T> out) {
+  const std::size_t dim = config->head_dim, group = out.rows() / dim;
+  MatrixT<T> queries = MatrixT<T>::for_overwrite(group, dim);
+  MatrixT<T> scores = MatrixT<T>::for_overwrite(group, heads.key.cols());
+  MatrixT<T> taken = MatrixT<T>::for_overwrite(dim, group);
+  for (std::size_t r = 0; r < out.rows(); ++r) queries.data()[r] = heads.query(r, 0);
+  gemm<T>(Transpose::no, queries, Transpose::no, heads.key, scores.view());
+  for (std::size_t h = 0; h < group; ++h) softmax_of_one(score_scale<T>(config), scores.row(h));
+  gemm<T>(Transpose::no, heads.value, Transpose::yes, scores, taken.view());
+  for (std::size_t h = 0; h < group; ++h) {
+    for (std::size_t r = 0; r < dim; ++r) out(h * dim + r, 0) = taken(r, h);
+  }
 }
 
 }  // namespace
@@ -225,22 +251,32 @@ void attention_extend(const ModelConfig& config, std::span<const SequenceSpan> s
   const std::size_t queries = config.query_width();
   const auto new_keys = qkv.row_block(queries, config.kv_width());
   const auto new_values = qkv.row_block(queries + config.kv_width(), config.kv_width());
-  for (std::size_t s = 0; s < sequences.size(); ++s) {
+  run_pieces(sequences.size(), threads, [&](std::size_t s, std::size_t) {
     const auto [begin, count, past] = sequences[s];
     caches[s]->write(block, past, new_keys.columns(begin, count), new_values.columns(begin, count));
-  }
+  });
   ScoreScratch<T> scratch{sequences, threads, 1};
-  for_each_tile(
-      config, sequences, block, threads,
-      [&](std::size_t worker, std::size_t head, const SequenceSpan& span, const Tile& tile) {
-        const KvCacheT<T>& cache = *caches[static_cast<std::size_t>(&span - sequences.data())];
-        const std::size_t row = head_rows(config, head).key - queries;
-        const std::size_t column = span.begin + tile.column, tokens = tile.hidden + tile.keys();
-        attend<T>(config, tile,
-                  {window(qkv, head * dim, dim, column, tile.count),
-                   window(cache.keys(block, tokens), row, dim, tile.hidden, tile.keys()),
-                   window(cache.values(block, tokens), row, dim, tile.hidden, tile.keys())},
-                  scratch.view(worker, 0, tile), window(out, head * dim, dim, column, tile.count));
+  run_pieces(
+      sequences.size() * config->kv_heads, threads, [&](std::size_t piece, std::size_t worker) {
+        const SequenceSpan& span = sequences[piece / config->kv_heads];
+        const KvCacheT<T>& cache = *caches[piece / config->kv_heads];
+        const std::size_t kv_head = piece % config->kv_heads, width = queries / config->kv_heads;
+        const auto seen_by = [&](std::size_t row, std::size_t rows, const Tile& tile) {
+          const std::size_t tokens = tile.hidden + tile.keys();
+          return HeadTile<T>{
+              window(qkv, row, rows, span.begin + tile.column, tile.count),
+              window(cache.keys(block, tokens), kv_head * dim, dim, tile.hidden, tile.keys()),
+              window(cache.values(block, tokens), kv_head * dim, dim, tile.hidden, tile.keys())};
+        };
+        if (span.count == 1 && config->attention == Attention::softmax) {
+          const Tile tile = make_tile(span, 0, config.window_of(block));
+          return attend_with_one_token<T>(config, seen_by(kv_head * width, width, tile),
+                                          window(out, kv_head * width, width, span.begin, 1));
+        }
+        for_tiles_of_group(config, span, block, kv_head, [&](std::size_t head, const Tile& tile) {
+          attend<T>(config, tile, seen_by(head * dim, dim, tile), scratch.view(worker, 0, tile),
+                    window(out, head * dim, dim, span.begin + tile.column, tile.count));
+        });
       });
 }
 

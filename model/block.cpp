@@ -14,14 +14,12 @@ namespace hippocrypt::model {
 namespace {
 
 template <class T>
-void add(ConstMatrixViewT<T> from, MatrixT<T>& to, std::size_t threads) {
+void add(const MatrixT<T>& from, MatrixT<T>& to, std::size_t threads) {
   HIPPOCRYPT_CHECK(from.rows() == to.rows() && from.cols() == to.cols());
-  run_ranges(to.rows(), 16, threads, [&](std::size_t begin, std::size_t count) {
-    for (std::size_t r = begin; r < begin + count; ++r) {
-      const T* const in = from.row(r).data();
-      T* const out = to.row(r).data();
-      for (std::size_t c = 0; c < to.cols(); ++c) out[c] += in[c];
-    }
+  run_ranges(to.size(), rows_a_piece(0), threads, [&](std::size_t begin, std::size_t count) {
+    const T* const in = from.data() + begin;
+    T* const out = to.data() + begin;
+    for (std::size_t i = 0; i < count; ++i) out[i] += in[i];
   });
 }
 

@@ -14,10 +14,10 @@ namespace hippocrypt::model {
 /// The stacked matrices of one block.
 using BlockWeights = std::array<Matrix, linear_group_count>;
 
-/// Hears of every block that a loader has read, in their order, before the next is read; what it
-/// takes out of the block is not in the model, and never in memory together with the rest.
-using BlockSink =
-    std::function<void(const ModelConfig& config, std::uint32_t block, BlockWeights& weights)>;
+/// Is called for every block that a loader has read, in their order, before the next is read. The
+/// model has its embedding and that block by then. What the sink takes out of the block is never in
+/// memory together with the rest. An error ends the loading.
+using BlockSink = std::function<Status(Model& model, std::uint32_t block)>;
 
 /// Whether there is memory for what a loader is about to read: all weights, or one block's at a
 /// time where a sink takes them. Errors: limit_exceeded.

@@ -8,9 +8,7 @@
 
 #include "base/parallel.hpp"
 #include "base/random.hpp"
-#include "model/batch.hpp"
-#include "model/plain_oracle.hpp"
-#include "model/transformer.hpp"
+#include "model/sample_pass.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -21,28 +19,7 @@ constexpr std::size_t sample_tokens = 128;  ///< of each
 /// Σ x² of every input channel, by block and group.
 using Energies = std::vector<std::array<std::vector<double>, linear_group_count>>;
 
-/// Passes products on and adds up what goes in.
-class EnergyOracle final : public LinearOracle {
- public:
-  EnergyOracle(LinearOracle& inner, Energies& energies) : inner_{inner}, energies_{energies} {}
-  Result<Matrix> forward(LinearSite site, ConstMatrixView x) override {
-    auto& sums = energies_.at(site.block).at(static_cast<std::size_t>(site.group));
-    sums.resize(x.rows());
-    for (std::size_t r = 0; r < x.rows(); ++r) {
-      for (const float value : x.row(r)) sums[r] += static_cast<double>(value) * double{value};
-    }
-    return inner_.forward(site, x);
-  }
-  Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override {
-    return inner_.backward(site, dy);
-  }
-
- private:
-  LinearOracle& inner_;
-  Energies& energies_;
-};
-
-Batch sample_batch(const ModelConfig& config) {
+Batch random_batch(const ModelConfig& config) {
   SeededSequence random{1, "tokens that show a model's large channels"};
   Batch batch;
   for (std::size_t s = 0; s < sample_sequences; ++s) {
@@ -54,12 +31,12 @@ Batch sample_batch(const ModelConfig& config) {
 }
 
 Result<Energies> measure_energies(const Model& model, std::size_t threads) {
+  SamplePass pass{model, random_batch(model.config), threads};
   Energies energies(model.config->blocks);
-  PlainFp32Oracle plain{model.base, threads};
-  EnergyOracle oracle{plain, energies};
-  const Transformer transformer{model.config, model.client, oracle, {.threads = threads}};
-  HIPPOCRYPT_TRY_VOID(
-      transformer.hidden(sample_batch(model.config), nullptr, model.config->blocks));
+  for (auto& of_block : energies) {
+    HIPPOCRYPT_TRY(const BlockInputs inputs, pass.next_block());
+    for (std::size_t g = 0; g < linear_group_count; ++g) of_block[g] = row_energies(inputs[g]);
+  }
   return energies;
 }
 

@@ -112,7 +112,7 @@ Result<MatrixT<T>> DecoderT<T>::advance(std::span<const ContinuationT<T>> next) 
   if (options_.head == HeadPlace::blind) {
     HIPPOCRYPT_TRY(logits, blind_head_logits<T>(oracle_, config_->vocab, ends));
   } else {
-    logits = head_logits<T>(weights_.head_table(), ends, options_.threads);
+    logits = head_logits<T>(weights_.head_table(), ends, options_.threads, {weights_.packed_head});
   }
   commit(next, batch);
   return logits;
@@ -128,7 +128,8 @@ Result<std::vector<std::vector<T>>> DecoderT<T>::score(
     HIPPOCRYPT_TRY(
         report, blind_head_loss<T>(oracle_, weights_.head_table(), h, batch, {}, options_.threads));
   } else {
-    report = head_loss<T>(weights_.head_table(), h, batch, {}, options_.threads);
+    report =
+        head_loss<T>(weights_.head_table(), h, batch, {}, options_.threads, {weights_.packed_head});
   }
   commit(next, batch);
   std::vector<std::vector<T>> losses;

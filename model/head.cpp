@@ -13,6 +13,7 @@
 #include "base/parallel.hpp"
 #include "model/chunked_softmax.hpp"
 #include "model/numeric.hpp"
+#include "model/weights.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -25,9 +26,6 @@ std::size_t block_tokens(std::size_t vocab, std::size_t tokens) {
   return std::min(tokens, ((tokens + blocks - 1) / blocks + 15) / 16 * 16);
 }
 
-/// Rows of the head that one thread takes at a time: sixteen chunks, or fewer of a small head.
-std::size_t chunk_rows(std::size_t vocab) { return std::max<std::size_t>(512, (vocab + 15) / 16); }
-
 template <class T>
 MatrixT<T> gather_columns(ConstMatrixViewT<T> x, std::span<const std::size_t> columns) {
   MatrixT<T> out{x.rows(), columns.size()};
@@ -37,25 +35,45 @@ MatrixT<T> gather_columns(ConstMatrixViewT<T> x, std::span<const std::size_t> co
   return out;
 }
 
-template <class T>
-void scatter_columns(const MatrixT<T>& from, std::span<const std::size_t> columns, MatrixT<T>& to) {
-  for (std::size_t r = 0; r < from.rows(); ++r) {
-    for (std::size_t c = 0; c < columns.size(); ++c) to(r, columns[c]) = from(r, c);
-  }
-}
-
 /// A smaller head takes too little of a step to be worth rounding.
 constexpr std::size_t least_rounded_weights = std::size_t{1} << 22;
 
-/// to = op(rows)·x, in 16 bits unless `kernel` is null.
+/// Multiplies by chunks of the head's rows, in the fastest way that is allowed.
 template <class T>
-void multiply_head(gemm_kernels::Int16Kernel* kernel, Transpose transpose, ConstMatrixViewT<T> rows,
-                   ConstMatrixViewT<T> x, MatrixViewT<T> to) {
-  if constexpr (std::is_same_v<T, float>) {
-    if (kernel != nullptr) return gemm_int16(*kernel, transpose, rows, x, to);
+class ChunkedHead {
+ public:
+  ChunkedHead(ConstMatrixViewT<T> table, const HeadProducts& products)
+      : table_{table}, packed_{products.packed} {
+    const bool is_large = table.rows() * table.cols() >= least_rounded_weights;
+    if (products.may_round && is_large) kernel_ = int16_kernel();
   }
-  gemm<T>(transpose, rows, Transpose::no, x, to);
-}
+
+  ConstMatrixViewT<T> table() const { return table_; }
+  bool is_packed() const { return !packed_.empty(); }
+  /// Returns the rows that one thread takes at a time.
+  std::size_t chunk_rows() const {
+    return is_packed() ? packed_head_rows : std::max<std::size_t>(512, (table_.rows() + 15) / 16);
+  }
+
+  /// Writes op(the chunk that begins at row `first`)·x. A column that is not finite becomes NaN.
+  void multiply(Transpose transpose, std::size_t first, ConstMatrixViewT<T> x,
+                MatrixViewT<T> to) const {
+    const auto rows = table_.row_block(first, std::min(chunk_rows(), table_.rows() - first));
+    if constexpr (std::is_same_v<T, float>) {
+      if (is_packed()) {
+        packed_[first / packed_head_rows].multiply(transpose, x, to);
+        return;
+      }
+      if (kernel_ != nullptr) return gemm_int16(*kernel_, transpose, rows, x, to);
+    }
+    gemm<T>(transpose, rows, Transpose::no, x, to);
+  }
+
+ private:
+  ConstMatrixViewT<T> table_;
+  std::span<const PackedMatrix> packed_;
+  gemm_kernels::Int16Kernel* kernel_ = nullptr;
+};
 
 std::vector<std::size_t> weighted_tokens(const Batch& batch) {
   std::vector<std::size_t> out;
@@ -98,21 +116,21 @@ namespace {
 template <class T>
 class HeadBlock {
  public:
-  HeadBlock(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const Batch& batch,
+  HeadBlock(const ChunkedHead<T>& head, ConstMatrixViewT<T> x, const Batch& batch,
             std::span<const std::size_t> columns, MatrixT<T>& logits, std::size_t threads)
       : head_{head},
         columns_{columns},
         threads_{threads},
-        rows_{chunk_rows(head.rows())},
-        chunks_{(head.rows() + rows_ - 1) / rows_},
+        rows_{head.chunk_rows()},
+        chunks_{(head.table().rows() + rows_ - 1) / rows_},
         inputs_{gather_columns(x, columns)},
-        logits_{logits.data(), head.rows(), columns.size(), columns.size()},
+        logits_{logits.data(), head.table().rows(), columns.size(), columns.size()},
         softmax_{chunks_, columns.size()},
         nll_(columns.size()) {
     for (const std::size_t column : columns) {
       targets_.push_back(batch.tokens[column + 1]);
       weights_.push_back(from_float<T>(batch.loss_weight[column]));
-      HIPPOCRYPT_CHECK(targets_.back() < head.rows());
+      HIPPOCRYPT_CHECK(targets_.back() < head.table().rows());
     }
   }
 
@@ -136,15 +154,15 @@ class HeadBlock {
   }
 
   /// After forward().
-  void backward(const HeadSinksT<T>& sinks, gemm_kernels::Int16Kernel* kernel) {
+  void backward(const HeadSinksT<T>& sinks) {
     std::vector<MatrixT<T>> parts(chunks_);
     for_each_chunk([&](std::size_t chunk, std::size_t first, std::size_t rows) {
       const MatrixViewT<T> d = logits_.row_block(first, rows);
       softmax_.to_probabilities(chunk, weights_, d);
       for_each_target(first, rows, [&](std::size_t c) { logits_(targets_[c], c) -= weights_[c]; });
       parts[chunk] = MatrixT<T>::for_overwrite(inputs_.rows(), columns_.size());
-      multiply_head<T>(kernel, Transpose::yes, head_.row_block(first, rows), d,
-                       parts[chunk].view());
+      if (head_.is_packed()) return multiply_packed(first, d, parts[chunk]);
+      head_.multiply(Transpose::yes, first, d, parts[chunk].view());
       if (sinks.dhead == nullptr) return;
       gemm<T>(Transpose::no, d, Transpose::yes, inputs_, sinks.dhead->view().row_block(first, rows),
               true);
@@ -155,10 +173,21 @@ class HeadBlock {
   }
 
  private:
+  /// Takes the row of each target in float, since its gradient dwarfs the others in 8 bits.
+  void multiply_packed(std::size_t first, MatrixViewT<T> d, MatrixT<T>& part) const {
+    std::vector<T> own(targets_.size());
+    for_each_target(first, d.rows(),
+                    [&](std::size_t c) { own[c] = std::exchange(d(targets_[c] - first, c), T{}); });
+    head_.multiply(Transpose::yes, first, d, part.view());
+    for_each_target(first, d.rows(), [&](std::size_t c) {
+      const auto row = head_.table().row(targets_[c]);
+      for (std::size_t r = 0; r < row.size(); ++r) part(r, c) += own[c] * row[r];
+    });
+  }
   /// body(chunk, first row, rows).
   template <class Body>
   void for_each_chunk(const Body& body) const {
-    run_ranges(head_.rows(), rows_, threads_,
+    run_ranges(logits_.rows(), rows_, threads_,
                [&](std::size_t first, std::size_t rows) { body(first / rows_, first, rows); });
   }
   template <class Body>
@@ -176,7 +205,7 @@ class HeadBlock {
     }
   }
 
-  ConstMatrixViewT<T> head_;
+  const ChunkedHead<T>& head_;
   std::span<const std::size_t> columns_;
   std::size_t threads_, rows_, chunks_;
   MatrixT<T> inputs_;  ///< (hidden, tokens of the block)
@@ -191,9 +220,9 @@ template <class T>
 class HeadPass {
  public:
   HeadPass(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const Batch& batch,
-           const HeadSinksT<T>& sinks, std::size_t threads,
-           gemm_kernels::Int16Kernel* kernel = nullptr)
-      : head_{head}, x_{x}, batch_{batch}, sinks_{sinks}, threads_{threads}, kernel_{kernel} {
+           const HeadSinksT<T>& sinks, std::size_t threads, const HeadProducts& products = {})
+      : head_{head, products}, x_{x}, batch_{batch}, sinks_{sinks}, threads_{threads} {
+    HIPPOCRYPT_CHECK(!head_.is_packed() || sinks.dhead == nullptr);
     HIPPOCRYPT_CHECK(x.rows() == head.cols() && x.cols() == batch.tokens.size());
     HIPPOCRYPT_CHECK(sinks.dx != nullptr || sinks.dhead == nullptr);
     report_.nll.resize(batch.tokens.size());
@@ -218,10 +247,11 @@ class HeadPass {
         product(block, columns, first, rows, to);
       });
       add(block, columns);
-      if (sinks_.dx != nullptr) block.backward(sinks_, kernel_);
+      if (sinks_.dx != nullptr) block.backward(sinks_);
     }
   }
 
+  const ChunkedHead<T>& head() const { return head_; }
   LossReportT<T> report() && { return std::move(report_); }
 
  private:
@@ -235,12 +265,11 @@ class HeadPass {
     }
   }
 
-  ConstMatrixViewT<T> head_;
+  const ChunkedHead<T> head_;
   const ConstMatrixViewT<T> x_;
   const Batch& batch_;
   const HeadSinksT<T>& sinks_;
   std::size_t threads_;
-  gemm_kernels::Int16Kernel* kernel_;
   std::vector<std::size_t> columns_;  ///< with a weight, in order
   std::size_t next_ = 0;              ///< of columns_
   std::size_t width_ = 1;
@@ -258,13 +287,12 @@ Error wrong_shape(std::size_t rows, std::size_t cols, std::size_t vocab) {
 
 template <class T>
 LossReportT<T> head_loss(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const Batch& batch,
-                         const HeadSinksT<T>& sinks, std::size_t threads, bool may_round) {
-  const bool rounds = may_round && head.rows() * head.cols() >= least_rounded_weights;
-  auto* const kernel = rounds ? int16_kernel() : nullptr;
-  HeadPass<T> pass{head, x, batch, sinks, threads, kernel};
+                         const HeadSinksT<T>& sinks, std::size_t threads,
+                         const HeadProducts& products) {
+  HeadPass<T> pass{head, x, batch, sinks, threads, products};
   pass.advance(x.cols(), [&](const HeadBlock<T>& block, std::span<const std::size_t>,
-                             std::size_t first, std::size_t rows, MatrixViewT<T> to) {
-    multiply_head<T>(kernel, Transpose::no, head.row_block(first, rows), block.inputs(), to);
+                             std::size_t first, std::size_t, MatrixViewT<T> to) {
+    pass.head().multiply(Transpose::no, first, block.inputs(), to);
   });
   return std::move(pass).report();
 }
@@ -295,13 +323,13 @@ Result<LossReportT<T>> blind_head_loss(LinearOracleT<T>& oracle, ConstMatrixView
 }
 
 template <class T>
-MatrixT<T> head_logits(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, std::size_t threads) {
+MatrixT<T> head_logits(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, std::size_t threads,
+                       const HeadProducts& products) {
+  const ChunkedHead<T> chunks{head, products};
   MatrixT<T> logits = MatrixT<T>::for_overwrite(head.rows(), x.cols());
-  run_ranges(head.rows(), chunk_rows(head.rows()), threads,
-             [&](std::size_t first, std::size_t rows) {
-               gemm<T>(Transpose::no, head.row_block(first, rows), Transpose::no, x,
-                       logits.view().row_block(first, rows));
-             });
+  run_ranges(head.rows(), chunks.chunk_rows(), threads, [&](std::size_t first, std::size_t rows) {
+    chunks.multiply(Transpose::no, first, x, logits.view().row_block(first, rows));
+  });
   return logits;
 }
 
@@ -316,18 +344,19 @@ Result<MatrixT<T>> blind_head_logits(LinearOracleT<T>& oracle, std::size_t vocab
 }
 
 // NOLINTBEGIN(bugprone-macro-parentheses): a type cannot stand in parentheses
-#define HIPPOCRYPT_INSTANTIATE(T)                                                              \
-  template MatrixT<T> embed<T>(ConstMatrixViewT<T>, std::span<const std::uint32_t>);           \
-  template void scale_embeddings<T>(const ModelConfig&, MatrixT<T>&);                          \
-  template void embed_backward<T>(ConstMatrixViewT<T>, std::span<const std::uint32_t>,         \
-                                  MatrixT<T>&);                                                \
-  template LossReportT<T> head_loss<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, const Batch&, \
-                                       const HeadSinksT<T>&, std::size_t, bool);               \
-  template MatrixT<T> head_logits<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, std::size_t);   \
-  template Result<LossReportT<T>> blind_head_loss<T>(LinearOracleT<T>&, ConstMatrixViewT<T>,   \
-                                                     ConstMatrixViewT<T>, const Batch&,        \
-                                                     const HeadSinksT<T>&, std::size_t);       \
-  template Result<MatrixT<T>> blind_head_logits<T>(LinearOracleT<T>&, std::size_t,             \
+#define HIPPOCRYPT_INSTANTIATE(T)                                                               \
+  template MatrixT<T> embed<T>(ConstMatrixViewT<T>, std::span<const std::uint32_t>);            \
+  template void scale_embeddings<T>(const ModelConfig&, MatrixT<T>&);                           \
+  template void embed_backward<T>(ConstMatrixViewT<T>, std::span<const std::uint32_t>,          \
+                                  MatrixT<T>&);                                                 \
+  template LossReportT<T> head_loss<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, const Batch&,  \
+                                       const HeadSinksT<T>&, std::size_t, const HeadProducts&); \
+  template MatrixT<T> head_logits<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, std::size_t,     \
+                                     const HeadProducts&);                                      \
+  template Result<LossReportT<T>> blind_head_loss<T>(LinearOracleT<T>&, ConstMatrixViewT<T>,    \
+                                                     ConstMatrixViewT<T>, const Batch&,         \
+                                                     const HeadSinksT<T>&, std::size_t);        \
+  template Result<MatrixT<T>> blind_head_logits<T>(LinearOracleT<T>&, std::size_t,              \
                                                    ConstMatrixViewT<T>);
 // NOLINTEND(bugprone-macro-parentheses)
 HIPPOCRYPT_INSTANTIATE(float)

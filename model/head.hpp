@@ -5,6 +5,7 @@
 #include <span>
 
 #include "base/matrix.hpp"
+#include "base/packed_matrix.hpp"
 #include "model/batch.hpp"
 #include "model/linear_oracle.hpp"
 
@@ -30,18 +31,23 @@ struct HeadSinksT {
   MatrixT<T>* dhead = nullptr;  ///< (vocab, hidden), added to; only together with dx
 };
 
+/// Faster ways to multiply by a head of floats.
+struct HeadProducts {
+  std::span<const PackedMatrix> packed = {};  ///< ClientWeights::packed_head, which comes first
+  bool may_round = false;  ///< allows gemm_int16() for a large head, if this machine gains by it
+};
+
 /// Cross-entropy, nll[t] = log Σ_v e^logit[v, t] − logit[target, t], of the tokens whose weight is
 /// not 0. head (vocab, hidden), x (hidden, tokens). The result does not depend on `threads`.
-/// With `may_round` a large head of floats is multiplied by gemm_int16(), if this machine gains by
-/// it.
 template <class T>
 LossReportT<T> head_loss(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const Batch& batch,
                          const HeadSinksT<T>& sinks, std::size_t threads = 1,
-                         bool may_round = false);
+                         const HeadProducts& products = {});
 
 /// head·x, (vocab, tokens).
 template <class T>
-MatrixT<T> head_logits(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, std::size_t threads = 1);
+MatrixT<T> head_logits(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, std::size_t threads = 1,
+                       const HeadProducts& products = {});
 
 /// head_loss() with logits from the oracle, which is asked for those of every token, weighted or
 /// not: what is sent says nothing about the batch. `head` serves the gradients, which stay here.

@@ -11,7 +11,7 @@ template <class T>
 void copy_columns(ConstMatrixViewT<T> from, MatrixT<T>& to, std::size_t first) {
   HIPPOCRYPT_CHECK(from.rows() == to.rows() && first + from.cols() <= to.cols());
   for (std::size_t r = 0; r < from.rows(); ++r) {
-    std::copy_n(from.row(r).data(), from.cols(), to.row(r).data() + first);
+    for (std::size_t c = 0; c < from.cols(); ++c) to(r, first + c) = from(r, c);
   }
 }
 
@@ -19,7 +19,12 @@ void copy_columns(ConstMatrixViewT<T> from, MatrixT<T>& to, std::size_t first) {
 
 template <class T>
 KvCacheT<T>::KvCacheT(std::size_t blocks, std::size_t width, std::size_t capacity)
-    : keys_(blocks, MatrixT<T>{width, capacity}), values_{keys_}, capacity_{capacity} {}
+    : capacity_{capacity} {
+  for (std::size_t b = 0; b < blocks; ++b) {
+    keys_.push_back(MatrixT<T>::for_overwrite(width, capacity));
+    values_.push_back(MatrixT<T>::for_overwrite(width, capacity));
+  }
+}
 
 template <class T>
 std::uint64_t KvCacheT<T>::bytes_per_token(const ModelConfig& config) {
@@ -55,11 +60,16 @@ template <class T>
 KvCacheT<T> KvCacheT<T>::fork(std::size_t capacity_tokens) const {
   HIPPOCRYPT_CHECK(capacity_tokens >= tokens_);
   KvCacheT copy{keys_.size(), keys_.empty() ? 0 : keys_.front().rows(), capacity_tokens};
-  for (std::size_t b = 0; b < keys_.size(); ++b) {
-    copy.write(b, 0, keys(b, tokens_), values(b, tokens_));
-  }
-  copy.tokens_ = tokens_;
+  copy.begin_with(*this);
   return copy;
+}
+
+template <class T>
+void KvCacheT<T>::begin_with(const KvCacheT& other) {
+  for (std::size_t b = 0; b < keys_.size(); ++b) {
+    write(b, 0, other.keys(b, other.tokens_), other.values(b, other.tokens_));
+  }
+  tokens_ = other.tokens_;
 }
 
 template <class T>

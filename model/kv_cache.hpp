@@ -32,6 +32,8 @@ class KvCacheT {
   void truncate(std::size_t tokens);
   /// A fork with room for `capacity_tokens`, at least tokens(). The caller minds the memory.
   KvCacheT fork(std::size_t capacity_tokens) const;
+  /// Takes over the tokens of `other`, for which it must have room, in place of its own.
+  void begin_with(const KvCacheT& other);
 
   /// Keys of the first `tokens` tokens of a block, after the rotary embedding (kv_width, tokens).
   ConstMatrixViewT<T> keys(std::size_t block, std::size_t tokens) const;

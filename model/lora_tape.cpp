@@ -24,6 +24,12 @@ void scale_values(MatrixViewT<T> matrix, T scale) {
   }
 }
 
+/// Returns the columns of a piece of work. Only the products of floats may be split in any way.
+template <class T>
+std::size_t adapter_columns(std::size_t columns, std::size_t threads) {
+  return columns_a_piece(columns, std::is_same_v<T, float> ? threads : 1);
+}
+
 /// s·A·x into `ax` and, unless B is all zero, s·B·A·x added to y, for some columns.
 template <class T>
 void forward_columns(const typename LoraAdapterT<T>::Factors& factors, T scale, bool silent,
@@ -46,11 +52,12 @@ void lora_forward(const LoraAdapterT<T>& adapter, std::size_t block, LinearGroup
     const bool silent = all_zero(factors.b);
     if (silent && ax == nullptr) continue;
     MatrixT<T> product = MatrixT<T>::for_overwrite(adapter.config().rank(), x.cols());
-    run_ranges(x.cols(), columns_a_piece, threads, [&](std::size_t begin, std::size_t count) {
-      forward_columns<T>(factors, adapter.scale(), silent, x.columns(begin, count),
-                         product.view().columns(begin, count),
-                         y.row_block(shape.row_begin, shape.out).columns(begin, count));
-    });
+    run_ranges(x.cols(), adapter_columns<T>(x.cols(), threads), threads,
+               [&](std::size_t begin, std::size_t count) {
+                 forward_columns<T>(factors, adapter.scale(), silent, x.columns(begin, count),
+                                    product.view().columns(begin, count),
+                                    y.row_block(shape.row_begin, shape.out).columns(begin, count));
+               });
     if (ax != nullptr) ax->at(i) = std::move(product);
   }
 }
@@ -67,20 +74,22 @@ void lora_backward(const LoraAdapterT<T>& adapter, std::size_t block, LinearGrou
     const bool has_core = factors.core.size() > 0;
     MatrixT<T> product = MatrixT<T>::for_overwrite(rank, dy.cols());
     MatrixT<T> projected = MatrixT<T>::for_overwrite(has_core ? rank : 0, dy.cols());
-    run_ranges(dy.cols(), columns_a_piece, threads, [&](std::size_t begin, std::size_t count) {
-      const MatrixViewT<T> part = product.view().columns(begin, count);
-      const auto dy_part = dy.row_block(shape.row_begin, shape.out).columns(begin, count);
-      if (has_core) {
-        const MatrixViewT<T> onto_basis = projected.view().columns(begin, count);
-        gemm<T>(Transpose::yes, factors.basis, Transpose::no, dy_part, onto_basis);
-        gemm<T>(Transpose::yes, factors.core, Transpose::no, onto_basis, part);
-      } else {
-        gemm<T>(Transpose::yes, factors.b, Transpose::no, dy_part, part);
-      }
-      scale_values(part, adapter.scale());
-      if (dx == nullptr) return;
-      gemm<T>(Transpose::yes, factors.a, Transpose::no, part, dx->columns(begin, count), true);
-    });
+    run_ranges(
+        dy.cols(), adapter_columns<T>(dy.cols(), threads), threads,
+        [&](std::size_t begin, std::size_t count) {
+          const MatrixViewT<T> part = product.view().columns(begin, count);
+          const auto dy_part = dy.row_block(shape.row_begin, shape.out).columns(begin, count);
+          if (has_core) {
+            const MatrixViewT<T> onto_basis = projected.view().columns(begin, count);
+            gemm<T>(Transpose::yes, factors.basis, Transpose::no, dy_part, onto_basis);
+            gemm<T>(Transpose::yes, factors.core, Transpose::no, onto_basis, part);
+          } else {
+            gemm<T>(Transpose::yes, factors.b, Transpose::no, dy_part, part);
+          }
+          scale_values(part, adapter.scale());
+          if (dx == nullptr) return;
+          gemm<T>(Transpose::yes, factors.a, Transpose::no, part, dx->columns(begin, count), true);
+        });
     if (bdy != nullptr) bdy->at(i) = std::move(has_core ? projected : product);
   }
 }

@@ -1,5 +1,7 @@
 #include "model/model_fingerprint.hpp"
 
+#include "base/byte_reader.hpp"
+
 namespace hippocrypt::model {
 namespace {
 
@@ -38,6 +40,17 @@ Hash256 model_fingerprint(const ModelConfig& config, const BaseWeights& base) {
 Hash256 model_fingerprint(const Model& model, bool with_head) {
   const Matrix none;
   return fingerprint_of(model.config, model.base, with_head ? model.client.output_head() : none);
+}
+
+Hash256 model_identity(const Hash256& frozen, const ClientWeights& client) {
+  Sha256 hash;
+  hash.add_field("hippocrypt training model 1").add_field(frozen);
+  hash.add_field(raw_bytes(client.embedding.values())).add_field(raw_bytes(client.head.values()));
+  for (const BlockVector vector : block_vectors) {
+    for (const auto& values : client.of(vector)) hash.add_field(raw_bytes(values));
+  }
+  hash.add_field(raw_bytes(client.final_norm));
+  return hash.finish();
 }
 
 }  // namespace hippocrypt::model

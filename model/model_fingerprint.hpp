@@ -27,4 +27,7 @@ Hash256 model_fingerprint(const ModelConfig& config, const BaseWeights& base);
 /// What it is once the head is offered, or no longer: whatever `model` offers now.
 Hash256 model_fingerprint(const Model& model, bool with_head);
 
+/// Names all weights that decide a training run. `frozen` is their model_fingerprint().
+Hash256 model_identity(const Hash256& frozen, const ClientWeights& client);
+
 }  // namespace hippocrypt::model

@@ -13,8 +13,21 @@
 namespace hippocrypt::model {
 namespace {
 
-// As columns_a_piece, for rows.
-constexpr std::size_t rows_a_piece = 16;
+/// Calls body(row, values) for stretches that cover a matrix of this shape. If all matrices are
+/// dense, a stretch has many rows, which keeps the vectors full for a few tokens too.
+template <class Body>
+void for_each_stretch(std::size_t rows, std::size_t cols, bool is_dense, std::size_t threads,
+                      const Body& body) {
+  run_ranges(rows, rows_a_piece(cols), threads, [&](std::size_t begin, std::size_t count) {
+    if (is_dense) return body(begin, count * cols);
+    for (std::size_t r = begin; r < begin + count; ++r) body(r, cols);
+  });
+}
+
+template <class... Views>
+bool are_dense(const Views&... views) {
+  return ((views.stride() == views.cols()) && ...);
+}
 
 template <class T>
 void normalise(ConstMatrixViewT<T> x, std::span<const T> gain, std::span<const T> inverse_rms,
@@ -48,12 +61,13 @@ void rms_norm_forward(ConstMatrixViewT<T> x, std::span<const T> gain, double eps
                       MatrixViewT<T> y, std::span<T> inverse_rms, std::size_t threads) {
   HIPPOCRYPT_CHECK(gain.size() == x.rows() && inverse_rms.size() == x.cols());
   HIPPOCRYPT_CHECK(y.rows() == x.rows() && y.cols() == x.cols());
-  run_ranges(x.cols(), columns_a_piece, threads, [&](std::size_t begin, std::size_t count) {
-    const auto columns = x.columns(begin, count);
-    const auto inverse = inverse_rms.subspan(begin, count);
-    inverse_root_mean_squares<T>(columns, epsilon, inverse);
-    normalise<T>(columns, gain, inverse, y.columns(begin, count));
-  });
+  run_ranges(x.cols(), columns_a_piece(x.cols(), threads), threads,
+             [&](std::size_t begin, std::size_t count) {
+               const auto columns = x.columns(begin, count);
+               const auto inverse = inverse_rms.subspan(begin, count);
+               inverse_root_mean_squares<T>(columns, epsilon, inverse);
+               normalise<T>(columns, gain, inverse, y.columns(begin, count));
+             });
 }
 
 template <class T>
@@ -61,10 +75,11 @@ void rms_norm_apply(ConstMatrixViewT<T> x, std::span<const T> gain, std::span<co
                     MatrixViewT<T> y, std::size_t threads) {
   HIPPOCRYPT_CHECK(gain.size() == x.rows() && inverse_rms.size() == x.cols());
   HIPPOCRYPT_CHECK(y.rows() == x.rows() && y.cols() == x.cols());
-  run_ranges(x.cols(), columns_a_piece, threads, [&](std::size_t begin, std::size_t count) {
-    normalise<T>(x.columns(begin, count), gain, inverse_rms.subspan(begin, count),
-                 y.columns(begin, count));
-  });
+  run_ranges(x.cols(), columns_a_piece(x.cols(), threads), threads,
+             [&](std::size_t begin, std::size_t count) {
+               normalise<T>(x.columns(begin, count), gain, inverse_rms.subspan(begin, count),
+                            y.columns(begin, count));
+             });
 }
 
 namespace {
@@ -113,10 +128,11 @@ void rms_norm_backward(ConstMatrixViewT<T> x, std::span<const T> gain,
   HIPPOCRYPT_CHECK(dx.rows() == x.rows() && dx.cols() == x.cols());
   HIPPOCRYPT_CHECK(dgain.empty() || dgain.size() == x.rows());
   if (!dgain.empty()) return denormalise<T>(x, gain, inverse_rms, dy, dx, dgain);
-  run_ranges(x.cols(), columns_a_piece, threads, [&](std::size_t begin, std::size_t count) {
-    denormalise<T>(x.columns(begin, count), gain, inverse_rms.subspan(begin, count),
-                   dy.columns(begin, count), dx.columns(begin, count), {});
-  });
+  run_ranges(x.cols(), columns_a_piece(x.cols(), threads), threads,
+             [&](std::size_t begin, std::size_t count) {
+               denormalise<T>(x.columns(begin, count), gain, inverse_rms.subspan(begin, count),
+                              dy.columns(begin, count), dx.columns(begin, count), {});
+             });
 }
 
 namespace {
@@ -166,6 +182,7 @@ void rotate(const RopeTableT<T>& table, std::span<const SequenceSpan> sequences,
   const std::size_t half = table.half();
   HIPPOCRYPT_CHECK(x.rows() % (2 * half) == 0);
   const T sign = direction == Direction::forward ? T{1} : T{-1};
+  if (x.rows() < rows_a_piece(x.cols())) threads = 1;
   run_ranges(x.rows(), 2 * half, threads, [&](std::size_t head, std::size_t) {
     for (std::size_t i = 0; i < half; ++i) {
       const T* const cosine = table.cosine(i).data();
@@ -226,12 +243,11 @@ void gated_forward(Activation activation, ConstMatrixViewT<T> gate, ConstMatrixV
                    MatrixViewT<T> out, std::size_t threads) {
   HIPPOCRYPT_CHECK(gate.rows() == up.rows() && gate.cols() == up.cols());
   HIPPOCRYPT_CHECK(gate.rows() == out.rows() && gate.cols() == out.cols());
-  run_ranges(gate.rows(), rows_a_piece, threads, [&](std::size_t begin, std::size_t count) {
-    for (std::size_t r = begin; r < begin + count; ++r) {
-      row_kernels::gated(activation, gate.row(r).data(), up.row(r).data(), out.row(r).data(),
-                         gate.cols());
-    }
-  });
+  for_each_stretch(gate.rows(), gate.cols(), are_dense(gate, up, out), threads,
+                   [&](std::size_t r, std::size_t count) {
+                     row_kernels::gated(activation, gate.row(r).data(), up.row(r).data(),
+                                        out.row(r).data(), count);
+                   });
 }
 
 template <class T>
@@ -242,13 +258,12 @@ void gated_backward(Activation activation, ConstMatrixViewT<T> gate, ConstMatrix
   HIPPOCRYPT_CHECK(gate.rows() == dout.rows() && gate.cols() == dout.cols());
   HIPPOCRYPT_CHECK(gate.rows() == dgate.rows() && gate.cols() == dgate.cols());
   HIPPOCRYPT_CHECK(gate.rows() == dup.rows() && gate.cols() == dup.cols());
-  run_ranges(gate.rows(), rows_a_piece, threads, [&](std::size_t begin, std::size_t count) {
-    for (std::size_t r = begin; r < begin + count; ++r) {
-      row_kernels::gated_backward(activation, gate.row(r).data(), up.row(r).data(),
-                                  dout.row(r).data(), dgate.row(r).data(), dup.row(r).data(),
-                                  gate.cols());
-    }
-  });
+  for_each_stretch(gate.rows(), gate.cols(), are_dense(gate, up, dout, dgate, dup), threads,
+                   [&](std::size_t r, std::size_t count) {
+                     row_kernels::gated_backward(activation, gate.row(r).data(), up.row(r).data(),
+                                                 dout.row(r).data(), dgate.row(r).data(),
+                                                 dup.row(r).data(), count);
+                   });
 }
 
 #define HIPPOCRYPT_INSTANTIATE(T)                                                                 \

@@ -4,6 +4,7 @@
 // split over `threads` where they are given; results do not depend on it. Instantiated for float,
 // double and complex<double>.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -14,9 +15,13 @@
 
 namespace hippocrypt::model {
 
-/// How many columns a thread takes at a time. No sum crosses columns, so any split gives the same
-/// bits.
-inline constexpr std::size_t columns_a_piece = 256;
+/// Returns how many of `columns` a thread takes at a time. No sum crosses columns, so any split
+/// gives the same bits.
+inline std::size_t columns_a_piece(std::size_t columns, std::size_t threads) {
+  return std::min<std::size_t>(288, (columns / (16 * threads) + 1) * 16);
+}
+/// Returns how many rows of `columns` values are worth waking a thread for.
+inline std::size_t rows_a_piece(std::size_t columns) { return 16384 / (columns + 1) + 1; }
 
 /// y[:,t] = gain ∘ x[:,t] / sqrt(mean(x[:,t]²) + epsilon) (Zhang and Sennrich 2019).
 /// x, y (features, tokens), gain (features); inverse_rms (tokens) receives what the backward needs.

@@ -12,46 +12,82 @@
 namespace hippocrypt::model {
 namespace {
 
-// The matrix kernels choose their own blocking by the size that they see, and with it the order of
-// summation: a fixed size makes results independent of the thread count.
-constexpr std::size_t block_columns = 512;
-// Rows of int8 weights that are widened to float at a time.
-constexpr std::size_t block_rows = 128;
-
-Error not_finite(LinearSite site, const char* direction) {
-  return {Errc::not_finite,
-          fmt::format("the {} product of block {} {} was asked for with NaN or infinity; has the "
-                      "training diverged?",
-                      direction, site.block, to_string(site.group))};
-}
-
 /// Errors: not_finite; unsupported (a head that is not there).
 template <class T>
-Status check_call(LinearSite site, const char* direction, bool offered, ConstMatrixViewT<T> x) {
+Status check_call(LinearSite site, Transpose transpose, bool offered, ConstMatrixViewT<T> x) {
   if (!offered) {
     return Error{
         Errc::unsupported,
         "this oracle does not offer the output head; make it from weights that include the head"};
   }
-  if (!all_finite(x)) return not_finite(site, direction);
+  if (!all_finite(x)) return not_finite_input(site, transpose);
   return {};
 }
 
-/// Rows [begin, begin + count) as floats, without their scales.
-void widen(const QuantizedMatrix& matrix, std::size_t begin, std::size_t count, float* out) {
-  const std::int8_t* const in = matrix.values.data() + begin * matrix.cols;
-  for (std::size_t i = 0; i < count * matrix.cols; ++i) out[i] = static_cast<float>(in[i]);
+/// Calls body(first row, x, y) for the pieces of a product with `rows` outputs, and returns it. The
+/// pieces have a fixed size, on which the sums of double precision depend.
+template <class T, class Body>
+MatrixT<T> product_in_pieces(std::size_t rows, ConstMatrixViewT<T> x, std::size_t threads,
+                             const Body& body) {
+  constexpr std::size_t piece_rows = 96, piece_columns = 288;
+  MatrixT<T> y = MatrixT<T>::for_overwrite(rows, x.cols());
+  const std::size_t down = (rows + piece_rows - 1) / piece_rows;
+  const std::size_t across = (x.cols() + piece_columns - 1) / piece_columns;
+  run_pieces(down * across, threads, [&](std::size_t piece, std::size_t) {
+    const std::size_t row = piece % down * piece_rows, column = piece / down * piece_columns;
+    const std::size_t count = std::min(piece_columns, x.cols() - column);
+    body(row, x.columns(column, count),
+         y.view().row_block(row, std::min(piece_rows, rows - row)).columns(column, count));
+  });
+  return y;
 }
 
-void scale_rows(std::span<const float> scale, ConstMatrixView from, MatrixView to) {
-  for (std::size_t r = 0; r < to.rows(); ++r) {
-    const float* const in = from.row(r).data();
-    float* const out = to.row(r).data();
-    for (std::size_t c = 0; c < to.cols(); ++c) out[c] = in[c] * scale[r];
+template <class T>
+Result<MatrixT<T>> multiply_exact(LinearSite site, Transpose transpose, ConstMatrixViewT<T> w,
+                                  ConstMatrixViewT<T> input, std::size_t threads) {
+  HIPPOCRYPT_TRY_VOID(check_call<T>(site, transpose, w.rows() != 0, input));
+  const bool is_forward = transpose == Transpose::no;
+  const auto multiply = [&](std::size_t row, ConstMatrixViewT<T> x, MatrixViewT<T> y) {
+    gemm<T>(transpose, is_forward ? w.row_block(row, y.rows()) : w.columns(row, y.rows()),
+            Transpose::no, x, y);
+  };
+  return product_in_pieces<T>(is_forward ? w.rows() : w.cols(), input, threads, multiply);
+}
+
+/// Returns a window of the weights as floats.
+Matrix dequantize(const QuantizedMatrix& w, std::size_t row, std::size_t rows, std::size_t column,
+                  std::size_t columns) {
+  Matrix wide = Matrix::for_overwrite(rows, columns);
+  for (std::size_t r = 0; r < rows; ++r) {
+    const std::int8_t* const in = &w.values[(row + r) * w.cols + column];
+    const float scale = w.row_scale[row + r];
+    float* const out = wide.row(r).data();
+    for (std::size_t c = 0; c < columns; ++c) out[c] = static_cast<float>(in[c]) * scale;
   }
+  return wide;
+}
+
+Result<Matrix> multiply_quantized(LinearSite site, Transpose transpose, const QuantizedMatrix& w,
+                                  ConstMatrixView input, std::size_t threads) {
+  HIPPOCRYPT_TRY_VOID(check_call<float>(site, transpose, w.rows != 0, input));
+  const bool is_forward = transpose == Transpose::no;
+  const auto multiply = [&](std::size_t row, ConstMatrixView x, MatrixView y) {
+    const Matrix wide = is_forward ? dequantize(w, row, y.rows(), 0, w.cols)
+                                   : dequantize(w, 0, w.rows, row, y.rows());
+    gemm<float>(transpose, wide, Transpose::no, x, y);
+  };
+  return product_in_pieces<float>(is_forward ? w.rows : w.cols, input, threads, multiply);
 }
 
 }  // namespace
+
+Error not_finite_input(LinearSite site, Transpose transpose) {
+  return {Errc::not_finite,
+          fmt::format("the {} product of block {} {} was asked for with NaN or infinity; has the "
+                      "training diverged?",
+                      transpose == Transpose::no ? "forward" : "backward", site.block,
+                      to_string(site.group))};
+}
 
 template <class T>
 PlainFp32OracleT<T>::PlainFp32OracleT(const BaseWeightsT<T>& weights, std::size_t threads)
@@ -61,26 +97,12 @@ PlainFp32OracleT<T>::PlainFp32OracleT(const BaseWeightsT<T>& weights, std::size_
 
 template <class T>
 Result<MatrixT<T>> PlainFp32OracleT<T>::forward(LinearSite site, ConstMatrixViewT<T> x) {
-  const MatrixT<T>& w = weights_.at(site);
-  HIPPOCRYPT_TRY_VOID(check_call<T>(site, "forward", w.size() != 0, x));
-  MatrixT<T> y{w.rows(), x.cols()};
-  run_ranges(x.cols(), block_columns, threads_, [&](std::size_t begin, std::size_t count) {
-    gemm<T>(Transpose::no, w, Transpose::no, x.columns(begin, count),
-            y.view().columns(begin, count));
-  });
-  return y;
+  return multiply_exact<T>(site, Transpose::no, weights_.at(site), x, threads_);
 }
 
 template <class T>
 Result<MatrixT<T>> PlainFp32OracleT<T>::backward(LinearSite site, ConstMatrixViewT<T> dy) {
-  const MatrixT<T>& w = weights_.at(site);
-  HIPPOCRYPT_TRY_VOID(check_call<T>(site, "backward", w.size() != 0, dy));
-  MatrixT<T> dx{w.cols(), dy.cols()};
-  run_ranges(dy.cols(), block_columns, threads_, [&](std::size_t begin, std::size_t count) {
-    gemm<T>(Transpose::yes, w, Transpose::no, dy.columns(begin, count),
-            dx.view().columns(begin, count));
-  });
-  return dx;
+  return multiply_exact<T>(site, Transpose::yes, weights_.at(site), dy, threads_);
 }
 
 template class PlainFp32OracleT<float>;
@@ -131,43 +153,11 @@ const QuantizedMatrix& PlainInt8Oracle::at(LinearSite site) const {
 }
 
 Result<Matrix> PlainInt8Oracle::forward(LinearSite site, ConstMatrixView x) {
-  const QuantizedMatrix& w = at(site);
-  HIPPOCRYPT_TRY_VOID(check_call<float>(site, "forward", w.rows != 0, x));
-  HIPPOCRYPT_CHECK(x.rows() == w.cols);
-  Matrix y{w.rows, x.cols()};
-  run_ranges(x.cols(), block_columns, threads_, [&](std::size_t begin, std::size_t count) {
-    std::vector<float> wide(std::min(block_rows, w.rows) * w.cols);
-    for (std::size_t row = 0; row < w.rows; row += block_rows) {
-      const std::size_t rows = std::min(block_rows, w.rows - row);
-      widen(w, row, rows, wide.data());
-      const MatrixView out = y.view().row_block(row, rows).columns(begin, count);
-      gemm<float>(Transpose::no, ConstMatrixView{wide.data(), rows, w.cols}, Transpose::no,
-                  x.columns(begin, count), out);
-      scale_rows(std::span{w.row_scale}.subspan(row, rows), out, out);
-    }
-  });
-  return y;
+  return multiply_quantized(site, Transpose::no, at(site), x, threads_);
 }
 
 Result<Matrix> PlainInt8Oracle::backward(LinearSite site, ConstMatrixView dy) {
-  const QuantizedMatrix& w = at(site);
-  HIPPOCRYPT_TRY_VOID(check_call<float>(site, "backward", w.rows != 0, dy));
-  HIPPOCRYPT_CHECK(dy.rows() == w.rows);
-  Matrix dx{w.cols, dy.cols()};
-  run_ranges(dy.cols(), block_columns, threads_, [&](std::size_t begin, std::size_t count) {
-    std::vector<float> wide(std::min(block_rows, w.rows) * w.cols);
-    Matrix scaled{std::min(block_rows, w.rows), count};
-    for (std::size_t row = 0; row < w.rows; row += block_rows) {
-      const std::size_t rows = std::min(block_rows, w.rows - row);
-      widen(w, row, rows, wide.data());
-      const MatrixView part = scaled.view().row_block(0, rows);
-      scale_rows(std::span{w.row_scale}.subspan(row, rows),
-                 dy.row_block(row, rows).columns(begin, count), part);
-      gemm<float>(Transpose::yes, ConstMatrixView{wide.data(), rows, w.cols}, Transpose::no, part,
-                  dx.view().columns(begin, count), row > 0);
-    }
-  });
-  return dx;
+  return multiply_quantized(site, Transpose::yes, at(site), dy, threads_);
 }
 
 }  // namespace hippocrypt::model

@@ -1,6 +1,6 @@
 #pragma once
-// Plaintext LinearOracles: the reference that the encrypted one is measured against. Products are
-// taken in fixed blocks of columns, so a result does not depend on the number of threads.
+// Plaintext LinearOracles with float activations: the reference that the others are measured
+// against. A token's result depends neither on the other tokens nor on the number of threads.
 
 #include <array>
 #include <complex>
@@ -8,12 +8,16 @@
 #include <memory>
 #include <vector>
 
+#include "base/gemm.hpp"
 #include "base/result.hpp"
 #include "model/config.hpp"
 #include "model/linear_oracle.hpp"
 #include "model/weights.hpp"
 
 namespace hippocrypt::model {
+
+/// Returns the error of a local product whose input has NaN or infinity.
+Error not_finite_input(LinearSite site, Transpose transpose);
 
 /// Exact weights, the head's too if they are there. Errors: not_finite (an input with NaN or
 /// infinity, as the encrypted oracle refuses it), unsupported (the head, where it is not offered).
@@ -46,7 +50,8 @@ struct Int8Weights {
 Result<std::shared_ptr<const Int8Weights>> quantize_base(const BaseWeights& weights);
 
 /// int8 weights with one scale a row, float activations; what the encrypted product computes,
-/// without its noise. The backward is the exact adjoint of the forward. Errors: as above.
+/// without its noise. Large models are faster in a PackedOracle. The backward is the exact adjoint
+/// of the forward. Errors: as above.
 class PlainInt8Oracle final : public LinearOracle {
  public:
   using Blocks = Int8Weights::Blocks;

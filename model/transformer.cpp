@@ -140,7 +140,7 @@ Result<LossReportT<T>> TransformerT<T>::loss(const MatrixT<T>& h, const Batch& b
                               options_.threads);
   }
   return head_loss<T>(weights_.head_table(), h, batch, {dh, dhead}, options_.threads,
-                      options_.head == HeadPlace::rounded);
+                      {weights_.packed_head, options_.head == HeadPlace::rounded});
 }
 
 template <class T>
@@ -231,7 +231,7 @@ Result<MatrixT<T>> TransformerT<T>::logits(const Batch& batch, const LoraAdapter
   if (options_.head == HeadPlace::blind) {
     return blind_head_logits<T>(oracle_, config_->vocab, h);
   }
-  return head_logits<T>(weights_.head_table(), h, options_.threads);
+  return head_logits<T>(weights_.head_table(), h, options_.threads, {weights_.packed_head});
 }
 
 template <class T>

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/matrix.hpp"
+#include "base/packed_matrix.hpp"
 #include "base/result.hpp"
 #include "base/sha256.hpp"
 #include "base/shared_bytes.hpp"
@@ -71,6 +72,8 @@ struct ParameterCounts {
 };
 ParameterCounts parameter_counts(const ModelConfig& config);
 
+inline constexpr std::size_t packed_head_rows = 2048;
+
 /// What a hospital needs besides the oracle. Gradients with respect to it have the same type.
 template <class T>
 struct ClientWeightsT {
@@ -87,12 +90,15 @@ struct ClientWeightsT {
   /// Per block, hidden gains; no blocks without post_norms.
   std::vector<std::vector<T>> post_attention_norm, post_ffn_norm;
 
-  /// A hospital's part leaves both tables in its file, and `embedding` and `head` are empty.
+  /// A hospital's part and a packed model leave both tables in their file, and `embedding` and
+  /// `head` are empty.
   struct MappedTables {
     SharedBytes file;
     ConstMatrixViewT<T> embedding, head;
   };
   std::optional<MappedTables> mapped = {};
+  /// A packed model has the head once more, in pieces of packed_head_rows that lie in that file.
+  std::vector<PackedMatrix> packed_head = {};
 
   ConstMatrixViewT<T> embedding_table() const {
     return mapped ? mapped->embedding : embedding.view();

@@ -13,11 +13,10 @@
 #include "cli/compare/comparison.hpp"
 #include "cli/compare/yardstick.hpp"
 #include "cli/placement/choice.hpp"
-#include "cli/training/model_identity.hpp"
 #include "federation/client/dealt_notes.hpp"
 #include "federation/client/hidden_states.hpp"
+#include "federation/client/run_model.hpp"
 #include "federation/client/token_memo.hpp"
-#include "model/files/open_weights.hpp"
 
 namespace hippocrypt::cli::compare {
 namespace {
@@ -142,8 +141,8 @@ class Runner {
   Status add(const Arm& arm) {
     const std::string model = arm.config.model.path.string();
     if (!models_.contains(model)) {
-      HIPPOCRYPT_TRY(const model::Model weights, model::open_weights(model));
-      models_[model] = to_hex(model_identity(weights)).substr(0, 16);
+      HIPPOCRYPT_TRY(const auto bundle, federation::open_model_for(arm.config.encryption, model));
+      models_[model] = to_hex(model_identity(bundle)).substr(0, 16);
     }
     HIPPOCRYPT_TRY(const Hash256 of_notes, notes_identity(arm.config));
     // The name counts, so that two arms with the same settings do not share their noise.

@@ -115,7 +115,8 @@ Result<std::vector<FactAnswer>> FactFinder::find(std::span<const FactQuestion> q
                      .vocab = std::min<std::size_t>(session_.bundle().tokenizer.vocab_size(),
                                                     session_.config()->vocab),
                      .filter = &filter_},
-      .side_by_side = options_.batch};
+      .side_by_side = options_.batch,
+      .share_beginning = !session_.oracle().has_server()};
   std::vector<std::vector<notes::Fact>> found(parts.size());
   HIPPOCRYPT_TRY_VOID(model::answer_prompts(
       decoder_, session_.config(), prompts, options,

@@ -1,11 +1,15 @@
 #include "cli/placement/machine_speeds.hpp"
 
 #include <algorithm>
+#include <optional>
 
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/own_check_key.hpp"
 #include "federation/server/product_server.hpp"
+#include "model/files/hospital_part.hpp"
+#include "model/model_packer.hpp"
+#include "model/packed_oracle.hpp"
 #include "model/plain_oracle.hpp"
 #include "model/pretrain.hpp"
 #include "model/transformer.hpp"
@@ -62,10 +66,9 @@ Result<model::LoraAdapter> sample_adapter(FederationConfig config,
 }
 
 Status time_home(const FederationConfig& config, const model::ModelConfig& shape,
-                 const model::Model& sample, Speeds& out) {
+                 const model::Model& sample, model::LinearOracle& oracle, Speeds& out) {
   const model::ModelConfig& small = sample.config;
   HIPPOCRYPT_TRY(const auto adapter, sample_adapter(config, small));
-  HIPPOCRYPT_TRY(auto oracle, model::PlainInt8Oracle::create(sample.base, machine_threads()));
   const std::vector<std::uint32_t> note(
       std::min({std::size_t{config.training.max_note_tokens}, small->max_context, sample_tokens}));
   model::Batch batch;
@@ -142,14 +145,23 @@ Result<Speeds> measure_speeds(const FederationConfig& config, const model::Model
   const model::Model sample = model::initial_model(small, 1);
   SampleServer server;
   HIPPOCRYPT_TRY_VOID(server.start(config.encryption, sample));
+  HIPPOCRYPT_TRY(auto unpacked, model::PlainInt8Oracle::create(sample.base, machine_threads()));
+  std::optional<model::PackedOracle> packed;
+  if (model::gains_by_packing(shape) && !model::is_hospital_part(config.model.path)) {
+    HIPPOCRYPT_TRY(auto made, model::pack_model(sample, machine_threads()));
+    packed.emplace(std::make_shared<const model::PackedWeights>(std::move(made.weights)),
+                   machine_threads());
+  }
   std::array<Speeds, 3> tries;
   for (Speeds& each : tries) {
-    HIPPOCRYPT_TRY_VOID(time_home(config, shape, sample, each));
+    if (packed) HIPPOCRYPT_TRY_VOID(time_home(config, shape, sample, *packed, each));
+    each.packed_weight = each.home_weight;
+    HIPPOCRYPT_TRY_VOID(time_home(config, shape, sample, unpacked, each));
     HIPPOCRYPT_TRY_VOID(server.time(each));
   }
   Speeds median;
   for (const auto field : {&Speeds::home_weight, &Speeds::server_weight, &Speeds::cipher_value,
-                           &Speeds::block_rest, &Speeds::head}) {
+                           &Speeds::block_rest, &Speeds::head, &Speeds::packed_weight}) {
     const auto [low, high] = std::minmax(tries[0].*field, tries[1].*field);
     median.*field = std::clamp(tries[2].*field, low, high);
   }

@@ -18,6 +18,7 @@
 #include "federation/client/heldout_loss.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/lot_packing.hpp"
+#include "model/files/open_weights.hpp"
 #include "model/source/open_model.hpp"
 
 namespace hippocrypt::cli {
@@ -83,9 +84,11 @@ class Bench {
   Result<Calibration> run() {
     const Stopwatch all;
     const FederationConfig& config = options_.config;
-    HIPPOCRYPT_TRY(auto bundle, model::open_model(config.model.path.string()));
-    HIPPOCRYPT_TRY_VOID(check_size(bundle.model.config));
-    HIPPOCRYPT_TRY(session_, OracleSession::of_run(config, bundle.model, options_.threads));
+    HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
+    HIPPOCRYPT_TRY_VOID(check_size(shape));
+    HIPPOCRYPT_TRY(auto bundle,
+                   federation::open_model_for(config.encryption, config.model.path.string()));
+    HIPPOCRYPT_TRY(session_, OracleSession::of_run(config, bundle, options_.threads));
     weights_ = std::make_shared<const model::ClientWeights>(std::move(bundle.model.client));
     out_.base_bytes = resident_bytes();
     out_.set_up_seconds = all.seconds();

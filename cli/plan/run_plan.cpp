@@ -12,6 +12,7 @@
 #include "federation/client/dealt_notes.hpp"
 #include "federation/client/local_plan.hpp"
 #include "federation/client/lot_packing.hpp"
+#include "federation/client/simulation_workers.hpp"
 #include "federation/common/quorum.hpp"
 #include "federation/secagg/common/configured.hpp"
 #include "model/files/open_weights.hpp"
@@ -162,9 +163,7 @@ std::size_t RunPlan::step_tokens() const {
 }
 
 std::size_t RunPlan::at_work() const {
-  const std::size_t derived = processors * (config.encryption.uses_server() ? 2 : 1);
-  const std::size_t workers = config.simulation.workers > 0 ? config.simulation.workers : derived;
-  return std::min(hospitals.size(), workers);
+  return std::min(hospitals.size(), simulation_workers(config, processors));
 }
 
 std::uint64_t RunPlan::peak_bytes() const {

@@ -5,6 +5,7 @@
 #include "base/parallel.hpp"
 #include "cli/support/flags.hpp"
 #include "federation/common/settings/tables.hpp"
+#include "model/files/open_weights.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -16,10 +17,11 @@ constexpr std::uint32_t most_pad_mib = 1 << 20;
 
 Result<OracleKind> oracle_kind(const std::string& name) {
   for (const OracleKind kind : federation::oracle_kinds) {
-    if (kind != OracleKind::automatic && name == federation::to_string(kind)) return kind;
+    if (name == federation::to_string(kind)) return kind;
   }
-  return Error{Errc::invalid_config,
-               "--oracle must be plain-fp32, plain-int8, encrypted or encrypted-lwe, not " + name};
+  return Error{
+      Errc::invalid_config,
+      "--oracle must be auto, plain-fp32, plain-int8, encrypted or encrypted-lwe, not " + name};
 }
 
 }  // namespace
@@ -33,10 +35,11 @@ void add_model_flags(CLI::App& command, ModelFlags& flags) {
                   "federation multiply, and the hospital's part of the model is enough here")
       ->excludes(model);
   command.add_option("--adapter", flags.adapter, "Folder of a LoRA adapter; default: none");
-  add_defaulted(command, "--oracle", flags.oracle,
-                "What multiplies by the model's matrices: plain-fp32, plain-int8, encrypted or "
-                "encrypted-lwe. The traffic of the encrypted ones shows how many tokens there "
-                "are, but nothing else about them");
+  add_defaulted(
+      command, "--oracle", flags.oracle,
+      "Compute backend: auto, plain-fp32, plain-int8, encrypted or encrypted-lwe. auto is "
+      "plain-int8 for a model large enough to gain by it, and else plain-fp32. The traffic "
+      "of the encrypted ones shows how many tokens there are, but nothing else about them");
   add_defaulted(command, "--params", flags.params,
                 "Parameters of the encryption: rlwe2048 or rlwe1024");
   command.add_flag("--blind-head", flags.blind_head,
@@ -59,6 +62,11 @@ Result<OracleSession::Options> oracle_options(const ModelFlags& flags) {
   }
   OracleSession::Options options;
   HIPPOCRYPT_TRY(options.encryption.oracle, oracle_kind(flags.oracle));
+  if (options.encryption.oracle == OracleKind::automatic) {
+    const auto shape = model::open_config(flags.model);  // Opening the model reports any error.
+    const bool gains = shape && model::gains_by_packing(*shape) && !flags.blind_head;
+    options.encryption.oracle = gains ? OracleKind::plain_int8 : OracleKind::plain_fp32;
+  }
   options.encryption.params = flags.params;
   options.encryption.blind_head = flags.blind_head;
   options.encryption.pad_mib = flags.pad_mib;

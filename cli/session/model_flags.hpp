@@ -12,9 +12,9 @@ namespace hippocrypt::cli {
 
 struct ModelFlags {
   std::string model;
-  std::string site;     ///< a hospital's file, instead of the model
-  std::string adapter;  ///< folder; empty: none
-  std::string oracle = "plain-fp32";
+  std::string site;             ///< a hospital's file, instead of the model
+  std::string adapter;          ///< folder; empty: none
+  std::string oracle = "auto";  ///< plain-int8 for a model that gains by packing, else plain-fp32
   std::string params = "rlwe2048";
   std::string hint_cache;
   bool blind_head = false;

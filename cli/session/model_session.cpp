@@ -8,6 +8,7 @@
 #include "cli/network/hospital_servers.hpp"
 #include "cli/session/hint_maker.hpp"
 #include "cli/support/interrupt.hpp"
+#include "federation/client/run_model.hpp"
 #include "federation/client/shared_model.hpp"
 #include "federation/common/settings/tables.hpp"
 #include "model/composed_weights.hpp"
@@ -18,17 +19,30 @@
 namespace hippocrypt::cli {
 namespace {
 
-/// The adapter in `folder`; nothing where it changes more than LoRA can, and is in `model` now. A
-/// blind server reads its weights again from their file, so there it must be a LoRA adapter.
+/// The adapter that --adapter names, if any.
+Result<std::optional<model::AdapterFolder>> read_adapter(const ModelFlags& flags) {
+  if (flags.adapter.empty()) return std::optional<model::AdapterFolder>{};
+  HIPPOCRYPT_TRY(auto adapter, model::read_adapter_folder(flags.adapter));
+  return std::optional{std::move(adapter)};
+}
+
+/// Whether the adapter changes more than LoRA can, and so goes into the float weights. A blind
+/// server reads its weights again from their file, so there it must be a LoRA adapter.
+bool is_folded(const std::optional<model::AdapterFolder>& adapter,
+               const federation::EncryptionConfig& encryption) {
+  return adapter && !encryption.uses_server() && !model::is_lora_of_projections(*adapter);
+}
+
+/// Returns nothing without an adapter, and where it is in `model` now.
 Result<std::optional<model::LoraAdapter>> apply_adapter(
-    const std::string& folder, const federation::EncryptionConfig& encryption,
-    model::Model& model) {
-  HIPPOCRYPT_TRY(const model::AdapterFolder adapter, model::read_adapter_folder(folder));
-  if (encryption.uses_server() || model::is_lora_of_projections(adapter)) {
-    HIPPOCRYPT_TRY(auto lora, model::expect_lora_adapter(adapter, folder, model.config));
+    const std::optional<model::AdapterFolder>& adapter, const ModelFlags& flags,
+    const federation::EncryptionConfig& encryption, model::Model& model) {
+  if (is_folded(adapter, encryption)) {
+    HIPPOCRYPT_TRY_VOID(model::fold_adapter(*adapter, model));
+  } else if (adapter) {
+    HIPPOCRYPT_TRY(auto lora, model::expect_lora_adapter(*adapter, flags.adapter, model.config));
     return std::optional{std::move(lora)};
   }
-  HIPPOCRYPT_TRY_VOID(model::fold_adapter(adapter, model));
   return std::optional<model::LoraAdapter>{};
 }
 
@@ -47,10 +61,8 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelFlag
   }
   encryption.tile_tokens = federation::most_tile_tokens(encryption);
   HIPPOCRYPT_TRY(model::ModelBundle bundle, model::open_hospital_model(spec));
-  std::optional<model::LoraAdapter> adapter;
-  if (!flags.adapter.empty()) {
-    HIPPOCRYPT_TRY(adapter, apply_adapter(flags.adapter, encryption, bundle.model));
-  }
+  HIPPOCRYPT_TRY(const auto files, read_adapter(flags));
+  HIPPOCRYPT_TRY(auto adapter, apply_adapter(files, flags, encryption, bundle.model));
   HIPPOCRYPT_TRY(auto residuals, federation::residuals_for(encryption, bundle, threads_of(flags)));
   if (encryption.blind_head && !bundle.part) model::offer_head(bundle.model);
   if (encryption.two_trips && !bundle.part) {
@@ -91,19 +103,31 @@ Status ModelSession::choose_trips() {
   return {};
 }
 
-Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelFlags& flags) {
+Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelFlags& flags,
+                                                         const Note& note) {
   if (!flags.site.empty()) return open_at_site(flags);
   HIPPOCRYPT_TRY(OracleSession::Options options, oracle_options(flags));
-  HIPPOCRYPT_TRY(model::ModelBundle bundle, model::open_model(flags.model));
-  std::optional<model::LoraAdapter> adapter;
-  if (!flags.adapter.empty()) {
-    HIPPOCRYPT_TRY(adapter, apply_adapter(flags.adapter, options.encryption, bundle.model));
+  HIPPOCRYPT_TRY(const auto files, read_adapter(flags));
+  if (is_folded(files, options.encryption) && flags.oracle == "auto") {
+    options.encryption.oracle = federation::OracleKind::plain_fp32;
   }
+  const federation::Watcher watcher{
+      note ? note : [](const std::string& text) { std::cerr << text + "\n"; },
+      [] { return interrupt_flag().load(); }};
+  HIPPOCRYPT_TRY(model::ModelBundle bundle,
+                 is_folded(files, options.encryption)
+                     ? model::open_model(flags.model)
+                     : federation::open_model_for(options.encryption, flags.model, watcher));
+  HIPPOCRYPT_TRY(auto adapter, apply_adapter(files, flags, options.encryption, bundle.model));
   if (flags.blind_head) model::offer_head(bundle.model);
   const auto head = options.encryption.head_place();
   std::unique_ptr<ModelSession> session{
       new ModelSession{std::move(bundle), {threads_of(flags), nullptr, head}}};
   session->adapter_ = std::move(adapter);
+  if (session->bundle_.packed) {
+    session->oracle_ = OracleSession::of_packed(session->bundle_, options.client_threads);
+    return session;
+  }
   HIPPOCRYPT_TRY(options.residuals,
                  federation::residuals_for(options.encryption, session->bundle_.model,
                                            options.client_threads));

@@ -2,6 +2,7 @@
 // A model at work: what its user named, opened, with an oracle for its matrices.
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,10 +21,13 @@ namespace hippocrypt::cli {
 
 class ModelSession {
  public:
+  /// Hears that a model is being packed. Without one, that goes to standard error.
+  using Note = std::function<void(const std::string&)>;
+
   /// The oracle's products are of as many tokens as there are. Errors: invalid_config (a flag),
   /// those of open_model, load_lora_adapter and OracleSession::create, or with --site those of
   /// load_site_of, ask_servers and take_oracle_parts.
-  static Result<std::unique_ptr<ModelSession>> open(const ModelFlags& flags);
+  static Result<std::unique_ptr<ModelSession>> open(const ModelFlags& flags, const Note& note = {});
   ModelSession(const ModelSession&) = delete;
   ModelSession& operator=(const ModelSession&) = delete;
 

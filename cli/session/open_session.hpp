@@ -12,7 +12,8 @@ namespace hippocrypt::cli {
 inline Result<std::unique_ptr<ModelSession>> open_session(const ModelFlags& flags,
                                                           Progress& progress) {
   progress.show({"opening the model"});
-  auto session = ModelSession::open(flags);
+  auto session =
+      ModelSession::open(flags, [&progress](const std::string& text) { progress.note(text); });
   progress.hide();
   return session;
 }

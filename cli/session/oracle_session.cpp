@@ -61,12 +61,19 @@ Result<std::unique_ptr<OracleSession>> OracleSession::create(const Options& opti
 }
 
 Result<std::unique_ptr<OracleSession>> OracleSession::of_run(
-    const federation::FederationConfig& config, model::Model& model, std::size_t threads) {
+    const federation::FederationConfig& config, model::ModelBundle& bundle, std::size_t threads) {
+  if (bundle.packed) return of_packed(bundle, threads);
+  model::Model& model = bundle.model;
   HIPPOCRYPT_TRY(auto residuals, federation::residuals_for(config.encryption, model, threads));
   if (config.encryption.blind_head) model::offer_head(model);
   return create(
       {config.encryption, config.server, threads, config.model.path.string(), std::move(residuals)},
       model.config, std::move(model.base));
+}
+
+std::unique_ptr<OracleSession> OracleSession::of_packed(const model::ModelBundle& bundle,
+                                                        std::size_t threads) {
+  return over(nullptr, {}, {.packed = bundle.packed}, threads);
 }
 
 std::unique_ptr<OracleSession> OracleSession::over(

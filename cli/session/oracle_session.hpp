@@ -29,9 +29,14 @@ class OracleSession {
   static Result<std::unique_ptr<OracleSession>> create(const Options& options,
                                                        const model::ModelConfig& config,
                                                        model::BaseWeights base);
-  /// As a run has it; takes the frozen weights out of `model`. Errors also: those of residuals_for.
+  /// As a run has it; takes the frozen weights out of `bundle`. Errors also: those of
+  /// residuals_for.
   static Result<std::unique_ptr<OracleSession>> of_run(const federation::FederationConfig& config,
-                                                       model::Model& model, std::size_t threads);
+                                                       model::ModelBundle& bundle,
+                                                       std::size_t threads);
+  /// Over the weights of a packed model.
+  static std::unique_ptr<OracleSession> of_packed(const model::ModelBundle& bundle,
+                                                  std::size_t threads);
 
   /// Over a server of others.
   static std::unique_ptr<OracleSession> over(std::unique_ptr<protocol::ProductTransport> server,
@@ -49,6 +54,7 @@ class OracleSession {
   void set_capacity(std::size_t tokens) { oracle_->set_capacity(tokens); }
   std::uint64_t bytes_up() const { return sum_of(&federation::HospitalOracle::bytes_up); }
   std::uint64_t bytes_down() const { return sum_of(&federation::HospitalOracle::bytes_down); }
+  bool has_server() const { return transport_ != nullptr; }
   /// One line on the blind server, for people; empty without one.
   const std::string& server_note() const { return server_note_; }
 

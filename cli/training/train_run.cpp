@@ -9,7 +9,6 @@
 #include "base/allocation.hpp"
 #include "base/parallel.hpp"
 #include "cli/session/oracle_session.hpp"
-#include "cli/training/model_identity.hpp"
 #include "cli/training/train_events.hpp"
 #include "cli/training/train_metrics.hpp"
 #include "federation/client/checkpoint_store.hpp"
@@ -27,11 +26,12 @@ namespace {
 using federation::Checkpoint;
 using federation::FederationConfig;
 
-std::vector<federation::Setting> settings_of(const TrainOptions& options, const model::Model& model,
+std::vector<federation::Setting> settings_of(const TrainOptions& options,
+                                             const model::ModelBundle& bundle,
                                              const federation::LocalPlan& plan,
                                              const federation::TextCodec& codec) {
   auto settings = federation::run_settings(options.config, options.hospital);
-  settings.push_back({"model.path (its weights)", to_hex(model_identity(model))});
+  settings.push_back({"model.path (its weights)", to_hex(model_identity(bundle))});
   settings.push_back({"hospital.notes (their content)", to_hex(plan.data.fingerprint)});
   for (auto& setting : federation::text_beginning(codec)) settings.push_back(std::move(setting));
   return settings;
@@ -329,7 +329,9 @@ Result<TrainResult> train(const TrainOptions& options) {
   if (!own.on_note) own.on_note = [](const std::string&) {};
   if (!own.on_progress) own.on_progress = [](const TrainProgress&) {};
   const FederationConfig& config = own.config;
-  HIPPOCRYPT_TRY(auto bundle, model::open_model(config.model.path.string()));
+  HIPPOCRYPT_TRY(auto bundle,
+                 federation::open_model_for(config.encryption, config.model.path.string(),
+                                            {own.on_note, [&own] { return own.stop->load(); }}));
   model::Model& model = bundle.model;
   Checkpoint state;
   std::optional<FileLock> claim;
@@ -342,10 +344,10 @@ Result<TrainResult> train(const TrainOptions& options) {
   }
   HIPPOCRYPT_TRY(auto plan, federation::make_local_plan(config, own.hospital, codec, model.config));
   note_full_lots(own, plan.params);
-  auto settings = settings_of(own, model, plan, codec);
+  auto settings = settings_of(own, bundle, plan, codec);
   if (own.resume) HIPPOCRYPT_TRY_VOID(check_checkpoint(own, state, settings));
   state.settings = std::move(settings);
-  HIPPOCRYPT_TRY(auto session, OracleSession::of_run(config, model, machine_threads()));
+  HIPPOCRYPT_TRY(auto session, OracleSession::of_run(config, bundle, machine_threads()));
   if (!session->server_note().empty()) own.on_note("blind server: " + session->server_note());
   std::filesystem::path folder;
   if (own.resume) {

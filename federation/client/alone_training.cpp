@@ -37,9 +37,8 @@ class Comparison {
 
   Result<AloneComparison> run() {
     HIPPOCRYPT_TRY_VOID(check_may_train_alone(config_));
-    HIPPOCRYPT_TRY(auto bundle, model::open_model(config_.model.path.string()));
-    HIPPOCRYPT_TRY(auto residuals,
-                   residuals_for(config_.encryption, bundle.model, options_.threads));
+    HIPPOCRYPT_TRY(auto bundle, open_model_for(config_.encryption, config_.model.path.string()));
+    HIPPOCRYPT_TRY(auto residuals, residuals_for(config_.encryption, bundle, options_.threads));
     HIPPOCRYPT_TRY(model_, SharedModel::create(config_.encryption, std::move(bundle),
                                                std::move(residuals), nullptr));
     HIPPOCRYPT_TRY(notes_, deal_notes(config_));

@@ -1,8 +1,10 @@
 #include "federation/client/hospital.hpp"
 
 #include <limits>
+#include <optional>
 
 #include "base/allocation.hpp"
+#include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/heldout_loss.hpp"
 #include "federation/client/text_beginning.hpp"
@@ -11,6 +13,13 @@
 
 namespace hippocrypt::federation {
 namespace {
+
+/// A hospital's turn to compute, with its share of the cores.
+struct WorkTurn {
+  explicit WorkTurn(WorkSlots* slots) : slot{WorkSlots::acquire(slots)} {}
+  WorkSlots::Slot slot;
+  CoreShare cores;
+};
 
 struct Opened {
   std::shared_ptr<const SharedModel> model;
@@ -27,7 +36,8 @@ Status keep_beginning(const std::filesystem::path& folder, TextCodec& codec) {
 }
 
 /// The plan comes first where there is a choice: what is wrong with the notes shows at once.
-Result<Opened> open(const HospitalOptions& options, protocol::ProductTransport* server) {
+Result<Opened> open(const HospitalOptions& options, protocol::ProductTransport* server,
+                    const Watcher& watcher) {
   const FederationConfig& config = *options.config;
   if (options.model) {
     TextCodec codec = options.model->codec();
@@ -40,8 +50,9 @@ Result<Opened> open(const HospitalOptions& options, protocol::ProductTransport* 
   const std::string spec = config.model.path.string();
   const bool part_will_do =
       config.encryption.uses_server() || config.encryption.oracle == OracleKind::automatic;
-  HIPPOCRYPT_TRY(auto bundle,
-                 part_will_do ? model::open_hospital_model(spec) : model::open_model(spec));
+  HIPPOCRYPT_TRY(auto bundle, part_will_do&& model::is_hospital_part(spec)
+                                  ? model::open_hospital_model(spec)
+                                  : open_model_for(config.encryption, spec, watcher));
   TextCodec codec = text_codec(bundle);
   HIPPOCRYPT_TRY_VOID(keep_beginning(options.folder, codec));
   HIPPOCRYPT_TRY(auto plan, make_local_plan(config, options.index, codec, bundle.model.config,
@@ -57,10 +68,11 @@ Result<Opened> open(const HospitalOptions& options, protocol::ProductTransport* 
 }  // namespace
 
 Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options,
-                                                   protocol::ProductTransport* server) {
+                                                   protocol::ProductTransport* server,
+                                                   const Watcher& watcher) {
   const FederationConfig& config = *options.config;
   const auto slot = WorkSlots::acquire(options.slots.get());
-  HIPPOCRYPT_TRY(auto opened, open(options, server));
+  HIPPOCRYPT_TRY(auto opened, open(options, server, watcher));
   const SharedModel& model = *opened.model;
   std::unique_ptr<Hospital> hospital{new Hospital};
   hospital->slots_ = options.slots;
@@ -106,7 +118,7 @@ Hospital::Costs Hospital::costs() const {
 }
 
 Status Hospital::measure_start(const Watcher& watcher) {
-  const auto slot = WorkSlots::acquire(slots_.get());
+  const WorkTurn turn{slots_.get()};
   HIPPOCRYPT_TRY_VOID(site_->prepare(*oracle_, watcher));
   if (is_measured_) return {};
   HIPPOCRYPT_TRY(report_.loss_before,
@@ -131,16 +143,16 @@ Result<double> Hospital::loss_of_global(const std::vector<float>& global, const 
 
 Result<double> Hospital::measure(const RoundStart& start) {
   if (start.round == 1) return report_.loss_before;  // the same adapter
-  const auto slot = WorkSlots::acquire(slots_.get());
+  const WorkTurn turn{slots_.get()};
   return loss_of_global(start.values, "evaluation", start.round, WorkKind::training);
 }
 
 Update Hospital::train(const RoundStart& start, const std::atomic<bool>& stop,
                        const StepCallback& on_step) {
-  auto slot = WorkSlots::acquire(slots_.get());
-  if (!slots_) keep_memory_between_steps();
+  std::optional<WorkTurn> turn{slots_.get()};
   const auto began = std::chrono::steady_clock::now();
   const FederationConfig& config = site_->config();
+  if (!slots_ || !config.encryption.uses_server()) keep_memory_between_steps();
   oracle_->set_capacity(step_room(config.training, config.encryption).pass_tokens);
   const auto report_work = [&](std::uint64_t step, std::uint64_t tokens) {
     if (!on_work_) return;
@@ -154,7 +166,7 @@ Update Hospital::train(const RoundStart& start, const std::atomic<bool>& stop,
   report_work(0, 0);
   auto answer = rounds_->train(start, stop, after_step, [this] { return traffic(); });
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-  slot.release();
+  turn.reset();
   wait_out(took * (site_->hospital().site.slowness(start.round) - 1), stop);
   Update update;
   if (answer) {
@@ -187,12 +199,12 @@ Report Hospital::account() const {
 }
 
 Report Hospital::leave() {
-  const auto slot = WorkSlots::acquire(slots_.get());
+  const WorkTurn turn{slots_.get()};
   return account();
 }
 
 Report Hospital::finish(const FinalAdapter& final) {
-  const auto slot = WorkSlots::acquire(slots_.get());
+  const WorkTurn turn{slots_.get()};
   const auto loss = loss_of_global(final.values, "evaluation after", 0, WorkKind::loss_after);
   Report report = account();
   if (loss) {

@@ -51,7 +51,8 @@ class Hospital {
   /// Loads model, tokenizer and notes, opens the ledger, fetches hints from `server` (needed with
   /// the encrypted oracle only; must outlive the hospital). Errors: those of its parts.
   static Result<std::unique_ptr<Hospital>> create(HospitalOptions options,
-                                                  protocol::ProductTransport* server);
+                                                  protocol::ProductTransport* server,
+                                                  const Watcher& watcher = {});
 
   Join join() const { return {site_->name(), site_->adapter_hash(), {}}; }
   const LocalSite& site() const { return *site_; }

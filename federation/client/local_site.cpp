@@ -123,6 +123,9 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
   trainer.training = config.training;
   trainer.aggregation = config.aggregation;
   trainer.room = step_room(config.training, config.encryption);
+  if (!config.encryption.uses_server()) {
+    trainer.micro_batch_tokens = micro_batch_tokens(config, model_config, site->options_.threads);
+  }
   // Somebody watches when a step's messages come.
   trainer.fill_passes = site->options_.fill_passes && config.encryption.uses_server();
   trainer.dummy_tokens =

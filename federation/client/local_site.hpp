@@ -11,6 +11,7 @@
 #include "federation/client/local_plan.hpp"
 #include "federation/client/local_trainer.hpp"
 #include "federation/client/oracle_factory.hpp"
+#include "federation/client/run_model.hpp"
 #include "privacy/ledger/ledger.hpp"
 
 namespace hippocrypt::federation {
@@ -41,12 +42,6 @@ struct LocalSiteOptions {
   /// Of the accounts of all sites of the process; null: its own.
   std::shared_ptr<privacy::PldWorkspace> workspace;
   bool fill_passes = true;  ///< where there is a server; false is a bug, planted by audits
-};
-
-/// Whoever waits for a site's preparation.
-struct Watcher {
-  std::function<void(const std::string&)> note = [](const std::string&) {};
-  std::function<bool()> is_stopped = [] { return false; };
 };
 
 class LocalSite {

@@ -27,10 +27,10 @@ std::size_t size_of(const model::LoraAdapter& adapter, model::Trainable trainabl
   return std::accumulate(sizes.begin(), sizes.end(), std::size_t{0});
 }
 
-/// Sum of weight times loss over the units' tokens.
-double loss_of(const model::Batch& batch, const model::LossReport& report,
-               const std::vector<std::vector<model::SequenceSpan>>& units) {
-  double sum = 0;
+/// Adds weight times loss of the units' tokens one by one, so the sum does not depend on the
+/// passes.
+void add_losses(const model::Batch& batch, const model::LossReport& report,
+                const std::vector<std::vector<model::SequenceSpan>>& units, double& sum) {
   for (const auto& spans : units) {
     for (const model::SequenceSpan& span : spans) {
       for (std::size_t t = span.begin; t < span.begin + span.count; ++t) {
@@ -38,7 +38,6 @@ double loss_of(const model::Batch& batch, const model::LossReport& report,
       }
     }
   }
-  return sum;
 }
 
 }  // namespace
@@ -135,16 +134,20 @@ Status LocalTrainer::set_inputs(model::Batch& batch, const HiddenStates::Sequenc
   return {};
 }
 
-Result<double> LocalTrainer::pass(const std::vector<std::size_t>& members,
-                                  privacy::LotAccumulator& accumulator,
-                                  privacy::LotAccumulator& discarded) {
+Status LocalTrainer::pass(const std::vector<std::size_t>& members,
+                          privacy::LotAccumulator& accumulator, privacy::LotAccumulator& discarded,
+                          double& loss) {
   Lot lot = pack(members);
   HIPPOCRYPT_TRY_VOID(set_inputs(lot.batch, sequences_of(units_, members)));
   announce_units(lot);
   if (lot.batch.tokens.size() > options_.most_tokens_in_memory) {
-    Result<double> loss = spilled_pass(lot, accumulator, discarded);
-    if (loss || loss.error().code != Errc::io) return loss;
-    return Error{Errc::io, loss.error().detail +
+    const auto report = spilled_pass(lot, accumulator, discarded);
+    if (report) {
+      add_losses(lot.batch, *report, lot.unit_spans, loss);
+      return {};
+    }
+    if (report.error().code != Errc::io) return report.error();
+    return Error{Errc::io, report.error().detail +
                                "; name another folder for activations with training.cache, or "
                                "raise training.activation_mib"};
   }
@@ -152,11 +155,13 @@ Result<double> LocalTrainer::pass(const std::vector<std::size_t>& members,
                                                                 options_.training.backprop));
   add_units(step.tape, lot.unit_spans, accumulator, options_.threads);
   add_units(step.tape, lot.dummy_spans, discarded, options_.threads);
-  return loss_of(lot.batch, step.report, lot.unit_spans);
+  add_losses(lot.batch, step.report, lot.unit_spans, loss);
+  return {};
 }
 
-Result<double> LocalTrainer::spilled_pass(const Lot& lot, privacy::LotAccumulator& accumulator,
-                                          privacy::LotAccumulator& discarded) {
+Result<model::LossReport> LocalTrainer::spilled_pass(const Lot& lot,
+                                                     privacy::LotAccumulator& accumulator,
+                                                     privacy::LotAccumulator& discarded) {
   HIPPOCRYPT_TRY(const auto file, SealedFile::temporary(options_.spill_folder));
   SpilledGradients units{*file, lot.unit_spans, accumulator, options_.threads};
   SpilledGradients dummies{*file, lot.dummy_spans, discarded, options_.threads};
@@ -170,7 +175,7 @@ Result<double> LocalTrainer::spilled_pass(const Lot& lot, privacy::LotAccumulato
                                                options_.training.backprop, &spill));
   HIPPOCRYPT_TRY_VOID(units.add_to_lot());
   HIPPOCRYPT_TRY_VOID(dummies.add_to_lot());
-  return loss_of(lot.batch, step.report, lot.unit_spans);
+  return step.report;
 }
 
 Result<Matrix> LocalTrainer::states_of(const HiddenStates::Sequences& sequences) {
@@ -212,9 +217,10 @@ Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_
   StepReport report;
   report.learning_rate = schedule_.at(index);
   const auto passes = [&]() -> Status {
-    for (const auto& members : split_lot(lot, unit_tokens_, options_.room)) {
-      HIPPOCRYPT_TRY(const double loss, pass(members, accumulator, discarded));
-      report.loss += loss;
+    const std::size_t micro = options_.micro_batch_tokens;
+    for (const auto& members : micro > 0 ? micro_batches(lot, unit_tokens_, micro)
+                                         : split_lot(lot, unit_tokens_, options_.room)) {
+      HIPPOCRYPT_TRY_VOID(pass(members, accumulator, discarded, report.loss));
     }
     return {};
   };

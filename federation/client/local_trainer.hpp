@@ -1,7 +1,7 @@
 #pragma once
 // One hospital's DP-SGD on its adapter, through a LinearOracle. Each step draws a Poisson lot,
-// packs it into a constant number of passes of a constant number of tiles, cuts out and clips every
-// unit's own gradient, adds noise and lets the optimizer move the adapter.
+// packs it into passes (with a blind server, a constant number of a constant size), cuts out and
+// clips every unit's own gradient, adds noise and lets the optimizer move the adapter.
 
 #include <atomic>
 #include <functional>
@@ -46,6 +46,8 @@ struct LocalTrainerOptions {
   TrainingConfig training;
   AggregationConfig aggregation;  ///< for its part in a federation's rounds
   StepRoom room;
+  /// Above 0, nobody sees the passes, and a step takes as many of this size as its lot needs.
+  std::size_t micro_batch_tokens = 0;
   /// Fill every pass with dummy sequences, worked on like the units' and then thrown away, so that
   /// the time between a step's messages does not follow its lot.
   bool fill_passes = false;
@@ -157,8 +159,8 @@ class LocalTrainer {
   void announce_units(const Lot& lot);
   /// Gives the batch what stands in for the embeddings of its sequences, if anything does.
   Status set_inputs(model::Batch& batch, const HiddenStates::Sequences& sequences);
-  Result<double> spilled_pass(const Lot& lot, privacy::LotAccumulator& accumulator,
-                              privacy::LotAccumulator& discarded);
+  Result<model::LossReport> spilled_pass(const Lot& lot, privacy::LotAccumulator& accumulator,
+                                         privacy::LotAccumulator& discarded);
   /// What a step trains.
   model::Trainable active_at(std::uint64_t step) const;
   /// An optimizer for what the step trains, a new one where another factor's turn begins.
@@ -168,9 +170,9 @@ class LocalTrainer {
                                          std::uint64_t step);
   /// One step of the optimizer on what is being trained; `values`, which the adapter holds, follow.
   void move(std::vector<float>& values, std::span<const float> gradient, double learning_rate);
-  /// Forward and backward of one pass; adds its units' gradients. Returns the sum of their losses.
-  Result<double> pass(const std::vector<std::size_t>& members, privacy::LotAccumulator& accumulator,
-                      privacy::LotAccumulator& discarded);
+  /// Forward and backward of one pass; adds its units' gradients, and their losses to `loss`.
+  Status pass(const std::vector<std::size_t>& members, privacy::LotAccumulator& accumulator,
+              privacy::LotAccumulator& discarded, double& loss);
   Result<StepReport> step(privacy::PrivateRound& round, std::uint64_t index,
                           std::vector<float>& values);
 

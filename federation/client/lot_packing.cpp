@@ -9,20 +9,26 @@ StepRoom step_room(const TrainingConfig& training, const EncryptionConfig& encry
           training.max_patient_tokens};
 }
 
+std::vector<std::vector<std::size_t>> micro_batches(const std::vector<std::size_t>& members,
+                                                    std::span<const std::uint32_t> unit_tokens,
+                                                    std::size_t tokens) {
+  std::vector<std::vector<std::size_t>> groups;
+  std::size_t used = 0;
+  for (const std::size_t member : members) {
+    if (groups.empty() || used + unit_tokens[member] > tokens) {
+      groups.emplace_back();
+      used = 0;
+    }
+    used += unit_tokens[member];
+    groups.back().push_back(member);
+  }
+  return groups;
+}
+
 std::vector<std::vector<std::size_t>> split_lot(const std::vector<std::size_t>& members,
                                                 std::span<const std::uint32_t> unit_tokens,
                                                 const StepRoom& room) {
-  std::vector<std::vector<std::size_t>> passes(1);
-  std::size_t used = 0;
-  for (const std::size_t member : members) {
-    const std::size_t tokens = unit_tokens[member];
-    if (used + tokens > room.pass_tokens) {
-      passes.emplace_back();
-      used = 0;
-    }
-    used += tokens;
-    passes.back().push_back(member);
-  }
+  auto passes = micro_batches(members, unit_tokens, room.pass_tokens);
   HIPPOCRYPT_CHECK(passes.size() <= room.passes, "a lot above its capacity");
   passes.resize(room.passes);
   return passes;

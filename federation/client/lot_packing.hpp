@@ -1,6 +1,6 @@
 #pragma once
-// How a lot is spread over the passes of a step. Every pass has the same size whatever it holds, so
-// what is sent says nothing about the lot.
+// How a lot is spread over the passes of a step. With a blind server every pass has the same size
+// whatever it holds, so what is sent says nothing about the lot.
 
 #include <cstddef>
 #include <cstdint>
@@ -31,5 +31,11 @@ StepRoom step_room(const TrainingConfig& training, const EncryptionConfig& encry
 std::vector<std::vector<std::size_t>> split_lot(const std::vector<std::size_t>& members,
                                                 std::span<const std::uint32_t> unit_tokens,
                                                 const StepRoom& room);
+
+/// Groups the members in order into micro-batches of up to `tokens`. A longer member is alone, and
+/// no group is empty.
+std::vector<std::vector<std::size_t>> micro_batches(const std::vector<std::size_t>& members,
+                                                    std::span<const std::uint32_t> unit_tokens,
+                                                    std::size_t tokens);
 
 }  // namespace hippocrypt::federation

@@ -2,6 +2,8 @@
 
 #include "base/byte_reader.hpp"
 #include "base/random.hpp"
+#include "model/files/open_weights.hpp"
+#include "model/packed_oracle.hpp"
 #include "model/plain_oracle.hpp"
 #include "model/residual_oracle.hpp"
 #include "model/split_oracle.hpp"
@@ -31,6 +33,22 @@ class PlainFp32 final : public HospitalOracle {
   model::PlainFp32Oracle oracle_;
 };
 
+class Packed final : public HospitalOracle {
+ public:
+  Packed(const std::shared_ptr<const model::PackedWeights>& weights, std::size_t threads)
+      : identity_{weights->identity}, oracle_{weights, threads} {}
+  model::LinearOracle& get() override { return oracle_; }
+  void identify(Sha256& hash) const override { hash.add_field("packed").add_field(identity_); }
+
+ private:
+  Hash256 identity_;
+  model::PackedOracle oracle_;
+};
+
+void add_quantized(Sha256& hash, const model::QuantizedMatrix& matrix) {
+  hash.add_field(raw_bytes(matrix.row_scale)).add_field(raw_bytes(matrix.values));
+}
+
 class PlainInt8 final : public HospitalOracle {
  public:
   PlainInt8(std::shared_ptr<const model::Int8Weights> weights, std::size_t threads)
@@ -38,9 +56,7 @@ class PlainInt8 final : public HospitalOracle {
   model::LinearOracle& get() override { return oracle_; }
   void identify(Sha256& hash) const override {
     for (const auto& block : weights_->blocks) {
-      for (const auto& matrix : block) {
-        hash.add_field(raw_bytes(matrix.row_scale)).add_field(raw_bytes(matrix.values));
-      }
+      for (const auto& matrix : block) add_quantized(hash, matrix);
     }
   }
 
@@ -163,6 +179,7 @@ std::unique_ptr<HospitalOracle> make_rounded(const EncryptionConfig& encryption,
                                              std::size_t threads,
                                              std::shared_ptr<StepRandom> random) {
   if (parts.base) return std::make_unique<PlainFp32>(parts.base, threads);
+  if (parts.packed) return std::make_unique<Packed>(parts.packed, threads);
   if (!parts.setup) return std::make_unique<PlainInt8>(parts.int8, threads);
   HIPPOCRYPT_CHECK(server != nullptr);
   auto remote = std::make_unique<Encrypted>(parts, *server, encryption, threads, std::move(random));
@@ -184,6 +201,7 @@ Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption
 Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption,
                                               const model::ModelBundle& bundle,
                                               std::size_t threads) {
+  if (bundle.packed) return model::ChannelResiduals{};
   if (!bundle.part) return residuals_for(encryption, bundle.model, threads);
   if (encryption.exact_channels == 0) return model::ChannelResiduals{};
   if (bundle.part->exact_channels == encryption.exact_channels) return bundle.part->residuals;
@@ -252,6 +270,25 @@ Result<std::unique_ptr<HospitalOracle>> HospitalOracle::create(
                                                  std::move(residuals)));
   HIPPOCRYPT_TRY_VOID(parts.check_with(std::move(key), server));
   return create(encryption, parts, server, threads);
+}
+
+Status identify_unpacked(const EncryptionConfig& encryption, const std::string& spec,
+                         Sha256& hash) {
+  const auto sink = [&hash](model::Model& read, std::uint32_t block) -> Status {
+    for (const Matrix& weights : std::exchange(read.base.blocks[block], {})) {
+      HIPPOCRYPT_TRY(const auto quantized, model::quantize_rows(weights));
+      add_quantized(hash, quantized);
+    }
+    return {};
+  };
+  HIPPOCRYPT_TRY(const model::Model rest, model::open_weights(spec, sink));
+  if (encryption.exact_channels == 0) return {};
+  for (const model::LinearSite site : model::linear_sites(0, 1)) {
+    hash.add_u64(
+        std::min<std::size_t>(encryption.exact_channels,
+                              rest.config.in_features(site.group) / model::least_inputs_a_channel));
+  }
+  return {};
 }
 
 std::string wrap_warning(const HospitalOracle& oracle) {

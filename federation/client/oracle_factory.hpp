@@ -22,8 +22,8 @@ namespace hippocrypt::federation {
 Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption,
                                               const model::Model& model, std::size_t threads);
 
-/// The same of a model as it was opened; a hospital's part has them with it. Errors: also mismatch
-/// (a part that was made for another number of exact channels).
+/// The same of a model as it was opened; a hospital's part has them with it, and a packed model
+/// needs none. Errors: also mismatch (a part that was made for another number of exact channels).
 Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption,
                                               const model::ModelBundle& bundle,
                                               std::size_t threads);
@@ -32,15 +32,16 @@ Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption
 /// stay at home.
 model::BaseWeights weights_for_server(const EncryptionConfig& encryption, model::BaseWeights& base);
 
-/// What the oracles of one model have in common, immutable and shared: exact weights, int8 weights
-/// or the server's setup, of which one is there (the last two for a split model), and residuals,
-/// unless there are none.
+/// What the oracles of one model have in common, immutable and shared: exact weights, packed
+/// weights, int8 weights or the server's setup, of which one is there (the last two for a split
+/// model), and residuals, unless there are none.
 struct OracleParts {
-  std::shared_ptr<const model::BaseWeights> base;
-  std::shared_ptr<const model::Int8Weights> int8;
-  std::shared_ptr<const protocol::ServerSetup> setup;
-  std::shared_ptr<const model::ChannelResiduals> residuals;
-  SharedCheckKey check_key;
+  std::shared_ptr<const model::BaseWeights> base = {};
+  std::shared_ptr<const model::PackedWeights> packed = {};
+  std::shared_ptr<const model::Int8Weights> int8 = {};
+  std::shared_ptr<const protocol::ServerSetup> setup = {};
+  std::shared_ptr<const model::ChannelResiduals> residuals = {};
+  SharedCheckKey check_key = {};
 
   /// The parts of HospitalOracle::create(), and its errors. With a keeper the setup comes without
   /// hints, and those from it (protocol/client/hint_store.hpp). `weights` as of
@@ -89,6 +90,10 @@ class HospitalOracle {
   /// Adds what decides the products, apart from the noise of the encryption.
   virtual void identify(Sha256& hash) const = 0;
 };
+
+/// Adds what identify() adds for plain-int8 on the model at `spec` where that is not packed. It
+/// reads the model one layer at a time. Errors: those of open_weights.
+Status identify_unpacked(const EncryptionConfig& encryption, const std::string& spec, Sha256& hash);
 
 /// A sentence if the checked scale has dropped enough products to matter, or else nothing.
 std::string wrap_warning(const HospitalOracle& oracle);

@@ -5,11 +5,22 @@
 #include <chrono>
 
 #include "base/byte_reader.hpp"
+#include "base/file.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/scale_calibration.hpp"
+#include "federation/client/spilled_pass.hpp"
 
 namespace hippocrypt::federation {
 namespace {
+
+/// Adds what decides the hidden states besides the frozen matrices, and returns the hash.
+Hash256 with_client_weights(Sha256& hash, const model::ClientWeights& weights) {
+  hash.add_field(embedding_fingerprint(weights.embedding_table()));
+  for (const model::BlockVector vector : model::block_vectors) {
+    for (const auto& values : weights.of(vector)) hash.add_field(raw_bytes(values));
+  }
+  return hash.finish();
+}
 
 /// Names what the hidden states before `block` are computed with.
 Hash256 state_origin(const HospitalOracle& oracle, const model::ModelConfig& shape,
@@ -17,11 +28,40 @@ Hash256 state_origin(const HospitalOracle& oracle, const model::ModelConfig& sha
   Sha256 hash;
   hash.add_field(shape.fingerprint()).add_u64(block);
   oracle.identify(hash);
-  hash.add_field(embedding_fingerprint(weights.embedding_table()));
-  for (const model::BlockVector vector : model::block_vectors) {
-    for (const auto& values : weights.of(vector)) hash.add_field(raw_bytes(values));
+  // The identity of a packed model covers all of its weights.
+  return weights.packed_head.empty() ? with_client_weights(hash, weights) : hash.finish();
+}
+
+std::filesystem::path states_file(const std::filesystem::path& folder, const LocalSite& site,
+                                  const Hash256& origin) {
+  return folder / fmt::format("{}-{:.16}.states", site.name(), to_hex(origin));
+}
+
+bool has_any_states(const std::filesystem::path& folder, const LocalSite& site) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry{folder, error};
+       !error && entry != std::filesystem::directory_iterator{}; entry.increment(error)) {
+    const std::string file = entry->path().filename().string();
+    if (file.starts_with(site.name() + "-") && file.ends_with(".states")) return true;
   }
-  return hash.finish();
+  return false;
+}
+
+/// Points `source` to the states that a release without packed weights has left, if there are any.
+Status adopt_unpacked_states(const LocalSite& site, const model::ModelConfig& shape,
+                             const model::ClientWeights& weights, HiddenStates::Source& source) {
+  const std::filesystem::path folder = source.file.parent_path();
+  if (weights.packed_head.empty() || is_there(source.file) || !has_any_states(folder, site))
+    return {};
+  Sha256 hash;
+  hash.add_field(shape.fingerprint()).add_u64(source.block);
+  HIPPOCRYPT_TRY_VOID(
+      identify_unpacked(site.config().encryption, site.config().model.path.string(), hash));
+  HiddenStates::Source earlier = source;
+  earlier.model = with_client_weights(hash, weights);
+  earlier.file = states_file(folder, site, earlier.model);
+  if (HiddenStates::open(earlier)) source = std::move(earlier);
+  return {};
 }
 
 }  // namespace
@@ -51,15 +91,12 @@ Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher)
   if (block == 0) return {};
   const Hash256 origin = state_origin(oracle, model_config_, *weights_, block);
   HiddenStates::Source source{
-      cache_folder() / fmt::format("{}-{:.16}.states", name(), to_hex(origin)),
-      origin,
-      block,
-      model_config_->hidden,
-      {}};
+      states_file(cache_folder(), *this, origin), origin, block, model_config_->hidden, {}};
   for (const DataUnit& unit : trainer_->units()) {
     for (const TokenSequence& sequence : unit.sequences) source.sequences.push_back(&sequence);
   }
   for (const TokenSequence& sequence : heldout_) source.sequences.push_back(&sequence);
+  HIPPOCRYPT_TRY_VOID(adopt_unpacked_states(*this, model_config_, *weights_, source));
 
   Result<HiddenStates> states = HiddenStates::open(source);
   watcher.note(fmt::format("{} the hidden states below block {} in {}",
@@ -75,7 +112,13 @@ Result<HiddenStates> LocalSite::compute_states(const HiddenStates::Source& sourc
                                                HospitalOracle& oracle, const Watcher& watcher) {
   HiddenStates::Work work;
   work.pass_tokens = step_room(config().training, config().encryption).pass_tokens;
-  if (config().encryption.uses_server()) work.constant_passes = hidden_state_passes(config());
+  if (config().encryption.uses_server()) {
+    work.constant_passes = hidden_state_passes(config());
+  } else {
+    work.pass_tokens =
+        std::max<std::size_t>(config().training.max_note_tokens,
+                              micro_batch_tokens(config(), model_config_, options_.threads));
+  }
   oracle.set_capacity(work.pass_tokens);
   std::size_t passes = 0, notes = 0;
   auto told = std::chrono::steady_clock::now();

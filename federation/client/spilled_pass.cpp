@@ -15,12 +15,29 @@ std::uint64_t cached_values(const FederationConfig& config, const model::ModelCo
          std::uint64_t{config.adapter.rank} * config.adapter.targets.size();
 }
 
+namespace {
+
+std::uint64_t cached_bytes_a_token(const FederationConfig& config,
+                                   const model::ModelConfig& shape) {
+  const std::size_t blocks = shape->blocks - config.adapter.first_block(shape->blocks);
+  return blocks * cached_values(config, shape) * sizeof(float);
+}
+
+}  // namespace
+
 std::size_t most_tokens_in_memory(const FederationConfig& config, const model::ModelConfig& shape) {
   static const std::uint64_t available = available_memory().value_or(UINT64_MAX);
   const std::uint64_t mib = config.training.activation_mib;
-  const std::uint64_t bytes = mib == left_open ? available / 3 : mib << 20;
-  const std::size_t blocks = shape->blocks - config.adapter.first_block(shape->blocks);
-  return bytes / (blocks * cached_values(config, shape) * sizeof(float));
+  return (mib == left_open ? available / 3 : mib << 20) / cached_bytes_a_token(config, shape);
+}
+
+std::size_t micro_batch_tokens(const FederationConfig& config, const model::ModelConfig& shape,
+                               std::size_t threads) {
+  constexpr std::size_t least_tokens = 256, tokens_a_thread = 32, bytes_a_thread = 384 << 20;
+  return std::clamp<std::size_t>(
+      std::min(threads * bytes_a_thread / cached_bytes_a_token(config, shape),
+               most_tokens_in_memory(config, shape)),
+      1, std::max(least_tokens, threads * tokens_a_thread));
 }
 
 SpilledGradients::SpilledGradients(SealedFile& file,

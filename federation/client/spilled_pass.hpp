@@ -18,6 +18,11 @@ std::uint64_t cached_values(const FederationConfig& config, const model::ModelCo
 /// Larger passes are spilled.
 std::size_t most_tokens_in_memory(const FederationConfig& config, const model::ModelConfig& shape);
 
+/// Returns the tokens of a micro-batch in local compute: enough to use each weight many times and
+/// to keep all threads busy, and few enough for the caches and the memory. It changes no result.
+std::size_t micro_batch_tokens(const FederationConfig& config, const model::ModelConfig& shape,
+                               std::size_t threads);
+
 /// Does what add_units() does, with the same result, from one block's tape at a time.
 class SpilledGradients {
  public:

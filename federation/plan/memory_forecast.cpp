@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "base/parallel.hpp"
 #include "crypto/core/params.hpp"
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/client/run_model.hpp"
 #include "federation/client/spilled_pass.hpp"
 #include "federation/plan/server_traffic.hpp"
 #include "model/files/hospital_part.hpp"
@@ -103,6 +105,17 @@ MemoryForecast forecast_memory(const FederationConfig& config,
   }
   if (encryption.oracle == OracleKind::plain_fp32) out.shared += frozen * word;
   if (encryption.oracle == OracleKind::plain_int8) out.shared += 2 * frozen;
+  if (packs_model(encryption) && model::gains_by_packing(model_config) &&
+      !model::is_hospital_part(config.model.path)) {
+    // The packed model is mapped, and of its float tables only the rows of tokens are read.
+    out.model = 0;
+    out.shared = model::packed_model_bytes(model_config) - client * word;
+  }
+  if (!encryption.uses_server()) {
+    const std::size_t micro = micro_batch_tokens(config, model_config, machine_threads());
+    pass_tokens =
+        std::min(pass_tokens, std::max<std::size_t>(micro, config.training.max_patient_tokens));
+  }
   const auto params = params_of(encryption);
   const auto traffic = server_traffic(config, model_config);
   if (encryption.uses_server() && params && traffic) {

@@ -107,6 +107,9 @@ class SimulatedClock {
     const EncryptionConfig& encryption = config_.encryption;
     auto in = static_cast<double>(shape_.in_features(site.group));
     auto out = static_cast<double>(shape_.out_features(site.group));
+    if (encryption.server_blocks == 0 && given_.speeds.packed_weight > 0) {
+      return in * out * tokens * given_.speeds.packed_weight;
+    }
     if (site.block >= encryption.server_blocks)
       return in * out * tokens * given_.speeds.home_weight;
     if (is_backward) std::swap(in, out);

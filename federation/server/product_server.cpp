@@ -27,11 +27,11 @@ struct OpenedModel {
 /// Keeps the weights of `wanted.blocks` only.
 Result<OpenedModel> open_model(const ModelToServe& wanted, const EncryptionConfig& encryption) {
   std::optional<model::ModelFingerprint> hash;
-  const auto sink = [&](const model::ModelConfig& config, std::uint32_t block,
-                        model::BlockWeights& weights) {
-    if (!hash) hash.emplace(config, config->blocks);
-    hash->add(weights);
-    if (!wanted.blocks.holds(block)) weights = {};
+  const auto sink = [&](model::Model& read, std::uint32_t block) {
+    if (!hash) hash.emplace(read.config, read.config->blocks);
+    hash->add(read.base.blocks[block]);
+    if (!wanted.blocks.holds(block)) read.base.blocks[block] = {};
+    return Status{};
   };
   HIPPOCRYPT_TRY(auto opened, model::open_weights(wanted.spec, sink));
   if (encryption.blind_head) model::offer_head(opened);

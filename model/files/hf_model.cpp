@@ -58,7 +58,7 @@ Status for_each_block_tensor(const ModelConfig& config, std::uint32_t block, con
   return {};
 }
 
-using BlockHook = std::function<void(std::uint32_t block)>;
+using BlockHook = std::function<Status(std::uint32_t block)>;
 
 /// The same for the whole model. `begin` and `end` are called before and after each block.
 template <class Visit>
@@ -68,9 +68,9 @@ Status for_each_tensor(const ModelConfig& config, const Visit& visit, const Bloc
   HIPPOCRYPT_TRY_VOID(visit(std::string{embedding_name}, vocab_shape,
                             [](auto& model) { return model.client.embedding.values(); }));
   for (std::uint32_t block = 0; block < config->blocks; ++block) {
-    if (begin) begin(block);
+    if (begin) HIPPOCRYPT_TRY_VOID(begin(block));
     HIPPOCRYPT_TRY_VOID(for_each_block_tensor(config, block, visit));
-    if (end) end(block);
+    if (end) HIPPOCRYPT_TRY_VOID(end(block));
   }
   HIPPOCRYPT_TRY_VOID(visit(std::string{final_norm_name}, Shape{config->hidden},
                             [](auto& model) { return std::span{model.client.final_norm}; }));
@@ -131,10 +131,11 @@ Result<Model> load_model_folder(const std::filesystem::path& folder,
   };
   HIPPOCRYPT_TRY_VOID(for_each_tensor(
       config, read,
-      [&](std::uint32_t block) { model.base.blocks[block] = zero_block_weights(config); },
       [&](std::uint32_t block) {
-        if (sink) sink(config, block, model.base.blocks[block]);
-      }));
+        model.base.blocks[block] = zero_block_weights(config);
+        return Status{};
+      },
+      [&](std::uint32_t block) { return sink ? sink(model, block) : Status{}; }));
   return model;
 }
 

@@ -1,6 +1,7 @@
 #include "model/files/open_weights.hpp"
 
 #include <optional>
+#include <utility>
 
 #include "base/file.hpp"
 #include "model/files/gguf/gguf_model.hpp"
@@ -30,10 +31,10 @@ Result<Model> open_weights(const std::string& spec, const BlockSink& sink) {
 
 Result<Hash256> open_fingerprint(const std::string& spec, bool with_head) {
   std::optional<ModelFingerprint> hash;
-  const auto sink = [&](const ModelConfig& config, std::uint32_t, BlockWeights& weights) {
-    if (!hash) hash.emplace(config, config->blocks);
-    hash->add(weights);
-    weights = {};
+  const auto sink = [&](Model& model, std::uint32_t block) {
+    if (!hash) hash.emplace(model.config, model.config->blocks);
+    hash->add(std::exchange(model.base.blocks[block], {}));
+    return Status{};
   };
   HIPPOCRYPT_TRY(const Model rest, open_weights(spec, sink));
   HIPPOCRYPT_CHECK(hash.has_value());  // a model has a block

@@ -26,6 +26,27 @@ std::size_t room_of(const std::vector<std::uint32_t>& prompt, const ModelConfig&
   return std::min(config->max_context, prompt.size() + options.max_tokens);
 }
 
+/// New prompts join a pass until it has so many tokens, which bounds its memory.
+constexpr std::size_t pass_prompt_tokens = 2048;
+
+/// Returns the cache of the tokens with which all prompts begin. It is empty if there are none.
+/// Each prompt keeps a last token of its own, behind which its logits are needed.
+Result<KvCache> common_beginning(const Decoder& decoder, const ModelConfig& config,
+                                 std::span<const std::vector<std::uint32_t>> prompts,
+                                 std::uint64_t limit_bytes) {
+  std::span<const std::uint32_t> common;
+  if (prompts.size() > 1) common = prompts.front();
+  for (const std::span<const std::uint32_t> prompt : prompts) {
+    const auto own = prompt.first(std::max<std::size_t>(prompt.size(), 1) - 1);
+    common = {common.begin(), std::ranges::mismatch(common, own).in1};
+  }
+  HIPPOCRYPT_TRY(KvCache cache,
+                 KvCache::create(config, std::max<std::size_t>(common.size(), 1), limit_bytes));
+  const Continuation first{&cache, common};
+  if (!common.empty()) HIPPOCRYPT_TRY_VOID(decoder.advance({&first, 1}));
+  return cache;
+}
+
 }  // namespace
 
 Status answer_prompts(const Decoder& decoder, const ModelConfig& config,
@@ -33,26 +54,32 @@ Status answer_prompts(const Decoder& decoder, const ModelConfig& config,
                       const ManyPromptsOptions& options, const AnswerSink& sink) {
   HIPPOCRYPT_CHECK(options.generation.copies == 1 && options.side_by_side > 0);
   const std::uint64_t token_bytes = KvCache::bytes_per_token(config);
+  HIPPOCRYPT_TRY(
+      const KvCache beginning,
+      common_beginning(decoder, config, options.share_beginning ? prompts : prompts.first(0),
+                       options.cache_limit_bytes));
   std::list<Place> places;
   std::uint64_t bytes = 0;
   for (std::size_t waiting = 0; waiting < prompts.size() || !places.empty();) {
-    while (waiting < prompts.size() && places.size() < options.side_by_side) {
+    std::vector<Continuation> next;
+    for (Place& place : places) next.push_back(place.writer.next());
+    for (std::size_t joined = 0; joined < pass_prompt_tokens && waiting < prompts.size() &&
+                                 places.size() < options.side_by_side;) {
       const std::size_t room = room_of(prompts[waiting], config, options.generation);
       if (!places.empty() && bytes + room * token_bytes > options.cache_limit_bytes) break;
       HIPPOCRYPT_TRY(KvCache cache, KvCache::create(config, room, options.cache_limit_bytes));
-      places.emplace_back(waiting++, std::move(cache), options.generation);
+      cache.begin_with(beginning);
+      const auto rest = std::span{prompts[waiting]}.subspan(beginning.tokens());
+      next.push_back(
+          {&places.emplace_back(waiting++, std::move(cache), options.generation).cache, rest});
       bytes += room * token_bytes;
-    }
-    std::vector<Continuation> next;
-    for (Place& place : places) {
-      const bool is_new = place.cache.tokens() == 0;
-      next.push_back(is_new ? Continuation{&place.cache, prompts[place.prompt]}
-                            : place.writer.next());
+      joined += rest.size();
     }
     HIPPOCRYPT_TRY(const Matrix logits, decoder.advance(next));
-    std::size_t column = 0;
+    const Matrix rows = logits_by_sequence(logits);
+    std::size_t row = 0;
     for (auto place = places.begin(); place != places.end();) {
-      HIPPOCRYPT_TRY_VOID(place->writer.write(logits, column++));
+      HIPPOCRYPT_TRY_VOID(place->writer.write(rows.row(row++)));
       if (!place->writer.done()) {
         ++place;
         continue;

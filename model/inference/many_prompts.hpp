@@ -12,13 +12,16 @@ struct ManyPromptsOptions {
   GenerationOptions generation;  ///< of each prompt; copies must be 1
   std::size_t side_by_side = 32;
   std::uint64_t cache_limit_bytes = std::uint64_t{4} << 30;  ///< of all keys and values together
+  /// Computes the tokens with which all prompts begin only once. A blind server would see from the
+  /// sizes of the passes how far the prompts agree.
+  bool share_beginning = true;
 };
 
 /// Told of every finished answer, in any order; false ends everything.
 using AnswerSink = std::function<bool(std::size_t prompt, GeneratedSequence answer)>;
 
-/// Fewer are side by side where the caches need it. A prompt's answer does not depend on the others
-/// but for rounding. Errors: those of generate; cancelled (by `sink`).
+/// Fewer are side by side where the caches need it. A prompt's answer does not depend on the
+/// others, save for the noise of a blind server. Errors: those of generate; cancelled (by `sink`).
 Status answer_prompts(const Decoder& decoder, const ModelConfig& config,
                       std::span<const std::vector<std::uint32_t>> prompts,
                       const ManyPromptsOptions& options, const AnswerSink& sink);

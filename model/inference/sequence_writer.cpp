@@ -6,33 +6,45 @@
 
 namespace hippocrypt::model {
 
+Matrix logits_by_sequence(const Matrix& logits) {
+  constexpr std::size_t cached_rows = 128;
+  Matrix rows = Matrix::for_overwrite(logits.cols(), logits.rows());
+  for (std::size_t first = 0; first < logits.rows(); first += cached_rows) {
+    const std::size_t end = std::min(logits.rows(), first + cached_rows);
+    for (std::size_t s = 0; s < logits.cols(); ++s) {
+      for (std::size_t v = first; v < end; ++v) rows(s, v) = logits(v, s);
+    }
+  }
+  return rows;
+}
+
 SequenceWriter::SequenceWriter(KvCache& cache, const GenerationOptions& options, std::size_t index)
     : cache_{&cache},
       options_{&options},
       state_{options.filter == nullptr ? TokenFilter::State{} : options.filter->start()},
       random_{options.seed, fmt::format("sampling {}", index)} {}
 
-Result<std::uint32_t> SequenceWriter::write(const Matrix& logits, std::size_t column) {
-  const std::size_t vocab = options_->vocab == 0 ? logits.rows() : options_->vocab;
-  std::vector<float> values(std::min(vocab, logits.rows()));
-  for (std::size_t v = 0; v < values.size(); ++v) values[v] = logits(v, column);
-  HIPPOCRYPT_TRY(const std::uint32_t token, choose(values));
+Result<std::uint32_t> SequenceWriter::write(std::span<const float> logits) {
+  if (options_->vocab != 0) logits = logits.first(std::min(options_->vocab, logits.size()));
+  HIPPOCRYPT_TRY(const std::uint32_t token, choose(logits));
   sequence_.tokens.push_back(token);
   done_ = finished();
   return token;
 }
 
-Result<std::uint32_t> SequenceWriter::choose(const std::vector<float>& logits) {
+Result<std::uint32_t> SequenceWriter::choose(std::span<const float> logits) {
   if (options_->filter == nullptr) return sample(logits, options_->sampling, random_);
   const std::size_t uncached = cache_->capacity_tokens() - cache_->tokens() + 1;
   const std::size_t room = std::min(options_->max_tokens - sequence_.tokens.size(), uncached);
-  std::vector<TokenFilter::Choice> choices;
-  std::vector<float> allowed;
-  for (const TokenFilter::Choice& choice : options_->filter->choices(state_, room)) {
-    if (choice.token >= logits.size()) continue;
-    choices.push_back(choice);
-    allowed.push_back(logits[choice.token]);
+  std::span<const TokenFilter::Choice> choices = options_->filter->choices(state_, room);
+  const auto has_logit = [&logits](const auto& choice) { return choice.token < logits.size(); };
+  std::vector<TokenFilter::Choice> fewer;
+  if (!std::ranges::all_of(choices, has_logit)) {
+    std::ranges::copy_if(choices, std::back_inserter(fewer), has_logit);
+    choices = fewer;
   }
+  std::vector<float> allowed(choices.size());
+  for (std::size_t i = 0; i < choices.size(); ++i) allowed[i] = logits[choices[i].token];
   if (choices.empty()) {
     return Error{Errc::limit_exceeded,
                  fmt::format("there is room for {} tokens, too few for any text that fits the "

@@ -5,21 +5,24 @@
 
 namespace hippocrypt::model {
 
+/// Turns logits (vocab, sequences) into a row for each sequence.
+Matrix logits_by_sequence(const Matrix& logits);
+
 class SequenceWriter {
  public:
   /// `index` tells it from other sequences with the same seed. Cache and options must outlive it.
   SequenceWriter(KvCache& cache, const GenerationOptions& options, std::size_t index);
 
-  /// Chooses the token behind the column's logits. Errors: those of sample; limit_exceeded (too
+  /// Chooses the token behind these logits. Errors: those of sample; limit_exceeded (too
   /// little room for what the filter wants).
-  Result<std::uint32_t> write(const Matrix& logits, std::size_t column);
+  Result<std::uint32_t> write(std::span<const float> logits);
   bool done() const { return done_; }
   /// The last token, which the cache does not have yet.
   Continuation next() const { return {cache_, std::span{sequence_.tokens}.last(1)}; }
   GeneratedSequence take() { return std::move(sequence_); }
 
  private:
-  Result<std::uint32_t> choose(const std::vector<float>& logits);
+  Result<std::uint32_t> choose(std::span<const float> logits);
   bool finished();
 
   KvCache* cache_;

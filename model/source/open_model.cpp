@@ -8,6 +8,7 @@
 #include "model/files/model_place.hpp"
 #include "model/files/ollama_store.hpp"
 #include "model/files/open_weights.hpp"
+#include "model/model_fingerprint.hpp"
 #include "model/source/gguf_text.hpp"
 #include "model/tokenizer/chat.hpp"
 #include "model/tokenizer/folder_tokenizer.hpp"
@@ -93,6 +94,31 @@ Result<ModelBundle> open_hospital_model(const std::string& spec) {
   HIPPOCRYPT_TRY(auto bundle, open_bundle(spec, folder_text(spec), load));
   bundle.part = std::move(part);
   return bundle;
+}
+
+Result<ModelBundle> open_model_packed(const std::string& spec, const PackingOptions& options) {
+  // The loaders know more about what is wrong with a model than its configuration shows.
+  const auto config = open_config(spec);
+  if (!config || !gains_by_packing(*config) || is_hospital_part(spec)) return open_model(spec);
+  HIPPOCRYPT_TRY(const std::filesystem::path path, locate_model(spec));
+  HIPPOCRYPT_TRY(ModelText text, open_model_text(spec));
+  HIPPOCRYPT_TRY(PackedModel packed, open_packed_weights(path, *config, options));
+  return ModelBundle{spec,
+                     {*config, {}, std::move(packed.client)},
+                     std::move(text.tokenizer),
+                     text.special,
+                     std::move(text.chat_template),
+                     {},
+                     std::make_shared<const PackedWeights>(std::move(packed.weights))};
+}
+
+Hash256 model_fingerprint(const ModelBundle& bundle) {
+  return bundle.packed ? bundle.packed->fingerprint : model_fingerprint(bundle.model, false);
+}
+
+Hash256 model_identity(const ModelBundle& bundle) {
+  if (bundle.packed) return bundle.packed->identity;
+  return model_identity(model_fingerprint(bundle), bundle.model.client);
 }
 
 Result<ModelText> open_model_text(const std::string& spec) {

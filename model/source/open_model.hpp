@@ -7,6 +7,7 @@
 #include "base/result.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/files/hospital_part.hpp"
+#include "model/source/packed_cache.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 #include "model/weights.hpp"
 
@@ -27,6 +28,7 @@ struct ModelBundle {
   SpecialTokenIds special;
   std::string chat_template;  ///< in Jinja, or of Ollama in the language of Go; empty without one
   std::optional<HospitalPart> part = {};  ///< where the model's base weights are not there
+  std::shared_ptr<const PackedWeights> packed = {};  ///< stands in for the base weights
 };
 
 /// `spec` is a Hugging Face folder with config.json, safetensors and a tokenizer, a GGUF file, or
@@ -38,6 +40,14 @@ Result<ModelBundle> open_model(const std::string& spec);
 /// The same, or the folder of a hospital's part, for those who need no frozen matrices. Errors:
 /// also those of load_hospital_part.
 Result<ModelBundle> open_hospital_model(const std::string& spec);
+
+/// The same for local products in int8. A model that gains_by_packing() comes packed and without
+/// its base weights. Errors: also those of open_packed_weights.
+Result<ModelBundle> open_model_packed(const std::string& spec, const PackingOptions& options);
+
+/// Returns model_fingerprint() and model_identity() of a whole model, packed or not.
+Hash256 model_fingerprint(const ModelBundle& bundle);
+Hash256 model_identity(const ModelBundle& bundle);
 
 /// Its text side alone, also of a hospital's part. Errors: those of open_model that do not concern
 /// the weights.

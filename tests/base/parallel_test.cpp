@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <stdexcept>
+#include <thread>
 #include <vector>
 
 namespace hippocrypt {
@@ -36,6 +37,26 @@ TEST(ParallelTest, CutsRangesByTheirSizeOnly) {
     EXPECT_EQ(count_at[4], 4U);
     EXPECT_EQ(count_at[8], 2U);
   }
+}
+
+/// Returns how many threads take part in work that has room for all of the machine's.
+std::size_t threads_at_work() {
+  std::vector<int> worked(machine_threads());
+  run_pieces(20 * worked.size(), worked.size(), [&](std::size_t, std::size_t worker) {
+    worked[worker] = 1;
+    std::this_thread::sleep_for(std::chrono::milliseconds{10});
+  });
+  return static_cast<std::size_t>(std::count(worked.begin(), worked.end(), 1));
+}
+
+TEST(ParallelTest, ATaskGetsTheCoresOfOneThatHasEnded) {
+  const CoreShare own;
+  std::thread{[] {
+    EXPECT_EQ(threads_at_work(), machine_threads());  // It has no share yet, and so no limit.
+    const CoreShare other;
+    EXPECT_EQ(threads_at_work(), (machine_threads() + 1) / 2);
+  }}.join();
+  EXPECT_EQ(threads_at_work(), machine_threads());
 }
 
 TEST(ParallelTest, AnExceptionLeavesOnTheCallersThread) {

@@ -89,6 +89,12 @@ std::vector<privacy::audit::CheckResult> server_view(const Packing& packing) {
   return privacy::audit::check_server_view(steps, random, 10'000);
 }
 
+TEST(LotPackingTest, MicroBatchesAreFilledInOrderAndNeverEmpty) {
+  const std::vector<std::uint32_t> tokens{4, 6, 30, 1, 10};
+  EXPECT_EQ(micro_batches({2, 0, 1, 3, 4}, tokens, 10), (Passes{{2}, {0, 1}, {3}, {4}}));
+  EXPECT_EQ(micro_batches({}, tokens, 10), Passes{});
+}
+
 TEST(LotPackingTest, ThePlantedBugOfTilesThatFollowTheLotIsCaught) {
   for (const auto& result : server_view(split_lot)) {
     EXPECT_TRUE(result.passes(1e-3)) << result.name << ": " << result.finding;

@@ -35,6 +35,18 @@ std::shared_ptr<const SharedModel> share(const FederationConfig& config,
       .value();
 }
 
+TEST_F(TrainingTest, AModelThatIsReadByLayersHasTheNameOfItsHiddenStates) {
+  EncryptionConfig& encryption = tiny_.config.encryption;
+  encryption.oracle = OracleKind::plain_int8;
+  for (const std::uint32_t channels : {0U, 1U, 32U}) {
+    encryption.exact_channels = channels;
+    Sha256 whole, by_layers;
+    HospitalOracle::create(encryption, share(tiny_.config)->oracle, nullptr, 1)->identify(whole);
+    ASSERT_TRUE(identify_unpacked(encryption, tiny_.config.model.path.string(), by_layers));
+    EXPECT_EQ(by_layers.finish(), whole.finish()) << channels;
+  }
+}
+
 /// What a hospital says in one round, without noise.
 std::vector<float> one_round(HospitalOptions options) {
   const auto hospital = Hospital::create(std::move(options), nullptr).value();

@@ -3,9 +3,12 @@
 #include <cmath>
 
 #include "model/inference/perplexity.hpp"
+#include "model/packed_oracle.hpp"
 #include "model/source/gguf_text.hpp"
+#include "model/source/open_model.hpp"
 #include "model/tokenizer/tokenizer_gguf.hpp"
 #include "real_model.hpp"
+#include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt {
 namespace {
@@ -30,6 +33,24 @@ TEST(RealText, PromptsHaveTheIdsOfTheReference) {
               item.at("ids").get<std::vector<model::TokenId>>())
         << text;
   }
+}
+
+TEST(RealText, PackedWeightsChangeThePerplexityByLessThanHalfAPercent) {
+  HIPPOCRYPT_NEED_REAL_MODEL();
+  const test_support::TemporaryFolder cache;
+  const auto bundle =
+      model::open_model_packed(test_support::real_model_path, {cache.path()}).value();
+  model::PackedOracle oracle{bundle.packed, test_support::test_threads()};
+  const model::Transformer transformer{
+      bundle.model.config, bundle.model.client, oracle, {test_support::test_threads()}};
+  const std::vector<model::Tokens> documents{
+      *bundle.tokenizer.encode(test_support::reference_text())};
+  const auto report = model::perplexity(transformer, nullptr, model::windows_of(documents, 512, {}),
+                                        512, [](std::size_t) { return true; })
+                          .value();
+  const double wanted = reference_json("perplexity.json").at("perplexity").get<double>();
+  std::printf("perplexity %.3f, reference %.3f\n", report.perplexity(), wanted);
+  EXPECT_NEAR(report.perplexity(), wanted, 0.005 * wanted);
 }
 
 TEST(RealText, HasThePerplexityOfTheReference) {

@@ -63,6 +63,12 @@ struct RealTraining {
     session = cli::OracleSession::create(options, model.config, std::move(model.base)).value();
     session->set_capacity(0);
   }
+  explicit RealTraining(model::ModelBundle packed)
+      : model{std::move(packed.model)},
+        reference(reference_json("training.json")),
+        adapter{reference_adapter(model.config)},
+        units{reference_units(reference)},
+        session{cli::OracleSession::of_packed(packed, test_threads())} {}
   RealTraining(const RealTraining&) = delete;
   RealTraining& operator=(const RealTraining&) = delete;
 

@@ -4,6 +4,8 @@ foreach(name hub_names hub_download progress)
            COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:hippocrypt>)
   set_tests_properties(Terminal.${name} PROPERTIES LABELS unit TIMEOUT 300)
 endforeach()
-add_test(NAME Terminal.real_hub
-         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/real_hub_test.py $<TARGET_FILE:hippocrypt>)
-set_tests_properties(Terminal.real_hub PROPERTIES LABELS slow TIMEOUT 900 SKIP_REGULAR_EXPRESSION "skipped=")
+foreach(name real_hub packed_model)
+  add_test(NAME Terminal.${name}
+           COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py $<TARGET_FILE:hippocrypt>)
+  set_tests_properties(Terminal.${name} PROPERTIES LABELS slow TIMEOUT 900 SKIP_REGULAR_EXPRESSION "skipped=")
+endforeach()

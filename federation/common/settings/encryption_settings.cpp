@@ -58,7 +58,8 @@ SettingRows settings_of(EncryptionConfig& config) {
        "requests that a hospital has under way at the same time"},
       {"exact_channels", whole(config.exact_channels, {0, 4096}), Use::result,
        "input channels of each matrix, at most a sixteenth of them, for which the hospital "
-       "corrects the rounding to int8 ([why](decisions/009-exact-channels.md)); 0 turns it off"},
+       "corrects the rounding to int8 ([why](decisions/009-exact-channels.md)); 0 turns it off. "
+       "A [packed model](local-compute.md) does not use it"},
       {"pad_mib", whole(config.pad_mib, {0, 1 << 20}), Use::other,
        "MiB of encryption pads that a hospital computes ahead on a thread of its own; useful if "
        "cores are idle. They are dropped at every reconnect, but a machine that is restored from a "

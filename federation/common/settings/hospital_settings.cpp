@@ -41,8 +41,9 @@ void add_common_rows(SettingRows& rows, HospitalConfig& config) {
 SettingRows settings_of(SimulationConfig& config) {
   return {
       {"workers", whole(config.workers, {0, 1024}), Use::other,
-       "hospitals that work at the same time. 0 means one for each core, and two for each core "
-       "with the blind server. Results do not depend on it"},
+       "hospitals that work at the same time. 0 means one for each core, or all if they are fewer "
+       "than two for each core; "
+       "with the blind server, two for each core. Results do not depend on it"},
       {"evaluate_every", whole(config.evaluate_every, {0, 1'000'000}), Use::other,
        "rounds between two evaluations on the held-out notes, which the report draws as a curve. "
        "0: only before and after the run. Each evaluation costs a forward pass of `eval_tiles` "

@@ -1,5 +1,7 @@
 #include "model/files/gguf/gguf_file.hpp"
 
+#include <sys/mman.h>
+
 #include <algorithm>
 #include <array>
 #include <fstream>
@@ -153,9 +155,15 @@ bool is_gguf_file(const std::filesystem::path& path) {
 Result<GgufFile> GgufFile::open(const std::filesystem::path& path, std::uint64_t limit_bytes) {
   HIPPOCRYPT_TRY(SharedBytes bytes, map_file(path, limit_bytes));
   auto file = parse(std::move(bytes), path.string());
+  if (file.has_value()) file->is_mapped_ = true;
   if (file.has_value() || file.error().code != Errc::malformed) return file;
   return Error{Errc::malformed,
                file.error().detail + "; the file may be cut off, so download it again"};
+}
+
+void GgufFile::release_pages() const {
+  if (is_mapped_)
+    ::madvise(const_cast<std::uint8_t*>(bytes_->data()), bytes_->size(), MADV_DONTNEED);
 }
 
 Result<GgufFile> GgufFile::parse(SharedBytes bytes, std::string source) {

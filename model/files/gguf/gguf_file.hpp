@@ -63,10 +63,14 @@ class GgufFile {
   Status read_rows(const GgufTensors::value_type& tensor, std::uint64_t row,
                    std::span<float> out) const;
 
+  /// Lets what has been read of a mapped file stop counting as this process's memory.
+  void release_pages() const;
+
  private:
   GgufFile() = default;
 
   SharedBytes bytes_;
+  bool is_mapped_ = false;
   std::string source_;
   std::uint64_t data_begin_ = 0;
   GgufMetadata metadata_;  ///< views of bytes_

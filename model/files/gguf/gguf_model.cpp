@@ -161,12 +161,13 @@ Result<Model> load_gguf_model(const GgufFile& file, std::size_t threads, const B
   HIPPOCRYPT_TRY_VOID(check_room(config, sink));
   Model model{config, {}, zero_client_weights<float>(config)};
   model.base.blocks.resize(config->blocks);
+  HIPPOCRYPT_TRY_VOID(read_tensors(file, slots.back(), read.interleaved, threads, model));
   for (std::uint32_t block = 0; block < config->blocks; ++block) {
     model.base.blocks[block] = zero_block_weights(config);
     HIPPOCRYPT_TRY_VOID(read_tensors(file, slots[block], read.interleaved, threads, model));
-    if (sink) sink(config, block, model.base.blocks[block]);
+    file.release_pages();
+    if (sink) HIPPOCRYPT_TRY_VOID(sink(model, block));
   }
-  HIPPOCRYPT_TRY_VOID(read_tensors(file, slots.back(), read.interleaved, threads, model));
   return model;
 }
 

@@ -29,15 +29,17 @@ TEST(OpenWeights, ASinkMayTakeBlocksAsTheyAreRead) {
     const Model whole = open_weights(path.string()).value();
     const std::uint32_t blocks = static_cast<std::uint32_t>(whole.config->blocks);
     std::vector<std::uint32_t> order;
-    const auto read = open_weights(
-        path.string(), [&](const ModelConfig& config, std::uint32_t block, BlockWeights& weights) {
-          EXPECT_EQ(config.fingerprint(), whole.config.fingerprint());
-          for (std::size_t g = 0; g < linear_group_count; ++g) {
-            expect_same(weights[g], whole.base.blocks[block][g]);
-          }
-          order.push_back(block);
-          if (block != 0) weights = {};
-        });
+    const auto read = open_weights(path.string(), [&](Model& model, std::uint32_t block) {
+      BlockWeights& weights = model.base.blocks[block];
+      EXPECT_EQ(model.config.fingerprint(), whole.config.fingerprint());
+      expect_same(model.client.embedding, whole.client.embedding);
+      for (std::size_t g = 0; g < linear_group_count; ++g) {
+        expect_same(weights[g], whole.base.blocks[block][g]);
+      }
+      order.push_back(block);
+      if (block != 0) weights = {};
+      return Status{};
+    });
     ASSERT_TRUE(read) << name;
     EXPECT_EQ(order.size(), blocks);
     EXPECT_TRUE(std::is_sorted(order.begin(), order.end()));

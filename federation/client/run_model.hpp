@@ -1,0 +1,32 @@
+#pragma once
+// Opens a model in the form that its compute backend needs.
+
+#include <functional>
+#include <string>
+
+#include "federation/common/federation_config.hpp"
+#include "model/source/open_model.hpp"
+
+namespace hippocrypt::federation {
+
+/// Whoever waits for a site's preparation.
+struct Watcher {
+  std::function<void(const std::string&)> note = [](const std::string&) {};
+  std::function<bool()> is_stopped = [] { return false; };
+};
+
+/// Whether this backend takes a whole model packed, if the model gains by it.
+inline bool packs_model(const EncryptionConfig& encryption) {
+  return encryption.oracle != OracleKind::plain_fp32 && !encryption.uses_server() &&
+         !encryption.blind_head;
+}
+
+/// Errors: those of open_model and open_model_packed.
+inline Result<model::ModelBundle> open_model_for(const EncryptionConfig& encryption,
+                                                 const std::string& spec,
+                                                 const Watcher& watcher = {}) {
+  if (!packs_model(encryption)) return model::open_model(spec);
+  return model::open_model_packed(spec, {.note = watcher.note, .is_stopped = watcher.is_stopped});
+}
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,19 @@
+#include "model/packed_oracle.hpp"
+
+#include "model/plain_oracle.hpp"
+
+namespace hippocrypt::model {
+
+Result<Matrix> PackedOracle::multiply(Transpose transpose, LinearSite site,
+                                      ConstMatrixView x) const {
+  if (!is_of_block(site.group)) {
+    return Error{Errc::unsupported, "packed weights offer only the matrices of the layers"};
+  }
+  const PackedMatrix& w =
+      weights_->matrices.at(site.block * linear_group_count + static_cast<std::size_t>(site.group));
+  Matrix y = Matrix::for_overwrite(transpose == Transpose::no ? w.rows() : w.cols(), x.cols());
+  if (!w.multiply(transpose, x, y.view(), threads_)) return not_finite_input(site, transpose);
+  return y;
+}
+
+}  // namespace hippocrypt::model

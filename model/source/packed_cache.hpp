@@ -1,0 +1,35 @@
+#pragma once
+// Keeps the packed form of models (model/packed_model.hpp) on disk. It is mapped, so a second start
+// reads nothing ahead and all processes of a machine share one copy.
+//
+// A file has "HPPM", a version of 32 bits and a hash of the names, sizes and times of the model's
+// files, padded to 64 bytes; the packed model; and the path of the model. Any file may be deleted.
+
+#include <filesystem>
+#include <functional>
+#include <string>
+
+#include "base/result.hpp"
+#include "model/packed_model.hpp"
+
+namespace hippocrypt::model {
+
+/// Returns $HIPPOCRYPT_CACHE, $XDG_CACHE_HOME/hippocrypt or ~/.cache/hippocrypt, with "packed"
+/// behind it; empty if none of them is known.
+std::filesystem::path default_packed_cache();
+
+struct PackingOptions {
+  std::filesystem::path cache = default_packed_cache();
+  /// Is told what takes long and why, in sentences for people. It may be empty.
+  std::function<void(const std::string&)> note = {};
+  /// Is asked after each layer whether to give up. It may be empty.
+  std::function<bool()> is_stopped = {};
+};
+
+/// Maps the packed form of the model at `place`, a folder or a GGUF file of this shape. It is made
+/// first if it is missing or outdated, and in memory if the cache cannot be written. Errors: those
+/// of open_weights and ModelPacker; limit_exceeded (memory), cancelled.
+Result<PackedModel> open_packed_weights(const std::filesystem::path& place,
+                                        const ModelConfig& config, const PackingOptions& options);
+
+}  // namespace hippocrypt::model

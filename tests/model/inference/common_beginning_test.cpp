@@ -1,0 +1,70 @@
+#include <gtest/gtest.h>
+
+#include "model/inference/many_prompts.hpp"
+#include "model/plain_oracle.hpp"
+#include "model/pretrain.hpp"
+
+namespace hippocrypt::model {
+namespace common_beginning_test {
+
+using Prompts = std::vector<std::vector<std::uint32_t>>;
+
+/// Counts the tokens that go through the model.
+class TokenCounter final : public LinearOracle {
+ public:
+  explicit TokenCounter(const BaseWeights& weights) : inner_{weights} {}
+  Result<Matrix> forward(LinearSite site, ConstMatrixView x) override {
+    if (site == LinearSite{0, LinearGroup::qkv}) tokens += x.cols();
+    return inner_.forward(site, x);
+  }
+  Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override {
+    return inner_.backward(site, dy);
+  }
+  std::size_t tokens = 0;
+
+ private:
+  PlainFp32Oracle inner_;
+};
+
+/// Returns the answers and the number of tokens that were computed.
+std::pair<Prompts, std::size_t> answer(const Prompts& prompts, bool shares) {
+  const auto config = ModelConfig::create({.vocab = 30,
+                                           .hidden = 16,
+                                           .blocks = 2,
+                                           .heads = 2,
+                                           .kv_heads = 1,
+                                           .ffn = 24,
+                                           .max_context = 32})
+                          .value();
+  const Model model = initial_model(config, 1, 0.5);
+  TokenCounter oracle{model.base};
+  const Decoder decoder{config, model.client, oracle, nullptr, 32};
+  const ManyPromptsOptions options{
+      .generation = {.sampling = SamplingConfig::create({}).value(), .max_tokens = 6},
+      .side_by_side = 2,
+      .share_beginning = shares};
+  Prompts answers(prompts.size());
+  EXPECT_TRUE(
+      answer_prompts(decoder, config, prompts, options, [&](std::size_t i, GeneratedSequence own) {
+        answers[i] = std::move(own.tokens);
+        return true;
+      }));
+  return {answers, oracle.tokens};
+}
+
+TEST(CommonBeginningTest, IsComputedOnceAndChangesNoAnswer) {
+  const std::vector<std::pair<Prompts, std::size_t>> saved{
+      {{{1, 2, 3, 4, 5}, {1, 2, 3, 9}, {1, 2, 3, 4, 7, 8}}, 6},
+      {{{1, 2, 3}, {1, 2, 3}}, 2},  // The last token of each is needed for its logits.
+      {{{1, 2, 3}, {1}}, 0},
+      {{{1, 2}, {2, 2}}, 0},
+      {{}, 0}};
+  for (const auto& [prompts, tokens] : saved) {
+    const auto shared = answer(prompts, true), apart = answer(prompts, false);
+    EXPECT_EQ(shared.first, apart.first);
+    EXPECT_EQ(apart.second - shared.second, tokens);
+  }
+}
+
+}  // namespace common_beginning_test
+}  // namespace hippocrypt::model
