@@ -21,6 +21,39 @@ inline void prefetch_rows(const WeightTile& tile, std::size_t row, std::size_t r
   for (std::size_t r = row; r < row + rows; ++r) __builtin_prefetch((&tile + 1)->bytes[r]);
 }
 
+/// Up to so many tokens would leave most lanes empty, and are multiplied one by one instead.
+constexpr std::size_t most_single_tokens = 3;
+
+/// Multiplies with the inputs of one token in the lanes. add(s, w, x) is add_quads or does the
+/// same.
+template <class Words, class Add>
+void multiply_singly(const MultiplyTask& task, const Add& add) {
+  constexpr std::size_t width = sizeof(Words) / 4, vectors = tile_side / sizeof(Words);
+  for (std::size_t token = 0; token < task.tokens; ++token) {
+    Words sums[tile_side] = {};
+    for (std::size_t i = 0; i < task.count; ++i) {
+      Words x[vectors] = {};
+#pragma GCC unroll 16
+      for (std::size_t quad = 0; quad < tile_side / 4; ++quad) {
+        x[quad / width][quad % width] =
+            load_lanes<std::uint32_t>(task.inputs[i].values[quad][token]);
+      }
+      for (std::size_t row = 0; row < tile_side; ++row) {
+        prefetch_rows(task.weights[i], row, 1);
+        for (std::size_t v = 0; v < vectors; ++v) {
+          add(sums[row], load_lanes<Words>(task.weights[i].bytes[row] + v * sizeof(Words)), x[v]);
+        }
+      }
+    }
+    for (std::size_t row = 0; row < tile_side; ++row) {
+      auto sum = static_cast<std::uint32_t>(task.scales->offsets[token]);
+      for (std::size_t lane = 0; lane < width; ++lane) sum += sums[row][lane];
+      __builtin_memset(task.sums->values[row] + token + 1, 0, (most_lanes - 1) * sizeof sum);
+      task.sums->values[row][token] = static_cast<std::int32_t>(sum);
+    }
+  }
+}
+
 /// Adds one tile of inputs to `rows` rows of sums, for `vectors` vectors of tokens.
 template <class Isa, std::size_t rows, std::size_t vectors>
 [[gnu::always_inline]] inline void add_runs(const std::uint8_t* weights, const InputTile& inputs,
@@ -71,7 +104,15 @@ template <class Isa, std::size_t rows, std::size_t vectors>
 /// Multiplies with vpmaddubsw.
 template <class Isa>
 void multiply_by_pairs(const MultiplyTask& task) {
-  constexpr std::size_t width = sizeof(typename Isa::Words) / 4;
+  using Words = typename Isa::Words;
+  constexpr std::size_t width = sizeof(Words) / 4;
+  if (task.tokens <= most_single_tokens) {
+    return multiply_singly<Words>(task, [](Words& sums, const Words& w, const Words& x) {
+      Words pairs{};
+      Isa::add_pairs(pairs, w, x);
+      sums += Isa::widen(pairs);
+    });
+  }
   *task.sums = {};
   for (std::size_t i = 0; i < task.count; ++i) {
     for (std::size_t token = 0; token < task.tokens; token += 2 * width) {
@@ -116,7 +157,12 @@ inline void start_with_offsets(const MultiplyTask& task) {
 /// Multiplies with vpdpbusd, `rows` rows by two vectors of tokens at a time.
 template <class Isa, std::size_t rows>
 void multiply_by_quads(const MultiplyTask& task) {
-  constexpr std::size_t width = sizeof(typename Isa::Words) / 4;
+  using Words = typename Isa::Words;
+  constexpr std::size_t width = sizeof(Words) / 4;
+  if (task.tokens <= most_single_tokens) {
+    return multiply_singly<Words>(
+        task, [](Words& sums, const Words& w, const Words& x) { Isa::add_quads(sums, w, x); });
+  }
   start_with_offsets(task);
   for (std::size_t i = 0; i < task.count; ++i) {
     for (std::size_t token = 0; token < task.tokens; token += 2 * width) {

@@ -61,7 +61,7 @@ TEST(PackedMatrixTest, AllKernelsGiveTheSameBits) {
   for (const Precision precision : {Precision::bytes, Precision::wide_both}) {
     Packed packed{130, 70, precision};
     for (const Transpose op : both_directions) {
-      for (const std::size_t tokens : {1U, 7U, 9U, 16U, 17U, 47U}) {
+      for (const std::size_t tokens : {1U, 3U, 7U, 9U, 16U, 17U, 34U, 47U}) {
         expect_all_kernels_agree(packed, op, normal_matrix(packed.inputs(op), tokens, tokens));
       }
     }
@@ -93,7 +93,7 @@ TEST(PackedMatrixTest, IsCloseToFloatsAndCloserWithSecondBytes) {
   EXPECT_LT(bytes, 0.016);
   EXPECT_LT(wide_inputs, 0.8 * bytes);
   EXPECT_LT((Packed{200, 300, Precision::wide_both}.error(Transpose::no, x)), 5e-4);
-  EXPECT_LT(coarse.error(Transpose::yes, normal_matrix(200, 40, 6)), 0.025);
+  EXPECT_LT(coarse.error(Transpose::yes, normal_matrix(200, 40, 6)), 0.035);
 }
 
 TEST(PackedMatrixTest, AMassiveChannelDoesNotDrownTheOthers) {

@@ -100,10 +100,10 @@ TEST(HeadTest, ALargeHeadIn16BitsKeepsLossAndGradient) {
   for (float& value : x.values()) value = static_cast<float>(random.normal());
   const Batch batch = predicted_batch();
   const auto want = head_loss<float>(head, x, batch, {&exact});
-  const auto got = head_loss<float>(head, x, batch, {&rounded}, 1, true);
+  const auto got = head_loss<float>(head, x, batch, {&rounded}, 1, {.may_round = true});
   EXPECT_NE(got.nll, want.nll);
   EXPECT_NEAR(got.weighted_nll, want.weighted_nll, 2e-4 * want.weighted_nll);
-  EXPECT_EQ(head_loss<float>(head, x, batch, {&threaded}, 3, true).nll, got.nll);
+  EXPECT_EQ(head_loss<float>(head, x, batch, {&threaded}, 3, {.may_round = true}).nll, got.nll);
   for (std::size_t i = 0; i < exact.size(); ++i) {
     ASSERT_NEAR(rounded.values()[i], exact.values()[i], 5e-4);
     ASSERT_EQ(rounded.values()[i], threaded.values()[i]);
