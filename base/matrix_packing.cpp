@@ -88,7 +88,7 @@ class MatrixPacker {
         to_{to},
         threads_{threads} {
     HIPPOCRYPT_CHECK(to.size() == layout_.size);
-    std::memset(to.data(), 0, layout_.tiles);
+    std::memset(to.data(), 0, to.size());
   }
 
   void pack(ConstMatrixView samples) {
@@ -133,12 +133,13 @@ class MatrixPacker {
     // The error is linear, so it is needed only for these combinations of the samples.
     Matrix probes{layout_.cols, count}, rounded{layout_.rows, count}, wanted{layout_.rows, count};
     gemm<float>(Transpose::no, samples, Transpose::yes, ridge_inverse(chosen), probes.view());
-    const PackedLayout precise{layout_.rows, layout_.cols,
-                               std::max(layout_.precision, Precision::wide_inputs)};
-    const PackedMatrix packed = PackedMatrix::view(to_, precise).value();
+    const PackedLayout first_bytes{layout_.rows, layout_.cols, Precision::wide_inputs};
+    float* const exact = floats(first_bytes.exact_weights);
+    std::memmove(exact, floats(layout_.exact_weights), wanted.size() * sizeof(float));
+    const PackedMatrix packed =
+        PackedMatrix::view(to_.first(first_bytes.size), first_bytes).value();
     if (!packed.multiply(Transpose::no, probes, rounded.view(), threads_)) return;
     gemm<float>(Transpose::no, weights_, Transpose::no, probes, wanted.view());
-    float* const exact = floats(layout_.exact_weights);
     for (std::size_t i = 0; i < wanted.size(); ++i)
       exact[i] += wanted.data()[i] - rounded.data()[i];
   }

@@ -60,8 +60,13 @@ PackedLayout::PackedLayout(std::size_t row_count, std::size_t column_count, Prec
       row_units{output_scales + row_tiles * tile_side * sizeof(float)},
       exact_weights{row_units + row_tiles * tile_side * sizeof(float)},
       tiles{exact_weights + row_tiles * tile_side * exact_channels * sizeof(float)},
-      size{tiles + (precision == Precision::wide_both ? 2 : 1) * row_tiles * column_tiles *
-                       sizeof(WeightTile)} {}
+      size{tiles + row_tiles * column_tiles * sizeof(WeightTile)} {
+  if (precision != Precision::wide_both) return;
+  // The layout of a lower precision stays whole, with exact columns that correct its rounding.
+  const std::size_t exact_bytes = tiles - exact_weights;
+  exact_weights = size + (size - tiles);
+  size = exact_weights + exact_bytes;
+}
 
 Result<PackedMatrix> PackedMatrix::view(ByteView bytes, const PackedLayout& layout) {
   HIPPOCRYPT_CHECK(reinterpret_cast<std::uintptr_t>(bytes.data()) % 64 == 0);

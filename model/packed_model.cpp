@@ -12,10 +12,19 @@ constexpr std::uint64_t least_packed_weights = std::uint64_t{1} << 24;
 /// those of float32 (docs/decisions/028-packed-weights.md).
 constexpr float most_coarse_error = 0.055F;
 
-/// Later layers amplify the errors of the first ones, so those get a second byte of weights.
+/// Later layers amplify the errors of the first ones, so the first third gets a second byte for
+/// each weight, as far as that takes little memory.
 Precision finest_precision(const ModelConfig& config, std::size_t block) {
-  return block < std::min<std::size_t>(4, config->blocks / 8) ? Precision::wide_both
-                                                              : Precision::wide_inputs;
+  constexpr std::uint64_t most_second_bytes = std::uint64_t{1} << 28;
+  const std::uint64_t fitting =
+      most_second_bytes / (parameter_counts(config).frozen / config->blocks);
+  return block < std::min<std::uint64_t>(fitting, config->blocks / 3) ? Precision::wide_both
+                                                                      : Precision::wide_inputs;
+}
+
+/// The most frequent words have most of the probability, so their logits matter most.
+Precision head_precision(std::size_t row) {
+  return row < 4 * packed_head_rows ? Precision::wide_both : Precision::bytes;
 }
 
 Result<ConstMatrixView> take_table(ByteReader& reader, const ModelConfig& config) {
@@ -56,7 +65,7 @@ std::vector<PackedLayout> packed_layouts(const ModelConfig& config) {
   }
   for (std::size_t row = 0; row < config->vocab; row += packed_head_rows) {
     layouts.emplace_back(std::min(packed_head_rows, config->vocab - row), config->hidden,
-                         Precision::bytes);
+                         head_precision(row));
   }
   return layouts;
 }

@@ -15,6 +15,7 @@
 #include "model/files/hospital_part.hpp"
 #include "model/files/json.hpp"
 #include "model/files/open_weights.hpp"
+#include "model/packed_model.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -25,10 +26,17 @@ using federation::OracleKind;
 constexpr const char* placement_name = "placement.json";
 constexpr std::uint64_t placement_version = 1;
 
+/// Whether this is a whole model that fits the memory only packed. With a server it would be opened
+/// in float32.
+bool fits_only_packed(const FederationConfig& config, const model::ModelConfig& shape) {
+  return !model::is_hospital_part(config.model.path) && model::gains_by_packing(shape) &&
+         !check_room_for("the model", sizeof(float) * model::parameter_counts(shape).total());
+}
+
 }  // namespace
 
 std::uint32_t least_server_blocks(const FederationConfig& config, const model::ModelConfig& shape) {
-  // A whole model is opened in float32, so whoever can open it has room for it in int8.
+  // A whole model never takes less memory with a server than without one.
   if (!model::is_hospital_part(config.model.path)) return 0;
   FederationConfig remote = config;
   remote.encryption.oracle = OracleKind::encrypted;
@@ -59,7 +67,7 @@ Result<Survey> survey(const FederationConfig& config, const model::ModelConfig& 
 void choose_blocks(FederationConfig& config, const model::ModelConfig& shape, const Survey& found) {
   if (!config.encryption.is_undecided()) return;
   config.encryption.server_blocks =
-      found.server_failure.empty()
+      found.server_failure.empty() && !fits_only_packed(config, shape)
           ? best_placement(config, shape, found.circumstances).server_blocks
           : found.circumstances.least_server_blocks;
 }
@@ -77,6 +85,7 @@ Result<std::string> place_blocks(FederationConfig& config,
     choose_blocks(config, shape, found);
     reason =
         found.server_failure.empty() ? "which is fastest here" : "because " + found.server_failure;
+    if (fits_only_packed(config, shape)) reason = "because the model fits the memory only packed";
   }
   return fmt::format("multiplying {}, {}",
                      split_text(encryption.blocks_at_server(shape->blocks), shape->blocks), reason);

@@ -108,7 +108,7 @@ TEST(RealTrainingTest, PackedGradientsAndTenStepsFollowTheReference) {
   const test_support::TemporaryFolder cache;
   RealTraining training{
       model::open_model_packed(test_support::real_model_path, {cache.path()}).value()};
-  expect_first_step(training, {0.01, 0.3, 0.996});
+  expect_first_step(training, {0.01, 0.1, 0.996});
   expect_ten_steps(training, 0.03, 0.99);
 }
 

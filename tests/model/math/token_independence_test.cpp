@@ -23,6 +23,7 @@ ModelLiteral shape_of(bool is_gemma) {
   shape.vocab = packed_head_rows + 52;
   shape.hidden = 72;
   shape.head_dim = 20;
+  shape.query_scalar = 20;
   shape.ffn = 100;
   shape.max_context = 128;
   shape.qkv_bias = !is_gemma;
