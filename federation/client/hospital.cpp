@@ -48,11 +48,11 @@ Result<Opened> open(const HospitalOptions& options, protocol::ProductTransport* 
     return Opened{options.model, std::move(plan), text_beginning(codec)};
   }
   const std::string spec = config.model.path.string();
-  const bool part_will_do =
-      config.encryption.uses_server() || config.encryption.oracle == OracleKind::automatic;
-  HIPPOCRYPT_TRY(auto bundle, part_will_do&& model::is_hospital_part(spec)
-                                  ? model::open_hospital_model(spec)
-                                  : open_model_for(config.encryption, spec, watcher));
+  const bool takes_part =
+      model::is_hospital_part(spec) &&
+      (config.encryption.uses_server() || config.encryption.oracle == OracleKind::automatic);
+  HIPPOCRYPT_TRY(auto bundle, takes_part ? model::open_hospital_model(spec)
+                                         : open_model_for(config.encryption, spec, watcher));
   TextCodec codec = text_codec(bundle);
   HIPPOCRYPT_TRY_VOID(keep_beginning(options.folder, codec));
   HIPPOCRYPT_TRY(auto plan, make_local_plan(config, options.index, codec, bundle.model.config,
