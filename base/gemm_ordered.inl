@@ -90,28 +90,9 @@ class OrderedProduct {
 
   void multiply_block(const Block& block) const {
     std::size_t row = 0;
-    for (; row + 8 <= o_.m; row += 8) {
-      if (row + 24 <= o_.m) prefetch_rows(block, row + 16);
-      multiply_rows<8, 4>(block, row);
-    }
+    for (; row + 8 <= o_.m; row += 8) multiply_rows<8, 4>(block, row);
     for (; row + 3 <= o_.m; row += 3) multiply_rows<3, 3>(block, row);
     for (; row < o_.m; ++row) multiply_rows<1, 1>(block, row);
-  }
-
-  /// Asks for eight rows of A and C. A thin product reads too little of each row for the processor
-  /// to foresee them, and waits for memory more than it computes.
-  void prefetch_rows(const Block& block, std::size_t first) const {
-    const auto prefetch = [first](const float* from, std::size_t stride, std::size_t count) {
-      for (std::size_t row = first; row < first + 8; ++row) {
-        for (std::size_t i = 0; i < count + 15; i += 16)
-          __builtin_prefetch(from + row * stride + i);
-      }
-    };
-    if (block.columns <= strip && !o_.a_transposed && o_.a_stride > block.depth) {
-      prefetch(o_.a + block.first, o_.a_stride, block.depth);
-    }
-    if (block.depth <= 16 && block.columns > strip)
-      prefetch(o_.c + block.column, o_.c_stride, block.columns);
   }
 
   /// A strip of one vector takes all rows at once, and a wider one `wide_rows` at a time.
