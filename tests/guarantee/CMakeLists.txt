@@ -1,0 +1,8 @@
+# The privacy guarantee, tested through the program as a user runs it.
+file(GLOB scripts CONFIGURE_DEPENDS *_test.py)
+foreach(script IN LISTS scripts)
+  string(REGEX REPLACE ".*/(.*)_test.py" "\\1" name ${script})
+  add_test(NAME Guarantee.${name} COMMAND Python3::Interpreter ${script} $<TARGET_FILE:hippocrypt>)
+  set_tests_properties(Guarantee.${name} PROPERTIES LABELS privacy TIMEOUT 900 SKIP_REGULAR_EXPRESSION "skipped="
+                       ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/terminal)
+endforeach()
