@@ -2,11 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cmath>
 #include <ctime>
 #include <limits>
 #include <map>
+#include <set>
 
 #include "base/bytes.hpp"
 #include "cli/commands/budget.hpp"
@@ -31,20 +33,45 @@ std::string date_of(std::int64_t unix_time_s) {
   return {text.data(), size};
 }
 
-struct Mechanism {
-  double sampling_rate;
-  double noise_multiplier;
-  std::uint64_t steps;
-};
+std::map<privacy::SampledStep, std::uint64_t> steps_by_kind(const privacy::BudgetReport& report) {
+  std::map<privacy::SampledStep, std::uint64_t> steps;
+  for (const auto& row : report.rows) steps[row.event().step()] += row.steps;
+  return steps;
+}
 
-std::vector<Mechanism> mechanisms_of(const privacy::BudgetReport& report) {
-  std::map<std::pair<double, double>, std::uint64_t> steps;
-  for (const auto& row : report.rows) {
-    steps[{row.sampling_rate, row.noise_multiplier}] += row.steps;
+std::string joined_names(const std::set<std::string>& names) {
+  return fmt::format("{}", fmt::join(names, " and "));
+}
+
+/// Returns a source that is not the operating system's, if any row has one.
+const std::string& weakest_source(const std::set<std::string>& sources) {
+  const auto other = std::find_if(sources.begin(), sources.end(),
+                                  [](const auto& name) { return name != "system_random"; });
+  return other == sources.end() ? *sources.begin() : *other;
+}
+
+std::string neighbours_text(const privacy::BudgetReport& report) {
+  return fmt::format("data sets that differ by one {}{} ({})", to_string(report.unit),
+                     report.counts.replace_one > 0 ? ", whose place another may take" : "",
+                     to_string(report.counts.relation()));
+}
+
+/// Returns what a reader must know beyond the figures, of all rows of the account.
+std::vector<std::string> statement_remarks(const federation::RunRecord& record,
+                                           const HospitalBudget& budget) {
+  const privacy::BudgetReport& report = budget.report;
+  std::vector<std::string> lines = privacy::caveats(report.counts);
+  for (const auto& hospital : record.hospitals) {
+    if (hospital.name != budget.name || std::filesystem::path{hospital.ledger}.is_absolute())
+      continue;
+    lines.emplace_back(
+        "the ledger is this run's own (privacy.ledger = \"run\"), so other runs on the same "
+        "patients are not counted");
   }
-  std::vector<Mechanism> mechanisms;
-  for (const auto& [key, count] : steps) mechanisms.push_back({key.first, key.second, count});
-  return mechanisms;
+  for (auto& remark : privacy::remarks(report.spent, report.steps, report.delta)) {
+    lines.push_back(std::move(remark));
+  }
+  return lines;
 }
 
 double without_amplification(const privacy::BudgetReport& report) {
@@ -52,7 +79,7 @@ double without_amplification(const privacy::BudgetReport& report) {
   return epsilon.has_value() ? *epsilon : std::numeric_limits<double>::infinity();
 }
 
-std::string of_hospital(const HospitalBudget& budget) {
+std::string of_hospital(const federation::RunRecord& record, const HospitalBudget& budget) {
   const privacy::BudgetReport& report = budget.report;
   if (!budget.last.has_value()) {
     return fmt::format("{}: nothing was released from its data, so epsilon is 0\n", budget.name);
@@ -60,15 +87,18 @@ std::string of_hospital(const HospitalBudget& budget) {
   const privacy::LedgerEntry& last = *budget.last;
   TextTable table{{{budget.name}, {"epsilon and what it means"}}};
   table.add_row({"unit", unit_text(to_string(report.unit))});
-  table.add_row({"neighbours", fmt::format("data sets that differ by one {} ({})",
-                                           to_string(report.unit), to_string(last.relation))});
-  table.add_row({"mechanism", fmt::format("{}: clipping {}, noise {}", to_string(last.mechanism),
-                                          to_string(last.clipping), to_string(last.noise))});
+  const privacy::StepVariants& variants = report.variants;
+  table.add_row({"neighbours", neighbours_text(report)});
+  table.add_row(
+      {"mechanism", fmt::format("{}: clipping {}, noise {}", to_string(last.mechanism),
+                                joined_names(variants.clippings), joined_names(variants.noises))});
   table.add_row({"sampler", fmt::format("Poisson, random words from {}; noise from {}",
-                                        last.sampler, last.noise_source)});
-  for (const Mechanism& mechanism : mechanisms_of(report)) {
-    table.add_row({"", fmt::format("q {:g}, sigma {:g}, {} steps", mechanism.sampling_rate,
-                                   mechanism.noise_multiplier, mechanism.steps)});
+                                        joined_names(variants.samplers),
+                                        joined_names(variants.noise_sources))});
+  for (const auto& [kind, steps] : steps_by_kind(report)) {
+    table.add_row(
+        {"", fmt::format("q {:g}, sigma {:g}, {} steps{}", kind.sampling_rate,
+                         kind.noise_multiplier, steps, kind.replaces ? ", replace_one" : "")});
   }
   table.add_row({"clip", fmt::format("{:g} (in the last row)", last.clip)});
   table.add_row({"epsilon", fmt::format("{} at delta {:g}", epsilon_text(report.spent.epsilon),
@@ -85,13 +115,7 @@ std::string of_hospital(const HospitalBudget& budget) {
   table.add_row({"last charge", date_of(last.unix_time_s)});
   table.add_row({"ledger head", to_hex(budget.head)});
   std::string text = table.str();
-  if (last.sampler.find("seeded") != std::string::npos) {
-    text +=
-        "the sampler was seeded: this is a simulation, and whoever knows the seed knows its lots\n";
-  }
-  for (const auto& remark : privacy::remarks(report.spent, report.steps, report.delta)) {
-    text += remark + '\n';
-  }
+  for (const auto& remark : statement_remarks(record, budget)) text += remark + '\n';
   return text;
 }
 
@@ -108,7 +132,7 @@ std::string statement_text(const federation::RunRecord& record,
       "Privacy statement: run {}, {}\n{}\nAll runs on the hospital's ledger count, not only "
       "this one.\n\n",
       record.run, version_line(), claim_sentence(unit_of(budgets)));
-  for (const HospitalBudget& budget : budgets) text += of_hospital(budget) + '\n';
+  for (const HospitalBudget& budget : budgets) text += of_hospital(record, budget) + '\n';
   text += "covered:\n";
   for (const char* line : claim_covers) text += fmt::format("- {}\n", line);
   text += "assumed:\n";
@@ -127,18 +151,20 @@ ordered_json statement_json(const federation::RunRecord& record,
     if (budget.last.has_value()) {
       const privacy::LedgerEntry& last = *budget.last;
       ordered_json mechanisms = ordered_json::array();
-      for (const Mechanism& mechanism : mechanisms_of(report)) {
-        mechanisms.push_back({{"q", mechanism.sampling_rate},
-                              {"sigma", mechanism.noise_multiplier},
-                              {"steps", mechanism.steps}});
+      for (const auto& [kind, steps] : steps_by_kind(report)) {
+        mechanisms.push_back({{"q", kind.sampling_rate},
+                              {"sigma", kind.noise_multiplier},
+                              {"steps", steps},
+                              {"relation", kind.replaces ? "replace_one" : "add_remove"}});
       }
-      one.update({{"relation", to_string(last.relation)},
+      one.update({{"relation", to_string(report.counts.relation())},
                   {"mechanism", to_string(last.mechanism)},
                   {"clipping", to_string(last.clipping)},
                   {"clip", last.clip},
                   {"noise", to_string(last.noise)},
-                  {"noise_source", last.noise_source},
-                  {"sampler", last.sampler},
+                  {"noise_source", weakest_source(report.variants.noise_sources)},
+                  {"sampler", weakest_source(report.variants.samplers)},
+                  {"seeded_steps", report.counts.seeded},
                   {"steps", std::move(mechanisms)},
                   {"epsilon_rdp", report.spent.rdp.epsilon},
                   {"rdp_order", report.spent.rdp.order},
@@ -146,7 +172,7 @@ ordered_json statement_json(const federation::RunRecord& record,
                   {"epsilon_without_amplification", without_amplification(report)},
                   {"last_charge", date_of(last.unix_time_s)},
                   {"ledger_head", to_hex(budget.head)},
-                  {"remarks", privacy::remarks(report.spent, report.steps, report.delta)}});
+                  {"remarks", statement_remarks(record, budget)}});
     }
     hospitals.push_back(std::move(one));
   }

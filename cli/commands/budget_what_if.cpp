@@ -26,6 +26,11 @@ Status check(const WhatIf& question) {
   return {};
 }
 
+/// Further rounds are taken to have the relation of the last one.
+bool replaces(const privacy::BudgetReport& report) {
+  return !report.rows.empty() && report.rows.back().replaces;
+}
+
 /// Errors: invalid_config for an infinite budget; a sigma that does not exist is part of the
 /// answer.
 Status add_sigma(WhatIfAnswer& answer, std::uint64_t rounds, const federation::RunRecord& record,
@@ -35,7 +40,7 @@ Status add_sigma(WhatIfAnswer& answer, std::uint64_t rounds, const federation::R
                  fmt::format("--sigma-for-rounds: {} has no budget to keep to", answer.hospital)};
   }
   const privacy::NoiseTarget target{report.budget, record.delta, record.sampling_rate,
-                                    rounds * record.steps_per_round};
+                                    rounds * record.steps_per_round, replaces(report)};
   const auto sigma =
       privacy::noise_multiplier_for(target, privacy::Accountant::smaller, report.events());
   if (sigma.has_value()) {
@@ -59,7 +64,7 @@ Result<std::vector<WhatIfAnswer>> answer(const WhatIf& question,
       privacy::BudgetAccountant account;
       for (const auto& event : budget.report.events()) account.add(event);
       const privacy::SampledGaussian round{record.sampling_rate, record.noise_multiplier,
-                                           record.steps_per_round};
+                                           record.steps_per_round, replaces(budget.report)};
       one.rounds = account.rounds_that_fit(round, record.delta, *question.target_epsilon);
     }
     if (question.sigma_for_rounds.has_value()) {

@@ -68,7 +68,7 @@ bool is_same_round(const privacy::LedgerEntry& a, const privacy::LedgerEntry& b)
   return a.run == b.run && a.hospital == b.hospital && a.round == b.round &&
          a.dataset == b.dataset && a.unit == b.unit && a.mechanism == b.mechanism &&
          a.sampling_rate == b.sampling_rate && a.noise_multiplier == b.noise_multiplier &&
-         a.sampler == b.sampler && a.noise == b.noise;
+         a.relation == b.relation && a.sampler == b.sampler && a.noise == b.noise;
 }
 
 /// Looks at every ledger, though one is damaged; the first error decides the exit code.

@@ -19,6 +19,7 @@ struct PlanFlags {
   std::optional<std::string> oracle;
   AssumedServer assumed;
   bool no_calibration = false;
+  bool first_use = false;
   bool json = false;
 };
 
@@ -50,6 +51,7 @@ Status plan(const PlanFlags& flags) {
   HIPPOCRYPT_TRY(auto options, is_site ? options_of_site(flags) : options_of_run(flags));
   HIPPOCRYPT_TRY(const auto scratch, ScratchFolder::create("plan"));
   options.scratch = scratch->next();
+  options.config.privacy.is_first_use = flags.first_use;
   options.assumed = flags.assumed;
   options.calibrate = !flags.no_calibration;
   Progress progress{std::cerr, Progress::for_stderr()};
@@ -79,6 +81,8 @@ void add_plan(CLI::App& app, int& exit_code) {
       ->check(CLI::Range(0.01, 1e6));
   command.add_flag("--no-calibration", flags.no_calibration,
                    "Time no steps: forecast memory from shapes alone, and no time");
+  command.add_flag("--first-use", flags.first_use,
+                   "Plan a run that will be started with --first-use");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
       "Nothing is charged: the timed steps use a ledger that is thrown away.\n"

@@ -115,7 +115,7 @@ ordered_json to_json(double delta, const std::vector<HospitalBudget>& budgets) {
                          {"rounds_left", endless(report) ? ordered_json(nullptr)
                                                          : ordered_json(report.rounds_that_fit)},
                          {"unit", to_string(report.unit)},
-                         {"relation", "add_remove"},
+                         {"relation", to_string(report.counts.relation())},
                          {"delta_total", report.delta_total},
                          {"rounds", std::move(rounds)}});
   }
@@ -173,6 +173,10 @@ std::string account_note(const std::vector<HospitalBudget>& budgets) {
       "(PLD), and the\nfigure that the budget limits\n";
   for (const auto& [name, report, last, head] : budgets) {
     for (const std::string& remark : remarks_of(report)) note += name + ": " + remark + '\n';
+    privacy::StepCounts capped;  // the statement has the other caveats
+    capped.all = report.counts.all;
+    capped.replace_one = report.counts.replace_one;
+    for (const std::string& caveat : privacy::caveats(capped)) note += name + ": " + caveat + '\n';
     if (report.steps_of_other_unit == 0) continue;
     note += fmt::format(
         "{}: {} more steps on its ledger protect a unit other than each {}, and are not in this "

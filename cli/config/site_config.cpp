@@ -126,6 +126,8 @@ Result<federation::FederationConfig> load_federation_of(const SiteFile& site) {
   own.notes = site.hospital.notes;
   own.note_fields = site.hospital.note_fields;
   if (!std::isnan(site.hospital.budget)) own.budget = site.hospital.budget;
+  if (!std::isnan(site.hospital.share)) own.share = site.hospital.share;
+  if (site.hospital.constant_time) config.privacy.constant_time = true;
   if (config.encryption.is_undecided() && site.hospital.servers.empty()) {
     config.encryption.server_blocks = 0;
   }

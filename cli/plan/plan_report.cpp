@@ -219,6 +219,9 @@ std::string warnings_text(const RunPlan& plan) {
     for (const auto& warning : hospital.warnings) {
       text += "warning: " + hospital.name + ": " + warning + '\n';
     }
+    if (hospital.account && !hospital.account->refusal.empty()) {
+      text += "warning: the run will be refused: " + hospital.account->refusal + '\n';
+    }
   }
   return text.empty() ? text : text + '\n';
 }
@@ -243,10 +246,20 @@ ordered_json to_json(const privacy::SpentEpsilon& spent) {
 }
 
 ordered_json to_json(const BudgetForecast& budget) {
-  return {{"now", to_json(budget.before)},   {"end", to_json(budget.after)},
-          {"delta", budget.delta},           {"delta_total", budget.delta_total},
-          {"budget", budget.budget},         {"rounds_allowed", budget.rounds},
-          {"last_round", budget.last_round}, {"steps", budget.steps}};
+  return {{"now", to_json(budget.before)},
+          {"end", to_json(budget.after)},
+          {"delta", budget.delta},
+          {"delta_total", budget.delta_total},
+          {"budget", budget.budget},
+          {"rounds_allowed", budget.rounds},
+          {"last_round", budget.last_round},
+          {"steps", budget.steps},
+          {"relation", budget.is_replace_one ? "replace_one" : "add_remove"}};
+}
+
+ordered_json to_json(const std::optional<federation::AccountCheck>& account) {
+  if (!account) return nullptr;
+  return {{"is_new", account->is_new}, {"others", account->others}, {"refusal", account->refusal}};
 }
 
 ordered_json time_json(const RunPlan& plan) {
@@ -327,6 +340,7 @@ ordered_json plan_json(const RunPlan& plan) {
          {"aggregator_round", to_json(plan.is_alone() ? Traffic{} : hospital.aggregator.round)},
          {"aggregator_run", to_json(plan.aggregator_total(hospital))},
          {"privacy", to_json(hospital.budget)},
+         {"account", to_json(hospital.account)},
          {"warnings", hospital.warnings}});
   }
   return {{"run", plan.config.run.name},

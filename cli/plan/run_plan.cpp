@@ -5,6 +5,7 @@
 #include <map>
 #include <numeric>
 #include <optional>
+#include <tuple>
 
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
@@ -68,6 +69,8 @@ class Outlook {
       HIPPOCRYPT_TRY_VOID(look_at(i, federation::text_codec(text), shape));
     }
     out_.memory = federation::forecast_memory(config, shape, largest_pass_);
+    HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(config, planned(options_)));
+    for (std::size_t i = 0; i < accounts.size(); ++i) out_.hospitals[i].account = accounts[i];
     return {};
   }
 
@@ -97,12 +100,12 @@ class Outlook {
     return {};
   }
 
-  /// Hospitals that nothing was charged to yet differ in their budget at most.
+  /// Hospitals that nothing was charged to yet differ in their budget and relation at most.
   Result<federation::BudgetForecast> budget_of(std::size_t hospital,
                                                const privacy::DpSgdParams& params) {
     const auto& config = options_.config;
     HIPPOCRYPT_TRY(const auto before, federation::rows_before(config, hospital));
-    const std::pair key{params.budget, params.overflow_probability};
+    const std::tuple key{params.budget, params.overflow_probability, params.relation};
     const auto known = alike_.find(key);
     if (before.empty() && known != alike_.end()) return known->second;
     HIPPOCRYPT_TRY(auto budget,
@@ -116,7 +119,8 @@ class Outlook {
   RunPlan& out_;
   std::size_t largest_pass_ = 0;
   double batch_tokens_ = 0;
-  std::map<std::pair<double, double>, federation::BudgetForecast> alike_;
+  std::map<std::tuple<double, double, privacy::NeighbouringRelation>, federation::BudgetForecast>
+      alike_;
 };
 
 /// Also decides what the oracle "auto" leaves open.

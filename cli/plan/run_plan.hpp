@@ -11,6 +11,7 @@
 #include "base/result.hpp"
 #include "cli/placement/placement_table.hpp"
 #include "cli/plan/calibration.hpp"
+#include "federation/client/account_check.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/plan/aggregator_traffic.hpp"
 #include "federation/plan/budget_forecast.hpp"
@@ -34,6 +35,7 @@ struct HospitalPlan {
   std::vector<std::string> warnings;
   federation::AggregatorTraffic aggregator;  ///< zeros where one hospital trains alone
   federation::BudgetForecast budget;
+  std::optional<federation::AccountCheck> account = {};  ///< none with a ledger of the run
 };
 
 struct RunPlan {

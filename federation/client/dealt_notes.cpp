@@ -41,9 +41,9 @@ Result<Pools> read_pools(const FederationConfig& config) {
           if (!is_new) {
             return Error{
                 Errc::mismatch,
-                fmt::format("patient {} is in both {} and {}, and would be dealt to two hospitals; "
+                fmt::format("a patient is in both {} and {}, and would be dealt to two hospitals; "
                             "give one of the two a different id",
-                            patient.patient_id, pools.files[twin->second].string(), path.string())};
+                            pools.files[twin->second].string(), path.string())};
           }
           pools.cards.push_back({file, patient.notes.front().speciality, split == Split::heldout});
           pools.patients.push_back(std::move(patient));

@@ -78,8 +78,12 @@ struct Cutter {
     for (const std::uint32_t token : tokens) hash.add_u64(token);
     return hash.finish();
   }
+  /// Messages reach reports and logs, so they name no id.
+  static std::string place_of(const notes::Note& note) {
+    return note.line > 0 ? "the note in line " + std::to_string(note.line) : "a note";
+  }
   Result<TokenSequence> conversation(const notes::Note& note) const {
-    const std::string place = "note " + note.note_id + " of patient " + note.patient_id;
+    const std::string place = place_of(note);
     if (!codec.chat) {
       return Error{Errc::unsupported, place +
                                           " is a conversation, but this model has no known chat "
@@ -198,6 +202,7 @@ std::string describe(const DataReport& report, std::size_t training_units) {
   const auto add = [&text](std::size_t count, const std::string& what) {
     if (count > 0) text += ", " + std::to_string(count) + ' ' + what;
   };
+  add(report.outside_share, "patients left out by the hospital's share");
   add(report.patients_beyond, "patients left out, because privacy.patients is lower");
   add(report.truncated_notes, "notes cut to max_note_tokens (the longest has " +
                                   std::to_string(report.longest_note) + " tokens)");

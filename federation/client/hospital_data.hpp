@@ -55,6 +55,7 @@ struct DataReport {
   std::size_t tokens = 0;           ///< of all notes, before any was cut
   std::size_t lost_tokens = 0;      ///< cut off
   std::size_t patients_beyond = 0;  ///< left out, because privacy.patients is lower
+  std::size_t outside_share = 0;    ///< patients left out by the hospital's share
   std::size_t truncated_notes = 0;  ///< longer than max_note_tokens
   std::size_t longest_note = 0;     ///< in tokens, before it was cut
   std::size_t dropped_notes = 0;    ///< beyond max_patient_tokens of their unit

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/client/account_check.hpp"
 #include "federation/client/dealt_notes.hpp"
 #include "federation/client/lot_packing.hpp"
 #include "federation/client/participants.hpp"
@@ -32,7 +33,22 @@ Result<double> overflow_of(const privacy::DpSgdParams& params, double probabilit
 
 /// The configured constants. Errors: those of overflow_of.
 Result<privacy::DpSgdParams> dp_params(const FederationConfig& config, std::size_t index,
-                                       const std::vector<DataUnit>& units) {
+                                       const std::vector<DataUnit>& units, bool is_capped) {
+  privacy::DpSgdParams params = configured_params(config, index, is_capped);
+  const std::uint64_t steps = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
+  const auto tokens = token_counts(units);
+  const privacy::LotLimits limits{step_room(config.training, config.encryption).lot_capacity(),
+                                  config.training.max_patient_tokens};
+  HIPPOCRYPT_TRY(const auto bound,
+                 privacy::overflow_probability(tokens, params.sampling_rate, limits));
+  HIPPOCRYPT_TRY(params.overflow_probability, overflow_of(params, bound.probability, steps));
+  return params;
+}
+
+}  // namespace
+
+privacy::DpSgdParams configured_params(const FederationConfig& config, std::size_t index,
+                                       bool is_capped) {
   const auto& privacy = config.privacy;
   privacy::DpSgdParams params;
   params.sampling_rate = privacy.sampling_rate;
@@ -48,16 +64,9 @@ Result<privacy::DpSgdParams> dp_params(const FederationConfig& config, std::size
                            privacy.schedule_stages};
   params.clip_schedule = {privacy.clip_schedule, privacy.final_clip, steps,
                           privacy.schedule_stages};
-  const auto tokens = token_counts(units);
-  const privacy::LotLimits limits{step_room(config.training, config.encryption).lot_capacity(),
-                                  config.training.max_patient_tokens};
-  HIPPOCRYPT_TRY(const auto bound,
-                 privacy::overflow_probability(tokens, params.sampling_rate, limits));
-  HIPPOCRYPT_TRY(params.overflow_probability, overflow_of(params, bound.probability, steps));
+  if (is_capped) params.relation = privacy::NeighbouringRelation::replace_one;
   return params;
 }
-
-}  // namespace
 
 TextCodec text_codec(const model::ModelBundle& bundle) {
   return {bundle.tokenizer, bundle.special, model::detect_chat_style(bundle.chat_template)};
@@ -77,18 +86,21 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   codec.deidentify = config.privacy.deidentify;
   HIPPOCRYPT_TRY(auto notes,
                  dealt != nullptr ? Result<notes::NoteFile>{*dealt} : notes_of(config, index));
-  const std::size_t beyond =
-      config.privacy.patients > 0 ? keep_patients(notes, config.privacy.patients) : 0;
+  HIPPOCRYPT_TRY(auto chosen, choose_participants(config, index, notes));
   HIPPOCRYPT_TRY(auto data,
                  make_hospital_data(std::move(notes), config.hospitals[index].notes.string(), codec,
                                     config.training, config.privacy.unit, model_config->max_context,
                                     eval_capacity(config.encryption)));
-  data.report.patients_beyond = beyond;
+  data.report.patients_beyond = chosen.beyond_cap;
+  data.report.outside_share = chosen.outside_share;
   data.report.warnings =
       training_warnings(config, data.report, data.train.size(), model_config->max_context);
-  HIPPOCRYPT_TRY(const auto params, dp_params(config, index, data.train));
+  for (const std::string& warning : {chosen.advice, bypassed_account_warning(config, index)}) {
+    if (!warning.empty()) data.report.warnings.push_back(warning);
+  }
+  HIPPOCRYPT_TRY(const auto params, dp_params(config, index, data.train, chosen.beyond_cap > 0));
   HIPPOCRYPT_TRY(auto adapter, make_initial_adapter(config, model_config));
-  return LocalPlan{std::move(data), params, std::move(adapter)};
+  return LocalPlan{std::move(data), params, std::move(adapter), std::move(chosen.identity)};
 }
 
 }  // namespace hippocrypt::federation

@@ -9,6 +9,7 @@
 #include "model/lora_adapter.hpp"
 #include "model/source/open_model.hpp"
 #include "privacy/dp_sgd/dp_sgd_params.hpp"
+#include "privacy/registry/account_overlap.hpp"
 
 namespace hippocrypt::federation {
 
@@ -16,11 +17,17 @@ struct LocalPlan {
   HospitalData data;
   privacy::DpSgdParams params;
   model::LoraAdapter adapter;
+  privacy::NotesIdentity identity = {};  ///< for the account; empty with a ledger of the run
 };
 
 /// How the opened model turns notes into ids; the bundle must outlive it.
 TextCodec text_codec(const model::ModelBundle& bundle);
 TextCodec text_codec(const model::ModelText& text);
+
+/// Returns the constants of DP-SGD that the configuration gives, without the overflow of batches.
+/// `is_capped` says that privacy.patients has left patients out.
+privacy::DpSgdParams configured_params(const FederationConfig& config, std::size_t index,
+                                       bool is_capped);
 
 /// Tokens of one evaluation.
 std::size_t eval_capacity(const EncryptionConfig& encryption);

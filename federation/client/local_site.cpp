@@ -22,17 +22,28 @@ struct OpenedLedger {
 };
 
 /// The run's ledger, or the hospital's in the user's ledger home.
-Result<OpenedLedger> open_ledger(const LocalSiteOptions& options) {
+Result<OpenedLedger> open_ledger(const LocalSiteOptions& options, privacy::NotesIdentity identity) {
   if (options.config->privacy.ledger == LedgerPlace::run) {
     HIPPOCRYPT_TRY(auto ledger, privacy::Ledger::open(options.ledger, options.ledger_mode));
     return OpenedLedger{std::move(ledger), nullptr};
   }
   HIPPOCRYPT_TRY(auto place, account_place(*options.config, options.index, options.run_folder));
+  place.identity = std::move(identity);
   std::error_code ignored;  // whoever writes there says so
   if (!place.head.empty()) std::filesystem::create_directories(place.head.parent_path(), ignored);
   HIPPOCRYPT_TRY(auto account, privacy::HospitalAccount::open(std::move(place)));
   HIPPOCRYPT_TRY(auto ledger, account->open_ledger(options.ledger_mode));
   return OpenedLedger{std::move(ledger), std::move(account)};
+}
+
+/// Returns what the ledger's rows call the notes. A run's own ledger is about one data set and has
+/// no key, so it gets a random name, which a resumed run keeps.
+Hash256 dataset_in(const OpenedLedger& opened, const Hash256& fingerprint) {
+  if (opened.account) return opened.account->dataset_in(opened.ledger, fingerprint);
+  if (!opened.ledger.rows().empty()) return opened.ledger.rows().front().entry.dataset;
+  Hash256 name{};
+  SystemRandom{}.fill(name);
+  return name;
 }
 
 /// Tells the account of every charge.
@@ -73,7 +84,7 @@ void LocalSite::begin_step(std::uint64_t step) {
       config().run.seed, "sampling of " + name() + ", step " + std::to_string(step)}};
 }
 
-Status LocalSite::set_up_forward(const LocalPlan& plan) {
+Status LocalSite::set_up_forward(const LocalPlan& plan, const Hash256& dataset) {
   if (!config().dp_forward) return {};
   random_->seek("dp-forward", 0, 0, 0);
   const DpForwardConfig& forward = *config().dp_forward;
@@ -89,12 +100,11 @@ Status LocalSite::set_up_forward(const LocalPlan& plan) {
                   ? Result<privacy::NoiseSeed>{privacy::NoiseSeed::fresh(*random_)}
                   : privacy::NoiseSeed::load_or_create(options_.noise_seed, *random_);
   if (!seed) return seed.error();
-  HIPPOCRYPT_TRY(auto release,
-                 privacy::EmbeddingRelease::pay(
-                     params,
-                     {data_fingerprint_, embedding_fingerprint(weights_->embedding_table()),
-                      identities_of(plan.data.train, plan.data.heldout)},
-                     std::move(seed).value(), terms, ledger_));
+  HIPPOCRYPT_TRY(auto release, privacy::EmbeddingRelease::pay(
+                                   params,
+                                   {dataset, embedding_fingerprint(weights_->embedding_table()),
+                                    identities_of(plan.data.train, plan.data.heldout)},
+                                   std::move(seed).value(), terms, ledger_));
   forward_.emplace(std::move(release), *weights_);
   return {};
 }
@@ -103,13 +113,15 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
     LocalSiteOptions options, const model::ModelConfig& model_config,
     std::shared_ptr<const model::ClientWeights> weights, LocalPlan plan,
     model::LinearOracle& oracle) {
-  HIPPOCRYPT_TRY(auto opened, open_ledger(options));
+  HIPPOCRYPT_TRY(auto opened, open_ledger(options, std::move(plan.identity)));
+  if (opened.account) options.lots = LotSource::secret;
+  const Hash256 fingerprint = dataset_in(opened, plan.data.fingerprint);
   std::unique_ptr<LocalSite> site{new LocalSite{
       std::move(options), model_config, std::move(weights), plan, std::move(opened.ledger)}};
   if (opened.account) site->account_note_ = opened.account->explanation(site->ledger_);
   const auto& config = site->config();
-  const privacy::DatasetId dataset{plan.data.fingerprint, config.privacy.unit,
-                                   plan.data.train.size(), charge_hook(opened.account)};
+  const privacy::DatasetId dataset{fingerprint, config.privacy.unit, plan.data.train.size(),
+                                   charge_hook(opened.account)};
   HIPPOCRYPT_TRY(site->engine_,
                  privacy::PrivacyEngine::create(
                      plan.params, site->ledger_, dataset,
@@ -117,7 +129,7 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
                      site->sampler(), *site->random_, unix_now,
                      site->options_.workspace ? site->options_.workspace
                                               : std::make_shared<privacy::PldWorkspace>()));
-  HIPPOCRYPT_TRY_VOID(site->set_up_forward(plan));
+  HIPPOCRYPT_TRY_VOID(site->set_up_forward(plan, fingerprint));
   LocalTrainerOptions trainer;
   trainer.inputs = site->forward_ ? &*site->forward_ : nullptr;
   trainer.training = config.training;
@@ -125,6 +137,8 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
   trainer.room = step_room(config.training, config.encryption);
   if (!config.encryption.uses_server()) {
     trainer.micro_batch_tokens = micro_batch_tokens(config, model_config, site->options_.threads);
+    trainer.parallel_micro_batches =
+        parallel_micro_batches(config, model_config, site->options_.threads);
   }
   // Somebody watches when a step's messages come.
   trainer.fill_passes = site->options_.fill_passes && config.encryption.uses_server();

@@ -35,6 +35,7 @@ struct LocalSiteOptions {
   /// File of the secret that DP-Forward's noise follows from, made if there is none; empty: in
   /// memory only, so that every site charges again.
   std::filesystem::path noise_seed;
+  /// Counts only with a ledger of the run: an account in the ledger home gets secret batches.
   LotSource lots = LotSource::seeded;
   /// Noise, and secret lots; null: the operating system's.
   std::shared_ptr<StepRandom> random;
@@ -94,7 +95,7 @@ class LocalSite {
   Result<HiddenStates> compute_states(const HiddenStates::Source& source, HospitalOracle& oracle,
                                       const Watcher& watcher);
   void begin_step(std::uint64_t step);
-  Status set_up_forward(const LocalPlan& plan);
+  Status set_up_forward(const LocalPlan& plan, const Hash256& dataset);
 
   LocalSiteOptions options_;
   model::ModelConfig model_config_;

@@ -3,15 +3,41 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 
 #include "base/sha256.hpp"
+#include "federation/client/note_tagging.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
 Hash256 place_in_line(const std::string& patient_id) {
   return Sha256{}.add_field("who takes part").add_field(patient_id).finish();
+}
+
+std::set<Hash256> places_of(const notes::NoteFile& file) {
+  std::set<Hash256> places;
+  for (const notes::Note& note : file.notes) {
+    if (note.split == notes::Split::train) places.insert(place_in_line(note.patient_id));
+  }
+  return places;
+}
+
+bool is_in_share(const Hash256& place, double share) {
+  return std::ldexp(static_cast<double>(privacy::tag_of(place) >> 11U), -53) < share;
+}
+
+std::string cap_advice(const PrivacyConfig& privacy, const HospitalConfig& hospital, double share) {
+  std::string text = fmt::format(
+      "it has more patients than privacy.patients = {}, so removing one lets another take part, "
+      "and "
+      "its steps are charged at the higher replace-one epsilon (replace_one); ",
+      privacy.patients);
+  if (share > 0 && hospital.deal.pool.empty()) {
+    text += fmt::format("set share = {:g} for this hospital, or ", share);
+  }
+  return text + "raise privacy.patients";
 }
 
 const char* noun(PrivacyUnit unit) { return unit == PrivacyUnit::patient ? "patients" : "notes"; }
@@ -43,16 +69,65 @@ void add_lot_warnings(std::vector<std::string>& warnings, const PrivacyConfig& p
 }  // namespace
 
 std::size_t keep_patients(notes::NoteFile& file, std::uint64_t most) {
-  std::set<Hash256> line;
-  for (const notes::Note& note : file.notes) {
-    if (note.split == notes::Split::train) line.insert(place_in_line(note.patient_id));
-  }
+  const std::set<Hash256> line = places_of(file);
   if (line.size() <= most) return 0;
   const Hash256& first_out = *std::next(line.begin(), static_cast<std::ptrdiff_t>(most));
   std::erase_if(file.notes, [&](const notes::Note& note) {
     return note.split == notes::Split::train && place_in_line(note.patient_id) >= first_out;
   });
   return line.size() - most;
+}
+
+std::size_t keep_share(notes::NoteFile& file, double share) {
+  std::set<Hash256> left_out;
+  std::erase_if(file.notes, [&](const notes::Note& note) {
+    if (note.split != notes::Split::train) return false;
+    const Hash256 place = place_in_line(note.patient_id);
+    if (is_in_share(place, share)) return false;
+    left_out.insert(place);
+    return true;
+  });
+  return left_out.size();
+}
+
+double advised_share(const notes::NoteFile& file, std::uint64_t most) {
+  const std::set<Hash256> places = places_of(file);
+  for (std::uint64_t scale = 10; scale <= 10 * places.size(); scale *= 10) {
+    for (int digit = 9; digit > 0; --digit) {
+      const double share = digit / static_cast<double>(scale);
+      const double mean = share * static_cast<double>(places.size());
+      if (mean + 2 * std::sqrt(mean * (1 - share)) > static_cast<double>(most)) continue;
+      const auto taking_part = static_cast<std::uint64_t>(
+          std::ranges::count_if(places, [&](const Hash256& at) { return is_in_share(at, share); }));
+      if (taking_part <= most) return taking_part > 0 ? share : 0;
+    }
+  }
+  return 0;
+}
+
+Result<Participants> choose_participants(const FederationConfig& config, std::size_t index,
+                                         notes::NoteFile& file) {
+  const HospitalConfig& hospital = config.hospitals[index];
+  const std::uint64_t cap = config.privacy.patients;
+  const bool has_account = config.privacy.ledger == LedgerPlace::dataset;
+  Participants chosen;
+  if (has_account)
+    chosen.identity = {tags_of(file.notes), {notes::dataset_fingerprint(file.notes)}};
+  const std::set<Hash256> places = places_of(file);
+  const auto in_share = static_cast<std::uint64_t>(std::ranges::count_if(
+      places, [&](const Hash256& place) { return is_in_share(place, hospital.share); }));
+  if (in_share == 0 && !places.empty()) {
+    return Error{Errc::invalid_config,
+                 fmt::format("with share = {:g} no patient of {} takes part; raise it",
+                             hospital.share, hospital.name)};
+  }
+  const bool cuts = cap > 0 && in_share > cap;
+  if (cuts) chosen.advice = cap_advice(config.privacy, hospital, advised_share(file, cap));
+  if (in_share < places.size()) chosen.outside_share = keep_share(file, hospital.share);
+  if (!cuts) return chosen;
+  chosen.beyond_cap = keep_patients(file, cap);
+  if (has_account) chosen.identity.fingerprints.push_back(notes::dataset_fingerprint(file.notes));
+  return chosen;
 }
 
 std::vector<std::string> training_warnings(const FederationConfig& config, const DataReport& report,

@@ -140,6 +140,10 @@ struct PrivacyConfig {
   double final_clip = 1.0;            ///< at the last step, with a clip_schedule
   std::uint32_t schedule_stages = 4;  ///< of `step` schedules
   bool deidentify = false;            ///< mask identifiers in the notes before they become tokens
+  bool constant_time = false;         ///< a round takes as long as one of full batches
+  /// Set by --first-use, never by a file: the user states that a new account's patients were never
+  /// trained on.
+  bool is_first_use = false;
 };
 
 /// Embeddings with noise on them (privacy/dp_forward) instead of the embeddings themselves.
@@ -221,6 +225,7 @@ struct HospitalConfig {
   DealConfig deal = {};      ///< in a simulation; of a hospital that has no notes of its own
   hippocrypt::notes::FieldNames note_fields = {};  ///< that the user names
   std::string title = {};  ///< its name in reports, in any script; empty: `name`
+  double share = 1;        ///< a patient takes part if the hash of the id, in [0, 1), is below it
 };
 
 /// `count` simulated hospitals of one kind, NAME-001 and so on.

@@ -53,6 +53,8 @@ struct HospitalSite {
   /// The key that it signs messages of secure aggregation and its budget with.
   std::filesystem::path signing_key;
   double budget = std::numeric_limits<double>::quiet_NaN();  ///< NaN: the federation's file
+  double share = std::numeric_limits<double>::quiet_NaN();   ///< NaN: the federation's file
+  bool constant_time = false;  ///< turns privacy.constant_time on for this hospital
   bool report_budget = false;  ///< tell the aggregator, signed, at the end what was spent
   std::uint64_t hint_cache_bytes = std::numeric_limits<std::uint64_t>::max();  ///< on its disk
   HintSource hint_source = HintSource::automatic;

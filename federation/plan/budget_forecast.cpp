@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include "federation/client/dealt_notes.hpp"
 #include "federation/client/own_account.hpp"
+#include "federation/client/participants.hpp"
 #include "privacy/dp_sgd/dp_account.hpp"
 #include "privacy/ledger/ledger.hpp"
 
@@ -42,7 +44,8 @@ Result<std::vector<privacy::LedgerRow>> rows_before(const FederationConfig& conf
 
 Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
                                        const privacy::DpSgdParams& params,
-                                       std::span<const privacy::LedgerRow> before) {
+                                       std::span<const privacy::LedgerRow> before,
+                                       std::uint64_t steps_done) {
   HIPPOCRYPT_TRY_VOID(params.check());
   HIPPOCRYPT_TRY_VOID(check_length(run));
   const privacy::DatasetId dataset{sha256(as_bytes("planned data set")), unit, 1};
@@ -52,12 +55,18 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
   BudgetForecast out;
   out.before = account.spent();
   out.steps_before = account.steps();
-  for (std::uint32_t round = 1; round <= run.rounds; ++round) {
-    const std::uint64_t first = (std::uint64_t{round} - 1) * run.steps_per_round;
-    auto permit = account.permit(round, first, run.steps_per_round, params.clip);
+  const auto rounds_done = static_cast<std::uint32_t>(
+      std::min<std::uint64_t>(steps_done / run.steps_per_round, run.rounds));
+  out.rounds_wanted = run.rounds - rounds_done;
+  out.is_replace_one = params.relation == privacy::NeighbouringRelation::replace_one;
+  for (std::uint32_t round = rounds_done + 1; round <= run.rounds; ++round) {
+    const std::uint64_t first =
+        std::max(steps_done, (std::uint64_t{round} - 1) * run.steps_per_round);
+    const std::uint64_t steps = std::uint64_t{round} * run.steps_per_round - first;
+    auto permit = account.permit(round, first, steps, params.clip);
     if (!permit && permit.error().code == Errc::budget_exhausted) continue;  // it sits out
     if (!permit) return permit.error();
-    for (std::uint32_t step = 0; step < run.steps_per_round; ++step) {
+    for (std::uint64_t step = 0; step < steps; ++step) {
       HIPPOCRYPT_TRY_VOID(account.charge_lot(*permit, params.clip));
     }
     ++out.rounds;
@@ -69,6 +78,30 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
   out.budget = params.budget;
   out.steps = account.steps() - out.steps_before;
   return out;
+}
+
+Result<BudgetForecast> forecast_account(const FederationConfig& config, std::size_t hospital,
+                                        std::uint64_t steps_done) {
+  bool is_capped = false;
+  if (config.privacy.patients > 0) {
+    HIPPOCRYPT_TRY(auto notes, notes_of(config, hospital));
+    keep_share(notes, config.hospitals[hospital].share);
+    is_capped = keep_patients(notes, config.privacy.patients) > 0;
+  }
+  HIPPOCRYPT_TRY(const auto before, rows_before(config, hospital));
+  return forecast_budget(config.run, config.privacy.unit,
+                         configured_params(config, hospital, is_capped), before, steps_done);
+}
+
+std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast) {
+  std::string text = fmt::format("{}: this run takes its epsilon from {:.2f} to {:.2f}{}", hospital,
+                                 forecast.before.epsilon, forecast.after.epsilon,
+                                 forecast.is_replace_one ? " (replace_one)" : "");
+  text += std::isinf(forecast.budget)
+              ? ", and it has no budget that limits this"
+              : fmt::format(", so {:.2f} of its budget of {:g} will be left", forecast.left(),
+                            forecast.budget);
+  return text + "; this is final, as spent privacy cannot be regained";
 }
 
 }  // namespace hippocrypt::federation

@@ -3,6 +3,8 @@
 // ledger in memory, by the account that would charge them in earnest. So the figures are those that
 // the run will end with, unless others charge the same account meanwhile.
 
+#include <algorithm>
+#include <cmath>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -24,7 +26,16 @@ struct BudgetForecast {
   std::uint32_t rounds = 0;      ///< of the run that the budget allows
   std::uint32_t last_round = 0;  ///< the last of them; 0 where there is none
   std::uint64_t steps_before = 0;
-  std::uint64_t steps = 0;  ///< that the run takes
+  std::uint64_t steps = 0;          ///< that the run takes
+  std::uint32_t rounds_wanted = 0;  ///< that the run still has to do
+  bool is_replace_one = false;      ///< privacy.patients cuts, so the steps cost more
+
+  bool covers_first_round() const { return rounds > 0 || rounds_wanted == 0; }
+  bool covers_run() const { return rounds == rounds_wanted; }
+  /// Returns the epsilon that is left after the run; infinite without a budget.
+  double left() const {
+    return std::isinf(budget) ? budget : std::max(0.0, budget - after.epsilon);
+  }
 };
 
 /// Rows that count before the run: those of the hospital's account in the ledger home, none with a
@@ -32,10 +43,19 @@ struct BudgetForecast {
 Result<std::vector<privacy::LedgerRow>> rows_before(const FederationConfig& config,
                                                     std::size_t hospital);
 
-/// Plays all rounds after `before`. Errors: mismatch (rows of another privacy unit),
-/// limit_exceeded (more steps than a ledger holds), those of DpSgdParams::check.
+/// Plays the run from step `steps_done` on, after `before`. Errors: mismatch (rows of another
+/// privacy unit), limit_exceeded (more steps than a ledger holds), those of DpSgdParams::check.
 Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
                                        const privacy::DpSgdParams& params,
-                                       std::span<const privacy::LedgerRow> before);
+                                       std::span<const privacy::LedgerRow> before,
+                                       std::uint64_t steps_done = 0);
+
+/// Returns the forecast for the hospital's own account. It reads the notes but needs no model, so
+/// `delta_total` leaves out this run's overflow. Errors: those of notes_of and of the two above.
+Result<BudgetForecast> forecast_account(const FederationConfig& config, std::size_t hospital,
+                                        std::uint64_t steps_done = 0);
+
+/// Returns one sentence: what the run spends of the budget, what it leaves, and that this is final.
+std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast);
 
 }  // namespace hippocrypt::federation

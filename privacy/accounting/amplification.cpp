@@ -2,7 +2,6 @@
 
 #include <cmath>
 #include <map>
-#include <utility>
 
 #include "privacy/accounting/analytic_gaussian.hpp"
 
@@ -10,15 +9,16 @@ namespace hippocrypt::privacy {
 
 Result<double> epsilon_without_amplification(std::span<const SampledGaussian> events,
                                              double delta) {
-  std::map<std::pair<double, double>, std::uint64_t> steps;
+  std::map<SampledStep, std::uint64_t> steps;
   for (const SampledGaussian& event : events) {
-    steps[{event.sampling_rate, event.noise_multiplier}] += event.steps;
+    steps[event.step()] += event.steps;
   }
   double precision = 0.0;
   for (const auto& [key, count] : steps) {
     // A product that is whole but for rounding is that number.
-    const double uses = std::ceil(key.first * static_cast<double>(count) * (1.0 - 1e-12));
-    if (uses > 0.0) precision += uses / (key.second * key.second);
+    const double uses = std::ceil(key.sampling_rate * static_cast<double>(count) * (1.0 - 1e-12));
+    const double sigma = key.replaces ? key.noise_multiplier / 2.0 : key.noise_multiplier;
+    if (uses > 0.0) precision += uses / (sigma * sigma);
   }
   if (precision == 0.0) return 0.0;
   return gaussian_epsilon(1.0 / std::sqrt(precision), delta);

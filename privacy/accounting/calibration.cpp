@@ -98,7 +98,7 @@ Result<double> noise_multiplier_for(const NoiseTarget& target, Accountant accoun
     pld.add(event);
   }
   const auto epsilon_of = [&](double noise) -> double {
-    const SampledGaussian event{target.sampling_rate, noise, target.steps};
+    const SampledGaussian event{target.sampling_rate, noise, target.steps, target.replaces};
     if (accountant != Accountant::rdp) {
       const Result<double> tight = pld.epsilon_with(event, 1, target.delta);
       if (tight.has_value()) return *tight;
@@ -114,7 +114,8 @@ std::uint64_t steps_for(const SampledGaussian& step, double epsilon, double delt
                         std::span<const SampledGaussian> spent) {
   BudgetAccountant account;
   for (const SampledGaussian& event : spent) account.add(event);
-  return account.rounds_that_fit({step.sampling_rate, step.noise_multiplier, 1}, delta, epsilon);
+  return account.rounds_that_fit({step.sampling_rate, step.noise_multiplier, 1, step.replaces},
+                                 delta, epsilon);
 }
 
 }  // namespace hippocrypt::privacy

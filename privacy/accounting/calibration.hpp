@@ -14,6 +14,7 @@ struct NoiseTarget {
   double delta;
   double sampling_rate;
   std::uint64_t steps;
+  bool replaces = false;
 };
 
 /// Whose epsilon is held against the target.

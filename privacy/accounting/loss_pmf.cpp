@@ -6,9 +6,11 @@
 #include <cstdlib>
 #include <limits>
 #include <numbers>
+#include <optional>
 
 #include "base/check.hpp"
 #include "privacy/accounting/infinity.hpp"
+#include "privacy/accounting/replacement.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -26,19 +28,26 @@ class StepLoss {
         reach_{reach} {
     HIPPOCRYPT_CHECK(q_ > 0.0 && q_ <= 1.0 && reach > 0.0 && reach <= 12.0);
     HIPPOCRYPT_CHECK(sigma_ >= smallest_loss_sigma && std::isfinite(sigma_));
+    if (step.replaces) replacement_.emplace(step);
   }
 
-  double lowest_z() const { return -reach_ * sigma_; }
+  double lowest_z() const { return (replacement_ ? -1.0 : 0.0) - reach_ * sigma_; }
   double highest_z() const { return 1.0 + reach_ * sigma_; }
   /// The longest interval of z that is integrated at once.
   double piece() const { return std::min(sigma_, variance_) / 8.0; }
-  /// Density of z without the record.
+  /// Density of z without the record, or with the one that replaces it.
   double density(double z) const {
+    if (replacement_) return std::exp(replacement_->log_density(z));
     return std::exp(-0.5 * z * z / variance_) * 0.3989422804014327 / sigma_;
   }
   double exponent(double z) const { return (2.0 * z - 1.0) / (2.0 * variance_); }
+  /// Returns the size of the exponents that the loss at z is computed from, for its rounding error.
+  double exponent_size(double z) const {
+    return replacement_ ? 4.0 * std::abs(exponent(-std::abs(z))) : std::abs(exponent(z));
+  }
 
   double loss(double z) const {
+    if (replacement_) return replacement_->loss(z);
     const double u = exponent(z);
     if (q_ == 1.0) return u;
     if (u > 30.0) return std::log(q_) + u + std::log1p((1.0 - q_) / q_ * std::exp(-u));
@@ -47,6 +56,7 @@ class StepLoss {
 
   /// The inverse of loss(); minus infinity at and below its infimum log(1 - q).
   double z_at(double loss) const {
+    if (replacement_) return replacement_->z_at(loss);
     double u = loss;
     if (q_ < 1.0 && loss > -1.0) {
       const double excess = std::expm1(loss) / q_;
@@ -60,6 +70,7 @@ class StepLoss {
 
   /// e^L(z) - e^a for the loss a of a cell's lower end, each form where it keeps its digits.
   double ratio_above(double z, double a) const {
+    if (replacement_) return std::exp(a) * std::expm1(loss(z) - a);
     const double u = exponent(z);
     if (q_ == 1.0) return std::exp(a) * std::expm1(u - a);
     if (a > -1.0) return q_ * std::expm1(u) - std::expm1(a);
@@ -71,6 +82,7 @@ class StepLoss {
   double sigma_;
   double variance_;
   double reach_;
+  std::optional<ReplacementLoss> replacement_;
 };
 
 struct Split {
@@ -109,7 +121,7 @@ CellMass integrate_cell(const StepLoss& step, double a, double h, double from, d
         // biased by them towards the larger loss, so what rounding moves is moved to the safe side.
         const double above = step.ratio_above(z, a);
         const double part = above / (ratio_at_a * growth);
-        const double bias = 4.0 * rounding * (std::abs(step.exponent(z)) + std::abs(a) + 2.0) / h;
+        const double bias = 4.0 * rounding * (step.exponent_size(z) + std::abs(a) + 2.0) / h;
         cell.added.add(mass, 1.0 - part + bias);
         const double ratio = ratio_at_a + above;
         cell.removed.add(mass * ratio, part * (1.0 + growth) * (ratio_at_a / ratio) + bias);

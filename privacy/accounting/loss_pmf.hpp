@@ -11,7 +11,8 @@
 // mass_relative_error) dominate the step's true loss.
 //
 // Legend: q, sigma as in rdp_divergence.hpp; z the noisy value, L(z) = log(1 - q + q e^u) with
-// u = (2z - 1) / (2 sigma^2) the loss when removing; h the spacing.
+// u = (2z - 1) / (2 sigma^2) the loss when removing; h the spacing. A step that replaces has
+// the loss of replacement.hpp instead, and needs q < 1.
 
 #include <cstdint>
 #include <vector>

@@ -70,7 +70,8 @@ double choose_reach(std::span<const Step> steps, double delta) {
 double combined_sigma(const PldMechanisms& mechanisms) {
   double precision = 0.0;
   for (const auto& [key, steps] : mechanisms) {
-    if (key.first == 1.0) precision += static_cast<double>(steps) / (key.second * key.second);
+    const double sigma = key.replaces ? key.noise_multiplier / 2.0 : key.noise_multiplier;
+    if (key.sampling_rate == 1.0) precision += static_cast<double>(steps) / (sigma * sigma);
   }
   return 1.0 / std::sqrt(precision);
 }
@@ -79,11 +80,15 @@ double combined_sigma(const PldMechanisms& mechanisms) {
 /// limit_exceeded (too many different q).
 Result<PldMechanisms> merge_neighbours(const PldMechanisms& mechanisms) {
   if (mechanisms.size() <= max_pld_mechanisms) return mechanisms;
-  std::map<double, std::pair<double, double>> range;  // q: smallest and largest sigma
+  // The smallest and the largest sigma of every relation and q.
+  std::map<std::pair<bool, double>, std::pair<double, double>> range;
   for (const auto& [key, steps] : mechanisms) {
-    auto& [low, high] = range.try_emplace(key.first, key.second, key.second).first->second;
-    low = std::min(low, key.second);
-    high = std::max(high, key.second);
+    auto& [low, high] = range
+                            .try_emplace({key.replaces, key.sampling_rate}, key.noise_multiplier,
+                                         key.noise_multiplier)
+                            .first->second;
+    low = std::min(low, key.noise_multiplier);
+    high = std::max(high, key.noise_multiplier);
   }
   if (range.size() > max_pld_mechanisms) {
     return Error{Errc::limit_exceeded,
@@ -96,16 +101,16 @@ Result<PldMechanisms> merge_neighbours(const PldMechanisms& mechanisms) {
   double first_of_bin = 0.0;
   double bin_before = -1.0;
   for (const auto& [key, steps] : mechanisms) {  // ascending in q, then in sigma
-    const auto& [low, high] = range.at(key.first);
+    const auto& [low, high] = range.at({key.replaces, key.sampling_rate});
     const double width = std::log(high / low);
-    const bool is_first = key.second == low;
+    const bool is_first = key.noise_multiplier == low;
     const double bin =
         is_first || !(width > 0.0)
             ? 0.0
-            : std::min(bins - 1.0, std::floor(bins * std::log(key.second / low) / width));
-    if (is_first || bin != bin_before) first_of_bin = key.second;
+            : std::min(bins - 1.0, std::floor(bins * std::log(key.noise_multiplier / low) / width));
+    if (is_first || bin != bin_before) first_of_bin = key.noise_multiplier;
     bin_before = bin;
-    merged[{key.first, first_of_bin}] += steps;
+    merged[{key.sampling_rate, first_of_bin, key.replaces}] += steps;
   }
   return merged;
 }
@@ -124,8 +129,8 @@ Error too_little_noise(double sigma) {
 
 }  // namespace
 
-Result<std::shared_ptr<const LossPmfs>> PldWorkspace::losses(
-    const std::pair<double, double>& mechanism, const LossGrid& grid) {
+Result<std::shared_ptr<const LossPmfs>> PldWorkspace::losses(const SampledStep& mechanism,
+                                                             const LossGrid& grid) {
   const auto found = std::find_if(losses_.begin(), losses_.end(), [&](const CachedLoss& cached) {
     return cached.mechanism == mechanism && cached.grid.spacing == grid.spacing &&
            cached.grid.reach == grid.reach;
@@ -134,11 +139,10 @@ Result<std::shared_ptr<const LossPmfs>> PldWorkspace::losses(
     losses_.splice(losses_.begin(), losses_, found);
     return losses_.front().losses;
   }
-  const SampledStep step{mechanism.first, mechanism.second};
-  const double cells = loss_cells(step, grid);
+  const double cells = loss_cells(mechanism, grid);
   if (!(cells <= largest_step_cells)) return too_fine(cells);
   losses_.push_front(
-      {mechanism, grid, std::make_shared<const LossPmfs>(discretise_loss(step, grid))});
+      {mechanism, grid, std::make_shared<const LossPmfs>(discretise_loss(mechanism, grid))});
   std::size_t kept = 0;
   for (auto it = losses_.begin(); it != losses_.end();) {
     kept += it->losses->remove.mass.size();
@@ -184,14 +188,14 @@ Result<double> PldWorkspace::computed_epsilon(const PldMechanisms& mechanisms, d
   std::vector<Step> steps;
   HIPPOCRYPT_TRY(const PldMechanisms composed, merge_neighbours(mechanisms));
   for (const auto& [key, count] : composed) {
-    if (key.second == 0.0) return infinity;
-    if (key.first < 1.0) steps.push_back({key, count, 0.0});
+    if (key.noise_multiplier == 0.0) return infinity;
+    if (key.sampling_rate < 1.0) steps.push_back({key, count, 0.0});
   }
   const double plain = combined_sigma(mechanisms);
   if (steps.empty()) return gaussian_epsilon(plain, delta);
   if (std::isfinite(plain)) steps.push_back({{1.0, plain}, 1, 0.0});
   for (Step& step : steps) {
-    const SampledStep one{step.mechanism.first, step.mechanism.second};
+    const SampledStep& one = step.mechanism;
     if (one.noise_multiplier < smallest_loss_sigma) return too_little_noise(one.noise_multiplier);
     step.deviation = loss_deviation(one);
   }
@@ -218,7 +222,7 @@ void PldAccountant::add(const SampledGaussian& event) {
 PldMechanisms PldAccountant::with(const SampledGaussian& event, std::uint64_t count) const {
   PldMechanisms mechanisms = mechanisms_;
   const bool is_spent = event.sampling_rate > 0.0 && event.steps > 0 && count > 0;
-  if (is_spent) mechanisms[{event.sampling_rate, event.noise_multiplier}] += event.steps * count;
+  if (is_spent) mechanisms[event.step()] += event.steps * count;
   return mechanisms;
 }
 

@@ -24,7 +24,7 @@ inline constexpr double smallest_pld_delta = 1e-12;
 inline constexpr std::size_t max_pld_mechanisms = 32;
 
 /// (q, sigma) and how many steps of it.
-using PldMechanisms = std::map<std::pair<double, double>, std::uint64_t>;
+using PldMechanisms = std::map<SampledStep, std::uint64_t>;
 
 /// Computes figures, and keeps between questions at most about 64 MB of losses of single steps,
 /// twiddle factors and a few thousand figures. Several accountants may share one, for accounts that
@@ -36,14 +36,14 @@ class PldWorkspace {
 
   /// Steps of one (q, sigma).
   struct Step {
-    std::pair<double, double> mechanism;
+    SampledStep mechanism;
     std::uint64_t steps;
     double deviation;  ///< of one step's loss
   };
 
  private:
   struct CachedLoss {
-    std::pair<double, double> mechanism;
+    SampledStep mechanism;
     LossGrid grid;
     std::shared_ptr<const LossPmfs> losses;
   };
@@ -51,7 +51,7 @@ class PldWorkspace {
   Result<double> computed_epsilon(const PldMechanisms& mechanisms, double delta);
   Result<double> epsilon_on(std::span<const Step> steps, const LossGrid& grid, double delta);
   /// The step's loss in both directions. Errors: limit_exceeded (more than 2^20 cells).
-  Result<std::shared_ptr<const LossPmfs>> losses(const std::pair<double, double>& mechanism,
+  Result<std::shared_ptr<const LossPmfs>> losses(const SampledStep& mechanism,
                                                  const LossGrid& grid);
 
   std::mutex mutex_;

@@ -52,7 +52,7 @@ std::vector<double> rho_curve(const SampledGaussian& event, std::span<const doub
   std::vector<double> curve;
   curve.reserve(orders.size());
   for (const double order : orders) {
-    curve.push_back(rho({event.sampling_rate, event.noise_multiplier}, order));
+    curve.push_back(rho(event.step(), order));
   }
   return curve;
 }
@@ -95,7 +95,7 @@ RdpAccountant::RdpAccountant(std::span<const double> orders)
 }
 
 RdpAccountant::Mechanism& RdpAccountant::mechanism(const SampledGaussian& event) {
-  Mechanism& entry = mechanisms_[{event.sampling_rate, event.noise_multiplier}];
+  Mechanism& entry = mechanisms_[event.step()];
   if (entry.rho_at_order.empty()) entry.rho_at_order = rho_curve(event, orders_);
   return entry;
 }

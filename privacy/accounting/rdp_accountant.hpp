@@ -13,15 +13,19 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "privacy/accounting/rdp_divergence.hpp"
 
 namespace hippocrypt::privacy {
 
 /// `steps` steps of the Poisson-sampled Gaussian, neighbouring data sets differ by one unit more or
-/// less.
+/// less, or by one unit that is replaced.
 struct SampledGaussian {
   double sampling_rate;     ///< q in [0, 1]
   double noise_multiplier;  ///< sigma >= 0
   std::uint64_t steps;
+  bool replaces = false;
+
+  SampledStep step() const { return {sampling_rate, noise_multiplier, replaces}; }
 };
 
 /// The best bound on a grid of orders.
@@ -91,7 +95,7 @@ class RdpAccountant {
   std::vector<double> composed() const;
 
   std::vector<double> orders_;
-  std::map<std::pair<double, double>, Mechanism> mechanisms_;  // keyed by (q, sigma)
+  std::map<SampledStep, Mechanism> mechanisms_;
 };
 
 }  // namespace hippocrypt::privacy

@@ -7,6 +7,7 @@
 
 #include "base/check.hpp"
 #include "privacy/accounting/infinity.hpp"
+#include "privacy/accounting/replacement.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -146,6 +147,7 @@ double rho(const SampledStep& step, double order) {
   HIPPOCRYPT_CHECK(q >= 0.0 && q <= 1.0 && sigma >= 0.0 && order > 1.0 && std::isfinite(order));
   if (q == 0.0) return 0.0;
   if (sigma == 0.0) return infinity;
+  if (step.replaces) return rho_of_replacement(step, order);
   if (q == 1.0) return order / (2.0 * sigma * sigma);
   const bool is_integer = order == std::floor(order);
   const bool is_noise_small = sigma < smallest_quadrature_sigma;

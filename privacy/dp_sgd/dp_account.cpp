@@ -26,6 +26,7 @@ LedgerEntry DpAccount::entry(std::uint64_t round, std::uint64_t first_step, std:
   entry.round = round;
   entry.dataset = dataset_.fingerprint;
   entry.unit = dataset_.unit;
+  entry.relation = params_.relation;
   entry.sampling_rate = params_.sampling_rate;
   entry.noise_multiplier = params_.smallest_multiplier(first_step, steps);
   entry.clip = clip;
@@ -116,9 +117,9 @@ BudgetStatus DpAccount::status(std::uint64_t steps_per_round) {
   // one that refuses; what is shown until then counts only what agrees.
   static_cast<void>(absorb());
   // With a schedule the least private steps are counted, so that never too many rounds are shown.
-  const SampledGaussian round{params_.sampling_rate,
-                              params_.smallest_multiplier(0, params_.noise_schedule.steps),
-                              steps_per_round};
+  const SampledGaussian round{
+      params_.sampling_rate, params_.smallest_multiplier(0, params_.noise_schedule.steps),
+      steps_per_round, params_.relation == NeighbouringRelation::replace_one};
   BudgetStatus status;
   status.spent = accountant_.spent(params_.delta);
   status.delta = params_.delta;

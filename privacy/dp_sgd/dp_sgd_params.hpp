@@ -51,6 +51,9 @@ struct DpSgdParams {
   AdaptiveClipParams adaptive = {};  ///< for Clipping::adaptive, where `clip` is the first C
   StepSchedule noise_schedule = {};  ///< from noise_multiplier; `last` above 0 like it
   StepSchedule clip_schedule = {};   ///< from clip; not with adaptive clipping
+  /// Is replace_one where removing a unit lets another take its place, which moves a sum by up to 2
+  /// C.
+  NeighbouringRelation relation = NeighbouringRelation::add_remove;
 
   /// Errors: out_of_range (names the field, its value and what is allowed), invalid_config (no
   /// noise under a finite budget, a counter with less noise than the whole may have).

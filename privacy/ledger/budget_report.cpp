@@ -12,8 +12,7 @@ namespace {
 /// Whether `entry` pays for another lot of the round that is shown.
 bool goes_on(const BudgetReportRow& shown, const LedgerEntry& entry) {
   return shown.run == entry.run && shown.hospital == entry.hospital && shown.round == entry.round &&
-         shown.sampling_rate == entry.sampling_rate &&
-         shown.noise_multiplier == entry.noise_multiplier;
+         shown.event().step() == entry.event().step();
 }
 
 /// What another round like the last one costs at most: all its steps with the least of its noise.
@@ -25,6 +24,13 @@ SampledGaussian last_round(const std::vector<BudgetReportRow>& rows) {
     round.sampling_rate = std::max(round.sampling_rate, rows[i].sampling_rate);
   }
   return round;
+}
+
+void add_variant(StepVariants& variants, const LedgerEntry& entry) {
+  variants.samplers.insert(entry.sampler);
+  variants.noise_sources.insert(entry.noise_source);
+  variants.clippings.emplace(to_string(entry.clipping));
+  variants.noises.emplace(to_string(entry.noise));
 }
 
 /// Fills the epsilons of all rows.
@@ -87,6 +93,7 @@ Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit 
   report.delta = delta;
   report.budget = budget;
   report.unit = unit;
+  report.counts = count_steps(rows);
   BudgetAccountant accountant{options.workspace};
   for (const LedgerRow& row : rows) {
     const LedgerEntry& entry = row.entry;
@@ -96,9 +103,11 @@ Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit 
       continue;
     }
     accountant.add(entry.event());
+    add_variant(report.variants, entry);
     if (report.rows.empty() || !goes_on(report.rows.back(), entry)) {
       report.rows.push_back({row.id, entry.run, entry.hospital, entry.round, entry.sampling_rate,
-                             entry.noise_multiplier, 0, entry.unix_time_s, 0, 0, std::nullopt});
+                             entry.noise_multiplier, 0, entry.unix_time_s, 0, 0, std::nullopt,
+                             entry.event().replaces});
     }
     BudgetReportRow& shown = report.rows.back();
     shown.id = row.id;

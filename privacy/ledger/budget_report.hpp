@@ -5,12 +5,14 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "base/result.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
+#include "privacy/ledger/guarantee.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 
 namespace hippocrypt::privacy {
@@ -30,12 +32,18 @@ struct BudgetReportRow {
   double epsilon = 0;
   double rdp = 0;
   std::optional<double> pld;  ///< nothing where it was not computed
+  bool replaces = false;
 
-  SampledGaussian event() const { return {sampling_rate, noise_multiplier, steps}; }
+  SampledGaussian event() const { return {sampling_rate, noise_multiplier, steps, replaces}; }
   /// A round is several rows where sigma follows a schedule.
   bool is_of_the_round_of(const BudgetReportRow& other) const {
     return run == other.run && hospital == other.hospital && round == other.round;
   }
+};
+
+/// The ways in which an account's steps were taken, each named once.
+struct StepVariants {
+  std::set<std::string> samplers, noise_sources, clippings, noises;
 };
 
 struct BudgetReport {
@@ -50,6 +58,8 @@ struct BudgetReport {
   std::uint64_t rounds_that_fit = 0;  ///< more rounds like the last one; 0 without rows
   /// On record too, but for the other unit: epsilons of patients and of notes do not add up.
   std::uint64_t steps_of_other_unit = 0;
+  StepCounts counts;  ///< of all rows
+  StepVariants variants;
 
   std::vector<SampledGaussian> events() const;
 };

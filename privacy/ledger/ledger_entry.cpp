@@ -11,7 +11,7 @@
 namespace hippocrypt::privacy {
 namespace {
 
-constexpr std::array relation_names{"add_remove", "any_pair"};
+constexpr std::array relation_names{"add_remove", "any_pair", "replace_one"};
 constexpr std::array mechanism_names{"poisson_sampled_gaussian", "matrix_gaussian"};
 constexpr std::array noise_names{"gaussian_doubles", "discrete_gaussian"};
 
@@ -62,8 +62,9 @@ Status check_claim(const LedgerEntry& entry) {
         is_local ? "sequence for this mechanism" : "patient or note for this mechanism");
   }
   if ((entry.relation == NeighbouringRelation::any_pair) != is_local) {
-    return not_allowed("relation", to_string(entry.relation),
-                       is_local ? "any_pair for this mechanism" : "add_remove for this mechanism");
+    return not_allowed(
+        "relation", to_string(entry.relation),
+        is_local ? "any_pair for this mechanism" : "add_remove or replace_one for this mechanism");
   }
   if (is_local && entry.sampling_rate != 1.0) {
     return not_allowed("sampling rate", entry.sampling_rate, "1 for this mechanism");

@@ -14,11 +14,12 @@
 
 namespace hippocrypt::privacy {
 
-/// Which inputs are neighbours: data sets that differ by one unit, or any two sequences (local
-/// privacy). Replace-one would double the sensitivity of DP-SGD; it is not offered.
-enum class NeighbouringRelation { add_remove, any_pair };
-/// What was run. DP-SGD hides patients or notes under add_remove; the matrix Gaussian mechanism
-/// (DP-Forward, arXiv:2309.06746) hides sequences under any_pair. The two are never composed.
+/// Which inputs are neighbours: data sets that differ by one unit, any two sequences (local
+/// privacy), or data sets in which one unit takes the place of another.
+enum class NeighbouringRelation { add_remove, any_pair, replace_one };
+/// What was run. DP-SGD hides patients or notes under add_remove or replace_one; the matrix
+/// Gaussian mechanism (DP-Forward, arXiv:2309.06746) hides sequences under any_pair. The two are
+/// never composed.
 enum class Mechanism { poisson_sampled_gaussian, matrix_gaussian };
 /// How the noise is made: of doubles (rows of earlier versions), or exactly on a grid of whole
 /// numbers.
@@ -40,7 +41,7 @@ struct LedgerEntry {
   std::string run;
   std::string hospital;
   std::uint64_t round = 0;
-  Hash256 dataset{};  ///< identity of the data set, the key of the account
+  Hash256 dataset{};  ///< keyed fingerprint of the notes; earlier releases used no key
   PrivacyUnit unit = PrivacyUnit::patient;
   NeighbouringRelation relation = NeighbouringRelation::add_remove;
   Mechanism mechanism = Mechanism::poisson_sampled_gaussian;
@@ -62,7 +63,9 @@ struct LedgerEntry {
 
   /// Errors: out_of_range, naming the field, its value and what is allowed.
   Status check() const;
-  SampledGaussian event() const { return {sampling_rate, noise_multiplier, steps}; }
+  SampledGaussian event() const {
+    return {sampling_rate, noise_multiplier, steps, relation == NeighbouringRelation::replace_one};
+  }
 };
 
 /// The fields that entries have had since version 1, in the order of their columns and of the hash.

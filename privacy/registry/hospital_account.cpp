@@ -1,5 +1,6 @@
 #include "privacy/registry/hospital_account.hpp"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 
@@ -7,6 +8,7 @@
 
 #include "base/file.hpp"
 #include "base/file_system.hpp"
+#include "base/hmac.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -55,6 +57,22 @@ Status check_marker(const std::optional<NotesMarker>& marker, const std::string&
   return {};
 }
 
+NotesIdentity keyed_identity(const NotesIdentity& identity, const HomeKey& key) {
+  return {identity.tags.keyed(key.derive("note tags")), identity.fingerprints};
+}
+
+/// Says only what the home knows: other homes, and other exports of the same patients, may exist.
+std::string new_account_text(const AccountStanding& standing, const std::filesystem::path& home) {
+  if (standing.others.empty()) return "this account is new, and the only one in " + home.string();
+  std::string text = fmt::format("this account is new; the others in {} are {}", home.string(),
+                                 listed_accounts(standing.others));
+  if (standing.untagged.empty()) return text;
+  return text + fmt::format(
+                    "; the home has no hashes of the notes of {}, so only an exact copy of those "
+                    "would have been noticed",
+                    listed_accounts(standing.untagged));
+}
+
 }  // namespace
 
 Status HospitalAccount::leave_marker() {
@@ -68,6 +86,34 @@ Status HospitalAccount::leave_marker() {
                   "home {} is only the default, so another container or user would start at "
                   "epsilon 0; set HIPPOCRYPT_HOME or privacy.ledger_home to a permanent folder",
                   unmarked_, place_.home.string())};
+}
+
+Status HospitalAccount::enrol(bool is_marked) {
+  const NotesIdentity keyed = keyed_identity(place_.identity, file_.key);
+  place_.identity = {};
+  return file_.database.in_transaction([&]() -> Status {
+    standing_ = standing_in(place_.home, place_.hospital, keyed);
+    if (standing_.is_new && !standing_.overlapping.empty() && !place_.is_first_use) {
+      return overlap_refusal(place_.hospital, standing_.overlapping);
+    }
+    if (!is_marked) HIPPOCRYPT_TRY_VOID(leave_marker());
+    return remember_notes(place_.home, place_.hospital, keyed.tags);
+  });
+}
+
+Result<AccountStanding> HospitalAccount::standing(const AccountPlace& place) {
+  if (!is_there(place.home / "registry.sqlite")) return standing_in(place.home, place.hospital, {});
+  HIPPOCRYPT_TRY(const auto file, RegistryFile::open(place.home));
+  return standing_in(place.home, place.hospital, keyed_identity(place.identity, file.key));
+}
+
+Hash256 HospitalAccount::dataset_in(const Ledger& ledger, const Hash256& fingerprint) const {
+  // DP-Forward counts by data set, so one that an earlier release has charged keeps its name.
+  const bool is_named = std::ranges::any_of(ledger.rows(), [&](const LedgerRow& row) {
+    return !is_dp_sgd(row.entry) && row.entry.dataset == fingerprint;
+  });
+  if (is_named) return fingerprint;
+  return HmacSha256{file_.key.derive("notes fingerprint")}.add(fingerprint).finish();
 }
 
 Result<std::vector<HospitalAccount::SeenHead>> HospitalAccount::known_heads() {
@@ -111,7 +157,7 @@ Result<std::shared_ptr<HospitalAccount>> HospitalAccount::open(AccountPlace plac
   HIPPOCRYPT_TRY(auto file, RegistryFile::open(place.home));
   HIPPOCRYPT_TRY_VOID(check_marker(marker, file.id, place));
   HospitalAccount account{std::move(file), std::move(place)};
-  if (!marker) HIPPOCRYPT_TRY_VOID(account.leave_marker());
+  HIPPOCRYPT_TRY_VOID(account.enrol(marker.has_value()));
   return std::make_shared<HospitalAccount>(std::move(account));
 }
 
@@ -147,8 +193,10 @@ Result<Ledger> HospitalAccount::open_ledger(LedgerMode mode) {
   }
   HIPPOCRYPT_TRY(const auto beside, rows_to_take_over(place_.notes, &file_));
   for (const LedgerRow& row : beside) {
+    LedgerEntry entry = row.entry;
+    entry.dataset = dataset_in(ledger, entry.dataset);
     // Charged first: a crash in between counts it twice rather than never.
-    HIPPOCRYPT_TRY(const LedgerRow charged, ledger.charge(row.entry));
+    HIPPOCRYPT_TRY(const LedgerRow charged, ledger.charge(entry));
     HIPPOCRYPT_TRY_VOID(note_head(charged.id, charged.hash));
     HIPPOCRYPT_TRY_VOID(file_.note_import(row.hash));
   }
@@ -173,12 +221,18 @@ std::string HospitalAccount::explanation(const Ledger& ledger) const {
         "could charge it at once: move it to a local disk",
         place_.home.string(), network);
   }
+  if (!standing_.overlapping.empty()) {
+    remarks += fmt::format(
+        "; warning: these notes overlap those of {}, and for a patient on several accounts the "
+        "epsilons add up",
+        listed_accounts(standing_.overlapping));
+  }
   std::map<std::string, std::uint64_t> steps;
   for (const LedgerRow& row : ledger.rows()) {
     if (!is_dp_sgd(row.entry)) continue;
     steps[row.entry.run] += row.entry.steps;
   }
-  if (steps.empty()) return "no earlier run has used any of these patients" + remarks;
+  if (steps.empty()) return new_account_text(standing_, place_.home) + remarks;
   constexpr std::size_t most_shown = 5;
   std::string runs;
   std::size_t shown = 0;

@@ -3,7 +3,8 @@
 // whichever patients it trained on, so what a run may still spend follows from earlier runs alone:
 // no single patient can move it, and whoever sees a hospital sit out learns nothing of any.
 //
-// A home is a folder: registry.sqlite, key, and hospitals/NAME/ledger.sqlite for every hospital.
+// A home is a folder: registry.sqlite, key, and for every hospital hospitals/NAME/ledger.sqlite
+// and notes/NAME.tags.
 // The registry notes each ledger's head, and so does every run in its own folder, outside of the
 // home: an older copy of a ledger, or of the whole home, is recognised by them.
 
@@ -16,6 +17,7 @@
 #include "base/result.hpp"
 #include "base/sha256.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "privacy/registry/account_overlap.hpp"
 #include "privacy/registry/registry_file.hpp"
 
 namespace hippocrypt::privacy {
@@ -29,6 +31,8 @@ struct AccountPlace {
   bool is_home_chosen = false;
   std::filesystem::path head = {};  ///< kept up to date for later runs; empty: none is
   std::vector<std::filesystem::path> other_heads = {};  ///< that earlier runs have kept
+  NotesIdentity identity = {};                          ///< of the notes
+  bool is_first_use = false;                            ///< a new account may overlap others
 };
 
 class HospitalAccount {
@@ -37,12 +41,16 @@ class HospitalAccount {
   /// beside the notes. Errors: io, malformed, unsupported (a file of another version), unavailable,
   /// tampered (the registry or its key is missing or of another home although there are ledgers;
   /// the notes' marker names an account that this home does not hold), mismatch (the marker names
-  /// another hospital), invalid_config (the marker cannot be left, and nothing says that the home
-  /// will last), those of check_home.
+  /// another hospital; the account is new and overlaps another, without is_first_use),
+  /// invalid_config (the marker cannot be left, and nothing says that the home will last), those of
+  /// check_home.
   static Result<std::shared_ptr<HospitalAccount>> open(AccountPlace place);
   /// The rows that count already, for a look ahead. Makes and charges nothing. Errors: those of
   /// open() and open_ledger().
   static Result<std::vector<LedgerRow>> preview(const AccountPlace& place);
+  /// Returns how the account stands among the others, for a look ahead. Makes nothing. Errors:
+  /// those of RegistryFile::open.
+  static Result<AccountStanding> standing(const AccountPlace& place);
   /// Whether anything is known of an account: in the home, or beside the notes.
   static bool is_known(const AccountPlace& place);
   /// Whether a home may begin there; one that is there already goes on, with a warning in
@@ -60,8 +68,10 @@ class HospitalAccount {
   /// To be told of every charge: how many rows the ledger holds now, and the last one's hash.
   /// Errors: those of SQLite and write_head.
   Status note_head(std::uint64_t rows, const Hash256& hash);
-  /// One line for people: which earlier runs count, or that there are none, and what could not be
-  /// written.
+  /// Returns the fingerprint under the key of the home, as the rows of `ledger` name those notes.
+  Hash256 dataset_in(const Ledger& ledger, const Hash256& fingerprint) const;
+  /// One line for people: which earlier runs count, or that the account is new and which others
+  /// there are, and what could not be written.
   std::string explanation(const Ledger& ledger) const;
 
  private:
@@ -73,11 +83,15 @@ class HospitalAccount {
   std::filesystem::path own_ledger() const { return ledger_file(place_.home, place_.hospital); }
   /// Without the marker another home would not know that these notes have an account.
   Status leave_marker();
+  /// Refuses an overlap, marks the notes and remembers them. Other processes wait meanwhile, so
+  /// that two of them cannot both begin an account for the same notes.
+  Status enrol(bool is_marked);
   /// What the registry and other runs saw of this ledger.
   Result<std::vector<SeenHead>> known_heads();
 
   RegistryFile file_;
   AccountPlace place_;
+  AccountStanding standing_;
   std::string unmarked_;  ///< why there is no marker beside the notes, or empty
 };
 

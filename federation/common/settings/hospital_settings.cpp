@@ -60,6 +60,9 @@ SettingRows settings_of(HospitalConfig& config) {
        "its [notes](notes.md), a file or a folder of texts. In a real federation leave it "
        "out here: the hospital's own file names them",
        required},
+      {"share", real(config.share, rate), Use::other,
+       "the fraction of its patients that take part, chosen by a hash of each id "
+       "([privacy.md](privacy.md#who-takes-part))"},
   };
   add_common_rows(rows, config);
   return rows;

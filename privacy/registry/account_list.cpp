@@ -1,0 +1,35 @@
+#include "privacy/registry/account_list.hpp"
+
+#include <algorithm>
+
+#include "base/file.hpp"
+#include "privacy/ledger/budget_report.hpp"
+#include "privacy/registry/hospital_account.hpp"
+
+namespace hippocrypt::privacy {
+
+std::vector<std::string> account_names(const std::filesystem::path& home) {
+  std::vector<std::string> names;
+  std::error_code failure;
+  for (std::filesystem::directory_iterator entry{home / "hospitals", failure}, end;
+       !failure && entry != end; entry.increment(failure)) {
+    std::string name = entry->path().filename().string();
+    if (is_there(HospitalAccount::ledger_file(home, name))) names.push_back(std::move(name));
+  }
+  std::sort(names.begin(), names.end());
+  return names;
+}
+
+Result<std::vector<AccountSummary>> list_accounts(const std::filesystem::path& home, double delta) {
+  HIPPOCRYPT_TRY_VOID(check_report_terms(delta, 1));
+  std::vector<AccountSummary> accounts;
+  for (const std::string& name : account_names(home)) {
+    HIPPOCRYPT_TRY(const auto ledger,
+                   Ledger::open_to_read(HospitalAccount::ledger_file(home, name)));
+    const Guarantee spent = guarantee_of(ledger.rows(), delta);
+    accounts.push_back({name, spent.unit, spent.epsilon, spent.steps.all});
+  }
+  return accounts;
+}
+
+}  // namespace hippocrypt::privacy

@@ -1,0 +1,29 @@
+#pragma once
+// The accounts of a ledger home, for whoever has to choose one. Nothing here changes the home.
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "base/result.hpp"
+#include "privacy/ledger/dp_sgd_choices.hpp"
+
+namespace hippocrypt::privacy {
+
+struct AccountSummary {
+  std::string hospital;
+  PrivacyUnit unit = PrivacyUnit::patient;
+  double epsilon = 0;  ///< spent by all runs; infinite after a step without noise
+  std::uint64_t steps = 0;
+};
+
+/// Returns the names of the accounts in alphabetical order; none if the home does not exist.
+std::vector<std::string> account_names(const std::filesystem::path& home);
+
+/// Returns the same accounts with what they have spent at `delta`. Errors: those of
+/// Ledger::open_to_read and check_report_terms.
+Result<std::vector<AccountSummary>> list_accounts(const std::filesystem::path& home,
+                                                  double delta = 1e-5);
+
+}  // namespace hippocrypt::privacy

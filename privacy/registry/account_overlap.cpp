@@ -1,0 +1,89 @@
+#include "privacy/registry/account_overlap.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include <fmt/core.h>
+
+#include "base/file.hpp"
+#include "privacy/registry/account_list.hpp"
+#include "privacy/registry/hospital_account.hpp"
+
+namespace hippocrypt::privacy {
+namespace {
+
+/// Includes the accounts that another process is just beginning, which have tags but no ledger.
+std::set<std::string> all_accounts(const std::filesystem::path& home) {
+  const std::vector<std::string> with_ledger = account_names(home);
+  std::set<std::string> names{with_ledger.begin(), with_ledger.end()};
+  std::error_code failure;
+  for (std::filesystem::directory_iterator entry{home / "notes", failure}, end;
+       !failure && entry != end; entry.increment(failure)) {
+    if (entry->path().extension() == ".tags") names.insert(entry->path().stem().string());
+  }
+  return names;
+}
+
+bool has_charged_for(const std::filesystem::path& ledger_file,
+                     const std::vector<Hash256>& fingerprints) {
+  const auto ledger = Ledger::open_to_read(ledger_file);
+  return ledger && std::ranges::any_of(ledger->rows(), [&](const LedgerRow& row) {
+           return std::ranges::find(fingerprints, row.entry.dataset) != fingerprints.end();
+         });
+}
+
+}  // namespace
+
+std::filesystem::path tags_file(const std::filesystem::path& home, const std::string& hospital) {
+  return home / "notes" / (hospital + ".tags");
+}
+
+AccountStanding standing_in(const std::filesystem::path& home, const std::string& hospital,
+                            const NotesIdentity& keyed) {
+  std::set<std::string> names = all_accounts(home);
+  AccountStanding standing;
+  standing.is_new = names.erase(hospital) == 0;
+  standing.others.assign(names.begin(), names.end());
+  for (const std::string& name : standing.others) {
+    const auto tags = read_tags(tags_file(home, name));
+    const bool overlaps =
+        (tags && common_notes(keyed.tags, *tags) > 0) ||
+        (standing.is_new &&
+         has_charged_for(HospitalAccount::ledger_file(home, name), keyed.fingerprints));
+    if (overlaps) {
+      standing.overlapping.push_back(name);
+    } else if (!tags) {
+      standing.untagged.push_back(name);
+    }
+  }
+  return standing;
+}
+
+Status remember_notes(const std::filesystem::path& home, const std::string& hospital,
+                      const NoteTags& keyed) {
+  const auto path = tags_file(home, hospital);
+  if (!is_there(path)) return write_tags(path, keyed);
+  HIPPOCRYPT_TRY(const NoteTags known, read_tags(path));
+  const NoteTags all = known.joined(keyed);
+  return all == known ? Status{} : write_tags(path, all);
+}
+
+Error overlap_refusal(const std::string& hospital, const std::vector<std::string>& overlapping) {
+  return {Errc::mismatch,
+          fmt::format("the account '{}' would be new, but its notes overlap those of {}, so the "
+                      "same patients would get a second budget; use the name of the existing "
+                      "account, or pass --first-use if these patients were never trained on",
+                      hospital, listed_accounts(overlapping))};
+}
+
+std::string listed_accounts(const std::vector<std::string>& names) {
+  constexpr std::size_t most_named = 10;
+  std::string text;
+  for (std::size_t i = 0; i < std::min(names.size(), most_named); ++i) {
+    text += fmt::format("{}'{}'", i == 0 ? "" : ", ", names[i]);
+  }
+  if (names.size() > most_named) text += fmt::format(" and {} more", names.size() - most_named);
+  return text;
+}
+
+}  // namespace hippocrypt::privacy

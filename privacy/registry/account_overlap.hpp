@@ -1,0 +1,46 @@
+#pragma once
+// Whether an account is new, and whether other accounts of its home have been charged for the same
+// notes. The home keeps the keyed tags of every account's notes in notes/NAME.tags.
+
+#include <cstddef>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "base/result.hpp"
+#include "privacy/registry/note_tags.hpp"
+
+namespace hippocrypt::privacy {
+
+/// What the training notes of a run are recognised by; nothing in it is keyed yet.
+struct NotesIdentity {
+  NoteTags tags;
+  /// The values that earlier releases, which kept no tags, would have put into a ledger's rows.
+  std::vector<Hash256> fingerprints;
+};
+
+struct AccountStanding {
+  bool is_new = false;
+  std::vector<std::string> others;       ///< all other accounts of the home
+  std::vector<std::string> overlapping;  ///< those that have some of these notes
+  std::vector<std::string> untagged;     ///< those of which only an exact copy is recognised
+};
+
+std::filesystem::path tags_file(const std::filesystem::path& home, const std::string& hospital);
+
+/// Compares notes, whose tags have the key of the home, with the other accounts. An account that
+/// cannot be read counts as untagged, so that its damage stops no other hospital.
+AccountStanding standing_in(const std::filesystem::path& home, const std::string& hospital,
+                            const NotesIdentity& keyed);
+
+/// Adds keyed tags to those of the account. Errors: those of read_tags and write_tags.
+Status remember_notes(const std::filesystem::path& home, const std::string& hospital,
+                      const NoteTags& keyed);
+
+/// Returns the refusal of a new account that overlaps others, with the code mismatch.
+Error overlap_refusal(const std::string& hospital, const std::vector<std::string>& overlapping);
+
+/// Returns the first few names, quoted, and how many more there are.
+std::string listed_accounts(const std::vector<std::string>& names);
+
+}  // namespace hippocrypt::privacy

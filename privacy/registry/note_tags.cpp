@@ -1,0 +1,102 @@
+#include "privacy/registry/note_tags.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "base/byte_reader.hpp"
+#include "base/file.hpp"
+#include "base/format_version.hpp"
+#include "base/hmac.hpp"
+
+namespace hippocrypt::privacy {
+namespace {
+
+// A file is this word, its version, and both lists, each after its length.
+constexpr std::string_view tags_magic = "HPCRTAGS";
+constexpr std::uint64_t tags_version = 1;
+constexpr std::size_t most_tag_bytes = std::size_t{1} << 30;
+
+std::size_t matching_tags(const std::vector<std::uint64_t>& first,
+                          const std::vector<std::uint64_t>& second) {
+  std::vector<std::uint64_t> both;
+  std::set_intersection(first.begin(), first.end(), second.begin(), second.end(),
+                        std::back_inserter(both));
+  return both.size();
+}
+
+Result<NoteTags> parse_tags(ByteView bytes, const std::string& name) {
+  ByteReader reader{bytes};
+  HIPPOCRYPT_TRY(const ByteView magic, reader.take(tags_magic.size()));
+  if (!std::ranges::equal(magic, as_bytes(tags_magic))) return Error{Errc::malformed, name};
+  HIPPOCRYPT_TRY(const auto version, reader.read<std::uint64_t>());
+  HIPPOCRYPT_TRY_VOID(check_version(name, version, tags_version));
+  NoteTags tags;
+  for (auto* list : {&tags.certain, &tags.likely}) {
+    HIPPOCRYPT_TRY(const auto count, reader.read<std::uint64_t>());
+    HIPPOCRYPT_TRY(*list, reader.read_list<std::uint64_t>(count));
+    if (!std::is_sorted(list->begin(), list->end())) return Error{Errc::malformed, name};
+  }
+  return tags;
+}
+
+}  // namespace
+
+void NoteTags::settle() {
+  for (auto* list : {&certain, &likely}) {
+    std::sort(list->begin(), list->end());
+    list->erase(std::unique(list->begin(), list->end()), list->end());
+  }
+}
+
+NoteTags NoteTags::keyed(const SecretBytes& key) const {
+  NoteTags tags = *this;
+  for (auto* list : {&tags.certain, &tags.likely}) {
+    for (std::uint64_t& tag : *list) tag = tag_of(HmacSha256{key}.add(little_endian(tag)).finish());
+  }
+  tags.settle();
+  return tags;
+}
+
+NoteTags NoteTags::joined(const NoteTags& other) const {
+  NoteTags tags = *this;
+  tags.certain.insert(tags.certain.end(), other.certain.begin(), other.certain.end());
+  tags.likely.insert(tags.likely.end(), other.likely.begin(), other.likely.end());
+  tags.settle();
+  return tags;
+}
+
+std::uint64_t tag_of(const Hash256& hash) {
+  std::uint64_t tag = 0;
+  for (std::size_t i = 0; i < sizeof tag; ++i) tag = tag << 8U | hash[i];
+  return tag;
+}
+
+std::size_t common_notes(const NoteTags& first, const NoteTags& second) {
+  const std::size_t certain = matching_tags(first.certain, second.certain);
+  const std::size_t likely = matching_tags(first.likely, second.likely);
+  const bool is_beyond_chance =
+      likely >= 3 && 5 * likely >= std::min(first.likely.size(), second.likely.size());
+  return std::max(certain, is_beyond_chance ? likely : 0);
+}
+
+Result<NoteTags> read_tags(const std::filesystem::path& path) {
+  HIPPOCRYPT_TRY(const Bytes bytes, read_file(path, most_tag_bytes));
+  auto tags = parse_tags(bytes, path.string());
+  if (tags || tags.error().code != Errc::malformed) return tags;
+  return Error{Errc::malformed, path.string() +
+                                    " is damaged; restore it from a backup, or delete it, after "
+                                    "which only the notes of later runs are recognised"};
+}
+
+Status write_tags(const std::filesystem::path& path, const NoteTags& tags) {
+  ByteWriter writer;
+  writer.append(as_bytes(tags_magic));
+  writer.write(tags_version);
+  for (const auto* list : {&tags.certain, &tags.likely}) {
+    writer.write<std::uint64_t>(list->size());
+    writer.append(raw_bytes(*list));
+  }
+  return write_file_atomically(path, std::move(writer).take());
+}
+
+}  // namespace hippocrypt::privacy
