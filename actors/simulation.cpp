@@ -13,6 +13,7 @@
 #include "actors/simulated_federation.hpp"
 #include "base/phase_timer.hpp"
 #include "federation/client/forward_inputs.hpp"
+#include "federation/client/ledger_statement.hpp"
 #include "federation/common/run_settings.hpp"
 #include "federation/report/run_start.hpp"
 
@@ -82,7 +83,9 @@ Status conclude(const SimulationOptions& options, const SharedStart& start, RunO
     return Error{Errc::unavailable, "the run stopped because " + observer.aggregator_failure() +
                                         ", " + way_on(result)};
   }
-  HIPPOCRYPT_TRY_VOID(observer.keep_adapter(options.config, start.adapter));
+  HIPPOCRYPT_TRY_VOID(
+      observer.keep_adapter(options.config, start.adapter,
+                            federation::run_in_ledgers(options.config, record, result.run_folder)));
   record.status = federation::RunStatus::finished;
   return {};
 }
@@ -120,6 +123,7 @@ Result<SimulationResult> simulate(const SimulationOptions& options) {
   HIPPOCRYPT_TRY(const auto start, make_start(own));
   HIPPOCRYPT_TRY(OpenRun run,
                  open_run(own.config, settings_of(own.config, start), own.runs, own.resume));
+  HIPPOCRYPT_TRY_VOID(keep_origin_of(run, own.continues));
   SimulationResult& result = run.result;
   auto& record = result.record;
   HIPPOCRYPT_TRY(record.dp_forward,

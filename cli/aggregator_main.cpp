@@ -19,6 +19,7 @@
 #include "cli/support/service.hpp"
 #include "cli/support/stop_request.hpp"
 #include "cli/support/version.hpp"
+#include "federation/common/config_warnings.hpp"
 #include "federation/report/prometheus_page.hpp"
 #include "federation/secagg/common/configured.hpp"
 
@@ -84,6 +85,9 @@ Status aggregate(const AggregatorFlags& flags) {
   options.reload = &install_reload_handler();
   say_ready();
   Progress progress{std::cerr, {ProgressStyle::ends, terminal_columns(), flags.log.format()}};
+  for (const auto& text : federation::config_warnings(options.config)) {
+    progress.note("warning: " + text);
+  }
   RoundConsole console{progress};
   federation::metrics::PrometheusPage page{options.config.run.name};
   options.on_event = [&](const federation::metrics::Event& event) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <caf/all.hpp>
+#include <cmath>
 #include <map>
 #include <mutex>
 #include <set>
@@ -14,8 +15,10 @@
 #include "actors/run_observer.hpp"
 #include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/adapter/adapter_output.hpp"
 #include "federation/common/site_messages.hpp"
 #include "federation/report/budget_keeper.hpp"
+#include "federation/report/reported_budgets.hpp"
 #include "federation/report/run_start.hpp"
 #include "model/files/open_weights.hpp"
 
@@ -173,6 +176,7 @@ Result<OpenRun> open_own_run(const AggregatorProcessOptions& options) {
                      ? open_run(options.config, federation::federation_settings(options.config),
                                 options.runs, options.resume, true)
                      : open_named_run(options));
+  HIPPOCRYPT_TRY_VOID(keep_origin_of(run, options.continues));
   auto& record = run.result.record;
   for (auto& hospital : record.hospitals) hospital.ledger.clear();  // it stays there
   HIPPOCRYPT_TRY_VOID(federation::save_run_record(run.result.run_folder, record));
@@ -298,6 +302,27 @@ Result<Ending> hold_run(const AggregatorProcessOptions& options, const Start& st
   return Watch{self, options, start, run.result, aggregation, observer}.hold_run();
 }
 
+/// Returns the run as the hospitals have reported it. A figure counts if it is signed and is for
+/// the last round, since an earlier one may be too small.
+federation::StatedRun reported_run(const federation::FederationConfig& config,
+                                   const RunResult& result) {
+  auto run = federation::planned_run(config, result.record.run);
+  const auto reports = federation::read_reported_budgets(result.run_folder, result.record.run);
+  if (!reports) return run;
+  for (const auto& report : reports->statements) {
+    const auto& said = report.statement;
+    if (!report.is_signed || said.round != config.run.rounds) continue;
+    for (auto& hospital : run.hospitals) {
+      if (hospital.name != said.hospital) continue;
+      hospital.no_noise = std::isinf(said.epsilon);
+      if (!hospital.no_noise) hospital.epsilon = said.epsilon;
+      hospital.delta = said.delta;
+      hospital.steps = said.steps;
+    }
+  }
+  return run;
+}
+
 Status conclude(const AggregatorProcessOptions& options, const Start& start, Ending ending,
                 RunObserver& observer, RunResult& result) {
   auto& record = result.record;
@@ -312,7 +337,8 @@ Status conclude(const AggregatorProcessOptions& options, const Start& start, End
     return Error{ending == Ending::spent ? Errc::budget_exhausted : Errc::unavailable,
                  "the run stopped: " + observer.aggregator_failure()};
   }
-  HIPPOCRYPT_TRY_VOID(observer.keep_adapter(options.config, start.adapter));
+  HIPPOCRYPT_TRY_VOID(
+      observer.keep_adapter(options.config, start.adapter, reported_run(options.config, result)));
   record.rounds = record.rounds_planned;  // an earlier process may have held some
   record.status = federation::RunStatus::finished;
   return {};

@@ -9,10 +9,12 @@
 #include "actors/processes/members.hpp"
 #include "actors/processes/participation.hpp"
 #include "actors/run_observer.hpp"
+#include "base/file.hpp"
 #include "base/file_lock.hpp"
 #include "base/phase_timer.hpp"
 #include "base/plain_name.hpp"
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/client/ledger_statement.hpp"
 #include "federation/client/own_account.hpp"
 #include "federation/common/round_messages.hpp"
 #include "federation/common/site_messages.hpp"
@@ -101,6 +103,7 @@ Result<RunResult> open_own_run(const Own& own, const std::string& run) {
     record.rounds = before->rounds;
     record.seconds = before->seconds;
   }
+  HIPPOCRYPT_TRY_VOID(create_private_folder(folder));
   std::error_code failure;
   std::filesystem::create_directories(folder / "hospitals" / own.hospital.name, failure);
   if (failure) return Error{Errc::io, folder.string() + ": " + failure.message()};
@@ -191,7 +194,9 @@ Status conclude(const Own& own, const Participation& participation, RunObserver&
   const auto& config = own.options.config;
   HIPPOCRYPT_TRY(const auto model_config, model::open_config(config.model.path.string()));
   HIPPOCRYPT_TRY(auto start, federation::make_initial_adapter(config, model_config));
-  HIPPOCRYPT_TRY_VOID(observer.keep_adapter(config, std::move(start)));
+  // The aggregator chose the first adapter, so this run folder keeps no origin.
+  HIPPOCRYPT_TRY_VOID(observer.keep_adapter(
+      config, std::move(start), federation::run_in_ledgers(config, record, result.run_folder)));
   record.rounds = record.rounds_planned;  // an earlier process may have heard of some
   return {};
 }

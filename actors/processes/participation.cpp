@@ -8,11 +8,27 @@
 #include "federation/client/own_account.hpp"
 
 namespace hippocrypt::actors {
+namespace {
+
+std::string lost_account_warning(const std::string& hospital) {
+  return "warning: --first-use begins a new privacy account, but the aggregator remembers an "
+         "earlier account of " +
+         hospital +
+         "; if these patients were trained on before, the new account leaves that out of its "
+         "epsilon, so stop now and restore the ledger home";
+}
+
+}  // namespace
 
 Participation::Participation(caf::actor_system& system, const Own& own)
     : system_{system}, own_{own}, self_{system}, observer_{caf::actor_cast<caf::actor>(self_)} {
-  const auto check = [&own, refusal = refusal_](ByteView sealed) -> Status {
-    if (own.begins_account) return {};
+  const auto check = [&own, refusal = refusal_, is_expected = expects_witness_,
+                      observer = observer_](ByteView sealed) -> Status {
+    if (own.begins_account) {
+      const std::string& name = own.hospital.name;
+      if (!is_expected->exchange(true)) tell_note(observer, name, lost_account_warning(name));
+      return {};
+    }
     return refusal->keep(
         federation::check_ledger_witness(own.options.config, own.options.index, sealed));
   };
@@ -78,6 +94,7 @@ void Participation::leave_witness() {
     tell_note(observer_, name,
               "the aggregator cannot be told where the ledger ends: " + to_string(sealed.error()));
   } else if (*sealed) {
+    *expects_witness_ = true;
     caf::anon_send(gateway_, witness_atom::value,
                    frame_of(federation::LedgerWitness{name, **sealed}));
   }

@@ -85,6 +85,8 @@ class Participation {
   caf::actor observer_;
   std::shared_ptr<LedgerRefusal> refusal_ = std::make_shared<LedgerRefusal>();
   std::shared_ptr<std::atomic<bool>> is_replaced_ = std::make_shared<std::atomic<bool>>(false);
+  /// Whether a witness was already reported or left, so that the next one is no surprise.
+  std::shared_ptr<std::atomic<bool>> expects_witness_ = std::make_shared<std::atomic<bool>>(false);
   AggregatorGatewayActor gateway_;
   std::unique_ptr<ServerConnections> servers_;
   HospitalClientActor hospital_;

@@ -1,4 +1,4 @@
-// hippocrypt init: writes the configuration of a training from four answers.
+// hippocrypt init: writes the configuration of a training from a few answers.
 
 #include <fmt/format.h>
 #include <toml++/toml.h>
@@ -9,12 +9,13 @@
 #include <optional>
 
 #include "base/file.hpp"
-#include "base/plain_name.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/commands/init_hospital.hpp"
 #include "cli/commands/init_party.hpp"
 #include "cli/config/load_config.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/shipped_files.hpp"
+#include "federation/common/ledger_place.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"
 #include "notes/note_file.hpp"
@@ -26,19 +27,14 @@ struct InitFlags {
   std::string output = "study.toml";
   std::string model;
   std::vector<std::string> notes;
-  notes::FieldNames fields;  ///< of all notes
+  std::vector<std::string> hospitals;  ///< one for each of `notes`, or none
+  notes::FieldNames fields;            ///< of all notes
   std::string epsilon, patients;
   std::string rounds;  ///< empty: the default
   std::string oracle = "auto";
   bool is_practice = false;
   std::vector<std::string> settings;  ///< KEY=VALUE
   PartyFlags party;
-};
-
-/// A hospital's notes, and the fields that their names do not tell.
-struct NotesSource {
-  std::string path;
-  notes::FieldNames fields;
 };
 
 constexpr Question base_model_question{
@@ -153,44 +149,34 @@ std::string model_from_folder(const std::string& spec, const std::filesystem::pa
   return model::is_hub_name(spec) && !is_there(spec) ? spec : from_folder(spec, folder);
 }
 
-/// A name that can be a folder's, from that of the notes.
-std::string plain_name_of(const std::string& stem) {
-  std::string name;
-  for (const char c : stem) {
-    const bool is_plain = is_plain_name(std::string{'x', c});
-    if (is_plain || name.empty() || name.back() != '-') name.push_back(is_plain ? c : '-');
-  }
-  name.erase(0, std::min(name.find_first_not_of("-."), name.size()));
-  name.resize(std::min(name.size(), max_plain_name_bytes / 2));
-  return name.empty() ? "hospital" : name;
+std::string hospital_section(const HospitalName& hospital, const NotesSource& notes,
+                             const std::filesystem::path& folder) {
+  std::string text = fmt::format("\n[[hospital]]\nname = {}\n", toml_text(hospital.name));
+  if (!hospital.title.empty()) text += fmt::format("title = {}\n", toml_text(hospital.title));
+  return text +
+         fmt::format("notes = {}\n", notes_value({from_folder(notes.path, folder), notes.fields}));
 }
 
-/// The path, or a table where fields must be named.
-std::string notes_value(const NotesSource& notes, const std::filesystem::path& folder) {
-  const std::string path = toml_text(from_folder(notes.path, folder));
-  std::string fields;
-  const auto add = [&fields](const char* key, const std::string& name) {
-    if (!name.empty()) fields += fmt::format(", {} = {}", key, toml_text(name));
-  };
-  add("text", notes.fields.text);
-  add("patient", notes.fields.patient);
-  return fields.empty() ? path : fmt::format("{{path = {}{}}}", path, fields);
+/// Returns the text that the last --set gives `key`; empty if none does.
+std::string setting_of(const InitFlags& flags, const std::string& key) {
+  std::string value;
+  for (const std::string& setting : flags.settings) {
+    if (setting.starts_with(key + '=')) value = setting.substr(key.size() + 1);
+  }
+  try {
+    return toml::parse("x = " + value)["x"].value_or(value);
+  } catch (const toml::parse_error&) {
+    return value;
+  }
 }
 
-std::string hospital_section(const NotesSource& notes, const std::filesystem::path& folder,
-                             std::vector<std::string>& names) {
-  const std::filesystem::path path{notes.path};
-  std::string stem = path.stem().string();
-  if (stem.empty()) stem = path.parent_path().filename().string();
-  const std::string wanted = plain_name_of(stem);
-  std::string name = wanted;
-  for (int i = 2; std::find(names.begin(), names.end(), name) != names.end(); ++i) {
-    name = fmt::format("{}-{}", wanted, i);
-  }
-  names.push_back(name);
-  std::string text = fmt::format("\n[[hospital]]\nname = {}\n", toml_text(name));
-  if (wanted != stem) text += fmt::format("title = {}\n", toml_text(stem));
-  return text + fmt::format("notes = {}\n", notes_value(notes, folder));
+/// Returns the ledger home that the new file will charge; empty if it charges no account.
+std::filesystem::path charged_home(const InitFlags& flags) {
+  if (flags.is_practice || setting_of(flags, "privacy.ledger") == "run") return {};
+  const std::string chosen = setting_of(flags, "privacy.ledger_home");
+  if (!chosen.empty()) return std::filesystem::path{flags.output}.parent_path() / chosen;
+  const auto home = federation::ledger_home({});
+  return home ? *home : std::filesystem::path{};
 }
 
 /// Writes SECTION.KEY=VALUE into its section, which is made where there is none.
@@ -217,7 +203,8 @@ std::string rounds_line(const InitFlags& flags) {
   return flags.rounds.empty() ? "" : fmt::format("rounds = {}\n", toml_number(flags.rounds));
 }
 
-std::string file_text(const InitFlags& flags, const std::vector<NotesSource>& hospitals) {
+std::string file_text(const InitFlags& flags, const std::vector<NotesSource>& hospitals,
+                      const std::vector<HospitalName>& names) {
   const std::filesystem::path output{flags.output};
   const auto folder = output.has_parent_path() ? output.parent_path() : std::filesystem::path{"."};
   std::string text = fmt::format(
@@ -245,8 +232,9 @@ std::string file_text(const InitFlags& flags, const std::vector<NotesSource>& ho
         "\n[secagg]\n"
         "enabled = false  # it needs three hospitals; the aggregator sees the update of each\n";
   }
-  std::vector<std::string> names;
-  for (const NotesSource& notes : hospitals) text += hospital_section(notes, folder, names);
+  for (std::size_t i = 0; i < hospitals.size(); ++i) {
+    text += hospital_section(names[i], hospitals[i], folder);
+  }
   for (const std::string& setting : flags.settings) add_setting(text, setting);
   return text;
 }
@@ -264,17 +252,54 @@ Status init(InitFlags flags) {
     HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
   }
   HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags));
+  HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));
   HIPPOCRYPT_TRY_VOID(ask_for_rest(flags));
-  HIPPOCRYPT_TRY_VOID(write_file_atomically(flags.output, as_bytes(file_text(flags, hospitals))));
+  HIPPOCRYPT_TRY_VOID(
+      write_file_atomically(flags.output, as_bytes(file_text(flags, hospitals, names))));
   const auto config = load_config(flags.output, {});
   if (!config) {
     std::filesystem::remove(flags.output, error);
     return config.error();
   }
+  report_accounts(*config);
   const char* command = config->hospitals.size() == 1 ? "train" : "simulate";
   std::cout << fmt::format("wrote {0}\nnext: hippocrypt plan {0}, then hippocrypt {1} {0}\n",
                            flags.output, command);
   return {};
+}
+
+/// Returns whether the file of a party in `role` holds what `flag` says.
+bool is_flag_of_role(const std::string& flag, const std::string& role) {
+  const auto is_among = [&flag](std::initializer_list<std::string_view> flags) {
+    return std::find(flags.begin(), flags.end(), flag) != flags.end();
+  };
+  if (is_among({"--role", "--name", "--federation", "--output"})) return true;
+  if (role == "server") return flag == "--model";
+  return role == "hospital" &&
+         is_among({"--notes", "--text", "--patient", "--aggregator", "--server"});
+}
+
+/// Writes the file of one party, and warns of every flag that has no place in it.
+Status init_role(const CLI::App& command, const InitFlags& flags) {
+  const std::string& role = flags.party.role;
+  for (const CLI::Option* option : command.get_options()) {
+    if (option->count() == 0 || is_flag_of_role(option->get_name(), role)) continue;
+    std::cerr << fmt::format(
+        "warning: {} is ignored with --role {}; --name names the party, and settings that all "
+        "parties share belong in {}\n",
+        option->get_name(), role, flags.party.federation);
+  }
+  if (role == "hospital" && flags.notes.size() > 1) {
+    std::cerr << fmt::format(
+        "warning: a hospital has one source of notes, so only {} is used; merge the files to train "
+        "on all of them\n",
+        flags.notes.front());
+  }
+  if (role == "hospital" && flags.party.name.empty()) {
+    if (const auto home = federation::ledger_home({})) offer_accounts(*home);
+  }
+  return init_party(flags.party, command.count("--output") > 0 ? flags.output : "",
+                    {flags.notes.empty() ? "" : flags.notes.front(), flags.fields}, flags.model);
 }
 
 void add_party_flags(CLI::App& command, PartyFlags& flags) {
@@ -295,14 +320,18 @@ void add_party_flags(CLI::App& command, PartyFlags& flags) {
 }  // namespace
 
 void add_init(CLI::App& app, int& exit_code) {
-  CLI::App& command = *app.add_subcommand("init", "Write a configuration from four answers");
+  CLI::App& command = *app.add_subcommand("init", "Write a configuration from a few answers");
   const auto flags = std::make_shared<InitFlags>();
-  auto* const output = add_defaulted(command, "-o,--output", flags->output, "The file to write");
+  add_defaulted(command, "-o,--output", flags->output, "The file to write");
   command.add_option("--model", flags->model,
                      "A folder, a GGUF file, a Hugging Face name or ollama:NAME");
   command.add_option("--notes", flags->notes, "The notes of each hospital: files or folders");
+  command.add_option(
+      "--hospital", flags->hospitals,
+      "Name of the hospital and of its privacy account; once for each source of notes, "
+      "in their order");
   command.add_option("--text", flags->fields.text, "The field or column with the text");
-  command.add_option("--patient", flags->fields.patient, "The one with the patient's id");
+  command.add_option("--patient", flags->fields.patient, "Column that holds the patient ID");
   command.add_option("--epsilon", flags->epsilon, "What the training may cost a patient");
   command.add_option("--patients", flags->patients,
                      "A round number of patients that no hospital exceeds by much");
@@ -320,14 +349,11 @@ void add_init(CLI::App& app, int& exit_code) {
       "real\n"
       "federation instead: site.toml, server.toml or aggregator.toml.\n"
       "Examples:\n"
-      "  hippocrypt init --model data/model --notes export.csv --epsilon 8 --patients 500\n"
+      "  hippocrypt init --model data/model --notes export.csv --hospital st-anna --epsilon 8 "
+      "--patients 500\n"
       "  hippocrypt init --role hospital --name st-anna --aggregator sums.example.org");
-  command.callback([flags, output, &exit_code] {
-    const std::string notes = flags->notes.empty() ? "" : flags->notes.front();
-    exit_code = conclude(flags->party.role.empty()
-                             ? init(*flags)
-                             : init_party(flags->party, output->count() > 0 ? flags->output : "",
-                                          notes, flags->model));
+  command.callback([flags, &command, &exit_code] {
+    exit_code = conclude(flags->party.role.empty() ? init(*flags) : init_role(command, *flags));
   });
 }
 

@@ -69,10 +69,10 @@ Result<std::string> peer_section(const char* header, const std::string& text) {
 }
 
 Result<std::string> hospital_part(const PartyFlags& flags, const std::string& output,
-                                  const std::string& notes) {
-  std::string text = fmt::format(
-      "\n[hospital]\nnotes = {}\nfolder = {}  # runs, hints and journals\n",
-      toml_text(notes.empty() ? "notes.csv" : notes), toml_text(state_folder(output) + "state"));
+                                  const NotesSource& notes) {
+  std::string text =
+      fmt::format("\n[hospital]\nnotes = {}\nfolder = {}  # runs, hints and journals\n",
+                  notes_value(notes), toml_text(state_folder(output) + "state"));
   HIPPOCRYPT_TRY(const std::string aggregator, peer_section("[aggregator]", flags.aggregator));
   text += aggregator;
   for (const std::string& each : flags.servers) {
@@ -100,8 +100,9 @@ void say_next(const PartyFlags& flags, const std::string& output) {
 
 }  // namespace
 
-Status init_party(PartyFlags flags, std::string output, const std::string& notes,
+Status init_party(PartyFlags flags, std::string output, NotesSource notes,
                   const std::string& model) {
+  if (notes.path.empty()) notes.path = "notes.csv";
   if (output.empty()) output = flags.role == "hospital" ? "site.toml" : flags.role + ".toml";
   if (is_there(output)) {
     return Error{Errc::invalid_config,
@@ -138,6 +139,17 @@ Result<std::string> ask(const Question& question) {
   std::cerr << '\n';
   return Error{Errc::invalid_config,
                fmt::format("there is no answer to read; give {}", question.flag)};
+}
+
+std::string notes_value(const NotesSource& notes) {
+  const std::string path = toml_text(notes.path);
+  std::string fields;
+  const auto add = [&fields](const char* key, const std::string& name) {
+    if (!name.empty()) fields += fmt::format(", {} = {}", key, toml_text(name));
+  };
+  add("text", notes.fields.text);
+  add("patient", notes.fields.patient);
+  return fields.empty() ? path : fmt::format("{{path = {}{}}}", path, fields);
 }
 
 std::string toml_text(const std::string& text) {

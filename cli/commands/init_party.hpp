@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "notes/reading/fields.hpp"
 
 namespace hippocrypt::cli {
 
@@ -19,6 +20,15 @@ Result<std::string> ask(const Question& question);
 /// As it stands in a TOML file, quotes included.
 std::string toml_text(const std::string& text);
 
+/// A hospital's notes, and the fields that their names do not tell.
+struct NotesSource {
+  std::string path;
+  notes::FieldNames fields;
+};
+
+/// Returns the value of a `notes` key: the path, or a table where fields must be named.
+std::string notes_value(const NotesSource& notes);
+
 struct PartyFlags {
   std::string role;  ///< hospital, server or aggregator; empty: no party's file
   std::string name;  ///< as in its certificate
@@ -30,7 +40,7 @@ struct PartyFlags {
 /// Writes `output`, or NAME-OF-THE-ROLE.toml where that is empty, and says what comes next. What is
 /// open is asked. `notes` and `model` as the user gave them; empty: what stands in for them.
 /// Errors: invalid_config, io.
-Status init_party(PartyFlags flags, std::string output, const std::string& notes,
+Status init_party(PartyFlags flags, std::string output, NotesSource notes,
                   const std::string& model);
 
 }  // namespace hippocrypt::cli

@@ -8,14 +8,15 @@
 #include <optional>
 
 #include "actors/processes/hospital_process.hpp"
-#include "actors/run_folder.hpp"
 #include "base/resident_memory.hpp"
+#include "cli/commands/before_charging.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/run_summary.hpp"
 #include "cli/config/site_config.hpp"
 #include "cli/network/hospital_servers.hpp"
 #include "cli/network/site_endpoints.hpp"
 #include "cli/placement/choice.hpp"
+#include "cli/preflight/remaining_run.hpp"
 #include "cli/session/hint_maker.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
@@ -36,11 +37,12 @@ struct JoinFlags {
   std::string run;
   std::optional<std::uint16_t> metrics_port;
   LogFlag log;
-  bool first_use = false;
+  ChargingFlags charging;
   bool json = false;
 };
 
-nlohmann::ordered_json to_json(const actors::RunResult& result) {
+nlohmann::ordered_json to_json(const actors::RunResult& result,
+                               const std::vector<HospitalBudget>& budgets) {
   const auto& record = result.record;
   const auto& own = record.hospitals.front();
   return {{"run", record.run},
@@ -52,6 +54,7 @@ nlohmann::ordered_json to_json(const actors::RunResult& result) {
           {"loss_after", own.loss_after},
           {"epsilon", own.epsilon},
           {"delta_total", record.delta + own.delta_overflow},
+          {"relation", relation_of(budgets)},
           {"budget", own.budget},
           {"steps", own.steps},
           {"rounds_sat_out", own.rounds_sat_out},
@@ -82,7 +85,7 @@ void print(const actors::RunResult& result, const std::vector<HospitalBudget>& b
   std::cout << '\n'
             << loss_table(record) << '\n'
             << rounds_or_where(record, budgets) << '\n'
-            << summary_table(budgets) << '\n'
+            << summary_table(budgets) << caveat_lines(budgets) << '\n'
             << end_summary(record, budgets)
             << fmt::format("adapter: {}\nrun:     {}\n", record.adapter,
                            result.run_folder.string());
@@ -90,10 +93,23 @@ void print(const actors::RunResult& result, const std::vector<HospitalBudget>& b
 
 std::optional<std::filesystem::path> unfinished_run(const actors::HospitalProcessOptions& options) {
   if (!options.run.empty()) return options.folder / options.run;
-  auto newest = actors::newest_run_of(options.folder, options.config.run.name);
-  if (!newest) return std::nullopt;
-  const auto record = federation::load_run_record(*newest);
-  return record && record->status == federation::RunStatus::finished ? std::nullopt : newest;
+  return unfinished_run_of(options.folder, options.config.run.name);
+}
+
+/// Errors: those of check_overlap, begins_account and announce_run.
+Status prepare_charging(const actors::HospitalProcessOptions& options, const ChargingFlags& flags,
+                        Progress& progress) {
+  HIPPOCRYPT_TRY(const auto account, federation::account_place(options.config, options.index));
+  if (flags.first_use && privacy::HospitalAccount::is_known(account)) {
+    progress.note("--first-use is no longer needed: " + account.hospital +
+                  " has a privacy account; leave it out, so that a lost account is noticed");
+  }
+  const auto name = options.run.empty() ? options.config.run.name : options.run;
+  const IntendedRun intended{
+      options.config, {options.index}, unfinished_run_of(options.folder, name)};
+  HIPPOCRYPT_TRY_VOID(check_overlap(intended, progress));
+  HIPPOCRYPT_TRY_VOID(federation::begins_account(options.config, options.index, flags.first_use));
+  return announce_run(intended, flags.yes, progress, *options.stop);
 }
 
 Status join(const JoinFlags& flags) {
@@ -111,14 +127,10 @@ Status join(const JoinFlags& flags) {
   options.signing_key = site.hospital.signing_key;
   options.report_budget = site.hospital.report_budget;
   options.run = flags.run;
-  options.is_first_use = flags.first_use;
+  options.is_first_use = options.config.privacy.is_first_use = flags.charging.first_use;
   Progress progress{std::cerr, Progress::for_stderr(flags.log.format())};
+  HIPPOCRYPT_TRY_VOID(prepare_charging(options, flags.charging, progress));
   RoundConsole console{progress};
-  HIPPOCRYPT_TRY(const auto account, federation::account_place(options.config, options.index));
-  if (flags.first_use && privacy::HospitalAccount::is_known(account)) {
-    progress.note("--first-use is no longer needed: " + account.hospital +
-                  " has a privacy account; leave it out, so that a lost account is noticed");
-  }
   TrainingDisplay display{progress, 1, options.config.run.rounds};
   options.on_work = display.listener();
   HIPPOCRYPT_TRY(const std::string placed,
@@ -154,7 +166,7 @@ Status join(const JoinFlags& flags) {
   progress.hide();
   HIPPOCRYPT_TRY(const auto budgets, read_budgets(result.run_folder, result.record));
   if (flags.json) {
-    print_json(std::cout, to_json(result));
+    print_json(std::cout, to_json(result, budgets));
   } else {
     print(result, budgets);
   }
@@ -170,9 +182,11 @@ void add_join(CLI::App& app, int& exit_code) {
   add_required(command, "site", flags->site, "This hospital's TOML file");
   add_repeatable(command, "--set", flags->overrides,
                  "Override a setting of the file, such as hospital.budget=4; repeatable");
-  command.add_flag("--first-use", flags->first_use,
-                   "State that these patients were never trained on: needed once, when the "
-                   "hospital has no privacy account yet");
+  add_charging_flags(command, flags->charging);
+  command.get_option("--first-use")
+      ->description(
+          "State that these patients were never trained on: needed once, when the "
+          "hospital has no privacy account yet");
   command.add_option("--run", flags->run,
                      "Take part only in this run of the aggregator; needed to leave an "
                      "unfinished run for another");

@@ -46,10 +46,9 @@ void add_preflight(CLI::App& app, int& exit_code) {
   command.add_flag("--json", flags.json, "Print the checks as JSON");
   command.footer(
       "Checks names, certificate, keys, model, memory, disk and the party's own port. A hospital "
-      "also\nreads its notes and its privacy account, connects to the aggregator and its servers, "
-      "and checks\nport, clock, bandwidth (some seconds of traffic), round trip and settings. A "
-      "run "
-      "that is under way\ngoes on meanwhile.\n"
+      "also\nreads its notes, checks that its privacy budget covers the run, connects to the "
+      "aggregator and its\nservers, and checks port, clock, bandwidth (some seconds of traffic), "
+      "latency and settings. A run\nthat is under way continues meanwhile.\n"
       "Exit code 1 if a check failed.\nExample:\n  hippocrypt preflight site.toml");
 }
 

@@ -4,11 +4,12 @@
 
 #include <algorithm>
 #include <cmath>
-#include <iostream>
+#include <map>
 
+#include "cli/config/suggest.hpp"
 #include "cli/support/quantities.hpp"
 #include "cli/support/text_table.hpp"
-#include "federation/common/federation_config.hpp"
+#include "privacy/ledger/guarantee.hpp"
 
 namespace hippocrypt::cli {
 
@@ -68,10 +69,27 @@ std::string end_summary(const federation::RunRecord& record,
                             endless ? "infinitely many" : std::to_string(report.rounds_that_fit));
 }
 
-void warn_of_parameters(const federation::EncryptionConfig& encryption) {
-  const auto params = federation::params_of(encryption);
-  if (!encryption.uses_server() || !params || params->warning().empty()) return;
-  std::cerr << "warning: " << params->warning() << '\n';
+std::string_view relation_of(const std::vector<HospitalBudget>& budgets) {
+  privacy::StepCounts all;
+  for (const auto& budget : budgets) all.replace_one += budget.report.counts.replace_one;
+  return to_string(all.relation());
+}
+
+std::string caveat_lines(const std::vector<HospitalBudget>& budgets) {
+  std::map<std::string, std::vector<std::string>> hospitals_of;
+  for (const auto& budget : budgets) {
+    for (const auto& caveat : privacy::caveats(budget.report.counts)) {
+      hospitals_of[caveat].push_back(budget.name);
+    }
+  }
+  constexpr std::size_t most_named = 12;
+  std::string text;
+  for (const auto& [caveat, names] : hospitals_of) {
+    const std::string who = names.size() > most_named ? fmt::format("{} hospitals", names.size())
+                                                      : word_list(names, "and");
+    text += fmt::format("{}: {}\n", who, caveat);
+  }
+  return text;
 }
 
 }  // namespace hippocrypt::cli

@@ -2,10 +2,10 @@
 // How a run ended, as text: at the end of a simulation, and of a hospital's part in a federation.
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cli/commands/run_budgets.hpp"
-#include "federation/common/federation_config.hpp"
 #include "federation/common/run_record.hpp"
 
 namespace hippocrypt::cli {
@@ -22,7 +22,10 @@ std::string rounds_or_where(const federation::RunRecord& record,
 std::string end_summary(const federation::RunRecord& record,
                         const std::vector<HospitalBudget>& budgets);
 
-/// On every run, whatever its output: nobody should have to look for it.
-void warn_of_parameters(const federation::EncryptionConfig& encryption);
+/// Returns "replace_one" if any step of any account was charged so, and "add_remove" otherwise.
+std::string_view relation_of(const std::vector<HospitalBudget>& budgets);
+/// Returns a line for each fact that qualifies the accounts' epsilons, with the hospitals
+/// concerned.
+std::string caveat_lines(const std::vector<HospitalBudget>& budgets);
 
 }  // namespace hippocrypt::cli

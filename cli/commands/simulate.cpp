@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <iostream>
 #include <nlohmann/json.hpp>
+#include <numeric>
 #include <optional>
 #include <string>
 
@@ -17,6 +18,7 @@
 #include "base/resident_memory.hpp"
 #include "base/result.hpp"
 #include "cli/audit/invocation.hpp"
+#include "cli/commands/before_charging.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/forward_accounts.hpp"
 #include "cli/commands/run_budgets.hpp"
@@ -59,6 +61,7 @@ struct SimulateFlags {
   std::optional<std::string> events;
   bool compare_alone = false;
   std::optional<std::uint16_t> metrics_port;
+  ChargingFlags charging;
   bool verbose = false;
   bool json = false;
 };
@@ -69,14 +72,8 @@ ProgressStyle style_of_rounds() {
   return style == ProgressStyle::lines ? ProgressStyle::ends : style;
 }
 
-/// What the figures mean.
-std::string claim_text(federation::PrivacyUnit unit) {
-  return claim_line(to_string(unit)) +
-         "A simulation draws its lots from run.seed; epsilon is what it would be with lots that "
-         "nobody can\npredict, such as those of `train`\n";
-}
-
 nlohmann::ordered_json to_json(const federation::RunRecord& record, federation::PrivacyUnit unit,
+                               const std::vector<HospitalBudget>& budgets,
                                const std::vector<HospitalForward>& forward) {
   nlohmann::ordered_json hospitals = nlohmann::ordered_json::array();
   for (const auto& hospital : record.hospitals) {
@@ -99,7 +96,7 @@ nlohmann::ordered_json to_json(const federation::RunRecord& record, federation::
           {"adapter", record.adapter},
           {"delta", record.delta},
           {"unit", to_string(unit)},
-          {"relation", "add_remove"},
+          {"relation", relation_of(budgets)},
           {"hospitals", std::move(hospitals)},
           {"dp_forward", forward_json(forward)}};
 }
@@ -134,7 +131,8 @@ void print_result(const actors::SimulationResult& result, federation::PrivacyUni
                                          '\n' + summary_table(budgets);
   std::cout
       << '\n'
-      << tables << claim_text(unit) << (forward_lines.empty() ? "" : "\n") << forward_lines
+      << tables << claim_line(to_string(unit)) << caveat_lines(budgets)
+      << (forward_lines.empty() ? "" : "\n") << forward_lines
       << fmt::format(
              "\n{}{} rounds in {:.1f} s, oracle {}; {:.1f} MB to the blind server, {:.1f} MB back"
              "\nadapter: {}\nrun:     {}\n",
@@ -205,6 +203,16 @@ std::string alone_text(const AloneComparison& comparison) {
          table.str();
 }
 
+/// Errors: those of check_overlap and announce_run.
+Status prepare_charging(const actors::SimulationOptions& options, const ChargingFlags& flags,
+                        Progress& progress) {
+  std::vector<std::size_t> all(options.config.hospitals.size());
+  std::iota(all.begin(), all.end(), std::size_t{0});
+  const IntendedRun intended{options.config, std::move(all), options.resume};
+  HIPPOCRYPT_TRY_VOID(check_overlap(intended, progress));
+  return announce_run(intended, flags.yes, progress, *options.stop);
+}
+
 Status simulate(const SimulateFlags& flags) {
   if (flags.config.empty() == !flags.resume) {
     throw CLI::ValidationError("simulate", "takes a config, or --resume RUN");
@@ -224,6 +232,7 @@ Status simulate(const SimulateFlags& flags) {
     return flags.resume ? Status{} : save_invocation(folder, invocation);
   };
   HIPPOCRYPT_TRY(options.config, load_config(invocation.config.string(), invocation.overrides));
+  options.config.privacy.is_first_use = flags.charging.first_use;
   HIPPOCRYPT_TRY_VOID(federation::check_ledger_place(options.config.privacy));
   if (flags.compare_alone) {
     HIPPOCRYPT_TRY_VOID(federation::check_may_train_alone(options.config));
@@ -235,6 +244,7 @@ Status simulate(const SimulateFlags& flags) {
   }
   options.stop = &install_interrupt_handler();
   Progress progress{std::cerr, {style_of_rounds(), terminal_columns(), LogFormat::plain, true}};
+  HIPPOCRYPT_TRY_VOID(prepare_charging(options, flags.charging, progress));
   RoundConsole console{progress};
   federation::metrics::PrometheusPage page{options.config.run.name};
   std::optional<federation::metrics::MetricsWriter> events;
@@ -253,7 +263,6 @@ Status simulate(const SimulateFlags& flags) {
   HIPPOCRYPT_TRY(const std::string placed, place_blocks(options.config, options.resume));
   progress.hide();
   if (!placed.empty()) progress.note(placed);
-  warn_of_parameters(options.config.encryption);
   TrainingDisplay display{progress, options.config.hospitals.size(), options.config.run.rounds};
   options.on_work = display.listener();
   HIPPOCRYPT_TRY(const auto result, actors::simulate(options));
@@ -268,7 +277,7 @@ Status simulate(const SimulateFlags& flags) {
                                              *options.stop, progress));
   }
   if (flags.json) {
-    auto document = to_json(result.record, options.config.privacy.unit, forward);
+    auto document = to_json(result.record, options.config.privacy.unit, budgets, forward);
     if (alone) document["compared"] = alone_json(*alone);
     print_json(std::cout, document);
   } else {
@@ -307,6 +316,7 @@ void add_simulate(CLI::App& app, int& exit_code) {
   add_metrics_port(command, flags.metrics_port);
   command.add_option("--events", flags.events,
                      "Also write what happens to this file or pipe, in the lines of metrics.jsonl");
+  add_charging_flags(command, flags.charging);
   command.add_flag("--verbose", flags.verbose, "Also say how secure aggregation is set up");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   const auto list = [] {

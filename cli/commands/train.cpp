@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "cli/audit/invocation.hpp"
+#include "cli/commands/before_charging.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/forward_accounts.hpp"
 #include "cli/commands/run_summary.hpp"
@@ -35,6 +36,7 @@ struct TrainFlags {
   std::optional<std::string> hospital;
   std::optional<std::string> resume;
   std::string runs = "runs";
+  ChargingFlags charging;
   bool json = false;
 };
 
@@ -88,6 +90,7 @@ std::string interval_line(const TrainProgress& progress, bool is_private) {
 }
 
 nlohmann::ordered_json to_json(const TrainResult& result, federation::PrivacyUnit unit,
+                               const std::vector<HospitalBudget>& budgets,
                                const std::vector<HospitalForward>& forward) {
   const auto& record = result.record;
   const auto& hospital = record.hospitals.front();
@@ -101,7 +104,7 @@ nlohmann::ordered_json to_json(const TrainResult& result, federation::PrivacyUni
           {"delta", record.delta},
           {"delta_total", record.delta + hospital.delta_overflow},
           {"unit", to_string(unit)},
-          {"relation", "add_remove"},
+          {"relation", relation_of(budgets)},
           {"budget", hospital.budget},
           {"seconds", record.seconds},
           {"bytes_up", record.bytes_up},
@@ -120,6 +123,7 @@ std::string claim_text(const federation::RunRecord& record, federation::PrivacyU
 }
 
 void print_result(const TrainResult& result, federation::PrivacyUnit unit,
+                  const std::vector<HospitalBudget>& budgets,
                   const std::vector<HospitalForward>& forward) {
   const auto& record = result.record;
   const auto& hospital = record.hospitals.front();
@@ -128,6 +132,7 @@ void print_result(const TrainResult& result, federation::PrivacyUnit unit,
                            figure_text(hospital.loss_after, 4), hospital.steps,
                            100 * (hospital.loss_after / hospital.loss_before - 1));
   std::cout << claim_text(record, unit);
+  if (record.noise_multiplier > 0) std::cout << caveat_lines(budgets);
   std::cout << forward_text(record, forward);
   std::cout << fmt::format(
       "{:.1f} s, oracle {}; {:.1f} MB to the blind server, {:.1f} MB back\n"
@@ -136,18 +141,11 @@ void print_result(const TrainResult& result, federation::PrivacyUnit unit,
       static_cast<double>(record.bytes_down) / 1e6, record.adapter, result.run_folder.string());
 }
 
-void warn(const federation::FederationConfig& config) {
-  if (!(config.privacy.noise_multiplier > 0)) {
-    std::cerr << "warning: privacy.noise_multiplier is 0: this adapter is trained without "
-                 "differential privacy and may repeat what patients' notes say\n";
-  }
-  warn_of_parameters(config.encryption);
-}
-
 Status run_train(const TrainFlags& flags) {
   const auto overrides = with_oracle(flags.overrides, flags.oracle);
   TrainOptions options;
   HIPPOCRYPT_TRY(options.config, load_config(flags.config, overrides));
+  options.config.privacy.is_first_use = flags.charging.first_use;
   HIPPOCRYPT_TRY_VOID(federation::check_ledger_place(options.config.privacy));
   HIPPOCRYPT_TRY(options.hospital, choose_hospital(flags, options.config.hospitals));
   if (flags.resume) {
@@ -168,20 +166,23 @@ Status run_train(const TrainFlags& flags) {
     progress.note(interval_line(interval, is_private));
   };
   options.on_note = [&progress](const std::string& line) { progress.note(line); };
+  const IntendedRun intended{options.config, {options.hospital}, options.resume};
+  HIPPOCRYPT_TRY_VOID(check_overlap(intended, progress));
+  HIPPOCRYPT_TRY_VOID(announce_run(intended, flags.charging.yes, progress, *options.stop));
   progress.show({"measuring this machine"});
   HIPPOCRYPT_TRY(const std::string placed, place_blocks(options.config, options.resume));
   progress.hide();
   if (!placed.empty()) options.on_note(placed);
-  warn(options.config);
   TrainingDisplay display{progress, 1, options.config.run.rounds};
   options.on_work = display.listener();
   HIPPOCRYPT_TRY(const auto result, train(options));
   progress.hide();
   HIPPOCRYPT_TRY(const auto forward, read_forward_accounts(result.run_folder, result.record));
+  HIPPOCRYPT_TRY(const auto budgets, read_budgets(result.run_folder, result.record));
   if (flags.json) {
-    print_json(std::cout, to_json(result, options.config.privacy.unit, forward));
+    print_json(std::cout, to_json(result, options.config.privacy.unit, budgets, forward));
   } else {
-    print_result(result, options.config.privacy.unit, forward);
+    print_result(result, options.config.privacy.unit, budgets, forward);
   }
   return {};
 }
@@ -201,6 +202,7 @@ void add_train(CLI::App& app, int& exit_code) {
   command.add_option("--resume", flags.resume,
                      "Continue this run (its name or folder) from its newest checkpoint");
   add_defaulted(command, "--runs", flags.runs, "Where run folders go");
+  add_charging_flags(command, flags.charging);
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
       "Examples:\n  hippocrypt train configs/train_one_hospital.toml\n"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iostream>
+#include <set>
 #include <sstream>
 
 #include "base/file.hpp"
@@ -10,6 +11,8 @@
 #include "cli/compare/findings.hpp"
 #include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
+#include "federation/client/account_check.hpp"
+#include "federation/common/config_warnings.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -41,11 +44,25 @@ Result<compare::Comparison> comparison_of(const CompareFlags& flags) {
   return comparison;
 }
 
+/// Prints each warning once, however many arms it applies to.
+void warn_of_settings(const compare::Arms& arms, Progress& progress) {
+  std::set<std::string> warnings;
+  for (const compare::Arm& arm : arms.all) {
+    for (auto& text : federation::config_warnings(arm.config)) warnings.insert(std::move(text));
+    for (std::size_t i = 0; i < arm.config.hospitals.size(); ++i) {
+      warnings.insert(federation::bypassed_account_warning(arm.config, i));
+    }
+  }
+  warnings.erase("");
+  for (const std::string& text : warnings) progress.note("warning: " + text);
+}
+
 Status run_compare(const CompareFlags& flags) {
   HIPPOCRYPT_TRY(const auto comparison, comparison_of(flags));
   HIPPOCRYPT_TRY(const auto arms, compare::make_arms(comparison));
   std::filesystem::path folder = flags.out;
   if (folder.empty()) folder = "comparisons" / std::filesystem::path{flags.file}.stem();
+  HIPPOCRYPT_TRY_VOID(create_private_folder(folder));
   const auto lock = FileLock::try_take(folder / "lock");
   if (!lock && lock.error().code != Errc::unavailable) return lock.error();
   if (!lock) {
@@ -53,6 +70,7 @@ Status run_compare(const CompareFlags& flags) {
                                         "; wait for it, or choose another folder with --out"};
   }
   Progress progress{std::cerr, {progress_style_of_stderr(), terminal_columns()}};
+  warn_of_settings(arms, progress);
   HIPPOCRYPT_TRY(const auto results, compare::run_comparison(comparison, arms, folder, progress,
                                                              install_interrupt_handler()));
   for (const std::string& warning : results.warnings) progress.note("warning: " + warning);

@@ -137,7 +137,7 @@ Json findings_json(const Findings& findings) {
   return {{"title", findings.comparison.title},
           {"first_seed", findings.arms.base.run.seed},
           {"seeds", findings.comparison.seeds},
-          {"relation", "add_remove"},
+          {"relation", to_string(findings.results.relation)},
           {"arms", std::move(arms)},
           {"warnings", findings.results.warnings}};
 }

@@ -17,6 +17,8 @@
 #include "federation/client/hidden_states.hpp"
 #include "federation/client/run_model.hpp"
 #include "federation/client/token_memo.hpp"
+#include "privacy/ledger/guarantee.hpp"
+#include "privacy/ledger/ledger.hpp"
 
 namespace hippocrypt::cli::compare {
 namespace {
@@ -128,6 +130,17 @@ std::string shortfall(const Runs& runs) {
   return {};
 }
 
+/// Returns whether any hospital's steps were charged as replace_one.
+bool has_replace_one(const Runs& runs) {
+  for (const auto& run : runs) {
+    for (const auto& hospital : run.record.hospitals) {
+      const auto ledger = privacy::Ledger::open_to_read(run.run_folder / hospital.ledger);
+      if (ledger && privacy::count_steps(ledger->rows()).replace_one > 0) return true;
+    }
+  }
+  return false;
+}
+
 class Runner {
  public:
   Runner(const Comparison& comparison, Yardstick yardstick, std::filesystem::path folder,
@@ -167,11 +180,12 @@ class Runner {
     for (auto& [measure, before, values] : results_.measures) {
       HIPPOCRYPT_TRY(values[index].emplace_back(), value_of(measure, arm, runs));
     }
-    const std::string cause = shortfall(runs);
-    const std::string warning = fmt::format("in the arm '{}', {}", arm.name, cause);
-    auto& warnings = results_.warnings;
-    if (!cause.empty() && std::count(warnings.begin(), warnings.end(), warning) == 0) {
-      warnings.push_back(warning);
+    if (const std::string cause = shortfall(runs); !cause.empty()) warn(arm, cause);
+    if (has_replace_one(runs)) {
+      results_.relation = privacy::NeighbouringRelation::replace_one;
+      warn(arm,
+           "a hospital has more patients than privacy.patients, so its steps cost the larger "
+           "epsilon of replace_one");
     }
     return {};
   }
@@ -179,6 +193,12 @@ class Runner {
   const Results& results() const { return results_; }
 
  private:
+  void warn(const Arm& arm, const std::string& cause) {
+    const std::string warning = fmt::format("in the arm '{}', {}", arm.name, cause);
+    auto& warnings = results_.warnings;
+    if (std::count(warnings.begin(), warnings.end(), warning) == 0) warnings.push_back(warning);
+  }
+
   Result<double> value_of(const Measure& measure, const Arm& arm, const Runs& runs) {
     if (!measure.is_quality()) return cost_of(runs, measure.kind);
     double sum = 0;

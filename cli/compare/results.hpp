@@ -5,6 +5,7 @@
 
 #include "cli/compare/comparison.hpp"
 #include "cli/support/progress.hpp"
+#include "privacy/ledger/ledger_entry.hpp"
 
 namespace hippocrypt::cli::compare {
 
@@ -18,6 +19,8 @@ struct Results {
   std::vector<std::filesystem::path> folders;  ///< of each arm's runs
   std::vector<MeasureValues> measures;
   std::vector<std::string> warnings;
+  /// It is replace_one if privacy.patients has left patients out of any run.
+  privacy::NeighbouringRelation relation = privacy::NeighbouringRelation::add_remove;
 };
 
 /// Uses what `folder` holds from earlier calls. The arms take turns, so that a machine whose speed

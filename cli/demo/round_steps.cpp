@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "actors/simulation.hpp"
+#include "cli/commands/run_summary.hpp"
 #include "cli/config/load_config.hpp"
 #include "cli/demo/steps.hpp"
 #include "cli/support/progress.hpp"
@@ -72,7 +73,7 @@ Result<Shown> show_budget(Tour& tour) {
       "A hospital writes each step into its ledger first, and stops at its budget.\n",
       to_json(held.record.delta, held.budgets)};
   shown.figures["unit"] = to_string(held.budgets.front().report.unit);
-  shown.figures["relation"] = "add_remove";
+  shown.figures["relation"] = relation_of(held.budgets);
   for (const HospitalBudget& budget : held.budgets) {
     shown.text += fmt::format("  {:10} epsilon {:.2f} of {:g} is spent; {} more rounds fit\n",
                               budget.name, budget.report.spent.epsilon, budget.report.budget,

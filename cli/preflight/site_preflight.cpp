@@ -11,6 +11,7 @@
 #include "base/shared_bytes.hpp"
 #include "cli/config/site_config.hpp"
 #include "cli/network/site_endpoints.hpp"
+#include "cli/preflight/budget_checks.hpp"
 #include "cli/preflight/certificate_checks.hpp"
 #include "cli/preflight/check.hpp"
 #include "cli/preflight/forecast.hpp"
@@ -20,6 +21,7 @@
 #include "federation/client/local_plan.hpp"
 #include "federation/client/own_account.hpp"
 #include "federation/client/own_check_key.hpp"
+#include "federation/common/config_warnings.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/site_messages.hpp"
 #include "model/files/open_weights.hpp"
@@ -133,6 +135,9 @@ class Preflight {
 
   std::vector<Check> run(WallTime now) {
     add(check_certificate(own_files(options_.site), now));
+    for (const auto& text : federation::config_warnings(options_.config)) {
+      add({warning("protection", text)});
+    }
     const auto shape = check_model();
     if (shape && options_.site.role == PartyRole::hospital) check_data();
     if (shape) check_needs(*shape);
@@ -163,8 +168,12 @@ class Preflight {
   /// What the hospital's run will read.
   void check_data() {
     const std::size_t index = hospital_index(options_.config, options_.site);
-    add(check_notes(options_.config, index));
-    add({check_account(options_.config, index)});
+    auto found = check_notes(options_.config, index);
+    found.push_back(check_account(options_.config, index));
+    const bool is_readable = all_passed(found);
+    add(std::move(found));
+    if (!is_readable) return add({skipped("privacy budget", "it needs the notes and the account")});
+    add(check_spending(options_.config, index, options_.site.hospital.folder));
   }
 
   /// The hospitals' certificates, as the aggregator takes them.

@@ -15,6 +15,7 @@
 #include "cli/support/program.hpp"
 #include "cli/support/service.hpp"
 #include "cli/support/version.hpp"
+#include "federation/common/config_warnings.hpp"
 #include "federation/server/served_models.hpp"
 
 namespace hippocrypt::cli {
@@ -86,6 +87,7 @@ Status serve(const ServerFlags& flags) {
                      "\": the hospitals of this federation use no blind server"};
   }
   Log log{flags.log.format()};
+  for (const auto& text : federation::config_warnings(config)) log("warning: " + text);
   auto options = process_options(config, site, log);
   ServerPage page{options.counters, ServerPage::Clock::now()};
   HIPPOCRYPT_TRY(const auto metrics, serve_metrics(flags.metrics_port, [&page] {

@@ -10,6 +10,7 @@
 #include "cli/support/interrupt.hpp"
 #include "federation/client/run_model.hpp"
 #include "federation/client/shared_model.hpp"
+#include "federation/common/config_warnings.hpp"
 #include "federation/common/settings/tables.hpp"
 #include "model/composed_weights.hpp"
 #include "model/files/adapter_fold.hpp"
@@ -48,7 +49,8 @@ Result<std::optional<model::LoraAdapter>> apply_adapter(
 
 }  // namespace
 
-Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelFlags& flags) {
+Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelFlags& flags,
+                                                                 const Note& note) {
   HIPPOCRYPT_TRY(const auto site, load_site_of(federation::PartyRole::hospital, flags.site, {}));
   HIPPOCRYPT_TRY(const auto federation, load_federation_of(site));
   federation::EncryptionConfig encryption = federation.encryption;
@@ -59,6 +61,7 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelFlag
                  flags.site + ": the hospitals of this federation multiply at home; use --model " +
                      spec + " --oracle " + to_string(encryption.oracle)};
   }
+  for (const auto& text : federation::encryption_warnings(encryption)) note("warning: " + text);
   encryption.tile_tokens = federation::most_tile_tokens(encryption);
   HIPPOCRYPT_TRY(model::ModelBundle bundle, model::open_hospital_model(spec));
   HIPPOCRYPT_TRY(const auto files, read_adapter(flags));
@@ -105,15 +108,17 @@ Status ModelSession::choose_trips() {
 
 Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelFlags& flags,
                                                          const Note& note) {
-  if (!flags.site.empty()) return open_at_site(flags);
+  const Note say = note ? note : [](const std::string& text) { std::cerr << text + "\n"; };
+  if (!flags.site.empty()) return open_at_site(flags, say);
   HIPPOCRYPT_TRY(OracleSession::Options options, oracle_options(flags));
+  for (const auto& text : federation::encryption_warnings(options.encryption)) {
+    say("warning: " + text);
+  }
   HIPPOCRYPT_TRY(const auto files, read_adapter(flags));
   if (is_folded(files, options.encryption) && flags.oracle == "auto") {
     options.encryption.oracle = federation::OracleKind::plain_fp32;
   }
-  const federation::Watcher watcher{
-      note ? note : [](const std::string& text) { std::cerr << text + "\n"; },
-      [] { return interrupt_flag().load(); }};
+  const federation::Watcher watcher{say, [] { return interrupt_flag().load(); }};
   HIPPOCRYPT_TRY(model::ModelBundle bundle,
                  is_folded(files, options.encryption)
                      ? model::open_model(flags.model)

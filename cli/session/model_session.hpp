@@ -21,7 +21,7 @@ namespace hippocrypt::cli {
 
 class ModelSession {
  public:
-  /// Hears that a model is being packed. Without one, that goes to standard error.
+  /// Hears warnings, and that a model is being packed. Without one, they go to standard error.
   using Note = std::function<void(const std::string&)>;
 
   /// The oracle's products are of as many tokens as there are. Errors: invalid_config (a flag),
@@ -52,7 +52,8 @@ class ModelSession {
   std::vector<std::uint32_t> stop_tokens() const;
 
  private:
-  static Result<std::unique_ptr<ModelSession>> open_at_site(const ModelFlags& flags);
+  static Result<std::unique_ptr<ModelSession>> open_at_site(const ModelFlags& flags,
+                                                            const Note& note);
   Status choose_trips();
   ModelSession(model::ModelBundle bundle, model::TransformerOptions options)
       : bundle_{std::move(bundle)}, options_{options} {}

@@ -11,13 +11,14 @@
 #include "cli/session/oracle_session.hpp"
 #include "cli/training/train_events.hpp"
 #include "cli/training/train_metrics.hpp"
+#include "federation/adapter/adapter_output.hpp"
 #include "federation/client/checkpoint_store.hpp"
 #include "federation/client/durable_steps.hpp"
 #include "federation/client/heldout_loss.hpp"
+#include "federation/client/ledger_statement.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/solo_trainer.hpp"
 #include "federation/client/text_beginning.hpp"
-#include "model/files/adapter_lora.hpp"
 #include "model/source/open_model.hpp"
 
 namespace hippocrypt::cli {
@@ -78,8 +79,8 @@ class Run {
         record_{federation::start_record(
             options.config, {&options.config.hospitals[options.hospital], 1}, folder_)},
         store_{folder_ / "checkpoints", options.config.training.checkpoints_kept},
-        metrics_{folder_ / "metrics.jsonl"},
         events_{folder_ / "metrics.jsonl", options, record_.run},
+        metrics_{folder_ / "metrics.jsonl"},
         base_bytes_up_{state_.bytes_up},
         base_bytes_down_{state_.bytes_down},
         base_seconds_{state_.seconds} {}
@@ -147,7 +148,13 @@ class Run {
   double epsilon() { return site_->engine().spent().epsilon; }
   Result<double> heldout_loss(federation::WorkKind kind) {
     session_->set_capacity(federation::eval_capacity(options_.config.encryption));
-    return federation::heldout_loss_of(*site_, state_.values, kind, options_.on_work);
+    auto loss = federation::heldout_loss_of(*site_, state_.values, kind, options_.on_work);
+    note_warnings();
+    return loss;
+  }
+
+  void note_warnings() {
+    for (const std::string& warning : site_->trainer().take_warnings()) options_.on_note(warning);
   }
 
   /// Reports a step, which counts through the whole run, as one of its round. A report without
@@ -236,6 +243,7 @@ class Run {
     so_far.bytes_up = session_->bytes_up();
     so_far.bytes_down = session_->bytes_down();
     events_.end_round(so_far);
+    note_warnings();
   }
 
   Status keep() {
@@ -286,8 +294,10 @@ class Run {
     HIPPOCRYPT_TRY(entry().loss_after, heldout_loss(federation::WorkKind::loss_after));
     metrics_.write_loss("end", site_->trainer().steps_done(), entry().loss_after);
     const auto folder = folder_ / "adapter";
-    HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(site_->trainer().adapter_of(state_.values),
-                                                 options_.config.model.path.string(), folder));
+    auto run = federation::run_in_ledgers(options_.config, record_, folder_);
+    std::erase_if(run.hospitals, [this](const auto& other) { return other.name != entry().name; });
+    HIPPOCRYPT_TRY_VOID(federation::write_adapter(
+        options_.config, site_->trainer().adapter_of(state_.values), {{std::move(run)}}, folder));
     record_.adapter = folder.string();
     return {};
   }
@@ -310,8 +320,8 @@ class Run {
   Checkpoint state_;
   federation::RunRecord record_;
   federation::CheckpointStore store_;
+  TrainEvents events_;  // first, since it creates the file as a private one
   TrainMetrics metrics_;
-  TrainEvents events_;
   std::uint64_t base_bytes_up_, base_bytes_down_;  // of the run before it was resumed
   double base_seconds_;
   std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();

@@ -1,0 +1,151 @@
+#include "cli/commands/init_hospital.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iostream>
+
+#include "base/plain_name.hpp"
+#include "cli/config/suggest.hpp"
+#include "cli/support/quantities.hpp"
+#include "cli/support/terminal_user.hpp"
+#include "federation/client/account_check.hpp"
+#include "privacy/registry/account_list.hpp"
+#include "privacy/registry/registry_file.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+using HospitalNames = std::vector<HospitalName>;
+
+bool is_taken(const std::string& name, const HospitalNames& earlier) {
+  return std::any_of(earlier.begin(), earlier.end(),
+                     [&name](const HospitalName& other) { return other.name == name; });
+}
+
+/// Returns the hospital that the notes' mark names; empty if they have none.
+std::string marked_hospital(const NotesSource& source) {
+  const auto marker = privacy::NotesMarker::read(source.path);
+  return marker && *marker ? (*marker)->hospital : std::string{};
+}
+
+/// Errors: invalid_config (no name, or that of an earlier hospital).
+Result<HospitalName> chosen_name(const std::string& text, const HospitalNames& earlier) {
+  if (text.empty()) return Error{Errc::invalid_config, "a hospital needs a name, such as st-anna"};
+  HospitalName chosen{text, {}};
+  if (!is_plain_name(text)) chosen = {plain_name_of(text), text};
+  if (!is_taken(chosen.name, earlier)) return chosen;
+  return Error{Errc::invalid_config,
+               fmt::format("two sources of notes would have the account '{}'; merge the notes of "
+                           "one hospital, and give different hospitals names that differ in their "
+                           "ASCII letters or digits",
+                           chosen.name)};
+}
+
+HospitalName name_of_file(const NotesSource& source, const HospitalNames& earlier) {
+  const std::filesystem::path path{source.path};
+  std::string stem = path.stem().string();
+  if (stem.empty()) stem = path.parent_path().filename().string();
+  const std::string wanted = plain_name_of(stem);
+  std::string name = wanted;
+  for (int i = 2; is_taken(name, earlier); ++i) name = fmt::format("{}-{}", wanted, i);
+  return {name, wanted == stem ? std::string{} : stem};
+}
+
+/// Asks until the answer is a name. Errors: those of ask.
+Result<HospitalName> ask_for_hospital(const NotesSource& source, const HospitalNames& earlier) {
+  const std::string marked = marked_hospital(source);
+  const std::string question = fmt::format(
+      "Which hospital does {} belong to? Use the same name for every export of its patients{}",
+      source.path, marked.empty() ? "" : " (empty: " + marked + ")");
+  for (;;) {
+    HIPPOCRYPT_TRY(const std::string answer, ask({"--hospital", question.c_str()}));
+    auto chosen = chosen_name(answer.empty() ? marked : answer, earlier);
+    if (chosen) return chosen;
+    std::cerr << chosen.error().detail << '\n';
+  }
+}
+
+HospitalName assume_hospital(const NotesSource& source, const HospitalNames& earlier) {
+  HospitalName assumed = name_of_file(source, earlier);
+  const std::string marked = marked_hospital(source);
+  if (marked == assumed.name) return assumed;
+  if (!marked.empty() && !is_taken(marked, earlier)) return {marked, {}};
+  std::cerr << fmt::format(
+      "warning: the hospital and its privacy account are called '{}', after the file; name it with "
+      "--hospital, so that all exports of its patients share one account\n",
+      assumed.name);
+  return assumed;
+}
+
+}  // namespace
+
+std::string plain_name_of(const std::string& text) {
+  std::string name;
+  for (const char c : text) {
+    const bool is_plain = is_plain_name(std::string{'x', c});
+    if (is_plain || name.empty() || name.back() != '-') name.push_back(is_plain ? c : '-');
+  }
+  name.erase(0, std::min(name.find_first_not_of("-."), name.size()));
+  name.resize(std::min(name.size(), max_plain_name_bytes / 2));
+  return name.empty() ? "hospital" : name;
+}
+
+Result<std::vector<HospitalName>> name_hospitals(const std::vector<NotesSource>& sources,
+                                                 const std::vector<std::string>& given,
+                                                 const std::filesystem::path& home) {
+  if (!given.empty() && given.size() != sources.size()) {
+    return Error{Errc::invalid_config,
+                 fmt::format("give --hospital once for each source of notes, in the same order; "
+                             "there are {} of the first and {} of the second",
+                             given.size(), sources.size())};
+  }
+  const bool asks = given.empty() && !home.empty() && has_terminal_user();
+  if (asks) offer_accounts(home);
+  HospitalNames names;
+  for (const NotesSource& source : sources) {
+    HospitalName next;
+    if (!given.empty()) {
+      HIPPOCRYPT_TRY(next, chosen_name(given[names.size()], names));
+    } else if (asks) {
+      HIPPOCRYPT_TRY(next, ask_for_hospital(source, names));
+    } else {
+      next = home.empty() ? name_of_file(source, names) : assume_hospital(source, names);
+    }
+    names.push_back(std::move(next));
+  }
+  return names;
+}
+
+void offer_accounts(const std::filesystem::path& home) {
+  const auto accounts = privacy::list_accounts(home);
+  if (!accounts) std::cerr << "warning: " << accounts.error().detail << '\n';
+  if (!accounts || accounts->empty()) return;
+  std::cerr << "These hospitals have a privacy account in " << home.string() << ":\n";
+  for (const privacy::AccountSummary& account : *accounts) {
+    std::cerr << fmt::format("  {} (epsilon spent: {})\n", account.hospital,
+                             epsilon_text(account.epsilon));
+  }
+}
+
+void report_accounts(const federation::FederationConfig& config) {
+  for (std::size_t i = 0; i < config.hospitals.size(); ++i) {
+    const std::string bypassed = federation::bypassed_account_warning(config, i);
+    if (!bypassed.empty()) std::cerr << "warning: " << bypassed << '\n';
+  }
+  const auto accounts = federation::check_accounts(config);
+  if (!accounts) {
+    std::cerr << "warning: a run will be refused: " << accounts.error().detail << '\n';
+    return;
+  }
+  for (const federation::AccountCheck& account : *accounts) {
+    if (!account.is_new) continue;
+    std::cerr << account.hospital << ": this account is new";
+    if (!account.others.empty()) {
+      std::cerr << "; the other accounts are " << word_list(account.others, "and");
+    }
+    std::cerr << '\n';
+  }
+}
+
+}  // namespace hippocrypt::cli

@@ -1,0 +1,18 @@
+#pragma once
+// The settings that weaken or remove a protection. Every front end shows these warnings, whatever
+// the format of its output.
+
+#include <string>
+#include <vector>
+
+#include "federation/common/federation_config.hpp"
+
+namespace hippocrypt::federation {
+
+/// Returns one sentence for each weakness: training without noise, and encryption_warnings().
+std::vector<std::string> config_warnings(const FederationConfig& config);
+
+/// Returns the warnings that also apply to inference: weak parameters, if a blind server is used.
+std::vector<std::string> encryption_warnings(const EncryptionConfig& encryption);
+
+}  // namespace hippocrypt::federation

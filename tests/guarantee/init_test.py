@@ -1,0 +1,97 @@
+#!/usr/bin/env python3
+"""`init` finds out whose notes they are, and drops nothing that it was told."""
+
+import tomllib
+import unittest
+
+from front_end import FrontEndTest, Terminal
+from program import MODEL
+
+INIT = ("init", "--model", MODEL, "--epsilon", "8", "--patients", "50", "--oracle", "plain-int8")
+ROLE = ("init", "--role", "hospital", "--name", "st-anna", "--aggregator", "localhost:8443")
+
+
+class InitTest(FrontEndTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.write_notes("jan.csv", ward="anna")
+        self.write_notes("feb.csv", ward="anna")
+        self.write_notes("other.csv")
+
+    def written(self, file: str = "study.toml") -> dict:
+        return tomllib.loads((self.folder / file).read_text())
+
+    def names(self) -> list[str]:
+        return [hospital["name"] for hospital in self.written()["hospital"]]
+
+    def train_on_january(self) -> None:
+        self.write_config("first.toml", {"st-anna": "jan.csv"})
+        self.finish("train", "first.toml")
+
+    def test_the_flag_names_each_hospital(self) -> None:
+        errors = self.finish(*INIT, "--notes", "jan.csv", "other.csv", "--hospital", "st-anna", "Köln Süd")
+        self.assertEqual(self.names(), ["st-anna", "K-ln-S-d"])
+        self.assertEqual(self.written()["hospital"][1]["title"], "Köln Süd")
+        self.assertNotIn("warning", errors)
+
+    def test_names_that_do_not_fit_the_notes_leave_no_file(self) -> None:
+        for names, cause in ((("a",), "once for each source"), (("a", "a"), "would have the account 'a'"),
+                             (("a", ""), "needs a name")):
+            self.assertIn(cause, self.refusal(*INIT, "--notes", "jan.csv", "other.csv", "--hospital", *names))
+            self.assertFalse((self.folder / "study.toml").exists())
+
+    def test_a_script_without_the_flag_gets_the_name_of_the_file_and_a_warning(self) -> None:
+        self.assertIn("name it with --hospital", self.finish(*INIT, "--notes", "jan.csv"))
+        self.assertEqual(self.names(), ["jan"])
+
+    def test_a_terminal_is_asked_and_offered_the_accounts(self) -> None:
+        self.train_on_january()
+        terminal = Terminal(self, *INIT, "--notes", "feb.csv")
+        terminal.answer("\n")
+        terminal.answer("st-anna\n")
+        self.assertEqual(terminal.wait(), 0, terminal.shown)
+        self.assertRegex(terminal.shown, r"(?s)st-anna \(epsilon spent: [1-8]\.\d+\).*Which hospital.*needs a name")
+        self.assertEqual(self.names(), ["st-anna"])
+        self.assertNotIn("is new", terminal.shown)
+
+    def test_marked_notes_suggest_their_account(self) -> None:
+        self.train_on_january()
+        self.finish(*INIT, "--notes", "jan.csv")
+        self.assertEqual(self.names(), ["st-anna"])
+        terminal = Terminal(self, *INIT, "--notes", "jan.csv", "-o", "asked.toml")
+        terminal.answer("\n")
+        self.assertEqual(terminal.wait(), 0, terminal.shown)
+        self.assertEqual(self.written("asked.toml")["hospital"][0]["name"], "st-anna")
+
+    def test_the_end_of_input_leaves_no_file(self) -> None:
+        terminal = Terminal(self, *INIT, "--notes", "jan.csv")
+        terminal.answer("\x04")
+        self.assertEqual(terminal.wait(), 2)
+        self.assertIn("give --hospital", terminal.shown)
+        self.assertFalse((self.folder / "study.toml").exists())
+
+    def test_practice_is_not_asked(self) -> None:
+        self.assertEqual(Terminal(self, *INIT, "--notes", "jan.csv", "--practice").wait(), 0)
+
+    def test_a_new_account_is_named_beside_the_others(self) -> None:
+        self.train_on_january()
+        self.assertIn("riverside: this account is new; the other accounts are st-anna",
+                      self.finish(*INIT, "--notes", "other.csv", "--hospital", "riverside"))
+        self.assertRegex(self.finish(*INIT, "--notes", "feb.csv", "-o", "feb.toml"),
+                         "warning: a run will be refused: .*st-anna")
+
+    def test_a_hospitals_file_keeps_the_columns(self) -> None:
+        (self.folder / "cases.csv").write_text("patient_id,MRN,Brief\n7001,A17,First stay.\n7002,A17,Second stay.\n")
+        self.assertEqual(self.finish(*ROLE, "--notes", "cases.csv", "--patient", "MRN", "--text", "Brief"), "")
+        self.assertEqual(self.written("site.toml")["hospital"]["notes"],
+                         {"path": "cases.csv", "patient": "MRN", "text": "Brief"})
+
+    def test_a_role_warns_of_every_flag_that_it_ignores(self) -> None:
+        errors = self.finish(*ROLE, "--notes", "jan.csv", "feb.csv", "--epsilon", "1", "--practice", "--set", "a.b=1")
+        for part in ("--epsilon is ignored", "--practice is ignored", "--set is ignored", "only jan.csv is used"):
+            self.assertIn(part, errors)
+        self.assertIn("--patient is ignored", self.finish("init", "--role", "server", "--name", "s", "--patient", "a"))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,95 @@
+#!/usr/bin/env python3
+"""Every front end warns of the settings that weaken or remove a protection."""
+
+import json
+import shutil
+import unittest
+
+from front_end import FrontEndTest
+from program import MODEL, SOURCE
+
+NO_NOISE = "warning: privacy.noise_multiplier is 0"
+TEST_PARAMETERS = "warning: The encryption parameters 'test512'"
+SMALL_MARGIN = "warning: The encryption parameters 'rlwe1024'"
+WEAK = 'oracle = "encrypted"\nparams = "test512"\ninsecure_test = true\ntrain_tiles = 1\neval_tiles = 1'
+
+
+class WarningsTest(FrontEndTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.write_notes("notes.csv", patients=12)
+
+    def write_federation(self, encryption: str = WEAK, privacy: str = 'noise_multiplier = 0\nledger = "run"') -> None:
+        self.write_config("federation.toml", {"st-anna": "notes.csv"}, privacy, encryption=encryption)
+
+    def assert_warns_once(self, text: str) -> None:
+        self.assertEqual((text.count(NO_NOISE), text.count(TEST_PARAMETERS)), (1, 1), text)
+
+    def test_train_and_simulate(self) -> None:
+        self.write_federation()
+        for command in ("train", "simulate"):
+            with self.subTest(command):
+                self.assert_warns_once(self.finish(command, "federation.toml", "--json"))
+
+    def test_sound_settings_get_no_such_warning(self) -> None:
+        self.write_federation('oracle = "plain-int8"\nparams = "rlwe1024"', 'epsilon = 8\nledger = "run"')
+        errors = self.finish("simulate", "federation.toml")
+        self.assertNotIn(NO_NOISE, errors)
+        self.assertNotIn(SMALL_MARGIN, errors)
+
+    def test_compare_warns_once_for_all_its_runs(self) -> None:
+        self.write_federation()
+        self.assert_warns_once(
+            self.finish("compare", "federation.toml", "--epsilon", "8,inf", "--seeds", "2", "--measures", "epsilon"))
+
+    def test_every_party_of_a_federation(self) -> None:
+        self.write_federation()
+        self.provision()
+        server, server_log = self.serve("server")
+        aggregator, aggregator_log = self.serve("aggregator")
+        self.write_site(aggregator, server)
+        for name, text in (("server", server_log.read_text()), ("aggregator", aggregator_log.read_text()),
+                           ("join", self.finish("join", "site.toml"))):
+            with self.subTest(name):
+                self.assert_warns_once(text)
+        with self.subTest("generate"):
+            self.assertIn(TEST_PARAMETERS,
+                          self.finish("generate", "--site", "site.toml", "--prompt", "The", "--max-tokens", "1"))
+
+    def test_preflight(self) -> None:
+        self.write_federation()
+        self.provision()
+        self.write_site(server=1)
+        for file, more in (("site.toml", ()), ("server.toml", ("--set", "listen.port=0"))):
+            checks = json.loads(self.succeed("preflight", file, "--offline", "--json", *more))["checks"]
+            self.assert_warns_once("\n".join(f"{check['state'].lower()}: {check['text']}" for check in checks))
+
+    def test_inference(self) -> None:
+        (self.folder / "text.txt").write_text("The patient went home.")
+        self.write_notes("one.csv", patients=1)
+        questions = SOURCE / "data/questions/medical.jsonl"
+        for command in (("generate", "--prompt", "The", "--max-tokens", "1"),
+                        ("eval", "perplexity", "--text", "text.txt"),
+                        ("eval", "choice", "--data", questions, "--limit", "1"),
+                        ("extract", "one.csv")):
+            with self.subTest(command[:2]):
+                process = self.start(*command, "--model", MODEL, "--oracle", "encrypted", "--params", "rlwe1024")
+                self.assertIn(SMALL_MARGIN, next(process.stderr or iter(()), ""))
+                process.kill()
+
+    def test_first_use_of_a_hospital_that_the_aggregator_remembers(self) -> None:
+        remembered = "warning: --first-use begins a new privacy account, but the aggregator remembers"
+        self.write_federation('oracle = "plain-int8"', "epsilon = 8")
+        self.provision()
+        self.write_site(self.serve("aggregator")[0])
+        self.assertNotIn(remembered, self.finish("join", "site.toml", "--first-use"))
+        self.service.wait()
+        shutil.rmtree(self.folder / "accounts")
+        shutil.rmtree(self.folder / "state")
+        (self.folder / "notes.csv.account").unlink()
+        self.write_site(self.serve("aggregator", "--run", "second")[0])
+        self.assertEqual(self.finish("join", "site.toml", "--first-use").count(remembered), 1)
+
+
+if __name__ == "__main__":
+    unittest.main()
