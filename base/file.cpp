@@ -1,6 +1,7 @@
 #include "base/file.hpp"
 
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -79,13 +80,24 @@ std::optional<std::string> read_rest(std::istream& in, std::size_t limit_bytes) 
   return text;
 }
 
-Status write_file_atomically(const std::filesystem::path& path, ByteView bytes) {
-  HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(path));
+Status write_file_atomically(const std::filesystem::path& path, ByteView bytes, Readers readers) {
+  HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(path, readers));
   HIPPOCRYPT_TRY_VOID(file.append(bytes));
   return file.commit();
 }
 
-Result<AtomicFile> AtomicFile::create(const std::filesystem::path& path) {
+Result<bool> create_private_folder(const std::filesystem::path& path) {
+  const auto folder = path.has_filename() ? path : path.parent_path();
+  std::error_code failure;
+  std::filesystem::create_directories(folder_of(folder), failure);
+  if (!failure && ::mkdir(folder.c_str(), 0700) == 0) return true;
+  if (!failure) failure = {errno, std::generic_category()};
+  std::error_code ignored;
+  if (std::filesystem::is_directory(folder, ignored)) return false;
+  return Error{Errc::io, folder.string() + ": cannot create: " + failure.message()};
+}
+
+Result<AtomicFile> AtomicFile::create(const std::filesystem::path& path, Readers readers) {
   std::error_code failure;
   const auto status = std::filesystem::status(path, failure);
   // A pipe or device, such as /dev/null, is written and never replaced.
@@ -98,7 +110,10 @@ Result<AtomicFile> AtomicFile::create(const std::filesystem::path& path) {
   std::filesystem::create_directories(folder, failure);
   if (failure) return Error{Errc::io, folder.string() + ": cannot create: " + failure.message()};
   const std::string temporary = path.string() + ".tmp." + std::to_string(::getpid());
-  const int fd = ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+  const bool is_private = readers == Readers::owner;
+  if (is_private) ::unlink(temporary.c_str());  // one that a crash has left would keep its mode
+  const int fd =
+      ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, is_private ? 0600 : 0644);
   if (fd < 0) return os_error(temporary, "create");
   return AtomicFile{path, temporary, fd};
 }

@@ -35,7 +35,7 @@ Result<std::vector<Fact>> parse_facts(std::string_view json) {
   std::vector<Fact> facts;
   for (const auto& [kind, values] : object.items()) {
     for (const Json& value : values.is_array() ? values : Json::array({values})) {
-      if (!value.is_string()) return not_facts("'" + kind + "' has a value that is no text");
+      if (!value.is_string()) return not_facts("a fact has a value that is no text");
       facts.push_back({kind, value.get<std::string>()});
     }
   }

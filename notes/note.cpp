@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 #include <utility>
 
 namespace hippocrypt::notes {
@@ -18,6 +19,14 @@ std::string_view to_string(Role role) {
       return "assistant";
   }
   return "unknown";
+}
+
+bool Note::operator==(const Note& other) const {
+  const auto content = [](const Note& note) {
+    return std::tie(note.patient_id, note.note_id, note.speciality, note.text, note.split,
+                    note.prompt, note.turns);
+  };
+  return content(*this) == content(other);
 }
 
 std::string whole_text(const Note& note) {

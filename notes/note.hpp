@@ -47,8 +47,10 @@ struct Note {
   Split split = Split::train;
   std::string prompt = {};       ///< empty: none
   std::vector<Turn> turns = {};  ///< of a conversation; empty: none
+  std::size_t line = 0;          ///< for messages; in a folder, the number of the text; 0: unknown
 
-  bool operator==(const Note&) const = default;
+  /// Compares all but the line.
+  bool operator==(const Note& other) const;
 };
 
 /// All notes of one patient, in the order of the file. The unit of privacy.

@@ -104,11 +104,13 @@ bool is_own_format(const std::filesystem::path& path) {
   return file.value().encoding() == Encoding::utf8 && has_own_fields(file.value());
 }
 
-Result<NoteFile> read_notes(const std::filesystem::path& path, const FieldNames& fields) {
+Result<NoteFile> read_notes(const std::filesystem::path& path, const FieldNames& fields,
+                            FileNames file_names) {
   std::error_code failure;
   if (std::filesystem::is_directory(path, failure)) {
     NoteSource source{path, fields};
     source.report.format = NoteFormat::folder;
+    source.file_names = file_names;
     HIPPOCRYPT_TRY_VOID(read_folder_notes(source));
     return source.finish();
   }
@@ -122,13 +124,16 @@ Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& nam
   return read_note_text(text, name, fields);
 }
 
-std::vector<std::string> describe(const NoteFileReport& report) {
+std::vector<std::string> describe(const NoteFileReport& report, FileNames file_names) {
   std::vector<std::string> out{
       fmt::format("{} in {}", format_name(report), to_string(report.encoding))};
   if (report.format != NoteFormat::folder) out.push_back(fields_used(report));
   if (!report.ignored.empty()) {
-    out.push_back((report.format == NoteFormat::folder ? "no texts, left out: " : "ignored: ") +
-                  list_names(report.ignored));
+    const bool is_folder = report.format == NoteFormat::folder;
+    const bool hides = is_folder && file_names == FileNames::hidden;
+    out.push_back((is_folder ? "no texts, left out: " : "ignored: ") +
+                  (hides ? fmt::format("{} of the files", report.ignored.size())
+                         : list_names(report.ignored)));
   }
   if (!report.has_patients) {
     out.emplace_back("no field names the patient, so every note counts as a patient of its own");

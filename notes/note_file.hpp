@@ -56,19 +56,25 @@ struct NoteFile {
   std::vector<Patient> patients(Split split) const { return group_by_patient(notes, split); }
 };
 
+/// In a folder of texts, the path of a file holds a patient's id. Messages therefore give the
+/// file's number, unless they only answer a user who has asked about these notes.
+enum class FileNames : std::uint8_t { hidden, shown };
+
 /// Reads and checks notes; the format and the encoding follow from the content. Every message names
 /// the file and, where there is one, the line. Errors: not_found; io; limit_exceeded (see
 /// limits.hpp); unsupported (a file of another kind, as a spreadsheet); malformed (no notes; a line
 /// that is no note; no field for the text, or several; two notes of a patient with one id);
 /// mismatch (a patient in both splits).
-Result<NoteFile> read_notes(const std::filesystem::path& path, const FieldNames& fields = {});
+Result<NoteFile> read_notes(const std::filesystem::path& path, const FieldNames& fields = {},
+                            FileNames file_names = FileNames::hidden);
 
 /// The same of what a pipe still has; `name` is its name in messages.
 Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& name,
                             const FieldNames& fields = {});
 
 /// What was read, changed and left out, a sentence for each; without any text of a note.
-std::vector<std::string> describe(const NoteFileReport& report);
+std::vector<std::string> describe(const NoteFileReport& report,
+                                  FileNames file_names = FileNames::hidden);
 
 /// Whether the file is JSON Lines in UTF-8 with the text where write_notes puts it, so that it can
 /// be changed line by line. False also where read_notes has a better error than a look at lines.

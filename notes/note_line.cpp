@@ -77,9 +77,9 @@ Status check_names(const Note& note) {
   for (const auto& [what, value] : names) {
     if (value.size() > max_name_bytes || has_control(value)) {
       return malformed(
-          fmt::format("the {} '{}' must have at most {} bytes and no line breaks or "
+          fmt::format("the {} must have at most {} bytes and no line breaks or "
                       "other control characters",
-                      what, shown(value), max_name_bytes));
+                      what, max_name_bytes));
     }
   }
   return {};

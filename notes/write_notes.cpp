@@ -21,11 +21,10 @@ class Registry {
   Status add(const Note& note) {
     const auto [patient, is_new] = patients_.try_emplace(note.patient_id, Patient{note.split, {}});
     if (patient->second.split != note.split) {
-      return Error{Errc::mismatch, fmt::format("patient '{}' is in both splits", note.patient_id)};
+      return Error{Errc::mismatch, "this note's patient is in both splits"};
     }
     if (patient->second.note_ids.insert(note.note_id).second) return {};
-    return Error{Errc::malformed, fmt::format("patient '{}' already has a note '{}'",
-                                              note.patient_id, note.note_id)};
+    return Error{Errc::malformed, "this note's patient already has a note with the same id"};
   }
 
  private:

@@ -63,7 +63,7 @@ nlohmann::ordered_json summary_json(const NotesFlags& flags, const notes::NoteFi
       {"without_text", report.without_text},
       {"without_patient", report.without_patient},
       {"repeated", report.repeated},
-      {"remarks", describe(report)}};
+      {"remarks", describe(report, notes::FileNames::shown)}};
   if (!flags.out.empty()) json["out"] = flags.out;
   return json;
 }
@@ -73,7 +73,8 @@ void print_notes_summary(const NotesFlags& flags, const notes::NoteFile& file) {
   std::cout << fmt::format("{}: {} notes of {} patients, {} of them held out\n", flags.input,
                            report.notes, report.train_patients + report.heldout_patients,
                            report.heldout_patients);
-  for (const std::string& sentence : describe(report)) std::cout << "  " << sentence << '\n';
+  for (const std::string& sentence : describe(report, notes::FileNames::shown))
+    std::cout << "  " << sentence << '\n';
   if (const std::size_t count = count_long(file); count > 0) {
     std::cout << fmt::format(
         "  {} notes probably have more than {} tokens; a training cuts them there, unless "
@@ -101,7 +102,8 @@ Status check_note_files(const NotesFlags& flags) {
         "--examples shows patients' notes, and only on a terminal: leave out --json, pipes "
         "and redirections"};
   }
-  HIPPOCRYPT_TRY(const notes::NoteFile file, notes::read_notes(flags.input, flags.fields));
+  HIPPOCRYPT_TRY(const notes::NoteFile file,
+                 notes::read_notes(flags.input, flags.fields, notes::FileNames::shown));
   if (flags.json) {
     print_json(std::cout, summary_json(flags, file));
     return {};
@@ -116,7 +118,8 @@ Status convert_notes(const NotesFlags& flags) {
   if (std::filesystem::equivalent(flags.input, flags.out, absent)) {
     return Error{Errc::invalid_config, flags.out + ": this is the file to read; name another one"};
   }
-  HIPPOCRYPT_TRY(notes::NoteFile file, notes::read_notes(flags.input, flags.fields));
+  HIPPOCRYPT_TRY(notes::NoteFile file,
+                 notes::read_notes(flags.input, flags.fields, notes::FileNames::shown));
   if (!file.report.has_patients) {
     // With the ids that stand in for them, the new file would seem to name its patients.
     for (notes::Note& note : file.notes) note.patient_id.clear();

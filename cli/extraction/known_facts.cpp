@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 
-#include "base/utf8.hpp"
 #include "notes/note_file.hpp"
 
 namespace hippocrypt::cli {
@@ -21,9 +20,7 @@ Result<KnownNote> known_note(const notes::Note& note, const std::string& path) {
   }
   auto facts = notes::parse_facts(note.text);
   if (!facts) {
-    return Error{Errc::malformed,
-                 fmt::format("{}: note {} of patient {}: {}", path, hippocrypt::shown(note.note_id),
-                             hippocrypt::shown(note.patient_id), facts.error().detail)};
+    return Error{Errc::malformed, fmt::format("{}:{}: {}", path, note.line, facts.error().detail)};
   }
   return KnownNote{path + '\n' + note.patient_id, question_of(note.prompt),
                    std::move(facts).value()};

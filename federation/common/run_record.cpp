@@ -150,7 +150,7 @@ Status save_run_record(const std::filesystem::path& run_folder, const RunRecord&
   }
   // A hospital's failure may name any file.
   const std::string text = value.dump(2, ' ', false, json::error_handler_t::replace) + '\n';
-  return write_file_atomically(run_folder / "run.json", as_bytes(text));
+  return write_file_atomically(run_folder / "run.json", as_bytes(text), Readers::owner);
 }
 
 Result<RunRecord> load_run_record(const std::filesystem::path& run_folder) {
@@ -180,14 +180,14 @@ Result<std::filesystem::path> find_run_folder(const std::string& run) {
 
 Result<std::filesystem::path> create_run_folder(const std::filesystem::path& runs,
                                                 const std::string& name) {
-  std::error_code failure;
-  std::filesystem::create_directories(runs, failure);
-  for (int suffix = 1; suffix < 10000 && !failure; ++suffix) {
+  const std::string refusal = runs.string() + ": cannot create a run folder for '" + name + "'";
+  for (int suffix = 1; suffix < 10000; ++suffix) {
     const auto folder = runs / (suffix == 1 ? name : name + "-" + std::to_string(suffix));
-    if (std::filesystem::create_directory(folder, failure)) return folder;  // false: it exists
+    const auto is_new = create_private_folder(folder);
+    if (!is_new) return Error{Errc::io, refusal + ": " + is_new.error().detail};
+    if (*is_new) return folder;
   }
-  return Error{Errc::io, runs.string() + ": cannot create a run folder for '" + name + "'" +
-                             (failure ? ": " + failure.message() : std::string{})};
+  return Error{Errc::io, refusal};
 }
 
 Result<FileLock> claim_run(const std::filesystem::path& run_folder) {

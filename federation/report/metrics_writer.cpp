@@ -1,7 +1,9 @@
 #include "federation/report/metrics_writer.hpp"
 
+#include <fcntl.h>
 #include <fmt/chrono.h>
 
+#include "base/descriptor.hpp"
 #include "federation/report/metrics_json.hpp"
 
 namespace hippocrypt::federation::metrics {
@@ -28,6 +30,8 @@ std::string utc_text(std::chrono::system_clock::time_point time) {
 MetricsWriter::MetricsWriter(const std::filesystem::path& file, std::string run, WallClock clock)
     : file_{file}, run_{std::move(run)}, clock_{std::move(clock)} {
   const bool torn = ends_within_a_line(file);
+  // The stream cannot give a new file its mode. A file or pipe that exists is left alone.
+  const Descriptor created{::open(file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
   out_.open(file, std::ios::app | std::ios::binary);
   if (torn) out_ << '\n';
 }

@@ -9,7 +9,6 @@
 #include <string>
 
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -49,14 +48,12 @@ Result<std::vector<Fact>> read_brat_facts(std::string_view annotations) {
   for (std::size_t number = 1; !annotations.empty(); ++number) {
     std::string_view line = cut_at(annotations, '\n');
     while (line.ends_with('\r') || line.ends_with(' ')) line.remove_suffix(1);
-    const std::string_view shown_line = line;
     const std::string_view id = cut_at(line, '\t');
     if (id.starts_with('T')) {
       auto marked = read_marked_text(line);
       if (!marked) {
         return Error{Errc::malformed,
-                     fmt::format("line {} must look like 'T1<tab>Drug 10 17<tab>aspirin', not '{}'",
-                                 number, shown(shown_line))};
+                     fmt::format("line {} must look like 'T1<tab>Drug 10 17<tab>aspirin'", number)};
       }
       texts.emplace(id, std::move(*marked));
     } else if (id.starts_with('A') || id.starts_with('M')) {

@@ -100,6 +100,18 @@ Result<std::string> read_annotated_facts(const fs::path& path, NoteSource& sourc
   return print_facts(*facts);
 }
 
+/// Replaces the path that the error begins with by the number of the text that is being read.
+Error without_file_name(const NoteSource& source, const fs::path& file, Error error) {
+  if (source.file_names == FileNames::shown) return error;
+  const std::string path = (source.path / file).string();
+  const std::string cause =
+      error.detail.starts_with(path) ? error.detail.substr(path.size()) : ": " + error.detail;
+  error.detail =
+      fmt::format("{}, text {} in the order of the paths (`hippocrypt notes check` names it){}",
+                  source.path.string(), source.report.lines, cause);
+  return error;
+}
+
 }  // namespace
 
 Status read_folder_notes(NoteSource& source) {
@@ -122,8 +134,9 @@ Status read_folder_notes(NoteSource& source) {
     ++source.report.lines;
     auto text = read_text(source.path / file, source);
     if (!text) {
-      if (text.error().code != Errc::unsupported) return text.error();
-      if (!first_refused) first_refused = text.error();
+      const Error error = without_file_name(source, file, text.error());
+      if (error.code != Errc::unsupported) return error;
+      if (!first_refused) first_refused = error;
       source.report.ignored.push_back(file.string());
       continue;
     }
@@ -135,17 +148,18 @@ Status read_folder_notes(NoteSource& source) {
     choice.set(FieldRole::patient, 0);
     choice.set(FieldRole::note, 1);
     if (is_annotated) {
-      HIPPOCRYPT_TRY(std::string facts,
-                     read_annotated_facts(source.path / annotations_of(file), source));
+      auto facts = read_annotated_facts(source.path / annotations_of(file), source);
+      if (!facts) return without_file_name(source, annotations_of(file), facts.error());
       record.values[2].append(facts_question);
-      record.values.push_back(std::move(facts));
+      record.values.push_back(std::move(facts).value());
       choice.set(FieldRole::prompt, 2);
       choice.set(FieldRole::completion, 3);
     } else {
       choice.set(FieldRole::text, 2);
     }
     const Status status = source.take(choice, record, source.report.lines);
-    if (!status) return in_file(source.path / file, status.error());
+    if (!status)
+      return without_file_name(source, file, in_file(source.path / file, status.error()));
   }
   if (source.report.ignored.size() == files.size() && first_refused) return *first_refused;
   return {};

@@ -189,8 +189,7 @@ void RecordSax::message_scalar(std::string* text, const char* type) {
   const auto found = std::find_if(std::begin(speakers), std::end(speakers),
                                   [text](const Speaker& speaker) { return speaker.name == *text; });
   if (found == std::end(speakers)) {
-    drop_messages(fmt::format(
-        "'{}' is not the role of a message; it must be system, user or assistant", shown(*text)));
+    drop_messages("the role of a message must be system, user or assistant");
     return;
   }
   speaker_ = found->role;

@@ -30,8 +30,7 @@ Result<std::optional<Split>> read_split(std::string_view value) {
   for (const char* const heldout : {"heldout", "test", "validation", "valid", "val", "dev"}) {
     if (name == heldout) return std::optional{Split::heldout};
   }
-  return Error{Errc::malformed,
-               fmt::format("the split is '{}'; it must be 'train' or 'heldout'", shown(value))};
+  return Error{Errc::malformed, "the split must be 'train' or 'heldout'"};
 }
 
 /// Puts an instruction and its input, if there is one, before the output.
@@ -136,6 +135,7 @@ void NoteSource::add(const Repairs& repairs) {
 Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t line) {
   const auto value = [&](FieldRole role) { return take_value(choice, record, role); };
   Note note;
+  note.line = line;
   note.patient_id = value(FieldRole::patient);
   note.note_id = value(FieldRole::note);
   note.speciality = value(FieldRole::speciality);
@@ -207,10 +207,10 @@ Status NoteSource::group() {
     if (patient.split.value_or(note.split) != note.split) {
       return at(
           origins_[i].line,
-          {Errc::mismatch, fmt::format("patient '{}' is in split '{}' here and in '{}' in line {}; "
-                                       "all notes of a patient must be in one split",
-                                       note.patient_id, to_string(note.split),
-                                       to_string(*patient.split), patient.split_line)});
+          {Errc::mismatch,
+           fmt::format("the patient is in split '{}' here and in '{}' in line {}; "
+                       "all notes of a patient must be in one split",
+                       to_string(note.split), to_string(*patient.split), patient.split_line)});
     }
     if (!patient.split) patient.split_line = origins_[i].line;
     patient.split = note.split;
@@ -236,8 +236,8 @@ Status NoteSource::drop_repeated() {
     if (notes_[*first] != notes_[i]) {
       return at(origins_[i].line,
                 {Errc::malformed,
-                 fmt::format("patient '{}' already has another note '{}' in line {}",
-                             notes_[i].patient_id, notes_[i].note_id, origins_[*first].line)});
+                 fmt::format("the patient already has another note with this id in line {}",
+                             origins_[*first].line)});
     }
     repeated.push_back(i);
   }

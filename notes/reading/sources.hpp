@@ -45,6 +45,7 @@ class NoteSource {
   Result<NoteFile> finish();
 
   std::filesystem::path path;
+  FileNames file_names = FileNames::hidden;
   FieldCatalogue catalogue;
   NoteFileReport report;
 

@@ -118,7 +118,9 @@ TEST_F(FactFiles, AnnotatedTextsBecomePromptsWithTheirFacts) {
   EXPECT_EQ(file.notes[1].text, "{}");
   EXPECT_EQ(file.report.ignored, (std::vector<std::string>{"p1/left_out.txt"}));
   write("brat/p1/a.ann", "T1 broken\n");
-  EXPECT_NE(read_notes(folder() / "brat").error().detail.find("a.ann: line 1 "), std::string::npos);
+  EXPECT_NE(
+      read_notes(folder() / "brat", {}, FileNames::shown).error().detail.find("a.ann: line 1 "),
+      std::string::npos);
 }
 
 }  // namespace

@@ -139,7 +139,7 @@ TEST_F(NoteFileTest, MalformedConversationsAreNamed) {
   malformed("[[" + turn + "]]", "an entry of the messages is an array; it must be an object");
   malformed(R"([{"role":["a"]}])", "the text of a message is an array; it must be a string");
   malformed(R"([{"content":null}])", "the text of a message is null; it must be a string");
-  malformed(R"([{"role":"doctor"}])", "'doctor' is not the role of a message");
+  malformed(R"([{"role":"doctor"}])", "the role of a message must be");
   malformed(R"([{"role":"user"}])", "a message has no 'content'");
   malformed(R"([{"content":"a"}])", "a message has no 'role'");
   malformed("[" + turn + "],\"messages\":[]", "'messages' is given twice");
@@ -147,7 +147,7 @@ TEST_F(NoteFileTest, MalformedConversationsAreNamed) {
 
 TEST_F(NoteFileTest, UnknownSplitNamesWhatIsAllowed) {
   expect_error(line("P-1", "N1", "fold 3"), Errc::malformed,
-               ":1: the split is 'fold 3'; it must be 'train' or 'heldout'");
+               ":1: the split must be 'train' or 'heldout'");
 }
 
 TEST_F(NoteFileTest, OtherFieldsArePassedOverAndListedOnce) {
@@ -174,7 +174,7 @@ TEST_F(NoteFileTest, EndlessNewNamesOfFieldsAreNotAllKept) {
 
 TEST_F(NoteFileTest, OverlongNamesAndControlCharactersAreRefused) {
   expect_error(line(std::string(129, 'P'), "N1", "train"), Errc::malformed,
-               "the patient's id 'PPP");
+               "the patient's id must have at most");
   expect_error(line("P-1", "N\\n1", "train"), Errc::malformed, "the note's id 'N?1'");
 }
 
@@ -196,14 +196,14 @@ TEST_F(NoteFileTest, PatientInBothSplitsIsMismatch) {
   expect_error(
       line("P-1", "N1", "train") + line("P-7", "N1", "heldout") + line("P-7", "N2", "train"),
       Errc::mismatch,
-      ":3: patient 'P-7' is in split 'train' here and in 'heldout' in "
+      ":3: the patient is in split 'train' here and in 'heldout' in "
       "line 2");
 }
 
 TEST_F(NoteFileTest, RepeatedNoteOfPatientIsMalformed) {
   expect_error(line("P-1", "N1", "train") + line("P-2", "N1", "train") +
                    line("P-1", "N1", "train", "Other."),
-               Errc::malformed, ":3: patient 'P-1' already has another note 'N1' in line 1");
+               Errc::malformed, ":3: the patient already has another note with this id in line 1");
   const auto twice = notes_of(line("P-1", "N1", "train") + line("P-1", "N1", "train"));
   EXPECT_EQ(twice.notes.size(), 1U);
   EXPECT_EQ(twice.report.repeated, 1U);

@@ -130,7 +130,7 @@ TEST_F(NoteFormatsTest, AFolderOfNoteFilesIsNotTakenForTexts) {
   for (const std::string text :
        {"mrn,text\n1,a\n2,b\n", "{\"text\":\"a\"}\n{\"text\":\"b\"}\n", "[{\"text\":\"a\"}]"}) {
     write("in/part", text);
-    const auto file = read_notes(folder() / "in");
+    const auto file = read_notes(folder() / "in", {}, FileNames::shown);
     ASSERT_FALSE(file.has_value()) << text;
     EXPECT_THAT(file.error().detail, HasSubstr("in/part: holds many notes"));
   }
