@@ -6,6 +6,7 @@
 #include <ctime>
 
 #include "base/plain_name.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 
 namespace hippocrypt::actors {
 
@@ -48,6 +49,11 @@ Result<OpenRun> open_run(const federation::FederationConfig& config,
   run.result.record.rounds = before.rounds;
   run.result.record.seconds = before.seconds;
   return run;
+}
+
+Status keep_origin_of(const OpenRun& run, const std::filesystem::path& continues) {
+  HIPPOCRYPT_TRY(const auto saved, run.journal->load());
+  return saved ? Status{} : federation::keep_origin(run.result.run_folder, continues);
 }
 
 std::string name_of_new_run(const std::string& name) {

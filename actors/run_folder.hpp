@@ -36,6 +36,10 @@ Result<OpenRun> open_run(const federation::FederationConfig& config,
                          const std::optional<std::filesystem::path>& resume,
                          bool may_have_ended = false);
 
+/// Keeps the statement of the adapter that the run begins from (empty: a fresh one), unless the run
+/// has already begun. Errors: those of RunJournal::load and federation::keep_origin.
+Status keep_origin_of(const OpenRun& run, const std::filesystem::path& continues);
+
 /// What a real federation's run of the name `name` is called: "trial-20261127T150102". Runs of one
 /// name must not be taken for each other, even by a hospital that has kept one whose folder is gone
 /// at the aggregator.

@@ -25,9 +25,11 @@ double RunObserver::Losses::mean() const {
 void RunObserver::begin(const metrics::RunStart& start) { tell(start); }
 
 Status RunObserver::keep_adapter(const federation::FederationConfig& config,
-                                 model::LoraAdapter start) {
+                                 model::LoraAdapter start, federation::StatedRun run) {
   const auto folder = run_folder_ / "adapter";
-  HIPPOCRYPT_TRY_VOID(write_adapter(config, std::move(start), *final_, folder));
+  HIPPOCRYPT_TRY(auto statement, federation::read_origin(run_folder_));
+  statement.runs.push_back(std::move(run));
+  HIPPOCRYPT_TRY_VOID(write_adapter(config, std::move(start), *final_, statement, folder));
   record_.adapter = folder.string();
   return {};
 }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/observer.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/report/metrics_writer.hpp"
 #include "model/lora_adapter.hpp"
@@ -30,9 +31,10 @@ class RunObserver {
   /// The run begins, or goes on.
   void begin(const federation::metrics::RunStart& start);
   void hear(const Heard& heard);
-  /// Writes the final adapter, which must be there, into the run's folder and names it in the
-  /// record. Errors: those of federation::write_adapter.
-  Status keep_adapter(const federation::FederationConfig& config, model::LoraAdapter start);
+  /// Writes the final adapter, which must be there, into the run's folder with its statement, and
+  /// names it in the record. Errors: those of federation::read_origin and write_adapter.
+  Status keep_adapter(const federation::FederationConfig& config, model::LoraAdapter start,
+                      federation::StatedRun run);
   /// The run has ended as the record says: tells so, and saves the record. Errors: those of
   /// save_run_record, else that of `outcome`.
   Status end(const Status& outcome);

@@ -7,6 +7,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
 #include "cli/support/output.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 #include "model/files/adapter_gguf.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/model_family.hpp"
@@ -32,17 +33,23 @@ Status export_adapter(const ExportFlags& flags) {
   }
   HIPPOCRYPT_TRY(const auto base, model::open_weights(flags.model));
   HIPPOCRYPT_TRY(const auto adapter, model::load_lora_adapter(flags.adapter, base.config));
+  HIPPOCRYPT_TRY(const auto statement, federation::read_statement(flags.adapter));
   const std::string architecture = architecture_of(base.config, flags.architecture);
   std::vector<std::string> written;
   if (!flags.gguf.empty()) {
     const auto name = std::filesystem::path{flags.adapter}.filename().string();
-    HIPPOCRYPT_TRY_VOID(model::write_adapter_gguf(
-        adapter, base.config, {.architecture = architecture, .name = name, .dtype = dtype},
-        flags.gguf));
+    HIPPOCRYPT_TRY_VOID(
+        model::write_adapter_gguf(adapter, base.config,
+                                  {.architecture = architecture,
+                                   .name = name,
+                                   .dtype = dtype,
+                                   .privacy_statement = federation::statement_file_text(statement)},
+                                  flags.gguf));
     written.push_back(flags.gguf);
   }
   if (!flags.peft.empty()) {
     HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, flags.model, flags.peft));
+    HIPPOCRYPT_TRY_VOID(federation::write_statement(statement, flags.peft));
     written.push_back(flags.peft);
   }
   const std::size_t tensors = 2 * adapter.adapted_blocks() * adapter.shapes().size();

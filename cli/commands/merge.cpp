@@ -5,6 +5,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
 #include "cli/support/output.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 #include "model/files/adapter_fold.hpp"
 #include "model/source/write_model.hpp"
 
@@ -22,10 +23,14 @@ Status merge(const MergeFlags& flags) {
   HIPPOCRYPT_TRY(auto bundle, model::open_model(flags.model));
   HIPPOCRYPT_TRY(const auto adapter, model::read_adapter_folder(flags.adapter));
   HIPPOCRYPT_TRY_VOID(model::fold_adapter(adapter, bundle.model));
+  HIPPOCRYPT_TRY(auto statement, federation::read_model_statement(flags.model));
+  HIPPOCRYPT_TRY(const auto of_adapter, federation::read_statement(flags.adapter));
+  statement.append(of_adapter);
   const auto& only = adapter.config.only_blocks;
   const std::size_t blocks = only.empty() ? bundle.model.config->blocks : only.size();
   const std::size_t matrices = adapter.config.target_modules.size();
   HIPPOCRYPT_TRY(const auto text_files, model::write_model(bundle, flags.out, {.dtype = dtype}));
+  HIPPOCRYPT_TRY_VOID(federation::write_statement(statement, flags.out));
   print_either(
       flags.json,
       {{"path", flags.out},

@@ -7,14 +7,18 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/run_budgets.hpp"
 #include "cli/report/html_report.hpp"
+#include "cli/report/shareable_report.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/version.hpp"
+#include "federation/client/ledger_statement.hpp"
+#include "privacy/ledger/guarantee.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
 struct ReportFlags {
   std::string run, out;
+  bool is_shareable = false;
   bool json = false;
 };
 
@@ -25,9 +29,10 @@ void complete(federation::RunRecord& record, const federation::metrics::RunHisto
 
 PrivacyRow row_of(const HospitalBudget& budget) {
   const auto& report = budget.report;
-  return {budget.name,        report.spent.epsilon,
-          report.budget,      report.rounds_that_fit,
-          report.delta_total, privacy::remarks(report.spent, report.steps, report.delta)};
+  auto remarks = privacy::remarks(report.spent, report.steps, report.delta);
+  for (auto& caveat : privacy::caveats(report.counts)) remarks.push_back(std::move(caveat));
+  return {budget.name,        report.spent.epsilon, report.budget, report.rounds_that_fit,
+          report.delta_total, std::move(remarks)};
 }
 
 /// What the ledgers say; of an aggregator's run, what hospitals have reported.
@@ -65,17 +70,31 @@ Result<ReportData> gather(const std::filesystem::path& folder) {
   return data;
 }
 
+/// Returns the statement of the run's adapter. A run that has not ended, or that an earlier release
+/// made, has none; its ledgers then say what they can.
+Result<federation::AdapterStatement> statement_of_run(const std::filesystem::path& folder,
+                                                      const federation::RunRecord& record) {
+  HIPPOCRYPT_TRY(auto statement, federation::read_statement(folder / "adapter"));
+  if (!statement.runs.empty()) return statement;
+  HIPPOCRYPT_TRY(const auto origin, federation::read_origin(folder));
+  statement.append(origin);
+  statement.runs.push_back(federation::run_in_ledgers(record, folder));
+  return statement;
+}
+
 /// report.html in the run folder; where that cannot be written, as in a snapshot, RUN.html here.
 Result<std::filesystem::path> write_page(const std::filesystem::path& folder,
                                          const ReportFlags& flags, const std::string& page) {
+  const std::string ending = flags.is_shareable ? "-shareable.html" : ".html";
+  const Readers readers = flags.is_shareable ? Readers::usual : Readers::owner;
   const std::filesystem::path file =
-      flags.out.empty() ? folder / "report.html" : std::filesystem::path{flags.out};
-  const Status written = write_file_atomically(file, as_bytes(page));
+      flags.out.empty() ? folder / ("report" + ending) : std::filesystem::path{flags.out};
+  const Status written = write_file_atomically(file, as_bytes(page), readers);
   if (written) return file;
   if (!flags.out.empty()) return written.error();
   const std::filesystem::path here =
-      std::filesystem::absolute(folder / "").parent_path().filename().string() + ".html";
-  const Status written_here = write_file_atomically(here, as_bytes(page));
+      std::filesystem::absolute(folder / "").parent_path().filename().string() + ending;
+  const Status written_here = write_file_atomically(here, as_bytes(page), readers);
   if (written_here) return here;
   return Error{written.error().code,
                written.error().detail + "; choose another place with -o FILE"};
@@ -83,8 +102,16 @@ Result<std::filesystem::path> write_page(const std::filesystem::path& folder,
 
 Status report(const ReportFlags& flags) {
   HIPPOCRYPT_TRY(const auto folder, federation::find_run_folder(flags.run));
-  HIPPOCRYPT_TRY(const auto data, gather(folder));
-  const std::string page = html_report(data);
+  ReportData data;
+  std::string page;
+  if (flags.is_shareable) {
+    HIPPOCRYPT_TRY(data.record, federation::load_run_record(folder));
+    HIPPOCRYPT_TRY(const auto statement, statement_of_run(folder, data.record));
+    page = shareable_report(statement, version_line());
+  } else {
+    HIPPOCRYPT_TRY(data, gather(folder));
+    page = html_report(data);
+  }
   if (flags.out == "-") {
     std::cout << page;
     return {};
@@ -109,8 +136,12 @@ void add_report(CLI::App& app, int& exit_code) {
   command.add_option("-o,--out", flags.out,
                      "The file, or - for standard output; default: report.html in the run folder, "
                      "or RUN.html here if that folder is read-only");
+  command.add_flag(
+      "--shareable", flags.is_shareable,
+      "Write only what the privacy guarantee covers, to report-shareable.html by default");
   command.add_flag("--json", flags.json, "Print the page's path as JSON");
   command.footer(
+      "Without --shareable the page is internal and must stay in the hospital.\n"
       "The page needs no network and no scripts. It opens in any browser and can be printed.\n"
       "Example:\n  hippocrypt report three_hospitals -o three_hospitals.html");
 }

@@ -14,6 +14,11 @@ namespace {
 
 using federation::RunStatus;
 
+constexpr const char* internal_notice =
+    "<p class=\"notice bad\"><strong>Internal: this report must stay in the hospital.</strong> "
+    "The privacy guarantee does not cover its losses, counts, times and error messages. "
+    "<code>hippocrypt report RUN --shareable</code> writes a page that may leave.</p>\n";
+
 const char* css_of(RunStatus status) {
   switch (status) {
     case RunStatus::finished:
@@ -87,9 +92,9 @@ std::string failures(const ReportData& data) {
 
 std::string header_section(const ReportData& data) {
   const auto& record = data.record;
-  std::string out =
-      fmt::format("<header>\n<h1>Run {}</h1>\n<p><span class=\"badge {}\">{}</span>",
-                  markup_text(record.run), css_of(record.status), to_string(record.status));
+  std::string out = fmt::format(
+      "<header>\n{}<h1>Run {}</h1>\n<p><span class=\"badge {}\">{}</span>", internal_notice,
+      markup_text(record.run), css_of(record.status), to_string(record.status));
   if (data.history.resumed > 0) {
     out += fmt::format(" <span class=\"soft\">resumed {} {}</span>", data.history.resumed,
                        data.history.resumed == 1 ? "time" : "times");

@@ -52,13 +52,6 @@ std::string account_table(const ReportData& data) {
                          rows);
 }
 
-template <class Lines>
-std::string sentence_of(const Lines& lines) {
-  std::string text;
-  for (const char* line : lines) text += (text.empty() ? "" : "; ") + std::string{line};
-  return text + '.';
-}
-
 std::string reported_chart(const ReportedView& view) {
   LineChart chart{"Reported epsilon against rounds, for each hospital", "round", "epsilon", {}};
   chart.from_zero = true;
@@ -116,16 +109,16 @@ std::string privacy_section(const ReportData& data) {
   std::string body =
       epsilon_chart(data) + account_table(data) +
       html_paragraph(fmt::format(
-          "Claim: {} (unit: {}; relation: add or remove one; delta {:g}, to which the table adds "
+          "Claim: {} (unit: {}; relation: add or remove one, unless a remark below says otherwise; "
+          "delta {:g}, to which the table adds "
           "lots that overflow). All runs on the hospital's ledger count. Epsilon is the smaller "
           "of two upper bounds, PLD and RDP.",
           claim_sentence(data.unit), data.unit, data.record.delta));
   body += html_paragraph("Covered: " + sentence_of(claim_covers) +
-                         " Losses on this page are outside the claim: in a real federation they "
-                         "stay at the hospital.");
+                         " The losses, counts and times on this page are outside the claim.");
   body += html_paragraph("Assumed: " + sentence_of(claim_assumes) +
-                         " A simulation draws its lots from its seed, so its epsilon is what it "
-                         "would be with lots that nobody can predict.");
+                         " With ledger = \"run\", a simulation draws its batches from its seed, so "
+                         "its epsilon is what it would be with batches that nobody can predict.");
   for (const auto& row : data.privacy) {
     for (const auto& remark : row.remarks)
       body += html_paragraph(row.hospital + ": " + remark + ".");

@@ -5,14 +5,24 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 #include "federation/common/federation_config.hpp"
 #include "model/lora_adapter.hpp"
 
 namespace hippocrypt::federation {
 
-/// The last values of a run that started from `start`, in PEFT's layout. Errors: those of
-/// save_lora_adapter.
+/// Returns what the public settings say about a run. Nothing is known of its hospitals yet.
+StatedRun planned_run(const FederationConfig& config, const std::string& run);
+
+/// Writes an adapter in PEFT's layout, with the runs of its base model and then those of
+/// `statement` as its statement. Errors: those of save_lora_adapter, read_model_statement and
+/// write_statement.
+Status write_adapter(const FederationConfig& config, const model::LoraAdapter& adapter,
+                     const AdapterStatement& statement, const std::filesystem::path& folder);
+
+/// Does the same with the last values of a run that started from `start`.
 Status write_adapter(const FederationConfig& config, model::LoraAdapter start,
-                     const std::vector<float>& values, const std::filesystem::path& folder);
+                     const std::vector<float>& values, const AdapterStatement& statement,
+                     const std::filesystem::path& folder);
 
 }  // namespace hippocrypt::federation

@@ -8,6 +8,7 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/client/dealt_notes.hpp"
+#include "federation/client/ledger_statement.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/shared_model.hpp"
 #include "federation/client/solo_trainer.hpp"
@@ -59,7 +60,7 @@ class Comparison {
     for (std::size_t i = 0; i < benches_.size(); ++i) {
       HIPPOCRYPT_TRY(const double loss, pooled_loss(adapters[i]));
       out_.alone.emplace_back(benches_[i].site->name(), loss);
-      HIPPOCRYPT_TRY_VOID(save(adapters[i], options_.folder / benches_[i].site->name()));
+      HIPPOCRYPT_TRY_VOID(save(adapters[i], i));
     }
     return out_;
   }
@@ -117,9 +118,17 @@ class Comparison {
     return Error{trained.error().code, site.name() + ": " + trained.error().detail};
   }
 
-  Status save(const std::vector<float>& values, const std::filesystem::path& folder) const {
+  Status save(const std::vector<float>& values, std::size_t index) const {
+    const std::string& name = config_.hospitals[index].name;
+    const auto folder = options_.folder / name;
+    RunRecord record = start_record(config_, {&config_.hospitals[index], 1}, folder);
+    record.run = options_.run;
+    record.hospitals.front().ledger = "ledger.sqlite";
+    StatedRun run = run_in_ledgers(config_, record, folder);
+    std::erase_if(run.hospitals, [&name](const auto& other) { return other.name != name; });
     HIPPOCRYPT_TRY(model::LoraAdapter adapter, make_initial_adapter(config_, model_->config));
-    return write_adapter(config_, std::move(adapter), values, folder / "adapter");
+    return write_adapter(config_, std::move(adapter), values, {{std::move(run)}},
+                         folder / "adapter");
   }
 
   Result<double> pooled_loss(const std::vector<float>& values) const {

@@ -51,6 +51,9 @@ Bytes gguf_header(const AdapterGgufOptions& options, float alpha,
       {"general.type", "adapter"},
       {"adapter.type", "lora"}};
   if (!options.name.empty()) texts.emplace_back("general.name", options.name);
+  if (!options.privacy_statement.empty()) {
+    texts.emplace_back("hippocrypt.privacy_statement", options.privacy_statement);
+  }
   ByteWriter out;
   const auto write_text = [&out](std::string_view text) {
     out.write(std::uint64_t{text.size()});

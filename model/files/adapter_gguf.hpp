@@ -19,6 +19,7 @@ struct AdapterGgufOptions {
   std::string architecture;
   std::string name = {};  ///< general.name; left out when empty
   TensorDtype dtype = TensorDtype::f32;
+  std::string privacy_statement = {};  ///< hippocrypt.privacy_statement; left out when empty
 };
 
 /// Writes the adapter of a model of this shape. For "llama" the rows of q's and k's B are permuted

@@ -63,14 +63,17 @@ def print_round(found: Round) -> None:
 
 def simulate(config: str | Path | None = None, *, settings: Settings | None = None,
              resume: str | Path | Run | None = None, runs: str | Path = "runs",
-             on_round: Callable[[Round], None] | None = print_round) -> Run:
+             on_round: Callable[[Round], None] | None = print_round, first_use: bool = False) -> Run:
     """Runs a whole federation on this machine, or continues one that was stopped.
 
     `config` is a TOML file or the name of an example; `settings` replace those in it, as {"run.rounds": 2} does.
+    `first_use` states that a new account's patients were never trained on, although its notes overlap another's.
     """
     arguments: list[str | Path] = ["simulate", "--runs", runs, *flags_of(settings)]
     if config is not None:
         arguments.append(config)
+    if first_use:
+        arguments.append("--first-use")
     if resume is not None:
         arguments += ["--resume", resume.folder if isinstance(resume, Run) else Run(resume, runs).folder]
     reader = RoundReader()

@@ -143,8 +143,10 @@ class Run:
         return [RoundBudget(one["name"], row["run"], row["round"], number(row["epsilon"]), row["steps"], row["sigma"],
                             row["q"]) for one in self._budgets() for row in one["rounds"]]
 
-    def report(self) -> Report:
-        return Report(Path(call("report", self.folder)["report"]))
+    def report(self, *, shareable: bool = False) -> Report:
+        """Writes the internal report, or with `shareable` the one that may leave the hospital."""
+        flags = ["--shareable"] if shareable else []
+        return Report(Path(call("report", self.folder, *flags)["report"]))
 
     def _budgets(self) -> list[dict[str, Any]]:
         hospitals: list[dict[str, Any]] = call("budget", self.folder)["hospitals"]

@@ -1,0 +1,19 @@
+#pragma once
+// What the ledgers on this machine say about a run, for the statement of its adapter.
+
+#include <filesystem>
+
+#include "federation/adapter/adapter_statement.hpp"
+#include "federation/common/run_record.hpp"
+
+namespace hippocrypt::federation {
+
+/// Returns the run with the hospitals of `record`. Where a ledger cannot be read, that hospital's
+/// epsilon is unknown.
+StatedRun run_in_ledgers(const RunRecord& record, const std::filesystem::path& run_folder);
+
+/// Returns the same with all hospitals of `config` and with what only the configuration tells.
+StatedRun run_in_ledgers(const FederationConfig& config, const RunRecord& record,
+                         const std::filesystem::path& run_folder);
+
+}  // namespace hippocrypt::federation

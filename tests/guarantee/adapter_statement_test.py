@@ -1,0 +1,129 @@
+"""An adapter carries its privacy statement wherever it goes."""
+
+import json
+import shutil
+import unittest
+from typing import Any
+
+from front_end import PATIENCE_S, FrontEndTest
+from program import MODEL, SOURCE
+
+NOISE = "noise_multiplier = 2.0\nsampling_rate = 0.2\n"
+NO_NOISE = 'noise_multiplier = 0.0\nsampling_rate = 0.2\nledger = "run"'
+FILE = "privacy_statement.json"
+
+
+class AdapterStatementTest(FrontEndTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.write_notes("a.csv")
+        self.write_notes("b.csv")
+
+    def statement(self, folder: str) -> dict[str, Any]:
+        found: dict[str, Any] = json.loads((self.folder / folder / FILE).read_text())
+        return found
+
+    def run_study(self, command: str, run: str, privacy: str, *flags: str, **variables: str) -> dict[str, Any]:
+        names = "a" if command == "train" else "ab"
+        self.write_config(f"{run}.toml", {name: f"{name}.csv" for name in names}, privacy)
+        self.finish(command, f"{run}.toml", *flags, code=0, **variables)
+        return self.statement(f"runs/{run}/adapter")
+
+    def spent(self, run: str) -> float:
+        return float(json.loads(self.succeed("budget", run, "--json"))["hospitals"][0]["epsilon"])
+
+    def test_it_has_the_figures_of_the_account_and_the_runs_before(self) -> None:
+        first = self.run_study("simulate", "first", NOISE)
+        self.assertEqual((first["status"], first["unit"], first["warnings"]), ("private", "patient", []))
+        self.assertEqual([one["name"] for one in first["hospitals"]], ["a", "b"])
+        self.assertAlmostEqual(first["epsilon"], self.spent("first"), places=6)
+        self.assertAlmostEqual(first["epsilon"], first["runs"][0]["planned_epsilon"], places=3)
+        self.assertTrue(1e-5 <= first["delta"] < 1.01e-5)
+        second = self.run_study("simulate", "second", NOISE, "--continue", "first")
+        self.assertEqual([run["run"] for run in second["runs"]], ["first", "second"])
+        self.assertAlmostEqual(second["epsilon"], self.spent("second"), places=6)
+
+    def test_above_the_cap_it_has_the_figure_for_replacing_a_patient(self) -> None:
+        self.write_notes("a.csv", patients=80)
+        statement = self.run_study("train", "study", NOISE)
+        self.assertEqual(statement["relation"], "replace_one")
+        self.assertAlmostEqual(statement["epsilon"], self.spent("study"), places=6)
+        self.assertGreater(statement["epsilon"], statement["runs"][0]["planned_epsilon"])
+
+    def test_ledgers_that_do_not_know_each_other_add_up(self) -> None:
+        practice = NOISE + 'ledger = "run"'
+        first = self.run_study("simulate", "first", practice, "--compare-alone")
+        self.assertEqual(first["status"], "unconfirmed")
+        self.assertIn("seed", first["warnings"][0])
+        alone = self.statement("runs/first/alone/b/adapter")
+        self.assertEqual(([one["name"] for one in alone["hospitals"]], alone["epsilon"]), (["b"], first["epsilon"]))
+        second = self.run_study("simulate", "second", NOISE, "--continue", "first")
+        self.assertAlmostEqual(second["epsilon"], 2 * first["epsilon"], places=6)
+
+    def test_a_ledger_of_the_run_on_marked_notes_is_named(self) -> None:
+        self.assertEqual(self.run_study("train", "before", NOISE + 'ledger = "run"')["status"], "private")
+        self.run_study("train", "charged", NOISE)
+        after = self.run_study("train", "after", NOISE + 'ledger = "run"')
+        self.assertEqual(after["status"], "unconfirmed")
+        self.assertIn("account's mark", after["warnings"][0])
+
+    def test_nothing_that_descends_from_a_run_without_noise_is_private(self) -> None:
+        self.run_study("train", "plain", NO_NOISE)
+        self.run_study("simulate", "continued", NOISE, "--continue", "plain")
+        base = ("--model", MODEL, "--adapter", "runs/plain/adapter")
+        self.succeed("adapter", "export", *base, "--peft", "exported", "--gguf", "exported.gguf")
+        self.succeed("merge", *base, "--out", "merged")
+        self.run_study("train", "on-merged", NOISE, "--set", "model.path=merged")
+        self.succeed("merge", "--model", "merged", "--adapter", "runs/on-merged/adapter", "--out", "twice")
+        for folder in ("runs/plain/adapter", "runs/continued/adapter", "exported", "merged", "runs/on-merged/adapter"):
+            statement = self.statement(folder)
+            self.assertEqual((statement["status"], statement["epsilon"], statement["runs"][0]["run"]),
+                             ("not_private", None, "plain"), folder)
+        self.assertEqual([run["run"] for run in self.statement("twice")["runs"]], ["plain", "on-merged"])
+        self.assertIn(b'"status": "not_private"', (self.folder / "exported.gguf").read_bytes())
+        self.assertIn("not private", self.succeed("report", "continued", "--shareable", "-o", "-"))
+
+    def test_a_missing_or_foreign_statement_confirms_nothing(self) -> None:
+        self.run_study("train", "plain", NO_NOISE)
+        self.run_study("train", "private", NOISE)
+        shutil.copy(self.folder / "runs/private/adapter" / FILE, self.folder / "runs/plain/adapter")
+        (self.folder / "runs/private/adapter" / FILE).unlink()
+        for parent in ("plain", "private"):
+            child = self.run_study("simulate", f"from-{parent}", NOISE, "--continue", parent)
+            self.assertEqual((child["status"], child["epsilon"], child["unknown_origin"]), ("unconfirmed", None, True))
+        (self.folder / "runs/private/adapter" / FILE).write_text('{"version": 1, "runs": 3')
+        self.assertIn("damaged", self.refusal("merge", "--model", MODEL, "--adapter", "runs/private/adapter",
+                                              "--out", "merged"))
+
+    def test_a_statement_of_version_1_is_read(self) -> None:
+        self.run_study("train", "study", NOISE)
+        shutil.copytree(MODEL, self.folder / "base")
+        shutil.copy(SOURCE / "tests/guarantee/privacy_statement_1.json", self.folder / "base" / FILE)
+        self.succeed("merge", "--model", "base", "--adapter", "runs/study/adapter", "--out", "merged")
+        self.assertEqual(self.statement("merged")["runs"][0], self.statement("base")["runs"][0])
+
+    def test_the_parties_of_a_federation_state_what_each_knows(self) -> None:
+        self.write_config("federation.toml", {"st-anna": "a.csv"}, NOISE)
+        self.provision()
+        for run, reports in (("silent", "false"), ("reported", "true")):
+            port, _ = self.serve("aggregator", "--run", run)
+            self.write_site(port, notes="a.csv")
+            first_use = ("--first-use",) if run == "silent" else ()
+            self.finish("join", "site.toml", "--set", f"hospital.report_budget={reports}", *first_use)
+            self.assertEqual(self.service.wait(PATIENCE_S), 0)
+            folders = list(self.folder.glob(f"**/{run}-*/adapter"))
+            self.assertEqual([folder.parent.stat().st_mode & 0o77 for folder in folders], [0, 0])
+            central, own = sorted((self.statement(str(folder)) for folder in folders),
+                                  key=lambda statement: bool(statement["unknown_origin"]))
+            self.assertEqual(own["status"], "unconfirmed", "a hospital does not know what the aggregator began from")
+            self.assertGreater(own["hospitals"][0]["epsilon"], 0)
+            self.assertGreater(central["runs"][0]["planned_epsilon"], 0)
+            if reports == "true":
+                self.assertEqual(central["status"], "private")
+                self.assertAlmostEqual(central["epsilon"], own["hospitals"][0]["epsilon"], places=3)
+            else:
+                self.assertEqual((central["status"], central["epsilon"]), ("unconfirmed", None))
+
+
+if __name__ == "__main__":
+    unittest.main()
