@@ -39,6 +39,7 @@ Status serve(const ConsoleFlags& flags) {
   }
   if (!flags.password_file.empty()) {
     HIPPOCRYPT_TRY(options.password, password_in(flags.password_file));
+    options.password_file = flags.password_file;
   }
   ::setenv("OMP_WAIT_POLICY", "passive", 0);  // for the trainings that it starts
   sigset_t ends;
@@ -75,6 +76,10 @@ void add_console(CLI::App& app, int& exit_code) {
   key->needs(certificate);
   command.add_option("--password-file", flags.password_file,
                      "File with the password that is asked for, in place of the link's token");
+  add_repeatable(command, "--allow", flags.options.allowed,
+                 "Another folder of notes or models that the password, or an uploaded "
+                 "configuration, may read; repeatable")
+      ->check(CLI::ExistingDirectory);
   command.footer(
       "It works in the current folder: configurations are written here, uploads go to notes/, "
       "runs\n"

@@ -3,8 +3,6 @@
 #include <openssl/crypto.h>
 
 #include <array>
-#include <chrono>
-#include <thread>
 #include <utility>
 
 #include "base/random.hpp"
@@ -13,8 +11,6 @@
 
 namespace hippocrypt::cli {
 namespace {
-
-constexpr std::chrono::seconds pause_after_a_wrong_password{1};
 
 std::string secret() {
   std::array<std::uint8_t, 24> bytes{};
@@ -43,6 +39,31 @@ std::string_view cookie_of(const net::HttpExchange& exchange, std::string_view n
   return {};
 }
 
+net::HttpAnswer access_page(int status, std::string_view name) {
+  return {status,
+          "text/html; charset=utf-8",
+          std::string{console_asset(name)},
+          {{"Content-Security-Policy",
+            "default-src 'none'; img-src 'self'; form-action 'self'; frame-ancestors 'none'"}}};
+}
+
+/// Returns the login page with a sentence above its form.
+net::HttpAnswer login_page(int status, const std::string& sentence) {
+  net::HttpAnswer page = access_page(status, "login");
+  page.body.insert(page.body.find("<form"), "<p role=\"alert\">" + sentence + "</p>\n");
+  return page;
+}
+
+std::string password_in_form(net::HttpExchange& exchange) {
+  std::string body;
+  (void)exchange.read_body(4096, [&body](std::string_view piece) {
+    body += piece;
+    return Status{};
+  });
+  auto form = net::parse_target("/?" + body);
+  return form ? form->query["password"] : std::string{};
+}
+
 }  // namespace
 
 Access::Access(Options options)
@@ -51,15 +72,19 @@ Access::Access(Options options)
       session_{secret()},
       name_{"hippocrypt_" + secret().substr(0, 8)} {}
 
-bool Access::admit(net::HttpExchange& exchange) const {
+bool Access::admit(net::HttpExchange& exchange) {
   if (!is_from_here(exchange)) {
     exchange.answer({403, "text/plain; charset=utf-8",
                      "this request comes from another site's page, or names another machine; open "
                      "the console by the link that it printed\n"});
     return false;
   }
-  if (is_known(exchange)) return true;
-  return log_in(exchange);
+  constexpr std::string_view bearer = "Bearer ";
+  const std::string_view given = exchange.header("Authorization");
+  if (given.starts_with(bearer)) return admit_bearer(exchange, given.substr(bearer.size()));
+  if (equals(cookie_of(exchange, name_), session_)) return true;
+  log_in(exchange);
+  return false;
 }
 
 /// Pages of other sites must not ask in the user's name: neither through a name of theirs that
@@ -72,44 +97,42 @@ bool Access::is_from_here(const net::HttpExchange& exchange) const {
   return origin == (options_.is_encrypted ? "https://" : "http://") + std::string{host};
 }
 
-bool Access::is_known(const net::HttpExchange& exchange) const {
-  constexpr std::string_view bearer = "Bearer ";
-  const std::string_view given = exchange.header("Authorization");
-  if (given.starts_with(bearer)) {
-    return equals(given.substr(bearer.size()), options_.password.value_or(token_));
+bool Access::admit_bearer(net::HttpExchange& exchange, std::string_view given) {
+  if (options_.password) return accept_password(exchange, given);
+  if (equals(given, token_)) return true;
+  exchange.answer(access_page(401, "expired"));
+  return false;
+}
+
+/// Every password goes through here. A request that is not accepted is answered.
+bool Access::accept_password(net::HttpExchange& exchange, std::string_view given) {
+  const auto verdict =
+      password_check_.compare([&] { return equals(given, *options_.password); }, exchange);
+  if (verdict == PasswordCheck::Verdict::right) return true;
+  if (verdict == PasswordCheck::Verdict::wrong) {
+    exchange.answer(login_page(401, "That password is wrong."));
+    return false;
   }
-  return equals(cookie_of(exchange, name_), session_);
+  net::HttpAnswer busy = login_page(
+      429, "Too many wrong passwords are arriving, so yours was not checked. Try again.");
+  busy.headers["Retry-After"] = "5";
+  exchange.answer(busy);
+  return false;
 }
 
 /// The first page with the link's token, or the password: from then on a cookie will do.
-bool Access::log_in(net::HttpExchange& exchange) const {
-  const auto target = net::parse_target(exchange.target());
+void Access::log_in(net::HttpExchange& exchange) {
+  auto target = net::parse_target(exchange.target());
   const bool is_page = target && target->path == "/";
-  const auto answer = [&](int status, std::string_view page, bool is_welcome) {
-    net::HttpAnswer html{status, "text/html; charset=utf-8", std::string{page}};
-    if (is_welcome) html.headers["Set-Cookie"] = cookie();
-    exchange.answer(html);
-    return false;
-  };
   if (options_.password) {
-    std::string given;
-    if (is_page && exchange.method() == "POST") {
-      (void)exchange.read_body(4096, [&given](std::string_view piece) {
-        given += piece;
-        return Status{};
-      });
-      const auto form = net::parse_target("/?" + given);
-      const bool is_right = form && form->query.count("password") != 0 &&
-                            equals(form->query.at("password"), *options_.password);
-      if (is_right) return answer(200, console_asset("welcome"), true);
-      std::this_thread::sleep_for(pause_after_a_wrong_password);
-    }
-    return answer(401, console_asset("login"), false);
+    if (!is_page || exchange.method() != "POST") return exchange.answer(access_page(401, "login"));
+    if (!accept_password(exchange, password_in_form(exchange))) return;
+  } else if (!is_page || !equals(target->query["token"], token_)) {
+    return exchange.answer(access_page(401, "expired"));
   }
-  const bool has_token =
-      is_page && target->query.count("token") != 0 && equals(target->query.at("token"), token_);
-  return has_token ? answer(200, console_asset("welcome"), true)
-                   : answer(401, console_asset("expired"), false);
+  net::HttpAnswer welcome = access_page(200, "welcome");
+  welcome.headers["Set-Cookie"] = cookie();
+  exchange.answer(welcome);
 }
 
 std::string Access::cookie() const {

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "cli/console/password_check.hpp"
 #include "net/http/exchange.hpp"
 
 namespace hippocrypt::cli {
@@ -22,15 +23,17 @@ class Access {
   const std::string& token() const { return token_; }
 
   /// True: go on. False: the request was answered.
-  bool admit(net::HttpExchange& exchange) const;
+  bool admit(net::HttpExchange& exchange);
 
  private:
   bool is_from_here(const net::HttpExchange& exchange) const;
-  bool is_known(const net::HttpExchange& exchange) const;
-  bool log_in(net::HttpExchange& exchange) const;
+  bool admit_bearer(net::HttpExchange& exchange, std::string_view given);
+  bool accept_password(net::HttpExchange& exchange, std::string_view given);
+  void log_in(net::HttpExchange& exchange);
   std::string cookie() const;
 
   Options options_;
+  PasswordCheck password_check_;
   std::string token_;    ///< of the link
   std::string session_;  ///< the cookie's value
   std::string name_;     ///< its name: browsers share cookies among all ports of a machine

@@ -32,7 +32,7 @@ void add_assets(net::HttpRouter& router) {
     add(router, path, "image/svg+xml", console_asset("icon"));
   }
   for (const char* name : {"main", "elements", "server", "runs", "run", "wizard", "budget",
-                           "playground", "sent_bytes", "picture", "settings"}) {
+                           "playground", "sent_bytes", "picture", "settings", "accounts"}) {
     add(router, std::string{"/"} + name + ".js", "text/javascript; charset=utf-8",
         console_asset(name));
   }

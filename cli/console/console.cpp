@@ -24,12 +24,22 @@ Access::Options access_of(const ConsoleOptions& options) {
   return {options.password, !options.password, options.tls.has_value()};
 }
 
+AllowedPaths allowed_paths_of(const ConsoleOptions& options) {
+  std::vector<std::filesystem::path> secrets;
+  if (options.tls) secrets.push_back(options.tls->key);
+  if (!options.password_file.empty()) secrets.push_back(options.password_file);
+  return AllowedPaths{{options.password.has_value(),
+                       options.runs,
+                       {options.allowed.begin(), options.allowed.end()},
+                       std::move(secrets)}};
+}
+
 }  // namespace
 
 Console::Console(const ConsoleOptions& options)
     : options_{options},
       access_{access_of(options)},
-      workplace_{options.runs, options.may_control} {
+      workplace_{options.runs, options.may_control, allowed_paths_of(options)} {
   add_assets(router_);
   add_run_routes(router_, workplace_);
   add_training_routes(router_, workplace_);

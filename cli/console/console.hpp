@@ -18,6 +18,8 @@ struct ConsoleOptions {
   std::optional<std::uint16_t> port;  ///< nothing: the usual one, or else any free one
   std::optional<net::HttpServerOptions::Tls> tls;
   std::optional<std::string> password;
+  std::filesystem::path password_file;
+  std::vector<std::string> allowed;  ///< folders that confined requests may read, too
 };
 
 /// Serves from its construction to its end.
@@ -36,7 +38,7 @@ class Console {
   explicit Console(const ConsoleOptions& options);
 
   const ConsoleOptions options_;
-  const Access access_;
+  Access access_;
   Workplace workplace_;
   net::HttpRouter router_;
   std::unique_ptr<net::HttpServer> server_;  // its threads use all above

@@ -87,6 +87,12 @@ std::vector<std::string> generate_command(const Json& body) {
   return arguments;
 }
 
+/// Errors: those of AllowedPaths::check.
+Status check_tried_paths(const Json& body, const AllowedPaths& paths) {
+  HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "model"), AllowedPaths::Purpose::model));
+  return paths.check(text_in(body, "adapter"), AllowedPaths::Purpose::adapter);
+}
+
 /// Standard input carries the text, for others of this machine can see the command line.
 std::string input_of(const Json& body) {
   const auto messages = body.find("messages");
@@ -171,11 +177,19 @@ Result<Json> sent_bytes(const net::HttpExchange& exchange, Json body) {
 void add_playground_routes(net::HttpRouter& router, Workplace& workplace) {
   add_json(router, "GET", "/api/models",
            [&](const auto&, const Json&) { return models(workplace); });
-  add_json(router, "POST", "/api/models/check",
-           [](const auto&, const Json& body) { return check_model(text_in(body, "model")); });
-  add_json_stream(router, "POST", "/api/generate", generate);
+  add_json(router, "POST", "/api/models/check", [&](const auto&, const Json& body) -> Result<Json> {
+    HIPPOCRYPT_TRY_VOID(check_tried_paths(body, workplace.paths()));
+    return check_model(text_in(body, "model"));
+  });
+  add_json_stream(router, "POST", "/api/generate", [&](auto& exchange, const Json& body) {
+    const Status allowed = check_tried_paths(body, workplace.paths());
+    allowed ? generate(exchange, body) : answer_error(exchange, allowed.error());
+  });
   add_json(router, "POST", "/api/sent-bytes",
-           [](const auto& call, const Json& body) { return sent_bytes(call.exchange, body); });
+           [&](const auto& call, const Json& body) -> Result<Json> {
+             HIPPOCRYPT_TRY_VOID(check_tried_paths(body, workplace.paths()));
+             return sent_bytes(call.exchange, body);
+           });
 }
 
 }  // namespace hippocrypt::cli

@@ -15,10 +15,14 @@ namespace hippocrypt::cli {
 /// What all requests share.
 class Workplace {
  public:
-  Workplace(std::filesystem::path runs, bool may_control)
-      : runs_{std::move(runs)}, may_control_{may_control}, trainings_{runs_} {}
+  Workplace(std::filesystem::path runs, bool may_control, AllowedPaths paths)
+      : runs_{std::move(runs)},
+        may_control_{may_control},
+        paths_{std::move(paths)},
+        trainings_{runs_} {}
 
   const std::filesystem::path& runs() const { return runs_; }
+  const AllowedPaths& paths() const { return paths_; }
   Trainings& trainings() { return trainings_; }
   /// The folder of an existing run. Errors: not_found.
   Result<std::filesystem::path> folder_of(const std::string& run) const;
@@ -31,6 +35,7 @@ class Workplace {
  private:
   const std::filesystem::path runs_;
   const bool may_control_;  ///< runs of a real federation, too
+  const AllowedPaths paths_;
   Trainings trainings_;
   std::mutex mutex_;  // guards the map
   std::map<std::string, std::shared_ptr<LiveRun>> live_;

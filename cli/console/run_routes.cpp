@@ -51,7 +51,9 @@ Result<Json> list(const net::HttpCall& call, const Workplace& workplace) {
 void report(net::HttpCall& call, const Workplace& workplace) {
   const auto folder = workplace.folder_of(call.names.front());
   if (!folder) return answer_error(call.exchange, folder.error());
-  const auto page = output_of({"report", folder->string(), "--out=-"}, call.exchange);
+  std::vector<std::string> arguments{"report", folder->string(), "--out=-"};
+  if (call.query.count("shareable") != 0) arguments.emplace_back("--shareable");
+  const auto page = output_of(arguments, call.exchange);
   if (!page) return answer_error(call.exchange, page.error());
   net::HttpAnswer answer{200, "text/html; charset=utf-8", *page};
   answer.headers["Content-Security-Policy"] =
@@ -101,12 +103,12 @@ void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
     HIPPOCRYPT_TRY_VOID(workplace.trainings().stop(call.names.front()));
     return Json::object();
   });
-  add_json(router, "POST", "/api/runs/*/resume",
-           [&](const auto& call, const Json&) -> Result<Json> {
-             HIPPOCRYPT_TRY_VOID(workplace.folder_of(call.names.front()));
-             HIPPOCRYPT_TRY_VOID(workplace.trainings().resume(call.names.front()));
-             return Json::object();
-           });
+  add_json(
+      router, "POST", "/api/runs/*/resume", [&](const auto& call, const Json&) -> Result<Json> {
+        HIPPOCRYPT_TRY_VOID(workplace.folder_of(call.names.front()));
+        HIPPOCRYPT_TRY_VOID(workplace.trainings().resume(call.names.front(), workplace.paths()));
+        return Json::object();
+      });
 }
 
 Result<std::filesystem::path> Workplace::folder_of(const std::string& run) const {

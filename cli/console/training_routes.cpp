@@ -6,49 +6,20 @@
 #include <string>
 
 #include "base/file.hpp"
-#include "cli/config/load_config.hpp"
+#include "cli/console/account_notices.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
+#include "cli/console/uploads.hpp"
 #include "cli/report/chart.hpp"
 #include "cli/support/shipped_files.hpp"
+#include "federation/client/account_check.hpp"
 #include "federation/common/federation_config.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-constexpr std::uint64_t most_upload_bytes = std::uint64_t{4} << 30;
 constexpr std::size_t most_config_bytes = std::size_t{1} << 20;
-constexpr const char* upload_folder = "notes";
-
-/// The user's name for the file, without folders and what would hide it.
-std::string file_name_of(const std::string& name) {
-  constexpr std::size_t most_bytes = 200;
-  std::string own = name.substr(name.find_last_of("/\\") + 1);
-  for (char& c : own) {
-    if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) c = '-';
-  }
-  own.erase(0, std::min(own.find_first_not_of("-. "), own.size()));
-  if (own.size() > most_bytes) own.erase(0, own.size() - most_bytes);
-  // Not in the middle of a letter.
-  while (!own.empty() && (static_cast<unsigned char>(own.front()) & 0xC0) == 0x80) own.erase(0, 1);
-  return own;
-}
-
-/// Streams the body into notes/. A file of the same name is replaced: it is a newer export of the
-/// same patients, whose account goes by that name.
-Result<Json> upload(const net::HttpCall& call) {
-  const std::string name = file_name_of(call.parameter("name"));
-  if (name.empty()) return Error{Errc::malformed, "the file has no name"};
-  const auto path = std::filesystem::path{upload_folder} / name;
-  HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(path));
-  HIPPOCRYPT_TRY_VOID(call.exchange.read_body(
-      most_upload_bytes, [&file](std::string_view piece) { return file.append(as_bytes(piece)); }));
-  HIPPOCRYPT_TRY_VOID(file.commit());
-  std::error_code ignored;
-  std::filesystem::permissions(path, std::filesystem::perms{0600}, ignored);
-  return Json{{"path", path.string()}};
-}
 
 std::vector<std::string> texts_in(const Json& body, const char* key) {
   std::vector<std::string> texts;
@@ -60,7 +31,14 @@ std::vector<std::string> texts_in(const Json& body, const char* key) {
   return texts;
 }
 
-Result<Json> check_chosen_notes(const net::HttpCall& call, const Json& body) {
+bool is_set(const Json& body, const char* key) {
+  const auto value = body.find(key);
+  return value != body.end() && *value == true;
+}
+
+Result<Json> check_chosen_notes(const net::HttpCall& call, const Json& body,
+                                const AllowedPaths& paths) {
+  HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "path"), AllowedPaths::Purpose::notes));
   std::vector<std::string> arguments{"notes", "check", "--json"};
   add_flag(arguments, "--text", text_in(body, "text"));
   add_flag(arguments, "--patient", text_in(body, "patient"));
@@ -98,32 +76,68 @@ std::string epsilon_curve(const federation::FederationConfig& config) {
   return line_chart(chart);
 }
 
+/// Returns the flags of `init` for the wizard's answers. Errors: invalid_config.
+Result<std::vector<std::string>> init_flags_of(const Json& body, const AllowedPaths& paths) {
+  std::vector<std::string> flags;
+  HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "model"), AllowedPaths::Purpose::model));
+  for (const char* key : {"model", "text", "patient", "epsilon", "patients", "rounds", "oracle"}) {
+    add_flag(flags, "--" + std::string{key}, text_in(body, key));
+  }
+  for (const std::string& path : texts_in(body, "notes")) {
+    HIPPOCRYPT_TRY_VOID(paths.check(path, AllowedPaths::Purpose::notes));
+    add_flag(flags, "--notes", path);
+  }
+  for (const std::string& name : texts_in(body, "hospitals")) add_flag(flags, "--hospital", name);
+  for (const std::string& setting : texts_in(body, "settings")) {
+    HIPPOCRYPT_TRY_VOID(paths.check_setting(setting));
+    add_flag(flags, "--set", setting);
+  }
+  if (is_set(body, "practice")) flags.emplace_back("--practice");
+  const auto has_lines = [](const std::string& flag) { return flag.find('\n') != flag.npos; };
+  if (std::none_of(flags.begin(), flags.end(), has_lines)) return flags;
+  return Error{Errc::invalid_config, "an answer holds a line break; give each on one line"};
+}
+
+/// Returns the configuration that a request names, if the console may run it. Errors:
+/// invalid_config.
+Result<federation::FederationConfig> runnable_config(const std::string& file, const Json& body,
+                                                     const AllowedPaths& paths) {
+  HIPPOCRYPT_TRY(auto config, paths.load(file));
+  config.privacy.is_first_use = is_set(body, "first_use");
+  HIPPOCRYPT_TRY_VOID(refuse_bypassed_accounts(config));
+  return config;
+}
+
+Result<Json> plan_of_request(const net::HttpCall& call, const Json& body,
+                             const AllowedPaths& paths) {
+  const std::string file = own_or_example(text_in(body, "config"));
+  if (paths.confines(file)) HIPPOCRYPT_TRY_VOID(paths.load(file));
+  return json_of({"plan", file}, call.exchange);
+}
+
 /// Configurations that the wizard has written and nobody has started yet.
 class Drafts {
  public:
   /// The configuration that follows from the answers, and what it costs but for the time. An
   /// earlier draft is replaced. Errors: those of init and plan.
-  Result<Json> write(const net::HttpCall& call, const Json& body) {
+  Result<Json> write(const net::HttpCall& call, const Json& body, const AllowedPaths& paths) {
+    HIPPOCRYPT_TRY(auto arguments, init_flags_of(body, paths));
     const std::string file = reserve(text_in(body, "name"), text_in(body, "replaces"));
-    std::vector<std::string> arguments{"init", "--output=" + file};
-    for (const char* key :
-         {"model", "text", "patient", "epsilon", "patients", "rounds", "oracle"}) {
-      add_flag(arguments, "--" + std::string{key}, text_in(body, key));
-    }
-    for (const std::string& path : texts_in(body, "notes")) add_flag(arguments, "--notes", path);
-    for (const std::string& setting : texts_in(body, "settings")) {
-      add_flag(arguments, "--set", setting);
-    }
-    if (body.value("practice", false)) arguments.emplace_back("--practice");
+    arguments.insert(arguments.begin(), {"init", "--output=" + file});
     HIPPOCRYPT_TRY_VOID(output_of(arguments, call.exchange));
+    const auto config = runnable_config(file, body, paths);
+    if (!config) {
+      std::error_code ignored;
+      std::filesystem::remove(file, ignored);
+      return config.error();
+    }
     HIPPOCRYPT_TRY(const std::string text, read_text_file(file, most_config_bytes));
     // Nothing is charged, and the time is measured when it is asked for.
     HIPPOCRYPT_TRY(Json plan, json_of({"plan", file, "--no-calibration"}, call.exchange));
-    HIPPOCRYPT_TRY(const auto config, load_config(file, {}));
     return Json{{"file", file},
                 {"toml", text},
                 {"plan", std::move(plan)},
-                {"curve", epsilon_curve(config)}};
+                {"curve", epsilon_curve(*config)}};
   }
   void keep(const std::string& file) {
     const std::lock_guard lock{mutex_};
@@ -154,25 +168,38 @@ class Drafts {
 
 void add_training_routes(net::HttpRouter& router, Workplace& workplace) {
   const auto drafts = std::make_shared<Drafts>();
+  const AllowedPaths& paths = workplace.paths();
   router.add("POST", "/api/notes", [](net::HttpCall& call) {
-    const auto value = upload(call);
-    value ? answer_json(call.exchange, 200, *value) : answer_error(call.exchange, value.error());
+    const auto path = store_upload(call.parameter("name"), call.exchange);
+    if (!path) return answer_error(call.exchange, path.error());
+    answer_json(call.exchange, 200, {{"path", path->string()}});
   });
-  add_json(router, "POST", "/api/notes/check", check_chosen_notes);
+  add_json(router, "POST", "/api/notes/check", [&paths](const auto& call, const Json& body) {
+    return check_chosen_notes(call, body, paths);
+  });
   add_json(router, "GET", "/api/settings", [](const auto& call, const Json&) -> Result<Json> {
     HIPPOCRYPT_TRY(const std::string schema, output_of({"config", "schema"}, call.exchange));
     return Json::parse(schema, nullptr, false);
   });
-  add_json(router, "POST", "/api/drafts",
-           [drafts](const auto& call, const Json& body) { return drafts->write(call, body); });
-  add_json(router, "POST", "/api/plan", [](const auto& call, const Json& body) {
-    return json_of({"plan", own_or_example(text_in(body, "config"))}, call.exchange);
+  add_json(router, "POST", "/api/drafts", [&paths, drafts](const auto& call, const Json& body) {
+    return drafts->write(call, body, paths);
   });
+  add_json(router, "POST", "/api/plan", [&paths](const auto& call, const Json& body) {
+    return plan_of_request(call, body, paths);
+  });
+  add_json(router, "POST", "/api/spending",
+           [&paths](const auto&, const Json& body) -> Result<Json> {
+             HIPPOCRYPT_TRY(const auto config,
+                            runnable_config(own_or_example(text_in(body, "config")), body, paths));
+             return account_notices(config);
+           });
   add_json(router, "POST", "/api/trainings",
            [&workplace, drafts](const auto&, const Json& body) -> Result<Json> {
              const std::string config = text_in(body, "config");
-             HIPPOCRYPT_TRY(const std::string run,
-                            workplace.trainings().start(own_or_example(config)));
+             const std::string file = own_or_example(config);
+             HIPPOCRYPT_TRY(const auto loaded, runnable_config(file, body, workplace.paths()));
+             HIPPOCRYPT_TRY_VOID(federation::check_accounts(loaded));
+             HIPPOCRYPT_TRY(const std::string run, workplace.trainings().start(file, loaded));
              drafts->keep(config);
              return Json{{"run", run}};
            });

@@ -2,7 +2,6 @@
 
 #include "base/file.hpp"
 #include "cli/audit/invocation.hpp"
-#include "cli/config/load_config.hpp"
 #include "cli/console/child.hpp"
 #include "cli/support/exit_codes.hpp"
 #include "cli/support/stop_request.hpp"
@@ -19,32 +18,34 @@ void add_overrides(std::vector<std::string>& arguments, const std::vector<std::s
 
 }  // namespace
 
-Result<std::string> Trainings::start(const std::filesystem::path& config) {
-  HIPPOCRYPT_TRY(const auto loaded, load_config(config, {}));
+Result<std::string> Trainings::start(const std::filesystem::path& config,
+                                     const federation::FederationConfig& loaded) {
   const std::lock_guard lock{mutex_};
   const std::string& wanted = loaded.run.name;
   std::string run = wanted;
   for (int i = 2; is_there(runs_ / run) || started_.count(run) != 0; ++i) {
     run = wanted + '-' + std::to_string(i);
   }
-  // A hospital by itself draws its lots in secret, which a simulation does not.
   const char* command = loaded.hospitals.size() == 1 ? "train" : "simulate";
   std::vector<std::string> arguments{command, config.string(), "--runs=" + runs_.string()};
+  if (loaded.privacy.is_first_use) arguments.emplace_back("--first-use");
   if (run != wanted) add_overrides(arguments, {"run.name=" + run});
   HIPPOCRYPT_TRY_VOID(launch(run, arguments));
   return run;
 }
 
-Status Trainings::resume(const std::string& run) {
+Status Trainings::resume(const std::string& run, const AllowedPaths& paths) {
   const auto folder = runs_ / run;
   if (federation::is_claimed(folder)) {
     return Error{Errc::unavailable, run + " is being run already"};
   }
+  HIPPOCRYPT_TRY(const auto invocation, invocation_of_run(folder));
+  if (AllowedPaths::is_upload(invocation.config))
+    HIPPOCRYPT_TRY_VOID(paths.load(invocation.config));
   const std::lock_guard lock{mutex_};
   if (is_there(folder / "aggregator")) {
     return launch(run, {"simulate", "--resume=" + folder.string(), "--runs=" + runs_.string()});
   }
-  HIPPOCRYPT_TRY(const auto invocation, invocation_of_run(folder));
   std::vector<std::string> arguments{"train", invocation.config.string(),
                                      "--resume=" + folder.string()};
   add_overrides(arguments, invocation.overrides);

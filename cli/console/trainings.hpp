@@ -9,6 +9,7 @@
 #include <string>
 
 #include "base/result.hpp"
+#include "cli/console/allowed_paths.hpp"
 
 namespace hippocrypt::cli {
 
@@ -17,11 +18,12 @@ class Trainings {
  public:
   explicit Trainings(std::filesystem::path runs) : runs_{std::move(runs)} {}
 
-  /// Returns the run's name; its folder appears once the model is open. Errors: those of
-  /// load_config, io.
-  Result<std::string> start(const std::filesystem::path& config);
-  /// Errors: unavailable (it is being run), those of invocation_of_run, io.
-  Status resume(const std::string& run);
+  /// Starts the file `config`, which holds `loaded`. Returns the run's name; its folder appears
+  /// once the model is open. Errors: io.
+  Result<std::string> start(const std::filesystem::path& config,
+                            const federation::FederationConfig& loaded);
+  /// Errors: unavailable (it is being run), those of invocation_of_run and AllowedPaths::load, io.
+  Status resume(const std::string& run, const AllowedPaths& paths);
   Status stop(const std::string& run);
 
   /// What there is to say of a run that this console has started and that has no record yet, or

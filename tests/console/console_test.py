@@ -9,9 +9,11 @@ import os
 import shutil
 import subprocess
 import sys
+import tempfile
 import unittest
 import urllib.error
 import urllib.request
+from collections.abc import Callable
 from pathlib import Path
 
 from console import SOURCE, Browser, Console, need_a_browser
@@ -211,6 +213,7 @@ class ConsoleTest(unittest.TestCase):
         browser.choose_file(export)
         browser.answer("Column with the patient's id", "Aufnahmekürzel")
         browser.see("923 notes of 500 patients")
+        browser.fill("hospital", "Klinik Süd")
         browser.click("Next")
         browser.see("million")
         browser.click("Next")
@@ -230,11 +233,70 @@ class ConsoleTest(unittest.TestCase):
         self.go("#/budget")
         browser.see("Accounts on this machine")
 
+    def wizard_to_cost(self, export: Path, hospital: Callable[[], None], budget: str = "") -> None:
+        browser = self.browser
+        self.go("#/")
+        browser.click("New training")
+        browser.see("Which notes?")
+        browser.choose_file(export)
+        browser.see("Its privacy account goes by this name")
+        self.assertFalse(browser.driver.find_element("xpath", "//button[.='Next']").is_enabled())
+        hospital()
+        browser.click("Next")
+        browser.see("million")
+        browser.click("Next")
+        for name, value in (("rounds", "1"), ("budget", budget), ("epsilon", "3"), ("patients", "50")):
+            browser.fill(name, value)
+        browser.see("Noise multiplier")
+        browser.click("Next")
+        browser.see("This is final")
+
+    def test_a_second_export_stays_on_its_account(self) -> None:
+        browser = self.browser
+        rows = "patient_id,text\n" + "".join(f"W{i},Patient {i} left after {i % 7} days.\n" for i in range(40))
+        exports = [self.console.folder / f"export_{month}.csv" for month in ("jan", "feb")]
+        for export in exports:
+            export.write_text(rows, encoding="utf-8")
+        self.wizard_to_cost(exports[0], lambda: browser.fill("hospital", "ward"), budget="8")
+        self.assertRegex(browser.see("ward: this account is new"), r"ward 0\.00 2\.79 8\.00 5\.21")
+        browser.see("toy")
+        browser.click("Start")
+        browser.see("Try the model")
+
+        self.wizard_to_cost(exports[1], lambda: browser.click("ward (epsilon 2.79 spent)"), budget="8")
+        self.assertIn("ward 2.79", browser.text())
+        self.assertNotIn("I state that", browser.text())
+
+        self.wizard_to_cost(exports[1], lambda: browser.fill("hospital", "february"))
+        browser.see("Go back and choose that account")
+        self.assertFalse(browser.driver.find_element("xpath", "//button[.='Start']").is_enabled())
+        browser.click("I state that these are other patients")
+        browser.click("Start")
+        browser.see("Try the model")
+
     def test_a_page_that_names_no_icon_gets_one(self) -> None:
         """A browser asks for it now and then on its way through the welcome page."""
         answer = self.browser.driver.execute_async_script(
             "fetch('/favicon.ico').then(got => arguments[0]([got.status, got.headers.get('Content-Type')]))")
         self.assertEqual(answer, [200, "image/svg+xml"])
+
+
+class LoginTest(unittest.TestCase):
+    def test_the_right_password_opens_the_console(self) -> None:
+        need_a_browser()
+        password = Path(self.enterContext(tempfile.TemporaryDirectory())) / "password"
+        password.write_text("grüne Tür + 100 %\n", encoding="utf-8")
+        console = Console(PROGRAM, f"--password-file={password}")
+        self.addCleanup(console.close)
+        browser = Browser()
+        self.addCleanup(browser.close)
+        browser.driver.get(console.link)
+        browser.fill("password", "mistyped\n")
+        browser.see("That password is wrong", 20)
+        browser.fill("password", "grüne Tür + 100 %\n")
+        browser.click("Train on your notes", 20)
+        browser.click("Use invented notes")
+        browser.see("notes of")
 
 
 if __name__ == "__main__":

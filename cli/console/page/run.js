@@ -61,7 +61,8 @@ function buttons(run, state, fail) {
     state.status === "interrupted" && !state.federated ? button("Go on", act("/resume"), { class: "main" }) : null,
     state.adapter ? element("a", { class: "button main", href: `#/try/${encodeURIComponent(run)}` }, "Try the model") : null,
     has && !state.federated ? link("Privacy budget", `#/budget/${encodeURIComponent(run)}`) : null,
-    has ? element("a", { class: "button", href: runPath(run, "/report"), target: "_blank", rel: "noopener" }, "Report as a page") : null);
+    has ? element("a", { class: "button", href: runPath(run, "/report"), target: "_blank", rel: "noopener" }, "Internal report") : null,
+    has ? element("a", { class: "button", href: runPath(run, "/report?shareable"), target: "_blank", rel: "noopener" }, "Shareable report") : null);
 }
 
 function explain({ status, failure }) {
@@ -111,7 +112,7 @@ class Report {
     const page = new DOMParser().parseFromString(text.slice(text.indexOf("<main>")), "text/html");  // without its styles
     const open = new Set([...this.place.querySelectorAll("details[open] summary")].map((one) => one.textContent));
     for (const one of page.querySelectorAll("details")) one.open = open.has(one.querySelector("summary").textContent);
-    this.place.replaceChildren(...page.querySelectorAll("main > section"));
+    this.place.replaceChildren(...page.querySelectorAll("header > .notice, main > section"));
   }
 }
 

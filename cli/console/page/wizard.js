@@ -3,6 +3,7 @@
 import { button, bytes, duration, element, facts, field, number, problem } from "./elements.js";
 import { picture } from "./picture.js";
 import { get, post, upload } from "./server.js";
+import { hospitalQuestion, spendingView } from "./accounts.js";
 import { settingsForm } from "./settings.js";
 
 const steps = ["Notes", "Model", "Privacy", "Cost"];
@@ -10,11 +11,11 @@ const practiceNotes = "data/hospitals/lakeview.jsonl";
 
 /** What the user has said so far. */
 const begin = () => ({ notes: [], model: "data/model", epsilon: "", patients: "", rounds: "10", oracle: "plain-int8",
-  name: "", draft: null, settings: {} });
+  budget: "", name: "", draft: null, settings: {} });
 
 export async function showWizard(content) {
   const answers = begin();
-  const { models } = await get("/api/models");
+  const [{ models }, { accounts }] = await Promise.all([get("/api/models"), get("/api/accounts")]);
   const place = element("div");
   const list = element("ol", { class: "steps", "aria-label": "Steps" });
   content.append(element("h1", {}, "New training"), list, place);
@@ -23,7 +24,7 @@ export async function showWizard(content) {
     list.replaceChildren(...steps.map((name, i) => element("li", { "aria-current": i === index ? "step" : null }, name)));
     const next = index + 1 < views.length ? () => go(index + 1) : null;
     const back = index > 0 ? () => go(index - 1) : null;
-    place.replaceChildren(...views[index](answers, { next, back, models }));
+    place.replaceChildren(...views[index](answers, { next, back, models, accounts }));
     place.querySelector("h2")?.scrollIntoView?.({ block: "nearest" });
   };
   go(0);
@@ -40,7 +41,7 @@ function moves({ next, back }, canGoOn, text = "Next") {
 const columnsIn = (sentence) => /the fields are ([^;]*)/.exec(sentence)?.[1].split(", ") ?? [];
 
 /** What `notes check` says of a source, and questions where its columns do not tell. */
-function sourceView(source, changed) {
+function sourceView(source, changed, question) {
   const column = (key, text, hint) => {
     const id = `columns-${key}`;
     const input = element("input", { value: source[key] ?? "", list: id, autocomplete: "off", onchange: () => {
@@ -65,18 +66,35 @@ function sourceView(source, changed) {
         column("patient", "Column with the patient's id", " the same for all stays of a patient"));
     }
   }
+  if (found?.names_patients && !isInvented(source)) parts.push(question);
   if (!found && !source.error) parts.push(element("p", { role: "status" }, "Reading ..."));
   return element("section", { class: "card" }, parts.flat());
 }
 
-const isReady = (source) => Boolean(source.found?.names_patients);
+const isInvented = (source) => source.path === practiceNotes;
+const isReady = (source) => Boolean(source.found?.names_patients && source.hospital);
 
 function notesStep(answers, way) {
   const sources = element("div", { "aria-live": "polite" });
   const { forward, row } = moves(way, false);
+  const twice = element("div");
+  const judge = () => {
+    const names = answers.notes.map((source) => source.hospital).filter(Boolean);
+    const isRepeated = new Set(names).size < names.length;
+    twice.replaceChildren(isRepeated ? problem("Two sources name the same hospital. Remove one, or merge them into one file.") : "");
+    forward.disabled = answers.notes.length === 0 || isRepeated || !answers.notes.every(isReady);
+  };
+  const remove = (source) => button("Remove", () => {
+    answers.notes.splice(answers.notes.indexOf(source), 1);
+    show();
+  }, { "aria-label": `Remove ${source.path}` });
   const show = () => {
-    sources.replaceChildren(...answers.notes.map((source) => sourceView(source, check)));
-    forward.disabled = answers.notes.length === 0 || !answers.notes.every(isReady);
+    sources.replaceChildren(...answers.notes.map((source) => {
+      const card = sourceView(source, check, hospitalQuestion(source, way.accounts, judge));
+      card.append(element("div", { class: "row" }, remove(source)));
+      return card;
+    }));
+    judge();
   };
   const check = async (source) => {
     source.found = source.error = null;
@@ -90,7 +108,7 @@ function notesStep(answers, way) {
   };
   const add = (path) => {
     if (!path || answers.notes.some((source) => source.path === path)) return;
-    answers.notes.push({ path });
+    answers.notes.push({ path, hospital: path === practiceNotes ? "lakeview" : "" });
     check(answers.notes.at(-1));
   };
   const failures = element("div");
@@ -110,7 +128,7 @@ function notesStep(answers, way) {
     field("Files", file), failures,
     element("div", { class: "row" }, field("or name a file or folder on this machine", path), button("Add", () => add(path.value.trim()))),
     element("div", { class: "row" }, button("Use invented notes", () => add(practiceNotes)), element("span", { class: "soft" }, "to see how it works")),
-    sources, row];
+    sources, twice, row];
 }
 
 // Model
@@ -157,9 +175,9 @@ function modelStep(answers, way) {
 const columnOf = (answers, key) => answers.notes.map((source) => source[key]).find(Boolean) ?? "";
 
 const request = (answers) => ({ name: answers.name || "training", replaces: answers.draft?.file ?? "", model: answers.model,
-  notes: answers.notes.map((source) => source.path), text: columnOf(answers, "text"), patient: columnOf(answers, "patient"),
-  epsilon: answers.epsilon, patients: answers.patients, rounds: answers.rounds, oracle: answers.oracle, practice: answers.notes.every((source) => source.path === practiceNotes),
-  settings: Object.entries(answers.settings).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`) });
+  notes: answers.notes.map((source) => source.path), hospitals: answers.notes.map((source) => source.hospital), text: columnOf(answers, "text"), patient: columnOf(answers, "patient"),
+  epsilon: answers.epsilon, patients: answers.patients, rounds: answers.rounds, oracle: answers.oracle, practice: answers.notes.every(isInvented),
+  settings: Object.entries({ ...answers.settings, "privacy.budget": answers.budget }).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`) });
 
 /** Writes the configuration anew. One after the other, for each takes the place of the one before. */
 function redraft(answers) {
@@ -196,6 +214,8 @@ function privacyStep(answers, way) {
   return [element("h2", {}, "How well are patients to be protected?"),
     field("Epsilon", input("epsilon", { name: "epsilon", placeholder: "8" }), " It bounds what the model can reveal about any single patient. 1 is strict, 8 is usual."),
     field("Number of patients", input("patients", { name: "patients", placeholder: "500" }), " A round number that no hospital exceeds by much. It becomes public, so do not count."),
+    answers.notes.every(isInvented) ? "" : field("Budget", input("budget", { name: "budget" }),
+      " The largest epsilon that all trainings of a hospital may reach together. If empty, it is this training's epsilon, which leaves nothing for another."),
     field("Rounds", input("rounds", { name: "rounds" }), " More rounds learn more, take longer and need more noise each."),
     settingsForm(answers.settings, draft), result, row];
 }
@@ -215,7 +235,7 @@ function effect({ plan, curve }, patients) {
   const noise = plan.derived.find((setting) => setting.key.endsWith("noise_multiplier"));
   const warnings = plan.hospitals.flatMap((one) => one.warnings.map((text) => element("p", { class: "note user-text" }, `${one.name}: ${text}`)));
   return [element("p", {}, promise(end)),
-    plan.budgets_suffice ? null : element("p", { class: "error" }, "The budget does not allow all rounds; take fewer, or a larger epsilon."),
+    plan.budgets_suffice ? null : element("p", { class: "error" }, "What is left of the budget does not cover this training. Lower its epsilon, or raise the budget."),
     patients < fewPatients ? element("p", { class: "note" }, "With so few patients, the noise that hides each one also hides most of what they have in common: expect the model to learn little.") : null,
     facts([["Epsilon at the end", number(end.end.epsilon)], ["Budget", end.budget ?? "unlimited"], ["Noise multiplier", noise ? Number(noise.value).toPrecision(3) : null]]),
     ...warnings, picture(curve)].filter(Boolean);
@@ -225,6 +245,7 @@ function effect({ plan, curve }, patients) {
 
 function costStep(answers, way) {
   const result = element("div", { "aria-live": "polite" });
+  const spending = { firstUse: false };
   const name = element("input", { value: answers.name, placeholder: "training", name: "name" });
   const start = async () => {
     row.querySelectorAll("button").forEach((one) => (one.disabled = true));
@@ -234,14 +255,15 @@ function costStep(answers, way) {
         await redraft(answers);
       }
       await answers.drafting;
-      const { run } = await post("/api/trainings", { config: answers.draft.file });
+      const { run } = await post("/api/trainings", { config: answers.draft.file, first_use: spending.firstUse });
       location.hash = `#/runs/${encodeURIComponent(run)}`;
     } catch (error) {
       result.prepend(problem(error));
       row.querySelectorAll("button").forEach((one) => (one.disabled = false));
     }
   };
-  const { row } = moves({ next: start, back: way.back }, true, "Start");
+  const { forward, row } = moves({ next: start, back: way.back }, false, "Start");
+  const budgets = spendingView(answers.draft.file, spending, (mayStart) => (forward.disabled = !mayStart));
   const measure = async () => {
     result.replaceChildren(element("p", { role: "status" }, "Measuring a few steps ..."));
     try {
@@ -263,8 +285,9 @@ function costStep(answers, way) {
   measure();
   return [element("h2", {}, "What will it cost?"),
     element("fieldset", {}, element("legend", {}, "Who multiplies by the model's matrices?"),
-      place("plain-int8", "This machine: faster, and just as private"),
-      place("encrypted", "A blind server that sees only ciphertexts; here it runs on this machine, too")),
-    result, field("Name of the training", name), row,
+      place("plain-int8", "This machine: faster, and the adapter is just as private"),
+      place("encrypted", "A blind server that sees only ciphertexts; here it runs on this machine, too"),
+      element("p", { class: "soft" }, "On this machine, the duration of a round follows the number of patients in its batches, unless privacy.constant_time is set. Epsilon does not cover that, so keep times inside the hospital.")),
+    result, budgets, field("Name of the training", name), row,
     element("details", {}, element("summary", {}, `The configuration, ${answers.draft.file}`), toml)];
 }

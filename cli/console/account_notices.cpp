@@ -1,0 +1,52 @@
+#include "cli/console/account_notices.hpp"
+
+#include <algorithm>
+
+#include "cli/support/toy_model.hpp"
+#include "federation/client/account_check.hpp"
+#include "federation/common/config_warnings.hpp"
+#include "federation/plan/budget_forecast.hpp"
+
+namespace hippocrypt::cli {
+
+Status refuse_bypassed_accounts(const federation::FederationConfig& config) {
+  for (std::size_t i = 0; i < config.hospitals.size(); ++i) {
+    const std::string warning = federation::bypassed_account_warning(config, i);
+    if (!warning.empty()) return Error{Errc::invalid_config, warning};
+  }
+  return {};
+}
+
+Result<Json> account_notices(federation::FederationConfig config) {
+  Json overlap = nullptr;
+  auto accounts = federation::check_accounts(config);
+  if (!accounts && !config.privacy.is_first_use) {
+    // A refusal that remains after a statement of first use is no overlap.
+    overlap = accounts.error().detail;
+    config.privacy.is_first_use = true;
+    accounts = federation::check_accounts(config);
+  }
+  if (!accounts) return accounts.error();
+  std::vector<std::string> warnings = federation::config_warnings(config);
+  Json hospitals = Json::array();
+  for (std::size_t i = 0; i < accounts->size(); ++i) {
+    const federation::AccountCheck& account = (*accounts)[i];
+    HIPPOCRYPT_TRY(const auto forecast, federation::forecast_account(config, i));
+    hospitals.push_back({{"name", account.hospital},
+                         {"is_new", account.is_new},
+                         {"others", account.others},
+                         {"before", forecast.before.epsilon},
+                         {"after", forecast.after.epsilon},
+                         {"budget", forecast.budget},
+                         {"left", forecast.left()},
+                         {"covers_run", forecast.covers_run()},
+                         {"sentence", federation::spending_sentence(account.hospital, forecast)}});
+    std::string toy = toy_model_warning(config, i);
+    if (!toy.empty() && std::find(warnings.begin(), warnings.end(), toy) == warnings.end()) {
+      warnings.push_back(std::move(toy));
+    }
+  }
+  return Json{{"overlap", overlap}, {"warnings", warnings}, {"hospitals", hospitals}};
+}
+
+}  // namespace hippocrypt::cli

@@ -1,0 +1,18 @@
+#pragma once
+// Internal to cli/console: what a user must know about privacy accounts before a run starts.
+
+#include "cli/console/json_api.hpp"
+#include "federation/common/federation_config.hpp"
+
+namespace hippocrypt::cli {
+
+/// Errors: invalid_config (`ledger = "run"` on notes that carry an account's mark).
+Status refuse_bypassed_accounts(const federation::FederationConfig& config);
+
+/// Returns {overlap, warnings[], hospitals[{name, is_new, others[], before, after, budget, left,
+/// covers_run, sentence}]}. `overlap` is the refusal that only a statement of first use lifts, or
+/// null. A run that charges no account has no hospitals here. Errors: those of check_accounts and
+/// forecast_account.
+Result<Json> account_notices(federation::FederationConfig config);
+
+}  // namespace hippocrypt::cli

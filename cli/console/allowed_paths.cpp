@@ -1,0 +1,155 @@
+#include "cli/console/allowed_paths.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/config/document.hpp"
+#include "cli/config/load_config.hpp"
+#include "cli/support/shipped_files.hpp"
+#include "federation/common/ledger_place.hpp"
+#include "model/files/hub_cache.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+namespace fs = std::filesystem;
+using Purpose = AllowedPaths::Purpose;
+
+/// Returns the path without links and dots. It is empty where that cannot be known.
+fs::path real_path(const fs::path& path) {
+  std::error_code failure;
+  fs::path real = fs::absolute(path, failure);
+  // The first pass only drops "missing/.." and leaves the links behind it to the second.
+  for (int pass = 0; pass < 2 && !failure; ++pass) real = fs::weakly_canonical(real, failure);
+  if (failure) return {};
+  for (fs::path part = real; part.has_relative_path(); part = part.parent_path()) {
+    if (fs::is_symlink(part, failure)) return {};  // to something that does not exist yet
+  }
+  return real.has_filename() ? real : real.parent_path();
+}
+
+/// Both paths are real ones.
+bool lies_in(const fs::path& path, const fs::path& folder) {
+  return !path.empty() && !folder.empty() &&
+         std::mismatch(folder.begin(), folder.end(), path.begin(), path.end()).first ==
+             folder.end();
+}
+
+Error path_refusal(const fs::path& path, Purpose purpose) {
+  const char* remedy = purpose == Purpose::cache
+                           ? "leave the setting out, or name a folder in the console's own"
+                           : "upload the file, or ask whoever runs the console to start it with "
+                             "--allow FOLDER";
+  return {Errc::invalid_config,
+          path.string() + " is not among the files that this console may use; " + remedy};
+}
+
+/// Adds every string under a key "path" or "notes", however deep it is.
+void gather_inputs(const toml::node& node, bool is_input, std::vector<std::string>& inputs) {
+  if (const auto* table = node.as_table()) {
+    for (const auto& [key, value] : *table) {
+      gather_inputs(value, key == "path" || key == "notes", inputs);
+    }
+  } else if (const auto* array = node.as_array()) {
+    for (const toml::node& value : *array) gather_inputs(value, is_input, inputs);
+  } else if (is_input && node.is_string()) {
+    inputs.push_back(node.as_string()->get());
+  }
+}
+
+}  // namespace
+
+AllowedPaths::AllowedPaths(Options options) : options_{std::move(options)} {
+  for (const char* shipped : {"data", "configs"}) {
+    options_.readable.push_back(shipped_folder() / shipped);
+  }
+  if (const auto home = federation::ledger_home({})) options_.secrets.push_back(*home);
+}
+
+bool AllowedPaths::allows(const fs::path& path, Purpose purpose) const {
+  const fs::path real = real_path(path);
+  const auto holds_it = [&real](const fs::path& root) { return lies_in(real, real_path(root)); };
+  for (const fs::path& secret : options_.secrets) {
+    if (holds_it(secret) || lies_in(real_path(secret), real)) return false;
+  }
+  if (holds_it(".")) return true;
+  if (purpose == Purpose::cache) return false;
+  if (purpose == Purpose::model && holds_it(model::default_hub_cache())) return true;
+  if (purpose == Purpose::adapter && holds_it(options_.runs)) return true;
+  return std::any_of(options_.readable.begin(), options_.readable.end(), holds_it);
+}
+
+/// The readers of notes and models follow links to files within a folder.
+Status AllowedPaths::check_tree(const fs::path& path, Purpose purpose) const {
+  if (!allows(path, purpose)) return path_refusal(path, purpose);
+  std::error_code failure, ignored;
+  for (fs::recursive_directory_iterator
+           entry{path, fs::directory_options::skip_permission_denied, failure},
+       end;
+       !failure && entry != end; entry.increment(failure)) {
+    if (entry->is_symlink(ignored) && !allows(entry->path(), purpose)) {
+      return path_refusal("a link in " + path.string(), purpose);
+    }
+  }
+  return {};
+}
+
+Status AllowedPaths::check(const std::string& name, Purpose purpose) const {
+  if (!options_.has_password || name.empty()) return {};
+  return check_tree(own_or_shipped(name), purpose);
+}
+
+Status AllowedPaths::check_setting(const std::string& setting) const {
+  const std::string key = setting.substr(0, setting.find('='));
+  const bool is_plain = key.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_.") == key.npos;
+  const bool is_input = key.ends_with("path") || key.ends_with("ledger_home") ||
+                        key.starts_with("hospital") || key.starts_with("group");
+  if (!options_.has_password || (is_plain && !is_input)) return {};
+  return Error{Errc::invalid_config,
+               "the setting " + key + " cannot be given with the console's password; leave it out"};
+}
+
+bool AllowedPaths::is_upload(const fs::path& file) {
+  return lies_in(real_path(file), real_path(upload_folder));
+}
+
+bool AllowedPaths::confines(const fs::path& file) const {
+  return options_.has_password || is_upload(file);
+}
+
+Status AllowedPaths::check_loaded(const federation::FederationConfig& config) const {
+  HIPPOCRYPT_TRY_VOID(check_tree(config.model.path, Purpose::model));
+  for (const auto& hospital : config.hospitals) {
+    if (!hospital.notes.empty()) HIPPOCRYPT_TRY_VOID(check_tree(hospital.notes, Purpose::notes));
+    for (const auto& file : hospital.deal.pool) {
+      HIPPOCRYPT_TRY_VOID(check_tree(file, Purpose::notes));
+    }
+  }
+  for (const fs::path& cache : {config.training.cache, config.server.hint_cache}) {
+    if (!cache.empty()) HIPPOCRYPT_TRY_VOID(check_tree(cache, Purpose::cache));
+  }
+  const fs::path& home = config.privacy.ledger_home;
+  const auto own = federation::ledger_home({});
+  if (home.empty() || (own && real_path(home) == real_path(*own))) return {};
+  return Error{Errc::invalid_config,
+               "privacy.ledger_home would give the same patients a second budget; leave it out, "
+               "so that the console's own accounts are charged"};
+}
+
+Result<federation::FederationConfig> AllowedPaths::load(const fs::path& file) const {
+  if (!confines(file)) return load_config(file, {});
+  if (!allows(file, Purpose::config)) return path_refusal(file, Purpose::config);
+  HIPPOCRYPT_TRY(const Document document, Document::load(file, {}));
+  // Loading opens the inputs, and its errors would tell what exists outside.
+  std::vector<std::string> inputs;
+  gather_inputs(document.root(), false, inputs);
+  for (const std::string& input : inputs) {
+    const fs::path path = (file.parent_path() / input).lexically_normal();
+    if (!allows(path, Purpose::model)) return path_refusal(input, Purpose::model);
+  }
+  HIPPOCRYPT_TRY(auto config, read_config(document));
+  HIPPOCRYPT_TRY_VOID(check_loaded(config));
+  return config;
+}
+
+}  // namespace hippocrypt::cli

@@ -1,0 +1,54 @@
+// The wizard's questions and notices about privacy accounts.
+
+import { button, element, field, named, number, problem, table } from "./elements.js";
+import { post } from "./server.js";
+
+/** Asks whose the notes are, and offers the accounts that exist. Sets `source.hospital` and calls `changed`. */
+export function hospitalQuestion(source, accounts, changed) {
+  const set = (name) => {
+    source.hospital = name.trim();
+    changed();
+  };
+  const input = element("input", { name: "hospital", value: source.hospital, autocomplete: "off", oninput: () => set(input.value) });
+  const offer = ({ hospital, epsilon }) => button(`${hospital} (epsilon ${number(epsilon ?? "unlimited")} spent)`,
+    () => set((input.value = hospital)), { class: "user-text" });
+  return element("div", {},
+    field("Hospital", input, " Its privacy account goes by this name, so give the same one for every export of its notes."),
+    accounts.length === 0 ? element("p", { class: "soft" }, "This machine has no account yet.")
+      : element("div", { class: "row", role: "group", "aria-label": "Accounts on this machine" }, "Accounts on this machine:", accounts.map(offer)));
+}
+
+const spendingColumns = [{ name: "Account", css: "name" }, { name: "Spent so far", css: "number" },
+  { name: "After this training", css: "number" }, { name: "Budget", css: "number" }, { name: "Left", css: "number" }];
+
+const spendingRow = (one) => [named(one.name), ...[one.before, one.after, one.budget, one.left].map((value) => number(value ?? "unlimited"))];
+
+const newAccount = ({ name, others }) => element("p", { class: "note user-text" },
+  `${name}: this account is new${others.length > 0 ? `; the other accounts are ${others.join(", ")}` : ""}.`);
+
+/** Shows the refusal of overlapping notes, and the statement that lifts it. */
+function firstUseQuestion(overlap, changed) {
+  const box = element("input", { type: "checkbox", name: "first-use", onchange: () => changed(box.checked) });
+  // What follows the cause is the remedy for the command line.
+  return [problem(`${overlap.split(";")[0]}. Go back and choose that account.`),
+    element("label", { class: "choice" }, box,
+      "I state that these are other patients, who were never trained on. If that is wrong, their epsilon is larger than any account shows.")];
+}
+
+/** Shows what a configuration will spend. Sets `answer.firstUse`, and tells `decided` whether the training may start. */
+export function spendingView(config, answer, decided) {
+  const place = element("div", { "aria-live": "polite" }, element("p", { role: "status" }, "Reading the accounts ..."));
+  const show = ({ overlap, warnings, hospitals }) => {
+    const charged = hospitals.length === 0
+      ? [element("p", {}, "This training charges no account, which is right for invented notes only.")]
+      : [table(spendingColumns, hospitals.map(spendingRow), { class: "hospitals", "aria-label": "Epsilon of each account" }),
+        element("p", {}, element("strong", {}, "This is final."), " Deleting the training or its adapter gives no budget back."),
+        ...hospitals.filter((one) => one.is_new).map(newAccount)];
+    const question = overlap ? firstUseQuestion(overlap, (isStated) => decided((answer.firstUse = isStated))) : [];
+    place.replaceChildren(element("h3", {}, "Privacy budget"), ...charged,
+      ...warnings.map((text) => element("p", { class: "notice warn user-text" }, `Warning: ${text.split("; set ")[0]}.`)), ...question);
+    decided(!overlap);
+  };
+  post("/api/spending", { config }).then(show, (error) => place.replaceChildren(problem(error)));
+  return place;
+}

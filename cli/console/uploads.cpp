@@ -1,0 +1,79 @@
+#include "cli/console/uploads.hpp"
+
+#include <algorithm>
+#include <array>
+#include <fstream>
+#include <iterator>
+#include <mutex>
+
+#include "base/file.hpp"
+#include "base/random.hpp"
+#include "cli/console/allowed_paths.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::uint64_t most_upload_bytes = std::uint64_t{4} << 30;
+
+bool is_copy_of(const fs::path& file, const fs::path& received) {
+  std::error_code ignored;
+  if (!fs::is_regular_file(fs::symlink_status(file, ignored))) return false;
+  std::ifstream a{file, std::ios::binary}, b{received, std::ios::binary};
+  return a && b &&
+         std::equal(std::istreambuf_iterator<char>{a}, {}, std::istreambuf_iterator<char>{b}, {});
+}
+
+/// Moves the received file to the first name that is free or has the same content.
+Result<fs::path> name_upload(const fs::path& received, const fs::path& name) {
+  static std::mutex mutex;
+  const std::lock_guard lock{mutex};
+  const fs::path folder = received.parent_path();
+  fs::path path = folder / name;
+  std::error_code failure;
+  for (int i = 2; fs::exists(fs::symlink_status(path, failure)) && !is_copy_of(path, received);
+       ++i) {
+    path = folder / (name.stem().string() + '-' + std::to_string(i) + name.extension().string());
+  }
+  fs::rename(received, path, failure);
+  if (!failure) return path;
+  Error error{Errc::io, path.string() + ": cannot be written: " + failure.message()};
+  fs::remove(received, failure);
+  return error;
+}
+
+}  // namespace
+
+std::string file_name_of(const std::string& name) {
+  constexpr std::size_t most_bytes = 200;
+  std::string own = name.substr(name.find_last_of("/\\") + 1);
+  for (char& c : own) {
+    if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) c = '-';
+  }
+  own.erase(0, std::min(own.find_first_not_of("-. "), own.size()));
+  if (own.size() > most_bytes) own.erase(0, own.size() - most_bytes);
+  // Not in the middle of a letter.
+  while (!own.empty() && (static_cast<unsigned char>(own.front()) & 0xC0) == 0x80) own.erase(0, 1);
+  return own;
+}
+
+Result<fs::path> store_upload(const std::string& name, net::HttpExchange& exchange) {
+  const fs::path own = file_name_of(name);
+  if (own.empty()) return Error{Errc::malformed, "the file has no name"};
+  if (own.extension() == ".account") {
+    return Error{Errc::malformed,
+                 "names that end in .account are kept for the marks of accounts; rename the file"};
+  }
+  HIPPOCRYPT_TRY_VOID(create_private_folder(upload_folder));
+  std::array<std::uint8_t, 8> unique{};
+  SystemRandom{}.fill(unique);
+  const fs::path received = fs::path{upload_folder} / (".upload-" + to_hex(unique));
+  HIPPOCRYPT_TRY(AtomicFile file, AtomicFile::create(received, Readers::owner));
+  HIPPOCRYPT_TRY_VOID(exchange.read_body(
+      most_upload_bytes, [&file](std::string_view piece) { return file.append(as_bytes(piece)); }));
+  HIPPOCRYPT_TRY_VOID(file.commit());
+  return name_upload(received, own);
+}
+
+}  // namespace hippocrypt::cli
