@@ -12,6 +12,7 @@
 #include "model/gaussian_kernel.hpp"
 #include "model/numeric.hpp"
 #include "model/row_kernels.hpp"
+#include "model/transpose.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -197,22 +198,32 @@ void attend(const ModelConfig& config, const Tile& tile, const HeadTile<T>& head
   gemm<T>(Transpose::no, head.value, Transpose::no, scores, out);
 }
 
-/// Does the same, bit for bit, for a single token and all heads that share these keys and values,
-/// which are then read once. heads.query and out are (heads·head_dim, 1).
 template <class T>
-void attend_with_one_token(const ModelConfig& config, const HeadTile<T>& heads,
+void prefetch(ConstMatrixViewT<T> rows) {
+  constexpr std::size_t line = 64 / sizeof(T);
+  for (std::size_t i = 0; i < rows.rows() * rows.stride(); i += line)
+    __builtin_prefetch(rows.data() + i);
+}
+
+/// Does the same, bit for bit, for a single token and all heads that share these keys and values
+/// (tokens, head_dim), which are then read once. query and out are (heads·head_dim, 1).
+template <class T>
+void attend_with_one_token(const ModelConfig& config, ConstMatrixViewT<T> query,
+                           ConstMatrixViewT<T> keys, ConstMatrixViewT<T> values,
                            MatrixViewT<T> out) {
   const std::size_t dim = config->head_dim, group = out.rows() / dim;
-  MatrixT<T> queries = MatrixT<T>::for_overwrite(group, dim);
-  MatrixT<T> scores = MatrixT<T>::for_overwrite(group, heads.key.cols());
-  MatrixT<T> taken = MatrixT<T>::for_overwrite(dim, group);
-  for (std::size_t r = 0; r < out.rows(); ++r) queries.data()[r] = heads.query(r, 0);
-  gemm<T>(Transpose::no, queries, Transpose::no, heads.key, scores.view());
-  for (std::size_t h = 0; h < group; ++h) softmax_of_one(score_scale<T>(config), scores.row(h));
-  gemm<T>(Transpose::no, heads.value, Transpose::yes, scores, taken.view());
+  MatrixT<T> queries = MatrixT<T>::for_overwrite(dim, group);
+  MatrixT<T> by_key = MatrixT<T>::for_overwrite(keys.rows(), group);
+  MatrixT<T> taken = MatrixT<T>::for_overwrite(group, dim);
+  prefetch<T>(keys);
   for (std::size_t h = 0; h < group; ++h) {
-    for (std::size_t r = 0; r < dim; ++r) out(h * dim + r, 0) = taken(r, h);
+    for (std::size_t r = 0; r < dim; ++r) queries(r, h) = query(h * dim + r, 0);
   }
+  gemm<T>(Transpose::no, keys, Transpose::no, queries, by_key.view());
+  MatrixT<T> scores = transposed<T>(by_key);
+  for (std::size_t h = 0; h < group; ++h) softmax_of_one(score_scale<T>(config), scores.row(h));
+  gemm<T>(Transpose::no, scores, Transpose::no, values, taken.view());
+  for (std::size_t r = 0; r < out.rows(); ++r) out(r, 0) = taken.data()[r];
 }
 
 }  // namespace
@@ -261,21 +272,25 @@ void attention_extend(const ModelConfig& config, std::span<const SequenceSpan> s
         const SequenceSpan& span = sequences[piece / config->kv_heads];
         const KvCacheT<T>& cache = *caches[piece / config->kv_heads];
         const std::size_t kv_head = piece % config->kv_heads, width = queries / config->kv_heads;
-        const auto seen_by = [&](std::size_t row, std::size_t rows, const Tile& tile) {
-          const std::size_t tokens = tile.hidden + tile.keys();
-          return HeadTile<T>{
-              window(qkv, row, rows, span.begin + tile.column, tile.count),
-              window(cache.keys(block, tokens), kv_head * dim, dim, tile.hidden, tile.keys()),
-              window(cache.values(block, tokens), kv_head * dim, dim, tile.hidden, tile.keys())};
-        };
+        const auto key_rows = cache.keys(block, kv_head, span.past + span.count);
+        const auto value_rows = cache.values(block, kv_head, span.past + span.count);
         if (span.count == 1 && config->attention == Attention::softmax) {
           const Tile tile = make_tile(span, 0, config.window_of(block));
-          return attend_with_one_token<T>(config, seen_by(kv_head * width, width, tile),
+          return attend_with_one_token<T>(config,
+                                          window(qkv, kv_head * width, width, span.begin, 1),
+                                          key_rows.row_block(tile.hidden, tile.keys()),
+                                          value_rows.row_block(tile.hidden, tile.keys()),
                                           window(out, kv_head * width, width, span.begin, 1));
         }
+        const MatrixT<T> keys = transposed<T>(key_rows), values = transposed<T>(value_rows);
         for_tiles_of_group(config, span, block, kv_head, [&](std::size_t head, const Tile& tile) {
-          attend<T>(config, tile, seen_by(head * dim, dim, tile), scratch.view(worker, 0, tile),
-                    window(out, head * dim, dim, span.begin + tile.column, tile.count));
+          const std::size_t column = span.begin + tile.column;
+          attend<T>(config, tile,
+                    {window(qkv, head * dim, dim, column, tile.count),
+                     keys.view().columns(tile.hidden, tile.keys()),
+                     values.view().columns(tile.hidden, tile.keys())},
+                    scratch.view(worker, 0, tile),
+                    window(out, head * dim, dim, column, tile.count));
         });
       });
 }

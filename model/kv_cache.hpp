@@ -35,10 +35,12 @@ class KvCacheT {
   /// Takes over the tokens of `other`, for which it must have room, in place of its own.
   void begin_with(const KvCacheT& other);
 
-  /// Keys of the first `tokens` tokens of a block, after the rotary embedding (kv_width, tokens).
-  ConstMatrixViewT<T> keys(std::size_t block, std::size_t tokens) const;
-  /// Their values (kv_width, tokens).
-  ConstMatrixViewT<T> values(std::size_t block, std::size_t tokens) const;
+  /// Returns one head's keys of the first `tokens` tokens, after the rotary embedding (tokens,
+  /// head_dim). A token has a row, so that a step appends to one run of memory and reads it in
+  /// order.
+  ConstMatrixViewT<T> keys(std::size_t block, std::size_t kv_head, std::size_t tokens) const;
+  /// Returns their values (tokens, head_dim).
+  ConstMatrixViewT<T> values(std::size_t block, std::size_t kv_head, std::size_t tokens) const;
   /// Writes what tokens [past, past + keys.cols()) leave in `block`; keys, values (kv_width,
   /// tokens). They count only after commit(): a pass that fails half-way can be repeated.
   void write(std::size_t block, std::size_t past, ConstMatrixViewT<T> keys,
@@ -47,9 +49,10 @@ class KvCacheT {
   void commit(std::size_t tokens);
 
  private:
-  KvCacheT(std::size_t blocks, std::size_t width, std::size_t capacity);
+  KvCacheT(std::size_t blocks, std::size_t kv_heads, std::size_t head_dim, std::size_t capacity);
 
-  std::vector<MatrixT<T>> keys_, values_;  ///< per block (kv_width, capacity)
+  std::vector<MatrixT<T>> keys_, values_;  ///< per block (kv_heads·capacity, head_dim)
+  std::size_t kv_heads_ = 0;
   std::size_t capacity_ = 0;
   std::size_t tokens_ = 0;
 };

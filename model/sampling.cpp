@@ -11,7 +11,9 @@ namespace {
 
 Status check_logits(std::span<const float> logits) {
   if (logits.empty()) return Error{Errc::out_of_range, "there are no logits to choose from"};
-  for (std::size_t i = 0; i < logits.size(); ++i) {
+  std::uint32_t not_finite = 0;  // A loop without an exit is vectorized.
+  for (const float logit : logits) not_finite += std::isfinite(logit) ? 0U : 1U;
+  for (std::size_t i = 0; i < logits.size() && not_finite > 0; ++i) {
     if (std::isfinite(logits[i])) continue;
     return Error{Errc::not_finite,
                  fmt::format("the logit of token {} is NaN or infinite; the model or its adapter "

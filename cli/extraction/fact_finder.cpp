@@ -102,21 +102,18 @@ Result<std::vector<FactAnswer>> FactFinder::find(std::span<const FactQuestion> q
     if (open_parts[i] == 0) progress.advance_tokens(1, 0);
   }
   std::vector<std::vector<std::uint32_t>> prompts;
-  std::size_t longest = 0;
-  for (Part& part : parts) {
-    longest = std::max(longest, part.prompt.size());
-    prompts.push_back(std::move(part.prompt));
-  }
+  prompts.reserve(parts.size());
+  for (Part& part : parts) prompts.push_back(std::move(part.prompt));
   const model::ManyPromptsOptions options{
       .generation = {.sampling = model::SamplingConfig::create({}).value(),
-                     // Facts are not much longer than what they stand in.
-                     .max_tokens = longest + longest / 4 + 64,
                      .stop = session_.stop_tokens(),
                      .vocab = std::min<std::size_t>(session_.bundle().tokenizer.vocab_size(),
                                                     session_.config()->vocab),
                      .filter = &filter_},
       .side_by_side = options_.batch,
-      .share_beginning = !session_.oracle().has_server()};
+      .share_beginning = !session_.oracle().has_server(),
+      // Facts are not much longer than what they stand in.
+      .answer_tokens = [](std::size_t prompt) { return prompt + prompt / 4 + 64; }};
   std::vector<std::vector<notes::Fact>> found(parts.size());
   HIPPOCRYPT_TRY_VOID(model::answer_prompts(
       decoder_, session_.config(), prompts, options,

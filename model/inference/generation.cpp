@@ -6,6 +6,7 @@
 #include <array>
 
 #include "model/inference/sequence_writer.hpp"
+#include "model/transpose.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -52,7 +53,7 @@ class Run {
 
   /// Column i of the logits belongs to copy of[i]; one column to all. false: everything has ended.
   Result<bool> choose(const Matrix& logits, const std::vector<std::size_t>& of) {
-    const Matrix rows = logits_by_sequence(logits);
+    const Matrix rows = transposed<float>(logits);
     for (std::size_t i = 0; i < of.size(); ++i) {
       HIPPOCRYPT_TRY(const std::uint32_t token,
                      writers_[of[i]].write(rows.row(rows.rows() == 1 ? 0 : i)));

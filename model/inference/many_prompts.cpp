@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <list>
+#include <numeric>
 
 #include "base/check.hpp"
 #include "model/inference/sequence_writer.hpp"
+#include "model/transpose.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -13,17 +15,30 @@ namespace {
 struct Place {
   std::size_t prompt;
   KvCache cache;
+  GenerationOptions options;
   SequenceWriter writer;
 
-  Place(std::size_t index, KvCache room, const GenerationOptions& options)
-      : prompt{index}, cache{std::move(room)}, writer{cache, options, index} {}
+  Place(std::size_t index, KvCache room, GenerationOptions own)
+      : prompt{index},
+        cache{std::move(room)},
+        options{std::move(own)},
+        writer{cache, options, index} {}
   Place(const Place&) = delete;  // the writer points at the cache
   Place& operator=(const Place&) = delete;
 };
 
-std::size_t room_of(const std::vector<std::uint32_t>& prompt, const ModelConfig& config,
-                    const GenerationOptions& options) {
-  return std::min(config->max_context, prompt.size() + options.max_tokens);
+GenerationOptions options_for(std::size_t prompt_tokens, const ManyPromptsOptions& options) {
+  GenerationOptions own = options.generation;
+  if (options.answer_tokens) own.max_tokens = options.answer_tokens(prompt_tokens);
+  return own;
+}
+
+/// Long prompts tend to have long answers, which would be written alone if they began last.
+std::vector<std::size_t> longest_first(std::span<const std::vector<std::uint32_t>> prompts) {
+  std::vector<std::size_t> order(prompts.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::ranges::stable_sort(order, std::greater{}, [&](std::size_t i) { return prompts[i].size(); });
+  return order;
 }
 
 /// New prompts join a pass until it has so many tokens, which bounds its memory.
@@ -58,6 +73,7 @@ Status answer_prompts(const Decoder& decoder, const ModelConfig& config,
       const KvCache beginning,
       common_beginning(decoder, config, options.share_beginning ? prompts : prompts.first(0),
                        options.cache_limit_bytes));
+  const std::vector<std::size_t> order = longest_first(prompts);
   std::list<Place> places;
   std::uint64_t bytes = 0;
   for (std::size_t waiting = 0; waiting < prompts.size() || !places.empty();) {
@@ -65,18 +81,19 @@ Status answer_prompts(const Decoder& decoder, const ModelConfig& config,
     for (Place& place : places) next.push_back(place.writer.next());
     for (std::size_t joined = 0; joined < pass_prompt_tokens && waiting < prompts.size() &&
                                  places.size() < options.side_by_side;) {
-      const std::size_t room = room_of(prompts[waiting], config, options.generation);
+      const std::span<const std::uint32_t> prompt = prompts[order[waiting]];
+      const GenerationOptions own = options_for(prompt.size(), options);
+      const std::size_t room = std::min(config->max_context, prompt.size() + own.max_tokens);
       if (!places.empty() && bytes + room * token_bytes > options.cache_limit_bytes) break;
       HIPPOCRYPT_TRY(KvCache cache, KvCache::create(config, room, options.cache_limit_bytes));
       cache.begin_with(beginning);
-      const auto rest = std::span{prompts[waiting]}.subspan(beginning.tokens());
-      next.push_back(
-          {&places.emplace_back(waiting++, std::move(cache), options.generation).cache, rest});
+      const auto rest = prompt.subspan(beginning.tokens());
+      next.push_back({&places.emplace_back(order[waiting++], std::move(cache), own).cache, rest});
       bytes += room * token_bytes;
       joined += rest.size();
     }
     HIPPOCRYPT_TRY(const Matrix logits, decoder.advance(next));
-    const Matrix rows = logits_by_sequence(logits);
+    const Matrix rows = transposed<float>(logits);
     std::size_t row = 0;
     for (auto place = places.begin(); place != places.end();) {
       HIPPOCRYPT_TRY_VOID(place->writer.write(rows.row(row++)));

@@ -15,6 +15,9 @@ struct ManyPromptsOptions {
   /// Computes the tokens with which all prompts begin only once. A blind server would see from the
   /// sizes of the passes how far the prompts agree.
   bool share_beginning = true;
+  /// Returns the most tokens of the answer to a prompt of this length. If it is empty,
+  /// generation.max_tokens holds for all prompts.
+  std::function<std::size_t(std::size_t prompt_tokens)> answer_tokens = {};
 };
 
 /// Told of every finished answer, in any order; false ends everything.

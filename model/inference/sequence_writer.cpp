@@ -6,18 +6,6 @@
 
 namespace hippocrypt::model {
 
-Matrix logits_by_sequence(const Matrix& logits) {
-  constexpr std::size_t cached_rows = 128;
-  Matrix rows = Matrix::for_overwrite(logits.cols(), logits.rows());
-  for (std::size_t first = 0; first < logits.rows(); first += cached_rows) {
-    const std::size_t end = std::min(logits.rows(), first + cached_rows);
-    for (std::size_t s = 0; s < logits.cols(); ++s) {
-      for (std::size_t v = first; v < end; ++v) rows(s, v) = logits(v, s);
-    }
-  }
-  return rows;
-}
-
 SequenceWriter::SequenceWriter(KvCache& cache, const GenerationOptions& options, std::size_t index)
     : cache_{&cache},
       options_{&options},

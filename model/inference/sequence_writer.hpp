@@ -5,9 +5,6 @@
 
 namespace hippocrypt::model {
 
-/// Turns logits (vocab, sequences) into a row for each sequence.
-Matrix logits_by_sequence(const Matrix& logits);
-
 class SequenceWriter {
  public:
   /// `index` tells it from other sequences with the same seed. Cache and options must outlive it.

@@ -27,7 +27,8 @@ class TokenCounter final : public LinearOracle {
 };
 
 /// Returns the answers and the number of tokens that were computed.
-std::pair<Prompts, std::size_t> answer(const Prompts& prompts, bool shares) {
+std::pair<Prompts, std::size_t> answer(const Prompts& prompts, bool shares,
+                                       std::function<std::size_t(std::size_t)> answer_tokens = {}) {
   const auto config = ModelConfig::create({.vocab = 30,
                                            .hidden = 16,
                                            .blocks = 2,
@@ -42,7 +43,8 @@ std::pair<Prompts, std::size_t> answer(const Prompts& prompts, bool shares) {
   const ManyPromptsOptions options{
       .generation = {.sampling = SamplingConfig::create({}).value(), .max_tokens = 6},
       .side_by_side = 2,
-      .share_beginning = shares};
+      .share_beginning = shares,
+      .answer_tokens = std::move(answer_tokens)};
   Prompts answers(prompts.size());
   EXPECT_TRUE(
       answer_prompts(decoder, config, prompts, options, [&](std::size_t i, GeneratedSequence own) {
@@ -64,6 +66,14 @@ TEST(CommonBeginningTest, IsComputedOnceAndChangesNoAnswer) {
     EXPECT_EQ(shared.first, apart.first);
     EXPECT_EQ(apart.second - shared.second, tokens);
   }
+}
+
+TEST(AnswerLimitTest, FollowsFromTheOwnPromptAlone) {
+  const auto twice = [](std::size_t prompt) { return 2 * prompt; };
+  const Prompts together = answer({{1, 2}, {3, 4, 5, 6, 7}}, true, twice).first;
+  EXPECT_EQ(together[0].size(), 4U);
+  EXPECT_EQ(together[1].size(), 10U);
+  EXPECT_EQ(answer({{1, 2}}, true, twice).first[0], together[0]);
 }
 
 }  // namespace common_beginning_test
