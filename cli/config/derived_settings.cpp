@@ -7,6 +7,7 @@
 #include <cmath>
 
 #include "cli/config/sections.hpp"
+#include "federation/common/spare_steps.hpp"
 #include "privacy/accounting/calibration.hpp"
 #include "privacy/accounting/overflow.hpp"
 
@@ -14,12 +15,10 @@ namespace hippocrypt::cli {
 namespace {
 
 using federation::FederationConfig;
+using federation::spare_steps;
 
 /// Larger passes take more memory, smaller ones more exchanges with the server.
 constexpr std::uint64_t usual_tiles = 4;
-/// A process that is killed has paid for the lot that it worked on. Without room for some of them
-/// no run could end that was killed.
-constexpr std::uint64_t spare_steps = 2;
 constexpr std::uint64_t most_tiles = 1024, most_passes = 1024;
 
 std::uint64_t rounded_up(std::uint64_t value, std::uint64_t by) { return (value + by - 1) / by; }

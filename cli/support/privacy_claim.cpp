@@ -20,9 +20,8 @@ std::string claim_line(std::string_view unit) {
 
 std::string claim_sentence(std::string_view unit) {
   return fmt::format(
-      "If one {} is added to or removed from a hospital's data, the probability of any "
-      "updates that leave the hospital changes by a factor of at most e^epsilon, except with "
-      "probability "
+      "If one {} is added to or removed from a hospital's data, the probability of any updates "
+      "that leave the hospital changes by a factor of at most e^epsilon, except with probability "
       "delta.",
       unit == "note" ? "note" : "patient with all their notes");
 }

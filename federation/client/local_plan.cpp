@@ -6,6 +6,7 @@
 
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/account_check.hpp"
+#include "federation/client/capped_noise.hpp"
 #include "federation/client/dealt_notes.hpp"
 #include "federation/client/lot_packing.hpp"
 #include "federation/client/participants.hpp"
@@ -64,7 +65,9 @@ privacy::DpSgdParams configured_params(const FederationConfig& config, std::size
                            privacy.schedule_stages};
   params.clip_schedule = {privacy.clip_schedule, privacy.final_clip, steps,
                           privacy.schedule_stages};
-  if (is_capped) params.relation = privacy::NeighbouringRelation::replace_one;
+  if (!is_capped) return params;
+  params.relation = privacy::NeighbouringRelation::replace_one;
+  params.noise_multiplier = capped_noise_multiplier(config, params.budget);
   return params;
 }
 

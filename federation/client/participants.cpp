@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/sha256.hpp"
+#include "federation/client/capped_noise.hpp"
 #include "federation/client/note_tagging.hpp"
 
 namespace hippocrypt::federation {
@@ -28,12 +29,17 @@ bool is_in_share(const Hash256& place, double share) {
   return std::ldexp(static_cast<double>(privacy::tag_of(place) >> 11U), -53) < share;
 }
 
-std::string cap_advice(const PrivacyConfig& privacy, const HospitalConfig& hospital, double share) {
+std::string cap_advice(const FederationConfig& config, const HospitalConfig& hospital,
+                       double share) {
   std::string text = fmt::format(
       "it has more patients than privacy.patients = {}, so removing one lets another take part, "
-      "and "
-      "its steps are charged at the higher replace-one epsilon (replace_one); ",
-      privacy.patients);
+      "and its steps are charged at the higher replace-one epsilon (replace_one); ",
+      config.privacy.patients);
+  const double noise = capped_noise_multiplier(config, config.budget_of(hospital));
+  if (noise > config.privacy.noise_multiplier) {
+    text += fmt::format("to stay within its budget it uses a noise multiplier of {:g}, not {:g}; ",
+                        noise, config.privacy.noise_multiplier);
+  }
   if (share > 0 && hospital.deal.pool.empty()) {
     text += fmt::format("set share = {:g} for this hospital, or ", share);
   }
@@ -122,7 +128,7 @@ Result<Participants> choose_participants(const FederationConfig& config, std::si
                              hospital.share, hospital.name)};
   }
   const bool cuts = cap > 0 && in_share > cap;
-  if (cuts) chosen.advice = cap_advice(config.privacy, hospital, advised_share(file, cap));
+  if (cuts) chosen.advice = cap_advice(config, hospital, advised_share(file, cap));
   if (in_share < places.size()) chosen.outside_share = keep_share(file, hospital.share);
   if (!cuts) return chosen;
   chosen.beyond_cap = keep_patients(file, cap);

@@ -197,7 +197,8 @@ Result<double> PldWorkspace::computed_epsilon(const PldMechanisms& mechanisms, d
   for (Step& step : steps) {
     const SampledStep& one = step.mechanism;
     if (one.noise_multiplier < smallest_loss_sigma) return too_little_noise(one.noise_multiplier);
-    step.deviation = loss_deviation(one);
+    // With very little noise it rounds to 0, and a grid of spacing 0 could never be coarsened.
+    step.deviation = std::max(loss_deviation(one), 1e-30);
   }
   // Too long for memory: a coarser grid is as valid, only looser.
   LossGrid grid{choose_spacing(steps), choose_reach(steps, delta)};

@@ -87,7 +87,7 @@ TEST_F(LedgerProgramTest, SaysWhatItLookedFor) {
 TEST_F(LedgerProgramTest, ACopyOfTheNotesGoesOnWithTheAccount) {
   const Outcome first = train();
   const double once = epsilon_of(first);
-  EXPECT_EQ(lines_with(first.err, {"no earlier run has used any of these patients"}), 1U);
+  EXPECT_EQ(lines_with(first.err, {"this account is new"}), 1U);
   const auto copy = folder() / "copied" / "notes.jsonl";
   std::filesystem::create_directories(copy.parent_path());
   std::filesystem::copy_file(notes_of(0), copy);

@@ -32,7 +32,8 @@ TEST_F(AccountTest, SaysWhichRunsCount) {
   {
     const auto account = open(notes_in());
     auto ledger = account->open_ledger().value();
-    EXPECT_EQ(account->explanation(ledger), "no earlier run has used any of these patients");
+    EXPECT_EQ(account->explanation(ledger),
+              "this account is new, and the only one in " + home_.string());
     charge(*account, ledger, entry_of("spring"));
     charge(*account, ledger, entry_of("summer"));
   }
