@@ -32,13 +32,8 @@ std::string html_paragraph(const std::string& text);
 /// Shown when asked for.
 std::string html_details(const std::string& summary, const std::string& body);
 
-/// Joins clauses into one sentence.
-template <class Lines>
-std::string sentence_of(const Lines& lines) {
-  std::string text;
-  for (const char* line : lines) text += (text.empty() ? "" : "; ") + std::string{line};
-  return text + '.';
-}
+/// Returns what the guarantee covers and what it assumes, as two lists.
+std::string claim_lists();
 
 /// Rounds on record that the run can have had: nothing else's numbers are believed.
 std::vector<federation::metrics::Round> rounds_of(const ReportData& data);

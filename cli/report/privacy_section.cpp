@@ -7,6 +7,7 @@
 
 #include "cli/report/chart.hpp"
 #include "cli/report/html_parts.hpp"
+#include "cli/report/svg_text.hpp"
 #include "cli/support/privacy_claim.hpp"
 
 namespace hippocrypt::cli {
@@ -104,6 +105,16 @@ std::string reported_section(const ReportedView& view) {
 
 }  // namespace
 
+std::string claim_lists() {
+  const auto list = [](const auto& lines) {
+    std::string items;
+    for (const char* line : lines) items += "<li>" + markup_text(line) + "</li>\n";
+    return "<ul>\n" + items + "</ul>\n";
+  };
+  return html_paragraph("Covered:") + list(claim_covers) + html_paragraph("Assumed:") +
+         list(claim_assumes);
+}
+
 std::string privacy_section(const ReportData& data) {
   if (data.reported) return html_section("Privacy", reported_section(*data.reported));
   std::string body =
@@ -114,11 +125,9 @@ std::string privacy_section(const ReportData& data) {
           "lots that overflow). All runs on the hospital's ledger count. Epsilon is the smaller "
           "of two upper bounds, PLD and RDP.",
           claim_sentence(data.unit), data.unit, data.record.delta));
-  body += html_paragraph("Covered: " + sentence_of(claim_covers) +
-                         " The losses, counts and times on this page are outside the claim.");
-  body += html_paragraph("Assumed: " + sentence_of(claim_assumes) +
-                         " With ledger = \"run\", a simulation draws its batches from its seed, so "
-                         "its epsilon is what it would be with batches that nobody can predict.");
+  body += claim_lists();
+  body +=
+      html_paragraph("Losses on this page are outside the claim, and so are its counts and times.");
   for (const auto& row : data.privacy) {
     for (const auto& remark : row.remarks)
       body += html_paragraph(row.hospital + ": " + remark + ".");

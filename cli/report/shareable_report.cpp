@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "cli/report/html_parts.hpp"
 #include "cli/report/svg_text.hpp"
 #include "cli/support/privacy_claim.hpp"
@@ -42,8 +44,9 @@ std::string totals_table(const federation::StatementSummary& summary) {
 }
 
 std::string stated_run_section(const federation::StatedRun& run) {
-  std::string body = html_paragraph(fmt::format("Sampling rate {:g}, noise multiplier {:g}.",
-                                                run.sampling_rate, run.noise_multiplier));
+  std::string body =
+      html_paragraph(fmt::format("The settings are sampling rate {:g} and noise multiplier {:g}.",
+                                 run.sampling_rate, run.noise_multiplier));
   if (run.planned_epsilon) {
     body += html_paragraph(fmt::format(
         "For this run alone, these settings give epsilon {} at delta {:g} for adding or removing "
@@ -64,6 +67,12 @@ std::string stated_run_section(const federation::StatedRun& run) {
                            {"epsilon of its ledger", "number"},
                            {"neighbours", "text"}},
                           rows);
+  const auto is_cut = [](const auto& hospital) { return hospital.relation == "replace_one"; };
+  if (std::any_of(run.hospitals.begin(), run.hospitals.end(), is_cut)) {
+    body += html_paragraph(
+        "\"Replace one\" shows that a hospital had more patients than privacy.patients, and it may "
+        "have raised its noise for that. Epsilon does not cover this one fact.");
+  }
   return html_section("Run " + run.run, body);
 }
 
@@ -83,9 +92,7 @@ std::string shareable_report(const federation::AdapterStatement& statement,
   for (const auto& run : statement.runs) body += stated_run_section(run);
   if (summary.status != "not_private" && !summary.unit.empty()) {
     body += html_section("What epsilon means",
-                         html_paragraph(claim_sentence(summary.unit)) +
-                             html_paragraph("Covered: " + sentence_of(claim_covers)) +
-                             html_paragraph("Assumed: " + sentence_of(claim_assumes)));
+                         html_paragraph(claim_sentence(summary.unit)) + claim_lists());
   }
   return html_page(title, body, software + ". This page loads nothing from anywhere.");
 }

@@ -126,7 +126,16 @@ std::string name_it(std::string_view field) {
       field);
 }
 
-Error no_text(std::span<const std::string> names, const FieldNames& given) {
+/// In a table without a header, or an object with a key for each patient, the "names" are ids.
+bool may_be_an_id(const std::string& name) {
+  constexpr std::ptrdiff_t fewest_digits = 3;
+  return std::count_if(name.begin(), name.end(), [](char c) { return c >= '0' && c <= '9'; }) >=
+         fewest_digits;
+}
+
+Error no_text(std::span<const std::string> found, const FieldNames& given) {
+  std::vector<std::string> names{found.begin(), found.end()};
+  std::replace_if(names.begin(), names.end(), may_be_an_id, "(a name that may be an id)");
   if (!given.text.empty()) {
     return Error{Errc::malformed, fmt::format("there is no field '{}'; the fields are {}",
                                               shown(given.text), list_names(names))};

@@ -72,6 +72,8 @@ class MarkedOutputTest(FrontEndTest):
             ({"": lines({"text": "a", "split": SECRET})}, ":1: "),
             ({"": lines({"text": "a", "patient_id": SECRET + "\nhas a cough"})}, ":1: "),
             ({"": lines({"messages": [{"role": SECRET, "content": "a"}]})}, ":1: "),
+            ({"": json.dumps({SECRET: "has a cough"})}, ":1: "),
+            ({"": f"{SECRET},cough\n"}, ":1: "),
             ({f"{SECRET}/a.txt": "a", f"{SECRET}/a.ann": f"T1 {SECRET}"}, "text 1 "),
             ({"A/a.txt": "a", f"{SECRET}/a.txt": lines({"text": "a"})}, "text 2 "),
         )):

@@ -175,7 +175,7 @@ TEST_F(NoteFileTest, EndlessNewNamesOfFieldsAreNotAllKept) {
 TEST_F(NoteFileTest, OverlongNamesAndControlCharactersAreRefused) {
   expect_error(line(std::string(129, 'P'), "N1", "train"), Errc::malformed,
                "the patient's id must have at most");
-  expect_error(line("P-1", "N\\n1", "train"), Errc::malformed, "the note's id 'N?1'");
+  expect_error(line("P-1", "N\\n1", "train"), Errc::malformed, "the note's id must have");
 }
 
 TEST_F(NoteFileTest, WhatHasNoTextOrNoPatientIsLeftOutAndCounted) {

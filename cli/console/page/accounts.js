@@ -12,10 +12,11 @@ export function hospitalQuestion(source, accounts, changed) {
   const input = element("input", { name: "hospital", value: source.hospital, autocomplete: "off", oninput: () => set(input.value) });
   const offer = ({ hospital, epsilon }) => button(`${hospital} (epsilon ${number(epsilon ?? "unlimited")} spent)`,
     () => set((input.value = hospital)), { class: "user-text" });
+  const offers = () => (accounts.length === 0 ? element("p", { class: "soft" }, "This machine has no account yet.")
+    : element("div", { class: "row", role: "group", "aria-label": "Accounts on this machine" }, "Accounts on this machine:", accounts.map(offer)));
   return element("div", {},
     field("Hospital", input, " Its privacy account goes by this name, so give the same one for every export of its notes."),
-    accounts.length === 0 ? element("p", { class: "soft" }, "This machine has no account yet.")
-      : element("div", { class: "row", role: "group", "aria-label": "Accounts on this machine" }, "Accounts on this machine:", accounts.map(offer)));
+    accounts instanceof Error ? problem(accounts) : offers());
 }
 
 const spendingColumns = [{ name: "Account", css: "name" }, { name: "Spent so far", css: "number" },

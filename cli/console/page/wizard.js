@@ -15,7 +15,7 @@ const begin = () => ({ notes: [], model: "data/model", epsilon: "", patients: ""
 
 export async function showWizard(content) {
   const answers = begin();
-  const [{ models }, { accounts }] = await Promise.all([get("/api/models"), get("/api/accounts")]);
+  const [{ models }, { accounts }] = await Promise.all([get("/api/models"), get("/api/accounts").catch((error) => ({ accounts: error }))]);
   const place = element("div");
   const list = element("ol", { class: "steps", "aria-label": "Steps" });
   content.append(element("h1", {}, "New training"), list, place);
@@ -213,7 +213,7 @@ function privacyStep(answers, way) {
   draft();
   return [element("h2", {}, "How well are patients to be protected?"),
     field("Epsilon", input("epsilon", { name: "epsilon", placeholder: "8" }), " It bounds what the model can reveal about any single patient. 1 is strict, 8 is usual."),
-    field("Number of patients", input("patients", { name: "patients", placeholder: "500" }), " A round number that no hospital exceeds by much. It becomes public, so do not count."),
+    field("Number of patients", input("patients", { name: "patients", placeholder: "500" }), " A round number that no hospital exceeds; one that does needs more noise or a larger epsilon. It becomes public, so do not count."),
     answers.notes.every(isInvented) ? "" : field("Budget", input("budget", { name: "budget" }),
       " The largest epsilon that all trainings of a hospital may reach together. If empty, it is this training's epsilon, which leaves nothing for another."),
     field("Rounds", input("rounds", { name: "rounds" }), " More rounds learn more, take longer and need more noise each."),
@@ -231,14 +231,16 @@ function promise({ end, delta_total: delta }) {
 const fewPatients = 300;
 
 function effect({ plan, curve }, patients) {
-  const end = plan.hospitals[0].privacy;
+  const spent = ({ end }) => end.epsilon ?? Infinity;
+  const end = plan.hospitals.map((one) => one.privacy).reduce((most, one) => (spent(one) > spent(most) ? one : most));
   const noise = plan.derived.find((setting) => setting.key.endsWith("noise_multiplier"));
   const warnings = plan.hospitals.flatMap((one) => one.warnings.map((text) => element("p", { class: "note user-text" }, `${one.name}: ${text}`)));
   return [element("p", {}, promise(end)),
     plan.budgets_suffice ? null : element("p", { class: "error" }, "What is left of the budget does not cover this training. Lower its epsilon, or raise the budget."),
     patients < fewPatients ? element("p", { class: "note" }, "With so few patients, the noise that hides each one also hides most of what they have in common: expect the model to learn little.") : null,
-    facts([["Epsilon at the end", number(end.end.epsilon)], ["Budget", end.budget ?? "unlimited"], ["Noise multiplier", noise ? Number(noise.value).toPrecision(3) : null]]),
-    ...warnings, picture(curve)].filter(Boolean);
+    facts([["Epsilon at the end", number(end.end.epsilon)], ["Budget", end.budget ?? "unlimited"], ["Noise multiplier, at least", noise ? Number(noise.value).toPrecision(3) : null]]),
+    ...warnings, picture(curve),
+    element("p", { class: "soft" }, "The curve shows this training alone, at a hospital that does not exceed the number of patients.")].filter(Boolean);
 }
 
 // Cost
