@@ -57,9 +57,7 @@ class ActionVisitor {
     reach("sent");
   }
   void operator()(federation::TrainRound& action) const {
-    auto& signals = *self_->state.signals;
-    signals.stop = false;
-    signals.step = 0;
+    self_->state.signals->stop = false;
     self_->send(self_->state.worker, train_atom::value, std::move(action.start));
   }
   void operator()(const federation::StopTraining&) const { self_->state.signals->stop = true; }
@@ -131,7 +129,6 @@ void on_frame(ClientSelf self, const Frame& frame) {
 
 void on_tick(ClientSelf self) {
   auto& state = self->state;
-  state.session->on_step(state.signals->step);
   send_up(self, frame_of(state.session->heartbeat()));
   const double pause = state.spec.options.config->rounds.heartbeat_s;
   self->delayed_send(self, std::chrono::nanoseconds{std::llround(pause * 1e9)}, tick_atom::value);

@@ -32,6 +32,10 @@ void note(WorkerSelf self, std::string text) {
   tell_note(self->state.spec.observer, name_of(self), std::move(text));
 }
 
+void note_warnings(WorkerSelf self) {
+  for (std::string& warning : self->state.hospital->take_warnings()) note(self, std::move(warning));
+}
+
 /// Says why the blind server is no longer believed. A container engine would otherwise start the
 /// hospital again and again, and every start would cost a lot and give the server another try.
 std::filesystem::path caught_file(WorkerSelf self) {
@@ -47,7 +51,8 @@ Status check_server_not_caught(WorkerSelf self) {
 
 Status set_up(WorkerSelf self, HospitalReady& ready) {
   auto& state = self->state;
-  const auto& options = state.spec.options;
+  auto& options = state.spec.options;
+  options.interrupt = state.spec.stop;
   HIPPOCRYPT_TRY(state.lock, FileLock::take(options.folder / "lock"));
   if (options.config->encryption.uses_server()) {
     HIPPOCRYPT_TRY_VOID(check_server_not_caught(self));
@@ -70,6 +75,7 @@ Status set_up(WorkerSelf self, HospitalReady& ready) {
   const std::string unchecked = federation::unchecked_server_warning(*options.config);
   if (!unchecked.empty()) note(self, "warning: " + unchecked);
   HIPPOCRYPT_TRY_VOID(state.hospital->measure_start(watcher));
+  note_warnings(self);
   ready.join = state.hospital->join();
   return {};
 }
@@ -135,7 +141,6 @@ bool withdraws(WorkerSelf self) {
 void train(WorkerSelf self, const federation::RoundStart& start) {
   auto& spec = self->state.spec;
   const auto on_step = [&](const federation::StepReport& report) {
-    spec.signals->step = static_cast<std::uint32_t>(report.step);
     tell(spec.observer, federation::Progress{federation::ProgressKind::step,
                                              name_of(self),
                                              start.round,
@@ -150,11 +155,13 @@ void train(WorkerSelf self, const federation::RoundStart& start) {
   auto update = self->state.hospital->train(start, spec.signals->stop, on_step);
   const std::string wraps = wrap_warning(self->state.hospital->oracle());
   if (!wraps.empty()) note(self, wraps);
+  note_warnings(self);
   tell_round(self, update, before_it, began, before);
   if (!withdraws(self)) self->send(spec.client, trained_atom::value, std::move(update));
 }
 
 void finish(WorkerSelf self, federation::Report report) {
+  note_warnings(self);
   tell(self->state.spec.observer, std::move(report));
   if (!withdraws(self)) self->send(self->state.spec.client, finish_atom::value);
 }

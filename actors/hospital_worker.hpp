@@ -16,8 +16,7 @@ namespace hippocrypt::actors {
 
 /// What the hospital's actor and its worker both see.
 struct WorkerSignals {
-  std::atomic<bool> stop{false};       ///< end the training at its next step
-  std::atomic<std::uint32_t> step{0};  ///< of the round that is being trained
+  std::atomic<bool> stop{false};  ///< end the training at its next step
 };
 
 /// What set-up has made, or why the hospital cannot take part, which may also show later.

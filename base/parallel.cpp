@@ -8,6 +8,7 @@
 #include <exception>
 
 #include "base/check.hpp"
+#include "base/flush_denormals.hpp"
 #include "base/machine_limits.hpp"
 
 namespace hippocrypt {
@@ -50,15 +51,17 @@ namespace {
 void run(std::size_t pieces, std::size_t threads, Piece piece, const void* context) {
   if (has_core_share) threads = std::min(threads, (machine_threads() - 1) / core_shares + 1);
   const std::size_t workers = std::min(threads, pieces);
-  if (workers <= 1) {
+  if (workers <= 1 || omp_in_parallel() != 0) {
     for (std::size_t i = 0; i < pieces; ++i) piece(context, i, 0);
     return;
   }
   std::atomic<bool> failed{false};
   std::exception_ptr failure;
+  const unsigned callers_mode = FloatMode::current();
 #pragma omp parallel for schedule(dynamic) num_threads(static_cast <int>(workers))
   for (std::int64_t i = 0; i < static_cast<std::int64_t>(pieces); ++i) {
     if (failed.load(std::memory_order_relaxed)) continue;
+    const FloatMode mode{callers_mode};
     try {
       piece(context, static_cast<std::size_t>(i), static_cast<std::size_t>(omp_get_thread_num()));
     } catch (...) {

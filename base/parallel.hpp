@@ -26,7 +26,8 @@ namespace parallel {
 using Piece = void (*)(const void* context, std::size_t index, std::size_t worker);
 /// Runs every piece once on up to `threads` threads, the caller's among them, in any order; returns
 /// when all are done. The first exception of a piece (out of memory) leaves on the caller's thread;
-/// pieces that had not started by then are left out.
+/// pieces that had not started by then are left out. A call from a piece that runs beside others
+/// stays on its thread.
 void run(std::size_t pieces, std::size_t threads, Piece piece, const void* context);
 }  // namespace parallel
 

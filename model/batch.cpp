@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cmath>
 
 namespace hippocrypt::model {
@@ -35,11 +34,7 @@ Status check_inputs(const Batch& batch, const ModelConfig& config) {
         fmt::format("the batch's inputs are ({}, {}); its {} tokens need ({}, {})", inputs.rows(),
                     inputs.cols(), batch.tokens.size(), config->hidden, batch.tokens.size())};
   }
-  const auto& values = inputs.values();
-  if (std::all_of(values.begin(), values.end(), [](float x) { return std::isfinite(x); })) {
-    return {};
-  }
-  return Error{Errc::not_finite, "the batch's inputs hold NaN or infinity"};
+  return {};
 }
 
 }  // namespace

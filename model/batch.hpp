@@ -33,12 +33,15 @@ struct Batch {
   Matrix inputs = {};
   /// Above 0, `inputs` is the residual stream before this block, and the blocks below are skipped.
   std::size_t first_block = 0;
+  /// The head also works on tokens of weight 0, so that its time does not show how many are
+  /// learned. It changes no result.
+  bool head_takes_all = false;
 };
 
 /// Errors: out_of_range (a token outside the vocabulary, a sequence that is empty, out of order or
 /// beyond the tokens), limit_exceeded (a sequence longer than max_context), mismatch (loss weights
 /// that do not fit the tokens, or where nothing can be predicted; inputs of another shape),
-/// not_finite (a loss weight, an input).
+/// not_finite (a loss weight).
 Status check_batch(const Batch& batch, const ModelConfig& config);
 
 /// Appends a sequence with the given weight at every position that has a next token.

@@ -75,10 +75,10 @@ class ChunkedHead {
   gemm_kernels::Int16Kernel* kernel_ = nullptr;
 };
 
-std::vector<std::size_t> weighted_tokens(const Batch& batch) {
+std::vector<std::size_t> head_tokens(const Batch& batch) {
   std::vector<std::size_t> out;
   for (std::size_t t = 0; t < batch.loss_weight.size(); ++t) {
-    if (batch.loss_weight[t] != 0.0F) out.push_back(t);
+    if (batch.head_takes_all || batch.loss_weight[t] != 0.0F) out.push_back(t);
   }
   return out;
 }
@@ -128,7 +128,8 @@ class HeadBlock {
         softmax_{chunks_, columns.size()},
         nll_(columns.size()) {
     for (const std::size_t column : columns) {
-      targets_.push_back(batch.tokens[column + 1]);
+      // A token of weight 0 may have no next one, and its target does not matter.
+      targets_.push_back(batch.tokens[std::min(column + 1, batch.tokens.size() - 1)]);
       weights_.push_back(from_float<T>(batch.loss_weight[column]));
       HIPPOCRYPT_CHECK(targets_.back() < head.table().rows());
     }
@@ -227,8 +228,7 @@ class HeadPass {
     HIPPOCRYPT_CHECK(sinks.dx != nullptr || sinks.dhead == nullptr);
     report_.nll.resize(batch.tokens.size());
     if (sinks.dx != nullptr) *sinks.dx = MatrixT<T>{x.rows(), x.cols()};
-    columns_ = weighted_tokens(batch);
-    report_.predicted = columns_.size();
+    columns_ = head_tokens(batch);
     if (columns_.empty()) return;
     width_ = block_tokens(head.rows(), columns_.size());
     logits_ = MatrixT<T>::for_overwrite(head.rows(), width_);
@@ -257,6 +257,8 @@ class HeadPass {
  private:
   void add(const HeadBlock<T>& block, std::span<const std::size_t> columns) {
     for (std::size_t c = 0; c < columns.size(); ++c) {
+      if (batch_.loss_weight[columns[c]] == 0.0F) continue;
+      ++report_.predicted;
       const T nll = block.nll()[c];
       report_.nll[columns[c]] = nll;
       report_.weighted_nll +=
@@ -270,7 +272,7 @@ class HeadPass {
   const Batch& batch_;
   const HeadSinksT<T>& sinks_;
   std::size_t threads_;
-  std::vector<std::size_t> columns_;  ///< with a weight, in order
+  std::vector<std::size_t> columns_;  ///< that the head works on, in order
   std::size_t next_ = 0;              ///< of columns_
   std::size_t width_ = 1;
   MatrixT<T> logits_;

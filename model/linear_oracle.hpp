@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <utility>
 
 #include "base/matrix.hpp"
 #include "base/result.hpp"
@@ -53,8 +54,9 @@ template <class T>
 class LinearOracleT {
  public:
   virtual ~LinearOracleT() = default;
-  /// Y = W·X. x (in, tokens) → (out, tokens). Errors: not_finite, unavailable, deadline, malformed,
-  /// mismatch, cancelled, unsupported (the head, where it is not offered).
+  /// Y = W·X. x (in, tokens) → (out, tokens). Errors: not_finite (outside run_whole()),
+  /// unavailable, deadline, malformed, mismatch, cancelled, unsupported (the head, where it is not
+  /// offered).
   virtual Result<MatrixT<T>> forward(LinearSite site, ConstMatrixViewT<T> x) = 0;
   /// dX = Wᵀ·dY. dy (out, tokens) → (in, tokens). The same errors.
   virtual Result<MatrixT<T>> backward(LinearSite site, ConstMatrixViewT<T> dy) = 0;
@@ -74,9 +76,16 @@ class LinearOracleT {
     return Ok{};
   }
 
-  /// Runs work whose products belong together, such as the passes of a step. An oracle may hold an
-  /// error back until the end, so nothing that `work` computes may be used unless this succeeds.
-  virtual Status run_whole(const std::function<Status()>& work) { return work(); }
+  /// Runs work whose products belong together, such as the micro-batches of a step. Within it, a
+  /// column that is not finite is no error: its product is not finite either, and no other column
+  /// changes. An oracle may hold other errors back until the end, so nothing that `work` computes
+  /// may be used unless this succeeds.
+  virtual Status run_whole(const std::function<Status()>& work) {
+    const bool before = std::exchange(tolerates_non_finite_, true);
+    Status status = work();
+    tolerates_non_finite_ = before;
+    return status;
+  }
 
   /// An oracle that encrypts runs `work`, a pass over public tokens, to see how large products
   /// get, and uses the checked scale from then on. Others do nothing.
@@ -84,6 +93,13 @@ class LinearOracleT {
   /// Gives the lengths of the privacy units that lie side by side in the next products. No unit may
   /// influence the result of another. They hold until the next call or the end of run_whole().
   virtual void set_units(std::span<const std::size_t> /*tokens*/) {}
+
+ protected:
+  /// Whether the run_whole() of this class is under way.
+  bool tolerates_non_finite() const { return tolerates_non_finite_; }
+
+ private:
+  bool tolerates_non_finite_ = false;
 };
 
 using LinearOracle = LinearOracleT<float>;

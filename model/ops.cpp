@@ -51,7 +51,11 @@ void inverse_root_mean_squares(ConstMatrixViewT<T> x, double epsilon, std::span<
   }
   const T scale = T{1} / from_double<T>(static_cast<double>(x.rows()));
   const T shift = from_double<T>(epsilon);
-  for (std::size_t t = 0; t < tokens; ++t) sum[t] = T{1} / std::sqrt(sum[t] * scale + shift);
+  // The last term is NaN where the squares overflow. Such a token would otherwise become zero, and
+  // nobody would notice that the model has diverged.
+  for (std::size_t t = 0; t < tokens; ++t) {
+    sum[t] = T{1} / std::sqrt(sum[t] * scale + shift) + sum[t] * T{};
+  }
 }
 
 }  // namespace

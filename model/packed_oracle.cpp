@@ -12,7 +12,8 @@ Result<Matrix> PackedOracle::multiply(Transpose transpose, LinearSite site,
   const PackedMatrix& w =
       weights_->matrices.at(site.block * linear_group_count + static_cast<std::size_t>(site.group));
   Matrix y = Matrix::for_overwrite(transpose == Transpose::no ? w.rows() : w.cols(), x.cols());
-  if (!w.multiply(transpose, x, y.view(), threads_)) return not_finite_input(site, transpose);
+  const bool is_finite = w.multiply(transpose, x, y.view(), threads_);
+  if (!is_finite && !tolerates_non_finite()) return not_finite_input(site, transpose);
   return y;
 }
 

@@ -14,13 +14,14 @@ namespace {
 
 /// Errors: not_finite; unsupported (a head that is not there).
 template <class T>
-Status check_call(LinearSite site, Transpose transpose, bool offered, ConstMatrixViewT<T> x) {
+Status check_call(LinearSite site, Transpose transpose, bool offered, ConstMatrixViewT<T> x,
+                  bool tolerant) {
   if (!offered) {
     return Error{
         Errc::unsupported,
         "this oracle does not offer the output head; make it from weights that include the head"};
   }
-  if (!all_finite(x)) return not_finite_input(site, transpose);
+  if (!tolerant && !all_finite(x)) return not_finite_input(site, transpose);
   return {};
 }
 
@@ -44,8 +45,8 @@ MatrixT<T> product_in_pieces(std::size_t rows, ConstMatrixViewT<T> x, std::size_
 
 template <class T>
 Result<MatrixT<T>> multiply_exact(LinearSite site, Transpose transpose, ConstMatrixViewT<T> w,
-                                  ConstMatrixViewT<T> input, std::size_t threads) {
-  HIPPOCRYPT_TRY_VOID(check_call<T>(site, transpose, w.rows() != 0, input));
+                                  ConstMatrixViewT<T> input, std::size_t threads, bool tolerant) {
+  HIPPOCRYPT_TRY_VOID(check_call<T>(site, transpose, w.rows() != 0, input, tolerant));
   const bool is_forward = transpose == Transpose::no;
   const auto multiply = [&](std::size_t row, ConstMatrixViewT<T> x, MatrixViewT<T> y) {
     gemm<T>(transpose, is_forward ? w.row_block(row, y.rows()) : w.columns(row, y.rows()),
@@ -68,8 +69,8 @@ Matrix dequantize(const QuantizedMatrix& w, std::size_t row, std::size_t rows, s
 }
 
 Result<Matrix> multiply_quantized(LinearSite site, Transpose transpose, const QuantizedMatrix& w,
-                                  ConstMatrixView input, std::size_t threads) {
-  HIPPOCRYPT_TRY_VOID(check_call<float>(site, transpose, w.rows != 0, input));
+                                  ConstMatrixView input, std::size_t threads, bool tolerant) {
+  HIPPOCRYPT_TRY_VOID(check_call<float>(site, transpose, w.rows != 0, input, tolerant));
   const bool is_forward = transpose == Transpose::no;
   const auto multiply = [&](std::size_t row, ConstMatrixView x, MatrixView y) {
     const Matrix wide = is_forward ? dequantize(w, row, y.rows(), 0, w.cols)
@@ -97,12 +98,14 @@ PlainFp32OracleT<T>::PlainFp32OracleT(const BaseWeightsT<T>& weights, std::size_
 
 template <class T>
 Result<MatrixT<T>> PlainFp32OracleT<T>::forward(LinearSite site, ConstMatrixViewT<T> x) {
-  return multiply_exact<T>(site, Transpose::no, weights_.at(site), x, threads_);
+  return multiply_exact<T>(site, Transpose::no, weights_.at(site), x, threads_,
+                           this->tolerates_non_finite());
 }
 
 template <class T>
 Result<MatrixT<T>> PlainFp32OracleT<T>::backward(LinearSite site, ConstMatrixViewT<T> dy) {
-  return multiply_exact<T>(site, Transpose::yes, weights_.at(site), dy, threads_);
+  return multiply_exact<T>(site, Transpose::yes, weights_.at(site), dy, threads_,
+                           this->tolerates_non_finite());
 }
 
 template class PlainFp32OracleT<float>;
@@ -153,11 +156,13 @@ const QuantizedMatrix& PlainInt8Oracle::at(LinearSite site) const {
 }
 
 Result<Matrix> PlainInt8Oracle::forward(LinearSite site, ConstMatrixView x) {
-  return multiply_quantized(site, Transpose::no, at(site), x, threads_);
+  return multiply_quantized(site, Transpose::no, at(site), x, threads_,
+                            this->tolerates_non_finite());
 }
 
 Result<Matrix> PlainInt8Oracle::backward(LinearSite site, ConstMatrixView dy) {
-  return multiply_quantized(site, Transpose::yes, at(site), dy, threads_);
+  return multiply_quantized(site, Transpose::yes, at(site), dy, threads_,
+                            this->tolerates_non_finite());
 }
 
 }  // namespace hippocrypt::model

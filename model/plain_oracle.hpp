@@ -20,7 +20,7 @@ namespace hippocrypt::model {
 Error not_finite_input(LinearSite site, Transpose transpose);
 
 /// Exact weights, the head's too if they are there. Errors: not_finite (an input with NaN or
-/// infinity, as the encrypted oracle refuses it), unsupported (the head, where it is not offered).
+/// infinity, outside run_whole()), unsupported (the head, where it is not offered).
 template <class T>
 class PlainFp32OracleT final : public LinearOracleT<T> {
  public:

@@ -13,21 +13,16 @@ class SplitOracle final : public LinearOracle {
 
   Result<Matrix> forward(LinearSite site, ConstMatrixView x) override;
   Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override;
-  /// An overflow at home is held back like one at the server, which would otherwise see the step
-  /// break off.
   Status run_whole(const std::function<Status()>& work) override;
   Status calibrate(const std::function<Status()>& work) override { return server_.calibrate(work); }
   void set_units(std::span<const std::size_t> tokens) override { server_.set_units(tokens); }
 
  private:
-  using Product = Result<Matrix> (LinearOracle::*)(LinearSite, ConstMatrixView);
-  Result<Matrix> multiply(Product product, LinearSite site, ConstMatrixView x);
+  LinearOracle& oracle_of(LinearSite site) { return site.block < server_blocks_ ? server_ : home_; }
 
   LinearOracle& server_;
   LinearOracle& home_;
   std::size_t server_blocks_;
-  bool is_whole_ = false;
-  Status held_back_;
 };
 
 }  // namespace hippocrypt::model

@@ -56,8 +56,7 @@ struct TransformerT<T>::Pass {
     for (std::size_t b = batch.first_block; b < blocks; ++b) {
       const bool keeps = !caches.empty() && b >= first_adapted();
       HIPPOCRYPT_TRY(x, block_forward<T>(context, b, std::move(x), keeps ? &caches[b] : nullptr));
-      if (keeps && spill != nullptr)
-        HIPPOCRYPT_TRY_VOID(spilled[b].put_away(caches[b], spill->file));
+      if (keeps && has_file()) HIPPOCRYPT_TRY_VOID(spilled[b].put_away(caches[b], *spill->file));
     }
     return x;
   }
@@ -85,7 +84,7 @@ struct TransformerT<T>::Pass {
     MatrixT<T> d = top_gradient(dh, gradient);
     const std::size_t first = first_adapted();
     for (std::size_t b = caches.size(); b-- > first;) {
-      if (spill != nullptr) HIPPOCRYPT_TRY_VOID(spilled[b].bring_back(spill->file));
+      if (has_file()) HIPPOCRYPT_TRY_VOID(spilled[b].bring_back(*spill->file));
       BlockSinksT<T> sinks = sinks_of(b, tape);
       sinks.gradient = gradient;
       if (backprop == Backprop::top_gradient) {
@@ -109,6 +108,8 @@ struct TransformerT<T>::Pass {
                          context.options.threads);
     return d;
   }
+
+  bool has_file() const { return spill != nullptr && spill->file != nullptr; }
 
   std::size_t first_adapted() const {
     return context.adapter == nullptr ? 0 : context.adapter->first_block();

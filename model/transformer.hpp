@@ -27,10 +27,10 @@ struct StepT {
 };
 using Step = StepT<float>;
 
-/// Keeps no more than one block of a pass in memory.
+/// Keeps no more than one block's tape in memory, and with a file one block's activations.
 template <class T>
 struct SpillT {
-  SealedFile& file;  ///< takes the activations
+  SealedFile* file;  ///< takes the activations, unless it is null
   /// Takes the tape of a single block, which is then dropped. Blocks count from the adapter's
   /// first.
   std::function<Status(std::size_t block, const LoraTapeT<T>& tape)> take_tape;

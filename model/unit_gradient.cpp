@@ -33,12 +33,6 @@ void for_each_factor(const LoraTapeT<T>& tape, std::size_t layer, const Body& bo
   }
 }
 
-std::size_t count_tokens(std::span<const SequenceSpan> ranges) {
-  return std::accumulate(
-      ranges.begin(), ranges.end(), std::size_t{0},
-      [](std::size_t sum, const SequenceSpan& range) { return sum + range.count; });
-}
-
 /// out (left rows, right rows) = sum over the ranges of left[:,t] * right[:,t]^T.
 template <class T>
 void outer_products(const Factor<T>& factor, std::span<const SequenceSpan> ranges,
@@ -52,61 +46,6 @@ void outer_products(const Factor<T>& factor, std::span<const SequenceSpan> range
   }
   if (accumulate) return;
   for (std::size_t r = 0; r < out.rows(); ++r) std::fill(out.row(r).begin(), out.row(r).end(), T{});
-}
-
-/// The ranges' columns side by side, in double precision.
-MatrixT<double> gathered(ConstMatrixViewT<float> matrix, std::span<const SequenceSpan> ranges) {
-  MatrixT<double> out{matrix.rows(), count_tokens(ranges)};
-  for (std::size_t r = 0; r < matrix.rows(); ++r) {
-    auto at = out.row(r).begin();
-    for (const SequenceSpan& range : ranges) {
-      const auto from = matrix.row(r).subspan(range.begin, range.count);
-      at = std::copy(from.begin(), from.end(), at);
-    }
-  }
-  return out;
-}
-
-/// (columns, columns): every column times every column.
-MatrixT<double> gram(const MatrixT<double>& matrix) {
-  MatrixT<double> out{matrix.cols(), matrix.cols()};
-  gemm<double>(Transpose::yes, matrix.view(), Transpose::no, matrix.view(), out.view());
-  return out;
-}
-
-double square_by_gram(const Factor<float>& factor, std::span<const SequenceSpan> ranges) {
-  const MatrixT<double> left = gram(gathered(factor.left, ranges));
-  const MatrixT<double> right = gram(gathered(factor.right, ranges));
-  const double square =
-      std::inner_product(left.values().begin(), left.values().end(), right.values().begin(), 0.0);
-  // Rounding may take a square that is zero below it; a NaN must stay one.
-  return square < 0.0 ? 0.0 : square;
-}
-
-double square_by_product(const Factor<float>& factor, std::span<const SequenceSpan> ranges,
-                         std::vector<float>& memory) {
-  if (memory.size() < factor.size()) memory.resize(factor.size());
-  outer_products<float>(
-      factor, ranges,
-      {memory.data(), factor.left.rows(), factor.right.rows(), factor.right.rows()});
-  constexpr std::size_t lanes = 8;
-  double sums[lanes] = {};
-  std::size_t i = 0;
-  for (; i + lanes <= factor.size(); i += lanes) {
-    for (std::size_t lane = 0; lane < lanes; ++lane) {
-      const auto value = static_cast<double>(memory[i + lane]);
-      sums[lane] += value * value;
-    }
-  }
-  for (; i < factor.size(); ++i)
-    sums[0] += static_cast<double>(memory[i]) * static_cast<double>(memory[i]);
-  return std::accumulate(std::begin(sums), std::end(sums), 0.0);
-}
-
-/// Multiplications: tokens^2 (p + r) in double precision, which is twice as slow, against
-/// tokens * p * r.
-bool prefers_gram(const Factor<float>& factor, std::size_t tokens) {
-  return 2 * tokens * (factor.left.rows() + factor.right.rows()) < factor.size();
 }
 
 std::vector<std::size_t> sizes_of(const std::vector<LoraTargetShape>& shapes, std::size_t blocks,
@@ -159,31 +98,36 @@ void unit_gradient(const LoraTapeT<T>& tape, std::span<const SequenceSpan> unit_
   });
 }
 
-std::vector<double> unit_squares(const LoraTape& tape,
-                                 std::span<const std::vector<SequenceSpan>> units,
-                                 std::size_t threads, NormBy by) {
-  const std::size_t layers = tape.blocks.size() * tape.shapes.size();
-  std::vector<double> squares(units.size() * layers, 0.0);
-  std::vector<std::vector<float>> memory(threads);
-  run_pieces(layers, threads, [&](std::size_t layer, std::size_t worker) {
-    for (std::size_t unit = 0; unit < units.size(); ++unit) {
-      const std::size_t tokens = count_tokens(units[unit]);
-      for_each_factor(tape, layer, [&](const Factor<float>& factor) {
-        const bool gram_is_used =
-            by == NormBy::gram || (by == NormBy::automatic && prefers_gram(factor, tokens));
-        squares[unit * layers + layer] +=
-            gram_is_used ? square_by_gram(factor, units[unit])
-                         : square_by_product(factor, units[unit], memory[worker]);
-      });
-    }
-  });
-  return squares;
+double square_of_layer(std::span<const float> gradient) {
+  constexpr std::size_t lanes = 8;
+  double sums[lanes] = {};
+  const auto square = [&](std::size_t i) {
+    return static_cast<double>(gradient[i]) * static_cast<double>(gradient[i]);
+  };
+  std::size_t i = 0;
+  for (; i + lanes <= gradient.size(); i += lanes) {
+    for (std::size_t lane = 0; lane < lanes; ++lane) sums[lane] += square(i + lane);
+  }
+  for (; i < gradient.size(); ++i) sums[0] += square(i);
+  return std::accumulate(std::begin(sums), std::end(sums), 0.0);
 }
 
 std::vector<double> unit_squares(const LoraTape& tape,
                                  std::span<const std::vector<SequenceSpan>> units,
                                  std::size_t threads) {
-  return unit_squares(tape, units, threads, NormBy::automatic);
+  const auto sizes = layer_sizes(tape);
+  const std::size_t layers = sizes.size();
+  std::vector<double> squares(units.size() * layers, 0.0);
+  std::vector<std::vector<float>> memory(threads);
+  run_pieces(layers, threads, [&](std::size_t layer, std::size_t worker) {
+    std::vector<float>& values = memory[worker];
+    values.resize(sizes[layer]);
+    for (std::size_t unit = 0; unit < units.size(); ++unit) {
+      layer_gradient<float>(tape, layer, units[unit], values);
+      squares[unit * layers + layer] = square_of_layer(values);
+    }
+  });
+  return squares;
 }
 
 #define HIPPOCRYPT_INSTANTIATE(T)                                                                  \

@@ -1,6 +1,6 @@
 #pragma once
 // The gradient of any unit (some whole sequences of a batch), cut from the tape of one backward,
-// and its norm without the gradient. A unit must be made of whole sequences: a part of one would
+// and its norm. A unit must be made of whole sequences: a part of one would
 // miss what its other tokens owe to it.
 //
 // An adapted matrix of a block is a layer here. Layers are numbered block after block, target after
@@ -32,19 +32,14 @@ template <class T>
 void unit_gradient(const LoraTapeT<T>& tape, std::span<const SequenceSpan> unit_ranges,
                    std::span<T> flat_out, std::size_t threads = 1);
 
+/// Returns the squared L2 norm of one layer's gradient.
+double square_of_layer(std::span<const float> gradient);
+
 /// Squared L2 norm of the gradient of every unit's layer, unit after unit (units * layers).
-/// A factor's gradient is a product L * R^T over the unit's tokens, so its squared norm is
-/// sum_{t,u} (l_t . l_u)(r_t . r_u): two Gram matrices of tokens by tokens, which is less work than
-/// the product for a unit of fewer tokens than about half the rank ("ghost norm", Li et al. 2022,
-/// arXiv:2110.05679). For longer units the product is made in memory of one layer and forgotten.
+/// It is the norm of the very values that layer_gradient() writes, which are made one layer at a
+/// time and forgotten. A norm from Gram matrices would differ from it where terms cancel.
 std::vector<double> unit_squares(const LoraTape& tape,
                                  std::span<const std::vector<SequenceSpan>> units,
                                  std::size_t threads = 1);
-
-/// How unit_squares() finds a norm; for tests and measurements. `automatic` is the cheaper one.
-enum class NormBy { automatic, gram, product };
-std::vector<double> unit_squares(const LoraTape& tape,
-                                 std::span<const std::vector<SequenceSpan>> units,
-                                 std::size_t threads, NormBy by);
 
 }  // namespace hippocrypt::model

@@ -53,11 +53,6 @@ class CountingTransport final : public protocol::ProductTransport {
   Clock::time_point first_{};
 };
 
-Status stopped(const SiteAuditOptions& options) {
-  if (options.stop == nullptr || !options.stop->load()) return {};
-  return Error{Errc::cancelled, "interrupted"};
-}
-
 /// A site whose ledger charges for nobody.
 Result<std::unique_ptr<federation::LocalSite>> scratch_site(
     const SiteAuditOptions& options, const model::ModelConfig& config, model::ClientWeights weights,
@@ -65,7 +60,8 @@ Result<std::unique_ptr<federation::LocalSite>> scratch_site(
     SentTiles tiles = SentTiles::constant) {
   plan.params.budget = std::numeric_limits<double>::infinity();
   federation::LocalSiteOptions site;
-  site.config = std::make_shared<const federation::FederationConfig>(options.config);
+  site.config =
+      std::make_shared<const federation::FederationConfig>(without_account(options.config));
   site.index = options.hospital;
   site.ledger = options.scratch / "site.sqlite";
   site.run = "audit";
@@ -99,6 +95,18 @@ std::vector<DataUnit> thinned(std::vector<DataUnit> units, std::size_t most) {
 }
 
 }  // namespace
+
+Status stopped(const SiteAuditOptions& options) {
+  if (options.stop == nullptr || !options.stop->load()) return {};
+  return Error{Errc::cancelled, "interrupted"};
+}
+
+federation::FederationConfig without_account(federation::FederationConfig config) {
+  config.privacy.ledger = federation::LedgerPlace::run;
+  config.privacy.budget = std::numeric_limits<double>::infinity();
+  for (auto& hospital : config.hospitals) hospital.budget = config.privacy.budget;
+  return config;
+}
 
 Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
                                            const std::filesystem::path& adapter, std::size_t most) {

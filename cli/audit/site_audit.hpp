@@ -20,6 +20,12 @@ struct SiteAuditOptions {
   const std::atomic<bool>* stop = nullptr;
 };
 
+/// Errors: cancelled.
+Status stopped(const SiteAuditOptions& options);
+
+/// Returns the configuration with a ledger for each run and no budget, so that nobody is charged.
+federation::FederationConfig without_account(federation::FederationConfig config);
+
 /// Loss of the base model less loss with the adapter, a patient (or note) each.
 struct MembershipScores {
   std::vector<double> trained_on, held_out;

@@ -10,7 +10,9 @@
 #include "base/phase_timer.hpp"
 #include "cli/audit/audit_report.hpp"
 #include "cli/audit/invocation.hpp"
+#include "cli/audit/round_time.hpp"
 #include "cli/audit/site_audit.hpp"
+#include "cli/audit/step_sensitivity.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/placement/choice.hpp"
 #include "cli/support/interrupt.hpp"
@@ -70,6 +72,7 @@ class Audit {
     HIPPOCRYPT_TRY_VOID(audit_mechanisms());
     if (config_) {
       HIPPOCRYPT_TRY_VOID(audit_members());
+      HIPPOCRYPT_TRY_VOID(audit_steps());
       HIPPOCRYPT_TRY_VOID(audit_server_view());
     }
     if (report_.checks.empty()) {
@@ -94,7 +97,7 @@ class Audit {
       return restore_placement(config_->encryption, folder_);
     }
     if (named) return config.error();
-    report_.skipped.push_back("membership inference and the server's view: " +
+    report_.skipped.push_back("membership inference, real steps and the server's view: " +
                               config.error().detail);
     return {};
   }
@@ -201,6 +204,37 @@ class Audit {
   std::filesystem::path adapter_folder() const {
     const std::filesystem::path recorded{record_.adapter};
     return is_there(recorded) ? recorded : folder_ / recorded.filename();
+  }
+
+  /// All hospitals run the same code on the same settings, so the first one stands for them.
+  Status audit_steps() {
+    const auto hospital = std::ranges::find_if(record_.hospitals, [this](const auto& each) {
+      return is_chosen(each.name) && index_of(each.name) && each.steps > 0;
+    });
+    if (hospital == record_.hospitals.end()) return {};
+    const SiteAuditOptions options = site_options(*index_of(hospital->name));
+    progress_.begin("steps of " + hospital->name, 2);
+    HIPPOCRYPT_TRY(const LocalSteps steps, open_local_steps(options));
+    HIPPOCRYPT_TRY_VOID(add_or_skip(hospital->name, check_step_sensitivity(options, steps)));
+    progress_.advance(1);
+    if (config_->privacy.constant_time) {
+      HIPPOCRYPT_TRY_VOID(add_or_skip(hospital->name, check_round_time(options, steps)));
+    } else if (!config_->encryption.uses_server()) {
+      report_.skipped.emplace_back(
+          "round time: without privacy.constant_time the time of a round follows its batches");
+    }
+    progress_.end("done");
+    return {};
+  }
+
+  Status add_or_skip(const std::string& hospital, Result<privacy::audit::CheckResult> result) {
+    if (result) {
+      report_.add(hospital, {std::move(result).value()});
+      return {};
+    }
+    if (result.error().code != Errc::out_of_range) return result.error();
+    report_.skipped.push_back(hospital + ": " + result.error().detail);
+    return {};
   }
 
   Status audit_server_view() {

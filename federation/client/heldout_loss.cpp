@@ -35,16 +35,16 @@ Result<double> heldout_loss_of(LocalSite& site, const std::vector<float>& values
   WorkReport report{kind, site.index()};
   for (const DataUnit& part : parts) report.total += part.token_count();
   if (listener) listener(report);
-  const auto predicted = static_cast<double>(predicted_tokens(site.heldout()));
-  double mean = 0;
+  LossSum all;
   for (const DataUnit& part : parts) {
-    HIPPOCRYPT_TRY(const double loss, site.trainer().evaluate(values, part.sequences));
-    mean += loss * (static_cast<double>(predicted_tokens(part.sequences)) / predicted);
+    HIPPOCRYPT_TRY(const LossSum sum, site.trainer().sum_losses(values, part.sequences));
+    all.loss += sum.loss;
+    all.tokens += sum.tokens;
     report.tokens = part.token_count();
     report.done += report.tokens;
     if (listener) listener(report);
   }
-  return mean;
+  return all.mean();
 }
 
 }  // namespace hippocrypt::federation

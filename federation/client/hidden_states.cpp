@@ -28,6 +28,13 @@ void copy_states(ConstMatrixView from, MatrixView to) {
     std::copy_n(from.row(r).data(), to.cols(), to.row(r).data());
 }
 
+/// Gives every column the same public state. Its values have the size of real ones.
+void write_padding(MatrixView to) {
+  for (std::size_t r = 0; r < to.rows(); ++r) {
+    std::ranges::fill(to.row(r), r % 2 == 0 ? 1.0F : -1.0F);
+  }
+}
+
 Status append_states(ConstMatrixView states, SealedFile& file) {
   Matrix dense{states.rows(), states.cols()};
   copy_states(states, dense.view());
@@ -125,12 +132,18 @@ Status HiddenStates::read(const Record& record, MatrixView to) const {
 Status HiddenStates::fill(model::Batch& batch, const Sequences& sequences) {
   batch.first_block = block_;
   batch.inputs = Matrix::for_overwrite(width_, batch.tokens.size());
-  for (std::size_t at = 0, i = 0; at < batch.tokens.size(); ++i) {
-    const std::size_t index =
-        i < sequences.size() ? index_.at(sequences[i]->identity) : next_dummy_++ % records_.size();
-    const std::size_t tokens = std::min(records_[index].tokens, batch.tokens.size() - at);
-    HIPPOCRYPT_TRY_VOID(read(records_[index], batch.inputs.view().columns(at, tokens)));
-    at += tokens;
+  std::size_t at = 0;
+  for (const TokenSequence* sequence : sequences) {
+    const Record& record = records_[index_.at(sequence->identity)];
+    HIPPOCRYPT_TRY_VOID(read(record, batch.inputs.view().columns(at, record.tokens)));
+    at += record.tokens;
+  }
+  write_padding(batch.inputs.view().columns(at, batch.tokens.size() - at));
+  // Records are read and thrown away, so that padding takes as long as notes do.
+  while (at < batch.tokens.size()) {
+    const Record& record = records_[next_dummy_++ % records_.size()];
+    HIPPOCRYPT_TRY_VOID(read(record, Matrix{}.view()));
+    at += record.tokens;
   }
   return {};
 }

@@ -48,7 +48,7 @@ class HiddenStates {
   static Result<HiddenStates> compute(const Source& source, const Work& work);
 
   /// Lets the batch start from the states. It begins with `sequences`, which must be among the
-  /// source's; for the dummies behind them as much is read as for notes. Errors: io.
+  /// source's. The dummies behind them get a fixed public state. Errors: io.
   Status fill(model::Batch& batch, const Sequences& sequences);
 
  private:

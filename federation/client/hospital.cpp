@@ -1,5 +1,8 @@
 #include "federation/client/hospital.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <limits>
 #include <optional>
 
@@ -76,6 +79,8 @@ Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options,
   const SharedModel& model = *opened.model;
   std::unique_ptr<Hospital> hospital{new Hospital};
   hospital->slots_ = options.slots;
+  static const std::atomic<bool> never{false};
+  hospital->interrupt_ = options.interrupt != nullptr ? options.interrupt : &never;
   hospital->on_work_ = std::move(options.on_work);
   hospital->oracle_ = HospitalOracle::create(config.encryption, model.oracle, server,
                                              options.threads, options.random);
@@ -120,38 +125,81 @@ Hospital::Costs Hospital::costs() const {
 Status Hospital::measure_start(const Watcher& watcher) {
   const WorkTurn turn{slots_.get()};
   HIPPOCRYPT_TRY_VOID(site_->prepare(*oracle_, watcher));
+  if (site_->config().privacy.constant_time) HIPPOCRYPT_TRY_VOID(start_constant_time(watcher));
   if (is_measured_) return {};
   HIPPOCRYPT_TRY(report_.loss_before,
                  loss_of(site_->start_values(), "evaluation before", 0, WorkKind::loss_before));
   return rounds_->keep_start(report_.loss_before);
 }
 
+Status Hospital::start_constant_time(const Watcher& watcher) {
+  const FederationConfig& config = site_->config();
+  oracle_->set_capacity(step_room(config.training, config.encryption).pass_tokens);
+  site_->random().seek("constant time", 0, 0, 0);
+  HIPPOCRYPT_TRY(const Seconds full_batch, site_->trainer().time_full_batch(watcher));
+  const ConstantTime time{full_batch, *interrupt_};
+  site_->trainer().use_constant_time(time);
+  const double step = time.step_time().count(), round = step * config.run.steps_per_round;
+  watcher.note(fmt::format("with privacy.constant_time every step takes {:.3g} s", step));
+  if (round > config.rounds.deadline_s) {
+    watcher.note(fmt::format(
+        "warning: a round then takes {:.3g} s, which is more than federation.deadline_s = {:g}; "
+        "raise the deadline or lower run.steps_per_round",
+        round, config.rounds.deadline_s));
+  }
+  return {};
+}
+
 Result<double> Hospital::loss_of(const std::vector<float>& values, const std::string& what,
                                  std::uint32_t round, WorkKind kind) {
-  oracle_->set_capacity(eval_capacity(site_->config().encryption));
+  const FederationConfig& config = site_->config();
+  const std::size_t tokens = eval_capacity(config.encryption);
+  oracle_->set_capacity(tokens);
   site_->random().seek(what, round, 0, 0);
-  return heldout_loss_of(*site_, values, kind, kind == WorkKind::training ? nullptr : on_work_);
+  const auto began = std::chrono::steady_clock::now();
+  auto loss =
+      heldout_loss_of(*site_, values, kind, kind == WorkKind::training ? nullptr : on_work_);
+  ConstantTime* const time = site_->trainer().constant_time();
+  if (time == nullptr || !loss) return loss;
+  // An evaluation costs less than training on as many tokens, or on one micro-batch.
+  const StepRoom room = step_room(config.training, config.encryption);
+  const double steps = static_cast<double>(std::max(tokens, room.pass_tokens)) /
+                       static_cast<double>(room.lot_capacity());
+  HIPPOCRYPT_TRY_VOID(time->wait_after(std::chrono::steady_clock::now() - began, steps));
+  return loss;
+}
+
+Status Hospital::check_global(const std::vector<float>& global) const {
+  const std::size_t size = site_->trainer().round_size();
+  if (global.size() != size) {
+    return Error{Errc::mismatch,
+                 fmt::format("the aggregator's adapter has {} values; this hospital's has {}",
+                             global.size(), size)};
+  }
+  // SCAFFOLD's control variates follow. They are gradients, whose size the clip norm decides.
+  return check_incoming_adapter(std::span{global}.first(adapter_size()));
 }
 
 Result<double> Hospital::loss_of_global(const std::vector<float>& global, const std::string& what,
                                         std::uint32_t round, WorkKind kind) {
-  if (global.size() != site_->trainer().round_size()) {
-    return Error{Errc::mismatch, "the adapter to measure has the wrong size"};
-  }
+  HIPPOCRYPT_TRY_VOID(check_global(global));
   return loss_of(adapter_part(site_->config().aggregation.strategy, global), what, round, kind);
 }
 
 Result<double> Hospital::measure(const RoundStart& start) {
+  HIPPOCRYPT_TRY_VOID(check_incoming_round(start.round, site_->config().run.rounds));
   if (start.round == 1) return report_.loss_before;  // the same adapter
   const WorkTurn turn{slots_.get()};
   return loss_of_global(start.values, "evaluation", start.round, WorkKind::training);
 }
 
-Update Hospital::train(const RoundStart& start, const std::atomic<bool>& stop,
-                       const StepCallback& on_step) {
+Result<Update> Hospital::train_checked(const RoundStart& start, const std::atomic<bool>& stop,
+                                       const StepCallback& on_step) {
+  const FederationConfig& config = site_->config();
+  HIPPOCRYPT_TRY_VOID(check_incoming_round(start.round, config.run.rounds));
+  HIPPOCRYPT_TRY_VOID(check_global(start.values));
   std::optional<WorkTurn> turn{slots_.get()};
   const auto began = std::chrono::steady_clock::now();
-  const FederationConfig& config = site_->config();
   if (!slots_ || !config.encryption.uses_server()) keep_memory_between_steps();
   oracle_->set_capacity(step_room(config.training, config.encryption).pass_tokens);
   const auto report_work = [&](std::uint64_t step, std::uint64_t tokens) {
@@ -168,6 +216,12 @@ Update Hospital::train(const RoundStart& start, const std::atomic<bool>& stop,
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
   turn.reset();
   wait_out(took * (site_->hospital().site.slowness(start.round) - 1), stop);
+  return answer;
+}
+
+Update Hospital::train(const RoundStart& start, const std::atomic<bool>& stop,
+                       const StepCallback& on_step) {
+  auto answer = train_checked(start, stop, on_step);
   Update update;
   if (answer) {
     update = std::move(answer).value();

@@ -42,6 +42,8 @@ struct HospitalOptions {
   std::filesystem::path folder;  ///< where its rounds are kept, to go on from after a crash; needed
   CrashHook on_point;
   WorkListener on_work;
+  /// The user's request to stop, which ends the waits of privacy.constant_time; may be null.
+  const std::atomic<bool>* interrupt = nullptr;
   std::size_t threads = 1;      ///< they change no result
   TokenMemo* tokens = nullptr;  ///< of `model`; may be null
 };
@@ -74,10 +76,12 @@ class Hospital {
   };
   Costs costs() const;
 
-  /// LocalSite::prepare(), then the held-out loss of the adapter as it starts, unless an earlier
-  /// process has measured it. Errors: those of the oracle, io.
+  /// LocalSite::prepare(), the measurement for privacy.constant_time, then the held-out loss of the
+  /// adapter as it starts, unless an earlier process has measured it. Errors: those of the oracle,
+  /// io.
   Status measure_start(const Watcher& watcher = {});
-  /// Held-out loss of what the round begins with. Errors: those of the oracle, mismatch (size).
+  /// Held-out loss of what the round begins with. Errors: those of the oracle, mismatch (size),
+  /// out_of_range (an adapter that is refused).
   Result<double> measure(const RoundStart& start);
   /// Never fails: what went wrong is the update's status and reason. The session fills in hospital
   /// and attempt.
@@ -86,6 +90,13 @@ class Hospital {
   Report finish(const FinalAdapter& final);
   /// The same of a run that ended before its last round: there is no final adapter to measure.
   Report leave();
+  /// The time of a step with privacy.constant_time once measure_start() has found it, or else 0.
+  Seconds step_time() const {
+    const ConstantTime* const time = site_->trainer().constant_time();
+    return time != nullptr ? time->step_time() : Seconds{};
+  }
+  /// As LocalTrainer::take_warnings().
+  std::vector<std::string> take_warnings() { return site_->trainer().take_warnings(); }
 
  private:
   Hospital() = default;
@@ -95,6 +106,11 @@ class Hospital {
                          std::uint32_t round, WorkKind kind);
   Result<double> loss_of_global(const std::vector<float>& global, const std::string& what,
                                 std::uint32_t round, WorkKind kind);
+  /// Errors: mismatch (size), those of check_incoming_adapter.
+  Status check_global(const std::vector<float>& global) const;
+  Result<Update> train_checked(const RoundStart& start, const std::atomic<bool>& stop,
+                               const StepCallback& on_step);
+  Status start_constant_time(const Watcher& watcher);
   Report account() const;
   DurableRounds::Traffic traffic() const { return {oracle_->bytes_up(), oracle_->bytes_down()}; }
 
@@ -103,6 +119,7 @@ class Hospital {
   std::unique_ptr<DurableRounds> rounds_;
   std::shared_ptr<WorkSlots> slots_;  ///< null: no limit
   WorkListener on_work_;
+  const std::atomic<bool>* interrupt_ = nullptr;
   Report report_;
   bool is_measured_ = false;  ///< by an earlier process
 };

@@ -5,16 +5,21 @@
 
 #include <atomic>
 #include <functional>
+#include <limits>
 #include <memory>
+#include <mutex>
 #include <span>
 #include <vector>
 
+#include "federation/client/constant_time.hpp"
 #include "federation/client/drift_correction.hpp"
 #include "federation/client/forward_inputs.hpp"
 #include "federation/client/hidden_states.hpp"
 #include "federation/client/hospital_data.hpp"
+#include "federation/client/incoming_adapter.hpp"
 #include "federation/client/local_optimizer.hpp"
 #include "federation/client/lot_packing.hpp"
+#include "federation/client/run_model.hpp"
 #include "federation/common/federation_config.hpp"
 #include "model/lora_adapter.hpp"
 #include "model/schedule.hpp"
@@ -26,14 +31,25 @@ namespace hippocrypt::federation {
 /// What one step did. Private: it stays at the hospital.
 struct StepReport {
   std::uint64_t step = 0;  ///< within its stretch, from 1
-  double loss = 0;         ///< mean of the lot's units; NaN for an empty lot
+  double loss = 0;         ///< mean of the lot's units whose loss is finite; NaN without any
   double learning_rate = 0;
   std::size_t tokens = 0;      ///< of the lot, without dummies
   std::uint64_t rejected = 0;  ///< units whose gradient was not finite: they added nothing
   std::uint64_t clipped = 0;   ///< units whose gradient was scaled down
   double clip = 0;             ///< the norm to which they were
+  Seconds work{};              ///< the time of its micro-batches, without any wait
 };
 using StepCallback = std::function<void(const StepReport& report)>;
+
+/// The negative log-likelihood of some learned tokens.
+struct LossSum {
+  double loss = 0;
+  std::size_t tokens = 0;
+  double mean() const {
+    return tokens > 0 ? loss / static_cast<double>(tokens)
+                      : std::numeric_limits<double>::quiet_NaN();
+  }
+};
 
 /// Steps that are taken together: the budget is looked at for all of them before the first.
 struct Stretch {
@@ -48,6 +64,8 @@ struct LocalTrainerOptions {
   StepRoom room;
   /// Above 0, nobody sees the passes, and a step takes as many of this size as its lot needs.
   std::size_t micro_batch_tokens = 0;
+  /// Above 1, so many threads each work on a micro-batch of their own and call the oracle at once.
+  std::size_t parallel_micro_batches = 1;
   /// Fill every pass with dummy sequences, worked on like the units' and then thrown away, so that
   /// the time between a step's messages does not follow its lot.
   bool fill_passes = false;
@@ -87,7 +105,8 @@ class LocalTrainer {
   /// Looks whether the budget allows the whole stretch, then moves `values` step by step, each paid
   /// for before its lot is drawn. After an error `values` and the optimizer are as the last whole
   /// step left them, and steps_done() counts it. Errors: budget_exhausted (before the first step,
-  /// unless another process spent meanwhile), cancelled, those of the oracle and ledger.
+  /// unless another process spent meanwhile), cancelled, not_finite (training diverged), those of
+  /// the oracle and ledger.
   Status take_steps(const Stretch& stretch, std::vector<float>& values,
                     const std::atomic<bool>& stop, const StepCallback& on_step);
 
@@ -104,9 +123,25 @@ class LocalTrainer {
                                          const std::atomic<bool>& stop, const StepCallback& on_step,
                                          const KeptSteps& kept = {});
 
-  /// Mean negative log-likelihood a learned token over `sequences`, with adapter values `global`.
+  /// Sums the losses of `sequences` with adapter values `global`. A sequence whose loss is not
+  /// finite is left out.
+  Result<LossSum> sum_losses(const std::vector<float>& global,
+                             const std::vector<TokenSequence>& sequences);
+  /// The mean of sum_losses() for each learned token.
   Result<double> evaluate(const std::vector<float>& global,
                           const std::vector<TokenSequence>& sequences);
+
+  /// Returns warnings for the hospital's own eyes about the work since the last call: values that
+  /// were not finite, and steps that exceeded their constant time.
+  std::vector<std::string> take_warnings();
+
+  /// Measures one step's work on the costliest batch of dummies. It charges nothing and changes no
+  /// result. Errors: cancelled, those of the oracle, io.
+  Result<Seconds> time_full_batch(const Watcher& watcher = {});
+  /// Every later step ends with the wait of `time`.
+  void use_constant_time(ConstantTime time) { constant_time_ = time; }
+  /// Null where steps do not wait.
+  ConstantTime* constant_time() { return constant_time_ ? &*constant_time_ : nullptr; }
 
   const std::vector<DataUnit>& units() const { return units_; }
   /// One pass through the blocks below the adapter, filled like a step's. Errors: the oracle's.
@@ -154,12 +189,13 @@ class LocalTrainer {
     model::Batch batch;
     std::vector<std::vector<model::SequenceSpan>> unit_spans, dummy_spans;
   };
-  Lot pack(const std::vector<std::size_t>& members) const;
+  Lot pack(const std::vector<DataUnit>& units, const std::vector<std::size_t>& members) const;
   void add_dummies(Lot& lot) const;
   void announce_units(const Lot& lot);
   /// Gives the batch what stands in for the embeddings of its sequences, if anything does.
   Status set_inputs(model::Batch& batch, const HiddenStates::Sequences& sequences);
-  Result<model::LossReport> spilled_pass(const Lot& lot, privacy::LotAccumulator& accumulator,
+  Result<model::LossReport> spilled_pass(const Lot& lot, model::Trainable trained,
+                                         privacy::LotAccumulator& accumulator,
                                          privacy::LotAccumulator& discarded);
   /// What a step trains.
   model::Trainable active_at(std::uint64_t step) const;
@@ -170,9 +206,20 @@ class LocalTrainer {
                                          std::uint64_t step);
   /// One step of the optimizer on what is being trained; `values`, which the adapter holds, follow.
   void move(std::vector<float>& values, std::span<const float> gradient, double learning_rate);
-  /// Forward and backward of one pass; adds its units' gradients, and their losses to `loss`.
-  Status pass(const std::vector<std::size_t>& members, privacy::LotAccumulator& accumulator,
-              privacy::LotAccumulator& discarded, double& loss);
+  /// Forward and backward of one micro-batch. Its units' gradients go to `accumulator`, and those
+  /// of its dummies to `discarded`.
+  Result<model::LossReport> add_gradients(const Lot& lot, model::Trainable trained,
+                                          privacy::LotAccumulator& accumulator,
+                                          privacy::LotAccumulator& discarded);
+  /// The same for local compute, where there are no dummies.
+  Result<model::LossReport> add_kept_gradients(const Lot& lot, model::Trainable trained,
+                                               privacy::LotAccumulator& accumulator);
+  /// Calls work(index) for each of a step's `count` micro-batches, on several threads at once where
+  /// the options say so. Errors: one of those of `work`.
+  Status for_each_micro_batch(std::size_t count, const std::function<Status(std::size_t)>& work);
+  /// Adds the gradients of a step's units to `accumulator`, and returns their mean loss.
+  Result<double> add_lot(const std::vector<std::size_t>& members,
+                         privacy::LotAccumulator& accumulator);
   Result<StepReport> step(privacy::PrivateRound& round, std::uint64_t index,
                           std::vector<float>& values);
 
@@ -189,10 +236,10 @@ class LocalTrainer {
   model::Trainable optimized_;  ///< what the optimizer's values are
   std::uint64_t steps_done_ = 0;
   UpdateKeeper keep_update_;
+  std::mutex shared_;  ///< guards the inputs and the sum, which parallel micro-batches share
   std::optional<HiddenStates> states_;
+  std::optional<ConstantTime> constant_time_;
+  std::uint64_t rejected_units_ = 0, rejected_heldout_ = 0;  ///< since take_warnings()
 };
-
-/// Errors: not_finite, which says that training diverged.
-Status check_converging(const std::vector<float>& values);
 
 }  // namespace hippocrypt::federation

@@ -31,13 +31,30 @@ std::size_t most_tokens_in_memory(const FederationConfig& config, const model::M
   return (mib == left_open ? available / 3 : mib << 20) / cached_bytes_a_token(config, shape);
 }
 
+namespace {
+
+/// Returns the tokens that so many threads may work on at once.
+std::size_t tokens_at_once(const FederationConfig& config, const model::ModelConfig& shape,
+                           std::size_t threads) {
+  constexpr std::size_t bytes_a_thread = 384 << 20;
+  return std::min(threads * bytes_a_thread / cached_bytes_a_token(config, shape),
+                  most_tokens_in_memory(config, shape));
+}
+
+}  // namespace
+
 std::size_t micro_batch_tokens(const FederationConfig& config, const model::ModelConfig& shape,
                                std::size_t threads) {
-  constexpr std::size_t least_tokens = 256, tokens_a_thread = 32, bytes_a_thread = 384 << 20;
-  return std::clamp<std::size_t>(
-      std::min(threads * bytes_a_thread / cached_bytes_a_token(config, shape),
-               most_tokens_in_memory(config, shape)),
-      1, std::max(least_tokens, threads * tokens_a_thread));
+  constexpr std::size_t least_tokens = 256, tokens_a_thread = 32;
+  return std::clamp<std::size_t>(tokens_at_once(config, shape, threads), 1,
+                                 std::max(least_tokens, threads * tokens_a_thread));
+}
+
+std::size_t parallel_micro_batches(const FederationConfig& config, const model::ModelConfig& shape,
+                                   std::size_t threads) {
+  const std::size_t largest = std::max<std::size_t>(micro_batch_tokens(config, shape, threads),
+                                                    config.training.max_patient_tokens);
+  return threads * largest <= tokens_at_once(config, shape, threads) ? threads : 1;
 }
 
 SpilledGradients::SpilledGradients(SealedFile& file,

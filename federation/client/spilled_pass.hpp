@@ -23,6 +23,11 @@ std::size_t most_tokens_in_memory(const FederationConfig& config, const model::M
 std::size_t micro_batch_tokens(const FederationConfig& config, const model::ModelConfig& shape,
                                std::size_t threads);
 
+/// Returns how many micro-batches local compute works on at once: one for each thread where the
+/// memory allows it, and else one, which the threads share. It changes no result.
+std::size_t parallel_micro_batches(const FederationConfig& config, const model::ModelConfig& shape,
+                                   std::size_t threads);
+
 /// Does what add_units() does, with the same result, from one block's tape at a time.
 class SpilledGradients {
  public:

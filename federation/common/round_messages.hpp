@@ -15,12 +15,13 @@ struct Heartbeat {
   static constexpr MessageType message_type = MessageType::heartbeat;
   std::string hospital;
   std::uint32_t round = 0;  ///< that it works on; 0: none
-  std::uint32_t step = 0;   ///< done in it
+  /// It is sent as 0 and never read. Earlier releases sent the step, whose pace shows the batches.
+  std::uint32_t reserved = 0;
 
   template <class Codec, class Self>
   static void code(Codec& codec, Self& self) {
     codec.text("hospital", self.hospital);
-    codec.numbers(self.round, self.step);
+    codec.numbers(self.round, self.reserved);
   }
 };
 

@@ -16,7 +16,7 @@ void HospitalSession::reach(std::string_view point) const {
 }
 
 Heartbeat HospitalSession::heartbeat() const {
-  return {parts_.hospital, round_ ? round_->id.round : 0, step_};
+  return {parts_.hospital, round_ ? round_->id.round : 0};
 }
 
 SessionActions HospitalSession::on_frame(ByteView frame) {
@@ -81,7 +81,6 @@ void HospitalSession::train(SessionActions& out) {
   round_->values = {};
   if (!training_) {
     training_ = start.round;
-    step_ = 0;
     out.emplace_back(TrainRound{std::move(start)});
   } else if (*training_ != start.round) {
     if (!next_) out.emplace_back(StopTraining{});
@@ -95,7 +94,6 @@ SessionActions HospitalSession::on_trained(Update update) {
   const bool is_current = round_ && update.round == round_->id.round;
   if (next_ && round_ && next_->round == round_->id.round && !is_current) {
     training_ = next_->round;
-    step_ = 0;
     out.emplace_back(TrainRound{std::move(*next_)});
     next_.reset();
     return out;

@@ -66,8 +66,6 @@ class HospitalSession {
   SessionActions on_frame(ByteView frame);
   /// What became of the TrainRound before it.
   SessionActions on_trained(Update update);
-  /// A step of the round that is being trained is done.
-  void on_step(std::uint32_t step) { step_ = step; }
   Heartbeat heartbeat() const;
 
  private:
@@ -95,7 +93,6 @@ class HospitalSession {
   std::optional<Round> round_;
   std::optional<std::uint32_t> training_;  ///< the round that the worker is busy with
   std::optional<RoundStart> next_;         ///< to be trained after it
-  std::uint32_t step_ = 0;
 };
 
 }  // namespace hippocrypt::federation

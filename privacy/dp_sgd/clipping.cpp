@@ -22,16 +22,18 @@ enum class Direction : std::int64_t { in = 0, out = -1 };
 
 /// Adds the whole numbers round(factor * values) to `sum`, or takes them out again; returns the sum
 /// of their squares, in an order that depends on the count only. What is added for a value follows
-/// from it alone, also where it is not a number, so taking out undoes adding.
+/// from it alone, also where it is not a number, so taking out undoes adding. A factor of 0
+/// adds zeros whatever the values are, and takes as long as any other.
 double add_rounded(std::span<const float> values, double factor, Direction direction,
                    std::int64_t* sum) {
   constexpr std::size_t lanes = 8;
   double squares[lanes] = {};
   const auto flip = static_cast<std::int64_t>(direction);  // (x ^ -1) - -1 = -x
+  const double limit = factor == 0.0 ? 0.0 : largest;
   const auto one = [&](std::size_t i, double& square) {
     double value = static_cast<double>(values[i]) * factor;
-    value = value < largest ? value : largest;  // NaN too
-    value = value > -largest ? value : -largest;
+    value = value < limit ? value : limit;  // NaN too
+    value = value > -limit ? value : -limit;
     const double rounded = value + rounder;
     const std::int64_t whole =
         std::bit_cast<std::int64_t>(rounded) - std::bit_cast<std::int64_t>(rounder);
@@ -99,7 +101,6 @@ std::vector<double> LotAccumulator::factors_of(const UnitGradients& gradients) {
     ++units_;
     if (!std::isfinite(norm)) {
       ++rejected_;
-      below_clip_ -= rule_.counter;
       continue;
     }
     below_clip_ += norm <= rule_.clip ? rule_.counter : -rule_.counter;
@@ -126,7 +127,7 @@ std::vector<double> LotAccumulator::add_integers(const UnitGradients& gradients,
   run_pieces(gradients.layers, threads, [&](std::size_t l, std::size_t worker) {
     for (std::size_t u = 0; u < gradients.units; ++u) {
       const double factor = factors[u * gradients.layers + l];
-      if (factor == 0.0) continue;
+      if (takes_out && factor == 0.0) continue;
       const std::span<const float> values = gradients.layer(u, l, worker);
       HIPPOCRYPT_CHECK(values.size() == layers_[l], "a layer of another size");
       parts[u * gradients.layers + l] = add_rounded(values, factor, direction, sum + begin_[l]);

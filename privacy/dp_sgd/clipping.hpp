@@ -66,8 +66,8 @@ class LotAccumulator {
 
   /// Adds round(gradient * factor): factor 1 up to the clip norm (less a reserve for the rounding),
   /// else what brings the norm there; by layers where the rule says so. A gradient that holds a
-  /// NaN or an infinity adds nothing and is counted as rejected, and so is one whose integers
-  /// exceed the sensitivity after all. gradient (size).
+  /// NaN or an infinity adds nothing, not to the counter either, and is counted as rejected, and so
+  /// is one whose integers exceed the sensitivity after all. gradient (size).
   void add(std::span<const float> gradient);
   /// The same for several units at once, whose norms are known; never holds more than a layer of
   /// one unit's gradient a thread.

@@ -30,6 +30,8 @@
 
 namespace hippocrypt::protocol {
 
+struct FiniteInput;
+
 /// Belongs to one thread; several oracles may share a ServerSetup. Transport and random source must
 /// outlive it.
 class EncryptedOracle final : public model::LinearOracle {
@@ -82,9 +84,8 @@ class EncryptedOracle final : public model::LinearOracle {
   /// The exact adjoint of the quantised forward; not for the head (unsupported): row scales are
   /// applied before encryption.
   Result<Matrix> backward(model::LinearSite site, ConstMatrixView dy) override;
-  /// Within `work`, zeros are sent in place of an input that is not finite, so that the server does
-  /// not learn where it arose, and no product waits for its exact check. Both errors come at the
-  /// end.
+  /// Within `work`, zeros are sent in place of each column that is not finite, and its product is
+  /// NaN. No product waits for its exact check, whose error comes at the end.
   Status run_whole(const std::function<Status()>& work) override;
   /// From then on a token that fails the rough check under a larger scale counts as wrapped, not as
   /// a lie. Errors: unsupported (there is no check key), those of `work`.
@@ -117,7 +118,7 @@ class EncryptedOracle final : public model::LinearOracle {
   using TileTaker = std::function<Status(PendingTile& tile, std::size_t begin)>;
   Status check_site(model::LinearSite site) const;
   Status check_input(model::LinearSite site, std::size_t rows_wanted, ConstMatrixView x) const;
-  using Sender = std::function<Status(ConstMatrixView x)>;
+  using Sender = std::function<Status(const FiniteInput& input)>;
   Status call(const TileKind& kind, ConstMatrixView x, const Sender& send);
   Result<Matrix> call_product(const TileKind& kind, ConstMatrixView x);
   Status conclude(Status status);
@@ -155,7 +156,6 @@ class EncryptedOracle final : public model::LinearOracle {
   std::optional<SpotChecks> spot_checks_;         ///< there if answers are checked
   Status verdict_;
   bool is_whole_ = false;  ///< run_whole() is under way
-  Status held_back_;       ///< for its end
   std::optional<crypto::LweSecret> scalar_secret_;
   std::uint64_t bytes_up_ = 0, bytes_down_ = 0, requests_ = 0;
 

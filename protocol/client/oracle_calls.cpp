@@ -47,21 +47,24 @@ Result<Matrix> EncryptedOracle::backward(model::LinearSite site, ConstMatrixView
 Status EncryptedOracle::forward_blocks(model::LinearSite site, ConstMatrixView x,
                                        const ColumnSink& sink) {
   const TileKind kind{site, Direction::forward};
-  const auto take = [&](PendingTile& tile, std::size_t begin) -> Status {
-    const std::size_t first = std::min(begin, x.cols());
-    const std::size_t real = std::min(tile.token_scale.size(), x.cols() - first);
-    Matrix y = Matrix::for_overwrite(setup_->product(kind).outputs, real);
-    HIPPOCRYPT_TRY_VOID(finish_tile(tile, 0, y));
-    if (real == 0) return Ok{};
-    return sink(first, y);
-  };
-  return call(kind, x, [&](ConstMatrixView input) { return run_tiles(kind, input, take); });
+  return call(kind, x, [&](const FiniteInput& input) {
+    return run_tiles(kind, input.values, [&](PendingTile& tile, std::size_t begin) -> Status {
+      const std::size_t first = std::min(begin, x.cols());
+      const std::size_t real = std::min(tile.token_scale.size(), x.cols() - first);
+      Matrix y = Matrix::for_overwrite(setup_->product(kind).outputs, real);
+      HIPPOCRYPT_TRY_VOID(finish_tile(tile, 0, y));
+      if (real == 0) return Ok{};
+      input.mark(y.view(), first, options_.threads);
+      return sink(first, y);
+    });
+  });
 }
 
 Result<Matrix> EncryptedOracle::call_product(const TileKind& kind, ConstMatrixView x) {
   Matrix y;
-  const auto send = [&](ConstMatrixView input) -> Status {
-    HIPPOCRYPT_TRY(y, scaled_product(kind, input));
+  const auto send = [&](const FiniteInput& input) -> Status {
+    HIPPOCRYPT_TRY(y, scaled_product(kind, input.values));
+    input.mark(y.view(), 0, options_.threads);
     return {};
   };
   HIPPOCRYPT_TRY_VOID(call(kind, x, send));
@@ -76,19 +79,12 @@ Status EncryptedOracle::call(const TileKind& kind, ConstMatrixView x, const Send
     return Error{Errc::unsupported, "the server has no backward product of the output head"};
   }
   HIPPOCRYPT_TRY_VOID(check_input(kind.site, setup_->product(kind).inputs, x));
-  Result<Matrix> replaced = Matrix{};
-  if (kind.direction == Direction::backward) {
-    replaced = scaled_rows(x, setup_->at(kind.site).row_scale, options_.threads);
-  } else if (const Status finite = check_finite(x, options_.threads); !finite) {
-    replaced = finite.error();
-  }
-  if (!replaced) {
-    if (!is_whole_) return replaced.error();
-    held_back_ = replaced.error();
-    replaced = Matrix{x.rows(), x.cols()};
-  }
+  std::span<const float> scale;
+  if (kind.direction == Direction::backward) scale = setup_->at(kind.site).row_scale;
+  const FiniteInput input{x, scale, options_.threads};
+  if (!is_whole_) HIPPOCRYPT_TRY_VOID(input.check());
   if (spot_checks_) spot_checks_->begin(options_.capacity_tokens != 0 || is_calibrating_);
-  Status status = send(replaced->rows() == 0 ? x : ConstMatrixView{*replaced});
+  Status status = send(input);
   if (status && spot_checks_) status = spot_checks_->ask();
   return status && is_whole_ ? status : conclude(std::move(status));
 }
@@ -96,11 +92,10 @@ Status EncryptedOracle::call(const TileKind& kind, ConstMatrixView x, const Send
 Status EncryptedOracle::run_whole(const std::function<Status()>& work) {
   HIPPOCRYPT_CHECK(!is_whole_);
   is_whole_ = true;
-  held_back_ = {};
-  const Status status = conclude(work());
+  Status status = conclude(work());
   is_whole_ = false;
   units_.clear();
-  return status ? held_back_ : status;
+  return status;
 }
 
 /// Waits for the open exact check. A lie counts before any other error, and for good.

@@ -7,8 +7,29 @@
 #include <thread>
 #include <vector>
 
+#include "base/flush_denormals.hpp"
+
 namespace hippocrypt {
 namespace {
+
+TEST(ParallelTest, EveryPieceFlushesDenormalsIfItsCallerDoes) {
+  const auto pieces_that_flush = [] {
+    std::atomic<int> flushed{0};
+    run_pieces(8, 4, [&](std::size_t, std::size_t) {
+      std::this_thread::sleep_for(std::chrono::milliseconds{2});
+      volatile float tiny = 1e-30F;
+      tiny = tiny * 1e-10F;
+      flushed += tiny == 0 ? 1 : 0;
+    });
+    return flushed.load();
+  };
+  EXPECT_EQ(pieces_that_flush(), 0);
+  {
+    const FloatMode mode = flush_denormals();
+    EXPECT_EQ(pieces_that_flush(), 8);
+  }
+  EXPECT_EQ(pieces_that_flush(), 0);
+}
 
 TEST(ParallelTest, RunsEveryPieceOnceWhateverTheNumberOfThreads) {
   for (const std::size_t threads : {0U, 1U, 2U, 3U, 9U}) {

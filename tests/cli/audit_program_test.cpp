@@ -21,8 +21,9 @@ TEST_F(AuditProgramTest, ARightRunPasses) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
   const json report = audit();
   EXPECT_EQ(report["passed"], true);
-  for (const char* name : {"noise variance", "noise reuse", "lot size variance", "sensitivity",
-                           "canary weight", "one-run epsilon", "membership inference"}) {
+  for (const char* name :
+       {"noise variance", "noise reuse", "lot size variance", "sensitivity", "canary weight",
+        "one-run epsilon", "membership inference", "step sensitivity"}) {
     EXPECT_EQ(named(report, name)["passed"], true) << name;
   }
   // A right mechanism may fail by chance: 1e-3 in all, half of it for the bounds on epsilon.
@@ -35,8 +36,9 @@ TEST_F(AuditProgramTest, ARightRunPasses) {
   EXPECT_LE(epsilon["lower_bound"], epsilon["claimed_pld"]);
   EXPECT_LE(epsilon["claimed_pld"], epsilon["claimed_rdp"]);
   EXPECT_EQ(report["membership"].size(), 3U);
-  ASSERT_EQ(report["skipped"].size(), 1U);
-  EXPECT_TRUE(contains(report["skipped"][0], "a plain oracle sends nothing")) << report["skipped"];
+  ASSERT_EQ(report["skipped"].size(), 2U);
+  EXPECT_TRUE(contains(report["skipped"][0], "without privacy.constant_time")) << report["skipped"];
+  EXPECT_TRUE(contains(report["skipped"][1], "a plain oracle sends nothing")) << report["skipped"];
 }
 
 TEST_F(AuditProgramTest, SaysThatItCannotConfirm) {

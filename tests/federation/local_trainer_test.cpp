@@ -118,6 +118,23 @@ TEST_F(LocalTrainerTest, EveryConfigurationLowersTheLoss) {
 
 TEST_F(LocalTrainerTest, ThreadsDoNotChangeTheResult) { EXPECT_EQ(train(2, 1), train(2, 3)); }
 
+TEST_F(LocalTrainerTest, ParallelMicroBatchesDoNotChangeTheResult) {
+  tiny_.config.privacy.sampling_rate = 0.7;
+  tiny_.config.encryption.train_tiles = 4;
+  tiny_.config.encryption.oracle = OracleKind::plain_fp32;
+  tiny_.config.adapter.mode = AdapterMode::lora;
+  const auto alone = train(3);
+  const auto reports = reports_;
+  ASSERT_GT(reports.front().tokens, 3 * 256U) << "too few micro-batches for three threads";
+  for (const std::size_t threads : {2U, 3U}) {
+    EXPECT_EQ(train(3, threads), alone);
+    EXPECT_EQ(reports_.back().loss, reports.back().loss);
+  }
+  // With a blind server, the gradients are cut from the tape of the whole micro-batch.
+  tiny_.config.encryption.oracle = OracleKind::encrypted;
+  EXPECT_EQ(train(3), alone);
+}
+
 TEST_F(LocalTrainerTest, StopsBetweenStepsAndKeepsWholeOnes) {
   TinySite tiny{tiny_, "stop.sqlite"};
   std::atomic<bool> stop{false};

@@ -79,7 +79,7 @@ TEST(MessagesTest, DamagedFramesNeverCrash) {
 TEST(MessagesTest, OneOfSeveralIsToldByItsType) {
   const auto read = [](const Bytes& frame) { return decode_one_of<Heartbeat, RunEnded>(frame); };
   EXPECT_EQ(std::get<RunEnded>(read(encode(RunEnded{"why"})).value()).reason, "why");
-  EXPECT_EQ(std::get<Heartbeat>(read(encode(Heartbeat{"a", 3, 2})).value()).step, 2U);
+  EXPECT_EQ(std::get<Heartbeat>(read(encode(Heartbeat{"a", 3, 2})).value()).round, 3U);
   EXPECT_EQ(read(encode(sample_join())).error().code, Errc::malformed);
   EXPECT_EQ(read(Bytes(30)).error().code, Errc::malformed);
 }
@@ -111,7 +111,7 @@ TEST(MessagesTest, RoundTripInTheCourseOfARound) {
   const auto heartbeat = decode<Heartbeat>(encode(Heartbeat{"st-anna", 3, 2})).value();
   EXPECT_EQ(heartbeat.hospital, "st-anna");
   EXPECT_EQ(heartbeat.round, 3U);
-  EXPECT_EQ(heartbeat.step, 2U);
+  EXPECT_EQ(heartbeat.reserved, 2U);
   const auto message =
       decode<RoundMessage>(encode(RoundMessage{"a", 4, 5, RoundMessageKind::masked_update, {9, 8}}))
           .value();

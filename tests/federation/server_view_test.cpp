@@ -62,10 +62,10 @@ RecordingTransport observe(const TinyFederation& tiny,
   RoundStart start{1, 1, {}};
   start.values.resize(4 * 2 *
                       (32 + 16 + 16 + 32 + 48 + 48 + 32));  // rank 4, two blocks, B of all targets
-  if (overflows) std::fill(start.values.begin(), start.values.end(), 3e38F);
+  if (overflows) std::fill(start.values.begin(), start.values.end(), max_adapter_value);
   const Update update = hospital->train(start, never_stops, ignore_step);
-  EXPECT_EQ(update.status, overflows ? UpdateStatus::failed : UpdateStatus::contributed)
-      << update.reason;
+  EXPECT_EQ(update.status, UpdateStatus::contributed) << update.reason;
+  EXPECT_EQ(hospital->take_warnings().size(), overflows ? 1U : 0U);
   return transport;
 }
 
@@ -178,6 +178,8 @@ TEST(ServerViewTest, TopGradientSendsNoBackwardProduct) {
 TEST(ServerViewTest, AStepThatOverflowsIsSentToItsEnd) {
   TinyFederation tiny{"server_view_overflow"};
   tiny.config.run.steps_per_round = 1;
+  tiny.config.adapter.alpha = 1e20;
+  tiny.config.training.learning_rate = 0;
   const auto service = make_service(tiny.config);
   EXPECT_EQ(observe(tiny, service, 0, "x", true).frame_sizes,
             observe(tiny, service, 0, "y").frame_sizes);

@@ -114,19 +114,37 @@ TEST(CheckedScale, AProductThatReachesFarKeepsTheGuaranteedScale) {
   EXPECT_EQ(rig.oracle.wraps().wrapped, 0U);
 }
 
-TEST(SplitOracleTest, AnOverflowAtHomeShowsOnlyWhenTheServerHasSeenTheWholeStep) {
+TEST(SplitOracleTest, ALocalOverflowStaysInItsColumnAtTheServer) {
   CheckedRig rig{{24, 16}, 40};
   model::SplitOracle split{rig.oracle, 1, rig.plain};
-  Matrix broken = rig.input();
+  Matrix broken = rig.input(), dx;
   broken(0, 0) = NAN;
   const Status status = split.run_whole([&]() -> Status {
     HIPPOCRYPT_TRY(const Matrix y, split.forward({1, wide_site.group}, broken));
-    EXPECT_EQ(rig.oracle.requests(), 0U);
-    HIPPOCRYPT_TRY_VOID(split.backward(wide_site, y));
+    HIPPOCRYPT_TRY(dx, split.backward(wide_site, y));
     return {};
   });
-  EXPECT_EQ(status.error().code, Errc::not_finite);
+  ASSERT_TRUE(status);
   EXPECT_EQ(rig.oracle.requests(), 3U);
+  for (std::size_t t = 0; t < dx.cols(); ++t) EXPECT_EQ(std::isnan(dx(7, t)), t == 0) << t;
+  EXPECT_EQ(split.forward({1, wide_site.group}, broken).error().code, Errc::not_finite);
+}
+
+TEST(CheckedScale, TokensThatAreNotFiniteOrHugeLeaveTheRetriedOnesAlone) {
+  CheckedRig rig{{22, 14}};
+  rig.calibrate(rig.input());
+  Matrix x = rig.input({9});
+  x(0, 3) = NAN;
+  for (std::size_t r = 0; r < x.rows(); ++r) x(r, 4) = std::copysign(3e38F, x(r, 9));
+  std::vector<double> errors;
+  const auto measure = [&] {
+    errors = rig.errors(x);
+    return Status{};
+  };
+  ASSERT_TRUE(rig.oracle.run_whole([&] { return rig.plain.run_whole(measure); }));
+  EXPECT_EQ(rig.oracle.wraps().wrapped, 1U);
+  for (std::size_t t = 0; t < errors.size(); ++t)
+    EXPECT_EQ(errors[t] < 0.05, t != 3 && t != 4) << t;
 }
 
 }  // namespace

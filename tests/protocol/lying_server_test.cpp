@@ -190,7 +190,7 @@ TEST_F(LyingServerTest, AStepSendsTheSameMessagesAfterAValueThatIsNotFinite) {
   };
   Matrix overflowed = x;
   overflowed(3, 5) = std::numeric_limits<float>::infinity();
-  EXPECT_THAT(error_of(step(overflowed)), HasSubstr("infinite or not a number"));
+  EXPECT_TRUE(step(overflowed));
   const auto sizes = line.sizes;
   EXPECT_TRUE(step(x));
   EXPECT_EQ(line.sizes, sizes);

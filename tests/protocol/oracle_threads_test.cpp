@@ -63,27 +63,32 @@ TEST(OracleThreadsTest, ATimerHearsOfEveryPhase) {
   }
 }
 
-TEST(OracleRowsTest, FindNotANumberWhereverItIs) {
-  for (const float bad :
-       {std::numeric_limits<float>::quiet_NaN(), -std::numeric_limits<float>::infinity()}) {
+TEST(OracleRowsTest, ReplaceOnlyTheColumnThatCannotBeMultiplied) {
+  for (const float bad : {std::numeric_limits<float>::quiet_NaN(),
+                          -std::numeric_limits<float>::infinity(), FiniteInput::limit}) {
     for (const std::size_t at : {0U, 7U, 69U}) {
       Matrix x = random_matrix(70, 5, 3);
-      ASSERT_TRUE(check_finite(x, 2));
-      ASSERT_TRUE(scaled_rows(x, std::vector<float>(70, 2.0F), 2));
+      ASSERT_TRUE(FiniteInput(x, {}, 2).check());
       x(at, at % 5) = bad;
-      EXPECT_EQ(check_finite(x, 2).error().code, Errc::not_finite);
-      // Also in a row whose scale is zero.
-      EXPECT_EQ(scaled_rows(x, std::vector<float>(70, 0.0F), 2).error().code, Errc::not_finite);
+      const FiniteInput input{x, {}, 2};
+      EXPECT_EQ(input.check().error().code, Errc::not_finite);
+      Matrix y{1, 5};
+      input.mark(y.view(), 0, 2);
+      for (std::size_t t = 0; t < 5; ++t) {
+        EXPECT_EQ(input.values(33, t), t == at % 5 ? 0 : x(33, t));
+        EXPECT_EQ(std::isnan(y(0, t)), t == at % 5);
+      }
     }
   }
 }
 
-TEST(OracleRowsTest, RefuseAScaledRowThatOverflows) {
+TEST(OracleRowsTest, LookAtTheScaledRows) {
   Matrix x{2, 2};
-  x(1, 1) = 3e38F;
-  EXPECT_EQ(scaled_rows(x, std::vector<float>{1.0F, 2.0F}, 1).error().code, Errc::not_finite);
-  const Matrix y = scaled_rows(x, std::vector<float>{1.0F, 0.5F}, 1).value();
-  EXPECT_EQ(y(1, 1), 1.5e38F);
+  x(1, 1) = 1e18F;
+  EXPECT_FALSE(FiniteInput(x, std::vector<float>{1.0F, 2.0F}, 1).check());
+  EXPECT_EQ(FiniteInput(x, std::vector<float>{1.0F, 0.5F}, 1).values(1, 1), 5e17F);
+  x(1, 1) = std::numeric_limits<float>::infinity();
+  EXPECT_FALSE(FiniteInput(x, std::vector<float>{1.0F, 0.0F}, 1).check());
 }
 
 }  // namespace oracle_threads_test

@@ -36,11 +36,6 @@ TEST(CheckBatch, RefusesWhatDoesNotFit) {
             Errc::not_finite);
   EXPECT_EQ(refusal([](Batch& b) { b.inputs = Matrix{8, b.tokens.size() - 1}; }), Errc::mismatch);
   EXPECT_EQ(refusal([](Batch& b) { b.inputs = Matrix{7, b.tokens.size()}; }), Errc::mismatch);
-  EXPECT_EQ(refusal([](Batch& b) {
-              b.inputs = Matrix{8, b.tokens.size()};
-              b.inputs(3, 2) = std::numeric_limits<float>::quiet_NaN();
-            }),
-            Errc::not_finite);
 }
 
 TEST(AppendSequence, WeighsOnlyPredictionsOfLearnedTokens) {

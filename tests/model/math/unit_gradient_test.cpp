@@ -77,7 +77,7 @@ std::vector<double> squares_of_gradients(const LoraTape& tape, const Units& unit
   return squares;
 }
 
-TEST(UnitSquares, EqualThoseOfTheGradientsHoweverTheyAreFound) {
+TEST(UnitSquares, EqualThoseOfTheGradients) {
   SeededSequence random{1, "units"};
   constexpr std::size_t tokens = 120;
   for (const auto trainable :
@@ -87,13 +87,10 @@ TEST(UnitSquares, EqualThoseOfTheGradientsHoweverTheyAreFound) {
       for (const std::size_t longest : {std::size_t{1}, std::size_t{3}, std::size_t{20}}) {
         const Units units = random_units(random, tokens, longest);
         const auto expected = squares_of_gradients(tape, units);
-        for (const NormBy by : {NormBy::automatic, NormBy::gram, NormBy::product}) {
-          const auto squares = unit_squares(tape, units, 2, by);
-          ASSERT_EQ(squares.size(), expected.size());
-          for (std::size_t i = 0; i < squares.size(); ++i) {
-            ASSERT_NEAR(std::sqrt(squares[i]), std::sqrt(expected[i]),
-                        1e-5 * std::sqrt(expected[i]));
-          }
+        const auto squares = unit_squares(tape, units, 2);
+        ASSERT_EQ(squares.size(), expected.size());
+        for (std::size_t i = 0; i < squares.size(); ++i) {
+          ASSERT_NEAR(squares[i], expected[i], 1e-12 * expected[i]);
         }
       }
     }
@@ -113,13 +110,11 @@ TEST(UnitSquares, KeepWhatIsNotANumberWithItsUnit) {
   tape.blocks[1].bdy[2](1, 12) = std::numeric_limits<float>::infinity();
   const Units units{{{0, 4}}, {{4, 4}, {8, 2}}, {{10, 5}}};
   const std::size_t layers = layer_sizes(tape).size();
-  for (const NormBy by : {NormBy::gram, NormBy::product}) {
-    const auto squares = unit_squares(tape, units, 1, by);
-    for (std::size_t unit = 0; unit < units.size(); ++unit) {
-      const auto first = squares.begin() + static_cast<std::ptrdiff_t>(unit * layers);
-      const double sum = std::accumulate(first, first + static_cast<std::ptrdiff_t>(layers), 0.0);
-      EXPECT_EQ(std::isfinite(sum), unit == 1) << unit;
-    }
+  const auto squares = unit_squares(tape, units, 1);
+  for (std::size_t unit = 0; unit < units.size(); ++unit) {
+    const auto first = squares.begin() + static_cast<std::ptrdiff_t>(unit * layers);
+    const double sum = std::accumulate(first, first + static_cast<std::ptrdiff_t>(layers), 0.0);
+    EXPECT_EQ(std::isfinite(sum), unit == 1) << unit;
   }
 }
 

@@ -253,6 +253,24 @@ TEST(LotAccumulator, CountsUnitsBelowTheClipWithinTheSensitivity) {
   lot.add(gradient);
   lot.add(gradient);
   EXPECT_EQ(LotAccumulatorTestPeer::counter(lot), rule.counter);
+  gradient[0] = not_a_number;
+  lot.add(gradient);
+  EXPECT_EQ(LotAccumulatorTestPeer::counter(lot), rule.counter) << "it counts as zero";
+}
+
+TEST(LotAccumulator, DoesTheSameWorkForAUnitThatIsNotFinite) {
+  LotAccumulator lot{size, flat_rule(1.0)};
+  const Gradient gradient(size, not_a_number);
+  const std::vector<double> squares{static_cast<double>(not_a_number)};
+  int asked = 0;
+  const auto layer = [&](std::size_t, std::size_t, std::size_t) {
+    ++asked;
+    return std::span<const float>{gradient};
+  };
+  lot.add_units({1, 1, squares, layer}, 1);
+  EXPECT_EQ(asked, 1);
+  EXPECT_EQ(lot.rejected(), 1U);
+  EXPECT_EQ(LotAccumulatorTestPeer::integers(lot), std::vector<std::int64_t>(size));
 }
 
 TEST(LotAccumulatorDeathTest, RefusesOtherSizesAndImpossibleNorms) {
