@@ -76,6 +76,7 @@ Result<federation::AdapterStatement> statement_of_run(const std::filesystem::pat
                                                       const federation::RunRecord& record) {
   HIPPOCRYPT_TRY(auto statement, federation::read_statement(folder / "adapter"));
   if (!statement.runs.empty()) return statement;
+  HIPPOCRYPT_TRY_VOID(read_budgets(folder, record));  // refuses an older copy of a ledger
   HIPPOCRYPT_TRY(const auto origin, federation::read_origin(folder));
   statement.append(origin);
   statement.runs.push_back(federation::run_in_ledgers(record, folder));

@@ -38,9 +38,10 @@ void state_rows(std::span<const privacy::LedgerRow> rows,
   hospital.delta = report->delta_total;
 }
 
-}  // namespace
-
-StatedRun run_in_ledgers(const RunRecord& record, const std::filesystem::path& run_folder) {
+/// Only a record that `is_current` shows that a hospital without a ledger has taken no step. That
+/// of a killed run says 0 steps, too.
+StatedRun read_stated_run(const RunRecord& record, const std::filesystem::path& run_folder,
+                          bool is_current) {
   StatedRun run{record.run, "", "run", record.sampling_rate, record.noise_multiplier, record.delta};
   privacy::BudgetReportOptions options;
   options.most_pld_rows = 1;
@@ -50,7 +51,7 @@ StatedRun run_in_ledgers(const RunRecord& record, const std::filesystem::path& r
     if (std::filesystem::path{entry.ledger}.is_absolute()) run.ledger = "dataset";
     if (entry.ledger.empty()) {
       run.ledger.clear();  // it is with the hospital
-    } else if (entry.steps == 0 && !is_there(path)) {
+    } else if (is_current && entry.steps == 0 && !is_there(path)) {
       state_rows({}, options, run, hospital);
     } else if (const auto ledger = privacy::Ledger::open_to_read(path)) {
       state_rows(ledger->rows(), options, run, hospital);
@@ -60,10 +61,16 @@ StatedRun run_in_ledgers(const RunRecord& record, const std::filesystem::path& r
   return run;
 }
 
+}  // namespace
+
+StatedRun run_in_ledgers(const RunRecord& record, const std::filesystem::path& run_folder) {
+  return read_stated_run(record, run_folder, false);
+}
+
 StatedRun run_in_ledgers(const FederationConfig& config, const RunRecord& record,
                          const std::filesystem::path& run_folder) {
   StatedRun run = planned_run(config, record.run);
-  for (StatedHospital& known : run_in_ledgers(record, run_folder).hospitals) {
+  for (StatedHospital& known : read_stated_run(record, run_folder, true).hospitals) {
     const auto place = std::find_if(run.hospitals.begin(), run.hospitals.end(),
                                     [&known](const auto& one) { return one.name == known.name; });
     HIPPOCRYPT_CHECK(place != run.hospitals.end(), known.name);

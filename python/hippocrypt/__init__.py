@@ -61,7 +61,7 @@ def print_round(found: Round) -> None:
     print("; ".join([*parts, f"{found.seconds:.0f} s"]), flush=True)
 
 
-def simulate(config: str | Path | None = None, *, settings: Settings | None = None,
+def simulate(config: str | Path | None = None, *, settings: Settings | None = None,  # noqa: PLR0913
              resume: str | Path | Run | None = None, runs: str | Path = "runs",
              on_round: Callable[[Round], None] | None = print_round, first_use: bool = False) -> Run:
     """Runs a whole federation on this machine, or continues one that was stopped.

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import unittest
 
@@ -63,6 +64,11 @@ class MarkedOutputTest(FrontEndTest):
         page = self.succeed("report", "study", "--shareable", "-o", "-")
         self.assertIn("not confirmed", page)
         self.assertIn(f"{epsilon:.4f}", page)
+        # The record of a killed run counts no steps, so a ledger that is gone must not read as epsilon 0.
+        record = self.folder / "runs/study/run.json"
+        record.write_text(re.sub(r'"steps": \d+', '"steps": 0', record.read_text()))
+        shutil.rmtree(self.folder / "accounts")
+        self.assertIn("epsilon is not known", self.succeed("report", "study", "--shareable", "-o", "-"))
 
     def test_errors_name_lines_and_never_an_id_or_text(self) -> None:
         self.write_notes("good.csv")
