@@ -2,6 +2,7 @@
 // decides when an error shows.
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "protocol/client/encrypted_oracle.hpp"
@@ -81,7 +82,8 @@ Status EncryptedOracle::call(const TileKind& kind, ConstMatrixView x, const Send
   HIPPOCRYPT_TRY_VOID(check_input(kind.site, setup_->product(kind).inputs, x));
   std::span<const float> scale;
   if (kind.direction == Direction::backward) scale = setup_->at(kind.site).row_scale;
-  const FiniteInput input{x, scale, options_.threads};
+  const float limit = is_whole_ ? FiniteInput::safe_limit : std::numeric_limits<float>::infinity();
+  const FiniteInput input{x, scale, options_.threads, limit};
   if (!is_whole_) HIPPOCRYPT_TRY_VOID(input.check());
   if (spot_checks_) spot_checks_->begin(options_.capacity_tokens != 0 || is_calibrating_);
   Status status = send(input);

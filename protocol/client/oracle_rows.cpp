@@ -40,7 +40,8 @@ void overwrite(MatrixView x, std::span<const std::uint32_t> replaced, std::uint3
 
 }  // namespace
 
-FiniteInput::FiniteInput(ConstMatrixView x, std::span<const float> scale, std::size_t threads)
+FiniteInput::FiniteInput(ConstMatrixView x, std::span<const float> scale, std::size_t threads,
+                         float limit)
     : values{Matrix::for_overwrite(x.rows(), x.cols())}, replaced(x.cols()) {
   HIPPOCRYPT_CHECK(scale.empty() || scale.size() == x.rows());
   std::vector<std::vector<std::uint32_t>> found(threads, replaced);
@@ -50,11 +51,12 @@ FiniteInput::FiniteInput(ConstMatrixView x, std::span<const float> scale, std::s
     std::uint32_t* const masks = found[worker].data();
     const float factor = scale.empty() ? 1.0F : scale[r];
     const std::size_t tokens = x.cols();
+    const auto limit_bits = std::bit_cast<std::uint32_t>(limit);
     for (std::size_t t = 0; t < tokens; ++t) {
       to[t] = factor * from[t];
       // As integers, magnitudes keep their order, and NaN lies above infinity.
       const std::uint32_t magnitude = std::bit_cast<std::uint32_t>(to[t]) & magnitude_bits;
-      masks[t] |= 0U - static_cast<std::uint32_t>(magnitude >= std::bit_cast<std::uint32_t>(limit));
+      masks[t] |= 0U - static_cast<std::uint32_t>(magnitude >= limit_bits);
     }
   });
   for (const auto& masks : found) {
@@ -66,7 +68,7 @@ FiniteInput::FiniteInput(ConstMatrixView x, std::span<const float> scale, std::s
 Status FiniteInput::check() const {
   if (std::ranges::all_of(replaced, [](std::uint32_t mask) { return mask == 0; })) return {};
   return Error{Errc::not_finite,
-               "an activation or gradient is huge, infinite or not a number: the model has "
+               "an activation or gradient is infinite or not a number: the model has "
                "diverged; go back to an earlier checkpoint or lower the learning rate"};
 }
 

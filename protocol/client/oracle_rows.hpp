@@ -16,11 +16,12 @@ namespace hippocrypt::protocol {
 /// branch or an index that depends on which one it is.
 struct FiniteInput {
   /// A product of smaller values cannot overflow.
-  static constexpr float limit = 0x1p60F;
+  static constexpr float safe_limit = 0x1p60F;
 
   /// Takes row r of x times scale[r], or x itself without scales. It replaces the columns that then
   /// hold NaN, infinity or a magnitude of `limit` or more.
-  FiniteInput(ConstMatrixView x, std::span<const float> scale, std::size_t threads);
+  FiniteInput(ConstMatrixView x, std::span<const float> scale, std::size_t threads,
+              float limit = safe_limit);
 
   /// Errors: not_finite (a column was replaced).
   Status check() const;

@@ -179,6 +179,8 @@ TEST(ServerViewTest, AStepThatOverflowsIsSentToItsEnd) {
   TinyFederation tiny{"server_view_overflow"};
   tiny.config.run.steps_per_round = 1;
   tiny.config.adapter.alpha = 1e20;
+  tiny.config.privacy.noise_multiplier = 0;
+  tiny.config.privacy.sampling_rate = 0.6;
   tiny.config.training.learning_rate = 0;
   const auto service = make_service(tiny.config);
   EXPECT_EQ(observe(tiny, service, 0, "x", true).frame_sizes,

@@ -65,7 +65,7 @@ TEST(OracleThreadsTest, ATimerHearsOfEveryPhase) {
 
 TEST(OracleRowsTest, ReplaceOnlyTheColumnThatCannotBeMultiplied) {
   for (const float bad : {std::numeric_limits<float>::quiet_NaN(),
-                          -std::numeric_limits<float>::infinity(), FiniteInput::limit}) {
+                          -std::numeric_limits<float>::infinity(), FiniteInput::safe_limit}) {
     for (const std::size_t at : {0U, 7U, 69U}) {
       Matrix x = random_matrix(70, 5, 3);
       ASSERT_TRUE(FiniteInput(x, {}, 2).check());
