@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/file.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/own_account.hpp"
 #include "federation/client/spilled_pass.hpp"
@@ -37,12 +38,19 @@ Result<OpenedLedger> open_ledger(const LocalSiteOptions& options, privacy::Notes
 }
 
 /// Returns what the ledger's rows call the notes. A run's own ledger is about one data set and has
-/// no key, so it gets a random name, which a resumed run keeps.
-Hash256 dataset_in(const OpenedLedger& opened, const Hash256& fingerprint) {
+/// no key, so it gets a random name, which a resumed run keeps. DP-Forward's noise depends on the
+/// name, so a seed that exists already is used as the key, and always gives the same release.
+Result<Hash256> dataset_in(const OpenedLedger& opened, const LocalSiteOptions& options,
+                           const Hash256& fingerprint) {
   if (opened.account) return opened.account->dataset_in(opened.ledger, fingerprint);
   if (!opened.ledger.rows().empty()) return opened.ledger.rows().front().entry.dataset;
+  SystemRandom random;
+  if (options.config->dp_forward && is_there(options.noise_seed)) {
+    HIPPOCRYPT_TRY(const auto seed, privacy::NoiseSeed::load_or_create(options.noise_seed, random));
+    return Sha256{}.add_field("notes fingerprint").add(seed.tag()).add(fingerprint).finish();
+  }
   Hash256 name{};
-  SystemRandom{}.fill(name);
+  random.fill(name);
   return name;
 }
 
@@ -115,7 +123,7 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
     model::LinearOracle& oracle) {
   HIPPOCRYPT_TRY(auto opened, open_ledger(options, std::move(plan.identity)));
   if (opened.account) options.lots = LotSource::secret;
-  const Hash256 fingerprint = dataset_in(opened, plan.data.fingerprint);
+  HIPPOCRYPT_TRY(const Hash256 fingerprint, dataset_in(opened, options, plan.data.fingerprint));
   std::unique_ptr<LocalSite> site{new LocalSite{
       std::move(options), model_config, std::move(weights), plan, std::move(opened.ledger)}};
   if (opened.account) site->account_note_ = opened.account->explanation(site->ledger_);

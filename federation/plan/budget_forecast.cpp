@@ -11,6 +11,9 @@
 namespace hippocrypt::federation {
 namespace {
 
+/// Up to so many steps are charged one by one, as a run does, so that the figures agree to the bit.
+constexpr std::uint64_t most_single_steps = 256;
+
 /// Rows that count already, in a ledger that charges for nobody.
 Result<privacy::Ledger> ledger_with(std::span<const privacy::LedgerRow> rows) {
   HIPPOCRYPT_TRY(auto ledger, privacy::Ledger::in_memory());
@@ -59,18 +62,30 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
       std::min<std::uint64_t>(steps_done / run.steps_per_round, run.rounds));
   out.rounds_wanted = run.rounds - rounds_done;
   out.is_replace_one = params.relation == privacy::NeighbouringRelation::replace_one;
-  for (std::uint32_t round = rounds_done + 1; round <= run.rounds; ++round) {
-    const std::uint64_t first =
-        std::max(steps_done, (std::uint64_t{round} - 1) * run.steps_per_round);
-    const std::uint64_t steps = std::uint64_t{round} * run.steps_per_round - first;
-    auto permit = account.permit(round, first, steps, params.clip);
-    if (!permit && permit.error().code == Errc::budget_exhausted) continue;  // it sits out
-    if (!permit) return permit.error();
-    for (std::uint64_t step = 0; step < steps; ++step) {
-      HIPPOCRYPT_TRY_VOID(account.charge_lot(*permit, params.clip));
+  // A long run with constant noise is charged many rounds at a time, and fewer when they do not
+  // fit.
+  const bool is_bulk = params.noise_schedule.kind == StepScheduleKind::constant &&
+                       std::uint64_t{out.rounds_wanted} * run.steps_per_round > most_single_steps;
+  std::uint32_t at_once = is_bulk ? out.rounds_wanted : 1;
+  for (std::uint32_t done = rounds_done; done < run.rounds && at_once > 0;) {
+    at_once = std::min(at_once, run.rounds - done);
+    const std::uint64_t first = std::max(steps_done, std::uint64_t{done} * run.steps_per_round);
+    const std::uint64_t end = (std::uint64_t{done} + at_once) * run.steps_per_round;
+    const auto permit = account.permit(done + 1, first, end - first, params.clip);
+    if (!permit && permit.error().code != Errc::budget_exhausted) return permit.error();
+    if (permit) {
+      const std::uint64_t steps = is_bulk ? end - first : 1;
+      for (std::uint64_t step = first; step < end; step += steps) {
+        HIPPOCRYPT_TRY_VOID(ledger.charge(account.entry(done + 1, step, steps, params.clip)));
+      }
+      out.rounds += at_once;
+      done += at_once;
+      out.last_round = done;
+    } else if (is_bulk) {
+      at_once /= 2;
+    } else {
+      ++done;  // The hospital skips this round.
     }
-    ++out.rounds;
-    out.last_round = round;
   }
   out.after = account.spent();
   out.delta = params.delta;

@@ -53,14 +53,14 @@ TEST_F(ForwardInputsTest, ChargesAReleaseOfEachSequenceApartFromDpSgd) {
   EXPECT_EQ(rows[0].entry.unit, privacy::PrivacyUnit::sequence);
   EXPECT_EQ(rows[0].entry.relation, privacy::NeighbouringRelation::any_pair);
   EXPECT_EQ(rows[0].entry.steps, 1U);
-  EXPECT_EQ(rows[0].entry.dataset, tiny.site->data_fingerprint());
+  const Hash256 dataset = rows[0].entry.dataset;
+  EXPECT_NE(dataset, tiny.site->data_fingerprint()) << "no guess can be tested against a row";
   values = tiny.site->start_values();
   ASSERT_TRUE(take_steps(tiny, {1, 0, 2}, values));
   // DP-SGD's account is what it is without DP-Forward, and DP-Forward's has one release.
   EXPECT_EQ(tiny.site->engine().status(1).spent.epsilon,
             clean.site->engine().status(1).spent.epsilon);
-  const auto account =
-      privacy::forward_account(tiny.site->ledger().rows(), tiny.site->data_fingerprint());
+  const auto account = privacy::forward_account(tiny.site->ledger().rows(), dataset);
   EXPECT_EQ(account.releases(), 1U);
 }
 
