@@ -25,7 +25,8 @@ inline constexpr std::array claim_covers{
     "aggregator sees it, unless privacy.constant_time is set and no step overruns it. With a blind "
     "server, dummies fill every step. `audit` tests both",
     "not covered: whether a hospital has more patients than privacy.patients. If so, it is charged "
-    "as replace_one, and shows it by more noise, a higher epsilon or skipped rounds"};
+    "as replace_one, and shows it by more noise, a higher epsilon or skipped rounds. Releases that "
+    "did not know replace_one charged such steps too low"};
 
 inline constexpr std::array claim_assumes{
     "a blind server, where one is used, computes what it is asked, and the noise of its products "

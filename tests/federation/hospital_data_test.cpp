@@ -139,7 +139,7 @@ TEST_F(HospitalDataTest, AConversationNeedsAChatFormat) {
         R"({"role":"assistant","content":"a"}]})"
         "\n" +
         line("b", "heldout", "fever"));
-  EXPECT_TRUE(fails_with(load(), Errc::unsupported, "n7"));
+  EXPECT_TRUE(fails_with(load(), Errc::unsupported, "the note in line 1 is"));
   const TextCodec codec{tokenizer_, special_, model::ChatStyle{model::ChatFormat::chatml, {}}};
   const auto chat = load_hospital_data(tiny_.config.hospitals[0].notes, codec,
                                        tiny_.config.training, PrivacyUnit::patient, 96, 4096);
