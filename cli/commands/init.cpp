@@ -50,7 +50,7 @@ constexpr Question patient_question{
 constexpr Question epsilon_question{
     "--epsilon", "Epsilon that the training may cost a patient (1 is strict, 8 usual)"};
 constexpr Question patients_question{
-    "--patients", "A round number of patients that no hospital exceeds by much, such as 500"};
+    "--patients", "A round number of patients that no hospital exceeds, such as 500"};
 
 /// Asks until there is a model where the answer says.
 Result<std::string> ask_for_model() {
@@ -334,7 +334,7 @@ void add_init(CLI::App& app, int& exit_code) {
   command.add_option("--patient", flags->fields.patient, "Column that holds the patient ID");
   command.add_option("--epsilon", flags->epsilon, "What the training may cost a patient");
   command.add_option("--patients", flags->patients,
-                     "A round number of patients that no hospital exceeds by much");
+                     "A round number of patients that no hospital exceeds");
   command.add_option("--rounds", flags->rounds, "How long to train; default: 10");
   add_defaulted(command, "--oracle", flags->oracle,
                 "Who multiplies: encrypted (a blind server), plain-int8 (this machine), or auto "

@@ -87,7 +87,6 @@ Status serve(const ServerFlags& flags) {
                      "\": the hospitals of this federation use no blind server"};
   }
   Log log{flags.log.format()};
-  for (const auto& text : federation::config_warnings(config)) log("warning: " + text);
   auto options = process_options(config, site, log);
   ServerPage page{options.counters, ServerPage::Clock::now()};
   HIPPOCRYPT_TRY(const auto metrics, serve_metrics(flags.metrics_port, [&page] {
@@ -95,6 +94,7 @@ Status serve(const ServerFlags& flags) {
                  }));
   if (metrics) log(fmt::format("metrics at http://127.0.0.1:{}/metrics", metrics->port()));
   HIPPOCRYPT_TRY(auto served, open_models(config, site, log));
+  for (const auto& text : federation::config_warnings(config)) log("warning: " + text);
   options.service = std::move(served.service);
   HIPPOCRYPT_TRY_VOID(actors::run_server(options));
   log("stopped");

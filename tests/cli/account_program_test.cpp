@@ -74,8 +74,8 @@ class AccountProgramTest : public SimulateProgramTest {
 
   static double epsilon_of(const Outcome& outcome) {
     EXPECT_EQ(outcome.exit_code, 0) << outcome.err;
-    const std::size_t at = outcome.out.find("epsilon ");
-    return at == std::string::npos ? 0 : std::stod(outcome.out.substr(at + 8));
+    const std::size_t at = outcome.out.find("\nepsilon ");
+    return at == std::string::npos ? 0 : std::stod(outcome.out.substr(at + 9));
   }
 
  private:

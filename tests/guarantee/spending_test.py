@@ -56,6 +56,13 @@ class ForecastTest(SpendingTest):
         self.assertGreater(float(rest[0]), 0)
         self.assertEqual(rest[1:], whole[1:])
 
+    def test_a_long_run_is_forecast_as_far_as_its_budget_reaches(self) -> None:
+        self.write_config("federation.toml", {"st-anna": "notes.csv"}, "noise_multiplier = 2\nbudget = 3", 100_000)
+        errors = self.finish("train", "federation.toml", code=3)
+        covered = re.findall(r"covers (\d+) of this run's 100000 rounds", errors)
+        self.assertEqual(covered, re.findall(r"stopped after step (\d+) of", errors))
+        self.assertEqual(len(covered), 1, errors)
+
     def test_practice_has_no_forecast_and_no_question(self) -> None:
         terminal = Terminal(self, "train", "federation.toml", "--set", "privacy.ledger=run")
         self.assertEqual(terminal.wait(), 0)
