@@ -111,6 +111,14 @@ class ToyModelTest(SpendingTest):
         errors = self.finish("train", "federation.toml", "--set", f"model.path={self.folder}/copy")
         self.assertRegex(errors, f"warning: .*copy {TOY_MODEL}")
 
+    def test_a_hospitals_part_of_a_toy_model_counts(self) -> None:
+        self.succeed("model", "client-part", MODEL, "part")
+        file = self.folder / "federation.toml"
+        file.write_text(file.read_text().replace(str(MODEL), "part").replace("plain-int8", "encrypted"))
+        self.provision()
+        self.write_site(server=1)
+        self.assertIn(TOY_MODEL, self.start("preflight", "site.toml", "--offline").communicate()[0])
+
     def test_another_model_or_shipped_notes_get_no_warning(self) -> None:
         weights = shutil.copytree(MODEL, self.folder / "own") / "model.safetensors"
         changed = bytearray(weights.read_bytes())
