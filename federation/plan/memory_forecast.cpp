@@ -129,7 +129,11 @@ MemoryForecast forecast_memory(const FederationConfig& config,
       (spills ? 2 : blocks - config.adapter.first_block(blocks)) *
           std::max(cached_values(config, model_config), taped_values(config, model_config)) +
       passing_values(model_config);
-  out.working += a_token * pass_tokens * word;
+  const std::size_t threads = std::max<std::size_t>(
+      machine_threads() / std::max<std::size_t>(config.hospitals.size(), 1), 1);
+  const std::size_t at_once =
+      encryption.uses_server() ? 1 : parallel_micro_batches(config, model_config, threads);
+  out.working += at_once * a_token * pass_tokens * word;
   return out;
 }
 
