@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t probe_patients = 5, probe_tokens = 16;
 /// The adapter's alpha / rank. With it, values within the public bound overflow in every mode.
-constexpr double probe_scale = 0x1p40;
+constexpr double probe_scale = 0x1p56;
 /// Sums are compared as floats, which have 7 digits.
 constexpr double probe_tolerance = 1e-5;
 
@@ -162,7 +162,7 @@ class StepProbe {
 /// Searches for a size at which some patients overflow and others do not. Where there is none, it
 /// returns one at which all do.
 Result<ProbeAdapter> overflowing_adapter(StepProbe& probe) {
-  double low = huge_size, high = 1e18;
+  double low = huge_size, high = 1e22;
   for (int attempt = 0; attempt < 10; ++attempt) {
     const ProbeAdapter middle{std::sqrt(low * high)};
     HIPPOCRYPT_TRY(const StepSum sum, probe.sum_of_all(middle));

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "cli/audit/round_time.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/tiny_federation.hpp"
 
@@ -42,6 +43,14 @@ TEST_F(SiteAuditTest, EveryStepSendsTheSameBytes) {
 TEST_F(SiteAuditTest, TilesThatFollowTheLotAreCaught) {
   const auto result = bytes(SentTiles::follow_the_lot);
   EXPECT_EQ(result.name, "server bytes");
+  EXPECT_EQ(result.p_value, 0.0) << result.finding;
+}
+
+TEST_F(SiteAuditTest, RoundsThatFollowTheirBatchesAreCaught) {
+  tiny_.config.model.path = std::filesystem::path{HIPPOCRYPT_SOURCE_DIR} / "data" / "model";
+  tiny_.config.privacy.sampling_rate = 1;
+  const SiteAuditOptions options{tiny_.config, 0, scratch_.path()};
+  const auto result = check_round_time(options, open_local_steps(options).value()).value();
   EXPECT_EQ(result.p_value, 0.0) << result.finding;
 }
 

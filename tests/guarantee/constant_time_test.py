@@ -99,6 +99,7 @@ class ConstantTimeTest(ProgramTest):
         checks = self.audit("--server-steps", "3")
         self.assertEqual(self.succeed("budget", "--accounts", "--json"), before)
         self.assertTrue(checks["step sensitivity"]["passed"])
+        self.assertRegex(json.dumps(checks["step sensitivity"]), "overflowing for [1-5] of 5")
         self.assertIn("server bytes", checks)
 
 
