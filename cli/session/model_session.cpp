@@ -8,6 +8,7 @@
 #include "cli/network/hospital_servers.hpp"
 #include "cli/session/hint_maker.hpp"
 #include "cli/support/interrupt.hpp"
+#include "federation/adapter/statement_summary.hpp"
 #include "federation/client/run_model.hpp"
 #include "federation/client/shared_model.hpp"
 #include "federation/common/config_warnings.hpp"
@@ -25,6 +26,18 @@ Result<std::optional<model::AdapterFolder>> read_adapter(const ModelFlags& flags
   if (flags.adapter.empty()) return std::optional<model::AdapterFolder>{};
   HIPPOCRYPT_TRY(auto adapter, model::read_adapter_folder(flags.adapter));
   return std::optional{std::move(adapter)};
+}
+
+/// Warns of weights whose statement says that they were trained without noise.
+void warn_of_missing_noise(const ModelFlags& flags, const ModelSession::Note& note) {
+  for (const std::string& folder : {flags.model, flags.adapter}) {
+    if (folder.empty()) continue;
+    const auto statement = federation::read_model_statement(folder);
+    if (!statement || federation::summarize(*statement).status != "not_private") continue;
+    note("warning: " + folder +
+         " was trained without noise, so it has no differential privacy and may repeat what "
+         "patients' notes say");
+  }
 }
 
 /// Whether the adapter changes more than LoRA can, and so goes into the float weights. A blind
@@ -109,6 +122,7 @@ Status ModelSession::choose_trips() {
 Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelFlags& flags,
                                                          const Note& note) {
   const Note say = note ? note : [](const std::string& text) { std::cerr << text + "\n"; };
+  warn_of_missing_noise(flags, say);
   if (!flags.site.empty()) return open_at_site(flags, say);
   HIPPOCRYPT_TRY(OracleSession::Options options, oracle_options(flags));
   for (const auto& text : federation::encryption_warnings(options.encryption)) {

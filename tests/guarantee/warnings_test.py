@@ -77,6 +77,14 @@ class WarningsTest(FrontEndTest):
                 self.assertIn(SMALL_MARGIN, next(process.stderr or iter(()), ""))
                 process.kill()
 
+    def test_inference_with_an_adapter_that_was_trained_without_noise(self) -> None:
+        for privacy, warnings in (("noise_multiplier = 0", 1), ("epsilon = 8", 0)):
+            self.write_federation('oracle = "plain-int8"', privacy + '\nledger = "run"')
+            adapter = json.loads(self.succeed("train", "federation.toml", "--json"))["adapter"]
+            errors = self.finish("generate", "--model", MODEL, "--adapter", adapter, "--prompt", "The",
+                                 "--max-tokens", "1")
+            self.assertEqual(errors.count("was trained without noise"), warnings, errors)
+
     def test_first_use_of_a_hospital_that_the_aggregator_remembers(self) -> None:
         remembered = "warning: --first-use begins a new privacy account, but the aggregator remembers"
         self.write_federation('oracle = "plain-int8"', "epsilon = 8")
