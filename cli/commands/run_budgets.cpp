@@ -176,7 +176,9 @@ std::string account_note(const std::vector<HospitalBudget>& budgets) {
     privacy::StepCounts capped;  // the statement has the other caveats
     capped.all = report.counts.all;
     capped.replace_one = report.counts.replace_one;
-    for (const std::string& caveat : privacy::caveats(capped)) note += name + ": " + caveat + '\n';
+    for (const std::string& caveat : privacy::caveats(capped)) {
+      note += fmt::format("{}: {}\n", name, caveat);
+    }
     if (report.steps_of_other_unit == 0) continue;
     note += fmt::format(
         "{}: {} more steps on its ledger protect a unit other than each {}, and are not in this "

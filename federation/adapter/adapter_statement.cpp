@@ -104,11 +104,11 @@ AdapterStatement statement_in(const StatementJson& value) {
 
 Result<AdapterStatement> read_statement_file(const std::filesystem::path& file,
                                              const std::string& weights_hash) {
-  const AdapterStatement unknown{{}, true};
+  AdapterStatement unknown{{}, true};
   if (!is_there(file)) return unknown;
   HIPPOCRYPT_TRY(const std::string text, read_text_file(file, max_statement_bytes));
-  const Error damaged{Errc::malformed,
-                      file.string() + ": this privacy statement is damaged; copy it again"};
+  Error damaged{Errc::malformed,
+                file.string() + ": this privacy statement is damaged; copy it again"};
   if (is_nested_deeper(text, max_statement_depth)) return damaged;
   try {
     const StatementJson value = StatementJson::parse(text);

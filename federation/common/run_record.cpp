@@ -182,7 +182,7 @@ Result<std::filesystem::path> create_run_folder(const std::filesystem::path& run
                                                 const std::string& name) {
   const std::string refusal = runs.string() + ": cannot create a run folder for '" + name + "'";
   for (int suffix = 1; suffix < 10000; ++suffix) {
-    const auto folder = runs / (suffix == 1 ? name : name + "-" + std::to_string(suffix));
+    auto folder = runs / (suffix == 1 ? name : name + "-" + std::to_string(suffix));
     const auto is_new = create_private_folder(folder);
     if (!is_new) return Error{Errc::io, refusal + ": " + is_new.error().detail};
     if (*is_new) return folder;

@@ -134,7 +134,7 @@ Status read_folder_notes(NoteSource& source) {
     ++source.report.lines;
     auto text = read_text(source.path / file, source);
     if (!text) {
-      const Error error = without_file_name(source, file, text.error());
+      Error error = without_file_name(source, file, text.error());
       if (error.code != Errc::unsupported) return error;
       if (!first_refused) first_refused = error;
       source.report.ignored.push_back(file.string());
