@@ -6,7 +6,7 @@
 #include "actors/secure_terms.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/run_settings.hpp"
-#include "model/lora_adapter.hpp"
+#include "model/lora/lora_adapter.hpp"
 
 namespace hippocrypt::actors {
 

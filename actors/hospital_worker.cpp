@@ -6,7 +6,7 @@
 #include "actors/observer.hpp"
 #include "base/file.hpp"
 #include "base/phase_timer.hpp"
-#include "federation/client/own_check_key.hpp"
+#include "federation/client/backend/own_check_key.hpp"
 
 namespace hippocrypt::actors {
 namespace {

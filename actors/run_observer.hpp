@@ -13,7 +13,7 @@
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/report/metrics_writer.hpp"
-#include "model/lora_adapter.hpp"
+#include "model/lora/lora_adapter.hpp"
 
 namespace hippocrypt::actors {
 

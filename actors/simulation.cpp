@@ -12,8 +12,8 @@
 #include "actors/run_observer.hpp"
 #include "actors/simulated_federation.hpp"
 #include "base/phase_timer.hpp"
-#include "federation/client/forward_inputs.hpp"
-#include "federation/client/ledger_statement.hpp"
+#include "federation/client/data/forward_inputs.hpp"
+#include "federation/client/state/ledger_statement.hpp"
 #include "federation/common/run_settings.hpp"
 #include "federation/report/run_start.hpp"
 

@@ -8,8 +8,8 @@
 
 #include "actors/run_folder.hpp"
 #include "base/random.hpp"
-#include "federation/client/token_memo.hpp"
-#include "federation/client/work_report.hpp"
+#include "federation/client/data/token_memo.hpp"
+#include "federation/client/training/work_report.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/report/metrics_event.hpp"

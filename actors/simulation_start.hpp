@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "actors/simulation.hpp"
-#include "federation/client/shared_model.hpp"
-#include "federation/client/work_slots.hpp"
-#include "model/lora_adapter.hpp"
+#include "federation/client/backend/shared_model.hpp"
+#include "federation/client/training/work_slots.hpp"
+#include "model/lora/lora_adapter.hpp"
 #include "protocol/core/frame_service.hpp"
 
 namespace hippocrypt::actors {

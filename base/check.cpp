@@ -1,4 +1,4 @@
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 #include <cstdio>
 #include <cstdlib>

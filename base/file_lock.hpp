@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "base/descriptor.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt {
 

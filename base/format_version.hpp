@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt {
 

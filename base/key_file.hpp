@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <string_view>
 
-#include "base/result.hpp"
 #include "base/secret.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt {
 

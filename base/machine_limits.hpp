@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <optional>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt {
 

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt {
 

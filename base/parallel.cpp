@@ -7,9 +7,9 @@
 #include <cstdlib>
 #include <exception>
 
-#include "base/check.hpp"
 #include "base/flush_denormals.hpp"
 #include "base/machine_limits.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt {
 namespace {

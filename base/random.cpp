@@ -7,7 +7,7 @@
 #include <cstring>
 #include <numbers>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt {
 

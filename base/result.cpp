@@ -1,4 +1,4 @@
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt {
 

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "base/descriptor.hpp"
-#include "base/result.hpp"
 #include "base/secret.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt {
 

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt {
 

@@ -5,11 +5,11 @@
 #include <vector>
 
 #include "actors/observer.hpp"
-#include "base/check.hpp"
 #include "federation/common/chunks.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/common/round_messages.hpp"
 #include "federation/common/site_messages.hpp"
+#include "hippocrypt/check.hpp"
 #include "protocol/core/messages.hpp"
 
 namespace hippocrypt::bench {

@@ -7,8 +7,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "base/check.hpp"
 #include "base/file.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::bench {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "base/gemm.hpp"
+#include "base/gemm/gemm.hpp"
 #include "benchmarks/workload.hpp"
 #ifdef HIPPOCRYPT_HAVE_OPENBLAS
 #include <cblas.h>

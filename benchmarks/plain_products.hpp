@@ -25,7 +25,7 @@ struct PlainProduct {
 
 /// fp32, row-major.
 PlainProduct openblas_sgemm(Shape shape, int threads);
-/// fp32 by base/gemm.hpp, for the best instruction set; tokens are split over
+/// fp32 by base/gemm/gemm.hpp, for the best instruction set; tokens are split over
 /// threads.
 PlainProduct own_sgemm(Shape shape, int threads);
 /// Unsigned 8-bit activations by signed 8-bit weights to 32-bit sums, and bf16 to fp32, as an

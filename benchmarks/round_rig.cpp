@@ -12,12 +12,12 @@
 
 #include "actors/actor_threads.hpp"
 #include "actors/observer.hpp"
-#include "base/check.hpp"
 #include "base/phase_timer.hpp"
 #include "base/random.hpp"
 #include "benchmarks/stand_ins.hpp"
-#include "federation/client/round_state.hpp"
+#include "federation/client/state/round_state.hpp"
 #include "federation/secagg/aggregator/secagg_collector.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::bench {
 namespace {

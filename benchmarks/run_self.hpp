@@ -2,9 +2,9 @@
 // The instruction set is chosen once a process, so other levels of the client need other processes.
 
 #include "base/cpu.hpp"
-#include "base/result.hpp"
 #include "benchmarks/options.hpp"
 #include "benchmarks/report.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::bench {
 

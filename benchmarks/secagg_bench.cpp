@@ -8,13 +8,13 @@
 #include <array>
 #include <memory>
 
-#include "base/check.hpp"
 #include "base/random.hpp"
 #include "benchmarks/alternate.hpp"
 #include "benchmarks/sections.hpp"
 #include "federation/secagg/aggregator/secagg_collector.hpp"
 #include "federation/secagg/client/secagg_client.hpp"
 #include "federation/secagg/common/mask.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::bench {
 namespace {

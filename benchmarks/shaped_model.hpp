@@ -4,7 +4,7 @@
 
 #include <cstddef>
 
-#include "model/weights.hpp"
+#include "model/core/weights.hpp"
 
 namespace hippocrypt::bench {
 

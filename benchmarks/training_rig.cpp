@@ -6,7 +6,7 @@
 #include "base/phase_timer.hpp"
 #include "benchmarks/shaped_model.hpp"
 #include "model/files/open_weights.hpp"
-#include "model/unit_gradient.hpp"
+#include "model/lora/unit_gradient.hpp"
 
 namespace hippocrypt::bench {
 namespace {

@@ -8,7 +8,7 @@ function(hippocrypt_embed out header namespace function)
     file(READ ${file} text)
     string(APPEND rows "    {\"${name}\", R\"embedded(${text})embedded\"sv},\n")
   endforeach()
-  string(CONCAT source "#include \"${header}\"\n\n#include \"base/check.hpp\"\n\nnamespace ${namespace} {\n\nusing namespace std::string_view_literals;\n\n"
+  string(CONCAT source "#include \"${header}\"\n\n#include \"hippocrypt/check.hpp\"\n\nnamespace ${namespace} {\n\nusing namespace std::string_view_literals;\n\n"
     "std::string_view ${function}(std::string_view name) {\n  struct File {\n    std::string_view name, text;\n  };\n"
     "  static constexpr File files[] = {\n${rows}  };\n  for (const File& file : files) {\n"
     "    if (file.name == name) return file.text;\n  }\n  HIPPOCRYPT_CHECK(false);\n  return {};\n}\n\n"

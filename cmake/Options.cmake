@@ -1,9 +1,10 @@
 # hippocrypt_options: warnings, sanitizers and floating-point rules of every target of ours.
 add_library(hippocrypt_options INTERFACE)
-target_include_directories(hippocrypt_options INTERFACE ${PROJECT_SOURCE_DIR})
+target_include_directories(hippocrypt_options INTERFACE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/include)
 target_compile_definitions(hippocrypt_options INTERFACE HIPPOCRYPT_VERSION="${PROJECT_VERSION}")
 target_compile_options(hippocrypt_options INTERFACE
   -pthread  # everywhere: all share one precompiled header
+  -fPIC -fno-semantic-interposition  # The same objects make up the programs and the shared library.
   -Wall -Wextra -Wconversion -Wsign-conversion -Wold-style-cast -Wdouble-promotion
   -Wnon-virtual-dtor -Woverloaded-virtual -Wcast-align -Wformat=2 -Wswitch-enum
   -ffp-contract=off  # the same rounding whatever the instruction set

@@ -10,4 +10,4 @@ hippocrypt_library(federation_aggregator
 hippocrypt_library(federation_server COLD server LIBS federation_common protocol_server crypto_gpu)
 hippocrypt_library(federation_client
   COLD client plan secagg/client session
-  LIBS federation_journal model_text notes privacy protocol_client)
+  LIBS federation_journal model_text notes privacy privacy_deidentify protocol_client)

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/random.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::notes {
 

@@ -5,8 +5,8 @@
 #include <optional>
 #include <set>
 
-#include "base/check.hpp"
 #include "base/random.hpp"
+#include "hippocrypt/check.hpp"
 #include "notes/fact_place.hpp"
 
 namespace hippocrypt::notes {

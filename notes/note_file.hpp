@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "notes/limits.hpp"
 #include "notes/note.hpp"
 #include "notes/reading/encoding.hpp"

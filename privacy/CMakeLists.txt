@@ -8,8 +8,11 @@ foreach(name abbreviations census_first_names census_last_names cities drugs eng
 endforeach()
 hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp privacy/deidentify/embedded.hpp
   hippocrypt::privacy embedded_file ${lists})
+hippocrypt_library(privacy_deidentify
+  COLD deidentify ${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp
+  LIBS base PRIVATE PkgConfig::RE2 PkgConfig::EXPAT PkgConfig::UTF8PROC)
 hippocrypt_library(privacy
   VECTORIZED dp_sgd/clipping.cpp
   HOT dp_sgd dp_forward token_cipher
-  COLD . ${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp
-  LIBS base_sqlite privacy_accounting PRIVATE PkgConfig::RE2 PkgConfig::EXPAT PkgConfig::UTF8PROC)
+  COLD .
+  LIBS base_sqlite privacy_accounting)

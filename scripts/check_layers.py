@@ -11,6 +11,8 @@ import sys
 from collections.abc import Iterable, Iterator
 from pathlib import PurePath
 
+ENGINE = ["base", "crypto", "model", "notes", "privacy", "protocol", "federation", "net", "actors"]
+MODEL_MATH = ["model/core", "model/linear", "model/lora", "model/transformer", "model/training"]
 # Folder -> what its files may include besides their own folder. "a" is all below a/, "a/*" only the
 # files right in a/, "a/b.hpp" that file. The blind server's side (crypto/server, protocol/server)
 # and the aggregator name no client folder: what they cannot include, they cannot decrypt.
@@ -27,12 +29,17 @@ LAYERS: dict[str, list[str]] = {
     "crypto/tfhe/core": ["base", "crypto/core"],
     "crypto/tfhe/client": ["base", "crypto/core", "crypto/tfhe/core"],
     "crypto/tfhe/server": ["base", "crypto/core", "crypto/tfhe/core"],
-    "model": ["base"],
-    "model/files": ["base", "model/*", "model/tokenizer/gguf_vocabulary.hpp"],
+    "model/core": ["base"],
+    "model/linear": ["base", "model/core", "model/transformer/block.hpp",
+                     "model/transformer/head.hpp"],
+    "model/lora": ["base", "model/core"],
+    "model/transformer": ["base", "model/core", "model/lora"],
+    "model/training": ["base", *MODEL_MATH],
+    "model/files": ["base", *MODEL_MATH, "model/tokenizer/gguf_vocabulary.hpp"],
     "model/tokenizer": ["base", "model/files/json.hpp", "model/files/mistaken_file.hpp"],
-    "model/inference": ["base", "model/*", "model/files/json.hpp",
+    "model/inference": ["base", *MODEL_MATH, "model/files/json.hpp",
                         "model/tokenizer/tokenizer.hpp"],
-    "model/source": ["base", "model/*", "model/files", "model/tokenizer"],
+    "model/source": ["base", *MODEL_MATH, "model/files", "model/tokenizer"],
     "notes": ["base"],
     "privacy/accounting": ["base"],
     "privacy/ledger": ["base", "privacy/accounting"],
@@ -50,22 +57,24 @@ LAYERS: dict[str, list[str]] = {
     "protocol/core": ["base", "crypto/core", "crypto/lwe/core"],
     "protocol/client": ["base", "crypto/core", "crypto/client", "crypto/lwe/core",
                         "crypto/lwe/client", "protocol/core",
-                        "model/config.hpp", "model/linear_oracle.hpp", "model/weights.hpp"],
+                        "model/core/config.hpp", "model/core/linear_oracle.hpp",
+                        "model/core/weights.hpp"],
     "protocol/server": ["base", "crypto/core", "crypto/server", "crypto/lwe/core",
-                        "crypto/lwe/server", "protocol/core", "model/block_weights.hpp",
-                        "model/config.hpp", "model/linear_oracle.hpp",
-                        "model/model_fingerprint.hpp", "model/weights.hpp"],
+                        "crypto/lwe/server", "protocol/core", "model/core/block_weights.hpp",
+                        "model/core/config.hpp", "model/core/linear_oracle.hpp",
+                        "model/core/model_fingerprint.hpp", "model/core/weights.hpp"],
     "federation/common": ["base", "crypto/core", "protocol/core", "notes/reading/fields.hpp",
-                          "model/schedule.hpp", "model/transformer_options.hpp",
+                          "model/training/schedule.hpp",
+                          "model/transformer/transformer_options.hpp",
                           "privacy/ledger/dp_sgd_choices.hpp"],
     "federation/report": ["base", "federation/common", "federation/secagg/common/signatures.hpp"],
-    "federation/adapter": ["base", "model/*", "model/files/adapter_lora.hpp", "federation/common",
+    "federation/adapter": ["base", *MODEL_MATH, "model/files/adapter_lora.hpp", "federation/common",
                            "privacy/accounting"],
     "federation/server": ["base", "crypto/core", "crypto/server/gpu", "protocol/core",
-                          "protocol/server", "model/*", "model/files", "federation/common"],
+                          "protocol/server", *MODEL_MATH, "model/files", "federation/common"],
     "federation/client": ["base", "crypto/core", "protocol/core", "protocol/client", "model",
                           "notes", "privacy", "federation/common", "federation/adapter"],
-    "federation/plan": ["base", "crypto/core", "protocol/core", "model/*", "privacy",
+    "federation/plan": ["base", "crypto/core", "protocol/core", *MODEL_MATH, "privacy",
                         "federation/common", "federation/adapter", "federation/client",
                         "model/files/hospital_part.hpp",
                         "federation/secagg/common", "net/link/block.hpp", "net/link/link.hpp"],
@@ -92,14 +101,17 @@ LAYERS: dict[str, list[str]] = {
                         "actors/*"],
     "actors/processes": ["base", "model", "protocol", "federation", "net/identity", "net/link",
                          "actors/*", "actors/gateways"],
-    "cli/plot": ["base"],
-    "cli": ["base", "crypto", "model", "notes", "privacy", "protocol", "federation", "net",
-            "actors", "cli/plot"],
+    "app/report/plot": ["base"],
+    "app": [*ENGINE, "app", "include"],
+    "cli": [*ENGINE, "app", "include"],
+    "include": [],
 }
+# Public headers that count as a part of base/.
+PUBLIC_BASE = ["include/hippocrypt/check.hpp", "include/hippocrypt/result.hpp"]
 # Folders outside the layers: they may include everything, also by a path that starts in their own
 # folder, and need no README.md.
-FREE = ["tests", "benchmarks"]
-CAF_FOLDERS = ["actors", "benchmarks", "tests/actors", "tests/cli"]
+FREE = ["tests", "benchmarks", "examples"]
+CAF_FOLDERS = ["actors", "benchmarks", "tests/actors", "tests/app", "tests/cli"]
 
 CPP = {".hpp", ".cpp", ".inl"}
 SKIPPED = {"build", ".git", ".cache", "runs", "__pycache__"}
@@ -192,12 +204,16 @@ class Checker:
     def check_own_include(self, path: PurePath, number: int, target: PurePath) -> None:
         if is_under(path, FREE) and (self.root / path.parent / target).is_file():
             return
+        if target.parts[0] == "hippocrypt":
+            target = "include" / target
         if not (self.root / target).is_file():
             self.complain(path, number, f'"{target}" is no file of the repository; includes start '
                           "at its root")
             return
         source_layer, target_layer = layer_of(path), layer_of(target)
         if source_layer is None or source_layer == target_layer:
+            return
+        if "base" in [source_layer, *LAYERS[source_layer]] and target.as_posix() in PUBLIC_BASE:
             return
         if not any(allows(rule, target) for rule in LAYERS[source_layer]):
             allowed = ", ".join(LAYERS[source_layer]) or "nothing"

@@ -9,7 +9,7 @@
 #include "actors/run_folder.hpp"
 #include "base/random.hpp"
 #include "federation/client/local_site.hpp"
-#include "federation/client/work_report.hpp"
+#include "federation/client/training/work_report.hpp"
 #include "federation/common/crash_point.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/report/metrics_event.hpp"
@@ -28,7 +28,8 @@ struct HospitalProcessOptions {
   std::filesystem::path folder;       ///< of the hospital's state; each run has a folder in it
   std::filesystem::path signing_key;  ///< the one whose public part is in its certificate
   bool report_budget = false;         ///< to the aggregator, signed, after every round
-  /// The user says that these patients were never trained on (federation/client/own_account.hpp).
+  /// The user says that these patients were never trained on
+  /// (federation/client/state/own_account.hpp).
   bool is_first_use = false;
   /// The user names the run to take part in; empty: the one that this hospital is in, or the
   /// aggregator's if it is in none.

@@ -5,7 +5,7 @@
 
 #include "actors/actor_threads.hpp"
 #include "base/parallel.hpp"
-#include "federation/client/own_account.hpp"
+#include "federation/client/state/own_account.hpp"
 
 namespace hippocrypt::actors {
 namespace {

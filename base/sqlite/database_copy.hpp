@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <memory>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt {
 

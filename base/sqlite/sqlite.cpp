@@ -6,8 +6,8 @@
 
 #include <fmt/core.h>
 
-#include "base/check.hpp"
 #include "base/sqlite/database_copy.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt {
 namespace {

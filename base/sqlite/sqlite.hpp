@@ -11,8 +11,8 @@
 #include <string_view>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
 #include "base/sha256.hpp"
+#include "hippocrypt/result.hpp"
 
 struct sqlite3;
 struct sqlite3_stmt;

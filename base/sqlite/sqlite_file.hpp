@@ -4,8 +4,8 @@
 #include <filesystem>
 #include <functional>
 
-#include "base/result.hpp"
 #include "base/sqlite/sqlite.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt {
 

@@ -7,13 +7,13 @@
 #include <iostream>
 #include <set>
 
+#include "app/common/shipped_files.hpp"
+#include "app/common/text_table.hpp"
+#include "app/inference/note_tokens.hpp"
 #include "base/phase_timer.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/note_tokens.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
-#include "cli/support/shipped_files.hpp"
-#include "cli/support/text_table.hpp"
 #include "model/source/open_model.hpp"
 #include "notes/note_file.hpp"
 #include "notes/synth/synthesize.hpp"

@@ -7,11 +7,12 @@
 #include <iostream>
 #include <string>
 
-#include "cli/preflight/remaining_run.hpp"
+#include "app/training/remaining_run.hpp"
+#include "app/training/toy_model.hpp"
+#include "cli/support/app_names.hpp"
 #include "cli/support/line_reader.hpp"
 #include "cli/support/terminal_user.hpp"
-#include "cli/support/toy_model.hpp"
-#include "federation/client/account_check.hpp"
+#include "federation/client/state/account_check.hpp"
 #include "federation/common/config_warnings.hpp"
 
 namespace hippocrypt::cli {

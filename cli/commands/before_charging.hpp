@@ -8,10 +8,10 @@
 #include <optional>
 #include <vector>
 
-#include "base/result.hpp"
 #include "cli/support/command_line.hpp"
 #include "cli/support/progress.hpp"
 #include "federation/common/federation_config.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::cli {
 

@@ -10,13 +10,13 @@
 #include <optional>
 #include <thread>
 
+#include "app/report/plot/cairo_plot.hpp"
+#include "app/report/plot/terminal_plot.hpp"
+#include "app/report/reported_view.hpp"
+#include "app/runs/forward_accounts.hpp"
+#include "app/runs/run_budgets.hpp"
 #include "cli/commands/budget.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/forward_accounts.hpp"
-#include "cli/commands/run_budgets.hpp"
-#include "cli/plot/cairo_plot.hpp"
-#include "cli/plot/terminal_plot.hpp"
-#include "cli/report/reported_view.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 

@@ -7,8 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
-#include "cli/commands/run_budgets.hpp"
+#include "app/runs/run_budgets.hpp"
+#include "cli/support/app_names.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::cli {
 

@@ -6,12 +6,12 @@
 #include <limits>
 #include <nlohmann/json.hpp>
 
+#include "app/common/quantities.hpp"
+#include "app/common/text_table.hpp"
+#include "app/runs/ledger_target.hpp"
 #include "base/file.hpp"
 #include "cli/commands/budget.hpp"
-#include "cli/commands/ledger_target.hpp"
 #include "cli/support/output.hpp"
-#include "cli/support/quantities.hpp"
-#include "cli/support/text_table.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "privacy/ledger/budget_report.hpp"
 #include "privacy/ledger/ledger.hpp"

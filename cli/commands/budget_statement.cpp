@@ -10,12 +10,12 @@
 #include <map>
 #include <set>
 
+#include "app/common/privacy_claim.hpp"
+#include "app/common/quantities.hpp"
+#include "app/common/text_table.hpp"
 #include "base/bytes.hpp"
 #include "cli/commands/budget.hpp"
 #include "cli/support/output.hpp"
-#include "cli/support/privacy_claim.hpp"
-#include "cli/support/quantities.hpp"
-#include "cli/support/text_table.hpp"
 #include "cli/support/version.hpp"
 #include "privacy/accounting/amplification.hpp"
 

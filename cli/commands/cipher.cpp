@@ -5,10 +5,10 @@
 #include <fstream>
 #include <iostream>
 
+#include "app/common/shipped_files.hpp"
+#include "app/inference/note_tokens.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/note_tokens.hpp"
-#include "cli/support/shipped_files.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "notes/note_file.hpp"
 #include "privacy/token_cipher/cipher_key.hpp"

@@ -1,12 +1,14 @@
 #include "cli/commands/command_table.hpp"
 
+#include <algorithm>
+#include <array>
 #include <string_view>
 
+#include "app/common/interrupt.hpp"
+#include "app/common/shipped_files.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/exit_codes.hpp"
-#include "cli/support/interrupt.hpp"
 #include "cli/support/program.hpp"
-#include "cli/support/shipped_files.hpp"
 #include "cli/support/version.hpp"
 
 namespace hippocrypt::cli {
@@ -24,6 +26,20 @@ constexpr AddCommand commands[] = {add_demo,      add_console,   add_init,
                                    add_runs,      add_stop,      add_report,
                                    add_provision, add_preflight, add_join,
                                    add_config,    add_completion};
+
+/// Lets the inputs of all commands name what ships with the program.
+void accept_shipped(CLI::App& app) {
+  constexpr std::array inputs = {"--model", "model", "--data", "--notes", "notes", "input"};
+  for (CLI::Option* option : app.get_options()) {
+    const std::string name = option->get_name();
+    if (name == "config") {
+      option->transform(own_or_example);
+    } else if (std::find(inputs.begin(), inputs.end(), name) != inputs.end()) {
+      option->transform(own_or_shipped);
+    }
+  }
+  for (CLI::App* command : app.get_subcommands({})) accept_shipped(*command);
+}
 
 // The command that was being parsed, for a hint that fits.
 std::string name_of(const CLI::App& app) {

@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
+#include "app/common/shipped_files.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/support/shipped_files.hpp"
 
 namespace hippocrypt::cli {
 namespace {

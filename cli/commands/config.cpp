@@ -5,13 +5,13 @@
 #include <iostream>
 #include <memory>
 
+#include "app/common/shipped_files.hpp"
+#include "app/common/text_table.hpp"
+#include "app/config/reference.hpp"
+#include "app/config/schema.hpp"
+#include "app/config/suggest.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/config/reference.hpp"
-#include "cli/config/schema.hpp"
-#include "cli/config/suggest.hpp"
 #include "cli/support/output.hpp"
-#include "cli/support/shipped_files.hpp"
-#include "cli/support/text_table.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -5,10 +5,10 @@
 #include <chrono>
 #include <iostream>
 
+#include "app/common/text_table.hpp"
 #include "cli/commands/deidentify.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
-#include "cli/support/text_table.hpp"
 #include "privacy/deidentify/corpus/evaluate.hpp"
 #include "privacy/deidentify/i2b2.hpp"
 

@@ -12,10 +12,10 @@
 #include <set>
 #include <sstream>
 
+#include "app/common/interrupt.hpp"
 #include "base/file.hpp"
 #include "base/random.hpp"
 #include "cli/commands/deidentify.hpp"
-#include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "cli/support/text_output.hpp"

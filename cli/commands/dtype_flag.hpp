@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/files/safetensors.hpp"
 
 namespace hippocrypt::cli {

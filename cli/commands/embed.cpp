@@ -12,16 +12,16 @@
 #include <string>
 #include <vector>
 
+#include "app/common/quantities.hpp"
+#include "app/runs/forward_accounts.hpp"
 #include "base/file.hpp"
 #include "base/matrix.hpp"
-#include "base/result.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/forward_accounts.hpp"
 #include "cli/support/output.hpp"
-#include "cli/support/quantities.hpp"
-#include "federation/client/forward_inputs.hpp"
-#include "federation/client/hospital_data.hpp"
-#include "federation/client/local_plan.hpp"
+#include "federation/client/data/forward_inputs.hpp"
+#include "federation/client/data/hospital_data.hpp"
+#include "federation/client/training/local_plan.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/files/safetensors.hpp"
 #include "model/source/open_model.hpp"
 #include "privacy/accounting/analytic_gaussian.hpp"

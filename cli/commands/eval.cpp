@@ -8,13 +8,14 @@
 #include <iostream>
 #include <utility>
 
+#include "app/common/interrupt.hpp"
+#include "app/common/text_table.hpp"
+#include "app/inference/model_session.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/session/model_session.hpp"
-#include "cli/session/open_session.hpp"
-#include "cli/support/interrupt.hpp"
+#include "cli/commands/model_flags.hpp"
+#include "cli/commands/open_session.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
-#include "cli/support/text_table.hpp"
 #include "model/inference/choice.hpp"
 #include "model/inference/confidence.hpp"
 #include "model/inference/perplexity.hpp"

@@ -9,12 +9,13 @@
 #include <memory>
 #include <optional>
 
+#include "app/common/interrupt.hpp"
+#include "app/inference/conversation.hpp"
+#include "app/inference/model_session.hpp"
+#include "app/inference/token_text.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/session/conversation.hpp"
-#include "cli/session/model_session.hpp"
-#include "cli/session/token_text.hpp"
-#include "cli/support/interrupt.hpp"
+#include "cli/commands/model_flags.hpp"
 #include "cli/support/line_reader.hpp"
 #include "cli/support/output.hpp"
 #include "model/inference/generation.hpp"

@@ -8,13 +8,13 @@
 #include <memory>
 #include <optional>
 
+#include "app/common/shipped_files.hpp"
+#include "app/config/load_config.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/init_hospital.hpp"
 #include "cli/commands/init_party.hpp"
-#include "cli/config/load_config.hpp"
 #include "cli/support/output.hpp"
-#include "cli/support/shipped_files.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"

@@ -5,11 +5,12 @@
 #include <algorithm>
 #include <iostream>
 
+#include "app/common/quantities.hpp"
+#include "app/config/suggest.hpp"
 #include "base/plain_name.hpp"
-#include "cli/config/suggest.hpp"
-#include "cli/support/quantities.hpp"
+#include "cli/support/app_names.hpp"
 #include "cli/support/terminal_user.hpp"
-#include "federation/client/account_check.hpp"
+#include "federation/client/state/account_check.hpp"
 #include "privacy/registry/account_list.hpp"
 #include "privacy/registry/registry_file.hpp"
 

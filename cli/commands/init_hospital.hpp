@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "cli/commands/init_party.hpp"
 #include "federation/common/federation_config.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::cli {
 

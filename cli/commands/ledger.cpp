@@ -12,13 +12,13 @@
 #include <string_view>
 #include <vector>
 
+#include "app/common/quantities.hpp"
+#include "app/common/text_table.hpp"
+#include "app/runs/ledger_target.hpp"
 #include "base/file.hpp"
 #include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/ledger_target.hpp"
 #include "cli/support/output.hpp"
-#include "cli/support/quantities.hpp"
-#include "cli/support/text_table.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 

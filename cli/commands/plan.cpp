@@ -2,13 +2,13 @@
 
 #include <iostream>
 
+#include "app/common/scratch_folder.hpp"
+#include "app/config/load_config.hpp"
+#include "app/config/site_config.hpp"
+#include "app/planning/run_plan.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/config/load_config.hpp"
-#include "cli/config/site_config.hpp"
-#include "cli/plan/run_plan.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
-#include "cli/support/scratch_folder.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -1,9 +1,9 @@
 // hippocrypt preflight: whether a party of a federation is ready.
 
+#include "app/config/site_config.hpp"
+#include "app/planning/placement/choice.hpp"
+#include "app/planning/preflight/site_preflight.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/config/site_config.hpp"
-#include "cli/placement/choice.hpp"
-#include "cli/preflight/site_preflight.hpp"
 #include "cli/support/output.hpp"
 
 namespace hippocrypt::cli {

@@ -8,10 +8,10 @@
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "model/files/hf_model.hpp"
-#include "model/plain_oracle.hpp"
-#include "model/pretrain.hpp"
+#include "model/linear/plain_oracle.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
-#include "model/transformer.hpp"
+#include "model/training/pretrain.hpp"
+#include "model/transformer/transformer.hpp"
 #include "notes/note_file.hpp"
 
 namespace hippocrypt::cli {

@@ -7,11 +7,11 @@
 #include <memory>
 #include <optional>
 
+#include "app/provision/show.hpp"
+#include "app/provision/site_request.hpp"
 #include "base/file.hpp"
 #include "base/random.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/provision/show.hpp"
-#include "cli/provision/site_request.hpp"
 #include "cli/support/output.hpp"
 #include "net/provision/authority.hpp"
 

@@ -2,15 +2,15 @@
 
 #include <iostream>
 
+#include "app/report/html_report.hpp"
+#include "app/report/shareable_report.hpp"
+#include "app/runs/run_budgets.hpp"
 #include "base/file.hpp"
 #include "base/format_version.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/run_budgets.hpp"
-#include "cli/report/html_report.hpp"
-#include "cli/report/shareable_report.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/version.hpp"
-#include "federation/client/ledger_statement.hpp"
+#include "federation/client/state/ledger_statement.hpp"
 #include "privacy/ledger/guarantee.hpp"
 
 namespace hippocrypt::cli {

@@ -8,13 +8,13 @@
 #include <iostream>
 #include <optional>
 
+#include "app/common/quantities.hpp"
+#include "app/common/text_table.hpp"
+#include "app/runs/run_budgets.hpp"
+#include "app/runs/run_summary.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/run_budgets.hpp"
-#include "cli/commands/run_summary.hpp"
 #include "cli/support/output.hpp"
-#include "cli/support/quantities.hpp"
-#include "cli/support/text_table.hpp"
-#include "federation/client/hidden_states.hpp"
+#include "federation/client/backend/hidden_states.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/report/metrics_reader.hpp"
 

@@ -2,8 +2,8 @@
 
 #include <iostream>
 
+#include "app/common/stop_request.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/support/stop_request.hpp"
 #include "federation/common/run_record.hpp"
 
 namespace hippocrypt::cli {

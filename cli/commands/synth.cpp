@@ -4,8 +4,8 @@
 
 #include <cmath>
 
+#include "app/config/suggest.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/config/suggest.hpp"
 #include "cli/support/output.hpp"
 #include "notes/note_file.hpp"
 #include "notes/synth/synthesize.hpp"

@@ -2,8 +2,9 @@
 
 #include <algorithm>
 
-#include "cli/support/toy_model.hpp"
-#include "federation/client/account_check.hpp"
+#include "app/training/toy_model.hpp"
+#include "cli/support/app_names.hpp"
+#include "federation/client/state/account_check.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/plan/budget_forecast.hpp"
 

@@ -3,9 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "cli/config/document.hpp"
-#include "cli/config/load_config.hpp"
-#include "cli/support/shipped_files.hpp"
+#include "app/common/shipped_files.hpp"
+#include "app/config/document.hpp"
+#include "app/config/load_config.hpp"
+#include "cli/support/app_names.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "model/files/hub_cache.hpp"
 

@@ -1,6 +1,7 @@
 #include "cli/console/assets.hpp"
 
-#include "cli/report/html_parts.hpp"
+#include "app/report/html_parts.hpp"
+#include "cli/support/app_names.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -4,9 +4,9 @@
 #include <filesystem>
 #include <memory>
 
-#include "base/result.hpp"
 #include "cli/console/access.hpp"
 #include "cli/console/routes.hpp"
+#include "hippocrypt/result.hpp"
 #include "net/http/http_server.hpp"
 
 namespace hippocrypt::cli {

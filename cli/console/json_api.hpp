@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "net/http/router.hpp"
 
 namespace hippocrypt::cli {

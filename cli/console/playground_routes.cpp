@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <array>
 
+#include "app/common/scratch_folder.hpp"
+#include "app/common/shipped_files.hpp"
+#include "app/report/chart.hpp"
+#include "app/runs/invocation.hpp"
 #include "base/file.hpp"
-#include "cli/audit/invocation.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
-#include "cli/report/chart.hpp"
-#include "cli/support/scratch_folder.hpp"
-#include "cli/support/shipped_files.hpp"
+#include "cli/support/app_names.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/ollama_store.hpp"
 #include "model/files/open_weights.hpp"

@@ -5,14 +5,15 @@
 #include <set>
 #include <string>
 
+#include "app/common/shipped_files.hpp"
+#include "app/report/chart.hpp"
 #include "base/file.hpp"
 #include "cli/console/account_notices.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/console/uploads.hpp"
-#include "cli/report/chart.hpp"
-#include "cli/support/shipped_files.hpp"
-#include "federation/client/account_check.hpp"
+#include "cli/support/app_names.hpp"
+#include "federation/client/state/account_check.hpp"
 #include "federation/common/federation_config.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
 

@@ -1,10 +1,11 @@
 #include "cli/console/trainings.hpp"
 
+#include "app/common/stop_request.hpp"
+#include "app/runs/invocation.hpp"
 #include "base/file.hpp"
-#include "cli/audit/invocation.hpp"
 #include "cli/console/child.hpp"
+#include "cli/support/app_names.hpp"
 #include "cli/support/exit_codes.hpp"
-#include "cli/support/stop_request.hpp"
 #include "federation/common/run_record.hpp"
 
 namespace hippocrypt::cli {

@@ -8,8 +8,8 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "base/result.hpp"
 #include "cli/console/allowed_paths.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::cli {
 

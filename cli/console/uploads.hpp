@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "net/http/exchange.hpp"
 
 namespace hippocrypt::cli {

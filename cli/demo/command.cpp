@@ -6,9 +6,9 @@
 #include <iostream>
 #include <sstream>
 
+#include "app/common/interrupt.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/demo/steps.hpp"
-#include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
 
 namespace hippocrypt::cli {

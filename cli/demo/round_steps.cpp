@@ -5,13 +5,13 @@
 #include <iostream>
 
 #include "actors/simulation.hpp"
-#include "cli/commands/run_summary.hpp"
-#include "cli/config/load_config.hpp"
+#include "app/common/quantities.hpp"
+#include "app/common/scratch_folder.hpp"
+#include "app/common/shipped_files.hpp"
+#include "app/config/load_config.hpp"
+#include "app/runs/run_summary.hpp"
 #include "cli/demo/steps.hpp"
 #include "cli/support/progress.hpp"
-#include "cli/support/quantities.hpp"
-#include "cli/support/scratch_folder.hpp"
-#include "cli/support/shipped_files.hpp"
 
 namespace hippocrypt::cli::demo {
 namespace {

@@ -5,13 +5,14 @@
 #include <chrono>
 #include <cmath>
 
-#include "cli/support/shipped_files.hpp"
+#include "app/common/shipped_files.hpp"
+#include "cli/support/app_names.hpp"
 #include "crypto/client/tile_cipher.hpp"
 #include "crypto/core/masks.hpp"
 #include "crypto/server/product.hpp"
-#include "model/plain_oracle.hpp"
+#include "model/linear/plain_oracle.hpp"
 #include "model/source/open_model.hpp"
-#include "model/transformer.hpp"
+#include "model/transformer/transformer.hpp"
 
 namespace hippocrypt::cli::demo {
 namespace {

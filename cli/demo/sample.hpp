@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/bytes.hpp"
-#include "model/weights.hpp"
+#include "model/core/weights.hpp"
 
 namespace hippocrypt::cli::demo {
 

@@ -6,7 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "cli/commands/run_budgets.hpp"
+#include "app/runs/run_budgets.hpp"
+#include "cli/support/app_names.hpp"
 
 namespace hippocrypt::cli::demo {
 

@@ -6,12 +6,12 @@
 #include <mutex>
 
 #include "actors/processes/server_process.hpp"
+#include "app/common/interrupt.hpp"
+#include "app/config/site_config.hpp"
+#include "app/network/site_endpoints.hpp"
 #include "base/resident_memory.hpp"
-#include "cli/config/site_config.hpp"
-#include "cli/network/site_endpoints.hpp"
 #include "cli/server/server_page.hpp"
 #include "cli/support/flags.hpp"
-#include "cli/support/interrupt.hpp"
 #include "cli/support/program.hpp"
 #include "cli/support/service.hpp"
 #include "cli/support/version.hpp"

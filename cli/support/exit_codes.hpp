@@ -1,7 +1,7 @@
 #pragma once
 // What the process tells its caller. Stable: scripts rely on these numbers.
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::cli {
 

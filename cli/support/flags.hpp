@@ -8,8 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
+#include "cli/support/app_names.hpp"
 #include "cli/support/exit_codes.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::cli {
 

@@ -8,9 +8,9 @@
 #include <cmath>
 #include <ostream>
 
-#include "base/check.hpp"
+#include "app/common/quantities.hpp"
 #include "base/phase_timer.hpp"
-#include "cli/support/quantities.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -12,6 +12,8 @@
 #include <string_view>
 #include <thread>
 
+#include "app/common/progress_listener.hpp"
+#include "cli/support/app_names.hpp"
 #include "cli/support/service.hpp"
 
 namespace hippocrypt::cli {
@@ -34,7 +36,7 @@ std::string pace_text(std::uint64_t tokens, double seconds, double times_left);
 
 /// One stage of work after another, each with its bar: begin, advance..., end. Every function may
 /// be called from any thread.
-class Progress {
+class Progress final : public ProgressListener {
  public:
   struct Options {
     ProgressStyle style = ProgressStyle::lines;
@@ -56,20 +58,15 @@ class Progress {
   /// `out` must outlive this.
   Progress(std::ostream& out, Options options);
   /// Clears an unfinished bar, so that what is printed next starts on an empty line.
-  ~Progress();
+  ~Progress() override;
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
 
-  /// Starts a stage, "round 3/8", of `total` steps (at least 1); an unfinished stage is dropped.
-  void begin(std::string title, std::uint64_t total);
-  /// `count` more steps are done; `detail` stands behind the bar ("st-anna").
-  void advance(std::uint64_t count = 1, std::string_view detail = {});
-  /// Advances by `count` steps that had `tokens`, and shows the stage's speed and time left.
-  void advance_tokens(std::uint64_t count, std::uint64_t tokens);
-  /// Ends the stage with one lasting line, "title: summary".
-  void end(std::string_view summary);
-  /// A lasting line of its own, above the bar.
-  void note(std::string_view line);
+  void begin(std::string title, std::uint64_t total) override;
+  void advance(std::uint64_t count = 1, std::string_view detail = {}) override;
+  void advance_tokens(std::uint64_t count, std::uint64_t tokens) override;
+  void end(std::string_view summary) override;
+  void note(std::string_view line) override;
 
   /// Draws `state` in the place of any stage until hide(). Off a terminal, a state with a share
   /// becomes a line if there has been none for a minute.

@@ -5,8 +5,9 @@
 #include <algorithm>
 #include <cmath>
 
-#include "cli/support/quantities.hpp"
-#include "cli/support/text_table.hpp"
+#include "app/common/quantities.hpp"
+#include "app/common/text_table.hpp"
+#include "cli/support/app_names.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -8,9 +8,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
 #include "cli/support/command_line.hpp"
 #include "cli/support/exit_codes.hpp"
+#include "hippocrypt/result.hpp"
 #include "net/http/metrics_page.hpp"
 
 namespace hippocrypt::cli {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/file.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::cli {
 

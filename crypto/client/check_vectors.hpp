@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <span>
 
-#include "base/gemm.hpp"
+#include "base/gemm/gemm.hpp"
 #include "base/random.hpp"
 #include "base/secret.hpp"
 

@@ -1,11 +1,11 @@
 #include "crypto/client/pad_maker.hpp"
 
-#include "base/check.hpp"
 #include "crypto/client/secret_access.hpp"
 #include "crypto/client/tile_kernels.hpp"
 #include "crypto/core/lane_transform.hpp"
 #include "crypto/core/ntt.hpp"
 #include "crypto/core/sampler.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::crypto {
 namespace {

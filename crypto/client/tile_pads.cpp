@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "base/check.hpp"
 #include "crypto/client/pad_maker.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::crypto {
 namespace {

@@ -8,7 +8,7 @@
 #include <span>
 #include <vector>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::crypto {
 

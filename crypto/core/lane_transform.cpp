@@ -4,12 +4,12 @@
 #include <array>
 #include <vector>
 
-#include "base/check.hpp"
 #include "base/secret.hpp"
 #include "crypto/core/lane_kernels.hpp"
 #include "crypto/core/lane_polys.hpp"
 #include "crypto/core/modulus.hpp"
 #include "crypto/core/ntt.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::crypto {
 

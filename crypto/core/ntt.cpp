@@ -3,8 +3,8 @@
 #include <array>
 #include <bit>
 
-#include "base/check.hpp"
 #include "crypto/core/modulus.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::crypto {
 namespace {

@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
 #include "base/sha256.hpp"
 #include "crypto/core/wire_format.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::crypto {
 

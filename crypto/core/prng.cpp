@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <array>
 
-#include "base/check.hpp"
 #include "base/secret.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::crypto {
 namespace {

@@ -4,8 +4,8 @@
 #include <array>
 #include <cstddef>
 
-#include "base/check.hpp"
 #include "base/secret.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::crypto {
 namespace {

@@ -4,7 +4,7 @@
 #include <cstring>
 #include <utility>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::crypto {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "base/gemm_kernels.hpp"
+#include "base/gemm/gemm_kernels.hpp"
 #include "crypto/server/columns.hpp"
 
 namespace hippocrypt::crypto {

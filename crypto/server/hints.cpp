@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/cpu.hpp"
-#include "base/gemm.hpp"
+#include "base/gemm/gemm.hpp"
 #include "crypto/core/params.hpp"
 #include "crypto/server/exact_double.hpp"
 #include "crypto/server/limb_hints.hpp"

@@ -1,5 +1,5 @@
 #include "crypto/server/limb_amx.inl"
-#include "base/amx_tiles.inl"
+#include "base/gemm/amx_tiles.inl"
 #include "crypto/server/limb_vector_avx512.inl"
 
 namespace hippocrypt::crypto {

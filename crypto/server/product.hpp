@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
 #include "crypto/core/lane_polys.hpp"
 #include "crypto/core/wire_format.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::crypto {
 

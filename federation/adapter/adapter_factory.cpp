@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/byte_reader.hpp"
-#include "base/gemm.hpp"
+#include "base/gemm/gemm.hpp"
 #include "model/files/adapter_lora.hpp"
 
 namespace hippocrypt::federation {

@@ -6,7 +6,7 @@
 
 #include "base/sha256.hpp"
 #include "federation/common/federation_config.hpp"
-#include "model/lora_adapter.hpp"
+#include "model/lora/lora_adapter.hpp"
 
 namespace hippocrypt::federation {
 

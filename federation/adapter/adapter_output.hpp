@@ -4,10 +4,10 @@
 #include <filesystem>
 #include <vector>
 
-#include "base/result.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/common/federation_config.hpp"
-#include "model/lora_adapter.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/lora/lora_adapter.hpp"
 
 namespace hippocrypt::federation {
 

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <numeric>
 
-#include "base/gemm.hpp"
+#include "base/gemm/gemm.hpp"
 #include "base/matrix.hpp"
 
 namespace hippocrypt::federation {

@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {
 

@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
 #include "federation/aggregator/strategies/contributions.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/common/round_messages.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {
 

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
 #include "federation/aggregator/collector.hpp"
 #include "federation/common/round_messages.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {
 

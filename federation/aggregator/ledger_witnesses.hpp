@@ -6,8 +6,8 @@
 #include <mutex>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
 #include "base/sqlite/sqlite.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {
 

@@ -17,7 +17,6 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "federation/aggregator/attempt.hpp"
 #include "federation/aggregator/collector.hpp"
 #include "federation/aggregator/effects.hpp"
@@ -25,6 +24,7 @@
 #include "federation/aggregator/strategies/strategy.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/common/round_config.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {
 

@@ -9,8 +9,8 @@
 #include "base/allocation.hpp"
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/client/heldout_loss.hpp"
-#include "federation/client/text_beginning.hpp"
+#include "federation/client/data/text_beginning.hpp"
+#include "federation/client/training/heldout_loss.hpp"
 #include "federation/common/round_vector.hpp"
 #include "model/source/open_model.hpp"
 

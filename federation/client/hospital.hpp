@@ -6,13 +6,13 @@
 #include <filesystem>
 #include <memory>
 
-#include "federation/client/durable_rounds.hpp"
+#include "federation/client/backend/oracle_factory.hpp"
+#include "federation/client/backend/shared_model.hpp"
 #include "federation/client/local_site.hpp"
-#include "federation/client/local_trainer.hpp"
-#include "federation/client/oracle_factory.hpp"
-#include "federation/client/shared_model.hpp"
-#include "federation/client/work_report.hpp"
-#include "federation/client/work_slots.hpp"
+#include "federation/client/state/durable_rounds.hpp"
+#include "federation/client/training/local_trainer.hpp"
+#include "federation/client/training/work_report.hpp"
+#include "federation/client/training/work_slots.hpp"
 #include "federation/common/crash_point.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/common/run_settings.hpp"

@@ -5,8 +5,8 @@
 
 #include "base/file.hpp"
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/client/own_account.hpp"
-#include "federation/client/spilled_pass.hpp"
+#include "federation/client/state/own_account.hpp"
+#include "federation/client/training/spilled_pass.hpp"
 
 namespace hippocrypt::federation {
 namespace {

@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "federation/client/local_plan.hpp"
-#include "federation/client/local_trainer.hpp"
-#include "federation/client/oracle_factory.hpp"
-#include "federation/client/run_model.hpp"
+#include "federation/client/backend/oracle_factory.hpp"
+#include "federation/client/backend/run_model.hpp"
+#include "federation/client/training/local_plan.hpp"
+#include "federation/client/training/local_trainer.hpp"
 #include "privacy/ledger/ledger.hpp"
 
 namespace hippocrypt::federation {

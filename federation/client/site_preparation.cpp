@@ -6,9 +6,9 @@
 
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
+#include "federation/client/backend/scale_calibration.hpp"
 #include "federation/client/local_site.hpp"
-#include "federation/client/scale_calibration.hpp"
-#include "federation/client/spilled_pass.hpp"
+#include "federation/client/training/spilled_pass.hpp"
 
 namespace hippocrypt::federation {
 namespace {

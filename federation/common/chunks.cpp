@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::federation {
 Status Chunk::validate() const {

@@ -1,5 +1,5 @@
 #pragma once
-// What one TOML file says about a federation: plain values, checked by cli/config before any work
+// What one TOML file says about a federation: plain values, checked by app/config before any work
 // starts.
 
 #include <algorithm>
@@ -11,12 +11,12 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "crypto/core/params.hpp"
 #include "federation/common/round_config.hpp"
 #include "federation/common/simulation_config.hpp"
-#include "model/schedule.hpp"
-#include "model/transformer_options.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/training/schedule.hpp"
+#include "model/transformer/transformer_options.hpp"
 #include "notes/reading/fields.hpp"
 #include "privacy/ledger/dp_sgd_choices.hpp"
 

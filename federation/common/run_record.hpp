@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/file_lock.hpp"
-#include "base/result.hpp"
 #include "federation/common/federation_config.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "federation/common/federation_config.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {
 

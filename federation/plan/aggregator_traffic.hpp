@@ -6,10 +6,10 @@
 #include <cstdint>
 #include <string>
 
-#include "base/result.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/plan/link_traffic.hpp"
 #include "federation/plan/server_traffic.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {
 

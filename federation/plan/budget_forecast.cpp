@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "federation/client/dealt_notes.hpp"
-#include "federation/client/own_account.hpp"
-#include "federation/client/participants.hpp"
+#include "federation/client/data/dealt_notes.hpp"
+#include "federation/client/data/participants.hpp"
+#include "federation/client/state/own_account.hpp"
 #include "privacy/dp_sgd/dp_account.hpp"
 #include "privacy/ledger/ledger.hpp"
 

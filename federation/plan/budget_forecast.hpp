@@ -9,10 +9,10 @@
 #include <span>
 #include <string>
 
-#include "base/result.hpp"
 #include "base/sha256.hpp"
-#include "federation/client/local_plan.hpp"
+#include "federation/client/training/local_plan.hpp"
 #include "federation/common/federation_config.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 

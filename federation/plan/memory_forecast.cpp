@@ -5,11 +5,11 @@
 #include "base/parallel.hpp"
 #include "crypto/core/params.hpp"
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/client/run_model.hpp"
-#include "federation/client/spilled_pass.hpp"
+#include "federation/client/backend/run_model.hpp"
+#include "federation/client/training/spilled_pass.hpp"
 #include "federation/plan/server_traffic.hpp"
+#include "model/core/weights.hpp"
 #include "model/files/hospital_part.hpp"
-#include "model/weights.hpp"
 
 namespace hippocrypt::federation {
 namespace {

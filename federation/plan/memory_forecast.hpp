@@ -6,9 +6,9 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "base/result.hpp"
 #include "federation/common/federation_config.hpp"
-#include "model/config.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/config.hpp"
 
 namespace hippocrypt::federation {
 

@@ -4,10 +4,10 @@
 #include <cmath>
 #include <deque>
 
-#include "federation/client/hidden_states.hpp"
-#include "federation/client/local_plan.hpp"
-#include "federation/client/lot_packing.hpp"
-#include "federation/client/scale_calibration.hpp"
+#include "federation/client/backend/hidden_states.hpp"
+#include "federation/client/backend/scale_calibration.hpp"
+#include "federation/client/training/local_plan.hpp"
+#include "federation/client/training/lot_packing.hpp"
 #include "federation/plan/server_traffic.hpp"
 #include "protocol/core/tile_size.hpp"
 

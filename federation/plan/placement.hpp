@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "federation/common/federation_config.hpp"
-#include "model/config.hpp"
+#include "model/core/config.hpp"
 
 namespace hippocrypt::federation {
 

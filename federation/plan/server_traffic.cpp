@@ -5,11 +5,11 @@
 #include <limits>
 #include <vector>
 
-#include "federation/client/hidden_states.hpp"
-#include "federation/client/hint_keeper.hpp"
-#include "federation/client/local_plan.hpp"
-#include "federation/client/lot_packing.hpp"
-#include "federation/client/scale_calibration.hpp"
+#include "federation/client/backend/hidden_states.hpp"
+#include "federation/client/backend/hint_keeper.hpp"
+#include "federation/client/backend/scale_calibration.hpp"
+#include "federation/client/training/local_plan.hpp"
+#include "federation/client/training/lot_packing.hpp"
 #include "protocol/core/envelope.hpp"
 #include "protocol/core/hint_pieces.hpp"
 #include "protocol/core/messages.hpp"

@@ -7,9 +7,9 @@
 #include <cstdint>
 #include <optional>
 
-#include "base/result.hpp"
 #include "federation/common/federation_config.hpp"
-#include "model/config.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/config.hpp"
 
 namespace hippocrypt::federation {
 

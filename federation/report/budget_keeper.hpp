@@ -6,10 +6,10 @@
 #include <map>
 #include <string>
 
-#include "base/result.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/common/site_messages.hpp"
 #include "federation/secagg/common/signatures.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {
 

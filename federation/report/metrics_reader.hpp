@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "federation/report/metrics_event.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation::metrics {
 

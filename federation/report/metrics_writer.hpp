@@ -7,8 +7,8 @@
 #include <functional>
 #include <string>
 
-#include "base/result.hpp"
 #include "federation/report/metrics_event.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation::metrics {
 

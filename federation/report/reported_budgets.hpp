@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "federation/common/site_messages.hpp"
 #include "federation/secagg/common/signatures.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {
 

@@ -10,8 +10,8 @@
 #include "base/parallel.hpp"
 #include "base/random.hpp"
 #include "federation/server/server_device.hpp"
-#include "model/composed_weights.hpp"
 #include "model/files/open_weights.hpp"
+#include "model/linear/composed_weights.hpp"
 #include "protocol/server/deployment.hpp"
 
 namespace hippocrypt::federation {

@@ -6,7 +6,7 @@
 
 #include "base/random.hpp"
 #include "federation/common/federation_config.hpp"
-#include "model/weights.hpp"
+#include "model/core/weights.hpp"
 #include "protocol/core/block_range.hpp"
 #include "protocol/core/frame_service.hpp"
 

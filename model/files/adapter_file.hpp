@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "base/matrix.hpp"
-#include "base/result.hpp"
-#include "model/config.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/config.hpp"
 #include "model/files/safetensors.hpp"
 
 namespace hippocrypt::model {

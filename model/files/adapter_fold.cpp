@@ -7,7 +7,7 @@
 #include "model/files/adapter_lora.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/files/tensor_names.hpp"
-#include "model/lora_merge.hpp"
+#include "model/lora/lora_merge.hpp"
 
 namespace hippocrypt::model {
 namespace {

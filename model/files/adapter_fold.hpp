@@ -1,9 +1,9 @@
 #pragma once
 // Any adapter that can be read, as a part of its base model.
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/weights.hpp"
 #include "model/files/adapter_file.hpp"
-#include "model/weights.hpp"
 
 namespace hippocrypt::model {
 

@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <string>
 
-#include "base/result.hpp"
-#include "model/config.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/config.hpp"
 #include "model/files/safetensors.hpp"
-#include "model/lora_adapter.hpp"
+#include "model/lora/lora_adapter.hpp"
 
 namespace hippocrypt::model {
 

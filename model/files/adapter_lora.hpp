@@ -4,9 +4,9 @@
 #include <filesystem>
 #include <string>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/files/adapter_file.hpp"
-#include "model/lora_adapter.hpp"
+#include "model/lora/lora_adapter.hpp"
 
 namespace hippocrypt::model {
 

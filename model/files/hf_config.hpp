@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
-#include "model/config.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/config.hpp"
 #include "model/files/hf_model.hpp"
 
 namespace hippocrypt::model {

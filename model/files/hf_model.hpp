@@ -8,10 +8,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
-#include "model/block_weights.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/block_weights.hpp"
+#include "model/core/weights.hpp"
 #include "model/files/safetensors.hpp"
-#include "model/weights.hpp"
 
 namespace hippocrypt::model {
 

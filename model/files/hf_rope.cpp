@@ -4,7 +4,7 @@
 #include <cmath>
 #include <cstdint>
 
-#include "model/ops.hpp"
+#include "model/core/ops.hpp"
 
 namespace hippocrypt::model {
 namespace {

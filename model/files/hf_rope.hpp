@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
-#include "model/config.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/config.hpp"
 #include "model/files/json.hpp"
 
 namespace hippocrypt::model {

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
-#include "model/config.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/config.hpp"
 #include "model/files/hf_model.hpp"
 
 namespace hippocrypt::model {

@@ -6,8 +6,8 @@
 
 #include <filesystem>
 
-#include "base/result.hpp"
-#include "model/plain_oracle.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/linear/plain_oracle.hpp"
 
 namespace hippocrypt::model {
 

@@ -5,11 +5,11 @@
 #include <cstdint>
 #include <filesystem>
 
-#include "base/result.hpp"
 #include "base/sha256.hpp"
-#include "model/channel_residuals.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/weights.hpp"
 #include "model/files/hf_model.hpp"
-#include "model/weights.hpp"
+#include "model/linear/channel_residuals.hpp"
 
 namespace hippocrypt::model {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "model/config.hpp"
-#include "model/weights.hpp"
+#include "model/core/config.hpp"
+#include "model/core/weights.hpp"
 
 namespace hippocrypt::model {
 

@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::model {
 

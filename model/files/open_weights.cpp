@@ -4,12 +4,12 @@
 #include <utility>
 
 #include "base/file.hpp"
+#include "model/core/model_fingerprint.hpp"
 #include "model/files/gguf/gguf_model.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/model_place.hpp"
 #include "model/files/ollama_store.hpp"
-#include "model/model_fingerprint.hpp"
 
 namespace hippocrypt::model {
 

@@ -4,9 +4,9 @@
 #include <filesystem>
 #include <string>
 
-#include "base/result.hpp"
-#include "model/block_weights.hpp"
-#include "model/weights.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/block_weights.hpp"
+#include "model/core/weights.hpp"
 
 namespace hippocrypt::model {
 

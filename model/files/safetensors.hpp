@@ -14,7 +14,7 @@
 
 #include "base/bytes.hpp"
 #include "base/matrix.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::model {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/files/safetensors.hpp"
 
 namespace hippocrypt::model {

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "model/lora_config.hpp"
-#include "model/weights.hpp"
+#include "model/core/weights.hpp"
+#include "model/lora/lora_config.hpp"
 
 namespace hippocrypt::model {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/file.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/files/safetensors.hpp"
 
 namespace hippocrypt::model {

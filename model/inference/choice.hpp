@@ -11,9 +11,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
-#include "model/decoder.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/inference/question.hpp"
+#include "model/transformer/decoder.hpp"
 
 namespace hippocrypt::model {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <array>
 
+#include "model/core/transpose.hpp"
 #include "model/inference/sequence_writer.hpp"
-#include "model/transpose.hpp"
 
 namespace hippocrypt::model {
 namespace {

@@ -8,10 +8,10 @@
 #include <span>
 #include <vector>
 
-#include "base/result.hpp"
-#include "model/decoder.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/inference/token_filter.hpp"
-#include "model/sampling.hpp"
+#include "model/transformer/decoder.hpp"
+#include "model/transformer/sampling.hpp"
 
 namespace hippocrypt::model {
 

@@ -4,9 +4,9 @@
 #include <list>
 #include <numeric>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
+#include "model/core/transpose.hpp"
 #include "model/inference/sequence_writer.hpp"
-#include "model/transpose.hpp"
 
 namespace hippocrypt::model {
 namespace {

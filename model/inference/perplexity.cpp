@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::model {
 namespace {

@@ -9,9 +9,9 @@
 #include <span>
 #include <vector>
 
-#include "base/result.hpp"
-#include "model/lora_adapter.hpp"
-#include "model/transformer.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/lora/lora_adapter.hpp"
+#include "model/transformer/transformer.hpp"
 
 namespace hippocrypt::model {
 

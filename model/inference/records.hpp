@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/files/json.hpp"
 
 namespace hippocrypt::model {

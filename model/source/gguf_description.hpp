@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/files/gguf/gguf_metadata.hpp"
 #include "model/files/json.hpp"
 #include "model/source/open_model.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // The text side of a GGUF file.
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/files/gguf/gguf_file.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/tokenizer/gguf_vocabulary.hpp"

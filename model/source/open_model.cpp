@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/core/model_fingerprint.hpp"
 #include "model/files/gguf/gguf_file.hpp"
 #include "model/files/gguf/gguf_model.hpp"
 #include "model/files/model_place.hpp"
 #include "model/files/ollama_store.hpp"
 #include "model/files/open_weights.hpp"
-#include "model/model_fingerprint.hpp"
 #include "model/source/gguf_text.hpp"
 #include "model/tokenizer/chat.hpp"
 #include "model/tokenizer/folder_tokenizer.hpp"

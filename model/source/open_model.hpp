@@ -4,12 +4,12 @@
 #include <optional>
 #include <string>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/weights.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/files/hospital_part.hpp"
 #include "model/source/packed_cache.hpp"
 #include "model/tokenizer/tokenizer.hpp"
-#include "model/weights.hpp"
 
 namespace hippocrypt::model {
 

@@ -13,7 +13,7 @@
 #include "base/file_lock.hpp"
 #include "base/parallel.hpp"
 #include "model/files/open_weights.hpp"
-#include "model/model_packer.hpp"
+#include "model/linear/model_packer.hpp"
 
 namespace hippocrypt::model {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/source/open_model.hpp"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 
 namespace hippocrypt::model {

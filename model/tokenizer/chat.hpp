@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 
 namespace hippocrypt::model {

@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "model/tokenizer/chat.hpp"
 
 namespace hippocrypt::model {

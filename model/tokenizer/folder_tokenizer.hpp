@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 
 namespace hippocrypt::model {

@@ -4,7 +4,7 @@
 #include <bit>
 #include <queue>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::model {
 namespace {

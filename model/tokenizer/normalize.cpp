@@ -7,8 +7,8 @@
 #include <cstdlib>
 #include <memory>
 
-#include "base/check.hpp"
 #include "base/utf8.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::model {
 namespace {

@@ -3,7 +3,7 @@
 #include <bit>
 #include <cstring>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::model {
 

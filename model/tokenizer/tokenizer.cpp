@@ -1,6 +1,6 @@
 #include "model/tokenizer/tokenizer.hpp"
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "model/tokenizer/encoder.hpp"
 #include "model/tokenizer/tokenizer_tables.hpp"
 #include "model/tokenizer/white_space.hpp"

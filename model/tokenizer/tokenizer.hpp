@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/tokenizer/tokenizer_parts.hpp"
 
 namespace hippocrypt::model {

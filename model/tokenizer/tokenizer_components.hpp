@@ -1,7 +1,7 @@
 #pragma once
 // The components of a tokenizer.json that say how text is treated before and after merging.
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/files/json.hpp"
 #include "model/tokenizer/tokenizer_parts.hpp"
 

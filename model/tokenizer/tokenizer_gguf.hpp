@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/tokenizer/gguf_vocabulary.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "net/http/exchange.hpp"
 
 namespace hippocrypt::net {

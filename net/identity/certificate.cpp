@@ -6,7 +6,7 @@
 
 #include <memory>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "net/identity/subject_names.hpp"
 #include "net/identity/x509.hpp"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "base/check.hpp"
 #include "base/plain_name.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::net {
 namespace {

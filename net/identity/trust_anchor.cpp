@@ -3,9 +3,9 @@
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
-#include "base/check.hpp"
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
+#include "hippocrypt/check.hpp"
 #include "net/identity/x509.hpp"
 
 namespace hippocrypt::net {

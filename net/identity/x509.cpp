@@ -7,8 +7,8 @@
 
 #include <ctime>
 
-#include "base/check.hpp"
 #include "base/sha256.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::net {
 namespace {

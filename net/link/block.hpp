@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "net/link/link.hpp"
 
 namespace hippocrypt::net {

@@ -14,7 +14,7 @@
 #include <boost/beast/websocket/rfc6455.hpp>
 #include <boost/beast/websocket/stream.hpp>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "net/identity/subject_names.hpp"
 #include "net/identity/x509.hpp"
 

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "net/link/tls_stream.hpp"
 
 namespace hippocrypt::net {

@@ -4,7 +4,7 @@
 #include <new>
 #include <string>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::net {
 namespace {

@@ -8,8 +8,8 @@
 #include <memory>
 #include <string>
 
-#include "base/result.hpp"
 #include "base/shared_bytes.hpp"
+#include "hippocrypt/result.hpp"
 #include "net/identity/certificate.hpp"
 
 namespace hippocrypt::net {

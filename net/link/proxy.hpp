@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "net/link/place.hpp"
 #include "net/link/tls_stream.hpp"
 

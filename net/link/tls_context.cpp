@@ -3,9 +3,9 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
-#include "base/check.hpp"
 #include "base/file.hpp"
 #include "base/secret_file.hpp"
+#include "hippocrypt/check.hpp"
 #include "net/identity/x509.hpp"
 
 namespace hippocrypt::net {

@@ -8,7 +8,7 @@
 #include <boost/asio/ssl/error.hpp>
 #include <cerrno>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::net {
 

@@ -1,7 +1,7 @@
 #include "net/probe/probe_messages.hpp"
 
 #include "base/byte_reader.hpp"
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::net {
 namespace {

@@ -3,7 +3,7 @@
 #include <openssl/asn1t.h>
 #include <openssl/x509v3.h>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::net {
 namespace {

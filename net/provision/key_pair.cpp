@@ -4,10 +4,10 @@
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 
-#include "base/check.hpp"
 #include "base/file.hpp"
 #include "base/secret.hpp"
 #include "base/secret_file.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::net {
 namespace {

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string_view>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::notes {
 

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {

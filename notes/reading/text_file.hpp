@@ -10,7 +10,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "notes/reading/encoding.hpp"
 
 namespace hippocrypt::notes {

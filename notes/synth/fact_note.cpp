@@ -1,6 +1,6 @@
 #include "notes/synth/fact_note.hpp"
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "notes/synth/expander.hpp"
 
 namespace hippocrypt::notes {

@@ -1,7 +1,7 @@
 #include "notes/synth/lexicon.hpp"
 
-#include "base/check.hpp"
 #include "base/text.hpp"
+#include "hippocrypt/check.hpp"
 #include "notes/synth/sources.hpp"
 
 namespace hippocrypt::notes {

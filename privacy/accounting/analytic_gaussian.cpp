@@ -8,7 +8,7 @@
 
 #include <fmt/core.h>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::privacy {
 namespace {

@@ -8,7 +8,7 @@
 // For a value of sensitivity D, multiply s by D. Everything returned is rounded towards more
 // privacy by a few 1e-13, so that a caller may compare without a margin.
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::privacy {
 

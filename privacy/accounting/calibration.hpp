@@ -3,7 +3,7 @@
 
 #include <span>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/accounting/rdp_accountant.hpp"
 
 namespace hippocrypt::privacy {

@@ -9,7 +9,7 @@
 
 #include <fmt/core.h>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/accounting/infinity.hpp"
 
 namespace hippocrypt::privacy {

@@ -22,7 +22,7 @@
 #include <span>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/accounting/loss_pmf.hpp"
 #include "privacy/accounting/real_fft.hpp"
 

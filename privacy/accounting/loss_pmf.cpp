@@ -8,7 +8,7 @@
 #include <numbers>
 #include <optional>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/accounting/infinity.hpp"
 #include "privacy/accounting/replacement.hpp"
 

@@ -16,7 +16,7 @@
 #include <cstdint>
 #include <span>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::privacy {
 

@@ -6,7 +6,7 @@
 
 #include <fmt/core.h>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/accounting/analytic_gaussian.hpp"
 #include "privacy/accounting/infinity.hpp"
 #include "privacy/accounting/loss_composition.hpp"

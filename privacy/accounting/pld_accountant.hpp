@@ -10,7 +10,7 @@
 #include <span>
 #include <utility>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/accounting/loss_pmf.hpp"
 #include "privacy/accounting/rdp_accountant.hpp"
 #include "privacy/accounting/real_fft.hpp"

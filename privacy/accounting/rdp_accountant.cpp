@@ -4,7 +4,7 @@
 #include <cmath>
 #include <limits>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/accounting/infinity.hpp"
 #include "privacy/accounting/rdp_divergence.hpp"
 

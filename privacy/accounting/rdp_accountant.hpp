@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/accounting/rdp_divergence.hpp"
 
 namespace hippocrypt::privacy {

@@ -5,7 +5,7 @@
 #include <numbers>
 #include <vector>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/accounting/infinity.hpp"
 #include "privacy/accounting/replacement.hpp"
 

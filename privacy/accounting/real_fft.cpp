@@ -5,7 +5,7 @@
 #include <limits>
 #include <unsupported/Eigen/FFT>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::privacy {
 

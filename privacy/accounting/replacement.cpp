@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <numbers>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/accounting/infinity.hpp"
 
 namespace hippocrypt::privacy {

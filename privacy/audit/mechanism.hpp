@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/matrix.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::privacy::audit {
 

@@ -7,7 +7,7 @@
 #include <functional>
 #include <limits>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/audit/statistics.hpp"
 
 namespace hippocrypt::privacy::audit {

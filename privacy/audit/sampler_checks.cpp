@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/audit/statistics.hpp"
 
 namespace hippocrypt::privacy::audit {

@@ -7,7 +7,7 @@
 #include <set>
 #include <tuple>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/audit/statistics.hpp"
 
 namespace hippocrypt::privacy::audit {

@@ -7,7 +7,7 @@
 #include <numeric>
 #include <vector>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::privacy::audit {
 

@@ -5,7 +5,7 @@
 #include <deque>
 #include <numeric>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/deidentify/document.hpp"
 
 namespace hippocrypt::privacy {

@@ -6,7 +6,7 @@
 #include <limits>
 #include <utility>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::privacy {
 namespace {

@@ -13,8 +13,8 @@
 #include <utility>
 
 #include "base/random.hpp"
-#include "base/result.hpp"
 #include "base/secret.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/deidentify/category.hpp"
 
 namespace hippocrypt::privacy {

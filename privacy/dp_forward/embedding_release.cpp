@@ -6,7 +6,7 @@
 #include <fmt/core.h>
 
 #include "base/byte_reader.hpp"
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/dp_forward/forward_account.hpp"
 
 namespace hippocrypt::privacy {

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "base/matrix.hpp"
-#include "base/result.hpp"
 #include "base/sha256.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/dp_forward/matrix_gaussian.hpp"
 #include "privacy/dp_forward/noise_seed.hpp"
 #include "privacy/ledger/ledger.hpp"

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <limits>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/accounting/analytic_gaussian.hpp"
 #include "privacy/ledger/budget_report.hpp"
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <span>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 
 namespace hippocrypt::privacy {

@@ -6,8 +6,8 @@
 
 #include <fmt/core.h>
 
-#include "base/check.hpp"
 #include "base/secret.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/dp_sgd/discrete_gaussian.hpp"
 #include "privacy/dp_sgd/noise_grid.hpp"
 #include "privacy/ledger/ledger_entry.hpp"

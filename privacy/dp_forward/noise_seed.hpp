@@ -10,9 +10,9 @@
 
 #include "base/bytes.hpp"
 #include "base/keyed_stream.hpp"
-#include "base/result.hpp"
 #include "base/secret.hpp"
 #include "base/sha256.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::privacy {
 

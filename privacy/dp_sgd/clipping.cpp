@@ -6,8 +6,8 @@
 #include <limits>
 #include <numeric>
 
-#include "base/check.hpp"
 #include "base/parallel.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::privacy {
 namespace {

@@ -6,9 +6,9 @@
 
 #include <boost/multiprecision/cpp_bin_float.hpp>
 
-#include "base/check.hpp"
 #include "base/parallel.hpp"
 #include "base/secret.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::privacy {
 namespace {

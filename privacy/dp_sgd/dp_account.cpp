@@ -5,7 +5,7 @@
 
 #include <fmt/core.h>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/ledger/budget_report.hpp"
 
 namespace hippocrypt::privacy {

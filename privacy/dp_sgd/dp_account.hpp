@@ -8,7 +8,7 @@
 #include <span>
 #include <string>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/dp_sgd/dp_sgd_params.hpp"
 #include "privacy/ledger/ledger.hpp"

@@ -7,8 +7,8 @@
 #include <functional>
 #include <limits>
 
-#include "base/result.hpp"
 #include "base/sha256.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/dp_sgd/clipping.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 

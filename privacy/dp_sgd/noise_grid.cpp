@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/dp_sgd/discrete_gaussian.hpp"
 
 namespace hippocrypt::privacy {

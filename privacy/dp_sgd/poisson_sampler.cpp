@@ -2,7 +2,7 @@
 
 #include <cmath>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::privacy {
 

@@ -6,7 +6,7 @@
 
 #include <fmt/core.h>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/dp_sgd/discrete_gaussian.hpp"
 
 namespace hippocrypt::privacy {

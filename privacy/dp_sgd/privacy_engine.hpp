@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/random.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/dp_sgd/clipping.hpp"
 #include "privacy/dp_sgd/dp_account.hpp"
 #include "privacy/dp_sgd/dp_sgd_params.hpp"

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/ledger/guarantee.hpp"
 #include "privacy/ledger/ledger_entry.hpp"

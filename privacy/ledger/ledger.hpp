@@ -14,8 +14,8 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "base/sqlite/sqlite.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 
 namespace hippocrypt::privacy {

@@ -7,8 +7,8 @@
 #include <tuple>
 #include <type_traits>
 
-#include "base/result.hpp"
 #include "base/sha256.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/accounting/rdp_accountant.hpp"
 #include "privacy/ledger/dp_sgd_choices.hpp"
 

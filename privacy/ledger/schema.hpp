@@ -5,8 +5,8 @@
 #include <string>
 
 #include "base/format_version.hpp"
-#include "base/result.hpp"
 #include "base/sqlite/sqlite.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::privacy {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/ledger/dp_sgd_choices.hpp"
 
 namespace hippocrypt::privacy {

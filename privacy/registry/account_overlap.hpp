@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/registry/note_tags.hpp"
 
 namespace hippocrypt::privacy {

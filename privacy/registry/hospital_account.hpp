@@ -14,8 +14,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.hpp"
 #include "base/sha256.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/registry/account_overlap.hpp"
 #include "privacy/registry/registry_file.hpp"

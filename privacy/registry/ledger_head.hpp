@@ -9,8 +9,8 @@
 #include <span>
 #include <string>
 
-#include "base/result.hpp"
 #include "base/sha256.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 
 namespace hippocrypt::privacy {

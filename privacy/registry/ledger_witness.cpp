@@ -8,8 +8,8 @@
 #include <fmt/core.h>
 
 #include "base/byte_reader.hpp"
-#include "base/check.hpp"
 #include "base/random.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/registry/hospital_account.hpp"
 #include "privacy/registry/registry_file.hpp"

@@ -7,9 +7,9 @@
 #include <filesystem>
 #include <vector>
 
-#include "base/result.hpp"
 #include "base/secret.hpp"
 #include "base/sha256.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::privacy {
 

@@ -5,10 +5,10 @@
 #include <optional>
 #include <string>
 
-#include "base/result.hpp"
 #include "base/secret.hpp"
 #include "base/sha256.hpp"
 #include "base/sqlite/sqlite.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/registry/ledger_head.hpp"
 
 namespace hippocrypt::privacy {

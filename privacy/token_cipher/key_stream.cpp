@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <bit>
 
-#include "base/check.hpp"
 #include "base/sha256.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::privacy {
 namespace {

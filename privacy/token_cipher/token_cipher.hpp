@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/random.hpp"
-#include "base/result.hpp"
 #include "base/secret.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/token_cipher/key_stream.hpp"
 
 namespace hippocrypt::privacy {

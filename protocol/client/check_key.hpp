@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "crypto/client/check_vectors.hpp"
-#include "model/weights.hpp"
+#include "model/core/weights.hpp"
 #include "protocol/client/server_setup.hpp"
 
 namespace hippocrypt::protocol {

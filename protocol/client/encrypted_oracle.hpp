@@ -17,7 +17,7 @@
 
 #include "base/phase_timer.hpp"
 #include "base/random.hpp"
-#include "model/linear_oracle.hpp"
+#include "model/core/linear_oracle.hpp"
 #include "protocol/client/hint_stream.hpp"
 #include "protocol/client/pad_pool.hpp"
 #include "protocol/client/retry_tile.hpp"

@@ -8,8 +8,8 @@
 #include <span>
 
 #include "base/descriptor.hpp"
-#include "base/result.hpp"
 #include "base/sha256.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::protocol {
 

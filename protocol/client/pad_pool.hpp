@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "crypto/client/tile_cipher.hpp"
-#include "model/linear_oracle.hpp"
+#include "model/core/linear_oracle.hpp"
 #include "protocol/client/server_setup.hpp"
 
 namespace hippocrypt::protocol {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "base/gemm.hpp"
+#include "base/gemm/gemm.hpp"
 #include "protocol/core/tile_size.hpp"
 
 namespace hippocrypt::protocol {

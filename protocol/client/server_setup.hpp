@@ -11,7 +11,7 @@
 #include "crypto/client/tile_cipher.hpp"
 #include "crypto/core/masks.hpp"
 #include "crypto/core/params.hpp"
-#include "model/config.hpp"
+#include "model/core/config.hpp"
 #include "protocol/client/tile_counts.hpp"
 #include "protocol/core/block_range.hpp"
 #include "protocol/core/messages.hpp"

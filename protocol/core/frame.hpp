@@ -13,7 +13,7 @@
 #include <string>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "protocol/core/limits.hpp"
 #include "protocol/core/message_type.hpp"
 

@@ -6,8 +6,8 @@
 #include <span>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
 #include "crypto/core/lane_polys.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::protocol {
 

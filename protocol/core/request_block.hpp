@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "protocol/core/messages.hpp"
 
 namespace hippocrypt::protocol {

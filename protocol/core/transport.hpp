@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
-#include "base/result.hpp"
 #include "base/shared_bytes.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::protocol {
 

@@ -7,7 +7,7 @@
 #include <memory>
 #include <mutex>
 
-#include "model/model_fingerprint.hpp"
+#include "model/core/model_fingerprint.hpp"
 #include "protocol/server/mask_book.hpp"
 #include "protocol/server/product_service.hpp"
 

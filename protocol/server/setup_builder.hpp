@@ -10,7 +10,7 @@
 #include "crypto/core/params.hpp"
 #include "crypto/lwe/server/lwe_product.hpp"
 #include "crypto/server/product.hpp"
-#include "model/weights.hpp"
+#include "model/core/weights.hpp"
 #include "protocol/core/block_range.hpp"
 #include "protocol/core/messages.hpp"
 #include "protocol/core/transport.hpp"

@@ -4,7 +4,7 @@
 #include <cstring>
 
 #define HIPPOCRYPT_EMULATED_LANES 16
-#include "base/gemm_int8_products.inl"
+#include "base/gemm/gemm_int8_products.inl"
 
 namespace hippocrypt::gemm_kernels {
 namespace {

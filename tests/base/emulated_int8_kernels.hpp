@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "base/gemm_int8_kernel.hpp"
+#include "base/gemm/gemm_int8_kernel.hpp"
 
 namespace hippocrypt::gemm_kernels {
 

@@ -1,4 +1,4 @@
-#include "base/gemm_int16.hpp"
+#include "base/gemm/gemm_int16.hpp"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <limits>
 
 #include "base/cpu.hpp"
-#include "base/gemm_int16.inl"
+#include "base/gemm/gemm_int16.inl"
 #include "tests/support/values.hpp"
 
 namespace hippocrypt {

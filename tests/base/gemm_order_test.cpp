@@ -3,7 +3,7 @@
 #include <cmath>
 
 #include "base/cpu.hpp"
-#include "base/gemm_kernels.hpp"
+#include "base/gemm/gemm_kernels.hpp"
 #include "tests/support/values.hpp"
 
 namespace hippocrypt {

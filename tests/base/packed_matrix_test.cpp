@@ -1,4 +1,4 @@
-#include "base/packed_matrix.hpp"
+#include "base/gemm/packed_matrix.hpp"
 
 #include <gtest/gtest.h>
 

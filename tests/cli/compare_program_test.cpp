@@ -1,7 +1,8 @@
 // hippocrypt compare, on the tiny federation.
 
+#include "app/compare/comparison.hpp"
 #include "base/file_lock.hpp"
-#include "cli/compare/comparison.hpp"
+#include "cli/support/app_names.hpp"
 #include "tests/cli/simulate_fixture.hpp"
 
 namespace hippocrypt::cli {

@@ -1,12 +1,13 @@
 // The reference and the schema that are made of the tables of settings.
 
-#include "cli/config/reference.hpp"
+#include "app/config/reference.hpp"
 
 #include <toml++/toml.h>
 
 #include <algorithm>
 
-#include "cli/config/schema.hpp"
+#include "app/config/schema.hpp"
+#include "cli/support/app_names.hpp"
 #include "tests/cli/program_runner.hpp"
 
 namespace hippocrypt::cli {

@@ -1,14 +1,15 @@
 // A hospital that has its own part of the model only, and hints that it streams, keeps or computes.
 
-#include "cli/session/hospital_part.hpp"
+#include "app/inference/hospital_part.hpp"
 
 #include <atomic>
 #include <fstream>
 #include <limits>
 
-#include "cli/preflight/model_checks.hpp"
-#include "cli/session/hint_maker.hpp"
-#include "federation/client/hint_keeper.hpp"
+#include "app/inference/hint_maker.hpp"
+#include "app/planning/preflight/model_checks.hpp"
+#include "cli/support/app_names.hpp"
+#include "federation/client/backend/hint_keeper.hpp"
 #include "federation/client/hospital.hpp"
 #include "federation/server/product_server.hpp"
 #include "model/source/write_model.hpp"

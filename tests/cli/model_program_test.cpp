@@ -3,8 +3,8 @@
 #include "base/random.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/hf_model.hpp"
-#include "model/plain_oracle.hpp"
-#include "model/transformer.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/transformer/transformer.hpp"
 #include "tests/cli/simulate_fixture.hpp"
 #include "tests/integration/agreement.hpp"
 

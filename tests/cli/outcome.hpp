@@ -10,14 +10,11 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
+#include "cli/support/app_names.hpp"
+#include "hippocrypt/result.hpp"
+#include "tests/app/folder_test.hpp"
 
 namespace hippocrypt::cli {
-
-using nlohmann::json;
-using testing::HasSubstr;
-using testing::Not;
-using Words = std::vector<std::string>;
 
 struct Outcome {
   int exit_code = -1;
@@ -26,26 +23,7 @@ struct Outcome {
   std::string err;
 };
 
-inline bool contains(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
-}
-
-inline testing::AssertionResult contains_all(const std::string& text, const Words& parts) {
-  for (const std::string& part : parts) {
-    if (contains(text, part)) continue;
-    return testing::AssertionFailure() << part << "\nis not in\n" << text;
-  }
-  return testing::AssertionSuccess();
-}
-
-/// The value of a step that the test cannot do without. An error ends the test as a failed ASSERT
-/// does, and names the caller's line.
-template <class T>
-T succeeded(Result<T> result, const char* file = __builtin_FILE(), int line = __builtin_LINE()) {
-  if (result) return std::move(result).value();
-  throw std::runtime_error{fmt::format("{}:{}: {}", file, line, to_string(result.error()))};
-}
-
+using app::succeeded;
 /// The same for a run of the program, whose exit code must be 0.
 inline Outcome succeeded(Outcome outcome, const char* file = __builtin_FILE(),
                          int line = __builtin_LINE()) {

@@ -1,12 +1,13 @@
-#include "cli/plot/epsilon_plot.hpp"
+#include "app/report/plot/epsilon_plot.hpp"
 
 #include <cmath>
 #include <limits>
 #include <sstream>
 
-#include "cli/plot/cairo_plot.hpp"
-#include "cli/plot/terminal_plot.hpp"
-#include "cli/support/text_table.hpp"
+#include "app/common/text_table.hpp"
+#include "app/report/plot/cairo_plot.hpp"
+#include "app/report/plot/terminal_plot.hpp"
+#include "cli/support/app_names.hpp"
 #include "tests/cli/program_runner.hpp"
 
 namespace hippocrypt::cli {

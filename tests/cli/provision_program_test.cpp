@@ -1,7 +1,8 @@
 // `hippocrypt provision` as its users meet it.
 
+#include "app/provision/expiry.hpp"
 #include "base/file.hpp"
-#include "cli/provision/expiry.hpp"
+#include "cli/support/app_names.hpp"
 #include "federation/secagg/client/identity_key.hpp"
 #include "net/identity/trust_anchor.hpp"
 #include "tests/cli/program_runner.hpp"

@@ -8,7 +8,8 @@
 #include <memory>
 #include <string>
 
-#include "cli/report/report_data.hpp"
+#include "app/report/report_data.hpp"
+#include "cli/support/app_names.hpp"
 
 namespace hippocrypt::cli {
 

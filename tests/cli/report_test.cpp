@@ -2,10 +2,11 @@
 
 #include <limits>
 
-#include "cli/report/chart.hpp"
-#include "cli/report/html_report.hpp"
-#include "cli/report/svg_text.hpp"
-#include "cli/support/quantities.hpp"
+#include "app/common/quantities.hpp"
+#include "app/report/chart.hpp"
+#include "app/report/html_report.hpp"
+#include "app/report/svg_text.hpp"
+#include "cli/support/app_names.hpp"
 #include "tests/cli/program_runner.hpp"
 #include "tests/cli/report_fixture.hpp"
 

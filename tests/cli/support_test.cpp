@@ -6,10 +6,10 @@
 #include <limits>
 #include <sstream>
 
+#include "app/common/interrupt.hpp"
+#include "app/common/text_table.hpp"
 #include "cli/support/exit_codes.hpp"
-#include "cli/support/interrupt.hpp"
 #include "cli/support/output.hpp"
-#include "cli/support/text_table.hpp"
 #include "cli/support/version.hpp"
 
 namespace hippocrypt::cli {

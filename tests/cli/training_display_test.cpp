@@ -1,6 +1,6 @@
 // What the terminal shows of a run: step, tokens a second and time left.
 
-#include "cli/training/training_display.hpp"
+#include "cli/commands/training_display.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "federation/client/alone_training.hpp"
+#include "federation/client/training/alone_training.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "federation/client/checkpoint.hpp"
+#include "federation/client/state/checkpoint.hpp"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
 #include "base/sha256.hpp"
-#include "federation/client/checkpoint_store.hpp"
+#include "federation/client/state/checkpoint_store.hpp"
 #include "tests/support/temporary_folder.hpp"
 #include "tests/support/version_sentence.hpp"
 

@@ -1,4 +1,4 @@
-#include "federation/client/dealt_notes.hpp"
+#include "federation/client/data/dealt_notes.hpp"
 
 #include <gtest/gtest.h>
 

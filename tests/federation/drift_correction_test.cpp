@@ -1,4 +1,4 @@
-#include "federation/client/drift_correction.hpp"
+#include "federation/client/training/drift_correction.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "federation/client/durable_rounds.hpp"
+#include "federation/client/state/durable_rounds.hpp"
 
 #include <gtest/gtest.h>
 

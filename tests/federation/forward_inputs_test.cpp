@@ -1,6 +1,6 @@
 // Training on noisy embeddings: what goes into the model, what is charged, what the loss says.
 
-#include "federation/client/forward_inputs.hpp"
+#include "federation/client/data/forward_inputs.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
-#include "federation/client/hospital_data.hpp"
+#include "federation/client/data/hospital_data.hpp"
 
 #include <gtest/gtest.h>
 
 #include "base/file.hpp"
-#include "federation/client/text_beginning.hpp"
+#include "federation/client/data/text_beginning.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "tests/federation/training_fixture.hpp"
 #include "tests/support/errors.hpp"

@@ -1,4 +1,4 @@
-#include "federation/client/local_trainer.hpp"
+#include "federation/client/training/local_trainer.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

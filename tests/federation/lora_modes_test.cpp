@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "base/gemm.hpp"
+#include "base/gemm/gemm.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/aggregator/aggregation_error.hpp"
 #include "federation/aggregator/strategies/fed_avg.hpp"

@@ -1,6 +1,6 @@
 // The clipped sum made layer by layer from norms, against whole gradients one after the other.
 
-#include "federation/client/lot_gradients.hpp"
+#include "federation/client/training/lot_gradients.hpp"
 
 #include <gtest/gtest.h>
 
@@ -8,10 +8,10 @@
 #include <numeric>
 
 #include "base/random.hpp"
-#include "model/plain_oracle.hpp"
-#include "model/pretrain.hpp"
-#include "model/transformer.hpp"
-#include "model/unit_gradient.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/lora/unit_gradient.hpp"
+#include "model/training/pretrain.hpp"
+#include "model/transformer/transformer.hpp"
 
 namespace hippocrypt::privacy {
 struct LotAccumulatorTestPeer {

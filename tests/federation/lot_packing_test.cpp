@@ -1,4 +1,4 @@
-#include "federation/client/lot_packing.hpp"
+#include "federation/client/training/lot_packing.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "federation/client/participants.hpp"
+#include "federation/client/data/participants.hpp"
 
 #include <gmock/gmock.h>
 

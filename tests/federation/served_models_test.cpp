@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include "model/core/model_fingerprint.hpp"
 #include "model/files/hf_model.hpp"
-#include "model/model_fingerprint.hpp"
-#include "model/pretrain.hpp"
+#include "model/training/pretrain.hpp"
 #include "protocol/client/server_setup.hpp"
 #include "protocol/core/messages.hpp"
 #include "protocol/in_process_transport.hpp"

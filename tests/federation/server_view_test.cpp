@@ -10,7 +10,7 @@
 
 #include "base/random.hpp"
 #include "crypto/core/params.hpp"
-#include "model/model_fingerprint.hpp"
+#include "model/core/model_fingerprint.hpp"
 #include "protocol/core/messages.hpp"
 #include "protocol/in_process_transport.hpp"
 #include "protocol/server/product_service.hpp"

@@ -1,6 +1,6 @@
 // A hospital does the same work with the process's model as with one of its own.
 
-#include "federation/client/shared_model.hpp"
+#include "federation/client/backend/shared_model.hpp"
 
 #include <gtest/gtest.h>
 

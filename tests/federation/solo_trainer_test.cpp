@@ -1,4 +1,4 @@
-#include "federation/client/solo_trainer.hpp"
+#include "federation/client/training/solo_trainer.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "federation/client/step_journal.hpp"
+#include "federation/client/state/step_journal.hpp"
 
 #include <filesystem>
 

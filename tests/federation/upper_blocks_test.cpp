@@ -7,12 +7,12 @@
 
 #include "base/file.hpp"
 #include "base/random.hpp"
-#include "model/composed_weights.hpp"
-#include "model/decoder.hpp"
 #include "model/files/home_blocks.hpp"
-#include "model/pretrain.hpp"
-#include "model/transformer.hpp"
-#include "model/unit_gradient.hpp"
+#include "model/linear/composed_weights.hpp"
+#include "model/lora/unit_gradient.hpp"
+#include "model/training/pretrain.hpp"
+#include "model/transformer/decoder.hpp"
+#include "model/transformer/transformer.hpp"
 #include "tests/support/golden_bytes.hpp"
 #include "tests/support/temporary_folder.hpp"
 

@@ -1,4 +1,4 @@
-#include "federation/client/work_slots.hpp"
+#include "federation/client/training/work_slots.hpp"
 
 #include <gtest/gtest.h>
 

@@ -65,7 +65,7 @@ function(hippocrypt_blind_test name)
     if(target STREQUAL "privacy_accounting")  # arithmetic on the numbers of a public configuration
       continue()
     endif()
-    if(target MATCHES "client|hospital|cli_hub|model_text|privacy|notes")
+    if(target MATCHES "client|hospital|app_hub|model_text|privacy|notes")
       message(SEND_ERROR "${ARGN} must stay blind, but would link ${target}.")
     endif()
     get_target_property(type ${target} TYPE)

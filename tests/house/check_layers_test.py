@@ -14,20 +14,21 @@ SOUND = {
     "base/README.md": "# base\n",
     "base/result.hpp": "#pragma once\n#include <string>\n// std::views is not used here\n",
     **{f"{layer}/README.md": "" for layer in
-       ("actors", "crypto/client", "crypto/server", "model/files", "protocol/server")},
+       ("actors", "crypto/client", "crypto/server", "model/core", "model/files",
+        "protocol/server")},
     "model/README.md": "# model\n",
-    "model/config.hpp": '#pragma once\n#include "base/result.hpp"\n',
-    "model/weights.hpp": '#pragma once\n#include "model/config.hpp"\n',
-    "model/ops.hpp": "#pragma once\n",
+    "model/core/config.hpp": '#pragma once\n#include "base/result.hpp"\n',
+    "model/core/weights.hpp": '#pragma once\n#include "model/core/config.hpp"\n',
+    "model/core/ops.hpp": "#pragma once\n",
     "model/files/json.hpp": "#pragma once\n",
     "model/files/half.hpp": "#pragma once\n",
     "crypto/client/key.hpp": "#pragma once\n",
     "crypto/server/product.hpp": "#pragma once\n",
     "protocol/server/service.cpp": '#include "crypto/server/product.hpp"\n'
-                                   '#include "model/weights.hpp"\n',
+                                   '#include "model/core/weights.hpp"\n',
     "actors/messages.hpp": "#pragma once\n#include <caf/all.hpp>\n",
     "tests/actors/actors_test.cpp": "#include <caf/all.hpp>\n",
-    "tests/base/base_test.cpp": '#include "model/config.hpp"\n',
+    "tests/base/base_test.cpp": '#include "model/core/config.hpp"\n',
 }
 
 
@@ -55,8 +56,8 @@ class CheckLayersTest(unittest.TestCase):
         self.assertEqual((result.returncode, result.stdout), (0, ""), result.stderr)
 
     def test_an_upward_include_is_found(self) -> None:
-        self.expect_found({"base/bytes.cpp": '\n#include "model/config.hpp"\n'},
-                          "base/bytes.cpp:2: base may not include model/config.hpp")
+        self.expect_found({"base/bytes.cpp": '\n#include "model/core/config.hpp"\n'},
+                          "base/bytes.cpp:2: base may not include model/core/config.hpp")
 
     def test_the_server_may_not_include_the_client(self) -> None:
         self.expect_found({"crypto/server/product.cpp": '#include "crypto/client/key.hpp"\n'},
@@ -65,24 +66,24 @@ class CheckLayersTest(unittest.TestCase):
                           "protocol/server may not include")
 
     def test_single_headers_are_allowed_one_by_one(self) -> None:
-        self.expect_found({"protocol/server/ops.cpp": '#include "model/ops.hpp"\n'},
-                          "protocol/server may not include model/ops.hpp")
+        self.expect_found({"protocol/server/ops.cpp": '#include "model/core/ops.hpp"\n'},
+                          "protocol/server may not include model/core/ops.hpp")
         self.expect_found({"model/tokenizer/README.md": "",
                            "model/tokenizer/bpe.cpp": '#include "model/files/half.hpp"\n'},
                           "model/tokenizer may not include model/files/half.hpp")
 
     def test_the_folder_above_may_not_include_its_parts(self) -> None:
-        self.expect_found({"model/load.cpp": '#include "model/files/half.hpp"\n'},
-                          "model may not include model/files/half.hpp")
+        self.expect_found({"model/core/load.cpp": '#include "model/files/half.hpp"\n'},
+                          "model/core may not include model/files/half.hpp")
 
     def test_caf_outside_of_the_actors_is_found(self) -> None:
-        self.expect_found({"model/actor.cpp": "#include <caf/actor.hpp>\n"},
+        self.expect_found({"model/core/actor.cpp": "#include <caf/actor.hpp>\n"},
                           "only actors/ may include <caf/actor.hpp>")
         self.expect_found({"tests/base/b_test.cpp": "#include <caf/actor.hpp>\n"},
                           "only actors/ may include <caf/actor.hpp>")
 
     def test_an_include_that_starts_elsewhere_is_found(self) -> None:
-        self.expect_found({"model/a.cpp": '#include "config.hpp"\n'}, "is no file of the repository")
+        self.expect_found({"model/core/a.cpp": '#include "config.hpp"\n'}, "is no file of the repository")
 
     def test_a_folder_without_a_layer_is_found(self) -> None:
         self.expect_found({"utils/a.hpp": "#pragma once\n"}, "no layer is known")

@@ -7,7 +7,7 @@
 #include <cmath>
 #include <map>
 
-#include "model/plain_oracle.hpp"
+#include "model/linear/plain_oracle.hpp"
 #include "tests/integration/agreement.hpp"
 #include "tests/integration/shipped_model.hpp"
 

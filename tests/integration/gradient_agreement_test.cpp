@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "model/plain_oracle.hpp"
-#include "model/unit_gradient.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/lora/unit_gradient.hpp"
 #include "tests/integration/agreement.hpp"
 #include "tests/integration/shipped_model.hpp"
 

@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "base/random.hpp"
-#include "model/plain_oracle.hpp"
-#include "model/transformer.hpp"
-#include "model/unit_gradient.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/lora/unit_gradient.hpp"
+#include "model/transformer/transformer.hpp"
 #include "protocol/client/encrypted_oracle.hpp"
 #include "protocol/in_process_transport.hpp"
 #include "protocol/server/deployment.hpp"

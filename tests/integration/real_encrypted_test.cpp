@@ -2,7 +2,7 @@
 
 #include <cmath>
 
-#include "cli/session/oracle_session.hpp"
+#include "app/inference/oracle_session.hpp"
 #include "model/inference/perplexity.hpp"
 #include "model/source/open_model.hpp"
 #include "real_model.hpp"
@@ -27,14 +27,14 @@ struct Agreement {
 
 class RealEncrypted : public testing::Test {
  protected:
-  static std::unique_ptr<cli::OracleSession> session(const model::Model& model) {
-    cli::OracleSession::Options options;
+  static std::unique_ptr<app::OracleSession> session(const model::Model& model) {
+    app::OracleSession::Options options;
     options.encryption.oracle = federation::OracleKind::encrypted;
     options.client_threads = test_support::test_threads();
     options.spec = test_support::real_model_path.string();
     options.residuals =
         federation::residuals_for(options.encryption, model, options.client_threads).value();
-    auto made = cli::OracleSession::create(options, model.config, model.base).value();
+    auto made = app::OracleSession::create(options, model.config, model.base).value();
     made->set_capacity(0);
     return made;
   }

@@ -2,11 +2,11 @@
 
 #include <cstdio>
 
-#include "federation/client/scale_calibration.hpp"
-#include "model/composed_weights.hpp"
-#include "model/decoder.hpp"
+#include "federation/client/backend/scale_calibration.hpp"
 #include "model/inference/perplexity.hpp"
+#include "model/linear/composed_weights.hpp"
 #include "model/source/open_model.hpp"
+#include "model/transformer/decoder.hpp"
 #include "protocol/in_process_transport.hpp"
 #include "tests/integration/real_training.hpp"
 
@@ -79,7 +79,7 @@ TEST(RealLeanTest, TwoTripsKeepThePerplexity) {
   const auto parts = federation::OracleParts::create(encryption, model.config, {}, line.get(),
                                                      std::move(residuals))
                          .value();
-  const auto session = cli::OracleSession::over(std::move(line), encryption, parts, threads);
+  const auto session = app::OracleSession::over(std::move(line), encryption, parts, threads);
   session->set_capacity(0);
   model::Decoder decoder{model.config, model.client, session->oracle(), nullptr, 512, {threads}};
   const auto oracles = session->trip_oracles();

@@ -14,8 +14,8 @@
 #include "base/file.hpp"
 #include "model/files/json.hpp"
 #include "model/files/open_weights.hpp"
-#include "model/plain_oracle.hpp"
-#include "model/transformer.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/transformer/transformer.hpp"
 #include "tests/integration/agreement.hpp"
 
 namespace hippocrypt::test_support {

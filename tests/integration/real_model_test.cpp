@@ -5,9 +5,9 @@
 #include <cmath>
 #include <string>
 
-#include "model/decoder.hpp"
 #include "model/files/safetensors.hpp"
-#include "model/kv_cache.hpp"
+#include "model/transformer/decoder.hpp"
+#include "model/transformer/kv_cache.hpp"
 
 namespace hippocrypt {
 namespace real_model_test {

@@ -3,7 +3,7 @@
 #include <cmath>
 
 #include "model/inference/perplexity.hpp"
-#include "model/packed_oracle.hpp"
+#include "model/linear/packed_oracle.hpp"
 #include "model/source/gguf_text.hpp"
 #include "model/source/open_model.hpp"
 #include "model/tokenizer/tokenizer_gguf.hpp"

@@ -6,11 +6,11 @@
 #include <string>
 #include <utility>
 
-#include "cli/session/oracle_session.hpp"
-#include "federation/client/local_trainer.hpp"
+#include "app/inference/oracle_session.hpp"
+#include "federation/client/training/local_trainer.hpp"
 #include "model/files/adapter_file.hpp"
 #include "model/files/adapter_lora.hpp"
-#include "model/unit_gradient.hpp"
+#include "model/lora/unit_gradient.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "tests/integration/real_model.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -52,7 +52,7 @@ struct RealTraining {
         reference(reference_json("training.json")),  // braces would make it an array
         adapter{reference_adapter(model.config)},
         units{reference_units(reference)} {
-    cli::OracleSession::Options options;
+    app::OracleSession::Options options;
     options.encryption = encryption;
     options.encryption.oracle = kind;
     head = options.encryption.head_place();
@@ -60,7 +60,7 @@ struct RealTraining {
     options.spec = real_model_path.string();
     options.residuals =
         federation::residuals_for(options.encryption, model, options.client_threads).value();
-    session = cli::OracleSession::create(options, model.config, std::move(model.base)).value();
+    session = app::OracleSession::create(options, model.config, std::move(model.base)).value();
     session->set_capacity(0);
   }
   explicit RealTraining(model::ModelBundle packed)
@@ -68,7 +68,7 @@ struct RealTraining {
         reference(reference_json("training.json")),
         adapter{reference_adapter(model.config)},
         units{reference_units(reference)},
-        session{cli::OracleSession::of_packed(packed, test_threads())} {}
+        session{app::OracleSession::of_packed(packed, test_threads())} {}
   RealTraining(const RealTraining&) = delete;
   RealTraining& operator=(const RealTraining&) = delete;
 
@@ -149,7 +149,7 @@ struct RealTraining {
   model::Json reference;
   model::LoraAdapter adapter;
   std::vector<federation::DataUnit> units;
-  std::unique_ptr<cli::OracleSession> session;
+  std::unique_ptr<app::OracleSession> session;
   model::HeadPlace head = model::HeadPlace::local;
 };
 

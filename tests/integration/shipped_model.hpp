@@ -4,12 +4,12 @@
 #include <filesystem>
 
 #include "base/random.hpp"
-#include "federation/client/hospital_data.hpp"
+#include "federation/client/data/hospital_data.hpp"
+#include "model/core/model_fingerprint.hpp"
 #include "model/files/hf_model.hpp"
-#include "model/lora_adapter.hpp"
-#include "model/model_fingerprint.hpp"
+#include "model/lora/lora_adapter.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
-#include "model/transformer.hpp"
+#include "model/transformer/transformer.hpp"
 #include "protocol/client/encrypted_oracle.hpp"
 #include "protocol/in_process_transport.hpp"
 #include "protocol/server/product_service.hpp"

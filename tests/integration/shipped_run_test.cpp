@@ -6,7 +6,7 @@
 #include <map>
 
 #include "actors/simulation.hpp"
-#include "cli/config/load_config.hpp"
+#include "app/config/load_config.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt {
@@ -23,7 +23,7 @@ Shipped run(std::vector<std::string> overrides) {
   std::map<std::string, double> losses;
   actors::SimulationOptions options;
   options.config =
-      cli::load_config(HIPPOCRYPT_SOURCE_DIR "/configs/three_hospitals.toml", overrides).value();
+      app::load_config(HIPPOCRYPT_SOURCE_DIR "/configs/three_hospitals.toml", overrides).value();
   options.runs = folder.path() / "runs";
   options.on_progress = [&losses](const federation::Progress& event) {
     if (event.kind != federation::ProgressKind::step) return;

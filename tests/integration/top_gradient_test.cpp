@@ -7,9 +7,9 @@
 #include <cmath>
 
 #include "federation/client/local_site.hpp"
-#include "model/plain_oracle.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/lora/unit_gradient.hpp"
 #include "model/source/open_model.hpp"
-#include "model/unit_gradient.hpp"
 #include "tests/integration/agreement.hpp"
 #include "tests/integration/shipped_model.hpp"
 #include "tests/support/temporary_folder.hpp"

@@ -5,9 +5,9 @@
 #include <cmath>
 
 #include "crypto/core/noise.hpp"
-#include "model/head.hpp"
-#include "model/plain_oracle.hpp"
-#include "model/residual_oracle.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/linear/residual_oracle.hpp"
+#include "model/transformer/head.hpp"
 #include "protocol/core/setup_layout.hpp"
 #include "tests/protocol/small_world.hpp"
 

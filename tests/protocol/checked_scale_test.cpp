@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "crypto/core/noise.hpp"
-#include "model/plain_oracle.hpp"
-#include "model/split_oracle.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/linear/split_oracle.hpp"
 #include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {

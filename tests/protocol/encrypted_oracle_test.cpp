@@ -5,7 +5,7 @@
 #include <cmath>
 #include <numeric>
 
-#include "base/gemm.hpp"
+#include "base/gemm/gemm.hpp"
 #include "crypto/core/noise.hpp"
 #include "tests/protocol/small_world.hpp"
 

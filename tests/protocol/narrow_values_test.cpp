@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "model/plain_oracle.hpp"
+#include "model/linear/plain_oracle.hpp"
 #include "tests/protocol/small_world.hpp"
 
 namespace hippocrypt::protocol {

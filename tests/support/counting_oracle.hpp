@@ -4,7 +4,7 @@
 #include <mutex>
 #include <vector>
 
-#include "model/linear_oracle.hpp"
+#include "model/core/linear_oracle.hpp"
 
 namespace hippocrypt::test_support {
 

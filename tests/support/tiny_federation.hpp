@@ -12,9 +12,9 @@
 
 #include "federation/common/federation_config.hpp"
 #include "model/files/hf_model.hpp"
-#include "model/pretrain.hpp"
 #include "model/tokenizer/bpe_trainer.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
+#include "model/training/pretrain.hpp"
 #include "notes/note_file.hpp"
 #include "notes/synth/synthesize.hpp"
 

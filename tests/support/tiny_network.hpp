@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
+#include "app/inference/hospital_part.hpp"
 #include "base/file.hpp"
-#include "cli/session/hospital_part.hpp"
-#include "federation/client/own_check_key.hpp"
+#include "federation/client/backend/own_check_key.hpp"
 #include "federation/secagg/client/identity_key.hpp"
 #include "model/source/write_model.hpp"
 #include "net/provision/authority.hpp"
@@ -95,7 +95,7 @@ class TinyNetwork {
   /// are streamed.
   void leave_only_its_part(const std::string& hospital) const {
     auto bundle = model::open_model((folder() / "model").string()).value();
-    const auto part = cli::make_hospital_part(bundle.model, exact_channels, 1).value();
+    const auto part = app::make_hospital_part(bundle.model, exact_channels, 1).value();
     EXPECT_TRUE(model::write_hospital_part(bundle, part, folder() / hospital / "part"));
     EXPECT_TRUE(federation::add_check_key(bundle.model, part, folder() / hospital / "part"));
     auto text = read_text_file(federation(), 1 << 20).value();

@@ -2,7 +2,7 @@
 // A hospital of the tiny federation at its bench, over exact weights.
 
 #include "federation/client/local_site.hpp"
-#include "model/plain_oracle.hpp"
+#include "model/linear/plain_oracle.hpp"
 #include "model/source/open_model.hpp"
 #include "tests/support/counting_oracle.hpp"
 #include "tests/support/tiny_federation.hpp"

@@ -7,7 +7,7 @@
 
 #include "base/matrix.hpp"
 #include "base/random.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt {
 

@@ -12,12 +12,12 @@
 #include "actors/processes/hospital_process.hpp"
 #include "actors/processes/server_process.hpp"
 #include "actors/simulation.hpp"
-#include "cli/config/load_config.hpp"
-#include "cli/config/site_config.hpp"
-#include "cli/network/hospital_servers.hpp"
-#include "cli/network/site_endpoints.hpp"
-#include "cli/session/hint_maker.hpp"
-#include "cli/support/interrupt.hpp"
+#include "app/common/interrupt.hpp"
+#include "app/config/load_config.hpp"
+#include "app/config/site_config.hpp"
+#include "app/inference/hint_maker.hpp"
+#include "app/network/hospital_servers.hpp"
+#include "app/network/site_endpoints.hpp"
 #include "federation/server/served_models.hpp"
 #include "protocol/core/messages.hpp"
 #include "tests/testing_program/kill_switch.hpp"
@@ -55,17 +55,17 @@ std::string value_of(const std::vector<std::string>& words, const std::string& f
 }
 
 Status aggregate(const std::string& file, const std::vector<std::string>& words) {
-  HIPPOCRYPT_TRY(const auto site, cli::load_site_of(PartyRole::aggregator, file, {}));
+  HIPPOCRYPT_TRY(const auto site, app::load_site_of(PartyRole::aggregator, file, {}));
   actors::AggregatorProcessOptions options;
-  HIPPOCRYPT_TRY(options.config, cli::load_federation_of(site));
-  options.listen = cli::listener_options(site.tls, site.aggregator.listen);
+  HIPPOCRYPT_TRY(options.config, app::load_federation_of(site));
+  options.listen = app::listener_options(site.tls, site.aggregator.listen);
   options.certificates = site.aggregator.certificates;
   options.runs = site.aggregator.runs;
   const std::string resume = value_of(words, "--resume");
   if (!resume.empty()) options.resume = resume;
   options.run = value_of(words, "--run");
-  options.stop = &cli::install_interrupt_handler();
-  options.reload = &cli::install_reload_handler();
+  options.stop = &app::install_interrupt_handler();
+  options.reload = &app::install_reload_handler();
   options.on_progress = tell;
   options.on_listening = [](std::uint16_t port) { say("listening at " + std::to_string(port)); };
   options.on_point = kill_hook("aggregator");
@@ -74,22 +74,22 @@ Status aggregate(const std::string& file, const std::vector<std::string>& words)
 }
 
 Status join(const std::string& file, const std::vector<std::string>& words) {
-  HIPPOCRYPT_TRY(const auto site, cli::load_site_of(PartyRole::hospital, file, {}));
+  HIPPOCRYPT_TRY(const auto site, app::load_site_of(PartyRole::hospital, file, {}));
   actors::HospitalProcessOptions options;
-  HIPPOCRYPT_TRY(options.config, cli::load_federation_of(site));
-  options.index = cli::hospital_index(options.config, site);
+  HIPPOCRYPT_TRY(options.config, app::load_federation_of(site));
+  options.index = app::hospital_index(options.config, site);
   options.aggregator =
-      cli::connector_options(site.tls, site.hospital.aggregator, net::Role::aggregator);
+      app::connector_options(site.tls, site.hospital.aggregator, net::Role::aggregator);
   options.aggregator.longest_wait = std::chrono::seconds{1};
-  options.servers = cli::server_peers(site);
-  options.hints = cli::site_hints(site.hospital, options.config);
+  options.servers = app::server_peers(site);
+  options.hints = app::site_hints(site.hospital, options.config);
   options.folder = site.hospital.folder;
   options.signing_key = site.hospital.signing_key;
   options.report_budget = site.hospital.report_budget;
   options.is_first_use = std::find(words.begin(), words.end(), "--first-use") != words.end();
   options.run = value_of(words, "--run");
-  options.stop = &cli::install_interrupt_handler();
-  options.reload = &cli::install_reload_handler();
+  options.stop = &app::install_interrupt_handler();
+  options.reload = &app::install_reload_handler();
   options.lots = federation::LotSource::seeded_by_step;  // as a simulation's
   options.random = prf_factory(options.config.run.seed);
   options.on_progress = tell;
@@ -118,8 +118,8 @@ class LyingService final : public protocol::FrameService {
 
 /// With the masks that the blind server of a simulation of the same seed has, at every start.
 Status serve(const std::string& file, bool lies) {
-  HIPPOCRYPT_TRY(const auto site, cli::load_site_of(PartyRole::server, file, {}));
-  HIPPOCRYPT_TRY(const auto config, cli::load_federation_of(site));
+  HIPPOCRYPT_TRY(const auto site, app::load_site_of(PartyRole::server, file, {}));
+  HIPPOCRYPT_TRY(const auto config, app::load_federation_of(site));
   std::vector<federation::ModelToServe> models;
   for (const auto& model : site.server.models)
     models.push_back({model.path.string(), model.blocks});
@@ -129,10 +129,10 @@ Status serve(const std::string& file, bool lies) {
   actors::ServerProcessOptions options;
   options.service = std::move(served.service);
   if (lies) options.service = std::make_shared<LyingService>(options.service);
-  options.listen = cli::listener_options(site.tls, site.server.listen);
+  options.listen = app::listener_options(site.tls, site.server.listen);
   options.hospitals = config.hospital_names();
-  options.stop = &cli::install_interrupt_handler();
-  options.reload = &cli::install_reload_handler();
+  options.stop = &app::install_interrupt_handler();
+  options.reload = &app::install_reload_handler();
   options.log = say;
   return actors::run_server(options);
 }
@@ -163,7 +163,7 @@ int main(int count, char** arguments) {
     return 2;
   }
   actors::SimulationOptions options;
-  auto config = cli::load_config(words[0], {});
+  auto config = app::load_config(words[0], {});
   if (!config) {
     std::fprintf(stderr, "error: %s\n", to_string(config.error()).c_str());
     return 2;

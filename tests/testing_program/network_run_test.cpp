@@ -1,8 +1,8 @@
 // A federation of processes on this machine: the global adapter is that of the simulation with the
 // same seeds, byte for byte, whoever is killed meanwhile.
 
-#include "cli/config/site_config.hpp"
-#include "cli/plan/run_plan.hpp"
+#include "app/config/site_config.hpp"
+#include "app/planning/run_plan.hpp"
 #include "federation/report/metrics_reader.hpp"
 #include "federation/report/reported_budgets.hpp"
 #include "tests/testing_program/network_fixture.hpp"
@@ -14,12 +14,12 @@ class PlannedRunTest : public NetworkRunTest {
  protected:
   using NetworkRunTest::NetworkRunTest;
 
-  cli::RunPlan planned(const std::string& hospital) const {
-    const auto site = cli::load_site(network_.site(hospital), {}).value();
-    cli::PlanOptions options;
-    options.config = cli::load_federation_of(site).value();
-    options.site = {cli::hospital_index(options.config, site), site};
-    return cli::plan_run(options).value();
+  app::RunPlan planned(const std::string& hospital) const {
+    const auto site = app::load_site(network_.site(hospital), {}).value();
+    app::PlanOptions options;
+    options.config = app::load_federation_of(site).value();
+    options.site = {app::hospital_index(options.config, site), site};
+    return app::plan_run(options).value();
   }
   /// What hospitals and aggregator have counted is what `plan` says with the hospitals' files, to
   /// the byte. Where there are kills it is more.

@@ -1,9 +1,9 @@
 #include "crypto/lwe/client/lwe_secret.hpp"
 
-#include "base/check.hpp"
 #include "crypto/core/prng.hpp"
 #include "crypto/lwe/client/lwe_secret_access.hpp"
 #include "crypto/lwe/core/lwe_params.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::crypto {
 namespace {

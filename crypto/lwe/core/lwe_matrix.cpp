@@ -1,7 +1,7 @@
 #include "crypto/lwe/core/lwe_matrix.hpp"
 
-#include "base/check.hpp"
 #include "base/sha256.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::crypto {
 

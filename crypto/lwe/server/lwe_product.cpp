@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cstring>
 
-#include "base/gemm.hpp"
+#include "base/gemm/gemm.hpp"
 #include "crypto/lwe/core/lwe_matrix.hpp"
 #include "crypto/lwe/core/lwe_params.hpp"
 #include "crypto/server/exact_double.hpp"

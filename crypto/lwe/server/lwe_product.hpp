@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
 #include "crypto/server/product.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::crypto {
 

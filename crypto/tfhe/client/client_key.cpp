@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "base/check.hpp"
 #include "crypto/core/ntt.hpp"
 #include "crypto/core/prng.hpp"
 #include "crypto/core/sampler.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::crypto::tfhe {
 namespace {

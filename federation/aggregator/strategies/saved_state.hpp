@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
 #include "federation/common/round_config.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {
 

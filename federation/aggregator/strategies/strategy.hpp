@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
 #include "federation/aggregator/strategies/contributions.hpp"
 #include "federation/common/round_config.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation {
 

@@ -14,7 +14,7 @@
 #include <variant>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "notes/reading/fields.hpp"
 
 namespace hippocrypt::federation::settings {

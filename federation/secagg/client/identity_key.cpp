@@ -2,9 +2,9 @@
 
 #include <openssl/evp.h>
 
-#include "base/check.hpp"
 #include "base/key_file.hpp"
 #include "base/secret_file.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace {

@@ -5,10 +5,10 @@
 #include <memory>
 
 #include "base/random.hpp"
-#include "base/result.hpp"
 #include "base/secret.hpp"
 #include "federation/secagg/common/key_agreement.hpp"
 #include "federation/secagg/common/signatures.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation::secagg {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "base/check.hpp"
 #include "federation/secagg/common/hkdf.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace {

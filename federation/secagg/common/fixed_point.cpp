@@ -5,7 +5,7 @@
 #include <cmath>
 #include <string>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace {

@@ -14,9 +14,9 @@
 #include <span>
 #include <vector>
 
-#include "base/result.hpp"
 #include "base/secret.hpp"
 #include "federation/secagg/common/params.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation::secagg {
 

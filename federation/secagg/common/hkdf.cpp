@@ -8,7 +8,7 @@
 #include <memory>
 
 #include "base/byte_reader.hpp"
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <openssl/evp.h>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::federation::secagg {
 

@@ -5,8 +5,8 @@
 #include <memory>
 
 #include "base/bytes.hpp"
-#include "base/result.hpp"
 #include "base/secret.hpp"
+#include "hippocrypt/result.hpp"
 
 struct evp_pkey_st;
 

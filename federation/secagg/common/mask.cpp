@@ -7,8 +7,8 @@
 #include <memory>
 
 #include "base/bytes.hpp"
-#include "base/check.hpp"
 #include "base/parallel.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace {

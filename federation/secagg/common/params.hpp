@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "base/result.hpp"
 #include "base/sha256.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::federation::secagg {
 

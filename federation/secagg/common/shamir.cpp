@@ -2,7 +2,7 @@
 
 #include <cstring>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::federation::secagg {
 namespace {

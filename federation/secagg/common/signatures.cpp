@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::federation::secagg {
 

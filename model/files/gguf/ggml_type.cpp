@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "model/files/gguf/ggml_blocks.hpp"
 
 namespace hippocrypt::model {

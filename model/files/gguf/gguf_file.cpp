@@ -7,9 +7,9 @@
 #include <fstream>
 #include <utility>
 
+#include "model/core/numeric.hpp"
 #include "model/files/mistaken_file.hpp"
 #include "model/files/safetensors.hpp"
-#include "model/numeric.hpp"
 
 namespace hippocrypt::model {
 namespace {

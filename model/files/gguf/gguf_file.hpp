@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.hpp"
 #include "base/shared_bytes.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/files/gguf/ggml_type.hpp"
 #include "model/files/gguf/gguf_metadata.hpp"
 

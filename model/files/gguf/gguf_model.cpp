@@ -12,7 +12,7 @@
 #include "model/files/gguf/gguf_config.hpp"
 #include "model/files/gguf/gguf_names.hpp"
 #include "model/files/model_family.hpp"
-#include "model/lora_config.hpp"
+#include "model/lora/lora_config.hpp"
 
 namespace hippocrypt::model {
 namespace {

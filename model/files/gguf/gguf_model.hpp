@@ -5,10 +5,10 @@
 #include <cstdint>
 #include <filesystem>
 
-#include "base/result.hpp"
-#include "model/block_weights.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/block_weights.hpp"
+#include "model/core/weights.hpp"
 #include "model/files/gguf/gguf_file.hpp"
-#include "model/weights.hpp"
 
 namespace hippocrypt::model {
 

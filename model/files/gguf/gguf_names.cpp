@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::model {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "base/check.hpp"
 #include "base/text.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/deidentify/embedded.hpp"
 
 namespace hippocrypt::privacy {

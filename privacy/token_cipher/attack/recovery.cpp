@@ -4,8 +4,8 @@
 #include <cmath>
 #include <numeric>
 
-#include "base/check.hpp"
-#include "base/gemm.hpp"
+#include "base/gemm/gemm.hpp"
+#include "hippocrypt/check.hpp"
 
 namespace hippocrypt::privacy {
 namespace {

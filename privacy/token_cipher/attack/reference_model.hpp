@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "privacy/token_cipher/token_cipher.hpp"
 
 namespace hippocrypt::privacy {

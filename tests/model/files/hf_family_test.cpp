@@ -5,12 +5,12 @@
 #include <cmath>
 #include <limits>
 
+#include "model/core/ops.hpp"
 #include "model/files/hf_config.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/files/hf_rope.hpp"
 #include "model/files/json.hpp"
 #include "model/files/model_family.hpp"
-#include "model/ops.hpp"
 #include "tests/model/files/file_fixture.hpp"
 #include "tests/model/files/model_fixture.hpp"
 

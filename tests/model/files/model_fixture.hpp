@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/random.hpp"
-#include "model/block_weights.hpp"
-#include "model/weights.hpp"
+#include "model/core/block_weights.hpp"
+#include "model/core/weights.hpp"
 
 namespace hippocrypt::model {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "model/model_fingerprint.hpp"
+#include "model/core/model_fingerprint.hpp"
 #include "tests/model/files/file_fixture.hpp"
 #include "tests/model/files/model_fixture.hpp"
 

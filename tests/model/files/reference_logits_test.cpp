@@ -8,8 +8,8 @@
 #include "model/files/hf_model.hpp"
 #include "model/files/json.hpp"
 #include "model/files/open_weights.hpp"
-#include "model/plain_oracle.hpp"
-#include "model/transformer.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/transformer/transformer.hpp"
 #include "tests/model/files/file_fixture.hpp"
 
 namespace hippocrypt::model {

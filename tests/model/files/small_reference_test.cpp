@@ -9,9 +9,9 @@
 #include "model/files/adapter_lora.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/files/json.hpp"
-#include "model/plain_oracle.hpp"
-#include "model/transformer.hpp"
-#include "model/unit_gradient.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/lora/unit_gradient.hpp"
+#include "model/transformer/transformer.hpp"
 #include "tests/model/files/file_fixture.hpp"
 
 namespace hippocrypt::model {

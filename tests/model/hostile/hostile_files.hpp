@@ -10,7 +10,7 @@
 
 #include "base/bytes.hpp"
 #include "base/random.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "tests/model/files/file_fixture.hpp"
 #include "tests/support/allocation_meter.hpp"
 

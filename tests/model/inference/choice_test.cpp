@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "model/transformer.hpp"
+#include "model/transformer/transformer.hpp"
 #include "tests/model/math/math_support.hpp"
 
 namespace hippocrypt::model {

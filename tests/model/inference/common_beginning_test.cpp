@@ -1,8 +1,8 @@
 #include <gtest/gtest.h>
 
 #include "model/inference/many_prompts.hpp"
-#include "model/plain_oracle.hpp"
-#include "model/pretrain.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/training/pretrain.hpp"
 
 namespace hippocrypt::model {
 namespace common_beginning_test {

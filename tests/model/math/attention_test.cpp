@@ -1,4 +1,4 @@
-#include "model/attention.hpp"
+#include "model/transformer/attention.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "model/batch.hpp"
+#include "model/core/batch.hpp"
 
 #include <gtest/gtest.h>
 

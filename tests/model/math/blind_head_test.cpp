@@ -6,12 +6,12 @@
 #include <utility>
 
 #include "math_support.hpp"
-#include "model/channel_residuals.hpp"
-#include "model/decoder.hpp"
-#include "model/head.hpp"
-#include "model/residual_oracle.hpp"
-#include "model/transformer.hpp"
-#include "model/unit_gradient.hpp"
+#include "model/linear/channel_residuals.hpp"
+#include "model/linear/residual_oracle.hpp"
+#include "model/lora/unit_gradient.hpp"
+#include "model/transformer/decoder.hpp"
+#include "model/transformer/head.hpp"
+#include "model/transformer/transformer.hpp"
 #include "tests/support/values.hpp"
 
 namespace hippocrypt::model {

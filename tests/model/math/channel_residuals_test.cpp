@@ -1,4 +1,4 @@
-#include "model/channel_residuals.hpp"
+#include "model/linear/channel_residuals.hpp"
 
 #include <gtest/gtest.h>
 
@@ -6,10 +6,10 @@
 #include <cmath>
 #include <limits>
 
-#include "base/gemm.hpp"
-#include "model/plain_oracle.hpp"
-#include "model/pretrain.hpp"
-#include "model/residual_oracle.hpp"
+#include "base/gemm/gemm.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/linear/residual_oracle.hpp"
+#include "model/training/pretrain.hpp"
 #include "tests/support/values.hpp"
 
 namespace hippocrypt::model {

@@ -1,4 +1,4 @@
-#include "model/chunked_softmax.hpp"
+#include "model/transformer/chunked_softmax.hpp"
 
 #include <gtest/gtest.h>
 

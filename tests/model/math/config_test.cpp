@@ -1,4 +1,4 @@
-#include "model/config.hpp"
+#include "model/core/config.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
-#include "model/decoder.hpp"
+#include "model/transformer/decoder.hpp"
 
 #include <gtest/gtest.h>
 
 #include "math_support.hpp"
-#include "model/transformer.hpp"
+#include "model/transformer/transformer.hpp"
 
 namespace hippocrypt::model {
 namespace {

@@ -1,8 +1,8 @@
-#include "model/head.hpp"
+#include "model/transformer/head.hpp"
 
 #include <gtest/gtest.h>
 
-#include "base/gemm_int16.hpp"
+#include "base/gemm/gemm_int16.hpp"
 #include "math_support.hpp"
 
 namespace hippocrypt::model {

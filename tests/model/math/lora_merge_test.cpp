@@ -1,6 +1,6 @@
-#include "model/lora_merge.hpp"
+#include "model/lora/lora_merge.hpp"
 
-#include "model/transformer.hpp"
+#include "model/transformer/transformer.hpp"
 #include "tests/model/math/math_support.hpp"
 
 namespace hippocrypt::model {

@@ -4,9 +4,9 @@
 #include <limits>
 #include <numeric>
 
-#include "base/gemm.hpp"
+#include "base/gemm/gemm.hpp"
 #include "math_support.hpp"
-#include "model/lora_tape.hpp"
+#include "model/lora/lora_tape.hpp"
 
 namespace hippocrypt::model {
 namespace lora_test {

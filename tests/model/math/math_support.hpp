@@ -15,13 +15,13 @@
 
 #include "base/matrix.hpp"
 #include "base/random.hpp"
-#include "model/batch.hpp"
-#include "model/config.hpp"
-#include "model/linear_oracle.hpp"
-#include "model/lora_adapter.hpp"
-#include "model/plain_oracle.hpp"
-#include "model/pretrain.hpp"
-#include "model/weights.hpp"
+#include "model/core/batch.hpp"
+#include "model/core/config.hpp"
+#include "model/core/linear_oracle.hpp"
+#include "model/core/weights.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/lora/lora_adapter.hpp"
+#include "model/training/pretrain.hpp"
 
 namespace hippocrypt::model {
 

@@ -1,4 +1,4 @@
-#include "model/ops.hpp"
+#include "model/core/ops.hpp"
 
 #include <gtest/gtest.h>
 
@@ -7,8 +7,8 @@
 
 #include "base/cpu.hpp"
 #include "math_support.hpp"
-#include "model/numeric.hpp"
-#include "model/row_kernels.hpp"
+#include "model/core/numeric.hpp"
+#include "model/core/row_kernels.hpp"
 
 namespace hippocrypt::model {
 namespace ops_test {

@@ -1,4 +1,4 @@
-#include "model/optimizer.hpp"
+#include "model/training/optimizer.hpp"
 
 #include <gtest/gtest.h>
 

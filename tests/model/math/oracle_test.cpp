@@ -3,8 +3,8 @@
 #include <limits>
 
 #include "math_support.hpp"
-#include "model/plain_oracle.hpp"
-#include "model/trainable_oracle.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/linear/trainable_oracle.hpp"
 #include "tests/support/values.hpp"
 
 namespace hippocrypt::model {

@@ -1,10 +1,10 @@
-#include "model/pretrain.hpp"
+#include "model/training/pretrain.hpp"
 
 #include <gtest/gtest.h>
 
 #include "math_support.hpp"
-#include "model/copying_heads.hpp"
-#include "model/transformer.hpp"
+#include "model/training/copying_heads.hpp"
+#include "model/transformer/transformer.hpp"
 #include "tests/support/values.hpp"
 
 namespace hippocrypt::model {

@@ -1,4 +1,4 @@
-#include "model/quantization_error.hpp"
+#include "model/linear/quantization_error.hpp"
 
 #include "tests/model/math/math_support.hpp"
 

@@ -1,4 +1,4 @@
-#include "model/sampling.hpp"
+#include "model/transformer/sampling.hpp"
 
 #include <gtest/gtest.h>
 

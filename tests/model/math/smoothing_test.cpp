@@ -1,7 +1,7 @@
-#include "model/smoothing.hpp"
+#include "model/linear/smoothing.hpp"
 
-#include "model/quantization_error.hpp"
-#include "model/transformer.hpp"
+#include "model/linear/quantization_error.hpp"
+#include "model/transformer/transformer.hpp"
 #include "tests/model/math/math_support.hpp"
 
 namespace hippocrypt::model {

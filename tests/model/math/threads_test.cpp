@@ -5,10 +5,10 @@
 #include <cstring>
 
 #include "math_support.hpp"
-#include "model/attention.hpp"
-#include "model/head.hpp"
-#include "model/transformer.hpp"
-#include "model/unit_gradient.hpp"
+#include "model/lora/unit_gradient.hpp"
+#include "model/transformer/attention.hpp"
+#include "model/transformer/head.hpp"
+#include "model/transformer/transformer.hpp"
 
 namespace hippocrypt::model {
 namespace threads_test {

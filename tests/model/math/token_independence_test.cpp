@@ -3,11 +3,11 @@
 
 #include <gtest/gtest.h>
 
-#include "model/decoder.hpp"
-#include "model/model_packer.hpp"
-#include "model/packed_oracle.hpp"
-#include "model/transformer.hpp"
-#include "model/unit_gradient.hpp"
+#include "model/linear/model_packer.hpp"
+#include "model/linear/packed_oracle.hpp"
+#include "model/lora/unit_gradient.hpp"
+#include "model/transformer/decoder.hpp"
+#include "model/transformer/transformer.hpp"
 #include "tests/model/math/math_support.hpp"
 #include "tests/support/values.hpp"
 

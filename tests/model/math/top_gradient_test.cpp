@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "math_support.hpp"
-#include "model/transformer.hpp"
-#include "model/unit_gradient.hpp"
+#include "model/lora/unit_gradient.hpp"
+#include "model/transformer/transformer.hpp"
 
 namespace hippocrypt::model {
 namespace {

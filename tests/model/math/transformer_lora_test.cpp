@@ -1,9 +1,9 @@
 #include <gtest/gtest.h>
 
 #include "math_support.hpp"
-#include "model/lora_tape.hpp"
-#include "model/transformer.hpp"
-#include "model/unit_gradient.hpp"
+#include "model/lora/lora_tape.hpp"
+#include "model/lora/unit_gradient.hpp"
+#include "model/transformer/transformer.hpp"
 
 namespace hippocrypt::model {
 namespace transformer_lora_test {

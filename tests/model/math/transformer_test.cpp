@@ -1,12 +1,12 @@
-#include "model/transformer.hpp"
+#include "model/transformer/transformer.hpp"
 
 #include <gtest/gtest.h>
 
 #include <limits>
 
 #include "math_support.hpp"
-#include "model/trainable_oracle.hpp"
-#include "model/unit_gradient.hpp"
+#include "model/linear/trainable_oracle.hpp"
+#include "model/lora/unit_gradient.hpp"
 
 namespace hippocrypt::model {
 namespace {

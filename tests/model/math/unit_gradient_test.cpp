@@ -1,6 +1,6 @@
 // Norms of units without their gradients, against the gradients.
 
-#include "model/unit_gradient.hpp"
+#include "model/lora/unit_gradient.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
-#include "model/weights.hpp"
-#include "model/block_weights.hpp"
+#include "model/core/weights.hpp"
+#include "model/core/block_weights.hpp"
 
 #include <gtest/gtest.h>
 

@@ -7,8 +7,8 @@
 
 #include "base/file.hpp"
 #include "model/files/hf_model.hpp"
-#include "model/model_packer.hpp"
-#include "model/pretrain.hpp"
+#include "model/linear/model_packer.hpp"
+#include "model/training/pretrain.hpp"
 #include "tests/support/errors.hpp"
 #include "tests/support/temporary_folder.hpp"
 

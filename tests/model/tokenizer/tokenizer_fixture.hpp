@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/random.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 #include "model/tokenizer/bpe_trainer.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 #include "tests/model/files/file_fixture.hpp"

@@ -28,7 +28,7 @@
 
 #include "base/bytes.hpp"
 #include "base/random.hpp"
-#include "base/result.hpp"
+#include "hippocrypt/result.hpp"
 
 namespace hippocrypt::net {
 

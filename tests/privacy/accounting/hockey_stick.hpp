@@ -3,7 +3,7 @@
 
 #include <cmath>
 
-#include "base/check.hpp"
+#include "hippocrypt/check.hpp"
 #include "privacy/accounting/analytic_gaussian.hpp"
 #include "privacy/accounting/rdp_divergence.hpp"
 

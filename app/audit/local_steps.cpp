@@ -1,0 +1,27 @@
+#include "app/audit/local_steps.hpp"
+
+#include "base/parallel.hpp"
+#include "federation/client/backend/run_model.hpp"
+
+namespace hippocrypt::app {
+
+Result<LocalSteps> open_local_steps(const SiteAuditOptions& options) {
+  federation::FederationConfig config = without_account(options.config);
+  config.privacy.noise_multiplier = 0;
+  config.privacy.noise_schedule = privacy::StepScheduleKind::constant;
+  config.dp_forward.reset();
+  config.aggregation = {};
+  config.training.hidden_states = federation::StateKeeping::recompute;
+  federation::EncryptionConfig& encryption = config.encryption;
+  if (encryption.uses_server()) encryption.oracle = federation::OracleKind::plain_int8;
+  encryption.blind_head = false;
+  HIPPOCRYPT_TRY(auto bundle,
+                 federation::open_model_for(encryption, config.model.path.string(),
+                                            {.is_stopped = [&] { return !stopped(options); }}));
+  HIPPOCRYPT_TRY(auto residuals, federation::residuals_for(encryption, bundle, machine_threads()));
+  HIPPOCRYPT_TRY(auto model, federation::SharedModel::create(encryption, std::move(bundle),
+                                                             std::move(residuals), nullptr));
+  return LocalSteps{std::move(config), std::move(model)};
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,26 @@
+#include "app/common/json_output.hpp"
+
+#include <ostream>
+
+namespace hippocrypt::app {
+namespace {
+
+constexpr int indent = 2;
+
+bool is_control(char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; }
+
+}  // namespace
+
+void print_json(std::ostream& out, const nlohmann::ordered_json& value) {
+  out << value.dump(indent, ' ', false, nlohmann::ordered_json::error_handler_t::replace) << '\n';
+}
+
+std::string without_controls(std::string_view text) {
+  std::string out{text};
+  for (char& c : out) {
+    if (is_control(c)) c = '?';
+  }
+  return out;
+}
+
+}  // namespace hippocrypt::app

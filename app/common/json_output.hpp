@@ -1,0 +1,26 @@
+#pragma once
+// Helpers for writing results as JSON, and untrusted text as one line.
+
+#include <iosfwd>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace hippocrypt::app {
+
+/// Writes `value` indented and with a newline. Bytes that are not UTF-8 are replaced, numbers that
+/// are not finite become null.
+void print_json(std::ostream& out, const nlohmann::ordered_json& value);
+
+/// Null where there is no value.
+template <class Value>
+nlohmann::ordered_json or_null(const std::optional<Value>& value) {
+  return value ? nlohmann::ordered_json(*value) : nlohmann::ordered_json(nullptr);
+}
+
+/// Control characters become question marks: what peers say must not move a terminal's cursor or
+/// forge another line.
+std::string without_controls(std::string_view text);
+
+}  // namespace hippocrypt::app

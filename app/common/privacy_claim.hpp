@@ -1,0 +1,42 @@
+#pragma once
+// What the figures of a privacy account promise, for whom, and what that assumes. There is one
+// text: `budget --statement` prints it whole, every other command its first sentence or more.
+
+#include <array>
+#include <string>
+#include <string_view>
+
+namespace hippocrypt::app {
+
+/// "epsilon bounds the effect of ...": what stands under every table of epsilons.
+/// `unit`: "patient" or "note".
+std::string claim_line(std::string_view unit);
+/// The whole promise in one sentence.
+std::string claim_sentence(std::string_view unit);
+/// Who is protected.
+std::string unit_text(std::string_view unit);
+
+inline constexpr std::array claim_covers{
+    "every update and adapter of these rounds, and whatever is computed from them, also where an "
+    "aggregator sends adapters that overflow",
+    "not covered: the hospital's run folder and internal report, which hold exact counts and "
+    "losses without noise (`report --shareable` leaves them out)",
+    "not covered: time. With local compute a round's duration follows its batches, and the "
+    "aggregator sees it, unless privacy.constant_time is set and no step overruns it. With a blind "
+    "server, dummies fill every step. `audit` tests both",
+    "not covered: whether a hospital has more patients than privacy.patients. If so, it is charged "
+    "as replace_one, and shows it by more noise, a higher epsilon or skipped rounds. Releases that "
+    "did not know replace_one charged such steps too low"};
+
+inline constexpr std::array claim_assumes{
+    "a blind server, where one is used, computes what it is asked, and the noise of its products "
+    "is independent from token to token",
+    "which patients are in a batch stays secret, and the randomness of sampler and noise comes "
+    "from where the ledger says",
+    "sampling rate, noise, clip norm, divisor, share and number of steps do not depend on the "
+    "patients: no hyper-parameters were searched on these data without charging those runs, and "
+    "nobody chose the settings of a later run by looking at the results of an earlier one",
+    "a patient is on one account; for a patient on several, the epsilons add up",
+    "delta is below 1 / number of units"};
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,33 @@
+#pragma once
+// Stops a run from another process, and from another container: by a file in the run's folder.
+
+#include <condition_variable>
+#include <filesystem>
+#include <mutex>
+#include <thread>
+
+#include "hippocrypt/result.hpp"
+
+namespace hippocrypt::app {
+
+/// Asks the process that works on the run to stop as after Ctrl-C. Errors: unavailable (none does),
+/// io (this user may not write there).
+Status request_stop(const std::filesystem::path& run_folder);
+
+/// Turns such a request into the signal that Ctrl-C sends, as long as it lives. For the process
+/// that has claimed the run.
+class StopRequests {
+ public:
+  explicit StopRequests(const std::filesystem::path& run_folder);
+  ~StopRequests();
+  StopRequests(const StopRequests&) = delete;
+  StopRequests& operator=(const StopRequests&) = delete;
+
+ private:
+  std::mutex mutex_;  // guards the flag
+  std::condition_variable changed_;
+  bool ends_ = false;
+  std::thread thread_;
+};
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,183 @@
+#include "app/compare/comparison.hpp"
+
+#include <algorithm>
+#include <sstream>
+
+#include "app/common/shipped_files.hpp"
+#include "app/config/section_reader.hpp"
+#include "app/config/suggest.hpp"
+#include "base/file.hpp"
+#include "model/files/hub_cache.hpp"
+#include "model/files/ollama_store.hpp"
+
+namespace hippocrypt::app::compare {
+namespace {
+
+namespace settings = federation::settings;
+
+settings::Row row(const char* key, settings::Field field) {
+  return {key, std::move(field), settings::Use::other, ""};
+}
+
+/// A path starts at the comparison's folder. If nothing is there, it may name a shipped file.
+std::filesystem::path located(const Document& document, const std::string& name) {
+  const auto beside = std::filesystem::absolute(document.path().parent_path() / name);
+  const std::string shipped = own_or_example(name);
+  if (is_there(beside) || !is_there(shipped)) {
+    return beside.lexically_normal();
+  }
+  return std::filesystem::absolute(shipped);
+}
+
+void locate_paths(const Document& document, toml::node& node) {
+  if (auto* text = node.as_string()) {
+    if (!model::ollama_name(text->get())) *text = located(document, text->get()).string();
+  } else if (auto* array = node.as_array()) {
+    for (toml::node& entry : *array) locate_paths(document, entry);
+  } else if (auto* table = node.as_table(); table != nullptr && table->contains("path")) {
+    locate_paths(document, *table->get("path"));
+  }
+}
+
+/// Returns whether a model's path is a Hub name that no file beside the comparison has.
+bool names_hub_model(const Document& document, const toml::node& node) {
+  const std::string text = node.value_or(std::string{});
+  return model::is_hub_name(text) && !is_there(located(document, text));
+}
+
+/// Keys may be dotted, quoted or nested; all become "section.key=value".
+void flatten(const Document& document, const std::string& key, toml::node& node,
+             std::vector<std::string>& overrides) {
+  if (key == "model.path" || key.ends_with(".notes")) {
+    if (key != "model.path" || !names_hub_model(document, node)) locate_paths(document, node);
+    if (auto* table = node.as_table()) table->is_inline(true);
+  } else if (auto* table = node.as_table()) {
+    const std::string prefix = key.empty() ? key : key + '.';
+    for (auto&& [part, child] : *table)
+      flatten(document, prefix + std::string{part.str()}, child, overrides);
+    return;
+  }
+  std::ostringstream stream;
+  stream << toml::node_view{node};
+  std::string value = node.is_floating_point() ? value_text(node) : stream.str();
+  std::replace(value.begin(), value.end(), '\n', ' ');  // long lists are printed in lines
+  overrides.push_back(key + '=' + value);
+}
+
+Changes read_changes(const Document& document, SectionReader& reader) {
+  Changes changes;
+  changes.place = document.place(reader.name("set"));
+  reader.read({row("unset", settings::Words{&changes.unset, {}})});
+  reader.section("set");
+  const toml::node* node = document.find(reader.name("set"));
+  if (node != nullptr && node->is_table()) {
+    toml::table copy = *node->as_table();
+    flatten(document, "", copy, changes.set);
+  } else if (node != nullptr) {
+    reader.complain("set", "must be a table of settings, such as { adapter.rank = 16 }");
+  }
+  return changes;
+}
+
+std::vector<double> read_epsilons(const Document& document, SectionReader& reader) {
+  reader.section("epsilon");
+  std::vector<double> epsilons;
+  const toml::node* node = document.find("compare.epsilon");
+  if (node == nullptr) return epsilons;
+  if (const toml::array* list = node->as_array()) {
+    for (const toml::node& entry : *list) {
+      epsilons.push_back(entry.value<std::string>() == "inf" ? settings::infinite
+                                                             : entry.value_or(0.0));
+    }
+  }
+  if (epsilons.empty() ||
+      !std::all_of(epsilons.begin(), epsilons.end(), [](double e) { return e > 0; })) {
+    reader.complain("epsilon", "must be a list of numbers above 0, such as [1, 4, inf]");
+  }
+  return epsilons;
+}
+
+Status read_head(const Document& document, Comparison& comparison) {
+  SectionReader reader{document, "compare"};
+  std::string config, questions;
+  std::vector<std::string> measures;
+  reader.read({row("title", settings::text(comparison.title)),
+               row("config", settings::text(config)),
+               row("seeds", settings::whole(comparison.seeds, {fewest_seeds, most_seeds})),
+               row("measures", settings::Words{&measures, {}}),
+               row("questions", settings::text(questions))});
+  reader.require("config", "the file of the federation that the arms change");
+  comparison.common = read_changes(document, reader);
+  comparison.epsilons = read_epsilons(document, reader);
+  HIPPOCRYPT_TRY_VOID(reader.finish());
+  if (config.empty()) return document.problem("compare.config", "must name a federation's file");
+  comparison.config = located(document, config);
+  if (!questions.empty()) comparison.questions = located(document, questions);
+  if (!reader.has("measures")) return {};
+  const auto named = measures_named(measures);
+  if (!named) return document.problem("compare.measures", named.error().detail);
+  comparison.measures = *named;
+  return {};
+}
+
+Result<std::vector<ArmSection>> read_sections(const Document& document) {
+  const toml::node* node = document.find("arm");
+  if (node == nullptr) return std::vector<ArmSection>(1);
+  if (!node->is_array())
+    return document.problem("arm", "must be a list; write [[arm]] above each arm");
+  constexpr std::array ways{Hospitals::federated, Hospitals::alone, Hospitals::pooled};
+  std::vector<ArmSection> sections;
+  for (std::size_t i = 0; i < node->as_array()->size(); ++i) {
+    ArmSection arm;
+    SectionReader reader{document, "arm." + std::to_string(i)};
+    reader.read({row("name", settings::text(arm.name)),
+                 row("hospitals", settings::choice(arm.hospitals, ways))});
+    const auto is_twin = [&](const ArmSection& other) { return other.name == arm.name; };
+    if (arm.name.empty() || std::any_of(sections.begin(), sections.end(), is_twin)) {
+      reader.complain("name", "every arm needs a name of its own");
+    }
+    arm.changes = read_changes(document, reader);
+    HIPPOCRYPT_TRY_VOID(reader.finish());
+    sections.push_back(std::move(arm));
+  }
+  return sections;
+}
+
+}  // namespace
+
+const char* to_string(Hospitals hospitals) {
+  return std::array{"federated", "alone", "pooled"}.at(static_cast<std::size_t>(hospitals));
+}
+
+Result<std::vector<Measure>> measures_named(const std::vector<std::string>& keys) {
+  std::vector<std::string> known;
+  std::vector<Measure> measures;
+  for (const Measure& measure : all_measures) {
+    known.emplace_back(measure.key);
+    if (std::count(keys.begin(), keys.end(), measure.key) > 0) measures.push_back(measure);
+  }
+  const std::string advice = "; the measures are " + word_list(known, "and");
+  const auto unknown = std::find_if(keys.begin(), keys.end(), [&](const std::string& key) {
+    return std::count(known.begin(), known.end(), key) == 0;
+  });
+  if (unknown != keys.end())
+    return Error{Errc::invalid_config, "no measure is called '" + *unknown + "'" + advice};
+  if (keys.empty()) return Error{Errc::invalid_config, "no measure is named" + advice};
+  return measures;
+}
+
+Result<Comparison> read_comparison(const std::filesystem::path& file) {
+  HIPPOCRYPT_TRY(const Document document, Document::load(file, {}));
+  Comparison comparison;
+  comparison.title = file.stem().string();
+  comparison.config = file;
+  comparison.measures = measures_named({"loss", "epsilon", "seconds"}).value();
+  if (document.find("compare") != nullptr || document.find("arm") != nullptr) {
+    HIPPOCRYPT_TRY_VOID(check_sections(document, {"compare", "arm"}));
+    HIPPOCRYPT_TRY_VOID(read_head(document, comparison));
+  }
+  HIPPOCRYPT_TRY(comparison.sections, read_sections(document));
+  return comparison;
+}
+
+}  // namespace hippocrypt::app::compare

@@ -1,0 +1,91 @@
+#pragma once
+// A comparison: one federation, and arms that each change something in it.
+
+#include <array>
+#include <cstdint>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "federation/common/federation_config.hpp"
+#include "hippocrypt/result.hpp"
+
+namespace hippocrypt::app::compare {
+
+inline constexpr std::uint32_t fewest_seeds = 2, most_seeds = 10'000;
+
+enum class MeasureKind : std::uint8_t { loss, f1, accuracy, epsilon, bytes, seconds };
+
+struct Measure {
+  MeasureKind kind;
+  const char* key;    ///< in files and JSON
+  const char* title;  ///< for people, who see values times `scale` with so many `digits`
+  double scale;
+  int digits;
+
+  /// Whether it is taken of the adapter, and not of the run.
+  bool is_quality() const { return kind <= MeasureKind::accuracy; }
+  /// The others follow from the settings, so there is nothing to test.
+  bool is_random() const { return is_quality() || kind == MeasureKind::seconds; }
+};
+
+inline constexpr std::array<Measure, 6> all_measures{{
+    {MeasureKind::loss, "loss", "held-out loss", 1, 4},
+    {MeasureKind::f1, "f1", "strict F1 of facts in %", 100, 1},
+    {MeasureKind::accuracy, "accuracy", "right answers in %", 100, 1},
+    {MeasureKind::epsilon, "epsilon", "epsilon spent", 1, 2},
+    {MeasureKind::bytes, "bytes", "MB to and from the blind server", 1e-6, 1},
+    {MeasureKind::seconds, "seconds", "seconds", 1, 2},
+}};
+
+/// How the hospitals of an arm train.
+enum class Hospitals : std::uint8_t { federated, alone, pooled };
+const char* to_string(Hospitals hospitals);
+
+/// What a section changes in the federation's file.
+struct Changes {
+  std::string place;               ///< of the section, for messages; empty: there is none
+  std::vector<std::string> unset;  ///< keys
+  std::vector<std::string> set;    ///< "key=value"
+};
+
+struct ArmSection {
+  std::string name;
+  Hospitals hospitals = Hospitals::federated;
+  Changes changes;
+};
+
+/// What the user has asked for.
+struct Comparison {
+  std::string title;
+  std::filesystem::path config;
+  std::filesystem::path questions;  ///< for MeasureKind::accuracy
+  std::uint32_t seeds = 5;
+  std::vector<Measure> measures;
+  std::vector<double> epsilons;  ///< every section is run at each; empty: as it is
+  Changes common;
+  std::vector<ArmSection> sections;  ///< at least one, which may have no name
+};
+
+/// A federation's own file counts as a comparison that changes nothing. Errors: invalid_config.
+Result<Comparison> read_comparison(const std::filesystem::path& file);
+
+/// Errors: invalid_config (an unknown key, or none).
+Result<std::vector<Measure>> measures_named(const std::vector<std::string>& keys);
+
+struct Arm {
+  std::string name;
+  Hospitals hospitals = Hospitals::federated;
+  federation::FederationConfig config;
+  std::string settings;  ///< the federation's file after all changes, without comments
+};
+
+struct Arms {
+  federation::FederationConfig base;  ///< with the changes that all arms have
+  std::vector<Arm> all;               ///< section by section, and within each by epsilon
+};
+
+/// Errors: invalid_config (an arm's settings, fewer than two arms, notes of patients).
+Result<Arms> make_arms(const Comparison& comparison);
+
+}  // namespace hippocrypt::app::compare

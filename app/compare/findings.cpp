@@ -1,0 +1,145 @@
+#include "app/compare/findings.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <cmath>
+#include <set>
+
+#include "app/common/text_table.hpp"
+#include "app/compare/statistics.hpp"
+
+namespace hippocrypt::app::compare {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+std::string number_text(const Measure& measure, double value) {
+  constexpr double rounding_error = 1e-12;
+  const double scaled = value * measure.scale, size = std::abs(scaled);
+  const bool would_vanish = size > rounding_error && size < std::pow(10.0, -measure.digits) / 2;
+  return would_vanish ? fmt::format("{:.0e}", scaled)
+                      : fmt::format("{:.{}f}", scaled, measure.digits);
+}
+
+std::string estimate_text(const Measure& measure, const Estimate& value) {
+  return number_text(measure, value.mean) + " ± " + number_text(measure, value.margin);
+}
+
+void add_test(const Measure& measure, const PairedTest& test, std::vector<std::string>& cells) {
+  const bool is_higher = test.difference.mean > 0;
+  const bool is_more_better =
+      measure.kind == MeasureKind::f1 || measure.kind == MeasureKind::accuracy;
+  cells.push_back((is_higher ? "+" : "") + estimate_text(measure, test.difference));
+  cells.push_back(test.p < 0.001 ? "< 0.001" : fmt::format("{:.3f}", test.p));
+  if (test.differs()) {
+    cells.emplace_back(is_higher == is_more_better ? "better" : "worse");
+  } else if (test.detectable > 0) {
+    cells.push_back("unclear; " + number_text(measure, test.detectable) + " would show");
+  } else {
+    cells.emplace_back(test.difference.mean == 0 ? "equal" : "unclear");
+  }
+}
+
+Json estimate_json(const Estimate& value) {
+  return {{"mean", value.mean},
+          {"low", value.mean - value.margin},
+          {"high", value.mean + value.margin},
+          {"spread", value.spread}};
+}
+
+Json measure_json(const MeasureValues& taken, std::size_t arm) {
+  Json out = estimate_json(estimate(taken.values[arm]));
+  out["values"] = taken.values[arm];
+  if (taken.measure.is_quality()) out["before"] = taken.before[arm];
+  if (arm == 0 || !taken.measure.is_random()) return out;
+  const PairedTest test = against_first(taken.values)[arm - 1];
+  out["difference"] = estimate_json(test.difference);
+  out["p"] = test.p;
+  out["differs"] = test.differs();
+  out["detectable"] = test.detectable;
+  return out;
+}
+
+}  // namespace
+
+std::vector<std::vector<std::string>> findings_table(const Arms& arms, const MeasureValues& taken) {
+  const Measure& measure = taken.measure;
+  std::vector<std::string> headings{"arm"};
+  if (measure.is_quality()) headings.emplace_back("before");
+  headings.emplace_back(measure.title);
+  std::vector<PairedTest> tests;
+  if (measure.is_random()) {
+    headings.insert(headings.end(), {"difference", "p", "finding"});
+    tests = against_first(taken.values);
+  }
+  std::vector<std::vector<std::string>> rows{headings};
+  for (std::size_t i = 0; i < arms.all.size(); ++i) {
+    std::vector<std::string> cells{arms.all[i].name};
+    if (measure.is_quality()) cells.push_back(number_text(measure, taken.before[i]));
+    const Estimate value = estimate(taken.values[i]);
+    cells.push_back(measure.is_random() ? estimate_text(measure, value)
+                                        : number_text(measure, value.mean));
+    if (i > 0 && measure.is_random()) add_test(measure, tests[i - 1], cells);
+    cells.resize(headings.size());
+    rows.push_back(std::move(cells));
+  }
+  return rows;
+}
+
+std::string findings_legend(const Findings& findings) {
+  std::set<std::string> units;
+  std::set<double> deltas;
+  for (const Arm& arm : findings.arms.all) {
+    units.insert(to_string(arm.config.privacy.unit));
+    deltas.insert(arm.config.privacy.delta);
+  }
+  return fmt::format(
+      "The figures are means of {} seeds with their 95 % intervals. Each arm is compared with the "
+      "first,\n"
+      "seed by seed; p is corrected for the number of arms. Where a finding is unclear, the table "
+      "says\n"
+      "what difference this many seeds would show nine times in ten.\n"
+      "Epsilon is that of one run with secret lots, for adding or removing one {}, at delta "
+      "{:g}.\n",
+      findings.comparison.seeds, fmt::join(units, " or "), fmt::join(deltas, " or "));
+}
+
+std::string findings_text(const Findings& findings) {
+  std::string text = findings.comparison.title + "\n\n";
+  for (const MeasureValues& taken : findings.results.measures) {
+    const auto rows = findings_table(findings.arms, taken);
+    std::vector<TextTable::Column> columns;
+    for (const std::string& heading : rows.front()) {
+      columns.push_back(
+          {heading, columns.empty() || heading == "finding" ? Align::left : Align::right});
+    }
+    TextTable table{std::move(columns)};
+    for (std::size_t i = 1; i < rows.size(); ++i) table.add_row(rows[i]);
+    text += table.str() + '\n';
+  }
+  return text + findings_legend(findings);
+}
+
+Json findings_json(const Findings& findings) {
+  Json arms = Json::array();
+  for (std::size_t i = 0; i < findings.arms.all.size(); ++i) {
+    const Arm& arm = findings.arms.all[i];
+    Json entry{{"name", arm.name},
+               {"hospitals", to_string(arm.hospitals)},
+               {"folder", findings.results.folders[i].string()},
+               {"unit", to_string(arm.config.privacy.unit)},
+               {"delta", arm.config.privacy.delta}};
+    for (const auto& taken : findings.results.measures)
+      entry[taken.measure.key] = measure_json(taken, i);
+    arms.push_back(std::move(entry));
+  }
+  return {{"title", findings.comparison.title},
+          {"first_seed", findings.arms.base.run.seed},
+          {"seeds", findings.comparison.seeds},
+          {"relation", to_string(findings.results.relation)},
+          {"arms", std::move(arms)},
+          {"warnings", findings.results.warnings}};
+}
+
+}  // namespace hippocrypt::app::compare

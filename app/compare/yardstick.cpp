@@ -1,0 +1,164 @@
+#include "app/compare/yardstick.hpp"
+
+#include <fmt/format.h>
+
+#include <charconv>
+#include <cmath>
+#include <iostream>
+#include <set>
+
+#include "base/file.hpp"
+#include "federation/client/data/dealt_notes.hpp"
+#include "federation/client/training/local_plan.hpp"
+#include "federation/common/run_settings.hpp"
+#include "model/inference/choice.hpp"
+#include "model/inference/question_file.hpp"
+
+namespace hippocrypt::app::compare {
+namespace {
+
+/// Every file once, however many hospitals share it.
+std::vector<NoteSource> note_sources(const federation::FederationConfig& config) {
+  std::vector<NoteSource> sources;
+  std::set<std::filesystem::path> seen;
+  for (const auto& hospital : config.hospitals) {
+    const auto& pool = hospital.deal.pool;
+    for (const auto& path : pool.empty() ? std::vector{hospital.notes} : pool) {
+      if (seen.insert(path).second) sources.push_back({path.string(), hospital.note_fields});
+    }
+  }
+  return sources;
+}
+
+Hash256 questions_identity(const std::vector<model::Question>& questions) {
+  Sha256 hash;
+  for (const auto& question : questions) {
+    hash.add_field(question.prompt).add_u64(question.answer);
+    for (const std::string& option : question.options) hash.add_field(option);
+  }
+  return hash.finish();
+}
+
+/// One batch for each hospital.
+Result<std::vector<model::Batch>> heldout_batches(const federation::FederationConfig& config,
+                                                  const model::ModelBundle& bundle) {
+  const federation::TextCodec codec{bundle.tokenizer, bundle.special,
+                                    model::detect_chat_style(bundle.chat_template),
+                                    config.privacy.deidentify};
+  HIPPOCRYPT_TRY(const auto dealt, federation::deal_notes(config));
+  std::vector<model::Batch> batches(dealt.size());
+  for (std::size_t i = 0; i < dealt.size(); ++i) {
+    HIPPOCRYPT_TRY(auto file,
+                   dealt[i] ? Result<notes::NoteFile>{*dealt[i]} : federation::notes_of(config, i));
+    HIPPOCRYPT_TRY(const auto data,
+                   federation::make_hospital_data(
+                       std::move(file), config.hospitals[i].notes.string(), codec, config.training,
+                       config.privacy.unit, bundle.model.config->max_context,
+                       federation::eval_capacity(config.encryption)));
+    federation::append_sequences(batches[i], data.heldout, 1);
+  }
+  return batches;
+}
+
+std::optional<double> kept_value(const std::filesystem::path& file) {
+  const auto text = read_text_file(file, 64);
+  if (!text || !text->ends_with('\n')) return std::nullopt;
+  double value = NAN;
+  const bool is_whole = std::from_chars(text->data(), &text->back(), value).ptr == &text->back();
+  return is_whole && std::isfinite(value) ? std::optional{value} : std::nullopt;
+}
+
+}  // namespace
+
+Result<Hash256> notes_identity(const federation::FederationConfig& config) {
+  Sha256 hash;
+  for (const auto& [path, fields] : note_sources(config)) {
+    HIPPOCRYPT_TRY(const notes::NoteFile file, notes::read_notes(path, fields));
+    hash.add_u64(file.notes.size());
+    for (const notes::Note& note : file.notes) {
+      hash.add_field(note.patient_id).add_field(note.speciality).add_field(to_string(note.split));
+      hash.add_u64(note.prompt.size()).add_field(notes::whole_text(note));
+    }
+  }
+  return hash.finish();
+}
+
+Result<Yardstick> Yardstick::create(const Comparison& comparison,
+                                    federation::FederationConfig base) {
+  Yardstick out;
+  for (const Measure& measure : comparison.measures) {
+    if (measure.kind == MeasureKind::f1) {
+      HIPPOCRYPT_TRY(out.facts_, read_known_notes(note_sources(base)));
+    }
+    if (measure.kind != MeasureKind::accuracy) continue;
+    if (comparison.questions.empty()) {
+      return Error{
+          Errc::invalid_config,
+          "the measure accuracy needs questions; name their file as `questions` in [compare]"};
+    }
+    HIPPOCRYPT_TRY(out.questions_,
+                   model::read_questions(comparison.questions, model::QuestionFormat::detect));
+  }
+  HIPPOCRYPT_TRY(const Hash256 of_notes, notes_identity(base));
+  Sha256 hash;
+  hash.add(of_notes).add_u64(federation::eval_capacity(base.encryption));
+  for (const auto& setting : federation::federation_settings(base)) hash.add_field(setting.value);
+  out.notes_hash_ = to_hex(hash.finish());
+  out.questions_hash_ = to_hex(questions_identity(out.questions_));
+  out.base_ = std::move(base);
+  return out;
+}
+
+Result<double> Yardstick::take(const Measure& measure, const std::string& model,
+                               const std::string& adapter, const std::filesystem::path& folder,
+                               const std::atomic<bool>& stop) {
+  const bool is_accuracy = measure.kind == MeasureKind::accuracy;
+  const auto file =
+      folder / fmt::format("{:.16}.{}", is_accuracy ? questions_hash_ : notes_hash_, measure.key);
+  if (const auto kept = kept_value(file)) return *kept;
+  ModelFlags flags;
+  flags.model = model;
+  flags.adapter = adapter;
+  HIPPOCRYPT_TRY(const auto session, ModelSession::open(flags));
+  HIPPOCRYPT_TRY(const double value, is_accuracy                       ? accuracy(*session, stop)
+                                     : measure.kind == MeasureKind::f1 ? f1(*session, stop)
+                                                                       : loss(*session, model));
+  if (stop) return Error{Errc::cancelled, "stopped by the user"};
+  if (!std::isfinite(value)) {
+    return Error{Errc::not_finite, "the held-out loss is not finite; lower training.learning_rate"};
+  }
+  HIPPOCRYPT_TRY_VOID(write_file_atomically(file, as_bytes(fmt::format("{}\n", value))));
+  return value;
+}
+
+Result<double> Yardstick::loss(ModelSession& session, const std::string& model) {
+  auto& batches = heldout_[model];
+  if (batches.empty()) {
+    HIPPOCRYPT_TRY(batches, heldout_batches(base_, session.bundle()));
+  }
+  double sum = 0, tokens = 0;
+  for (const model::Batch& batch : batches) {
+    HIPPOCRYPT_TRY(const auto report, session.transformer().evaluate(batch, session.adapter()));
+    sum += report.weighted_nll;
+    tokens += report.weight;
+  }
+  return sum / tokens;
+}
+
+Result<double> Yardstick::f1(ModelSession& session, const std::atomic<bool>& stop) const {
+  constexpr std::size_t batch = 32;
+  ProgressListener quiet;
+  HIPPOCRYPT_TRY(const auto outcome, find_known_facts(session, "", facts_, batch, quiet, stop));
+  return notes::score_of(notes::sum_of(outcome.counts()), notes::Match::strict).f1;
+}
+
+Result<double> Yardstick::accuracy(ModelSession& session, const std::atomic<bool>& stop) const {
+  const auto encode = [&](std::string_view text) { return session.encode(text); };
+  const auto goes_on = [&](std::size_t) { return !stop; };
+  HIPPOCRYPT_TRY(const auto scored,
+                 model::score_questions(session.decoder(session.config()->max_context),
+                                        session.config(), questions_, encode, {}, goes_on));
+  return model::tally(questions_, scored, model::ChoiceBy::mean).overall.accuracy();
+}
+
+}  // namespace hippocrypt::app::compare

@@ -1,0 +1,41 @@
+#pragma once
+// Measures the adapters of all arms alike: in plain fp32, on the held-out notes of the unchanged
+// federation, cut by its settings.
+
+#include <atomic>
+#include <map>
+
+#include "app/compare/comparison.hpp"
+#include "app/inference/extraction/known_facts.hpp"
+#include "base/sha256.hpp"
+#include "model/core/batch.hpp"
+#include "model/inference/question.hpp"
+
+namespace hippocrypt::app::compare {
+
+/// A hash of the notes that the hospitals have. Errors: those of read_notes.
+Result<Hash256> notes_identity(const federation::FederationConfig& config);
+
+class Yardstick {
+ public:
+  /// Errors: those of reading notes and questions; invalid_config (accuracy without questions).
+  static Result<Yardstick> create(const Comparison& comparison, federation::FederationConfig base);
+
+  /// Takes a measure of quality, or reads it from `folder`, where it is kept. Errors: io,
+  /// cancelled, not_finite, those of ModelSession::open.
+  Result<double> take(const Measure& measure, const std::string& model, const std::string& adapter,
+                      const std::filesystem::path& folder, const std::atomic<bool>& stop);
+
+ private:
+  Result<double> loss(ModelSession& session, const std::string& model);
+  Result<double> f1(ModelSession& session, const std::atomic<bool>& stop) const;
+  Result<double> accuracy(ModelSession& session, const std::atomic<bool>& stop) const;
+
+  federation::FederationConfig base_;
+  std::vector<KnownNote> facts_;
+  std::vector<model::Question> questions_;
+  std::string notes_hash_, questions_hash_;
+  std::map<std::string, std::vector<model::Batch>> heldout_;  ///< in the tokens of each model
+};
+
+}  // namespace hippocrypt::app::compare

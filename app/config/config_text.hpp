@@ -1,0 +1,24 @@
+#pragma once
+// The text of a configuration as people write it, on whatever system.
+
+#include <filesystem>
+#include <string>
+#include <string_view>
+
+#include "hippocrypt/result.hpp"
+
+namespace hippocrypt::app {
+
+/// As UTF-8, also where an editor of Windows has saved UTF-16 or Windows-1252. Errors: those of
+/// read_text_file.
+Result<std::string> read_config_text(const std::filesystem::path& path, std::size_t limit_bytes);
+
+/// What is wrong with line `number` (from 1) of `text`, which is not TOML: the usual mistakes with
+/// their way out, else `description`, which is the parser's.
+std::string explain_toml_error(std::string_view text, std::size_t number,
+                               std::string_view description);
+
+/// How to write a path that holds backslashes.
+extern const char* const backslash_advice;
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,67 @@
+#include "app/config/load_config.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include "app/config/section_reader.hpp"
+#include "app/config/sections.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+Status check_federation_sections(const Document& document) {
+  const std::vector<std::string> known = {
+      "run",        "model",  "adapter",     "training",   "privacy",  "encryption", "server",
+      "federation", "secagg", "aggregation", "simulation", "hospital", "group"};
+  if (document.find("compare") != nullptr) {
+    return document.problem(
+        "compare", "this file is a comparison, not a federation; `hippocrypt compare` runs it");
+  }
+  return check_sections(document, known);
+}
+
+Result<federation::FederationConfig> read(const Document& document, NotesRule notes) {
+  HIPPOCRYPT_TRY_VOID(check_federation_sections(document));
+  federation::FederationConfig config;
+  HIPPOCRYPT_TRY_VOID(read_section(document, "run", settings_of(config.run)));
+  HIPPOCRYPT_TRY(config.model, read_model(document));
+  HIPPOCRYPT_TRY(config.adapter, read_adapter(document));
+  HIPPOCRYPT_TRY(config.training, read_training(document));
+  HIPPOCRYPT_TRY(config.privacy, read_privacy(document));
+  HIPPOCRYPT_TRY(config.dp_forward, read_dp_forward(document));
+  HIPPOCRYPT_TRY(config.encryption, read_encryption(document));
+  HIPPOCRYPT_TRY_VOID(read_section(document, "server", settings_of(config.server)));
+  HIPPOCRYPT_TRY(config.rounds, read_rounds(document));
+  HIPPOCRYPT_TRY_VOID(read_section(document, "secagg", settings_of(config.secagg)));
+  HIPPOCRYPT_TRY(config.aggregation, read_aggregation(document));
+  HIPPOCRYPT_TRY_VOID(read_section(document, "simulation", settings_of(config.simulation)));
+  HIPPOCRYPT_TRY(config.hospitals, read_hospitals(document, notes));
+  HIPPOCRYPT_TRY_VOID(add_groups(document, config.hospitals));
+  HIPPOCRYPT_TRY_VOID(derive_settings(document, config));
+  HIPPOCRYPT_TRY_VOID(check_together(document, config));
+  return config;
+}
+
+}  // namespace
+
+Result<federation::FederationConfig> load_config(const std::filesystem::path& path,
+                                                 std::span<const std::string> overrides) {
+  HIPPOCRYPT_TRY(const Document document, Document::load(path, overrides));
+  return read_config(document);
+}
+
+Result<federation::FederationConfig> read_config(const Document& document) {
+  return read(document, NotesRule::needed);
+}
+
+Result<federation::FederationConfig> load_federation(const std::filesystem::path& path) {
+  HIPPOCRYPT_TRY(const Document document, Document::load(path, {}));
+  if (document.find("group") != nullptr) {
+    return document.problem("group",
+                            "only a simulation can deal notes to hospitals; list each in "
+                            "a [[hospital]] section of its own");
+  }
+  return read(document, NotesRule::elsewhere);
+}
+
+}  // namespace hippocrypt::app

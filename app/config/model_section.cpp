@@ -1,0 +1,130 @@
+#include <algorithm>
+#include <system_error>
+
+#include "app/config/section_reader.hpp"
+#include "app/config/sections.hpp"
+#include "app/config/suggest.hpp"
+#include "base/file.hpp"
+#include "model/files/gguf/gguf_file.hpp"
+#include "model/files/hub_cache.hpp"
+#include "model/files/ollama_store.hpp"
+#include "model/files/open_weights.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+void check_targets(SectionReader& reader, const std::vector<std::string>& targets) {
+  const std::vector<std::string> known = federation::AdapterConfig{}.targets;  // all there are
+  if (targets.empty())
+    return reader.complain("targets", "must name at least one of " + word_list(known, "and"));
+  for (std::size_t i = 0; i < targets.size(); ++i) {
+    const auto here = targets.begin() + static_cast<std::ptrdiff_t>(i);
+    if (std::find(known.begin(), known.end(), targets[i]) == known.end())
+      return reader.complain("targets", "unknown target '" + targets[i] + "'; the targets are " +
+                                            word_list(known, "and"));
+    if (std::find(targets.begin(), here, targets[i]) != here)
+      return reader.complain("targets", "'" + targets[i] + "' is named twice; name it once");
+  }
+}
+
+void check_model_path(SectionReader& reader, const std::filesystem::path& path,
+                      const std::string& meaning) {
+  std::error_code error;
+  if (std::filesystem::is_directory(path, error) || model::is_gguf_file(path)) return;
+  const bool is_file = std::filesystem::is_regular_file(path, error);
+  reader.complain("path", (is_file ? path.string() + " is not a GGUF file"
+                                   : "there is no folder or file " + path.string()) +
+                              "; give " + meaning);
+}
+
+void check_attention(SectionReader& reader, const federation::ModelSource& source) {
+  if (source.attention != "softmax" && source.attention != "gaussian") {
+    return reader.complain("attention", "must be softmax or gaussian");
+  }
+  const auto shape = model::open_config(source.path.string());
+  if (!shape) return;  // whoever opens the model says what is wrong with it
+  const bool is_gaussian = shape->literal().attention == model::Attention::gaussian;
+  if (is_gaussian == (source.attention == "gaussian")) return;
+  reader.complain("attention",
+                  "the model was pretrained with the other kind, and its weights work with that "
+                  "alone; set model.path to a model made by `hippocrypt pretrain --attention " +
+                      source.attention + "`");
+}
+
+void check_optimizer(SectionReader& reader, const federation::TrainingConfig& config) {
+  const bool sgd = config.optimizer == federation::OptimizerKind::sgd;
+  const std::string other = std::string{"is not a setting of "} + to_string(config.optimizer) +
+                            "; leave it out or choose another training.optimizer";
+  for (const char* key : {"beta1", "beta2", "epsilon"}) {
+    if (sgd && reader.has(key)) reader.complain(key, other);
+  }
+  if (!sgd && reader.has("momentum")) reader.complain("momentum", other);
+}
+
+void check_schedule(SectionReader& reader, const federation::TrainingConfig& config) {
+  const bool falls = config.schedule != federation::ScheduleKind::constant;
+  if (!falls && reader.has("final_learning_rate")) {
+    reader.complain("final_learning_rate",
+                    "is not a setting of a constant schedule; leave it out or set "
+                    "training.schedule to linear or cosine");
+  }
+}
+
+}  // namespace
+
+void resolve_model_path(SectionReader& reader, const toml::node* written,
+                        std::filesystem::path& path) {
+  const std::string text = written == nullptr ? "" : written->value_or(std::string{});
+  const auto resolved = model::resolve_hub_model(text, path);
+  if (!resolved) return reader.complain("path", resolved.error().detail);
+  path = *resolved;
+  if (is_there(path) || !model::is_hub_name(text)) return;
+  reader.complain("path",
+                  "there is no folder or file " + path.string() + model::uncached_hub_advice(text));
+}
+
+Result<federation::ModelSource> read_model(const Document& document) {
+  federation::ModelSource config;
+  SectionReader reader{document, "model"};
+  const federation::SettingRows rows = settings_of(config);
+  reader.read(rows);
+  const toml::node* node = document.find("model.path");
+  const std::string spec = node == nullptr ? "" : node->value_or(std::string{});
+  if (model::ollama_name(spec).has_value()) {
+    config.path = spec;  // a name, not a path
+  } else if (reader.has("path")) {
+    resolve_model_path(reader, node, config.path);
+    check_model_path(reader, config.path, rows.front().meaning);
+  }
+  if (reader.has("attention")) check_attention(reader, config);
+  HIPPOCRYPT_TRY_VOID(reader.finish());
+  return config;
+}
+
+Result<federation::AdapterConfig> read_adapter(const Document& document) {
+  federation::AdapterConfig config;
+  SectionReader reader{document, "adapter"};
+  reader.read(settings_of(config));
+  check_targets(reader, config.targets);
+  HIPPOCRYPT_TRY_VOID(reader.finish());
+  return config;
+}
+
+Result<federation::TrainingConfig> read_training(const Document& document) {
+  federation::TrainingConfig config;
+  SectionReader reader{document, "training"};
+  reader.read(settings_of(config));
+  check_optimizer(reader, config);
+  check_schedule(reader, config);
+  HIPPOCRYPT_TRY_VOID(reader.finish());
+  if (reader.has("max_patient_tokens") && config.max_patient_tokens < config.max_note_tokens) {
+    return document.problem_at_first(
+        {"training.max_patient_tokens", "training.max_note_tokens"},
+        "max_patient_tokens (" + std::to_string(config.max_patient_tokens) +
+            ") must be at least max_note_tokens (" + std::to_string(config.max_note_tokens) +
+            "), or no patient could contribute a whole note");
+  }
+  return config;
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,147 @@
+#include "app/config/reference.hpp"
+
+#include <fmt/ranges.h>
+
+#include <re2/re2.h>
+
+#include "app/config/suggest.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+std::string replace_matches(std::string text, const char* pattern, const char* replacement) {
+  RE2::GlobalReplace(&text, pattern, replacement);
+  return text;
+}
+
+using namespace federation::settings;
+
+std::string code_list(std::vector<std::string> words, std::string_view last) {
+  for (std::string& word : words) word = '`' + word + '`';
+  return word_list(words, last);
+}
+
+struct AllowedText {
+  std::string operator()(const Whole& field) const {
+    if (field.rule.high >= 1'000'000) return fmt::format("from {}", field.rule.low);
+    return fmt::format("{} to {}", field.rule.low, field.rule.high);
+  }
+  std::string operator()(const Real& field) const {
+    // The rule's words end a sentence: "must be a number of 0 or more, and finite".
+    return replace_matches(field.rule.allowed, "^(of|from) |, and finite$", "");
+  }
+  std::string operator()(const Flag&) const { return "true or false"; }
+  std::string operator()(const Choice& field) const { return code_list(field.words, "or"); }
+  std::string operator()(const Text& field) const {
+    return field.words.empty() ? "text" : code_list(field.words, "or");
+  }
+  std::string operator()(const Name&) const { return "a name"; }
+  std::string operator()(const Path&) const { return "a path"; }
+  std::string operator()(const Notes&) const {
+    return "a path, or `{path = \"…\", text = \"…\", patient = \"…\"}` with the names of its "
+           "fields";
+  }
+  std::string operator()(const Paths&) const { return "a path or a list of paths"; }
+  std::string operator()(const Words& field) const {
+    return "a list of " + code_list(field.known, "and");
+  }
+  std::string operator()(const Formed& field) const {
+    return fmt::format("text like `\"{}\"`", field.example);
+  }
+  std::string operator()(const FormedList& field) const {
+    return fmt::format("a list like `[\"{}\"]`", field.example);
+  }
+};
+
+}  // namespace
+
+Reference::Reference() {
+  config_.dp_forward.emplace();
+  config_.hospitals.resize(1);
+  site_.role = federation::PartyRole::aggregator;  // which has all keys of [site]
+  auto& server = site_.hospital.servers.emplace_back();
+  auto& model = site_.server.models.emplace_back();
+  federation_file_ = {
+      {"run", false, "", settings_of(config_.run)},
+      {"model", false, "", settings_of(config_.model)},
+      {"adapter", false, "", settings_of(config_.adapter)},
+      {"training", false, "", settings_of(config_.training)},
+      {"privacy", false, "[privacy.md](privacy.md) explains what these settings promise.",
+       settings_of(config_.privacy)},
+      {"privacy.dp_forward", false,
+       "If this section is present, the model works on clipped and noisy embeddings\n"
+       "([privacy.md](privacy.md#noisy-embeddings)).",
+       settings_of(*config_.dp_forward)},
+      {"encryption", false, "", settings_of(config_.encryption)},
+      {"server", false, "", settings_of(config_.server)},
+      {"federation", false,
+       "When rounds begin, whom they wait for and when they are repeated.\n"
+       "[federation.md](federation.md#rounds) has the rules.",
+       settings_of(config_.rounds)},
+      {"secagg", false,
+       "Secure aggregation: the aggregator learns the sum of the hospitals' updates and no single "
+       "one\n([federation.md](federation.md#secure-aggregation)).",
+       settings_of(config_.secagg)},
+      {"aggregation", false,
+       "What the aggregator makes of a round's updates. [strategies.md](strategies.md) describes "
+       "the\nstrategies. A key that the chosen strategy does not use is an error.",
+       settings_of(config_.aggregation)},
+      {"simulation", false, "", settings_of(config_.simulation)},
+      {"hospital", true, "One section for each hospital, at most 10,000 in all.",
+       settings_of(config_.hospitals[0])},
+      {"group", true,
+       "Simulation only: `count` hospitals of one kind, which share note files. It needs\n"
+       "`privacy.ledger = \"run\"`.",
+       settings_of(group_)},
+  };
+  site_file_ = {
+      {"site", false, "For every party.", settings_of(site_)},
+      {"tls", false, "For every party.", settings_of(site_.tls)},
+      {"listen", false, "For the aggregator and servers.", settings_of(site_.server.listen)},
+      {"hospital", false, "For hospitals.", settings_of(site_.hospital)},
+      {"aggregator", false, "For hospitals: where the aggregator is.",
+       settings_of(site_.hospital.aggregator)},
+      {"server", true, "For hospitals: one section for each blind server.", settings_of(server)},
+      {"model", true, "For servers: one section for each model that they serve.",
+       settings_of(model)},
+      {"limits", false, "For servers.", settings_of(site_.server.limits)},
+  };
+}
+
+std::string allowed_text(const Field& field) { return std::visit(AllowedText{}, field); }
+
+std::string default_text(const Row& row) {
+  if (row.default_text != nullptr) return row.default_text;
+  const std::string value = value_text(row.field);
+  if (std::holds_alternative<Real>(row.field)) {
+    return value == "inf" ? "`inf`" : replace_matches(value, "e-0", "e-");
+  }
+  const bool is_bare =
+      std::holds_alternative<Whole>(row.field) || std::holds_alternative<Flag>(row.field);
+  return is_bare ? value : "`\"" + value + "\"`";
+}
+
+std::string plain_text(const std::string& markdown) {
+  // "([why](page.md#there))" becomes the page, a link within a sentence its words.
+  const char* const aside{R"(\(\[[^\]]*\]\(([^)#]+)[^)]*\)\))"};
+  const char* const link{R"(\[([^\]]*)\]\([^)]*\))"};
+  const std::string text = replace_matches(markdown, aside, "(docs/\\1)");
+  return replace_matches(replace_matches(text, link, "\\1"), "`", "");
+}
+
+std::string markdown_of(const std::vector<SectionReference>& sections, const std::string& level) {
+  std::string text;
+  for (const SectionReference& section : sections) {
+    if (!text.empty()) text += '\n';
+    text += fmt::format("{} `{}`\n\n", level, section.heading());
+    if (*section.about != '\0') text += fmt::format("{}\n\n", section.about);
+    text += "| key | default | values | meaning |\n|---|---|---|---|\n";
+    for (const Row& row : section.rows) {
+      text += fmt::format("| `{}` | {} | {} | {} |\n", row.key, default_text(row),
+                          allowed_text(row.field), row.help);
+    }
+  }
+  return text;
+}
+
+}  // namespace hippocrypt::app

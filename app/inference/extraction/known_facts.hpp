@@ -1,0 +1,35 @@
+#pragma once
+// Notes whose facts are known, and how many of them a model finds.
+
+#include <atomic>
+#include <string>
+#include <vector>
+
+#include "app/common/progress_listener.hpp"
+#include "app/inference/extraction/fact_finder.hpp"
+#include "app/inference/extraction/fact_outcome.hpp"
+#include "notes/reading/fields.hpp"
+
+namespace hippocrypt::app {
+
+struct NoteSource {
+  std::string path;
+  notes::FieldNames fields;
+};
+
+struct KnownNote {
+  std::string patient;
+  FactQuestion question;
+  std::vector<notes::Fact> facts;
+};
+
+/// The notes of held-out patients. Errors: those of read_notes; invalid_config (notes without
+/// prompts), malformed (a completion that is no list of facts), out_of_range (nobody is held out).
+Result<std::vector<KnownNote>> read_known_notes(const std::vector<NoteSource>& sources);
+
+/// Asks for `batch` notes at a time. Errors: those of FactFinder.
+Result<FactOutcome> find_known_facts(ModelSession& session, const std::string& name,
+                                     const std::vector<KnownNote>& known, std::size_t batch,
+                                     ProgressListener& progress, const std::atomic<bool>& stop);
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,197 @@
+#include "app/inference/model_session.hpp"
+
+#include <iostream>
+#include <utility>
+
+#include "actors/processes/server_line.hpp"
+#include "app/common/interrupt.hpp"
+#include "app/config/site_config.hpp"
+#include "app/inference/hint_maker.hpp"
+#include "app/network/hospital_servers.hpp"
+#include "federation/adapter/statement_summary.hpp"
+#include "federation/client/backend/run_model.hpp"
+#include "federation/client/backend/shared_model.hpp"
+#include "federation/common/config_warnings.hpp"
+#include "federation/common/settings/tables.hpp"
+#include "model/files/adapter_fold.hpp"
+#include "model/files/adapter_lora.hpp"
+#include "model/linear/composed_weights.hpp"
+#include "model/tokenizer/chat.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// The adapter that --adapter names, if any.
+Result<std::optional<model::AdapterFolder>> read_adapter(const ModelFlags& flags) {
+  if (flags.adapter.empty()) return std::optional<model::AdapterFolder>{};
+  HIPPOCRYPT_TRY(auto adapter, model::read_adapter_folder(flags.adapter));
+  return std::optional{std::move(adapter)};
+}
+
+/// Warns of weights whose statement says that they were trained without noise.
+void warn_of_missing_noise(const ModelFlags& flags, const ModelSession::Note& note) {
+  for (const std::string& folder : {flags.model, flags.adapter}) {
+    if (folder.empty()) continue;
+    const auto statement = federation::read_model_statement(folder);
+    if (!statement || federation::summarize(*statement).status != "not_private") continue;
+    note("warning: " + folder +
+         " was trained without noise, so it has no differential privacy and may repeat what "
+         "patients' notes say");
+  }
+}
+
+/// Whether the adapter changes more than LoRA can, and so goes into the float weights. A blind
+/// server reads its weights again from their file, so there it must be a LoRA adapter.
+bool is_folded(const std::optional<model::AdapterFolder>& adapter,
+               const federation::EncryptionConfig& encryption) {
+  return adapter && !encryption.uses_server() && !model::is_lora_of_projections(*adapter);
+}
+
+/// Returns nothing without an adapter, and where it is in `model` now.
+Result<std::optional<model::LoraAdapter>> apply_adapter(
+    const std::optional<model::AdapterFolder>& adapter, const ModelFlags& flags,
+    const federation::EncryptionConfig& encryption, model::Model& model) {
+  if (is_folded(adapter, encryption)) {
+    HIPPOCRYPT_TRY_VOID(model::fold_adapter(*adapter, model));
+  } else if (adapter) {
+    HIPPOCRYPT_TRY(auto lora, model::expect_lora_adapter(*adapter, flags.adapter, model.config));
+    return std::optional{std::move(lora)};
+  }
+  return std::optional<model::LoraAdapter>{};
+}
+
+}  // namespace
+
+Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelFlags& flags,
+                                                                 const Note& note) {
+  HIPPOCRYPT_TRY(const auto site, load_site_of(federation::PartyRole::hospital, flags.site, {}));
+  HIPPOCRYPT_TRY(const auto federation, load_federation_of(site));
+  federation::EncryptionConfig encryption = federation.encryption;
+  const std::string spec = federation.model.path.string();
+  encryption.server_blocks = federation::left_open;  // all of them
+  if (!encryption.uses_server()) {
+    return Error{Errc::invalid_config,
+                 flags.site + ": the hospitals of this federation multiply at home; use --model " +
+                     spec + " --oracle " + to_string(encryption.oracle)};
+  }
+  for (const auto& text : federation::encryption_warnings(encryption)) note("warning: " + text);
+  encryption.tile_tokens = federation::most_tile_tokens(encryption);
+  HIPPOCRYPT_TRY(model::ModelBundle bundle, model::open_hospital_model(spec));
+  HIPPOCRYPT_TRY(const auto files, read_adapter(flags));
+  HIPPOCRYPT_TRY(auto adapter, apply_adapter(files, flags, encryption, bundle.model));
+  HIPPOCRYPT_TRY(auto residuals, federation::residuals_for(encryption, bundle, threads_of(flags)));
+  if (encryption.blind_head && !bundle.part) model::offer_head(bundle.model);
+  if (encryption.two_trips && !bundle.part) {
+    HIPPOCRYPT_TRY_VOID(model::offer_composed(bundle.model, threads_of(flags)));
+  }
+  const std::string unchecked = federation::unchecked_server_warning(federation);
+  if (!unchecked.empty()) std::cerr << "warning: " + unchecked + "\n";
+  auto servers = server_peers(site);
+  if (servers.empty())
+    return Error{Errc::invalid_config, flags.site + " has no [[server]] section"};
+  for (auto& each : servers) each.connector.is_beside = true;  // a run may be under way
+  HIPPOCRYPT_TRY(auto server,
+                 actors::ask_servers(servers, interrupt_flag(),
+                                     [](const std::string& text) { std::cerr << text + "\n"; }));
+  HIPPOCRYPT_TRY(const auto parts, federation::take_oracle_parts(
+                                       encryption, bundle, std::move(residuals), server.get(),
+                                       site_hints(site.hospital, federation, HintUse::inference)));
+  const auto head = encryption.head_place();
+  std::unique_ptr<ModelSession> session{
+      new ModelSession{std::move(bundle), {threads_of(flags), nullptr, head}}};
+  session->adapter_ = std::move(adapter);
+  session->oracle_ = OracleSession::over(std::move(server), encryption, parts, threads_of(flags));
+  session->oracle_->set_capacity(0);
+  if (encryption.two_trips) HIPPOCRYPT_TRY_VOID(session->choose_trips());
+  return session;
+}
+
+Status ModelSession::choose_trips() {
+  const auto oracles = oracle_->trip_oracles();
+  if (!oracles || config()->post_norms) {
+    std::cerr << "warning: a block takes four trips; two need one server for all blocks that has "
+                 "encryption.two_trips too, and a part made with --two-trips\n";
+    return {};
+  }
+  HIPPOCRYPT_TRY(two_trip_tokens_, model::measure_two_trips(config(), *oracles, steady_seconds));
+  std::cerr << (two_trip_tokens_ > 0 ? "two" : "four")
+            << " trips a block are faster on this line\n";
+  return {};
+}
+
+Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelFlags& flags,
+                                                         const Note& note) {
+  const Note say = note ? note : [](const std::string& text) { std::cerr << text + "\n"; };
+  warn_of_missing_noise(flags, say);
+  if (!flags.site.empty()) return open_at_site(flags, say);
+  HIPPOCRYPT_TRY(OracleSession::Options options, oracle_options(flags));
+  for (const auto& text : federation::encryption_warnings(options.encryption)) {
+    say("warning: " + text);
+  }
+  HIPPOCRYPT_TRY(const auto files, read_adapter(flags));
+  if (is_folded(files, options.encryption) && flags.oracle == "auto") {
+    options.encryption.oracle = federation::OracleKind::plain_fp32;
+  }
+  const federation::Watcher watcher{say, [] { return interrupt_flag().load(); }};
+  HIPPOCRYPT_TRY(model::ModelBundle bundle,
+                 is_folded(files, options.encryption)
+                     ? model::open_model(flags.model)
+                     : federation::open_model_for(options.encryption, flags.model, watcher));
+  HIPPOCRYPT_TRY(auto adapter, apply_adapter(files, flags, options.encryption, bundle.model));
+  if (flags.blind_head) model::offer_head(bundle.model);
+  const auto head = options.encryption.head_place();
+  std::unique_ptr<ModelSession> session{
+      new ModelSession{std::move(bundle), {threads_of(flags), nullptr, head}}};
+  session->adapter_ = std::move(adapter);
+  if (session->bundle_.packed) {
+    session->oracle_ = OracleSession::of_packed(session->bundle_, options.client_threads);
+    return session;
+  }
+  HIPPOCRYPT_TRY(options.residuals,
+                 federation::residuals_for(options.encryption, session->bundle_.model,
+                                           options.client_threads));
+  model::BaseWeights base = std::move(session->bundle_.model.base);
+  session->bundle_.model.base = {};
+  HIPPOCRYPT_TRY(session->oracle_,
+                 OracleSession::create(options, session->config(), std::move(base)));
+  session->oracle_->set_capacity(0);
+  return session;
+}
+
+model::Transformer ModelSession::transformer() {
+  return model::Transformer{config(), bundle_.model.client, oracle_->oracle(), options_};
+}
+
+model::Decoder ModelSession::decoder(std::size_t positions) {
+  model::Decoder decoder{config(), bundle_.model.client, oracle_->oracle(), adapter(), positions,
+                         options_};
+  if (const auto oracles = oracle_->trip_oracles())
+    decoder.use_two_trips(*oracles, two_trip_tokens_);
+  return decoder;
+}
+
+Result<std::vector<std::uint32_t>> ModelSession::encode(std::string_view text) const {
+  // What a template puts behind a text would end it, but it is to be continued.
+  std::vector<std::uint32_t> tokens = bundle_.tokenizer.parts().prefix;
+  HIPPOCRYPT_TRY(const auto ids, bundle_.tokenizer.encode(text));
+  tokens.insert(tokens.end(), ids.begin(), ids.end());
+  return tokens;
+}
+
+std::optional<std::uint32_t> ModelSession::start_token() const {
+  const auto& prefix = bundle_.tokenizer.parts().prefix;
+  return prefix.empty() ? std::nullopt : std::optional{prefix.front()};
+}
+
+std::vector<std::uint32_t> ModelSession::stop_tokens() const {
+  std::vector<std::uint32_t> tokens;
+  for (const std::uint64_t id : bundle_.special.ends) {
+    tokens.push_back(static_cast<std::uint32_t>(id));
+  }
+  const auto style = model::detect_chat_style(bundle_.chat_template);
+  const auto end = style ? bundle_.tokenizer.special(end_of_turn(style->format)) : std::nullopt;
+  if (end) tokens.push_back(*end);
+  return tokens;
+}
+
+}  // namespace hippocrypt::app

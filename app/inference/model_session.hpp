@@ -1,0 +1,68 @@
+#pragma once
+// A model at work: what its user named, opened, with an oracle for its matrices.
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "app/inference/model_flags.hpp"
+#include "app/inference/oracle_session.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/lora/lora_adapter.hpp"
+#include "model/source/open_model.hpp"
+#include "model/transformer/decoder.hpp"
+#include "model/transformer/transformer.hpp"
+
+namespace hippocrypt::app {
+
+class ModelSession {
+ public:
+  /// Hears warnings, and that a model is being packed. Without one, they go to standard error.
+  using Note = std::function<void(const std::string&)>;
+
+  /// The oracle's products are of as many tokens as there are. Errors: invalid_config (a flag),
+  /// those of open_model, load_lora_adapter and OracleSession::create, or with --site those of
+  /// load_site_of, ask_servers and take_oracle_parts.
+  static Result<std::unique_ptr<ModelSession>> open(const ModelFlags& flags, const Note& note = {});
+  ModelSession(const ModelSession&) = delete;
+  ModelSession& operator=(const ModelSession&) = delete;
+
+  const model::ModelConfig& config() const { return bundle_.model.config; }
+  const model::ModelBundle& bundle() const { return bundle_; }
+  /// Null without one, and where it is a part of the weights.
+  const model::LoraAdapter* adapter() const { return adapter_ ? &*adapter_ : nullptr; }
+  const OracleSession& oracle() const { return *oracle_; }
+
+  /// The views below must not outlive the session.
+  model::Transformer transformer();
+  /// For sequences of up to `positions` tokens.
+  model::Decoder decoder(std::size_t positions);
+
+  /// The ids of a text as the model expects them at the start of a sequence. Errors: those of
+  /// Tokenizer::encode.
+  Result<std::vector<std::uint32_t>> encode(std::string_view text) const;
+  /// The token that the model expects before every text, if any.
+  std::optional<std::uint32_t> start_token() const;
+  /// The tokens that end a text: those that the model's files name, and the one that ends a message
+  /// of its conversations.
+  std::vector<std::uint32_t> stop_tokens() const;
+
+ private:
+  static Result<std::unique_ptr<ModelSession>> open_at_site(const ModelFlags& flags,
+                                                            const Note& note);
+  Status choose_trips();
+  ModelSession(model::ModelBundle bundle, model::TransformerOptions options)
+      : bundle_{std::move(bundle)}, options_{options} {}
+
+  model::ModelBundle bundle_;  // without the matrices, which the oracle has
+  model::TransformerOptions options_;
+  std::optional<model::LoraAdapter> adapter_;
+  std::unique_ptr<OracleSession> oracle_;
+  std::size_t two_trip_tokens_ = 0;
+};
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,73 @@
+#pragma once
+// A LinearOracle of any kind over weights at hand.
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "federation/client/backend/oracle_factory.hpp"
+#include "federation/server/product_server.hpp"
+#include "model/core/weights.hpp"
+#include "model/transformer/two_trips.hpp"
+
+namespace hippocrypt::app {
+
+/// Owns the oracle and, for the encrypted kinds, the blind server that it asks.
+class OracleSession {
+ public:
+  struct Options {
+    federation::EncryptionConfig encryption;
+    federation::ServerConfig server;
+    std::size_t client_threads = 1;          ///< of plain products, and of encryption
+    std::string spec;                        ///< where the weights were opened
+    model::ChannelResiduals residuals = {};  ///< federation::residuals_for(); empty: none
+    std::string record = {};  ///< file for the first request to the blind server; empty: none
+  };
+
+  /// The float weights are dropped where the oracle does not need them. Errors: those of
+  /// start_product_server and HospitalOracle::create.
+  static Result<std::unique_ptr<OracleSession>> create(const Options& options,
+                                                       const model::ModelConfig& config,
+                                                       model::BaseWeights base);
+  /// As a run has it; takes the frozen weights out of `bundle`. Errors also: those of
+  /// residuals_for.
+  static Result<std::unique_ptr<OracleSession>> of_run(const federation::FederationConfig& config,
+                                                       model::ModelBundle& bundle,
+                                                       std::size_t threads);
+  /// Over the weights of a packed model.
+  static std::unique_ptr<OracleSession> of_packed(const model::ModelBundle& bundle,
+                                                  std::size_t threads);
+
+  /// Over a server of others.
+  static std::unique_ptr<OracleSession> over(std::unique_ptr<protocol::ProductTransport> server,
+                                             const federation::EncryptionConfig& encryption,
+                                             const federation::OracleParts& parts,
+                                             std::size_t threads);
+  OracleSession(const OracleSession&) = delete;
+  OracleSession& operator=(const OracleSession&) = delete;
+
+  model::LinearOracle& oracle() { return oracle_->get(); }
+  federation::HospitalOracle& hospital_oracle() { return *oracle_; }
+  /// They are there if over() found the composed matrices at the server and in the check key.
+  std::optional<model::TripOracles> trip_oracles();
+  /// Tokens that every product sends from now on; 0: as many as there are, which shows how many.
+  void set_capacity(std::size_t tokens) { oracle_->set_capacity(tokens); }
+  std::uint64_t bytes_up() const { return sum_of(&federation::HospitalOracle::bytes_up); }
+  std::uint64_t bytes_down() const { return sum_of(&federation::HospitalOracle::bytes_down); }
+  bool has_server() const { return transport_ != nullptr; }
+  /// One line on the blind server, for people; empty without one.
+  const std::string& server_note() const { return server_note_; }
+
+ private:
+  OracleSession() = default;
+  using Counter = std::uint64_t (federation::HospitalOracle::*)() const;
+  std::uint64_t sum_of(Counter counter) const;
+
+  std::unique_ptr<protocol::ProductTransport> transport_;
+  std::unique_ptr<protocol::ProductTransport> recorder_;
+  std::unique_ptr<federation::HospitalOracle> oracle_;  // after the transport that it uses
+  std::array<std::unique_ptr<federation::HospitalOracle>, 2> helpers_;
+  std::string server_note_;
+};
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,303 @@
+#include "app/planning/calibration.hpp"
+
+#include <fmt/format.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <cmath>
+#include <limits>
+#include <memory>
+#include <vector>
+
+#include "app/inference/oracle_session.hpp"
+#include "app/planning/step_time.hpp"
+#include "base/phase_timer.hpp"
+#include "base/resident_memory.hpp"
+#include "federation/client/local_site.hpp"
+#include "federation/client/training/heldout_loss.hpp"
+#include "federation/client/training/lot_packing.hpp"
+#include "model/files/open_weights.hpp"
+#include "model/source/open_model.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+using federation::FederationConfig;
+
+/// Multiplications of frozen weights with which a step is surely short, and a model whose hints
+/// take longer than anybody waits for a plan.
+constexpr double surely_short = 5e10;
+constexpr double most_frozen_values = 4e8;
+constexpr std::uint64_t most_steps = 20;
+constexpr double least_timed_units = 4;
+/// From so many hospitals on the memory of those that wait counts, and how many show how much.
+constexpr std::size_t many_sites = 20, sample_sites = 16;
+/// What a simulated hospital has besides, measured with 300 and with 1,000 of them: two actors, a
+/// thread with its stack, two connections to SQLite.
+constexpr std::uint64_t actor_bytes = 760'000;
+
+/// Processor time of all threads so far, user and system.
+double processor_seconds() {
+  rusage usage{};
+  if (::getrusage(RUSAGE_SELF, &usage) != 0) return 0;
+  const auto seconds = [](const timeval& time) {
+    return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) * 1e-6;
+  };
+  return seconds(usage.ru_utime) + seconds(usage.ru_stime);
+}
+
+/// Wall and processor time since it was made.
+class Stopwatch {
+ public:
+  double seconds() const { return seconds_since(began_); }
+  double processor() const { return processor_seconds() - processor_began_; }
+
+ private:
+  std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
+  double processor_began_ = processor_seconds();
+};
+
+double frozen_values(const model::ModelConfig& config) {
+  return static_cast<double>(model::parameter_counts(config).frozen);
+}
+
+std::size_t step_tokens(const FederationConfig& config) {
+  const auto room = federation::step_room(config.training, config.encryption);
+  return room.passes * room.pass_tokens;
+}
+
+/// The same with as few tiles as hold a patient.
+FederationConfig with_small_steps(FederationConfig config) {
+  const std::uint32_t tile = config.encryption.tile_tokens;
+  config.training.accumulate = 1;
+  config.encryption.train_tiles = std::min(config.encryption.train_tiles,
+                                           (config.training.max_patient_tokens + tile - 1) / tile);
+  return config;
+}
+
+class Bench {
+ public:
+  explicit Bench(const CalibrationOptions& options) : options_{options} {}
+
+  Result<Calibration> run() {
+    const Stopwatch all;
+    const FederationConfig& config = options_.config;
+    HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
+    HIPPOCRYPT_TRY_VOID(check_size(shape));
+    HIPPOCRYPT_TRY(auto bundle,
+                   federation::open_model_for(config.encryption, config.model.path.string()));
+    HIPPOCRYPT_TRY(session_, OracleSession::of_run(config, bundle, options_.threads));
+    weights_ = std::make_shared<const model::ClientWeights>(std::move(bundle.model.client));
+    out_.base_bytes = resident_bytes();
+    out_.set_up_seconds = all.seconds();
+    HIPPOCRYPT_TRY_VOID(config.encryption.uses_server() ? time_padded_steps(bundle)
+                                                        : time_local_steps(bundle));
+    return out_;
+  }
+
+ private:
+  /// A step with a blind server is padded, so its time is derived from its tiles.
+  Status time_padded_steps(const model::ModelBundle& bundle) {
+    const Stopwatch all;
+    const FederationConfig& config = options_.config;
+    const FederationConfig small = with_small_steps(config);
+    const double share =
+        static_cast<double>(step_tokens(small)) / static_cast<double>(step_tokens(config));
+    const double products =
+        2 * frozen_values(bundle.model.config) * static_cast<double>(step_tokens(config));
+    if (share < 1 && products >= surely_short) {
+      HIPPOCRYPT_TRY_VOID(measure(small, bundle));
+      if (out_.step_seconds / share >= options_.seconds - all.seconds()) {
+        out_.share = share;
+        scale();
+        return {};
+      }
+    }
+    return measure(config, bundle);
+  }
+
+  /// A local step takes as long as its batch has tokens, which varies from step to step. So fixed
+  /// batches are timed, of one unit and of as many as there is time for, and the time of the
+  /// expected batch is derived from both.
+  Status time_local_steps(const model::ModelBundle& bundle) {
+    HIPPOCRYPT_TRY(const TimedStep small, time_one_unit(bundle));
+    const double affordable = options_.seconds / small.seconds;
+    fixed_units_ = static_cast<std::size_t>(std::clamp(affordable, least_timed_units, 1e9));
+    HIPPOCRYPT_TRY_VOID(measure(options_.config, bundle));
+    const TimedStep large{timed_tokens_, out_.step_seconds};
+    out_.step_seconds = step_seconds_for(options_.batch_tokens, small, large);
+    out_.step_processor_seconds *= out_.step_seconds / large.seconds;
+    out_.share = std::min(1.0, large.tokens / options_.batch_tokens);
+    return {};
+  }
+
+  /// Returns the second of two steps, because the first one also fills the caches.
+  Result<TimedStep> time_one_unit(const model::ModelBundle& bundle) {
+    fixed_units_ = 1;
+    HIPPOCRYPT_TRY(const auto hospital, make_site(options_.config, bundle, 1));
+    HIPPOCRYPT_TRY_VOID(hospital->prepare(session_->hospital_oracle()));
+    std::vector<float> values = hospital->start_values();
+    HIPPOCRYPT_TRY_VOID(take_step(*hospital, 0, values));
+    const Stopwatch watch;
+    HIPPOCRYPT_TRY(const std::size_t tokens, take_step(*hospital, 1, values));
+    return TimedStep{static_cast<double>(tokens), watch.seconds()};
+  }
+
+  /// Returns the tokens of the step's batch.
+  static Result<std::size_t> take_step(federation::LocalSite& hospital, std::uint64_t step,
+                                       std::vector<float>& values) {
+    const std::atomic<bool> never{false};
+    std::size_t tokens = 0;
+    HIPPOCRYPT_TRY_VOID(hospital.trainer().take_steps(
+        {1, step, 1}, values, never, [&tokens](const auto& report) { tokens = report.tokens; }));
+    return tokens;
+  }
+
+  Status check_size(const model::ModelConfig& config) const {
+    if (frozen_values(config) <= most_frozen_values) return {};
+    return Error{Errc::limit_exceeded,
+                 "the model is too large to set up for a calibration; run one round, or use the "
+                 "figures of a small model, instead"};
+  }
+
+  /// Steps, as many as there is time for, and an evaluation.
+  Status measure(const FederationConfig& config, const model::ModelBundle& bundle) {
+    const Stopwatch set_up;
+    HIPPOCRYPT_TRY(const auto hospital, make_site(config, bundle));
+    HIPPOCRYPT_TRY_VOID(hospital->prepare_scale(session_->hospital_oracle()));
+    out_.site_seconds = set_up.seconds();
+    const Stopwatch preparation;
+    HIPPOCRYPT_TRY_VOID(hospital->prepare_states(session_->hospital_oracle(), {}));
+    out_.site_seconds += preparation.seconds() / prepared_share_;
+    HIPPOCRYPT_TRY_VOID(take_steps(config, *hospital));
+    HIPPOCRYPT_TRY_VOID(evaluate(config, *hospital));
+    out_.hospital_bytes = peak_resident_bytes() - std::min(peak_resident_bytes(), out_.base_bytes);
+    return measure_idle(config, bundle);
+  }
+
+  Result<std::unique_ptr<federation::LocalSite>> make_site(const FederationConfig& config,
+                                                           const model::ModelBundle& bundle,
+                                                           std::size_t most_heldout = SIZE_MAX) {
+    // The real settings: lots may be too large for the few tiles that are measured.
+    HIPPOCRYPT_TRY(auto plan,
+                   federation::make_local_plan(options_.config, options_.hospital,
+                                               federation::text_codec(bundle), bundle.model.config,
+                                               options_.notes.get()));
+    plan.data.heldout.resize(std::min(most_heldout, plan.data.heldout.size()));
+    plan.params.budget = std::numeric_limits<double>::infinity();
+    plan.params.overflow_probability = 1;  // nothing is claimed
+    federation::LocalSiteOptions site;
+    FederationConfig apart = config;
+    apart.privacy.ledger = federation::LedgerPlace::run;
+    apart.training.hidden_states = federation::StateKeeping::recompute;
+    if (skipped_blocks(options_.config, bundle.model.config) > 0) {
+      keep_states_of_one_lot(apart, plan);
+    } else if (fixed_units_ != SIZE_MAX) {
+      keep_one_lot(plan);
+    }
+    site.config = std::make_shared<const FederationConfig>(std::move(apart));
+    site.index = options_.hospital;
+    site.ledger = options_.scratch / fmt::format("site-{}", ++sites_) / "ledger.sqlite";
+    site.run = "plan";
+    site.lots = federation::LotSource::secret;
+    site.threads = options_.threads;
+    return federation::LocalSite::create(std::move(site), bundle.model.config, weights_,
+                                         std::move(plan), session_->oracle());
+  }
+
+  /// Lets every step take the same units: a batch of the expected size, or fixed_units_ if that is
+  /// less, from all over the notes.
+  void keep_one_lot(federation::LocalPlan& plan) const {
+    auto& units = plan.data.train;
+    const double expected = plan.params.sampling_rate * static_cast<double>(units.size());
+    const std::size_t count = std::min(fixed_units_, static_cast<std::size_t>(std::ceil(expected)));
+    for (std::size_t i = 1; i < count; ++i) std::swap(units[i], units[i * units.size() / count]);
+    units.resize(count);
+    plan.params.sampling_rate = 1;
+  }
+
+  /// The hidden states of all notes would take too long, so every step gets the same patients.
+  void keep_states_of_one_lot(FederationConfig& config, federation::LocalPlan& plan) {
+    const auto tokens_of = [&plan](const FederationConfig& of) {
+      if (of.encryption.uses_server()) {
+        return static_cast<double>(hidden_state_passes(of) *
+                                   step_room(of.training, of.encryption).pass_tokens);
+      }
+      return static_cast<double>(plan.data.training_tokens() +
+                                 federation::predicted_tokens(plan.data.heldout));
+    };
+    const double all = tokens_of(options_.config);
+    keep_one_lot(plan);
+    config.privacy.patients = plan.data.train.size();
+    config.training.hidden_states = federation::StateKeeping::keep;
+    prepared_share_ = tokens_of(config) / all;
+  }
+
+  /// Where many hospitals are in one process, most of them wait.
+  Status measure_idle(const FederationConfig& config, const model::ModelBundle& bundle) {
+    if (config.hospitals.size() < many_sites) return {};
+    fixed_units_ = SIZE_MAX;  // A hospital that waits holds all of its notes.
+    std::vector<std::unique_ptr<federation::LocalSite>> idle;
+    const std::uint64_t before = resident_bytes();
+    for (std::size_t i = 0; i < sample_sites; ++i) {
+      HIPPOCRYPT_TRY(idle.emplace_back(), make_site(config, bundle));
+    }
+    const std::uint64_t after = std::max(before, resident_bytes());
+    out_.idle_bytes = (after - before) / sample_sites + actor_bytes;
+    return {};
+  }
+
+  Status take_steps(const FederationConfig& config, federation::LocalSite& hospital) {
+    session_->set_capacity(federation::step_room(config.training, config.encryption).pass_tokens);
+    std::vector<float> values = hospital.start_values();
+    const Stopwatch all;
+    std::size_t all_tokens = 0;
+    out_.steps = 0;
+    do {
+      HIPPOCRYPT_TRY(const std::size_t tokens, take_step(hospital, out_.steps, values));
+      all_tokens += tokens;
+      ++out_.steps;
+    } while (out_.steps < most_steps &&
+             all.seconds() * (1 + 1 / static_cast<double>(out_.steps)) < options_.seconds / 3);
+    timed_tokens_ =
+        std::max(1.0, static_cast<double>(all_tokens) / static_cast<double>(out_.steps));
+    out_.step_seconds = all.seconds() / static_cast<double>(out_.steps);
+    out_.step_processor_seconds = all.processor() / static_cast<double>(out_.steps);
+    return {};
+  }
+
+  Status evaluate(const FederationConfig& config, federation::LocalSite& hospital) {
+    session_->set_capacity(federation::eval_capacity(config.encryption));
+    const Stopwatch watch;
+    HIPPOCRYPT_TRY_VOID(
+        heldout_loss_of(hospital, hospital.start_values(), federation::WorkKind::loss_before, {}));
+    out_.evaluation_seconds = watch.seconds();
+    out_.evaluation_processor_seconds = watch.processor();
+    return {};
+  }
+
+  /// To a step of all its tokens.
+  void scale() {
+    out_.step_seconds /= out_.share;
+    out_.step_processor_seconds /= out_.share;
+    out_.hospital_bytes =
+        static_cast<std::uint64_t>(static_cast<double>(out_.hospital_bytes) / out_.share);
+  }
+
+  const CalibrationOptions& options_;
+  Calibration out_;
+  std::unique_ptr<OracleSession> session_;
+  std::shared_ptr<const model::ClientWeights> weights_;
+  double prepared_share_ = 1;           ///< of the hidden states
+  double timed_tokens_ = 0;             ///< of a step that was timed, on average
+  std::size_t fixed_units_ = SIZE_MAX;  ///< the most of a batch; SIZE_MAX: sampled as in a run
+  int sites_ = 0;
+};
+
+}  // namespace
+
+Result<Calibration> calibrate(const CalibrationOptions& options) { return Bench{options}.run(); }
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,124 @@
+#include "app/planning/placement/choice.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "app/planning/placement/machine_speeds.hpp"
+#include "app/planning/placement/server_probe.hpp"
+#include "base/file.hpp"
+#include "base/format_version.hpp"
+#include "base/machine_limits.hpp"
+#include "federation/client/training/lot_packing.hpp"
+#include "federation/plan/memory_forecast.hpp"
+#include "model/files/home_blocks.hpp"
+#include "model/files/hospital_part.hpp"
+#include "model/files/json.hpp"
+#include "model/files/open_weights.hpp"
+#include "model/linear/packed_model.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+using federation::FederationConfig;
+using federation::OracleKind;
+
+constexpr const char* placement_name = "placement.json";
+constexpr std::uint64_t placement_version = 1;
+
+/// Whether this is a whole model that fits the memory only packed. With a server it would be opened
+/// in float32.
+bool fits_only_packed(const FederationConfig& config, const model::ModelConfig& shape) {
+  return !model::is_hospital_part(config.model.path) && model::gains_by_packing(shape) &&
+         !check_room_for("the model", sizeof(float) * model::parameter_counts(shape).total());
+}
+
+}  // namespace
+
+std::uint32_t least_server_blocks(const FederationConfig& config, const model::ModelConfig& shape) {
+  // A whole model never takes less memory with a server than without one.
+  if (!model::is_hospital_part(config.model.path)) return 0;
+  FederationConfig remote = config;
+  remote.encryption.oracle = OracleKind::encrypted;
+  const std::size_t tokens = step_room(config.training, config.encryption).pass_tokens;
+  const std::uint64_t needed = forecast_memory(remote, shape, tokens).hospital_process();
+  const std::uint64_t usable = available_memory().value_or(UINT64_MAX) / 5 * 4;
+  const std::size_t fitting = (usable - std::min(usable, needed)) / model::int8_block_bytes(shape);
+  const std::size_t at_home = std::min(fitting, model::count_home_blocks(config.model.path, shape));
+  return static_cast<std::uint32_t>(shape->blocks - at_home);
+}
+
+Result<Survey> survey(const FederationConfig& config, const model::ModelConfig& shape,
+                      const federation::SiteFile* site) {
+  Survey found;
+  found.circumstances.least_server_blocks = least_server_blocks(config, shape);
+  HIPPOCRYPT_TRY(found.circumstances.speeds, measure_speeds(config, shape));
+  if (site == nullptr) return found;
+  found.circumstances.hint_cache_bytes = site->hospital.hint_cache_bytes;
+  if (config.encryption.oracle != OracleKind::automatic || site->hospital.servers.empty())
+    return found;
+  const Status probed = probe_server(*site, config, shape, found.circumstances);
+  if (probed) return found;
+  if (probed.error().code == Errc::cancelled) return probed.error();
+  found.server_failure = "the blind server could not be measured: " + probed.error().detail;
+  return found;
+}
+
+void choose_blocks(FederationConfig& config, const model::ModelConfig& shape, const Survey& found) {
+  if (!config.encryption.is_undecided()) return;
+  config.encryption.server_blocks =
+      found.server_failure.empty() && !fits_only_packed(config, shape)
+          ? best_placement(config, shape, found.circumstances).server_blocks
+          : found.circumstances.least_server_blocks;
+}
+
+Result<std::string> place_blocks(FederationConfig& config,
+                                 const std::optional<std::filesystem::path>& continued_run,
+                                 const federation::SiteFile* site) {
+  federation::EncryptionConfig& encryption = config.encryption;
+  if (encryption.oracle != OracleKind::automatic) return std::string{};
+  HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
+  std::string reason = encryption.is_undecided() ? "as before in this run" : "as configured";
+  if (continued_run) HIPPOCRYPT_TRY_VOID(restore_placement(encryption, *continued_run));
+  if (encryption.is_undecided()) {
+    HIPPOCRYPT_TRY(const Survey found, survey(config, shape, site));
+    choose_blocks(config, shape, found);
+    reason =
+        found.server_failure.empty() ? "which is fastest here" : "because " + found.server_failure;
+    if (fits_only_packed(config, shape)) reason = "because the model fits the memory only packed";
+  }
+  return fmt::format("multiplying {}, {}",
+                     split_text(encryption.blocks_at_server(shape->blocks), shape->blocks), reason);
+}
+
+Status keep_placement(const federation::EncryptionConfig& encryption,
+                      const std::filesystem::path& run_folder) {
+  if (encryption.oracle != OracleKind::automatic) return {};
+  const std::string text = model::json_text(
+      {{"version", placement_version}, {"server_blocks", encryption.server_blocks}});
+  return write_file_atomically(run_folder / placement_name, as_bytes(text));
+}
+
+Status restore_placement(federation::EncryptionConfig& encryption,
+                         const std::filesystem::path& run_folder) {
+  if (!encryption.is_undecided()) return {};
+  const std::string path = (run_folder / placement_name).string();
+  const auto text = read_text_file(path, 4096);
+  if (!text) return text.error().code == Errc::not_found ? Status{} : text.error();
+  HIPPOCRYPT_TRY(const model::Json json, model::parse_json(*text, path));
+  HIPPOCRYPT_TRY(const auto kept, model::JsonObject::of(json, path));
+  HIPPOCRYPT_TRY(const std::uint64_t version, kept.unsigned_value("version"));
+  HIPPOCRYPT_TRY_VOID(check_version(path, version, placement_version));
+  HIPPOCRYPT_TRY(const std::uint64_t blocks, kept.unsigned_value("server_blocks"));
+  if (blocks >= federation::left_open) return kept.wrong("server_blocks", "a number of blocks");
+  encryption.server_blocks = static_cast<std::uint32_t>(blocks);
+  return {};
+}
+
+std::string split_text(std::size_t server_blocks, std::size_t blocks) {
+  if (server_blocks == 0) return "all blocks at home";
+  if (server_blocks >= blocks) return "all blocks at the server";
+  return fmt::format("{} of {} blocks at the server", server_blocks, blocks);
+}
+
+}  // namespace hippocrypt::app

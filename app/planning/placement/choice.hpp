@@ -1,0 +1,49 @@
+#pragma once
+// Sets encryption.server_blocks where encryption.oracle is "auto", once for a run.
+
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "federation/common/site_config.hpp"
+#include "federation/plan/placement.hpp"
+
+namespace hippocrypt::app {
+
+/// The blocks for which this machine lacks the weights or the memory.
+std::uint32_t least_server_blocks(const federation::FederationConfig& config,
+                                  const model::ModelConfig& shape);
+
+struct Survey {
+  federation::Circumstances circumstances;
+  std::string server_failure;  ///< why the site's server could not be measured, if so
+};
+
+/// Measures this machine and, with "auto", the line and the server of `site`. Without a site the
+/// server is in this process. Errors: those of measure_speeds, cancelled.
+Result<Survey> survey(const federation::FederationConfig& config, const model::ModelConfig& shape,
+                      const federation::SiteFile* site);
+
+/// Makes the choice if it is open. A server that could not be measured gets as little as possible.
+void choose_blocks(federation::FederationConfig& config, const model::ModelConfig& shape,
+                   const Survey& found);
+
+/// Takes the choice of the run that is continued, or else measures. Returns a line for people,
+/// which is empty if the oracle is not "auto". Errors: those of open_config, restore_placement and
+/// survey.
+Result<std::string> place_blocks(federation::FederationConfig& config,
+                                 const std::optional<std::filesystem::path>& continued_run,
+                                 const federation::SiteFile* site = nullptr);
+
+/// Writes the choice to placement.json; other oracles write nothing. Errors: io.
+Status keep_placement(const federation::EncryptionConfig& encryption,
+                      const std::filesystem::path& run_folder);
+
+/// Reads it if the choice is open and the file is there. Errors: malformed, unsupported, io.
+Status restore_placement(federation::EncryptionConfig& encryption,
+                         const std::filesystem::path& run_folder);
+
+/// "all blocks at home", "22 of 30 blocks at the server".
+std::string split_text(std::size_t server_blocks, std::size_t blocks);
+
+}  // namespace hippocrypt::app

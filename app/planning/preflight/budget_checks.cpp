@@ -1,0 +1,51 @@
+#include "app/planning/preflight/budget_checks.hpp"
+
+#include <fmt/format.h>
+
+#include "app/common/quantities.hpp"
+#include "app/training/remaining_run.hpp"
+#include "app/training/toy_model.hpp"
+#include "federation/client/state/account_check.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+Check judge_budget(const federation::FederationConfig& config, std::size_t hospital,
+                   const std::filesystem::path& folder) {
+  constexpr const char* name = "privacy budget";
+  const auto forecast = forecast_rest(config, hospital, unfinished_run_of(folder, config.run.name));
+  if (!forecast) return failed(name, forecast.error().detail);
+  if (forecast->covers_run()) {
+    if (config.privacy.ledger == federation::LedgerPlace::run)
+      return passed(name, "covers the run");
+    return passed(name, federation::spending_sentence(config.hospitals[hospital].name, *forecast));
+  }
+  const std::string spent =
+      fmt::format("epsilon {} of the budget of {} is spent", epsilon_text(forecast->before.epsilon),
+                  budget_text(forecast->budget));
+  constexpr const char* remedy =
+      "agree on fewer steps or more noise, or have a larger hospital.budget approved";
+  if (!forecast->covers_first_round()) {
+    return failed(name,
+                  fmt::format("{}, and the rest covers no round of this run; {}", spent, remedy));
+  }
+  return warning(name, fmt::format("{}, and the rest covers only {} of {} rounds, so the hospital "
+                                   "will skip the others; {}",
+                                   spent, forecast->rounds, forecast->rounds_wanted, remedy));
+}
+
+}  // namespace
+
+std::vector<Check> check_spending(const federation::FederationConfig& config, std::size_t hospital,
+                                  const std::filesystem::path& folder) {
+  std::vector<Check> checks{judge_budget(config, hospital, folder)};
+  const auto accounts = federation::check_accounts(config, {&hospital, 1});
+  if (!accounts && accounts.error().code == Errc::mismatch) {
+    checks.push_back(warning("other accounts", accounts.error().detail));
+  }
+  const std::string toy_model = toy_model_warning(config, hospital);
+  if (!toy_model.empty()) checks.push_back(warning("toy model", toy_model));
+  return checks;
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,259 @@
+#include "app/planning/run_plan.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <numeric>
+#include <optional>
+#include <tuple>
+
+#include "base/parallel.hpp"
+#include "federation/adapter/adapter_factory.hpp"
+#include "federation/aggregator/strategies/strategy_table.hpp"
+#include "federation/client/data/dealt_notes.hpp"
+#include "federation/client/training/local_plan.hpp"
+#include "federation/client/training/lot_packing.hpp"
+#include "federation/client/training/simulation_workers.hpp"
+#include "federation/common/quorum.hpp"
+#include "federation/secagg/common/configured.hpp"
+#include "model/files/open_weights.hpp"
+#include "model/source/open_model.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+using federation::Traffic;
+
+/// Of the largest pass that any hospital makes. Without a server a pass is as large as its lot.
+std::size_t pass_tokens(const federation::FederationConfig& config,
+                        const federation::LocalPlan& plan) {
+  const auto& encryption = config.encryption;
+  const std::size_t room = federation::step_room(config.training, encryption).pass_tokens;
+  if (encryption.uses_server()) return room;
+  // A lot that is half as large again as the mean one hardly ever comes.
+  const double lot =
+      1.5 * config.privacy.sampling_rate * static_cast<double>(plan.data.training_tokens()) +
+      config.training.max_patient_tokens;
+  return std::min(room, static_cast<std::size_t>(lot));
+}
+
+PlannedFor command_of(const PlanOptions& options) {
+  if (options.site) return PlannedFor::join;
+  return options.config.hospitals.size() == 1 ? PlannedFor::train : PlannedFor::simulate;
+}
+
+std::vector<std::size_t> planned(const PlanOptions& options) {
+  if (options.site) return {options.site->hospital};
+  std::vector<std::size_t> all(options.config.hospitals.size());
+  std::iota(all.begin(), all.end(), std::size_t{0});
+  return all;
+}
+
+/// What follows from shapes, notes and ledgers, without a step taken.
+class Outlook {
+ public:
+  using Notes = std::vector<std::shared_ptr<const notes::NoteFile>>;
+
+  Outlook(const PlanOptions& options, const Notes& notes, RunPlan& out)
+      : options_{options}, notes_{notes}, out_{out} {}
+
+  Status look() {
+    const auto& config = options_.config;
+    const std::string model_path = config.model.path.string();
+    HIPPOCRYPT_TRY(const auto text, model::open_model_text(model_path));
+    HIPPOCRYPT_TRY(const auto shape, model::open_config(model_path));
+    std::optional<std::uint64_t> hint_cache;
+    if (options_.site) hint_cache = options_.site->file.hospital.hint_cache_bytes;
+    HIPPOCRYPT_TRY(out_.server, federation::server_traffic(config, shape, hint_cache));
+    for (const std::size_t i : planned(options_)) {
+      HIPPOCRYPT_TRY_VOID(look_at(i, federation::text_codec(text), shape));
+    }
+    out_.memory = federation::forecast_memory(config, shape, largest_pass_);
+    HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(config, planned(options_)));
+    for (std::size_t i = 0; i < accounts.size(); ++i) out_.hospitals[i].account = accounts[i];
+    return {};
+  }
+
+  /// Returns the expected tokens of a batch, as the mean over the hospitals.
+  double batch_tokens() const { return batch_tokens_ / static_cast<double>(out_.hospitals.size()); }
+
+ private:
+  Status look_at(std::size_t hospital, const federation::TextCodec& codec,
+                 const model::ModelConfig& shape) {
+    const auto& config = options_.config;
+    HIPPOCRYPT_TRY(const auto plan, federation::make_local_plan(config, hospital, codec, shape,
+                                                                notes_[hospital].get()));
+    out_.values = model::trainable_count(shape, plan.adapter.config(),
+                                         federation::trainable_of(config.adapter.mode));
+    largest_pass_ = std::max(largest_pass_, pass_tokens(config, plan));
+    const auto room = federation::step_room(config.training, config.encryption);
+    batch_tokens_ +=
+        std::min(plan.params.sampling_rate * static_cast<double>(plan.data.training_tokens()),
+                 static_cast<double>(room.lot_capacity()));
+    HospitalPlan found{config.hospitals[hospital].name, plan.data.report.warnings, {}, {}};
+    HIPPOCRYPT_TRY(found.budget, budget_of(hospital, plan.params));
+    if (!out_.is_alone()) {
+      HIPPOCRYPT_TRY(found.aggregator,
+                     federation::aggregator_traffic(config, hospital, out_.values));
+    }
+    out_.hospitals.push_back(std::move(found));
+    return {};
+  }
+
+  /// Hospitals that nothing was charged to yet differ in their budget and relation at most.
+  Result<federation::BudgetForecast> budget_of(std::size_t hospital,
+                                               const privacy::DpSgdParams& params) {
+    const auto& config = options_.config;
+    HIPPOCRYPT_TRY(const auto before, federation::rows_before(config, hospital));
+    const std::tuple key{params.budget, params.overflow_probability, params.relation};
+    const auto known = alike_.find(key);
+    if (before.empty() && known != alike_.end()) return known->second;
+    HIPPOCRYPT_TRY(auto budget,
+                   federation::forecast_budget(config.run, config.privacy.unit, params, before));
+    if (before.empty()) alike_.emplace(key, budget);
+    return budget;
+  }
+
+  const PlanOptions& options_;
+  const Notes& notes_;
+  RunPlan& out_;
+  std::size_t largest_pass_ = 0;
+  double batch_tokens_ = 0;
+  std::map<std::tuple<double, double, privacy::NeighbouringRelation>, federation::BudgetForecast>
+      alike_;
+};
+
+/// Also decides what the oracle "auto" leaves open.
+Result<std::optional<PlacementTable>> plan_placement(PlanOptions& options) {
+  auto& config = options.config;
+  HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
+  if (!options.calibrate) {
+    if (config.encryption.is_undecided())
+      config.encryption.server_blocks = least_server_blocks(config, shape);
+    return std::optional<PlacementTable>{};
+  }
+  HIPPOCRYPT_TRY(const Survey found,
+                 survey(config, shape, options.site ? &options.site->file : nullptr));
+  choose_blocks(config, shape, found);
+  return std::optional{placement_table(config, shape, found, options.assumed)};
+}
+
+}  // namespace
+
+const char* to_string(PlannedFor command) {
+  return std::array{"train", "simulate", "join"}.at(static_cast<std::size_t>(command));
+}
+
+Traffic RunPlan::server_round() const { return server.step * config.run.steps_per_round; }
+
+Traffic RunPlan::server_products(const HospitalPlan& hospital) const {
+  return server.products(hospital.budget.steps) +
+         server.evaluation * config.simulation.evaluations(config.run.rounds);
+}
+
+Traffic RunPlan::aggregator_total(const HospitalPlan& hospital) const {
+  return hospital.aggregator.total(config.run.rounds);
+}
+
+Traffic RunPlan::network_round(const HospitalPlan& hospital) const {
+  const auto& aggregator = hospital.aggregator;
+  return federation::products_on_link(server, config.run.steps_per_round) +
+         federation::on_link(aggregator.round, aggregator.round_frames);
+}
+
+std::size_t RunPlan::step_tokens() const {
+  const auto room = federation::step_room(config.training, config.encryption);
+  return room.passes * room.pass_tokens;
+}
+
+std::size_t RunPlan::at_work() const {
+  return std::min(hospitals.size(), simulation_workers(config, processors));
+}
+
+std::uint64_t RunPlan::peak_bytes() const {
+  if (command == PlannedFor::join) return memory.hospital_process();
+  if (!calibration) return memory.peak(at_work());
+  return calibration->base_bytes + at_work() * calibration->hospital_bytes +
+         (hospitals.size() - at_work()) * calibration->idle_bytes;
+}
+
+std::size_t RunPlan::hospital_threads() const {
+  if (config.encryption.uses_server() && !is_alone()) return 1;
+  return std::max<std::size_t>(1, processors / at_work());
+}
+
+double RunPlan::seconds_for_all(double seconds, double processor_seconds) const {
+  const double sites_per_core =
+      static_cast<double>(hospitals.size()) / static_cast<double>(processors);
+  if (config.encryption.uses_server()) return std::max(seconds, sites_per_core * processor_seconds);
+  // Local work keeps all cores busy, as those that a hospital leaves go to the others.
+  return sites_per_core * static_cast<double>(hospital_threads()) * seconds;
+}
+
+double RunPlan::round_seconds() const {
+  return config.run.steps_per_round *
+         seconds_for_all(calibration->step_seconds, calibration->step_processor_seconds);
+}
+
+double RunPlan::run_seconds() const {
+  const double cores = static_cast<double>(processors);
+  const double sites = static_cast<double>(hospitals.size());
+  const double evaluation =
+      seconds_for_all(calibration->evaluation_seconds, calibration->evaluation_processor_seconds);
+  std::uint32_t rounds = 0;
+  for (const auto& hospital : hospitals) rounds = std::max(rounds, hospital.budget.rounds);
+  return calibration->set_up_seconds + calibration->site_seconds * std::max(1.0, sites / cores) +
+         (2 + config.simulation.evaluations(config.run.rounds)) * evaluation +
+         rounds * round_seconds();
+}
+
+std::uint32_t RunPlan::quorum() const {
+  const auto sites = static_cast<std::uint32_t>(config.hospitals.size());
+  const std::uint32_t least = std::max(secagg ? secagg->smallest_sum() : 1,
+                                       federation::fewest_contributors(config.aggregation));
+  return std::min(sites, federation::quorum_of(config.rounds.quorum, sites, least));
+}
+
+bool RunPlan::budgets_suffice() const {
+  return std::all_of(hospitals.begin(), hospitals.end(), [this](const HospitalPlan& hospital) {
+    return hospital.budget.rounds == config.run.rounds;
+  });
+}
+
+Result<RunPlan> plan_run(PlanOptions options) {
+  const auto& config = options.config;
+  RunPlan out;
+  HIPPOCRYPT_TRY(out.placement, plan_placement(options));
+  out.config = config;
+  out.command = command_of(options);
+  if (config.masks_sums()) {
+    HIPPOCRYPT_TRY(out.secagg, federation::secagg::params_of(config));
+  }
+  out.processors = machine_threads();
+  HIPPOCRYPT_TRY(const auto notes, federation::deal_notes(config));
+  Outlook outlook{options, notes, out};
+  HIPPOCRYPT_TRY_VOID(outlook.look());
+  if (!options.calibrate || options.site) {
+    out.calibration_missing =
+        options.site ? "it depends on line and server; `hippocrypt preflight` measures the line"
+                     : "--no-calibration";
+    return out;
+  }
+  auto calibration = calibrate(
+      {config, 0, notes[0], out.hospital_threads(), 8, options.scratch, outlook.batch_tokens()});
+  if (calibration) {
+    // The measured hospital works unseen in what the opened model has freed, and the others cannot.
+    if (!out.is_alone()) {
+      calibration->hospital_bytes =
+          std::max(calibration->hospital_bytes, std::min(out.memory.working, out.memory.model));
+    }
+    out.calibration = *calibration;
+  } else if (calibration.error().code == Errc::limit_exceeded) {
+    out.calibration_missing = calibration.error().detail;
+  } else {
+    return calibration.error();
+  }
+  return out;
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,138 @@
+// What was spent, and what that promises.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "app/common/privacy_claim.hpp"
+#include "app/report/chart.hpp"
+#include "app/report/html_parts.hpp"
+#include "app/report/svg_text.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+std::string epsilon_chart(const ReportData& data) {
+  LineChart chart{"Epsilon spent against rounds, for each hospital",
+                  "rounds on record for the hospital's patients",
+                  "epsilon",
+                  {}};
+  chart.from_zero = true;
+  for (const EpsilonCurve& curve : data.epsilon.curves) {
+    ChartSeries series{curve.hospital, {{0, 0}}};
+    for (std::size_t i = 0; i < curve.epsilon.size(); ++i) {
+      series.points.push_back({static_cast<double>(i + 1), curve.epsilon[i]});
+    }
+    if (!curve.epsilon.empty()) chart.series.push_back(std::move(series));
+  }
+  for (const double budget : budgets_of(data.epsilon)) {
+    chart.levels.push_back({budget, fmt::format("budget {:g}", budget)});
+  }
+  return line_chart(chart);
+}
+
+std::string account_table(const ReportData& data) {
+  std::vector<std::vector<std::string>> rows;
+  auto accounts = data.privacy;
+  const auto share = [](const PrivacyRow& row) { return row.epsilon / row.budget; };
+  std::stable_sort(accounts.begin(), accounts.end(),
+                   [&](const auto& a, const auto& b) { return share(a) > share(b); });
+  for (const auto& row : accounts) {
+    const bool endless = !std::isfinite(row.budget);
+    rows.push_back({row.hospital, figure_text(row.epsilon), budget_text(row.budget),
+                    endless ? "unlimited" : std::to_string(row.rounds_left),
+                    fmt::format("{:.6g}", row.delta_total)});
+  }
+  return html_long_table("accounts, the closest to its budget first",
+                         {{"hospital", "name"},
+                          {"epsilon", "number"},
+                          {"budget", "number"},
+                          {"more rounds that fit", "number"},
+                          {"delta with overflow", "number"}},
+                         rows);
+}
+
+std::string reported_chart(const ReportedView& view) {
+  LineChart chart{"Reported epsilon against rounds, for each hospital", "round", "epsilon", {}};
+  chart.from_zero = true;
+  for (const auto& reported : view.budgets.statements) {
+    if (!reported.is_signed) continue;
+    const auto& said = reported.statement;
+    const bool is_new = chart.series.empty() || chart.series.back().name != said.hospital;
+    if (is_new) chart.series.push_back({said.hospital, {}});
+    chart.series.back().points.push_back({static_cast<double>(said.round), said.epsilon});
+  }
+  return line_chart(chart);
+}
+
+const std::vector<HtmlColumn> reported_columns{
+    {"hospital", "name"}, {"round", "number"}, {"epsilon", "number"}, {"delta", "number"},
+    {"steps", "number"},  {"unit", "text"},    {"mark", "text"}};
+
+std::vector<std::vector<std::string>> reported_rows(
+    const std::vector<federation::ReportedBudget>& statements) {
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& reported : statements) {
+    const auto& said = reported.statement;
+    rows.push_back({said.hospital, std::to_string(said.round), figure_text(said.epsilon),
+                    fmt::format("{:g}", said.delta), std::to_string(said.steps), said.unit,
+                    mark_of(reported)});
+  }
+  return rows;
+}
+
+/// Of an aggregator's run: it has no ledgers.
+std::string reported_section(const ReportedView& view) {
+  const auto& all = view.budgets.statements;
+  const auto latest = view.latest();
+  std::string body;
+  if (!all.empty()) {
+    body = reported_chart(view) +
+           html_long_table("last reports", reported_columns, reported_rows(latest));
+  }
+  if (all.size() > latest.size()) {
+    body += html_details("Every round's reports", html_table(reported_columns, reported_rows(all)));
+  }
+  for (const std::string& name : view.silent) {
+    body += html_paragraph(name + " has not reported its budget.");
+  }
+  return body + html_paragraph(
+                    "Ledgers stay with the hospitals. This page shows what they chose to report: "
+                    "their own figures, signed with the keys of their certificates. Nobody else "
+                    "can check the figures.");
+}
+
+}  // namespace
+
+std::string claim_lists() {
+  const auto list = [](const auto& lines) {
+    std::string items;
+    for (const char* line : lines) items += "<li>" + markup_text(line) + "</li>\n";
+    return "<ul>\n" + items + "</ul>\n";
+  };
+  return html_paragraph("Covered:") + list(claim_covers) + html_paragraph("Assumed:") +
+         list(claim_assumes);
+}
+
+std::string privacy_section(const ReportData& data) {
+  if (data.reported) return html_section("Privacy", reported_section(*data.reported));
+  std::string body =
+      epsilon_chart(data) + account_table(data) +
+      html_paragraph(fmt::format(
+          "Claim: {} (unit: {}; relation: add or remove one, unless a remark below says otherwise; "
+          "delta {:g}, to which the table adds "
+          "lots that overflow). All runs on the hospital's ledger count. Epsilon is the smaller "
+          "of two upper bounds, PLD and RDP.",
+          claim_sentence(data.unit), data.unit, data.record.delta));
+  body += claim_lists();
+  body +=
+      html_paragraph("Losses on this page are outside the claim, and so are its counts and times.");
+  for (const auto& row : data.privacy) {
+    for (const auto& remark : row.remarks)
+      body += html_paragraph(row.hospital + ": " + remark + ".");
+  }
+  return html_section("Privacy", body);
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,100 @@
+#include "app/report/report_data.hpp"
+
+#include <limits>
+#include <nlohmann/json.hpp>
+
+#include "base/file.hpp"
+#include "base/format_version.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+constexpr std::size_t most_bytes = 16U << 20;
+
+double loss_from(const nlohmann::json& value) {
+  return value.is_null() ? std::numeric_limits<double>::quiet_NaN() : value.get<double>();
+}
+
+Result<Comparison> comparison_in(const nlohmann::json& value, const std::string& file) {
+  // The first releases wrote none.
+  HIPPOCRYPT_TRY_VOID(
+      check_version(file, value.value("version", std::uint64_t{1}), comparison_version));
+  Comparison comparison;
+  comparison.pooled_tokens = value.at("pooled_tokens").get<std::uint64_t>();
+  comparison.start = loss_from(value.at("start"));
+  comparison.federated = loss_from(value.at("federated"));
+  for (const auto& [name, loss] : value.at("alone").items()) {
+    comparison.alone[name] = loss_from(loss);
+  }
+  return comparison;
+}
+
+Result<FactResults> fact_results_in(const nlohmann::json& value, const std::string& file) {
+  HIPPOCRYPT_TRY_VOID(check_version(file, value.at("version"), fact_results_version));
+  FactResults results{value.at("notes"), value.at("patients"), {}};
+  for (const auto& model : value.at("models")) {
+    const auto& strict = model.at("all").at("strict");
+    results.adapters.push_back({model.at("model"), strict.at("f1"), strict.at("f1_low"),
+                                strict.at("f1_high"), model.at("all").at("lenient").at("f1")});
+  }
+  return results;
+}
+
+/// Nothing where there is no such file; `read` may throw what the JSON library throws.
+template <class Value>
+Result<std::optional<Value>> load_if_there(const std::filesystem::path& file,
+                                           Result<Value> (*read)(const nlohmann::json&,
+                                                                 const std::string&)) {
+  const auto text = read_text_file(file, most_bytes);
+  if (!text && text.error().code == Errc::not_found) return std::optional<Value>{};
+  if (!text) return text.error();
+  try {
+    HIPPOCRYPT_TRY(Value value, read(nlohmann::json::parse(*text), file.string()));
+    return std::optional{std::move(value)};
+  } catch (const nlohmann::json::exception& error) {
+    return Error{Errc::malformed, file.string() + ": " + error.what()};
+  }
+}
+
+}  // namespace
+
+void use_titles(ReportData& data) {
+  std::map<std::string, std::string> titles;
+  for (auto& hospital : data.record.hospitals) {
+    if (!hospital.title.empty()) titles[hospital.name] = hospital.title;
+  }
+  if (titles.empty()) return;
+  const auto shown = [&titles](const std::string& name) {
+    const auto title = titles.find(name);
+    return title == titles.end() ? name : title->second;
+  };
+  const auto rename_keys = [&shown](auto& by_hospital) {
+    std::remove_reference_t<decltype(by_hospital)> renamed;
+    for (auto& [name, value] : by_hospital) renamed.emplace(shown(name), std::move(value));
+    by_hospital = std::move(renamed);
+  };
+  for (auto& hospital : data.record.hospitals) hospital.name = shown(hospital.name);
+  for (auto& curve : data.epsilon.curves) curve.hospital = shown(curve.hospital);
+  for (auto& row : data.privacy) row.hospital = shown(row.hospital);
+  rename_keys(data.history.hospitals);
+  for (auto& [number, round] : data.history.rounds) {
+    for (std::string& name : round.contributed) name = shown(name);
+    rename_keys(round.absent);
+  }
+  if (data.comparison) rename_keys(data.comparison->alone);
+  if (!data.reported) return;
+  for (auto& reported : data.reported->budgets.statements) {
+    reported.statement.hospital = shown(reported.statement.hospital);
+  }
+  for (std::string& name : data.reported->silent) name = shown(name);
+}
+
+Result<std::optional<Comparison>> load_comparison(const std::filesystem::path& run_folder) {
+  return load_if_there(run_folder / "alone.json", comparison_in);
+}
+
+Result<std::optional<FactResults>> load_fact_results(const std::filesystem::path& run_folder) {
+  return load_if_there(run_folder / fact_results_file, fact_results_in);
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,31 @@
+#pragma once
+// How a run ended, as text: at the end of a simulation, and of a hospital's part in a federation.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "app/runs/run_budgets.hpp"
+#include "federation/common/run_record.hpp"
+
+namespace hippocrypt::app {
+
+/// How near an account is to its budget; those without a limit come last, by epsilon.
+double budget_share(double epsilon, double budget);
+
+/// Losses, steps and failures, a row a hospital.
+std::string loss_table(const federation::RunRecord& record);
+/// Every round of every hospital, unless that is more than anybody reads.
+std::string rounds_or_where(const federation::RunRecord& record,
+                            const std::vector<HospitalBudget>& budgets);
+/// How it ended, who failed, and the account that is nearest to its budget.
+std::string end_summary(const federation::RunRecord& record,
+                        const std::vector<HospitalBudget>& budgets);
+
+/// Returns "replace_one" if any step of any account was charged so, and "add_remove" otherwise.
+std::string_view relation_of(const std::vector<HospitalBudget>& budgets);
+/// Returns a line for each fact that qualifies the accounts' epsilons, with the hospitals
+/// concerned.
+std::string caveat_lines(const std::vector<HospitalBudget>& budgets);
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,2 @@
+#define HIPPOCRYPT_GEMM_ISA avx2
+#include "base/gemm/gemm_eigen.inl"

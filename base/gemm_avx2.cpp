@@ -1,2 +1,0 @@
-#define HIPPOCRYPT_GEMM_ISA avx2
-#include "base/gemm_eigen.inl"

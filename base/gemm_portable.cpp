@@ -1,2 +1,0 @@
-#define HIPPOCRYPT_GEMM_ISA portable
-#include "base/gemm_eigen.inl"

@@ -1,0 +1,115 @@
+// hippocrypt compare: a controlled experiment on a simulated federation.
+
+#include <algorithm>
+#include <iostream>
+#include <set>
+#include <sstream>
+
+#include "app/common/interrupt.hpp"
+#include "app/compare/findings.hpp"
+#include "base/file.hpp"
+#include "base/file_lock.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/support/output.hpp"
+#include "federation/client/state/account_check.hpp"
+#include "federation/common/config_warnings.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+struct CompareFlags {
+  std::string file, out;
+  std::vector<std::string> overrides, measures;
+  std::vector<double> epsilons;
+  std::uint32_t seeds = 0;  ///< 0: the file's
+  bool json = false;
+};
+
+Result<compare::Comparison> comparison_of(const CompareFlags& flags) {
+  HIPPOCRYPT_TRY(auto comparison, compare::read_comparison(flags.file));
+  for (const std::string& text : flags.overrides) comparison.common.set.push_back(text);
+  if (!flags.overrides.empty()) comparison.common.place.clear();
+  if (flags.seeds > 0) comparison.seeds = flags.seeds;
+  if (!flags.measures.empty()) {
+    HIPPOCRYPT_TRY(comparison.measures, compare::measures_named(flags.measures));
+  }
+  auto& epsilons = comparison.epsilons;
+  if (!flags.epsilons.empty()) epsilons = flags.epsilons;
+  if (!std::all_of(epsilons.begin(), epsilons.end(), [](double e) { return e > 0; })) {
+    return Error{Errc::invalid_config, "--epsilon takes numbers above 0, such as 1,4,inf"};
+  }
+  // With the largest first, each difference is what more privacy costs.
+  std::sort(epsilons.rbegin(), epsilons.rend());
+  epsilons.erase(std::unique(epsilons.begin(), epsilons.end()), epsilons.end());
+  return comparison;
+}
+
+/// Prints each warning once, however many arms it applies to.
+void warn_of_settings(const compare::Arms& arms, Progress& progress) {
+  std::set<std::string> warnings;
+  for (const compare::Arm& arm : arms.all) {
+    for (auto& text : federation::config_warnings(arm.config)) warnings.insert(std::move(text));
+    for (std::size_t i = 0; i < arm.config.hospitals.size(); ++i) {
+      warnings.insert(federation::bypassed_account_warning(arm.config, i));
+    }
+  }
+  warnings.erase("");
+  for (const std::string& text : warnings) progress.note("warning: " + text);
+}
+
+Status run_compare(const CompareFlags& flags) {
+  HIPPOCRYPT_TRY(const auto comparison, comparison_of(flags));
+  HIPPOCRYPT_TRY(const auto arms, compare::make_arms(comparison));
+  std::filesystem::path folder = flags.out;
+  if (folder.empty()) folder = "comparisons" / std::filesystem::path{flags.file}.stem();
+  HIPPOCRYPT_TRY_VOID(create_private_folder(folder));
+  const auto lock = FileLock::try_take(folder / "lock");
+  if (!lock && lock.error().code != Errc::unavailable) return lock.error();
+  if (!lock) {
+    return Error{Errc::unavailable, "another comparison is running in " + folder.string() +
+                                        "; wait for it, or choose another folder with --out"};
+  }
+  Progress progress{std::cerr, {progress_style_of_stderr(), terminal_columns()}};
+  warn_of_settings(arms, progress);
+  HIPPOCRYPT_TRY(const auto results, compare::run_comparison(comparison, arms, folder, progress,
+                                                             install_interrupt_handler()));
+  for (const std::string& warning : results.warnings) progress.note("warning: " + warning);
+  const compare::Findings findings{comparison, arms, results};
+  std::ostringstream json;
+  print_json(json, findings_json(findings));
+  const auto page = folder / "comparison.html";
+  HIPPOCRYPT_TRY_VOID(write_file_atomically(folder / "comparison.json", as_bytes(json.str())));
+  HIPPOCRYPT_TRY_VOID(write_file_atomically(page, as_bytes(findings_page(findings))));
+  std::cout << (flags.json ? json.str()
+                           : findings_text(findings) + "\npage: " + page.string() + '\n');
+  return {};
+}
+
+}  // namespace
+
+void add_compare(CLI::App& app, int& exit_code) {
+  CLI::App& command = *app.add_subcommand(
+      "compare", "Simulate a federation with different settings, and test which does better");
+  auto& flags = set_work<CompareFlags>(command, run_compare, exit_code);
+  add_required(command, "config", flags.file,
+               "A comparison's TOML file, or with --epsilon a federation's");
+  add_repeatable(command, "--epsilon", flags.epsilons,
+                 "Run every arm at each of these, such as 1,4,inf; inf means no noise")
+      ->delimiter(',');
+  command.add_option("--seeds", flags.seeds, "How often each arm runs; default: the file's, or 5")
+      ->check(CLI::Range(compare::fewest_seeds, compare::most_seeds));
+  add_repeatable(command, "--measures", flags.measures,
+                 "Some of loss,f1,accuracy,epsilon,bytes,seconds, instead of the file's")
+      ->delimiter(',');
+  add_repeatable(command, "--set", flags.overrides,
+                 "Override a setting of the federation, such as run.rounds=3; repeatable");
+  command.add_option("--out", flags.out, "Folder for runs and results; default: comparisons/NAME");
+  command.add_flag("--json", flags.json, "Print the result as JSON");
+  command.footer(
+      "It is for synthetic or public notes only. After a stop, the same command goes on.\n"
+      "Examples:\n"
+      "  hippocrypt compare configs/compare/adapter.toml\n"
+      "  hippocrypt compare configs/compare/base.toml --epsilon 1,2,4,8,16,inf");
+}
+
+}  // namespace hippocrypt::cli

@@ -1,0 +1,143 @@
+// hippocrypt eval extraction: how many facts of notes a model finds.
+
+#include <iostream>
+#include <memory>
+#include <utility>
+
+#include "app/common/interrupt.hpp"
+#include "app/inference/extraction/known_facts.hpp"
+#include "app/report/report_data.hpp"
+#include "app/runs/invocation.hpp"
+#include "base/file.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/commands/model_flags.hpp"
+#include "cli/commands/open_session.hpp"
+#include "cli/support/output.hpp"
+#include "cli/support/progress.hpp"
+#include "federation/common/run_record.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+struct ExtractionFlags {
+  ModelFlags model;
+  std::string run;
+  std::vector<std::string> versus;
+  std::vector<std::string> data;
+  std::size_t batch = 32;
+  bool json = false;
+};
+
+struct NamedAdapter {
+  std::string name;
+  std::string folder;  ///< empty: the base model
+};
+
+/// What is to be compared, and on which notes.
+struct AdapterComparison {
+  std::string model;
+  std::vector<NamedAdapter> adapters{{"base model", ""}};
+  std::vector<NoteSource> notes;
+};
+
+/// "NAME=FOLDER", or a folder alone.
+NamedAdapter adapter_of(const std::string& text) {
+  const std::size_t equals = text.find('=');
+  if (equals == std::string::npos || std::filesystem::exists(text)) return {text, text};
+  return {text.substr(0, equals), text.substr(equals + 1)};
+}
+
+/// The adapters that the run has left, and its hospitals' notes. Errors: those of find_run_folder
+/// and config_of_run.
+Status add_run(const std::filesystem::path& folder, AdapterComparison& comparison) {
+  HIPPOCRYPT_TRY(const auto config, config_of_run(folder, {}));
+  comparison.model = config.model.path.string();
+  comparison.adapters.push_back({"federated", (folder / "adapter").string()});
+  for (const auto& hospital : config.hospitals) {
+    const auto alone = folder / "alone" / hospital.name / "adapter";
+    if (std::filesystem::exists(alone)) {
+      comparison.adapters.push_back({hospital.name + " alone", alone.string()});
+    }
+    if (!hospital.notes.empty()) {
+      comparison.notes.push_back({hospital.notes.string(), hospital.note_fields});
+    }
+  }
+  return {};
+}
+
+Result<FactOutcome> measure(const ExtractionFlags& flags, const AdapterComparison& comparison,
+                            const NamedAdapter& adapter, const std::vector<KnownNote>& known,
+                            const std::atomic<bool>& stop) {
+  ModelFlags model = flags.model;
+  model.model = comparison.model;
+  model.adapter = adapter.folder;
+  Progress progress{std::cerr, Progress::for_stderr()};
+  HIPPOCRYPT_TRY(const auto session, open_session(model, progress));
+  return find_known_facts(*session, adapter.name, known, flags.batch, progress, stop);
+}
+
+Status evaluate(const ExtractionFlags& flags) {
+  AdapterComparison comparison;
+  comparison.model = flags.model.model.empty() ? flags.model.site : flags.model.model;
+  std::filesystem::path run_folder;
+  if (!flags.run.empty()) {
+    HIPPOCRYPT_TRY(run_folder, federation::find_run_folder(flags.run));
+    HIPPOCRYPT_TRY_VOID(add_run(run_folder, comparison));
+  }
+  if (!flags.model.adapter.empty()) {
+    comparison.adapters.push_back({"with the adapter", flags.model.adapter});
+  }
+  for (const std::string& text : flags.versus) comparison.adapters.push_back(adapter_of(text));
+  for (const std::string& path : flags.data) comparison.notes.push_back({path, {}});
+
+  const std::atomic<bool>& stop = install_interrupt_handler();
+  HIPPOCRYPT_TRY(const auto known, read_known_notes(comparison.notes));
+  std::vector<FactOutcome> outcomes;
+  for (const NamedAdapter& adapter : comparison.adapters) {
+    HIPPOCRYPT_TRY(FactOutcome outcome, measure(flags, comparison, adapter, known, stop));
+    outcomes.push_back(std::move(outcome));
+  }
+  if (!flags.json) std::cout << outcomes_text(outcomes, known.size()) << std::flush;
+  if (!flags.json && run_folder.empty()) return {};
+  const auto document = outcomes_json(outcomes, known.size());
+  if (flags.json) print_json(std::cout, document);
+  if (run_folder.empty()) return {};
+  return write_file_atomically(run_folder / fact_results_file, as_bytes(document.dump(2) + "\n"));
+}
+
+}  // namespace
+
+void add_eval_extraction(CLI::App& eval, int& exit_code) {
+  CLI::App& command = *eval.add_subcommand("extraction", "How many facts of notes it finds");
+  const auto flags = std::make_shared<ExtractionFlags>();
+  add_model_flags(command, flags->model);
+  CLI::Option* model = command.get_option("--model")->required(false);
+  CLI::Option* data = command.add_option(
+      "--data", flags->data,
+      "Notes as prompts with their facts as JSON completions, of which those of held-out patients "
+      "are asked for; repeatable");
+  CLI::Option* run = command.add_option(
+      "--run", flags->run,
+      "A run: its model, its adapters and its hospitals' notes; `report` then shows the result");
+  run->excludes(model)->excludes(data);
+  command.add_option("--versus", flags->versus,
+                     "Another adapter to hold against the same notes, as FOLDER or NAME=FOLDER; "
+                     "repeatable");
+  add_defaulted(command, "--batch", flags->batch, "Most notes in one pass")
+      ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
+  command.add_flag("--json", flags->json, "Print the result as JSON");
+  command.footer(
+      "Strict F1 counts the same words, lenient F1 overlapping ones.\n"
+      "Examples:\n"
+      "  hippocrypt eval extraction --run extraction\n"
+      "  hippocrypt eval extraction --model data/extraction/model --adapter my/adapter --data "
+      "notes.jsonl");
+  command.callback([flags, model, data, run, &exit_code] {
+    if (run->count() == 0 && (model->count() == 0 || data->count() == 0)) {
+      throw CLI::RequiredError("--run, or --model with --data,");
+    }
+    exit_code = conclude(evaluate(*flags));
+  });
+}
+
+}  // namespace hippocrypt::cli

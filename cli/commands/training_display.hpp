@@ -1,0 +1,50 @@
+#pragma once
+// The line that shows a run's step, tokens a second and time left, for simulate, train and join.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <optional>
+
+#include "base/phase_timer.hpp"
+#include "cli/support/progress.hpp"
+#include "federation/client/training/work_report.hpp"
+
+namespace hippocrypt::cli {
+
+/// Sums the reports of the hospitals in this process. Any thread may call it.
+class TrainingDisplay {
+ public:
+  /// Shows that the run is being prepared. `progress` must outlive the display, and `now` returns
+  /// seconds.
+  TrainingDisplay(Progress& progress, std::size_t hospitals, std::uint32_t rounds,
+                  std::function<double()> now = steady_seconds);
+
+  void hear(const federation::WorkReport& report);
+  federation::WorkListener listener() {
+    return [this](const federation::WorkReport& report) { hear(report); };
+  }
+
+ private:
+  /// Holds the figures of the evaluation or the training that is under way.
+  struct Phase {
+    federation::WorkKind kind = federation::WorkKind::loss_before;
+    double began = 0;
+    std::uint64_t tokens = 0;
+    std::uint32_t round = 0;
+    std::uint64_t steps_timed = 0;  ///< It leaves out the steps of an earlier process.
+    std::map<std::size_t, federation::WorkReport> latest = {};  ///< By hospital, of `round`.
+  };
+  void show_training(std::uint64_t steps_per_round);
+  void show_evaluation();
+
+  Progress& progress_;
+  const std::size_t hospitals_;
+  const std::uint32_t rounds_;
+  const std::function<double()> now_;
+  std::mutex mutex_;
+  std::optional<Phase> phase_;
+};
+
+}  // namespace hippocrypt::cli

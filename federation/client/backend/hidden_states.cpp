@@ -1,0 +1,151 @@
+#include "federation/client/backend/hidden_states.hpp"
+
+#include <algorithm>
+
+#include "base/byte_reader.hpp"
+#include "federation/client/training/local_plan.hpp"
+#include "federation/client/training/lot_packing.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+SecretBytes secret_of(const HiddenStates::Source& source) {
+  Sha256 hash;
+  hash.add_field("hippocrypt hidden states 1").add_field(source.model).add_u64(source.block);
+  for (const TokenSequence* sequence : source.sequences) {
+    hash.add_field(sequence->identity).add_field(raw_bytes(sequence->tokens));
+  }
+  Hash256 digest = hash.finish();
+  SecretBytes secret(digest.size());
+  std::copy(digest.begin(), digest.end(), secret.reveal().begin());
+  secure_wipe(digest.data(), digest.size());
+  return secret;
+}
+
+/// Copies as many of the first columns as `to` has.
+void copy_states(ConstMatrixView from, MatrixView to) {
+  for (std::size_t r = 0; r < to.rows(); ++r)
+    std::copy_n(from.row(r).data(), to.cols(), to.row(r).data());
+}
+
+/// Gives every column the same public state. Its values have the size of real ones.
+void write_padding(MatrixView to) {
+  for (std::size_t r = 0; r < to.rows(); ++r) {
+    std::ranges::fill(to.row(r), r % 2 == 0 ? 1.0F : -1.0F);
+  }
+}
+
+Status append_states(ConstMatrixView states, SealedFile& file) {
+  Matrix dense{states.rows(), states.cols()};
+  copy_states(states, dense.view());
+  HIPPOCRYPT_TRY_VOID(file.append(std::as_writable_bytes(dense.values())));
+  return {};
+}
+
+std::vector<HiddenStates::Sequences> passes_of(const HiddenStates::Sequences& sequences,
+                                               const HiddenStates::Work& work) {
+  std::vector<HiddenStates::Sequences> passes(1);
+  std::size_t used = 0;
+  for (const TokenSequence* sequence : sequences) {
+    if (used + sequence->size() > work.pass_tokens) {
+      passes.emplace_back();
+      used = 0;
+    }
+    used += sequence->size();
+    passes.back().push_back(sequence);
+  }
+  if (work.constant_passes == 0) return passes;
+  HIPPOCRYPT_CHECK(passes.size() <= work.constant_passes,
+                   "more notes than privacy.patients allows");
+  passes.resize(work.constant_passes);
+  return passes;
+}
+
+}  // namespace
+
+std::size_t hidden_state_passes(const FederationConfig& config) {
+  const TrainingConfig& training = config.training;
+  const std::size_t tokens =
+      config.privacy.patients * training.max_patient_tokens + eval_capacity(config.encryption);
+  const std::size_t surely_used =
+      step_room(training, config.encryption).pass_tokens - training.max_note_tokens + 1;
+  return (tokens + surely_used - 1) / surely_used;
+}
+
+std::size_t skipped_blocks(const FederationConfig& config, const model::ModelConfig& shape) {
+  const StateKeeping keeping = config.training.hidden_states;
+  const bool is_watched = config.encryption.uses_server();
+  if (keeping == StateKeeping::recompute || config.dp_forward) return 0;
+  if (is_watched && config.privacy.patients == 0) return 0;
+  const std::uint64_t steps = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
+  const bool pays = is_watched ? steps * config.training.accumulate >= hidden_state_passes(config)
+                               : static_cast<double>(steps) * config.privacy.sampling_rate >= 1;
+  return pays || keeping == StateKeeping::keep ? config.adapter.first_block(shape->blocks) : 0;
+}
+
+HiddenStates::HiddenStates(const Source& source, std::unique_ptr<SealedFile> file)
+    : file_{std::move(file)}, block_{source.block}, width_{source.width} {
+  HIPPOCRYPT_CHECK(!source.sequences.empty());
+  for (const TokenSequence* sequence : source.sequences) {
+    index_.emplace(sequence->identity, records_.size());
+    records_.push_back({end_, sequence->size()});
+    end_ += width_ * sequence->size() * sizeof(float) + SealedFile::tag_bytes;
+  }
+}
+
+Result<HiddenStates> HiddenStates::open(const Source& source) {
+  HIPPOCRYPT_TRY(auto file, SealedFile::open(source.file, secret_of(source).reveal()));
+  HiddenStates states{source, std::move(file)};
+  HIPPOCRYPT_TRY_VOID(states.file_->read(states.end_, {}));
+  for (const Record& record : states.records_) {
+    HIPPOCRYPT_TRY_VOID(states.read(record, Matrix{}.view()));
+  }
+  return states;
+}
+
+Result<HiddenStates> HiddenStates::compute(const Source& source, const Work& work) {
+  HIPPOCRYPT_TRY(auto file, SealedFile::create(source.file, secret_of(source).reveal()));
+  for (const Sequences& sequences : passes_of(source.sequences, work)) {
+    HIPPOCRYPT_TRY(const Matrix states, work.pass(sequences));
+    std::size_t at = 0;
+    for (const TokenSequence* sequence : sequences) {
+      HIPPOCRYPT_TRY_VOID(append_states(states.view().columns(at, sequence->size()), *file));
+      at += sequence->size();
+    }
+    // Dummies are written too, or the pause after a pass would show how many there were.
+    HIPPOCRYPT_TRY(const auto waste, SealedFile::temporary(source.file.parent_path()));
+    HIPPOCRYPT_TRY_VOID(append_states(states.view().columns(at, states.cols() - at), *waste));
+  }
+  // Only this empty record completes the file. A server that breaks off earlier sees all passes
+  // again, and so does not learn where the notes ended.
+  HIPPOCRYPT_TRY_VOID(file->append({}));
+  return HiddenStates{source, std::move(file)};
+}
+
+Status HiddenStates::read(const Record& record, MatrixView to) const {
+  Matrix states = Matrix::for_overwrite(width_, record.tokens);
+  HIPPOCRYPT_TRY_VOID(file_->read(record.place, std::as_writable_bytes(states.values())));
+  copy_states(states, to);
+  return {};
+}
+
+Status HiddenStates::fill(model::Batch& batch, const Sequences& sequences) {
+  batch.first_block = block_;
+  batch.inputs = Matrix::for_overwrite(width_, batch.tokens.size());
+  std::size_t at = 0;
+  for (const TokenSequence* sequence : sequences) {
+    const Record& record = records_[index_.at(sequence->identity)];
+    HIPPOCRYPT_TRY_VOID(read(record, batch.inputs.view().columns(at, record.tokens)));
+    at += record.tokens;
+  }
+  write_padding(batch.inputs.view().columns(at, batch.tokens.size() - at));
+  // Records are read and thrown away, so that padding takes as long as notes do.
+  while (at < batch.tokens.size()) {
+    const Record& record = records_[next_dummy_++ % records_.size()];
+    HIPPOCRYPT_TRY_VOID(read(record, Matrix{}.view()));
+    at += record.tokens;
+  }
+  return {};
+}
+
+}  // namespace hippocrypt::federation

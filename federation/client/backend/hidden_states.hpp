@@ -1,0 +1,70 @@
+#pragma once
+// The blocks below the adapter never change, so a hospital takes its notes through them once and
+// keeps the result on disk. The file's key follows from the notes: without all of them it cannot be
+// read, and other notes make a new file.
+
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "base/sealed_file.hpp"
+#include "federation/client/data/hospital_data.hpp"
+
+namespace hippocrypt::federation {
+
+/// The folder beside the runs that has the files, unless training.cache names another.
+inline constexpr const char* hidden_states_folder = "hidden_states";
+
+/// Passes that hold the notes of privacy.patients patients and those of an evaluation, however long
+/// they are.
+std::size_t hidden_state_passes(const FederationConfig& config);
+
+/// The blocks that steps skip because their hidden states are kept, or 0. It follows from public
+/// settings alone.
+std::size_t skipped_blocks(const FederationConfig& config, const model::ModelConfig& shape);
+
+class HiddenStates {
+ public:
+  using Sequences = std::vector<const TokenSequence*>;
+  struct Source {
+    std::filesystem::path file;
+    Hash256 model{};                   ///< of everything besides the notes that decides the states
+    std::size_t block = 0, width = 0;  ///< the states are this block's input
+    Sequences sequences;               ///< at least one
+  };
+  struct Work {
+    std::size_t pass_tokens = 0;
+    std::size_t constant_passes = 0;  ///< 0: as many as the sequences need
+    /// Returns the states (width, tokens) of these sequences side by side. Dummies may follow them.
+    std::function<Result<Matrix>(const Sequences&)> pass;
+  };
+
+  /// Reads the whole file once, so that damage does not show later with one patient's lot. Errors:
+  /// io (it is missing, incomplete, damaged, or of other notes).
+  static Result<HiddenStates> open(const Source& source);
+  /// Errors: io, those of work.pass.
+  static Result<HiddenStates> compute(const Source& source, const Work& work);
+
+  /// Lets the batch start from the states. It begins with `sequences`, which must be among the
+  /// source's. The dummies behind them get a fixed public state. Errors: io.
+  Status fill(model::Batch& batch, const Sequences& sequences);
+
+ private:
+  struct Record {
+    std::uint64_t place;
+    std::size_t tokens;
+  };
+  HiddenStates(const Source& source, std::unique_ptr<SealedFile> file);
+  Status read(const Record& record, MatrixView to) const;
+
+  std::unique_ptr<SealedFile> file_;
+  std::size_t block_, width_;
+  std::vector<Record> records_;
+  std::map<Hash256, std::size_t> index_;  ///< by the sequence's identity
+  std::uint64_t end_ = SealedFile::first_record;
+  std::size_t next_dummy_ = 0;
+};
+
+}  // namespace hippocrypt::federation

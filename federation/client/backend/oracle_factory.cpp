@@ -1,0 +1,302 @@
+#include "federation/client/backend/oracle_factory.hpp"
+
+#include "base/byte_reader.hpp"
+#include "base/random.hpp"
+#include "model/files/open_weights.hpp"
+#include "model/linear/packed_oracle.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/linear/residual_oracle.hpp"
+#include "model/linear/split_oracle.hpp"
+#include "protocol/client/encrypted_oracle.hpp"
+#include "protocol/client/server_setup.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+bool is_scalar(const EncryptionConfig& encryption) {
+  return encryption.oracle == OracleKind::encrypted_lwe;
+}
+
+class PlainFp32 final : public HospitalOracle {
+ public:
+  PlainFp32(std::shared_ptr<const model::BaseWeights> base, std::size_t threads)
+      : base_{std::move(base)}, oracle_{*base_, threads} {}
+  model::LinearOracle& get() override { return oracle_; }
+  void identify(Sha256& hash) const override {
+    for (const auto& block : base_->blocks) {
+      for (const Matrix& matrix : block) hash.add_field(raw_bytes(matrix.values()));
+    }
+  }
+
+ private:
+  std::shared_ptr<const model::BaseWeights> base_;
+  model::PlainFp32Oracle oracle_;
+};
+
+class Packed final : public HospitalOracle {
+ public:
+  Packed(const std::shared_ptr<const model::PackedWeights>& weights, std::size_t threads)
+      : identity_{weights->identity}, oracle_{weights, threads} {}
+  model::LinearOracle& get() override { return oracle_; }
+  void identify(Sha256& hash) const override { hash.add_field("packed").add_field(identity_); }
+
+ private:
+  Hash256 identity_;
+  model::PackedOracle oracle_;
+};
+
+void add_quantized(Sha256& hash, const model::QuantizedMatrix& matrix) {
+  hash.add_field(raw_bytes(matrix.row_scale)).add_field(raw_bytes(matrix.values));
+}
+
+class PlainInt8 final : public HospitalOracle {
+ public:
+  PlainInt8(std::shared_ptr<const model::Int8Weights> weights, std::size_t threads)
+      : weights_{std::move(weights)}, oracle_{weights_, threads} {}
+  model::LinearOracle& get() override { return oracle_; }
+  void identify(Sha256& hash) const override {
+    for (const auto& block : weights_->blocks) {
+      for (const auto& matrix : block) add_quantized(hash, matrix);
+    }
+  }
+
+ private:
+  std::shared_ptr<const model::Int8Weights> weights_;
+  model::PlainInt8Oracle oracle_;
+};
+
+class Encrypted final : public HospitalOracle {
+ public:
+  Encrypted(const OracleParts& parts, protocol::ProductTransport& transport,
+            const EncryptionConfig& encryption, std::size_t threads,
+            std::shared_ptr<StepRandom> random)
+      : weights_{parts.setup->model_fingerprint()},
+        params_{parts.setup->params().fingerprint()},
+        scale_{encryption.scale},
+        random_{random ? std::move(random) : std::make_shared<SystemRandom>()},
+        oracle_{
+            parts.setup,
+            transport,
+            *random_,
+            {.capacity_tokens = encryption.tile_tokens,
+             .tile_tokens = encryption.tile_tokens,
+             .tiles_in_flight = encryption.tiles_in_flight,
+             .pad_bytes = is_scalar(encryption) ? 0 : std::size_t{encryption.pad_mib} << 20,
+             .scheme = is_scalar(encryption) ? protocol::Scheme::scalar : protocol::Scheme::packed,
+             .threads = threads,
+             .check_key = parts.check_key}} {}
+  model::LinearOracle& get() override { return oracle_; }
+  void set_capacity(std::size_t tokens) override { oracle_.set_capacity(tokens); }
+  std::uint64_t bytes_up() const override { return oracle_.bytes_up(); }
+  std::uint64_t bytes_down() const override { return oracle_.bytes_down(); }
+  Status verdict() const override { return oracle_.verdict(); }
+  protocol::WrapCounts wraps() const override { return oracle_.wraps(); }
+  void identify(Sha256& hash) const override {
+    hash.add_field(weights_).add_field(params_).add_field(to_string(scale_));
+  }
+
+ private:
+  Hash256 weights_, params_;
+  ScaleKind scale_;
+  std::shared_ptr<StepRandom> random_;
+  protocol::EncryptedOracle oracle_;
+};
+
+/// Adds work at home to another oracle, whose traffic it has.
+class Wrapping : public HospitalOracle {
+ public:
+  explicit Wrapping(std::unique_ptr<HospitalOracle> inner) : inner_{std::move(inner)} {}
+  void set_capacity(std::size_t tokens) override { inner_->set_capacity(tokens); }
+  std::uint64_t bytes_up() const override { return inner_->bytes_up(); }
+  std::uint64_t bytes_down() const override { return inner_->bytes_down(); }
+  Status verdict() const override { return inner_->verdict(); }
+  protocol::WrapCounts wraps() const override { return inner_->wraps(); }
+  void identify(Sha256& hash) const override { inner_->identify(hash); }
+
+ protected:
+  model::LinearOracle& inner() { return inner_->get(); }
+
+ private:
+  std::unique_ptr<HospitalOracle> inner_;
+};
+
+class SplitByBlocks final : public Wrapping {
+ public:
+  SplitByBlocks(std::unique_ptr<HospitalOracle> server, std::size_t server_blocks,
+                const OracleParts& parts, std::size_t threads)
+      : Wrapping{std::move(server)},
+        home_{parts.int8, threads},
+        oracle_{inner(), server_blocks, home_} {}
+  model::LinearOracle& get() override { return oracle_; }
+
+ private:
+  model::PlainInt8Oracle home_;
+  model::SplitOracle oracle_;
+};
+
+/// Another oracle, made up for in some channels.
+class Corrected final : public Wrapping {
+ public:
+  Corrected(std::unique_ptr<HospitalOracle> rounded,
+            std::shared_ptr<const model::ChannelResiduals> residuals, std::size_t threads)
+      : Wrapping{std::move(rounded)},
+        residuals_{std::move(residuals)},
+        oracle_{inner(), residuals_, threads} {}
+  model::LinearOracle& get() override { return oracle_; }
+  void identify(Sha256& hash) const override {
+    Wrapping::identify(hash);
+    for (const auto& residual : residuals_->front()) hash.add_u64(residual.channels.size());
+  }
+
+ private:
+  std::shared_ptr<const model::ChannelResiduals> residuals_;
+  model::ResidualOracle oracle_;
+};
+
+/// Errors: those of fetch; unsupported (a blind head that the server does not offer).
+Result<std::shared_ptr<protocol::ServerSetup>> fetch_setup(
+    const EncryptionConfig& encryption, const model::ModelConfig& config,
+    protocol::ProductTransport* server, std::shared_ptr<protocol::HintKeeper> keeper,
+    const Hash256& weights) {
+  if (server == nullptr) {
+    return Error{Errc::unavailable,
+                 "the encrypted oracle needs a blind server, but none was given"};
+  }
+  HIPPOCRYPT_TRY(const auto params, params_of(encryption));
+  HIPPOCRYPT_TRY(auto setup,
+                 protocol::ServerSetup::fetch(*server, params, config, std::move(keeper), weights));
+  if (encryption.blind_head && !setup->contains(model::head_site)) {
+    return Error{Errc::unsupported,
+                 "encryption.blind_head is set, but the server does not offer the output head; set "
+                 "it for the server too"};
+  }
+  return setup;
+}
+
+std::unique_ptr<HospitalOracle> make_rounded(const EncryptionConfig& encryption,
+                                             const OracleParts& parts,
+                                             protocol::ProductTransport* server,
+                                             std::size_t threads,
+                                             std::shared_ptr<StepRandom> random) {
+  if (parts.base) return std::make_unique<PlainFp32>(parts.base, threads);
+  if (parts.packed) return std::make_unique<Packed>(parts.packed, threads);
+  if (!parts.setup) return std::make_unique<PlainInt8>(parts.int8, threads);
+  HIPPOCRYPT_CHECK(server != nullptr);
+  auto remote = std::make_unique<Encrypted>(parts, *server, encryption, threads, std::move(random));
+  if (!parts.int8) return remote;
+  return std::make_unique<SplitByBlocks>(std::move(remote), encryption.server_blocks, parts,
+                                         threads);
+}
+
+}  // namespace
+
+Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption,
+                                              const model::Model& model, std::size_t threads) {
+  if (encryption.oracle == OracleKind::plain_fp32 || encryption.exact_channels == 0) {
+    return model::ChannelResiduals{};
+  }
+  return model::find_channel_residuals(model, encryption.exact_channels, threads);
+}
+
+Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption,
+                                              const model::ModelBundle& bundle,
+                                              std::size_t threads) {
+  if (bundle.packed) return model::ChannelResiduals{};
+  if (!bundle.part) return residuals_for(encryption, bundle.model, threads);
+  if (encryption.exact_channels == 0) return model::ChannelResiduals{};
+  if (bundle.part->exact_channels == encryption.exact_channels) return bundle.part->residuals;
+  return Error{Errc::mismatch, bundle.name + ": this hospital's part was made for " +
+                                   std::to_string(bundle.part->exact_channels) +
+                                   " exact channels, but " +
+                                   std::to_string(encryption.exact_channels) +
+                                   " are configured; set encryption.exact_channels to the number "
+                                   "in the part, or make the part again"};
+}
+
+model::BaseWeights weights_for_server(const EncryptionConfig& encryption,
+                                      model::BaseWeights& base) {
+  if (encryption.blocks_at_server(base.blocks.size()) < base.blocks.size()) return base;
+  return std::exchange(base, {});
+}
+
+Result<OracleParts> OracleParts::create(const EncryptionConfig& encryption,
+                                        const model::ModelConfig& config, model::BaseWeights base,
+                                        protocol::ProductTransport* server,
+                                        model::ChannelResiduals residuals,
+                                        std::shared_ptr<protocol::HintKeeper> keeper,
+                                        const Hash256& weights) {
+  OracleParts parts;
+  if (encryption.oracle == OracleKind::plain_fp32) {
+    parts.base = std::make_shared<const model::BaseWeights>(std::move(base));
+    return parts;
+  }
+  if (encryption.uses_server()) {
+    HIPPOCRYPT_TRY(parts.setup,
+                   fetch_setup(encryption, config, server, std::move(keeper), weights));
+  }
+  if (const std::size_t remote = encryption.blocks_at_server(config->blocks);
+      remote < base.blocks.size()) {
+    for (std::size_t block = 0; block < remote; ++block) base.blocks[block] = {};
+    HIPPOCRYPT_TRY(parts.int8, model::quantize_base(base));
+  }
+  if (!residuals.empty()) {
+    parts.residuals = std::make_shared<const model::ChannelResiduals>(std::move(residuals));
+  }
+  return parts;
+}
+
+Status OracleParts::check_with(SharedCheckKey key, const protocol::ProductTransport* server) {
+  if (!key) return {};
+  HIPPOCRYPT_CHECK(setup != nullptr && server != nullptr);
+  check_key = std::move(key);
+  return check_key->check(*setup, *server);
+}
+
+std::unique_ptr<HospitalOracle> HospitalOracle::create(const EncryptionConfig& encryption,
+                                                       const OracleParts& parts,
+                                                       protocol::ProductTransport* server,
+                                                       std::size_t threads,
+                                                       std::shared_ptr<StepRandom> random) {
+  auto oracle = make_rounded(encryption, parts, server, threads, std::move(random));
+  if (parts.residuals == nullptr) return oracle;
+  return std::make_unique<Corrected>(std::move(oracle), parts.residuals, threads);
+}
+
+Result<std::unique_ptr<HospitalOracle>> HospitalOracle::create(
+    const EncryptionConfig& encryption, const model::ModelConfig& config, model::BaseWeights base,
+    protocol::ProductTransport* server, std::size_t threads, model::ChannelResiduals residuals,
+    SharedCheckKey key) {
+  HIPPOCRYPT_TRY(auto parts, OracleParts::create(encryption, config, std::move(base), server,
+                                                 std::move(residuals)));
+  HIPPOCRYPT_TRY_VOID(parts.check_with(std::move(key), server));
+  return create(encryption, parts, server, threads);
+}
+
+Status identify_unpacked(const EncryptionConfig& encryption, const std::string& spec,
+                         Sha256& hash) {
+  const auto sink = [&hash](model::Model& read, std::uint32_t block) -> Status {
+    for (const Matrix& weights : std::exchange(read.base.blocks[block], {})) {
+      HIPPOCRYPT_TRY(const auto quantized, model::quantize_rows(weights));
+      add_quantized(hash, quantized);
+    }
+    return {};
+  };
+  HIPPOCRYPT_TRY(const model::Model rest, model::open_weights(spec, sink));
+  if (encryption.exact_channels == 0) return {};
+  for (const model::LinearSite site : model::linear_sites(0, 1)) {
+    hash.add_u64(
+        std::min<std::size_t>(encryption.exact_channels,
+                              rest.config.in_features(site.group) / model::least_inputs_a_channel));
+  }
+  return {};
+}
+
+std::string wrap_warning(const HospitalOracle& oracle) {
+  const protocol::WrapCounts counts = oracle.wraps();
+  if (counts.dropped * 10'000 <= counts.tokens) return {};
+  return "warning: " + std::to_string(counts.dropped) + " of " + std::to_string(counts.tokens) +
+         " products of a token wrapped around and could not be sent again; encryption.scale = "
+         "\"guaranteed\" suits this model and these notes better";
+}
+
+}  // namespace hippocrypt::federation

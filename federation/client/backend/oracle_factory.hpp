@@ -1,0 +1,101 @@
+#pragma once
+// The oracle that a configuration asks for, with what it needs to live.
+
+#include <memory>
+
+#include "base/random.hpp"
+#include "federation/client/backend/own_check_key.hpp"
+#include "federation/common/federation_config.hpp"
+#include "model/core/weights.hpp"
+#include "model/linear/channel_residuals.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/source/open_model.hpp"
+#include "protocol/client/retry_tile.hpp"
+#include "protocol/client/server_setup.hpp"
+#include "protocol/core/transport.hpp"
+
+namespace hippocrypt::federation {
+
+/// What HospitalOracle::create() takes to make up for int8 weights, from a model whose frozen
+/// weights are still there; empty for plain-fp32 and where `exact_channels` is 0. Errors: those of
+/// find_channel_residuals.
+Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption,
+                                              const model::Model& model, std::size_t threads);
+
+/// The same of a model as it was opened; a hospital's part has them with it, and a packed model
+/// needs none. Errors: also mismatch (a part that was made for another number of exact channels).
+Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption,
+                                              const model::ModelBundle& bundle,
+                                              std::size_t threads);
+
+/// The weights for a blind server in this process. They are moved out of `base`, unless some blocks
+/// stay at home.
+model::BaseWeights weights_for_server(const EncryptionConfig& encryption, model::BaseWeights& base);
+
+/// What the oracles of one model have in common, immutable and shared: exact weights, packed
+/// weights, int8 weights or the server's setup, of which one is there (the last two for a split
+/// model), and residuals, unless there are none.
+struct OracleParts {
+  std::shared_ptr<const model::BaseWeights> base = {};
+  std::shared_ptr<const model::PackedWeights> packed = {};
+  std::shared_ptr<const model::Int8Weights> int8 = {};
+  std::shared_ptr<const protocol::ServerSetup> setup = {};
+  std::shared_ptr<const model::ChannelResiduals> residuals = {};
+  SharedCheckKey check_key = {};
+
+  /// The parts of HospitalOracle::create(), and its errors. With a keeper the setup comes without
+  /// hints, and those from it (protocol/client/hint_store.hpp). `weights` as of
+  /// protocol::ServerSetup::fetch.
+  static Result<OracleParts> create(const EncryptionConfig& encryption,
+                                    const model::ModelConfig& config, model::BaseWeights base,
+                                    protocol::ProductTransport* server,
+                                    model::ChannelResiduals residuals,
+                                    std::shared_ptr<protocol::HintKeeper> keeper = {},
+                                    const Hash256& weights = {});
+  /// Holds the setup against `key`, as the oracles then do with the answers; a null key changes
+  /// nothing. Errors: tampered.
+  Status check_with(SharedCheckKey key, const protocol::ProductTransport* server);
+};
+
+/// Owns one LinearOracle: plain over the weights given, or encrypted over a transport. With the
+/// encrypted one the frozen weights are dropped at once: the hospital does not need them.
+class HospitalOracle {
+ public:
+  /// `base` holds the head where encryption.blind_head asks for it (model::offer_head). `server` is
+  /// needed with the encrypted oracles and must outlive the object. `threads` multiply, or encrypt;
+  /// they do not change a result. `residuals` make up for what int8 takes from some channels;
+  /// empty: nothing does. Errors: those of fetching and parsing the setup; unavailable without a
+  /// server; unsupported (blind_head, but the server does not offer it); those of check_with().
+  static Result<std::unique_ptr<HospitalOracle>> create(
+      const EncryptionConfig& encryption, const model::ModelConfig& config, model::BaseWeights base,
+      protocol::ProductTransport* server, std::size_t threads = 1,
+      model::ChannelResiduals residuals = {}, SharedCheckKey key = {});
+  /// Of parts made for the same configuration; `server` as above. `random` encrypts; null: the
+  /// operating system's.
+  static std::unique_ptr<HospitalOracle> create(const EncryptionConfig& encryption,
+                                                const OracleParts& parts,
+                                                protocol::ProductTransport* server,
+                                                std::size_t threads,
+                                                std::shared_ptr<StepRandom> random = {});
+  virtual ~HospitalOracle() = default;
+  virtual model::LinearOracle& get() = 0;
+  /// Tokens that every product sends from now on, whatever the data; no effect on plain oracles.
+  virtual void set_capacity(std::size_t /*tokens*/) {}
+  virtual std::uint64_t bytes_up() const { return 0; }
+  virtual std::uint64_t bytes_down() const { return 0; }
+  /// Errors: tampered, once the blind server has failed a check.
+  virtual Status verdict() const { return {}; }
+  /// What the checked scale has cost so far.
+  virtual protocol::WrapCounts wraps() const { return {}; }
+  /// Adds what decides the products, apart from the noise of the encryption.
+  virtual void identify(Sha256& hash) const = 0;
+};
+
+/// Adds what identify() adds for plain-int8 on the model at `spec` where that is not packed. It
+/// reads the model one layer at a time. Errors: those of open_weights.
+Status identify_unpacked(const EncryptionConfig& encryption, const std::string& spec, Sha256& hash);
+
+/// A sentence if the checked scale has dropped enough products to matter, or else nothing.
+std::string wrap_warning(const HospitalOracle& oracle);
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,313 @@
+#include "federation/client/data/hospital_data.hpp"
+
+#include <algorithm>
+#include <optional>
+
+#include "federation/client/data/chat_sequence.hpp"
+#include "privacy/deidentify/replace.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+/// Calls `visit` with every text of the note that becomes tokens.
+template <class Visit>
+Status for_each_text(notes::Note& note, Visit visit) {
+  for (std::string* text : {&note.prompt, &note.text}) {
+    if (!text->empty()) HIPPOCRYPT_TRY_VOID(visit(*text));
+  }
+  for (notes::Turn& turn : note.turns) HIPPOCRYPT_TRY_VOID(visit(turn.text));
+  return {};
+}
+
+/// Replaces what identifies patients in all texts by tags, with the names of each patient taken
+/// from all of their notes; says how many identifiers were replaced. Patient ids stay: they never
+/// become tokens. Errors: limit_exceeded.
+Result<std::size_t> mask_identifiers(std::vector<notes::Note>& notes) {
+  privacy::Deidentifier deidentifier{{}};
+  for (notes::Note& note : notes) {
+    HIPPOCRYPT_TRY_VOID(for_each_text(
+        note, [&](const std::string& text) { return deidentifier.learn(note.patient_id, text); }));
+  }
+  std::size_t count = 0;
+  for (notes::Note& note : notes) {
+    HIPPOCRYPT_TRY_VOID(for_each_text(note, [&](std::string& text) -> Status {
+      HIPPOCRYPT_TRY(privacy::Replaced replaced, deidentifier.replace(note.patient_id, text));
+      count += replaced.finding.spans.size();
+      text = std::move(replaced.text);
+      return {};
+    }));
+  }
+  return count;
+}
+
+struct Cutter {
+  const TextCodec& codec;
+  LossTokens loss;
+  std::size_t max_tokens;
+  DataReport& report;
+
+  /// The note's sequence, cut to max_tokens; empty when nothing can be predicted. Errors: the
+  /// tokenizer's, unsupported.
+  Result<TokenSequence> operator()(const notes::Note& note) const {
+    HIPPOCRYPT_TRY(TokenSequence sequence, with_identity(note));
+    if (sequence.predicted() > 0) return sequence;
+    ++report.empty_notes;
+    return TokenSequence{};
+  }
+
+  /// The same, whatever can be predicted.
+  Result<TokenSequence> with_identity(const notes::Note& note) const {
+    ++report.notes;
+    HIPPOCRYPT_TRY(TokenSequence sequence, whole(note));
+    report.longest_note = std::max(report.longest_note, sequence.size());
+    report.tokens += sequence.size();
+    if (sequence.size() > max_tokens) {
+      ++report.truncated_notes;
+      report.lost_tokens += sequence.size() - max_tokens;
+      sequence.tokens.resize(max_tokens);
+      sequence.learned.resize(max_tokens);
+    }
+    sequence.identity = identity_of(note, sequence.tokens);
+    return sequence;
+  }
+
+ private:
+  static Hash256 identity_of(const notes::Note& note, const std::vector<std::uint32_t>& tokens) {
+    Sha256 hash;
+    hash.add_field(note.patient_id).add_field(note.note_id);
+    for (const std::uint32_t token : tokens) hash.add_u64(token);
+    return hash.finish();
+  }
+  /// Messages reach reports and logs, so they name no id.
+  static std::string place_of(const notes::Note& note) {
+    return note.line > 0 ? "the note in line " + std::to_string(note.line) : "a note";
+  }
+  Result<TokenSequence> conversation(const notes::Note& note) const {
+    const std::string place = place_of(note);
+    if (!codec.chat) {
+      return Error{Errc::unsupported, place +
+                                          " is a conversation, but this model has no known chat "
+                                          "format; use prompts with completions, or texts"};
+    }
+    auto sequence = chat_sequence(codec.tokenizer, *codec.chat, note.turns, loss, max_tokens);
+    if (!sequence) {
+      return Error{sequence.error().code, place + ": " + sequence.error().detail};
+    }
+    return sequence;
+  }
+  Result<TokenSequence> whole(const notes::Note& note) const {
+    if (!note.turns.empty()) return conversation(note);
+    TokenSequence sequence;
+    for (const model::TokenId id : codec.beginning()) add_special(sequence, id, false);
+    HIPPOCRYPT_TRY_VOID(add_text(sequence, note.prompt, loss == LossTokens::all));
+    const std::size_t before = sequence.size();
+    HIPPOCRYPT_TRY_VOID(add_text(sequence, note.text, true));
+    if (sequence.size() == before) return TokenSequence{};  // not even a token of text
+    add_special(sequence, codec.special.eos, true);
+    sequence.learned.front() = false;
+    return sequence;
+  }
+  static void add_special(TokenSequence& sequence, std::optional<std::uint64_t> id, bool learned) {
+    if (!id) return;
+    sequence.tokens.push_back(static_cast<std::uint32_t>(*id));
+    sequence.learned.push_back(learned);
+  }
+  Status add_text(TokenSequence& sequence, const std::string& text, bool learned) const {
+    HIPPOCRYPT_TRY(const auto ids, codec.memo != nullptr ? codec.memo->encode(codec.tokenizer, text)
+                                                         : codec.tokenizer.encode(text));
+    sequence.tokens.insert(sequence.tokens.end(), ids.begin(), ids.end());
+    sequence.learned.resize(sequence.tokens.size(), learned);
+    return {};
+  }
+};
+
+/// Sequences that fit together, and how many did not.
+struct Fitting {
+  std::size_t limit_tokens;
+  std::size_t& dropped;
+  std::size_t used_tokens = 0;
+
+  void add(std::vector<TokenSequence>& out, TokenSequence sequence) {
+    if (sequence.tokens.empty()) return;
+    if (used_tokens + sequence.size() > limit_tokens) {
+      ++dropped;
+      return;
+    }
+    used_tokens += sequence.size();
+    out.push_back(std::move(sequence));
+  }
+};
+
+/// The patients of a split as they are sampled: whole, or note by note.
+Result<std::vector<DataUnit>> units_of(const std::vector<notes::Patient>& patients,
+                                       const Cutter& cut, std::size_t limit_tokens,
+                                       PrivacyUnit unit) {
+  std::vector<DataUnit> units;
+  for (const notes::Patient& patient : patients) {
+    DataUnit whole;
+    Fitting fitting{limit_tokens, cut.report.dropped_notes};
+    for (const auto& note : patient.notes) {
+      HIPPOCRYPT_TRY(auto sequence, cut(note));
+      fitting.add(whole.sequences, std::move(sequence));
+    }
+    if (unit != PrivacyUnit::patient) {
+      for (auto& sequence : whole.sequences) units.push_back(DataUnit{{std::move(sequence)}});
+    } else if (!whole.sequences.empty()) {
+      units.push_back(std::move(whole));
+    }
+  }
+  return units;
+}
+
+}  // namespace
+
+std::vector<model::TokenId> TextCodec::beginning() const {
+  const auto& prefix = tokenizer.parts().prefix;
+  // Our own vocabularies say nothing of their <|bos|>, but the models were pretrained with it.
+  const bool is_own = prefix.empty() && tokenizer.special("<|bos|>");
+  if (!begins_as_config && !is_own) return prefix;
+  if (!special.bos) return {};
+  return {static_cast<model::TokenId>(*special.bos)};
+}
+
+std::size_t TokenSequence::predicted() const {
+  return static_cast<std::size_t>(std::count(learned.begin(), learned.end(), true));
+}
+
+std::vector<model::SequenceSpan> append_sequences(model::Batch& batch,
+                                                  const std::vector<TokenSequence>& sequences,
+                                                  float weight) {
+  const std::size_t first = batch.sequences.size();
+  for (const auto& sequence : sequences) {
+    model::append_sequence(batch, sequence.tokens, sequence.learned, weight);
+  }
+  return {batch.sequences.begin() + static_cast<std::ptrdiff_t>(first), batch.sequences.end()};
+}
+
+std::size_t predicted_tokens(const std::vector<TokenSequence>& sequences) {
+  std::size_t count = 0;
+  for (const auto& sequence : sequences) count += sequence.predicted();
+  return count;
+}
+
+std::size_t DataUnit::token_count() const {
+  std::size_t count = 0;
+  for (const auto& sequence : sequences) count += sequence.size();
+  return count;
+}
+
+std::string describe(const DataReport& report, std::size_t training_units) {
+  std::string text = std::to_string(training_units) + " training units, " +
+                     std::to_string(report.notes) + " notes";
+  const auto add = [&text](std::size_t count, const std::string& what) {
+    if (count > 0) text += ", " + std::to_string(count) + ' ' + what;
+  };
+  add(report.outside_share, "patients left out by the hospital's share");
+  add(report.patients_beyond, "patients left out, because privacy.patients is lower");
+  add(report.truncated_notes, "notes cut to max_note_tokens (the longest has " +
+                                  std::to_string(report.longest_note) + " tokens)");
+  add(report.dropped_notes, "notes beyond max_patient_tokens left out");
+  add(report.empty_notes, "notes without anything to learn left out");
+  add(report.invalid_utf8_lines, "lines repaired that were not UTF-8");
+  add(report.identifiers_masked, "identifiers masked");
+  add(report.heldout_notes_unused, "held-out notes beyond eval_tiles unused");
+  return text;
+}
+
+std::vector<std::uint32_t> token_counts(const std::vector<DataUnit>& units) {
+  std::vector<std::uint32_t> counts;
+  for (const auto& unit : units) counts.push_back(static_cast<std::uint32_t>(unit.token_count()));
+  return counts;
+}
+
+Result<HospitalData> load_hospital_data(const std::filesystem::path& notes, TextCodec codec,
+                                        const TrainingConfig& training, PrivacyUnit unit,
+                                        std::size_t max_context, std::size_t eval_capacity_tokens) {
+  HIPPOCRYPT_TRY(notes::NoteFile file, notes::read_notes(notes));
+  return make_hospital_data(std::move(file), notes.string(), codec, training, unit, max_context,
+                            eval_capacity_tokens);
+}
+
+Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string& name,
+                                        TextCodec codec, const TrainingConfig& training,
+                                        PrivacyUnit unit, std::size_t max_context,
+                                        std::size_t eval_capacity_tokens) {
+  if (unit == PrivacyUnit::patient && !file.report.has_patients) {
+    return Error{Errc::invalid_config,
+                 name +
+                     ": no field names the patient, so patients cannot be protected as a whole; "
+                     "name it with notes = {path = \"...\", patient = \"NAME\"}, or set "
+                     "privacy.unit = \"note\""};
+  }
+  HospitalData data;
+  data.fingerprint = notes::dataset_fingerprint(file.notes);
+  data.report.reading = notes::describe(file.report);
+  data.report.invalid_utf8_lines = file.report.invalid_utf8_lines;
+  // After the fingerprint: the account is the patients', whether or not they are masked.
+  if (codec.deidentify) {
+    HIPPOCRYPT_TRY(data.report.identifiers_masked, mask_identifiers(file.notes));
+  }
+  const Cutter cut{codec, training.loss,
+                   std::min<std::size_t>(training.max_note_tokens, max_context), data.report};
+  HIPPOCRYPT_TRY(data.train, units_of(file.patients(notes::Split::train), cut,
+                                      training.max_patient_tokens, unit));
+  Fitting evaluation{eval_capacity_tokens, data.report.heldout_notes_unused};
+  for (const auto& patient : file.patients(notes::Split::heldout)) {
+    for (const auto& note : patient.notes) {
+      HIPPOCRYPT_TRY(auto sequence, cut(note));
+      evaluation.add(data.heldout, std::move(sequence));
+    }
+  }
+  if (data.train.empty()) {
+    const bool is_cut = data.report.truncated_notes > 0;
+    return Error{
+        Errc::out_of_range,
+        name + ": has no usable note in split \"train\"" +
+            (is_cut ? ": within training.max_note_tokens (" + std::to_string(cut.max_tokens) +
+                          ") there is nothing to learn; raise it, as the longest note has " +
+                          std::to_string(data.report.longest_note) + " tokens"
+                    : "")};
+  }
+  if (data.heldout.empty()) {
+    return Error{Errc::out_of_range, name + ": has no usable note in split \"heldout\""};
+  }
+  return data;
+}
+
+Result<std::vector<DataUnit>> heldout_units(notes::NoteFile file, TextCodec codec,
+                                            const TrainingConfig& training, PrivacyUnit unit,
+                                            std::size_t max_context) {
+  DataReport report;
+  if (codec.deidentify) {
+    HIPPOCRYPT_TRY(report.identifiers_masked, mask_identifiers(file.notes));
+  }
+  const Cutter cut{codec, training.loss,
+                   std::min<std::size_t>(training.max_note_tokens, max_context), report};
+  return units_of(file.patients(notes::Split::heldout), cut, training.max_patient_tokens, unit);
+}
+
+Result<NoteSequences> load_note_sequences(const std::filesystem::path& notes, TextCodec codec,
+                                          notes::Split split, std::size_t max_tokens) {
+  HIPPOCRYPT_TRY(notes::NoteFile file, notes::read_notes(notes));
+  NoteSequences out;
+  DataReport report;
+  const Cutter cut{codec, LossTokens::all, max_tokens, report};
+  std::vector<notes::Note> chosen;
+  for (notes::Note& note : file.notes) {
+    if (note.split != split) continue;
+    HIPPOCRYPT_TRY(auto sequence, cut.with_identity(note));
+    out.sequences.push_back(std::move(sequence));
+    note.split = notes::Split::train;  // which the fingerprint is taken over
+    chosen.push_back(std::move(note));
+  }
+  if (chosen.empty()) {
+    return Error{Errc::out_of_range, notes.string() + ": has no note in split \"" +
+                                         std::string{notes::to_string(split)} + "\""};
+  }
+  out.fingerprint = notes::dataset_fingerprint(chosen);
+  out.truncated = report.truncated_notes;
+  out.invalid_utf8_lines = file.report.invalid_utf8_lines;
+  return out;
+}
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,157 @@
+#include "federation/client/data/participants.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+
+#include "base/sha256.hpp"
+#include "federation/client/data/note_tagging.hpp"
+#include "federation/client/training/capped_noise.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+Hash256 place_in_line(const std::string& patient_id) {
+  return Sha256{}.add_field("who takes part").add_field(patient_id).finish();
+}
+
+std::set<Hash256> places_of(const notes::NoteFile& file) {
+  std::set<Hash256> places;
+  for (const notes::Note& note : file.notes) {
+    if (note.split == notes::Split::train) places.insert(place_in_line(note.patient_id));
+  }
+  return places;
+}
+
+bool is_in_share(const Hash256& place, double share) {
+  return std::ldexp(static_cast<double>(privacy::tag_of(place) >> 11U), -53) < share;
+}
+
+std::string cap_advice(const FederationConfig& config, const HospitalConfig& hospital,
+                       double share) {
+  std::string text = fmt::format(
+      "it has more patients than privacy.patients = {}, so removing one lets another take part, "
+      "and its steps are charged at the higher replace-one epsilon (replace_one); ",
+      config.privacy.patients);
+  const double noise = capped_noise_multiplier(config, config.budget_of(hospital));
+  if (noise > config.privacy.noise_multiplier) {
+    text += fmt::format("to stay within its budget it uses a noise multiplier of {:g}, not {:g}; ",
+                        noise, config.privacy.noise_multiplier);
+  }
+  if (share > 0 && hospital.deal.pool.empty()) {
+    text += fmt::format("set share = {:g} for this hospital, or ", share);
+  }
+  return text + "raise privacy.patients";
+}
+
+const char* noun(PrivacyUnit unit) { return unit == PrivacyUnit::patient ? "patients" : "notes"; }
+
+void add_lot_warnings(std::vector<std::string>& warnings, const PrivacyConfig& privacy,
+                      std::size_t units) {
+  const char* people = noun(privacy.unit);
+  const double mean = privacy.sampling_rate * static_cast<double>(units);
+  if (mean < 1) {
+    warnings.push_back(
+        fmt::format("{} {} at privacy.sampling_rate {:g} make lots of {:.2g} {} on average, so "
+                    "most steps learn nothing but noise; raise the rate",
+                    units, people, privacy.sampling_rate, mean, people));
+  } else if (privacy.expected_lot > 3 * mean || mean > 3 * privacy.expected_lot) {
+    warnings.push_back(fmt::format(
+        "lots have {:.2g} {} on average, but privacy.expected_lot is {:g}, so steps are {:.2g} "
+        "times as long as they should be; set it to about sampling_rate × {}",
+        mean, people, privacy.expected_lot, mean / privacy.expected_lot, people));
+  }
+  const double largest = 1 / static_cast<double>(units);
+  if (privacy.noise_multiplier > 0 && privacy.delta > largest) {
+    warnings.push_back(fmt::format(
+        "privacy.delta {:g} is more than 1 / {} {}, so the promise would allow giving one of them "
+        "away whole; choose it well below {:.2g}",
+        privacy.delta, units, people, largest));
+  }
+}
+
+}  // namespace
+
+std::size_t keep_patients(notes::NoteFile& file, std::uint64_t most) {
+  const std::set<Hash256> line = places_of(file);
+  if (line.size() <= most) return 0;
+  const Hash256& first_out = *std::next(line.begin(), static_cast<std::ptrdiff_t>(most));
+  std::erase_if(file.notes, [&](const notes::Note& note) {
+    return note.split == notes::Split::train && place_in_line(note.patient_id) >= first_out;
+  });
+  return line.size() - most;
+}
+
+std::size_t keep_share(notes::NoteFile& file, double share) {
+  std::set<Hash256> left_out;
+  std::erase_if(file.notes, [&](const notes::Note& note) {
+    if (note.split != notes::Split::train) return false;
+    const Hash256 place = place_in_line(note.patient_id);
+    if (is_in_share(place, share)) return false;
+    left_out.insert(place);
+    return true;
+  });
+  return left_out.size();
+}
+
+double advised_share(const notes::NoteFile& file, std::uint64_t most) {
+  const std::set<Hash256> places = places_of(file);
+  for (std::uint64_t scale = 10; scale <= 10 * places.size(); scale *= 10) {
+    for (int digit = 9; digit > 0; --digit) {
+      const double share = digit / static_cast<double>(scale);
+      const double mean = share * static_cast<double>(places.size());
+      if (mean + 2 * std::sqrt(mean * (1 - share)) > static_cast<double>(most)) continue;
+      const auto taking_part = static_cast<std::uint64_t>(
+          std::ranges::count_if(places, [&](const Hash256& at) { return is_in_share(at, share); }));
+      if (taking_part <= most) return taking_part > 0 ? share : 0;
+    }
+  }
+  return 0;
+}
+
+Result<Participants> choose_participants(const FederationConfig& config, std::size_t index,
+                                         notes::NoteFile& file) {
+  const HospitalConfig& hospital = config.hospitals[index];
+  const std::uint64_t cap = config.privacy.patients;
+  const bool has_account = config.privacy.ledger == LedgerPlace::dataset;
+  Participants chosen;
+  if (has_account)
+    chosen.identity = {tags_of(file.notes), {notes::dataset_fingerprint(file.notes)}};
+  const std::set<Hash256> places = places_of(file);
+  const auto in_share = static_cast<std::uint64_t>(std::ranges::count_if(
+      places, [&](const Hash256& place) { return is_in_share(place, hospital.share); }));
+  if (in_share == 0 && !places.empty()) {
+    return Error{Errc::invalid_config,
+                 fmt::format("with share = {:g} no patient of {} takes part; raise it",
+                             hospital.share, hospital.name)};
+  }
+  const bool cuts = cap > 0 && in_share > cap;
+  if (cuts) chosen.advice = cap_advice(config, hospital, advised_share(file, cap));
+  if (in_share < places.size()) chosen.outside_share = keep_share(file, hospital.share);
+  if (!cuts) return chosen;
+  chosen.beyond_cap = keep_patients(file, cap);
+  if (has_account) chosen.identity.fingerprints.push_back(notes::dataset_fingerprint(file.notes));
+  return chosen;
+}
+
+std::vector<std::string> training_warnings(const FederationConfig& config, const DataReport& report,
+                                           std::size_t units, std::size_t max_context) {
+  std::vector<std::string> warnings;
+  add_lot_warnings(warnings, config.privacy, units);
+  const double lost = static_cast<double>(report.lost_tokens) /
+                      static_cast<double>(std::max<std::size_t>(report.tokens, 1));
+  if (lost >= 0.25) {
+    const bool by_model = max_context <= config.training.max_note_tokens;
+    warnings.push_back(fmt::format(
+        "{:.0f} % of the notes' text is cut off, because {} {} tokens of each; {}", 100 * lost,
+        by_model ? "the model reads only" : "training.max_note_tokens keeps only",
+        by_model ? max_context : config.training.max_note_tokens,
+        by_model ? "choose a model with a longer context, or split the notes"
+                 : fmt::format("raise it (the longest note has {})", report.longest_note)));
+  }
+  return warnings;
+}
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,79 @@
+#include "federation/client/state/own_account.hpp"
+
+#include <fmt/format.h>
+
+#include "federation/common/ledger_place.hpp"
+#include "federation/common/run_record.hpp"
+#include "privacy/registry/ledger_witness.hpp"
+
+namespace hippocrypt::federation {
+
+Result<privacy::AccountPlace> account_place(const FederationConfig& config, std::size_t index,
+                                            const std::filesystem::path& run_folder) {
+  const HospitalConfig& hospital = config.hospitals[index];
+  const auto& configured = config.privacy.ledger_home;
+  privacy::AccountPlace place;
+  HIPPOCRYPT_TRY(place.home, ledger_home(configured));
+  place.is_home_chosen = is_ledger_home_chosen(configured);
+  place.is_first_use = config.privacy.is_first_use;
+  place.hospital = hospital.name;
+  place.notes = std::filesystem::absolute(hospital.notes);
+  if (run_folder.empty()) return place;
+  place.head = ledger_head_of(run_folder, hospital.name);
+  place.other_heads =
+      ledger_heads_in(std::filesystem::absolute(run_folder).parent_path(), hospital.name);
+  return place;
+}
+
+Result<bool> begins_account(const FederationConfig& config, std::size_t index, bool is_first_use) {
+  if (config.privacy.ledger == LedgerPlace::run) return false;
+  HIPPOCRYPT_TRY(const auto place, account_place(config, index));
+  if (privacy::HospitalAccount::is_known(place)) return false;
+  if (is_first_use) return true;
+  return Error{Errc::invalid_config,
+               fmt::format("{} has no privacy account in {}, and nothing next to its notes says "
+                           "that it ever had one; if these patients were never trained on, state "
+                           "so once with `hippocrypt join SITE --first-use`; otherwise restore the "
+                           "ledger home, or set HIPPOCRYPT_HOME or privacy.ledger_home to it",
+                           place.hospital, place.home.string())};
+}
+
+std::optional<std::string> unfinished_run(const std::filesystem::path& runs,
+                                          const std::string& hospital) {
+  std::filesystem::path newest;
+  std::filesystem::file_time_type when{};
+  std::error_code failure;
+  for (std::filesystem::directory_iterator run{runs, failure}, end; !failure && run != end;
+       run.increment(failure)) {
+    std::error_code missing;
+    const auto written = std::filesystem::last_write_time(run->path() / "run.json", missing);
+    if (missing || (!newest.empty() && written <= when)) continue;
+    newest = run->path();
+    when = written;
+  }
+  const auto record = load_run_record(newest);
+  if (!record || record->status == RunStatus::finished) return std::nullopt;
+  for (const auto& entry : record->hospitals) {
+    const auto ledger = privacy::Ledger::open_to_read(newest / entry.ledger);
+    if (!ledger || entry.name != hospital) continue;
+    for (const auto& row : ledger->rows()) {
+      if (row.entry.run == record->run) return record->run;
+    }
+  }
+  return std::nullopt;
+}
+
+Result<std::optional<Bytes>> ledger_witness(const FederationConfig& config, std::size_t index) {
+  if (config.privacy.ledger == LedgerPlace::run) return std::optional<Bytes>{};
+  HIPPOCRYPT_TRY(const auto home, ledger_home(config.privacy.ledger_home));
+  HIPPOCRYPT_TRY(const auto witness, privacy::make_witness(home, config.hospitals[index].name));
+  return std::optional{Bytes(witness.begin(), witness.end())};
+}
+
+Status check_ledger_witness(const FederationConfig& config, std::size_t index, ByteView witness) {
+  if (config.privacy.ledger == LedgerPlace::run) return {};
+  HIPPOCRYPT_TRY(const auto home, ledger_home(config.privacy.ledger_home));
+  return privacy::check_witness(home, config.hospitals[index].name, witness);
+}
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,50 @@
+#include "federation/client/training/heldout_loss.hpp"
+
+#include <limits>
+
+namespace hippocrypt::federation {
+namespace {
+
+constexpr std::size_t heldout_part_tokens = 512;
+
+/// Groups the sequences in order. Every part but the last has at least `least_tokens`, and none
+/// begins with a sequence that predicts nothing, except possibly the first.
+std::vector<DataUnit> heldout_parts(const std::vector<TokenSequence>& sequences,
+                                    std::size_t least_tokens) {
+  std::vector<DataUnit> parts(1);
+  std::size_t tokens = 0, predicted = 0;
+  for (const TokenSequence& sequence : sequences) {
+    if (tokens >= least_tokens && predicted > 0 && sequence.predicted() > 0) {
+      parts.emplace_back();
+      tokens = 0;
+    }
+    parts.back().sequences.push_back(sequence);
+    tokens += sequence.size();
+    predicted += sequence.predicted();
+  }
+  return parts;
+}
+
+}  // namespace
+
+Result<double> heldout_loss_of(LocalSite& site, const std::vector<float>& values, WorkKind kind,
+                               const WorkListener& listener) {
+  const auto parts = heldout_parts(site.heldout(), site.config().encryption.uses_server()
+                                                       ? std::numeric_limits<std::size_t>::max()
+                                                       : heldout_part_tokens);
+  WorkReport report{kind, site.index()};
+  for (const DataUnit& part : parts) report.total += part.token_count();
+  if (listener) listener(report);
+  LossSum all;
+  for (const DataUnit& part : parts) {
+    HIPPOCRYPT_TRY(const LossSum sum, site.trainer().sum_losses(values, part.sequences));
+    all.loss += sum.loss;
+    all.tokens += sum.tokens;
+    report.tokens = part.token_count();
+    report.done += report.tokens;
+    if (listener) listener(report);
+  }
+  return all.mean();
+}
+
+}  // namespace hippocrypt::federation

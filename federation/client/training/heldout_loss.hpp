@@ -1,0 +1,17 @@
+#pragma once
+// The loss on a hospital's held-out notes, with reports of progress.
+
+#include <vector>
+
+#include "federation/client/local_site.hpp"
+#include "federation/client/training/work_report.hpp"
+
+namespace hippocrypt::federation {
+
+/// Returns the mean loss of a learned token, without the notes whose loss is not finite.
+/// Local compute takes the notes in parts and reports
+/// after each; a blind server gets them in one padded batch. Errors: those of the oracle.
+Result<double> heldout_loss_of(LocalSite& site, const std::vector<float>& values, WorkKind kind,
+                               const WorkListener& listener);
+
+}  // namespace hippocrypt::federation

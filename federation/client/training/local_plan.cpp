@@ -1,0 +1,109 @@
+#include "federation/client/training/local_plan.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "federation/adapter/adapter_factory.hpp"
+#include "federation/client/data/dealt_notes.hpp"
+#include "federation/client/data/participants.hpp"
+#include "federation/client/state/account_check.hpp"
+#include "federation/client/training/capped_noise.hpp"
+#include "federation/client/training/lot_packing.hpp"
+#include "privacy/accounting/overflow.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+/// The probability that a lot overflows, as it is charged: the same for every hospital and all
+/// patients. `probability` is this hospital's own. Errors: invalid_config when that is larger.
+Result<double> overflow_of(const privacy::DpSgdParams& params, double probability,
+                           std::uint64_t steps) {
+  if (!(params.noise_multiplier > 0)) return probability;  // without noise no delta is claimed
+  const double charged = privacy::charged_overflow(params.delta, steps);
+  if (probability <= charged) return charged;
+  return Error{
+      Errc::invalid_config,
+      fmt::format(
+          "lots are too large for their tiles: units would be dropped often enough "
+          "to add {:.2g} to delta = {:g}; set privacy.patients to a round number, from which "
+          "the room follows, or raise encryption.train_tiles or training.accumulate, or "
+          "lower privacy.sampling_rate or training.max_patient_tokens",
+          privacy::overflow_delta(probability, steps), params.delta)};
+}
+
+/// The configured constants. Errors: those of overflow_of.
+Result<privacy::DpSgdParams> dp_params(const FederationConfig& config, std::size_t index,
+                                       const std::vector<DataUnit>& units, bool is_capped) {
+  privacy::DpSgdParams params = configured_params(config, index, is_capped);
+  const std::uint64_t steps = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
+  const auto tokens = token_counts(units);
+  const privacy::LotLimits limits{step_room(config.training, config.encryption).lot_capacity(),
+                                  config.training.max_patient_tokens};
+  HIPPOCRYPT_TRY(const auto bound,
+                 privacy::overflow_probability(tokens, params.sampling_rate, limits));
+  HIPPOCRYPT_TRY(params.overflow_probability, overflow_of(params, bound.probability, steps));
+  return params;
+}
+
+}  // namespace
+
+privacy::DpSgdParams configured_params(const FederationConfig& config, std::size_t index,
+                                       bool is_capped) {
+  const auto& privacy = config.privacy;
+  privacy::DpSgdParams params;
+  params.sampling_rate = privacy.sampling_rate;
+  params.noise_multiplier = privacy.noise_multiplier;
+  params.clip = privacy.clip;
+  params.expected_lot = privacy.expected_lot;
+  params.delta = privacy.delta;
+  params.budget = config.budget_of(config.hospitals[index]);
+  const std::uint64_t steps = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
+  params.clipping = privacy.clipping;
+  params.adaptive = {privacy.clip_quantile, privacy.clip_learning_rate, privacy.clip_count_noise};
+  params.noise_schedule = {privacy.noise_schedule, privacy.final_noise_multiplier, steps,
+                           privacy.schedule_stages};
+  params.clip_schedule = {privacy.clip_schedule, privacy.final_clip, steps,
+                          privacy.schedule_stages};
+  if (!is_capped) return params;
+  params.relation = privacy::NeighbouringRelation::replace_one;
+  params.noise_multiplier = capped_noise_multiplier(config, params.budget);
+  return params;
+}
+
+TextCodec text_codec(const model::ModelBundle& bundle) {
+  return {bundle.tokenizer, bundle.special, model::detect_chat_style(bundle.chat_template)};
+}
+
+TextCodec text_codec(const model::ModelText& text) {
+  return {text.tokenizer, text.special, model::detect_chat_style(text.chat_template)};
+}
+
+std::size_t eval_capacity(const EncryptionConfig& encryption) {
+  return std::size_t{encryption.eval_tiles} * encryption.tile_tokens;
+}
+
+Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t index,
+                                  TextCodec codec, const model::ModelConfig& model_config,
+                                  const notes::NoteFile* dealt) {
+  codec.deidentify = config.privacy.deidentify;
+  HIPPOCRYPT_TRY(auto notes,
+                 dealt != nullptr ? Result<notes::NoteFile>{*dealt} : notes_of(config, index));
+  HIPPOCRYPT_TRY(auto chosen, choose_participants(config, index, notes));
+  HIPPOCRYPT_TRY(auto data,
+                 make_hospital_data(std::move(notes), config.hospitals[index].notes.string(), codec,
+                                    config.training, config.privacy.unit, model_config->max_context,
+                                    eval_capacity(config.encryption)));
+  data.report.patients_beyond = chosen.beyond_cap;
+  data.report.outside_share = chosen.outside_share;
+  data.report.warnings =
+      training_warnings(config, data.report, data.train.size(), model_config->max_context);
+  for (const std::string& warning : {chosen.advice, bypassed_account_warning(config, index)}) {
+    if (!warning.empty()) data.report.warnings.push_back(warning);
+  }
+  HIPPOCRYPT_TRY(const auto params, dp_params(config, index, data.train, chosen.beyond_cap > 0));
+  HIPPOCRYPT_TRY(auto adapter, make_initial_adapter(config, model_config));
+  return LocalPlan{std::move(data), params, std::move(adapter), std::move(chosen.identity)};
+}
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,196 @@
+#include "federation/client/training/local_trainer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+#include "model/lora/unit_gradient.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+std::size_t size_of(const model::LoraAdapter& adapter, model::Trainable trainable) {
+  const auto sizes = model::layer_sizes(adapter, trainable);
+  return std::accumulate(sizes.begin(), sizes.end(), std::size_t{0});
+}
+
+}  // namespace
+
+Result<std::unique_ptr<LocalTrainer>> LocalTrainer::create(LocalTrainerParts parts) {
+  const TrainingConfig& training = parts.options.training;
+  const bool alternates = parts.options.alternate_every > 0;
+  const std::size_t size =
+      size_of(parts.adapter, alternates ? model::Trainable::b_only : parts.options.trainable);
+  HIPPOCRYPT_TRY(auto optimizer, LocalOptimizer::create(training, size));
+  HIPPOCRYPT_TRY(auto schedule,
+                 model::Schedule::create({training.schedule, training.learning_rate,
+                                          training.final_learning_rate, training.warmup_steps,
+                                          parts.options.total_steps}));
+  return std::unique_ptr<LocalTrainer>{
+      new LocalTrainer{std::move(parts), std::move(optimizer), schedule}};
+}
+
+LocalTrainer::LocalTrainer(LocalTrainerParts parts, LocalOptimizer optimizer,
+                           model::Schedule schedule)
+    : options_{std::move(parts.options)},
+      oracle_{parts.oracle},
+      transformer_{
+          parts.config, parts.weights, parts.oracle, {options_.threads, nullptr, options_.head}},
+      adapter_{std::move(parts.adapter)},
+      units_{std::move(parts.units)},
+      engine_{parts.engine},
+      unit_tokens_{token_counts(units_)},
+      optimizer_{std::move(optimizer)},
+      drift_{options_.aggregation, size_of(adapter_, options_.trainable)},
+      schedule_{schedule},
+      optimized_{active_at(0)} {}
+
+model::Trainable LocalTrainer::active_at(std::uint64_t step) const {
+  if (options_.alternate_every == 0) return options_.trainable;
+  const bool odd = step / options_.alternate_every % 2 == 1;
+  return odd ? model::Trainable::a_only : model::Trainable::b_only;
+}
+
+Status LocalTrainer::turn_to(std::uint64_t step) {
+  const model::Trainable active = active_at(step);
+  if (active == optimized_) return {};
+  HIPPOCRYPT_TRY(optimizer_, LocalOptimizer::create(options_.training, size_of(adapter_, active)));
+  optimized_ = active;
+  return {};
+}
+
+void LocalTrainer::move(std::vector<float>& values, std::span<const float> gradient,
+                        double learning_rate) {
+  std::vector<float> moved(gradient.size());
+  model::gather<float>(adapter_, optimized_, moved);
+  std::vector<float> corrected(gradient.begin(), gradient.end());
+  drift_.correct(moved, corrected, learning_rate);
+  optimizer_.step(moved, corrected, learning_rate);
+  model::scatter<float>(moved, optimized_, adapter_);
+  model::gather<float>(adapter_, options_.trainable, values);
+}
+
+Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_t index,
+                                      std::vector<float>& values) {
+  HIPPOCRYPT_TRY_VOID(turn_to(index));
+  if (options_.before_lot) options_.before_lot(index);
+  HIPPOCRYPT_TRY(const auto lot, round.next_lot({unit_tokens_, options_.room.lot_capacity()}));
+  model::scatter<float>(values, options_.trainable, adapter_);
+  auto accumulator = round.accumulator(model::layer_sizes(adapter_, optimized_));
+  StepReport report;
+  report.learning_rate = schedule_.at(index);
+  const auto began = std::chrono::steady_clock::now();
+  HIPPOCRYPT_TRY(report.loss, add_lot(lot, accumulator));
+  report.work = std::chrono::steady_clock::now() - began;
+  report.rejected = accumulator.rejected();
+  rejected_units_ += report.rejected;
+  report.clipped = accumulator.clipped();
+  report.clip = accumulator.rule().clip;
+  std::vector<float> gradient(accumulator.size());
+  round.privatize(std::move(accumulator), gradient, options_.threads);
+  if (keep_update_) HIPPOCRYPT_TRY_VOID(keep_update_(index, gradient, round.clip()));
+  move(values, gradient, report.learning_rate);
+  ++steps_done_;
+  for (const std::size_t unit : lot) report.tokens += unit_tokens_[unit];
+  return report;
+}
+
+Status LocalTrainer::take_steps(const Stretch& stretch, std::vector<float>& values,
+                                const std::atomic<bool>& stop, const StepCallback& on_step) {
+  HIPPOCRYPT_TRY(auto permit,
+                 engine_.begin_round(stretch.round, stretch.count, stretch.first_step));
+  for (std::uint64_t k = 0; k < stretch.count; ++k) {
+    if (stop) return Error{Errc::cancelled, "stopped by the user"};
+    HIPPOCRYPT_TRY_VOID(check_converging(values));
+    HIPPOCRYPT_TRY(StepReport report, step(permit, stretch.first_step + k, values));
+    report.step = k + 1;
+    on_step(report);
+    if (constant_time_) HIPPOCRYPT_TRY_VOID(constant_time_->wait_after(report.work));
+  }
+  return {};
+}
+
+Result<std::vector<float>> LocalTrainer::train_round(std::uint32_t round, std::uint32_t steps,
+                                                     const std::vector<float>& global,
+                                                     const std::atomic<bool>& stop,
+                                                     const StepCallback& on_step,
+                                                     const KeptSteps& kept) {
+  const std::uint64_t first_step = (std::uint64_t{std::max(round, 1U)} - 1) * steps;
+  HIPPOCRYPT_TRY(std::vector<float> values, begin_round(round, global, first_step));
+  std::uint64_t done = 0;
+  if (kept) {
+    HIPPOCRYPT_TRY(done, kept(values));
+  }
+  if (done < steps) {
+    HIPPOCRYPT_TRY_VOID(
+        take_steps({round, first_step + done, steps - done}, values, stop, [&](StepReport report) {
+          report.step += done;
+          on_step(report);
+        }));
+  }
+  // The aggregator would refuse such an update; here the cause is known.
+  HIPPOCRYPT_TRY_VOID(check_converging(values));
+  return drift_.finish_round(values);
+}
+
+Result<std::vector<float>> LocalTrainer::begin_round(std::uint32_t round,
+                                                     const std::vector<float>& global,
+                                                     std::uint64_t step) {
+  HIPPOCRYPT_TRY(auto values, drift_.begin_round(round, global));
+  if (!drift_.wants_anchor()) return values;
+  HIPPOCRYPT_TRY_VOID(turn_to(step));
+  model::scatter<float>(values, options_.trainable, adapter_);
+  std::vector<float> anchor(optimizer_.size());
+  model::gather<float>(adapter_, optimized_, anchor);
+  drift_.set_anchor(std::move(anchor));
+  return values;
+}
+
+std::vector<std::string> LocalTrainer::take_warnings() {
+  std::vector<std::string> warnings;
+  const auto add = [&warnings](std::uint64_t count, const char* what, const char* effect) {
+    if (count == 0) return;
+    warnings.push_back(fmt::format(
+        "warning: NaN or infinity arose in {} of the {}, which {}; if the training has diverged, "
+        "lower training.learning_rate",
+        count, what, effect));
+  };
+  add(std::exchange(rejected_units_, 0), "patients' gradients", "counted as zero");
+  add(std::exchange(rejected_heldout_, 0), "held-out notes", "the loss leaves out");
+  std::string late = constant_time_ ? constant_time_->take_warning() : "";
+  if (!late.empty()) warnings.push_back(std::move(late));
+  return warnings;
+}
+
+Status LocalTrainer::replay(std::uint64_t step, std::span<const float> update,
+                            std::vector<float>& values) {
+  HIPPOCRYPT_TRY_VOID(turn_to(step));
+  if (update.size() != optimizer_.size()) {
+    return Error{Errc::mismatch, "the journal's update does not have the adapter's size"};
+  }
+  model::scatter<float>(values, options_.trainable, adapter_);
+  move(values, update, schedule_.at(step));
+  ++steps_done_;
+  return {};
+}
+
+Status LocalTrainer::restore(OptimizerState state, std::uint64_t steps_done,
+                             std::uint64_t next_step) {
+  // It was saved after the last step that was taken, and is of what that step trained.
+  const model::Trainable active = active_at(next_step > 0 ? next_step - 1 : 0);
+  HIPPOCRYPT_TRY(optimizer_, LocalOptimizer::restore(options_.training, size_of(adapter_, active),
+                                                     std::move(state)));
+  optimized_ = active;
+  steps_done_ = steps_done;
+  return {};
+}
+
+model::LoraAdapter LocalTrainer::adapter_of(const std::vector<float>& values) const {
+  model::LoraAdapter adapter = adapter_;
+  model::scatter<float>(values, options_.trainable, adapter);
+  return adapter;
+}
+
+}  // namespace hippocrypt::federation

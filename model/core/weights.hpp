@@ -1,0 +1,174 @@
+#pragma once
+// Weights of a Llama-family model, split by who holds them: the frozen matrices of the blocks
+// belong to the blind server (and to the plain oracles), the rest to every hospital.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "base/gemm/packed_matrix.hpp"
+#include "base/matrix.hpp"
+#include "base/sha256.hpp"
+#include "base/shared_bytes.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/config.hpp"
+
+namespace hippocrypt::model {
+
+/// blocks[b][group] is the stacked matrix W (out_features(group), in_features(group)).
+template <class T>
+struct BaseWeightsT {
+  std::vector<std::array<MatrixT<T>, linear_group_count>> blocks;
+  MatrixT<T> head;  ///< (vocab, hidden) where oracles are to offer it (offer_head()), else empty
+  /// out_gate_up and down_qkv of each block after offer_composed(), else empty.
+  std::vector<std::array<MatrixT<T>, 2>> composed = {};
+
+  const MatrixT<T>& at(LinearSite site) const {
+    if (site.group == LinearGroup::head) return head;
+    if (is_composed(site.group))
+      return composed.at(site.block)[site.group == LinearGroup::down_qkv];
+    return blocks.at(site.block)[static_cast<std::size_t>(site.group)];
+  }
+  MatrixT<T>& at(LinearSite site) {
+    if (site.group == LinearGroup::head) return head;
+    if (is_composed(site.group))
+      return composed.at(site.block)[site.group == LinearGroup::down_qkv];
+    return blocks.at(site.block)[static_cast<std::size_t>(site.group)];
+  }
+};
+using BaseWeights = BaseWeightsT<float>;
+
+/// The vectors that blocks have beside their frozen matrices, in the order of hashes and files.
+enum class BlockVector : std::uint8_t {
+  attention_norm,
+  ffn_norm,
+  qkv_bias,
+  q_norm,
+  k_norm,
+  post_attention_norm,
+  post_ffn_norm
+};
+inline constexpr std::array block_vectors{
+    BlockVector::attention_norm, BlockVector::ffn_norm, BlockVector::qkv_bias,
+    BlockVector::q_norm,         BlockVector::k_norm,   BlockVector::post_attention_norm,
+    BlockVector::post_ffn_norm};
+/// The name of its member of ClientWeightsT.
+const char* to_string(BlockVector vector);
+/// Whether a model of this shape has it.
+bool has_vector(BlockVector vector, const ModelLiteral& model);
+/// How many values a block of this shape has of it; 0: the model has none.
+std::size_t size_of(BlockVector vector, const ModelConfig& config);
+
+/// How many values a model of some shape has.
+struct ParameterCounts {
+  std::uint64_t frozen = 0;  ///< the blocks' matrices: the blind server's
+  std::uint64_t embedding = 0;
+  std::uint64_t head = 0;  ///< 0 when tied
+  std::uint64_t rest = 0;  ///< gains and biases
+  std::uint64_t client() const { return embedding + head + rest; }
+  std::uint64_t total() const { return frozen + client(); }
+};
+ParameterCounts parameter_counts(const ModelConfig& config);
+
+inline constexpr std::size_t packed_head_rows = 2048;
+
+/// What a hospital needs besides the oracle. Gradients with respect to it have the same type.
+template <class T>
+struct ClientWeightsT {
+  MatrixT<T> embedding;                        ///< (vocab, hidden)
+  std::vector<std::vector<T>> attention_norm;  ///< per block, hidden gains
+  std::vector<std::vector<T>> ffn_norm;        ///< per block, hidden gains
+  std::vector<T> final_norm;                   ///< hidden gains
+  MatrixT<T> head;                             ///< (vocab, hidden); empty when tied
+  /// Per block, out_features(qkv) values; no blocks when the model has none. The server does not
+  /// know them: they are added after its product is decrypted.
+  std::vector<std::vector<T>> qkv_bias;
+  /// Per block, the head_dim gains of every head of q and of k; no blocks without qk_norm.
+  std::vector<std::vector<T>> q_norm, k_norm;
+  /// Per block, hidden gains; no blocks without post_norms.
+  std::vector<std::vector<T>> post_attention_norm, post_ffn_norm;
+
+  /// A hospital's part and a packed model leave both tables in their file, and `embedding` and
+  /// `head` are empty.
+  struct MappedTables {
+    SharedBytes file;
+    ConstMatrixViewT<T> embedding, head;
+  };
+  std::optional<MappedTables> mapped = {};
+  /// A packed model has the head once more, in pieces of packed_head_rows that lie in that file.
+  std::vector<PackedMatrix> packed_head = {};
+
+  ConstMatrixViewT<T> embedding_table() const {
+    return mapped ? mapped->embedding : embedding.view();
+  }
+  ConstMatrixViewT<T> head_table() const { return mapped ? mapped->head : output_head().view(); }
+  const MatrixT<T>& output_head() const { return head.size() == 0 ? embedding : head; }
+  /// Per block; no blocks when the model has none.
+  std::vector<std::vector<T>>& of(BlockVector vector) { return this->*member(vector); }
+  const std::vector<std::vector<T>>& of(BlockVector vector) const { return this->*member(vector); }
+
+ private:
+  static std::vector<std::vector<T>> ClientWeightsT::*member(BlockVector vector) {
+    switch (vector) {
+      case BlockVector::attention_norm:
+        return &ClientWeightsT::attention_norm;
+      case BlockVector::ffn_norm:
+        return &ClientWeightsT::ffn_norm;
+      case BlockVector::qkv_bias:
+        return &ClientWeightsT::qkv_bias;
+      case BlockVector::q_norm:
+        return &ClientWeightsT::q_norm;
+      case BlockVector::k_norm:
+        return &ClientWeightsT::k_norm;
+      case BlockVector::post_attention_norm:
+        return &ClientWeightsT::post_attention_norm;
+      case BlockVector::post_ffn_norm:
+        return &ClientWeightsT::post_ffn_norm;
+    }
+    check_failed(__FILE__, __LINE__, "block vector");
+  }
+};
+using ClientWeights = ClientWeightsT<float>;
+
+struct Model {
+  ModelConfig config;
+  BaseWeights base;
+  ClientWeights client;
+};
+
+/// Copies the output head to the base weights, so that an oracle made of them offers it.
+void offer_head(Model& model);
+
+/// int8 weights: W[r][c] ≈ row_scale[r]·values[r·cols + c], values in [-127, 127].
+struct QuantizedMatrix {
+  std::size_t rows = 0, cols = 0;
+  std::vector<std::int8_t> values;
+  std::vector<float> row_scale;
+};
+
+/// Symmetric, per row: row_scale = max|W_r| / 127 (0 for a zero row). Errors: not_finite.
+Result<QuantizedMatrix> quantize_rows(ConstMatrixView weights);
+
+/// All zero, of the shapes that `config` asks for (gradient sinks); no head in the base.
+template <class T>
+BaseWeightsT<T> zero_base_weights(const ModelConfig& config);
+template <class T>
+ClientWeightsT<T> zero_client_weights(const ModelConfig& config);
+
+/// The same values in another type (double and complex copies serve gradient checks).
+template <class T>
+BaseWeightsT<T> convert_base(const BaseWeights& weights);
+template <class T>
+ClientWeightsT<T> convert_client(const ClientWeights& weights);
+
+/// Whether every vector that the config asks for has a value for each block, and no other has one.
+template <class T>
+bool has_all_vectors(const ClientWeightsT<T>& weights, const ModelConfig& config);
+
+/// Errors: mismatch when a matrix or gain vector does not have the shape that the config asks for;
+/// not_finite when one holds NaN or infinity.
+Status check_weights(const Model& model);
+
+}  // namespace hippocrypt::model

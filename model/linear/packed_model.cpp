@@ -1,0 +1,108 @@
+#include "model/linear/packed_model.hpp"
+
+#include <algorithm>
+
+#include "base/byte_reader.hpp"
+
+namespace hippocrypt::model {
+namespace {
+
+constexpr std::uint64_t least_packed_weights = std::uint64_t{1} << 24;
+/// Up to this PackedWeights::coarse_error, single bytes give LoRA gradients a cosine of 0.996 with
+/// those of float32 (docs/decisions/028-packed-weights.md).
+constexpr float most_coarse_error = 0.055F;
+
+/// Later layers amplify the errors of the first ones, so the first third gets a second byte for
+/// each weight, as far as that takes little memory.
+Precision finest_precision(const ModelConfig& config, std::size_t block) {
+  constexpr std::uint64_t most_second_bytes = std::uint64_t{1} << 28;
+  const std::uint64_t fitting =
+      most_second_bytes / (parameter_counts(config).frozen / config->blocks);
+  return block < std::min<std::uint64_t>(fitting, config->blocks / 3) ? Precision::wide_both
+                                                                      : Precision::wide_inputs;
+}
+
+/// The most frequent words have most of the probability, so their logits matter most.
+Precision head_precision(std::size_t row) {
+  return row < 4 * packed_head_rows ? Precision::wide_both : Precision::bytes;
+}
+
+Result<ConstMatrixView> take_table(ByteReader& reader, const ModelConfig& config) {
+  HIPPOCRYPT_TRY(const ByteView bytes, reader.take(config->vocab * config->hidden * sizeof(float)));
+  return ConstMatrixView{static_cast<const float*>(static_cast<const void*>(bytes.data())),
+                         config->vocab, config->hidden};
+}
+
+Status read_client(ByteReader& reader, const ModelConfig& config, const SharedBytes& bytes,
+                   ClientWeights& client) {
+  HIPPOCRYPT_TRY(const ConstMatrixView embedding, take_table(reader, config));
+  client.mapped = ClientWeights::MappedTables{bytes, embedding, embedding};
+  if (!config->tied_head) {
+    HIPPOCRYPT_TRY(client.mapped->head, take_table(reader, config));
+  }
+  for (const BlockVector vector : block_vectors) {
+    if (!has_vector(vector, config.literal())) continue;
+    client.of(vector).resize(config->blocks);
+    for (auto& values : client.of(vector)) {
+      HIPPOCRYPT_TRY(values, reader.read_list<float>(size_of(vector, config)));
+    }
+  }
+  HIPPOCRYPT_TRY(client.final_norm, reader.read_list<float>(config->hidden));
+  return {};
+}
+
+}  // namespace
+
+bool gains_by_packing(const ModelConfig& config) {
+  return parameter_counts(config).frozen >= least_packed_weights;
+}
+
+std::vector<PackedLayout> packed_layouts(const ModelConfig& config) {
+  std::vector<PackedLayout> layouts;
+  for (const LinearSite site : linear_sites(0, config->blocks)) {
+    layouts.emplace_back(config.out_features(site.group), config.in_features(site.group),
+                         finest_precision(config, site.block));
+  }
+  for (std::size_t row = 0; row < config->vocab; row += packed_head_rows) {
+    layouts.emplace_back(std::min(packed_head_rows, config->vocab - row), config->hidden,
+                         head_precision(row));
+  }
+  return layouts;
+}
+
+std::uint64_t packed_model_bytes(const ModelConfig& config) {
+  std::uint64_t bytes =
+      (parameter_counts(config).client() + 1) * sizeof(float) + 2 * sizeof(Hash256);
+  for (const PackedLayout& layout : packed_layouts(config)) bytes += layout.size;
+  return bytes;
+}
+
+Result<PackedModel> view_packed_model(const ModelConfig& config, const SharedBytes& bytes) {
+  if (bytes->size() != packed_model_bytes(config)) {
+    return Error{Errc::malformed, "a packed model does not have the size of its shape"};
+  }
+  PackedModel model{{}, {bytes, {}}};
+  HIPPOCRYPT_TRY(model.weights.coarse_error, ByteReader{bytes->last(sizeof(float))}.read<float>());
+  const bool is_coarse = model.weights.coarse_error <= most_coarse_error;
+  ByteReader reader{*bytes};
+  for (const PackedLayout& layout : packed_layouts(config)) {
+    HIPPOCRYPT_TRY(const ByteView own, reader.take(layout.size));
+    HIPPOCRYPT_TRY(const PackedMatrix matrix,
+                   is_coarse ? view_coarsely(own, layout) : PackedMatrix::view(own, layout));
+    const bool is_head = model.weights.matrices.size() == config->blocks * linear_group_count;
+    (is_head ? model.client.packed_head : model.weights.matrices).push_back(matrix);
+  }
+  HIPPOCRYPT_TRY_VOID(read_client(reader, config, bytes, model.client));
+  for (Hash256* hash : {&model.weights.fingerprint, &model.weights.identity}) {
+    HIPPOCRYPT_TRY(const ByteView own, reader.take(hash->size()));
+    std::ranges::copy(own, hash->begin());
+  }
+  return model;
+}
+
+Result<PackedMatrix> view_coarsely(ByteView bytes, const PackedLayout& layout) {
+  const PackedLayout coarse{layout.rows, layout.cols, Precision::bytes};
+  return PackedMatrix::view(bytes.first(coarse.size), coarse);
+}
+
+}  // namespace hippocrypt::model

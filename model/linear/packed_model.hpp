@@ -1,0 +1,49 @@
+#pragma once
+// A model in the form in which local products are fastest (base/gemm/packed_matrix.hpp), as one run
+// of bytes that can be mapped from a file. model_packer.hpp writes it.
+//
+// The bytes hold the four matrices of each layer, the output head in pieces of packed_head_rows,
+// the embedding and an untied head in float32, the gains and biases, two hashes, and the float
+// PackedWeights::coarse_error. Every size is derived from the model's shape.
+
+#include <cstdint>
+#include <vector>
+
+#include "base/gemm/packed_matrix.hpp"
+#include "base/sha256.hpp"
+#include "base/shared_bytes.hpp"
+#include "model/core/weights.hpp"
+
+namespace hippocrypt::model {
+
+/// Whether packing makes a model faster. Smaller ones spend their time elsewhere.
+bool gains_by_packing(const ModelConfig& config);
+
+/// Lists the packed matrices in their order: the layers', then the pieces of the head.
+std::vector<PackedLayout> packed_layouts(const ModelConfig& config);
+/// Returns the size of the packed form.
+std::uint64_t packed_model_bytes(const ModelConfig& config);
+
+/// The frozen matrices of a packed model. Any number of threads may use them.
+struct PackedWeights {
+  SharedBytes bytes;
+  std::vector<PackedMatrix> matrices;  ///< layer after layer, group after group
+  Hash256 fingerprint{};               ///< model_fingerprint() of the float weights
+  Hash256 identity{};                  ///< model_identity() of the float model
+  /// How far logits are off when all layers have Precision::bytes. If that is too far, `matrices`
+  /// have the precision of their layouts.
+  float coarse_error = 0;
+};
+
+struct PackedModel {
+  ClientWeights client;  ///< Its tables and its packed head are views of the bytes.
+  PackedWeights weights;
+};
+
+/// Reads the packed form of this shape; `bytes` are aligned to 64. Errors: malformed.
+Result<PackedModel> view_packed_model(const ModelConfig& config, const SharedBytes& bytes);
+
+/// Views the bytes of a matrix with that layout at Precision::bytes. Errors: malformed.
+Result<PackedMatrix> view_coarsely(ByteView bytes, const PackedLayout& layout);
+
+}  // namespace hippocrypt::model

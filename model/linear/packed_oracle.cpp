@@ -1,0 +1,20 @@
+#include "model/linear/packed_oracle.hpp"
+
+#include "model/linear/plain_oracle.hpp"
+
+namespace hippocrypt::model {
+
+Result<Matrix> PackedOracle::multiply(Transpose transpose, LinearSite site,
+                                      ConstMatrixView x) const {
+  if (!is_of_block(site.group)) {
+    return Error{Errc::unsupported, "packed weights offer only the matrices of the layers"};
+  }
+  const PackedMatrix& w =
+      weights_->matrices.at(site.block * linear_group_count + static_cast<std::size_t>(site.group));
+  Matrix y = Matrix::for_overwrite(transpose == Transpose::no ? w.rows() : w.cols(), x.cols());
+  const bool is_finite = w.multiply(transpose, x, y.view(), threads_);
+  if (!is_finite && !tolerates_non_finite()) return not_finite_input(site, transpose);
+  return y;
+}
+
+}  // namespace hippocrypt::model

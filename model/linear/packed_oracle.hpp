@@ -1,0 +1,33 @@
+#pragma once
+// The local backend of a large model: integer products on packed weights.
+
+#include <cstddef>
+#include <memory>
+
+#include "model/core/linear_oracle.hpp"
+#include "model/linear/packed_model.hpp"
+
+namespace hippocrypt::model {
+
+/// A token's result depends neither on the other tokens nor on the number of threads. Errors:
+/// not_finite, unsupported (the head and composed matrices, which it does not offer).
+class PackedOracle final : public LinearOracle {
+ public:
+  PackedOracle(std::shared_ptr<const PackedWeights> weights, std::size_t threads)
+      : weights_{std::move(weights)}, threads_{threads} {}
+
+  Result<Matrix> forward(LinearSite site, ConstMatrixView x) override {
+    return multiply(Transpose::no, site, x);
+  }
+  Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override {
+    return multiply(Transpose::yes, site, dy);
+  }
+
+ private:
+  Result<Matrix> multiply(Transpose transpose, LinearSite site, ConstMatrixView x) const;
+
+  std::shared_ptr<const PackedWeights> weights_;
+  std::size_t threads_;
+};
+
+}  // namespace hippocrypt::model

@@ -1,0 +1,67 @@
+#include "model/linear/sample_pass.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "model/core/numeric.hpp"
+#include "model/linear/plain_oracle.hpp"
+#include "model/transformer/block.hpp"
+#include "model/transformer/head.hpp"
+
+namespace hippocrypt::model {
+namespace {
+
+/// Passes the products of one layer on and notes what goes in.
+class RecordingOracle final : public LinearOracle {
+ public:
+  RecordingOracle(LinearOracle& inner, BlockInputs& inputs) : inner_{inner}, inputs_{inputs} {}
+  Result<Matrix> forward(LinearSite site, ConstMatrixView x) override {
+    Matrix& copy = inputs_.at(static_cast<std::size_t>(site.group));
+    copy = Matrix::for_overwrite(x.rows(), x.cols());
+    for (std::size_t r = 0; r < x.rows(); ++r) std::ranges::copy(x.row(r), copy.row(r).begin());
+    return inner_.forward(site, x);
+  }
+  Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override {
+    return inner_.backward(site, dy);
+  }
+
+ private:
+  LinearOracle& inner_;
+  BlockInputs& inputs_;
+};
+
+}  // namespace
+
+SamplePass::SamplePass(const Model& model, Batch batch, std::size_t threads)
+    : model_{model},
+      threads_{threads},
+      batch_{std::move(batch)},
+      stream_{embed<float>(model.client.embedding_table(), batch_.tokens)} {
+  scale_embeddings<float>(model.config, stream_);
+}
+
+Result<BlockInputs> SamplePass::next_block() {
+  PlainFp32Oracle plain{model_.base, threads_};
+  return next_block(plain);
+}
+
+Result<BlockInputs> SamplePass::next_block(LinearOracle& oracle) {
+  BlockInputs inputs;
+  RecordingOracle recorder{oracle, inputs};
+  const BlockRopesT<float> ropes{model_.config, batch_.tokens.size()};
+  const BlockContextT<float> context{model_.config,    model_.client, recorder,  nullptr,
+                                     batch_.sequences, ropes,         {threads_}};
+  HIPPOCRYPT_TRY(stream_, block_forward<float>(context, block_++, std::move(stream_), nullptr));
+  return inputs;
+}
+
+Result<Matrix> SamplePass::head_input(const Model& model) const {
+  Matrix h{stream_.rows(), stream_.cols()};
+  std::vector<float> inverse_rms(h.cols());
+  rms_norm_forward<float>(stream_, model.client.final_norm, model.config->rms_epsilon, h.view(),
+                          inverse_rms);
+  if (all_finite(std::as_const(h).view())) return h;
+  return Error{Errc::not_finite, "the model's activations overflow; its weights may be damaged"};
+}
+
+}  // namespace hippocrypt::model

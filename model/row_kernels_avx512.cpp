@@ -1,2 +1,0 @@
-#define HIPPOCRYPT_ROW_ISA avx512
-#include "model/row_kernels.inl"

@@ -1,2 +1,0 @@
-#define HIPPOCRYPT_ROW_ISA portable
-#include "model/row_kernels.inl"

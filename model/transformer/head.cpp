@@ -1,0 +1,369 @@
+#include "model/transformer/head.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <complex>
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "base/gemm/gemm.hpp"
+#include "base/gemm/gemm_int16.hpp"
+#include "base/parallel.hpp"
+#include "model/core/numeric.hpp"
+#include "model/core/weights.hpp"
+#include "model/transformer/chunked_softmax.hpp"
+
+namespace hippocrypt::model {
+namespace {
+
+/// Tokens whose logits exist together: at most about 2^24 values, 64 MiB of floats, in equal
+/// blocks.
+std::size_t block_tokens(std::size_t vocab, std::size_t tokens) {
+  const std::size_t most = std::clamp<std::size_t>((std::size_t{1} << 24) / vocab, 16, 512);
+  const std::size_t blocks = (tokens + most - 1) / most;
+  return std::min(tokens, ((tokens + blocks - 1) / blocks + 15) / 16 * 16);
+}
+
+template <class T>
+MatrixT<T> gather_columns(ConstMatrixViewT<T> x, std::span<const std::size_t> columns) {
+  MatrixT<T> out{x.rows(), columns.size()};
+  for (std::size_t r = 0; r < x.rows(); ++r) {
+    for (std::size_t c = 0; c < columns.size(); ++c) out(r, c) = x(r, columns[c]);
+  }
+  return out;
+}
+
+/// A smaller head takes too little of a step to be worth rounding.
+constexpr std::size_t least_rounded_weights = std::size_t{1} << 22;
+
+/// Multiplies by chunks of the head's rows, in the fastest way that is allowed.
+template <class T>
+class ChunkedHead {
+ public:
+  ChunkedHead(ConstMatrixViewT<T> table, const HeadProducts& products)
+      : table_{table}, packed_{products.packed} {
+    const bool is_large = table.rows() * table.cols() >= least_rounded_weights;
+    if (products.may_round && is_large) kernel_ = int16_kernel();
+  }
+
+  ConstMatrixViewT<T> table() const { return table_; }
+  bool is_packed() const { return !packed_.empty(); }
+  /// Returns the rows that one thread takes at a time.
+  std::size_t chunk_rows() const {
+    return is_packed() ? packed_head_rows : std::max<std::size_t>(512, (table_.rows() + 15) / 16);
+  }
+
+  /// Writes op(the chunk that begins at row `first`)·x. A column that is not finite becomes NaN.
+  void multiply(Transpose transpose, std::size_t first, ConstMatrixViewT<T> x,
+                MatrixViewT<T> to) const {
+    const auto rows = table_.row_block(first, std::min(chunk_rows(), table_.rows() - first));
+    if constexpr (std::is_same_v<T, float>) {
+      if (is_packed()) {
+        packed_[first / packed_head_rows].multiply(transpose, x, to);
+        return;
+      }
+      if (kernel_ != nullptr) return gemm_int16(*kernel_, transpose, rows, x, to);
+    }
+    gemm<T>(transpose, rows, Transpose::no, x, to);
+  }
+
+ private:
+  ConstMatrixViewT<T> table_;
+  std::span<const PackedMatrix> packed_;
+  gemm_kernels::Int16Kernel* kernel_ = nullptr;
+};
+
+std::vector<std::size_t> head_tokens(const Batch& batch) {
+  std::vector<std::size_t> out;
+  for (std::size_t t = 0; t < batch.loss_weight.size(); ++t) {
+    if (batch.head_takes_all || batch.loss_weight[t] != 0.0F) out.push_back(t);
+  }
+  return out;
+}
+
+}  // namespace
+
+template <class T>
+MatrixT<T> embed(ConstMatrixViewT<T> embedding, std::span<const std::uint32_t> tokens) {
+  MatrixT<T> x{embedding.cols(), tokens.size()};
+  for (std::size_t r = 0; r < x.rows(); ++r) {
+    for (std::size_t t = 0; t < tokens.size(); ++t) x(r, t) = embedding(tokens[t], r);
+  }
+  return x;
+}
+
+template <class T>
+void scale_embeddings(const ModelConfig& config, MatrixT<T>& x) {
+  if (config->embedding_scale == 1.0) return;
+  const T scale = from_double<T>(config->embedding_scale);
+  for (T& value : x.values()) value *= scale;
+}
+
+template <class T>
+void embed_backward(ConstMatrixViewT<T> dx, std::span<const std::uint32_t> tokens,
+                    MatrixT<T>& gradient) {
+  HIPPOCRYPT_CHECK(dx.cols() == tokens.size() && dx.rows() == gradient.cols());
+  for (std::size_t r = 0; r < dx.rows(); ++r) {
+    for (std::size_t t = 0; t < tokens.size(); ++t) gradient(tokens[t], r) += dx(r, t);
+  }
+}
+
+namespace {
+
+/// Weighted tokens [begin, begin + count) of a batch, on their way through the head.
+template <class T>
+class HeadBlock {
+ public:
+  HeadBlock(const ChunkedHead<T>& head, ConstMatrixViewT<T> x, const Batch& batch,
+            std::span<const std::size_t> columns, MatrixT<T>& logits, std::size_t threads)
+      : head_{head},
+        columns_{columns},
+        threads_{threads},
+        rows_{head.chunk_rows()},
+        chunks_{(head.table().rows() + rows_ - 1) / rows_},
+        inputs_{gather_columns(x, columns)},
+        logits_{logits.data(), head.table().rows(), columns.size(), columns.size()},
+        softmax_{chunks_, columns.size()},
+        nll_(columns.size()) {
+    for (const std::size_t column : columns) {
+      // A token of weight 0 may have no next one, and its target does not matter.
+      targets_.push_back(batch.tokens[std::min(column + 1, batch.tokens.size() - 1)]);
+      weights_.push_back(from_float<T>(batch.loss_weight[column]));
+      HIPPOCRYPT_CHECK(targets_.back() < head.table().rows());
+    }
+  }
+
+  const MatrixT<T>& inputs() const { return inputs_; }
+  const std::vector<T>& nll() const { return nll_; }
+  const std::vector<T>& weights() const { return weights_; }
+
+  /// product(first row, rows, to) writes these rows of the block's logits.
+  template <class Product>
+  void forward(const Product& product) {
+    std::vector<T> target_logits(columns_.size());
+    for_each_chunk([&](std::size_t chunk, std::size_t first, std::size_t rows) {
+      const MatrixViewT<T> part = logits_.row_block(first, rows);
+      product(first, rows, part);
+      for_each_target(first, rows,
+                      [&](std::size_t c) { target_logits[c] = logits_(targets_[c], c); });
+      softmax_.exponentiate(chunk, part);
+    });
+    softmax_.join(nll_);
+    for (std::size_t c = 0; c < nll_.size(); ++c) nll_[c] -= target_logits[c];
+  }
+
+  /// After forward().
+  void backward(const HeadSinksT<T>& sinks) {
+    std::vector<MatrixT<T>> parts(chunks_);
+    for_each_chunk([&](std::size_t chunk, std::size_t first, std::size_t rows) {
+      const MatrixViewT<T> d = logits_.row_block(first, rows);
+      softmax_.to_probabilities(chunk, weights_, d);
+      for_each_target(first, rows, [&](std::size_t c) { logits_(targets_[c], c) -= weights_[c]; });
+      parts[chunk] = MatrixT<T>::for_overwrite(inputs_.rows(), columns_.size());
+      if (head_.is_packed()) return multiply_packed(first, d, parts[chunk]);
+      head_.multiply(Transpose::yes, first, d, parts[chunk].view());
+      if (sinks.dhead == nullptr) return;
+      gemm<T>(Transpose::no, d, Transpose::yes, inputs_, sinks.dhead->view().row_block(first, rows),
+              true);
+    });
+    run_ranges(inputs_.rows(), 16, threads_, [&](std::size_t first, std::size_t count) {
+      for (std::size_t r = first; r < first + count; ++r) add_parts(parts, r, *sinks.dx);
+    });
+  }
+
+ private:
+  /// Takes the row of each target in float, since its gradient dwarfs the others in 8 bits.
+  void multiply_packed(std::size_t first, MatrixViewT<T> d, MatrixT<T>& part) const {
+    std::vector<T> own(targets_.size());
+    for_each_target(first, d.rows(),
+                    [&](std::size_t c) { own[c] = std::exchange(d(targets_[c] - first, c), T{}); });
+    head_.multiply(Transpose::yes, first, d, part.view());
+    for_each_target(first, d.rows(), [&](std::size_t c) {
+      const auto row = head_.table().row(targets_[c]);
+      for (std::size_t r = 0; r < row.size(); ++r) part(r, c) += own[c] * row[r];
+    });
+  }
+  /// body(chunk, first row, rows).
+  template <class Body>
+  void for_each_chunk(const Body& body) const {
+    run_ranges(logits_.rows(), rows_, threads_,
+               [&](std::size_t first, std::size_t rows) { body(first / rows_, first, rows); });
+  }
+  template <class Body>
+  void for_each_target(std::size_t first, std::size_t rows, const Body& body) const {
+    for (std::size_t c = 0; c < targets_.size(); ++c) {
+      if (targets_[c] >= first && targets_[c] < first + rows) body(c);
+    }
+  }
+  /// Row r of dx, in the order of the chunks.
+  void add_parts(const std::vector<MatrixT<T>>& parts, std::size_t r, MatrixT<T>& dx) const {
+    for (std::size_t c = 0; c < columns_.size(); ++c) {
+      T sum{};
+      for (const MatrixT<T>& part : parts) sum += part(r, c);
+      dx(r, columns_[c]) = sum;
+    }
+  }
+
+  const ChunkedHead<T>& head_;
+  std::span<const std::size_t> columns_;
+  std::size_t threads_, rows_, chunks_;
+  MatrixT<T> inputs_;  ///< (hidden, tokens of the block)
+  MatrixViewT<T> logits_;
+  ChunkedSoftmaxT<T> softmax_;
+  std::vector<std::uint32_t> targets_;
+  std::vector<T> weights_, nll_;
+};
+
+/// All weighted tokens of a batch, block after block.
+template <class T>
+class HeadPass {
+ public:
+  HeadPass(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const Batch& batch,
+           const HeadSinksT<T>& sinks, std::size_t threads, const HeadProducts& products = {})
+      : head_{head, products}, x_{x}, batch_{batch}, sinks_{sinks}, threads_{threads} {
+    HIPPOCRYPT_CHECK(!head_.is_packed() || sinks.dhead == nullptr);
+    HIPPOCRYPT_CHECK(x.rows() == head.cols() && x.cols() == batch.tokens.size());
+    HIPPOCRYPT_CHECK(sinks.dx != nullptr || sinks.dhead == nullptr);
+    report_.nll.resize(batch.tokens.size());
+    if (sinks.dx != nullptr) *sinks.dx = MatrixT<T>{x.rows(), x.cols()};
+    columns_ = head_tokens(batch);
+    if (columns_.empty()) return;
+    width_ = block_tokens(head.rows(), columns_.size());
+    logits_ = MatrixT<T>::for_overwrite(head.rows(), width_);
+  }
+
+  /// The next weighted tokens below `end`; product(block, columns, first row, rows, to) writes
+  /// these rows of a block's logits.
+  template <class Product>
+  void advance(std::size_t end, const Product& product) {
+    const auto last = std::lower_bound(columns_.begin(), columns_.end(), end);
+    const auto stop = static_cast<std::size_t>(last - columns_.begin());
+    for (; next_ < stop; next_ += std::min(width_, stop - next_)) {
+      const auto columns = std::span{columns_}.subspan(next_, std::min(width_, stop - next_));
+      HeadBlock<T> block{head_, x_, batch_, columns, logits_, threads_};
+      block.forward([&](std::size_t first, std::size_t rows, MatrixViewT<T> to) {
+        product(block, columns, first, rows, to);
+      });
+      add(block, columns);
+      if (sinks_.dx != nullptr) block.backward(sinks_);
+    }
+  }
+
+  const ChunkedHead<T>& head() const { return head_; }
+  LossReportT<T> report() && { return std::move(report_); }
+
+ private:
+  void add(const HeadBlock<T>& block, std::span<const std::size_t> columns) {
+    for (std::size_t c = 0; c < columns.size(); ++c) {
+      if (batch_.loss_weight[columns[c]] == 0.0F) continue;
+      ++report_.predicted;
+      const T nll = block.nll()[c];
+      report_.nll[columns[c]] = nll;
+      report_.weighted_nll +=
+          static_cast<WideT<T>>(block.weights()[c]) * static_cast<WideT<T>>(nll);
+      report_.weight += static_cast<double>(batch_.loss_weight[columns[c]]);
+    }
+  }
+
+  const ChunkedHead<T> head_;
+  const ConstMatrixViewT<T> x_;
+  const Batch& batch_;
+  const HeadSinksT<T>& sinks_;
+  std::size_t threads_;
+  std::vector<std::size_t> columns_;  ///< that the head works on, in order
+  std::size_t next_ = 0;              ///< of columns_
+  std::size_t width_ = 1;
+  MatrixT<T> logits_;
+  LossReportT<T> report_;
+};
+
+Error wrong_shape(std::size_t rows, std::size_t cols, std::size_t vocab) {
+  return {Errc::mismatch, fmt::format("the product of the head is {} x {} where {} rows were "
+                                      "requested; was the oracle made from this model?",
+                                      rows, cols, vocab)};
+}
+
+}  // namespace
+
+template <class T>
+LossReportT<T> head_loss(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, const Batch& batch,
+                         const HeadSinksT<T>& sinks, std::size_t threads,
+                         const HeadProducts& products) {
+  HeadPass<T> pass{head, x, batch, sinks, threads, products};
+  pass.advance(x.cols(), [&](const HeadBlock<T>& block, std::span<const std::size_t>,
+                             std::size_t first, std::size_t, MatrixViewT<T> to) {
+    pass.head().multiply(Transpose::no, first, block.inputs(), to);
+  });
+  return std::move(pass).report();
+}
+
+template <class T>
+Result<LossReportT<T>> blind_head_loss(LinearOracleT<T>& oracle, ConstMatrixViewT<T> head,
+                                       ConstMatrixViewT<T> x, const Batch& batch,
+                                       const HeadSinksT<T>& sinks, std::size_t threads) {
+  HeadPass<T> pass{head, x, batch, sinks, threads};
+  std::size_t came = 0;
+  const auto take = [&](std::size_t begin, ConstMatrixViewT<T> y) -> Status {
+    if (y.rows() != head.rows() || begin != came || y.cols() > x.cols() - came) {
+      return wrong_shape(y.rows(), y.cols(), head.rows());
+    }
+    came += y.cols();
+    pass.advance(came, [&](const HeadBlock<T>&, std::span<const std::size_t> columns,
+                           std::size_t first, std::size_t rows, MatrixViewT<T> to) {
+      for (std::size_t r = 0; r < rows; ++r) {
+        for (std::size_t c = 0; c < columns.size(); ++c)
+          to(r, c) = y(first + r, columns[c] - begin);
+      }
+    });
+    return Ok{};
+  };
+  HIPPOCRYPT_TRY_VOID(oracle.forward_blocks(head_site, x, take));
+  if (came != x.cols()) return wrong_shape(head.rows(), came, head.rows());
+  return std::move(pass).report();
+}
+
+template <class T>
+MatrixT<T> head_logits(ConstMatrixViewT<T> head, ConstMatrixViewT<T> x, std::size_t threads,
+                       const HeadProducts& products) {
+  const ChunkedHead<T> chunks{head, products};
+  MatrixT<T> logits = MatrixT<T>::for_overwrite(head.rows(), x.cols());
+  run_ranges(head.rows(), chunks.chunk_rows(), threads, [&](std::size_t first, std::size_t rows) {
+    chunks.multiply(Transpose::no, first, x, logits.view().row_block(first, rows));
+  });
+  return logits;
+}
+
+template <class T>
+Result<MatrixT<T>> blind_head_logits(LinearOracleT<T>& oracle, std::size_t vocab,
+                                     ConstMatrixViewT<T> x) {
+  HIPPOCRYPT_TRY(MatrixT<T> logits, oracle.forward(head_site, x));
+  if (logits.rows() != vocab || logits.cols() != x.cols()) {
+    return wrong_shape(logits.rows(), logits.cols(), vocab);
+  }
+  return logits;
+}
+
+// NOLINTBEGIN(bugprone-macro-parentheses): a type cannot stand in parentheses
+#define HIPPOCRYPT_INSTANTIATE(T)                                                               \
+  template MatrixT<T> embed<T>(ConstMatrixViewT<T>, std::span<const std::uint32_t>);            \
+  template void scale_embeddings<T>(const ModelConfig&, MatrixT<T>&);                           \
+  template void embed_backward<T>(ConstMatrixViewT<T>, std::span<const std::uint32_t>,          \
+                                  MatrixT<T>&);                                                 \
+  template LossReportT<T> head_loss<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, const Batch&,  \
+                                       const HeadSinksT<T>&, std::size_t, const HeadProducts&); \
+  template MatrixT<T> head_logits<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, std::size_t,     \
+                                     const HeadProducts&);                                      \
+  template Result<LossReportT<T>> blind_head_loss<T>(LinearOracleT<T>&, ConstMatrixViewT<T>,    \
+                                                     ConstMatrixViewT<T>, const Batch&,         \
+                                                     const HeadSinksT<T>&, std::size_t);        \
+  template Result<MatrixT<T>> blind_head_logits<T>(LinearOracleT<T>&, std::size_t,              \
+                                                   ConstMatrixViewT<T>);
+// NOLINTEND(bugprone-macro-parentheses)
+HIPPOCRYPT_INSTANTIATE(float)
+HIPPOCRYPT_INSTANTIATE(double)
+HIPPOCRYPT_INSTANTIATE(std::complex<double>)
+#undef HIPPOCRYPT_INSTANTIATE
+
+}  // namespace hippocrypt::model

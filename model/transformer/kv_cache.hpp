@@ -1,0 +1,65 @@
+#pragma once
+// The keys and values that a sequence's tokens left behind, so that its next tokens need a pass of
+// their own only.
+
+#include <complex>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "base/matrix.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/core/config.hpp"
+
+namespace hippocrypt::model {
+
+/// One sequence. All memory is taken when it is made. A copy is a fork: two continuations of the
+/// same beginning.
+template <class T>
+class KvCacheT {
+ public:
+  /// Room for `capacity_tokens` tokens. Errors: limit_exceeded (more than max_context or than
+  /// `limit_bytes` hold); out_of_range (no room at all).
+  static Result<KvCacheT> create(const ModelConfig& config, std::size_t capacity_tokens,
+                                 std::uint64_t limit_bytes);
+  /// What one token takes.
+  static std::uint64_t bytes_per_token(const ModelConfig& config);
+
+  std::size_t tokens() const { return tokens_; }
+  std::size_t capacity_tokens() const { return capacity_; }
+  /// Forgets all but the first `tokens` tokens, of which there must be as many.
+  void truncate(std::size_t tokens);
+  /// A fork with room for `capacity_tokens`, at least tokens(). The caller minds the memory.
+  KvCacheT fork(std::size_t capacity_tokens) const;
+  /// Takes over the tokens of `other`, for which it must have room, in place of its own.
+  void begin_with(const KvCacheT& other);
+
+  /// Returns one head's keys of the first `tokens` tokens, after the rotary embedding (tokens,
+  /// head_dim). A token has a row, so that a step appends to one run of memory and reads it in
+  /// order.
+  ConstMatrixViewT<T> keys(std::size_t block, std::size_t kv_head, std::size_t tokens) const;
+  /// Returns their values (tokens, head_dim).
+  ConstMatrixViewT<T> values(std::size_t block, std::size_t kv_head, std::size_t tokens) const;
+  /// Writes what tokens [past, past + keys.cols()) leave in `block`; keys, values (kv_width,
+  /// tokens). They count only after commit(): a pass that fails half-way can be repeated.
+  void write(std::size_t block, std::size_t past, ConstMatrixViewT<T> keys,
+             ConstMatrixViewT<T> values);
+  /// From now on there are `tokens` tokens.
+  void commit(std::size_t tokens);
+
+ private:
+  KvCacheT(std::size_t blocks, std::size_t kv_heads, std::size_t head_dim, std::size_t capacity);
+
+  std::vector<MatrixT<T>> keys_, values_;  ///< per block (kv_heads·capacity, head_dim)
+  std::size_t kv_heads_ = 0;
+  std::size_t capacity_ = 0;
+  std::size_t tokens_ = 0;
+};
+using KvCache = KvCacheT<float>;
+
+extern template class KvCacheT<float>;
+extern template class KvCacheT<double>;
+extern template class KvCacheT<std::complex<double>>;
+
+}  // namespace hippocrypt::model

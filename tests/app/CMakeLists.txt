@@ -1,0 +1,1 @@
+hippocrypt_test(app_test SOURCES . LIBS app_hospital)
