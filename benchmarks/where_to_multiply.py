@@ -1,4 +1,4 @@
-"""Measures real processes for docs/performance.md. The three programs must be in PATH.
+"""Measures real processes for docs/reference/performance.md. The three programs must be in PATH.
 
 steps MODEL     what `plan` says of a step on two lines, beside what the step then takes
 generate MODEL  seconds a token over a round trip of 20 ms, with four trips a block and with two

@@ -1,6 +1,7 @@
 #pragma once
 // How well found facts agree with the true ones: strictly (the same words) and leniently
-// (overlapping words), as the n2c2 shared tasks count them. docs/extraction.md has the rules.
+// (overlapping words), as the n2c2 shared tasks count them. docs/how-to/extraction.md has the
+// rules.
 
 #include <cstddef>
 #include <cstdint>

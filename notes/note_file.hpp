@@ -1,6 +1,6 @@
 #pragma once
 // Files of notes, as hospitals' systems export them: JSON Lines, a JSON list, tables (CSV, TSV), or
-// a folder of texts. docs/notes.md describes them for users.
+// a folder of texts. docs/reference/notes.md describes them for users.
 
 #include <cstddef>
 #include <filesystem>

@@ -66,24 +66,26 @@ Reference::Reference() {
       {"model", false, "", settings_of(config_.model)},
       {"adapter", false, "", settings_of(config_.adapter)},
       {"training", false, "", settings_of(config_.training)},
-      {"privacy", false, "[privacy.md](privacy.md) explains what these settings promise.",
+      {"privacy", false,
+       "[privacy.md](explanation/privacy.md) explains what these settings promise.",
        settings_of(config_.privacy)},
       {"privacy.dp_forward", false,
        "If this section is present, the model works on clipped and noisy embeddings\n"
-       "([privacy.md](privacy.md#noisy-embeddings)).",
+       "([privacy.md](explanation/privacy.md#noisy-embeddings)).",
        settings_of(*config_.dp_forward)},
       {"encryption", false, "", settings_of(config_.encryption)},
       {"server", false, "", settings_of(config_.server)},
       {"federation", false,
        "When rounds begin, whom they wait for and when they are repeated.\n"
-       "[federation.md](federation.md#rounds) has the rules.",
+       "[federation.md](how-to/federation.md#rounds) has the rules.",
        settings_of(config_.rounds)},
       {"secagg", false,
        "Secure aggregation: the aggregator learns the sum of the hospitals' updates and no single "
-       "one\n([federation.md](federation.md#secure-aggregation)).",
+       "one\n([federation.md](how-to/federation.md#secure-aggregation)).",
        settings_of(config_.secagg)},
       {"aggregation", false,
-       "What the aggregator makes of a round's updates. [strategies.md](strategies.md) describes "
+       "What the aggregator makes of a round's updates. [strategies.md](reference/strategies.md) "
+       "describes "
        "the\nstrategies. A key that the chosen strategy does not use is an error.",
        settings_of(config_.aggregation)},
       {"simulation", false, "", settings_of(config_.simulation)},

@@ -1,6 +1,6 @@
 #pragma once
 // Every setting of a federation's file and of a party's own, for people: what `hippocrypt config`
-// explains and what docs/configuration.md lists.
+// explains and what docs/reference/configuration.md lists.
 
 #include <string>
 #include <vector>

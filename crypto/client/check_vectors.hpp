@@ -1,6 +1,7 @@
 #pragma once
 // Secret vectors r with v = rᵀM, by which a hospital checks products with a matrix M that it does
-// not hold: r·(M·x) = v·x (Freivalds). docs/threat-model.md derives what the checks catch.
+// not hold: r·(M·x) = v·x (Freivalds). docs/explanation/threat-model.md derives what the checks
+// catch.
 
 #include <cstdint>
 #include <span>

@@ -1,6 +1,7 @@
 #pragma once
-// Encryption of one tile of tokens and decryption of the server's answer (docs/encryption.md).
-// A tile is (features, T) with T ≤ N; feature j is the polynomial Σ_t round(D_t·x[j][t])·X^t.
+// Encryption of one tile of tokens and decryption of the server's answer
+// (docs/explanation/encryption.md). A tile is (features, T) with T ≤ N; feature j is the polynomial
+// Σ_t round(D_t·x[j][t])·X^t.
 
 #include <span>
 #include <vector>

@@ -1,5 +1,5 @@
 // EncryptedOracle's checked scale: it is larger than the guaranteed one by a gain for each product,
-// which a pass over public tokens determines (docs/encryption.md).
+// which a pass over public tokens determines (docs/explanation/encryption.md).
 
 #include <algorithm>
 #include <cmath>

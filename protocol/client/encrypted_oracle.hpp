@@ -1,5 +1,6 @@
 #pragma once
-// Products with the blind server's weights on encrypted activations (docs/encryption.md).
+// Products with the blind server's weights on encrypted activations
+// (docs/explanation/encryption.md).
 //
 // The server must not learn how many tokens a step really has, so with a capacity every call sends
 // the same number of tiles of the same size, whatever the data: missing tokens are zero columns,
@@ -9,8 +10,8 @@
 // Hints that the setup does not have at hand are streamed: asked for while the server multiplies,
 // used for all the tiles of the product, and dropped. The product is the same to the last bit.
 //
-// With a check key, every answer is checked roughly and a sample exactly (docs/threat-model.md). A
-// server that has been caught once is sent nothing more.
+// With a check key, every answer is checked roughly and a sample exactly
+// (docs/explanation/threat-model.md). A server that has been caught once is sent nothing more.
 
 #include <memory>
 #include <optional>

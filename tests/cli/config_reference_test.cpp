@@ -16,11 +16,12 @@ namespace {
 const std::filesystem::path source{HIPPOCRYPT_SOURCE_DIR};
 
 TEST(ConfigReferenceTest, ThePageHoldsTheTables) {
-  const std::string page = read_bytes(source / "docs" / "configuration.md");
+  const std::string page = read_bytes(source / "docs" / "reference" / "configuration.md");
   const Reference reference;
   const auto holds = [&](const std::string& tables) { return contains(page, '\n' + tables); };
   EXPECT_TRUE(holds(markdown_of(reference.federation_file(), "##")))
-      << "replace the tables of docs/configuration.md by the output of hippocrypt config reference";
+      << "replace the tables of docs/reference/configuration.md by the output of hippocrypt config "
+         "reference";
   EXPECT_TRUE(holds(markdown_of(reference.site_file(), "###")))
       << "and those of a party's own file by that of hippocrypt config reference --site";
 }

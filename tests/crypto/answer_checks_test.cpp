@@ -1,4 +1,5 @@
-// How often the checks let a lie pass, beside the rates that docs/threat-model.md derives.
+// How often the checks let a lie pass, beside the rates that docs/explanation/threat-model.md
+// derives.
 
 #include <gtest/gtest.h>
 

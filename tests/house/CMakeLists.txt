@@ -17,7 +17,7 @@ set_tests_properties(House.LinksInDocumentation House.BrokenDocumentationIsFound
 if(TARGET hippocrypt)
   add_test(NAME House.ExamplesInDocumentation
            COMMAND Python3::Interpreter ${scripts}/check_docs.py commands --program $<TARGET_FILE:hippocrypt>
-                   README.md docs/getting-started.md docs/models.md docs/notes.md docs/privacy.md
+                   README.md docs/tutorials/getting-started.md docs/how-to/models.md docs/reference/notes.md docs/explanation/privacy.md
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(House.ExamplesInDocumentation PROPERTIES LABELS slow TIMEOUT 600)
 endif()

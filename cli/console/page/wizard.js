@@ -227,7 +227,7 @@ function promise({ end, delta_total: delta }) {
   return `Whatever somebody sees of the model is at most e^${number(end.epsilon)}, which is ${factor}, times as likely with a patient's notes as without them; this can fail with a chance of 1 in ${chance}. That is the worst case: it holds against somebody who knows everything else.`;
 }
 
-/** Figures in docs/privacy.md: below some hundred patients, noise that hides one hides what they have in common. */
+/** Figures in docs/explanation/privacy.md: below some hundred patients, noise that hides one hides what they have in common. */
 const fewPatients = 300;
 
 function effect({ plan, curve }, patients) {

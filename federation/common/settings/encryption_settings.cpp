@@ -26,7 +26,8 @@ SettingRows settings_of(EncryptionConfig& config) {
   return {
       {"oracle", choice(config.oracle, oracle_kinds), Use::result,
        "who multiplies by the frozen matrices: the blind server (`encrypted`), or the hospital "
-       "itself (`plain-int8`, `plain-fp32`). `auto` [measures and chooses](where-to-multiply.md). "
+       "itself (`plain-int8`, `plain-fp32`). `auto` [measures and "
+       "chooses](how-to/compute-backend.md). "
        "`encrypted-lwe` is a scalar scheme for comparison, "
        "thousands of times slower, with tiles of at most 64 tokens"},
       {"server_blocks", whole(config.server_blocks, {0, 4096}), Use::other,
@@ -34,13 +35,14 @@ SettingRows settings_of(EncryptionConfig& config) {
        "(measured)"},
       {"params", Text{&config.params, {"rlwe2048", "rlwe1024", "test512"}}, Use::other,
        "`rlwe1024`: half the hints and a smaller security margin, with a warning on every run "
-       "([parameters](encryption.md#parameters))"},
+       "([parameters](explanation/encryption.md#parameters))"},
       {"scale", choice(config.scale, scales), Use::other,
-       "`checked` sends [fewer bytes](where-to-multiply.md#fewer-bytes) and checks the server less "
+       "`checked` sends [fewer bytes](how-to/compute-backend.md#fewer-bytes) and checks the server "
+       "less "
        "well. It changes the defaults of the next four settings to 22, 14, 20 and 11"},
       {"upload_bits", whole(config.upload_bits, bits_up), Use::other,
        "bits of a ciphertext value on its way to the server "
-       "([noise](performance.md#noise-of-the-encryption))"},
+       "([noise](reference/performance.md#noise-of-the-encryption))"},
       {"download_bits", whole(config.download_bits, bits_down), Use::other,
        "bits of a value of the answer, at least 4 fewer"},
       {"backward_upload_bits", whole(config.backward_upload_bits, bits_up), Use::other,
@@ -59,7 +61,7 @@ SettingRows settings_of(EncryptionConfig& config) {
       {"exact_channels", whole(config.exact_channels, {0, 4096}), Use::result,
        "input channels of each matrix, at most a sixteenth of them, for which the hospital "
        "corrects the rounding to int8 ([why](decisions/009-exact-channels.md)); 0 turns it off. "
-       "A [packed model](local-compute.md) does not use it"},
+       "A [packed model](explanation/local-compute.md) does not use it"},
       {"pad_mib", whole(config.pad_mib, {0, 1 << 20}), Use::other,
        "MiB of encryption pads that a hospital computes ahead on a thread of its own; useful if "
        "cores are idle. They are dropped at every reconnect, but a machine that is restored from a "
@@ -68,7 +70,7 @@ SettingRows settings_of(EncryptionConfig& config) {
        "the server also multiplies by the output head: less work for the hospital, more traffic"},
       {"two_trips", flag(config.two_trips), Use::other,
        "the server also offers the matrices with which `generate --site` takes [two trips a "
-       "block](where-to-multiply.md#two-trips-a-block)"},
+       "block](how-to/compute-backend.md#two-trips-a-block)"},
       {"insecure_test", flag(config.insecure_test), Use::other,
        "allow `params = \"test512\"`, which protects nothing, with a warning on every run"},
   };
@@ -77,7 +79,8 @@ SettingRows settings_of(EncryptionConfig& config) {
 SettingRows settings_of(ServerConfig& config) {
   return {
       {"device", choice(config.device, devices), Use::other,
-       "what multiplies: the processor, a [GPU](federation.md#a-gpu-at-the-server), or (`auto`) "
+       "what multiplies: the processor, a [GPU](how-to/federation.md#a-gpu-at-the-server), or "
+       "(`auto`) "
        "the "
        "faster of both in a measurement at the start"},
       {"threads", whole(config.threads, {0, 4096}), Use::other,

@@ -57,12 +57,13 @@ SettingRows settings_of(HospitalConfig& config) {
        "a name that no other hospital has, for example \"st-anna\""},
       {"title", text(config.title), Use::other, "its name in reports, in any script", "`name`"},
       {"notes", Notes{&config.notes, &config.note_fields, Exists::unchecked}, Use::other,
-       "its [notes](notes.md), a file or a folder of texts. In a real federation leave it "
+       "its [notes](reference/notes.md), a file or a folder of texts. In a real federation leave "
+       "it "
        "out here: the hospital's own file names them",
        required},
       {"share", real(config.share, rate), Use::other,
        "the fraction of its patients that take part, chosen by a hash of each id "
-       "([privacy.md](privacy.md#who-takes-part))"},
+       "([privacy.md](explanation/privacy.md#who-takes-part))"},
   };
   add_common_rows(rows, config);
   return rows;

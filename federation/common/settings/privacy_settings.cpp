@@ -29,7 +29,7 @@ SettingRows settings_of(PrivacyConfig& config) {
        "(none)"},
       {"patients", whole(config.patients, {1, 1'000'000'000}), Use::other,
        "a round number that no hospital exceeds. Of more patients only so many take part, at a "
-       "[higher epsilon](privacy.md#who-takes-part). "
+       "[higher epsilon](explanation/privacy.md#who-takes-part). "
        "`expected_lot`, the room of a step and, above 10,000, `delta` follow from it. All parties "
        "know it, so do not count patients to choose it",
        "(none)"},
@@ -57,10 +57,11 @@ SettingRows settings_of(PrivacyConfig& config) {
        "(the user's)"},
       {"deidentify", flag(config.deidentify), Use::other,
        "mask names, dates and other identifiers before notes become tokens "
-       "([privacy.md](privacy.md#de-identification))"},
+       "([privacy.md](explanation/privacy.md#de-identification))"},
       {"constant_time", flag(config.constant_time), Use::other,
        "in `join` and `simulate`, every step waits until a full batch would have ended, so that a "
-       "round's duration does not show the batch sizes ([privacy.md](privacy.md#time))"},
+       "round's duration does not show the batch sizes "
+       "([privacy.md](explanation/privacy.md#time))"},
       {"clipping", choice(config.clipping, clippings), Use::result,
        "`flat`: one norm over all trained values. `per_layer`: each adapted matrix is clipped by "
        "itself, to `clip` over the square root of their number. `adaptive`: the norm starts at "

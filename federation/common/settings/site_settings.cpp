@@ -133,7 +133,7 @@ SettingRows settings_of(ListenConfig& config) {
 SettingRows settings_of(HospitalSite& config) {
   return {
       {"notes", Notes{&config.notes, &config.note_fields, Exists::file_or_folder}, Use::other,
-       "its [notes](notes.md)", required, "the hospital's notes, for example a CSV file"},
+       "its [notes](reference/notes.md)", required, "the hospital's notes, for example a CSV file"},
       {"folder", path(config.folder), Use::other, "where it keeps its state, a folder for each run",
        required, "the folder where the hospital keeps its state"},
       {"signing_key", path(config.signing_key), Use::other, "the key that `provision request` made",
@@ -141,7 +141,8 @@ SettingRows settings_of(HospitalSite& config) {
       {"budget", real(config.budget, privacy_budget), Use::other, "its own epsilon",
        "the federation's"},
       {"share", real(config.share, rate), Use::other,
-       "the fraction of its patients that take part ([privacy.md](privacy.md#who-takes-part))",
+       "the fraction of its patients that take part "
+       "([privacy.md](explanation/privacy.md#who-takes-part))",
        "the federation's"},
       {"constant_time", flag(config.constant_time), Use::other,
        "turn `privacy.constant_time` on for this hospital, whatever the federation's file says"},

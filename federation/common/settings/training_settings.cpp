@@ -34,12 +34,14 @@ SettingRows settings_of(ModelSource& config) {
   return {
       {"path", path(config.path), Use::other,
        "a folder with `config.json`, safetensors and `tokenizer.json`, a GGUF file, a Hugging Face "
-       "name (`ORG/NAME`), or `ollama:NAME[:TAG]`; [models.md](models.md) lists what is supported",
+       "name (`ORG/NAME`), or `ollama:NAME[:TAG]`; [models.md](how-to/models.md) lists what is "
+       "supported",
        required,
        "the folder that holds config.json, model.safetensors and tokenizer.json, a GGUF file, a "
        "Hugging Face name, or ollama:NAME"},
       {"attention", settings::Text{&config.attention, {"softmax", "gaussian"}}, Use::other,
-       "the [attention](models.md#kernel-attention) that the model must have been pretrained with",
+       "the [attention](how-to/models.md#kernel-attention) that the model must have been "
+       "pretrained with",
        "the model's"},
   };
 }
@@ -48,7 +50,7 @@ SettingRows settings_of(AdapterConfig& config) {
   return {
       {"mode", choice(config.mode, adapter_modes), Use::result,
        "which LoRA factors are trained ([strategies.md]"
-       "(strategies.md#which-factors-are-trained))"},
+       "(reference/strategies.md#which-factors-are-trained))"},
       {"rank", whole(config.rank, {1, 1024}), Use::result, "rank of the update of a matrix"},
       {"alpha", real(config.alpha, above_zero), Use::result,
        "the update of a matrix is (alpha / rank)·B·A"},
@@ -56,7 +58,7 @@ SettingRows settings_of(AdapterConfig& config) {
        "the adapted matrices", "all seven"},
       {"blocks", text(config.blocks), Use::result_if_set,
        "the blocks that get an adapter: `all`, or `last:N` for [the last "
-       "N](where-to-multiply.md#adapters-on-the-last-blocks)"},
+       "N](how-to/compute-backend.md#adapters-on-the-last-blocks)"},
   };
 }
 
