@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Checks the Markdown files: links that lead nowhere, examples that no longer hold.
 
-  check_docs.py links                             all relative links, anchors and names of sources
+  check_docs.py links                             links, anchors, names of sources and of CMake
+                                                  targets, and outdated terms in the manual
   check_docs.py commands --program PATH PAGE...   the examples of these pages
 
 An example is a fenced block of type `console`. Lines that start with `$ ` are run (a
@@ -11,6 +12,7 @@ comment before a block says more:
 
   <!-- not run -->            the block is only for reading
   <!-- add: --set a.b=1 -->   adds these words to the commands of the block
+  <!-- exact -->              the numbers must be the same, too
   <!-- file: NAME -->         writes the text of the block to the file NAME
 
 The commands of a page run one after the other in a temporary folder, which has copies
@@ -33,7 +35,7 @@ ROOT = Path(__file__).resolve().parent.parent
 SKIPPED = {"build", ".git", ".cache", "runs"}
 
 FENCE = re.compile(r"^ {0,3}(```+|~~~+)\s*(\w*)")
-COMMENT = re.compile(r"^<!--\s*(not run|add|file)(?::\s*(.*?))?\s*-->$")
+COMMENT = re.compile(r"^<!--\s*(not run|add|exact|file)(?::\s*(.*?))?\s*-->$")
 HEADING = re.compile(r"^ {0,3}#{1,6}\s+(.*?)\s*#*$")
 CODE = re.compile(r"(`+).+?\1")
 LINK = re.compile(
@@ -41,7 +43,23 @@ LINK = re.compile(
     r"|^\s*\[[^\]]+\]:\s+(\S+)"  # [name]: link
     r"|\s(?:href|src|srcset)=\"([^\"]+)\""
 )
-SOURCE = re.compile(r"`((?:[a-z_]+/)+[a-z0-9_]+\.(?:cpp|hpp|inl|cmake|py))`")
+SOURCE = re.compile(r"`((?:[a-z_]+/)+[a-z0-9_]+\.(?:cpp|hpp|inl|cmake|py|js))`")
+BARE_SOURCE = re.compile(r"`([a-z0-9_]+\.(?:cpp|hpp|inl))`")
+DECLARED_TARGET = re.compile(r"\b(?:add|hippocrypt)_(?:library|executable|program)\(([\w-]+)")
+# Terms that the manual has replaced, and what it says instead.
+OUTDATED = {
+    r"oracles?|who multiplies|where to multiply": "compute backend",
+    r"at home": "locally",
+    r"lots?(?! of)": "batch",
+    r"(?:last|lowest|upper|lower|adapted) blocks?": "layer",
+    r"(?:fast|slow) lines?": "bandwidth",
+    r"the promise": "the privacy guarantee",
+    r"trainings": "training runs",
+    r"follows? from": "is derived from",
+    r"goes on": "resumes, continues",
+    r"(?:sits?|sat) out": "skips the round",
+    r"facts out of notes": "information extraction",
+}
 ANCHOR = re.compile(r"<[^>]+\s(?:id|name)=\"([^\"]+)\"")
 HASH_OR_NUMBER = re.compile(r"\b[0-9a-f]{16,}\b|[-+]?\d[\d.,]*(?:e[-+]?\d+)?")
 
@@ -116,36 +134,82 @@ def problem_of(root: Path, page: Path, link: str) -> str | None:
     return None
 
 
+def files_under(root: Path) -> list[Path]:
+    files: list[Path] = []
+    for folder, folders, names in os.walk(root):
+        # Only at the top is runs/ a folder of results.
+        folders[:] = [name for name in folders if Path(folder) != root or name not in SKIPPED]
+        files += [Path(folder, name) for name in names]
+    return sorted(files)
+
+
+def targets_named_in(page: Path) -> Iterator[tuple[int, str]]:
+    """Yields the names in the columns of tables that are headed "library"."""
+    column = None
+    for number, line in text_of(page):
+        cells = [cell.strip() for cell in line.split("|")]
+        if not line.startswith("|"):
+            column = None
+        elif "library" in cells:
+            column = cells.index("library")
+        elif column is not None and column < len(cells):
+            yield from ((number, name) for name in re.findall(r"`([^`]+)`", cells[column]))
+
+
+def outdated_terms_in(page: Path) -> Iterator[tuple[int, str, str]]:
+    for number, line in text_of(page):
+        prose = LINK.sub("", CODE.sub("", line))
+        for pattern, term in OUTDATED.items():
+            if found := re.search(rf"\b(?:{pattern})\b", prose, re.IGNORECASE):
+                yield number, found[0], f'the manual says "{term}"'
+
+
+def broken_references_in(root: Path, page: Path, names: set[str]) -> Iterator[tuple[int, str, str]]:
+    """Yields line, reference and problem. `names` are those of all files of the repository."""
+    folders = page.relative_to(root).parents
+    for number, line in text_of(page):
+        for found in LINK.finditer(CODE.sub("", line)):
+            link = next(filter(None, found.groups()))
+            if problem := problem_of(root, page, link):
+                yield number, link, problem
+        missing = [name for name in BARE_SOURCE.findall(line) if name not in names]
+        missing += [source for source in SOURCE.findall(line)
+                    if not any((root / folder / source).exists() for folder in folders)]
+        for source in missing:
+            yield number, source, "there is no such file in the repository"
+
+
 def check_links(root: Path) -> int:
-    problems = 0
-    for page in sorted(root.rglob("*.md")):
+    files = files_under(root)
+    names = {file.name for file in files}
+    targets = {target for file in files if file.name == "CMakeLists.txt"
+               for target in DECLARED_TARGET.findall(file.read_text(encoding="utf-8"))}
+    count = 0
+    for page in (file for file in files if file.suffix == ".md"):
         name = page.relative_to(root)
-        if SKIPPED.intersection(name.parts):
-            continue
-        for number, line in text_of(page):
-            for found in LINK.finditer(CODE.sub("", line)):
-                link = next(filter(None, found.groups()))
-                if problem := problem_of(root, page, link):
-                    print(f"{name}:{number}: {link}: {problem}")
-                    problems += 1
-            for source in SOURCE.findall(line):
-                if not any((root / folder / source).exists() for folder in name.parents):
-                    print(f"{name}:{number}: {source}: there is no such file in the repository")
-                    problems += 1
-    return problems
+        problems = list(broken_references_in(root, page, names))
+        problems += [(number, target, "no CMakeLists.txt declares this target")
+                     for number, target in targets_named_in(page) if target not in targets]
+        if name.parts[0] in {"README.md", "docs"}:
+            problems += outdated_terms_in(page)
+        for number, subject, problem in sorted(problems):
+            print(f"{name}:{number}: {subject}: {problem}")
+        count += len(problems)
+    return count
 
 
-def stable(line: str) -> str:
-    """Without numbers, and without the widths of columns, which follow from them."""
-    return re.sub(r"-{2,}", "--", " ".join(HASH_OR_NUMBER.sub("#", line).split()))
+def stable(line: str, *, exact: bool) -> str:
+    """Drops the widths of columns, and the numbers unless they must be `exact`."""
+    text = line if exact else HASH_OR_NUMBER.sub("#", line)
+    return re.sub(r"-{2,}", "--", " ".join(text.split()))
 
 
-def is_shown(shown: list[str], printed: str) -> bool:
+def is_shown(shown: list[str], printed: str, *, exact: bool) -> bool:
     pattern = ""
     for line in shown:
-        text = re.escape(stable(line)).replace(r"\.\.\.", ".*")
+        text = re.escape(stable(line, exact=exact)).replace(r"\.\.\.", ".*")
         pattern += r"(?:.*\n)*?" if line.strip() == "..." else text + r"\n"
-    lines = [stable(line) + "\n" for line in printed.splitlines()]
+    lines = [stable(line, exact=exact) + "\n" for line in printed.splitlines()]
     return re.fullmatch(pattern, "".join(lines)) is not None
 
 
@@ -205,7 +269,8 @@ def check_page(page: Path, program: Path) -> int:
                     check=False,
                 )
                 fails = any(text.startswith("error:") for text in shown)
-                if fails == (done.returncode != 0) and is_shown(shown, done.stdout):
+                exact = "exact" in block.notes
+                if fails == (done.returncode != 0) and is_shown(shown, done.stdout, exact=exact):
                     continue
                 problems += 1
                 print(f"  prints something else, exit code {done.returncode}:")
@@ -218,7 +283,7 @@ def main() -> int:
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     tasks = parser.add_subparsers(dest="task", required=True)
-    links = tasks.add_parser("links", help="check links and anchors")
+    links = tasks.add_parser("links", help="check links, names and terms")
     links.add_argument("--root", type=Path, default=ROOT, help="the tree to check")
     commands = tasks.add_parser("commands", help="run the examples of pages")
     commands.add_argument("--program", type=Path, required=True, help="hippocrypt")

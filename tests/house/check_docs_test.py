@@ -59,6 +59,35 @@ class CheckDocsTest(unittest.TestCase):
         self.assertEqual(code, 1)
         self.assertIn("page.md:1: base/gone.cpp: ", output)
 
+    def test_bare_names_of_sources_must_exist_somewhere(self) -> None:
+        (self.folder / "app" / "runs").mkdir(parents=True)
+        (self.folder / "app" / "runs" / "here.hpp").touch()
+        self.assertEqual(self.links("`here.hpp`\n"), (0, ""))
+        self.assertIn("page.md:1: gone.hpp: ", self.links("`gone.hpp`\n")[1])
+
+    def test_libraries_must_be_cmake_targets(self) -> None:
+        (self.folder / "CMakeLists.txt").write_text("hippocrypt_library(here HOT .)\n",
+                                                    encoding="utf-8")
+        table = "| folder | library |\n|---|---|\n| `a` | `{}` |\n\n| b | `no_target` |\n"
+        self.assertEqual(self.links(table.format("here")), (0, ""))
+        code, output = self.links(table.format("hippocrypt::here"))
+        self.assertEqual(code, 1)
+        self.assertIn("page.md:3: hippocrypt::here: ", output)
+
+    def test_outdated_terms_are_found_in_the_prose_of_the_manual(self) -> None:
+        readme = self.folder / "README.md"
+        readme.write_text("`encryption.oracle` saves a lot of slots.\n", encoding="utf-8")
+        self.assertEqual(self.links("A folder's README may say oracle.\n"), (0, ""))
+        readme.write_text("Each lot is charged.\n", encoding="utf-8")
+        code, output = self.links("")
+        self.assertEqual(code, 1)
+        self.assertIn('README.md:1: lot: the manual says "batch"', output)
+
+    def test_exact_examples_compare_numbers(self) -> None:
+        block = "<!-- exact -->\n```console\n$ hippocrypt '780  MB'\n{} MB\n```\n"
+        self.assertEqual(self.example(block.format(780))[0], 0)
+        self.assertEqual(self.example(block.format(781))[0], 1)
+
     def test_sound_examples_pass(self) -> None:
         code, output = self.example(
             "```console\n$ scripts/run 'loss  1.25' --- x \\\n    'last words'\n"
