@@ -10,7 +10,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 namespace metrics = federation::metrics;
 
-constexpr std::size_t most_notes = 8;
+constexpr std::size_t most_notes = 8, most_warnings = 32;
 constexpr const char* contributed = "contributed";
 
 /// Null for what is unknown, a word for what has no end.
@@ -63,6 +63,12 @@ void LiveRun::take(const metrics::Hospital& event) {
 void LiveRun::take(const metrics::Note& event) {
   if (notes_.size() == most_notes) notes_.erase(notes_.begin());
   notes_.push_back((event.source.empty() ? "" : event.source + ": ") + event.text);
+}
+
+void LiveRun::take(const metrics::Warning& event) {
+  std::string message = event.message();
+  const bool is_new = std::find(warnings_.begin(), warnings_.end(), message) == warnings_.end();
+  if (is_new && warnings_.size() < most_warnings) warnings_.push_back(std::move(message));
 }
 
 void LiveRun::take(const metrics::RunEnd& event) { cause_ = event.cause; }
@@ -126,6 +132,7 @@ Result<Json> LiveRun::look() {
               {"aggregator_bytes", aggregator_bytes_},
               {"hospitals", hospitals(record)},
               {"notes", notes_},
+              {"warnings", warnings_},
               {"adapter", record.adapter},
               {"failure", cause_}};
 }

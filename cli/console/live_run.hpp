@@ -20,8 +20,8 @@ class LiveRun {
 
   /// {run, status, control, oracle, rounds, rounds_planned, progress, seconds, seconds_left, loss,
   /// heldout_loss, server_bytes, aggregator_bytes, hospitals[{name, title, status, detail, epsilon,
-  /// budget, loss, rounds}], notes[], failure}; what is not known is null. Errors: those of
-  /// load_run_record.
+  /// budget, loss, rounds}], notes[], warnings[], failure}; what is not known is null. Errors:
+  /// those of load_run_record.
   Result<nlohmann::ordered_json> look();
 
  private:
@@ -34,7 +34,10 @@ class LiveRun {
   void take(const federation::metrics::Round& event);
   void take(const federation::metrics::Hospital& event);
   void take(const federation::metrics::Note& event);
+  void take(const federation::metrics::Warning& event);
   void take(const federation::metrics::RunEnd& event);
+  template <class Other>
+  void take(const Other& /*event*/) {}
   double progress() const;
   double seconds_left(const federation::RunRecord& record) const;
   nlohmann::ordered_json hospitals(const federation::RunRecord& record) const;
@@ -50,8 +53,9 @@ class LiveRun {
   double seconds_ = 0, heldout_loss_ = federation::metrics::unknown;
   std::uint64_t server_bytes_ = 0, aggregator_bytes_ = 0;  ///< of all hospitals, both ways
   std::map<std::string, Hospital> hospitals_;
-  std::vector<std::string> notes_;  ///< the latest
-  std::string cause_;               ///< of the end
+  std::vector<std::string> notes_;     ///< the latest
+  std::vector<std::string> warnings_;  ///< the first ones, each once
+  std::string cause_;                  ///< of the end
 };
 
 }  // namespace hippocrypt::cli

@@ -27,11 +27,16 @@ std::string padded(std::string text, std::size_t columns) {
   return text;
 }
 
+/// Returns the cause of an absence, which is stored and sent as data, in the user's words.
+std::string status_words(const std::string& cause) {
+  return cause == "sat out" ? "skipped the round" : cause;
+}
+
 /// "st-anna  contributed  3 m 58 s  21.0 MB up  eps 1.92/8.00"
 std::string line_of(const metrics::Hospital& part, std::size_t name_columns) {
   const bool contributed = part.status == "contributed";
   std::string line = "  " + padded(part.hospital, name_columns) + "  " +
-                     padded(contributed ? "ok" : part.status, 4);
+                     padded(contributed ? "ok" : status_words(part.status), 4);
   if (std::isfinite(part.seconds)) line += "  " + duration_text(part.seconds);
   if (part.bytes_up > 0) line += "  " + bytes_text(static_cast<double>(part.bytes_up)) + " up";
   if (std::isfinite(part.epsilon)) {
@@ -67,7 +72,12 @@ void RoundConsole::on(const metrics::Hospital& event) {
 
 void RoundConsole::on(const metrics::Note& event) {
   // What kept a hospital out of a round is in its line of the round.
-  if (event.round == 0) progress_.note(event.source + ": " + event.text);
+  if (event.round != 0) return;
+  progress_.note(event.source.empty() ? event.text : event.source + ": " + event.text);
+}
+
+void RoundConsole::on(const metrics::Warning& event) {
+  progress_.note("warning: " + event.message());
 }
 
 void RoundConsole::on(const metrics::Round& event) {

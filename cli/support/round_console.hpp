@@ -24,7 +24,10 @@ class RoundConsole {
   void on(const federation::metrics::Hospital& event);
   void on(const federation::metrics::Round& event);
   void on(const federation::metrics::Note& event);
+  void on(const federation::metrics::Warning& event);
   void on(const federation::metrics::RunEnd& event);
+  template <class Other>
+  void on(const Other& /*event*/) {}
   void begin(std::uint32_t round);
   std::string summary(const federation::metrics::Round& round) const;
   std::vector<std::string> hospital_lines(const federation::metrics::Round& round) const;

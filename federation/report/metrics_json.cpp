@@ -35,7 +35,7 @@ void fields(Codec& line, RunStart& event) {
   line.needed("steps_per_round", event.steps_per_round);
   line.needed("first_round", event.first_round);
   line.needed("unit", event.unit);
-  line.stated("relation", "add_remove");
+  line.nullable("relation", event.relation);
   line.needed("delta", event.delta);
   line.needed("budgets", event.budgets);
   line.needed("settings", event.settings);
@@ -100,8 +100,42 @@ void fields(Codec& line, RunEnd& event) {
   line.optional("failing", event.failing);
 }
 
+template <class Codec>
+void fields(Codec& line, Warning& event) {
+  line.needed("source", event.source);
+  line.optional("round", event.round);
+  line.needed("text", event.text);
+}
+
+template <class Codec>
+void fields(Codec& line, MetricValue& event) {
+  line.needed("hospital", event.hospital);
+  line.needed("round", event.round);
+  line.needed("name", event.name);
+  line.optional("value", event.value);
+}
+
+template <class Codec>
+void fields(Codec& line, LogInterval& event) {
+  line.needed("step", event.step);
+  line.optional("loss", event.loss);
+  line.optional("learning_rate", event.learning_rate);
+  line.optional("epsilon", event.epsilon);
+  line.optional("clip", event.clip);
+  line.optional("clipped_units", event.clipped_units);
+  line.optional("rejected_units", event.rejected_units);
+  line.optional("tokens_per_second", event.tokens_per_second);
+}
+
+template <class Codec>
+void fields(Codec& line, Evaluation& event) {
+  line.needed("step", event.step);
+  line.optional("heldout_loss", event.heldout_loss);
+}
+
 /// In the order of the alternatives of Event.
-constexpr std::array event_names{"run_start", "step", "round", "hospital", "note", "run_end"};
+constexpr std::array event_names{"run_start", "step",    "round",  "hospital", "note",
+                                 "run_end",   "warning", "metric", "steps",    "evaluation"};
 static_assert(event_names.size() == std::variant_size_v<Event>);
 
 struct LineWriter {
@@ -110,6 +144,9 @@ struct LineWriter {
   void stated(const char* key, ordered_json value) { line[key] = std::move(value); }
   void optional(const char* key, ordered_json value) { stated(key, std::move(value)); }
   void unlimited(const char* key, double value) { line[key] = endless_json(value); }
+  void nullable(const char* key, const std::string& text) {
+    line[key] = text.empty() ? ordered_json{} : ordered_json(text);
+  }
   template <class T>
   void needed(const char* key, const T& value) {
     line[key] = value;
@@ -137,6 +174,9 @@ struct LineReader {
     const auto found = line.find(key);
     if (found == line.end() || (std::is_same_v<T, double> && found->is_null())) return;
     value = found->get<T>();
+  }
+  void nullable(const char* key, std::string& text) const {
+    if (line.contains(key) && !line.at(key).is_null()) needed(key, text);
   }
   void unlimited(const char* key, double& value) const {
     if (line.contains(key)) value = endless_from(line.at(key));
@@ -166,15 +206,19 @@ ordered_json to_json(Event event) {
 }
 
 std::optional<Event> event_from(const json& line) {
-  const auto kind = line.at("event").get<std::string>();
-  static const std::array<Event, event_names.size()> blanks{RunStart{}, Step{}, Round{},
-                                                            Hospital{}, Note{}, RunEnd{}};
+  auto kind = line.at("event").get<std::string>();
+  if (kind == "start" || kind == "end") kind = "evaluation";  // as earlier releases named it
+  static const std::array<Event, event_names.size()> blanks{
+      RunStart{}, Step{},    Round{},       Hospital{},    Note{},
+      RunEnd{},   Warning{}, MetricValue{}, LogInterval{}, Evaluation{}};
   for (const Event& blank : blanks) {
     if (kind != event_names.at(blank.index())) continue;
     Event event = blank;
     const LineReader reader{line};
     std::visit([&](auto& alternative) { fields(reader, alternative); }, event);
-    return event;
+    // Earlier releases wrote warnings as notes.
+    const auto* note = std::get_if<Note>(&event);
+    return note == nullptr ? event : note_or_warning(note->source, note->round, note->text);
   }
   return std::nullopt;
 }

@@ -32,7 +32,12 @@ void read_line(const std::string& text, Metrics& metrics) {
       ++metrics.foreign;
       return;
     }
-    metrics.lines.push_back({line.at("time").get<std::string>(), std::move(*event)});
+    // Earlier releases wrote these two without a time.
+    const bool is_timeless =
+        !line.contains("time") &&
+        (std::holds_alternative<LogInterval>(*event) || std::holds_alternative<Evaluation>(*event));
+    metrics.lines.push_back(
+        {is_timeless ? std::string{} : line.at("time").get<std::string>(), std::move(*event)});
   } catch (const json::exception&) {
     ++metrics.damaged;
   }
@@ -69,11 +74,14 @@ class Lines {
 
 std::string first_time(const std::filesystem::path& file) {
   std::ifstream in{file, std::ios::binary};
-  Metrics metrics;
   if (!in) return {};
   Lines lines{in};
-  for (std::string line; metrics.lines.empty() && lines.next(line);) read_line(line, metrics);
-  return metrics.lines.empty() ? std::string{} : metrics.lines.front().time;
+  for (std::string line; lines.next(line);) {
+    Metrics one;
+    read_line(line, one);
+    if (!one.lines.empty() && !one.lines.front().time.empty()) return one.lines.front().time;
+  }
+  return {};
 }
 
 Result<Metrics> read_metrics(const std::filesystem::path& file) {

@@ -12,7 +12,7 @@
 namespace hippocrypt::federation::metrics {
 
 struct Line {
-  std::string time;  ///< UTC, as written
+  std::string time;  ///< UTC, as written; empty in some lines of earlier releases
   Event event;
 };
 
@@ -26,7 +26,7 @@ struct Metrics {
 /// Longest line that is read, bytes.
 inline constexpr std::size_t max_line_bytes = 4U << 20;
 
-/// When the run began: the time of the first line that can be read. Empty where there is none.
+/// When the run began: the time of the first line that has one. Empty where there is none.
 std::string first_time(const std::filesystem::path& file);
 
 /// Empty lines are skipped. Errors: not_found, io.

@@ -1,5 +1,7 @@
 #include "federation/report/run_history.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 #include <utility>
@@ -35,7 +37,17 @@ class Historian {
     history_.hospitals[event.hospital][event.round] = event;
   }
   void operator()(const Note& event) { history_.notes.push_back(event); }
+  void operator()(const Warning& event) {
+    history_.notes.push_back({event.source, event.round, "warning: " + event.text});
+  }
   void operator()(const RunEnd& event) { history_.end = event; }
+  void operator()(const MetricValue& event) {
+    history_.notes.push_back(
+        {event.hospital, event.round, fmt::format("{} = {:.6g}", event.name, event.value)});
+  }
+  // The steps and the run's record say the same.
+  void operator()(const LogInterval&) {}
+  void operator()(const Evaluation&) {}
 
   /// What hospitals did not say themselves.
   void complete() {
@@ -87,12 +99,12 @@ std::uint32_t RunHistory::completed() const {
 
 RunHistory history_of(const Metrics& metrics) {
   RunHistory history;
-  if (!metrics.lines.empty()) {
-    history.started = metrics.lines.front().time;
-    history.ended = metrics.lines.back().time;
-  }
   Historian historian{history};
-  for (const Line& line : metrics.lines) std::visit(historian, line.event);
+  for (const Line& line : metrics.lines) {
+    if (history.started.empty()) history.started = line.time;
+    if (!line.time.empty()) history.ended = line.time;
+    std::visit(historian, line.event);
+  }
   historian.complete();
   return history;
 }

@@ -19,7 +19,7 @@ struct RunHistory {
   std::map<std::uint32_t, std::uint32_t> void_before;  ///< round → void attempts before that one
   /// hospital → round → its part; where there is no line on it, what the round and the steps say.
   std::map<std::string, std::map<std::uint32_t, Hospital>> hospitals;
-  std::vector<Note> notes;
+  std::vector<Note> notes;    ///< with warnings and the values of metrics, as text
   std::optional<RunEnd> end;  ///< nothing: still running, or killed
 
   /// Rounds that gave a new adapter.

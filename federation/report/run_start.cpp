@@ -34,19 +34,22 @@ void add_secagg(Settings& out, const SecAggConfig& secagg) {
 }
 
 void add_aggregation(Settings& out, const AggregationConfig& aggregation) {
-  out["aggregation.strategy"] = to_string(aggregation.strategy);
+  out["aggregation.strategy"] = aggregation.strategy_name();
   out["aggregation.learning_rate"] = text_of(aggregation.learning_rate);
 }
 
 }  // namespace
 
-RunStart run_start(const FederationConfig& config, std::uint32_t first_round) {
+RunStart run_start(const FederationConfig& config, std::uint32_t first_round,
+                   std::optional<bool> is_capped) {
   RunStart start;
   start.oracle = to_string(config.encryption.oracle);
   start.rounds_planned = config.run.rounds;
   start.steps_per_round = config.run.steps_per_round;
   start.first_round = first_round;
   start.unit = to_string(config.privacy.unit);
+  if (config.privacy.patients == 0) is_capped = false;
+  if (is_capped) start.relation = *is_capped ? "replace_one" : "add_remove";
   start.delta = config.privacy.delta;
   for (const auto& hospital : config.hospitals) {
     start.budgets[hospital.name] = config.budget_of(hospital);

@@ -58,6 +58,15 @@ class LiveRunTest : public testing::Test {
   LiveRun live_{folder_.path()};
 };
 
+TEST_F(LiveRunTest, AWarningStaysWhateverFollowsAndIsShownOnce) {
+  for (int resumed = 0; resumed < 2; ++resumed) {
+    begin();
+    write(metrics::Warning{"st-anna", 0, "no noise"});
+  }
+  for (int i = 0; i < 20; ++i) write(metrics::Note{"riverside", 0, "connected"});
+  EXPECT_EQ(look().at("warnings"), Json::array({"st-anna: no noise"}));
+}
+
 TEST_F(LiveRunTest, FollowsRoundsAndHospitals) {
   EXPECT_EQ(look().at("rounds"), 0);
   begin();

@@ -194,6 +194,27 @@ TEST_F(MetricsTest, AFollowerHearsEachWholeLineOnce) {
   EXPECT_EQ(news(early), "first second third ");
 }
 
+TEST_F(MetricsTest, AFileOfAnEarlierReleaseIsReadWholeAfterItWasResumed) {
+  append(R"({"event":"start","version":1,"step":0,"heldout_loss":5.5}
+{"time":"2023-01-01T00:00:00.000Z","run":"demo","event":"note","source":"a","text":"warning: old"}
+{"event":"steps","step":2,"loss":null,"learning_rate":0.5,"epsilon":null,"clipped_units":3}
+{"event":"end","step":2,"heldout_loss":5.25}
+)");
+  writer().write(Warning{"a", 1, "new"});
+  writer().write(MetricValue{"a", 2, "f1", 0.75});
+  writer().write(Evaluation{4, 5.0});
+  const Metrics metrics = read();
+  ASSERT_EQ(metrics.lines.size(), 7U);
+  EXPECT_EQ(std::get<Evaluation>(metrics.lines[0].event).heldout_loss, 5.5);
+  EXPECT_EQ(std::get<Warning>(metrics.lines[1].event).message(), "a: old");
+  EXPECT_EQ(std::get<LogInterval>(metrics.lines[2].event).clipped_units, 3U);
+  EXPECT_EQ(std::get<Evaluation>(metrics.lines[3].event).step, 2U);
+  EXPECT_EQ(std::get<Warning>(metrics.lines[4].event).message(), "a: new");
+  EXPECT_EQ(std::get<MetricValue>(metrics.lines[5].event).value, 0.75);
+  EXPECT_EQ(std::get<Evaluation>(metrics.lines[6].event).step, 4U);
+  EXPECT_EQ(first_time(file_), "2023-01-01T00:00:00.000Z");
+}
+
 TEST_F(MetricsTest, GarbageIsCountedAndLeftOut) {
   writer().write(Note{"a", 1, "first"});
   append("\n\n{\n[]\n3\nnull\n\"text\"\n{}\n{\"event\":3}\n");
