@@ -6,6 +6,7 @@
 #include "federation/aggregator/grouped_collector.hpp"
 #include "federation/aggregator/measured_strategy.hpp"
 #include "federation/aggregator/plain_collector.hpp"
+#include "federation/aggregator/strategies/registered_strategies.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/common/quorum.hpp"
 #include "federation/common/round_vector.hpp"
@@ -39,11 +40,11 @@ federation::CollectorFactory plain_collectors(const FederationConfig& config, st
 
 /// The strategy that the configuration asks for; where both factors are averaged it also says what
 /// that gets wrong.
-std::unique_ptr<federation::Strategy> strategy_of(const FederationConfig& config,
-                                                  const model::LoraAdapter& adapter) {
+Result<std::unique_ptr<federation::Strategy>> strategy_of(const FederationConfig& config,
+                                                          const model::LoraAdapter& adapter) {
   federation::StrategySetup setup{config.aggregation, 0};
   for (const auto& hospital : config.hospitals) setup.total_weight += hospital.weight;
-  auto strategy = federation::make_strategy(setup);
+  HIPPOCRYPT_TRY(auto strategy, federation::configured_strategy(setup));
   if (config.adapter.mode != federation::AdapterMode::lora) return strategy;
   std::vector<federation::LowRankShape> shapes;
   for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
@@ -51,7 +52,8 @@ std::unique_ptr<federation::Strategy> strategy_of(const FederationConfig& config
       shapes.push_back({adapter.config().rank(), shape.in, shape.out});
     }
   }
-  return std::make_unique<federation::MeasuredStrategy>(std::move(strategy), std::move(shapes));
+  strategy = std::make_unique<federation::MeasuredStrategy>(std::move(strategy), std::move(shapes));
+  return strategy;
 }
 
 Result<federation::CollectorFactory> collectors_of(const AggregatorParts& parts,
@@ -88,7 +90,7 @@ Result<std::shared_ptr<AggregatorSpec>> make_aggregator_spec(const AggregatorPar
   const std::uint32_t least = parts.secure != nullptr ? parts.secure->smallest_sum() : 1;
   spec->coordinator = coordinator_config(config, least);
   spec->coordinator.withdrawn_return = parts.hospitals_return;
-  spec->strategy = strategy_of(config, parts.adapter);
+  HIPPOCRYPT_TRY(spec->strategy, strategy_of(config, parts.adapter));
   HIPPOCRYPT_TRY(auto values, start_values(parts));
   spec->initial = federation::round_vector(config.aggregation.strategy, std::move(values));
   HIPPOCRYPT_TRY(spec->collectors, collectors_of(parts, spec->initial.size()));

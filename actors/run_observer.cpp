@@ -73,7 +73,7 @@ void RunObserver::take(const federation::Progress& progress) {
       record_.rounds = progress.round;
       break;
     case federation::ProgressKind::note:
-      tell(metrics::Note{progress.source, progress.round, progress.text});
+      tell(metrics::note_or_warning(progress.source, progress.round, progress.text));
       break;
   }
   if (listeners_.on_progress) listeners_.on_progress(progress);

@@ -131,7 +131,7 @@ Result<SimulationResult> simulate(const SimulationOptions& options) {
   HIPPOCRYPT_TRY_VOID(federation::save_run_record(result.run_folder, record));
   if (own.on_run_folder) HIPPOCRYPT_TRY_VOID(own.on_run_folder(result.run_folder));
   RunObserver observer{result.run_folder, record, {own.on_progress, own.on_event}};
-  observer.begin(federation::metrics::run_start(own.config, record.rounds + 1));
+  observer.begin(federation::metrics::run_start(own.config, record.rounds + 1, own.is_capped));
   const auto completed = hold_run(own, start, run, observer);
   record.seconds += seconds_since(began);
   Status outcome;

@@ -37,6 +37,7 @@ struct SimulationOptions {
   std::filesystem::path continues = {};
   federation::TokenMemo* tokens = nullptr;  ///< shared with other runs of this model; may be null
   federation::WorkListener on_work = {};    ///< called on the hospitals' threads
+  std::optional<bool> is_capped = {};       ///< whether privacy.patients leaves anybody out
 };
 
 using SimulationResult = RunResult;

@@ -17,7 +17,7 @@ namespace hippocrypt::actors {
 using federation::FederationConfig;
 
 void tell_note(const SimulationOptions& options, const char* source, std::string text) {
-  if (options.on_event) options.on_event(federation::metrics::Note{source, 0, text});
+  if (options.on_event) options.on_event(federation::metrics::note_or_warning(source, 0, text));
   if (!options.on_progress) return;
   options.on_progress({federation::ProgressKind::note, source, 0, 0, 0, std::move(text)});
 }

@@ -150,7 +150,7 @@ HospitalGatewayActor HospitalIngress::gateway_of(const net::LinkPointer& link) c
 
 void HospitalIngress::on_up(const net::LinkPointer& link) {
   if (link->peer().is_beside) {
-    tell(link, "checks its line from " + link->peer().address);
+    tell(link, "tests its network link from " + link->peer().address);
     // With it the hospital sees whether its settings are the run's.
     const auto message = link_message(LinkMessageType::welcome, parts_.welcome);
     return static_cast<void>(link->send(net::Lane::data, message).has_value());

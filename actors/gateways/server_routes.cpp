@@ -66,7 +66,7 @@ void ServerRoutes::ask(SharedBytes request, Answer answer, Clock::time_point now
   Line* const line = line_of(*block);
   if (line == nullptr) {
     return answer(
-        error_frame({Errc::not_found, "no [[server]] of this site holds block " +
+        error_frame({Errc::not_found, "no [[server]] of this site holds layer " +
                                           std::to_string(*block) + "; they hold " + all_blocks()}));
   }
   line->pending[++last_id_] = {std::move(request), std::move(answer), now + options_.deadline};

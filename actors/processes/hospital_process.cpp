@@ -32,12 +32,12 @@ Result<Own> make_own(const HospitalProcessOptions& options) {
   HIPPOCRYPT_TRY(auto authority, net::TrustAnchor::load(tls.authority, tls.revoked));
   if (options.config.encryption.uses_server() && options.servers.empty()) {
     return Error{Errc::invalid_config,
-                 "the federation's oracle needs blind servers, but this hospital's file has no "
+                 "the federation's backend needs blind servers, but this hospital's file has no "
                  "[[server]] section"};
   }
   HIPPOCRYPT_CHECK(options.hints != nullptr || !options.config.encryption.uses_server());
   HIPPOCRYPT_TRY(const bool begins_account,
-                 federation::begins_account(options.config, options.index, options.is_first_use));
+                 federation::begins_account(options.config, options.index));
   auto key = federation::secagg::IdentityKey::load(options.signing_key);
   if (!key && key.error().code == Errc::not_found) {
     return Error{Errc::not_found, options.signing_key.string() +
@@ -247,7 +247,8 @@ Listeners listeners(const Own& own, const std::string& run, Participation& parti
 
 /// Of this hospital only: it knows nothing of the others.
 federation::metrics::RunStart run_start(const Own& own, const RunResult& result) {
-  auto start = federation::metrics::run_start(own.options.config, result.record.rounds + 1);
+  auto start = federation::metrics::run_start(own.options.config, result.record.rounds + 1,
+                                              own.options.is_capped);
   start.budgets = {{own.hospital.name, own.options.config.budget_of(own.hospital)}};
   return start;
 }
@@ -295,7 +296,7 @@ Result<FileLock> claim_hospital(const HospitalProcessOptions& options) {
   return Error{Errc::unavailable,
                "another process already takes part for this hospital, with the "
                "folder " +
-                   options.folder.string() + "; stop it first, or let it go on"};
+                   options.folder.string() + "; stop it first, or let it continue"};
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <functional>
+#include <optional>
 
 #include "actors/gateways/server_connections.hpp"
 #include "actors/run_folder.hpp"
@@ -28,9 +29,7 @@ struct HospitalProcessOptions {
   std::filesystem::path folder;       ///< of the hospital's state; each run has a folder in it
   std::filesystem::path signing_key;  ///< the one whose public part is in its certificate
   bool report_budget = false;         ///< to the aggregator, signed, after every round
-  /// The user says that these patients were never trained on
-  /// (federation/client/state/own_account.hpp).
-  bool is_first_use = false;
+  std::optional<bool> is_capped;      ///< whether privacy.patients leaves anybody out
   /// The user names the run to take part in; empty: the one that this hospital is in, or the
   /// aggregator's if it is in none.
   std::string run;

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <csignal>
+#include <utility>
 
 #include "base/file.hpp"
 #include "federation/common/run_record.hpp"
@@ -26,16 +27,20 @@ Status request_stop(const std::filesystem::path& run_folder) {
   return write_file_atomically(file_in(run_folder), {});
 }
 
-StopRequests::StopRequests(const std::filesystem::path& run_folder) {
+StopRequests::StopRequests(const std::filesystem::path& run_folder)
+    : StopRequests{run_folder, [] { ::kill(::getpid(), SIGINT); }} {}
+
+StopRequests::StopRequests(const std::filesystem::path& run_folder,
+                           std::function<void()> on_request) {
   const auto file = file_in(run_folder);
   std::error_code ignored;
   std::filesystem::remove(file, ignored);  // meant for an earlier process
-  thread_ = std::thread{[this, file] {
+  thread_ = std::thread{[this, file, on_request = std::move(on_request)] {
     std::unique_lock lock{mutex_};
     std::error_code error;
     while (!changed_.wait_for(lock, pause, [this] { return ends_; })) {
       if (std::filesystem::remove(file, error)) {
-        ::kill(::getpid(), SIGINT);
+        on_request();
         return;
       }
     }

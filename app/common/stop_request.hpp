@@ -3,6 +3,7 @@
 
 #include <condition_variable>
 #include <filesystem>
+#include <functional>
 #include <mutex>
 #include <thread>
 
@@ -14,10 +15,12 @@ namespace hippocrypt::app {
 /// io (this user may not write there).
 Status request_stop(const std::filesystem::path& run_folder);
 
-/// Turns such a request into the signal that Ctrl-C sends, as long as it lives. For the process
-/// that has claimed the run.
+/// Watches for such a request as long as it lives. For the process that has claimed the run.
 class StopRequests {
  public:
+  /// Calls `on_request` once, on a thread of its own.
+  StopRequests(const std::filesystem::path& run_folder, std::function<void()> on_request);
+  /// Sends this process the signal of Ctrl-C instead, for a program that holds only this run.
   explicit StopRequests(const std::filesystem::path& run_folder);
   ~StopRequests();
   StopRequests(const StopRequests&) = delete;

@@ -44,7 +44,7 @@ Result<Arm> make_arm(const Comparison& comparison, const ArmSection& section,
     return Error{Errc::invalid_config,
                  "a comparison is for synthetic or public notes only, because on patients the "
                  "arms' epsilons add up (1 to 16 with five seeds: over 41); if these notes are "
-                 "nobody's, set privacy.ledger = \"run\""};
+                 "synthetic, set privacy.ledger = \"run\""};
   }
   std::string name = section.name;
   if (epsilon) name += fmt::format("{}epsilon {}", name.empty() ? "" : ", ", *epsilon);

@@ -100,7 +100,8 @@ std::string findings_legend(const Findings& findings) {
       "seed by seed; p is corrected for the number of arms. Where a finding is unclear, the table "
       "says\n"
       "what difference this many seeds would show nine times in ten.\n"
-      "Epsilon is that of one run with secret lots, for adding or removing one {}, at delta "
+      "Epsilon is that of one run with secretly sampled batches, for adding or removing one {}, at "
+      "delta "
       "{:g}.\n",
       findings.comparison.seeds, fmt::join(units, " or "), fmt::join(deltas, " or "));
 }

@@ -5,102 +5,64 @@
 #include <algorithm>
 #include <atomic>
 #include <filesystem>
-#include <numeric>
 #include <vector>
 
 #include "actors/run_folder.hpp"
-#include "actors/simulation.hpp"
 #include "app/compare/comparison.hpp"
+#include "app/compare/experiment_runs.hpp"
 #include "app/compare/yardstick.hpp"
-#include "app/planning/placement/choice.hpp"
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/backend/run_model.hpp"
 #include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/data/token_memo.hpp"
+#include "federation/client/state/account_check.hpp"
+#include "federation/common/config_warnings.hpp"
 #include "privacy/ledger/guarantee.hpp"
 #include "privacy/ledger/ledger.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
 
-using federation::FederationConfig;
 using Runs = std::vector<actors::RunResult>;
 
-/// Turns the federation into one hospital that has the notes and the lots of `members`.
-Status unite(FederationConfig& config, const std::vector<std::size_t>& members,
-             const std::filesystem::path& file) {
-  HIPPOCRYPT_TRY(const auto dealt, federation::deal_notes(config));
-  std::vector<notes::Note> all;
-  for (const std::size_t member : members) {
-    HIPPOCRYPT_TRY(notes::NoteFile own, dealt[member] ? Result<notes::NoteFile>{*dealt[member]}
-                                                      : federation::notes_of(config, member));
-    for (notes::Note& note : own.notes) {
-      // Different hospitals may number their patients alike.
-      if (members.size() > 1) note.patient_id = fmt::format("{}/{}", member, note.patient_id);
-      all.push_back(std::move(note));
-    }
-  }
-  const double budget = config.budget_of(config.hospitals[members.front()]);
-  config.hospitals = {{.name = config.run.name, .notes = file, .budget = budget}};
-  config.rounds.quorum = 0;
-  config.aggregation = {};
-  config.privacy.patients *= members.size();
-  config.privacy.expected_lot *= static_cast<double>(members.size());
-  config.training.accumulate *= static_cast<std::uint32_t>(members.size());
-  return notes::write_notes(file, all);
-}
-
-/// Without members, the federation trains as it is.
-Result<actors::RunResult> finished_run(actors::SimulationOptions options, const std::string& name,
-                                       const std::vector<std::size_t>& members) {
-  const auto folder = options.runs / name;
-  const auto record = federation::load_run_record(folder);
-  std::error_code ignored;
-  if (record && record->status == federation::RunStatus::finished &&
-      std::filesystem::exists(folder / "adapter", ignored)) {
-    return actors::RunResult{.run_folder = folder, .record = *record};
-  }
-  if (!record && record.error().code == Errc::unsupported) return record.error();
-  std::filesystem::remove_all(folder, ignored);
-  options.config.run.name = name;
-  HIPPOCRYPT_TRY_VOID(place_blocks(options.config, std::nullopt));
-  const auto united = options.runs / ".notes.jsonl";
-  if (!members.empty()) HIPPOCRYPT_TRY_VOID(unite(options.config, members, united));
-  auto result = actors::simulate(options);
-  std::filesystem::remove(united, ignored);
-  return result;
-}
-
-/// One finished run in `folder`, or one for each hospital that trains alone. Runs that are finished
-/// already are only read. Others begin anew, because a resumed run would have spent more privacy
-/// and time than those that it is paired with. Errors: those of actors::simulate.
-Result<Runs> run_arm(const Arm& arm, std::uint64_t seed, const std::filesystem::path& folder,
-                     const std::filesystem::path& shared, federation::TokenMemo& tokens,
-                     const std::atomic<bool>& stop) {
-  actors::SimulationOptions options;
-  options.config = arm.config;
-  options.config.run.seed = seed;
-  if (arm.config.server.hint_cache.empty()) options.config.server.hint_cache = shared / "hints";
-  auto& training = options.config.training;
+/// Returns one finished run under options.runs, or one for each hospital that trains alone.
+Result<Runs> run_arm(const Arm& arm, std::uint64_t seed, const std::filesystem::path& shared,
+                     federation::TokenMemo& tokens, const RunOptions& options) {
+  RunRequest request;
+  request.tokens = &tokens;
+  request.config = arm.config;
+  request.config.run.seed = seed;
+  if (arm.config.server.hint_cache.empty()) request.config.server.hint_cache = shared / "hints";
+  auto& training = request.config.training;
   if (training.cache.empty()) training.cache = shared / federation::hidden_states_folder;
   if (training.hidden_states == federation::StateKeeping::automatic) {
     training.hidden_states = federation::StateKeeping::keep;  // other arms and seeds use them too
   }
-  options.runs = folder;
-  options.tokens = &tokens;
-  options.stop = &stop;
-  const auto& hospitals = arm.config.hospitals;
   Runs runs;
-  if (arm.hospitals == Hospitals::alone) {
-    for (std::size_t i = 0; i < hospitals.size(); ++i) {
-      HIPPOCRYPT_TRY(runs.emplace_back(), finished_run(options, hospitals[i].name, {i}));
-    }
+  if (arm.hospitals == Hospitals::federated) {
+    HIPPOCRYPT_TRY(runs.emplace_back(), train_federated(request, options));
     return runs;
   }
-  std::vector<std::size_t> members(arm.hospitals == Hospitals::pooled ? hospitals.size() : 0);
-  std::iota(members.begin(), members.end(), 0);
-  HIPPOCRYPT_TRY(runs.emplace_back(), finished_run(options, to_string(arm.hospitals), members));
+  HIPPOCRYPT_TRY(const DealtNotes dealt, federation::deal_notes(request.config));
+  if (arm.hospitals == Hospitals::pooled) {
+    HIPPOCRYPT_TRY(runs.emplace_back(), train_pooled(request, dealt, options));
+    return runs;
+  }
+  for (std::size_t i = 0; i < dealt.size(); ++i) {
+    HIPPOCRYPT_TRY(runs.emplace_back(), train_alone(request, i, dealt, options));
+  }
   return runs;
+}
+
+/// Tells what the settings alone warn of, so that the user need not wait for each arm's first run.
+void warn_of_settings(const Arm& arm, DistinctWarnings& warnings) {
+  auto texts = federation::config_warnings(arm.config);
+  for (std::size_t i = 0; i < arm.config.hospitals.size(); ++i) {
+    texts.push_back(federation::bypassed_account_warning(arm.config, i));
+  }
+  for (std::string& text : texts) {
+    if (!text.empty()) warnings.hear(events::Warning{{}, 0, std::move(text)});
+  }
 }
 
 /// Bytes and seconds add up. Epsilon is that of the hospital that has spent the most.
@@ -119,12 +81,12 @@ double cost_of(const Runs& runs, MeasureKind kind) {
 }
 
 /// Why an arm has trained less than its settings say; empty if it has not.
-std::string shortfall(const Runs& runs) {
+std::string shortfall(const Arm& arm, const Runs& runs) {
   for (const auto& run : runs) {
     for (const auto& hospital : run.record.hospitals) {
       if (!hospital.failure.empty()) return hospital.name + " failed: " + hospital.failure;
-      if (hospital.rounds_sat_out > 0)
-        return hospital.name + " sat rounds out because its budget was spent";
+      if (hospital.rounds_sat_out > 0 || run.record.rounds_planned < arm.config.run.rounds)
+        return hospital.name + " skipped rounds because its privacy budget was spent";
     }
   }
   return {};
@@ -144,11 +106,17 @@ bool has_replace_one(const Runs& runs) {
 class Runner {
  public:
   Runner(const Comparison& comparison, Yardstick yardstick, std::filesystem::path folder,
-         const std::atomic<bool>& stop)
-      : yardstick_{std::move(yardstick)}, folder_{std::move(folder)}, stop_{stop} {
+         const RunOptions& options)
+      : yardstick_{std::move(yardstick)},
+        folder_{std::move(folder)},
+        warnings_{options.on_event},
+        token_{options.stop},
+        on_stop_{token_, [this] { stop_ = true; }} {
     for (const Measure& measure : comparison.measures)
       results_.measures.push_back({measure, {}, {}});
   }
+
+  void announce(const Arm& arm) { warn_of_settings(arm, warnings_); }
 
   /// Finds the arm's folder, and measures its model without an adapter.
   Status add(const Arm& arm) {
@@ -174,13 +142,16 @@ class Runner {
   }
 
   Status run(const Arm& arm, std::size_t index, std::uint64_t seed) {
-    const auto folder = results_.folders[index] / fmt::format("seed-{}", seed);
+    RunOptions options;
+    options.runs = results_.folders[index] / fmt::format("seed-{}", seed);
+    options.stop = token_;
+    options.on_event = [this](const Event& event) { warnings_.hear(event); };
     HIPPOCRYPT_TRY(const Runs runs,
-                   run_arm(arm, seed, folder, folder_, tokens_[arm.config.model.path], stop_));
+                   run_arm(arm, seed, folder_, tokens_[arm.config.model.path], options));
     for (auto& [measure, before, values] : results_.measures) {
       HIPPOCRYPT_TRY(values[index].emplace_back(), value_of(measure, arm, runs));
     }
-    if (const std::string cause = shortfall(runs); !cause.empty()) warn(arm, cause);
+    if (const std::string cause = shortfall(arm, runs); !cause.empty()) warn(arm, cause);
     if (has_replace_one(runs)) {
       results_.relation = privacy::NeighbouringRelation::replace_one;
       warn(arm,
@@ -197,6 +168,7 @@ class Runner {
     const std::string warning = fmt::format("in the arm '{}', {}", arm.name, cause);
     auto& warnings = results_.warnings;
     if (std::count(warnings.begin(), warnings.end(), warning) == 0) warnings.push_back(warning);
+    warnings_.hear(events::Warning{{}, 0, warning});
   }
 
   Result<double> value_of(const Measure& measure, const Arm& arm, const Runs& runs) {
@@ -214,7 +186,10 @@ class Runner {
   Yardstick yardstick_;
   std::map<std::filesystem::path, federation::TokenMemo> tokens_;  ///< by model
   std::filesystem::path folder_;
-  const std::atomic<bool>& stop_;
+  DistinctWarnings warnings_;
+  std::stop_token token_;
+  std::atomic<bool> stop_{false};
+  std::stop_callback<std::function<void()>> on_stop_;
   std::map<std::string, std::string> models_;  ///< hashes of their weights, by path
   Results results_;
 };
@@ -223,9 +198,10 @@ class Runner {
 
 Result<Results> run_comparison(const Comparison& comparison, const Arms& arms,
                                const std::filesystem::path& folder, ProgressListener& progress,
-                               const std::atomic<bool>& stop) {
+                               const RunOptions& options) {
   HIPPOCRYPT_TRY(Yardstick yardstick, Yardstick::create(comparison, arms.base));
-  Runner runner{comparison, std::move(yardstick), folder, stop};
+  Runner runner{comparison, std::move(yardstick), folder, options};
+  for (const Arm& arm : arms.all) runner.announce(arm);
   for (const Arm& arm : arms.all) HIPPOCRYPT_TRY_VOID(runner.add(arm));
   const std::size_t total = arms.all.size() * comparison.seeds;
   progress.begin("runs", total);
@@ -234,11 +210,11 @@ Result<Results> run_comparison(const Comparison& comparison, const Arms& arms,
     const std::uint64_t seed = arms.base.run.seed + done / arms.all.size();
     const std::string what = fmt::format("{}, seed {}", arms.all[index].name, seed);
     const Status status = runner.run(arms.all[index], index, seed);
-    if (!status && stop) {
+    if (!status && (options.stop.stop_requested() || status.error().code == Errc::cancelled)) {
       return Error{
           Errc::cancelled,
           fmt::format(
-              "stopped by the user after {} of {} runs; the same command goes on from there", done,
+              "stopped by the user after {} of {} runs; the same command resumes from there", done,
               total)};
     }
     if (!status) return Error{status.error().code, what + ": " + status.error().detail};

@@ -1,10 +1,9 @@
 #pragma once
 // Runs every arm with every seed, and takes the measures.
 
-#include <atomic>
-
 #include "app/common/progress_listener.hpp"
 #include "app/compare/comparison.hpp"
+#include "hippocrypt/run_options.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 
 namespace hippocrypt::app::compare {
@@ -24,9 +23,10 @@ struct Results {
 };
 
 /// Uses what `folder` holds from earlier calls. The arms take turns, so that a machine whose speed
-/// changes slows all of them alike. Errors: those of run_arm and Yardstick, with arm and seed.
+/// changes slows all of them alike. Of `options` it uses the stop token, and the event callback for
+/// each distinct warning. Errors: those of run_arm and Yardstick, with arm and seed.
 Result<Results> run_comparison(const Comparison& comparison, const Arms& arms,
                                const std::filesystem::path& folder, ProgressListener& progress,
-                               const std::atomic<bool>& stop);
+                               const RunOptions& options);
 
 }  // namespace hippocrypt::app::compare

@@ -4,7 +4,6 @@
 
 #include <charconv>
 #include <cmath>
-#include <iostream>
 #include <set>
 
 #include "base/file.hpp"
@@ -18,8 +17,8 @@ namespace hippocrypt::app::compare {
 namespace {
 
 /// Every file once, however many hospitals share it.
-std::vector<NoteSource> note_sources(const federation::FederationConfig& config) {
-  std::vector<NoteSource> sources;
+std::vector<NoteFileSpec> note_sources(const federation::FederationConfig& config) {
+  std::vector<NoteFileSpec> sources;
   std::set<std::filesystem::path> seen;
   for (const auto& hospital : config.hospitals) {
     const auto& pool = hospital.deal.pool;
@@ -39,7 +38,16 @@ Hash256 questions_identity(const std::vector<model::Question>& questions) {
   return hash.finish();
 }
 
-/// One batch for each hospital.
+std::optional<double> kept_value(const std::filesystem::path& file) {
+  const auto text = read_text_file(file, 64);
+  if (!text || !text->ends_with('\n')) return std::nullopt;
+  double value = NAN;
+  const bool is_whole = std::from_chars(text->data(), &text->back(), value).ptr == &text->back();
+  return is_whole && std::isfinite(value) ? std::optional{value} : std::nullopt;
+}
+
+}  // namespace
+
 Result<std::vector<model::Batch>> heldout_batches(const federation::FederationConfig& config,
                                                   const model::ModelBundle& bundle) {
   const federation::TextCodec codec{bundle.tokenizer, bundle.special,
@@ -51,24 +59,25 @@ Result<std::vector<model::Batch>> heldout_batches(const federation::FederationCo
     HIPPOCRYPT_TRY(auto file,
                    dealt[i] ? Result<notes::NoteFile>{*dealt[i]} : federation::notes_of(config, i));
     HIPPOCRYPT_TRY(const auto data,
-                   federation::make_hospital_data(
-                       std::move(file), config.hospitals[i].notes.string(), codec, config.training,
-                       config.privacy.unit, bundle.model.config->max_context,
-                       federation::eval_capacity(config.encryption)));
+                   federation::make_hospital_data(std::move(file), config.hospitals[i].notes_name(),
+                                                  codec, config.training, config.privacy.unit,
+                                                  bundle.model.config->max_context,
+                                                  federation::eval_capacity(config.encryption)));
     federation::append_sequences(batches[i], data.heldout, 1);
   }
   return batches;
 }
 
-std::optional<double> kept_value(const std::filesystem::path& file) {
-  const auto text = read_text_file(file, 64);
-  if (!text || !text->ends_with('\n')) return std::nullopt;
-  double value = NAN;
-  const bool is_whole = std::from_chars(text->data(), &text->back(), value).ptr == &text->back();
-  return is_whole && std::isfinite(value) ? std::optional{value} : std::nullopt;
+Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<model::Batch>& batches,
+                               const model::LoraAdapter* adapter) {
+  double sum = 0, tokens = 0;
+  for (const model::Batch& batch : batches) {
+    HIPPOCRYPT_TRY(const auto report, session.transformer().evaluate(batch, adapter));
+    sum += report.weighted_nll;
+    tokens += report.weight;
+  }
+  return PooledLoss{sum / tokens, tokens};
 }
-
-}  // namespace
 
 Result<Hash256> notes_identity(const federation::FederationConfig& config) {
   Sha256 hash;
@@ -116,10 +125,10 @@ Result<double> Yardstick::take(const Measure& measure, const std::string& model,
   const auto file =
       folder / fmt::format("{:.16}.{}", is_accuracy ? questions_hash_ : notes_hash_, measure.key);
   if (const auto kept = kept_value(file)) return *kept;
-  ModelFlags flags;
+  ModelOptions flags;
   flags.model = model;
   flags.adapter = adapter;
-  HIPPOCRYPT_TRY(const auto session, ModelSession::open(flags));
+  HIPPOCRYPT_TRY(const auto session, ModelSession::open(flags, stop));
   HIPPOCRYPT_TRY(const double value, is_accuracy                       ? accuracy(*session, stop)
                                      : measure.kind == MeasureKind::f1 ? f1(*session, stop)
                                                                        : loss(*session, model));
@@ -136,13 +145,8 @@ Result<double> Yardstick::loss(ModelSession& session, const std::string& model) 
   if (batches.empty()) {
     HIPPOCRYPT_TRY(batches, heldout_batches(base_, session.bundle()));
   }
-  double sum = 0, tokens = 0;
-  for (const model::Batch& batch : batches) {
-    HIPPOCRYPT_TRY(const auto report, session.transformer().evaluate(batch, session.adapter()));
-    sum += report.weighted_nll;
-    tokens += report.weight;
-  }
-  return sum / tokens;
+  HIPPOCRYPT_TRY(const PooledLoss pooled, pooled_loss(session, batches, session.adapter()));
+  return pooled.loss;
 }
 
 Result<double> Yardstick::f1(ModelSession& session, const std::atomic<bool>& stop) const {

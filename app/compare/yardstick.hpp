@@ -7,11 +7,25 @@
 
 #include "app/compare/comparison.hpp"
 #include "app/inference/extraction/known_facts.hpp"
+#include "app/inference/model_session.hpp"
 #include "base/sha256.hpp"
 #include "model/core/batch.hpp"
 #include "model/inference/question.hpp"
 
 namespace hippocrypt::app::compare {
+
+/// Returns one batch of held-out notes for each hospital. Errors: those of reading the notes.
+Result<std::vector<model::Batch>> heldout_batches(const federation::FederationConfig& config,
+                                                  const model::ModelBundle& bundle);
+
+struct PooledLoss {
+  double loss = 0;    ///< mean negative log-likelihood per token
+  double tokens = 0;  ///< that are predicted
+};
+
+/// Evaluates all batches together; `adapter` may be null. Errors: those of Transformer::evaluate.
+Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<model::Batch>& batches,
+                               const model::LoraAdapter* adapter);
 
 /// A hash of the notes that the hospitals have. Errors: those of read_notes.
 Result<Hash256> notes_identity(const federation::FederationConfig& config);

@@ -37,12 +37,12 @@ std::size_t pass_tokens(const federation::FederationConfig& config,
   return std::min(room, static_cast<std::size_t>(lot));
 }
 
-PlannedFor command_of(const PlanOptions& options) {
+PlannedFor command_of(const PlanInputs& options) {
   if (options.site) return PlannedFor::join;
   return options.config.hospitals.size() == 1 ? PlannedFor::train : PlannedFor::simulate;
 }
 
-std::vector<std::size_t> planned(const PlanOptions& options) {
+std::vector<std::size_t> planned(const PlanInputs& options) {
   if (options.site) return {options.site->hospital};
   std::vector<std::size_t> all(options.config.hospitals.size());
   std::iota(all.begin(), all.end(), std::size_t{0});
@@ -54,7 +54,7 @@ class Outlook {
  public:
   using Notes = std::vector<std::shared_ptr<const notes::NoteFile>>;
 
-  Outlook(const PlanOptions& options, const Notes& notes, RunPlan& out)
+  Outlook(const PlanInputs& options, const Notes& notes, RunPlan& out)
       : options_{options}, notes_{notes}, out_{out} {}
 
   Status look() {
@@ -114,7 +114,7 @@ class Outlook {
     return budget;
   }
 
-  const PlanOptions& options_;
+  const PlanInputs& options_;
   const Notes& notes_;
   RunPlan& out_;
   std::size_t largest_pass_ = 0;
@@ -124,7 +124,7 @@ class Outlook {
 };
 
 /// Also decides what the oracle "auto" leaves open.
-Result<std::optional<PlacementTable>> plan_placement(PlanOptions& options) {
+Result<std::optional<PlacementTable>> plan_placement(PlanInputs& options) {
   auto& config = options.config;
   HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
   if (!options.calibrate) {
@@ -133,7 +133,7 @@ Result<std::optional<PlacementTable>> plan_placement(PlanOptions& options) {
     return std::optional<PlacementTable>{};
   }
   HIPPOCRYPT_TRY(const Survey found,
-                 survey(config, shape, options.site ? &options.site->file : nullptr));
+                 survey(config, shape, options.site ? &options.site->file : nullptr, options.stop));
   choose_blocks(config, shape, found);
   return std::optional{placement_table(config, shape, found, options.assumed)};
 }
@@ -220,7 +220,7 @@ bool RunPlan::budgets_suffice() const {
   });
 }
 
-Result<RunPlan> plan_run(PlanOptions options) {
+Result<RunPlan> plan_run(PlanInputs options) {
   const auto& config = options.config;
   RunPlan out;
   HIPPOCRYPT_TRY(out.placement, plan_placement(options));
@@ -234,9 +234,9 @@ Result<RunPlan> plan_run(PlanOptions options) {
   Outlook outlook{options, notes, out};
   HIPPOCRYPT_TRY_VOID(outlook.look());
   if (!options.calibrate || options.site) {
-    out.calibration_missing =
-        options.site ? "it depends on line and server; `hippocrypt preflight` measures the line"
-                     : "--no-calibration";
+    out.calibration_missing = options.site ? "it depends on the network and the blind server; "
+                                             "`hippocrypt preflight` measures the network"
+                                           : "--no-calibration";
     return out;
   }
   auto calibration = calibrate(

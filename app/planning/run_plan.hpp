@@ -1,6 +1,7 @@
 #pragma once
 // Everything that `plan` foresees of a run, and what follows from it.
 
+#include <atomic>
 #include <cstdint>
 #include <filesystem>
 #include <nlohmann/json.hpp>
@@ -86,18 +87,19 @@ struct PlannedSite {
   federation::SiteFile file;
 };
 
-struct PlanOptions {
+struct PlanInputs {
   federation::FederationConfig config;
   std::optional<PlannedSite> site;  ///< that joins over the network; none: all run in one process
   bool calibrate = true;            ///< never of a site: its products are the server's
   std::filesystem::path scratch;
   AssumedServer assumed;
+  const std::atomic<bool>* stop = nullptr;  ///< ends the wait for a server; may be null
 };
 
 /// Charges and enrols nothing. Only with the oracle "auto" is a site's server asked, for its speed.
 /// Errors: those of opening the model, of make_local_plan, of the forecasts and of calibrate, but
 /// for limit_exceeded, which leaves the calibration out.
-Result<RunPlan> plan_run(PlanOptions options);
+Result<RunPlan> plan_run(PlanInputs options);
 
 /// Tables and sentences.
 std::string plan_text(const RunPlan& plan);

@@ -51,6 +51,13 @@ Result<SavedInvocation> load_invocation(const std::filesystem::path& run_folder)
         path.string() +
             ": not a file that a run has written; give the run's configuration with --config"};
   }
+  if (json.contains("note_sources")) {
+    return Error{Errc::invalid_config,
+                 run_folder.string() +
+                     " read its notes from a note source, which only the program that started it "
+                     "has; use that program, or export the notes to a file and name it in a "
+                     "configuration of your own"};
+  }
   SavedInvocation saved{{json["config"].get<std::string>(), {}}, json["sha256"].get<std::string>()};
   for (const auto& value : json["overrides"]) {
     if (!value.is_string()) {
@@ -70,10 +77,11 @@ Status save_invocation(const std::filesystem::path& run_folder, const Invocation
   std::error_code ignored;
   const std::string config = std::filesystem::absolute(invocation.config, ignored);
   HIPPOCRYPT_TRY_VOID(federation::check_recordable(config));
-  const nlohmann::ordered_json json{{"version", file_version},
-                                    {"config", config},
-                                    {"sha256", hash},
-                                    {"overrides", invocation.overrides}};
+  nlohmann::ordered_json json{{"version", file_version},
+                              {"config", config},
+                              {"sha256", hash},
+                              {"overrides", invocation.overrides}};
+  if (!invocation.note_sources.empty()) json["note_sources"] = invocation.note_sources;
   return write_file_atomically(file_in(run_folder), as_bytes(json.dump(2) + "\n"));
 }
 

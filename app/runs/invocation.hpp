@@ -15,6 +15,7 @@ namespace hippocrypt::app {
 struct Invocation {
   std::filesystem::path config;
   std::vector<std::string> overrides;
+  std::vector<std::string> note_sources = {};  ///< hospitals whose notes a program has supplied
 };
 
 /// Into the run folder; with the file's hash, so that a change is seen. Errors: io, those of
@@ -22,12 +23,13 @@ struct Invocation {
 Status save_invocation(const std::filesystem::path& run_folder, const Invocation& invocation);
 
 /// What the run was started with, whether or not the file is still the same. Errors: not_found (the
-/// run does not say), malformed, unsupported (a file of another version).
+/// run does not say), malformed, unsupported (a file of another version), invalid_config (the run
+/// read a note source).
 Result<Invocation> invocation_of_run(const std::filesystem::path& run_folder);
 
 /// The configuration that the run had, or of `instead` where the user names one. Errors: not_found
 /// (the run does not say, as runs that did not end do not; the file is gone), mismatch (the file
-/// has changed since), malformed, unsupported, those of load_config.
+/// has changed since), those of invocation_of_run and load_config.
 Result<federation::FederationConfig> config_of_run(const std::filesystem::path& run_folder,
                                                    const std::optional<Invocation>& instead);
 

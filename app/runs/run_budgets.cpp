@@ -154,7 +154,7 @@ std::string summary_table(const std::vector<HospitalBudget>& budgets) {
                    {"left", Align::right},
                    {"rounds that fit", Align::right},
                    {"delta", Align::right},
-                   {"delta with overflow", Align::right}}};
+                   {"total delta", Align::right}}};
   for (const auto& [name, report, last, head] : budgets) {
     table.add_row(
         {name, epsilon_text(report.spent.epsilon), epsilon_text(report.spent.rdp.epsilon),
@@ -169,8 +169,8 @@ std::string summary_table(const std::vector<HospitalBudget>& budgets) {
 std::string account_note(const std::vector<HospitalBudget>& budgets) {
   std::string note =
       claim_line(budgets.empty() ? "patient" : to_string(budgets.front().report.unit)) +
-      "It is the smaller of two upper bounds, the Renyi accountant's (RDP) and the tight one's "
-      "(PLD), and the\nfigure that the budget limits\n";
+      "The budget limits the smaller of two upper bounds: that of Renyi DP (RDP), and the tighter "
+      "one of\nthe privacy loss distribution (PLD)\n";
   for (const auto& [name, report, last, head] : budgets) {
     for (const std::string& remark : remarks_of(report)) note += name + ": " + remark + '\n';
     privacy::StepCounts capped;  // the statement has the other caveats

@@ -23,7 +23,7 @@ std::string loss_table(const federation::RunRecord& record) {
                    {"after", Align::right},
                    {"change", Align::right},
                    {"steps", Align::right},
-                   {"rounds sat out", Align::right},
+                   {"rounds skipped", Align::right},
                    {"failure"}}};
   for (const auto& hospital : record.hospitals) {
     table.add_row(

@@ -18,8 +18,8 @@ std::optional<std::filesystem::path> unfinished_run_of(const std::filesystem::pa
 
 Result<federation::BudgetForecast> forecast_rest(
     const federation::FederationConfig& config, std::size_t hospital,
-    const std::optional<std::filesystem::path>& resumed) {
-  if (!resumed) return federation::forecast_account(config, hospital);
+    const std::optional<std::filesystem::path>& resumed, std::optional<bool> is_capped) {
+  if (!resumed) return federation::forecast_account(config, hospital, 0, is_capped);
   const std::string run = (*resumed / "").parent_path().filename().string();
   HIPPOCRYPT_TRY(const auto rows, federation::rows_before(config, hospital));
   std::uint64_t round = 1, steps = 0;  // the last round that was charged, and its steps
@@ -29,7 +29,8 @@ Result<federation::BudgetForecast> forecast_rest(
     round = std::max<std::uint64_t>(row.entry.round, 1);
   }
   const std::uint64_t each = config.run.steps_per_round;
-  return federation::forecast_account(config, hospital, (round - 1) * each + std::min(steps, each));
+  return federation::forecast_account(config, hospital, (round - 1) * each + std::min(steps, each),
+                                      is_capped);
 }
 
 }  // namespace hippocrypt::app

@@ -20,6 +20,7 @@ std::optional<std::filesystem::path> unfinished_run_of(const std::filesystem::pa
 /// new run, or the rest of the run in `resumed`. Errors: those of forecast_account.
 Result<federation::BudgetForecast> forecast_rest(
     const federation::FederationConfig& config, std::size_t hospital,
-    const std::optional<std::filesystem::path>& resumed);
+    const std::optional<std::filesystem::path>& resumed,
+    std::optional<bool> is_capped = std::nullopt);
 
 }  // namespace hippocrypt::app

@@ -50,10 +50,9 @@ std::string toy_model_warning(const federation::FederationConfig& config, std::s
   if (config.privacy.ledger == federation::LedgerPlace::run) return {};
   const federation::HospitalConfig& own = config.hospitals[hospital];
   const auto files = own.deal.pool.empty() ? std::vector{own.notes} : own.deal.pool;
-  if (std::all_of(files.begin(), files.end(), is_shipped_note_file) ||
-      !is_shipped_model(config.model.path)) {
-    return {};
-  }
+  const bool has_shipped_notes =
+      !own.supplied_notes && std::all_of(files.begin(), files.end(), is_shipped_note_file);
+  if (has_shipped_notes || !is_shipped_model(config.model.path)) return {};
   return config.model.path.string() +
          " is a toy model that ships with the program: its adapter is of no use, but training it "
          "spends the real privacy budget of these patients; set model.path to a real model, or "

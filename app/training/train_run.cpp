@@ -8,7 +8,6 @@
 
 #include "app/inference/oracle_session.hpp"
 #include "app/training/train_events.hpp"
-#include "app/training/train_metrics.hpp"
 #include "base/allocation.hpp"
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_output.hpp"
@@ -45,12 +44,12 @@ Hash256 identity_of(const std::vector<federation::Setting>& settings) {
 }
 
 /// Without noise no delta depends on it, but whoever trains should know.
-void note_full_lots(const TrainOptions& options, const privacy::DpSgdParams& params) {
+void note_full_lots(TrainEvents& events, const privacy::DpSgdParams& params) {
   if (params.noise_multiplier > 0 || params.overflow_probability < 0.01) return;
-  options.on_note(fmt::format(
-      "with probability {:.2g} a step draws more than fits into its tiles, and leaves out units at "
-      "random; raise encryption.train_tiles or training.accumulate, or lower "
-      "privacy.sampling_rate",
+  events.note(fmt::format(
+      "warning: with probability {:.2g} a batch has more tokens than a step can hold, so patients "
+      "or notes are dropped from it at random; raise encryption.train_tiles or "
+      "training.accumulate, or lower privacy.sampling_rate",
       params.overflow_probability));
 }
 
@@ -70,22 +69,22 @@ Status check_checkpoint(const TrainOptions& options, const Checkpoint& checkpoin
 }
 
 /// What a run is made of while it goes on.
-class Run {
+class SoloRun {
  public:
-  Run(const TrainOptions& options, std::filesystem::path folder, Checkpoint state)
+  SoloRun(const TrainOptions& options, TrainEvents& events, std::filesystem::path folder,
+          Checkpoint state)
       : options_{options},
         folder_{std::move(folder)},
         state_{std::move(state)},
         record_{federation::start_record(
             options.config, {&options.config.hospitals[options.hospital], 1}, folder_)},
         store_{folder_ / "checkpoints", options.config.training.checkpoints_kept},
-        events_{folder_ / "metrics.jsonl", options, record_.run},
-        metrics_{folder_ / "metrics.jsonl"},
+        events_{events},
         base_bytes_up_{state_.bytes_up},
         base_bytes_down_{state_.bytes_down},
         base_seconds_{state_.seconds} {}
-  Run(const Run&) = delete;
-  Run& operator=(const Run&) = delete;
+  SoloRun(const SoloRun&) = delete;
+  SoloRun& operator=(const SoloRun&) = delete;
 
   Status set_up(const model::ModelConfig& config,
                 std::shared_ptr<const model::ClientWeights> weights, federation::LocalPlan plan,
@@ -106,22 +105,24 @@ class Run {
     site.threads = machine_threads();
     HIPPOCRYPT_TRY(site_, federation::LocalSite::create(std::move(site), config, std::move(weights),
                                                         std::move(plan), session_->oracle()));
-    for (const auto& sentence : site_->data_report().reading) options_.on_note(sentence);
-    options_.on_note(federation::describe(site_->data_report(), site_->train_units()));
+    for (const auto& sentence : site_->data_report().reading) events_.note(sentence);
+    events_.note(federation::describe(site_->data_report(), site_->train_units()));
     for (const auto& warning : site_->data_report().warnings) {
-      options_.on_note("warning: " + warning);
+      events_.note("warning: " + warning);
     }
-    if (!site_->account_note().empty()) options_.on_note(site_->account_note());
+    if (!site_->account_note().empty()) events_.note(site_->account_note());
     site_->engine().watch(options_.on_stage);
     HIPPOCRYPT_TRY_VOID(prepare());
     HIPPOCRYPT_TRY_VOID(options_.resume ? restore() : measure_start());
     return is_private ? open_journal() : Status{};
   }
 
-  Result<TrainResult> run() {
+  Result<actors::RunResult> run() {
     HIPPOCRYPT_TRY_VOID(federation::save_run_record(folder_, record_));
     keep_memory_between_steps();
-    events_.begin(site_->trainer().steps_done());
+    events_.begin(folder_, record_.run, site_->trainer().steps_done(),
+                  site_->engine().params().relation);
+    if (!options_.resume) events_.tell(events::Evaluation{0, state_.loss_before});
     const auto& config = options_.config;
     session_->set_capacity(federation::step_room(config.training, config.encryption).pass_tokens);
     const federation::SoloPlan plan{config.run.rounds, config.run.steps_per_round,
@@ -131,13 +132,13 @@ class Run {
         site_->trainer(), plan, state_.values, *options_.stop,
         [this](const auto& report) { on_step(report); }, [this] { return keep(); });
     const std::string wraps = wrap_warning(session_->hospital_oracle());
-    if (!wraps.empty()) options_.on_note(wraps);
+    if (!wraps.empty()) events_.note(wraps);
     const Status ended = end(trained);
     HIPPOCRYPT_TRY_VOID(federation::save_run_record(folder_, record_));
     if (!trained) return explained(trained.error());
     HIPPOCRYPT_TRY_VOID(ended);
-    HIPPOCRYPT_TRY_VOID(metrics_.status());
-    return TrainResult{folder_, record_};
+    HIPPOCRYPT_TRY_VOID(events_.status());
+    return actors::RunResult{folder_, record_};
   }
 
  private:
@@ -154,7 +155,7 @@ class Run {
   }
 
   void note_warnings() {
-    for (const std::string& warning : site_->trainer().take_warnings()) options_.on_note(warning);
+    for (const std::string& warning : site_->trainer().take_warnings()) events_.note(warning);
   }
 
   /// Reports a step, which counts through the whole run, as one of its round. A report without
@@ -171,7 +172,8 @@ class Run {
 
   /// This can take minutes, so a new run that ends here says how it ended.
   Status prepare() {
-    const federation::Watcher watcher{options_.on_note, [this] { return options_.stop->load(); }};
+    const federation::Watcher watcher{[this](const std::string& line) { events_.note(line); },
+                                      [this] { return options_.stop->load(); }};
     Status prepared = site_->prepare(session_->hospital_oracle(), watcher);
     if (prepared || options_.resume) return prepared;
     record_.status = federation::RunStatus::failed;
@@ -183,7 +185,6 @@ class Run {
   Status measure_start() {
     state_.values = site_->start_values();
     HIPPOCRYPT_TRY(state_.loss_before, heldout_loss(federation::WorkKind::loss_before));
-    metrics_.write_loss("start", 0, state_.loss_before);
     entry().loss_before = state_.loss_before;
     return {};
   }
@@ -195,8 +196,7 @@ class Run {
     HIPPOCRYPT_TRY_VOID(site_->trainer().restore(std::move(state_.optimizer), state_.steps_done));
     entry().loss_before = state_.loss_before;
     site_->engine().restore_clip(state_.clip);
-    options_.on_note(
-        fmt::format("continues after step {} of {}", state_.steps_done, total_steps()));
+    events_.note(fmt::format("continues after step {} of {}", state_.steps_done, total_steps()));
     return {};
   }
 
@@ -212,8 +212,8 @@ class Run {
     const std::uint64_t replayed = steps_->taken_again();
     if (options_.resume && replayed == 0) return {};
     if (replayed > 0) {
-      options_.on_note(
-          fmt::format("{} step{} after it {} in the journal: applied again, not paid for again",
+      events_.note(
+          fmt::format("{} step{} after it {} in the journal: applied again, not charged again",
                       replayed, replayed == 1 ? "" : "s", replayed == 1 ? "was" : "were"));
     }
     return keep();
@@ -225,14 +225,11 @@ class Run {
 
   void on_step(const federation::StepReport& report) {
     reach(privacy::LotStage::applied);
-    metrics_.add(report);
     events_.add(report);
     report_work(&report);
     if (events_.ends_round(report.step)) end_round(report.step);
     const bool due = report.step % options_.config.training.log_every == 0;
-    if (due || report.step == total_steps()) {
-      options_.on_progress(metrics_.interval(total_steps(), epsilon()));
-    }
+    if (due || report.step == total_steps()) events_.end_interval(epsilon());
   }
 
   void end_round(std::uint64_t steps) {
@@ -292,7 +289,7 @@ class Run {
 
   Status finish() {
     HIPPOCRYPT_TRY(entry().loss_after, heldout_loss(federation::WorkKind::loss_after));
-    metrics_.write_loss("end", site_->trainer().steps_done(), entry().loss_after);
+    events_.tell(events::Evaluation{site_->trainer().steps_done(), entry().loss_after});
     const auto folder = folder_ / "adapter";
     auto run = federation::run_in_ledgers(options_.config, record_, folder_);
     std::erase_if(run.hospitals, [this](const auto& other) { return other.name != entry().name; });
@@ -320,8 +317,7 @@ class Run {
   Checkpoint state_;
   federation::RunRecord record_;
   federation::CheckpointStore store_;
-  TrainEvents events_;  // first, since it creates the file as a private one
-  TrainMetrics metrics_;
+  TrainEvents& events_;
   std::uint64_t base_bytes_up_, base_bytes_down_;  // of the run before it was resumed
   double base_seconds_;
   std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
@@ -332,16 +328,16 @@ class Run {
 
 }  // namespace
 
-Result<TrainResult> train(const TrainOptions& options) {
+Result<actors::RunResult> train_hospital(const TrainOptions& options) {
   static const std::atomic<bool> never{false};
   TrainOptions own = options;
   if (own.stop == nullptr) own.stop = &never;
-  if (!own.on_note) own.on_note = [](const std::string&) {};
-  if (!own.on_progress) own.on_progress = [](const TrainProgress&) {};
+  TrainEvents events{own};
+  const auto note = [&events](const std::string& line) { events.note(line); };
   const FederationConfig& config = own.config;
   HIPPOCRYPT_TRY(auto bundle,
                  federation::open_model_for(config.encryption, config.model.path.string(),
-                                            {own.on_note, [&own] { return own.stop->load(); }}));
+                                            {note, [&own] { return own.stop->load(); }}));
   model::Model& model = bundle.model;
   Checkpoint state;
   std::optional<FileLock> claim;
@@ -353,12 +349,12 @@ Result<TrainResult> train(const TrainOptions& options) {
     federation::keep_text_beginning(state.settings, codec);
   }
   HIPPOCRYPT_TRY(auto plan, federation::make_local_plan(config, own.hospital, codec, model.config));
-  note_full_lots(own, plan.params);
+  note_full_lots(events, plan.params);
   auto settings = settings_of(own, bundle, plan, codec);
   if (own.resume) HIPPOCRYPT_TRY_VOID(check_checkpoint(own, state, settings));
   state.settings = std::move(settings);
   HIPPOCRYPT_TRY(auto session, OracleSession::of_run(config, bundle, machine_threads()));
-  if (!session->server_note().empty()) own.on_note("blind server: " + session->server_note());
+  if (!session->server_note().empty()) note("blind server: " + session->server_note());
   std::filesystem::path folder;
   if (own.resume) {
     folder = own.resume->has_filename() ? *own.resume : own.resume->parent_path();
@@ -367,7 +363,7 @@ Result<TrainResult> train(const TrainOptions& options) {
     HIPPOCRYPT_TRY(claim, federation::claim_run(folder));
   }
   if (own.on_run_folder) HIPPOCRYPT_TRY_VOID(own.on_run_folder(folder));
-  Run run{own, std::move(folder), std::move(state)};
+  SoloRun run{own, events, std::move(folder), std::move(state)};
   HIPPOCRYPT_TRY_VOID(run.set_up(
       model.config, std::make_shared<const model::ClientWeights>(std::move(model.client)),
       std::move(plan), std::move(session)));

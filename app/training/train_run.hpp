@@ -8,23 +8,14 @@
 #include <optional>
 #include <string>
 
+#include "actors/run_folder.hpp"
 #include "federation/client/training/work_report.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/run_record.hpp"
+#include "hippocrypt/events.hpp"
 #include "privacy/dp_sgd/lot_stage.hpp"
 
 namespace hippocrypt::app {
-
-/// What is shown once a log interval. `loss` is the mean of the interval's lots, NaN if all were
-/// empty.
-struct TrainProgress {
-  std::uint64_t step = 0, steps = 0;
-  double loss = 0;
-  double learning_rate = 0;
-  double epsilon = 0;
-  double tokens_per_second = 0;
-  std::uint64_t rejected = 0;  ///< units since the last line whose gradient was not finite
-};
 
 struct TrainOptions {
   federation::FederationConfig config;
@@ -36,14 +27,9 @@ struct TrainOptions {
   std::string resume_command;      ///< how the user goes on, up to the run's name; for messages
   privacy::LotStageHook on_stage;  ///< for tests of crashes; empty in the product
   const std::atomic<bool>* stop = nullptr;  ///< set it to end cleanly; outlives the call
-  std::function<void(const TrainProgress&)> on_progress;
-  std::function<void(const std::string&)> on_note;  ///< one line for people
+  /// Receives every event. From the RunStart on, they are also written to metrics.jsonl.
+  std::function<void(const Event&)> on_event;
   federation::WorkListener on_work;
-};
-
-struct TrainResult {
-  std::filesystem::path run_folder;
-  federation::RunRecord record;  ///< with one hospital
 };
 
 /// Runs to the end, from the start or from the newest checkpoint and the journal of private steps
@@ -53,6 +39,6 @@ struct TrainResult {
 /// and train_solo; mismatch (a resumed run with another configuration, model or data, or one that
 /// has ended); tampered (a damaged checkpoint); cancelled and budget_exhausted (a checkpoint is
 /// kept; the message says how to go on).
-Result<TrainResult> train(const TrainOptions& options);
+Result<actors::RunResult> train_hospital(const TrainOptions& options);
 
 }  // namespace hippocrypt::app

@@ -2,17 +2,15 @@
 
 #include <algorithm>
 #include <iostream>
-#include <set>
 #include <sstream>
 
-#include "app/common/interrupt.hpp"
 #include "app/compare/findings.hpp"
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/support/interrupt_token.hpp"
 #include "cli/support/output.hpp"
-#include "federation/client/state/account_check.hpp"
-#include "federation/common/config_warnings.hpp"
+#include "cli/support/round_console.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -44,19 +42,6 @@ Result<compare::Comparison> comparison_of(const CompareFlags& flags) {
   return comparison;
 }
 
-/// Prints each warning once, however many arms it applies to.
-void warn_of_settings(const compare::Arms& arms, Progress& progress) {
-  std::set<std::string> warnings;
-  for (const compare::Arm& arm : arms.all) {
-    for (auto& text : federation::config_warnings(arm.config)) warnings.insert(std::move(text));
-    for (std::size_t i = 0; i < arm.config.hospitals.size(); ++i) {
-      warnings.insert(federation::bypassed_account_warning(arm.config, i));
-    }
-  }
-  warnings.erase("");
-  for (const std::string& text : warnings) progress.note("warning: " + text);
-}
-
 Status run_compare(const CompareFlags& flags) {
   HIPPOCRYPT_TRY(const auto comparison, comparison_of(flags));
   HIPPOCRYPT_TRY(const auto arms, compare::make_arms(comparison));
@@ -67,13 +52,16 @@ Status run_compare(const CompareFlags& flags) {
   if (!lock && lock.error().code != Errc::unavailable) return lock.error();
   if (!lock) {
     return Error{Errc::unavailable, "another comparison is running in " + folder.string() +
-                                        "; wait for it, or choose another folder with --out"};
+                                        "; wait for it, or choose another folder with --output"};
   }
   Progress progress{std::cerr, {progress_style_of_stderr(), terminal_columns()}};
-  warn_of_settings(arms, progress);
-  HIPPOCRYPT_TRY(const auto results, compare::run_comparison(comparison, arms, folder, progress,
-                                                             install_interrupt_handler()));
-  for (const std::string& warning : results.warnings) progress.note("warning: " + warning);
+  RoundConsole console{progress};
+  const InterruptToken interrupt;
+  RunOptions options;
+  options.on_event = [&console](const Event& event) { console.hear(event); };
+  options.stop = interrupt.token();
+  HIPPOCRYPT_TRY(const auto results,
+                 compare::run_comparison(comparison, arms, folder, progress, options));
   const compare::Findings findings{comparison, arms, results};
   std::ostringstream json;
   print_json(json, findings_json(findings));
@@ -88,25 +76,29 @@ Status run_compare(const CompareFlags& flags) {
 }  // namespace
 
 void add_compare(CLI::App& app, int& exit_code) {
-  CLI::App& command = *app.add_subcommand(
-      "compare", "Simulate a federation with different settings, and test which does better");
+  CLI::App& command =
+      *app.add_subcommand("compare", "Simulate with different settings and test which does better");
   auto& flags = set_work<CompareFlags>(command, run_compare, exit_code);
   add_required(command, "config", flags.file,
-               "A comparison's TOML file, or with --epsilon a federation's");
+               "TOML file of a comparison, or of a federation if --epsilon is given");
   add_repeatable(command, "--epsilon", flags.epsilons,
-                 "Run every arm at each of these, such as 1,4,inf; inf means no noise")
+                 "Privacy budgets at which every arm (variant of the settings) runs, such as "
+                 "1,4,inf; inf means no noise")
       ->delimiter(',');
-  command.add_option("--seeds", flags.seeds, "How often each arm runs; default: the file's, or 5")
+  command
+      .add_option("--seeds", flags.seeds, "Number of runs of each arm; default: the file's, or 5")
       ->check(CLI::Range(compare::fewest_seeds, compare::most_seeds));
   add_repeatable(command, "--measures", flags.measures,
-                 "Some of loss,f1,accuracy,epsilon,bytes,seconds, instead of the file's")
+                 "What to compare, out of loss,f1,accuracy,epsilon,bytes,seconds; default: the "
+                 "file's, or loss,epsilon,seconds")
       ->delimiter(',');
   add_repeatable(command, "--set", flags.overrides,
                  "Override a setting of the federation, such as run.rounds=3; repeatable");
-  command.add_option("--out", flags.out, "Folder for runs and results; default: comparisons/NAME");
+  command.add_option("-o,--output,--out", flags.out,
+                     "Folder for runs and results; default: comparisons/NAME");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
-      "It is for synthetic or public notes only. After a stop, the same command goes on.\n"
+      "Use it on synthetic or public notes only. After a stop, the same command resumes.\n"
       "Examples:\n"
       "  hippocrypt compare configs/compare/adapter.toml\n"
       "  hippocrypt compare configs/compare/base.toml --epsilon 1,2,4,8,16,inf");

@@ -2,16 +2,12 @@
 
 #include <iostream>
 
-#include "app/report/html_report.hpp"
-#include "app/report/shareable_report.hpp"
-#include "app/runs/run_budgets.hpp"
+#include "app/runs/run_result.hpp"
 #include "base/file.hpp"
-#include "base/format_version.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/version.hpp"
-#include "federation/client/state/ledger_statement.hpp"
-#include "privacy/ledger/guarantee.hpp"
+#include "hippocrypt/run.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -21,67 +17,6 @@ struct ReportFlags {
   bool is_shareable = false;
   bool json = false;
 };
-
-/// A run that has not ended yet, or never will, says in its metrics how far it came.
-void complete(federation::RunRecord& record, const federation::metrics::RunHistory& history) {
-  record.rounds = std::max(record.rounds, history.completed());
-}
-
-PrivacyRow row_of(const HospitalBudget& budget) {
-  const auto& report = budget.report;
-  auto remarks = privacy::remarks(report.spent, report.steps, report.delta);
-  for (auto& caveat : privacy::caveats(report.counts)) remarks.push_back(std::move(caveat));
-  return {budget.name,        report.spent.epsilon, report.budget, report.rounds_that_fit,
-          report.delta_total, std::move(remarks)};
-}
-
-/// What the ledgers say; of an aggregator's run, what hospitals have reported.
-Status gather_budgets(const std::filesystem::path& folder, ReportData& data) {
-  if (has_no_ledgers(data.record)) {
-    HIPPOCRYPT_TRY(data.reported, read_reported(folder));
-    return {};
-  }
-  HIPPOCRYPT_TRY(const auto budgets, read_budgets(folder, data.record));
-  data.epsilon = budget_plot(data.record, budgets);
-  for (const auto& budget : budgets) {
-    data.privacy.push_back(row_of(budget));
-    if (!budget.report.rows.empty()) data.unit = to_string(budget.report.unit);
-  }
-  return {};
-}
-
-Result<ReportData> gather(const std::filesystem::path& folder) {
-  ReportData data;
-  HIPPOCRYPT_TRY(data.record, federation::load_run_record(folder));
-  auto metrics = federation::metrics::read_metrics(folder / "metrics.jsonl");
-  if (!metrics && metrics.error().code != Errc::not_found) return metrics.error();
-  if (metrics) {
-    HIPPOCRYPT_TRY_VOID(check_version((folder / "metrics.jsonl").string(), metrics->version,
-                                      federation::metrics::format_version));
-    data.history = history_of(*metrics);
-    data.damaged_lines = metrics->damaged;
-  }
-  complete(data.record, data.history);
-  HIPPOCRYPT_TRY_VOID(gather_budgets(folder, data));
-  HIPPOCRYPT_TRY(data.comparison, load_comparison(folder));
-  HIPPOCRYPT_TRY(data.facts, load_fact_results(folder));
-  data.software = version_line();
-  use_titles(data);
-  return data;
-}
-
-/// Returns the statement of the run's adapter. A run that has not ended, or that an earlier release
-/// made, has none; its ledgers then say what they can.
-Result<federation::AdapterStatement> statement_of_run(const std::filesystem::path& folder,
-                                                      const federation::RunRecord& record) {
-  HIPPOCRYPT_TRY(auto statement, federation::read_statement(folder / "adapter"));
-  if (!statement.runs.empty()) return statement;
-  HIPPOCRYPT_TRY_VOID(read_budgets(folder, record));  // refuses an older copy of a ledger
-  HIPPOCRYPT_TRY(const auto origin, federation::read_origin(folder));
-  statement.append(origin);
-  statement.runs.push_back(federation::run_in_ledgers(record, folder));
-  return statement;
-}
 
 /// report.html in the run folder; where that cannot be written, as in a snapshot, RUN.html here.
 Result<std::filesystem::path> write_page(const std::filesystem::path& folder,
@@ -102,28 +37,23 @@ Result<std::filesystem::path> write_page(const std::filesystem::path& folder,
 }
 
 Status report(const ReportFlags& flags) {
-  HIPPOCRYPT_TRY(const auto folder, federation::find_run_folder(flags.run));
-  ReportData data;
-  std::string page;
-  if (flags.is_shareable) {
-    HIPPOCRYPT_TRY(data.record, federation::load_run_record(folder));
-    HIPPOCRYPT_TRY(const auto statement, statement_of_run(folder, data.record));
-    page = shareable_report(statement, version_line());
-  } else {
-    HIPPOCRYPT_TRY(data, gather(folder));
-    page = html_report(data);
-  }
+  HIPPOCRYPT_TRY(const Run run, Run::open(flags.run));
+  HIPPOCRYPT_TRY(const std::string page, run.report({flags.is_shareable, version_line()}));
   if (flags.out == "-") {
     std::cout << page;
     return {};
   }
-  HIPPOCRYPT_TRY(const auto file, write_page(folder, flags, page));
-  print_either(flags.json,
-               {{"run", data.record.run},
-                {"report", file.string()},
-                {"bytes", page.size()},
-                {"damaged_lines", data.damaged_lines}},
-               file.string() + '\n');
+  HIPPOCRYPT_TRY(const auto file, write_page(run.folder(), flags, page));
+  if (!flags.json) {
+    std::cout << file.string() << '\n';
+    return {};
+  }
+  HIPPOCRYPT_TRY(const auto record, federation::load_run_record(run.folder()));
+  const auto metrics = read_run_metrics(run.folder());
+  print_json(std::cout, {{"run", record.run},
+                         {"report", file.string()},
+                         {"bytes", page.size()},
+                         {"damaged_lines", metrics && !flags.is_shareable ? metrics->damaged : 0}});
   return {};
 }
 
@@ -131,12 +61,13 @@ Status report(const ReportFlags& flags) {
 
 void add_report(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand(
-      "report", "Write a run as one HTML page: losses, budgets, who took part, time and traffic");
+      "report", "Write a run's losses, budgets, time and traffic as one HTML page");
   auto& flags = set_work<ReportFlags>(command, report, exit_code);
-  add_required(command, "run", flags.run, "A run folder, or its name under runs/");
-  command.add_option("-o,--out", flags.out,
-                     "The file, or - for standard output; default: report.html in the run folder, "
-                     "or RUN.html here if that folder is read-only");
+  add_required(command, "run", flags.run, "Folder of the run, or its name under runs/");
+  command.add_option(
+      "-o,--output,--out", flags.out,
+      "Output file, or - for standard output; default: report.html in the run folder, "
+      "or RUN.html here if that folder is read-only");
   command.add_flag(
       "--shareable", flags.is_shareable,
       "Write only what the privacy guarantee covers, to report-shareable.html by default");

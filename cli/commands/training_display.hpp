@@ -22,9 +22,6 @@ class TrainingDisplay {
                   std::function<double()> now = steady_seconds);
 
   void hear(const federation::WorkReport& report);
-  federation::WorkListener listener() {
-    return [this](const federation::WorkReport& report) { hear(report); };
-  }
 
  private:
   /// Holds the figures of the evaluation or the training that is under way.

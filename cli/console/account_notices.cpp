@@ -32,7 +32,8 @@ Result<Json> account_notices(federation::FederationConfig config) {
   Json hospitals = Json::array();
   for (std::size_t i = 0; i < accounts->size(); ++i) {
     const federation::AccountCheck& account = (*accounts)[i];
-    HIPPOCRYPT_TRY(const auto forecast, federation::forecast_account(config, i));
+    HIPPOCRYPT_TRY(const auto forecast,
+                   federation::forecast_account(config, i, 0, account.is_capped));
     hospitals.push_back({{"name", account.hospital},
                          {"is_new", account.is_new},
                          {"others", account.others},

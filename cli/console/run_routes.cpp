@@ -6,6 +6,8 @@
 #include "base/plain_name.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
+#include "cli/support/version.hpp"
+#include "hippocrypt/run.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -51,9 +53,9 @@ Result<Json> list(const net::HttpCall& call, const Workplace& workplace) {
 void report(net::HttpCall& call, const Workplace& workplace) {
   const auto folder = workplace.folder_of(call.names.front());
   if (!folder) return answer_error(call.exchange, folder.error());
-  std::vector<std::string> arguments{"report", folder->string(), "--out=-"};
-  if (call.query.count("shareable") != 0) arguments.emplace_back("--shareable");
-  const auto page = output_of(arguments, call.exchange);
+  const auto run = Run::open(*folder);
+  if (!run) return answer_error(call.exchange, run.error());
+  const auto page = run->report({call.query.count("shareable") != 0, version_line()});
   if (!page) return answer_error(call.exchange, page.error());
   net::HttpAnswer answer{200, "text/html; charset=utf-8", *page};
   answer.headers["Content-Security-Policy"] =

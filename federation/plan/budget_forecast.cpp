@@ -95,17 +95,23 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
   return out;
 }
 
+Result<bool> exceeds_patient_cap(const FederationConfig& config, std::size_t hospital,
+                                 const notes::NoteFile* dealt) {
+  if (config.privacy.patients == 0) return false;
+  HIPPOCRYPT_TRY(auto file,
+                 dealt != nullptr ? Result<notes::NoteFile>{*dealt} : notes_of(config, hospital));
+  keep_share(file, config.hospitals[hospital].share);
+  return keep_patients(file, config.privacy.patients) > 0;
+}
+
 Result<BudgetForecast> forecast_account(const FederationConfig& config, std::size_t hospital,
-                                        std::uint64_t steps_done) {
-  bool is_capped = false;
-  if (config.privacy.patients > 0) {
-    HIPPOCRYPT_TRY(auto notes, notes_of(config, hospital));
-    keep_share(notes, config.hospitals[hospital].share);
-    is_capped = keep_patients(notes, config.privacy.patients) > 0;
+                                        std::uint64_t steps_done, std::optional<bool> is_capped) {
+  if (!is_capped) {
+    HIPPOCRYPT_TRY(is_capped, exceeds_patient_cap(config, hospital));
   }
   HIPPOCRYPT_TRY(const auto before, rows_before(config, hospital));
   return forecast_budget(config.run, config.privacy.unit,
-                         configured_params(config, hospital, is_capped), before, steps_done);
+                         configured_params(config, hospital, *is_capped), before, steps_done);
 }
 
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -50,10 +51,17 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
                                        std::span<const privacy::LedgerRow> before,
                                        std::uint64_t steps_done = 0);
 
-/// Returns the forecast for the hospital's own account. It reads the notes but needs no model, so
-/// `delta_total` leaves out this run's overflow. Errors: those of notes_of and of the two above.
+/// Returns whether privacy.patients leaves out some of the hospital's patients. It reads the notes
+/// only if that limit is set and they were not `dealt`. Errors: those of notes_of.
+Result<bool> exceeds_patient_cap(const FederationConfig& config, std::size_t hospital,
+                                 const notes::NoteFile* dealt = nullptr);
+
+/// Returns the forecast for the hospital's own account. It needs no model, so `delta_total` leaves
+/// out this run's overflow. Unless `is_capped` is given, it asks exceeds_patient_cap. Errors: those
+/// of the three above.
 Result<BudgetForecast> forecast_account(const FederationConfig& config, std::size_t hospital,
-                                        std::uint64_t steps_done = 0);
+                                        std::uint64_t steps_done = 0,
+                                        std::optional<bool> is_capped = std::nullopt);
 
 /// Returns one sentence: what the run spends of the budget, what it leaves, and that this is final.
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast);

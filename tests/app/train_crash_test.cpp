@@ -78,7 +78,7 @@ class TrainCrashTest : public testing::Test {
         if (shared_->stages < most_stages) shared_->seen[shared_->stages] = stage;
         if (shared_->stages++ == dies_at) ::raise(SIGKILL);
       };
-      const auto result = train(options);
+      const auto result = train_hospital(options);
       if (!result) std::fprintf(stderr, "%s\n", to_string(result.error()).c_str());
       ::_exit(result ? 0 : 1);
     }

@@ -39,9 +39,13 @@ TEST_F(TrainProgramTest, TrainsAndLeavesAnAdapterCheckpointsAndMetrics) {
             1U);
   EXPECT_FALSE(contains(outcome.err, "without differential privacy")) << outcome.err;
   const std::string metrics = read_bytes(run_folder() / "metrics.jsonl");
-  EXPECT_EQ(lines_with(metrics, {"\"event\":\"start\"", "heldout_loss"}), 1U) << metrics;
+  EXPECT_EQ(lines_with(metrics, {"\"event\":\"evaluation\",\"step\":0", "heldout_loss"}), 1U)
+      << metrics;
   EXPECT_EQ(lines_with(metrics, {"\"event\":\"steps\"", "learning_rate"}), 1U) << metrics;
-  EXPECT_EQ(lines_with(metrics, {"\"event\":\"end\"", "heldout_loss"}), 1U) << metrics;
+  EXPECT_EQ(lines_with(metrics, {"\"event\":\"evaluation\",\"step\":4", "heldout_loss"}), 1U)
+      << metrics;
+  EXPECT_EQ(lines_with(metrics, {"{\"time\":", "\"run\":\"tiny\""}),
+            lines_with(metrics, {"event"}));
   EXPECT_EQ(lines_with(metrics, {"\"event\":\"run_start\"", "\"rounds_planned\":2"}), 1U);
   EXPECT_EQ(lines_with(metrics, {"\"event\":\"hospital\"", "cardiology", "epsilon"}), 2U);
   EXPECT_EQ(lines_with(metrics, {"\"event\":\"run_end\"", "finished"}), 1U) << metrics;
@@ -88,8 +92,9 @@ TEST_F(TrainProgramTest, LotsThatDoNotFitAreMentioned) {
   const Outcome outcome =
       succeeded(train(plain({"--set", "privacy.sampling_rate=1.0", "--set",
                              "encryption.train_tiles=1", "--set", "run.rounds=1"})));
-  EXPECT_EQ(lines_with(outcome.err, {"more than fits into its tiles", "training.accumulate"}), 1U);
-  EXPECT_FALSE(contains(train(plain()).err, "more than fits into its tiles"));
+  EXPECT_EQ(lines_with(outcome.err, {"more tokens than a step can hold", "training.accumulate"}),
+            1U);
+  EXPECT_FALSE(contains(train(plain()).err, "more tokens than a step can hold"));
 }
 
 TEST_F(TrainProgramTest, ACheckpointGoesOnToTheSameBytes) {

@@ -25,11 +25,18 @@ class WarningsTest(FrontEndTest):
     def assert_warns_once(self, text: str) -> None:
         self.assertEqual((text.count(NO_NOISE), text.count(TEST_PARAMETERS)), (1, 1), text)
 
+    def assert_stores_warnings(self, pattern: str) -> None:
+        events = map(json.loads, next(self.folder.glob(pattern)).read_text().splitlines())
+        self.assert_warns_once("\n".join(f"{event['event']}: {event.get('text')}" for event in events))
+
     def test_train_and_simulate(self) -> None:
         self.write_federation()
         for command in ("train", "simulate"):
             with self.subTest(command):
-                self.assert_warns_once(self.finish(command, "federation.toml", "--json"))
+                self.assert_warns_once(self.finish(command, "federation.toml", "--json", "--runs", command,
+                                                   "--events", f"{command}.jsonl"))
+                self.assert_stores_warnings(f"{command}.jsonl")
+                self.assert_stores_warnings(f"{command}/federation/metrics.jsonl")
 
     def test_sound_settings_get_no_such_warning(self) -> None:
         self.write_federation('oracle = "plain-int8"\nparams = "rlwe1024"', 'epsilon = 8\nledger = "run"')
@@ -52,6 +59,7 @@ class WarningsTest(FrontEndTest):
                            ("join", self.finish("join", "site.toml"))):
             with self.subTest(name):
                 self.assert_warns_once(text)
+        self.assert_stores_warnings("state/*/metrics.jsonl")
         with self.subTest("generate"):
             self.assertIn(TEST_PARAMETERS,
                           self.finish("generate", "--site", "site.toml", "--prompt", "The", "--max-tokens", "1"))
@@ -86,7 +94,7 @@ class WarningsTest(FrontEndTest):
             self.assertEqual(errors.count("was trained without noise"), warnings, errors)
 
     def test_first_use_of_a_hospital_that_the_aggregator_remembers(self) -> None:
-        remembered = "warning: --first-use begins a new privacy account, but the aggregator remembers"
+        remembered = "warning: st-anna: --first-use begins a new privacy account, but the aggregator remembers"
         self.write_federation('oracle = "plain-int8"', "epsilon = 8")
         self.provision()
         self.write_site(self.serve("aggregator")[0])

@@ -86,7 +86,8 @@ Status join(const std::string& file, const std::vector<std::string>& words) {
   options.folder = site.hospital.folder;
   options.signing_key = site.hospital.signing_key;
   options.report_budget = site.hospital.report_budget;
-  options.is_first_use = std::find(words.begin(), words.end(), "--first-use") != words.end();
+  options.config.privacy.is_first_use =
+      std::find(words.begin(), words.end(), "--first-use") != words.end();
   options.run = value_of(words, "--run");
   options.stop = &app::install_interrupt_handler();
   options.reload = &app::install_reload_handler();

@@ -16,7 +16,7 @@ class PlannedRunTest : public NetworkRunTest {
 
   app::RunPlan planned(const std::string& hospital) const {
     const auto site = app::load_site(network_.site(hospital), {}).value();
-    app::PlanOptions options;
+    app::PlanInputs options;
     options.config = app::load_federation_of(site).value();
     options.site = {app::hospital_index(options.config, site), site};
     return app::plan_run(options).value();

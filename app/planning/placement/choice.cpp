@@ -49,7 +49,7 @@ std::uint32_t least_server_blocks(const FederationConfig& config, const model::M
 }
 
 Result<Survey> survey(const FederationConfig& config, const model::ModelConfig& shape,
-                      const federation::SiteFile* site) {
+                      const federation::SiteFile* site, const std::atomic<bool>* stop) {
   Survey found;
   found.circumstances.least_server_blocks = least_server_blocks(config, shape);
   HIPPOCRYPT_TRY(found.circumstances.speeds, measure_speeds(config, shape));
@@ -57,7 +57,9 @@ Result<Survey> survey(const FederationConfig& config, const model::ModelConfig& 
   found.circumstances.hint_cache_bytes = site->hospital.hint_cache_bytes;
   if (config.encryption.oracle != OracleKind::automatic || site->hospital.servers.empty())
     return found;
-  const Status probed = probe_server(*site, config, shape, found.circumstances);
+  static const std::atomic<bool> never{false};
+  const Status probed =
+      probe_server(*site, config, shape, stop != nullptr ? *stop : never, found.circumstances);
   if (probed) return found;
   if (probed.error().code == Errc::cancelled) return probed.error();
   found.server_failure = "the blind server could not be measured: " + probed.error().detail;
@@ -74,20 +76,21 @@ void choose_blocks(FederationConfig& config, const model::ModelConfig& shape, co
 
 Result<std::string> place_blocks(FederationConfig& config,
                                  const std::optional<std::filesystem::path>& continued_run,
-                                 const federation::SiteFile* site) {
+                                 const federation::SiteFile* site, const std::atomic<bool>* stop) {
   federation::EncryptionConfig& encryption = config.encryption;
   if (encryption.oracle != OracleKind::automatic) return std::string{};
   HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
   std::string reason = encryption.is_undecided() ? "as before in this run" : "as configured";
   if (continued_run) HIPPOCRYPT_TRY_VOID(restore_placement(encryption, *continued_run));
   if (encryption.is_undecided()) {
-    HIPPOCRYPT_TRY(const Survey found, survey(config, shape, site));
+    HIPPOCRYPT_TRY(const Survey found, survey(config, shape, site, stop));
     choose_blocks(config, shape, found);
     reason =
         found.server_failure.empty() ? "which is fastest here" : "because " + found.server_failure;
-    if (fits_only_packed(config, shape)) reason = "because the model fits the memory only packed";
+    if (fits_only_packed(config, shape))
+      reason = "because the model fits in memory only as packed int8";
   }
-  return fmt::format("multiplying {}, {}",
+  return fmt::format("backend auto: computing {}, {}",
                      split_text(encryption.blocks_at_server(shape->blocks), shape->blocks), reason);
 }
 
@@ -110,15 +113,15 @@ Status restore_placement(federation::EncryptionConfig& encryption,
   HIPPOCRYPT_TRY(const std::uint64_t version, kept.unsigned_value("version"));
   HIPPOCRYPT_TRY_VOID(check_version(path, version, placement_version));
   HIPPOCRYPT_TRY(const std::uint64_t blocks, kept.unsigned_value("server_blocks"));
-  if (blocks >= federation::left_open) return kept.wrong("server_blocks", "a number of blocks");
+  if (blocks >= federation::left_open) return kept.wrong("server_blocks", "a number of layers");
   encryption.server_blocks = static_cast<std::uint32_t>(blocks);
   return {};
 }
 
 std::string split_text(std::size_t server_blocks, std::size_t blocks) {
-  if (server_blocks == 0) return "all blocks at home";
-  if (server_blocks >= blocks) return "all blocks at the server";
-  return fmt::format("{} of {} blocks at the server", server_blocks, blocks);
+  if (server_blocks == 0) return "all layers locally";
+  if (server_blocks >= blocks) return "all layers on the blind server";
+  return fmt::format("{} of {} layers on the blind server", server_blocks, blocks);
 }
 
 }  // namespace hippocrypt::app

@@ -1,6 +1,7 @@
 #pragma once
 // Sets encryption.server_blocks where encryption.oracle is "auto", once for a run.
 
+#include <atomic>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -22,7 +23,7 @@ struct Survey {
 /// Measures this machine and, with "auto", the line and the server of `site`. Without a site the
 /// server is in this process. Errors: those of measure_speeds, cancelled.
 Result<Survey> survey(const federation::FederationConfig& config, const model::ModelConfig& shape,
-                      const federation::SiteFile* site);
+                      const federation::SiteFile* site, const std::atomic<bool>* stop);
 
 /// Makes the choice if it is open. A server that could not be measured gets as little as possible.
 void choose_blocks(federation::FederationConfig& config, const model::ModelConfig& shape,
@@ -33,7 +34,8 @@ void choose_blocks(federation::FederationConfig& config, const model::ModelConfi
 /// survey.
 Result<std::string> place_blocks(federation::FederationConfig& config,
                                  const std::optional<std::filesystem::path>& continued_run,
-                                 const federation::SiteFile* site = nullptr);
+                                 const federation::SiteFile* site = nullptr,
+                                 const std::atomic<bool>* stop = nullptr);
 
 /// Writes the choice to placement.json; other oracles write nothing. Errors: io.
 Status keep_placement(const federation::EncryptionConfig& encryption,
@@ -43,7 +45,7 @@ Status keep_placement(const federation::EncryptionConfig& encryption,
 Status restore_placement(federation::EncryptionConfig& encryption,
                          const std::filesystem::path& run_folder);
 
-/// "all blocks at home", "22 of 30 blocks at the server".
+/// "all layers locally", "22 of 30 layers on the blind server".
 std::string split_text(std::size_t server_blocks, std::size_t blocks);
 
 }  // namespace hippocrypt::app

@@ -4,7 +4,6 @@
 #include <cmath>
 
 #include "actors/processes/server_line.hpp"
-#include "app/common/interrupt.hpp"
 #include "app/network/hospital_servers.hpp"
 #include "app/planning/preflight/model_checks.hpp"
 #include "net/probe/line_probe.hpp"
@@ -59,12 +58,12 @@ Result<double> measure_product(const protocol::ServerSetup& setup,
 }  // namespace
 
 Status probe_server(const federation::SiteFile& site, const federation::FederationConfig& config,
-                    const model::ModelConfig& shape, federation::Circumstances& given) {
+                    const model::ModelConfig& shape, const std::atomic<bool>& stop,
+                    federation::Circumstances& given) {
   auto servers = server_peers(site);
   for (auto& each : servers) each.connector.is_beside = true;  // a run may be under way
   HIPPOCRYPT_TRY(const auto line, measure_line(servers.front().connector));
-  HIPPOCRYPT_TRY(const auto server,
-                 actors::ask_servers(servers, interrupt_flag(), [](const std::string&) {}));
+  HIPPOCRYPT_TRY(const auto server, actors::ask_servers(servers, stop, [](const std::string&) {}));
   HIPPOCRYPT_TRY(const auto params, params_of(config.encryption));
   HIPPOCRYPT_TRY(const Hash256 weights, own_fingerprint(config));
   HIPPOCRYPT_TRY(

@@ -1,0 +1,74 @@
+#include "hippocrypt/plan.hpp"
+
+#include <atomic>
+#include <sstream>
+
+#include "app/api/resolve_config.hpp"
+#include "app/api/without_exceptions.hpp"
+#include "app/common/json_output.hpp"
+#include "app/common/scratch_folder.hpp"
+#include "app/config/site_config.hpp"
+#include "app/planning/run_plan.hpp"
+#include "federation/common/config_warnings.hpp"
+
+namespace hippocrypt {
+namespace {
+
+Result<app::PlanInputs> plan_inputs(const Config& config, const PlanOptions& options) {
+  if (!(options.bandwidth_mbit >= 0) || !(options.server_speed > 0)) {
+    return Error{Errc::invalid_config,
+                 "PlanOptions::bandwidth_mbit must be 0 or more, and server_speed above 0"};
+  }
+  app::PlanInputs inputs;
+  HIPPOCRYPT_TRY(const bool is_site, app::is_site_file(config.file()));
+  if (is_site) {
+    HIPPOCRYPT_TRY(const auto resolved, app::resolve_site(config, options.note_sources));
+    inputs.config = resolved.config;
+    inputs.site =
+        app::PlannedSite{app::hospital_index(resolved.config, resolved.site), resolved.site};
+  } else {
+    HIPPOCRYPT_TRY(inputs.config, app::resolve_config(config, options.note_sources));
+  }
+  inputs.config.privacy.is_first_use = options.first_use;
+  inputs.calibrate = options.calibrate;
+  inputs.assumed = {options.bandwidth_mbit, options.server_speed};
+  return inputs;
+}
+
+Plan public_plan(const app::RunPlan& forecast) {
+  Plan out;
+  for (const app::HospitalPlan& hospital : forecast.hospitals) {
+    const federation::BudgetForecast& budget = hospital.budget;
+    auto warnings = hospital.warnings;
+    if (hospital.account && !hospital.account->refusal.empty()) {
+      warnings.push_back("the run will be refused: " + hospital.account->refusal);
+    }
+    out.hospitals.push_back({hospital.name, budget.before.epsilon, budget.after.epsilon,
+                             budget.budget, budget.rounds, std::move(warnings)});
+  }
+  out.warnings = federation::config_warnings(forecast.config);
+  out.peak_memory_bytes = forecast.peak_bytes();
+  if (forecast.calibration) out.seconds = forecast.run_seconds();
+  out.text = app::plan_text(forecast);
+  std::ostringstream text;
+  app::print_json(text, app::plan_json(forecast));
+  out.json = text.str();
+  return out;
+}
+
+}  // namespace
+
+Result<Plan> plan(const Config& config, const PlanOptions& options) {
+  return app::without_exceptions([&]() -> Result<Plan> {
+    HIPPOCRYPT_TRY(auto inputs, plan_inputs(config, options));
+    HIPPOCRYPT_TRY(const auto scratch, app::ScratchFolder::create("plan"));
+    inputs.scratch = scratch->next();
+    std::atomic<bool> stop{false};
+    const std::stop_callback on_stop{options.stop, [&stop] { stop = true; }};
+    inputs.stop = &stop;
+    HIPPOCRYPT_TRY(const auto forecast, app::plan_run(std::move(inputs)));
+    return public_plan(forecast);
+  });
+}
+
+}  // namespace hippocrypt

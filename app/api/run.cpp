@@ -1,0 +1,149 @@
+#include "hippocrypt/run.hpp"
+
+#include <sstream>
+
+#include "app/api/resolve_config.hpp"
+#include "app/api/without_exceptions.hpp"
+#include "app/common/json_output.hpp"
+#include "app/common/run_lookup.hpp"
+#include "app/runs/invocation.hpp"
+#include "app/runs/run_report.hpp"
+#include "app/runs/run_result.hpp"
+#include "app/training/start_run.hpp"
+
+namespace hippocrypt {
+namespace {
+
+Result<app::RunRequest> request_of(app::RunKind kind, const Config& config,
+                                   const app::NoteSources& sources) {
+  app::RunRequest request;
+  request.kind = kind;
+  if (kind == app::RunKind::join) {
+    HIPPOCRYPT_TRY(auto resolved, app::resolve_site(config, sources));
+    request.config = std::move(resolved.config);
+    request.site = std::move(resolved.site);
+  } else {
+    HIPPOCRYPT_TRY(request.config, app::resolve_config(config, sources));
+    request.invocation =
+        app::Invocation{config.file(), config.overrides(), app::hospitals_of(sources)};
+  }
+  return request;
+}
+
+Result<Run> run_to_end(app::RunKind kind, const Config& config, const RunOptions& options) {
+  return app::without_exceptions([&]() -> Result<Run> {
+    HIPPOCRYPT_TRY(auto request, request_of(kind, config, options.note_sources));
+    HIPPOCRYPT_TRY(const auto result, app::start_run(std::move(request), options));
+    return Run::open(result.run_folder);
+  });
+}
+
+/// Appends one row a round, although a round with a noise schedule has several in the ledger.
+void append_rounds(std::vector<RoundBudget>& rounds, const app::HospitalBudget& account) {
+  const privacy::BudgetReport& report = account.report;
+  const privacy::BudgetReportRow* last = nullptr;
+  for (const privacy::BudgetReportRow& row : report.rows) {
+    std::uint64_t steps = row.steps;
+    if (last != nullptr && row.is_of_the_round_of(*last)) {
+      steps += rounds.back().steps;
+      rounds.pop_back();
+    }
+    rounds.push_back({account.name, row.run, row.round, steps, row.sampling_rate,
+                      row.noise_multiplier, row.epsilon, report.delta_total, report.budget});
+    last = &row;
+  }
+}
+
+}  // namespace
+
+Result<Run> simulate(const Config& config, const RunOptions& options) {
+  return run_to_end(app::RunKind::simulate, config, options);
+}
+
+Result<Run> train(const Config& config, const RunOptions& options) {
+  return run_to_end(app::RunKind::train, config, options);
+}
+
+Result<Run> join(const Config& site, const RunOptions& options) {
+  return run_to_end(app::RunKind::join, site, options);
+}
+
+Result<Run> Run::open(const std::filesystem::path& run) {
+  HIPPOCRYPT_TRY(auto folder, federation::find_run_folder(run.string()));
+  return Run{std::move(folder)};
+}
+
+Result<Run::State> Run::status() const {
+  HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder_));
+  switch (record.status) {
+    case federation::RunStatus::running:
+      return State::running;
+    case federation::RunStatus::finished:
+      return State::finished;
+    case federation::RunStatus::interrupted:
+      return State::interrupted;
+    case federation::RunStatus::failed:
+      break;
+  }
+  return State::failed;
+}
+
+Result<std::vector<HospitalResult>> Run::hospitals() const {
+  HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder_));
+  std::vector<HospitalResult> results;
+  results.reserve(record.hospitals.size());
+  for (const federation::HospitalRecord& one : record.hospitals) {
+    results.push_back({one.name, one.loss_before, one.loss_after, one.epsilon, one.budget,
+                       one.steps, one.failure});
+  }
+  return results;
+}
+
+Result<std::vector<Event>> Run::events() const {
+  return app::without_exceptions([this]() -> Result<std::vector<Event>> {
+    HIPPOCRYPT_TRY(auto metrics, app::read_run_metrics(folder_));
+    std::vector<Event> all;
+    all.reserve(metrics.lines.size());
+    for (federation::metrics::Line& line : metrics.lines) all.push_back(std::move(line.event));
+    return all;
+  });
+}
+
+Result<std::vector<RoundBudget>> Run::budget() const {
+  return app::without_exceptions([this]() -> Result<std::vector<RoundBudget>> {
+    HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder_));
+    HIPPOCRYPT_TRY(const auto accounts, app::read_budgets(folder_, record));
+    std::vector<RoundBudget> rounds;
+    for (const app::HospitalBudget& account : accounts) append_rounds(rounds, account);
+    return rounds;
+  });
+}
+
+Result<std::filesystem::path> Run::adapter() const {
+  return app::find_adapter({}, folder_.string());
+}
+
+Result<Config> Run::config() const {
+  HIPPOCRYPT_TRY(auto invocation, app::invocation_of_run(folder_));
+  return Config::load(invocation.config, std::move(invocation.overrides));
+}
+
+Result<std::string> Run::report(const ReportOptions& options) const {
+  const std::string software =
+      options.software.empty() ? std::string{"hippocrypt " HIPPOCRYPT_VERSION} : options.software;
+  return app::without_exceptions([&] {
+    return options.shareable ? app::shareable_report_of(folder_, software)
+                             : app::internal_report_of(folder_, software);
+  });
+}
+
+Result<std::string> Run::json() const {
+  return app::without_exceptions([this]() -> Result<std::string> {
+    HIPPOCRYPT_TRY(const auto result, app::read_result(folder_));
+    std::ostringstream text;
+    app::print_json(text, app::result_json(result));
+    return text.str();
+  });
+}
+
+}  // namespace hippocrypt

@@ -1,0 +1,77 @@
+#include "app/runs/run_report.hpp"
+
+#include <algorithm>
+
+#include "app/report/html_report.hpp"
+#include "app/report/shareable_report.hpp"
+#include "app/runs/run_budgets.hpp"
+#include "app/runs/run_result.hpp"
+#include "federation/client/state/ledger_statement.hpp"
+#include "privacy/ledger/guarantee.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+PrivacyRow privacy_row_of(const HospitalBudget& budget) {
+  const auto& report = budget.report;
+  auto remarks = privacy::remarks(report.spent, report.steps, report.delta);
+  for (auto& caveat : privacy::caveats(report.counts)) remarks.push_back(std::move(caveat));
+  return {budget.name,        report.spent.epsilon, report.budget, report.rounds_that_fit,
+          report.delta_total, std::move(remarks)};
+}
+
+/// What the ledgers say; of an aggregator's run, what hospitals have reported.
+Status gather_budgets(const std::filesystem::path& folder, ReportData& data) {
+  if (has_no_ledgers(data.record)) {
+    HIPPOCRYPT_TRY(data.reported, read_reported(folder));
+    return {};
+  }
+  HIPPOCRYPT_TRY(const auto budgets, read_budgets(folder, data.record));
+  data.epsilon = budget_plot(data.record, budgets);
+  for (const auto& budget : budgets) {
+    data.privacy.push_back(privacy_row_of(budget));
+    if (!budget.report.rows.empty()) data.unit = to_string(budget.report.unit);
+  }
+  return {};
+}
+
+/// Returns the statement of the run's adapter. A run that has not ended, or that an earlier release
+/// made, has none; its ledgers then say what they can.
+Result<federation::AdapterStatement> statement_of_run(const std::filesystem::path& folder,
+                                                      const federation::RunRecord& record) {
+  HIPPOCRYPT_TRY(auto statement, federation::read_statement(folder / "adapter"));
+  if (!statement.runs.empty()) return statement;
+  HIPPOCRYPT_TRY_VOID(read_budgets(folder, record));  // refuses an older copy of a ledger
+  HIPPOCRYPT_TRY(const auto origin, federation::read_origin(folder));
+  statement.append(origin);
+  statement.runs.push_back(federation::run_in_ledgers(record, folder));
+  return statement;
+}
+
+}  // namespace
+
+Result<std::string> internal_report_of(const std::filesystem::path& folder,
+                                       const std::string& software) {
+  ReportData data;
+  HIPPOCRYPT_TRY(data.record, federation::load_run_record(folder));
+  HIPPOCRYPT_TRY(const auto metrics, read_run_metrics(folder));
+  data.history = history_of(metrics);
+  data.damaged_lines = metrics.damaged;
+  // A run that has not ended yet, or never will, says in its metrics how far it came.
+  data.record.rounds = std::max(data.record.rounds, data.history.completed());
+  HIPPOCRYPT_TRY_VOID(gather_budgets(folder, data));
+  HIPPOCRYPT_TRY(data.comparison, load_comparison(folder));
+  HIPPOCRYPT_TRY(data.facts, load_fact_results(folder));
+  data.software = software;
+  use_titles(data);
+  return html_report(data);
+}
+
+Result<std::string> shareable_report_of(const std::filesystem::path& folder,
+                                        const std::string& software) {
+  HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder));
+  HIPPOCRYPT_TRY(const auto statement, statement_of_run(folder, record));
+  return shareable_report(statement, software);
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,285 @@
+#include "app/training/start_run.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <numeric>
+
+#include "actors/processes/hospital_process.hpp"
+#include "actors/simulation.hpp"
+#include "app/api/evaluate_metrics.hpp"
+#include "app/common/run_lookup.hpp"
+#include "app/config/site_config.hpp"
+#include "app/config/suggest.hpp"
+#include "app/inference/hint_maker.hpp"
+#include "app/network/hospital_servers.hpp"
+#include "app/network/site_endpoints.hpp"
+#include "app/planning/placement/choice.hpp"
+#include "app/training/before_charging.hpp"
+#include "app/training/remaining_run.hpp"
+#include "app/training/train_run.hpp"
+#include "federation/adapter/adapter_statement.hpp"
+#include "federation/client/state/own_account.hpp"
+#include "federation/common/ledger_place.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+constexpr const char* preparing_activity = "preparing the model and the notes";
+
+/// Refuses what the kind of run would otherwise ignore.
+Status check_run_options(RunKind kind, const RunOptions& options) {
+  if (!options.from_adapter.empty() && (kind != RunKind::simulate || !options.resume.empty())) {
+    return Error{
+        Errc::invalid_config,
+        "RunOptions::from_adapter applies only to a new run of simulate(); leave it empty"};
+  }
+  if (!options.hospital.empty() && kind != RunKind::train) {
+    return Error{Errc::invalid_config,
+                 "RunOptions::hospital applies only to train(); leave it empty"};
+  }
+  return check_metrics(options.metrics);
+}
+
+/// Returns the word as a shell takes it.
+std::string shell_word(const std::string& word) {
+  const auto plain = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+           std::string_view{"-_./=:,+"}.find(c) != std::string_view::npos;
+  };
+  if (!word.empty() && std::all_of(word.begin(), word.end(), plain)) return word;
+  std::string out = "'";
+  for (const char c : word) out += c == '\'' ? "'\\''" : std::string(1, c);
+  return out + "'";
+}
+
+/// Returns the command that resumes `train`, up to the run's folder.
+std::string train_resume_command(const Invocation& invocation, const std::string& hospital) {
+  std::string command = "hippocrypt train " + shell_word(invocation.config.string());
+  for (const auto& text : invocation.overrides) command += " --set " + shell_word(text);
+  if (!hospital.empty()) command += " --hospital " + shell_word(hospital);
+  return command + " --resume";
+}
+
+/// Takes a request through the steps of start_run.
+class RunStarter {
+ public:
+  RunStarter(RunRequest request, const RunOptions& options)
+      : request_{std::move(request)}, options_{options}, channel_{options} {
+    request_.config.privacy.is_first_use = options.first_use;
+  }
+
+  Result<actors::RunResult> run() {
+    HIPPOCRYPT_TRY_VOID(check_run_options(request_.kind, options_));
+    auto result = prepare_and_train();
+    if (result) tell_metrics(*result);
+    const Status closed = channel_.close();
+    // The run's own error says more than a failure to write its events, but less than the exception
+    // that has stopped it.
+    if (!closed && (result || closed.error().code == Errc::cancelled)) return closed.error();
+    return result;
+  }
+
+ private:
+  Result<actors::RunResult> prepare_and_train() {
+    HIPPOCRYPT_TRY_VOID(federation::check_ledger_place(config().privacy));
+    HIPPOCRYPT_TRY_VOID(find_earlier_runs());
+    HIPPOCRYPT_TRY_VOID(choose_hospitals());
+    HIPPOCRYPT_TRY_VOID(channel_.monitor().prepare(config()));
+    HIPPOCRYPT_TRY_VOID(check_overlap(intended_, channel_));
+    if (request_.kind == RunKind::join) HIPPOCRYPT_TRY_VOID(check_joining_account());
+    HIPPOCRYPT_TRY_VOID(announce_run(intended_, channel_));
+    HIPPOCRYPT_TRY_VOID(choose_backend());
+    channel_.monitor().show(preparing_activity);
+    if (request_.kind == RunKind::simulate) return run_simulation();
+    return request_.kind == RunKind::train ? run_training() : run_participation();
+  }
+
+  const federation::FederationConfig& config() const { return request_.config; }
+
+  Status find_earlier_runs() {
+    if (request_.site) {
+      intended_.resumed =
+          unfinished_run_of(request_.site->hospital.folder,
+                            options_.resume.empty() ? config().run.name : options_.resume);
+    } else if (!options_.resume.empty()) {
+      HIPPOCRYPT_TRY(intended_.resumed, find_run_in(options_.runs, options_.resume));
+    } else if (!options_.from_adapter.empty()) {
+      HIPPOCRYPT_TRY(first_adapter_, find_adapter(options_.runs, options_.from_adapter));
+    }
+    return {};
+  }
+
+  Status choose_hospitals() {
+    auto& hospitals = intended_.hospitals;
+    if (request_.kind == RunKind::simulate) {
+      hospitals.resize(config().hospitals.size());
+      std::iota(hospitals.begin(), hospitals.end(), std::size_t{0});
+    } else if (request_.site) {
+      hospitals = {hospital_index(config(), *request_.site)};
+    } else {
+      HIPPOCRYPT_TRY(hospitals.emplace_back(), hospital_to_train());
+    }
+    return {};
+  }
+
+  /// Returns the hospital that the caller names, or else the only one, or that of the resumed run.
+  Result<std::size_t> hospital_to_train() const {
+    const std::vector<std::string> names = config().hospital_names();
+    std::string name = options_.hospital;
+    if (name.empty() && names.size() == 1) return std::size_t{0};
+    if (name.empty() && intended_.resumed) {
+      HIPPOCRYPT_TRY(const auto record, federation::load_run_record(*intended_.resumed));
+      if (record.hospitals.size() == 1) name = record.hospitals.front().name;
+    }
+    const auto found = std::find(names.begin(), names.end(), name);
+    if (found != names.end()) return static_cast<std::size_t>(found - names.begin());
+    const std::string list = word_list(names, "or");
+    if (!options_.hospital.empty()) {
+      return Error{Errc::invalid_config,
+                   "--hospital " + name + ": no such hospital; choose " + list};
+    }
+    return Error{Errc::invalid_config,
+                 fmt::format("{} names {} hospitals; choose one with --hospital: {}",
+                             request_.invocation->config.string(), names.size(), list)};
+  }
+
+  /// A hospital whose account is lost looks like a new one, so the user must say which it is.
+  Status check_joining_account() {
+    const std::size_t hospital = intended_.hospitals.front();
+    HIPPOCRYPT_TRY(const bool is_new, federation::begins_account(config(), hospital));
+    if (!is_new && options_.first_use &&
+        config().privacy.ledger == federation::LedgerPlace::dataset) {
+      channel_.note("--first-use is no longer needed: " + config().hospitals[hospital].name +
+                    " has a privacy account; leave it out, so that a lost account is noticed");
+    }
+    return {};
+  }
+
+  Status choose_backend() {
+    channel_.monitor().show("measuring this machine");
+    HIPPOCRYPT_TRY(std::string choice,
+                   place_blocks(request_.config, intended_.resumed,
+                                request_.site ? &*request_.site : nullptr, &channel_.stop()));
+    if (!choice.empty()) channel_.note(std::move(choice));
+    return {};
+  }
+
+  Status take_folder(const std::filesystem::path& folder) {
+    HIPPOCRYPT_TRY_VOID(keep_placement(config().encryption, folder));
+    channel_.attach(folder);
+    // A simulation resumes with its saved overrides, so those of one resumption must not stay.
+    const bool is_saved = request_.kind == RunKind::simulate && intended_.resumed;
+    if (!request_.invocation || is_saved) return {};
+    return save_invocation(folder, *request_.invocation);
+  }
+
+  /// Returns an engine's options with the fields that all three engines have.
+  template <class EngineOptions>
+  EngineOptions engine_options() {
+    EngineOptions engine;
+    engine.config = config();
+    engine.stop = &channel_.stop();
+    engine.on_event = [this](const Event& event) { channel_.tell(event); };
+    engine.on_run_folder = [this](const std::filesystem::path& folder) {
+      return take_folder(folder);
+    };
+    if (RunMonitor* monitor = options_.monitor) {
+      engine.on_work = [monitor](const federation::WorkReport& report) { monitor->hear(report); };
+    }
+    return engine;
+  }
+
+  Result<actors::RunResult> run_simulation() {
+    auto engine = engine_options<actors::SimulationOptions>();
+    engine.runs = options_.runs;
+    engine.resume = intended_.resumed;
+    engine.continues = first_adapter_;
+    engine.tokens = request_.tokens;
+    engine.is_capped = is_any_capped(intended_);
+    return actors::simulate(engine);
+  }
+
+  Result<actors::RunResult> run_training() {
+    auto engine = engine_options<TrainOptions>();
+    engine.hospital = intended_.hospitals.front();
+    engine.runs = options_.runs;
+    engine.resume = intended_.resumed;
+    engine.resume_command = train_resume_command(*request_.invocation, options_.hospital);
+    return train_hospital(engine);
+  }
+
+  Result<actors::RunResult> run_participation() {
+    const federation::SiteFile& site = *request_.site;
+    auto engine = engine_options<actors::HospitalProcessOptions>();
+    engine.index = intended_.hospitals.front();
+    engine.aggregator =
+        connector_options(site.tls, site.hospital.aggregator, net::Role::aggregator);
+    engine.servers = server_peers(site);
+    engine.hints = site_hints(site.hospital, engine.config);
+    engine.folder = site.hospital.folder;
+    engine.signing_key = site.hospital.signing_key;
+    engine.report_budget = site.hospital.report_budget;
+    engine.run = options_.resume;
+    engine.is_capped = is_any_capped(intended_);
+    engine.reload = channel_.monitor().reload;
+    engine.connected = channel_.monitor().connected;
+    engine.on_run_folder = [this](const std::filesystem::path& folder) -> Status {
+      HIPPOCRYPT_TRY_VOID(take_folder(folder));
+      channel_.monitor().show(preparing_activity);
+      channel_.note("joined; this hospital keeps the run in " + folder.string());
+      return {};
+    };
+    engine.on_progress = [this](const federation::Progress& line) {
+      if (channel_.is_running()) return;  // From then on the engine makes events of them.
+      channel_.tell(federation::metrics::note_or_warning(line.source, 0, line.text));
+    };
+    channel_.monitor().show("waiting for the aggregator");
+    return actors::join_federation(engine);
+  }
+
+  /// Runs after the engine has closed its links, so that no other party sees how long it takes.
+  void tell_metrics(const actors::RunResult& result) {
+    if (options_.metrics.empty()) return;
+    channel_.attach(result.run_folder);
+    channel_.monitor().show("evaluating metrics");
+    // A resumed run does not know the folder of the adapter that it started from.
+    const auto origin = federation::read_origin(result.run_folder);
+    const bool knows_start = !first_adapter_.empty() || (origin && origin->runs.empty());
+    for (const std::size_t hospital : intended_.hospitals) {
+      if (knows_start) tell_metrics_of(hospital, 0, first_adapter_);
+      tell_metrics_of(hospital, result.record.rounds, result.run_folder / "adapter");
+    }
+  }
+
+  void tell_metrics_of(std::size_t hospital, std::uint32_t round,
+                       const std::filesystem::path& adapter) {
+    if (channel_.stop()) return;
+    const std::string& name = config().hospitals[hospital].name;
+    for (const MetricOutcome& outcome :
+         evaluate_metrics(options_.metrics, config(), hospital, adapter)) {
+      if (outcome.warning.empty()) {
+        channel_.tell(events::MetricValue{name, round, outcome.name, outcome.value});
+      } else {
+        channel_.tell(events::Warning{name, round, outcome.warning});
+      }
+    }
+  }
+
+  RunRequest request_;
+  const RunOptions& options_;
+  RunChannel channel_;
+  IntendedRun intended_{request_.config, {}, {}};
+  std::filesystem::path first_adapter_;  ///< empty: a fresh one
+};
+
+}  // namespace
+
+Result<actors::RunResult> start_run(RunRequest request, const RunOptions& options) {
+  HIPPOCRYPT_CHECK(request.site.has_value() == (request.kind == RunKind::join));
+  HIPPOCRYPT_CHECK(request.invocation || request.kind != RunKind::train);
+  return RunStarter{std::move(request), options}.run();
+}
+
+}  // namespace hippocrypt::app

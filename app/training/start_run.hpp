@@ -1,0 +1,34 @@
+#pragma once
+// The one way to start a run. simulate(), train(), join() and every run of a comparison go through
+// it, so a check or a warning that is added here reaches every front end.
+
+#include <cstdint>
+#include <optional>
+
+#include "actors/run_folder.hpp"
+#include "app/runs/invocation.hpp"
+#include "federation/client/data/token_memo.hpp"
+#include "federation/common/federation_config.hpp"
+#include "federation/common/site_config.hpp"
+#include "hippocrypt/run_options.hpp"
+
+namespace hippocrypt::app {
+
+enum class RunKind : std::uint8_t { simulate, train, join };
+
+struct RunRequest {
+  RunKind kind = RunKind::simulate;
+  federation::FederationConfig config;  ///< with the notes of RunOptions::note_sources attached
+  /// Is saved in the run folder. A run has none if no file says all about it, or if it joins.
+  std::optional<Invocation> invocation = {};
+  std::optional<federation::SiteFile> site = {};  ///< of the hospital that joins
+  federation::TokenMemo* tokens = nullptr;        ///< shared by simulations of a model; may be null
+};
+
+/// Finds the run to resume, checks the privacy accounts, tells warnings and forecasts, chooses the
+/// backend, trains, and evaluates the caller's metrics. Errors: invalid_config (an option that does
+/// not apply); those of check_overlap, announce_run, place_blocks and RunChannel::close; those of
+/// actors::simulate, train_hospital or actors::join_federation.
+Result<actors::RunResult> start_run(RunRequest request, const RunOptions& options);
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,91 @@
+#include "cli/commands/run_terminal.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <iostream>
+
+#include "app/common/interrupt.hpp"
+#include "app/common/run_lookup.hpp"
+#include "base/resident_memory.hpp"
+#include "cli/support/line_reader.hpp"
+#include "cli/support/terminal_user.hpp"
+
+namespace hippocrypt::cli {
+
+void add_run_flags(CLI::App& command, RunFlags& flags) {
+  command.add_option("--events", flags.events,
+                     "Also write the run's events to this file or pipe, as in metrics.jsonl");
+  command.add_flag("--first-use", flags.first_use,
+                   "State that these patients were never trained on: opens a new privacy account "
+                   "even if the notes overlap those of another account");
+  command.add_flag("--yes", flags.yes,
+                   "Do not ask before a real privacy budget is spent on a shipped toy model");
+  command.add_flag("--json", flags.json, "Print the result as JSON");
+}
+
+Result<Config> config_of(const RunFlags& flags) {
+  auto overrides = with_oracle(flags.overrides, flags.oracle);
+  if (!flags.config.empty()) return Config::load(flags.config, std::move(overrides));
+  HIPPOCRYPT_TRY(const auto folder, find_run_in(flags.runs, flags.resume));
+  HIPPOCRYPT_TRY(const Run run, Run::open(folder));
+  HIPPOCRYPT_TRY(const Config saved, run.config());
+  overrides.insert(overrides.begin(), saved.overrides().begin(), saved.overrides().end());
+  return Config::load(saved.file(), std::move(overrides));
+}
+
+RunTerminal::RunTerminal(RunKind kind, const RunFlags& flags, Progress::Options style)
+    : kind_{kind}, flags_{flags}, progress_{std::cerr, style} {}
+
+RunOptions RunTerminal::options() {
+  RunOptions options;
+  options.runs = flags_.runs;
+  options.resume = flags_.resume;
+  options.first_use = flags_.first_use;
+  options.stop = interrupt_.token();
+  options.monitor = this;
+  options.on_event = [this](const Event& event) {
+    print(event);
+    page_->add(event);
+    if (events_) events_->write(event);
+  };
+  if (!flags_.yes && has_terminal_user()) {
+    options.confirm = [this](const std::string& question) { return ask(question); };
+  }
+  return options;
+}
+
+Status RunTerminal::prepare(const federation::FederationConfig& config) {
+  display_.emplace(progress_, kind_ == RunKind::simulate ? config.hospitals.size() : 1,
+                   config.run.rounds);
+  page_.emplace(config.run.name);
+  if (flags_.events) events_.emplace(*flags_.events, config.run.name);
+  HIPPOCRYPT_TRY(server_, serve_metrics(flags_.metrics_port, [this] { return metrics_page(); }));
+  if (server_) progress_.note(fmt::format("metrics: http://127.0.0.1:{}/metrics", server_->port()));
+  return {};
+}
+
+void RunTerminal::finish() {
+  progress_.hide();
+  if (events_ && !events_->status()) progress_.note("warning: " + events_->status().error().detail);
+}
+
+bool RunTerminal::ask(const std::string& question) {
+  progress_.hide();
+  std::cerr << question << " Type yes to train, anything else to stop.\n> " << std::flush;
+  const auto line = LineReader{STDIN_FILENO, interrupt_flag()}.next();
+  if (!line) std::cerr << '\n';
+  const std::string answer = CLI::detail::to_lower(CLI::detail::trim_copy(line.value_or("")));
+  return answer == "yes" || answer == "y";
+}
+
+std::string RunTerminal::metrics_page() const {
+  std::string text = page_->text(resident_bytes());
+  if (kind_ != RunKind::join) return text;
+  return text + fmt::format(
+                    "# HELP hippocrypt_connected 1 while there is a session with the aggregator.\n"
+                    "# TYPE hippocrypt_connected gauge\nhippocrypt_connected {}\n",
+                    *connected ? 1 : 0);
+}
+
+}  // namespace hippocrypt::cli
