@@ -2,35 +2,20 @@
 
 #include <algorithm>
 
+#include "base/csv_reader.hpp"
 #include "base/utf8.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
 constexpr std::size_t max_line_bytes = std::size_t{16} << 20;
+constexpr std::size_t max_record_columns = 4096;
 
-/// Takes one row off the front of `text`. Errors: malformed (a quote that does not end).
-Result<std::vector<std::string>> take_row(std::string_view& text, const std::string& source) {
-  std::vector<std::string> cells(1);
-  bool is_quoted = false;
-  while (!text.empty()) {
-    const char c = text.front();
-    text.remove_prefix(1);
-    if (c == '"' && is_quoted && !text.empty() && text.front() == '"') {
-      cells.back() += c;  // two quotes are one in the text
-      text.remove_prefix(1);
-    } else if (c == '"') {
-      is_quoted = !is_quoted;
-    } else if (c == ',' && !is_quoted) {
-      cells.emplace_back();
-    } else if (c == '\n' && !is_quoted) {
-      break;
-    } else if (c != '\r' || is_quoted) {
-      cells.back() += c;
-    }
-  }
-  if (is_quoted) return Error{Errc::malformed, source + ": a quote that begins does not end"};
-  return cells;
+/// Reads the next row, and puts `name` before an error.
+Result<bool> next_record_row(CsvReader& table, const std::string& name) {
+  Result<bool> is_row = table.next();
+  if (is_row) return is_row;
+  return Error{is_row.error().code, name + ": " + is_row.error().detail};
 }
 
 }  // namespace
@@ -61,10 +46,14 @@ Result<std::vector<std::string>> for_each_csv_record(
   if (text.substr(0, byte_order_mark.size()) == byte_order_mark) {
     text.remove_prefix(byte_order_mark.size());
   }
-  HIPPOCRYPT_TRY(const auto columns, take_row(text, source + ": row 1"));
-  for (std::size_t number = 2; !text.empty(); ++number) {
+  CsvReader table{CsvReader::lines_of(text), {',', max_line_bytes, max_record_columns}};
+  HIPPOCRYPT_TRY_VOID(next_record_row(table, source + ": row 1"));
+  std::vector<std::string> columns = table.cells();
+  for (std::size_t number = 2;; ++number) {
     const std::string name = source + ": row " + std::to_string(number);
-    HIPPOCRYPT_TRY(const auto cells, take_row(text, name));
+    HIPPOCRYPT_TRY(const bool is_row, next_record_row(table, name));
+    if (!is_row) break;
+    const std::vector<std::string>& cells = table.cells();
     if (cells.size() == 1 && cells.front().empty()) continue;
     if (cells.size() > columns.size()) {
       return Error{Errc::malformed, name + " has " + std::to_string(cells.size()) + " cells for " +

@@ -21,7 +21,7 @@ Status for_each_json_line(std::string_view text, const std::string& source,
 /// names the columns, until one fails. The object names itself "source: row N". Cells are text, but
 /// in the columns of `json_columns` JSON where they can be, and empty cells are left out. Returns
 /// the columns in their order. Errors: malformed (not UTF-8, a quote that does not end, a row with
-/// more cells than columns), the body's.
+/// more cells than columns), limit_exceeded (a row above 16 MiB), the body's.
 Result<std::vector<std::string>> for_each_csv_record(
     std::string_view text, const std::string& source, const std::vector<std::string>& json_columns,
     const std::function<Status(const JsonObject&)>& body);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/csv_reader.hpp"
 #include "base/utf8.hpp"
 #include "notes/note_line.hpp"
 #include "notes/reading/patient_id.hpp"
@@ -15,108 +16,14 @@ namespace {
 
 constexpr std::size_t rows_above_notes = 20;  // among which the header is sought
 
-/// Rows of comma-separated values (RFC 4180), also with other separators.
-/// Own code, as libcsv, which Debian packages, neither limits a field nor knows its line.
-class TableReader {
- public:
-  /// '\0' as separator: every row is one cell.
-  TableReader(LineReader& lines, char separator) : lines_{lines}, separator_{separator} {}
-
-  /// Reads the next row that is not blank; false if there is none. A cell in quotes may hold the
-  /// separator, line breaks (which become '\n') and, doubled, quotes. Quotes inside other cells are
-  /// text. Errors: malformed (a quote that never closes, more than max_columns); limit_exceeded (a
-  /// row larger than max_note_line_bytes); those of LineReader.
-  Result<bool> next();
-  std::vector<std::string>& cells() { return cells_; }
-  /// Where the row begins.
-  std::size_t line() const { return line_; }
-  std::size_t blank_rows() const { return blank_rows_; }
-
- private:
-  enum class Place { plain, quoted, after_quote };
-
-  void take_line(std::string_view line);
-  /// A quote or a separator.
-  void take_mark(char c);
-  bool is_blank() const;
-
-  LineReader& lines_;
-  char separator_;
-  std::vector<std::string> cells_;
-  Place place_ = Place::plain;
-  std::size_t line_ = 0, blank_rows_ = 0;
-};
-
-void TableReader::take_mark(char c) {
-  std::string& cell = cells_.back();
-  if (place_ == Place::quoted) {
-    place_ = Place::after_quote;
-  } else if (c != '"') {
-    cells_.emplace_back();
-    place_ = Place::plain;
-  } else if (place_ == Place::after_quote) {
-    cell.push_back(c);  // it was doubled
-    place_ = Place::quoted;
-  } else if (cell.find_first_not_of(' ') == std::string::npos) {
-    cell.clear();  // of spaces before the quote
-    place_ = Place::quoted;
-  } else {
-    cell.push_back(c);
-  }
-}
-
-void TableReader::take_line(std::string_view line) {
-  const char marks[] = {'"', separator_ == '\0' ? '"' : separator_};
-  while (!line.empty()) {
-    const std::size_t mark = place_ == Place::quoted
-                                 ? line.find('"')
-                                 : line.find_first_of(std::string_view{marks, sizeof marks});
-    const std::string_view text = line.substr(0, mark);
-    line.remove_prefix(text.size());
-    if (!text.empty()) {
-      cells_.back().append(text);
-      if (place_ == Place::after_quote) place_ = Place::plain;
-    }
-    if (line.empty()) break;
-    take_mark(line.front());
-    line.remove_prefix(1);
-  }
-}
-
-bool TableReader::is_blank() const {
-  return std::all_of(cells_.begin(), cells_.end(), [](const std::string& cell) {
-    return cell.find_first_not_of(" \t") == std::string::npos;
-  });
-}
-
-Result<bool> TableReader::next() {
-  while (true) {
-    cells_.assign(1, {});
-    place_ = Place::plain;
-    Result<bool> is_row = lines_.next();
-    line_ = lines_.number();
-    if (!is_row || !is_row.value()) return is_row;
-    take_line(lines_.line());
-    for (std::size_t bytes = lines_.line().size(); place_ == Place::quoted;) {
-      HIPPOCRYPT_TRY(const bool is_more, lines_.next());
-      bytes += is_more ? lines_.line().size() + 1 : 0;
-      if (!is_more || bytes > max_note_line_bytes) {
-        return Error{is_more ? Errc::limit_exceeded : Errc::malformed,
-                     fmt::format("a quote opens in this row and does not close within {}; close "
-                                 "it, or double it if it belongs to the text",
-                                 is_more ? fmt::format("{} bytes", max_note_line_bytes)
-                                         : std::string{"the file"})};
-      }
-      cells_.back().push_back('\n');
-      take_line(lines_.line());
-    }
-    if (cells_.size() > max_columns) {
-      return Error{Errc::limit_exceeded, fmt::format("the row has {} cells; the limit is {}",
-                                                     cells_.size(), max_columns)};
-    }
-    if (!is_blank()) return true;
-    ++blank_rows_;
-  }
+/// `lines` must outlive the result.
+CsvReader table_of(LineReader& lines, char separator) {
+  const auto read_line = [&lines](std::string_view& line) {
+    Result<bool> is_line = lines.next();
+    line = lines.line();
+    return is_line;
+  };
+  return CsvReader{read_line, {separator, max_note_line_bytes, max_columns}};
 }
 
 void trim(std::string& cell) {
@@ -161,11 +68,13 @@ Result<TableHeader> header_with(char separator, char line_end, TextFile& file,
                                 const FieldFinder& finder) {
   HIPPOCRYPT_TRY_VOID(file.rewind());
   LineReader lines{file, line_end};
-  TableReader table{lines, separator};
+  CsvReader table = table_of(lines, separator);
   TableHeader best;
-  for (std::size_t i = 0; i < rows_above_notes; ++i) {
+  for (std::size_t i = 0; i < rows_above_notes;) {
     const auto is_row = table.next();
     if (!is_row || !is_row.value()) break;  // an error comes again when the notes are read
+    if (table.is_blank()) continue;
+    ++i;
     TableHeader row{separator, line_end, table.line(), table.cells(), 0};
     for (std::string& cell : row.columns) trim(cell);
     while (row.columns.size() > 1 && row.columns.back().empty()) row.columns.pop_back();
@@ -264,17 +173,17 @@ Status read_table_notes(TextFile& file, NoteSource& source) {
   source.report.separator = header.separator;
   HIPPOCRYPT_TRY_VOID(file.rewind());
   LineReader lines{file, header.line_end};
-  TableReader table{lines, header.separator};
+  CsvReader table = table_of(lines, header.separator);
   while (true) {
     const auto is_row = table.next();
     if (!is_row) return source.at(table.line(), is_row.error());
     if (!is_row.value()) break;
-    if (table.line() <= header.line) continue;
+    if (table.is_blank()) ++source.report.blank_lines;
+    if (table.is_blank() || table.line() <= header.line) continue;
     const Status status = take_row(table.cells(), table.line(), header, choice.value(), source);
     if (!status) return source.at(table.line(), status.error());
   }
   source.report.lines = lines.number();
-  source.report.blank_lines = table.blank_rows();
   source.add(lines.repairs());
   return {};
 }

@@ -154,7 +154,7 @@ TEST_F(QuestionFileTest, ReadsATable) {
       "\"\"B\"\": \"\"b\"\"}\"\n";
   EXPECT_EQ(read(medqa_table, QuestionFormat::detect, "q.csv").value()[0].answer, 1U);
   for (const auto& [text, part] :
-       {std::pair{head + "x,\"y", "row 2: a quote that begins does not end"},
+       {std::pair{head + "x,\"y", "row 2: a quote opens in this row and does not close"},
         std::pair{head + row + ",,,,,,,,,,,", "row 3 has 12 cells for 10 columns"},
         std::pair{head + "x,Q?,1,2,3,,2\n", "row 2: opd is missing"}}) {
     expect_error(read(text, QuestionFormat::detect, "q.csv"), Errc::malformed, part);
