@@ -22,9 +22,8 @@ Status run(const DeidentifyFlags& flags, const EvaluateFlags& evaluate) {
 }  // namespace
 
 const char* const deidentify_limits =
-    "What this does not promise: there is no statistical or neural model of names, only rules and\n"
-    "lists; recall on synthetic notes over-estimates recall on real ones, by 20 points or more "
-    "where\n"
+    "Limitations: names are found by rules and lists, not by a statistical or neural model.\n"
+    "Recall on synthetic notes over-estimates recall on real ones, by 20 points or more where\n"
     "tools like this were tested independently. Biometric identifiers and images (P, Q) are found\n"
     "only where text refers to them. A rare disease and a small town can identify a patient\n"
     "without any of the 18 identifiers. Only text, prompt, completion and messages are searched,\n"
@@ -32,23 +31,26 @@ const char* const deidentify_limits =
     "This assists Safe Harbor (45 CFR 164.514(b)(2)); it does not make text compliant.";
 
 void add_deidentify(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand("deidentify", "Mask what identifies patients in notes");
+  CLI::App* command =
+      app.add_subcommand("deidentify", "Mask names, dates and other patient identifiers in notes");
   const auto flags = std::make_shared<DeidentifyFlags>();
   const auto evaluate = std::make_shared<EvaluateFlags>();
   command->add_option("input", flags->input,
                       "Notes in any format that 'notes check' reads, or - for standard input");
-  command->add_option("--out", flags->out, "Where the notes go; -: standard output")
+  command
+      ->add_option("-o,--output,--out", flags->out, "JSON Lines file to write; -: standard output")
       ->capture_default_str();
   command
       ->add_option("--mode", flags->mode,
-                   "tag: [NAME], [DATE 2021]; surrogate: invented values and moved dates, the same "
-                   "through a patient's notes; mask: ***")
+                   "Replacement for an identifier. tag: [NAME], [DATE 2021]; surrogate: invented "
+                   "values and shifted dates, consistent within a patient; mask: ***")
       ->capture_default_str()
       ->check(CLI::IsMember({"tag", "surrogate", "mask"}));
   command->add_option("--key", flags->key,
-                      "The secret of --mode surrogate; created (mode 0600) if there is none");
+                      "Secret key file for --mode surrogate; created (mode 0600) if it is missing");
   command->add_option("--report", flags->report,
-                      "Spans, categories and rules of each line, as JSON Lines, without the text");
+                      "JSON Lines file to write with the position and category of each identifier, "
+                      "without its text");
   command
       ->add_option("--fields", flags->fields,
                    "Other fields of JSON Lines to search, such as author,ward; separated by commas")
@@ -56,27 +58,31 @@ void add_deidentify(CLI::App& app, int& exit_code) {
       ->type_name("NAME,...");
   command->add_flag("--strict", flags->strict,
                     "Also mask runs of five digits and @ that no rule explains");
-  command->add_flag("--day-first", flags->day_first, "Read 3/4 as 3 April");
+  command->add_flag("--day-first", flags->day_first, "Read dates day first: 3/4 is 3 April");
   command->add_flag("--json", flags->json, "Print the summary (or the evaluation) as JSON");
   command->add_flag("--evaluate", evaluate->wanted,
                     "Measure recall and precision on the synthetic corpus");
   command->add_option("--i2b2", evaluate->i2b2,
-                      "Measure on a folder of i2b2 2014 XML files, for licensed users");
-  command->add_option("--seed", evaluate->seed, "Seed of the synthetic corpus")
+                      "Evaluate on this folder of i2b2 2014 XML files, which need a licence");
+  command
+      ->add_option("--seed", evaluate->seed, "Random seed of the synthetic corpus for --evaluate")
       ->capture_default_str();
-  command->add_option("--notes", evaluate->notes, "Notes of the synthetic corpus")
+  command->add_option("--notes", evaluate->notes, "Number of synthetic notes for --evaluate")
+      ->type_name("N")
       ->capture_default_str()
       ->check(CLI::Range(std::size_t{1}, std::size_t{1000000}));
-  command->add_option("--part", evaluate->part, "Templates of the synthetic corpus")
+  command
+      ->add_option("--part", evaluate->part,
+                   "Set of templates from which --evaluate makes its notes")
       ->capture_default_str()
       ->check(CLI::IsMember({"heldout", "development"}));
   command->add_flag("--misses", evaluate->misses,
-                    "Print what was missed, for the development part only");
+                    "Print the errors of --evaluate; needs --part development");
   command->footer(
       std::string{deidentify_limits} +
       "\n\nExamples:\n"
-      "  hippocrypt deidentify notes.jsonl --out clean.jsonl --report spans.jsonl\n"
-      "  hippocrypt deidentify notes.jsonl --mode surrogate --key secret.key --out s.jsonl\n"
+      "  hippocrypt deidentify notes.jsonl -o clean.jsonl --report spans.jsonl\n"
+      "  hippocrypt deidentify notes.jsonl --mode surrogate --key secret.key -o s.jsonl\n"
       "  hippocrypt deidentify --evaluate --seed 1");
   command->callback([flags, evaluate, &exit_code] {
     evaluate->json = flags->json;

@@ -21,9 +21,8 @@ struct DeidentifyFlags {
   bool json = false;
 };
 
-/// Replaces the identifiers of a note file, which leaves as JSON Lines. A regular file is read
-/// twice, first for the names of each patient; standard input and pipes once. Errors: those of the
-/// lines, with file and line; invalid_config, not_found, io, cancelled.
+/// Replaces the identifiers of a note file, which leaves as JSON Lines. Errors: invalid_config, io,
+/// and those of deidentify_file.
 Status deidentify_notes(const DeidentifyFlags& flags);
 
 struct EvaluateFlags {

@@ -2,292 +2,82 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <chrono>
-#include <cmath>
-#include <filesystem>
 #include <iostream>
-#include <limits>
-#include <nlohmann/json.hpp>
-#include <string>
-#include <vector>
 
-#include "app/common/quantities.hpp"
-#include "app/runs/forward_accounts.hpp"
-#include "base/file.hpp"
-#include "base/matrix.hpp"
+#include "app/notes/embedding_files.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/commands/model_flags.hpp"
 #include "cli/support/output.hpp"
-#include "federation/client/data/forward_inputs.hpp"
-#include "federation/client/data/hospital_data.hpp"
-#include "federation/client/training/local_plan.hpp"
-#include "hippocrypt/result.hpp"
-#include "model/files/safetensors.hpp"
-#include "model/source/open_model.hpp"
-#include "privacy/accounting/analytic_gaussian.hpp"
-#include "privacy/dp_forward/embedding_release.hpp"
-#include "privacy/ledger/ledger.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-struct EmbedFlags {
-  std::string model, notes, out, ledger, seed_file, hospital;
-  std::string split = "train";
-  std::size_t tokens = 128;
-  double clip = 1;
-  double epsilon = 8;
-  double noise_multiplier = 0;
-  double delta = 1e-5;
-  double budget = std::numeric_limits<double>::infinity();
-  bool forget_seed = false;
+struct EmbedFlags : EmbedOptions {
   bool json = false;
 };
 
-std::int64_t unix_now() {
-  return std::chrono::duration_cast<std::chrono::seconds>(
-             std::chrono::system_clock::now().time_since_epoch())
-      .count();
-}
-
-/// Errors: invalid_config, which names the flag.
-Result<privacy::MatrixGaussianParams> params_of(const EmbedFlags& flags, std::size_t features) {
-  privacy::MatrixGaussianParams params{flags.clip, flags.noise_multiplier, features, flags.tokens};
-  if (!(flags.noise_multiplier > 0)) {
-    const auto multiplier = privacy::gaussian_noise_multiplier({flags.epsilon, flags.delta});
-    if (!multiplier) {
-      return Error{Errc::invalid_config, "--epsilon, --delta: " + multiplier.error().detail};
-    }
-    params.noise_multiplier = *multiplier;
-  }
-  const Status status = params.check();
-  if (!status) return Error{Errc::invalid_config, status.error().detail};
-  return params;
-}
-
-/// In memory only with --forget-seed. Errors: those of load_or_create.
-Result<privacy::NoiseSeed> seed_of(const EmbedFlags& flags, RandomSource& random) {
-  if (flags.forget_seed) return privacy::NoiseSeed::fresh(random);
-  return privacy::NoiseSeed::load_or_create(
-      flags.seed_file.empty() ? flags.notes + ".dp_forward.seed" : flags.seed_file, random);
-}
-
-/// Errors: io (it cannot be made, or is there already).
-Status make_folder(const std::filesystem::path& folder) {
-  std::error_code failure;
-  if (folder.has_parent_path()) {
-    std::filesystem::create_directories(folder.parent_path(), failure);
-  }
-  if (!failure && std::filesystem::create_directory(folder, failure)) return {};
-  return Error{Errc::io, folder.string() + ": cannot create the folder: " +
-                             (failure ? failure.message() : std::string{"it exists already"}) +
-                             "; choose another --out"};
-}
-
-Result<privacy::EmbeddingRelease> pay(const EmbedFlags& flags,
-                                      const privacy::MatrixGaussianParams& params,
-                                      const federation::NoteSequences& notes,
-                                      const Matrix& embedding) {
-  SystemRandom random;
-  HIPPOCRYPT_TRY(auto seed, seed_of(flags, random));
-  const std::string ledger_path =
-      flags.ledger.empty() ? flags.notes + ".ledger.sqlite" : flags.ledger;
-  HIPPOCRYPT_TRY(auto ledger, privacy::Ledger::open(ledger_path));
-  privacy::ReleaseSource source;
-  source.dataset = notes.fingerprint;
-  source.embedding = federation::embedding_fingerprint(embedding);
-  for (const auto& sequence : notes.sequences) source.sequences.push_back(sequence.identity);
-  privacy::ReleaseTerms terms;
-  terms.delta = flags.delta;
-  terms.budget = flags.budget;
-  terms.run = "embed";
-  terms.hospital =
-      flags.hospital.empty() ? std::filesystem::path{flags.notes}.stem().string() : flags.hospital;
-  terms.software_version = HIPPOCRYPT_VERSION;
-  terms.unix_clock = unix_now;
-  return privacy::EmbeddingRelease::pay(params, std::move(source), std::move(seed), terms, ledger);
-}
-
-struct ReleaseTarget {
-  std::filesystem::path folder;  ///< which exists
-  double delta = 0;
-  double budget = 0;
-};
-
-constexpr std::size_t most_file_bytes = std::size_t{256} << 20;
-constexpr std::size_t most_file_tensors = 4096;
-constexpr const char* claim =
-    "each sequence's released matrix is (epsilon, delta)-locally differentially private for any "
-    "pair of sequences; nothing is claimed by patient, or of models trained on it";
-
-std::size_t sequences_in_a_file(const privacy::MatrixGaussianParams& params) {
-  const std::size_t bytes = params.features * params.tokens * sizeof(float);
-  return std::clamp(most_file_bytes / bytes, std::size_t{1}, most_file_tensors);
-}
-
-/// (tokens, features), as other software expects it.
-std::vector<float> transposed(const Matrix& matrix) {
-  std::vector<float> out;
-  out.reserve(matrix.size());
-  for (std::size_t t = 0; t < matrix.cols(); ++t) {
-    for (std::size_t r = 0; r < matrix.rows(); ++r) out.push_back(matrix(r, t));
-  }
-  return out;
-}
-
-/// Epsilon of this release alone.
-double own_epsilon(const ReleaseTarget& target, const privacy::EmbeddingRelease& release) {
-  const auto epsilon = privacy::gaussian_epsilon(release.params().noise_multiplier, target.delta);
-  return epsilon.has_value() ? *epsilon : std::numeric_limits<double>::infinity();
-}
-
-/// Writes embeddings-0000i-of-0000n.safetensors with one tensor (tokens, features) a sequence,
-/// "sequence_000000" and on in the order given; nothing in them says whose they are. Returns their
-/// names. Errors: those of write_safetensors.
-Result<std::vector<std::string>> write_release(
-    const ReleaseTarget& target, const privacy::EmbeddingRelease& release,
-    const std::vector<federation::TokenSequence>& sequences, const Matrix& embedding) {
-  const auto& params = release.params();
-  const std::size_t each = sequences_in_a_file(params);
-  const std::size_t files = (sequences.size() + each - 1) / each;
-  std::vector<std::string> names;
-  for (std::size_t f = 0; f < files; ++f) {
-    const std::size_t begin = f * each;
-    const std::size_t end = std::min(begin + each, sequences.size());
-    std::vector<std::vector<float>> values;
-    std::vector<model::NamedTensor> tensors;
-    for (std::size_t s = begin; s < end; ++s) {
-      const Matrix clean = federation::embedding_columns(embedding, sequences[s].tokens);
-      values.push_back(transposed(release.matrix(sequences[s].identity, clean.view())));
-      tensors.push_back({fmt::format("sequence_{:06}", s), {params.tokens, params.features}, {}});
-    }
-    for (std::size_t i = 0; i < tensors.size(); ++i) tensors[i].values = values[i];
-    names.push_back(fmt::format("embeddings-{:05}-of-{:05}.safetensors", f + 1, files));
-    HIPPOCRYPT_TRY_VOID(model::write_safetensors(target.folder / names.back(), std::move(tensors)));
-  }
-  return names;
-}
-
-/// For metadata.json and --json: only what is public once the release is.
-nlohmann::ordered_json release_json(const ReleaseTarget& target,
-                                    const privacy::EmbeddingRelease& release,
-                                    const std::vector<std::string>& files) {
-  const auto& params = release.params();
-  return {{"version", 1},
-          {"mechanism", "matrix_gaussian"},
-          {"claim", claim},
-          {"unit", "sequence"},
-          {"relation", "any_pair"},
-          {"epsilon_of_this_release", own_epsilon(target, release)},
-          {"epsilon", release.epsilon()},
-          {"delta", target.delta},
-          {"budget", target.budget},
-          {"sequences", release.sequences()},
-          {"tokens", params.tokens},
-          {"features", params.features},
-          {"clip", params.clip},
-          {"sensitivity", params.sensitivity()},
-          {"noise_multiplier", params.noise_multiplier},
-          {"standard_deviation", params.standard_deviation()},
-          {"signal_norm_at_most", params.clip},
-          {"noise_norm", params.noise_norm()},
-          {"signal_to_noise", params.signal_to_noise()},
-          {"release", to_hex(release.id())},
-          {"ledger_row", release.ledger_row()},
-          {"charged_now", release.charged_now()},
-          {"files", files}};
-}
-
-/// For people.
-std::string release_text(const ReleaseTarget& target, const privacy::EmbeddingRelease& release,
-                         const std::vector<std::string>& files) {
-  const std::string charged =
-      release.charged_now()
-          ? fmt::format("charged in row {} of the ledger", release.ledger_row())
-          : fmt::format("already paid for in row {} of the ledger", release.ledger_row());
-  return fmt::format(
-      "{} sequences in {} ({} {})\n"
-      "epsilon {:.4f} at delta {:g} for any pair of sequences in this release, {:.4f} with all\n"
-      "releases of these notes on record; budget {}; {}\n"
-      "{}\n"
-      "This holds by sequence (note), not by patient, and says nothing of models trained on it.\n",
-      release.sequences(), target.folder.string(), files.size(),
-      files.size() == 1 ? "file" : "files", own_epsilon(target, release), target.delta,
-      release.epsilon(), budget_text(target.budget), charged, noise_sentence(release.params()));
-}
-
 Status embed(const EmbedFlags& flags) {
-  const notes::Split split = flags.split == "train" ? notes::Split::train : notes::Split::heldout;
-  HIPPOCRYPT_TRY(const auto bundle, model::open_model(flags.model));
-  const Matrix& embedding = bundle.model.client.embedding;
-  HIPPOCRYPT_TRY(const auto params, params_of(flags, embedding.cols()));
-  HIPPOCRYPT_TRY(const auto notes,
-                 federation::load_note_sequences(flags.notes, federation::text_codec(bundle), split,
-                                                 flags.tokens));
-  HIPPOCRYPT_TRY_VOID(make_folder(flags.out));
-  const auto release = pay(flags, params, notes, embedding);
-  if (!release) {
-    std::error_code ignored;
-    std::filesystem::remove(flags.out, ignored);  // it is empty
-    return release.error();
-  }
-  const ReleaseTarget target{flags.out, flags.delta, flags.budget};
-  HIPPOCRYPT_TRY(const auto files, write_release(target, *release, notes.sequences, embedding));
-  const auto document = release_json(target, *release, files);
-  HIPPOCRYPT_TRY_VOID(
-      write_file_atomically(target.folder / "metadata.json", as_bytes(document.dump(2) + "\n")));
-  if (notes.truncated > 0 && !flags.json) {
+  HIPPOCRYPT_TRY(const EmbeddingFiles files, release_embeddings(flags));
+  if (files.truncated > 0 && !flags.json) {
     std::cerr << fmt::format(
-        "{} notes were longer than {} tokens and were cut (this figure stays here)\n",
-        notes.truncated, flags.tokens);
+        "{} notes were longer than {} tokens and were truncated (this count is not part of the "
+        "release)\n",
+        files.truncated, flags.tokens);
   }
-  print_either(flags.json, document, release_text(target, *release, files));
+  print_either(flags.json, files.metadata, files.summary);
   return {};
 }
 
 void add_mechanism_flags(CLI::App& command, EmbedFlags& flags) {
   add_defaulted(command, "--tokens", flags.tokens,
-                "Every note is cut or padded to this many tokens")
+                "Sequence length: every note is truncated or padded to this many tokens")
       ->check(CLI::Range(std::size_t{1}, std::size_t{1} << 20));
-  add_defaulted(command, "--clip", flags.clip, "Frobenius norm of a note's matrix");
-  auto* epsilon = add_defaulted(command, "--epsilon", flags.epsilon,
-                                "Epsilon of this release, for any pair of notes");
+  add_defaulted(command, "--clip", flags.clip,
+                "Clipping bound on the Frobenius norm of a note's embedding matrix");
+  auto* epsilon = add_defaulted(
+      command, "--epsilon", flags.epsilon,
+      "Privacy loss (epsilon) of this release, for any pair of notes; lower is more private");
   command
       .add_option("--noise-multiplier", flags.noise_multiplier,
                   "Instead of --epsilon: standard deviation of the noise over the sensitivity "
                   "2·clip")
       ->excludes(epsilon);
-  add_defaulted(command, "--delta", flags.delta, "Delta of the account");
-  command.add_option("--budget", flags.budget,
-                     "Largest epsilon of all releases of these notes together; default: no limit");
+  add_defaulted(command, "--delta", flags.delta, "Delta of the (epsilon, delta) guarantee");
+  command.add_option(
+      "--budget", flags.budget,
+      "Privacy budget (epsilon) for all releases of these notes together; default: no limit");
 }
 
 }  // namespace
 
 void add_embed(CLI::App& app, int& exit_code) {
-  CLI::App& command = *app.add_subcommand(
-      "embed", "Release notes' embeddings with noise on them (DP-Forward), charged to a ledger");
+  CLI::App& command =
+      *app.add_subcommand("embed", "Release noisy embeddings of notes (DP-Forward, local DP)");
   auto& flags = set_work<EmbedFlags>(command, embed, exit_code);
-  add_required(command, "--model", flags.model,
-               "A folder, a GGUF file, a Hugging Face name or ollama:NAME");
-  add_required(command, "--notes", flags.notes, "The notes, a JSONL file");
-  add_required(command, "--out", flags.out, "A new folder for the release");
-  add_choice(command, "--split", flags.split, "Which notes", {"train", "heldout"});
+  add_required(command, "--model", flags.model, model_help);
+  add_required(command, "--notes", flags.notes, "Notes in any format that `notes check` reads");
+  add_required(command, "-o,--output,--out", flags.out, "Folder to create for the release")
+      ->type_name("DIR");
+  add_choice(command, "--split", flags.split, "Split of the notes to release",
+             {"train", "heldout"});
   add_mechanism_flags(command, flags);
-  command.add_option("--ledger", flags.ledger, "Default: NOTES.ledger.sqlite");
-  auto* seed_file = command.add_option("--seed-file", flags.seed_file,
-                                       "The noise's secret; default: NOTES.dp_forward.seed");
+  command.add_option("--ledger", flags.ledger,
+                     "Privacy ledger to charge; default: NOTES.ledger.sqlite");
+  auto* seed_file =
+      command.add_option("--seed-file", flags.seed_file,
+                         "File with the secret seed of the noise; default: NOTES.dp_forward.seed");
   command
       .add_flag("--forget-seed", flags.forget_seed,
-                "Keep no secret: the next release has new noise and is charged again")
+                "Do not store the seed: the next release has new noise and is charged again")
       ->excludes(seed_file);
-  command.add_option("--hospital", flags.hospital, "Name for the ledger; default: the notes'");
-  command.add_flag("--json", flags.json, "Print what metadata.json holds");
+  command.add_option("--hospital", flags.hospital,
+                     "Hospital name to record in the ledger; default: the name of the note file");
+  command.add_flag("--json", flags.json, "Print the release's metadata.json");
   command.footer(
       "The release is (epsilon, delta)-locally private by note, for any pair of notes. This says\n"
       "nothing about adapters trained on it, or about patients: k notes of one patient compose.\n"
       "Example:\n"
-      "  hippocrypt embed --model data/model --notes notes.jsonl --epsilon 8 --out release");
+      "  hippocrypt embed --model data/model --notes notes.jsonl --epsilon 8 -o release");
 }
 
 }  // namespace hippocrypt::cli

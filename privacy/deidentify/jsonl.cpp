@@ -144,25 +144,19 @@ Json spans_json(const Finding& finding) {
 }  // namespace
 
 Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
-                                   Deidentifier& deidentifier,
+                                   const TextVisitor& replace,
                                    std::span<const std::string> more_fields) {
   HIPPOCRYPT_TRY(Json note, parse(line));
   const std::string patient = patient_of(note);
   LineResult result;
   Json fields = Json::object();
-  const auto replace = [&](const std::string& name, Json& text) -> Status {
-    HIPPOCRYPT_TRY(const Replaced replaced,
-                   deidentifier.replace(patient, text.get_ref<const std::string&>()));
-    fields[name] = spans_json(replaced.finding);
-    for (const Span& span : replaced.finding.spans) {
-      ++result.counts[static_cast<std::size_t>(span.category)];
-    }
-    result.residuals += replaced.finding.residuals.size();
-    text = replaced.text;
+  const auto replace_field = [&](const std::string& name, Json& text) -> Status {
+    HIPPOCRYPT_TRY(const Finding finding, replace(patient, text.get_ref<std::string&>()));
+    fields[name] = spans_json(finding);
     return {};
   };
   result.named = fields_with_names(note, more_fields);
-  HIPPOCRYPT_TRY_VOID(for_each_text(note, more_fields, replace));
+  HIPPOCRYPT_TRY_VOID(for_each_text(note, more_fields, replace_field));
   for (const std::string& name : more_fields) {
     if (note.contains(name)) result.searched.push_back(name);
   }
@@ -171,12 +165,13 @@ Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
   return result;
 }
 
-Status learn_line(std::string_view line, Deidentifier& deidentifier,
+Status learn_line(std::string_view line, const TextVisitor& learn,
                   std::span<const std::string> more_fields) {
   HIPPOCRYPT_TRY(Json note, parse(line));
   const std::string patient = patient_of(note);
-  return for_each_text(note, more_fields, [&](const std::string&, Json& text) {
-    return deidentifier.learn(patient, text.get_ref<const std::string&>());
+  return for_each_text(note, more_fields, [&](const std::string&, Json& text) -> Status {
+    HIPPOCRYPT_TRY_VOID(learn(patient, text.get_ref<std::string&>()));
+    return {};
   });
 }
 

@@ -102,7 +102,7 @@ TEST_F(ForwardProgramTest, EmbedRefusesWhatItCannotDo) {
   expect_refused(embed("x", {"--clip", "0"}), 2, {"clip is 0"});
   expect_refused(embed("x", {"--epsilon", "8", "--noise-multiplier", "1"}), 2, {"excludes"});
   std::filesystem::create_directory(folder() / "there");
-  expect_refused(embed("there"), 1, {"exists already", "another --out"});
+  expect_refused(embed("there"), 1, {"exists already", "another --output"});
   EXPECT_FALSE(std::filesystem::exists(folder() / embed_ledger())) << "nothing was charged";
 }
 

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "federation/client/data/chat_sequence.hpp"
-#include "privacy/deidentify/replace.hpp"
+#include "privacy/deidentify/driver.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -23,21 +23,15 @@ Status for_each_text(notes::Note& note, Visit visit) {
 /// from all of their notes; says how many identifiers were replaced. Patient ids stay: they never
 /// become tokens. Errors: limit_exceeded.
 Result<std::size_t> mask_identifiers(std::vector<notes::Note>& notes) {
-  privacy::Deidentifier deidentifier{{}};
-  for (notes::Note& note : notes) {
-    HIPPOCRYPT_TRY_VOID(for_each_text(
-        note, [&](const std::string& text) { return deidentifier.learn(note.patient_id, text); }));
-  }
-  std::size_t count = 0;
-  for (notes::Note& note : notes) {
-    HIPPOCRYPT_TRY_VOID(for_each_text(note, [&](std::string& text) -> Status {
-      HIPPOCRYPT_TRY(privacy::Replaced replaced, deidentifier.replace(note.patient_id, text));
-      count += replaced.finding.spans.size();
-      text = std::move(replaced.text);
-      return {};
-    }));
-  }
-  return count;
+  const privacy::TextTraversal all_texts = [&notes](const privacy::TextVisitor& visit) -> Status {
+    for (notes::Note& note : notes) {
+      HIPPOCRYPT_TRY_VOID(
+          for_each_text(note, [&](std::string& text) { return visit(note.patient_id, text); }));
+    }
+    return {};
+  };
+  HIPPOCRYPT_TRY(const auto counts, privacy::deidentify_texts({}, all_texts, all_texts));
+  return static_cast<std::size_t>(counts.sum());
 }
 
 struct Cutter {
@@ -284,6 +278,14 @@ Result<std::vector<DataUnit>> heldout_units(notes::NoteFile file, TextCodec code
   const Cutter cut{codec, training.loss,
                    std::min<std::size_t>(training.max_note_tokens, max_context), report};
   return units_of(file.patients(notes::Split::heldout), cut, training.max_patient_tokens, unit);
+}
+
+Result<std::vector<notes::Note>> heldout_notes(notes::NoteFile file, bool deidentify) {
+  // Names are learned from all of a patient's notes, and those are in one split.
+  std::erase_if(file.notes,
+                [](const notes::Note& note) { return note.split == notes::Split::train; });
+  if (deidentify) HIPPOCRYPT_TRY_VOID(mask_identifiers(file.notes));
+  return std::move(file.notes);
 }
 
 Result<NoteSequences> load_note_sequences(const std::filesystem::path& notes, TextCodec codec,

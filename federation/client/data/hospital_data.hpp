@@ -118,6 +118,10 @@ Result<std::vector<DataUnit>> heldout_units(notes::NoteFile file, TextCodec code
                                             const TrainingConfig& training, PrivacyUnit unit,
                                             std::size_t max_context);
 
+/// Returns the held-out notes, masked as for training if `deidentify` is set. Errors:
+/// limit_exceeded.
+Result<std::vector<notes::Note>> heldout_notes(notes::NoteFile file, bool deidentify);
+
 /// All notes of one split as sequences, in the order of the file; also those that nothing could be
 /// learned from.
 struct NoteSequences {

@@ -9,21 +9,26 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-TEST(JsonlTest, ReplacesInTextsAndKeepsTheOtherFields) {
-  Deidentifier tags{{}};
+class JsonlTest : public testing::Test {
+ protected:
+  Deidentifier deidentifier{{}};
+  IdentifierCounts counts;
+  TextVisitor tags = identifier_replacer(deidentifier, counts);
+};
+
+TEST_F(JsonlTest, ReplacesInTextsAndKeepsTheOtherFields) {
   const auto result =
       deidentify_line(R"({"z":[1,{"k":null}],"patient_id":"p","text":"MRN 448213 é","n":1.5})", 7,
                       tags)
           .value();
   EXPECT_EQ(result.line, R"({"z":[1,{"k":null}],"patient_id":"p","text":"MRN [MRN] é","n":1.5})");
-  EXPECT_EQ(result.counts[static_cast<std::size_t>(Category::mrn)], 1U);
+  EXPECT_EQ(counts.categories[static_cast<std::size_t>(Category::mrn)], 1U);
   EXPECT_THAT(result.report, HasSubstr(R"("line":7)"));
   EXPECT_THAT(result.report, HasSubstr(R"("begin":4,"end":10,"category":"mrn","letter":"H")"));
   EXPECT_THAT(result.report, Not(HasSubstr("448213")));
 }
 
-TEST(JsonlTest, SearchesPromptsCompletionsAndMessages) {
-  Deidentifier tags{{}};
+TEST_F(JsonlTest, SearchesPromptsCompletionsAndMessages) {
   EXPECT_EQ(deidentify_line(R"({"prompt":"MRN 448213","completion":"MRN 448214"})", 1, tags)->line,
             R"({"prompt":"MRN [MRN]","completion":"MRN [MRN]"})");
   EXPECT_EQ(
@@ -31,8 +36,7 @@ TEST(JsonlTest, SearchesPromptsCompletionsAndMessages) {
       R"({"messages":[{"role":"user","content":"MRN [MRN]"}]})");
 }
 
-TEST(JsonlTest, SearchesOtherFieldsOnRequestAndReportsThoseWithNames) {
-  Deidentifier tags{{}};
+TEST_F(JsonlTest, SearchesOtherFieldsOnRequestAndReportsThoseWithNames) {
   const std::string line =
       R"({"patient_id":7,"author":"Dr. Karen Hill","ward":"B2","by":{"rn":["Ann Lee"]},"text":""})";
   const auto plain = deidentify_line(line, 1, tags).value();
@@ -46,29 +50,41 @@ TEST(JsonlTest, SearchesOtherFieldsOnRequestAndReportsThoseWithNames) {
               HasSubstr(R"("author":"Dr. [NAME]","ward":"B2","by":{"rn":["[NAME]"]})"));
 }
 
-TEST(JsonlTest, WhatMessagesHoldBesidesTheirContentIsReportedAndSearchedOnRequest) {
+TEST_F(JsonlTest, WhatMessagesHoldBesidesTheirContentIsReportedAndSearchedOnRequest) {
   const std::vector<std::string> more{"messages"};
   for (const std::string line :
        {R"({"messages":[{"role":"user","name":"Dr. Karen Hill","content":"Well."}]})",
         R"({"text":"Well.","messages":"Dr. Karen Hill"})"}) {
-    Deidentifier tags{{}};
+    deidentifier = Deidentifier{{}};
     EXPECT_THAT(deidentify_line(line, 1, tags)->named, testing::ElementsAre("messages")) << line;
     EXPECT_THAT(deidentify_line(line, 1, tags, more)->line, HasSubstr("Dr. [NAME]")) << line;
   }
 }
 
-TEST(JsonlTest, TellsPatientsWithNumbersApart) {
-  Deidentifier tags{{}};
-  ASSERT_TRUE(learn_line(R"({"patient_id":1,"text":"Patient: Elin Qorvath"})", tags));
+TEST_F(JsonlTest, TellsPatientsWithNumbersApart) {
+  ASSERT_TRUE(
+      learn_line(R"({"patient_id":1,"text":"Patient: Elin Qorvath"})", name_learner(deidentifier)));
   EXPECT_THAT(deidentify_line(R"({"patient_id":1,"text":"qorvath"})", 1, tags)->line,
               HasSubstr("[NAME]"));
   EXPECT_THAT(deidentify_line(R"({"patient_id":2,"text":"qorvath"})", 1, tags)->line,
               HasSubstr("qorvath"));
 }
 
-TEST(JsonlTest, SaysWhatIsWrongWithALine) {
-  Deidentifier tags{{}};
-  const auto detail = [&tags](const std::string& line) {
+TEST(DriverTest, ANameThatOnlyTheLastTextRevealsIsMaskedInTheFirstIfTextsAreReadTwice) {
+  for (const bool is_read_twice : {true, false}) {
+    std::vector<std::string> texts{"qorvath", "Patient: Elin Qorvath"};
+    const TextTraversal all = [&texts](const TextVisitor& visit) -> Status {
+      for (std::string& text : texts) HIPPOCRYPT_TRY_VOID(visit("p", text));
+      return {};
+    };
+    const auto found = deidentify_texts({}, is_read_twice ? all : TextTraversal{}, all).value();
+    EXPECT_EQ(texts[0], is_read_twice ? "[NAME]" : "qorvath");
+    EXPECT_EQ(found.sum(), is_read_twice ? 2U : 1U);
+  }
+}
+
+TEST_F(JsonlTest, SaysWhatIsWrongWithALine) {
+  const auto detail = [this](const std::string& line) {
     const auto result = deidentify_line(line, 1, tags);
     return result.has_value() ? std::string{} : to_string(result.error());
   };
