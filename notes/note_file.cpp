@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <string>
 
+#include "base/file.hpp"
 #include "base/text.hpp"
+#include "notes/reading/foreign_formats.hpp"
 #include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
@@ -32,6 +34,7 @@ constexpr FormatRow format_rows[] = {
     {NoteFormat::table, "table", "a table", [](std::string_view) { return true; },
      read_table_notes},
     {NoteFormat::folder, "folder", "a folder of texts", nullptr, nullptr},
+    {NoteFormat::supplied, "supplied", "a note source", nullptr, nullptr},
 };
 
 const FormatRow& format_row(NoteFormat format) {
@@ -52,6 +55,31 @@ Result<NoteFile> read_note_text(TextFile& file, const std::filesystem::path& nam
   source.report.encoding = file.encoding();
   HIPPOCRYPT_TRY_VOID(row->read(file, source));
   return source.finish();
+}
+
+Result<std::vector<std::string>> whole_texts(const Result<NoteFile>& file) {
+  if (!file) return file.error();
+  std::vector<std::string> texts;
+  texts.reserve(file->notes.size());
+  for (const Note& note : file->notes) texts.push_back(whole_text(note));
+  return texts;
+}
+
+bool is_named_as_notes(const std::filesystem::path& path) {
+  const std::string end = lower(path.extension().string());
+  return end == ".jsonl" || end == ".ndjson" || end == ".json" || end == ".csv" || end == ".tsv";
+}
+
+/// Returns a file that is no export of notes but still a text, such as HTML, or else `refusal`.
+Result<std::vector<std::string>> read_markup(const std::filesystem::path& path,
+                                             const Error& refusal) {
+  std::error_code failure;
+  if (refusal.code != Errc::unsupported || !std::filesystem::is_regular_file(path, failure)) {
+    return refusal;
+  }
+  HIPPOCRYPT_TRY(std::string text, read_text_file(path, max_text_file_bytes));
+  HIPPOCRYPT_TRY_VOID(refuse_binary(path, text));
+  return std::vector{std::move(text)};
 }
 
 std::string format_name(const NoteFileReport& report) {
@@ -87,8 +115,8 @@ void add_losses(const NoteFileReport& report, std::vector<std::string>& out) {
     if (count > 0) out.push_back(fmt::format("left out, {}: {}", what, count));
   };
   add("as there is no text to learn from", report.without_text);
-  add("as only others name their patient", report.without_patient);
-  add("as the same note is there already", report.repeated);
+  add("as their patient ID is empty", report.without_patient);
+  add("as duplicates", report.repeated);
 }
 
 }  // namespace
@@ -124,14 +152,37 @@ Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& nam
   return read_note_text(text, name, fields);
 }
 
+Result<std::vector<std::string>> read_texts(const std::filesystem::path& path) {
+  std::error_code failure;
+  if (is_named_as_notes(path) || std::filesystem::is_directory(path, failure)) {
+    return whole_texts(read_notes(path));
+  }
+  Result<TextFile> file = TextFile::open(path, max_text_file_bytes);
+  if (!file) return read_markup(path, file.error());
+  std::string bytes;
+  for (bool is_more = true; is_more;) {
+    HIPPOCRYPT_TRY(is_more, file->read_piece(bytes));
+  }
+  if (bytes.empty()) return in_file(path, {Errc::malformed, "no text"});
+  if (holds_many_notes(*file, bytes)) {
+    HIPPOCRYPT_TRY_VOID(file->rewind());
+    return whole_texts(read_note_text(*file, path, {}));
+  }
+  Utf8Repairer repairer{file->encoding()};
+  HIPPOCRYPT_TRY(const std::string_view text, repairer.repair(bytes));
+  return std::vector{std::string{text}};
+}
+
 std::vector<std::string> describe(const NoteFileReport& report, FileNames file_names) {
   std::vector<std::string> out{
       fmt::format("{} in {}", format_name(report), to_string(report.encoding))};
-  if (report.format != NoteFormat::folder) out.push_back(fields_used(report));
+  if (report.format != NoteFormat::folder && report.format != NoteFormat::supplied) {
+    out.push_back(fields_used(report));
+  }
   if (!report.ignored.empty()) {
     const bool is_folder = report.format == NoteFormat::folder;
     const bool hides = is_folder && file_names == FileNames::hidden;
-    out.push_back((is_folder ? "no texts, left out: " : "ignored: ") +
+    out.push_back((is_folder ? "not text files, left out: " : "ignored: ") +
                   (hides ? fmt::format("{} of the files", report.ignored.size())
                          : list_names(report.ignored)));
   }

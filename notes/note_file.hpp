@@ -18,9 +18,9 @@
 
 namespace hippocrypt::notes {
 
-enum class NoteFormat : std::uint8_t { json_lines, json_list, table, folder };
+enum class NoteFormat : std::uint8_t { json_lines, json_list, table, folder, supplied };
 
-/// "json-lines", "json-list", "table" or "folder".
+/// "json-lines", "json-list", "table", "folder" or "supplied" (by a program).
 std::string_view to_string(NoteFormat format);
 
 /// What was found while reading.
@@ -71,6 +71,14 @@ Result<NoteFile> read_notes(const std::filesystem::path& path, const FieldNames&
 /// The same of what a pipe still has; `name` is its name in messages.
 Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& name,
                             const FieldNames& fields = {});
+
+/// The largest file that read_texts takes unless its name says that it holds notes.
+inline constexpr std::size_t max_text_file_bytes = std::size_t{256} << 20;
+
+/// Returns texts to measure a model on: one for each note of whatever read_notes reads, or the
+/// whole of a plain text file. A file holds notes if its name ends in .jsonl, .ndjson, .json, .csv
+/// or .tsv, or if its content shows it. Errors: those of read_notes; malformed (an empty file).
+Result<std::vector<std::string>> read_texts(const std::filesystem::path& path);
 
 /// What was read, changed and left out, a sentence for each; without any text of a note.
 std::vector<std::string> describe(const NoteFileReport& report,

@@ -30,10 +30,10 @@ std::size_t common_prefix(const std::vector<std::uint32_t>& a,
 
 }  // namespace
 
-Result<std::vector<model::ChatMessage>> read_messages(std::string_view json,
-                                                      const std::string& source) {
+Result<std::vector<ChatOptions::Message>> read_messages(std::string_view json,
+                                                        const std::string& source) {
   HIPPOCRYPT_TRY(const model::Json list, model::parse_json(json, source));
-  std::vector<model::ChatMessage> messages;
+  std::vector<ChatOptions::Message> messages;
   for (const model::Json& each : list) {
     HIPPOCRYPT_TRY(const auto object, model::JsonObject::of(each, source + ": a message"));
     HIPPOCRYPT_TRY(std::string role, object.text("role"));
@@ -71,8 +71,9 @@ Result<model::GenerationReport> Conversation::answer(const std::string& message,
                                                      const model::TokenSink& sink) {
   HIPPOCRYPT_CHECK(options.copies == 1);
   const model::Tokenizer& tokenizer = session_.bundle().tokenizer;
-  messages_.push_back({"user", message});
-  HIPPOCRYPT_TRY(const model::RenderedChat text, render_chat(style_, messages_, true));
+  std::vector<model::ChatMessage> messages = messages_;
+  messages.push_back({"user", message});
+  HIPPOCRYPT_TRY(const model::RenderedChat text, render_chat(style_, messages, true));
   HIPPOCRYPT_TRY(const auto prompt, encode_chat(tokenizer, text));
   if (prompt.size() >= cache_.capacity_tokens()) {
     return Error{Errc::limit_exceeded,
@@ -87,12 +88,18 @@ Result<model::GenerationReport> Conversation::answer(const std::string& message,
                  generate(decoder_, session_.config(), cache_, std::span{prompt}.subspan(known),
                           options, cache_limit_bytes_, sink));
   const auto& answer = report.sequences.front().tokens;
+  messages_ = std::move(messages);
   messages_.push_back({"assistant", text_of(tokenizer, answer)});
   prompt_tokens_ = prompt.size();
   cached_ = prompt;
   cached_.insert(cached_.end(), answer.begin(), answer.end());
   cached_.resize(cache_.tokens());
   return report;
+}
+
+void Conversation::forget_last_turn() {
+  HIPPOCRYPT_CHECK(messages_.size() >= 2);
+  messages_.resize(messages_.size() - 2);
 }
 
 }  // namespace hippocrypt::app

@@ -15,8 +15,8 @@ namespace hippocrypt::app {
 
 /// [{"role": "user", "content": "..."}, ...], as many programs write conversations. Errors:
 /// malformed (names `source`).
-Result<std::vector<model::ChatMessage>> read_messages(std::string_view json,
-                                                      const std::string& source);
+Result<std::vector<ChatOptions::Message>> read_messages(std::string_view json,
+                                                        const std::string& source);
 
 class Conversation {
  public:
@@ -37,6 +37,9 @@ class Conversation {
   Result<model::GenerationReport> answer(const std::string& message,
                                          model::GenerationOptions options,
                                          const model::TokenSink& sink);
+
+  /// Removes the last message and its answer.
+  void forget_last_turn();
 
   /// Tokens of the last answer's prompt: all that was said before it.
   std::size_t prompt_tokens() const { return prompt_tokens_; }

@@ -169,14 +169,14 @@ std::string facts_text(const model::ModelBundle& bundle) {
   const TokenTraffic traffic = token_traffic(config);
   TextTable table{{{"what", Align::left}, {"value", Align::left}}};
   table.add_row({"family", family(config)});
-  table.add_row({"blocks", std::to_string(config->blocks)});
-  table.add_row({"width", fmt::format("{}, feed-forward {}", config->hidden, config->ffn)});
-  table.add_row({"heads", fmt::format("{} of {}, {} for keys and values", config->heads,
+  table.add_row({"layers", std::to_string(config->blocks)});
+  table.add_row({"hidden size", fmt::format("{}, feed-forward {}", config->hidden, config->ffn)});
+  table.add_row({"heads", fmt::format("{} of size {}, {} for keys and values", config->heads,
                                       config->head_dim, config->kv_heads)});
   table.add_row({"rotary positions", rope_text(config)});
-  table.add_row({"longest sequence", fmt::format("{} tokens", config->max_context)});
+  table.add_row({"context length", fmt::format("{} tokens", config->max_context)});
   table.add_row({"norm epsilon", fmt::format("{:g}", config->rms_epsilon)});
-  table.add_row({"output head", config->tied_head ? "the embedding" : "its own weights"});
+  table.add_row({"output head", config->tied_head ? "tied to the embedding" : "not tied"});
   table.add_row({"vocabulary", fmt::format("{} rows, tokenizer of {}", config->vocab,
                                            bundle.tokenizer.vocab_size())});
   table.add_row({"tokenizer", tokenizer_text(bundle.tokenizer)});
@@ -205,7 +205,7 @@ void add_error_row(TextTable& table, std::string name, const ErrorSummary& summa
   const MatrixReport& row = summary.worst_row;
   table.add_row({std::move(name), fmt::format("{:.5f}", summary.relative_frobenius),
                  fmt::format("{:.2g}", summary.max_abs),
-                 fmt::format("{:.4f} (block {} {} row {})", row.error.worst_row, row.site.block,
+                 fmt::format("{:.4f} (layer {} {} row {})", row.error.worst_row, row.site.block,
                              model::to_string(row.site.group), row.error.worst_row_index),
                  std::to_string(summary.outlier_channels)});
 }
@@ -223,8 +223,8 @@ std::string outlier_text(const std::vector<MatrixReport>& reports) {
   if (worst == nullptr) return {};
   return fmt::format(
       "warning: {} of {} matrices have input channels with weights {:g} times the median "
-      "channel's or more,\nwhich make the steps of int8 coarse; the worst is channel {} of block "
-      "{} {} with {:.0f} times.\n`hippocrypt model smooth` can even them out in the matrices "
+      "channel's or more,\nwhich make int8 quantization coarse; the worst is channel {} of layer "
+      "{} {} with {:.0f} times.\n`hippocrypt model smooth` can rescale them in the matrices "
       "that follow a norm (qkv, gate_up).\n",
       count, reports.size(), model::outlier_ratio, worst->outliers.largest_index, worst->site.block,
       model::to_string(worst->site.group), worst->outliers.largest_ratio);
@@ -323,7 +323,7 @@ std::string inspection_text(const model::ModelBundle& bundle,
     for (const MatrixReport& report : reports) {
       add_error_row(
           errors,
-          fmt::format("block {} {}", report.site.block, model::to_string(report.site.group)),
+          fmt::format("layer {} {}", report.site.block, model::to_string(report.site.group)),
           summarise({report}));
     }
   }

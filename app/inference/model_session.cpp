@@ -1,10 +1,8 @@
 #include "app/inference/model_session.hpp"
 
-#include <iostream>
 #include <utility>
 
 #include "actors/processes/server_line.hpp"
-#include "app/common/interrupt.hpp"
 #include "app/config/site_config.hpp"
 #include "app/inference/hint_maker.hpp"
 #include "app/network/hospital_servers.hpp"
@@ -22,14 +20,14 @@ namespace hippocrypt::app {
 namespace {
 
 /// The adapter that --adapter names, if any.
-Result<std::optional<model::AdapterFolder>> read_adapter(const ModelFlags& flags) {
+Result<std::optional<model::AdapterFolder>> read_adapter(const ModelOptions& flags) {
   if (flags.adapter.empty()) return std::optional<model::AdapterFolder>{};
   HIPPOCRYPT_TRY(auto adapter, model::read_adapter_folder(flags.adapter));
   return std::optional{std::move(adapter)};
 }
 
 /// Warns of weights whose statement says that they were trained without noise.
-void warn_of_missing_noise(const ModelFlags& flags, const ModelSession::Note& note) {
+void warn_of_missing_noise(const ModelOptions& flags, const ModelSession::Note& note) {
   for (const std::string& folder : {flags.model, flags.adapter}) {
     if (folder.empty()) continue;
     const auto statement = federation::read_model_statement(folder);
@@ -49,7 +47,7 @@ bool is_folded(const std::optional<model::AdapterFolder>& adapter,
 
 /// Returns nothing without an adapter, and where it is in `model` now.
 Result<std::optional<model::LoraAdapter>> apply_adapter(
-    const std::optional<model::AdapterFolder>& adapter, const ModelFlags& flags,
+    const std::optional<model::AdapterFolder>& adapter, const ModelOptions& flags,
     const federation::EncryptionConfig& encryption, model::Model& model) {
   if (is_folded(adapter, encryption)) {
     HIPPOCRYPT_TRY_VOID(model::fold_adapter(*adapter, model));
@@ -62,8 +60,9 @@ Result<std::optional<model::LoraAdapter>> apply_adapter(
 
 }  // namespace
 
-Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelFlags& flags,
-                                                                 const Note& note) {
+Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOptions& flags,
+                                                                 const Note& note,
+                                                                 const std::atomic<bool>& stop) {
   HIPPOCRYPT_TRY(const auto site, load_site_of(federation::PartyRole::hospital, flags.site, {}));
   HIPPOCRYPT_TRY(const auto federation, load_federation_of(site));
   federation::EncryptionConfig encryption = federation.encryption;
@@ -71,8 +70,8 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelFlag
   encryption.server_blocks = federation::left_open;  // all of them
   if (!encryption.uses_server()) {
     return Error{Errc::invalid_config,
-                 flags.site + ": the hospitals of this federation multiply at home; use --model " +
-                     spec + " --oracle " + to_string(encryption.oracle)};
+                 flags.site + ": the hospitals of this federation compute locally; use --model " +
+                     spec + " --backend " + to_string(encryption.oracle)};
   }
   for (const auto& text : federation::encryption_warnings(encryption)) note("warning: " + text);
   encryption.tile_tokens = federation::most_tile_tokens(encryption);
@@ -85,14 +84,12 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelFlag
     HIPPOCRYPT_TRY_VOID(model::offer_composed(bundle.model, threads_of(flags)));
   }
   const std::string unchecked = federation::unchecked_server_warning(federation);
-  if (!unchecked.empty()) std::cerr << "warning: " + unchecked + "\n";
+  if (!unchecked.empty()) note("warning: " + unchecked);
   auto servers = server_peers(site);
   if (servers.empty())
     return Error{Errc::invalid_config, flags.site + " has no [[server]] section"};
   for (auto& each : servers) each.connector.is_beside = true;  // a run may be under way
-  HIPPOCRYPT_TRY(auto server,
-                 actors::ask_servers(servers, interrupt_flag(),
-                                     [](const std::string& text) { std::cerr << text + "\n"; }));
+  HIPPOCRYPT_TRY(auto server, actors::ask_servers(servers, stop, note));
   HIPPOCRYPT_TRY(const auto parts, federation::take_oracle_parts(
                                        encryption, bundle, std::move(residuals), server.get(),
                                        site_hints(site.hospital, federation, HintUse::inference)));
@@ -102,37 +99,38 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelFlag
   session->adapter_ = std::move(adapter);
   session->oracle_ = OracleSession::over(std::move(server), encryption, parts, threads_of(flags));
   session->oracle_->set_capacity(0);
-  if (encryption.two_trips) HIPPOCRYPT_TRY_VOID(session->choose_trips());
+  if (encryption.two_trips) HIPPOCRYPT_TRY_VOID(session->choose_trips(note));
   return session;
 }
 
-Status ModelSession::choose_trips() {
+Status ModelSession::choose_trips(const Note& note) {
   const auto oracles = oracle_->trip_oracles();
   if (!oracles || config()->post_norms) {
-    std::cerr << "warning: a block takes four trips; two need one server for all blocks that has "
-                 "encryption.two_trips too, and a part made with --two-trips\n";
+    note(
+        "warning: each layer needs four round trips to the server; two require one server for all "
+        "layers that also sets encryption.two_trips, and a model part made with --two-trips");
     return {};
   }
   HIPPOCRYPT_TRY(two_trip_tokens_, model::measure_two_trips(config(), *oracles, steady_seconds));
-  std::cerr << (two_trip_tokens_ > 0 ? "two" : "four")
-            << " trips a block are faster on this line\n";
+  note(std::string{two_trip_tokens_ > 0 ? "two" : "four"} +
+       " round trips per layer are faster on this network link");
   return {};
 }
 
-Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelFlags& flags,
-                                                         const Note& note) {
-  const Note say = note ? note : [](const std::string& text) { std::cerr << text + "\n"; };
+Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& flags,
+                                                         const std::atomic<bool>& stop) {
+  const Note say = flags.on_message ? flags.on_message : Note{[](const std::string&) {}};
   warn_of_missing_noise(flags, say);
-  if (!flags.site.empty()) return open_at_site(flags, say);
+  if (!flags.site.empty()) return open_at_site(flags, say, stop);
   HIPPOCRYPT_TRY(OracleSession::Options options, oracle_options(flags));
   for (const auto& text : federation::encryption_warnings(options.encryption)) {
     say("warning: " + text);
   }
   HIPPOCRYPT_TRY(const auto files, read_adapter(flags));
-  if (is_folded(files, options.encryption) && flags.oracle == "auto") {
+  if (is_folded(files, options.encryption) && flags.backend == "auto") {
     options.encryption.oracle = federation::OracleKind::plain_fp32;
   }
-  const federation::Watcher watcher{say, [] { return interrupt_flag().load(); }};
+  const federation::Watcher watcher{say, [&stop] { return stop.load(); }};
   HIPPOCRYPT_TRY(model::ModelBundle bundle,
                  is_folded(files, options.encryption)
                      ? model::open_model(flags.model)

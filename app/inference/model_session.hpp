@@ -1,6 +1,7 @@
 #pragma once
 // A model at work: what its user named, opened, with an oracle for its matrices.
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -21,13 +22,15 @@ namespace hippocrypt::app {
 
 class ModelSession {
  public:
-  /// Hears warnings, and that a model is being packed. Without one, they go to standard error.
+  /// Hears warnings, and that a model is being packed.
   using Note = std::function<void(const std::string&)>;
 
   /// The oracle's products are of as many tokens as there are. Errors: invalid_config (a flag),
   /// those of open_model, load_lora_adapter and OracleSession::create, or with --site those of
-  /// load_site_of, ask_servers and take_oracle_parts.
-  static Result<std::unique_ptr<ModelSession>> open(const ModelFlags& flags, const Note& note = {});
+  /// load_site_of, ask_servers and take_oracle_parts. `stop` takes the place of the options' token,
+  /// and must outlive the session.
+  static Result<std::unique_ptr<ModelSession>> open(const ModelOptions& flags,
+                                                    const std::atomic<bool>& stop);
   ModelSession(const ModelSession&) = delete;
   ModelSession& operator=(const ModelSession&) = delete;
 
@@ -52,9 +55,10 @@ class ModelSession {
   std::vector<std::uint32_t> stop_tokens() const;
 
  private:
-  static Result<std::unique_ptr<ModelSession>> open_at_site(const ModelFlags& flags,
-                                                            const Note& note);
-  Status choose_trips();
+  static Result<std::unique_ptr<ModelSession>> open_at_site(const ModelOptions& flags,
+                                                            const Note& note,
+                                                            const std::atomic<bool>& stop);
+  Status choose_trips(const Note& note);
   ModelSession(model::ModelBundle bundle, model::TransformerOptions options)
       : bundle_{std::move(bundle)}, options_{options} {}
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 #include <chrono>
-#include <functional>
 #include <iostream>
+#include <optional>
 #include <utility>
 
 #include "app/common/interrupt.hpp"
@@ -14,77 +14,62 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/commands/open_session.hpp"
+#include "cli/support/interrupt_token.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
+#include "hippocrypt/model.hpp"
 #include "model/inference/choice.hpp"
 #include "model/inference/confidence.hpp"
-#include "model/inference/perplexity.hpp"
 #include "model/inference/question_file.hpp"
-#include "model/inference/text_documents.hpp"
+#include "notes/note_file.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
 using Json = nlohmann::ordered_json;
 
-/// Is told how many items are done, and says whether to go on. `tokens_of` returns the tokens of
-/// the items from one count to the next.
-std::function<bool(std::size_t)> showing(
-    Progress& progress, const std::atomic<bool>& interrupted,
-    const std::function<std::size_t(std::size_t, std::size_t)>& tokens_of) {
-  return [&progress, &interrupted, tokens_of, shown = std::size_t{0}](std::size_t done) mutable {
-    progress.advance_tokens(done - shown, tokens_of(shown, done));
-    shown = done;
-    return !interrupted.load();
-  };
-}
-
 struct PerplexityFlags {
-  ModelFlags model;
+  ModelOptions model;
   std::string text;
-  std::size_t window = 512;
+  std::optional<std::size_t> window;
   std::size_t batch_tokens = 2048;
   bool json = false;
 };
 
-Status check(const PerplexityFlags& flags, const model::ModelConfig& config) {
-  if (flags.window >= 2 && flags.window <= config->max_context) return {};
-  return Error{Errc::invalid_config,
-               fmt::format("--window must be from 2 to {}, the model's longest sequence",
-                           config->max_context)};
-}
-
-Result<std::vector<model::Tokens>> windows_of(const PerplexityFlags& flags,
-                                              const ModelSession& session) {
-  HIPPOCRYPT_TRY(const auto texts, model::read_documents(flags.text));
-  std::vector<model::Tokens> documents;
-  for (const std::string& text : texts) {
-    HIPPOCRYPT_TRY(auto tokens, session.bundle().tokenizer.encode(text));
-    documents.push_back(std::move(tokens));
+/// Scores the texts while `progress` shows it. Errors: those of Model::score.
+Result<Score> score_shown(const PerplexityFlags& flags, const std::vector<std::string>& texts,
+                          Model& opened, Progress& progress, const std::stop_token& stop) {
+  if (flags.window && (*flags.window < 2 || *flags.window > opened.context_length())) {
+    return Error{Errc::invalid_config,
+                 fmt::format("--window must be from 2 to {}, the model's context length",
+                             opened.context_length())};
   }
-  auto windows = model::windows_of(documents, flags.window, session.start_token());
-  if (windows.empty()) return Error{Errc::out_of_range, flags.text + ": too short to predict"};
-  return windows;
+  ScoreOptions::Progress shown;
+  const auto show = [&](const ScoreOptions::Progress& now) {
+    if (now.windows_done == 0) return progress.begin("perplexity", now.windows);
+    progress.advance_tokens(now.windows_done - shown.windows_done,
+                            now.tokens_done - shown.tokens_done);
+    shown = now;
+  };
+  auto score = opened.score(texts, {flags.window.value_or(0), flags.batch_tokens, show, stop});
+  if (score || score.error().code != Errc::out_of_range) return score;
+  return Error{Errc::out_of_range, flags.text + ": " + score.error().detail};
 }
 
 Status evaluate(const PerplexityFlags& flags) {
-  const std::atomic<bool>& interrupted = install_interrupt_handler();
+  const InterruptToken interrupt;
+  HIPPOCRYPT_TRY(const auto texts, notes::read_texts(flags.text));
   Progress progress{std::cerr, Progress::for_stderr()};
-  HIPPOCRYPT_TRY(const auto session, open_session(flags.model, progress));
-  HIPPOCRYPT_TRY_VOID(check(flags, session->config()));
-  HIPPOCRYPT_TRY(const auto windows, windows_of(flags, *session));
-  const auto tokens_of = [&windows](std::size_t first, std::size_t end) {
-    std::size_t tokens = 0;
-    for (std::size_t i = first; i < end; ++i) tokens += windows[i].size();
-    return tokens;
-  };
-  progress.begin("perplexity", windows.size());
+  ModelOptions options = reporting_to(progress, flags.model);
+  options.stop = interrupt.token();
+  progress.show({"opening the model"});
+  HIPPOCRYPT_TRY(Model opened, Model::open(options));
+  progress.hide();
   const auto begin = std::chrono::steady_clock::now();
-  HIPPOCRYPT_TRY(const model::PerplexityReport report,
-                 model::perplexity(session->transformer(), session->adapter(), windows,
-                                   flags.batch_tokens, showing(progress, interrupted, tokens_of)));
+  HIPPOCRYPT_TRY(const Score report, score_shown(flags, texts, opened, progress, options.stop));
   const std::chrono::duration<double> time = std::chrono::steady_clock::now() - begin;
   const double per_token = time.count() / static_cast<double>(report.tokens);
+  const std::size_t windows = report.window_mean_nll.size();
   progress.end(fmt::format("{} tokens, {:.4f} s per token", report.tokens, per_token));
   print_either(
       flags.json,
@@ -92,36 +77,41 @@ Status evaluate(const PerplexityFlags& flags) {
        {"mean_nll", report.mean_nll},
        {"tokens", report.tokens},
        {"predicted", report.predicted},
-       {"windows", windows.size()},
+       {"windows", windows},
        {"window_mean_nll", report.window_mean_nll},
        {"seconds_per_token", per_token},
-       {"bytes_up", session->oracle().bytes_up()},
-       {"bytes_down", session->oracle().bytes_down()}},
+       {"bytes_up", opened.bytes_sent()},
+       {"bytes_down", opened.bytes_received()}},
       fmt::format("perplexity {:.4f}: {:.6f} nats per token, over {} of {} tokens in {} windows\n",
-                  report.perplexity(), report.mean_nll, report.predicted, report.tokens,
-                  windows.size()));
+                  report.perplexity(), report.mean_nll, report.predicted, report.tokens, windows));
   return {};
 }
 
 void add_eval_perplexity(CLI::App& eval, int& exit_code) {
-  CLI::App& command = *eval.add_subcommand("perplexity", "How well a model predicts texts");
+  CLI::App& command =
+      *eval.add_subcommand("perplexity", "Measure a model's perplexity on a text or on notes");
   auto& flags = set_work<PerplexityFlags>(command, evaluate, exit_code);
   add_model_flags(command, flags.model);
   add_required(command, "--text", flags.text,
-               "A text file, or a .jsonl file with a \"text\" in each line");
-  add_defaulted(command, "--window", flags.window, "Tokens in a window");
+               "A plain text file, or notes in any format that `notes check` reads")
+      ->type_name("FILE");
+  command.add_option(
+      "--window", flags.window,
+      "Tokens per window; default: 512, or the model's context length if that is less");
   add_defaulted(command, "--batch-tokens", flags.batch_tokens,
-                "Most tokens of the windows in one pass, which takes at least one window")
+                "Maximum tokens per batch; a batch holds at least one window")
       ->check(CLI::Range(std::size_t{1}, std::size_t{1} << 20));
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
-      "Windows do not overlap or see each other; the first token of each is not predicted.\n"
+      "Each text is cut into windows, which do not overlap or see each other; the first token "
+      "of\neach is not predicted. All notes of a file are scored, the held-out ones and the "
+      "others.\n"
       "Example:\n"
-      "  hippocrypt eval perplexity --model model.gguf --text notes.jsonl --oracle encrypted");
+      "  hippocrypt eval perplexity --model model.gguf --text notes.jsonl --backend encrypted");
 }
 
 struct ChoiceFlags {
-  ModelFlags model;
+  ModelOptions model;
   std::string data;
   std::string format = "auto";
   std::string by = "mean";
@@ -187,7 +177,8 @@ void print(const ChoiceFlags& flags, const std::vector<model::Question>& questio
                    by_mean ? "mean" : "summed", by_mean ? "sum" : "mean",
                    accuracy_text((by_mean ? sum : mean).overall));
   if (cut > 0)
-    std::cout << fmt::format("{} questions were cut at the beginning to fit the context\n", cut);
+    std::cout << fmt::format("{} questions were truncated at the beginning to fit the context\n",
+                             cut);
 }
 
 Status evaluate(const ChoiceFlags& flags) {
@@ -199,7 +190,7 @@ Status evaluate(const ChoiceFlags& flags) {
   // Questions are encoded just before they are scored, once with each option. What a text shares
   // with the one before it is computed once, and so counts once.
   std::size_t encoded = 0;
-  model::Tokens previous;
+  std::vector<std::uint32_t> previous;
   const auto encode = [&](std::string_view text) {
     auto tokens = session->encode(text);
     if (!tokens) return tokens;
@@ -209,12 +200,15 @@ Status evaluate(const ChoiceFlags& flags) {
     previous = *tokens;
     return tokens;
   };
-  const auto tokens_of = [&encoded](std::size_t, std::size_t) { return std::exchange(encoded, 0); };
+  std::size_t shown = 0;
+  const auto show = [&](std::size_t done) {
+    progress.advance_tokens(done - std::exchange(shown, done), std::exchange(encoded, 0));
+    return !interrupted.load();
+  };
   progress.begin("choice", questions.size());
   HIPPOCRYPT_TRY(const auto scored,
                  model::score_questions(decoder, session->config(), questions, encode,
-                                        {.batch_tokens = flags.batch_tokens},
-                                        showing(progress, interrupted, tokens_of)));
+                                        {.batch_tokens = flags.batch_tokens}, show));
   progress.end(fmt::format("{} questions", questions.size()));
   print(flags, questions, scored, session->oracle());
   return {};
@@ -222,20 +216,20 @@ Status evaluate(const ChoiceFlags& flags) {
 
 void add_eval_choice(CLI::App& eval, int& exit_code) {
   CLI::App& command =
-      *eval.add_subcommand("choice", "How many multiple-choice questions it answers");
+      *eval.add_subcommand("choice", "Measure a model's accuracy on multiple-choice questions");
   auto& flags = set_work<ChoiceFlags>(command, evaluate, exit_code);
   add_model_flags(command, flags.model);
-  add_required(command, "--data", flags.data, "Questions: JSON Lines, a JSON list or CSV");
+  add_required(command, "--data", flags.data, "File of questions: JSON Lines, a JSON list or CSV");
   add_defaulted(command, "--format", flags.format,
-                "medqa, pubmedqa or medmcqa (medmcqa-from-0 or medmcqa-from-1 where the file "
-                "does not show what its answers count from); auto: by the keys of the first "
-                "question");
+                "Layout of the questions: medqa, pubmedqa, medmcqa (medmcqa-from-0 or "
+                "medmcqa-from-1 to say how answers are numbered), or auto to detect it");
   add_choice(command, "--by", flags.by,
-             "What decides: the mean log-likelihood of an option's tokens, or the sum",
+             "Score of an option: the mean or the sum of its tokens' log-likelihoods",
              {"mean", "sum"});
-  add_defaulted(command, "--limit", flags.limit, "Only the first questions; 0: all");
+  add_defaulted(command, "--limit", flags.limit,
+                "Number of questions to use, from the first; 0: all");
   add_defaulted(command, "--batch-tokens", flags.batch_tokens,
-                "Most tokens of the questions in one pass, which takes at least one question")
+                "Maximum tokens per batch; a batch holds at least one question")
       ->check(CLI::Range(std::size_t{1}, std::size_t{1} << 20));
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
@@ -247,7 +241,8 @@ void add_eval_choice(CLI::App& eval, int& exit_code) {
 }  // namespace
 
 void add_eval(CLI::App& app, int& exit_code) {
-  CLI::App& command = add_group(app, "eval", "Measure a model on texts, questions or facts");
+  CLI::App& command = add_group(
+      app, "eval", "Evaluate a model: perplexity, multiple choice, information extraction");
   add_eval_perplexity(command, exit_code);
   add_eval_choice(command, exit_code);
   add_eval_extraction(command, exit_code);

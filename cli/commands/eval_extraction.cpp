@@ -20,7 +20,7 @@ namespace hippocrypt::cli {
 namespace {
 
 struct ExtractionFlags {
-  ModelFlags model;
+  ModelOptions model;
   std::string run;
   std::vector<std::string> versus;
   std::vector<std::string> data;
@@ -37,7 +37,7 @@ struct NamedAdapter {
 struct AdapterComparison {
   std::string model;
   std::vector<NamedAdapter> adapters{{"base model", ""}};
-  std::vector<NoteSource> notes;
+  std::vector<NoteFileSpec> notes;
 };
 
 /// "NAME=FOLDER", or a folder alone.
@@ -68,7 +68,7 @@ Status add_run(const std::filesystem::path& folder, AdapterComparison& compariso
 Result<FactOutcome> measure(const ExtractionFlags& flags, const AdapterComparison& comparison,
                             const NamedAdapter& adapter, const std::vector<KnownNote>& known,
                             const std::atomic<bool>& stop) {
-  ModelFlags model = flags.model;
+  ModelOptions model = flags.model;
   model.model = comparison.model;
   model.adapter = adapter.folder;
   Progress progress{std::cerr, Progress::for_stderr()};
@@ -108,26 +108,27 @@ Status evaluate(const ExtractionFlags& flags) {
 }  // namespace
 
 void add_eval_extraction(CLI::App& eval, int& exit_code) {
-  CLI::App& command = *eval.add_subcommand("extraction", "How many facts of notes it finds");
+  CLI::App& command = *eval.add_subcommand(
+      "extraction", "Measure information extraction: precision, recall and F1");
   const auto flags = std::make_shared<ExtractionFlags>();
   add_model_flags(command, flags->model);
   CLI::Option* model = command.get_option("--model")->required(false);
-  CLI::Option* data = command.add_option(
-      "--data", flags->data,
-      "Notes as prompts with their facts as JSON completions, of which those of held-out patients "
-      "are asked for; repeatable");
+  CLI::Option* data =
+      command.add_option("--data", flags->data,
+                         "Labelled notes: prompts with their facts as JSON completions. Only "
+                         "held-out patients are scored; repeatable");
   CLI::Option* run = command.add_option(
       "--run", flags->run,
-      "A run: its model, its adapters and its hospitals' notes; `report` then shows the result");
+      "Run whose model, adapters and notes are evaluated; `report` then shows the result");
   run->excludes(model)->excludes(data);
   command.add_option("--versus", flags->versus,
-                     "Another adapter to hold against the same notes, as FOLDER or NAME=FOLDER; "
+                     "Another adapter to compare on the same notes, as DIR or NAME=DIR; "
                      "repeatable");
-  add_defaulted(command, "--batch", flags->batch, "Most notes in one pass")
+  add_defaulted(command, "--batch", flags->batch, "Maximum number of notes per batch")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
   command.add_flag("--json", flags->json, "Print the result as JSON");
   command.footer(
-      "Strict F1 counts the same words, lenient F1 overlapping ones.\n"
+      "Strict F1 counts exact matches; lenient F1 also counts overlapping ones.\n"
       "Examples:\n"
       "  hippocrypt eval extraction --run extraction\n"
       "  hippocrypt eval extraction --model data/extraction/model --adapter my/adapter --data "

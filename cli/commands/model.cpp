@@ -8,29 +8,24 @@
 #include "app/common/interrupt.hpp"
 #include "app/common/quantities.hpp"
 #include "app/hub/download.hpp"
+#include "app/inference/activation_magnitudes.hpp"
 #include "app/inference/hospital_part.hpp"
 #include "app/inference/model_inspect.hpp"
-#include "base/file.hpp"
 #include "base/parallel.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
+#include "cli/commands/model_flags.hpp"
 #include "cli/support/output.hpp"
 #include "federation/client/backend/own_check_key.hpp"
 #include "federation/common/federation_config.hpp"
 #include "model/files/home_blocks.hpp"
 #include "model/linear/composed_weights.hpp"
-#include "model/linear/plain_oracle.hpp"
 #include "model/linear/smoothing.hpp"
 #include "model/source/write_model.hpp"
-#include "model/transformer/transformer.hpp"
 #include "protocol/client/check_key_file.hpp"
 
 namespace hippocrypt::cli {
 namespace {
-
-/// Text to measure activations on; what is longer is cut, as the mean square settles long before.
-constexpr std::size_t max_measured_bytes = std::size_t{16} << 20;
-constexpr std::size_t max_measured_tokens = 8192;
 
 struct DownloadFlags {
   std::string name;
@@ -85,29 +80,6 @@ Status inspect(const InspectFlags& flags) {
   return {};
 }
 
-/// Runs windows of the text through the model and measures what its norms give.
-Result<model::ChannelMagnitudes> measure(const model::ModelBundle& bundle,
-                                         const SmoothFlags& flags) {
-  HIPPOCRYPT_TRY(const std::string text, read_text_file(flags.text, max_measured_bytes));
-  HIPPOCRYPT_TRY(auto ids, bundle.tokenizer.encode(text));
-  ids.resize(std::min(ids.size(), max_measured_tokens));
-  if (ids.empty()) return Error{Errc::malformed, flags.text + ": there is no text to measure on"};
-  const model::Model& model = bundle.model;
-  model::ChannelMagnitudes magnitudes{model.config};
-  model::PlainFp32Oracle exact{model.base, 2};
-  model::MeasuringOracle oracle{exact, magnitudes};
-  const model::Transformer transformer{model.config, model.client, oracle};
-  const std::size_t window = std::min(flags.window, model.config->max_context);
-  for (std::size_t at = 0; at < ids.size(); at += window) {
-    const std::size_t count = std::min(window, ids.size() - at);
-    model::Batch batch;
-    const auto begin = ids.begin() + static_cast<std::ptrdiff_t>(at);
-    model::append_sequence(batch, {begin, begin + static_cast<std::ptrdiff_t>(count)}, 1);
-    HIPPOCRYPT_TRY_VOID(transformer.logits(batch, nullptr, model::LogitPositions::last));
-  }
-  return magnitudes;
-}
-
 Status smooth(const SmoothFlags& flags) {
   HIPPOCRYPT_TRY(const auto dtype, parse_dtype(flags.dtype));
   if (flags.window == 0) return Error{Errc::invalid_config, "--window must be at least 1"};
@@ -115,7 +87,7 @@ Status smooth(const SmoothFlags& flags) {
   HIPPOCRYPT_TRY(const auto before, report_matrices(bundle.model));
   std::optional<model::ChannelMagnitudes> magnitudes;
   if (!flags.text.empty()) {
-    HIPPOCRYPT_TRY(magnitudes, measure(bundle, flags));
+    HIPPOCRYPT_TRY(magnitudes, measure_activations(bundle, flags.text, flags.window));
   }
   HIPPOCRYPT_TRY_VOID(
       model::smooth_model(bundle.model, flags.strength, magnitudes ? &*magnitudes : nullptr));
@@ -140,7 +112,7 @@ Status write_part(const PartFlags& flags) {
   HIPPOCRYPT_TRY(auto bundle, model::open_model(flags.model));
   if (flags.home_blocks > bundle.model.config->blocks) {
     return Error{Errc::invalid_config,
-                 fmt::format("--home-blocks is {}, but the model has only {} blocks",
+                 fmt::format("--local-layers is {}, but the model has only {} layers",
                              flags.home_blocks, bundle.model.config->blocks)};
   }
   if (flags.two_trips) HIPPOCRYPT_TRY_VOID(model::offer_composed(bundle.model, machine_threads()));
@@ -184,50 +156,54 @@ void add_download(CLI::App& group, int& exit_code) {
 }
 
 void add_inspect(CLI::App& group, int& exit_code) {
-  CLI::App& command =
-      *group.add_subcommand("inspect", "Show a model's shape, its costs and its int8 error");
+  CLI::App& command = *group.add_subcommand(
+      "inspect", "Show a model's architecture, costs and int8 quantization error");
   auto& flags = set_work<InspectFlags>(command, inspect, exit_code);
-  add_required(command, "model", flags.model,
-               "A folder, a GGUF file, a Hugging Face name or ollama:NAME");
-  command.add_flag("--blocks", flags.blocks, "Errors of every block, not only of every group");
+  add_required(command, "model", flags.model, model_help);
+  command.add_flag("--layers,--blocks", flags.blocks,
+                   "Show the quantization error of each layer, not only of each type of matrix");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer("Example:\n  hippocrypt model inspect model.gguf");
 }
 
 void add_smooth(CLI::App& group, int& exit_code) {
   CLI::App& command = *group.add_subcommand(
-      "smooth",
-      "Even out the input channels of qkv and gate_up; the model computes the same function");
+      "smooth", "Rescale channels to lower the int8 error, as SmoothQuant does");
   auto& flags = set_work<SmoothFlags>(command, smooth, exit_code);
-  add_required(command, "model", flags.model,
-               "A folder, a GGUF file, a Hugging Face name or ollama:NAME");
-  add_required(command, "out", flags.out, "Model folder to write");
-  add_defaulted(command, "--strength", flags.strength, "0 does nothing, 1 evens out completely")
+  add_required(command, "model", flags.model, model_help);
+  add_required(command, "out,-o,--output,--out", flags.out, "Model folder to write")
+      ->type_name("DIR");
+  add_defaulted(command, "--strength", flags.strength,
+                "Smoothing strength, from 0 (none) to 1 (all channels alike)")
       ->check(CLI::Range(0.0, 1.0));
-  command.add_option("--text", flags.text,
-                     "Public text; channels that carry large values there get finer steps");
-  add_defaulted(command, "--window", flags.window, "Tokens of one window of the text");
-  add_defaulted(command, "--dtype", flags.dtype, "Type of the values: f32, f16 or bf16");
+  command
+      .add_option(
+          "--text", flags.text,
+          "Public calibration text; channels with large activations get finer quantization steps")
+      ->type_name("FILE");
+  add_defaulted(command, "--window", flags.window, "Tokens per window of the calibration text");
+  add_defaulted(command, "--dtype", flags.dtype, "Data type of the weights: f32, f16 or bf16");
   command.add_flag("--json", flags.json, "Print the result as JSON");
-  command.footer("Example:\n  hippocrypt model smooth model.gguf smoothed --text public.txt");
+  command.footer(
+      "The new model computes the same function, but needs adapters of its own.\nExample:\n  "
+      "hippocrypt model smooth model.gguf smoothed --text public.txt");
 }
 
 void add_client_part(CLI::App& group, int& exit_code) {
   CLI::App& command = *group.add_subcommand(
-      "client-part", "Write what a hospital needs of a model whose matrices a blind server holds");
+      "client-part", "Write a hospital's part of a model that a blind server holds");
   auto& flags = set_work<PartFlags>(command, write_part, exit_code);
-  add_required(command, "model", flags.model,
-               "A folder, a GGUF file, a Hugging Face name or ollama:NAME");
-  add_required(command, "out", flags.out, "Folder to write");
+  add_required(command, "model", flags.model, model_help);
+  add_required(command, "out,-o,--output,--out", flags.out, "Folder to write")->type_name("DIR");
   add_defaulted(command, "--exact-channels", flags.exact_channels,
-                "Channels of each matrix kept exact, as in the federation's "
+                "Input channels of each matrix that are not quantized, as in the federation's "
                 "encryption.exact_channels")
       ->check(CLI::Range(0, 4096));
   command.add_option(
-      "--home-blocks", flags.home_blocks,
-      "Add so many of the last blocks in int8, which the oracle auto may multiply at home");
+      "--local-layers,--home-blocks", flags.home_blocks,
+      "Number of final layers to include in int8, which the backend auto may then compute locally");
   command.add_flag("--two-trips", flags.two_trips,
-                   "Add the checks that encryption.two_trips needs");
+                   "Include the verification data that encryption.two_trips needs");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
       "The part holds a secret with which one hospital checks the server. Make a part for "
@@ -238,8 +214,7 @@ void add_client_part(CLI::App& group, int& exit_code) {
 }  // namespace
 
 void add_model(CLI::App& app, int& exit_code) {
-  CLI::App& group = add_group(
-      app, "model", "Download or inspect a model, or prepare it for int8 or for a hospital");
+  CLI::App& group = add_group(app, "model", "Download, inspect or prepare a base model");
   add_download(group, exit_code);
   add_inspect(group, exit_code);
   add_smooth(group, exit_code);

@@ -10,29 +10,31 @@ constexpr std::uint32_t most_pad_mib = 1 << 20;
 
 }  // namespace
 
-void add_model_flags(CLI::App& command, ModelFlags& flags) {
-  auto* const model = command.add_option(
-      "--model", flags.model, "A folder, a GGUF file, a Hugging Face name or ollama:NAME");
+void add_model_flags(CLI::App& command, ModelOptions& flags) {
+  auto* const model = command.add_option("--model", flags.model, model_help);
   command
       .add_option("--site", flags.site,
-                  "Instead of a model: a hospital's own file (site.toml). The blind servers of its "
-                  "federation multiply, and the hospital's part of the model is enough here")
+                  "A hospital's site file, instead of --model: its federation's blind servers are "
+                  "the compute backend, so the hospital needs only its part of the model")
       ->excludes(model);
   command.add_option("--adapter", flags.adapter, "Folder of a LoRA adapter; default: none");
-  add_defaulted(
-      command, "--oracle", flags.oracle,
-      "Compute backend: auto, plain-fp32, plain-int8, encrypted or encrypted-lwe. auto is "
-      "plain-int8 for a model large enough to gain by it, and else plain-fp32. The traffic "
-      "of the encrypted ones shows how many tokens there are, but nothing else about them");
-  add_defaulted(command, "--params", flags.params,
-                "Parameters of the encryption: rlwe2048 or rlwe1024");
+  add_defaulted(command, "--backend,--oracle", flags.backend,
+                "Compute backend: plain-fp32 or plain-int8 (local), auto (int8 where the model is "
+                "large enough to gain by it), encrypted or encrypted-lwe (a blind server, which "
+                "sees only the number of tokens)")
+      ->check(CLI::IsMember({"auto", "plain-fp32", "plain-int8", "encrypted", "encrypted-lwe"})
+                  .description(""));
+  add_choice(command, "--params", flags.params, "Parameter set of the encrypted backend",
+             {"rlwe2048", "rlwe1024"});
   command.add_flag("--blind-head", flags.blind_head,
-                   "The oracle multiplies by the output head too: less work here, more traffic");
+                   "Let the backend compute the output head too: less local work, more traffic");
   command.add_option("--hint-cache", flags.hint_cache,
-                     "Folder in which hints are kept between runs");
-  add_defaulted(command, "--pad-mib", flags.pad_mib, "MiB of encryption pads made ahead")
+                     "Folder that caches the encrypted backend's hints (precomputed decryption "
+                     "data) between runs");
+  add_defaulted(command, "--pad-mib", flags.pad_mib,
+                "Memory for encryption randomness that is computed in advance, in MiB")
       ->check(CLI::Range(std::uint32_t{0}, most_pad_mib));
-  add_defaulted(command, "--threads", flags.threads, "Threads; 0: as many as the machine has")
+  add_defaulted(command, "--threads", flags.threads, "Number of threads; 0: one for each processor")
       ->check(CLI::Range(std::uint32_t{0}, most_threads));
 }
 

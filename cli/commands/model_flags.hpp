@@ -1,14 +1,17 @@
 #pragma once
 // The flags of every command that asks a model something.
 
-#include "app/inference/model_flags.hpp"
 #include "cli/support/app_names.hpp"
 #include "cli/support/command_line.hpp"
+#include "hippocrypt/model.hpp"
 
 namespace hippocrypt::cli {
 
-/// --model, --site, --adapter, --oracle, --params, --blind-head, --hint-cache, --pad-mib,
+inline constexpr const char* model_help =
+    "Base model: a folder, a GGUF file, a Hugging Face name or ollama:NAME";
+
+/// --model, --site, --adapter, --backend, --params, --blind-head, --hint-cache, --pad-mib,
 /// --threads.
-void add_model_flags(CLI::App& command, ModelFlags& flags);
+void add_model_flags(CLI::App& command, ModelOptions& flags);
 
 }  // namespace hippocrypt::cli

@@ -3,17 +3,23 @@
 
 #include <memory>
 
+#include "app/common/interrupt.hpp"
 #include "app/inference/model_session.hpp"
 #include "cli/support/progress.hpp"
 
 namespace hippocrypt::cli {
 
+/// Returns `options` with their messages going to `progress`, which must outlive the model.
+inline ModelOptions reporting_to(Progress& progress, ModelOptions options) {
+  options.on_message = [&progress](const std::string& text) { progress.note(text); };
+  return options;
+}
+
 /// Errors: those of ModelSession::open.
-inline Result<std::unique_ptr<ModelSession>> open_session(const ModelFlags& flags,
+inline Result<std::unique_ptr<ModelSession>> open_session(const ModelOptions& flags,
                                                           Progress& progress) {
   progress.show({"opening the model"});
-  auto session =
-      ModelSession::open(flags, [&progress](const std::string& text) { progress.note(text); });
+  auto session = ModelSession::open(reporting_to(progress, flags), interrupt_flag());
   progress.hide();
   return session;
 }

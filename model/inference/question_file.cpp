@@ -6,7 +6,6 @@
 
 #include "base/file.hpp"
 #include "model/inference/records.hpp"
-#include "model/inference/text_documents.hpp"
 
 namespace hippocrypt::model {
 namespace {

@@ -1,6 +1,7 @@
 #pragma once
 // Files of multiple-choice questions in the layouts of three public data sets.
 
+#include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <string_view>
@@ -10,6 +11,9 @@
 #include "model/inference/question.hpp"
 
 namespace hippocrypt::model {
+
+/// The largest file of questions.
+inline constexpr std::size_t max_evaluation_file_bytes = std::size_t{256} << 20;
 
 enum class QuestionFormat : std::uint8_t {
   detect,  ///< by the keys of the first question

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <optional>
 
 #include "base/text.hpp"
@@ -40,11 +39,7 @@ Result<std::vector<fs::path>> files_below(const fs::path& folder) {
 
 /// A table or a list of notes would become one long note. Errors: malformed.
 Status refuse_note_file(TextFile& file, const std::string& text) {
-  const std::string_view start = after_spaces(text);
-  const bool is_json =
-      (start.starts_with('{') || start.starts_with('[')) &&
-      (nlohmann::json::accept(start) || nlohmann::json::accept(start.substr(0, start.find('\n'))));
-  if (is_json || is_note_table(file)) {
+  if (holds_many_notes(file, text)) {
     return Error{Errc::malformed,
                  "holds many notes, but lies in a folder of texts; name this file itself"};
   }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "base/json_depth.hpp"
 #include "base/text.hpp"
@@ -178,6 +179,14 @@ bool has_own_fields(const TextFile& file) {
   return std::any_of(names.begin(), names.end(), [](const std::string& name) {
     return name == "text" || name == "prompt" || name == "completion" || name == "messages";
   });
+}
+
+bool holds_many_notes(TextFile& file, std::string_view text) {
+  const std::string_view start = after_spaces(text);
+  const bool is_json =
+      (start.starts_with('{') || start.starts_with('[')) &&
+      (nlohmann::json::accept(start) || nlohmann::json::accept(start.substr(0, start.find('\n'))));
+  return is_json || is_note_table(file);
 }
 
 Status read_json_notes(TextFile& file, NoteSource& source) {

@@ -81,5 +81,7 @@ Status read_folder_notes(NoteSource& source);
 bool has_own_fields(const TextFile& file);
 /// Whether the file is a table whose columns are known.
 bool is_note_table(TextFile& file);
+/// Returns whether a file with the content `text` is JSON or such a table, and so no single text.
+bool holds_many_notes(TextFile& file, std::string_view text);
 
 }  // namespace hippocrypt::notes

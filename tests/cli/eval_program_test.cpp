@@ -42,6 +42,15 @@ TEST_F(EvalProgramTest, PerplexityIsTheExponentialOfTheMeanOverTheNotes) {
   EXPECT_TRUE(contains(people.err, "s per token")) << people.err;
 }
 
+TEST_F(EvalProgramTest, PerplexityNeedsNoWindowAndReadsATableAsNotes) {
+  write("a.csv", "patient_id,date,text\n1,2026-03-04,\"Cough, fever.\"\n2,2026-03-05,Chest pain\n");
+  write("a.jsonl", "{\"text\": \"Cough, fever.\"}\n{\"text\": \"Chest pain\"}\n");
+  const json table = printed_json(perplexity({"--text", "a.csv", "--json"}));
+  const json lines = printed_json(perplexity({"--text", "a.jsonl", "--json"}));
+  EXPECT_EQ(table.at("windows"), 2);
+  EXPECT_EQ(table.at("window_mean_nll"), lines.at("window_mean_nll"));
+}
+
 TEST_F(EvalProgramTest, EveryOracleGivesNearlyTheSamePerplexity) {
   write("a.txt", "Chest pain at rest since yesterday. Troponin raised. No fever, no cough.");
   const auto nll = [&](const char* oracle) {
@@ -124,7 +133,7 @@ TEST_F(EvalProgramTest, MistakesOnTheCommandLineExitWithTwo) {
   expect_refused(perplexity(), 2, {"--text"});
   expect_refused(perplexity({"--text", "a.txt", "--window", "1"}), 2, {"--window"});
   expect_refused(perplexity({"--text", "a.txt", "--window", "9999"}), 2, {"--window"});
-  expect_refused(perplexity({"--text", "a.txt", "--oracle", "magic"}), 2, {"--oracle", "magic"});
+  expect_refused(perplexity({"--text", "a.txt", "--oracle", "magic"}), 2, {"--backend", "magic"});
   expect_refused(perplexity({"--text", "a.txt", "--params", "rlwe7"}), 2, {"--params", "rlwe7"});
   expect_refused(choice(), 2, {"--data"});
   expect_refused(choice({"--data", "q.jsonl", "--format", "mmlu"}), 2, {"format"});

@@ -155,7 +155,7 @@ TEST_F(GenerateProgramTest, ARecordedRequestIsWhatTheServerGotAndNeverTheSame) {
   EXPECT_EQ(first.size(), second.size());
   EXPECT_NE(first, second);
   const Outcome plain = generate({"--prompt", "x", "--record-request", "third"});
-  expect_refused(plain, 2, {"--record-request needs --oracle encrypted"});
+  expect_refused(plain, 2, {"--record-request needs --backend encrypted"});
 }
 
 TEST_F(GenerateProgramTest, AConversationNeedsATemplateThatWeKnow) {
@@ -192,7 +192,7 @@ TEST_F(GenerateProgramTest, MistakesOnTheCommandLineExitWithTwo) {
       {{"--prompt", "a", "--top-p", "0"}, "top_p"},
       {{"--prompt", "a", "--max-tokens", "0"}, "max-tokens"},
       {{"--prompt", "a", "--batch", "0"}, "batch"},
-      {{"--prompt", "a", "--oracle", "magic"}, "--oracle"}};
+      {{"--prompt", "a", "--oracle", "magic"}, "--backend"}};
   for (const auto& [arguments, part] : mistakes) {
     expect_refused(generate(arguments), 2, {part});
   }

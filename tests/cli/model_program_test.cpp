@@ -126,7 +126,7 @@ TEST_F(ModelProgramTest, InspectsShapeCostsAndErrors) {
 
   const Outcome text = succeeded(run({"model", "inspect", "model", "--blocks"}));
   EXPECT_TRUE(contains_all(
-      text.out, {"hints at N = 2048", "worst row", "block 0 qkv", "family", "byte-level BPE"}));
+      text.out, {"hints at N = 2048", "worst row", "layer 0 qkv", "family", "byte-level BPE"}));
   EXPECT_FALSE(contains(text.out, "warning"));
   expect_refused(run({"model", "inspect", "absent"}), 1, {"absent"});
 }
@@ -139,7 +139,7 @@ TEST_F(ModelProgramTest, SmoothsOutlierChannelsThatInspectWarnsOf) {
   const auto special = model::load_special_token_ids(model_folder());
   ASSERT_TRUE(model::save_model_folder(model, model_folder(), {.tokens = *special}));
   const Outcome before = run({"model", "inspect", "model"});
-  EXPECT_TRUE(contains(before.out, "the worst is channel 3 of block 1 gate_up")) << before.out;
+  EXPECT_TRUE(contains(before.out, "the worst is channel 3 of layer 1 gate_up")) << before.out;
 
   const auto said =
       printed_json(run({"model", "smooth", "model", "even", "--strength", "1", "--json"}));

@@ -54,7 +54,7 @@ Result<std::vector<FactAnswer>> ask(FactFinder& finder, const std::vector<KnownN
 
 }  // namespace
 
-Result<std::vector<KnownNote>> read_known_notes(const std::vector<NoteSource>& sources) {
+Result<std::vector<KnownNote>> read_known_notes(const std::vector<NoteFileSpec>& sources) {
   std::vector<KnownNote> known;
   for (const auto& [path, fields] : sources) {
     HIPPOCRYPT_TRY(const notes::NoteFile file, notes::read_notes(path, fields));
@@ -66,8 +66,8 @@ Result<std::vector<KnownNote>> read_known_notes(const std::vector<NoteSource>& s
   }
   if (!known.empty()) return known;
   return Error{Errc::out_of_range,
-               "no patient of the notes is held out, so there is nobody to "
-               "measure on"};
+               "no patient of the notes is held out, so there is nothing to evaluate; give some "
+               "the split heldout"};
 }
 
 Result<FactOutcome> find_known_facts(ModelSession& session, const std::string& name,

@@ -12,7 +12,7 @@
 
 namespace hippocrypt::app {
 
-struct NoteSource {
+struct NoteFileSpec {
   std::string path;
   notes::FieldNames fields;
 };
@@ -25,7 +25,7 @@ struct KnownNote {
 
 /// The notes of held-out patients. Errors: those of read_notes; invalid_config (notes without
 /// prompts), malformed (a completion that is no list of facts), out_of_range (nobody is held out).
-Result<std::vector<KnownNote>> read_known_notes(const std::vector<NoteSource>& sources);
+Result<std::vector<KnownNote>> read_known_notes(const std::vector<NoteFileSpec>& sources);
 
 /// Asks for `batch` notes at a time. Errors: those of FactFinder.
 Result<FactOutcome> find_known_facts(ModelSession& session, const std::string& name,

@@ -1,0 +1,108 @@
+#include "hippocrypt/model.hpp"
+
+#include <atomic>
+#include <cmath>
+#include <mutex>
+#include <optional>
+#include <utility>
+
+#include "app/inference/conversation.hpp"
+#include "app/inference/model_session.hpp"
+#include "app/inference/text_generator.hpp"
+#include "app/inference/text_scores.hpp"
+#include "base/guarded_call.hpp"
+
+namespace hippocrypt {
+
+struct Model::State {
+  explicit State(const ModelOptions& options)
+      : on_message{options.on_message}, on_stop{options.stop, [this] { is_stopped = true; }} {}
+
+  /// Passes a message on, from one thread at a time. An exception stops the session.
+  void say(const std::string& text) {
+    const std::lock_guard lock{mutex};
+    if (!on_message || !said) return;
+    said = guarded_call("on_message", [&] {
+      on_message(text);
+      return Status{};
+    });
+    if (!said) is_stopped = true;
+  }
+
+  std::mutex mutex;  // guards the next two
+  std::function<void(const std::string&)> on_message;
+  Status said;
+  std::atomic<bool> is_stopped{false};
+  std::stop_callback<std::function<void()>> on_stop;
+  std::unique_ptr<app::ModelSession> session;  // uses all of the above
+  std::optional<app::TextGenerator> generator;
+};
+
+struct Chat::State {
+  std::shared_ptr<Model::State> open_model;
+  app::Conversation conversation;
+};
+
+double Score::perplexity() const { return std::exp(mean_nll); }
+
+Chat::Chat(std::unique_ptr<State> state) : state_{std::move(state)} {}
+Chat::Chat(Chat&&) noexcept = default;
+Chat& Chat::operator=(Chat&&) noexcept = default;
+Chat::~Chat() = default;
+
+Result<Generation> Chat::send(std::string_view message, const GenerateOptions& options) {
+  return state_->open_model->generator->answer(state_->conversation, message, options);
+}
+
+Model::Model(std::shared_ptr<State> state) : state_{std::move(state)} {}
+Model::Model(Model&&) noexcept = default;
+Model& Model::operator=(Model&&) noexcept = default;
+Model::~Model() = default;
+
+Result<Model> Model::open(const ModelOptions& options) {
+  auto state = std::make_shared<State>(options);
+  ModelOptions guarded = options;
+  guarded.on_message = [listener = state.get()](const std::string& text) { listener->say(text); };
+  auto session = app::ModelSession::open(guarded, state->is_stopped);
+  {
+    const std::lock_guard lock{state->mutex};
+    if (!state->said) return state->said.error();
+  }
+  if (!session) return session.error();
+  state->session = std::move(session).value();
+  state->generator.emplace(*state->session);
+  return Model{std::move(state)};
+}
+
+Result<Generation> Model::generate(std::string_view prompt, const GenerateOptions& options) {
+  return state_->generator->continue_prompt(prompt, options);
+}
+
+Result<Chat> Model::chat(const ChatOptions& options) {
+  if (options.context == 0) return Error{Errc::invalid_config, "context must be at least 1"};
+  app::Conversation::Options start{.system = options.system,
+                                   .max_tokens = options.context,
+                                   .cache_limit_bytes = app::cache_limit_bytes(options.cache_mib)};
+  for (const auto& [role, content] : options.history) start.said.push_back({role, content});
+  HIPPOCRYPT_TRY(auto conversation, app::Conversation::create(*state_->session, start));
+  return Chat{std::make_unique<Chat::State>(Chat::State{state_, std::move(conversation)})};
+}
+
+Result<Score> Model::score(std::string_view text, const ScoreOptions& options) {
+  const std::string only{text};
+  return app::score_in_windows(*state_->session, {&only, 1}, options);
+}
+
+Result<Score> Model::score(std::span<const std::string> texts, const ScoreOptions& options) {
+  return app::score_in_windows(*state_->session, texts, options);
+}
+
+Result<Score> Model::score_completion(std::string_view prompt, std::string_view completion) {
+  return app::score_after_prompt(*state_->session, prompt, completion);
+}
+
+std::size_t Model::context_length() const { return state_->session->config()->max_context; }
+std::uint64_t Model::bytes_sent() const { return state_->session->oracle().bytes_up(); }
+std::uint64_t Model::bytes_received() const { return state_->session->oracle().bytes_down(); }
+
+}  // namespace hippocrypt

@@ -1,0 +1,17 @@
+#pragma once
+// Measures a model's activations on a text, for smoothing.
+
+#include <cstddef>
+#include <string>
+
+#include "model/linear/smoothing.hpp"
+#include "model/source/open_model.hpp"
+
+namespace hippocrypt::app {
+
+/// Runs the beginning of a text file, or of a file's notes, through the model in windows of at most
+/// `window` ≥ 1 tokens, and measures what its norms give. Errors: those of read_texts.
+Result<model::ChannelMagnitudes> measure_activations(const model::ModelBundle& bundle,
+                                                     const std::string& file, std::size_t window);
+
+}  // namespace hippocrypt::app

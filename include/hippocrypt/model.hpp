@@ -1,0 +1,193 @@
+#pragma once
+// A language model with an optional LoRA adapter: it generates text and scores it.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <span>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hippocrypt/result.hpp"
+
+namespace hippocrypt {
+
+/// Which model to open, and where its matrix products are computed.
+struct ModelOptions {
+  /// A Hugging Face folder, the name of a downloaded Hugging Face model, a GGUF file or
+  /// "ollama:NAME".
+  std::string model = {};
+  /// Folder of an adapter, such as a run's; empty: the base model.
+  std::string adapter = {};
+  /// "plain-fp32" and "plain-int8" compute locally, and "auto" chooses between them by the model's
+  /// size. "encrypted" and "encrypted-lwe" start a blind server in this process.
+  std::string backend = "auto";
+  /// Number of threads; 0: one for each processor.
+  std::uint32_t threads = 0;
+  /// A hospital's site file, instead of `model` and `backend`: its federation's blind servers do
+  /// the work, and see how many tokens there are.
+  std::string site = {};
+
+  /// Parameter set of an encrypted backend: "rlwe2048" or "rlwe1024".
+  std::string params = "rlwe2048";
+  /// Folder that caches an encrypted backend's hints (precomputed decryption data); empty: none.
+  std::string hint_cache = {};
+  /// Whether the backend also computes the output head.
+  bool blind_head = false;
+  /// Memory for encryption randomness that is computed in advance, in MiB.
+  std::uint32_t pad_mib = 0;
+  /// File that receives the first request to the blind server, as it was sent; empty: none.
+  std::string record_request = {};
+
+  /// Receives warnings, which begin with "warning: ", and status lines. With `site`, other threads
+  /// call it too, as long as the model lives.
+  std::function<void(const std::string&)> on_message = {};
+  /// Cancels opening the model and, with `site`, every later wait for a server.
+  std::stop_token stop = {};
+};
+
+/// How text is generated. The defaults decode greedily.
+struct GenerateOptions {
+  std::size_t max_tokens = 256;    ///< limit of new tokens
+  double temperature = 0.0;        ///< 0: always the likeliest token
+  std::size_t top_k = 0;           ///< samples from the k likeliest tokens; 0: from all
+  double top_p = 1.0;              ///< samples from the fewest tokens that reach this probability
+  std::uint64_t seed = 1;          ///< the same seed gives the same text
+  std::string json_schema = {};    ///< a JSON Schema that the text must follow; empty: none
+  std::size_t sequences = 1;       ///< continuations that are sampled as one batch; 1 in a chat
+  std::uint64_t cache_mib = 4096;  ///< memory limit of a prompt's KV cache
+  /// Receives the first sequence piece by piece, in whole UTF-8 characters. Returning false ends
+  /// the generation.
+  std::function<bool(std::string_view)> on_text = {};
+  /// Ends the generation after the current token. The text so far is returned, not an error.
+  std::stop_token stop = {};
+};
+
+/// What was generated, and how long it took.
+struct Generation {
+  /// One continuation of the prompt.
+  struct Sequence {
+    std::string text;                   ///< without the prompt
+    std::vector<std::uint32_t> tokens;  ///< with the token that ended it
+    std::string finish;                 ///< "stop", "max_tokens", "context" or "interrupted"
+  };
+
+  std::vector<Sequence> sequences;  ///< at least one
+  std::size_t prompt_tokens = 0;    ///< in a chat, all that came before the answer
+  double prompt_seconds = 0.0;      ///< time to the first token
+  std::size_t steps = 0;            ///< decoding steps after the first token
+  std::size_t step_tokens = 0;      ///< tokens of those steps, over all sequences
+  double step_seconds = 0.0;        ///< time of those steps
+
+  /// Returns the text of the first sequence.
+  const std::string& text() const { return sequences.front().text; }
+};
+
+/// How texts are scored.
+struct ScoreOptions {
+  /// Counts the work of one call.
+  struct Progress {
+    std::size_t windows_done = 0;
+    std::size_t windows = 0;
+    std::size_t tokens_done = 0;
+  };
+
+  /// Texts are cut into windows of this many tokens, which do not overlap or see each other.
+  /// 0: 512, or the model's context length if that is less.
+  std::size_t window = 0;
+  /// Limit of tokens in a batch, which holds at least one window.
+  std::size_t batch_tokens = 2048;
+  /// Is called before the first batch and after each.
+  std::function<void(const Progress&)> on_progress = {};
+  /// Cancels the call after the current batch.
+  std::stop_token stop = {};
+};
+
+/// How well a model predicts a text.
+struct Score {
+  double mean_nll = 0.0;                ///< negative log-likelihood per predicted token, in nats
+  std::size_t tokens = 0;               ///< that the model read
+  std::size_t predicted = 0;            ///< that count in the mean
+  std::vector<double> window_mean_nll;  ///< the mean of each window
+
+  /// Returns exp(mean_nll).
+  double perplexity() const;
+};
+
+/// What a conversation begins with.
+struct ChatOptions {
+  /// One turn of a conversation.
+  struct Message {
+    std::string role;  ///< "system", "user" or "assistant"
+    std::string content;
+  };
+
+  std::string system = {};            ///< the system prompt; empty: the model's own, if any
+  std::vector<Message> history = {};  ///< earlier turns
+  std::size_t context = 4096;         ///< limit of tokens in all turns; at most the model's
+  std::uint64_t cache_mib = 4096;     ///< memory limit of the KV cache
+};
+
+/// A conversation in the model's chat template. Each turn computes only its new tokens. It keeps
+/// its model open, and shares that model's rule of one thread at a time.
+class Chat {
+ public:
+  Chat(Chat&&) noexcept;
+  Chat& operator=(Chat&&) noexcept;
+  ~Chat();
+
+  /// Adds a user's message and the model's answer to the conversation. After an error the
+  /// conversation is as it was. Errors: those of Model::generate.
+  Result<Generation> send(std::string_view message, const GenerateOptions& options = {});
+
+ private:
+  friend class Model;
+  struct State;
+  explicit Chat(std::unique_ptr<State> state);
+  std::unique_ptr<State> state_;
+};
+
+/// An open model, for one thread at a time. An exception from a callback ends the call with
+/// Errc::unavailable.
+class Model {
+ public:
+  /// Errors: invalid_config (an option); not_found, malformed, unsupported (the files); mismatch
+  /// (an adapter of another model); unavailable (a site's servers); cancelled.
+  static Result<Model> open(const ModelOptions& options);
+  Model(Model&&) noexcept;
+  Model& operator=(Model&&) noexcept;
+  ~Model();
+
+  /// Continues `prompt`, without a chat template. Errors: invalid_config (an empty prompt, an
+  /// option); malformed, unsupported (the schema); limit_exceeded (the context or the cache).
+  Result<Generation> generate(std::string_view prompt, const GenerateOptions& options = {});
+  /// Begins a conversation. Errors: unsupported (no chat template that is known); limit_exceeded.
+  Result<Chat> chat(const ChatOptions& options = {});
+
+  /// Scores all tokens of a text but the first of each window. Errors: invalid_config (the window);
+  /// out_of_range (too short to predict anything); cancelled.
+  Result<Score> score(std::string_view text, const ScoreOptions& options = {});
+  /// Scores several texts together; each begins a new window. Errors: the same.
+  Result<Score> score(std::span<const std::string> texts, const ScoreOptions& options = {});
+  /// Scores only the tokens of `completion`, given `prompt`. Errors: out_of_range (nothing to
+  /// predict); limit_exceeded (together longer than the context).
+  Result<Score> score_completion(std::string_view prompt, std::string_view completion);
+
+  /// Returns the largest number of tokens in a sequence.
+  std::size_t context_length() const;
+  /// Returns the bytes sent to blind servers so far; 0 with a local backend.
+  std::uint64_t bytes_sent() const;
+  /// Returns the bytes received from them.
+  std::uint64_t bytes_received() const;
+
+ private:
+  friend class Chat;
+  struct State;
+  explicit Model(std::shared_ptr<State> state);
+  std::shared_ptr<State> state_;
+};
+
+}  // namespace hippocrypt

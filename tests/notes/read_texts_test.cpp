@@ -1,0 +1,75 @@
+// Texts to measure a model on come through the same readers as notes to train on.
+
+#include "tests/notes/note_files.hpp"
+#include "tests/support/errors.hpp"
+
+namespace hippocrypt::notes {
+namespace {
+
+class ReadTextsTest : public NoteFiles {
+ protected:
+  using Texts = std::vector<std::string>;
+
+  Result<Texts> texts_in(const std::string& name, const std::string& bytes) const {
+    write(name, bytes);
+    return read_texts(folder() / name);
+  }
+};
+
+TEST_F(ReadTextsTest, ATextFileIsOneDocument) {
+  for (const std::string text :
+       {"first, note\n\nsecond line\n", "[Addendum] a", "<html>a</html>"}) {
+    EXPECT_EQ(value_of(texts_in("a.txt", text)), Texts{text});
+    EXPECT_EQ(value_of(texts_in("noname", text)), Texts{text});
+  }
+}
+
+TEST_F(ReadTextsTest, ATextFileIsDecodedAsNotesAre) {
+  EXPECT_EQ(value_of(texts_in("a.txt", "second \xFF line\n")), Texts{"second \xC3\xBF line\n"});
+  EXPECT_EQ(value_of(texts_in("a.txt", std::string{"\xFF\xFEo\0k\0", 6})), Texts{"ok"});
+}
+
+TEST_F(ReadTextsTest, EveryFormatOfNotesGivesADocumentForEachNoteWhateverItsName) {
+  const Texts both{"one\nline", "two"};
+  const std::string lines = "{\"text\": \"one\\nline\", \"more\": 1}\n\n  \r\n{\"text\": \"two\"}";
+  const std::string table = "patient_id;date;text\n1;2026-03-04;\"one\nline\"\n2;2026-03-05;two\n";
+  EXPECT_EQ(value_of(texts_in("a.jsonl", lines)), both);
+  EXPECT_EQ(value_of(texts_in("a.txt", lines)), both);
+  EXPECT_EQ(value_of(texts_in("a.txt", table)), both);
+  EXPECT_EQ(value_of(texts_in("a.CSV", "text\n\"one\nline\"\ntwo\n")), both);
+  EXPECT_EQ(value_of(texts_in("a", R"([{"text": "one\nline"}, {"text": "two"}])")), both);
+  EXPECT_EQ(value_of(texts_in("a", R"({"prompt": "t", "completion": "wo"})")), Texts{"two"});
+  write("texts/p1/a.txt", both[0]);
+  write("texts/p2/b.txt", both[1]);
+  EXPECT_EQ(value_of(read_texts(folder() / "texts")), both);
+}
+
+TEST_F(ReadTextsTest, NamesTheLineAndTheFieldThatAreWrong) {
+  const auto expect = [&](const std::string& text, Errc code, const std::string& part) {
+    EXPECT_TRUE(fails_with(texts_in("a.jsonl", text), code, part));
+  };
+  expect("{\"text\": \"a\"}\n{\"txt\": \"b\"}\n", Errc::malformed, "a.jsonl:2: no field");
+  expect("{\"text\": 7}\n", Errc::malformed, "a.jsonl:1: field 'text'");
+  expect("\n[1]\n", Errc::malformed, "a.jsonl:2");
+  expect("{\"text\": \"a\"", Errc::malformed, "a.jsonl:1");
+  expect("\n", Errc::malformed, "no notes");
+  expect(std::string(100, '[') + "\n", Errc::malformed, "a.jsonl:1");
+  expect("{\"text\": \"" + std::string(max_note_line_bytes, 'a') + "\"}", Errc::limit_exceeded,
+         "a.jsonl:1");
+}
+
+TEST_F(ReadTextsTest, RefusesFilesThatAreNotThereOrHoldNoText) {
+  EXPECT_TRUE(fails_with(read_texts(folder() / "none.txt"), Errc::not_found));
+  EXPECT_TRUE(fails_with(read_texts(folder()), Errc::malformed));
+  EXPECT_TRUE(fails_with(texts_in("empty.txt", ""), Errc::malformed, "no text"));
+  EXPECT_TRUE(fails_with(texts_in("a.pdf", "%PDF-1.7"), Errc::unsupported, "PDF"));
+}
+
+TEST_F(ReadTextsTest, RefusesAFileAboveTheLimitUnread) {
+  write("large.txt", "x");
+  std::filesystem::resize_file(folder() / "large.txt", max_text_file_bytes + 1);
+  EXPECT_TRUE(fails_with(read_texts(folder() / "large.txt"), Errc::limit_exceeded));
+}
+
+}  // namespace
+}  // namespace hippocrypt::notes
