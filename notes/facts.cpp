@@ -31,11 +31,11 @@ std::string print_facts(const std::vector<Fact>& facts) {
 
 Result<std::vector<Fact>> parse_facts(std::string_view json) {
   const Json object = Json::parse(json, nullptr, false);
-  if (!object.is_object()) return not_facts("this is no JSON object");
+  if (!object.is_object()) return not_facts("this is not a JSON object");
   std::vector<Fact> facts;
   for (const auto& [kind, values] : object.items()) {
     for (const Json& value : values.is_array() ? values : Json::array({values})) {
-      if (!value.is_string()) return not_facts("a fact has a value that is no text");
+      if (!value.is_string()) return not_facts("a fact has a value that is not a string");
       facts.push_back({kind, value.get<std::string>()});
     }
   }

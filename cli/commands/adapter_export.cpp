@@ -6,6 +6,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
+#include "cli/commands/model_flags.hpp"
 #include "cli/support/output.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "model/files/adapter_gguf.hpp"
@@ -29,7 +30,7 @@ std::string architecture_of(const model::ModelConfig& config, const std::string&
 Status export_adapter(const ExportFlags& flags) {
   HIPPOCRYPT_TRY(const auto dtype, parse_dtype(flags.dtype));
   if (flags.gguf.empty() && flags.peft.empty()) {
-    return Error{Errc::invalid_config, "nothing to write: give --gguf FILE, --peft FOLDER or both"};
+    return Error{Errc::invalid_config, "nothing to write: give --gguf FILE, --peft DIR or both"};
   }
   HIPPOCRYPT_TRY(const auto base, model::open_weights(flags.model));
   HIPPOCRYPT_TRY(const auto adapter, model::load_lora_adapter(flags.adapter, base.config));
@@ -68,19 +69,20 @@ Status export_adapter(const ExportFlags& flags) {
 }  // namespace
 
 void add_adapter(CLI::App& app, int& exit_code) {
-  CLI::App& group = add_group(app, "adapter", "Adapters in the formats of other software");
-  CLI::App& command = *group.add_subcommand("export", "Write an adapter for llama.cpp or PEFT");
+  CLI::App& group = add_group(app, "adapter", "Export LoRA adapters for other software");
+  CLI::App& command =
+      *group.add_subcommand("export", "Export a LoRA adapter for llama.cpp or PEFT");
   auto& flags = set_work<ExportFlags>(command, export_adapter, exit_code);
-  add_required(command, "--model", flags.model,
-               "The base: a folder, a GGUF file, a Hugging Face name or ollama:NAME");
-  add_required(command, "--adapter", flags.adapter, "Adapter folder, PEFT's layout");
+  add_required(command, "--model", flags.model, model_help);
+  add_required(command, "--adapter", flags.adapter, "Folder of the LoRA adapter, in PEFT's layout");
   command.add_option("--gguf", flags.gguf, "GGUF file to write, for llama.cpp");
-  command.add_option("--peft", flags.peft, "Folder to write in PEFT's layout, scale alpha/r");
-  add_defaulted(command, "--dtype", flags.dtype, "Type of the GGUF's values: f32 or f16");
+  command.add_option("--peft", flags.peft,
+                     "Folder to write in PEFT's layout, with the scale alpha/r");
+  add_defaulted(command, "--dtype", flags.dtype,
+                "Data type of the GGUF file's weights: f32 or f16");
   command.add_option(
       "--architecture", flags.architecture,
-      "general.architecture of the base's GGUF: llama, qwen2, qwen3 or gemma3 (default: by the "
-      "model)");
+      "general.architecture of the base's GGUF: llama, qwen2, qwen3 or gemma3 (default: detected)");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
       "Example:\n"

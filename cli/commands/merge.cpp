@@ -4,6 +4,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
+#include "cli/commands/model_flags.hpp"
 #include "cli/support/output.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "model/files/adapter_fold.hpp"
@@ -38,7 +39,7 @@ Status merge(const MergeFlags& flags) {
        {"blocks", blocks},
        {"matrices", blocks * matrices},
        {"text_files", text_files}},
-      fmt::format("{}: rank {} added to {} matrices of {} blocks, values as {}; {}\n", flags.out,
+      fmt::format("{}: rank {} added to {} matrices of {} layers, weights as {}; {}\n", flags.out,
                   adapter.config.rank, matrices, blocks, flags.dtype, fmt::join(text_files, ", ")));
   return {};
 }
@@ -46,17 +47,16 @@ Status merge(const MergeFlags& flags) {
 }  // namespace
 
 void add_merge(CLI::App& app, int& exit_code) {
-  CLI::App& command = *app.add_subcommand("merge", "Write a model and an adapter as one model");
+  CLI::App& command = *app.add_subcommand("merge", "Merge a LoRA adapter into its base model");
   auto& flags = set_work<MergeFlags>(command, merge, exit_code);
-  add_required(command, "--model", flags.model,
-               "The base: a folder, a GGUF file, a Hugging Face name or ollama:NAME");
-  add_required(command, "--adapter", flags.adapter, "Adapter folder");
-  add_required(command, "--out", flags.out, "Model folder to write");
-  add_defaulted(command, "--dtype", flags.dtype, "Type of the values: f32, f16 or bf16");
+  add_required(command, "--model", flags.model, model_help);
+  add_required(command, "--adapter", flags.adapter, "Folder of the LoRA adapter");
+  add_required(command, "-o,--output,--out", flags.out, "Model folder to write")->type_name("DIR");
+  add_defaulted(command, "--dtype", flags.dtype, "Data type of the weights: f32, f16 or bf16");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
       "Example:\n"
-      "  hippocrypt merge --model base --adapter run/adapter --out merged --dtype bf16");
+      "  hippocrypt merge --model base --adapter run/adapter -o merged --dtype bf16");
 }
 
 }  // namespace hippocrypt::cli

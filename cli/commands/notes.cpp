@@ -77,7 +77,7 @@ void print_notes_summary(const NotesFlags& flags, const notes::NoteFile& file) {
     std::cout << "  " << sentence << '\n';
   if (const std::size_t count = count_long(file); count > 0) {
     std::cout << fmt::format(
-        "  {} notes probably have more than {} tokens; a training cuts them there, unless "
+        "  {} notes probably have more than {} tokens; training truncates them there, unless "
         "training.max_note_tokens is higher\n",
         count, federation::TrainingConfig{}.max_note_tokens);
   }
@@ -141,17 +141,22 @@ CLI::App* add_notes_part(CLI::App& parent, const char* name, const char* help, N
   CLI::App* part = parent.add_subcommand(name, help);
   const auto flags = std::make_shared<NotesFlags>();
   part->add_option("input", flags->input,
-                   "JSON Lines, a JSON list, a table (CSV, TSV), or a folder of texts")
+                   "Notes: JSON Lines, a JSON list, a table (CSV, TSV), or a folder of texts")
       ->required();
-  part->add_option("--text", flags->fields.text, "The field or column with the text");
-  part->add_option("--patient", flags->fields.patient, "The one with the patient's id");
-  part->add_option("--note", flags->fields.note, "The one with the note's id");
-  part->add_option("--split", flags->fields.split, "The one that says train or heldout");
+  part->add_option("--text", flags->fields.text, "Column or field that holds the note text")
+      ->type_name("COLUMN");
+  part->add_option("--patient", flags->fields.patient, "Column or field that holds the patient ID")
+      ->type_name("COLUMN");
+  part->add_option("--note", flags->fields.note, "Column or field that holds the note ID")
+      ->type_name("COLUMN");
+  part->add_option("--split", flags->fields.split,
+                   "Column or field that holds the split: train or heldout")
+      ->type_name("COLUMN");
   part->add_flag("--json", flags->json, "Print the summary as JSON");
   if (work == check_note_files) {
     part->add_flag("--examples", flags->examples, "Show the first notes, on a terminal only");
   } else {
-    part->add_option("-o,--out", flags->out, "The file to write")->required();
+    part->add_option("-o,--output,--out", flags->out, "JSON Lines file to write")->required();
   }
   part->callback([flags, work, &exit_code] { exit_code = conclude(work(*flags)); });
   return part;
@@ -161,12 +166,12 @@ CLI::App* add_notes_part(CLI::App& parent, const char* name, const char* help, N
 
 void add_notes(CLI::App& app, int& exit_code) {
   CLI::App* command =
-      app.add_subcommand("notes", "Say what a file of notes holds, or convert it to JSON Lines");
+      app.add_subcommand("notes", "Check a file of notes, or convert it to JSON Lines");
   command->require_subcommand(1);
-  add_notes_part(*command, "check", "Say how a file is read, and what is repaired or left out",
+  add_notes_part(*command, "check", "Show how a note file is read, and what is repaired or skipped",
                  check_note_files, exit_code);
-  add_notes_part(*command, "convert", "Write the notes of any format as JSON Lines", convert_notes,
-                 exit_code);
+  add_notes_part(*command, "convert", "Convert notes of any supported format to JSON Lines",
+                 convert_notes, exit_code);
   command->footer(
       "Examples:\n"
       "  hippocrypt notes check export.csv --examples\n"

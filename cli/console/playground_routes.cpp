@@ -108,7 +108,7 @@ void generate(net::HttpExchange& exchange, const Json& body) {
         if (!has_begun) exchange.begin({200, "text/plain; charset=utf-8", ""});
         has_begun = true;
         if (exchange.send(piece)) return {};
-        return Error{Errc::cancelled, "nobody reads any more"};
+        return Error{Errc::cancelled, "the browser closed the connection"};
       });
   if (has_begun) return;
   ended ? exchange.answer({200, "text/plain", ""}) : answer_error(exchange, ended.error());
@@ -129,12 +129,12 @@ ChartSeries histogram(const std::string& name, ByteView bytes) {
 
 std::string histograms(std::vector<ChartSeries> series) {
   LineChart chart;
-  chart.title = "How often each value of a byte occurs in the ciphertexts";
-  chart.x_label = "value of a byte, in groups of 8";
+  chart.title = "Frequency of byte values in the ciphertexts";
+  chart.x_label = "byte value, in groups of 8";
   chart.y_label = "relative frequency";
   chart.series = std::move(series);
   chart.levels = {{1, ""}};
-  chart.level_name = "pure chance";
+  chart.level_name = "uniform distribution";
   chart.from_zero = true;
   return line_chart(chart);
 }

@@ -84,7 +84,7 @@ Status read_blocks(const JsonObject& config, AdapterFileConfig& out) {
   std::set<std::size_t> blocks;
   for (const Json& item : list) {
     if (!item.is_number_unsigned()) {
-      return config.wrong("layers_to_transform", "a block's index or a list of them");
+      return config.wrong("layers_to_transform", "a layer's index or a list of them");
     }
     blocks.insert(item.get<std::size_t>());
   }

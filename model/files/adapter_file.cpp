@@ -41,7 +41,7 @@ Status check_adapter_fits(const AdapterFolder& adapter, const ModelConfig& confi
     const std::string stem = tensor_stem(tensor.block, tensor.module);
     if (tensor.block >= config->blocks) {
       return Error{Errc::mismatch,
-                   stem + ": the model has only " + std::to_string(config->blocks) + " blocks"};
+                   stem + ": the model has only " + std::to_string(config->blocks) + " layers"};
     }
     const std::size_t rank = adapter.config.rank;
     if (tensor.a.rows() > rank || tensor.a.rows() != tensor.b.cols()) {

@@ -42,7 +42,7 @@ Result<LoraAdapter> to_lora_adapter(const AdapterFolder& folder, const ModelConf
   std::set<std::pair<std::size_t, std::string_view>> places;
   for (const AdapterTensor& tensor : folder.tensors) {
     if (!places.emplace(tensor.block, tensor.module).second) {
-      return Error{Errc::mismatch, "the adapter has " + tensor.module + " of block " +
+      return Error{Errc::mismatch, "the adapter has " + tensor.module + " of layer " +
                                        std::to_string(tensor.block) + " twice"};
     }
     const auto& shapes = out.shapes();
@@ -82,7 +82,7 @@ Result<LoraAdapter> expect_lora_adapter(const AdapterFolder& adapter,
   return Error{Errc::unsupported,
                folder.string() +
                    ": the adapter changes more than LoRA of the projections does (DoRA, or weights "
-                   "outside of them); write it and its base as one model with hippocrypt merge, "
+                   "outside of them); merge it into its base model with hippocrypt merge, "
                    "and use that"};
 }
 

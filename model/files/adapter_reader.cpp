@@ -227,7 +227,7 @@ Status settle_targets(AdapterFolder& adapter, const std::string& source) {
                       source, module)};
     const auto& only = config.only_blocks;
     if (!only.empty() && !std::binary_search(only.begin(), only.end(), tensor.block)) {
-      return Error{Errc::malformed, source + ": there are tensors for block " +
+      return Error{Errc::malformed, source + ": there are tensors for layer " +
                                         std::to_string(tensor.block) +
                                         ", which layers_to_transform leaves out"};
     }

@@ -127,7 +127,7 @@ Result<std::vector<bool>> read_windowed_blocks(const JsonObject& config, std::si
     if (period == 0) return config.wrong(key, "above 0");
     return all_but_every(period, blocks);
   }
-  const std::string wanted = "a list of sliding_attention and full_attention, one a block";
+  const std::string wanted = "a list of sliding_attention and full_attention, one per layer";
   if (!layers->is_array() || layers->size() != blocks) return config.wrong("layer_types", wanted);
   std::vector<bool> out;
   for (const Json& layer : *layers) {

@@ -98,7 +98,7 @@ Result<Model> load_model_folder(const std::filesystem::path& folder,
         Errc::unsupported,
         folder.string() +
             ": this folder holds only a hospital's part of a model, without its frozen matrices; "
-            "use it with an encrypted oracle and a blind server, or use the whole model here"};
+            "use it with an encrypted backend and a blind server, or use the whole model here"};
   }
   HIPPOCRYPT_TRY(HfConfig config_file, read_config(folder));
   auto opened = HfShards::open(folder, shard_limit_bytes);

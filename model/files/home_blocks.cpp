@@ -88,13 +88,14 @@ Result<std::shared_ptr<const Int8Weights>> load_home_blocks(const std::filesyste
                                                             const Hash256& weights,
                                                             std::size_t count) {
   const std::string path = (part / home_blocks_name).string();
-  const std::string way_out = "; make the part again (hippocrypt model client-part --home-blocks " +
-                              std::to_string(count) + ")";
+  const std::string way_out =
+      "; make the part again (hippocrypt model client-part --local-layers " +
+      std::to_string(count) + ")";
   if (count_home_blocks(part, config) < count) {
     return Error{Errc::not_found,
-                 part.string() + " lacks blocks that are to be multiplied at home" + way_out};
+                 part.string() + " lacks the layers that are to be computed locally" + way_out};
   }
-  HIPPOCRYPT_TRY_VOID(check_room_for("the blocks at home", count * int8_block_bytes(config)));
+  HIPPOCRYPT_TRY_VOID(check_room_for("the local layers", count * int8_block_bytes(config)));
   Error damaged{Errc::malformed, path + " is damaged or belongs to another model" + way_out};
   std::ifstream in{path, std::ios::binary};
   if (!in) return Error{Errc::io, "cannot read " + path + "; check its permissions"};

@@ -112,7 +112,7 @@ class Group {
   Status score_into(std::vector<ScoredQuestion>& scored) {
     if (bytes(cached_tokens_) > options_.cache_limit_bytes) {
       return Error{Errc::limit_exceeded,
-                   fmt::format("one question's keys and values need {} MiB, above the limit of {} "
+                   fmt::format("one question's KV cache needs {} MiB, above the limit of {} "
                                "MiB",
                                bytes(cached_tokens_) >> 20, options_.cache_limit_bytes >> 20)};
     }

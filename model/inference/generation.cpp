@@ -14,7 +14,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 Status check(const GenerationOptions& options) {
-  if (options.copies == 0) return Error{Errc::out_of_range, "there must be at least one copy"};
+  if (options.copies == 0) return Error{Errc::out_of_range, "there must be at least one sequence"};
   if (options.max_tokens == 0) {
     return Error{Errc::out_of_range, "at least one token must be asked for"};
   }
@@ -32,8 +32,8 @@ Result<std::vector<KvCache>> fork(const KvCache& prompt, const ModelConfig& conf
   if (count > 0 && count > limit_bytes / bytes) {
     return Error{
         Errc::limit_exceeded,
-        fmt::format("{} copies of {} tokens need {} MiB of keys and values, above the "
-                    "limit of {} MiB; ask for fewer copies or tokens",
+        fmt::format("{} sequences of {} tokens need {} MiB of KV cache, above the "
+                    "limit of {} MiB; ask for fewer sequences or tokens",
                     options.copies, capacity, options.copies * bytes >> 20, limit_bytes >> 20)};
   }
   forks.reserve(count);

@@ -70,7 +70,7 @@ class Compiler {
     }
     const Ordered& type = schema["type"];
     if (type.is_string()) return typed(type.get<std::string>(), schema, from, depth);
-    if (!type.is_array() || type.empty()) return error(Errc::malformed, "type must be a text");
+    if (!type.is_array() || type.empty()) return error(Errc::malformed, "type must be a string");
     Ordered choices = Ordered::array();
     for (const Ordered& each : type) {
       choices.push_back(each == "null" ? Ordered::object() : schema);
@@ -85,7 +85,7 @@ class Compiler {
       if (is_among(name, known)) continue;
       if (std::find(descriptions.begin(), descriptions.end(), name) != descriptions.end()) continue;
       return error(Errc::unsupported,
-                   "'" + shortened(name) + "' cannot be kept while writing; leave it out");
+                   "'" + shortened(name) + "' cannot be enforced during generation; remove it");
     }
     return {};
   }
@@ -99,7 +99,7 @@ class Compiler {
     if (type == "null") return one_of(Ordered::array({nullptr}), from);
     if (type == "integer") return integer(from);
     if (type == "number") return number(from);
-    return error(Errc::malformed, "'" + shortened(type) + "' is no type of JSON");
+    return error(Errc::malformed, "'" + shortened(type) + "' is not a JSON type");
   }
 
   Result<Node> reference(const Ordered& schema, Node from, int depth) {

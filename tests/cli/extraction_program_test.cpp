@@ -64,7 +64,7 @@ TEST_F(ExtractionProgramTest, GenerateWritesJsonOfASchema) {
   EXPECT_TRUE(json::parse(outcome.out).at("age").is_number());
   write("schema.json", R"({"type":"string","format":"date"})");
   expect_failure(run(command + " --schema schema.json"), 1,
-                 {"schema.json: 'format' cannot be kept"});
+                 {"schema.json: 'format' cannot be enforced"});
 }
 
 TEST_F(ExtractionProgramTest, SaysWhatIsMissing) {

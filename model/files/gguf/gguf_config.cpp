@@ -118,7 +118,7 @@ class ConfigReader {
   /// A size that some architectures give block by block.
   Status read_size(std::string_view rest, std::size_t& out) {
     if (metadata_.is_list(key(rest))) {
-      refuse("a list in " + key(rest) + " (blocks of different shapes)");
+      refuse("a list in " + key(rest) + " (layers of different shapes)");
       return {};
     }
     HIPPOCRYPT_TRY(out, metadata_.unsigned_value(key(rest)));
@@ -185,7 +185,7 @@ class ConfigReader {
     ModelLiteral& literal = out_.literal;
     const std::string window = key("attention.sliding_window");
     if (metadata_.is_list(window)) {
-      refuse("sliding-window attention in some blocks");
+      refuse("sliding-window attention in some layers");
     } else {
       // Inside the window every token sees all before it: the same as a model without one.
       HIPPOCRYPT_TRY(const auto tokens, metadata_.unsigned_or(window, 0));

@@ -212,7 +212,7 @@ TEST_F(AdapterFileTest, LeavesBlocksWithoutMatricesUnchanged) {
     check(load());
   }
   set_blocks(Json{0});
-  expect_error(load(), Errc::malformed, "block 1");
+  expect_error(load(), Errc::malformed, "layer 1");
 }
 
 TEST_F(AdapterFileTest, ReadsSixteenBitAdapters) {
@@ -297,7 +297,7 @@ TEST_F(AdapterFileTest, RefusesAdaptersThatDoNotFitTheModel) {
   save_tensors_with([](auto& tensors) { tensors.front().a = Matrix(3, 9); });
   expect_error(load(), Errc::mismatch, "9 to");
   save_tensors_with([](auto& tensors) { tensors.back().block = 2; });
-  expect_error(load(), Errc::mismatch, "only 2 blocks");
+  expect_error(load(), Errc::mismatch, "only 2 layers");
   save_with({{"lora_alpha", -1}});
   expect_error(load(), Errc::out_of_range, "alpha");
   AdapterFolder twice = to_adapter_folder(small_adapter(), "base");

@@ -59,7 +59,7 @@ TEST(JsonSchema, RefusesWhatItCouldNotKeep) {
   const std::pair<const char*, const char*> cases[] = {
       {"[1", "schema"},
       {"{}", "needs a type"},
-      {R"({"type":"string","pattern":"a"})", "'pattern' cannot be kept"},
+      {R"({"type":"string","pattern":"a"})", "'pattern' cannot be enforced"},
       {R"({"type":"object"})", "needs properties"},
       {R"({"type":"thing"})", "'thing' is no type"},
       {R"({"$ref":"#/$defs/a","$defs":{"a":{"type":"array","items":{"$ref":"#/$defs/a"}}}})",
