@@ -129,7 +129,7 @@ TEST_F(EvalProgramTest, TheShippedQuestionsCanBeRead) {
 TEST_F(EvalProgramTest, MistakesOnTheCommandLineExitWithTwo) {
   write("a.txt", "some text");
   write("q.jsonl", questions);
-  expect_refused(run({"eval"}), 2, {"subcommand"});
+  expect_refused(run({"eval"}), 2, {"a command is missing"});
   expect_refused(perplexity(), 2, {"--text"});
   expect_refused(perplexity({"--text", "a.txt", "--window", "1"}), 2, {"--window"});
   expect_refused(perplexity({"--text", "a.txt", "--window", "9999"}), 2, {"--window"});

@@ -96,7 +96,7 @@ TEST_F(ModelProgramTest, ExportsAnAdapterForLlamaCpp) {
       {"--gguf", "adapter.gguf", "--architecture", "qwen2", "--peft", "again", "--json"}));
   EXPECT_EQ(read_bytes(folder() / "again" / "adapter_model.safetensors"),
             read_bytes(folder() / "adapter" / "adapter_model.safetensors"));
-  expect_refused(export_adapter({}), 2, {"--gguf FILE, --peft FOLDER"});
+  expect_refused(export_adapter({}), 2, {"--gguf FILE, --peft DIR"});
   EXPECT_EQ(nlohmann::json::parse(named.out).at("architecture"), "qwen2");
   expect_refused(export_adapter({"--gguf", "adapter.gguf", "--architecture", "gpt2"}), 1,
                  {"gpt2", "only llama, qwen2, qwen3 and gemma3"});
