@@ -57,7 +57,7 @@ class Derivation {
     auto& training = config_.training;
     if (training.max_patient_tokens >= training.max_note_tokens) return;
     set("training.max_patient_tokens", training.max_patient_tokens, 2.0 * training.max_note_tokens,
-        "room for two notes of max_note_tokens");
+        "fits two notes of max_note_tokens");
   }
 
   void delta_and_lot() {
@@ -114,13 +114,13 @@ class Derivation {
     const std::uint64_t for_note = rounded_up(config_.training.max_note_tokens, tile);
     if (is_open("encryption.eval_tiles") && encryption.eval_tiles < for_note) {
       set("encryption.eval_tiles", encryption.eval_tiles, static_cast<double>(for_note),
-          "room for a note of max_note_tokens");
+          "fits a note of max_note_tokens");
     }
     const std::uint64_t for_unit = rounded_up(unit, tile);
     if (config_.privacy.patients == 0) {
       if (!is_open("encryption.train_tiles") || encryption.train_tiles >= for_unit) return {};
       set("encryption.train_tiles", encryption.train_tiles, static_cast<double>(for_unit),
-          "room for a patient of max_patient_tokens");
+          "fits a patient of max_patient_tokens");
       return {};
     }
     const auto& privacy = config_.privacy;
@@ -138,8 +138,8 @@ class Derivation {
     const std::uint64_t unit = config_.training.max_patient_tokens;
     const std::uint64_t needed = (patients + 2) * unit;
     const std::string reason = fmt::format(
-        "a step has room for {} patients of max_patient_tokens; a larger lot is less likely than "
-        "1 % of delta",
+        "a step holds {} patients of max_patient_tokens; a larger batch is less likely than 1 % of "
+        "delta",
         patients);
     const bool open_passes = is_open("training.accumulate");
     if (is_open("encryption.train_tiles")) {
@@ -153,7 +153,7 @@ class Derivation {
     if (passes > most_passes) {
       return document_.problem_at_first(
           {"privacy.sampling_rate", "privacy.patients"},
-          fmt::format("lots of up to {} patients are too large for a step; lower "
+          fmt::format("batches of up to {} patients are too large for a step; lower "
                       "privacy.sampling_rate",
                       patients));
     }
@@ -177,12 +177,12 @@ class Derivation {
     if (width >= widest || !is_open("encryption.tile_tokens") || !is_open("encryption.eval_tiles"))
       return;
     set("encryption.tile_tokens", encryption.tile_tokens, static_cast<double>(width),
-        "these tiles need be no wider");
+        "wider tiles would only add padding");
     std::erase_if(config_.derived,
                   [](const auto& row) { return row.key == "encryption.eval_tiles"; });
     set("encryption.eval_tiles", encryption.eval_tiles,
         static_cast<double>(rounded_up(encryption.eval_tiles * widest, width)),
-        "an evaluation keeps its room");
+        "keeps the token capacity of an evaluation");
   }
 
   const Document& document_;

@@ -18,7 +18,7 @@ Result<federation::EncryptionConfig> read_encryption(const Document& document) {
     reader.complain("pad_mib", "must be 0 with scale = \"checked\"");
   }
   if (config.oracle == federation::OracleKind::automatic && config.blind_head) {
-    reader.complain("blind_head", "must be false with oracle = \"auto\"");
+    reader.complain("blind_head", "must be false with backend = \"auto\"");
   }
   if (!config.wire().is_known()) {
     reader.complain("upload_bits", "must be at least 4 more than download_bits");

@@ -98,7 +98,7 @@ Status check_against(const Document& document, std::size_t position, const Group
     if (std::find(pool.begin(), pool.end(), hospital.notes) == pool.end()) continue;
     return document.problem(key + ".notes", hospital.notes.string() + " belongs to hospital " +
                                                 hospital.name +
-                                                ", so its patients cannot be dealt to others");
+                                                ", so its patients cannot be assigned to others");
   }
   return {};
 }

@@ -58,7 +58,7 @@ Status check_warmup(const Document& document, const federation::FederationConfig
   if (config.training.warmup_steps <= steps) return {};
   return document.problem_at_first(
       {"training.warmup_steps", "run.rounds", "run.steps_per_round"},
-      fmt::format("the warm-up ({} steps) is longer than the training, which has rounds ({}) "
+      fmt::format("the warm-up ({} steps) is longer than the run, which has rounds ({}) "
                   "times steps_per_round ({}) steps",
                   config.training.warmup_steps, config.run.rounds, config.run.steps_per_round));
 }

@@ -56,7 +56,7 @@ Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
   if (config.adapter.last_blocks() > model_config->blocks) {
     return Error{Errc::invalid_config,
                  "adapter.blocks is \"" + config.adapter.blocks + "\", but the model has only " +
-                     std::to_string(model_config->blocks) + " blocks; lower the number"};
+                     std::to_string(model_config->blocks) + " layers; lower the number"};
   }
   model::LoraLiteral literal;
   literal.first_block = config.adapter.first_block(model_config->blocks);
@@ -114,10 +114,11 @@ Result<std::vector<float>> continued_values(const std::filesystem::path& folder,
     for (std::size_t i = 0; i < start.shapes().size(); ++i) {
       const auto own = start.at(block, i).a.values(), found = loaded.at(block, i).a.values();
       if (std::equal(own.begin(), own.end(), found.begin(), found.end())) continue;
-      return Error{Errc::mismatch,
-                   folder.string() +
-                       ": its frozen half is another than this run's; both runs must have the same "
-                       "run.seed and the same [adapter] section"};
+      return Error{
+          Errc::mismatch,
+          folder.string() +
+              ": its frozen LoRA factor differs from this run's; both runs must have the same "
+              "run.seed and the same [adapter] section"};
     }
   }
   return values;

@@ -94,7 +94,7 @@ StatementSummary summarize(const AdapterStatement& statement) {
   const bool is_whole = !statement.has_unknown_origin;
   if (!is_whole) {
     summary.warnings.emplace_back(
-        "it is not known here what these weights began from: an adapter without a matching "
+        "the origin of these weights is unknown: they started from an adapter without a matching "
         "statement, or one that an aggregator chose; no epsilon here covers that earlier training");
   }
   const auto has_first_unit = [&runs](const StatedRun& run) { return run.unit == runs[0].unit; };

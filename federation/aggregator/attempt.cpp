@@ -70,7 +70,7 @@ std::vector<Absence> Attempt::absences(const Membership& members, double now) co
       absent.push_back(members.absence_of(
           name, now,
           takes_part(name) ? "it had not finished when the attempt ended"
-                           : "it came after the start and takes part in the next round"));
+                           : "it joined after the round began and takes part in the next round"));
     }
   }
   return absent;

@@ -143,7 +143,7 @@ class GroupedCollector final : public Collector {
       }
       for (auto& each : result.send) all.send.push_back(std::move(each));
     }
-    if (left == 0) all.void_reason = "no group could go on; the first because " + first_loss;
+    if (left == 0) all.void_reason = "no group could continue; the first because " + first_loss;
     if (!entries.empty()) all.persist_first = join(entries);
     return all;
   }

@@ -75,7 +75,7 @@ Absence Membership::absence_of(const std::string& name, double now,
   if (site.withdrawn) return {name, AbsenceCause::failed, site.detail};
   if (!site.joined && silent(name, now)) return {name, AbsenceCause::never_joined, {}};
   if (silent(name, now)) {
-    std::string detail = fmt::format("no sign of life for {:.6g} s", grace_s_);
+    std::string detail = fmt::format("no heartbeat for {:.6g} s", grace_s_);
     if (!site.connected && !site.detail.empty()) detail += "; " + site.detail;
     return {name, AbsenceCause::silent, std::move(detail)};
   }

@@ -99,7 +99,7 @@ Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher)
   HIPPOCRYPT_TRY_VOID(adopt_unpacked_states(*this, model_config_, *weights_, source));
 
   Result<HiddenStates> states = HiddenStates::open(source);
-  watcher.note(fmt::format("{} the hidden states below block {} in {}",
+  watcher.note(fmt::format("{} the hidden states below layer {} in {}",
                            states ? "found" : "computing", block, source.file.string()));
   if (!states) states = compute_states(source, oracle, watcher);
   if (!states) return states.error();

@@ -22,7 +22,8 @@ Result<std::filesystem::path> ledger_home(const std::filesystem::path& configure
   const auto user = from_environment("HOME");
   if (user.empty()) {
     return Error{Errc::invalid_config,
-                 "HOME is not set, so the privacy ledgers have no place; set HOME, HIPPOCRYPT_HOME "
+                 "HOME is not set, so there is no default folder for the privacy ledgers; set "
+                 "HOME, HIPPOCRYPT_HOME "
                  "or privacy.ledger_home"};
   }
   return std::filesystem::absolute(user) / ".local" / "share" / "hippocrypt";

@@ -13,8 +13,8 @@ using settings::Use;
 
 Error changed_setting(const Setting& began, const Setting& now) {
   return {Errc::mismatch,
-          fmt::format("{} is {}, but was {} when the run began, and a run can only continue "
-                      "unchanged; restore it, or start a new run without --resume",
+          fmt::format("{} is {}, but was {} when the run began, and a run can only resume with "
+                      "unchanged settings; restore it, or start a new run without --resume",
                       now.key, now.value, began.value)};
 }
 

@@ -154,10 +154,9 @@ Result<bool> ledger_exists(const std::filesystem::path& path) {
 }
 
 Error missing(const std::filesystem::path& path) {
-  return {Errc::not_found,
-          fmt::format("the privacy ledger {} is missing; without it nobody knows what has been "
-                      "spent, so restore it from a backup",
-                      path.filename().string())};
+  return {Errc::not_found, fmt::format("the privacy ledger {} is missing; without it the spent "
+                                       "budget is unknown, so restore it from a backup",
+                                       path.filename().string())};
 }
 
 }  // namespace

@@ -238,7 +238,7 @@ TEST_F(SimulationTest, AHospitalWithoutBudgetSitsOutAndSaysSo) {
   EXPECT_EQ(done.result->record.hospitals[1].steps, 0U);
   EXPECT_EQ(done.result->record.hospitals[0].rounds_sat_out, 0U);
   const bool said = std::any_of(done.notes.begin(), done.notes.end(), [](const auto& note) {
-    return note.find("oncology: sits out") != std::string::npos;
+    return note.find("oncology: skips the round") != std::string::npos;
   });
   EXPECT_TRUE(said);
 }

@@ -66,7 +66,7 @@ const std::vector<BadValue> bad_values = {
      {":16: training.schedule = 'step': must be constant, linear or cosine"}},
     {"WarmupAboveTheSteps",
      "[training]\nwarmup_steps = 33\n",
-     {":16: training.warmup_steps = 33: the warm-up (33 steps) is longer than the training, which "
+     {":16: training.warmup_steps = 33: the warm-up (33 steps) is longer than the run, which "
       "has rounds (8) times steps_per_round (4)"}},
     {"WarmupNegative", "[training]\nwarmup_steps = -1\n", {"a whole number from 0"}},
     {"FinalLearningRate",

@@ -156,7 +156,7 @@ TEST_F(SiteConfigTest, RefusesWrongValues) {
   const std::string peer = "[[server]]\nhost = \"s\"\nport = 1\n";
   for (const char* blocks : {"", "x", "3-", "5-4", "1-2-3", "0-99999999999"}) {
     expect_refused(hospital() + peer + "blocks = \"" + blocks + "\"\n",
-                   {"server.0.blocks", "must be a range of the model's blocks"});
+                   {"server.0.blocks", "must be a range of the model's layers"});
   }
   expect_refused(hospital() + "[[server]]\nhost = \"s\"\nport = 0\n", {"from 1 to 65535"});
   expect_refused(server("[limits]\nmessages_per_s = 0\n"), {"must be a number above 0"});
@@ -190,7 +190,7 @@ TEST_F(SiteConfigTest, TheFederationMustListTheHospital) {
 TEST_F(SiteConfigTest, OnlyASimulationDealsNotes) {
   write("federation.toml", sound() + "[[group]]\nname = \"g\"\ncount = 2\n");
   const auto site = succeeded(load_site_text(hospital()));
-  expect_error(load_federation_of(site), {"only a simulation can deal notes"});
+  expect_error(load_federation_of(site), {"only a simulation can partition notes"});
 }
 
 }  // namespace

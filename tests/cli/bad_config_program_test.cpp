@@ -115,7 +115,7 @@ TEST_F(BadConfigProgramTest, AHospitalWhoseLotsCanNeverFitIsRefusedBeforeTheFirs
   expect_refused(run({"simulate", example, "--oracle", "plain-int8", "--runs", "out", "--set",
                       "privacy.ledger=run", "--set", "privacy.noise_multiplier=1", "--set",
                       "privacy.sampling_rate=0.1", "--set", "encryption.train_tiles=2"}),
-                 2, {"lots are too large for their tiles"});
+                 2, {"batches are too large for a step's token capacity"});
 }
 
 TEST_F(BadConfigProgramTest, ARunsFolderThatCannotBeMadeIsAnError) {

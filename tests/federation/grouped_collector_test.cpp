@@ -79,7 +79,7 @@ TEST(GroupedCollectorTest, WithoutAGroupTheAttemptIsVoid) {
   answer(*collector, {"a", "d"}, RoundMessageKind::key_advert);
   EXPECT_FALSE(collector->can_go_on());
   EXPECT_EQ(collector->close_phase().void_reason,
-            "no group could go on; the first because fewer than the threshold");
+            "no group could continue; the first because fewer than the threshold");
   JournalEntry other{4, 1, 7, {}};
   EXPECT_EQ(in_groups()->restore(4, 1, everybody, {&other, 1}).error().code, Errc::malformed);
 }

@@ -15,7 +15,7 @@ TEST_F(RoundTimingTest, ASilentHospitalCostsOneGrace) {
   const auto& summary = find<RoundClosed>(effects)->summary;
   EXPECT_EQ(summary.contributed, (Names{"a", "b"}));
   EXPECT_EQ(causes(summary).at("c"), AbsenceCause::silent);
-  EXPECT_EQ(summary.absent[0].detail, "no sign of life for 10 s");
+  EXPECT_EQ(summary.absent[0].detail, "no heartbeat for 10 s");
 }
 
 TEST_F(RoundTimingTest, ALostConnectionCostsNoMoreAndItsCauseIsNamed) {
@@ -25,7 +25,7 @@ TEST_F(RoundTimingTest, ALostConnectionCostsNoMoreAndItsCauseIsNamed) {
   EXPECT_EQ(find<RoundClosed>(core_->on_lost("c", "connection reset", 5)), nullptr);
   const auto effects = core_->on_tick(14);
   EXPECT_EQ(find<RoundClosed>(effects)->summary.absent.at(0).detail,
-            "no sign of life for 10 s; connection reset");
+            "no heartbeat for 10 s; connection reset");
 }
 
 TEST_F(RoundTimingTest, AsksToBeWokenWhenTheNextGraceEnds) {

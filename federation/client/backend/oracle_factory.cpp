@@ -160,7 +160,7 @@ Result<std::shared_ptr<protocol::ServerSetup>> fetch_setup(
     const Hash256& weights) {
   if (server == nullptr) {
     return Error{Errc::unavailable,
-                 "the encrypted oracle needs a blind server, but none was given"};
+                 "the encrypted backend needs a blind server, but none was given"};
   }
   HIPPOCRYPT_TRY(const auto params, params_of(encryption));
   HIPPOCRYPT_TRY(auto setup,

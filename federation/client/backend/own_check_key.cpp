@@ -43,8 +43,8 @@ Status add_check_key(const model::Model& model, const model::HospitalPart& part,
 
 std::string unchecked_server_warning(const FederationConfig& config) {
   if (config.encryption.oracle == OracleKind::encrypted_lwe) {
-    return "the blind server's answers are not checked with encrypted-lwe; use encryption.oracle = "
-           "\"encrypted\" for real notes";
+    return "the blind server's answers are not checked with encrypted-lwe; use encryption.backend "
+           "= \"encrypted\" for real notes";
   }
   const std::filesystem::path& path = config.model.path;
   if (!model::is_hospital_part(path) || !lacks_check_key(path)) return {};

@@ -54,21 +54,22 @@ void add_lot_warnings(std::vector<std::string>& warnings, const PrivacyConfig& p
   const double mean = privacy.sampling_rate * static_cast<double>(units);
   if (mean < 1) {
     warnings.push_back(
-        fmt::format("{} {} at privacy.sampling_rate {:g} make lots of {:.2g} {} on average, so "
-                    "most steps learn nothing but noise; raise the rate",
+        fmt::format("{} {} at privacy.sampling_rate {:g} give batches of {:.2g} {} on average, so "
+                    "most steps add only noise; raise the rate",
                     units, people, privacy.sampling_rate, mean, people));
   } else if (privacy.expected_lot > 3 * mean || mean > 3 * privacy.expected_lot) {
-    warnings.push_back(fmt::format(
-        "lots have {:.2g} {} on average, but privacy.expected_lot is {:g}, so steps are {:.2g} "
-        "times as long as they should be; set it to about sampling_rate × {}",
-        mean, people, privacy.expected_lot, mean / privacy.expected_lot, people));
+    warnings.push_back(
+        fmt::format("batches have {:.2g} {} on average, but privacy.expected_lot (the expected "
+                    "batch size) is {:g}, so gradients are {:.2g} times as large as they should "
+                    "be; set it to about sampling_rate × {}",
+                    mean, people, privacy.expected_lot, mean / privacy.expected_lot, people));
   }
   const double largest = 1 / static_cast<double>(units);
   if (privacy.noise_multiplier > 0 && privacy.delta > largest) {
-    warnings.push_back(fmt::format(
-        "privacy.delta {:g} is more than 1 / {} {}, so the promise would allow giving one of them "
-        "away whole; choose it well below {:.2g}",
-        privacy.delta, units, people, largest));
+    warnings.push_back(
+        fmt::format("privacy.delta {:g} is more than 1 / {} {}, so the privacy guarantee would "
+                    "allow one of them to be revealed completely; choose it well below {:.2g}",
+                    privacy.delta, units, people, largest));
   }
 }
 

@@ -151,7 +151,7 @@ Result<Update> DurableRounds::train(const RoundStart& start, const std::atomic<b
   next.start = hash;
   if (no_budget) {
     next.status = UpdateStatus::sat_out;
-    next.reason = "sits out: " + trained.error().detail;
+    next.reason = "skips the round: " + trained.error().detail;
     ++next.rounds_sat_out;
   } else {
     next.status = UpdateStatus::contributed;

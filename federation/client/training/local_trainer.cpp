@@ -153,7 +153,7 @@ std::vector<std::string> LocalTrainer::take_warnings() {
   const auto add = [&warnings](std::uint64_t count, const char* what, const char* effect) {
     if (count == 0) return;
     warnings.push_back(fmt::format(
-        "warning: NaN or infinity arose in {} of the {}, which {}; if the training has diverged, "
+        "warning: NaN or infinity arose in {} of the {}, which {}; if training has diverged, "
         "lower training.learning_rate",
         count, what, effect));
   };

@@ -29,7 +29,7 @@ std::vector<std::vector<std::size_t>> split_lot(const std::vector<std::size_t>& 
                                                 std::span<const std::uint32_t> unit_tokens,
                                                 const StepRoom& room) {
   auto passes = micro_batches(members, unit_tokens, room.pass_tokens);
-  HIPPOCRYPT_CHECK(passes.size() <= room.passes, "a lot above its capacity");
+  HIPPOCRYPT_CHECK(passes.size() <= room.passes, "a batch above its capacity");
   passes.resize(room.passes);
   return passes;
 }
