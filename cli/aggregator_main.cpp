@@ -4,12 +4,9 @@
 
 #include <iostream>
 
-#include "actors/processes/aggregator_process.hpp"
 #include "app/common/interrupt.hpp"
-#include "app/common/run_lookup.hpp"
 #include "app/common/stop_request.hpp"
-#include "app/config/site_config.hpp"
-#include "app/network/site_endpoints.hpp"
+#include "app/network/aggregator_options.hpp"
 #include "base/plain_name.hpp"
 #include "base/resident_memory.hpp"
 #include "cli/support/flags.hpp"
@@ -29,9 +26,7 @@ namespace {
 struct AggregatorFlags {
   std::string site;
   std::vector<std::string> overrides;
-  std::optional<std::string> resume;
-  std::string run;
-  std::string continues;
+  AggregateOptions options;
   std::uint32_t farewell_s = 300;
   std::optional<std::uint16_t> metrics_port;
   LogFlag log;
@@ -64,23 +59,11 @@ void print(const actors::RunResult& result, bool json) {
       record.adapter, result.run_folder.string());
 }
 
-Status aggregate(const AggregatorFlags& flags) {
-  HIPPOCRYPT_TRY(const auto site,
-                 load_site_of(federation::PartyRole::aggregator, flags.site, flags.overrides));
-  actors::AggregatorProcessOptions options;
-  HIPPOCRYPT_TRY(options.config, load_federation_of(site));
+Status run_aggregator_program(const AggregatorFlags& flags) {
+  AggregateOptions wanted = flags.options;
+  wanted.farewell = std::chrono::seconds{flags.farewell_s};
+  HIPPOCRYPT_TRY(auto options, aggregator_options(flags.site, flags.overrides, wanted));
   if (flags.verbose) std::cerr << federation::secagg::details_of(options.config) << '\n';
-  options.listen = listener_options(site.tls, site.aggregator.listen);
-  options.certificates = site.aggregator.certificates;
-  options.runs = site.aggregator.runs;
-  options.run = flags.run;
-  options.farewell = std::chrono::seconds{flags.farewell_s};
-  if (flags.resume) {
-    HIPPOCRYPT_TRY(options.resume, find_run_in(options.runs, *flags.resume));
-  }
-  if (!flags.continues.empty()) {
-    HIPPOCRYPT_TRY(options.continues, find_adapter(options.runs, flags.continues));
-  }
   options.stop = &install_interrupt_handler();
   options.reload = &install_reload_handler();
   say_ready();
@@ -129,47 +112,41 @@ int run(int argc, const char* const* argv) {
   install_reload_handler();  // `systemctl reload` may come at once
   prepare_process();
   CLI::App app{
-      "The aggregator of a federation: waits for the hospitals of one run, sums their masked "
-      "updates and sends out the new adapter. It sees no text, no losses and, with secure "
-      "aggregation, no single update."};
+      "Run the aggregator of a federation: it combines the hospitals' updates and sends out the "
+      "new adapter. It sees no text, no losses and, with secure aggregation, no single update."};
   app.name("hippocrypt-aggregator");
   app.set_version_flag("--version", [] { return version_text(); });
   AggregatorFlags flags;
   int exit_code = exit_ok;
-  add_required(app, "site", flags.site, "The aggregator's TOML file");
+  add_required(app, "site", flags.site, "The aggregator's site file (TOML)");
   add_repeatable(app, "--set", flags.overrides,
-                 "Override a setting of the file, such as listen.port=0; repeatable");
-  auto* resume =
-      app.add_option("--resume", flags.resume,
-                     "Continue this run, a name or a folder, whatever run.name says; one "
-                     "that has finished hands out its adapter again");
-  app.add_option("--run", flags.run, "The run's name, instead of run.name in the federation's file")
+                 "Override a setting of the site file, such as listen.port=0; repeatable");
+  auto* resume = app.add_option("--resume", flags.options.resume,
+                                "Run to resume, by name or folder, regardless of run.name; a "
+                                "finished run serves its adapter again");
+  app.add_option("--run", flags.options.name, "Name of the run; default: run.name")
       ->check(plain_name)
       ->excludes(resume);
-  app.add_option(
-         "--continue", flags.continues,
-         "Begin a new run from the adapter of an earlier one: a run's name, or an adapter's "
-         "folder")
+  app.add_option("--from-adapter,--continue", flags.options.from_adapter,
+                 "Adapter that a new run starts from: a run's name or an adapter's folder")
       ->excludes(resume);
   add_defaulted(app, "--farewell", flags.farewell_s,
-                "Seconds that hospitals may take to fetch the final adapter");
+                "Time that hospitals have to fetch the final adapter, in seconds");
   add_metrics_port(app, flags.metrics_port);
   flags.log.add_to(app);
-  app.add_flag("--verbose", flags.verbose, "Also say how secure aggregation is set up");
+  app.add_flag("--verbose", flags.verbose, "Also print the parameters of secure aggregation");
   app.add_flag("--json", flags.json, "Print the result as JSON");
   app.footer(
-      "Each name stands for one run. After a stop, a crash or a reboot, the same command\n"
-      "continues it; a new run, which hospitals pay for with their privacy budgets, needs a\n"
-      "new name (--run).\n"
+      "Each name stands for one run. After a stop, a crash or a reboot, the same command resumes\n"
+      "it. A new run spends the hospitals' privacy budgets, so it needs a new name (--run).\n"
       "SIGTERM: tells the hospitals and exits. SIGHUP: reloads certificates and revocation list.\n"
       "Examples:\n  hippocrypt-aggregator aggregator.toml\n"
       "  hippocrypt-aggregator aggregator.toml --run second-study");
   app.callback([&] {
-    const Status status = aggregate(flags);
+    const Status status = run_aggregator_program(flags);
     exit_code = status.has_value() ? exit_ok : log_error(flags.log.format(), status.error());
   });
-  return run_program(app, argc, argv, exit_code,
-                     [](const CLI::App&) { return std::string{"hippocrypt-aggregator"}; });
+  return run_program(app, argc, argv, exit_code);
 }
 
 }  // namespace

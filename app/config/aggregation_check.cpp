@@ -4,6 +4,7 @@
 #include "app/config/sections.hpp"
 #include "app/config/suggest.hpp"
 #include "federation/aggregator/strategies/krum.hpp"
+#include "federation/aggregator/strategies/registered_strategies.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/common/round_vector.hpp"
 
@@ -78,7 +79,7 @@ Status check_trim(const Document& document, const FederationConfig& config) {
   return document.problem_at_first(
       {"aggregation.trim", "aggregation.strategy"},
       "with " + std::to_string(config.hospitals.size()) +
-          " hospitals this share trims nobody, so one hostile hospital can move the mean as far "
+          " hospitals this share trims nobody, so one malicious hospital can move the mean as far "
           "as it likes; raise aggregation.trim or choose median");
 }
 
@@ -109,9 +110,24 @@ Status check_scaffold(const Document& document, const FederationConfig& config) 
   return {};
 }
 
+/// A hospital of a real federation may not know the strategy, and leaves that check to the
+/// aggregator.
+Status check_registered(const Document& document, const FederationConfig& config) {
+  const std::string& name = config.aggregation.registered_name;
+  const auto info = federation::registered_strategy(name);
+  StrategyRow row;
+  row.name = name.c_str();
+  row.needs_each_update = info && info->needs_each_update;
+  HIPPOCRYPT_TRY_VOID(check_keys(document, row));
+  return check_secagg(document, config, row);
+}
+
 }  // namespace
 
 Status check_aggregation(const Document& document, const FederationConfig& config) {
+  if (config.aggregation.strategy == StrategyKind::registered) {
+    return check_registered(document, config);
+  }
   const StrategyRow& chosen = federation::strategy_row(config.aggregation.strategy);
   HIPPOCRYPT_TRY_VOID(check_keys(document, chosen));
   HIPPOCRYPT_TRY_VOID(check_secagg(document, config, chosen));

@@ -49,15 +49,19 @@ bool is_same_or_below(std::string_view key, std::string_view ancestor) {
   return key.size() == ancestor.size() || key[ancestor.size()] == '.';
 }
 
-// The table that holds `text` as the value of "v"; a value that is no TOML is a plain string.
-toml::table parse_value(const std::string& text) {
-  if (text.find_first_of("\r\n") == std::string::npos) {
-    try {
-      return toml::parse("v = " + text);
-    } catch (const toml::parse_error&) {
-      // Taken as a string below: a wrong type is complained about where the key is read.
-    }
+// The table that holds `text` as the value of "v"; nothing if it is no TOML.
+std::optional<toml::table> parse_toml_value(std::string_view text) {
+  if (text.find_first_of("\r\n") != std::string_view::npos) return std::nullopt;
+  try {
+    return toml::parse(std::string{"v = "}.append(text));
+  } catch (const toml::parse_error&) {
+    return std::nullopt;
   }
+}
+
+// A value that is no TOML is a plain string: a wrong type is reported where the key is read.
+toml::table parse_value(const std::string& text) {
+  if (auto parsed = parse_toml_value(text)) return std::move(*parsed);
   return toml::table{{"v", text}};
 }
 
@@ -124,6 +128,15 @@ Result<Document> Document::load(const std::filesystem::path& path,
   }
   if (const auto line = line_of_escape(document->root_); line > 0) {
     return invalid(path.string() + ":" + std::to_string(line) + ": " + backslash_advice);
+  }
+  toml::table* const encryption = document->root_["encryption"].as_table();
+  if (encryption != nullptr && encryption->contains("backend")) {
+    if (encryption->contains("oracle")) {
+      return document->problem("encryption.backend",
+                               "is an alias of encryption.oracle; set only one of them");
+    }
+    encryption->insert("oracle", std::move(*encryption->get("backend")));
+    encryption->erase("backend");
   }
   for (const std::string& override_text : overrides)
     HIPPOCRYPT_TRY_VOID(document->apply(override_text));
@@ -193,6 +206,7 @@ Result<std::vector<std::string>> Document::resolve(const std::string& text,
   std::vector<std::string> parts = split(key);
   if (std::any_of(parts.begin(), parts.end(), [](const std::string& p) { return p.empty(); }))
     return invalid("--set " + text + ": write it as key=value, for example privacy.delta=1e-6");
+  if (key == "encryption.backend") parts.back() = "oracle";  // an alias
   const std::string kind = parts.front();
   if ((kind != "hospital" && kind != "group") || parts.size() < 3) return parts;
   // A name may hold dots, so it is all that stands between the first and the last one.
@@ -213,6 +227,13 @@ Result<std::vector<std::string>> Document::resolve(const std::string& text,
     return invalid("--set " + text + ": there is no " + kind + " '" + selector +
                    "'; give a position, counted from 0, or a name: " + word_list(names, "or"));
   return std::vector<std::string>{kind, std::to_string(*position), parts.back()};
+}
+
+Result<std::string> Document::resolved_key(std::string_view key) const {
+  HIPPOCRYPT_TRY(const std::vector<std::string> parts, resolve(std::string{key}, key));
+  std::string resolved;
+  for (const std::string& part : parts) resolved.append(resolved.empty() ? "" : ".").append(part);
+  return resolved;
 }
 
 Status Document::apply(const std::string& text) {
@@ -250,6 +271,8 @@ Status Document::apply(const std::string& text) {
   overrides_.push_back({text, key});
   return {};
 }
+
+bool is_toml_value(std::string_view text) { return parse_toml_value(text).has_value(); }
 
 std::string value_text(const toml::node& node) {
   std::string text;

@@ -32,6 +32,10 @@ class Document {
   /// Takes a key out; "hospital.budget" means that of every hospital. False if it was nowhere.
   bool remove(std::string_view key);
 
+  /// Returns `key` with the name of a hospital or group replaced by its position. Errors:
+  /// invalid_config.
+  Result<std::string> resolved_key(std::string_view key) const;
+
   const std::filesystem::path& path() const { return path_; }
   const toml::table& root() const { return root_; }
   /// The node at a dotted path, or nullptr.
@@ -58,6 +62,9 @@ class Document {
   toml::table root_;
   std::vector<Override> overrides_;
 };
+
+/// Whether an override reads `text` as TOML, and not as a plain string.
+bool is_toml_value(std::string_view text);
 
 /// A value as it stands in a message: a string in quotes, at most about 60 characters.
 std::string value_text(const toml::node& node);

@@ -1,5 +1,6 @@
 #include "app/config/section_reader.hpp"
 #include "app/config/sections.hpp"
+#include "base/plain_name.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
 
 namespace hippocrypt::app {
@@ -14,11 +15,19 @@ Result<federation::RoundRules> read_rounds(const Document& document) {
       "drop a hospital");
 }
 
-Result<federation::AggregationConfig> read_aggregation(const Document& document) {
+Result<federation::AggregationConfig> read_aggregation(const Document& document,
+                                                       const Elsewhere& elsewhere) {
   federation::AggregationConfig config;
+  const auto name = document.root()["aggregation"]["strategy"].value_or(std::string{});
+  if (elsewhere.strategy && is_plain_name(name)) {
+    // The row then offers this name too, and still takes a built-in one as such.
+    config.strategy = federation::StrategyKind::registered;
+    config.registered_name = name;
+  }
   SectionReader reader{document, "aggregation"};
   reader.read(settings_of(config));
-  const auto usual_rate = federation::strategy_row(config.strategy).usual_rate;
+  const bool has_row = config.strategy != federation::StrategyKind::registered;
+  const auto usual_rate = has_row ? federation::strategy_row(config.strategy).usual_rate : nullptr;
   if (!reader.has("learning_rate"))
     config.learning_rate = usual_rate != nullptr ? usual_rate(config) : 1;
   HIPPOCRYPT_TRY_VOID(reader.finish());

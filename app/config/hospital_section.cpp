@@ -12,7 +12,7 @@ constexpr const char* how_to_write =
     "[[group]] of simulated ones";
 
 Result<federation::HospitalConfig> read_hospital(
-    const Document& document, std::size_t position, NotesRule notes,
+    const Document& document, std::size_t position, const Elsewhere& elsewhere,
     const std::vector<federation::HospitalConfig>& before) {
   federation::HospitalConfig config;
   SectionReader reader{document, "hospital." + std::to_string(position)};
@@ -32,13 +32,16 @@ Result<federation::HospitalConfig> read_hospital(
     reader.complain(config.title.empty() ? "name" : "title",
                     "is what reports call " + other.name + "; every hospital needs its own");
   }
-  if (notes == NotesRule::needed) {
+  const auto& supplied = elsewhere.notes_of;
+  const bool needs_notes = !elsewhere.all_notes && std::find(supplied.begin(), supplied.end(),
+                                                             config.name) == supplied.end();
+  if (needs_notes) {
     reader.require(
         "notes",
         "the hospital's notes, for example a CSV file; in a real federation the hospital's own "
         "site.toml names them, and you give that file to 'join', 'preflight' or 'plan'");
   }
-  if (notes == NotesRule::needed && reader.has("notes") && !is_there(config.notes)) {
+  if (needs_notes && reader.has("notes") && !is_there(config.notes)) {
     reader.complain("notes", "there is no file or folder " + config.notes.string() +
                                  "; give the hospital's notes, for example a CSV file");
   }
@@ -49,7 +52,7 @@ Result<federation::HospitalConfig> read_hospital(
 }  // namespace
 
 Result<std::vector<federation::HospitalConfig>> read_hospitals(const Document& document,
-                                                               NotesRule notes) {
+                                                               const Elsewhere& elsewhere) {
   const toml::node* node = document.find("hospital");
   if (node == nullptr && document.find("group") != nullptr) {
     return std::vector<federation::HospitalConfig>{};
@@ -67,7 +70,7 @@ Result<std::vector<federation::HospitalConfig>> read_hospitals(const Document& d
   std::vector<federation::HospitalConfig> hospitals;
   for (std::size_t i = 0; i < array->size(); ++i) {
     HIPPOCRYPT_TRY(federation::HospitalConfig hospital,
-                   read_hospital(document, i, notes, hospitals));
+                   read_hospital(document, i, elsewhere, hospitals));
     hospitals.push_back(std::move(hospital));
   }
   return hospitals;

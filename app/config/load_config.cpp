@@ -20,7 +20,10 @@ Status check_federation_sections(const Document& document) {
   return check_sections(document, known);
 }
 
-Result<federation::FederationConfig> read(const Document& document, NotesRule notes) {
+}  // namespace
+
+Result<federation::FederationConfig> read_config(const Document& document,
+                                                 const Elsewhere& elsewhere) {
   HIPPOCRYPT_TRY_VOID(check_federation_sections(document));
   federation::FederationConfig config;
   HIPPOCRYPT_TRY_VOID(read_section(document, "run", settings_of(config.run)));
@@ -33,16 +36,14 @@ Result<federation::FederationConfig> read(const Document& document, NotesRule no
   HIPPOCRYPT_TRY_VOID(read_section(document, "server", settings_of(config.server)));
   HIPPOCRYPT_TRY(config.rounds, read_rounds(document));
   HIPPOCRYPT_TRY_VOID(read_section(document, "secagg", settings_of(config.secagg)));
-  HIPPOCRYPT_TRY(config.aggregation, read_aggregation(document));
+  HIPPOCRYPT_TRY(config.aggregation, read_aggregation(document, elsewhere));
   HIPPOCRYPT_TRY_VOID(read_section(document, "simulation", settings_of(config.simulation)));
-  HIPPOCRYPT_TRY(config.hospitals, read_hospitals(document, notes));
+  HIPPOCRYPT_TRY(config.hospitals, read_hospitals(document, elsewhere));
   HIPPOCRYPT_TRY_VOID(add_groups(document, config.hospitals));
   HIPPOCRYPT_TRY_VOID(derive_settings(document, config));
   HIPPOCRYPT_TRY_VOID(check_together(document, config));
   return config;
 }
-
-}  // namespace
 
 Result<federation::FederationConfig> load_config(const std::filesystem::path& path,
                                                  std::span<const std::string> overrides) {
@@ -50,18 +51,15 @@ Result<federation::FederationConfig> load_config(const std::filesystem::path& pa
   return read_config(document);
 }
 
-Result<federation::FederationConfig> read_config(const Document& document) {
-  return read(document, NotesRule::needed);
-}
-
-Result<federation::FederationConfig> load_federation(const std::filesystem::path& path) {
+Result<federation::FederationConfig> load_federation(const std::filesystem::path& path,
+                                                     bool aggregates) {
   HIPPOCRYPT_TRY(const Document document, Document::load(path, {}));
   if (document.find("group") != nullptr) {
     return document.problem("group",
-                            "only a simulation can deal notes to hospitals; list each in "
+                            "only a simulation can partition notes among hospitals; list each in "
                             "a [[hospital]] section of its own");
   }
-  return read(document, NotesRule::elsewhere);
+  return read_config(document, {.all_notes = true, .strategy = !aggregates});
 }
 
 }  // namespace hippocrypt::app

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/result.hpp"
@@ -11,6 +12,13 @@
 namespace hippocrypt::app {
 
 class Document;
+
+/// What a file need not provide in this process, because it comes from elsewhere.
+struct Elsewhere {
+  bool all_notes = false;                  ///< they lie at the hospitals of a real federation
+  std::vector<std::string> notes_of = {};  ///< hospitals that have a note source
+  bool strategy = false;                   ///< its code is needed by the aggregator only
+};
 
 /// Reads `path`, lays the overrides over it in their order and checks the whole. An override is
 /// "key=value" with a dotted key: "privacy.delta=1e-6", "run.rounds=3", "hospital.0.budget=4" or
@@ -22,11 +30,14 @@ Result<federation::FederationConfig> load_config(const std::filesystem::path& pa
                                                  std::span<const std::string> overrides);
 
 /// The same for a file that has been parsed.
-Result<federation::FederationConfig> read_config(const Document& document);
+Result<federation::FederationConfig> read_config(const Document& document,
+                                                 const Elsewhere& elsewhere = {});
 
 /// The same file as a party of a real federation reads it: a hospital's notes lie at the hospital,
 /// so that they may be absent and are not looked for. Errors: those of load_config; invalid_config
-/// (a [[group]]: only a simulation deals notes).
-Result<federation::FederationConfig> load_federation(const std::filesystem::path& path);
+/// (a [[group]]: only a simulation deals notes). A party that does not aggregate accepts any name
+/// for the strategy; the aggregator checks it, and that all parties have the same.
+Result<federation::FederationConfig> load_federation(const std::filesystem::path& path,
+                                                     bool aggregates = true);
 
 }  // namespace hippocrypt::app

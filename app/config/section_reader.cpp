@@ -230,8 +230,7 @@ void SectionReader::take(const Row& row, const settings::FormedList& field) {
 
 Status SectionReader::finish() {
   if (table_ != nullptr) HIPPOCRYPT_TRY_VOID(check_known(document_, *table_, prefix_, known_));
-  if (problem_) return std::move(*problem_);
-  return {};
+  return first_problem();
 }
 
 Status check_sections(const Document& document, const std::vector<std::string>& known) {

@@ -41,6 +41,8 @@ class SectionReader {
   /// Complains if a key that has no default is missing; `meaning` says what to give.
   void require(const char* key, std::string_view meaning);
 
+  /// Returns the first problem of the rows that were read, whatever other keys the section has.
+  Status first_problem() const { return problem_ ? Status{*problem_} : Status{}; }
   /// Errors: invalid_config, for an unknown key or the first problem.
   Status finish();
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "app/config/document.hpp"
+#include "app/config/load_config.hpp"
 #include "app/config/section_reader.hpp"
 #include "federation/common/federation_config.hpp"
 
@@ -29,13 +30,12 @@ Result<std::optional<federation::DpForwardConfig>> read_dp_forward(const Documen
 /// tile_tokens is N of `params` where the file does not give it.
 Result<federation::EncryptionConfig> read_encryption(const Document& document);
 Result<federation::RoundRules> read_rounds(const Document& document);
-Result<federation::AggregationConfig> read_aggregation(const Document& document);
+Result<federation::AggregationConfig> read_aggregation(const Document& document,
+                                                       const Elsewhere& elsewhere);
 
-/// Whether the hospitals' notes have to be here, or lie at the hospitals.
-enum class NotesRule : std::uint8_t { needed, elsewhere };
 /// At least one, unless there are groups; unique names; every notes file that is needed must exist.
 Result<std::vector<federation::HospitalConfig>> read_hospitals(const Document& document,
-                                                               NotesRule notes);
+                                                               const Elsewhere& elsewhere);
 /// The hospitals of every [[group]], behind the others: NAME-001, NAME-002 and so on.
 Status add_groups(const Document& document, std::vector<federation::HospitalConfig>& hospitals);
 /// The section that describes a hospital: "hospital.0", or "group.1" of its group.

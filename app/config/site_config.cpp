@@ -46,8 +46,16 @@ Result<std::size_t> count_of(const Document& document, const std::string& name) 
       name, "must be a list, not " + kind_text(*node) + ": write [[" + name + "]] before each");
 }
 
-Status read_hospital_site(const Document& document, federation::HospitalSite& site) {
-  HIPPOCRYPT_TRY_VOID(read_section(document, "hospital", settings_of(site)));
+Status read_hospital_site(const Document& document, federation::HospitalSite& site,
+                          bool has_note_source) {
+  federation::SettingRows rows = settings_of(site);
+  for (auto& row : rows) {
+    auto* const field = std::get_if<federation::settings::Notes>(&row.field);
+    if (field == nullptr || !has_note_source) continue;
+    field->exists = federation::settings::Exists::unchecked;
+    row.default_text = nullptr;  // no longer required
+  }
+  HIPPOCRYPT_TRY_VOID(read_section(document, "hospital", rows));
   HIPPOCRYPT_TRY_VOID(read_section(document, "aggregator", settings_of(site.aggregator)));
   HIPPOCRYPT_TRY(const auto servers, count_of(document, "server"));
   for (std::size_t i = 0; i < servers; ++i) {
@@ -82,7 +90,8 @@ Status read_server_site(const Document& document, federation::ServerSite& site) 
 }  // namespace
 
 Result<SiteFile> load_site(const std::filesystem::path& path,
-                           std::span<const std::string> overrides) {
+                           std::span<const std::string> overrides,
+                           std::span<const std::string> with_note_source) {
   HIPPOCRYPT_TRY(const Document document, Document::load(path, overrides));
   SiteFile site;
   HIPPOCRYPT_TRY_VOID(read_identity(document, site));
@@ -91,7 +100,7 @@ Result<SiteFile> load_site(const std::filesystem::path& path,
   if (site.role == PartyRole::hospital) {
     site.tls.party = site.name;
     site.hospital.signing_key = site.tls.key.parent_path() / "signing.key";
-    HIPPOCRYPT_TRY_VOID(read_hospital_site(document, site.hospital));
+    HIPPOCRYPT_TRY_VOID(read_hospital_site(document, site.hospital, !with_note_source.empty()));
   } else if (site.role == PartyRole::server) {
     HIPPOCRYPT_TRY_VOID(read_server_site(document, site.server));
   } else {
@@ -106,8 +115,9 @@ Result<bool> is_site_file(const std::filesystem::path& path) {
 }
 
 Result<SiteFile> load_site_of(PartyRole role, const std::filesystem::path& path,
-                              std::span<const std::string> overrides) {
-  HIPPOCRYPT_TRY(auto site, load_site(path, overrides));
+                              std::span<const std::string> overrides,
+                              std::span<const std::string> with_note_source) {
+  HIPPOCRYPT_TRY(auto site, load_site(path, overrides, with_note_source));
   if (site.role == role) return site;
   return Error{Errc::invalid_config, path.string() + " has role = \"" + to_string(site.role) +
                                          "\"; this program takes the file of a party with role " +
@@ -115,7 +125,7 @@ Result<SiteFile> load_site_of(PartyRole role, const std::filesystem::path& path,
 }
 
 Result<federation::FederationConfig> load_federation_of(const SiteFile& site) {
-  HIPPOCRYPT_TRY(auto config, load_federation(site.federation));
+  HIPPOCRYPT_TRY(auto config, load_federation(site.federation, site.role == PartyRole::aggregator));
   if (site.role != PartyRole::hospital) return config;
   const auto names = config.hospital_names();
   if (std::find(names.begin(), names.end(), site.name) == names.end()) {

@@ -14,9 +14,10 @@ namespace hippocrypt::app {
 /// Reads and checks `path`; overrides and relative paths are as in load_config. Files and folders
 /// that the party must have by now have to exist, but for a hospital's folder and the aggregator's
 /// runs. Errors: invalid_config, one sentence with file and line (or the override), key, value and
-/// what is allowed.
+/// what is allowed. A hospital needs no notes if `with_note_source` names any hospital.
 Result<federation::SiteFile> load_site(const std::filesystem::path& path,
-                                       std::span<const std::string> overrides);
+                                       std::span<const std::string> overrides,
+                                       std::span<const std::string> with_note_source = {});
 
 /// Whether the file is a party's, not a federation's: it has a [site] section. Errors:
 /// invalid_config (no TOML file).
@@ -25,7 +26,8 @@ Result<bool> is_site_file(const std::filesystem::path& path);
 /// As load_site, for a program that runs only one role. Errors also: invalid_config (another role).
 Result<federation::SiteFile> load_site_of(federation::PartyRole role,
                                           const std::filesystem::path& path,
-                                          std::span<const std::string> overrides);
+                                          std::span<const std::string> overrides,
+                                          std::span<const std::string> with_note_source = {});
 
 /// The federation's file as the party needs it: a hospital's notes and budget come from its own
 /// file. Errors: those of load_config, invalid_config (a hospital that the federation does not

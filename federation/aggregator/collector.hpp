@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
-#include "federation/aggregator/strategies/contributions.hpp"
+#include "federation/aggregator/strategies/strategy.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/common/round_messages.hpp"
 #include "hippocrypt/result.hpp"

@@ -13,8 +13,10 @@ Result<std::vector<float>> MeasuredStrategy::apply(std::span<const float> global
   note_.clear();
   error_ = std::numeric_limits<double>::quiet_NaN();
   HIPPOCRYPT_TRY(auto next, inner_->apply(global, contributions));
+  note_ = inner_->note();
   if (contributions.summed) {
-    note_ = "aggregation error unknown: secure aggregation shows the sum only";
+    if (!note_.empty()) note_ += "; ";
+    note_ += "aggregation error unknown: secure aggregation shows the sum only";
     return next;
   }
   std::vector<std::vector<float>> factors = contributions.updates;

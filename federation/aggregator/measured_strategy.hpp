@@ -1,6 +1,7 @@
 #pragma once
 // A strategy that also says what averaging both LoRA factors got wrong.
 
+#include <limits>
 #include <memory>
 #include <string>
 #include <vector>
@@ -19,7 +20,9 @@ class MeasuredStrategy final : public Strategy {
   Result<std::vector<float>> apply(std::span<const float> global,
                                    const Contributions& contributions) override;
   std::string note() const override { return note_; }
-  double measured_error() const override { return error_; }
+  /// Returns the error of the round that was applied last, relative to the products; NaN where
+  /// secure aggregation hides it.
+  double measured_error() const { return error_; }
   Bytes save() const override { return inner_->save(); }
   Status restore(ByteView state) override { return inner_->restore(state); }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "federation/aggregator/measured_strategy.hpp"
 #include "federation/aggregator/round_coordinator.hpp"
 
 namespace hippocrypt::federation {
@@ -132,7 +133,9 @@ void RoundCoordinator::finish_attempt(double now, Effects& effects) {
     const std::string note = strategy_->note();
     if (!summary.note.empty() && !note.empty()) summary.note += "; ";
     summary.note += note;
-    aggregation_error = strategy_->measured_error();
+    if (const auto* measured = dynamic_cast<const MeasuredStrategy*>(strategy_.get())) {
+      aggregation_error = measured->measured_error();
+    }
   } else {
     summary.outcome = RoundOutcome::skipped;
     summary.note = to_string(next.error());
@@ -164,7 +167,7 @@ void RoundCoordinator::void_attempt(const std::string& reason, double now, Effec
   if (config_.hospitals.size() - sat_out < config_.rules.quorum) {
     // Budgets do not grow, so that trying again is of no use.
     fail(RunFailure::budgets_exhausted,
-         std::to_string(sat_out) + " hospitals sit out; the quorum is " +
+         std::to_string(sat_out) + " hospitals skip the round; the quorum is " +
              std::to_string(config_.rules.quorum),
          effects);
   } else if (retries_left_ == 0) {

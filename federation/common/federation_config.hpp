@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <limits>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,6 +20,10 @@
 #include "model/transformer/transformer_options.hpp"
 #include "notes/reading/fields.hpp"
 #include "privacy/ledger/dp_sgd_choices.hpp"
+
+namespace hippocrypt::notes {
+struct NoteFile;
+}  // namespace hippocrypt::notes
 
 namespace hippocrypt::federation {
 
@@ -226,6 +231,13 @@ struct HospitalConfig {
   hippocrypt::notes::FieldNames note_fields = {};  ///< that the user names
   std::string title = {};  ///< its name in reports, in any script; empty: `name`
   double share = 1;        ///< a patient takes part if the hash of the id, in [0, 1), is below it
+  /// What a program's note source has supplied; `notes` is then empty.
+  std::shared_ptr<const hippocrypt::notes::NoteFile> supplied_notes = {};
+
+  /// Returns what messages call the notes.
+  std::string notes_name() const {
+    return notes.empty() ? "the note source of " + name : notes.string();
+  }
 };
 
 /// `count` simulated hospitals of one kind, NAME-001 and so on.

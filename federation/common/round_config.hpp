@@ -3,6 +3,7 @@
 // and [aggregation] of the TOML file, checked by app/config.
 
 #include <cstdint>
+#include <string>
 #include <vector>
 
 namespace hippocrypt::federation {
@@ -42,10 +43,14 @@ enum class StrategyKind : std::uint8_t {
   median,
   trimmed_mean,
   krum,
-  geometric_median
+  geometric_median,
+  registered = 255  ///< has no row: a program has added it, and AggregationConfig names it
 };
 const char* to_string(StrategyKind kind);
+/// The built-in ones.
 std::vector<StrategyKind> strategy_kinds();
+/// Returns the names that this process has given to hippocrypt::register_strategy.
+std::vector<std::string> registered_strategy_names();
 
 struct AggregationConfig {
   StrategyKind strategy = StrategyKind::fedavg;
@@ -57,6 +62,12 @@ struct AggregationConfig {
   double norm_bound = 1;             ///< norm_bound: L2 norm that an update is cut to
   double trim = 0.2;                 ///< trimmed_mean: share cut off at either end
   std::uint32_t faulty = 1;          ///< krum: hostile hospitals that it withstands
+  std::string registered_name = {};  ///< with StrategyKind::registered
+
+  /// Returns the value of aggregation.strategy.
+  std::string strategy_name() const {
+    return strategy == StrategyKind::registered ? registered_name : to_string(strategy);
+  }
 };
 
 }  // namespace hippocrypt::federation

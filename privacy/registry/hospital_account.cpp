@@ -24,7 +24,7 @@ Result<std::vector<LedgerRow>> rows_to_take_over(const std::filesystem::path& no
                                                  RegistryFile* registry) {
   std::vector<LedgerRow> rows;
   const auto path = ledger_beside(notes);
-  if (!is_there(path)) return rows;
+  if (notes.empty() || !is_there(path)) return rows;
   HIPPOCRYPT_TRY(const auto old, Ledger::open_to_read(path));
   for (const LedgerRow& row : old.rows()) {
     if (registry != nullptr) {
@@ -67,16 +67,19 @@ std::string new_account_text(const AccountStanding& standing, const std::filesys
   std::string text = fmt::format("this account is new; the others in {} are {}", home.string(),
                                  listed_accounts(standing.others));
   if (standing.untagged.empty()) return text;
-  return text + fmt::format(
-                    "; the home has no hashes of the notes of {}, so only an exact copy of those "
-                    "would have been noticed",
-                    listed_accounts(standing.untagged));
+  return text +
+         fmt::format(
+             "; the ledger home has no hashes of the notes of {}, so only an exact copy of those "
+             "would have been noticed",
+             listed_accounts(standing.untagged));
 }
 
 }  // namespace
 
 Status HospitalAccount::leave_marker() {
-  const Status written = NotesMarker{file_.id, place_.hospital}.write(place_.notes);
+  const Status written = place_.notes.empty()
+                             ? Status{Error{Errc::unsupported, "a note source has no file"}}
+                             : NotesMarker{file_.id, place_.hospital}.write(place_.notes);
   if (written) return {};
   unmarked_ = written.error().detail;
   if (place_.is_home_chosen || is_there(own_ledger())) return {};
@@ -147,8 +150,9 @@ Status HospitalAccount::check_home(const std::filesystem::path& home) {
 }
 
 bool HospitalAccount::is_known(const AccountPlace& place) {
-  return is_there(ledger_file(place.home, place.hospital)) ||
-         is_there(NotesMarker::file_of(place.notes)) || is_there(ledger_beside(place.notes));
+  if (is_there(ledger_file(place.home, place.hospital))) return true;
+  if (place.notes.empty()) return false;
+  return is_there(NotesMarker::file_of(place.notes)) || is_there(ledger_beside(place.notes));
 }
 
 Result<std::shared_ptr<HospitalAccount>> HospitalAccount::open(AccountPlace place) {

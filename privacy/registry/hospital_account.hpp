@@ -26,7 +26,8 @@ namespace hippocrypt::privacy {
 struct AccountPlace {
   std::filesystem::path home;
   std::string hospital;
-  std::filesystem::path notes;  ///< that are trained on; a marker NOTES.account is kept beside them
+  /// That are trained on; a marker NOTES.account is kept beside them. Empty: they are no file.
+  std::filesystem::path notes;
   /// The user has named the home, so it will be there next time.
   bool is_home_chosen = false;
   std::filesystem::path head = {};  ///< kept up to date for later runs; empty: none is

@@ -117,8 +117,8 @@ Result<RegistryFile> RegistryFile::open(const std::filesystem::path& home) {
   // Looked at again: another process may just have made both, the registry first.
   if (!is_there && has_ledgers(home) && !std::filesystem::exists(path, failure)) {
     return Error{Errc::tampered,
-                 fmt::format("{} is missing although there are ledgers beside it, so nobody knows "
-                             "whose accounts they are; restore it from a backup",
+                 fmt::format("{} is missing although there are ledgers beside it, so their "
+                             "accounts cannot be identified; restore it from a backup",
                              path.string())};
   }
   const auto key_path = home / "key";
@@ -195,7 +195,7 @@ std::filesystem::path NotesMarker::file_of(const std::filesystem::path& notes) {
 
 Result<std::optional<NotesMarker>> NotesMarker::read(const std::filesystem::path& notes) {
   const auto path = file_of(notes);
-  if (!is_there(path)) return std::optional<NotesMarker>{};
+  if (notes.empty() || !is_there(path)) return std::optional<NotesMarker>{};
   HIPPOCRYPT_TRY(const std::string text, read_text_file(path, max_marker_bytes));
   std::istringstream lines{text};
   std::string head, registry, hospital;

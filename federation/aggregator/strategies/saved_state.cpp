@@ -6,12 +6,15 @@
 
 #include "base/byte_reader.hpp"
 #include "base/format_version.hpp"
+#include "base/utf8.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
 constexpr std::uint32_t state_magic = 0x54535048;  // "HPST"
 constexpr std::uint32_t state_version = 1;
+constexpr std::uint32_t named_state_magic = 0x4E535048;  // "HPSN"
+constexpr std::uint32_t named_state_version = 1;
 
 Error malformed(const std::string& what) {
   return Error{Errc::malformed, "the strategy's saved state " + what};
@@ -65,6 +68,33 @@ Result<std::vector<std::vector<float>>> decode_state(StrategyKind strategy, std:
   }
   if (reader.left() > 0) return malformed("has extra bytes at its end");
   return out;
+}
+
+Bytes encode_named_state(const std::string& name, ByteView state) {
+  ByteWriter writer;
+  writer.write(named_state_magic);
+  writer.write(named_state_version);
+  writer.write(std::uint64_t{name.size()});
+  writer.append(as_bytes(name));
+  writer.append(state);
+  return std::move(writer).take();
+}
+
+Result<ByteView> decode_named_state(const std::string& name, ByteView saved) {
+  ByteReader reader{saved};
+  const auto magic = reader.read<std::uint32_t>();
+  if (!magic || *magic != named_state_magic) {
+    return malformed("does not belong to '" + name +
+                     "'; resume with the strategy that the run was started with");
+  }
+  HIPPOCRYPT_TRY(const auto version, reader.read<std::uint32_t>());
+  HIPPOCRYPT_TRY_VOID(check_version("the strategy's saved state", version, named_state_version));
+  HIPPOCRYPT_TRY(const auto length, reader.read<std::uint64_t>());
+  HIPPOCRYPT_TRY(const ByteView written, reader.take(length));
+  const std::string owner(written.begin(), written.end());
+  if (owner == name) return reader.take(reader.left());
+  return Error{Errc::mismatch, "the saved state belongs to the strategy '" + shown(owner) +
+                                   "', not to '" + name + "'; resume with the former"};
 }
 
 Result<std::vector<float>> state_of_size(const std::vector<float>& state, std::size_t size,

@@ -3,6 +3,7 @@
 // strategy that they belong to.
 
 #include <cstddef>
+#include <string>
 #include <vector>
 
 #include "base/bytes.hpp"
@@ -19,6 +20,13 @@ Bytes encode_state(StrategyKind strategy, const std::vector<std::vector<float>>&
 /// value that is no number), unsupported (another version).
 Result<std::vector<std::vector<float>>> decode_state(StrategyKind strategy, std::size_t lists,
                                                      ByteView state);
+
+/// Of a registered strategy: magic "HPSN", u32 version, its name behind a u64 length, then `state`.
+Bytes encode_named_state(const std::string& name, ByteView state);
+
+/// Returns the strategy's own part of `saved`. Errors: malformed, unsupported (another version),
+/// mismatch (the state of another strategy, which the message names).
+Result<ByteView> decode_named_state(const std::string& name, ByteView saved);
 
 /// `state`, or `size` times `start` where nothing was kept yet. Errors: mismatch (another size).
 Result<std::vector<float>> state_of_size(const std::vector<float>& state, std::size_t size,

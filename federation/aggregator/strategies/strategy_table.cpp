@@ -35,15 +35,15 @@ constexpr std::array table{
     StrategyRow{"fedavg", make<FedAvg>, false, "", "weighted mean of the updates",
                 "McMahan et al. 2017, arXiv:1602.05629"},
     StrategyRow{"fedprox", make<FedAvg>, false, "proximal",
-                "fedavg; hospitals are pulled back to the global adapter",
+                "fedavg with a proximal term in local training",
                 "Li et al. 2020, arXiv:1812.06127"},
-    StrategyRow{"fedavgm", make<FedAvgM>, false, "learning_rate momentum", "momentum at the server",
-                "Hsu et al. 2019, arXiv:1909.06335", momentum_rate},
+    StrategyRow{"fedavgm", make<FedAvgM>, false, "learning_rate momentum",
+                "momentum at the aggregator", "Hsu et al. 2019, arXiv:1909.06335", momentum_rate},
     StrategyRow{"fedadam", make<FedOpt>, false, "learning_rate beta1 beta2 tau",
-                "Adam at the server", "Reddi et al. 2021, arXiv:2003.00295", adaptive_rate},
+                "Adam at the aggregator", "Reddi et al. 2021, arXiv:2003.00295", adaptive_rate},
     StrategyRow{"fedyogi", make<FedOpt>, false, "learning_rate beta1 beta2 tau",
-                "Yogi at the server", "Reddi et al. 2021, arXiv:2003.00295", adaptive_rate},
-    StrategyRow{"fedadagrad", make<FedOpt>, false, "learning_rate tau", "Adagrad at the server",
+                "Yogi at the aggregator", "Reddi et al. 2021, arXiv:2003.00295", adaptive_rate},
+    StrategyRow{"fedadagrad", make<FedOpt>, false, "learning_rate tau", "Adagrad at the aggregator",
                 "Reddi et al. 2021, arXiv:2003.00295", adaptive_rate},
     StrategyRow{"scaffold", make<Scaffold>, false, "learning_rate",
                 "control variates against drift between dissimilar hospitals; twice the bytes",
@@ -51,10 +51,10 @@ constexpr std::array table{
     StrategyRow{"norm-bound", make<NormBound>, true, "norm_bound",
                 "mean of the updates after clipping each to a norm",
                 "Sun et al. 2019, arXiv:1911.07963"},
-    StrategyRow{"median", make<Median>, true, "", "median of every value",
+    StrategyRow{"median", make<Median>, true, "", "coordinate-wise median",
                 "Yin et al. 2018, arXiv:1803.01498"},
     StrategyRow{"trimmed-mean", make<TrimmedMean>, true, "trim",
-                "mean of every value without its extremes", "Yin et al. 2018, arXiv:1803.01498"},
+                "coordinate-wise mean without the extremes", "Yin et al. 2018, arXiv:1803.01498"},
     StrategyRow{"krum", make<Krum>, true, "faulty",
                 "the one update that is closest to its neighbours", "Blanchard et al. 2017"},
     StrategyRow{"geometric-median", make<GeometricMedian>, true, "",
@@ -77,7 +77,9 @@ StrategyKind StrategyRow::kind() const {
   return static_cast<StrategyKind>(row - table.begin());
 }
 
-const char* to_string(StrategyKind kind) { return strategy_row(kind).name; }
+const char* to_string(StrategyKind kind) {
+  return kind == StrategyKind::registered ? "registered" : strategy_row(kind).name;
+}
 
 std::vector<StrategyKind> strategy_kinds() {
   std::vector<StrategyKind> kinds;

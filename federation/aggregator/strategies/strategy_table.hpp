@@ -1,5 +1,5 @@
 #pragma once
-// Every strategy there is, one row each: what the program chooses from, checks and lists.
+// Every built-in strategy, one row each: what the program chooses from, checks and lists.
 
 #include <memory>
 #include <span>

@@ -34,15 +34,20 @@ Status check_each_update(std::size_t size, const Contributions& contributions) {
 }
 
 Result<std::vector<double>> mean_update(std::size_t size, const Contributions& contributions) {
+  HIPPOCRYPT_TRY_VOID(check_updates(size, contributions));
+  return weighted_mean(contributions);
+}
+
+std::vector<double> weighted_mean(const Contributions& contributions) {
   const auto& updates = contributions.updates;
+  const std::size_t size = updates.front().size();
   HIPPOCRYPT_CHECK(contributions.weights.size() == contributions.hospitals.size());
   HIPPOCRYPT_CHECK(updates.size() == (contributions.summed ? 1 : contributions.hospitals.size()));
-  HIPPOCRYPT_TRY_VOID(check_updates(size, contributions));
   std::vector<double> mean(size);
   std::uint64_t total = 0;
   for (std::size_t i = 0; i < updates.size(); ++i) {
     const std::uint32_t weight = contributions.summed ? 1 : contributions.weights[i];
-    HIPPOCRYPT_CHECK(weight > 0);
+    HIPPOCRYPT_CHECK(weight > 0 && updates[i].size() == size);
     for (std::size_t k = 0; k < size; ++k) {
       mean[k] += static_cast<double>(weight) * static_cast<double>(updates[i][k]);
     }

@@ -13,6 +13,9 @@ namespace hippocrypt::federation {
 /// mismatch (an update of another length), not_finite.
 Result<std::vector<double>> mean_update(std::size_t size, const Contributions& contributions);
 
+/// The same of updates that were checked already.
+std::vector<double> weighted_mean(const Contributions& contributions);
+
 /// For the robust rules: they need every hospital's own update, and count every hospital once,
 /// because a weight would give a hostile hospital a lever. Errors: unsupported (only a sum is
 /// there), those of mean_update.

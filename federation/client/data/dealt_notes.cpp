@@ -41,9 +41,10 @@ Result<Pools> read_pools(const FederationConfig& config) {
           if (!is_new) {
             return Error{
                 Errc::mismatch,
-                fmt::format("a patient is in both {} and {}, and would be dealt to two hospitals; "
-                            "give one of the two a different id",
-                            pools.files[twin->second].string(), path.string())};
+                fmt::format(
+                    "a patient is in both {} and {}, and would be assigned to two hospitals; "
+                    "give one of the two a different id",
+                    pools.files[twin->second].string(), path.string())};
           }
           pools.cards.push_back({file, patient.notes.front().speciality, split == Split::heldout});
           pools.patients.push_back(std::move(patient));
@@ -166,6 +167,7 @@ Result<std::vector<std::shared_ptr<const NoteFile>>> deal_notes(const Federation
 
 Result<NoteFile> notes_of(const FederationConfig& config, std::size_t index) {
   const HospitalConfig& hospital = config.hospitals[index];
+  if (hospital.supplied_notes) return *hospital.supplied_notes;
   if (hospital.deal.pool.empty()) return notes::read_notes(hospital.notes, hospital.note_fields);
   HIPPOCRYPT_TRY(const auto dealt, deal_notes(config));
   return *dealt[index];

@@ -19,7 +19,8 @@ namespace hippocrypt::federation {
 Result<std::vector<std::shared_ptr<const notes::NoteFile>>> deal_notes(
     const FederationConfig& config);
 
-/// Of the hospital `index`: read, or dealt (which reads all that is shared). Errors: as above.
+/// Of the hospital `index`: supplied by a note source, read, or dealt (which reads all that is
+/// shared). Errors: as above.
 Result<notes::NoteFile> notes_of(const FederationConfig& config, std::size_t index);
 
 }  // namespace hippocrypt::federation

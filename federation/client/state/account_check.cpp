@@ -16,6 +16,7 @@ struct InspectedAccount {
   std::string hospital;
   privacy::NoteTags tags;
   privacy::AccountStanding standing;
+  bool is_capped = false;
 };
 
 Result<InspectedAccount> inspect_account(const FederationConfig& config, std::size_t index) {
@@ -25,7 +26,8 @@ Result<InspectedAccount> inspect_account(const FederationConfig& config, std::si
   HIPPOCRYPT_TRY(auto chosen, choose_participants(config, index, notes));
   place.identity = std::move(chosen.identity);
   HIPPOCRYPT_TRY(auto standing, privacy::HospitalAccount::standing(place));
-  return InspectedAccount{place.hospital, std::move(place.identity.tags), std::move(standing)};
+  return InspectedAccount{place.hospital, std::move(place.identity.tags), std::move(standing),
+                          chosen.beyond_cap > 0};
 }
 
 /// Returns the accounts of the home and the other hospitals of the run that have some of its notes.
@@ -51,7 +53,7 @@ Result<std::vector<AccountCheck>> inspect_accounts(const FederationConfig& confi
     all.push_back(std::move(account));
   }
   for (const InspectedAccount& own : all) {
-    checks.push_back({own.hospital, own.standing.is_new, own.standing.others, {}});
+    checks.push_back({own.hospital, own.standing.is_new, own.standing.others, {}, own.is_capped});
     if (!own.standing.is_new || config.privacy.is_first_use) continue;
     const auto names = overlapping_accounts(own, all);
     if (!names.empty())

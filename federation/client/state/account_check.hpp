@@ -18,6 +18,7 @@ struct AccountCheck {
   bool is_new = false;
   std::vector<std::string> others;  ///< the names of the other accounts in the ledger home
   std::string refusal;              ///< why it may not begin; empty if it may
+  bool is_capped = false;           ///< privacy.patients leaves some of its patients out
 };
 
 /// Returns what check_accounts would, but with every overlap in `refusal` instead of an error.

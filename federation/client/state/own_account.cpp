@@ -17,7 +17,7 @@ Result<privacy::AccountPlace> account_place(const FederationConfig& config, std:
   place.is_home_chosen = is_ledger_home_chosen(configured);
   place.is_first_use = config.privacy.is_first_use;
   place.hospital = hospital.name;
-  place.notes = std::filesystem::absolute(hospital.notes);
+  if (!hospital.notes.empty()) place.notes = std::filesystem::absolute(hospital.notes);
   if (run_folder.empty()) return place;
   place.head = ledger_head_of(run_folder, hospital.name);
   place.other_heads =
@@ -25,11 +25,11 @@ Result<privacy::AccountPlace> account_place(const FederationConfig& config, std:
   return place;
 }
 
-Result<bool> begins_account(const FederationConfig& config, std::size_t index, bool is_first_use) {
+Result<bool> begins_account(const FederationConfig& config, std::size_t index) {
   if (config.privacy.ledger == LedgerPlace::run) return false;
   HIPPOCRYPT_TRY(const auto place, account_place(config, index));
   if (privacy::HospitalAccount::is_known(place)) return false;
-  if (is_first_use) return true;
+  if (config.privacy.is_first_use) return true;
   return Error{Errc::invalid_config,
                fmt::format("{} has no privacy account in {}, and nothing next to its notes says "
                            "that it ever had one; if these patients were never trained on, state "

@@ -19,8 +19,8 @@ Result<privacy::AccountPlace> account_place(const FederationConfig& config, std:
 
 /// Whether the hospital's account begins with this run. One whose account is lost looks the same,
 /// so the user must say which it is. Errors: invalid_config (nothing is known of an account, and
-/// `is_first_use` is not set).
-Result<bool> begins_account(const FederationConfig& config, std::size_t index, bool is_first_use);
+/// config.privacy.is_first_use is not set).
+Result<bool> begins_account(const FederationConfig& config, std::size_t index);
 
 /// The newest run in a hospital's folder of runs, if it was charged and has not finished.
 std::optional<std::string> unfinished_run(const std::filesystem::path& runs,

@@ -25,9 +25,10 @@ Result<double> overflow_of(const privacy::DpSgdParams& params, double probabilit
   return Error{
       Errc::invalid_config,
       fmt::format(
-          "lots are too large for their tiles: units would be dropped often enough "
-          "to add {:.2g} to delta = {:g}; set privacy.patients to a round number, from which "
-          "the room follows, or raise encryption.train_tiles or training.accumulate, or "
+          "batches are too large for a step's token capacity: patients or notes would be dropped "
+          "often enough "
+          "to add {:.2g} to delta = {:g}; set privacy.patients to a round number, from which the "
+          "capacity is derived, or raise encryption.train_tiles or training.accumulate, or "
           "lower privacy.sampling_rate or training.max_patient_tokens",
           privacy::overflow_delta(probability, steps), params.delta)};
 }
@@ -91,7 +92,7 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
                  dealt != nullptr ? Result<notes::NoteFile>{*dealt} : notes_of(config, index));
   HIPPOCRYPT_TRY(auto chosen, choose_participants(config, index, notes));
   HIPPOCRYPT_TRY(auto data,
-                 make_hospital_data(std::move(notes), config.hospitals[index].notes.string(), codec,
+                 make_hospital_data(std::move(notes), config.hospitals[index].notes_name(), codec,
                                     config.training, config.privacy.unit, model_config->max_context,
                                     eval_capacity(config.encryption)));
   data.report.patients_beyond = chosen.beyond_cap;

@@ -1,0 +1,94 @@
+#include "app/api/resolve_config.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "app/config/document.hpp"
+#include "app/config/load_config.hpp"
+#include "app/config/site_config.hpp"
+#include "app/config/suggest.hpp"
+#include "base/guarded_call.hpp"
+#include "federation/common/ledger_place.hpp"
+#include "notes/supplied_notes.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+Error refused_source(const std::string& hospital, const std::string& why) {
+  return Error{Errc::invalid_config,
+               fmt::format("the note source for '{}' cannot be used: {}", shown(hospital), why)};
+}
+
+/// Checks all sources before any is read. `local` are the hospitals that may have one.
+Status check_note_sources(const NoteSources& sources, const std::vector<std::string>& local,
+                          const federation::PrivacyConfig& privacy) {
+  for (const auto& [name, source] : sources) {
+    if (!source) return refused_source(name, "it is a null pointer");
+    if (std::find(local.begin(), local.end(), name) == local.end()) {
+      return refused_source(
+          name, local.empty() ? "the configuration has no [[hospital]] section"
+                              : "no such hospital trains here; use " + word_list(local, "or"));
+    }
+    if (privacy.ledger == federation::LedgerPlace::run) continue;
+    if (federation::is_ledger_home_chosen(privacy.ledger_home)) continue;
+    return refused_source(
+        name,
+        "it has no file that could be marked with its privacy account, so another user or "
+        "container would start these patients at epsilon 0; set privacy.ledger_home or "
+        "HIPPOCRYPT_HOME to a permanent folder");
+  }
+  return {};
+}
+
+Status attach_note_sources(const NoteSources& sources, federation::FederationConfig& config) {
+  for (federation::HospitalConfig& hospital : config.hospitals) {
+    const auto found = sources.find(hospital.name);
+    if (found == sources.end()) continue;
+    hospital.notes.clear();
+    hospital.note_fields = {};
+    const std::string name = hospital.notes_name();
+    HIPPOCRYPT_TRY(auto supplied, guarded_call(name, [&] { return found->second->read(); }));
+    HIPPOCRYPT_TRY(auto file, notes::read_supplied_notes(std::move(supplied), name));
+    hospital.supplied_notes = std::make_shared<const notes::NoteFile>(std::move(file));
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<std::string> hospitals_of(const NoteSources& sources) {
+  std::vector<std::string> names;
+  names.reserve(sources.size());
+  for (const auto& entry : sources) names.push_back(entry.first);
+  return names;
+}
+
+Result<federation::FederationConfig> resolve_config(const Config& config,
+                                                    const NoteSources& sources) {
+  HIPPOCRYPT_TRY(const Document document, Document::load(config.file(), config.overrides()));
+  if (!sources.empty()) {
+    // A mistyped name is reported as such, and not as the notes that its hospital then lacks.
+    HIPPOCRYPT_TRY(const auto lenient, read_config(document, {.all_notes = true}));
+    std::vector<std::string> local;
+    for (const auto& hospital : lenient.hospitals) {
+      if (hospital.deal.pool.empty()) local.push_back(hospital.name);
+    }
+    HIPPOCRYPT_TRY_VOID(check_note_sources(sources, local, lenient.privacy));
+  }
+  HIPPOCRYPT_TRY(auto resolved, read_config(document, {.notes_of = hospitals_of(sources)}));
+  HIPPOCRYPT_TRY_VOID(attach_note_sources(sources, resolved));
+  return resolved;
+}
+
+Result<ResolvedSite> resolve_site(const Config& config, const NoteSources& sources) {
+  ResolvedSite resolved;
+  HIPPOCRYPT_TRY(resolved.site, load_site_of(federation::PartyRole::hospital, config.file(),
+                                             config.overrides(), hospitals_of(sources)));
+  HIPPOCRYPT_TRY(resolved.config, load_federation_of(resolved.site));
+  HIPPOCRYPT_TRY_VOID(check_note_sources(sources, {resolved.site.name}, resolved.config.privacy));
+  HIPPOCRYPT_TRY_VOID(attach_note_sources(sources, resolved.config));
+  return resolved;
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,39 @@
+#pragma once
+// From the public Config and note sources to the checked configuration that the engine runs.
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "federation/common/federation_config.hpp"
+#include "federation/common/site_config.hpp"
+#include "hippocrypt/config.hpp"
+#include "hippocrypt/note_source.hpp"
+
+namespace hippocrypt::app {
+
+/// By hospital, as in RunOptions.
+using NoteSources = std::map<std::string, std::shared_ptr<hippocrypt::NoteSource>>;
+
+/// Returns the names of the hospitals that have a source.
+std::vector<std::string> hospitals_of(const NoteSources& sources);
+
+/// Loads and checks a run's file, then reads every source once and attaches its notes as
+/// HospitalConfig::supplied_notes, where notes_of() finds them. Errors: those of load_config, of
+/// the sources and of read_notes; invalid_config (a source for no hospital of the file; a ledger
+/// home that is not named).
+Result<federation::FederationConfig> resolve_config(const Config& config,
+                                                    const NoteSources& sources = {});
+
+/// A hospital of a real federation.
+struct ResolvedSite {
+  federation::SiteFile site;
+  federation::FederationConfig config;
+};
+
+/// Does the same for a hospital's site file. Errors also: those of load_site_of and
+/// load_federation_of.
+Result<ResolvedSite> resolve_site(const Config& config, const NoteSources& sources = {});
+
+}  // namespace hippocrypt::app
