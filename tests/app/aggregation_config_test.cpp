@@ -1,5 +1,6 @@
 // Which strategies go with what, what may be asked of secure aggregation, and what the error says.
 
+#include "federation/common/settings/tables.hpp"
 #include "tests/app/config_fixture.hpp"
 
 namespace hippocrypt::app {
@@ -127,6 +128,20 @@ TEST_F(ConfigTest, SumsThatCouldOverflowAreRefused) {
   expect_error(load(heavy), {"value_bits = 24 and weights that sum to 1002 need 34 bits",
                              "set value_bits to at most 22 or make the weights smaller"});
   EXPECT_TRUE(load("weight = 1000\n" + three_with("value_bits = 22\n")).has_value());
+}
+
+TEST_F(ConfigTest, TheLargestValueBitsThatTheTableStatesIsAccepted) {
+  federation::SecAggConfig secagg;
+  std::int64_t largest = 0;
+  for (const auto& row : settings_of(secagg)) {
+    if (std::string_view{row.key} != "value_bits") continue;
+    largest = std::get<federation::settings::Whole>(row.field).rule.high;
+  }
+  const auto with = [&](std::int64_t bits) {
+    return load(three_with(fmt::format("value_bits = {}\n", bits)));
+  };
+  EXPECT_EQ(succeeded(with(largest)).secagg.value_bits, 30U);
+  expect_error(with(largest + 1), {"must be a whole number from 8 to 30"});
 }
 
 TEST_F(ConfigTest, ThresholdsThatDoNotHoldAreRefused) {
