@@ -55,10 +55,10 @@ TEST(ParticipantsTest, WarnsOfLotsThatDoNotFit) {
   config.privacy.expected_lot = 12;
   EXPECT_THAT(training_warnings(config, {}, 600, 512), IsEmpty());
   EXPECT_THAT(training_warnings(config, {}, 34, 512),
-              ElementsAre(HasSubstr("lots of 0.68 patients on average")));
+              ElementsAre(HasSubstr("batches of 0.68 patients on average")));
   config.privacy.expected_lot = 60;
   EXPECT_THAT(training_warnings(config, {}, 600, 512),
-              ElementsAre(HasSubstr("privacy.expected_lot is 60")));
+              ElementsAre(HasSubstr("privacy.expected_lot (the expected batch size) is 60")));
 }
 
 TEST(ParticipantsTest, WarnsOfADeltaThatGivesPatientsAway) {
