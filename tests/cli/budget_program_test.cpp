@@ -108,7 +108,7 @@ TEST_F(BudgetProgramTest, AMissingLedgerIsNotARefund) {
 
 TEST_F(BudgetProgramTest, AHospitalWithTooSmallABudgetSitsOutAndHasSpentNothing) {
   const Outcome outcome = succeeded(simulate({"--set", "hospital.oncology.budget=0.01", "--json"}));
-  EXPECT_EQ(lines_with(outcome.err, {"  oncology", "sits out: round "}), 2U) << outcome.err;
+  EXPECT_EQ(lines_with(outcome.err, {"  oncology", "skips the round: round "}), 2U) << outcome.err;
   EXPECT_TRUE(contains(outcome.err, "the budget is 0.01")) << outcome.err;
   EXPECT_EQ(lines_with(outcome.err, {"2 contributed, 1 absent"}), 2U) << outcome.err;
   const json result = json::parse(outcome.out);
