@@ -38,11 +38,19 @@ nlohmann::ordered_json to_json(const AuditReport::Membership& membership) {
           {"true_positives", std::move(low)}};
 }
 
+/// Returns a check's name for people. JSON keeps the released names, which call a batch a lot.
+std::string shown_check_name(std::string name) {
+  if (name == "lot size variance") return "batch size variance";
+  if (name.ends_with(" lots")) name.replace(name.size() - 4, 4, "batches");
+  return name;
+}
+
 std::string check_table(const AuditReport& report) {
   TextTable table{{{"hospital"}, {"check"}, {"result"}, {"p", Align::right}, {"figures"}}};
   for (const AuditedCheck& check : report.checks) {
     const double p = check.result.p_value;
-    table.add_row({check.hospitals, check.result.name, check.passed() ? "PASS" : "FAIL",
+    table.add_row({check.hospitals, shown_check_name(check.result.name),
+                   check.passed() ? "PASS" : "FAIL",
                    p >= 1 ? std::string{"-"} : fmt::format("{:.2g}", p), check.result.finding});
   }
   return table.str();

@@ -163,7 +163,7 @@ Result<std::vector<ObservedStep>> observe_steps(const SiteAuditOptions& options,
                                                 const std::function<void()>& on_step) {
   const auto& config = options.config;
   if (!config.encryption.uses_server()) {
-    return Error{Errc::unsupported, "a plain oracle sends nothing to a server"};
+    return Error{Errc::unsupported, "a local backend sends nothing to a server"};
   }
   HIPPOCRYPT_TRY(auto opened, open(options));
   model::Model& model = opened.bundle.model;

@@ -29,9 +29,9 @@ CheckResult check_size_variance(const std::vector<std::vector<std::size_t>>& lot
   const double freedom = 2 * count * variance * variance / (fourth - variance * variance);
   const double p = spread > 0 ? two_sided_chi_square(sum / (count * variance) * freedom, freedom)
                               : two_sided_normal(z);
-  return {
-      "lot size variance", p,
-      fmt::format("{:.4g} where {:.4g} is claimed, {} lots", sum / count, variance, lots.size())};
+  return {"lot size variance", p,
+          fmt::format("{:.4g} where {:.4g} is claimed, {} batches", sum / count, variance,
+                      lots.size())};
 }
 
 CheckResult check_units(const std::vector<std::uint64_t>& included, std::uint64_t lots, double q) {
@@ -44,8 +44,8 @@ CheckResult check_units(const std::vector<std::uint64_t>& included, std::uint64_
     who = unit;
   }
   return {"unit rates", std::min(1.0, smallest * static_cast<double>(included.size())),
-          fmt::format("the oddest of {} units was in {} of {} lots", included.size(), included[who],
-                      lots)};
+          fmt::format("the most extreme of {} units was in {} of {} batches", included.size(),
+                      included[who], lots)};
 }
 
 /// Of `trials` chances with probability q^2 each; neighbouring ones share a factor.

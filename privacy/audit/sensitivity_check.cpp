@@ -55,9 +55,9 @@ std::vector<Case> cases_of(const Claim& claim, SeededSequence& sequence) {
   const Gradient one = of_norm(1), zeros(gradient_size);
   const std::vector<Gradient> few{of_norm(0.3), of_norm(5), of_norm(1)};
   std::vector<Case> cases{
-      {"in an empty lot", {}, one},
-      {"of norm 100 C in an empty lot", {}, of_norm(100)},
-      {"of zeros in an empty lot", {}, zeros},
+      {"in an empty batch", {}, one},
+      {"of norm 100 C in an empty batch", {}, of_norm(100)},
+      {"of zeros in an empty batch", {}, zeros},
       {"of zeros beside one", {one}, zeros},
       {"of zeros beside 20 equal ones", std::vector<Gradient>(20, one), zeros},
       {"opposite to the only one", {one}, negated(one)},
@@ -65,7 +65,7 @@ std::vector<Case> cases_of(const Claim& claim, SeededSequence& sequence) {
       {"equal to 20", std::vector<Gradient>(20, one), one},
       {"of norm 1e6 C", few, of_norm(1e6)},
       {"with NaN", few, with_one(std::nanf(""))},
-      {"with NaN in an empty lot", {}, with_one(std::nanf(""))},
+      {"with NaN in an empty batch", {}, with_one(std::nanf(""))},
       {"with infinity", few, with_one(std::numeric_limits<float>::infinity())},
       {"with the largest float", few, with_one(largest)},
       {"of largest floats", few, Gradient(gradient_size, largest)},
@@ -74,7 +74,7 @@ std::vector<Case> cases_of(const Claim& claim, SeededSequence& sequence) {
       {"beside NaN", {with_one(std::nanf("")), one}, of_norm(2)},
   };
   for (std::size_t i = 0; i < random_lots; ++i) {
-    Case random{"of a random lot", {}, {}};
+    Case random{"of a random batch", {}, {}};
     const std::uint64_t others = sequence.below(12);
     for (std::uint64_t k = 0; k < others; ++k) {
       random.lot.push_back(of_norm(std::pow(10.0, 4 * sequence.uniform() - 2)));
@@ -109,11 +109,10 @@ Result<CheckResult> check_sensitivity(const NoiselessStep& step, const Claim& cl
     largest = norm;
     worst = test.name;
   }
-  return CheckResult{
-      "sensitivity", largest <= claim.clip * (1 + sum_tolerance) ? 1.0 : 0.0,
-      fmt::format("one unit moves the sum by at most {:.6g} where {:.6g} is claimed; "
-                  "{} pairs of lots, worst: a gradient {}",
-                  largest, claim.clip, cases.size(), worst)};
+  return CheckResult{"sensitivity", largest <= claim.clip * (1 + sum_tolerance) ? 1.0 : 0.0,
+                     fmt::format("one unit moves the sum by at most {:.6g} where {:.6g} is "
+                                 "claimed; {} pairs of batches, worst: a gradient {}",
+                                 largest, claim.clip, cases.size(), worst)};
 }
 
 Result<CheckResult> check_any_pair(const ClippedValues& clipped, double claimed, std::size_t size,

@@ -52,8 +52,8 @@ CheckResult check_timing(std::span<const ObservedStep> steps, SeededSequence& se
   const auto [fastest, slowest] = std::minmax_element(times.begin(), times.end());
   return {"server timing",
           static_cast<double>(as_large + 1) / static_cast<double>(permutations + 1),
-          fmt::format("rank correlation of time and lot {:+.3f}; {} steps of {:.4f} to {:.4f} s, "
-                      "lots of {:.0f} to {:.0f}",
+          fmt::format("rank correlation of time and batch size {:+.3f}; {} steps of {:.4f} to "
+                      "{:.4f} s, batches of {:.0f} to {:.0f}",
                       seen, steps.size(), *fastest, *slowest,
                       *std::min_element(lots.begin(), lots.end()),
                       *std::max_element(lots.begin(), lots.end()))};

@@ -38,7 +38,7 @@ TEST_F(AuditProgramTest, ARightRunPasses) {
   EXPECT_EQ(report["membership"].size(), 3U);
   ASSERT_EQ(report["skipped"].size(), 2U);
   EXPECT_TRUE(contains(report["skipped"][0], "without privacy.constant_time")) << report["skipped"];
-  EXPECT_TRUE(contains(report["skipped"][1], "a plain oracle sends nothing")) << report["skipped"];
+  EXPECT_TRUE(contains(report["skipped"][1], "a local backend sends nothing")) << report["skipped"];
 }
 
 TEST_F(AuditProgramTest, SaysThatItCannotConfirm) {

@@ -89,7 +89,7 @@ class ConstantTimeTest(ProgramTest):
     def test_audit_times_rounds_or_says_that_their_time_is_not_covered(self) -> None:
         self.simulate()
         self.assertNotIn("round time", self.audit())
-        self.assertIn("without privacy.constant_time the time of a round follows its batches", self.skipped)
+        self.assertIn("without privacy.constant_time the duration of a round depends on its batch sizes", self.skipped)
         self.assertTrue(self.audit("--config", "study.toml", *CONSTANT)["round time"]["passed"])
 
     def test_audit_takes_real_steps_and_charges_no_account(self) -> None:
