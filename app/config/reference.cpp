@@ -4,6 +4,8 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
+
 #include "app/config/suggest.hpp"
 
 namespace hippocrypt::app {
@@ -15,6 +17,29 @@ std::string replace_matches(std::string text, const char* pattern, const char* r
 }
 
 using namespace federation::settings;
+
+constexpr std::string_view basic_settings[] = {"run.rounds",
+                                               "run.steps_per_round",
+                                               "model.path",
+                                               "adapter.rank",
+                                               "adapter.blocks",
+                                               "training.learning_rate",
+                                               "training.max_note_tokens",
+                                               "privacy.epsilon",
+                                               "privacy.patients",
+                                               "privacy.clip",
+                                               "privacy.sampling_rate",
+                                               "privacy.delta",
+                                               "privacy.budget",
+                                               "encryption.oracle",
+                                               "hospital.name",
+                                               "hospital.notes"};
+
+/// Returns `markdown`, whose links start in docs/, for a page in docs/reference/.
+std::string for_reference_page(const std::string& markdown) {
+  const std::string from_above = replace_matches(markdown, R"(\]\(([^#)]))", "](../\\1");
+  return replace_matches(from_above, R"(\]\(\.\./reference/)", "](");
+}
 
 std::string code_list(std::vector<std::string> words, std::string_view last) {
   for (std::string& word : words) word = '`' + word + '`';
@@ -55,6 +80,11 @@ struct AllowedText {
 
 }  // namespace
 
+bool SectionReference::is_basic(const Row& row) const {
+  return !is_of_site &&
+         std::count(std::begin(basic_settings), std::end(basic_settings), name + '.' + row.key) > 0;
+}
+
 Reference::Reference() {
   config_.dp_forward.emplace();
   config_.hospitals.resize(1);
@@ -67,26 +97,28 @@ Reference::Reference() {
       {"adapter", false, "", settings_of(config_.adapter)},
       {"training", false, "", settings_of(config_.training)},
       {"privacy", false,
-       "[privacy.md](explanation/privacy.md) explains what these settings promise.",
+       "[privacy.md](explanation/privacy.md) explains the privacy guarantee that these settings "
+       "give.",
        settings_of(config_.privacy)},
       {"privacy.dp_forward", false,
-       "If this section is present, the model works on clipped and noisy embeddings\n"
+       "If this section is present, the model is trained on clipped, noisy embeddings "
+       "(DP-Forward)\n"
        "([privacy.md](explanation/privacy.md#noisy-embeddings)).",
        settings_of(*config_.dp_forward)},
       {"encryption", false, "", settings_of(config_.encryption)},
       {"server", false, "", settings_of(config_.server)},
       {"federation", false,
-       "When rounds begin, whom they wait for and when they are repeated.\n"
-       "[federation.md](how-to/federation.md#rounds) has the rules.",
+       "When rounds begin, which hospitals they wait for and when they are repeated.\n"
+       "[rounds.md](explanation/rounds.md) has the rules.",
        settings_of(config_.rounds)},
       {"secagg", false,
-       "Secure aggregation: the aggregator learns the sum of the hospitals' updates and no single "
-       "one\n([federation.md](how-to/federation.md#secure-aggregation)).",
+       "Secure aggregation: the aggregator learns only the sum of the hospitals' updates\n"
+       "([rounds.md](explanation/rounds.md#secure-aggregation)).",
        settings_of(config_.secagg)},
       {"aggregation", false,
-       "What the aggregator makes of a round's updates. [strategies.md](reference/strategies.md) "
-       "describes "
-       "the\nstrategies. A key that the chosen strategy does not use is an error.",
+       "How the aggregator combines a round's updates. [strategies.md](reference/strategies.md) "
+       "describes the\n"
+       "strategies. A key that the chosen strategy does not use is an error.",
        settings_of(config_.aggregation)},
       {"simulation", false, "", settings_of(config_.simulation)},
       {"hospital", true, "One section for each hospital, at most 10,000 in all.",
@@ -108,6 +140,7 @@ Reference::Reference() {
        settings_of(model)},
       {"limits", false, "For servers.", settings_of(site_.server.limits)},
   };
+  for (SectionReference& section : site_file_) section.is_of_site = true;
 }
 
 std::string allowed_text(const Field& field) { return std::visit(AllowedText{}, field); }
@@ -139,11 +172,12 @@ std::string markdown_of(const std::vector<SectionReference>& sections, const std
     if (*section.about != '\0') text += fmt::format("{}\n\n", section.about);
     text += "| key | default | values | meaning |\n|---|---|---|---|\n";
     for (const Row& row : section.rows) {
-      text += fmt::format("| `{}` | {} | {} | {} |\n", row.key, default_text(row),
+      text += fmt::format("| `{}`{} | {} | {} | {} |\n", row.key,
+                          section.is_basic(row) ? " **(basic)**" : "", default_text(row),
                           allowed_text(row.field), row.help);
     }
   }
-  return text;
+  return for_reference_page(text);
 }
 
 }  // namespace hippocrypt::app

@@ -14,9 +14,12 @@ struct SectionReference {
   bool is_list;       ///< [[hospital]], not [hospital]
   const char* about;  ///< Markdown, may be empty
   federation::SettingRows rows;
+  bool is_of_site = false;  ///< in a party's own file
 
   /// "[privacy]" or "[[hospital]]".
   std::string heading() const { return is_list ? "[[" + name + "]]" : '[' + name + ']'; }
+  /// Returns whether `row` is one of the few settings that most training runs choose.
+  bool is_basic(const federation::settings::Row& row) const;
 };
 
 /// All sections, with every setting at its default.

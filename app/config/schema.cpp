@@ -76,8 +76,16 @@ ordered_json schema_of(const std::vector<SectionReference>& sections) {
       ordered_json& property = table["properties"][row.key];
       property = std::visit(FieldSchema{}, row.field);
       property["description"] =
-          plain_text(std::string{row.help} + "; default: " + default_text(row));
+          plain_text((section.is_basic(row) ? "Basic setting: " : "") + std::string{row.help} +
+                     "; default: " + default_text(row));
+      if (section.is_basic(row)) property["x-basic"] = true;
       if (row.is_required() && row.meaning != nullptr) table["required"].push_back(row.key);
+    }
+    if (section.name == "encryption") {
+      ordered_json alias = table["properties"]["oracle"];
+      alias.erase("x-basic");
+      alias["description"] = "the compute backend; an alias of oracle";
+      table["properties"]["backend"] = std::move(alias);
     }
     const std::size_t dot = section.name.find('.');  // a section within another
     ordered_json& parent =

@@ -162,8 +162,8 @@ Status decode(const CipherFlags& flags) {
 /// As set_work, and adds the flags that every part has.
 CipherFlags& set_cipher_work(CLI::App& part, Status (*work)(const CipherFlags&), int& exit_code) {
   auto& flags = set_work(part, work, exit_code);
-  add_defaulted(part, "--tokenizer", flags.tokenizer, "tokenizer.json");
-  add_required(part, "--key", flags.key, "The key file");
+  add_defaulted(part, "--tokenizer", flags.tokenizer, "Tokenizer file (tokenizer.json)");
+  add_required(part, "--key", flags.key, "File that holds the secret substitution table");
   return flags;
 }
 
@@ -171,30 +171,33 @@ CipherFlags& set_cipher_work(CLI::App& part, Status (*work)(const CipherFlags&),
 
 void add_cipher(CLI::App& app, int& exit_code) {
   CLI::App& command =
-      add_group(app, "cipher",
-                "Substitute token ids under a key (obfuscation only, see 'attack token-cipher')");
-  CLI::App& keygen = *command.add_subcommand("keygen", "Make a key file");
+      add_group(app, "cipher", "Obfuscate notes by substituting token IDs (not encryption)");
+  CLI::App& keygen = *command.add_subcommand("keygen", "Create a key file");
   auto& of_keygen = set_cipher_work(keygen, make_key, exit_code);
-  add_choice(keygen, "--variant", of_keygen.variant, "permutation or homophonic",
+  add_choice(keygen, "--variant", of_keygen.variant,
+             "One substitute per token ID (permutation) or several (homophonic)",
              {"permutation", "homophonic"});
   add_defaulted(keygen, "--substitutes", of_keygen.substitutes,
-                "Cipher ids for each id on average, in the homophonic variant")
+                "Mean number of substitutes per token ID in the homophonic variant")
       ->check(CLI::Range(std::size_t{1}, std::size_t{16}));
   keygen.add_option("--frequencies", of_keygen.frequencies,
-                    "Note files that show how often each token occurs; repeatable");
+                    "Note files from which token frequencies are counted; repeatable");
 
-  CLI::App& encoding = *command.add_subcommand("encode", "Write notes as substituted ids");
+  CLI::App& encoding = *command.add_subcommand("encode", "Convert notes to substituted token IDs");
   auto& of_encoding = set_cipher_work(encoding, encode, exit_code);
-  add_required(encoding, "--notes", of_encoding.notes, "The note file");
-  add_required(encoding, "--out", of_encoding.out, "The file to write");
+  add_required(encoding, "--notes", of_encoding.notes, "Note file to encode");
+  add_required(encoding, "-o,--output,--out", of_encoding.out,
+               "File to write the substituted token IDs to");
 
-  CLI::App& decoding = *command.add_subcommand("decode", "Write substituted ids as notes");
+  CLI::App& decoding =
+      *command.add_subcommand("decode", "Convert substituted token IDs back to notes");
   auto& of_decoding = set_cipher_work(decoding, decode, exit_code);
-  add_required(decoding, "--in", of_decoding.in, "What encode wrote");
-  add_required(decoding, "--out", of_decoding.out, "The note file to write");
+  add_required(decoding, "--in", of_decoding.in, "File that `cipher encode` wrote");
+  add_required(decoding, "-o,--output,--out", of_decoding.out, "Note file to write");
 
   command.footer(
-      "Example:\n"
+      "`hippocrypt attack token-cipher` shows how easily this obfuscation is broken.\n"
+      "Examples:\n"
       "  hippocrypt cipher keygen --key cipher.key\n"
       "  hippocrypt cipher encode --key cipher.key --notes notes.jsonl --out ids.jsonl");
 }

@@ -14,18 +14,44 @@
 namespace hippocrypt::cli {
 namespace {
 
-using AddCommand = void (*)(CLI::App& app, int& exit_code);
-constexpr AddCommand commands[] = {add_demo,      add_console,   add_init,
-                                   add_simulate,  add_compare,   add_budget,
-                                   add_notes,     add_synth,     add_train_tokenizer,
-                                   add_pretrain,  add_model,     add_adapter,
-                                   add_merge,     add_generate,  add_eval,
-                                   add_extract,   add_train,     add_cipher,
-                                   add_attack,    add_embed,     add_deidentify,
-                                   add_audit,     add_ledger,    add_plan,
-                                   add_runs,      add_stop,      add_report,
-                                   add_provision, add_preflight, add_join,
-                                   add_config,    add_completion};
+/// Registers a command under a heading of `hippocrypt --help`, which keeps the table's order.
+struct Command {
+  const char* group;
+  void (*add)(CLI::App& app, int& exit_code);
+};
+
+constexpr Command commands[] = {{"Start", add_demo},           {"Start", add_init},
+                                {"Start", add_console},        {"Start", add_config},
+                                {"Start", add_help},           {"Start", add_completion},
+                                {"Train", add_plan},           {"Train", add_simulate},
+                                {"Train", add_train},          {"Train", add_compare},
+                                {"Federation", add_provision}, {"Federation", add_preflight},
+                                {"Federation", add_join},      {"Runs", add_runs},
+                                {"Runs", add_report},          {"Runs", add_stop},
+                                {"Privacy", add_budget},       {"Privacy", add_ledger},
+                                {"Privacy", add_audit},        {"Data", add_notes},
+                                {"Data", add_synth},           {"Data", add_deidentify},
+                                {"Models", add_model},         {"Models", add_generate},
+                                {"Models", add_extract},       {"Models", add_eval},
+                                {"Models", add_adapter},       {"Models", add_merge},
+                                {"Research", add_pretrain},    {"Research", add_train_tokenizer},
+                                {"Research", add_embed},       {"Research", add_cipher},
+                                {"Research", add_attack}};
+
+constexpr const char* program_description =
+    "Federated fine-tuning of language models on clinical notes. Each hospital trains a LoRA "
+    "adapter with DP-SGD and records the epsilon that it spends in a ledger. An aggregator sums "
+    "the updates of each round. The frozen base model runs locally, or on a blind server, which "
+    "computes on encrypted activations that it cannot read.";
+
+constexpr const char* program_footer =
+    "Exit codes: 0 success, 1 failure, 2 invalid command line or configuration, 3 privacy budget "
+    "exhausted, 4 damaged ledger or file, 130 interrupted.\n"
+    "Examples:\n"
+    "  hippocrypt demo                       # a short tour\n"
+    "  hippocrypt simulate three_hospitals   # a federated training run on synthetic notes\n"
+    "  hippocrypt init                       # a configuration for your own notes\n"
+    "  hippocrypt help simulate              # the options of a command";
 
 /// Lets the inputs of all commands name what ships with the program.
 void accept_shipped(CLI::App& app) {
@@ -41,32 +67,23 @@ void accept_shipped(CLI::App& app) {
   for (CLI::App* command : app.get_subcommands({})) accept_shipped(*command);
 }
 
-// The command that was being parsed, for a hint that fits.
-std::string name_of(const CLI::App& app) {
-  for (const CLI::App* chosen : app.get_subcommands()) return "hippocrypt " + chosen->get_name();
-  return "hippocrypt";
-}
-
 }  // namespace
 
 int run_command(int argc, const char* const* argv) {
   // A service: `systemctl reload` may come at once.
   if (argc > 1 && std::string_view{argv[1]} == "join") install_reload_handler();
   prepare_process();
-  CLI::App app{
-      "Hospitals fine-tune a language model together. The model's server sees only ciphertexts, "
-      "the aggregator only sums, and every hospital keeps its notes, keys and privacy ledger."};
-  app.name("hippocrypt");
+  CLI::App app{program_description, "hippocrypt"};
   app.set_version_flag("--version", [] { return version_text(); });
-  app.footer(
-      "Help on a command: hippocrypt COMMAND --help\n"
-      "Exit codes: 0 done, 1 failed, 2 wrong command line or configuration, 3 privacy budget\n"
-      "spent, 4 damaged ledger or file, 130 interrupted.");
   app.require_subcommand(1);
   int exit_code = exit_ok;
-  for (const AddCommand add : commands) add(app, exit_code);
+  for (const Command& command : commands) {
+    command.add(app, exit_code);
+    app.get_subcommands({}).back()->group(command.group);
+  }
+  app.footer(program_footer);  // last, because a new command inherits its parent's footer
   accept_shipped(app);
-  return run_program(app, argc, argv, exit_code, name_of);
+  return run_program(app, argc, argv, exit_code);
 }
 
 }  // namespace hippocrypt::cli

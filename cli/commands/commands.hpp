@@ -1,7 +1,7 @@
 #pragma once
 // The program's commands. Each function adds one subcommand with its flags, help and examples; when
 // that command was chosen, parsing runs it and `exit_code` says how it ended. To add a command,
-// declare it here and name it in command_table.cpp.
+// declare it here and give it a group in command_table.cpp.
 
 #include "cli/support/flags.hpp"
 
@@ -42,6 +42,8 @@ void add_eval_extraction(CLI::App& eval, int& exit_code);
 void add_extract(CLI::App& app, int& exit_code);
 /// Continues a prompt.
 void add_generate(CLI::App& app, int& exit_code);
+/// Prints the help of a command.
+void add_help(CLI::App& app, int& exit_code);
 /// Takes part in a real federation as a hospital.
 void add_join(CLI::App& app, int& exit_code);
 /// Verifies, shows and exports privacy ledgers.

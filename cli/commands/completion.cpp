@@ -7,6 +7,7 @@
 
 #include "app/common/shipped_files.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/support/help.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -17,26 +18,19 @@ void add_words(const CLI::App& command, std::string& words) {
       for (const Example& example : *examples) words += ' ' + example.name;
     }
   }
-  for (const CLI::Option* option : command.get_options()) {
+  for (const CLI::Option* option : all_options_of(command)) {
     for (const std::string& name : option->get_lnames()) words += " --" + name;
   }
-  for (const CLI::App* part : command.get_subcommands({})) {
-    if (!part->get_name().empty()) {
-      words += ' ' + part->get_name();
-    } else {
-      add_words(*part, words);  // a group of options
-    }
-  }
+  const CLI::App& parent = command.get_name() == "help" ? *command.get_parent() : command;
+  for (const CLI::App* part : subcommands_of(parent)) words += ' ' + part->get_name();
 }
 
 /// A line `[command]="words"` for the command and each one below it.
-void add_lines(const CLI::App& command, const std::string& path, std::string& lines) {
+void add_lines(const CLI::App& command, std::string& lines) {
   std::string words;
   add_words(command, words);
-  lines += "  [\"" + path + "\"]=\"" + words.substr(1) + "\"\n";
-  for (const CLI::App* part : command.get_subcommands({})) {
-    if (!part->get_name().empty()) add_lines(*part, path + ' ' + part->get_name(), lines);
-  }
+  lines += "  [\"" + full_name(command) + "\"]=\"" + words.substr(1) + "\"\n";
+  for (const CLI::App* part : subcommands_of(command)) add_lines(*part, lines);
 }
 
 /// Offers files where nothing else fits.
@@ -57,14 +51,15 @@ complete -o default -F _hippocrypt hippocrypt
 
 void add_completion(CLI::App& app, int& /*exit_code*/) {
   CLI::App& command =
-      *app.add_subcommand("completion", "Print the completion of commands and flags for a shell");
+      *app.add_subcommand("completion", "Print a tab-completion script for the shell");
   const auto shell = std::make_shared<std::string>();
-  add_required(command, "shell", *shell, "bash (zsh reads it too, after bashcompinit)")
+  add_required(command, "shell", *shell,
+               "Shell to complete for; zsh reads the script too, after bashcompinit")
       ->check(CLI::IsMember({"bash"}));
   command.footer("Example:\n  source <(hippocrypt completion bash)");
   command.callback([&app, shell] {  // the option writes to `shell`
     std::string lines;
-    add_lines(app, app.get_name(), lines);
+    add_lines(app, lines);
     std::cout << "declare -A _hippocrypt_words=(\n" << lines << ')' << bash_function;
   });
 }

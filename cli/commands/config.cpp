@@ -7,6 +7,7 @@
 
 #include "app/common/shipped_files.hpp"
 #include "app/common/text_table.hpp"
+#include "app/common/text_wrap.hpp"
 #include "app/config/reference.hpp"
 #include "app/config/schema.hpp"
 #include "app/config/suggest.hpp"
@@ -30,30 +31,37 @@ struct ConfigFlags {
 struct FoundSetting {
   const SectionReference* section;
   const federation::settings::Row* row;
-  bool is_of_site;
 
   std::string name() const { return section->name + '.' + row->key; }
-  const char* file() const { return is_of_site ? "a party's own file" : "the federation's file"; }
+  bool is_basic() const { return section->is_basic(*row); }
+  const char* file() const {
+    return section->is_of_site ? "a party's own file" : "the federation's file";
+  }
 };
 
 std::vector<FoundSetting> all_settings(const Reference& reference) {
   std::vector<FoundSetting> all;
   for (const bool is_of_site : {false, true}) {
     for (const auto& section : is_of_site ? reference.site_file() : reference.federation_file()) {
-      for (const auto& row : section.rows) all.push_back({&section, &row, is_of_site});
+      for (const auto& row : section.rows) all.push_back({&section, &row});
     }
   }
   return all;
 }
 
-/// Those of a section, else those whose full or short name it is. Errors: invalid_config (none).
+/// Those of a section, else those whose full or short name it is; the basic ones for no name.
+/// Errors: invalid_config (none).
 Result<std::vector<FoundSetting>> find_settings(const Reference& reference,
                                                 const std::string& name) {
+  if (name == "backend" || name == "encryption.backend") {
+    return find_settings(reference, "encryption.oracle");
+  }
   const std::vector<FoundSetting> all = all_settings(reference);
   std::vector<FoundSetting> of_section, of_name;
   std::vector<std::string> known;
   for (const FoundSetting& setting : all) {
-    if (setting.section->name == name) of_section.push_back(setting);
+    if (name.empty() ? setting.is_basic() : setting.section->name == name)
+      of_section.push_back(setting);
     if (setting.name() == name || setting.row->key == name) of_name.push_back(setting);
     known.insert(known.end(), {setting.section->name, setting.name(), setting.row->key});
   }
@@ -68,22 +76,26 @@ Result<std::vector<FoundSetting>> find_settings(const Reference& reference,
 
 ordered_json to_json(const FoundSetting& setting) {
   return {{"key", setting.name()},
-          {"file", setting.is_of_site ? "site" : "federation"},
+          {"file", setting.section->is_of_site ? "site" : "federation"},
           {"default", plain_text(default_text(*setting.row))},
           {"values", plain_text(allowed_text(setting.row->field))},
+          {"basic", setting.is_basic()},
           {"decides_result", setting.row->use != Use::other},
           {"meaning", plain_text(setting.row->help)}};
 }
 
 std::string in_full(const FoundSetting& setting) {
-  std::string text =
-      fmt::format("{}, in {}\n  {}\n  values:  {}\n  default: {}\n", setting.name(), setting.file(),
-                  plain_text(setting.row->help), plain_text(allowed_text(setting.row->field)),
-                  plain_text(default_text(*setting.row)));
-  if (setting.row->use != Use::other) {
-    text +=
-        "  It decides a run's result: all parties need the same value, and a resumed run the one "
-        "it began with.\n";
+  const auto& row = *setting.row;
+  std::string text = fmt::format("{}, in {}\n", setting.name(), setting.file()) +
+                     wrap_text(plain_text(row.help), "  ") +
+                     wrap_text(plain_text(allowed_text(row.field)), "  values:  ") +
+                     wrap_text(plain_text(default_text(row)), "  default: ");
+  if (setting.is_basic()) text += "  This is a basic setting: most training runs choose it.\n";
+  if (row.use != Use::other) {
+    text += wrap_text(
+        "It affects a run's result: all parties need the same value, and a resumed run keeps the "
+        "one it began with.",
+        "  ");
   }
   return text;
 }
@@ -93,10 +105,12 @@ std::string in_short(const std::vector<FoundSetting>& settings) {
   std::string text;
   for (auto next = settings.begin(); next != settings.end();) {
     const auto& first = *next;
-    TextTable table{{{"key"}, {"default"}, {"meaning"}}};
-    for (; next != settings.end() && next->is_of_site == first.is_of_site; ++next) {
+    TextTable table{{{"key"}, {"default"}, {"level"}, {"meaning"}}};
+    for (; next != settings.end() && next->section->is_of_site == first.section->is_of_site;
+         ++next) {
       const std::string meaning = plain_text(next->row->help);
       table.add_row({next->name(), plain_text(default_text(*next->row)),
+                     next->is_basic() ? "basic" : "advanced",
                      meaning.substr(0, meaning.find(". "))});
     }
     text += fmt::format("{}in {}:\n{}", text.empty() ? "" : "\n", first.file(), table.str());
@@ -115,6 +129,7 @@ Status explain(const ConfigFlags& flags) {
     for (const FoundSetting& setting : settings) std::cout << in_full(setting);
   } else {
     std::cout << in_short(settings);
+    if (flags.key.empty()) std::cout << "`hippocrypt config reference` lists all settings.\n";
   }
   return {};
 }
@@ -149,26 +164,33 @@ Status print_example(const ConfigFlags& flags) {
 }  // namespace
 
 void add_config(CLI::App& app, int& exit_code) {
-  CLI::App& command = add_group(app, "config", "Explain the settings of configuration files");
+  CLI::App& command =
+      add_group(app, "config", "Explain settings, and print example configurations");
   const auto flags = std::make_shared<ConfigFlags>();
   const auto add = [&](const char* name, const char* help, Status (*action)(const ConfigFlags&)) {
     CLI::App* task = command.add_subcommand(name, help);
     task->callback([flags, action, &exit_code] { exit_code = conclude(action(*flags)); });
     return task;
   };
-  CLI::App* one = add("explain", "Say what a setting means, or list those of a section", explain);
-  add_required(*one, "key", flags->key, "privacy.delta, delta or privacy");
+  CLI::App* one = add(
+      "explain", "Explain a setting, or list the basic settings or those of a section", explain);
+  one->add_option("key", flags->key,
+                  "A setting (privacy.delta or delta) or a section (privacy); default: list the "
+                  "basic settings");
   one->add_flag("--json", flags->json, "Print JSON");
-  constexpr const char* site = "Of a party's own file (site.toml), not of the federation's";
+  constexpr const char* site =
+      "Describe a party's own file (site.toml) instead of the federation's configuration";
   add("reference", "Print all settings as Markdown tables", print_reference)
       ->add_flag("--site", flags->site, site);
-  add("schema", "Print a JSON Schema, with which editors complete and check a file", print_schema)
+  add("schema", "Print a JSON Schema for completion and validation in editors", print_schema)
       ->add_flag("--site", flags->site, site);
-  add("example", "Print a configuration that ships with the program, to start from, or list all",
-      print_example)
-      ->add_option("name", flags->example, "Such as three_hospitals; default: list them");
+  add("example", "Print an example configuration, or list the examples", print_example)
+      ->add_option("name", flags->example,
+                   "Name of the example, such as three_hospitals; default: list them");
   command.footer(
-      "Examples:\n  hippocrypt config explain privacy.delta\n"
+      "Examples:\n"
+      "  hippocrypt config explain               # the basic settings\n"
+      "  hippocrypt config explain privacy.delta\n"
       "  hippocrypt config example three_hospitals >study.toml\n"
       "  hippocrypt config schema >federation.schema.json");
 }

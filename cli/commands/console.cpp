@@ -28,7 +28,7 @@ Result<std::string> password_in(const std::string& file) {
   constexpr std::size_t fewest = 8;
   if (password.size() >= fewest) return password;
   return Error{Errc::invalid_config,
-               file + ": the password in its first line is too short; take at least 8 characters"};
+               file + ": the password in its first line is too short; use at least 8 characters"};
 }
 
 Status serve(const ConsoleFlags& flags) {
@@ -49,8 +49,8 @@ Status serve(const ConsoleFlags& flags) {
   ::pthread_sigmask(SIG_BLOCK, &ends, nullptr);  // of all threads, for they come later
   HIPPOCRYPT_TRY(const auto console, Console::start(options));
   std::cout << "console: " << console->link() << std::endl;
-  std::cerr << "open the link in a browser on this machine; Ctrl-C ends the console, and trainings "
-               "go on\n";
+  std::cerr << "open the link in a browser on this machine; Ctrl-C ends the console, and training "
+               "runs continue\n";
   int signal = 0;
   ::sigwait(&ends, &signal);
   return {};
@@ -60,31 +60,33 @@ Status serve(const ConsoleFlags& flags) {
 
 void add_console(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand(
-      "console",
-      "Train, watch and try models in a browser: a page that only this machine can open");
+      "console", "Start, monitor and try out training runs in a local web page");
   auto& flags = set_work<ConsoleFlags>(command, serve, exit_code);
-  add_defaulted(command, "--runs", flags.runs, "Where run folders are");
-  command.add_option("--port", flags.options.port, "Default: 8470, or any free one; 0: any");
+  add_defaulted(command, "--runs", flags.runs, "Folder that holds the runs");
+  command.add_option("--port", flags.options.port,
+                     "Port to listen on; 0 picks a free port; default: 8470 if it is free");
   command.add_flag("--control", flags.options.may_control,
-                   "Also stop this machine's part in a run that others take part in");
+                   "Allow the page to stop this machine's part in a real federation");
   add_defaulted(command, "--address", flags.options.address,
                 "Address of this machine to listen on");
-  auto* certificate = command.add_option("--certificate", flags.certificate,
-                                         "For other machines: PEM file of a certificate");
-  auto* key = command.add_option("--key", flags.key, "PEM file of its private key");
+  auto* certificate =
+      command.add_option("--certificate", flags.certificate,
+                         "TLS certificate (PEM), needed for access from other machines");
+  auto* key = command.add_option("--key", flags.key, "Private key of the TLS certificate (PEM)");
   certificate->needs(key);
   key->needs(certificate);
-  command.add_option("--password-file", flags.password_file,
-                     "File with the password that is asked for, in place of the link's token");
+  command.add_option(
+      "--password-file", flags.password_file,
+      "File that holds a login password, which replaces the token in the printed link");
   add_repeatable(command, "--allow", flags.options.allowed,
-                 "Another folder of notes or models that the password, or an uploaded "
-                 "configuration, may read; repeatable")
+                 "Additional folder of notes or models that password users and uploaded "
+                 "configurations may read; repeatable")
       ->check(CLI::ExistingDirectory);
   command.footer(
-      "It works in the current folder: configurations are written here, uploads go to notes/, "
-      "runs\n"
-      "to runs/.\n"
-      "Example:\n  hippocrypt console");
+      "The console writes configurations to the current folder, uploads to notes/ and runs to "
+      "runs/.\n"
+      "Example:\n"
+      "  hippocrypt console");
 }
 
 }  // namespace hippocrypt::cli

@@ -37,20 +37,20 @@ struct InitFlags {
   PartyFlags party;
 };
 
-constexpr Question base_model_question{
-    "--model",
-    "Model: a folder, a GGUF file, a Hugging Face name or ollama:NAME (data/model is a small one "
-    "to try)"};
+constexpr Question base_model_question{"--model",
+                                       "Base model: a folder, a GGUF file, a Hugging Face name or "
+                                       "ollama:NAME (data/model is a small one to try)"};
 constexpr Question notes_question{
     "--notes", "Notes of a hospital: a CSV or JSON file, or a folder of texts (empty: no more)"};
 constexpr Question text_question{"--text",
                                  "Which field holds the text? (empty: take another file)"};
-constexpr Question patient_question{
-    "--patient", "Which field holds the patient's id? (empty: take another file)"};
+constexpr Question patient_question{"--patient",
+                                    "Which field holds the patient ID? (empty: take another file)"};
 constexpr Question epsilon_question{
-    "--epsilon", "Epsilon that the training may cost a patient (1 is strict, 8 usual)"};
+    "--epsilon",
+    "Privacy budget (epsilon) for the whole run; lower is more private (1 is strict, 8 is usual)"};
 constexpr Question patients_question{
-    "--patients", "A round number of patients that no hospital exceeds, such as 500"};
+    "--patients", "Public upper bound on the patients per hospital, as a round number such as 500"};
 
 /// Asks until there is a model where the answer says.
 Result<std::string> ask_for_model() {
@@ -71,8 +71,8 @@ Status check_source(const NotesSource& source) {
   if (file.report.format == notes::NoteFormat::folder) {
     return Error{Errc::unsupported,
                  source.path +
-                     ": nothing says which patient a text is about; put the texts of each "
-                     "patient into a sub-folder with the patient's number as its name"};
+                     ": the texts are not assigned to patients; put the texts of each patient into "
+                     "a sub-folder named after the patient ID"};
   }
   return Error{
       Errc::invalid_config,
@@ -203,34 +203,54 @@ std::string rounds_line(const InitFlags& flags) {
   return flags.rounds.empty() ? "" : fmt::format("rounds = {}\n", toml_number(flags.rounds));
 }
 
+bool is_without_noise(const InitFlags& flags) {
+  const std::string word = CLI::detail::to_lower(flags.epsilon);
+  return word == "inf" || word == "+inf" || word == "infinity";
+}
+
+std::string epsilon_line(const InitFlags& flags) {
+  if (is_without_noise(flags))
+    return "noise_multiplier = 0  # a baseline without any privacy guarantee";
+  return fmt::format(
+      "epsilon = {}  # privacy budget of the whole run; the noise is derived from it",
+      toml_number(flags.epsilon));
+}
+
 std::string file_text(const InitFlags& flags, const std::vector<NotesSource>& hospitals,
                       const std::vector<HospitalName>& names) {
   const std::filesystem::path output{flags.output};
   const auto folder = output.has_parent_path() ? output.parent_path() : std::filesystem::path{"."};
   std::string text = fmt::format(
-      "# `hippocrypt plan {0}` shows what else follows from these settings and what the training\n"
-      "# costs; `hippocrypt config explain KEY` explains a setting.\n\n"
-      "[run]\nname = {1}\n{5}\n"
-      "[model]\npath = {2}\n\n"
+      "# `hippocrypt plan {0}` shows the settings derived from these and the cost of the\n"
+      "# training run; `hippocrypt config explain KEY` explains a setting.\n\n"
+      "[run]\n"
+      "name = {1}\n"
+      "{5}\n"
+      "[model]\n"
+      "path = {2}\n\n"
       "[privacy]\n"
-      "epsilon = {3}  # what the whole training may cost a patient; the noise follows from it\n"
-      "patients = {4}  # public; no hospital trains on more\n",
+      "{3}\n"
+      "patients = {4}  # public upper bound on the patients per hospital\n",
       output.filename().string(), toml_text(plain_name_of(output.stem().string())),
-      toml_text(model_from_folder(flags.model, folder)), toml_number(flags.epsilon),
+      toml_text(model_from_folder(flags.model, folder)), epsilon_line(flags),
       toml_number(flags.patients), rounds_line(flags));
   if (flags.is_practice) {
-    text += "ledger = \"run\"  # the notes are nobody's, so no account is charged\n";
+    text += "ledger = \"run\"  # the notes are synthetic, so no privacy account is charged\n";
   }
-  const bool is_set =
-      std::any_of(flags.settings.begin(), flags.settings.end(),
-                  [](const auto& setting) { return setting.starts_with("encryption.oracle"); });
-  if (!is_set) {
-    text += fmt::format("\n[encryption]\noracle = {}\n", toml_text(flags.oracle));
+  if (setting_of(flags, "encryption.oracle").empty() &&
+      setting_of(flags, "encryption.backend").empty()) {
+    text += fmt::format(
+        "\n"
+        "[encryption]\n"
+        "oracle = {}  # the compute backend\n",
+        toml_text(flags.oracle));
   }
   if (hospitals.size() == 2) {
     text +=
-        "\n[secagg]\n"
-        "enabled = false  # it needs three hospitals; the aggregator sees the update of each\n";
+        "\n"
+        "[secagg]\n"
+        "enabled = false  # secure aggregation needs three hospitals; the aggregator sees each "
+        "update\n";
   }
   for (std::size_t i = 0; i < hospitals.size(); ++i) {
     text += hospital_section(names[i], hospitals[i], folder);
@@ -254,6 +274,13 @@ Status init(InitFlags flags) {
   HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags));
   HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));
   HIPPOCRYPT_TRY_VOID(ask_for_rest(flags));
+  if (is_without_noise(flags) && !flags.is_practice &&
+      setting_of(flags, "privacy.ledger") != "run") {
+    return Error{Errc::invalid_config,
+                 "epsilon inf trains without noise (privacy.noise_multiplier = 0), which would "
+                 "exhaust the patients' privacy account for good; give a finite epsilon, or add "
+                 "--practice if the notes are synthetic"};
+  }
   HIPPOCRYPT_TRY_VOID(
       write_file_atomically(flags.output, as_bytes(file_text(flags, hospitals, names))));
   const auto config = load_config(flags.output, {});
@@ -303,53 +330,59 @@ Status init_role(const CLI::App& command, const InitFlags& flags) {
 }
 
 void add_party_flags(CLI::App& command, PartyFlags& flags) {
-  auto* const role = command.add_option("--role", flags.role,
-                                        "Write a party's own file: hospital, server or aggregator");
+  auto* const role = command.add_option(
+      "--role", flags.role, "Write the site file of one party of a real federation instead");
   role->check(CLI::IsMember({"hospital", "server", "aggregator"}));
-  command.add_option("--name", flags.name, "With --role: its name, as in its certificate")
+  command.add_option("--name", flags.name, "Name of the party, as in its certificate")->needs(role);
+  add_defaulted(command, "--federation", flags.federation,
+                "The federation's configuration file, which all parties share")
       ->needs(role);
-  add_defaulted(command, "--federation", flags.federation, "With --role: the federation's file")
-      ->needs(role);
-  command.add_option("--aggregator", flags.aggregator, "Of a hospital: HOST or HOST:PORT")
+  command
+      .add_option("--aggregator", flags.aggregator,
+                  "Address at which this hospital reaches the aggregator")
       ->needs(role);
   add_repeatable(command, "--server", flags.servers,
-                 "Of a hospital: HOST or HOST:PORT of a blind server; repeatable")
+                 "Address at which this hospital reaches a blind server; repeatable")
       ->needs(role);
 }
 
 }  // namespace
 
 void add_init(CLI::App& app, int& exit_code) {
-  CLI::App& command = *app.add_subcommand("init", "Write a configuration from a few answers");
+  CLI::App& command =
+      *app.add_subcommand("init", "Create the configuration file of a training run");
   const auto flags = std::make_shared<InitFlags>();
-  add_defaulted(command, "-o,--output", flags->output, "The file to write");
+  add_defaulted(command, "-o,--output,--out", flags->output, "Configuration file to write");
   command.add_option("--model", flags->model,
-                     "A folder, a GGUF file, a Hugging Face name or ollama:NAME");
-  command.add_option("--notes", flags->notes, "The notes of each hospital: files or folders");
+                     "Base model: a folder, a GGUF file, a Hugging Face name or ollama:NAME");
+  command.add_option("--notes", flags->notes,
+                     "Clinical notes to train on: one file or folder for each hospital");
   command.add_option(
       "--hospital", flags->hospitals,
       "Name of the hospital and of its privacy account; once for each source of notes, "
       "in their order");
-  command.add_option("--text", flags->fields.text, "The field or column with the text");
+  command.add_option("--text", flags->fields.text, "Column that holds the text of a note");
   command.add_option("--patient", flags->fields.patient, "Column that holds the patient ID");
-  command.add_option("--epsilon", flags->epsilon, "What the training may cost a patient");
-  command.add_option("--patients", flags->patients,
-                     "A round number of patients that no hospital exceeds");
-  command.add_option("--rounds", flags->rounds, "How long to train; default: 10");
-  add_defaulted(command, "--oracle", flags->oracle,
-                "Who multiplies: encrypted (a blind server), plain-int8 (this machine), or auto "
-                "(the faster)");
+  command.add_option("--epsilon", flags->epsilon,
+                     "Privacy budget (epsilon) for the whole run; lower is more private. With "
+                     "--practice, inf trains a baseline without noise");
+  command.add_option(
+      "--patients", flags->patients,
+      "Public upper bound on the patients per hospital; give a round number, not the true count");
+  command.add_option("--rounds", flags->rounds, "Number of training rounds; default: 10");
+  add_defaulted(command, "--backend,--oracle", flags->oracle,
+                "Compute backend for the frozen base model: plain-int8 (local), encrypted (a blind "
+                "server), or auto (the faster)");
   add_repeatable(command, "--set", flags->settings,
                  "Another setting for the file, such as training.learning_rate=1e-4; repeatable");
   command.add_flag("--practice", flags->is_practice,
-                   "The notes are invented: charge no account of real patients");
+                   "Declare the notes synthetic, so that no hospital's privacy account is charged");
   add_party_flags(command, flags->party);
   command.footer(
-      "It asks for what the flags leave open. With --role it writes the file of one party of a "
-      "real\n"
-      "federation instead: site.toml, server.toml or aggregator.toml.\n"
+      "Asks for whatever the flags leave open. With --role it writes site.toml, server.toml or "
+      "aggregator.toml.\n"
       "Examples:\n"
-      "  hippocrypt init --model data/model --notes export.csv --hospital st-anna --epsilon 8 "
+      "  hippocrypt init --model data/model --notes a.csv --hospital st-anna --epsilon 8 "
       "--patients 500\n"
       "  hippocrypt init --role hospital --name st-anna --aggregator sums.example.org");
   command.callback([flags, &command, &exit_code] {

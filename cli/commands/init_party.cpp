@@ -18,9 +18,9 @@ namespace {
 constexpr std::uint16_t usual_port = 443;
 
 constexpr Question name_question{"--name",
-                                 "Name of this party, as it will stand in its certificate"};
+                                 "Name of this party, as it will appear in its certificate"};
 constexpr Question aggregator_question{"--aggregator",
-                                       "Where the aggregator is reached: HOST or HOST:PORT"};
+                                       "Address of the aggregator: HOST or HOST:PORT"};
 
 /// HOST, HOST:PORT or [ADDRESS]:PORT. Errors: invalid_config.
 Result<net::Place> read_place(const std::string& text) {
@@ -29,7 +29,7 @@ Result<net::Place> read_place(const std::string& text) {
   const bool has_port = colon != std::string::npos && !is_bare_v6 && text.back() != ']';
   net::Place place = net::split_place(has_port ? text : text + ":" + std::to_string(usual_port));
   if (place.port > 0) return place;
-  return Error{Errc::invalid_config, "'" + text + "' is no place; write HOST or HOST:PORT"};
+  return Error{Errc::invalid_config, "'" + text + "' is not an address; write HOST or HOST:PORT"};
 }
 
 /// Where the party may write: beside its file, or as a service has it. With a '/' at the end.
@@ -47,7 +47,7 @@ std::string common_part(const PartyFlags& flags, const std::string& output) {
         toml_text(state_folder(output) + "runs"));
   }
   return fmt::format(
-      "# What this party alone decides. `hippocrypt preflight {0}` checks it, and\n"
+      "# This party's own settings. `hippocrypt preflight {0}` checks it, and\n"
       "# `hippocrypt config explain KEY` explains a setting.\n\n"
       "[site]\n"
       "role = \"{1}\"\n"

@@ -91,8 +91,10 @@ Status verify(const LedgerFlags& flags) {
                     {"rows", ledger->rows().size()},
                     {"head", head}});
     if (!flags.json) {
-      std::cout << fmt::format("{}: {} rows, each follows the one before\nhead {}\n", path.string(),
-                               ledger->rows().size(), head);
+      std::cout << fmt::format(
+          "{}: {} rows, hash chain intact\n"
+          "head {}\n",
+          path.string(), ledger->rows().size(), head);
     }
   }
   if (flags.json) print_json(std::cout, {{"ledgers", std::move(list)}});
@@ -195,11 +197,11 @@ CLI::App* add_action(CLI::App& app, const char* name, const char* help, LedgerAc
                      const std::shared_ptr<LedgerFlags>& flags, int& exit_code) {
   CLI::App* command = app.add_subcommand(name, help);
   add_required(*command, "target", flags->target,
-               "A ledger, a run (name or folder), notes that were trained on or their folder, "
-               "or a ledger home");
+               "A ledger file, a run (name or folder), notes that were trained on, or a folder of "
+               "privacy accounts");
   command->add_option("--home", flags->home,
-                      "The ledger home in which accounts of notes are looked up (default: "
-                      "$HIPPOCRYPT_HOME, or hippocrypt in the user's data folder)");
+                      "Folder of the privacy accounts; default: $HIPPOCRYPT_HOME, or hippocrypt in "
+                      "the user's data folder");
   command->callback([flags, action, &exit_code] { exit_code = conclude(action(*flags)); });
   return command;
 }
@@ -208,20 +210,22 @@ CLI::App* add_action(CLI::App& app, const char* name, const char* help, LedgerAc
 
 void add_ledger(CLI::App& app, int& exit_code) {
   CLI::App& command =
-      add_group(app, "ledger", "Verify, show or export the privacy ledgers of runs or notes");
+      add_group(app, "ledger", "Verify, show or export a ledger: the record of privacy spending");
   const auto flags = std::make_shared<LedgerFlags>();
-  CLI::App* check = add_action(command, "verify", "Check every row's hash and that none is missing",
-                               verify, flags, exit_code);
+  CLI::App* check =
+      add_action(command, "verify", "Check the ledger's hash chain for altered or missing rows",
+                 verify, flags, exit_code);
   check->add_flag("--json", flags->json, "Print JSON");
   CLI::App* table =
-      add_action(command, "show", "Print the rows, with one line for all lots of a round", show,
+      add_action(command, "show", "Print the ledger, with the batches of a round on one line", show,
                  flags, exit_code);
-  table->add_flag("--all", flags->all, "One line per row");
+  table->add_flag("--all", flags->all, "Print one line per batch instead of one per round");
   table->add_flag("--json", flags->json, "Print JSON, one object per row");
   CLI::App* rows = add_action(command, "export", "Write every row with its hashes as CSV or JSON",
                               export_rows, flags, exit_code);
-  add_choice(*rows, "--format", flags->format, "csv or json", {"csv", "json"});
-  rows->add_option("--out", flags->out, "Write to this file instead of standard output");
+  add_choice(*rows, "--format", flags->format, "Output format", {"csv", "json"});
+  rows->add_option("-o,--output,--out", flags->out,
+                   "Write to this file instead of standard output");
   command.footer(
       "Examples:\n  hippocrypt ledger verify three_hospitals\n"
       "  hippocrypt ledger show data/cardiology.jsonl\n"

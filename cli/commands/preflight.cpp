@@ -39,10 +39,11 @@ void add_preflight(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand(
       "preflight", "Check that a hospital, server or aggregator is ready for a run");
   auto& flags = set_work<PreflightFlags>(command, run_preflight, exit_code);
-  add_required(command, "site", flags.site, "The party's TOML file");
+  add_required(command, "site", flags.site,
+               "Site file (TOML) of the hospital, blind server or aggregator");
   add_repeatable(command, "--set", flags.overrides,
-                 "Override a setting of the file: key=value; repeatable");
-  command.add_flag("--offline", flags.offline, "Connect to nobody");
+                 "Override a setting of the site file; repeatable");
+  command.add_flag("--offline", flags.offline, "Skip the checks that need the network");
   command.add_flag("--json", flags.json, "Print the checks as JSON");
   command.footer(
       "Checks names, certificate, keys, model, memory, disk and the party's own port. A hospital "

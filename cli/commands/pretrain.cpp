@@ -151,42 +151,44 @@ Status pretrain(const PretrainFlags& flags) {
 }
 
 void add_shape_options(CLI::App& command, model::ModelLiteral& shape) {
-  add_defaulted(command, "--hidden", shape.hidden, "Width");
-  add_defaulted(command, "--blocks", shape.blocks, "Transformer blocks");
-  add_defaulted(command, "--heads", shape.heads, "Query heads");
-  add_defaulted(command, "--kv-heads", shape.kv_heads, "Key and value heads");
-  add_defaulted(command, "--ffn", shape.ffn, "Width of gate and up");
-  add_defaulted(command, "--context", shape.max_context, "Longest sequence, tokens");
+  add_defaulted(command, "--hidden", shape.hidden, "Hidden size");
+  add_defaulted(command, "--layers,--blocks", shape.blocks, "Number of transformer layers");
+  add_defaulted(command, "--heads", shape.heads, "Number of attention (query) heads");
+  add_defaulted(command, "--kv-heads", shape.kv_heads, "Number of key and value heads");
+  add_defaulted(command, "--ffn", shape.ffn, "Intermediate size of the feed-forward network");
+  add_defaulted(command, "--context", shape.max_context, "Maximum sequence length in tokens");
 }
 
 }  // namespace
 
 void add_pretrain(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand(
-      "pretrain", "Pretrain a small Llama in plaintext on notes without patients");
+      "pretrain", "Pretrain a small Llama model on public or synthetic notes, without DP");
   auto& flags = set_work<PretrainFlags>(command, pretrain, exit_code);
-  add_required(command, "--notes", flags.notes, "JSON Lines of notes; repeatable");
-  add_required(command, "--tokenizer", flags.tokenizer, "tokenizer.json");
-  add_required(command, "--out", flags.out, "Model folder to write");
+  add_required(command, "--notes", flags.notes, "Note file (JSON Lines); repeatable");
+  add_required(command, "--tokenizer", flags.tokenizer, "Tokenizer file (tokenizer.json)");
+  add_required(command, "-o,--output,--out", flags.out, "Model folder to write");
   add_shape_options(command, flags.shape);
   add_choice(command, "--loss", flags.loss,
-             "all: learn every token; completion: of prompts with completions only these",
+             "Tokens that count in the loss: all, or only the completions of prompts",
              {"all", "completion"});
   add_choice(command, "--attention", flags.attention,
-             "softmax, or gaussian: a Gaussian kernel, which other programs cannot run",
+             "Attention function; other software cannot run a model with the Gaussian kernel",
              {"softmax", "gaussian"});
   add_defaulted(command, "--rope-theta", flags.shape.rope_theta, "Base of the rotary embedding");
   command.add_flag("--copying-heads", flags.options.copying_heads,
-                   "Start with attention that copies, for tasks that repeat words of the prompt");
-  command.add_flag("--untied", flags.untied, "Give the output head weights of its own");
+                   "Initialize attention heads to copy, for tasks that repeat words of the prompt");
+  command.add_flag("--untied", flags.untied, "Do not tie the output head to the input embedding");
   auto& options = flags.options;
-  add_defaulted(command, "--epochs", options.epochs, "Passes over the notes");
-  command.add_option("--steps", options.steps, "Steps; replaces --epochs if above 0");
-  add_defaulted(command, "--batch-tokens", options.batch_tokens, "Tokens in a step");
+  add_defaulted(command, "--epochs", options.epochs, "Number of epochs");
+  command.add_option("--steps", options.steps,
+                     "Number of training steps; replaces --epochs if above 0");
+  add_defaulted(command, "--batch-tokens", options.batch_tokens, "Batch size in tokens");
   add_defaulted(command, "--learning-rate", options.learning_rate, "Peak learning rate");
   add_defaulted(command, "--threads", options.threads,
-                "Threads; their number does not change the result");
-  add_defaulted(command, "--seed", options.seed, "Seed of the weights and of the order of notes");
+                "Number of threads; it does not change the result");
+  add_defaulted(command, "--seed", options.seed,
+                "Random seed for the initial weights and the order of notes");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
       "Example:\n"

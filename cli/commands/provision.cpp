@@ -212,14 +212,14 @@ Status show(const ProvisionFlags& flags) {
 }
 
 void add_authority(CLI::App& command, ProvisionFlags& flags) {
-  add_required(command, "--authority", flags.authority, "The authority's folder");
+  add_required(command, "--authority", flags.authority, "Folder of the certificate authority");
 }
 
 }  // namespace
 
 void add_provision(CLI::App& app, int& exit_code) {
-  CLI::App& command = add_group(
-      app, "provision", "Make the certificates of a federation: init, request at each site, sign");
+  CLI::App& command =
+      add_group(app, "provision", "Create the TLS keys and certificates of a federation");
   const auto flags = std::make_shared<ProvisionFlags>();
   const auto add = [&](const char* name, const char* help,
                        Status (*action)(const ProvisionFlags&)) {
@@ -228,39 +228,44 @@ void add_provision(CLI::App& app, int& exit_code) {
     part->callback([flags, action, &exit_code] { exit_code = conclude(action(*flags)); });
     return part;
   };
-  CLI::App* part = add("init", "Make the federation's authority", init);
-  add_required(*part, "--federation", flags->federation, "The federation's name");
-  add_required(*part, "--days", flags->days, "Its lifetime in days: at least as long as the study");
-  add_required(*part, "out", flags->out, "The folder to create");
+  CLI::App* part = add("init", "Create the federation's certificate authority", init);
+  add_required(*part, "--federation", flags->federation, "Name of the federation");
+  add_required(*part, "--days", flags->days,
+               "Validity of the authority in days; at least as long as the study");
+  add_required(*part, "out,-o,--output,--out", flags->out, "Folder to create for the authority")
+      ->type_name("DIR");
 
   part =
-      add("request", "Make a site's keys, on its own machine, and the request for its certificate",
-          request);
-  add_required(*part, "--federation", flags->federation, "The federation's name");
-  add_required(*part, "--role", flags->role, "hospital, server or aggregator");
-  add_required(*part, "--name", flags->name, "The party's name");
-  add_repeatable(*part, "--dns", flags->hosts,
-                 "Host name or address at which hospitals reach it; repeatable, not for hospitals");
-  add_required(*part, "out", flags->out, "The folder for keys and request");
+      add("request", "Create a party's keys and certificate request, on its own machine", request);
+  add_required(*part, "--federation", flags->federation, "Name of the federation");
+  add_required(*part, "--role", flags->role, "Role of the party: hospital, server or aggregator");
+  add_required(*part, "--name", flags->name, "Name of the party");
+  add_repeatable(
+      *part, "--dns", flags->hosts,
+      "Host name or address at which hospitals reach this server or aggregator; repeatable");
+  add_required(*part, "out,-o,--output,--out", flags->out,
+               "Folder to write the keys and the request to")
+      ->type_name("DIR");
 
-  part = add("sign", "Sign a request, after comparing its fingerprint", sign);
+  part = add("sign", "Sign a certificate request; compare its fingerprint first", sign);
   add_authority(*part, *flags);
   part->add_option("--days", flags->days,
-                   "Its lifetime in days (default: as long as the authority)")
+                   "Validity of the certificate in days; default: as long as the authority")
       ->check(CLI::PositiveNumber);
-  part->add_option("--out", flags->out, "The certificate (default: NAME.crt beside the request)");
-  add_required(*part, "request", flags->target, "The request");
+  part->add_option("-o,--output,--out", flags->out,
+                   "Certificate file to write; default: NAME.crt beside the request");
+  add_required(*part, "request", flags->target, "Certificate request (NAME.csr)");
 
   part = add("revoke", "Put certificates on the revocation list", revoke);
   add_authority(*part, *flags);
-  add_required(*part, "whom", flags->whom,
+  add_required(*part, "party", flags->whom,
                "A party's name, a serial number or a certificate's file");
 
-  part = add("show", "Show what a file or folder holds, and until when it is valid", show);
+  part = add("show", "Show certificates or requests, and when they expire", show);
   add_required(*part, "target", flags->target,
                "A certificate, a request, an authority's folder, or a folder of certificates");
   command.footer(
-      "Example:\n"
+      "Examples:\n"
       "  hippocrypt provision init --federation study --days 400 authority\n"
       "  hippocrypt provision request --federation study --role hospital --name st-anna st-anna\n"
       "  hippocrypt provision sign --authority authority st-anna/st-anna.csr\n"

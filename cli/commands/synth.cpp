@@ -42,30 +42,32 @@ Status synth(const SynthFlags& flags) {
 }  // namespace
 
 void add_synth(CLI::App& app, int& exit_code) {
-  CLI::App& command = *app.add_subcommand("synth", "Write synthetic clinical notes (JSON Lines)");
+  CLI::App& command =
+      *app.add_subcommand("synth", "Generate synthetic clinical notes (JSON Lines)");
   auto& flags = set_work<SynthFlags>(command, synth, exit_code);
   notes::SynthOptions& options = flags.options;
-  add_defaulted(command, "--seed", options.seed, "The same seed gives the same bytes");
-  add_defaulted(command, "--patients", options.patients, "How many patients")
+  add_defaulted(command, "--seed", options.seed, "Random seed; the same seed gives the same file");
+  add_defaulted(command, "--patients", options.patients, "Number of patients")
       ->check(CLI::Range(std::size_t{1}, notes::max_synthetic_patients));
-  add_required(command, "--speciality", options.specialities,
-               "Repeatable; one of " + word_list(notes::speciality_names(), "or"));
+  add_required(
+      command, "--speciality", options.specialities,
+      "Medical speciality; repeatable; one of " + word_list(notes::speciality_names(), "or"));
   add_defaulted(command, "--heldout", options.heldout_share,
-                "Share of patients kept for evaluation")
+                "Fraction of patients held out for evaluation")
       ->check(CLI::Range(0.0, std::nextafter(1.0, 0.0)));
-  add_defaulted(command, "--prefix", options.id_prefix, "First part of every patient's id");
+  add_defaulted(command, "--prefix", options.id_prefix, "Prefix of every patient ID");
   add_choice(command, "--task", flags.task,
-             "text: notes to be continued; extraction: notes as prompts, with their facts as "
-             "JSON completions",
+             "Training task: plain text, or information extraction (notes as prompts, JSON as "
+             "completions)",
              {"text", "extraction"});
   command.add_option("--form", options.forms,
-                     "How the notes for extraction are written; repeatable; one of " +
-                         word_list(notes::form_names(), "or") + "; without it, any");
-  add_defaulted(command, "--invented", options.invented_share,
-                "Share of the notes for extraction whose terms are invented words, which teach a "
-                "model to copy")
+                     "Writing style of the notes for --task extraction; repeatable; one of " +
+                         word_list(notes::form_names(), "or") + "; default: all");
+  add_defaulted(
+      command, "--invented", options.invented_share,
+      "Fraction of extraction notes with made-up medical terms, which teach a model to copy")
       ->check(CLI::Range(0.0, 1.0));
-  add_required(command, "--out", flags.out, "The file to write");
+  add_required(command, "-o,--output,--out", flags.out, "Note file to write");
   command.add_flag("--json", flags.json, "Print the counts as JSON");
   command.footer(
       "Example:\n"

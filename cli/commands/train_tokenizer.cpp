@@ -51,19 +51,19 @@ Status train_tokenizer(const TokenizerFlags& flags) {
 
 void add_train_tokenizer(CLI::App& app, int& exit_code) {
   CLI::App& command =
-      *app.add_subcommand("train-tokenizer", "Learn a byte-pair tokenizer from notes");
+      *app.add_subcommand("train-tokenizer", "Train a byte-pair (BPE) tokenizer on notes");
   auto& flags = set_work<TokenizerFlags>(command, train_tokenizer, exit_code);
   add_required(command, "--notes", flags.notes, "Note file (JSON Lines); repeatable");
   add_defaulted(command, "--vocab", flags.vocab,
-                "How many tokens, including special tokens and bytes")
+                "Vocabulary size, including special tokens and bytes")
       ->check(CLI::Range(byte_values, model::max_vocab_size));
-  add_defaulted(command, "--special", flags.special, "Special token, ids from 0; repeatable");
-  add_required(command, "--out", flags.out, "The tokenizer.json to write");
+  add_defaulted(command, "--special", flags.special,
+                "Special token; IDs are assigned from 0; repeatable");
+  add_required(command, "-o,--output,--out", flags.out, "Tokenizer file (tokenizer.json) to write");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
-      "Held-out notes are left out. The vocabulary shows what was in the notes, without any "
-      "noise:\n"
-      "use it for public or synthetic notes only.\n"
+      "Held-out notes are left out. The vocabulary reveals words of the notes and has no privacy\n"
+      "guarantee: use public or synthetic notes only.\n"
       "Example:\n"
       "  hippocrypt train-tokenizer --notes a.jsonl --notes b.jsonl --vocab 2048 \\\n"
       "    --out model/tokenizer.json");

@@ -105,8 +105,8 @@ int run(int argc, const char* const* argv) {
   install_reload_handler();  // `systemctl reload` may come at once
   prepare_process();
   CLI::App app{
-      "The blind server of a federation: multiplies the hospitals' ciphertexts by the model's\n"
-      "weights and can read none of them."};
+      "The blind server of a federation: computes the frozen base model's matrix products on the "
+      "hospitals' encrypted activations, which it cannot read."};
   app.name("hippocrypt-server");
   app.set_version_flag("--version", [] { return version_text(); });
   app.footer(
@@ -115,17 +115,16 @@ int run(int argc, const char* const* argv) {
       "Example:\n  hippocrypt-server site.toml --metrics-port 9100");
   ServerFlags flags;
   int exit_code = exit_ok;
-  add_required(app, "site", flags.site, "This server's TOML file");
+  add_required(app, "site", flags.site, "Site file (TOML) of this server");
   add_repeatable(app, "--set", flags.overrides,
-                 "Override a setting of the file, such as listen.port=0; repeatable");
+                 "Override a setting of the site file, such as listen.port=0; repeatable");
   add_metrics_port(app, flags.metrics_port);
   flags.log.add_to(app);
   app.callback([&] {
     const Status status = serve(flags);
     exit_code = status ? exit_ok : log_error(flags.log.format(), status.error());
   });
-  return run_program(app, argc, argv, exit_code,
-                     [](const CLI::App&) { return std::string{"hippocrypt-server"}; });
+  return run_program(app, argc, argv, exit_code);
 }
 
 }  // namespace

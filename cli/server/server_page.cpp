@@ -22,10 +22,10 @@ std::string ServerPage::text(Clock::time_point now, std::uint64_t resident_bytes
   add("peers", "gauge", "Hospitals with a session.", c.peers.load());
   add("queue", "gauge", "Waiting requests.", c.queued.load());
   add("working", "gauge", "Requests being computed, or next.", c.working.load());
-  add("requests_total", "counter", "Requests taken, of all kinds.", c.requests.load());
+  add("requests_total", "counter", "Requests accepted, of all kinds.", c.requests.load());
   add("products_total", "counter", "Requests answered by a product.", c.products.load());
   add("refusals_total", "counter", "Requests answered by an error.", c.refusals.load());
-  add("dropped_total", "counter", "Requests whose hospital went away.", c.dropped.load());
+  add("dropped_total", "counter", "Requests whose hospital disconnected.", c.dropped.load());
   add("bytes_received_total", "counter", "Bytes of requests.", c.bytes_in.load());
   add("bytes_sent_total", "counter", "Bytes of replies.", c.bytes_out.load());
   add("products_per_second", "gauge", "Products per second over the last minute.",

@@ -27,13 +27,14 @@ void add_choice(CLI::App& command, const char* name, std::string& value, const c
 void add_metrics_port(CLI::App& command, std::optional<std::uint16_t>& port) {
   command.add_option(
       "--metrics-port", port,
-      "Serve metrics for Prometheus at http://127.0.0.1:PORT/metrics; 0: any free port");
+      "Serve metrics for Prometheus at http://127.0.0.1:PORT/metrics; 0 picks a free port");
 }
 
 void add_oracle(CLI::App& command, std::optional<std::string>& oracle) {
   command.add_option(
-      "--oracle", oracle,
-      "auto, plain-fp32, plain-int8, encrypted or encrypted-lwe, instead of the file's");
+      "--backend,--oracle", oracle,
+      "Compute backend for the frozen base model: plain-int8 or plain-fp32 (local), encrypted or "
+      "encrypted-lwe (a blind server), or auto (the faster); default: the configuration's");
 }
 
 std::vector<std::string> with_oracle(std::vector<std::string> overrides,

@@ -56,9 +56,9 @@ CLI::Option* add_repeatable(CLI::App& command, const char* name, std::vector<Val
 
 void add_metrics_port(CLI::App& command, std::optional<std::uint16_t>& port);
 
-/// --oracle, for commands that read a federation's file.
+/// --backend, for commands that read a federation's file.
 void add_oracle(CLI::App& command, std::optional<std::string>& oracle);
-/// The values of --set, and that of --oracle as one more.
+/// The values of --set, and that of --backend as one more.
 std::vector<std::string> with_oracle(std::vector<std::string> overrides,
                                      const std::optional<std::string>& oracle);
 

@@ -12,6 +12,7 @@
 #include <new>
 
 #include "base/allocation.hpp"
+#include "cli/support/help.hpp"
 #include "cli/support/output.hpp"
 
 namespace hippocrypt::cli {
@@ -60,21 +61,19 @@ void prepare_process() {
   std::signal(SIGPIPE, SIG_IGN);
 }
 
-int run_program(CLI::App& app, int argc, const char* const* argv, int& exit_code,
-                std::string (*help_of)(const CLI::App& app)) {
+int run_program(CLI::App& app, int argc, const char* const* argv, int& exit_code) {
   if (argc < 2) {
-    std::cout << app.help() << std::flush;
+    std::cout << help_text(app) << std::flush;
     return exit_usage;
   }
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
-    if (error.get_exit_code() == 0) {
-      app.exit(error);  // prints the help or the version
-    } else {
-      return report_error(std::cerr, {Errc::invalid_config, std::string{error.what()} + "; see " +
-                                                                help_of(app) + " --help"});
-    }
+    if (const auto mistake = usage_error(app, error)) return report_error(std::cerr, *mistake);
+    const CLI::App* command = &app;
+    while (!command->get_subcommands().empty()) command = command->get_subcommands().front();
+    const bool wants_version = error.get_name() == "CallForVersion";
+    std::cout << (wants_version ? std::string{error.what()} + '\n' : help_text(*command));
   } catch (const std::bad_alloc&) {
     return report_error(std::cerr, {Errc::limit_exceeded, no_memory_text()});
   } catch (const std::exception& exception) {

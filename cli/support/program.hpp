@@ -10,9 +10,8 @@ namespace hippocrypt::cli {
 void prepare_process();
 
 /// Parses the command line, which runs the callbacks of what was chosen; they set `exit_code`. A
-/// mistake is one error line that points to `help_of(app)` --help, and exit code 2; too little
-/// memory is one that says how much is needed.
-int run_program(CLI::App& app, int argc, const char* const* argv, int& exit_code,
-                std::string (*help_of)(const CLI::App& app));
+/// mistake is one error line that points to the command's help, and exit code 2; too little memory
+/// is one that says how much is needed.
+int run_program(CLI::App& app, int argc, const char* const* argv, int& exit_code);
 
 }  // namespace hippocrypt::cli

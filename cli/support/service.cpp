@@ -32,7 +32,7 @@ std::string json_line(const nlohmann::ordered_json& entry) {
 }  // namespace
 
 void LogFlag::add_to(CLI::App& app) {
-  app.add_option("--log-format", name_, "How lines of the log are written: text or json")
+  app.add_option("--log-format", name_, "Format of the log lines")
       ->check(CLI::IsMember({"text", "json"}));
 }
 

@@ -137,7 +137,7 @@ TEST_F(AccountProgramTest, WhoMayOnlyReadCanAudit) {
   make_read_only(home());
   const std::string here = shared_folder("auditor");
   const auto look = [&](const Words& words) { return succeeded(run_as_other(words, here)); };
-  EXPECT_TRUE(contains(look({"ledger", "verify", "home"}).out, "8 rows, each follows"));
+  EXPECT_TRUE(contains(look({"ledger", "verify", "home"}).out, "8 rows, hash chain intact"));
   EXPECT_EQ(lines_with(look({"budget", "out/tiny"}).out, {"cardiology  tiny"}), 4U);
   EXPECT_TRUE(contains(look({"budget", "out/tiny", "--statement"}).out, "ledger head"));
   const Outcome refused = run_as_other({"report", "out/tiny"}, here);
@@ -168,7 +168,8 @@ TEST_F(AccountProgramTest, ASnapshotOfAKilledRunShowsAllThatWasCharged) {
       run_as_other({"ledger", "verify", "snapshot/ledger.sqlite"}, shared_folder("auditor")));
   const auto rows = privacy::Ledger::open_to_read(ledger)->rows().size();
   EXPECT_GE(rows, 3U);
-  EXPECT_TRUE(contains(verified.out, std::to_string(rows) + " rows, each follows")) << verified.out;
+  EXPECT_TRUE(contains(verified.out, std::to_string(rows) + " rows, hash chain intact"))
+      << verified.out;
 
   // The same run in `runs`.
   const json listed = json::parse(run({"runs", "--runs", "out", "--json"}).out).at("runs").at(0);

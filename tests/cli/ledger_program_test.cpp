@@ -63,7 +63,7 @@ TEST_F(LedgerProgramTest, NamesTheDamagedRowAndLooksAtTheOtherLedgers) {
   change_ledger(ledger(), "UPDATE entries SET noise_multiplier = 9 WHERE id = 3");
   const Outcome changed = run({"ledger", "verify", "out/tiny"});
   expect_failure(changed, 4, {"row 3 of ledger.sqlite"});
-  EXPECT_EQ(lines_with(changed.out, {"4 rows, each follows"}), 2U) << changed.out;
+  EXPECT_EQ(lines_with(changed.out, {"4 rows, hash chain intact"}), 2U) << changed.out;
   const json document = json::parse(run({"ledger", "verify", "out/tiny", "--json"}).out);
   EXPECT_EQ(document.at("ledgers").at(0).at("is_sound"), false);
   EXPECT_EQ(document.at("ledgers").at(1).at("is_sound"), true);

@@ -53,7 +53,7 @@ TEST_F(ReleasedProgramTest, EveryRunAndLedgerOpens) {
   }
   EXPECT_EQ(lines_with(listed.out, {"damaged"}), 0U) << listed.out;
   const Outcome verified = succeeded(run({"ledger", "verify", "home"}));
-  EXPECT_EQ(lines_with(verified.out, {"each follows the one before"}), 3U) << verified.out;
+  EXPECT_EQ(lines_with(verified.out, {"hash chain intact"}), 3U) << verified.out;
   for (const std::string name : {"study", "solo", "killed"}) {
     const json record = json::parse(read_bytes(folder() / "runs" / name / "run.json"));
     EXPECT_GE(budget_of(name).at("epsilon").get<double>(),

@@ -1,0 +1,191 @@
+"""The help of every command, the suggestions for mistakes, and the names that releases offered."""
+
+import json
+import os
+import re
+import subprocess
+import unittest
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from program import MODEL, PROGRAM, SOURCE, ProgramTest
+
+GROUPS = ["Start", "Train", "Federation", "Runs", "Privacy", "Data", "Models", "Research"]
+OTHER_PROGRAMS = [PROGRAM.parent / "server/hippocrypt-server", PROGRAM.parent / "hippocrypt-aggregator"]
+OFFERED = SOURCE.parent / "shared/released/522d9b0/offered.txt"
+NOTES = SOURCE / "data/hospitals/st-anna.jsonl"
+# Words that readers would not search for, each with the one to write.
+REPLACED = {
+    r"who multiplies|oracles?": "compute backend", r"at home": "locally", r"lots?": "batch",
+    r"(an?|each|per|one) pass|passes of": "micro-batch", r"blocks?": "layer", r"(fast|slow) lines?": "network link",
+    r"round trips?": "latency", r"the promise": "the privacy guarantee",
+    r"trainings|a training(?=[,.;:]|$)": "training run",
+    r"follows? from": "is derived from", r"go(es)? on": "resumes", r"s[ia]ts? out": "skips the round",
+    r"facts (out )?of notes": "information extraction", r"nobody's|invented notes": "synthetic notes",
+}
+
+
+@cache
+def output_of(*command: str | Path) -> str:
+    return subprocess.run(command, check=True, capture_output=True, text=True).stdout
+
+
+def commands() -> list[str]:
+    """Returns every command and subcommand, as the completion lists them."""
+    return re.findall(r'^  \["hippocrypt ([^"]*)"\]', output_of(PROGRAM, "completion", "bash"), re.M)
+
+
+def helps() -> dict[str, str]:
+    return ({"hippocrypt": output_of(PROGRAM, "--help")}
+            | {command: output_of(PROGRAM, *command.split(), "--help") for command in commands()}
+            | {program.name: output_of(program, "--help") for program in OTHER_PROGRAMS})
+
+
+def flag_lists(text: str) -> list[list[str]]:
+    """Returns the names of each flag in a help."""
+    return [names.split(", ") for names in re.findall(r"^  (-[\w-]+(?:, -[\w-]+)*)", text, re.M)]
+
+
+def replaced_words(text: str) -> list[str]:
+    """Returns the replaced words in prose; flags, keys, code and link targets keep their released names."""
+    prose = " ".join(re.sub(r"`[^`]*`|\]\([^)]*\)|--[\w-]+|\w+(\.\w+)+", "_", text).split())
+    return [f"{found[0]!r}: write {better!r}" for words, better in REPLACED.items()
+            for found in re.finditer(rf"\b({words})\b", prose, re.I)]
+
+
+def settings_in(schema: dict[str, Any], prefix: str = "") -> Iterator[tuple[str, dict[str, Any]]]:
+    for key, rule in schema.get("items", schema).get("properties", {}).items():
+        yield prefix + key, rule
+        yield from settings_in(rule, f"{prefix}{key}.")
+
+
+class HelpTest(ProgramTest):
+    def test_every_command_is_in_one_group(self) -> None:
+        listing = helps()["hippocrypt"].split("Options:")[0]
+        self.assertEqual(re.findall(r"^(\w+):$", listing, re.M), GROUPS)
+        listed = re.findall(r"^  ([a-z-]+)  +\S", listing, re.M)
+        self.assertCountEqual(listed, [command for command in commands() if " " not in command])
+        self.assertGreater(len(listed), 32)
+
+    def test_every_help_is_readable(self) -> None:
+        for command, text in helps().items():
+            with self.subTest(command):
+                self.assertEqual([line for line in text.splitlines() if len(line) > 100], [])
+                self.assertNotRegex(text, r"\b(TEXT|U?INT|FLOAT|POSITIVE|REQUIRED)\b|Excludes:|Needs:")
+                self.assertEqual(replaced_words(text), [])
+
+    def test_values_defaults_and_choices_are_named(self) -> None:
+        for command, words in (("report", "Usage: hippocrypt report [OPTIONS] RUN\n"), ("simulate", "--resume RUN"),
+                               ("simulate", "--set KEY=VALUE..."), ("synth", "--out FILE"), ("merge", "--out DIR"),
+                               ("synth", "Number of patients (default: 100)"), ("synth", "to write (required)"),
+                               ("ledger export", "--format {csv,json}"), ("generate", "One of --prompt, "),
+                               ("init", "--federation FILE"), ("provision init", "--federation NAME"),
+                               ("eval perplexity", "--text FILE"), ("model smooth", "[OPTIONS] MODEL DIR\n")):
+            self.assertIn(words, helps()[command])
+
+    def test_old_flags_have_their_aliases(self) -> None:
+        aliases = [["--backend", "--oracle"], ["--from-adapter", "--continue"], ["-o", "--output", "--out"]]
+        for command, text in helps().items():
+            for names in flag_lists(text):
+                for group in aliases:
+                    if set(names) & set(group):
+                        self.assertEqual(names, group, command)
+        written = set()
+        for flag in aliases[2]:
+            self.succeed("synth", "--speciality", "cardiology", "--patients", "2", flag, f"notes{flag}")
+            written.add((self.folder / f"notes{flag}").read_bytes())
+        self.assertEqual(len(written), 1)
+
+    def test_help_is_also_a_command(self) -> None:
+        self.assertEqual(self.succeed("help"), helps()["hippocrypt"])
+        for command in ("simulate", "eval", "eval choice", "help"):
+            self.assertEqual(self.succeed("help", *command.split()), helps()[command])
+
+    def test_a_subcommand_shows_its_own_examples(self) -> None:
+        self.assertIn("  hippocrypt ledger verify three_hospitals\n", helps()["ledger verify"])
+        self.assertNotIn("ledger export", helps()["ledger verify"])
+
+    def test_mistakes_get_a_suggestion_and_exit_code_2(self) -> None:
+        for line, expected in {
+            "simlate three_hospitals": "unknown command 'simlate', did you mean 'simulate'? See hippocrypt --help",
+            "simlate --help": "did you mean 'simulate'?",
+            "sim runs": "did you mean 'simulate'?",
+            "perplexity": "did you mean 'eval perplexity'?",
+            "ledger verfy x": "unknown command 'verfy', did you mean 'verify'? See hippocrypt ledger --help",
+            "help ledger verfy": "did you mean 'verify'?",
+            "ledger": "add verify, show or export; see hippocrypt ledger --help",
+            "xyzzy": "unknown command 'xyzzy'; see hippocrypt --help",
+            "--verison": "unknown flag '--verison', did you mean '--version'?",
+            "synth --speciality cardiology --ouput=x": "unknown flag '--ouput', did you mean '--output'?",
+            "ledger show x --jsno": "did you mean '--json'? See hippocrypt ledger show --help",
+            "generate --promt x": "did you mean '--prompt'?",
+            "runs --xyzzy": "unknown flag '--xyzzy'; see hippocrypt runs --help",
+            "stop a b": "unexpected argument 'b'",
+        }.items():
+            with self.subTest(line):
+                process = self.start(*line.split())
+                output, errors = process.communicate()
+                self.assertEqual((process.returncode, output, errors.count("\n")), (2, "", 1), errors)
+                self.assertIn(expected, errors)
+        for program in OTHER_PROGRAMS:
+            done = subprocess.run([program, "site.toml", "--metrics-prot", "0"],
+                                  capture_output=True, text=True, check=False)
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(f"did you mean '--metrics-port'? See {program.name} --help", done.stderr)
+
+    def test_everything_that_the_release_offered_is_still_offered(self) -> None:
+        if not OFFERED.is_file() and os.environ.get("CI") != "true":
+            self.skipTest(f"{OFFERED} is absent")
+        offered = set(helps())
+        for command, text in helps().items():
+            offered |= {f"{command} {name}" for names in flag_lists(text) for name in names}
+        for flags in ([], ["--site"]):
+            schema = json.loads(self.succeed("config", "schema", *flags))
+            offered |= {f"setting {key}" for key, _ in settings_in(schema)}
+        self.assertEqual(set(OFFERED.read_text(encoding="utf-8").splitlines()) - offered, set())
+
+
+class SettingsTest(ProgramTest):
+    def init(self, *flags: str) -> list[str | Path]:
+        return ["init", "--model", MODEL, "--notes", NOTES, "--hospital", "st-anna", "--patients", "800", *flags]
+
+    def test_the_reference_has_no_replaced_word(self) -> None:
+        self.assertEqual(replaced_words("a lot of `expected_lot`, --oracle"), ["'lot': write 'batch'"])
+        for flags in ([], ["--site"]):
+            self.assertEqual(replaced_words(self.succeed("config", "reference", *flags)), [])
+
+    def test_the_same_few_settings_are_basic_everywhere(self) -> None:
+        basic = [one["key"] for one in json.loads(self.succeed("config", "explain", "--json"))["settings"]]
+        self.assertEqual(len(basic), 16)
+        schema = dict(settings_in(json.loads(self.succeed("config", "schema"))))
+        self.assertEqual([key for key, rule in schema.items() if rule.get("x-basic")], basic)
+        marked = re.findall(r"`(\w+)` \*\*\(basic\)", self.succeed("config", "reference"))
+        self.assertEqual(marked, [key.split(".")[1] for key in basic])
+        self.assertNotIn("(basic)", self.succeed("config", "reference", "--site"))
+        self.assertIn("basic setting", self.succeed("config", "explain", "privacy.epsilon"))
+        self.assertNotIn("basic", self.succeed("config", "explain", "training.beta1"))
+
+    def test_backend_is_an_alias_of_the_key_oracle(self) -> None:
+        self.assertEqual(self.succeed("config", "explain", "backend"),
+                         self.succeed("config", "explain", "encryption.oracle"))
+        self.succeed(*self.init("--epsilon", "8", "--practice", "--set", "encryption.backend=plain-fp32"))
+        plan = ["plan", "study.toml", "--no-calibration", "--json"]
+        self.assertEqual(json.loads(self.succeed(*plan))["oracle"], "plain-fp32")
+        for flags in (["--set", "encryption.backend=plain-int8"], ["--backend", "plain-int8"]):
+            self.assertEqual(json.loads(self.succeed(*plan, *flags))["oracle"], "plain-int8")
+        study = self.folder / "study.toml"
+        study.write_text(study.read_text().replace("[encryption]\n", '[encryption]\noracle = "encrypted"\n'))
+        self.assertIn("only one", self.refusal(*plan))
+
+    def test_init_writes_a_baseline_without_noise_for_synthetic_notes_only(self) -> None:
+        self.assertIn("--practice", self.refusal(*self.init("--epsilon", "inf")))
+        self.assertFalse((self.folder / "study.toml").exists())
+        self.succeed(*self.init("--epsilon", "inf", "--practice"))
+        self.assertRegex((self.folder / "study.toml").read_text(), r"\[privacy\]\nnoise_multiplier = 0 ")
+        self.assertIn("noise_multiplier = 0", self.refusal("plan", "study.toml", "--set", "privacy.epsilon=inf"))
+
+
+if __name__ == "__main__":
+    unittest.main()
