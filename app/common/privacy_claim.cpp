@@ -13,8 +13,8 @@ std::string unit_text(std::string_view unit) {
 std::string claim_line(std::string_view unit) {
   return fmt::format(
       "epsilon bounds the effect of adding or removing one {}, over all runs on\n"
-      "the hospital's ledger (`hippocrypt budget RUN --statement` says what it promises and "
-      "assumes)\n",
+      "the hospital's ledger (`hippocrypt budget RUN --statement` states the guarantee and "
+      "assumptions)\n",
       unit == "note" ? "note" : "patient with all their notes");
 }
 

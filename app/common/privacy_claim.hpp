@@ -21,9 +21,9 @@ inline constexpr std::array claim_covers{
     "aggregator sends adapters that overflow",
     "not covered: the hospital's run folder and internal report, which hold exact counts and "
     "losses without noise (`report --shareable` leaves them out)",
-    "not covered: time. With local compute a round's duration follows its batches, and the "
+    "not covered: time. With local compute a round's duration depends on its batch sizes, and the "
     "aggregator sees it, unless privacy.constant_time is set and no step overruns it. With a blind "
-    "server, dummies fill every step. `audit` tests both",
+    "server, every step is padded to a constant size. `audit` tests both",
     "not covered: whether a hospital has more patients than privacy.patients. If so, it is charged "
     "as replace_one, and shows it by more noise, a higher epsilon or skipped rounds. Releases that "
     "did not know replace_one charged such steps too low"};

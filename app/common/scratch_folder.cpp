@@ -8,7 +8,7 @@ Result<std::unique_ptr<ScratchFolder>> ScratchFolder::create(const std::string& 
   std::error_code failure;
   const std::filesystem::path place = std::filesystem::temp_directory_path(failure);
   if (failure) {
-    return Error{Errc::io, "TMPDIR is no folder for temporary files: " + failure.message()};
+    return Error{Errc::io, "TMPDIR is not a folder for temporary files: " + failure.message()};
   }
   std::string pattern = (place / ("hippocrypt-" + purpose + ".XXXXXX")).string();
   if (::mkdtemp(pattern.data()) == nullptr) {

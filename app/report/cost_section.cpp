@@ -30,7 +30,7 @@ std::pair<std::uint64_t, std::uint64_t> server_bytes(const ReportData& data, std
 }
 
 std::string seconds_chart(const std::vector<Round>& rounds) {
-  BarChart chart{"Seconds of every round", "round", "time", {""}, {}, duration_text};
+  BarChart chart{"Duration of each round in seconds", "round", "time", {""}, {}, duration_text};
   for (const auto& round : rounds) chart.bars.push_back({round.round, {round.seconds}});
   return bar_chart(chart);
 }
@@ -75,7 +75,7 @@ std::string round_table(const ReportData& data, const std::vector<Round>& rounds
   }
   return html_table({{"round", "number"},
                      {"outcome", ""},
-                     {"void attempts", "number"},
+                     {"failed attempts", "number"},
                      {"contributed", "number"},
                      {"time", "number"},
                      {"up", "number"},
@@ -104,7 +104,7 @@ std::string cost_section(const ReportData& data) {
                             bytes_text(static_cast<double>(data.record.bytes_down))));
   }
   body += "<h3>Memory</h3>\n" + memory_chart(rounds);
-  body += html_details("Every round in figures", round_table(data, rounds));
+  body += html_details("Table of all rounds", round_table(data, rounds));
   return html_section("Time and traffic", body);
 }
 

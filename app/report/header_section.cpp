@@ -15,9 +15,9 @@ namespace {
 using federation::RunStatus;
 
 constexpr const char* internal_notice =
-    "<p class=\"notice bad\"><strong>Internal: this report must stay in the hospital.</strong> "
-    "The privacy guarantee does not cover its losses, counts, times and error messages. "
-    "<code>hippocrypt report RUN --shareable</code> writes a page that may leave.</p>\n";
+    "<p class=\"notice bad\"><strong>Internal: this report must stay in the hospital.</strong> The "
+    "privacy guarantee does not cover its losses, counts, times and error messages. "
+    "<code>hippocrypt report RUN --shareable</code> writes a page that may be shared.</p>\n";
 
 const char* css_of(RunStatus status) {
   switch (status) {
@@ -149,7 +149,7 @@ std::string comparison_section(const ReportData& data) {
     body +=
         html_details(fmt::format("All {} hospitals alone", rows.size()), html_table(columns, rows));
   }
-  return html_section("Federated against alone", body);
+  return html_section("Federated compared with training alone", body);
 }
 
 }  // namespace hippocrypt::app

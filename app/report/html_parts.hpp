@@ -32,7 +32,7 @@ std::string html_paragraph(const std::string& text);
 /// Shown when asked for.
 std::string html_details(const std::string& summary, const std::string& body);
 
-/// Returns what the guarantee covers and what it assumes, as two lists.
+/// Returns what the guarantee covers, does not cover and assumes, as three lists.
 std::string claim_lists();
 
 /// Rounds on record that the run can have had: nothing else's numbers are believed.

@@ -76,7 +76,7 @@ std::string long_change_chart(const ChangeChart& chart) {
 }
 
 std::string before_and_after(const ReportData& data) {
-  ChangeChart chart{"Held-out loss before and after", "loss (nats per token); left is better", {}};
+  ChangeChart chart{"Held-out loss before and after", "loss (nats per token); lower is better", {}};
   std::vector<std::vector<std::string>> rows;
   for (const auto& hospital : data.record.hospitals) {
     chart.rows.push_back({hospital.name, hospital.loss_before, hospital.loss_after});
@@ -86,13 +86,13 @@ std::string before_and_after(const ReportData& data) {
                     std::to_string(hospital.steps), std::to_string(hospital.rounds_sat_out)});
   }
   return (chart.rows.size() < many_hospitals ? change_chart(chart) : long_change_chart(chart)) +
-         html_details("The same in figures", html_table({{"hospital", "name"},
-                                                         {"before", "number"},
-                                                         {"after", "number"},
-                                                         {"change", "number"},
-                                                         {"steps", "number"},
-                                                         {"rounds sat out", "number"}},
-                                                        rows));
+         html_details("Table of held-out losses", html_table({{"hospital", "name"},
+                                                              {"before", "number"},
+                                                              {"after", "number"},
+                                                              {"change", "number"},
+                                                              {"steps", "number"},
+                                                              {"rounds skipped", "number"}},
+                                                             rows));
 }
 
 }  // namespace
@@ -106,8 +106,8 @@ std::string loss_section(const ReportData& data) {
   std::string body = html_paragraph(
       "Held-out loss is measured by each hospital on its own patients that no training step saw.");
   const auto heldout = heldout_over_rounds(data);
-  if (!heldout.series.empty()) body += "<h3>Held out, by round</h3>\n" + line_chart(heldout);
-  body += "<h3>Held out, before and after</h3>\n" + before_and_after(data);
+  if (!heldout.series.empty()) body += "<h3>Held-out loss by round</h3>\n" + line_chart(heldout);
+  body += "<h3>Held-out loss before and after</h3>\n" + before_and_after(data);
   body += "<h3>Training loss</h3>\n" + line_chart(training_loss(data));
   return html_section("Loss", body);
 }
@@ -122,12 +122,10 @@ std::string fact_section(const ReportData& data) {
                     percent(result.lenient)});
   }
   return html_section(
-      "Facts found in notes",
+      "Information extraction",
       html_paragraph(fmt::format(
-          "Diagnoses, drugs, findings and procedures in {} notes of {} held-out patients. F1 is "
-          "100 "
-          "% when every fact is found and nothing else. Strict counts the very words, lenient also "
-          "overlapping ones.",
+          "Diagnoses, drugs, findings and procedures in {} notes of {} held-out patients. Strict "
+          "F1 counts exact matches; lenient F1 also counts overlapping ones.",
           data.facts->notes, data.facts->patients)) +
           html_table({{"adapter", "name"},
                       {"strict F1", "number"},

@@ -21,10 +21,10 @@ struct Cause {
 };
 constexpr Cause causes[] = {
     {"contributed", '+', "in", "in the sum"},
-    {"silent", 'S', "out", "silent: no sign of life, or its connection was lost"},
-    {"late", 'L', "late", "late: alive, but not finished in time"},
-    {"failed", 'F', "out", "failed: it said that it cannot contribute"},
-    {"sat out", 'B', "sat", "sat out: its privacy budget does not allow the round"},
+    {"silent", 'S', "out", "silent: no heartbeat, or its connection was lost"},
+    {"late", 'L', "late", "late: connected, but missed the deadline"},
+    {"failed", 'F', "out", "failed: it reported that it cannot contribute"},
+    {"sat out", 'B', "sat", "skipped: its privacy budget does not allow the round"},
     {"refused", 'R', "out", "refused: what it sent could not be used"},
     {"never joined", 'N', "out", "had not joined yet"}};
 
@@ -36,7 +36,8 @@ char letter_of(const std::string& status) {
 }
 
 std::string cause_text(const Hospital& part) {
-  return part.detail.empty() ? part.status : part.status + ": " + part.detail;
+  const std::string status = part.status == "sat out" ? "skipped" : part.status;
+  return part.detail.empty() ? status : status + ": " + part.detail;
 }
 
 std::string key(const GridChart& chart) {

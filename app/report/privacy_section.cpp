@@ -49,7 +49,7 @@ std::string account_table(const ReportData& data) {
                           {"epsilon", "number"},
                           {"budget", "number"},
                           {"more rounds that fit", "number"},
-                          {"delta with overflow", "number"}},
+                          {"total delta", "number"}},
                          rows);
 }
 
@@ -103,16 +103,38 @@ std::string reported_section(const ReportedView& view) {
                     "can check the figures.");
 }
 
+/// Returns one item of a list, in which `words` between backticks are code.
+std::string claim_item(std::string_view line) {
+  std::string item = "<li>";
+  bool is_code = false;
+  for (const char c : markup_text(line)) {
+    if (c == '`') {
+      is_code = !is_code;
+      item += is_code ? "<code>" : "</code>";
+    } else {
+      item += c;
+    }
+  }
+  return item + "</li>\n";
+}
+
 }  // namespace
 
 std::string claim_lists() {
-  const auto list = [](const auto& lines) {
-    std::string items;
-    for (const char* line : lines) items += "<li>" + markup_text(line) + "</li>\n";
-    return "<ul>\n" + items + "</ul>\n";
-  };
-  return html_paragraph("Covered:") + list(claim_covers) + html_paragraph("Assumed:") +
-         list(claim_assumes);
+  constexpr std::string_view exception = "not covered: ";
+  std::string covered, excepted, assumed;
+  for (const std::string_view line : claim_covers) {
+    if (line.starts_with(exception)) {
+      excepted += claim_item(line.substr(exception.size()));
+    } else {
+      covered += claim_item(line);
+    }
+  }
+  for (const char* line : claim_assumes) assumed += claim_item(line);
+  return fmt::format(
+      "<h3>Covered</h3>\n<ul>\n{}</ul>\n<h3>Not covered</h3>\n<ul>\n{}</ul>\n"
+      "<h3>Assumed</h3>\n<ul>\n{}</ul>\n",
+      covered, excepted, assumed);
 }
 
 std::string privacy_section(const ReportData& data) {
@@ -120,14 +142,14 @@ std::string privacy_section(const ReportData& data) {
   std::string body =
       epsilon_chart(data) + account_table(data) +
       html_paragraph(fmt::format(
-          "Claim: {} (unit: {}; relation: add or remove one, unless a remark below says otherwise; "
-          "delta {:g}, to which the table adds "
-          "lots that overflow). All runs on the hospital's ledger count. Epsilon is the smaller "
-          "of two upper bounds, PLD and RDP.",
+          "Privacy guarantee: {} (privacy unit: {}; neighbouring datasets: add or remove one, "
+          "unless a remark below says otherwise; delta {:g}, to which the table adds the "
+          "probability that a batch exceeds a step's capacity). All runs on the hospital's ledger "
+          "count. Epsilon is the smaller of the bounds of two accountants, PLD and RDP.",
           claim_sentence(data.unit), data.unit, data.record.delta));
   body += claim_lists();
-  body +=
-      html_paragraph("Losses on this page are outside the claim, and so are its counts and times.");
+  body += html_paragraph(
+      "The privacy guarantee does not cover the losses, counts and times on this page.");
   for (const auto& row : data.privacy) {
     for (const auto& remark : row.remarks)
       body += html_paragraph(row.hospital + ": " + remark + ".");

@@ -39,8 +39,7 @@ std::string totals_table(const federation::StatementSummary& summary) {
                     total.epsilon ? fmt::format("{:.6g}", total.delta) : "none"});
   }
   return html_long_table(
-      "hospitals", {{"hospital", "name"}, {"epsilon", "number"}, {"delta with overflow", "number"}},
-      rows);
+      "hospitals", {{"hospital", "name"}, {"epsilon", "number"}, {"total delta", "number"}}, rows);
 }
 
 std::string stated_run_section(const federation::StatedRun& run) {
@@ -65,7 +64,7 @@ std::string stated_run_section(const federation::StatedRun& run) {
                           {{"hospital", "name"},
                            {"steps", "number"},
                            {"epsilon of its ledger", "number"},
-                           {"neighbours", "text"}},
+                           {"neighbouring datasets", "text"}},
                           rows);
   const auto is_cut = [](const auto& hospital) { return hospital.relation == "replace_one"; };
   if (std::any_of(run.hospitals.begin(), run.hospitals.end(), is_cut)) {
@@ -88,7 +87,7 @@ std::string shareable_report(const federation::AdapterStatement& statement,
           "This page may leave the hospital. It holds public settings and the privacy figures "
           "that are derived from them, and no loss, count of patients or time.") +
       verdict_paragraphs(summary) + "</header>\n" +
-      html_section("All runs that the adapter descends from", totals_table(summary));
+      html_section("Total over all runs that trained this adapter", totals_table(summary));
   for (const auto& run : statement.runs) body += stated_run_section(run);
   if (summary.status != "not_private" && !summary.unit.empty()) {
     body += html_section("What epsilon means",

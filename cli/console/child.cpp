@@ -190,7 +190,7 @@ Error error_in(const std::string& said, int exit_code) {
   constexpr std::string_view mark = "error: ";
   const std::size_t last = said.rfind(mark);
   if (last == std::string::npos) {
-    return {code_of(exit_code), "the program ended without a word, with exit code " +
+    return {code_of(exit_code), "the program ended without a message, with exit code " +
                                     std::to_string(exit_code) + "; it may have been killed"};
   }
   const std::size_t begin = last + mark.size();

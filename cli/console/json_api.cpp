@@ -27,7 +27,7 @@ Result<Json> body_of(net::HttpExchange& exchange) {
   }));
   if (text.empty()) return Json::object();
   Json body = is_nested_deeper(text, deepest_nesting) ? Json{} : Json::parse(text, nullptr, false);
-  if (!body.is_object()) return Error{Errc::malformed, "the request's body is no JSON object"};
+  if (!body.is_object()) return Error{Errc::malformed, "the request's body is not a JSON object"};
   return body;
 }
 
@@ -81,7 +81,8 @@ Result<std::string> output_of(const std::vector<std::string>& arguments,
   HIPPOCRYPT_TRY_VOID(stream_of(arguments, exchange, input, [&output](auto piece) -> Status {
     output += piece;
     if (output.size() <= most_output_bytes) return {};
-    return Error{Errc::limit_exceeded, "this is too much for a page; use the command line"};
+    return Error{Errc::limit_exceeded,
+                 "the result is too large for this page; use the command line"};
   }));
   return output;
 }

@@ -38,7 +38,7 @@ Result<std::string> Trainings::start(const std::filesystem::path& config,
 Status Trainings::resume(const std::string& run, const AllowedPaths& paths) {
   const auto folder = runs_ / run;
   if (federation::is_claimed(folder)) {
-    return Error{Errc::unavailable, run + " is being run already"};
+    return Error{Errc::unavailable, run + " is already running"};
   }
   HIPPOCRYPT_TRY(const auto invocation, invocation_of_run(folder));
   if (AllowedPaths::is_upload(invocation.config))

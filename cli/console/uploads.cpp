@@ -62,8 +62,9 @@ Result<fs::path> store_upload(const std::string& name, net::HttpExchange& exchan
   const fs::path own = file_name_of(name);
   if (own.empty()) return Error{Errc::malformed, "the file has no name"};
   if (own.extension() == ".account") {
-    return Error{Errc::malformed,
-                 "names that end in .account are kept for the marks of accounts; rename the file"};
+    return Error{
+        Errc::malformed,
+        "names that end in .account are reserved for privacy account markers; rename the file"};
   }
   HIPPOCRYPT_TRY_VOID(create_private_folder(upload_folder));
   std::array<std::uint8_t, 8> unique{};

@@ -99,13 +99,13 @@ Result<Shown> show_bootstrap(Tour& tour) {
   const std::size_t gates = sample.output.size() / 2;
   return Shown{
       fmt::format(
-          "Between two products the model applies the function SiLU. With a bootstrap and a\n"
-          "public key of {}, the server can do that itself, on encrypted values of 4 bits.\n"
+          "Between two matrix products the model applies the activation SiLU. With bootstrapping\n"
+          "and a public key of {}, the server can do that itself, on encrypted 4-bit values.\n"
           "  sent, encrypted    {}\n"
           "  answer, decrypted  {}\n"
           "  SiLU, not rounded  {}\n"
           "{} of {} answers are right. At {:.0f} ms each, the note's {} values would take {}.\n"
-          "A trip through the hospital takes {:.0f} ms plus the network, so training does that.\n",
+          "At the hospital it takes {:.0f} ms plus network latency, so training does it there.\n",
           bytes_text(tfhe::ServerKey::bytes), every_second(inputs), every_second(done.outputs),
           every_second(exact), done.right, inputs.size(), 1e3 * each, gates,
           duration_text(each * static_cast<double>(gates)), 1e3 * trip.seconds),

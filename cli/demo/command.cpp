@@ -21,11 +21,11 @@ struct DemoStep {
 };
 
 constexpr std::array<DemoStep, 6> demo_steps{{
-    {"product", "A server multiplies what it cannot read", demo::show_product},
+    {"product", "A server computes on data that it cannot read", demo::show_product},
     {"server", "What the server holds", demo::show_server},
-    {"bootstrap", "A server applies a function that is not linear", demo::show_bootstrap},
+    {"bootstrap", "A server applies a nonlinear function", demo::show_bootstrap},
     {"round", "Three hospitals train together", demo::show_round},
-    {"budget", "What the round has cost in privacy", demo::show_budget},
+    {"budget", "The privacy budget that the round has spent", demo::show_budget},
     {"questions", "What the model knows about medicine", demo::show_questions},
 }};
 
@@ -59,7 +59,7 @@ Status run_demo(const DemoFlags& flags) {
   if (flags.json) {
     print_json(std::cout, figures);
   } else if (flags.steps.empty()) {
-    std::cout << "Next, `hippocrypt simulate three_hospitals` runs the whole training, and\n"
+    std::cout << "Next, `hippocrypt simulate three_hospitals` does a whole training run, and\n"
                  "`hippocrypt init` sets one up for your own notes.\n";
   }
   return {};

@@ -40,7 +40,7 @@ Result<Shown> show_product(Tour& tour) {
   const double error = relative_error(blind.output, sample.output);
   return Shown{
       fmt::format(
-          "A hospital has a note, and needs its numbers multiplied by a matrix of the model.\n"
+          "A hospital has a note, and needs the product of its activations with a weight matrix.\n"
           "  the note             {}\n"
           "  as numbers          {}\n"
           "  sent, encrypted     {}\n"
@@ -73,8 +73,8 @@ Result<Shown> show_server(Tour& tour) {
           "The server holds {} weights of the model, but no key, no text and no adapter.\n"
           "  the note, sent once {}\n"
           "  the same note again {}\n"
-          "The two have {:.1f} % of their bits in common; tossed coins would have 50 %.\n"
-          "It does see when it is asked. In training, padding hides how long the notes are.\n",
+          "The two have {:.1f} % of their bits in common; random bits would have 50 %.\n"
+          "It does see when requests arrive. In training, padding hides how long the notes are.\n",
           sample.frozen_weights, first_bytes(first.request), first_bytes(second.request),
           100 * equal),
       {{"weights", sample.frozen_weights}, {"equal_bits", equal}}};

@@ -30,9 +30,9 @@ Result<Shown> show_questions(Tour& tour) {
   HIPPOCRYPT_TRY(const auto questions,
                  model::read_questions(shipped_folder() / "data/questions/medical.jsonl",
                                        model::QuestionFormat::detect));
-  ModelFlags flags;
+  ModelOptions flags;
   flags.model = (shipped_folder() / "data/model").string();
-  HIPPOCRYPT_TRY(const auto session, ModelSession::open(flags));
+  HIPPOCRYPT_TRY(const auto session, ModelSession::open(flags, tour.stop));
   const auto encode = [&](std::string_view text) { return session->encode(text); };
   const auto goes_on = [&](std::size_t) { return !tour.stop; };
   HIPPOCRYPT_TRY(const auto scored,
@@ -46,7 +46,8 @@ Result<Shown> show_questions(Tour& tour) {
   return Shown{
       fmt::format("The shipped model gets {} of {} multiple-choice questions right.\n"
                   "Guessing gets {:.0f} on average, and does as well in {:.0f} of 100 tries.\n"
-                  "The model is tiny and has read only invented notes: it is of no use for care.\n",
+                  "The model is tiny and was trained only on synthetic notes: it is not for "
+                  "clinical use.\n",
                   tally.right, tally.total, guessed, 100 * p),
       {{"right", tally.right}, {"questions", tally.total}, {"right_by_chance", guessed}, {"p", p}}};
 }

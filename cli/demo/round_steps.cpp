@@ -45,17 +45,16 @@ Result<Shown> show_round(Tour& tour) {
   HIPPOCRYPT_TRY(const Round held, round_of(tour));
   const federation::RunRecord& record = held.record;
   Shown shown{
-      fmt::format("Each takes {} steps on its own synthetic notes, through the blind server and "
-                  "with noise\n"
-                  "that hides every patient. The aggregator sees only the sum of their updates.\n",
-                  record.steps_per_round),
+      fmt::format(
+          "Each takes {} DP-SGD steps on its own synthetic notes, through the blind server.\n"
+          "The aggregator sees only the sum of their updates.\n",
+          record.steps_per_round),
       {{"seconds", record.seconds},
        {"bytes_up", record.bytes_up},
        {"bytes_down", record.bytes_down}}};
   for (const auto& hospital : record.hospitals) {
-    shown.text +=
-        fmt::format("  {:10} error on other patients' notes: {:.2f} before, {:.2f} after\n",
-                    hospital.name, hospital.loss_before, hospital.loss_after);
+    shown.text += fmt::format("  {:10} loss on held-out notes: {:.2f} before, {:.2f} after\n",
+                              hospital.name, hospital.loss_before, hospital.loss_after);
     shown.figures["hospitals"].push_back({{"name", hospital.name},
                                           {"loss_before", hospital.loss_before},
                                           {"loss_after", hospital.loss_after}});
@@ -81,7 +80,7 @@ Result<Shown> show_budget(Tour& tour) {
   }
   shown.text += fmt::format(
       "The first round costs the most. The figures hold for adding or removing one patient,\n"
-      "at delta {:g}, if nobody can tell which patients a step has drawn.\n",
+      "at delta {:g}, provided that it stays secret which patients are in each batch.\n",
       held.record.delta);
   return shown;
 }

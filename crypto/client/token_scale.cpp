@@ -23,8 +23,8 @@ Result<std::vector<double>> guaranteed_scales(const Params& params, RowNormBound
       sound ? message_room(params.tuniform_log_bound(), bounds.max_l1, params.wire()) : -1;
   if (room <= 0) {
     return Error{Errc::out_of_range,
-                 "the weight matrix has a row whose norms leave no room for a message beside the "
-                 "noise: split it into matrices with fewer inputs, or send values of 24 bits"};
+                 "the weight matrix has a row whose norms are too large for the encryption's noise "
+                 "budget: split it into matrices with fewer inputs, or send values of 24 bits"};
   }
   std::vector<double> scales(x.cols());
   run_ranges(x.cols(), columns_a_piece, threads, [&](std::size_t t, std::size_t count) {

@@ -41,7 +41,7 @@ Result<LineReport> LineProbe::measure() {
     HIPPOCRYPT_TRY(report.down_bytes_per_s, measure_rate(*link, false));
     return {};
   }();
-  link->close("the line has been measured");
+  link->close("the network link has been measured");
   {
     const std::lock_guard lock{mutex_};
     link_.reset();
@@ -136,9 +136,10 @@ Result<LineProbe::Answer> LineProbe::wait_for(std::uint64_t id) {
     return answer;
   }
   if (over_) return *over_;
-  return Error{Errc::deadline,
-               "the peer did not answer for " + std::to_string(options_.answer.count()) +
-                   " ms; the line is too slow, or the peer's program is older than this one"};
+  return Error{
+      Errc::deadline,
+      "the peer did not answer for " + std::to_string(options_.answer.count()) +
+          " ms; the network link is too slow, or the peer's program is older than this one"};
 }
 
 void LineProbe::on_up(const LinkPointer& link) {

@@ -23,13 +23,13 @@ Result<std::uint64_t> number_of(ByteView body) {
   ByteReader reader{body};
   const auto version = reader.read<std::uint8_t>();
   if (version && *version != probe_version) {
-    return Error{Errc::unsupported, "the peer measures lines with messages of version " +
+    return Error{Errc::unsupported, "the peer measures network links with messages of version " +
                                         std::to_string(*version) +
                                         ", and this program with version " +
                                         std::to_string(probe_version) + "; update the older one"};
   }
   if (body.size() < min_probe_bytes || body.size() > max_probe_bytes) {
-    return Error{Errc::malformed, "a message that measures the line has the wrong length"};
+    return Error{Errc::malformed, "a message that measures the network link has the wrong length"};
   }
   return reader.read<std::uint64_t>();
 }

@@ -92,7 +92,7 @@ Result<std::uint64_t> DpAccount::charge_lot(RoundPermit& permit, double clip) {
   const auto admit = [&](std::span<const LedgerRow> rows) -> Status {
     HIPPOCRYPT_TRY_VOID(absorb(rows));
     if (rows_counted_ == permit.rows_counted) return {};  // as the round was looked at
-    return check_fits(planned, fmt::format("another lot of round {}", permit.round));
+    return check_fits(planned, fmt::format("another batch of round {}", permit.round));
   };
   HIPPOCRYPT_TRY(const LedgerRow row, ledger_->charge_if(planned, admit));
   ++permit.rows_counted;

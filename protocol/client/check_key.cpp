@@ -110,7 +110,7 @@ Error caught_server(const ProductTransport& transport, model::LinearSite site,
   const std::string matrix =
       site == model::head_site
           ? "the output head"
-          : fmt::format("{} of block {}", model::to_string(site.group), site.block);
+          : fmt::format("{} of layer {}", model::to_string(site.group), site.block);
   return {Errc::tampered,
           fmt::format("{} sent {} for {}; it is faulty or dishonest, so do not use it again until "
                       "its operator has found the cause",

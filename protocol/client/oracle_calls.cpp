@@ -16,7 +16,7 @@ Status EncryptedOracle::check_site(model::LinearSite site) const {
     return Error{Errc::unsupported,
                  "the server does not offer the output head; start it with a blind head too"};
   }
-  return Error{Errc::out_of_range, "the model has no block " + std::to_string(site.block)};
+  return Error{Errc::out_of_range, "the model has no layer " + std::to_string(site.block)};
 }
 
 Status EncryptedOracle::check_input(model::LinearSite site, std::size_t rows_wanted,

@@ -34,8 +34,8 @@ Result<BlockRange> check_shapes(const SetupContents& reply, const model::ModelCo
   const auto blocks = static_cast<std::uint32_t>(count / groups);
   if (count % groups != 0 || blocks == 0 || blocks > config->blocks - first) {
     return table_mismatch(std::to_string(reply.sites.size()) + " sites, but " +
-                          std::to_string(config->blocks - first) + " blocks of " +
-                          std::to_string(groups) + " from block " + std::to_string(first));
+                          std::to_string(config->blocks - first) + " layers of " +
+                          std::to_string(groups) + " from layer " + std::to_string(first));
   }
   const auto order = model::linear_sites(first, blocks, {has_composed, has_head});
   for (std::size_t i = 0; i < reply.sites.size(); ++i) {
@@ -44,7 +44,7 @@ Result<BlockRange> check_shapes(const SetupContents& reply, const model::ModelCo
     if (site.block != wanted.block || site.group != static_cast<std::uint8_t>(wanted.group) ||
         site.out != config.out_features(wanted.group) ||
         site.in != config.in_features(wanted.group)) {
-      return table_mismatch("entry " + std::to_string(i) + " is block " +
+      return table_mismatch("entry " + std::to_string(i) + " is layer " +
                             std::to_string(site.block) + ", group " + std::to_string(site.group) +
                             ", " + std::to_string(site.out) + " by " + std::to_string(site.in));
     }
@@ -177,7 +177,7 @@ Result<std::shared_ptr<ServerSetup>> ServerSetup::make(std::vector<Part> parts,
                                                        const model::ModelConfig& config) {
   const std::uint32_t end = next_block(parts);
   if (end != config->blocks) {
-    return table_mismatch("no server has block " + std::to_string(end));
+    return table_mismatch("no server has layer " + std::to_string(end));
   }
   for (const Part& part : parts) {
     if (part.model_fingerprint == parts.front().model_fingerprint) continue;

@@ -23,12 +23,12 @@ struct BlockRange {
   friend bool operator==(const BlockRange&, const BlockRange&) = default;
 };
 
-/// "block 3", "blocks 0 to 15", "all blocks", "all blocks from 3".
+/// "layer 3", "layers 0 to 15", "all layers", "all layers from 3".
 inline std::string describe(const BlockRange& range) {
-  if (range == BlockRange{}) return "all blocks";
-  if (range.last == BlockRange{}.last) return "all blocks from " + std::to_string(range.first);
-  if (range.first == range.last) return "block " + std::to_string(range.first);
-  return "blocks " + std::to_string(range.first) + " to " + std::to_string(range.last);
+  if (range == BlockRange{}) return "all layers";
+  if (range.last == BlockRange{}.last) return "all layers from " + std::to_string(range.first);
+  if (range.first == range.last) return "layer " + std::to_string(range.first);
+  return "layers " + std::to_string(range.first) + " to " + std::to_string(range.last);
 }
 
 }  // namespace hippocrypt::protocol

@@ -128,7 +128,7 @@ Error undecodable(MessageType type, const std::string& cause) {
 Error wrong_body_length(MessageType type, std::size_t wanted, std::size_t got) {
   return {Errc::malformed, std::string{"the body of a message of type "} + to_string(type) +
                                " has " + std::to_string(got) +
-                               " bytes where its envelope promises " + std::to_string(wanted)};
+                               " bytes where its envelope declares " + std::to_string(wanted)};
 }
 
 }  // namespace hippocrypt::protocol

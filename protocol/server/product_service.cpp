@@ -191,9 +191,9 @@ Result<ProductService::Job> ProductService::open_product(const FrameView& frame)
   }
   const auto& scalar = forward ? site.scalar_forward : site.scalar_backward;
   if (scalar == nullptr) {
-    return Error{Errc::unsupported,
-                 "this server does not offer the scalar scheme: start it with the oracle "
-                 "encrypted-lwe"};
+    return Error{
+        Errc::unsupported,
+        "this server does not offer the scalar scheme: start it with the backend encrypted-lwe"};
   }
   HIPPOCRYPT_TRY_VOID(check_answer(crypto::lwe_answer_bytes(weights->out(), request.tokens)));
   return Job{0, weights, scalar.get(), request, frame.body};

@@ -14,7 +14,7 @@ static_assert(head_group == static_cast<std::uint8_t>(model::LinearGroup::head))
 
 std::string describe(model::LinearSite site) {
   if (site == model::head_site) return "the output head";
-  return "block " + std::to_string(site.block) + ", " + model::to_string(site.group);
+  return "layer " + std::to_string(site.block) + ", " + model::to_string(site.group);
 }
 
 std::vector<model::LinearSite> served_sites(const SetupSources& sources) {
@@ -29,7 +29,7 @@ Status check_shapes(const SetupSources& sources) {
   const auto& config = sources.config;
   if (sources.base.blocks.size() != config->blocks) {
     return Error{Errc::mismatch, "the weights have " + std::to_string(sources.base.blocks.size()) +
-                                     " blocks, but the configuration says " +
+                                     " layers, but the configuration says " +
                                      std::to_string(config->blocks)};
   }
   const BlockRange range = sources.range();
@@ -46,7 +46,7 @@ Status check_shapes(const SetupSources& sources) {
     const std::size_t a_block = (sites.size() + 1) / range.count();
     return Error{Errc::limit_exceeded, "a model may have at most " +
                                            std::to_string((max_sites - heads) / a_block) +
-                                           " blocks, not " + std::to_string(config->blocks)};
+                                           " layers, not " + std::to_string(config->blocks)};
   }
   for (const model::LinearSite site : sites) {
     const Matrix& weights = sources.base.at(site);

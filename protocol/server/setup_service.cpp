@@ -101,17 +101,18 @@ Result<std::size_t> SetupService::find_site(const ProductIds& ids) const {
   if (ids.block < blocks_ && ids.group < model::linear_group_count) {
     HIPPOCRYPT_TRY_VOID(check_block(ids.block));
   }
-  return Error{Errc::out_of_range, "this model has no block " + std::to_string(ids.block) +
+  return Error{Errc::out_of_range, "this model has no layer " + std::to_string(ids.block) +
                                        ", group " + std::to_string(ids.group) + "; it has " +
-                                       std::to_string(blocks_) + " blocks of " +
+                                       std::to_string(blocks_) + " layers of " +
                                        std::to_string(model::linear_group_count) + " groups"};
 }
 
 Status SetupService::check_block(std::uint32_t block) const {
   if (range_.holds(block)) return Ok{};
-  return Error{Errc::not_found, "this server holds " + describe(range_) + " only, not block " +
-                                    std::to_string(block) +
-                                    "; the hospital's blocks must match those of its servers"};
+  return Error{Errc::not_found,
+               "this server holds " + describe(range_) + " only, not layer " +
+                   std::to_string(block) +
+                   "; the layers that the hospital expects must match those of its servers"};
 }
 
 }  // namespace hippocrypt::protocol

@@ -33,7 +33,7 @@ TEST(ReportTest, ShowsTheRunsFigures) {
                                   "runs/demo/adapter",
                                   "hospital-1",
                                   "2026-01-31 12:00 UTC",
-                                  "Federated against alone",
+                                  "Federated compared with training alone",
                                   "4.4500",
                                   "-12.75 %",
                                   "beats 3 of the 3",
@@ -43,9 +43,11 @@ TEST(ReportTest, ShowsTheRunsFigures) {
                                   "more rounds that fit",
                                   "1.003e-05",
                                   "unit: patient",
-                                  "relation: add or remove one",
+                                  "neighbouring datasets: add or remove one",
                                   "delta 1e-05",
-                                  "Assumed:",
+                                  "<h3>Assumed</h3>",
+                                  "<h3>Not covered</h3>\n<ul>\n<li>the hospital",
+                                  "<code>report --shareable</code>",
                                   "Every hospital took part in every round.",
                                   "secagg.enabled",
                                   "63.0 MB",
@@ -106,13 +108,13 @@ TEST(ReportTest, AnEmptyRunSaysSo) {
 
 TEST(ReportTest, HeldOutLossIsACurveWhereHospitalsLooked) {
   auto data = sample_report(3, 6);
-  EXPECT_FALSE(contains(html_report(data), "Held out, by round"));
+  EXPECT_FALSE(contains(html_report(data), "Held-out loss by round</h3>"));
   for (const std::uint32_t round : {1U, 3U, 5U}) {
     data.history.hospitals["hospital-2"][round].heldout_loss = 5.25 - 0.125 * round;
   }
   const std::string page = html_report(data);
   expect_well_formed(page);
-  EXPECT_TRUE(contains(page, "Held out, by round"));
+  EXPECT_TRUE(contains(page, "Held-out loss by round</h3>"));
   // By the rounds that were over: what round 3 began with is what two rounds made.
   EXPECT_TRUE(
       contains_all(page, {"hospital-2: 0, 5.125", "hospital-2: 2, 4.875", "hospital-2: 4, 4.625"}));

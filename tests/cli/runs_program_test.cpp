@@ -104,7 +104,7 @@ TEST_F(RunsProgramTest, ReportWritesOnePage) {
   EXPECT_TRUE(contains_all(page, {"Run tiny", "finished", "2 of 2", "plain-int8", "Training loss",
                                   "Participation", "unit: patient"}));
   EXPECT_FALSE(contains(page, "http"));
-  EXPECT_FALSE(contains(page, "Federated against alone"));
+  EXPECT_FALSE(contains(page, "Federated compared with training alone"));
 }
 
 TEST_F(RunsProgramTest, ReportShowsTheComparisonAndGoesWhereItIsTold) {
@@ -114,7 +114,8 @@ TEST_F(RunsProgramTest, ReportShowsTheComparisonAndGoesWhereItIsTold) {
   const Outcome outcome = succeeded(run({"report", "out/tiny", "-o", "page.html", "--json"}));
   EXPECT_EQ(json::parse(outcome.out).at("report"), "page.html");
   EXPECT_EQ(json::parse(outcome.out).at("damaged_lines"), 0);
-  EXPECT_TRUE(contains(read_bytes(folder() / "page.html"), "Federated against alone"));
+  EXPECT_TRUE(
+      contains(read_bytes(folder() / "page.html"), "Federated compared with training alone"));
 }
 
 TEST_F(RunsProgramTest, ReportOfADamagedRunIsRefused) {

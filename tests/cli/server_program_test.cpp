@@ -241,7 +241,7 @@ TEST(ServerProgramTest, BlocksOfAModelAreKeptAlone) {
   World world;
   Server server{world.site("site.toml", 0, "blocks = \"1\"\n"), world.folder() / "log"};
   port_of(server);
-  EXPECT_THAT(server.log(), HasSubstr("block 1 of 2, weights packed and "));
+  EXPECT_THAT(server.log(), HasSubstr("layer 1 of 2, weights packed and "));
   EXPECT_EQ(server.end(SIGINT), 0);
 }
 
@@ -255,7 +255,7 @@ TEST(ServerProgramTest, WhatCannotBeServedIsOneLine) {
     return text;
   };
   EXPECT_THAT(refusal(world.site("beyond.toml", 0, "blocks = \"1-7\"\n"), 1),
-              HasSubstr("blocks 1 to 7 cannot be served: the model has blocks 0 to 1"));
+              HasSubstr("layers 1 to 7 cannot be served: the model has layers 0 to 1"));
   EXPECT_THAT(refusal(world.site("unknown.toml", 0, "block = \"1\"\n"), 2),
               HasSubstr("did you mean 'blocks'?"));
   EXPECT_THAT(refusal(world.folder() / "absent.toml", 2), HasSubstr("absent.toml"));

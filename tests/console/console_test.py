@@ -87,7 +87,7 @@ class ConsoleTest(unittest.TestCase):
         browser = self.browser
         browser.clicks = 0
         browser.click("Train on your notes")
-        browser.click("Use invented notes")
+        browser.click("Use synthetic notes")
         browser.see("notes of")
         browser.click("Next")
         browser.see("million")
@@ -102,7 +102,7 @@ class ConsoleTest(unittest.TestCase):
         browser.see("Try the model", 300)
         self.assertLessEqual(browser.clicks, 8, "clicks from notes to a trained adapter")
         browser.see("finished")
-        browser.see("Held out, before and after", 60)
+        browser.see("Held-out loss before and after", 60)
         browser.click("Try the model")
         browser.click("Continue the text")
         browser.see("Base model")
@@ -120,22 +120,22 @@ class ConsoleTest(unittest.TestCase):
         names = ["st-anna", "riverside", "northgate", "lakeview"]
         run = self.start(1, *(hospital(name, title) for name, title in zip(names, HOSTILE, strict=True)))
         self.browser.see("finished", 120)
-        text = self.browser.see("Held out, before and after")
+        text = self.browser.see("Held-out loss before and after")
         for title in HOSTILE:
             self.assertIn(title[:12], text)
         self.assertNotIn("owned", self.browser.driver.title)
         self.assertEqual(self.browser.driver.find_elements("css selector", "main script, main b"), [])
         self.go(f"#/budget/{run}")
-        self.browser.see("The statement")
+        self.browser.see("Privacy statement")
         self.assertEqual(self.browser.complaints(), [])
 
     def test_3_stops_and_goes_on(self) -> None:
         run = self.start(500, *(hospital(name) for name in ("st-anna", "riverside", "northgate")))
         self.browser.see("of 500")
         rounds = 0
-        for press in ("Stop after this step", "Go on", "Stop after this step"):
+        for press in ("Stop after this step", "Resume", "Stop after this step"):
             self.browser.click(press)
-            self.browser.see("running" if press == "Go on" else "interrupted")
+            self.browser.see("running" if press == "Resume" else "interrupted")
             done = int(str(self.ask(f"/api/runs/{run}")["rounds"]))
             self.assertGreaterEqual(done, rounds)
             rounds = done
@@ -144,7 +144,7 @@ class ConsoleTest(unittest.TestCase):
         away = 'failures = ["crash@2"]\n'
         self.start(3, hospital("st-anna"), hospital("riverside", more="budget = 1.7\n"),
                    hospital("northgate", more=away), hospital("lakeview"))
-        self.browser.see("sat out", 180)
+        self.browser.see("skipped", 180)
         self.browser.see("failed", 180)
         self.assertIn("budget", self.browser.see("finished", 180))
 
@@ -190,8 +190,8 @@ class ConsoleTest(unittest.TestCase):
         for scheme in ("light", "dark"):
             driver.execute_cdp_cmd("Emulation.setEmulatedMedia",
                                    {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
-            for page, words in (("#/", "Trainings"), ("#/new", "Which notes?"), ("#/try", "Continue the text"),
-                                ("#/budget", "Privacy budget"), ("#/runs/training", "Held out, before and after")):
+            for page, words in (("#/", "Training runs"), ("#/new", "Which notes?"), ("#/try", "Continue the text"),
+                                ("#/budget", "Privacy budget"), ("#/runs/training", "Held-out loss before and after")):
                 self.go(page)
                 self.browser.see(words)
                 driver.execute_cdp_cmd("Runtime.evaluate", {"expression": axe})
@@ -295,7 +295,7 @@ class LoginTest(unittest.TestCase):
         browser.see("That password is wrong", 20)
         browser.fill("password", "grüne Tür + 100 %\n")
         browser.click("Train on your notes", 20)
-        browser.click("Use invented notes")
+        browser.click("Use synthetic notes")
         browser.see("notes of")
 
 

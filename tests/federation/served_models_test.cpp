@@ -57,7 +57,7 @@ TEST(ServedModelsTest, AModelIsOpenedAndServed) {
   const Rig rig;
   const auto served = rig.serve({{rig.model, {}}}).value();
   ASSERT_EQ(served.notes.size(), 1U);
-  EXPECT_EQ(served.notes[0].rfind(rig.model + ": blocks 0 to 1 of 2, weights packed and ", 0), 0U)
+  EXPECT_EQ(served.notes[0].rfind(rig.model + ": layers 0 to 1 of 2, weights packed and ", 0), 0U)
       << served.notes[0];
   const auto setup = rig.fetch(served).value();
   const auto model = model::load_model_folder(rig.model).value();
@@ -86,7 +86,7 @@ TEST(ServedModelsTest, WhatCannotBeServedIsNamed) {
   EXPECT_TRUE(fails_with(rig.serve({{rig.model, {}}, {absent, {}}}), Errc::not_found, absent));
   const auto beyond = rig.serve({{rig.model, {1, 7}}});
   ASSERT_TRUE(fails_with(beyond, Errc::out_of_range));
-  EXPECT_EQ(beyond.error().detail.rfind(rig.model + ": blocks 1 to 7 cannot be served", 0), 0U);
+  EXPECT_EQ(beyond.error().detail.rfind(rig.model + ": layers 1 to 7 cannot be served", 0), 0U);
   EXPECT_TRUE(fails_with(rig.serve({{rig.model, {}}, {rig.model, {}}}), Errc::mismatch));
   EXPECT_EQ(rig.serve({}).error().code, Errc::not_found);
 }

@@ -57,10 +57,10 @@ TEST(BlockRangeTest, SaysWhatItHolds) {
   EXPECT_EQ(some.within(5), (BlockRange{3, 4}));
   EXPECT_EQ(some.within(3).count(), 0U);
   EXPECT_EQ(BlockRange{}.within(30), (BlockRange{0, 29}));
-  EXPECT_EQ(describe(some), "blocks 3 to 5");
-  EXPECT_EQ(describe(BlockRange{3, 3}), "block 3");
-  EXPECT_EQ(describe(BlockRange{}), "all blocks");
-  EXPECT_EQ(describe(BlockRange{2}), "all blocks from 2");
+  EXPECT_EQ(describe(some), "layers 3 to 5");
+  EXPECT_EQ(describe(BlockRange{3, 3}), "layer 3");
+  EXPECT_EQ(describe(BlockRange{}), "all layers");
+  EXPECT_EQ(describe(BlockRange{2}), "all layers from 2");
 }
 
 TEST(BlockRangeTest, AServerKeepsAndListsItsOwnBlocksOnly) {
@@ -130,19 +130,19 @@ TEST(BlockRangeTest, SetupsThatDoNotMakeAModelAreRefused) {
     return setup ? std::string{} : to_string(setup.error());
   };
   EXPECT_EQ(verdict({low->setup_frame()}),
-            "mismatch: the setup table does not fit the model: no server has block 1; use the same "
+            "mismatch: the setup table does not fit the model: no server has layer 1; use the same "
             "model on server and client");
   EXPECT_NE(verdict({high->setup_frame()}).find("mismatch"), std::string::npos);
   EXPECT_NE(verdict({high->setup_frame(), low->setup_frame()}).find("mismatch"), std::string::npos);
   EXPECT_NE(verdict({low->setup_frame(), low->setup_frame()}).find("mismatch"), std::string::npos);
   EXPECT_NE(verdict({server_of({})->setup_frame(), high->setup_frame()}).find("mismatch"),
             std::string::npos);
-  EXPECT_NE(verdict({}).find("no server has block 0"), std::string::npos);
+  EXPECT_NE(verdict({}).find("no server has layer 0"), std::string::npos);
   SmallModel other = world();
   other.fingerprint = {};
   const auto others = server_of({1, 1}, 1, other);
   EXPECT_EQ(verdict({low->setup_frame(), others->setup_frame()}),
-            "mismatch: the servers of block 0 and of block 1 have weights of different models; "
+            "mismatch: the servers of layer 0 and of layer 1 have weights of different models; "
             "start them with the same model");
 }
 
@@ -153,7 +153,7 @@ TEST(BlockRangeTest, RequestsForBlocksOfOthersAreRefused) {
   const Error error =
       refusal_of(*low, with_zero_body({ids_of(world(), {1, LinearGroup::qkv}), 48, 3}));
   EXPECT_EQ(error.code, Errc::not_found);
-  EXPECT_NE(error.detail.find("this server holds block 0 only, not block 1"), std::string::npos)
+  EXPECT_NE(error.detail.find("this server holds layer 0 only, not layer 1"), std::string::npos)
       << error.detail;
 }
 

@@ -117,7 +117,7 @@ TEST_F(LyingServerTest, AnHonestServerPassesWithKeptAndStreamedHintsAndAnyTiles)
 TEST_F(LyingServerTest, ForgedScalesNormsAndHintsAreNamed) {
   forge(wrong_scale);
   EXPECT_THAT(error_of(key->check(*setup(), line)),
-              HasSubstr("gpu-7 sent wrong row scales for attention_out of block 1"));
+              HasSubstr("gpu-7 sent wrong row scales for attention_out of layer 1"));
   forge([](SiteEntry& entry, const SiteLayout&, Bytes&) { entry.forward_bounds.max_l2 /= 4; });
   EXPECT_THAT(error_of(key->check(*setup(), line)), HasSubstr("gpu-7 sent wrong row norms"));
   forge(wrong_hint);

@@ -20,7 +20,7 @@ export function hospitalQuestion(source, accounts, changed) {
 }
 
 const spendingColumns = [{ name: "Account", css: "name" }, { name: "Spent so far", css: "number" },
-  { name: "After this training", css: "number" }, { name: "Budget", css: "number" }, { name: "Left", css: "number" }];
+  { name: "After this run", css: "number" }, { name: "Budget", css: "number" }, { name: "Left", css: "number" }];
 
 const spendingRow = (one) => [named(one.name), ...[one.before, one.after, one.budget, one.left].map((value) => number(value ?? "unlimited"))];
 
@@ -41,9 +41,9 @@ export function spendingView(config, answer, decided) {
   const place = element("div", { "aria-live": "polite" }, element("p", { role: "status" }, "Reading the accounts ..."));
   const show = ({ overlap, warnings, hospitals }) => {
     const charged = hospitals.length === 0
-      ? [element("p", {}, "This training charges no account, which is right for invented notes only.")]
+      ? [element("p", {}, "This run charges no account, which is right for synthetic notes only.")]
       : [table(spendingColumns, hospitals.map(spendingRow), { class: "hospitals", "aria-label": "Epsilon of each account" }),
-        element("p", {}, element("strong", {}, "This is final."), " Deleting the training or its adapter gives no budget back."),
+        element("p", {}, element("strong", {}, "This is final."), " Deleting the run or its adapter gives no budget back."),
         ...hospitals.filter((one) => one.is_new).map(newAccount)];
     const question = overlap ? firstUseQuestion(overlap, (isStated) => decided((answer.firstUse = isStated))) : [];
     place.replaceChildren(element("h3", {}, "Privacy budget"), ...charged,

@@ -22,10 +22,10 @@ function whatIf(run) {
   };
   const target = element("input", { inputmode: "decimal", placeholder: "5" });
   const rounds = element("input", { inputmode: "numeric", placeholder: "100" });
-  return element("section", { class: "no-print" }, element("h2", {}, "What if it went on?"),
-    element("div", { class: "row" }, field("Keep epsilon to", target),
+  return element("section", { class: "no-print" }, element("h2", {}, "What if the run continued?"),
+    element("div", { class: "row" }, field("Target epsilon", target),
       button("How many more rounds?", () => ask("target-epsilon", target.value, (one) => `${one.name}: ${one.rounds_that_fit} more rounds`))),
-    element("div", { class: "row" }, field("Train this many rounds more", rounds),
+    element("div", { class: "row" }, field("Additional rounds", rounds),
       button("With how much noise?", () => ask("sigma-for-rounds", rounds.value, (one) => one.sigma === null ? `${one.name}: not with any noise (${one.no_sigma})` : `${one.name}: noise multiplier ${number(one.sigma, 3)} or more`))),
     answer);
 }
@@ -35,9 +35,9 @@ async function showRunBudget(place, run) {
   try {
     const [budget, { statement }] = await Promise.all([get(runPath(run, "/budget")), get(runPath(run, "/statement"))]);
     place.replaceChildren(
-      element("p", {}, "Epsilon adds up over all trainings of a hospital. It bounds what they can reveal, together, about any single patient."),
+      element("p", {}, "Epsilon adds up over all training runs of a hospital. It bounds what they can reveal, together, about any single patient."),
       table(columns, budget.hospitals.map(row), { class: "hospitals", "aria-label": "Budgets" }),
-      element("section", {}, element("h2", {}, "The statement"), element("pre", { class: "statement user-text", tabindex: "0" }, statement),
+      element("section", {}, element("h2", {}, "Privacy statement"), element("pre", { class: "statement user-text", tabindex: "0" }, statement),
         element("p", { class: "row no-print" }, button("Print", () => window.print()))),
       whatIf(run));
   } catch (error) {
@@ -45,7 +45,7 @@ async function showRunBudget(place, run) {
   }
 }
 
-const accountColumns = [{ name: "Hospital", css: "name" }, { name: "Training", css: "name" }, { name: "Rounds", css: "number" },
+const accountColumns = [{ name: "Hospital", css: "name" }, { name: "Run", css: "name" }, { name: "Rounds", css: "number" },
   { name: "Epsilon after it", css: "number" }, { name: "Last charge (UTC)" }];
 
 /** Accounts outlive run folders: this is what counts for the next training. */
@@ -55,9 +55,9 @@ async function accounts() {
   const rows = found.flatMap((account) => account.runs.map((run) =>
     [named(account.hospital), named(run.run), String(run.rounds), number(run.epsilon), run.last_charge]));
   return element("section", {}, element("h2", {}, "Accounts on this machine"),
-    element("p", {}, "Epsilon adds up over all trainings of a hospital, whichever patients they used. Trainings on invented notes are not on these accounts."),
+    element("p", {}, "Epsilon adds up over all training runs of a hospital, whichever patients they used. Runs on synthetic notes are not on these accounts."),
     table(accountColumns, rows, { class: "hospitals", "aria-label": "Accounts" }),
-    element("p", { class: "soft" }, "They are kept in ", element("code", {}, home), "; back that folder up after every training."));
+    element("p", { class: "soft" }, "They are kept in ", element("code", {}, home), "; back that folder up after every run."));
 }
 
 export async function showBudget(content, run) {
@@ -67,12 +67,12 @@ export async function showBudget(content, run) {
   const place = element("div");
   const all = element("div");
   if (names.length === 0) {
-    content.append(element("p", {}, "No training of this folder has spent anything yet. Each round spends a part of its hospitals' budgets."));
+    content.append(element("p", {}, "No run in this folder has spent anything yet. Each round spends a part of its hospitals' budgets."));
   } else {
     const chosen = run && names.includes(run) ? run : names[0];
     const select = element("select", { onchange: () => (location.hash = `#/budget/${encodeURIComponent(select.value)}`) },
       names.map((name) => element("option", { selected: name === chosen }, name)));
-    content.append(element("div", { class: "no-print" }, field("Training", select)), place);
+    content.append(element("div", { class: "no-print" }, field("Training run", select)), place);
     showRunBudget(place, chosen);
   }
   content.append(all);

@@ -80,9 +80,9 @@ export async function showPlayground(content, run = "") {
   begin();
 
   content.append(element("h1", {}, "Try a model"),
-    element("div", { class: "row" }, field("Model", chosen), field("Tokens, at most", length)),
+    element("div", { class: "row" }, field("Model", chosen), field("Maximum tokens", length)),
     field("Text", text),
-    element("label", { class: "choice" }, isChat, "A conversation, for models that were made for one"),
+    element("label", { class: "choice" }, isChat, "A conversation, for chat models"),
     element("label", { class: "choice" }, isEncrypted, "Through a blind server that sees only ciphertexts: slower, with the same answer"),
     element("div", { class: "row" }, go, button("Stop", stop), button("What does the server see?", look)),
     answers, bytes);

@@ -9,7 +9,7 @@ const columns = [{ name: "Hospital", css: "name" }, { name: "Last round" }, { na
 const mostListed = 30;
 
 function spent(hospital) {
-  if (hospital.epsilon === null) return ["with the hospital", ""];
+  if (hospital.epsilon === null) return ["known to the hospital only", ""];
   const isEndless = typeof hospital.budget !== "number" || typeof hospital.epsilon !== "number";
   const text = `${number(hospital.epsilon)} of ${hospital.budget ?? "unlimited"}`;
   if (isEndless) return [text, ""];
@@ -18,7 +18,7 @@ function spent(hospital) {
 
 const row = (hospital) => [
   named(hospital.title || hospital.name),
-  element("span", {}, hospital.status || "-", hospital.detail ? element("span", { class: "soft" }, `: ${hospital.detail}`) : null),
+  element("span", {}, (hospital.status === "sat out" ? "skipped the round" : hospital.status) || "-", hospital.detail ? element("span", { class: "soft" }, `: ${hospital.detail}`) : null),
   number(hospital.loss ?? hospital.loss_after, 4), ...spent(hospital)];
 
 /** Those with something to say first, where there are too many. */
@@ -42,8 +42,8 @@ const summary = (state) => facts([
   ["Took", state.status === "running" ? null : duration(state.seconds)],
   ["Training loss", state.loss === null ? null : number(state.loss, 4)],
   ["Held-out loss", state.heldout_loss === null ? null : number(state.heldout_loss, 4)],
-  ["With the blind server", state.server_bytes > 0 ? bytes(state.server_bytes) : null],
-  ["With the aggregator", state.aggregator_bytes > 0 ? bytes(state.aggregator_bytes) : null]]);
+  ["Blind server traffic", state.server_bytes > 0 ? bytes(state.server_bytes) : null],
+  ["Aggregator traffic", state.aggregator_bytes > 0 ? bytes(state.aggregator_bytes) : null]]);
 
 function buttons(run, state, fail) {
   const act = (name) => async (event) => {
@@ -58,7 +58,7 @@ function buttons(run, state, fail) {
   const has = state.rounds > 0;
   return element("div", { class: "row no-print" },
     state.status === "running" && state.control ? button("Stop after this step", act("/stop")) : null,
-    state.status === "interrupted" && !state.federated ? button("Go on", act("/resume"), { class: "main" }) : null,
+    state.status === "interrupted" && !state.federated ? button("Resume", act("/resume"), { class: "main" }) : null,
     state.adapter ? element("a", { class: "button main", href: `#/try/${encodeURIComponent(run)}` }, "Try the model") : null,
     has && !state.federated ? link("Privacy budget", `#/budget/${encodeURIComponent(run)}`) : null,
     has ? element("a", { class: "button", href: runPath(run, "/report"), target: "_blank", rel: "noopener" }, "Internal report") : null,
@@ -67,7 +67,7 @@ function buttons(run, state, fail) {
 
 function explain({ status, failure }) {
   if (failure) return element("p", status === "failed" ? { class: "error", role: "alert" } : { class: "note" }, failure);
-  return status === "starting" ? element("p", { role: "status" }, "The model is being opened.") : null;
+  return status === "starting" ? element("p", { role: "status" }, "Loading the model.") : null;
 }
 
 /** The sections of the program's report. It takes time to make, so it is asked for the less often the longer it takes. */
@@ -129,10 +129,10 @@ function part() {
 }
 
 export function showRun(content, run) {
-  const [status, failure, progress, actions, hospitals, messages] = Array.from({ length: 6 }, part);
+  const [status, failure, progress, actions, hospitals, messages, warnings] = Array.from({ length: 7 }, part);
   const failures = element("div");
   const report = new Report(run);
-  const parts = [status, failure, progress, actions, hospitals, messages].map(({ place }) => place);
+  const parts = [status, failure, warnings, progress, actions, hospitals, messages].map(({ place }) => place);
   content.append(element("h1", { class: "user-text" }, run), ...parts, failures, report.place);
   const fail = (error) => failures.replaceChildren(problem(error));
 
@@ -140,6 +140,7 @@ export function showRun(content, run) {
     if (state.error) return fail(new Error(state.error));
     status.draw(state.status, badge);
     failure.draw([state.failure, state.status], () => explain(state));
+    warnings.draw(state.warnings ?? [], (all) => all.map((text) => element("p", { class: "notice warn user-text" }, `Warning: ${text}`)));
     if (!state.hospitals) return;
     progress.draw([state.rounds, state.progress, state.seconds_left, state.aggregator_bytes, state.status], () => [progressOf(state), summary(state)]);
     actions.draw([state.status, state.rounds > 0, state.control, state.adapter], () => buttons(run, state, fail));

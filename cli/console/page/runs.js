@@ -14,13 +14,13 @@ const row = (run) => [
   (run.started ?? "").slice(0, 16).replace("T", " "),
 ];
 
-const columns = [{ name: "Training", css: "name" }, { name: "Status" }, { name: "Rounds", css: "number" },
+const columns = [{ name: "Run", css: "name" }, { name: "Status" }, { name: "Rounds", css: "number" },
   { name: "Hospitals", css: "number" }, { name: "Highest epsilon", css: "number" }, { name: "Started (UTC)" }];
 
 function welcome(start) {
   return element("section", { class: "card" },
     element("h2", {}, "Nothing has been trained here yet"),
-    element("p", {}, "Train a small model on notes of your own, or watch three invented hospitals train one together. Nothing leaves this machine."),
+    element("p", {}, "Train a small model on notes of your own, or watch three simulated hospitals train one together. Nothing leaves this machine."),
     element("div", { class: "row" },
       element("a", { class: "button main", href: "#/new" }, "Train on your notes"), start));
 }
@@ -37,7 +37,7 @@ export async function showRuns(content) {
     }
   });
   const list = element("div");
-  content.append(element("h1", {}, "Trainings"), list);
+  content.append(element("h1", {}, "Training runs"), list);
   let last = "";
   const refresh = async () => {
     if (document.hidden) return;
@@ -46,8 +46,8 @@ export async function showRuns(content) {
     if (text === last) return;
     last = text;
     list.replaceChildren(runs.length === 0 ? welcome(start)
-      : table(columns, runs.reverse().map(row), { class: "hospitals", "aria-label": "Trainings" }),
-    ...(runs.length === 0 ? [] : [element("div", { class: "row" }, element("a", { class: "button main", href: "#/new" }, "New training"), start)]));
+      : table(columns, runs.reverse().map(row), { class: "hospitals", "aria-label": "Training runs" }),
+    ...(runs.length === 0 ? [] : [element("div", { class: "row" }, element("a", { class: "button main", href: "#/new" }, "New training run"), start)]));
   };
   await refresh();
   const timer = setInterval(() => refresh().catch(() => {}), every);

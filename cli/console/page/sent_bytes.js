@@ -17,7 +17,7 @@ export async function showSentBytes(place, question) {
     const { requests, histograms } = await post("/api/sent-bytes", question);
     place.replaceChildren(element("section", {},
       element("h2", {}, "What the blind server sees"),
-      element("p", {}, "These are the bytes of the first request for your text, as they were sent. The same text was sent twice: every request has a key of its own, so nothing repeats, and each value of a byte is as frequent as chance makes it (which varies the more, the fewer bytes there are). Only the length shows how many tokens there are; training fills it up, so that it shows nothing."),
+      element("p", {}, "These are the bytes of the first request for your text, as they were sent. The same text was sent twice: every request has a key of its own, so nothing repeats, and each value of a byte is as frequent as chance makes it (which varies the more, the fewer bytes there are). Only the length shows how many tokens there are; in training, padding hides that too."),
       element("div", { class: "beside" }, requestView(requests[0], "First time"), requestView(requests[1], "Second time")),
       picture(histograms)));
   } catch (error) {

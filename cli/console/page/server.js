@@ -7,7 +7,7 @@ async function answer(response) {
   try {
     sentence = JSON.parse(text).error;
   } catch {
-    if (response.status === 401) sentence = "The console was started again. Open it by the link that it has printed.";
+    if (response.status === 401) sentence = "The console was restarted. Open it by the link that it has printed.";
   }
   throw new Error(sentence);
 }

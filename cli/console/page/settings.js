@@ -4,12 +4,14 @@ import { button, element, field } from "./elements.js";
 import { get } from "./server.js";
 
 /** What the wizard asks for itself, or what stands in other places of the file. */
-const elsewhere = new Set(["run.name", "run.rounds", "model.path", "privacy.epsilon", "privacy.patients", "privacy.budget", "encryption.oracle"]);
+const elsewhere = new Set(["run.name", "run.rounds", "model.path", "privacy.epsilon", "privacy.patients", "privacy.budget", "encryption.oracle", "encryption.backend"]);
 const sections = ["run", "adapter", "training", "privacy", "encryption", "secagg", "aggregation", "federation"];
 
 const settingsOf = ({ properties }) => new Map(sections.flatMap((section) =>
   Object.entries(properties[section].properties).map(([key, rule]) => [`${section}.${key}`, rule]))
   .filter(([key]) => !elsewhere.has(key)));
+
+const isBasic = (rule) => Number(rule["x-basic"] === true);
 
 /** A box, or a list of choices, as the setting's rule has it. */
 function inputFor(rule, value, changed) {
@@ -46,7 +48,8 @@ export function settingsForm(chosen, changed) {
   form.append(field("Setting", name), element("datalist", { id: "settings" }), list);
   get("/api/settings").then((schema) => {
     rules = settingsOf(schema);
-    form.querySelector("datalist").append(...[...rules.keys()].map((key) => element("option", { value: key })));
+    form.querySelector("datalist").append(...[...rules].sort(([, a], [, b]) => isBasic(b) - isBasic(a))
+      .map(([key, rule]) => element("option", { value: key }, isBasic(rule) ? "basic" : "")));
     show();
   }, () => {});
   return form;

@@ -18,7 +18,7 @@ export async function showWizard(content) {
   const [{ models }, { accounts }] = await Promise.all([get("/api/models"), get("/api/accounts").catch((error) => ({ accounts: error }))]);
   const place = element("div");
   const list = element("ol", { class: "steps", "aria-label": "Steps" });
-  content.append(element("h1", {}, "New training"), list, place);
+  content.append(element("h1", {}, "New training run"), list, place);
   const views = [notesStep, modelStep, privacyStep, costStep];
   const go = (index) => {
     list.replaceChildren(...steps.map((name, i) => element("li", { "aria-current": i === index ? "step" : null }, name)));
@@ -59,10 +59,10 @@ function sourceView(source, changed, question) {
   }
   if (found) {
     const patients = found.train_patients + found.heldout_patients;
-    parts.push(element("p", {}, `${found.notes} notes of ${patients} patients; ${found.heldout_patients} patients are kept to measure with.`));
+    parts.push(element("p", {}, `${found.notes} notes of ${patients} patients; ${found.heldout_patients} patients are held out for evaluation.`));
     parts.push(...found.remarks.map((text) => element("p", { class: "note user-text" }, text)));
     if (!found.names_patients) {
-      parts.push(element("p", { class: "error" }, "Name the column that says whose a note is; otherwise no patient can be protected."),
+      parts.push(element("p", { class: "error" }, "Choose the column that holds the patient ID; the privacy guarantee is per patient."),
         column("patient", "Column with the patient's id", " the same for all stays of a patient"));
     }
   }
@@ -127,7 +127,7 @@ function notesStep(answers, way) {
     element("p", {}, "An export of your system: a CSV or TSV file, JSON, or a folder of text files. One source is one hospital. The notes stay on this machine."),
     field("Files", file), failures,
     element("div", { class: "row" }, field("or name a file or folder on this machine", path), button("Add", () => add(path.value.trim()))),
-    element("div", { class: "row" }, button("Use invented notes", () => add(practiceNotes)), element("span", { class: "soft" }, "to see how it works")),
+    element("div", { class: "row" }, button("Use synthetic notes", () => add(practiceNotes)), element("span", { class: "soft" }, "to see how it works")),
     sources, twice, row];
 }
 
@@ -165,7 +165,7 @@ function modelStep(answers, way) {
     way.models.map((name) => choice(name, name === "data/model" ? "The small one that ships with the program, for trying things out" : name)),
     choice(null, "Another one on this machine: ", other));
   check();
-  return [element("h2", {}, "Which model is to learn?"),
+  return [element("h2", {}, "Which base model?"),
     element("p", {}, "Models of the Llama family: a folder, a GGUF file, or what Ollama or the Hugging Face cache has on this machine."), place, result, row];
 }
 
@@ -211,11 +211,11 @@ function privacyStep(answers, way) {
     pause = setTimeout(draft, 400);
   } });
   draft();
-  return [element("h2", {}, "How well are patients to be protected?"),
-    field("Epsilon", input("epsilon", { name: "epsilon", placeholder: "8" }), " It bounds what the model can reveal about any single patient. 1 is strict, 8 is usual."),
-    field("Number of patients", input("patients", { name: "patients", placeholder: "500" }), " A round number that no hospital exceeds; one that does needs more noise or a larger epsilon. It becomes public, so do not count."),
+  return [element("h2", {}, "How much privacy?"),
+    field("Epsilon", input("epsilon", { name: "epsilon", placeholder: "8" }), " Privacy budget for the whole run; lower is more private. 1 is strict, 8 is usual."),
+    field("Number of patients", input("patients", { name: "patients", placeholder: "500" }), " Upper bound on the patients per hospital; a hospital with more needs more noise or a larger epsilon. It becomes public, so give a round number, not the true count."),
     answers.notes.every(isInvented) ? "" : field("Budget", input("budget", { name: "budget" }),
-      " The largest epsilon that all trainings of a hospital may reach together. If empty, it is this training's epsilon, which leaves nothing for another."),
+      " Maximum epsilon over all training runs of a hospital. If empty, it is this run's epsilon, which leaves nothing for another."),
     field("Rounds", input("rounds", { name: "rounds" }), " More rounds learn more, take longer and need more noise each."),
     settingsForm(answers.settings, draft), result, row];
 }
@@ -224,7 +224,7 @@ function privacyStep(answers, way) {
 function promise({ end, delta_total: delta }) {
   const factor = Number(Math.exp(end.epsilon).toPrecision(2)).toLocaleString("en");
   const chance = Number((1 / delta).toPrecision(1)).toLocaleString("en");
-  return `Whatever somebody sees of the model is at most e^${number(end.epsilon)}, which is ${factor}, times as likely with a patient's notes as without them; this can fail with a chance of 1 in ${chance}. That is the worst case: it holds against somebody who knows everything else.`;
+  return `Any result of this run is at most e^${number(end.epsilon)}, which is ${factor}, times as likely with a patient's notes as without them; this can fail with a chance of 1 in ${chance}. That is the worst case: it holds against an attacker who knows all other data.`;
 }
 
 /** Figures in docs/explanation/privacy.md: below some hundred patients, noise that hides one hides what they have in common. */
@@ -233,14 +233,15 @@ const fewPatients = 300;
 function effect({ plan, curve }, patients) {
   const spent = ({ end }) => end.epsilon ?? Infinity;
   const end = plan.hospitals.map((one) => one.privacy).reduce((most, one) => (spent(one) > spent(most) ? one : most));
+  if (typeof end.end.epsilon !== "number") return [element("p", { class: "notice warn" }, "This run adds no noise, so it has no privacy guarantee.")];
   const noise = plan.derived.find((setting) => setting.key.endsWith("noise_multiplier"));
   const warnings = plan.hospitals.flatMap((one) => one.warnings.map((text) => element("p", { class: "note user-text" }, `${one.name}: ${text}`)));
   return [element("p", {}, promise(end)),
-    plan.budgets_suffice ? null : element("p", { class: "error" }, "What is left of the budget does not cover this training. Lower its epsilon, or raise the budget."),
+    plan.budgets_suffice ? null : element("p", { class: "error" }, "The remaining budget does not cover this run. Lower its epsilon, or raise the budget."),
     patients < fewPatients ? element("p", { class: "note" }, "With so few patients, the noise that hides each one also hides most of what they have in common: expect the model to learn little.") : null,
     facts([["Epsilon at the end", number(end.end.epsilon)], ["Budget", end.budget ?? "unlimited"], ["Noise multiplier, at least", noise ? Number(noise.value).toPrecision(3) : null]]),
     ...warnings, picture(curve),
-    element("p", { class: "soft" }, "The curve shows this training alone, at a hospital that does not exceed the number of patients.")].filter(Boolean);
+    element("p", { class: "soft" }, "The curve shows this run alone, at a hospital that does not exceed the number of patients.")].filter(Boolean);
 }
 
 // Cost
@@ -273,7 +274,7 @@ function costStep(answers, way) {
       const plan = await post("/api/plan", { config: answers.draft.file });
       const traffic = plan.server.run;
       result.replaceChildren(facts([["Time", duration(plan.time.run_seconds)], ["Memory", bytes(plan.memory.peak_bytes)],
-        ["To and from a blind server", answers.oracle === "encrypted" ? bytes(traffic.up + traffic.down) : "none"]]));
+        ["Blind server traffic", answers.oracle === "encrypted" ? bytes(traffic.up + traffic.down) : "none"]]));
     } catch (error) {
       result.replaceChildren(problem(error));
     }
@@ -286,10 +287,10 @@ function costStep(answers, way) {
   const toml = element("pre", { tabindex: "0" });
   measure();
   return [element("h2", {}, "What will it cost?"),
-    element("fieldset", {}, element("legend", {}, "Who multiplies by the model's matrices?"),
-      place("plain-int8", "This machine: faster, and the adapter is just as private"),
+    element("fieldset", {}, element("legend", {}, "Compute backend for the frozen base model"),
+      place("plain-int8", "Local: faster, and the adapter is just as private"),
       place("encrypted", "A blind server that sees only ciphertexts; here it runs on this machine, too"),
-      element("p", { class: "soft" }, "On this machine, the duration of a round follows the number of patients in its batches, unless privacy.constant_time is set. Epsilon does not cover that, so keep times inside the hospital.")),
-    result, budgets, field("Name of the training", name), row,
+      element("p", { class: "soft" }, "With the local backend, the duration of a round depends on the number of patients in its batches, unless privacy.constant_time is set. Epsilon does not cover that, so keep times inside the hospital.")),
+    result, budgets, field("Name of the run", name), row,
     element("details", {}, element("summary", {}, `The configuration, ${answers.draft.file}`), toml)];
 }

@@ -30,8 +30,8 @@ Result<std::vector<double>> lwe_scales(RowNormBounds bounds, ConstMatrixView x) 
   const double room = are_sound(bounds) ? lwe_message_room(bounds.max_l1) : -1;
   if (room <= 0) {
     return Error{Errc::out_of_range,
-                 "the weight matrix has a row whose norms leave no room for a message beside the "
-                 "noise: split it into matrices with fewer inputs"};
+                 "the weight matrix has a row whose norms are too large for the encryption's noise "
+                 "budget: split it into matrices with fewer inputs"};
   }
   std::vector<double> scales(x.cols());
   for (std::size_t j = 0; j < x.rows(); ++j) {

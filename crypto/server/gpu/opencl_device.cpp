@@ -65,7 +65,7 @@ OpenClDevice::OpenClDevice(const cl::Device& device, const std::string& options,
 
 void OpenClDevice::give_up(const std::string& cause) {
   if (failed_.exchange(true) || !report_) return;
-  report_("the GPU " + name_ + " is given up, and the processor multiplies: " + cause);
+  report_("the GPU " + name_ + " failed, so the CPU computes the products: " + cause);
 }
 
 cl::Buffer OpenClDevice::upload(Int8MatrixView weights) const {

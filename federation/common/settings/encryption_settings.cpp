@@ -25,52 +25,53 @@ std::uint32_t most_tile_tokens(const EncryptionConfig& config) {
 SettingRows settings_of(EncryptionConfig& config) {
   return {
       {"oracle", choice(config.oracle, oracle_kinds), Use::result,
-       "who multiplies by the frozen matrices: the blind server (`encrypted`), or the hospital "
-       "itself (`plain-int8`, `plain-fp32`). `auto` [measures and "
-       "chooses](how-to/compute-backend.md). "
-       "`encrypted-lwe` is a scalar scheme for comparison, "
+       "compute backend for the frozen base model (alias: `backend`). `plain-int8` and "
+       "`plain-fp32` run locally, `encrypted` on the blind server, and `auto` [measures and "
+       "chooses](how-to/compute-backend.md). `encrypted-lwe` is a scalar scheme for comparison, "
        "thousands of times slower, with tiles of at most 64 tokens"},
       {"server_blocks", whole(config.server_blocks, {0, 4096}), Use::other,
-       "`auto` only: so many of the lowest blocks go to the server, and the others stay at home",
+       "`auto` only: number of bottom layers that the blind server computes; the others run "
+       "locally",
        "(measured)"},
       {"params", Text{&config.params, {"rlwe2048", "rlwe1024", "test512"}}, Use::other,
-       "`rlwe1024`: half the hints and a smaller security margin, with a warning on every run "
+       "parameter set of the encryption. `rlwe1024` has a smaller security margin, warns on every "
+       "run, and halves the hints (data that a hospital downloads once to decrypt products) "
        "([parameters](explanation/encryption.md#parameters))"},
       {"scale", choice(config.scale, scales), Use::other,
-       "`checked` sends [fewer bytes](how-to/compute-backend.md#fewer-bytes) and checks the server "
-       "less "
-       "well. It changes the defaults of the next four settings to 22, 14, 20 and 11"},
+       "how activations are scaled before encryption. `checked` needs [less "
+       "traffic](how-to/compute-backend.md#less-traffic), but verifies the server's answers less "
+       "strictly. It changes the defaults of the next four settings to 22, 14, 20 and 11"},
       {"upload_bits", whole(config.upload_bits, bits_up), Use::other,
-       "bits of a ciphertext value on its way to the server "
-       "([noise](reference/performance.md#noise-of-the-encryption))"},
+       "bits per ciphertext value sent to the server ([noise](explanation/encryption.md#noise))"},
       {"download_bits", whole(config.download_bits, bits_down), Use::other,
-       "bits of a value of the answer, at least 4 fewer"},
+       "bits per ciphertext value of the server's answer; at least 4 fewer than `upload_bits`"},
       {"backward_upload_bits", whole(config.backward_upload_bits, bits_up), Use::other,
-       "`upload_bits` of backward products", "`upload_bits`"},
+       "`upload_bits` during backpropagation", "`upload_bits`"},
       {"backward_download_bits", whole(config.backward_download_bits, bits_down), Use::other,
-       "`download_bits` of backward products", "`download_bits`"},
+       "`download_bits` during backpropagation", "`download_bits`"},
       {"train_tiles", whole(config.train_tiles, tiles), Use::result,
-       "tiles in each pass of a training step. `train_tiles` × `tile_tokens` must be at least "
-       "`max_patient_tokens`"},
+       "tiles (groups of tokens that are encrypted together) per micro-batch in training. "
+       "`train_tiles` × `tile_tokens` must be at least `max_patient_tokens`"},
       {"eval_tiles", whole(config.eval_tiles, tiles), Use::result,
-       "tiles in each pass of an evaluation"},
+       "tiles per micro-batch in evaluation"},
       {"tile_tokens", whole(config.tile_tokens, {1, most_tile_tokens(config)}), Use::result,
-       "tokens of a tile, at most N of `params`, which is 2048 or 1024", "N of `params`"},
+       "tokens per tile; at most the ring dimension N of `params`, 2048 or 1024", "N of `params`"},
       {"tiles_in_flight", whole(config.tiles_in_flight, {1, 16}), Use::other,
-       "requests that a hospital has under way at the same time"},
+       "maximum number of a hospital's concurrent requests to the blind server"},
       {"exact_channels", whole(config.exact_channels, {0, 4096}), Use::result,
-       "input channels of each matrix, at most a sixteenth of them, for which the hospital "
-       "corrects the rounding to int8 ([why](decisions/009-exact-channels.md)); 0 turns it off. "
-       "A [packed model](explanation/local-compute.md) does not use it"},
+       "number of input channels per matrix, at most a sixteenth of them, whose int8 quantization "
+       "error the hospital corrects ([why](decisions/009-exact-channels.md)); 0 turns it off. A "
+       "[packed model](explanation/local-compute.md) does not use it"},
       {"pad_mib", whole(config.pad_mib, {0, 1 << 20}), Use::other,
-       "MiB of encryption pads that a hospital computes ahead on a thread of its own; useful if "
-       "cores are idle. They are dropped at every reconnect, but a machine that is restored from a "
+       "MiB of encryption pads that a hospital precomputes on a separate thread; useful if cores "
+       "are idle. They are dropped at every reconnect, but a machine that is restored from a "
        "memory snapshot uses some of them again first, which can reveal text: leave it at 0 there"},
       {"blind_head", flag(config.blind_head), Use::result,
-       "the server also multiplies by the output head: less work for the hospital, more traffic"},
+       "let the blind server compute the output head too: less work for the hospital, more "
+       "traffic"},
       {"two_trips", flag(config.two_trips), Use::other,
-       "the server also offers the matrices with which `generate --site` takes [two trips a "
-       "block](how-to/compute-backend.md#two-trips-a-block)"},
+       "let the blind server offer fused matrices, so that `generate --site` needs only [two "
+       "requests per layer](how-to/compute-backend.md#two-requests-per-layer)"},
       {"insecure_test", flag(config.insecure_test), Use::other,
        "allow `params = \"test512\"`, which protects nothing, with a warning on every run"},
   };
@@ -79,14 +80,14 @@ SettingRows settings_of(EncryptionConfig& config) {
 SettingRows settings_of(ServerConfig& config) {
   return {
       {"device", choice(config.device, devices), Use::other,
-       "what multiplies: the processor, a [GPU](how-to/federation.md#a-gpu-at-the-server), or "
-       "(`auto`) "
-       "the "
-       "faster of both in a measurement at the start"},
+       "device that computes the blind server's products: the CPU, a "
+       "[GPU](how-to/operations.md#a-gpu-at-the-server), or (`auto`) whichever measures faster at "
+       "start-up"},
       {"threads", whole(config.threads, {0, 4096}), Use::other,
-       "threads of the blind server; 0 means all of the machine"},
+       "number of threads of the blind server; 0 uses all cores"},
       {"hint_cache", path(config.hint_cache), Use::other,
-       "folder that keeps hints and masks between runs; without it, every start computes new ones",
+       "folder that caches the server's hints and masks between runs; without it, every start "
+       "computes new ones",
        "(none)"},
   };
 }

@@ -14,16 +14,17 @@ constexpr RealRule concentration{"above 0 (inf: as in the pool)", 0, infinite, I
 void add_common_rows(SettingRows& rows, HospitalConfig& config) {
   SiteConfig& site = config.site;
   const SettingRows common{
-      {"budget", real(config.budget, privacy_budget), Use::other, "the hospital's own epsilon",
-       "`privacy.budget`"},
+      {"budget", real(config.budget, privacy_budget), Use::other,
+       "privacy budget (epsilon) of this hospital over all runs", "`privacy.budget`"},
       {"weight", whole(config.weight, weights), Use::result,
-       "its weight in the mean. It is public, so do not derive it from the number of patients"},
+       "weight of the hospital's update in the mean. It is public, so do not derive it from the "
+       "number of patients"},
       {"speed", real(site.speed, rate), Use::other,
-       "simulation only: with 0.5, training takes twice as long"},
+       "simulation only: relative compute speed; with 0.5, training takes twice as long"},
       {"link_mbit", real(site.link_mbit, above_zero), Use::other,
-       "simulation only: Mbit/s of the line to the aggregator", "(no limit)"},
+       "simulation only: bandwidth of the network link to the aggregator, in Mbit/s", "(no limit)"},
       {"link_ms", real(site.link_ms, zero_or_more), Use::other,
-       "simulation only: delay of that line in one direction, in milliseconds"},
+       "simulation only: one-way latency of the network link to the aggregator, in milliseconds"},
       {"failures",
        FormedList{[&site](const std::string& word) -> Status {
                     HIPPOCRYPT_TRY(const Failure failure, parse_failure(word));
@@ -31,7 +32,8 @@ void add_common_rows(SettingRows& rows, HospitalConfig& config) {
                     return {};
                   },
                   "crash@3"},
-       Use::other, "simulation only: [what goes wrong](#simulated-failures), and when", "(none)"},
+       Use::other, "simulation only: [failures to inject](#simulated-failures), with their rounds",
+       "(none)"},
   };
   rows.insert(rows.end(), common.begin(), common.end());
 }
@@ -41,29 +43,29 @@ void add_common_rows(SettingRows& rows, HospitalConfig& config) {
 SettingRows settings_of(SimulationConfig& config) {
   return {
       {"workers", whole(config.workers, {0, 1024}), Use::other,
-       "hospitals that work at the same time. 0 means one for each core, or all if they are fewer "
-       "than two for each core; "
-       "with the blind server, two for each core. Results do not depend on it"},
+       "number of hospitals that train at the same time. 0 means one per core, or all if there are "
+       "fewer than two per core; with the blind server, two per core. Results do not depend on it"},
       {"evaluate_every", whole(config.evaluate_every, {0, 1'000'000}), Use::other,
-       "rounds between two evaluations on the held-out notes, which the report draws as a curve. "
-       "0: only before and after the run. Each evaluation costs a forward pass of `eval_tiles` "
-       "tiles at every hospital"},
+       "rounds between two evaluations on the held-out notes, which the report plots. 0: only "
+       "before and after the run. Each evaluation costs every hospital one micro-batch of "
+       "`eval_tiles` tiles"},
   };
 }
 
 SettingRows settings_of(HospitalConfig& config) {
   SettingRows rows{
-      {"name", name(config.name), Use::result, "a name that no other hospital has", required,
+      {"name", name(config.name), Use::result,
+       "unique name of the hospital and of its privacy account", required,
        "a name that no other hospital has, for example \"st-anna\""},
-      {"title", text(config.title), Use::other, "its name in reports, in any script", "`name`"},
+      {"title", text(config.title), Use::other,
+       "display name of the hospital in reports; any Unicode text", "`name`"},
       {"notes", Notes{&config.notes, &config.note_fields, Exists::unchecked}, Use::other,
-       "its [notes](reference/notes.md), a file or a folder of texts. In a real federation leave "
-       "it "
-       "out here: the hospital's own file names them",
+       "the hospital's [notes](reference/notes.md), a file or a folder of texts. In a real "
+       "federation leave it out here: the hospital's own file names them",
        required},
       {"share", real(config.share, rate), Use::other,
-       "the fraction of its patients that take part, chosen by a hash of each id "
-       "([privacy.md](explanation/privacy.md#who-takes-part))"},
+       "fraction of the hospital's patients that are used, chosen by a hash of each ID "
+       "([privacy.md](explanation/privacy.md#patient-subsampling))"},
   };
   add_common_rows(rows, config);
   return rows;
@@ -73,24 +75,24 @@ SettingRows settings_of(GroupConfig& config) {
   DealConfig& deal = config.each.deal;
   SettingRows rows{
       {"name", name(config.name), Use::other,
-       "the hospitals are called NAME-001, NAME-002 and so on", required,
+       "prefix of the hospitals' names: NAME-001, NAME-002 and so on", required,
        "a name; its hospitals are NAME-001, NAME-002 and so on"},
       {"count", whole(config.count, {1, most_hospitals}), Use::other,
        "how many hospitals the group has", required, "how many hospitals the group has"},
       {"notes", Paths{&deal.pool}, Use::other,
-       "a note file or a list of them. Their patients are dealt to all hospitals that share the "
-       "files; no patient is at two hospitals, and the same `run.seed` deals the same patients",
-       required, "the note files whose patients are dealt to the group's hospitals"},
+       "a note file or a list of them. Their patients are partitioned among all hospitals that "
+       "share the files; the same `run.seed` gives the same partition",
+       required, "the note files whose patients are partitioned among the group's hospitals"},
       {"patients", whole(deal.patients, {1, 1'000'000}), Use::other,
-       "training patients of each hospital. Held-out patients are dealt in the same proportion, at "
-       "least one",
+       "number of training patients per hospital. Held-out patients are assigned in the same "
+       "proportion, at least one",
        "(equal parts)"},
       {"share", real(deal.share, rate), Use::other,
        "instead of `patients`: the fraction of all patients that each hospital gets",
        "(equal parts)"},
       {"skew", real(deal.skew, concentration), Use::other,
-       "how unequal the specialities are (concentration of a Dirichlet distribution): `inf` as in "
-       "the files, 1 uneven, 0.1 nearly one speciality each"},
+       "label skew across hospitals, as the concentration of a Dirichlet distribution over "
+       "specialities: `inf` as in the files, 1 uneven, 0.1 nearly one speciality each"},
   };
   add_common_rows(rows, config.each);
   return rows;

@@ -12,6 +12,9 @@ constexpr std::array ledger_places{LedgerPlace::dataset, LedgerPlace::run};
 constexpr std::array clippings{Clipping::flat, Clipping::per_layer, Clipping::adaptive};
 constexpr std::array privacy_schedules{StepScheduleKind::constant, StepScheduleKind::linear,
                                        StepScheduleKind::exponential, StepScheduleKind::step};
+constexpr RealRule run_epsilon{
+    "above 0 and finite (for no noise, set noise_multiplier = 0 instead)", 0, infinite,
+    Includes::neither};
 // The limits of privacy::DpSgdParams.
 constexpr RealRule noise_or_none{"from 0 to 1e9", 0, 1e9, Includes::both};
 constexpr RealRule some_noise{"above 0 and at most 1e9", 0, 1e9, Includes::high};
@@ -24,65 +27,69 @@ constexpr RealRule release_noise{"from 1e-6 to 1e9", 1e-6, 1e9, Includes::both};
 
 SettingRows settings_of(PrivacyConfig& config) {
   return {
-      {"epsilon", real(config.epsilon, above_zero), Use::other,
-       "what the whole run may cost a hospital. `noise_multiplier` and `budget` follow from it",
+      {"epsilon", real(config.epsilon, run_epsilon), Use::other,
+       "privacy budget (epsilon) for the whole run; lower is more private. `noise_multiplier` and "
+       "`budget` are derived from it",
        "(none)"},
       {"patients", whole(config.patients, {1, 1'000'000'000}), Use::other,
-       "a round number that no hospital exceeds. Of more patients only so many take part, at a "
-       "[higher epsilon](explanation/privacy.md#who-takes-part). "
-       "`expected_lot`, the room of a step and, above 10,000, `delta` follow from it. All parties "
-       "know it, so do not count patients to choose it",
+       "public upper bound on the patients per hospital. A hospital with more trains on only this "
+       "many, at a [higher epsilon](explanation/privacy.md#patient-subsampling). `expected_lot`, "
+       "the token capacity of a step and, above 10,000, `delta` are derived from it. All parties "
+       "know it, so give a round number, not the true count",
        "(none)"},
       {"unit", choice(config.unit, units), Use::result,
-       "what is sampled, clipped and protected as one"},
+       "privacy unit: what is sampled, clipped and protected as one"},
       {"noise_multiplier", real(config.noise_multiplier, noise_or_none), Use::result,
-       "sigma: the noise has a standard deviation of sigma × `clip`. 0 is allowed only if every "
-       "budget is `inf`"},
+       "noise multiplier (sigma) of DP-SGD. The noise has a standard deviation of sigma × `clip`; "
+       "0 is allowed only if every budget is `inf`"},
       {"clip", real(config.clip, norm), Use::result,
-       "the L2 bound on the gradient of one patient (or note)"},
+       "clipping norm: the maximum L2 norm of one patient's (or note's) gradient"},
       {"sampling_rate", real(config.sampling_rate, rate), Use::result,
-       "the probability that a patient is in the lot of a step"},
+       "Poisson sampling rate: the probability that a patient is in the batch of a step"},
       {"expected_lot", real(config.expected_lot, above_zero), Use::result,
-       "the constant by which the noisy sum is divided. Choose about `sampling_rate` × patients"},
+       "expected batch size, by which the noisy sum of gradients is divided. Choose about "
+       "`sampling_rate` × patients"},
       {"delta", real(config.delta, probability), Use::result,
-       "the probability with which the promise of privacy may fail; choose it below 1 / patients"},
+       "delta of the (epsilon, delta) privacy guarantee; choose it below 1 / patients"},
       {"budget", real(config.budget, privacy_budget), Use::other,
-       "the largest epsilon that a hospital may spend"},
+       "maximum epsilon that a hospital may spend over all its runs"},
       {"ledger", choice(config.ledger, ledger_places), Use::other,
-       "`dataset`: one account for all runs of a hospital; `run`: a ledger for each run, for "
-       "synthetic notes only"},
+       "where spent epsilon is recorded. `dataset`: one privacy account for all runs of a "
+       "hospital; `run`: a ledger for each run, for synthetic notes only"},
       {"ledger_home", path(config.ledger_home), Use::other,
-       "the folder of the accounts. Without it `$HIPPOCRYPT_HOME`, else `hippocrypt` in "
+       "folder of the privacy accounts. Without it `$HIPPOCRYPT_HOME`, else `hippocrypt` in "
        "`$XDG_DATA_HOME` or in `~/.local/share`",
        "(the user's)"},
       {"deidentify", flag(config.deidentify), Use::other,
-       "mask names, dates and other identifiers before notes become tokens "
-       "([privacy.md](explanation/privacy.md#de-identification))"},
+       "mask names, dates and other identifiers before notes are tokenized "
+       "([deidentify.md](how-to/deidentify.md))"},
       {"constant_time", flag(config.constant_time), Use::other,
-       "in `join` and `simulate`, every step waits until a full batch would have ended, so that a "
-       "round's duration does not show the batch sizes "
+       "in `join` and `simulate`, pad every step to the duration of a full batch, so that a "
+       "round's duration does not reveal the batch sizes "
        "([privacy.md](explanation/privacy.md#time))"},
       {"clipping", choice(config.clipping, clippings), Use::result,
-       "`flat`: one norm over all trained values. `per_layer`: each adapted matrix is clipped by "
-       "itself, to `clip` over the square root of their number. `adaptive`: the norm starts at "
-       "`clip` and follows a quantile of the patients' norms"},
+       "how gradients are clipped. `flat`: one norm over all trained values. `per_layer`: each "
+       "adapted matrix is clipped separately, to `clip` over the square root of their number. "
+       "`adaptive`: the norm starts at `clip` and tracks a quantile of the patients' norms"},
       {"clip_quantile", real(config.clip_quantile, zero_to_one), Use::result,
-       "`adaptive` only: the fraction of patients that should stay within the norm"},
+       "`adaptive` only: target fraction of patients whose gradient is not clipped"},
       {"clip_learning_rate",
        real(config.clip_learning_rate, {"above 0 and at most 10", 0, 10, Includes::high}),
-       Use::result, "`adaptive` only: how fast the norm moves"},
+       Use::result, "`adaptive` only: learning rate of the clipping norm"},
       {"clip_count_noise", real(config.clip_count_noise, some_noise), Use::result,
-       "`adaptive` only: sigma of the count of those patients; above half of `noise_multiplier`. "
-       "The gradient gets more noise, so that both together cost what `noise_multiplier` says"},
+       "`adaptive` only: noise (sigma) on the count of unclipped patients; above half of "
+       "`noise_multiplier`. The gradient gets more noise, so that both together cost what "
+       "`noise_multiplier` says"},
       {"noise_schedule", choice(config.noise_schedule, privacy_schedules), Use::result,
        "how the noise changes, from `noise_multiplier` at the first step to "
        "`final_noise_multiplier` at the last. Each "
        "step is charged with its own sigma"},
       {"final_noise_multiplier", real(config.final_noise_multiplier, some_noise), Use::result,
-       "the sigma at the last step", "(required with a schedule)"},
+       "noise multiplier at the last step", "(required with a schedule)"},
       {"clip_schedule", choice(config.clip_schedule, privacy_schedules), Use::result,
-       "the same for the clip norm, from `clip` to `final_clip`; not with `adaptive`"},
-      {"final_clip", real(config.final_clip, norm), Use::result, "the clip norm at the last step",
+       "how the clipping norm changes, from `clip` at the first step to `final_clip` at the last; "
+       "not with `adaptive`"},
+      {"final_clip", real(config.final_clip, norm), Use::result, "clipping norm at the last step",
        "(required with a schedule)"},
       {"schedule_stages", whole(config.schedule_stages, {2, 1'000'000}), Use::result,
        "`step` schedules only: the number of equally long stages"},
@@ -96,14 +103,14 @@ SettingRows settings_of(DpForwardConfig& config) {
        "count towards `privacy.budget`"},
       {"noise_multiplier", real(config.noise_multiplier, release_noise), Use::result,
        "instead of `epsilon`: the noise's standard deviation over the sensitivity 2·`clip`",
-       "(follows from `epsilon`)"},
+       "(derived from `epsilon`)"},
       {"delta", real(config.delta, probability), Use::result, "delta of one release"},
       {"clip", real(config.clip, norm), Use::result,
-       "the Frobenius norm of a sequence's matrix of embeddings"},
+       "maximum Frobenius norm of a sequence's matrix of embeddings"},
       {"tokens", whole(config.tokens, {1, 1'000'000}), Use::result,
        "every sequence is padded to this length; at least `max_note_tokens`", "`max_note_tokens`"},
       {"budget", real(config.budget, privacy_budget), Use::other,
-       "the largest epsilon of all releases of a hospital's sequences together"},
+       "maximum epsilon of all releases of a hospital's sequences together"},
   };
 }
 

@@ -59,7 +59,7 @@ Formed size_in_bytes(std::uint64_t& value) {
 Formed block_range(protocol::BlockRange& value) {
   return {[&value](const std::string& text) -> Status {
             const auto blocks = parse_blocks(text);
-            if (!blocks) return wrong_form("must be a range of the model's blocks like \"0-15\"");
+            if (!blocks) return wrong_form("must be a range of the model's layers like \"0-15\"");
             value = *blocks;
             return {};
           },
@@ -81,7 +81,7 @@ Formed proxy_address(std::string& value) {
 
 SettingRows settings_of(SiteFile& site) {
   SettingRows rows{
-      {"role", choice(site.role, roles), Use::other, "what this party is", required,
+      {"role", choice(site.role, roles), Use::other, "role of this party", required,
        "what this party is: hospital, server or aggregator"},
       {"name", name(site.name), Use::other,
        "the party's name, as in its certificate and, for a hospital, as in the federation's file",
@@ -101,7 +101,7 @@ SettingRows settings_of(SiteFile& site) {
        "the folder of the hospitals' certificates"});
   if (is_server) return rows;
   rows.push_back({"runs", path(site.aggregator.runs), Use::other,
-                  "aggregator: where run folders go", "`runs` beside the file"});
+                  "aggregator: folder that holds the runs", "`runs` beside the file"});
   return rows;
 }
 
@@ -133,24 +133,27 @@ SettingRows settings_of(ListenConfig& config) {
 SettingRows settings_of(HospitalSite& config) {
   return {
       {"notes", Notes{&config.notes, &config.note_fields, Exists::file_or_folder}, Use::other,
-       "its [notes](reference/notes.md)", required, "the hospital's notes, for example a CSV file"},
-      {"folder", path(config.folder), Use::other, "where it keeps its state, a folder for each run",
-       required, "the folder where the hospital keeps its state"},
-      {"signing_key", path(config.signing_key), Use::other, "the key that `provision request` made",
-       "`signing.key` beside `tls.key`"},
-      {"budget", real(config.budget, privacy_budget), Use::other, "its own epsilon",
-       "the federation's"},
+       "the hospital's [notes](reference/notes.md)", required,
+       "the hospital's notes, for example a CSV file"},
+      {"folder", path(config.folder), Use::other,
+       "folder for the hospital's state, with a sub-folder for each run", required,
+       "the folder where the hospital keeps its state"},
+      {"signing_key", path(config.signing_key), Use::other,
+       "signing key that `provision request` created", "`signing.key` beside `tls.key`"},
+      {"budget", real(config.budget, privacy_budget), Use::other,
+       "privacy budget (epsilon) of this hospital over all runs", "the federation's"},
       {"share", real(config.share, rate), Use::other,
-       "the fraction of its patients that take part "
-       "([privacy.md](explanation/privacy.md#who-takes-part))",
+       "fraction of the hospital's patients that are used "
+       "([privacy.md](explanation/privacy.md#patient-subsampling))",
        "the federation's"},
       {"constant_time", flag(config.constant_time), Use::other,
        "turn `privacy.constant_time` on for this hospital, whatever the federation's file says"},
       {"hint_cache", size_in_bytes(config.hint_cache_bytes), Use::other,
-       "how much disk hints may take; the others are downloaded again for every product",
+       "disk space for hints (data needed to decrypt the server's products); those that do not fit "
+       "are downloaded again for every product",
        "(no limit)"},
       {"report_budget", flag(config.report_budget), Use::other,
-       "after every round, send the aggregator a signed statement of what was spent"},
+       "after every round, send the aggregator a signed statement of the epsilon spent"},
       {"hint_source", choice(config.hint_source, hint_sources), Use::other,
        "`download` hints from the server, `compute` them from the weights, or `auto`: compute them "
        "if the hospital has the server's weights"},
@@ -159,9 +162,9 @@ SettingRows settings_of(HospitalSite& config) {
 
 SettingRows settings_of(PeerConfig& config) {
   return {
-      {"host", text(config.host), Use::other, "name or address of its machine", required,
+      {"host", text(config.host), Use::other, "host name or IP address to connect to", required,
        "the name or address of the machine to reach"},
-      {"port", whole(config.port, {1, 65535}), Use::other, "where it listens", required,
+      {"port", whole(config.port, {1, 65535}), Use::other, "port to connect to", required,
        "the port it listens on"},
       {"server_name", text(config.server_name), Use::other,
        "the name in its certificate, if it is not `host`", "`host`"},
@@ -175,30 +178,30 @@ SettingRows settings_of(PeerConfig& config) {
 SettingRows settings_of(BlindServerPeer& config) {
   SettingRows rows = settings_of(config.peer);
   rows.push_back({"blocks", block_range(config.blocks), Use::other,
-                  "the blocks of the model that this server has", "(all)"});
+                  "layers of the model that this server holds", "(all)"});
   return rows;
 }
 
 SettingRows settings_of(ServedModel& config) {
   return {
       {"path", path(config.path), Use::other,
-       "a model that it serves: a folder, a GGUF file or a Hugging Face name", required,
+       "model to serve: a folder, a GGUF file or a Hugging Face name", required,
        "the model's folder or GGUF file"},
-      {"blocks", block_range(config.blocks), Use::other,
-       "the blocks that this server multiplies by", "(all)"},
+      {"blocks", block_range(config.blocks), Use::other, "layers that this server computes",
+       "(all)"},
   };
 }
 
 SettingRows settings_of(ServerLimits& config) {
   return {
       {"sessions", whole(config.sessions, {1, 10'000}), Use::other,
-       "hospitals that may be connected at the same time"},
+       "maximum number of connected hospitals"},
       {"queue", whole(config.queue, {1, 10'000}), Use::other,
-       "requests of one hospital that may wait"},
+       "maximum number of queued requests per hospital"},
       {"messages_per_s", real(config.messages_per_s, above_zero), Use::other,
-       "messages that one hospital may send in a second"},
-      {"memory", size_in_bytes(config.memory_bytes), Use::other, "memory for all waiting requests",
-       "4 GiB"},
+       "maximum messages per second from one hospital"},
+      {"memory", size_in_bytes(config.memory_bytes), Use::other,
+       "memory limit for all queued requests", "4 GiB"},
   };
 }
 

@@ -23,19 +23,20 @@ SettingRows settings_of(RunConfig& config) {
   return {
       {"name", name(config.name), Use::other, "name of the run; its folder is `runs/NAME`"},
       {"seed", whole(config.seed, {0, std::numeric_limits<std::int64_t>::max()}), Use::result,
-       "decides the order of the data and the initial adapter, never keys or noise"},
-      {"rounds", whole(config.rounds, count), Use::result, "rounds of the run"},
+       "random seed for the order of the data and the initial adapter, never for keys or noise"},
+      {"rounds", whole(config.rounds, count), Use::result,
+       "number of rounds; each ends with one aggregation"},
       {"steps_per_round", whole(config.steps_per_round, count), Use::result,
-       "training steps of each hospital in a round"},
+       "number of DP-SGD steps that each hospital takes per round"},
   };
 }
 
 SettingRows settings_of(ModelSource& config) {
   return {
       {"path", path(config.path), Use::other,
-       "a folder with `config.json`, safetensors and `tokenizer.json`, a GGUF file, a Hugging Face "
-       "name (`ORG/NAME`), or `ollama:NAME[:TAG]`; [models.md](how-to/models.md) lists what is "
-       "supported",
+       "base model: a folder with `config.json`, safetensors and `tokenizer.json`, a GGUF file, a "
+       "Hugging Face name (`ORG/NAME`), or `ollama:NAME[:TAG]`. [models.md](how-to/models.md) "
+       "lists what is supported",
        required,
        "the folder that holds config.json, model.safetensors and tokenizer.json, a GGUF file, a "
        "Hugging Face name, or ollama:NAME"},
@@ -49,16 +50,16 @@ SettingRows settings_of(ModelSource& config) {
 SettingRows settings_of(AdapterConfig& config) {
   return {
       {"mode", choice(config.mode, adapter_modes), Use::result,
-       "which LoRA factors are trained ([strategies.md]"
-       "(reference/strategies.md#which-factors-are-trained))"},
-      {"rank", whole(config.rank, {1, 1024}), Use::result, "rank of the update of a matrix"},
+       "which LoRA factors are trained "
+       "([strategies.md](reference/strategies.md#which-factors-are-trained))"},
+      {"rank", whole(config.rank, {1, 1024}), Use::result, "LoRA rank"},
       {"alpha", real(config.alpha, above_zero), Use::result,
-       "the update of a matrix is (alpha / rank)·B·A"},
+       "LoRA alpha: the update of a matrix is (alpha / rank)·B·A"},
       {"targets", Words{&config.targets, AdapterConfig{}.targets}, Use::result,
-       "the adapted matrices", "all seven"},
+       "LoRA target modules: the matrices of each layer that are adapted", "all seven"},
       {"blocks", text(config.blocks), Use::result_if_set,
-       "the blocks that get an adapter: `all`, or `last:N` for [the last "
-       "N](how-to/compute-backend.md#adapters-on-the-last-blocks)"},
+       "layers that get an adapter: `all`, or `last:N` for [the last "
+       "N](how-to/compute-backend.md#adapters-on-the-last-layers)"},
   };
 }
 
@@ -66,7 +67,7 @@ SettingRows settings_of(TrainingConfig& config) {
   return {
       {"optimizer", choice(config.optimizer, optimizers), Use::result, "the hospitals' optimizer"},
       {"learning_rate", real(config.learning_rate, zero_or_more), Use::result,
-       "the highest rate, reached after the warm-up"},
+       "peak learning rate, reached after the warm-up"},
       {"schedule", choice(config.schedule, schedules), Use::result,
        "how the learning rate changes over `rounds` × `steps_per_round` steps"},
       {"warmup_steps", whole(config.warmup_steps, {0, 1'000'000'000}), Use::result,
@@ -78,36 +79,41 @@ SettingRows settings_of(TrainingConfig& config) {
        "`adamw` only: decay of the mean squared gradient"},
       {"epsilon", real(config.epsilon, above_zero), Use::result,
        "`adamw` only: added to the root of the mean squared gradient"},
-      {"momentum", real(config.momentum, decay), Use::result, "`sgd` only"},
+      {"momentum", real(config.momentum, decay), Use::result, "`sgd` only: momentum factor"},
       {"weight_decay", real(config.weight_decay, zero_or_more), Use::result,
        "decoupled weight decay"},
       {"loss", choice(config.loss, losses), Use::result,
-       "the tokens that are learned. `completion` leaves out prompts and the turns of system and "
-       "user. A plain text is always learned whole"},
+       "tokens that count in the loss. `completion` leaves out prompts and the turns of system and "
+       "user. All tokens of a plain text count"},
       {"backprop", choice(config.backprop, backprops), Use::result,
-       "`top_gradient` is an [approximation](decisions/008-top-gradient.md) that needs no backward "
-       "products, for the targets `o` and `down` only"},
+       "how gradients are computed. `top_gradient` is an "
+       "[approximation](decisions/008-top-gradient.md) that needs no backward products, for the "
+       "targets `o` and `down` only"},
       {"accumulate", whole(config.accumulate, {1, 1024}), Use::result,
-       "passes of `train_tiles` tiles in each step: larger lots without more memory"},
+       "gradient accumulation: micro-batches of `train_tiles` tiles per step, for larger batches "
+       "without more memory"},
       {"max_note_tokens", whole(config.max_note_tokens, {8, 1'000'000}), Use::result,
-       "longer notes are cut"},
+       "maximum tokens per note; longer notes are truncated"},
       {"max_patient_tokens", whole(config.max_patient_tokens, {8, 1'000'000}), Use::result,
-       "at least `max_note_tokens`; a patient's further notes are left out"},
+       "maximum tokens per patient, at least `max_note_tokens`; a patient's further notes are left "
+       "out"},
       {"hidden_states", choice(config.hidden_states, keepings), Use::other,
-       "with `adapter.blocks`: `keep` on disk what the blocks below the adapter compute, or "
-       "`recompute` it in every step. `auto` keeps it if that pays within one run. Keeping needs "
-       "`privacy.patients` with a blind server, and is off with DP-Forward"},
+       "with `adapter.blocks`: `keep` the output of the frozen layers below the adapter on disk, "
+       "or `recompute` it in every step. `auto` keeps it if that saves time within one run. "
+       "Keeping needs `privacy.patients` with a blind server, and is off with DP-Forward"},
       {"activation_mib", whole(config.activation_mib, {0, 1 << 30}), Use::other,
-       "a pass whose activations need more MiB than this keeps them on disk, encrypted",
+       "memory limit in MiB for the activations of a micro-batch; above it they are kept on disk, "
+       "encrypted",
        "a third of the free memory"},
-      {"cache", path(config.cache), Use::other, "folder for hidden states and such activations",
+      {"cache", path(config.cache), Use::other,
+       "folder for hidden states and activations that are kept on disk",
        "`hidden_states` beside the runs"},
       {"log_every", whole(config.log_every, count), Use::other,
        "`train` only: steps between two lines of progress"},
       {"checkpoint_every", whole(config.checkpoint_every, count), Use::other,
        "`train` only: steps between two checkpoints"},
       {"checkpoints_kept", whole(config.checkpoints_kept, {1, 1000}), Use::other,
-       "`train` only: checkpoints that a run keeps"},
+       "`train` only: number of checkpoints that a run keeps"},
   };
 }
 

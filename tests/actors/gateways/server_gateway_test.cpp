@@ -96,7 +96,7 @@ TEST(ServerGatewayTest, AServerThatStaysAwayIsNamedAfterTheDeadline) {
   ASSERT_FALSE(got);
   EXPECT_EQ(got.error().code, Errc::unavailable);
   EXPECT_THAT(got.error().detail,
-              HasSubstr("the blind server products.example:8443 (all blocks) has not been "
+              HasSubstr("the blind server products.example:8443 (all layers) has not been "
                         "reachable for 0 s: not reached yet"));
 }
 

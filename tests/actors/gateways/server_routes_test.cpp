@@ -112,8 +112,8 @@ TEST(ServerRoutesTest, WhatNobodyHoldsAndWhatIsNoRequestIsAnsweredAtOnce) {
   Rig rig;
   rig.ask(request_for(10), "ten");
   EXPECT_THAT(said(rig.answers.at("ten")),
-              HasSubstr("no [[server]] of this site holds block 10; they hold blocks 0 to 4, "
-                        "blocks 5 to 9"));
+              HasSubstr("no [[server]] of this site holds layer 10; they hold layers 0 to 4, "
+                        "layers 5 to 9"));
   rig.ask(SharedBytes{Bytes{1, 2, 3}}, "garbage");
   EXPECT_THAT(said(rig.answers.at("garbage")), HasSubstr("malformed"));
   rig.ask(SharedBytes{encode(protocol::ErrorReply{1, "x"})}, "no request");
@@ -188,12 +188,12 @@ TEST(ServerRoutesTest, ALostServerIsNamedOnceAndWhenItIsBack) {
   EXPECT_THAT(
       rig.notes,
       ElementsAre(
-          "the blind server low:1 (blocks 0 to 4) cannot be reached yet: refused; requests "
+          "the blind server low:1 (layers 0 to 4) cannot be reached yet: refused; requests "
           "waiting for it: 0",
-          "the blind server low:1 (blocks 0 to 4) is connected; requests waiting for it: 0",
-          "the blind server low:1 (blocks 0 to 4) is no longer reachable: no sign of life for 30 "
+          "the blind server low:1 (layers 0 to 4) is connected; requests waiting for it: 0",
+          "the blind server low:1 (layers 0 to 4) is no longer reachable: no sign of life for 30 "
           "s; requests waiting for it: 1",
-          "the blind server low:1 (blocks 0 to 4) is connected; requests waiting for it: 1"));
+          "the blind server low:1 (layers 0 to 4) is connected; requests waiting for it: 1"));
 }
 
 TEST(ServerRoutesTest, ALateDownOfAnOldSessionDoesNotEndTheNewOne) {
@@ -217,10 +217,10 @@ TEST(ServerRoutesTest, TheDeadlineEndsWhatWaitsAndSaysWhy) {
   rig.now += 5s;
   rig.routes.expire(rig.now);
   EXPECT_THAT(said(rig.answers.at("slow")),
-              HasSubstr("deadline: the server refused: the blind server low:1 (blocks 0 to 4) did "
+              HasSubstr("deadline: the server refused: the blind server low:1 (layers 0 to 4) did "
                         "not answer within 10 s"));
   EXPECT_THAT(said(rig.answers.at("never reached")),
-              HasSubstr("unavailable: the server refused: the blind server high:2 (blocks 5 to 9) "
+              HasSubstr("unavailable: the server refused: the blind server high:2 (layers 5 to 9) "
                         "has not been reachable for 10 s: not reached yet"));
   EXPECT_FALSE(rig.answers.contains("younger"));
   rig.reply(0, low, low->sent[0].id);  // too late: nobody waits, nothing breaks
@@ -275,8 +275,8 @@ TEST(ServerRoutesTest, AServerOfOtherBlocksThanTheSiteTakesItToHaveIsNoticed) {
   EXPECT_EQ(verdict({0, 4}, setup_of(0, 4)), "a reply");
   EXPECT_EQ(verdict({5}, setup_of(5, 9)), "a reply");
   EXPECT_THAT(verdict({0, 4}, setup_of(0, 9)),
-              HasSubstr("mismatch: the server refused: one:1: it holds blocks 0 to 9, but this "
-                        "site expects blocks 0 to 4; set blocks in its [[server]]"));
+              HasSubstr("mismatch: the server refused: one:1: it holds layers 0 to 9, but this "
+                        "site expects layers 0 to 4; set blocks in its [[server]]"));
   EXPECT_THAT(verdict({5}, setup_of(4, 9)), HasSubstr("mismatch"));
   EXPECT_EQ(verdict({5, 9}, setup_of<protocol::SetupTable>(5, 9)), "a reply");
   EXPECT_THAT(verdict({5, 8}, setup_of<protocol::SetupTable>(5, 9)), HasSubstr("mismatch"));

@@ -136,7 +136,7 @@ TEST_F(ServerProcessTest, HalfTheBlocksEachAndOneIsRestartedInTheMiddle) {
   training.join();
   EXPECT_GT(high->counters().products, 0U);
   const auto heard = anna.notes.all();
-  const std::string name = "the blind server 127.0.0.1:" + std::to_string(port) + " (block 1) is ";
+  const std::string name = "the blind server 127.0.0.1:" + std::to_string(port) + " (layer 1) is ";
   EXPECT_THAT(heard, Contains(StartsWith(name + "no longer reachable")).Times(1));
   EXPECT_THAT(heard, Contains(StartsWith(name + "connected")).Times(1));
 }
@@ -145,7 +145,7 @@ TEST_F(ServerProcessTest, AServerOfOtherBlocksThanTheSiteSaysIsNoticed) {
   ServerThread server{study};
   HospitalMachine anna{{way_to(study, "anna", server.port(), {0, 0})}};
   expect_error(products(anna.transport), Errc::mismatch,
-               "it holds blocks 0 to 1, but this site expects block 0");
+               "it holds layers 0 to 1, but this site expects layer 0");
 }
 
 TEST_F(ServerProcessTest, OnlyTheFederationsHospitalsComeIn) {
