@@ -171,7 +171,7 @@ TEST_F(ProvisionProgramTest, MistakesOnTheCommandLineExitWithTwo) {
   init();
   run_json(server);
   for (const auto& [arguments, part] : std::vector<std::pair<std::string, std::string>>{
-           {"provision", "subcommand"},
+           {"provision", "a command is missing"},
            {"provision init --federation study x", "--days"},
            {"provision init --federation study --days 0 x", "days"},
            {"provision init --federation study --days 99999 x", "days"},
