@@ -61,7 +61,7 @@ TEST(JsonSchema, RefusesWhatItCouldNotKeep) {
       {"{}", "needs a type"},
       {R"({"type":"string","pattern":"a"})", "'pattern' cannot be enforced"},
       {R"({"type":"object"})", "needs properties"},
-      {R"({"type":"thing"})", "'thing' is no type"},
+      {R"({"type":"thing"})", "'thing' is not a JSON type"},
       {R"({"$ref":"#/$defs/a","$defs":{"a":{"type":"array","items":{"$ref":"#/$defs/a"}}}})",
        "refers to itself"},
       {R"({"type":"string","maxLength":1000000})", "too large"}};
