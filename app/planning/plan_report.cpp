@@ -73,7 +73,7 @@ std::string budget_table(const RunPlan& plan) {
                    {"PLD", Align::right},
                    {"budget", Align::right},
                    {"rounds that it allows"},
-                   {"delta with overflow", Align::right}}};
+                   {"total delta", Align::right}}};
   for (const auto& hospital : plan.hospitals) {
     const BudgetForecast& budget = hospital.budget;
     table.add_row({hospital.name, budget_figure(budget.before.epsilon),
@@ -151,8 +151,8 @@ std::string network_text(const RunPlan& plan) {
   const auto rate = federation::link_rate(
       round, plan.config.run.steps_per_round * plan.calibration->step_seconds);
   return text + fmt::format(
-                    "          {:.0f} Mbit/s up and {:.0f} down carry it in the time that one "
-                    "hospital needs here to compute it\n",
+                    "          {:.0f} Mbit/s up and {:.0f} down transfer a round as fast as one "
+                    "hospital computes it here\n",
                     rate.up, rate.down);
 }
 
@@ -160,7 +160,7 @@ std::string network_text(const RunPlan& plan) {
 std::string memory_text(const RunPlan& plan) {
   const auto& memory = plan.memory;
   if (plan.command == PlannedFor::join) {
-    return fmt::format("{} while the model is opened, {} for a pass; from shapes",
+    return fmt::format("{} while the model is opened, {} for a micro-batch; estimated",
                        planned_bytes_text(memory.model), planned_bytes_text(memory.working));
   }
   if (plan.calibration) {
@@ -173,7 +173,7 @@ std::string memory_text(const RunPlan& plan) {
                        planned_bytes_text(calibration.base_bytes),
                        planned_bytes_text(calibration.hospital_bytes), idle);
   }
-  return fmt::format("{} for the model, {} for the server, {} for each hospital; from shapes",
+  return fmt::format("{} for the model, {} for the server, {} for each hospital; estimated",
                      planned_bytes_text(memory.model), planned_bytes_text(memory.server),
                      planned_bytes_text(memory.working));
 }
@@ -206,7 +206,7 @@ std::string machine_text(const RunPlan& plan) {
 /// What the file leaves open, and why it became what it is.
 std::string derived_text(const RunPlan& plan) {
   if (plan.config.derived.empty()) return {};
-  TextTable table{{{"setting that follows from others"}, {"value", Align::right}, {"because"}}};
+  TextTable table{{{"derived setting"}, {"value", Align::right}, {"because"}}};
   for (const auto& setting : plan.config.derived) {
     table.add_row({setting.key, setting.value, setting.reason});
   }
@@ -312,15 +312,17 @@ ordered_json memory_json(const RunPlan& plan) {
 
 std::string plan_text(const RunPlan& plan) {
   const auto& run = plan.config.run;
-  std::string text =
-      fmt::format("{}: {} hospital{}, {} rounds of {} steps, oracle {}, {} trained values\n\n",
-                  run.name, plan.config.hospitals.size(), command_text(plan), run.rounds,
-                  run.steps_per_round, to_string(plan.config.encryption.oracle), plan.values);
+  std::string text = fmt::format(
+      "{}: {} hospital{}, {} rounds of {} steps, backend {}, {} trainable parameters\n\n", run.name,
+      plan.config.hospitals.size(), command_text(plan), run.rounds, run.steps_per_round,
+      to_string(plan.config.encryption.oracle), plan.values);
   text += derived_text(plan) + warnings_text(plan) + traffic_table(plan);
   if (plan.config.encryption.uses_server()) {
-    text += fmt::format("and once, before the first round, {} of hints to each hospital{}\n",
-                        planned_bytes_text(plan.server.setup.both()),
-                        plan.command == PlannedFor::join ? ", unless it computes them" : "");
+    text += fmt::format(
+        "and once, before the first round, {} of hints (precomputed decryption data) to each "
+        "hospital{}\n",
+        planned_bytes_text(plan.server.setup.both()),
+        plan.command == PlannedFor::join ? ", unless it computes them" : "");
   }
   text += '\n' + budget_table(plan);
   text += claim_line(to_string(plan.config.privacy.unit)) + "nothing was charged\n\n";

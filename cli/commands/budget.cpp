@@ -178,48 +178,59 @@ Status show_budget(const BudgetFlags& flags) {
 }
 
 void add_flags(CLI::App& command, BudgetFlags& flags) {
-  command.add_option("run", flags.run, "A run's name under runs/, or its folder");
-  auto* json = command.add_flag("--json", flags.json, "Print JSON");
+  command.add_option("run", flags.run, "Folder of the run, or its name under runs/");
+  auto* json = command.add_flag("--json", flags.json, "Print the result as JSON");
   auto* plan = command.add_flag("--plan", flags.plan,
-                                "Instead of a run: the epsilon of --steps with --sampling-rate and "
-                                "--noise-multiplier at --delta");
+                                "Compute epsilon without a run, from --steps, --sampling-rate, "
+                                "--noise-multiplier and --delta");
   command
       .add_flag("--accounts", flags.accounts,
-                "Instead of a run: what each hospital of this machine has spent, run by run")
+                "List the privacy accounts on this machine, with the epsilon of each run")
       ->excludes(plan);
-  command.add_option("--png", flags.png, "Plot epsilon against rounds into this file")
+  command.add_option("--png", flags.png, "Write a plot of epsilon by round to this PNG file")
       ->excludes(plan);
-  command.add_option("--svg", flags.svg, "The same as SVG")->excludes(plan);
-  command.add_option("--width", flags.columns, "Columns of the plot; default: the terminal's")
+  command.add_option("--svg", flags.svg, "Write a plot of epsilon by round to this SVG file")
+      ->excludes(plan);
+  command
+      .add_option("--width", flags.columns,
+                  "Width of the terminal plot in columns; default: the terminal's")
       ->check(CLI::Range(40, 1000));
-  command.add_flag("--ascii", flags.ascii, "Plot in ASCII");
+  command.add_flag("--ascii", flags.ascii, "Draw the terminal plot with ASCII characters only");
   command.add_option("--target-epsilon", flags.what_if.target_epsilon,
-                     "How many more rounds (with --plan: steps) stay within this epsilon?");
+                     "Show how many more rounds (with --plan: steps) stay within this epsilon");
   command
       .add_option("--sigma-for-rounds", flags.what_if.sigma_for_rounds,
-                  "Which noise multiplier lets this many more rounds fit the budget?")
+                  "Show the noise multiplier at which this many more rounds fit the budget")
       ->excludes(plan);
-  auto* statement = command.add_flag("--statement", flags.statement, "Print the privacy statement")
+  auto* statement = command
+                        .add_flag("--statement", flags.statement,
+                                  "Print the privacy guarantee and its assumptions in full")
                         ->excludes(plan);
-  command
-      .add_flag("--watch", flags.watch,
-                "Redraw as the run's ledgers or reports grow, until it ends")
+  command.add_flag("--watch", flags.watch, "Update the display while the run is in progress")
       ->excludes(plan)
       ->excludes(json)
       ->excludes(statement);
-  command.add_option("--sampling-rate", flags.question.sampling_rate, "q of the plan")->needs(plan);
-  command.add_option("--noise-multiplier", flags.question.noise_multiplier, "sigma of the plan")
+  command
+      .add_option("--sampling-rate", flags.question.sampling_rate,
+                  "Poisson sampling rate (q) of a batch, for --plan")
       ->needs(plan);
-  command.add_option("--steps", flags.question.steps, "Steps of the plan")->needs(plan);
-  command.add_option("--delta", flags.question.delta, "Delta of the plan; default 1e-5")
+  command
+      .add_option("--noise-multiplier", flags.question.noise_multiplier,
+                  "Noise multiplier (sigma) of DP-SGD, for --plan")
+      ->needs(plan);
+  command.add_option("--steps", flags.question.steps, "Number of DP-SGD steps, for --plan")
+      ->needs(plan);
+  command
+      .add_option("--delta", flags.question.delta,
+                  "Delta at which epsilon is stated, for --plan; default: 1e-5")
       ->needs(plan);
 }
 
 }  // namespace
 
 void add_budget(CLI::App& app, int& exit_code) {
-  CLI::App& command = *app.add_subcommand(
-      "budget", "Show the privacy budget of a run, by hospital and round, or of a plan");
+  CLI::App& command =
+      *app.add_subcommand("budget", "Show the epsilon that a run has spent, by hospital and round");
   auto& flags = set_work<BudgetFlags>(command, show_budget, exit_code);
   add_flags(command, flags);
   command.footer(
@@ -229,8 +240,7 @@ void add_budget(CLI::App& app, int& exit_code) {
       "  hippocrypt budget three_hospitals --target-epsilon 5 --sigma-for-rounds 100\n"
       "  hippocrypt budget three_hospitals --statement\n"
       "  hippocrypt budget --accounts\n"
-      "  hippocrypt budget --plan --sampling-rate 0.02 --noise-multiplier 0.7 --steps 1000 --delta "
-      "1e-5");
+      "  hippocrypt budget --plan --sampling-rate 0.02 --noise-multiplier 0.7 --steps 1000");
 }
 
 }  // namespace hippocrypt::cli

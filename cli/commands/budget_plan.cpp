@@ -22,9 +22,10 @@ using privacy::SampledGaussian;
 
 constexpr double most_planned_steps = 1e15;
 constexpr const char* assumptions =
-    "assumed: Poisson sampling with secret lots, every unit clipped to C, noise of sigma C on the\n"
+    "assumed: Poisson sampling of secret batches, each unit's gradient clipped to C, noise of "
+    "sigma C on the\n"
     "sum, data sets that differ by one unit, (q, sigma, steps) fixed in advance. For fixed or\n"
-    "shuffled lots, only the last line of the table can be shown to hold.\n";
+    "shuffled batches, only the last line of the table can be shown to hold.\n";
 
 Error bad(const char* flag, const char* allowed) {
   return {Errc::invalid_config, fmt::format("--plan needs {}: {}", flag, allowed)};

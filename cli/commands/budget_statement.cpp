@@ -110,7 +110,8 @@ std::string of_hospital(const federation::RunRecord& record, const HospitalBudge
   table.add_row({"not amplified", epsilon_text(without_amplification(report)) +
                                       ", if each unit were used once in 1/q steps instead"});
   table.add_row(
-      {"total delta", fmt::format("{:.6g}, including lots that overflow", report.delta_total)});
+      {"total delta", fmt::format("{:.6g}, including the chance that a batch exceeds a step",
+                                  report.delta_total)});
   table.add_row({"budget", epsilon_text(report.budget)});
   table.add_row({"last charge", date_of(last.unix_time_s)});
   table.add_row({"ledger head", to_hex(budget.head)});

@@ -218,9 +218,10 @@ Status list_runs(const RunsFlags& flags) {
 }  // namespace
 
 void add_runs(CLI::App& app, int& exit_code) {
-  CLI::App& command = *app.add_subcommand("runs", "List runs: how far each got and what it spent");
+  CLI::App& command =
+      *app.add_subcommand("runs", "List training runs with their status, rounds and epsilon");
   auto& flags = set_work<RunsFlags>(command, list_runs, exit_code);
-  add_defaulted(command, "--runs", flags.runs, "Where run folders are");
+  add_defaulted(command, "--runs", flags.runs, "Folder that holds the run folders");
   command.add_flag("--json", flags.json, "Print the list as JSON");
   command.footer(
       "Oldest first. A run that was killed is shown as interrupted, a damaged folder as damaged.\n"

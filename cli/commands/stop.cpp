@@ -19,10 +19,10 @@ Status stop(const std::string& run) {
 }  // namespace
 
 void add_stop(CLI::App& app, int& exit_code) {
-  CLI::App& command =
-      *app.add_subcommand("stop", "Stop a run that another process works on, as Ctrl-C does there");
+  CLI::App& command = *app.add_subcommand(
+      "stop", "Stop a run in another process cleanly, so that it can be resumed");
   auto& run = set_work<std::string>(command, stop, exit_code);
-  add_required(command, "run", run, "A run's name under runs/, or its folder");
+  add_required(command, "run", run, "Folder of the run, or its name under runs/");
   command.footer("Example:\n  hippocrypt stop three_hospitals");
 }
 

@@ -88,7 +88,7 @@ TEST_F(CompareProgramTest, ItGoesOnAfterAStopAndAfterAKill) {
   RunningProgram stopped{folder(), {"compare", "study/c.toml", "--seeds", "12"}};
   ASSERT_TRUE(stopped.wait_for_line("6/24"));
   stopped.interrupt();
-  expect_refused(stopped.wait(), 130, {"of 24 runs", "the same command goes on"});
+  expect_refused(stopped.wait(), 130, {"of 24 runs", "the same command resumes"});
   const json early = arms();
   RunningProgram killed{folder(), {"compare", "study/c.toml", "--seeds", "12"}};
   ASSERT_TRUE(killed.wait_for_line("12/24"));

@@ -46,7 +46,8 @@ TEST_F(PlacementProgramTest, ARunKeepsItsChoice) {
   ASSERT_TRUE(std::filesystem::exists(file));
   write_bytes(file, R"({"version": 1, "server_blocks": 1})");
   const Words resume{"simulate", "--resume", folder_of(first).string()};
-  EXPECT_THAT(run(resume).err, HasSubstr("1 of 2 blocks at the server, as before in this run"));
+  EXPECT_THAT(run(resume).err,
+              HasSubstr("1 of 2 layers on the blind server, as before in this run"));
   write_bytes(file, R"({"version": 2})");
   EXPECT_THAT(run(resume).err, HasSubstr("has version 2, but this program reads version 1"));
 }
@@ -106,7 +107,7 @@ TEST_F(PlacementProgramTest, PlanHasATableOfLines) {
 
 TEST_F(PlacementProgramTest, WrongSettingsNameTheirCause) {
   const std::vector<std::pair<Words, std::string>> cases{
-      {{"adapter.blocks=last:3"}, "the model has only 2 blocks"},
+      {{"adapter.blocks=last:3"}, "the model has only 2 layers"},
       {{"adapter.blocks=last:0"}, "a number above 0"},
       {{"adapter.blocks=first:1"}, "such as \"last:8\""},
       {{"encryption.upload_bits=18"}, "at least 4 more than download_bits"},

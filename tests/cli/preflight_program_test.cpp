@@ -138,7 +138,7 @@ TEST_F(PreflightProgramTest, PlanRefusesOtherPartiesAndAnotherOracle) {
   write_aggregator();
   expect_failure(run("plan hub.toml"), 2, {"hub.toml has role = \"aggregator\""});
   expect_failure(run("plan site.toml --oracle encrypted"), 2,
-                 {"--oracle is for a federation's file"});
+                 {"--backend is for a federation's file"});
 }
 
 }  // namespace

@@ -58,7 +58,7 @@ TEST_F(SimulateProgramTest, HumanOutputShowsLossesAndEpsilons) {
                            {"held-out loss before", "after", "change", "epsilon", "budget",
                             "rounds that fit", "adding or removing one patient", "was seeded",
                             "2 rounds in ", "outcome: finished, 2 of 2 rounds; 3 of 3 hospitals",
-                            "privacy: worst epsilon", "oracle plain-int8", "adapter: ", "run: "}));
+                            "privacy: worst epsilon", "backend plain-int8", "adapter: ", "run: "}));
   for (const auto& hospital : tiny_.config.hospitals) {
     // The losses, one row for each of the two rounds, the summary, and the seeded batches.
     const std::size_t worst = lines_with(outcome.out, {"privacy: worst", hospital.name});

@@ -35,11 +35,11 @@ TEST_F(PlacementEventsTest, HospitalsOfOneRunMultiplyInDifferentPlaces) {
   aggregator();
   auto& first = join("neurology");
   ASSERT_TRUE(says(first, "training units"));
-  EXPECT_THAT(first.output(), HasSubstr("all blocks at the server, which is fastest here"));
+  EXPECT_THAT(first.output(), HasSubstr("all layers on the blind server, which is fastest here"));
   all_hospitals();
   expect_end();
   EXPECT_THAT(party("neurology").output(), HasSubstr("as before in this run"));
-  EXPECT_THAT(party("oncology").output(), HasSubstr("1 of 2 blocks at the server"));
+  EXPECT_THAT(party("oncology").output(), HasSubstr("1 of 2 layers on the blind server"));
 }
 
 TEST_F(PlacementEventsTest, WithoutTheServerHospitalsMultiplyAtHome) {
@@ -48,7 +48,7 @@ TEST_F(PlacementEventsTest, WithoutTheServerHospitalsMultiplyAtHome) {
   all_hospitals();
   expect_end();
   EXPECT_THAT(party("oncology").output(),
-              HasSubstr("all blocks at home, because the blind server could not be measured"));
+              HasSubstr("all layers locally, because the blind server could not be measured"));
 }
 
 TEST_F(PlacementEventsTest, GenerateTriesTwoTripsWhereItCanCheckThem) {
@@ -59,8 +59,8 @@ TEST_F(PlacementEventsTest, GenerateTriesTwoTripsWhereItCanCheckThem) {
     return output_of({"generate", "--site", network_.site(hospital).string(), "--prompt", "The",
                       "--max-tokens=3"});
   };
-  EXPECT_THAT(generate("cardiology"), HasSubstr("trips a block are faster"));
-  EXPECT_THAT(generate("oncology"), HasSubstr("trips a block are faster"));
+  EXPECT_THAT(generate("cardiology"), HasSubstr("trips per layer are faster"));
+  EXPECT_THAT(generate("oncology"), HasSubstr("trips per layer are faster"));
   EXPECT_THAT(generate("neurology"), HasSubstr("a part made with --two-trips"));
 }
 

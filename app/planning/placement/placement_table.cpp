@@ -26,19 +26,17 @@ std::string advice_text(const PlacementTable& table) {
   std::string text = "advice:   ";
   if (least > 0) {
     text += fmt::format(
-        "this hospital lacks the weights or the memory for {} of {} blocks (see `model client-part "
+        "this hospital lacks the weights or the memory for {} of {} layers (see `model client-part "
         "--home-blocks`)\n          ",
         least, table.blocks);
   }
   if (least < table.blocks) {
     text += table.break_even_megabits
-                ? "the server pays from " + rate_text(*table.break_even_megabits) + " on; "
-                : "home is faster on any line; ";
+                ? "the blind server is faster above " + rate_text(*table.break_even_megabits) + "; "
+                : "local compute is faster at any bandwidth; ";
   }
-  text += "this run multiplies " + split_text(table.server_blocks, table.blocks);
-  return text + (table.is_automatic
-                     ? "\n"
-                     : ", and encryption.oracle = \"auto\" would choose by itself\n");
+  text += "this run computes " + split_text(table.server_blocks, table.blocks);
+  return text + (table.is_automatic ? "\n" : "; --backend auto chooses the faster\n");
 }
 
 ordered_json split_json(const federation::Placement& split) {
@@ -66,7 +64,7 @@ PlacementTable placement_table(const federation::FederationConfig& config,
          best_placement(config, shape, given)});
   };
   const double round_trip = given.line ? given.line->round_trip_s : assumed_round_trip_s;
-  table.assumptions = fmt::format("patients of {} tokens, a round trip of {:.1f} ms, and ",
+  table.assumptions = fmt::format("{} tokens per patient, a latency of {:.1f} ms, and ",
                                   config.training.max_patient_tokens, round_trip * 1e3);
   if (given.line) {
     table.assumptions += "the server as measured";
@@ -90,9 +88,9 @@ std::string placement_text(const PlacementTable& table, bool is_relative) {
     return fmt::format("{:.2f} x", seconds / local_seconds);
   };
   const bool all_fit = table.rows.front().home.server_blocks == 0;
-  TextTable text{{{"line"},
-                  {all_fit ? "at home" : "at home what fits", Align::right},
-                  {"at the server", Align::right},
+  TextTable text{{{"bandwidth"},
+                  {all_fit ? "local" : "local as far as it fits", Align::right},
+                  {"blind server", Align::right},
                   {"fastest", Align::right},
                   {"with"}}};
   for (const PlacementTable::Row& row : table.rows) {
@@ -101,9 +99,9 @@ std::string placement_text(const PlacementTable& table, bool is_relative) {
                   time_text(row.best.run_seconds),
                   split_text(row.best.server_blocks, table.blocks)});
   }
-  const char* title = is_relative ? "where to multiply: time relative to multiplying locally\n"
-                                  : "where to multiply: the whole run of one hospital, if every "
-                                    "patient has the greatest length\n";
+  const char* title = is_relative ? "compute backend: time relative to local compute\n"
+                                  : "compute backend: time of one hospital's run, if every "
+                                    "patient has training.max_patient_tokens\n";
   return title + text.str() + "assumes:  " + table.assumptions + '\n' + advice_text(table);
 }
 

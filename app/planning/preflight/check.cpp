@@ -14,6 +14,12 @@ const char* to_string(CheckState state) {
   return std::array{"PASSED", "WARNING", "FAILED", "SKIPPED"}.at(static_cast<std::size_t>(state));
 }
 
+/// Returns the name for people. Scripts know the older one from the JSON, where it stays.
+std::string shown_name(const Check& check) {
+  if (check.name.starts_with("line to ")) return "link" + check.name.substr(4);
+  return check.name == "blocks" ? "backend" : check.name;
+}
+
 }  // namespace
 
 Check passed(std::string name, std::string text) {
@@ -39,10 +45,10 @@ bool all_passed(std::span<const Check> checks) {
 
 std::string checks_text(std::span<const Check> checks) {
   std::size_t width = 0;
-  for (const auto& check : checks) width = std::max(width, check.name.size());
+  for (const auto& check : checks) width = std::max(width, shown_name(check).size());
   std::string text;
   for (const auto& check : checks) {
-    text += fmt::format("{:<7}  {:<{}}  {}\n", to_string(check.state), check.name, width,
+    text += fmt::format("{:<7}  {:<{}}  {}\n", to_string(check.state), shown_name(check), width,
                         without_controls(check.text));
   }
   return text;

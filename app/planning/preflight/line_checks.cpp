@@ -42,7 +42,7 @@ Check judge_rates(const std::string& where, const net::LineReport& line, const R
   const double seconds =
       round.up_bytes / line.up_bytes_per_s + round.down_bytes / line.down_bytes_per_s;
   const std::string found =
-      fmt::format("{}/s up, {}/s down, round trip {:.1f} ms: {} up and {} down take {} per round",
+      fmt::format("{}/s up, {}/s down, latency {:.1f} ms: {} up and {} down take {} per round",
                   bytes_text(line.up_bytes_per_s), bytes_text(line.down_bytes_per_s),
                   std::chrono::duration<double, std::milli>(line.round_trip).count(),
                   bytes_text(round.up_bytes), bytes_text(round.down_bytes), duration_text(seconds));
@@ -52,7 +52,7 @@ Check judge_rates(const std::string& where, const net::LineReport& line, const R
   const std::string limit =
       fmt::format(", and a round ends after {}", duration_text(round.deadline_s));
   const char* const way_out =
-      "; use a faster line, fewer steps per round or fewer bits (encryption.upload_bits, "
+      "; use more bandwidth, fewer steps per round or fewer bits (encryption.upload_bits, "
       "download_bits), or raise the deadline (federation.deadline_s)";
   return seconds > round.deadline_s ? failed(name, found + limit + way_out)
                                     : warning(name, found + limit + way_out);

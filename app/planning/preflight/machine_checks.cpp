@@ -88,7 +88,7 @@ Check check_memory(std::uint64_t needed_bytes, std::optional<std::uint64_t> avai
   if (*available >= needed_bytes) return passed(name, found);
   return failed(name, found +
                           "; stop other programs, use a larger machine, raise MemoryMax, or "
-                          "train in smaller passes (encryption.train_tiles)");
+                          "train in smaller micro-batches (encryption.train_tiles)");
 }
 
 Check check_own_port(const std::string& address, std::uint16_t port) {

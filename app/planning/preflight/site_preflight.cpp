@@ -161,7 +161,7 @@ class Preflight {
     }
     const auto& config = *shape;
     add({passed("model",
-                fmt::format("{}: {} blocks of width {}", path, config->blocks, config->hidden))});
+                fmt::format("{}: {} layers of width {}", path, config->blocks, config->hidden))});
     return std::move(shape).value();
   }
 

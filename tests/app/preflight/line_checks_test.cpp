@@ -38,7 +38,7 @@ TEST_F(LineChecksTest, PassesALineThatCarriesARound) {
   EXPECT_EQ(checks[1].text, "0.25 s behind this machine's");
   EXPECT_EQ(checks[2].state, CheckState::passed);
   EXPECT_EQ(checks[2].text,
-            "10.0 MB/s up, 10.0 MB/s down, round trip 40.0 ms: 100 MB up and 50.0 MB down take "
+            "10.0 MB/s up, 10.0 MB/s down, latency 40.0 ms: 100 MB up and 50.0 MB down take "
             "15.0 s per round");
 }
 
@@ -47,7 +47,7 @@ TEST_F(LineChecksTest, SaysThatALineIsTooSlow) {
   EXPECT_EQ(tight[2].state, CheckState::warning);
   const auto slow = judge(report(), {100e6, 50e6, 10});
   EXPECT_EQ(slow[2].state, CheckState::failed);
-  EXPECT_NE(slow[2].text.find("a round ends after 10.0 s; use a faster line"), std::string::npos)
+  EXPECT_NE(slow[2].text.find("a round ends after 10.0 s; use more bandwidth"), std::string::npos)
       << slow[2].text;
   EXPECT_EQ(judge(report(), {100e6, 50e6, 0})[2].state, CheckState::passed) << "no deadline";
 }
