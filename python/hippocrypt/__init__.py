@@ -4,18 +4,18 @@
 >>> run = hippocrypt.simulate("three_hospitals", settings={"run.rounds": 2})
 >>> run.budget()
 
-Results are dataclasses, so that pandas.DataFrame(run.budget()) is a table. call() runs every other command of the
+Notes may be pandas DataFrames, and results become DataFrames by .to_pandas(). call() runs every other command of the
 program.
 """
 
 from __future__ import annotations
 
-import json
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Callable, Mapping
+from typing import Any, Callable
 
-from hippocrypt._program import HippocryptError, call
+from hippocrypt._notes import HospitalNotes, NoteFiles
+from hippocrypt._program import HippocryptError, HippocryptWarning, call
 from hippocrypt._run import (
     HospitalBudget,
     HospitalResult,
@@ -24,13 +24,13 @@ from hippocrypt._run import (
     RoundBudget,
     RoundReader,
     Run,
+    Table,
     number,
 )
+from hippocrypt._settings import Settings, flags_of
 
-__all__ = ["HippocryptError", "HospitalBudget", "HospitalResult", "Plan", "Report", "Round", "RoundBudget", "Run",
-           "call", "download", "generate", "plan", "print_round", "simulate"]
-
-Settings = Mapping[str, object]
+__all__ = ["HippocryptError", "HippocryptWarning", "HospitalBudget", "HospitalResult", "Plan", "Report", "Round",
+           "RoundBudget", "Run", "Table", "call", "download", "generate", "plan", "print_round", "simulate", "train"]
 
 
 @dataclass(frozen=True)
@@ -61,34 +61,77 @@ def print_round(found: Round) -> None:
     print("; ".join([*parts, f"{found.seconds:.0f} s"]), flush=True)
 
 
-def simulate(config: str | Path | None = None, *, settings: Settings | None = None,  # noqa: PLR0913
-             resume: str | Path | Run | None = None, runs: str | Path = "runs",
+def simulate(config: str | Path | None = None, *, notes: HospitalNotes | None = None,  # noqa: PLR0913
+             settings: Settings | None = None, resume: str | Path | Run | None = None,
+             from_adapter: str | Path | Run | None = None, runs: str | Path = "runs",
              on_round: Callable[[Round], None] | None = print_round, first_use: bool = False) -> Run:
-    """Runs a whole federation on this machine, or continues one that was stopped.
+    """Runs a whole federation on this machine, or resumes one that was stopped.
 
     `config` is a TOML file or the name of an example; `settings` replace those in it, as {"run.rounds": 2} does.
+    `notes` replace the notes of its hospitals: a DataFrame with a column "hospital", or {name: DataFrame or path}.
+    A DataFrame is kept in `runs`/.notes, readable only by you, so that the run can be resumed and audited.
+    `from_adapter` starts from the adapter of an earlier run.
     `first_use` states that a new account's patients were never trained on, although its notes overlap another's.
     """
-    arguments: list[str | Path] = ["simulate", "--runs", runs, *flags_of(settings)]
-    if config is not None:
-        arguments.append(config)
-    if first_use:
-        arguments.append("--first-use")
+    flags = run_flags(config, settings, resume, runs)
+    if from_adapter is not None:
+        flags += ["--from-adapter", from_adapter.adapter if isinstance(from_adapter, Run) else from_adapter]
+    with NoteFiles(runs, first_use=first_use) as files:
+        return start(["simulate", *flags, *files.flags(notes, several=True)], files, on_round, first_use=first_use)
+
+
+def train(config: str | Path | None = None, *, notes: HospitalNotes | None = None,  # noqa: PLR0913
+          hospital: str | None = None, settings: Settings | None = None, resume: str | Path | Run | None = None,
+          runs: str | Path = "runs", on_round: Callable[[Round], None] | None = print_round,
+          first_use: bool = False) -> Run:
+    """Fine-tunes an adapter at one hospital, without a federation, or resumes a run that was stopped.
+
+    `notes` is a DataFrame or a path. `hospital` chooses one if `config` names several. The rest is as for simulate().
+    """
+    flags = run_flags(config, settings, resume, runs)
+    if hospital is not None:
+        flags += ["--hospital", hospital]
+    with NoteFiles(runs, first_use=first_use) as files:
+        return start(["train", *flags, *files.flags(notes, hospital)], files, on_round, first_use=first_use)
+
+
+def run_flags(config: str | Path | None, settings: Settings | None, resume: str | Path | Run | None,
+              runs: str | Path) -> list[object]:
+    """Returns the arguments that simulate and train share."""
+    flags: list[object] = [] if config is None else [config]
     if resume is not None:
-        arguments += ["--resume", resume.folder if isinstance(resume, Run) else Run(resume, runs).folder]
+        flags += ["--resume", resume.folder if isinstance(resume, Run) else Run(resume, runs).folder]
+    return [*flags, "--runs", runs, *flags_of(settings)]
+
+
+def start(arguments: list[object], files: NoteFiles, on_round: Callable[[Round], None] | None, *,
+          first_use: bool) -> Run:
+    """Runs simulate or train to its end."""
     reader = RoundReader()
 
     def hear(event: dict[str, Any]) -> None:
+        if event["event"] == "run_start":
+            files.keep()
         found = reader.read(event)
         if found is not None and on_round is not None:
             on_round(found)
 
-    return Run(Path(call(*arguments, on_event=hear)["adapter"]).parent)
+    try:
+        result = call(*arguments, *(["--first-use"] if first_use else []), on_event=hear)
+    except HippocryptError:
+        raise
+    except BaseException:
+        files.keep()  # The run may have begun while it was being interrupted.
+        raise
+    files.keep()
+    return Run(Path(result["adapter"]).parent)
 
 
-def plan(config: str | Path, *, settings: Settings | None = None) -> Plan:
-    """Forecasts what a run will cost. It times a few steps, which takes some seconds."""
-    forecast = call("plan", config, *flags_of(settings))
+def plan(config: str | Path, *, notes: HospitalNotes | None = None, settings: Settings | None = None,
+         runs: str | Path = "runs") -> Plan:
+    """Forecasts what a run will cost. It times a few steps, which takes some seconds, and keeps no copy of `notes`."""
+    with NoteFiles(runs) as files:
+        forecast = call("plan", config, *flags_of(settings), *files.flags(notes))
     hospitals = forecast["hospitals"]
     traffic = forecast["server"]["run"]
     return Plan(forecast["run"], forecast["rounds"], max(number(one["privacy"]["end"]["epsilon"]) for one in hospitals),
@@ -114,12 +157,3 @@ def generate(prompt: str, *, model: str | Path = "data/model", adapter: str | Pa
         arguments.append("--greedy")
     text: str = call(*arguments)["outputs"][0]["text"]
     return text
-
-
-def flags_of(settings: Settings | None) -> list[str]:
-    """The settings as --set takes them: values are TOML, which writes most as JSON does."""
-    flags = []
-    for key, value in (settings or {}).items():
-        text = str(value) if isinstance(value, float) else json.dumps(value, default=str)
-        flags += ["--set", f"{key}={text}"]
-    return flags

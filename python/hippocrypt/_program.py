@@ -4,26 +4,37 @@ from __future__ import annotations
 
 import json
 import os
+import re
+import selectors
 import shutil
 import signal
 import subprocess
 import sys
 import tempfile
 import warnings
+from contextlib import ExitStack
 from pathlib import Path
-from typing import IO, Any, Callable, NoReturn
+from typing import Any, Callable, Iterator, NoReturn
 
 HERE = Path(__file__).resolve().parent
 LOADER = HERE / "lib" / "ld-linux-x86-64.so.2"
+
+Listener = Callable[[str], None]
 
 
 class HippocryptError(Exception):
     """What the program could not do, in its own words."""
 
-    def __init__(self, message: str, exit_code: int) -> None:
+    def __init__(self, message: str, exit_code: int, result: object = None) -> None:
         super().__init__(message)
         #: 1 failed, 2 wrong configuration, 3 privacy budget spent, 4 damaged ledger or file, or a wrong product
         self.exit_code = exit_code
+        #: what the command printed all the same, such as the checks of a failed preflight; None: nothing
+        self.result = result
+
+
+class HippocryptWarning(UserWarning):
+    """A warning of the program."""
 
 
 def command_of(program: str = "hippocrypt") -> list[str]:
@@ -38,47 +49,141 @@ def command_of(program: str = "hippocrypt") -> list[str]:
     return [found]
 
 
-def call(*arguments: str | Path, on_event: Callable[[dict[str, Any]], None] | None = None) -> dict[str, Any]:
-    """Runs a command with --json and returns what it prints: call("train", "my_hospital.toml").
+def call(*arguments: object, on_event: Callable[[dict[str, Any]], None] | None = None,
+         text: bool = False) -> Any:  # noqa: ANN401
+    """Runs any command of the program and returns what it prints: call("notes", "check", "export.csv").
 
+    A command that has --json gets it. JSON is returned as a dict, JSON Lines as a list of dicts, and anything else as a
+    string. With `text` the result is always the string that a terminal would show.
     An interrupt lets the program finish what it is at and keep it, as Ctrl-C does on the command line.
     """
-    command = [*command_of(), *map(str, arguments), "--json"]
-    reader = writer = None
-    if on_event is not None:
-        reader, writer = os.pipe()
-        command += ["--events", f"/dev/fd/{writer}"]
-    with tempfile.TemporaryFile("w+") as output, tempfile.TemporaryFile("w+") as errors:
-        process = subprocess.Popen(
-            command, stdin=subprocess.DEVNULL, stdout=output, stderr=errors, pass_fds=[writer] if writer else [],
-            start_new_session=True)  # a terminal's Ctrl-C comes from here only, for a second one kills
+    words = [str(argument) for argument in arguments]
+    asks_json = not text and "--json" not in words and takes_json(words)
+    log = ErrorLog()
+    with tempfile.TemporaryFile() as output:
+        # The console prints its address and then runs until it is interrupted.
+        target = None if words[:1] == ["console"] and not {"-h", "--help"} & set(words) else output.fileno()
+        exit_code = run(with_flags(words, "--json") if asks_json else words, target, log.read, on_event)
+        output.seek(0)
+        printed = output.read().decode(errors="replace")
+    result = printed if text else parsed(printed)
+    if exit_code != 0:
+        raise HippocryptError(log.cause(exit_code), exit_code, result or None)
+    return [] if not text and not printed and {"jsonl", "--format=jsonl"} & set(words) else result
+
+
+def flags_by_command() -> dict[str, list[str]]:
+    """Returns the flags of each command, such as "hippocrypt notes check", as the program lists them for shells."""
+    table = subprocess.run([*command_of(), "completion", "bash"], stdin=subprocess.DEVNULL, capture_output=True,
+                           check=False).stdout.decode(errors="replace")
+    return {command: flags.split() for command, flags in re.findall(r'^  \["(.+)"\]="(.*)"$', table, re.MULTILINE)}
+
+
+def takes_json(words: list[str]) -> bool:
+    """Returns whether --json can be added to a command line."""
+    flags = flags_by_command()
+    command = "hippocrypt"
+    for word in words:
+        if f"{command} {word}" not in flags:
+            break
+        command += f" {word}"
+    if command == "hippocrypt deidentify":  # Without a file, the notes themselves go to standard output.
+        return any(word.startswith(("-o", "--out", "--evaluate", "--i2b2")) for word in words)
+    return "--json" in flags.get(command, []) and "--watch" not in words
+
+
+def with_flags(words: list[str], *flags: str) -> list[str]:
+    """Returns the command line with more flags, which must stand before a "--"."""
+    end = words.index("--") if "--" in words else len(words)
+    return [*words[:end], *flags, *words[end:]]
+
+
+def parsed(printed: str) -> object:
+    """Returns the value of JSON, the list of JSON Lines, or else the text itself."""
+    try:
+        # The program indents a document, so a line that holds a whole object is one of JSON Lines.
+        if printed.startswith('{"'):
+            return [json.loads(line) for line in printed.split("\n") if line]
+        if printed.startswith(("{", "[")):
+            return json.loads(printed)
+    except json.JSONDecodeError:
+        pass
+    return printed
+
+
+class ErrorLog:
+    """Reads the program's standard error: passes warnings on at once, and keeps the cause of a failure."""
+
+    def __init__(self) -> None:
+        self._error = ""
+        self._last: list[str] = []
+
+    def read(self, line: str) -> None:
+        self._last = [*self._last[-2:], line]
+        if line.startswith("error: "):
+            self._error = line[len("error: "):]
+        elif found := re.match(r"(?:\d{4}-\S+ +)?warning: (.*)", line):  # The log of join has the time in front.
+            warnings.warn(found[1], HippocryptWarning, stacklevel=depth_of_caller())
+
+    def cause(self, exit_code: int) -> str:
+        ending = "the program was killed" if exit_code < 0 else f"the command failed with exit code {exit_code}"
+        return self._error or "\n".join(self._last) or ending
+
+
+def depth_of_caller() -> int:
+    """Returns the stack level, counted from the calling function, of the first code outside this package."""
+    depth, frame = 1, sys._getframe(1)
+    while frame.f_back is not None and frame.f_globals.get("__package__") == __package__:
+        depth, frame = depth + 1, frame.f_back
+    return depth
+
+
+def run(words: list[str], output: int | None, on_line: Listener,
+        on_event: Callable[[dict[str, Any]], None] | None) -> int:
+    """Runs the program to its end and returns its exit code. An exception of a listener interrupts it first."""
+    with ExitStack() as reading:
+        listeners: dict[int, Listener] = {}
+        with ExitStack() as writing:
+
+            def pipe_to(listener: Listener) -> int:
+                reader, writer = os.pipe()
+                reading.callback(os.close, reader)
+                writing.callback(os.close, writer)
+                listeners[reader] = listener
+                return writer
+
+            events = [] if on_event is None else [pipe_to(lambda line: on_event(json.loads(line)))]
+            flags = [f"--events=/dev/fd/{writer}" for writer in events]
+            process = subprocess.Popen(
+                [*command_of(), *with_flags(words, *flags)], stdin=subprocess.DEVNULL, stdout=output,
+                stderr=pipe_to(on_line), pass_fds=events,
+                start_new_session=True)  # a terminal's Ctrl-C comes from here only, for a second one kills
         try:
-            if reader is not None and writer is not None and on_event is not None:
-                os.close(writer)
-                with os.fdopen(reader, encoding="utf-8") as events:
-                    for line in events:
-                        on_event(json.loads(line))
-            process.wait()
+            for reader, line in lines_of(list(listeners)):
+                listeners[reader](line)
+            return process.wait()
         finally:
             if process.poll() is None:
                 process.send_signal(signal.SIGINT)
+                for _ in lines_of(list(listeners)):  # A full pipe would keep it from ending.
+                    pass
                 process.wait()
-        complain(errors, process.returncode)
-        output.seek(0)
-        result: dict[str, Any] = json.load(output)
-        return result
 
 
-def complain(errors: IO[str], exit_code: int) -> None:
-    """Passes the program's warnings on and raises its error."""
-    errors.seek(0)
-    lines = errors.read().splitlines()
-    for line in lines:
-        if line.startswith("warning: "):
-            warnings.warn(line[len("warning: "):], stacklevel=4)
-    if exit_code != 0:
-        said = [line[len("error: "):] for line in lines if line.startswith("error: ")]
-        raise HippocryptError(said[-1] if said else "\n".join(lines[-3:]) or "the program was killed", exit_code)
+def lines_of(readers: list[int]) -> Iterator[tuple[int, str]]:
+    """Yields the whole lines of several pipes as they arrive, until all have ended."""
+    rest = dict.fromkeys(readers, b"")
+    with selectors.DefaultSelector() as selector:
+        for reader in readers:
+            selector.register(reader, selectors.EVENT_READ)
+        while selector.get_map():
+            for key, _ in selector.select():
+                data = os.read(key.fd, 1 << 16)
+                if not data:
+                    selector.unregister(key.fd)
+                *lines, rest[key.fd] = (rest[key.fd] + data).split(b"\n")
+                for line in lines:
+                    yield key.fd, line.decode(errors="replace")
 
 
 def main() -> NoReturn:

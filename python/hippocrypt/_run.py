@@ -4,11 +4,37 @@ from __future__ import annotations
 
 import html
 import json
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any, Iterable, List, TypeVar
 
 from hippocrypt._program import call
+
+if TYPE_CHECKING:
+    import pandas
+
+Row = TypeVar("Row")
+
+
+class Table(List[Row]):
+    """A list of results that is also a table: to_pandas() gives a DataFrame, and a notebook shows it as one."""
+
+    def __init__(self, rows: Iterable[Row] = (), kind: type | None = None) -> None:
+        super().__init__(rows)
+        self._columns = None if kind is None else [field.name for field in fields(kind)]
+
+    def to_pandas(self) -> pandas.DataFrame:
+        """Returns a DataFrame with a column for each field. It needs pandas."""
+        import pandas  # noqa: PLC0415
+
+        return pandas.DataFrame(list(self), columns=self._columns)
+
+    def _repr_html_(self) -> str | None:
+        try:
+            page: str | None = self.to_pandas()._repr_html_()
+        except ImportError:
+            return None
+        return page
 
 
 @dataclass(frozen=True)
@@ -113,35 +139,41 @@ class Run:
         """The folder of the trained adapter, in PEFT's layout."""
         return self.folder / "adapter"
 
-    def hospitals(self) -> list[HospitalResult]:
+    def hospitals(self) -> Table[HospitalResult]:
+        """One for each hospital."""
         record = json.loads((self.folder / "run.json").read_text(encoding="utf-8"))
-        return [HospitalResult(one["name"], one["loss_before"], one["loss_after"], number(one["epsilon"]), one["steps"],
-                               one["rounds_sat_out"], one["failure"]) for one in record["hospitals"]]
+        return Table((HospitalResult(one["name"], one["loss_before"], one["loss_after"], number(one["epsilon"]),
+                                     one["steps"], one["rounds_sat_out"], one["failure"])
+                      for one in record["hospitals"]), HospitalResult)
 
-    def metrics(self) -> list[Round]:
-        """One for each round, in order."""
-        reader = RoundReader()
-        rounds = {}
-        with (self.folder / "metrics.jsonl").open(encoding="utf-8") as lines:
+    def events(self, kind: str | None = None) -> Table[dict[str, Any]]:
+        """The lines of metrics.jsonl: all, or those of one kind, such as "step"."""
+        events: Table[dict[str, Any]] = Table()
+        with (self.folder / "metrics.jsonl").open("rb") as lines:
             for line in lines:
                 try:
                     event = json.loads(line)
-                except json.JSONDecodeError:
+                except ValueError:
                     continue  # a crash cut it short
-                found = reader.read(event)
-                if found is not None:
-                    rounds[found.round] = found
-        return list(rounds.values())
+                if kind in (None, event["event"]):
+                    events.append(event)
+        return events
 
-    def budget(self) -> list[HospitalBudget]:
+    def metrics(self) -> Table[Round]:
+        """One for each round, in order."""
+        rounds = {found.round: found for found in map(RoundReader().read, self.events()) if found is not None}
+        return Table(rounds.values(), Round)
+
+    def budget(self) -> Table[HospitalBudget]:
         """One for each hospital."""
-        return [HospitalBudget(one["name"], number(one["epsilon"]), number(one["budget"]), one["delta_total"],
-                               one["unit"], one.get("rounds_left")) for one in self._budgets()]
+        return Table((HospitalBudget(one["name"], number(one["epsilon"]), number(one["budget"]), one["delta_total"],
+                                     one["unit"], one.get("rounds_left")) for one in self._budgets()), HospitalBudget)
 
-    def budget_by_round(self) -> list[RoundBudget]:
+    def budget_by_round(self) -> Table[RoundBudget]:
         """One for each hospital and round."""
-        return [RoundBudget(one["name"], row["run"], row["round"], number(row["epsilon"]), row["steps"], row["sigma"],
-                            row["q"]) for one in self._budgets() for row in one["rounds"]]
+        return Table((RoundBudget(one["name"], row["run"], row["round"], number(row["epsilon"]), row["steps"],
+                                  row["sigma"], row["q"]) for one in self._budgets() for row in one["rounds"]),
+                     RoundBudget)
 
     def report(self, *, shareable: bool = False) -> Report:
         """Writes the internal report, or with `shareable` the one that may leave the hospital."""

@@ -1,33 +1,26 @@
 #!/usr/bin/env python3
 """The Python module, over the program of a build folder."""
 
-import os
-import sys
 import unittest
 from dataclasses import fields
-from pathlib import Path
 
-from scratch import SOURCE, Scratch
+from module_scratch import ModuleScratch
+from scratch import SHORT
 
-if len(sys.argv) > 1:
-    os.environ["HIPPOCRYPT_PROGRAM"] = str(Path(sys.argv.pop(1)).resolve() / "cli/hippocrypt")
-sys.path.insert(0, str(SOURCE / "python"))
-
+# isort: split
 import hippocrypt
 from hippocrypt import HippocryptError, Round, Run
 
-PLAIN = {"encryption.oracle": "plain-int8", "run.rounds": 2, "run.steps_per_round": 1}
+PLAIN = {**SHORT, "run.rounds": 2}
 
 
-class Module(Scratch):
+class Module(ModuleScratch):
     run_: Run
     heard: list[Round]
 
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
-        cls.addClassCleanup(os.chdir, Path.cwd())
-        os.chdir(cls.folder)
         cls.heard = []
         cls.run_ = hippocrypt.simulate("three_hospitals", settings=PLAIN, on_round=cls.heard.append)
 
@@ -70,7 +63,7 @@ class Module(Scratch):
         with self.assertRaisesRegex(HippocryptError, r"^--set run.rounds=\"none\": .*whole number") as caught:
             hippocrypt.simulate("three_hospitals", settings={"run.rounds": "none"})
         self.assertEqual(caught.exception.exit_code, 2)
-        with self.assertRaisesRegex(HippocryptError, "sit out"):
+        with self.assertRaisesRegex(HippocryptError, "skip the round"):
             hippocrypt.simulate("three_hospitals", settings={**PLAIN, "hospital.st-anna.budget": 0.01,
                                                              "run.name": "poor"}, on_round=None)
         with self.assertRaisesRegex(FileNotFoundError, "no run nowhere"):

@@ -3,11 +3,17 @@
 import os
 import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
 from pathlib import Path
 
 SOURCE = Path(__file__).resolve().parents[2]
+BUILD = Path(sys.argv.pop(1)).resolve() if len(sys.argv) > 1 else SOURCE / "build/dev"
+# These settings make a run of a shipped example short.
+SHORT = {"encryption.oracle": "plain-int8", "run.steps_per_round": 1, "training.max_note_tokens": 16,
+         "training.max_patient_tokens": 16}
+ONE_STEP = [f"--set={key}={value}" for key, value in {**SHORT, "run.rounds": 1}.items()]
 
 
 def output_of(*command: str | Path, folder: Path = SOURCE) -> str:
@@ -20,6 +26,13 @@ def output_of(*command: str | Path, folder: Path = SOURCE) -> str:
     return done.stdout
 
 
+def temporary_folder() -> tempfile.TemporaryDirectory[str]:
+    """Returns a folder in memory where there is room: on a disk, writing and deleting take most of the time."""
+    memory = os.statvfs("/dev/shm") if Path("/dev/shm").is_dir() and "TMPDIR" not in os.environ else None
+    fits = memory and memory.f_bavail * memory.f_frsize > 4 << 30 and not memory.f_flag & (os.ST_NOEXEC | os.ST_NODEV)
+    return tempfile.TemporaryDirectory(dir="/dev/shm" if fits else None)
+
+
 class Scratch(unittest.TestCase):
     """Tests with a folder that they share."""
 
@@ -27,7 +40,7 @@ class Scratch(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        scratch = tempfile.TemporaryDirectory()
+        scratch = temporary_folder()
         cls.addClassCleanup(scratch.cleanup)
         cls.folder = Path(scratch.name)
 

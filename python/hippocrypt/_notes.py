@@ -1,0 +1,136 @@
+"""Hands notes to the program, which reads files: a DataFrame becomes a private file below the runs folder."""
+
+from __future__ import annotations
+
+import filecmp
+import json
+import os
+import shutil
+import sys
+import tempfile
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Iterator, Mapping, Union
+
+from hippocrypt._settings import flags_of, plain_scalar
+
+if TYPE_CHECKING:
+    import pandas
+
+#: a DataFrame, or the path of a file or folder
+Notes = Union["pandas.DataFrame", str, Path]
+#: the same for one hospital, a DataFrame with a column "hospital", or notes by the hospital's name
+HospitalNotes = Union[Notes, Mapping[str, Notes]]
+
+
+class NoteFiles:
+    """The notes of one call. Files that it wrote are removed on leaving, unless keep() says that a run needs them.
+
+    The program marks a notes file with its privacy account (FILE.account), so that no other ledger home can start the
+    same patients at epsilon 0. To keep that guard, an equal DataFrame gets the same file again, and one that shares a
+    row with an earlier one inherits its mark. Names are random: a hash of the notes would reveal who is in them.
+    """
+
+    def __init__(self, runs: str | Path, *, first_use: bool = False) -> None:
+        self._folder = Path(runs).absolute() / ".notes"
+        self._first_use = first_use
+        self._written: list[Path] = []
+
+    def __enter__(self) -> NoteFiles:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        for file in self._written:
+            file.unlink(missing_ok=True)
+            mark_of(file).unlink(missing_ok=True)
+
+    def keep(self) -> None:
+        self._written = []
+
+    def flags(self, notes: HospitalNotes | None, hospital: str | None = None, *, several: bool = False) -> list[str]:
+        """Returns the flags that give each hospital its notes.
+
+        Notes that name no hospital belong to `hospital` or else to the first one; with `several` they are refused.
+        """
+        if notes is None:
+            return []
+        parts = by_hospital(notes, hospital)
+        if several and None in parts:
+            raise ValueError("say whose notes these are: add a column 'hospital', or pass {hospital: notes}")
+        return flags_of({f"hospital.{name or 0}.notes": self._path_of(part) for name, part in parts.items()})
+
+    def _path_of(self, notes: Notes) -> Path:
+        if isinstance(notes, (str, os.PathLike)):
+            return Path(notes).absolute()  # The program would start at the configuration's folder.
+        if not is_frame(notes):
+            raise TypeError(f"notes must be a pandas DataFrame or a path, not {type(notes).__name__}")
+        return self._store(notes)
+
+    def _store(self, frame: pandas.DataFrame) -> Path:
+        self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+        (self._folder / ".gitignore").write_text("*\n", encoding="utf-8")
+        earlier = sorted(self._folder.glob("*.jsonl"))
+        descriptor, name = tempfile.mkstemp(dir=self._folder, prefix="notes-", suffix=".jsonl")
+        file = Path(name)
+        self._written.append(file)
+        with os.fdopen(descriptor, "wb") as lines:
+            lines.writelines(lines_of(frame))
+            lines.flush()
+            os.fsync(descriptor)
+        if same := next((other for other in earlier if filecmp.cmp(file, other, shallow=False)), None):
+            file.unlink()
+            return same
+        marked = (other for other in earlier if mark_of(other).exists() and share_a_row(file, other))
+        if not self._first_use and (other := next(marked, None)):
+            shutil.copyfile(mark_of(other), mark_of(file))
+        return file
+
+
+def mark_of(file: Path) -> Path:
+    return file.with_name(file.name + ".account")
+
+
+def share_a_row(one: Path, other: Path) -> bool:
+    with one.open("rb") as first, other.open("rb") as second:
+        return not set(first).isdisjoint(second)
+
+
+def is_frame(value: object) -> bool:
+    return "pandas" in sys.modules and isinstance(value, sys.modules["pandas"].DataFrame)
+
+
+def by_hospital(notes: Any, hospital: str | None) -> dict[str | None, Notes]:  # noqa: ANN401
+    """Returns the notes of each hospital that has some; with `hospital`, only of that one."""
+    if is_frame(notes):
+        # A named index holds data, such as the patient ID.
+        named = [name for name in notes.index.names if name is not None and name not in notes.columns]
+        notes = (notes.reset_index(named) if named else notes).reset_index(drop=True)
+        if notes.columns.has_duplicates:
+            raise ValueError("two columns of the notes have the same name; rename or drop one")
+        if notes.empty:
+            raise ValueError("the DataFrame holds no notes")
+        if "hospital" in notes.columns:
+            if notes["hospital"].isna().any():
+                raise ValueError("the column 'hospital' has missing values; every note needs its hospital")
+            notes = dict(iter(notes.drop(columns="hospital").groupby(notes["hospital"].astype(str), sort=False)))
+    if not isinstance(notes, Mapping):
+        return {hospital: notes}
+    if not notes or hospital not in (None, *notes):
+        raise ValueError("there are no notes" + (f" of the hospital '{hospital}'" if hospital else ""))
+    return {name: by_hospital(part, name)[name] for name, part in notes.items() if hospital in (None, name)}
+
+
+def lines_of(frame: pandas.DataFrame) -> Iterator[bytes]:
+    """Yields the rows as JSON Lines. DataFrame.to_json would round long numeric IDs that are stored as floats."""
+    names = [str(name) for name in frame.columns]
+    cells = frame.astype(object).where(frame.notna(), None)
+    for row in cells.itertuples(index=False, name=None):
+        yield json.dumps(dict(zip(names, row)), sort_keys=True, default=json_of).encode() + b"\n"
+
+
+def json_of(cell: Any) -> object:  # noqa: ANN401
+    """Returns a cell that JSON has no type for as one that it has."""
+    if isinstance(cell, bytes):
+        return cell.decode()
+    if hasattr(cell, "ndim"):
+        return list(cell) if cell.ndim else plain_scalar(cell)
+    return str(cell)

@@ -1,0 +1,30 @@
+"""Makes the Python module importable, over the program of the build folder that the command line names."""
+
+import importlib.util
+import os
+import sys
+import unittest
+from pathlib import Path
+
+from scratch import BUILD, SOURCE, Scratch
+
+os.environ["HIPPOCRYPT_PROGRAM"] = str(BUILD / "cli/hippocrypt")
+sys.path.insert(0, str(SOURCE / "python"))
+
+
+class ModuleScratch(Scratch):
+    """Tests that work in their shared folder, with a ledger home in it."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        cls.addClassCleanup(os.chdir, Path.cwd())
+        os.chdir(cls.folder)
+        os.environ["HIPPOCRYPT_HOME"] = str(cls.folder / "home")
+
+
+def need_pandas() -> None:
+    """Skips what needs pandas where it is missing; on the machine that checks every change, that is a failure."""
+    if importlib.util.find_spec("pandas") is None:
+        problem = AssertionError if os.environ.get("CI") == "true" else unittest.SkipTest
+        raise problem("pandas: not installed; scripts/setup --test does it")
