@@ -3,9 +3,9 @@ find_package(CURL REQUIRED)
 
 # Every party links this library, so it holds no client code.
 hippocrypt_library(app_common
-  COLD common config network/environment_proxy.cpp network/site_endpoints.cpp
+  COLD common config network/aggregator_options.cpp network/environment_proxy.cpp network/site_endpoints.cpp
   LIBS federation_common net privacy_accounting text_encoding tomlplusplus::tomlplusplus
-  PRIVATE PkgConfig::RE2)
+  PRIVATE PkgConfig::RE2 ${CMAKE_DL_LIBS})
 
 # libcurl is loaded when a download begins, so only its headers are used here.
 hippocrypt_library(app_hub COLD hub LIBS app_common model_files PRIVATE OpenSSL::Crypto ${CMAKE_DL_LIBS})
@@ -15,4 +15,4 @@ hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp app/report/html_pa
   hippocrypt::app report_asset ${CMAKE_CURRENT_SOURCE_DIR}/report/report.css)
 hippocrypt_library(app_hospital
   COLD . ${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp
-  LIBS app_common app_hub actors_hospital PRIVATE PkgConfig::CAIRO)
+  LIBS app_common app_hub actors_hospital aggregator_process PRIVATE PkgConfig::CAIRO)

@@ -36,6 +36,7 @@ hippocrypt_install(hippocrypt hippocrypt join)
 hippocrypt_install(hippocrypt-server server server)
 hippocrypt_install(hippocrypt-aggregator aggregator aggregator)
 hippocrypt_install_data(hippocrypt)
+add_subdirectory(packaging/library)
 
 # The same place in a build folder.
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share)

@@ -1,6 +1,6 @@
 #pragma once
 // The examples, models and notes that ship with the program. They lie in share/hippocrypt beside
-// the program's own folder, wherever that is.
+// the folder of the program or of the shared library, wherever that is.
 
 #include <filesystem>
 #include <string>
