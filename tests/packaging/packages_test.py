@@ -1,19 +1,17 @@
 #!/usr/bin/env python3
 """The Debian packages, and the steps of the Containerfile, which installs them, in a fresh Debian."""
 
+import copy
 import os
 import re
 import shlex
 import shutil
 import socket
 import subprocess
-import sys
 import unittest
 from pathlib import Path
 
-from scratch import SOURCE, Scratch, need, output_of
-
-BUILD = Path(sys.argv.pop(1)).resolve() if len(sys.argv) > 1 else SOURCE / "build/dev"
+from scratch import BUILD, ONE_STEP, SOURCE, Scratch, need, output_of
 
 # What a container engine gives a process: its own mounts and processes, and the names of other machines.
 ENTER = """
@@ -79,35 +77,52 @@ class Image:
 
 
 class Packages(Scratch):
+    hospital_image: Image | None = None
+
     @classmethod
     def setUpClass(cls) -> None:
         need("dpkg-shlibdeps", "help2man")
         super().setUpClass()
         output_of(SOURCE / "scripts/package", "deb", cls.folder / "packages", BUILD)
 
-    def image(self, name: str, target: str) -> Image:
-        need("debootstrap")
+    def fresh_debian(self) -> Path:
+        """Returns a minimal root file system with current package lists, which is made once."""
+        need("mmdebstrap")
         fresh = self.folder / "fresh"
         if not fresh.exists():
-            output_of("debootstrap", "--variant=minbase", "bookworm", fresh)
+            # Like Debian's own images, it neither syncs each file nor fetches translations.
+            output_of("mmdebstrap", "--variant=apt", "--skip=cleanup/apt/lists", "--dpkgopt=force-unsafe-io",
+                      '--aptopt=Acquire::Languages "none"', "bookworm", fresh, "http://deb.debian.org/debian")
             (fresh / "etc/hosts").write_text("127.0.0.1 localhost\n", encoding="utf-8")
-        output_of("cp", "--archive", fresh, self.folder / name)
-        return Image(self.folder / name, self.folder / "packages", target)
+        return fresh
+
+    def image(self, target: str) -> Image:
+        root = self.folder / f"image-{target}"
+        output_of("cp", "--archive", self.fresh_debian(), root)
+        return Image(root, self.folder / "packages", target)
+
+    def hospital(self, name: str) -> Image:
+        """Returns a copy of the hospital's image, which is built once."""
+        built = Packages.hospital_image = self.hospital_image or self.image("hippocrypt")
+        image = copy.deepcopy(built)
+        image.root = self.folder / name
+        output_of("cp", "--archive", built.root, image.root)
+        return image
 
     def test_debian_accepts_them(self) -> None:
         need("lintian")
         packages = list((self.folder / "packages").glob("*.deb"))
         self.assertEqual({package.name.split("_")[0] for package in packages},
-                         {"hippocrypt", "hippocrypt-aggregator", "hippocrypt-server"})
+                         {"hippocrypt", "hippocrypt-aggregator", "hippocrypt-server", "hippocrypt-dev",
+                          "libhippocrypt0.1"})
         self.assertEqual(output_of("lintian", "--allow-root", *packages), "")
 
     @unittest.skipUnless(os.geteuid() == 0, "only root can make a root file system")
     def test_the_main_job_runs_and_nothing_of_value_is_lost(self) -> None:
         folder = self.folder
-        image = self.image("root", "hippocrypt")
+        image = self.hospital("root")
 
-        self.assertIn("3 of 3 hospitals succeeded",
-                      image.start("simulate", "three_hospitals", "--oracle", "plain-int8", "--set", "run.rounds=1"))
+        self.assertIn("3 of 3 hospitals succeeded", image.start("simulate", "three_hospitals", *ONE_STEP))
         self.assertIn("st-anna", image.start("budget", "three_hospitals"))
         image.start("generate", "--model", "data/model", "--adapter", "runs/three_hospitals/adapter", "--prompt", "On",
                     "--max-tokens", "4")
@@ -124,9 +139,8 @@ class Packages(Scratch):
 
     def split_deployment(self) -> tuple[Image, Image, Image]:
         """Hospital, server and aggregator with the files that compose.yaml gives them, for one step."""
-        images = {party: self.image(party, target) for party, target in
-                  (("st-anna", "hippocrypt"), ("server", "server"), ("aggregator", "aggregator"))}
-        hospital = images["st-anna"]
+        hospital = self.hospital("st-anna")
+        images = {"st-anna": hospital, "server": self.image("server"), "aggregator": self.image("aggregator")}
         with socket.create_server(("127.0.0.1", 0)) as one, socket.create_server(("127.0.0.1", 0)) as two:
             hospital.run("/usr/share/hippocrypt/scripts/make_federation", "/federation", "--owner", "hippocrypt",
                          "--state", "/var/lib/hippocrypt", "--example", "train_one_hospital",

@@ -3,24 +3,34 @@
 
 import json
 import subprocess
-import sys
 import unittest
 import urllib.request
 import venv
 from pathlib import Path
 
-from scratch import SOURCE, Scratch, output_of
+from scratch import BUILD, SHORT, SOURCE, Scratch, output_of
 
-BUILD = Path(sys.argv.pop(1)).resolve() if len(sys.argv) > 1 else SOURCE / "build/dev"
+WITHOUT_PANDAS = f"""
+import hippocrypt
+settings = dict({SHORT}, **{{"run.rounds": 1, "training.warmup_steps": 0}})
+budget = hippocrypt.train("train_one_hospital", settings=settings).budget_by_round()
+assert budget._repr_html_() is None
+print(budget)
+"""
 
 
 class Wheel(Scratch):
     def test_programs_and_notebook_run_from_it(self) -> None:
         output_of(SOURCE / "scripts/package", "wheel", self.folder / "wheels", BUILD)
         wheel = next((self.folder / "wheels").glob("hippocrypt-*-py3-none-linux_x86_64.whl"))
-        venv.create(self.folder / "user", with_pip=True)
+        venv.create(self.folder / "user")
         programs = self.folder / "user/bin"
-        output_of(programs / "pip", "install", "--disable-pip-version-check", wheel, "nbclient", "ipykernel", "pandas")
+        install = (SOURCE / "build/python-tools/bin/pip", "--python", programs / "python", "install", "--no-compile",
+                   "--disable-pip-version-check")
+        output_of(*install, wheel)
+        self.assertIn("RoundBudget(hospital='st-anna'",
+                      output_of(programs / "python", "-c", WITHOUT_PANDAS, folder=self.folder))
+        output_of(*install, "nbclient", "ipykernel", "pandas")
 
         libraries = self.folder.glob("user/lib/python*/site-packages/hippocrypt/lib/*")
         self.assertLessEqual({"ld-linux-x86-64.so.2", "libc.so.6", "libcurl.so.4", "libnghttp2.so.14"},
@@ -32,9 +42,8 @@ class Wheel(Scratch):
 
         notebook = json.loads((SOURCE / "python/examples/three_hospitals.ipynb").read_text(encoding="utf-8"))
         first = next(cell for cell in notebook["cells"] if cell["cell_type"] == "code")
-        # Plain products take a tenth of the time.
-        first["source"] = [line.replace('{"run.rounds": 2}', '{"run.rounds": 2, "encryption.oracle": "plain-int8"}')
-                           for line in first["source"]]
+        short = repr({**SHORT, "run.rounds": 2})
+        first["source"] = [line.replace('{"run.rounds": 2}', short) for line in first["source"]]
         (self.folder / "short.ipynb").write_text(json.dumps(notebook), encoding="utf-8")
         output_of(programs / "jupyter", "execute", "--inplace", "short.ipynb", folder=self.folder)
         cells = json.loads((self.folder / "short.ipynb").read_text(encoding="utf-8"))["cells"]
