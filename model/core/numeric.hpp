@@ -11,6 +11,20 @@
 #include "base/matrix.hpp"
 #include "model/core/exponential.hpp"
 
+// The product instantiates the templates for float. The tests compile the same sources once more
+// for the two reference types (tests/model/CMakeLists.txt).
+// NOLINTBEGIN(bugprone-macro-parentheses)
+#ifdef HIPPOCRYPT_REFERENCE_SCALARS
+#define HIPPOCRYPT_FOR_EACH_SCALAR(apply) apply(double) apply(std::complex<double>)
+#define HIPPOCRYPT_INSTANTIATE_CLASS(name) \
+  template class name<double>;             \
+  template class name<std::complex<double>>;
+#else
+#define HIPPOCRYPT_FOR_EACH_SCALAR(apply) apply(float)
+#define HIPPOCRYPT_INSTANTIATE_CLASS(name) template class name<float>;
+#endif
+// NOLINTEND(bugprone-macro-parentheses)
+
 namespace hippocrypt::model {
 
 /// The type in which sums over tokens are kept: double for float, else T itself.

@@ -289,9 +289,7 @@ void gated_backward(Activation activation, ConstMatrixViewT<T> gate, ConstMatrix
   template void gated_backward<T>(Activation, ConstMatrixViewT<T>, ConstMatrixViewT<T>,           \
                                   ConstMatrixViewT<T>, MatrixViewT<T>, MatrixViewT<T>,            \
                                   std::size_t);
-HIPPOCRYPT_INSTANTIATE(float)
-HIPPOCRYPT_INSTANTIATE(double)
-HIPPOCRYPT_INSTANTIATE(std::complex<double>)
+HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE
 
 }  // namespace hippocrypt::model

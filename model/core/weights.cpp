@@ -245,9 +245,7 @@ Status check_weights(const Model& model) {
   template BaseWeightsT<T> convert_base<T>(const BaseWeights&);          \
   template ClientWeightsT<T> convert_client<T>(const ClientWeights&);    \
   template bool has_all_vectors<T>(const ClientWeightsT<T>&, const ModelConfig&);
-HIPPOCRYPT_INSTANTIATE(float)
-HIPPOCRYPT_INSTANTIATE(double)
-HIPPOCRYPT_INSTANTIATE(std::complex<double>)
+HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE
 
 }  // namespace hippocrypt::model

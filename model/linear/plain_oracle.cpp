@@ -108,9 +108,7 @@ Result<MatrixT<T>> PlainFp32OracleT<T>::backward(LinearSite site, ConstMatrixVie
                            this->tolerates_non_finite());
 }
 
-template class PlainFp32OracleT<float>;
-template class PlainFp32OracleT<double>;
-template class PlainFp32OracleT<std::complex<double>>;
+HIPPOCRYPT_INSTANTIATE_CLASS(PlainFp32OracleT)
 
 Result<std::shared_ptr<const Int8Weights>> quantize_base(const BaseWeights& weights) {
   auto out = std::make_shared<Int8Weights>();

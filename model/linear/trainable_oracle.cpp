@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/gemm/gemm.hpp"
+#include "model/core/numeric.hpp"
 
 namespace hippocrypt::model {
 
@@ -33,8 +34,6 @@ Result<MatrixT<T>> TrainableOracleT<T>::backward(LinearSite site, ConstMatrixVie
   return dx;
 }
 
-template class TrainableOracleT<float>;
-template class TrainableOracleT<double>;
-template class TrainableOracleT<std::complex<double>>;
+HIPPOCRYPT_INSTANTIATE_CLASS(TrainableOracleT)
 
 }  // namespace hippocrypt::model

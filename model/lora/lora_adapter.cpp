@@ -185,9 +185,7 @@ void scatter(std::span<const T> flat, Trainable trainable, LoraAdapterT<T>& adap
   template LoraAdapterT<T> convert_adapter<T>(const ModelConfig&, const LoraAdapter&); \
   template void gather<T>(const LoraAdapterT<T>&, Trainable, std::span<T>);            \
   template void scatter<T>(std::span<const T>, Trainable, LoraAdapterT<T>&);
-HIPPOCRYPT_INSTANTIATE(float)
-HIPPOCRYPT_INSTANTIATE(double)
-HIPPOCRYPT_INSTANTIATE(std::complex<double>)
+HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE
 
 }  // namespace hippocrypt::model

@@ -6,6 +6,7 @@
 
 #include "base/gemm/gemm.hpp"
 #include "base/parallel.hpp"
+#include "model/core/numeric.hpp"
 #include "model/core/ops.hpp"
 
 namespace hippocrypt::model {
@@ -108,9 +109,7 @@ bool adapts(const LoraAdapterT<T>& adapter, LinearGroup group) {
                                  ConstMatrixViewT<T>, MatrixViewT<T>*, std::vector<MatrixT<T>>*, \
                                  std::size_t);                                                   \
   template bool adapts<T>(const LoraAdapterT<T>&, LinearGroup);
-HIPPOCRYPT_INSTANTIATE(float)
-HIPPOCRYPT_INSTANTIATE(double)
-HIPPOCRYPT_INSTANTIATE(std::complex<double>)
+HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE
 
 }  // namespace hippocrypt::model

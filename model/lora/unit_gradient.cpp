@@ -6,6 +6,7 @@
 
 #include "base/gemm/gemm.hpp"
 #include "base/parallel.hpp"
+#include "model/core/numeric.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -136,9 +137,7 @@ std::vector<double> unit_squares(const LoraTape& tape,
                                   std::span<T>);                                                   \
   template void unit_gradient<T>(const LoraTapeT<T>&, std::span<const SequenceSpan>, std::span<T>, \
                                  std::size_t);
-HIPPOCRYPT_INSTANTIATE(float)
-HIPPOCRYPT_INSTANTIATE(double)
-HIPPOCRYPT_INSTANTIATE(std::complex<double>)
+HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE
 
 }  // namespace hippocrypt::model

@@ -344,9 +344,7 @@ void attention_backward(const ModelConfig& config, std::span<const SequenceSpan>
   template void attention_backward<T>(const ModelConfig&, std::span<const SequenceSpan>,     \
                                       std::size_t, ConstMatrixViewT<T>, ConstMatrixViewT<T>, \
                                       MatrixViewT<T>, std::size_t);
-HIPPOCRYPT_INSTANTIATE(float)
-HIPPOCRYPT_INSTANTIATE(double)
-HIPPOCRYPT_INSTANTIATE(std::complex<double>)
+HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE
 
 }  // namespace hippocrypt::model

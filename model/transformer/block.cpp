@@ -380,9 +380,7 @@ void block_top_gradient(const BlockContextT<T>& context, std::size_t block, cons
                                                 BlockCacheT<T>, const BlockSinksT<T>&, bool);     \
   template void block_top_gradient<T>(const BlockContextT<T>&, std::size_t, const MatrixT<T>&,    \
                                       BlockCacheT<T>, const BlockSinksT<T>&);
-HIPPOCRYPT_INSTANTIATE(float)
-HIPPOCRYPT_INSTANTIATE(double)
-HIPPOCRYPT_INSTANTIATE(std::complex<double>)
+HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE
 template Matrix block_attention<float>(const BlockContextT<float>&, std::size_t, Matrix&,
                                        InnerNormCachesT<float>*);

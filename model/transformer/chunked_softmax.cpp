@@ -66,8 +66,6 @@ void ChunkedSoftmaxT<T>::to_probabilities(std::size_t chunk, std::span<const T> 
   }
 }
 
-template class ChunkedSoftmaxT<float>;
-template class ChunkedSoftmaxT<double>;
-template class ChunkedSoftmaxT<std::complex<double>>;
+HIPPOCRYPT_INSTANTIATE_CLASS(ChunkedSoftmaxT)
 
 }  // namespace hippocrypt::model

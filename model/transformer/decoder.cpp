@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/core/numeric.hpp"
 #include "model/transformer/block.hpp"
 #include "model/transformer/head.hpp"
 
@@ -140,8 +141,6 @@ Result<std::vector<std::vector<T>>> DecoderT<T>::score(
   return losses;
 }
 
-template class DecoderT<float>;
-template class DecoderT<double>;
-template class DecoderT<std::complex<double>>;
+HIPPOCRYPT_INSTANTIATE_CLASS(DecoderT)
 
 }  // namespace hippocrypt::model

@@ -361,9 +361,7 @@ Result<MatrixT<T>> blind_head_logits(LinearOracleT<T>& oracle, std::size_t vocab
   template Result<MatrixT<T>> blind_head_logits<T>(LinearOracleT<T>&, std::size_t,              \
                                                    ConstMatrixViewT<T>);
 // NOLINTEND(bugprone-macro-parentheses)
-HIPPOCRYPT_INSTANTIATE(float)
-HIPPOCRYPT_INSTANTIATE(double)
-HIPPOCRYPT_INSTANTIATE(std::complex<double>)
+HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE
 
 }  // namespace hippocrypt::model

@@ -4,6 +4,7 @@
 #include <complex>
 #include <span>
 
+#include "model/core/numeric.hpp"
 #include "model/core/ops.hpp"
 
 namespace hippocrypt::model {
@@ -69,8 +70,6 @@ void InnerNormsT<T>::backward_in_place(BlockVector norm, const InnerNormCachesT<
   }
 }
 
-template class InnerNormsT<float>;
-template class InnerNormsT<double>;
-template class InnerNormsT<std::complex<double>>;
+HIPPOCRYPT_INSTANTIATE_CLASS(InnerNormsT)
 
 }  // namespace hippocrypt::model

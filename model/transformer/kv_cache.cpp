@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "model/core/numeric.hpp"
 #include "model/core/transpose.hpp"
 
 namespace hippocrypt::model {
@@ -110,8 +111,6 @@ void KvCacheT<T>::commit(std::size_t tokens) {
   tokens_ = tokens;
 }
 
-template class KvCacheT<float>;
-template class KvCacheT<double>;
-template class KvCacheT<std::complex<double>>;
+HIPPOCRYPT_INSTANTIATE_CLASS(KvCacheT)
 
 }  // namespace hippocrypt::model

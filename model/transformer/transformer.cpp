@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/core/numeric.hpp"
 #include "model/core/ops.hpp"
 #include "model/transformer/block.hpp"
 #include "model/transformer/head.hpp"
@@ -246,8 +247,6 @@ Result<MatrixT<T>> TransformerT<T>::hidden(const Batch& batch, const LoraAdapter
   return pass.residual_stream(blocks);
 }
 
-template class TransformerT<float>;
-template class TransformerT<double>;
-template class TransformerT<std::complex<double>>;
+HIPPOCRYPT_INSTANTIATE_CLASS(TransformerT)
 
 }  // namespace hippocrypt::model
