@@ -16,19 +16,25 @@ from pathlib import Path
 Lines = dict[str, list[list[int]]]
 
 
+def code_of(hunk: str, sign: str) -> str:
+    """The added (+) or removed (-) lines of a hunk without includes, blanks and strings' text."""
+    lines = [line[1:] for line in hunk.splitlines() if line.startswith(sign)]
+    code = "\n".join(line for line in lines if not line.startswith("#include"))
+    return re.sub(r"\s+", "", re.sub(r'("(\\.|[^"\\\n])*"\s*)+', '""', code))
+
+
 def changed_lines(since: str) -> Lines:
-    """Path -> ranges of lines that are new since then."""
-    command = ["git", "diff", "-U0", "--diff-filter=d", since, "--", "*.cpp", "*.hpp"]
+    """Path -> ranges of lines whose code is new since then. A moved file is not new."""
+    command = ["git", "diff", "-U0", "-M", "-l0", "--diff-filter=d", since, "--", "*.cpp", "*.hpp"]
     diff = subprocess.run(command, check=True, capture_output=True, text=True).stdout
     lines: Lines = {}
-    path = ""
-    for line in diff.splitlines():
-        if line.startswith("+++ b/"):
-            path = line.removeprefix("+++ b/")
-        elif match := re.match(r"@@ -\S+ \+(\d+)(?:,(\d+))? @@", line):
-            first, count = int(match[1]), int(match[2] or 1)
-            if count > 0:
-                lines.setdefault(path, []).append([first, first + count - 1])
+    for part in re.split(r"^diff --git .*", diff, flags=re.MULTILINE):
+        path = re.search(r"^\+\+\+ b/(.*)", part, flags=re.MULTILINE)
+        for hunk in re.split(r"^(?=@@ )", part, flags=re.MULTILINE):
+            match = re.match(r"@@ -\S+ \+(\d+)(?:,(\d+))? @@", hunk)
+            if path and match and code_of(hunk, "+") not in ("", code_of(hunk, "-")):
+                first, count = int(match[1]), int(match[2] or 1)
+                lines.setdefault(path[1], []).append([first, first + count - 1])
     return lines
 
 
@@ -45,7 +51,8 @@ def units_to_check(build: Path, changed: Lines) -> list[str]:
     units = {entry["file"]: sources_of(Path(entry["file"])) for entry in entries}
     chosen = [unit for unit, sources in units.items() if not changed.keys().isdisjoint(sources)]
     folders = {Path(path).parent for path in changed if path.endswith(".cpp")}
-    return chosen + [path for path in changed if Path(path).parent not in folders]
+    headers = [path for path in changed if path.endswith(".hpp")]
+    return chosen + [path for path in headers if Path(path).parent not in folders]
 
 
 def main() -> int:
