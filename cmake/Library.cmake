@@ -82,30 +82,39 @@ function(hippocrypt_program name)
   target_precompile_headers(${name} REUSE_FROM ${ARG_PRECOMPILED})
 endfunction()
 
-# hippocrypt_test(name SOURCES places LIBS libraries [LABELS ...] [TIMEOUT seconds] [RUNS MACRO=target ...]): a
-# GoogleTest program; every TEST is one CTest entry. Each MACRO is the path of a program that the tests run.
+# hippocrypt_test(name SOURCES places LIBS libraries [COMPUTES] [LABELS ...] [TIMEOUT seconds] [RUNS MACRO=target ...]):
+# a GoogleTest program; every TEST is one CTest entry. Each MACRO is the path of a program that the tests run. Only a
+# program that COMPUTES much in its own code is optimized, because the others compile in half the time without.
 function(hippocrypt_test name)
-  cmake_parse_arguments(ARG "" "TIMEOUT" "SOURCES;LIBS;LABELS;RUNS" ${ARGN})
+  cmake_parse_arguments(ARG "COMPUTES" "TIMEOUT" "SOURCES;LIBS;LABELS;RUNS" ${ARGN})
   if(NOT ARG_LABELS)
     set(ARG_LABELS unit)
   endif()
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 300)
   endif()
-  hippocrypt_program(${name} SOURCES ${ARG_SOURCES} LIBS ${ARG_LIBS} GTest::gtest_main GTest::gmock
-    PRECOMPILED hippocrypt_tests_precompiled)
+  set(program ${name} SOURCES ${ARG_SOURCES} LIBS ${ARG_LIBS} GTest::gtest_main GTest::gmock)
+  if(ARG_COMPUTES)
+    hippocrypt_program(${program} PRECOMPILED hippocrypt_tests_precompiled)
+  else()
+    hippocrypt_program(${program} PRECOMPILED hippocrypt_tests_unoptimized)
+    target_compile_options(${name} PRIVATE -O0)
+  endif()
   target_compile_definitions(${name} PRIVATE HIPPOCRYPT_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
   foreach(run IN LISTS ARG_RUNS)
     string(REGEX MATCH "(.+)=(.+)" run ${run})
     target_compile_definitions(${name} PRIVATE ${CMAKE_MATCH_1}="$<TARGET_FILE:${CMAKE_MATCH_2}>")
     add_dependencies(${name} ${CMAKE_MATCH_2})
   endforeach()
-  set(cost 1)  # ctest starts with what costs most: fast tests first
-  if("unit" IN_LIST ARG_LABELS)
-    set(cost 100)
-  endif()
   # Discovery would take a list apart. CTest looks for -L anywhere in a label, so that one is enough.
   list(JOIN ARG_LABELS "+" labels)
   gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60
-    PROPERTIES COST ${cost} LABELS "${labels}" TIMEOUT ${ARG_TIMEOUT} SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]")
+    PROPERTIES LABELS "${labels}" TIMEOUT ${ARG_TIMEOUT} SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]")
+endfunction()
+
+# hippocrypt_tests_run(targets...): says which programs the scripts in this folder of tests run.
+function(hippocrypt_tests_run)
+  get_filename_component(folder ${CMAKE_CURRENT_SOURCE_DIR} NAME)
+  add_custom_target(programs_of_${folder}_tests ALL)
+  add_dependencies(programs_of_${folder}_tests ${ARGN})
 endfunction()

@@ -4,7 +4,7 @@ hippocrypt_test(federation_simulation_test
   SOURCES rounds_simulation_test.cpp simulator ../support/allocation_meter.cpp
   LIBS ${roles} LABELS unit federation)
 hippocrypt_test(federation_network_test
-  SOURCES alone_training_test.cpp budget_forecast_test.cpp link_traffic_test.cpp
+  SOURCES budget_forecast_test.cpp link_traffic_test.cpp
           report/reported_budgets_test.cpp served_models_test.cpp server_device_test.cpp session
   LIBS ${roles} LABELS unit federation network)
 hippocrypt_test(federation_test SOURCES . LIBS ${roles} LABELS unit federation)

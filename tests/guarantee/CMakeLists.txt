@@ -3,6 +3,7 @@ file(GLOB scripts CONFIGURE_DEPENDS *_test.py)
 foreach(script IN LISTS scripts)
   string(REGEX REPLACE ".*/(.*)_test.py" "\\1" name ${script})
   add_test(NAME Guarantee.${name} COMMAND Python3::Interpreter ${script} $<TARGET_FILE:hippocrypt>)
-  set_tests_properties(Guarantee.${name} PROPERTIES LABELS privacy TIMEOUT 900 SKIP_REGULAR_EXPRESSION "skipped="
+  set_tests_properties(Guarantee.${name} PROPERTIES LABELS slow+privacy TIMEOUT 900 SKIP_REGULAR_EXPRESSION "skipped="
                        ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/terminal)
 endforeach()
+hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator)

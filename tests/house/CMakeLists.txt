@@ -1,6 +1,5 @@
 # Rules that no compiler checks: layers, sizes, links of the documentation, and that the blind server
 # links no client.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(scripts ${PROJECT_SOURCE_DIR}/scripts)
 
 add_test(NAME House.LayersAndSizes COMMAND Python3::Interpreter ${scripts}/check_layers.py)
@@ -15,9 +14,11 @@ add_test(NAME House.BrokenDocumentationIsFound
 set_tests_properties(House.LinksInDocumentation House.BrokenDocumentationIsFound
   PROPERTIES LABELS unit TIMEOUT 60)
 if(TARGET hippocrypt)
+  hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator actors_test)
   add_test(NAME House.ExamplesInDocumentation
            COMMAND Python3::Interpreter ${scripts}/check_docs.py commands --program $<TARGET_FILE:hippocrypt>
-                   README.md docs/tutorials/getting-started.md docs/how-to/models.md docs/reference/notes.md docs/explanation/privacy.md
+                   README.md docs/tutorials/getting-started.md docs/how-to/simulate.md
+                   docs/how-to/models.md docs/how-to/budgets.md docs/how-to/deidentify.md docs/reference/notes.md
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(House.ExamplesInDocumentation PROPERTIES LABELS slow TIMEOUT 600)
 endif()

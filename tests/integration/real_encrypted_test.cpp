@@ -32,6 +32,7 @@ class RealEncrypted : public testing::Test {
     options.encryption.oracle = federation::OracleKind::encrypted;
     options.client_threads = test_support::test_threads();
     options.spec = test_support::real_model_path.string();
+    options.server.hint_cache = test_support::shared_fixture_path("real_hints");
     options.residuals =
         federation::residuals_for(options.encryption, model, options.client_threads).value();
     auto made = app::OracleSession::create(options, model.config, model.base).value();

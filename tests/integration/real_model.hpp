@@ -17,6 +17,7 @@
 #include "model/linear/plain_oracle.hpp"
 #include "model/transformer/transformer.hpp"
 #include "tests/integration/agreement.hpp"
+#include "tests/support/shared_fixture.hpp"
 
 namespace hippocrypt::test_support {
 

@@ -55,9 +55,10 @@ struct RealTraining {
     app::OracleSession::Options options;
     options.encryption = encryption;
     options.encryption.oracle = kind;
-    head = options.encryption.head_place();
+    head = training_head = options.encryption.head_place();
     options.client_threads = test_threads();
     options.spec = real_model_path.string();
+    options.server.hint_cache = shared_fixture_path("real_hints");
     options.residuals =
         federation::residuals_for(options.encryption, model, options.client_threads).value();
     session = app::OracleSession::create(options, model.config, std::move(model.base)).value();
@@ -129,6 +130,11 @@ struct RealTraining {
     options.total_steps = steps;
     options.trainable = model::Trainable::both;
     options.threads = test_threads();
+    options.head = training_head;
+    if (!session->has_server()) {  // as a hospital that computes locally
+      options.micro_batch_tokens = 256;
+      options.parallel_micro_batches = test_threads();
+    }
     const auto trainer =
         federation::LocalTrainer::create(
             {options, model.config, model.client, session->oracle(), adapter, units, engine})
@@ -151,6 +157,7 @@ struct RealTraining {
   std::vector<federation::DataUnit> units;
   std::unique_ptr<app::OracleSession> session;
   model::HeadPlace head = model::HeadPlace::local;
+  model::HeadPlace training_head = model::HeadPlace::rounded;
 };
 
 /// All of an adapter's tensors beside those of a reference file, and the worst of them.

@@ -56,7 +56,8 @@ inline void expect_golden(const std::string& file, const std::vector<GoldenMessa
   for (const auto& message : messages) {
     EXPECT_EQ(hex_lines(message.bytes), golden[message.name])
         << message.name << " of " << file
-        << ": other bytes are another version of the format (docs/versions.md); raise its number, "
+        << ": other bytes are another version of the format (docs/reference/versions.md); raise "
+           "its number, "
            "and write a new file with HIPPOCRYPT_WRITE_GOLDEN=1";
     golden.erase(message.name);
   }

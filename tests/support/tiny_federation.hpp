@@ -17,6 +17,7 @@
 #include "model/training/pretrain.hpp"
 #include "notes/note_file.hpp"
 #include "notes/synth/synthesize.hpp"
+#include "tests/support/shared_fixture.hpp"
 
 namespace hippocrypt::test_support {
 
@@ -27,8 +28,10 @@ class TinyFederation {
                 ("hippocrypt_" + name + '_' + std::to_string(::getpid()))} {
     std::filesystem::remove_all(folder_);
     std::filesystem::create_directories(folder_);
-    write_notes(patients);
-    write_model();
+    copy_or_build_fixture("tiny_federation_" + std::to_string(patients), folder_, [&] {
+      write_notes(patients);
+      write_model();
+    });
     fill_config();
   }
   ~TinyFederation() { std::filesystem::remove_all(folder_); }
@@ -40,7 +43,6 @@ class TinyFederation {
 
  private:
   void write_notes(std::size_t patients) {
-    const std::vector<std::string> specialities{"cardiology", "oncology", "neurology"};
     for (std::size_t i = 0; i < specialities.size(); ++i) {
       const notes::SynthOptions options{.seed = 50 + i,
                                         .patients = patients,
@@ -50,7 +52,6 @@ class TinyFederation {
       const auto written = notes::synthesize(options).value();
       for (const auto& note : written) texts_.push_back(note.text);
       EXPECT_TRUE(notes::write_notes(folder_ / (specialities[i] + ".jsonl"), written));
-      config.hospitals.push_back({specialities[i], folder_ / (specialities[i] + ".jsonl"), unset_});
     }
   }
   void write_model() {
@@ -72,6 +73,9 @@ class TinyFederation {
     EXPECT_TRUE(model::write_tokenizer_json(tokenizer, folder_ / "model" / "tokenizer.json"));
   }
   void fill_config() {
+    for (const std::string& name : specialities) {
+      config.hospitals.push_back({name, folder_ / (name + ".jsonl"), unset_});
+    }
     config.run = {.name = "tiny", .seed = 1, .rounds = 2, .steps_per_round = 2};
     config.model.path = folder_ / "model";
     config.adapter.rank = 4;
@@ -88,6 +92,7 @@ class TinyFederation {
     config.secagg.enabled = false;  // tests of it turn it on
   }
 
+  static inline const std::vector<std::string> specialities{"cardiology", "oncology", "neurology"};
   static constexpr double unset_ = std::numeric_limits<double>::quiet_NaN();
   std::filesystem::path folder_;
   std::vector<std::string> texts_;

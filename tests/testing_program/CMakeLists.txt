@@ -8,7 +8,6 @@ hippocrypt_test(network_test SOURCES .
        HIPPOCRYPT_TESTING_PROGRAM=hippocrypt-testing
   LIBS cli_hospital LABELS slow network TIMEOUT 1800)
 
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME Federation.RandomEvents
   COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/random_events.py ${PROJECT_BINARY_DIR} --seconds 40)
 set_tests_properties(Federation.RandomEvents PROPERTIES LABELS "slow;network" TIMEOUT 600)
