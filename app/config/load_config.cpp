@@ -20,6 +20,20 @@ Status check_federation_sections(const Document& document) {
   return check_sections(document, known);
 }
 
+/// Earlier releases took value_bits = 31 where secure aggregation is not used, so their files still
+/// load. Where it is used, check_together refuses that value.
+Status read_secagg(const Document& document, federation::SecAggConfig& secagg) {
+  constexpr std::int64_t released_bits = 31;
+  federation::SettingRows rows = settings_of(secagg);
+  const toml::node* bits = document.find("secagg.value_bits");
+  for (auto& row : rows) {
+    if (std::string_view{row.key} != "value_bits" || bits == nullptr) continue;
+    if (bits->value_exact<std::int64_t>() != released_bits) continue;
+    std::get<federation::settings::Whole>(row.field).rule.high = released_bits;
+  }
+  return read_section(document, "secagg", rows);
+}
+
 }  // namespace
 
 Result<federation::FederationConfig> read_config(const Document& document,
@@ -35,7 +49,7 @@ Result<federation::FederationConfig> read_config(const Document& document,
   HIPPOCRYPT_TRY(config.encryption, read_encryption(document));
   HIPPOCRYPT_TRY_VOID(read_section(document, "server", settings_of(config.server)));
   HIPPOCRYPT_TRY(config.rounds, read_rounds(document));
-  HIPPOCRYPT_TRY_VOID(read_section(document, "secagg", settings_of(config.secagg)));
+  HIPPOCRYPT_TRY_VOID(read_secagg(document, config.secagg));
   HIPPOCRYPT_TRY(config.aggregation, read_aggregation(document, elsewhere));
   HIPPOCRYPT_TRY_VOID(read_section(document, "simulation", settings_of(config.simulation)));
   HIPPOCRYPT_TRY(config.hospitals, read_hospitals(document, elsewhere));

@@ -141,7 +141,9 @@ TEST_F(ConfigTest, TheLargestValueBitsThatTheTableStatesIsAccepted) {
     return load(three_with(fmt::format("value_bits = {}\n", bits)));
   };
   EXPECT_EQ(succeeded(with(largest)).secagg.value_bits, 30U);
-  expect_error(with(largest + 1), {"must be a whole number from 8 to 30"});
+  expect_error(with(largest + 1), {"8 to 30"});
+  expect_error(with(largest + 2), {"must be a whole number from 8 to 30"});
+  EXPECT_TRUE(load("[secagg]\nenabled = false\nvalue_bits = 31\n").has_value());  // as released
 }
 
 TEST_F(ConfigTest, ThresholdsThatDoNotHoldAreRefused) {
