@@ -57,8 +57,31 @@ Result<NoteFile> read_note_text(TextFile& file, const std::filesystem::path& nam
   return source.finish();
 }
 
-Result<std::vector<std::string>> whole_texts(const Result<NoteFile>& file) {
+void add_losses(const NoteFileReport& report, std::vector<std::string>& out) {
+  if (report.replaced_sequences > 0) {
+    out.push_back(
+        fmt::format("characters that could not be read and are lost: {} in {} lines; export the "
+                    "notes as UTF-8",
+                    report.replaced_sequences, report.invalid_utf8_lines));
+  }
+  if (report.rounded_ids > 0) {
+    out.push_back(
+        fmt::format("notes whose patient's id a spreadsheet has rounded: {}; several patients may "
+                    "count as one, so export the ids as text",
+                    report.rounded_ids));
+  }
+  const auto add = [&out](const char* what, std::size_t count) {
+    if (count > 0) out.push_back(fmt::format("left out, {}: {}", what, count));
+  };
+  add("as there is no text to learn from", report.without_text);
+  add("as their patient ID is empty", report.without_patient);
+  add("as duplicates", report.repeated);
+}
+
+Result<std::vector<std::string>> whole_texts(const Result<NoteFile>& file,
+                                             std::vector<std::string>* warnings) {
   if (!file) return file.error();
+  if (warnings != nullptr) add_losses(file->report, *warnings);
   std::vector<std::string> texts;
   texts.reserve(file->notes.size());
   for (const Note& note : file->notes) texts.push_back(whole_text(note));
@@ -98,27 +121,6 @@ std::string fields_used(const NoteFileReport& report) {
   return text;
 }
 
-void add_losses(const NoteFileReport& report, std::vector<std::string>& out) {
-  if (report.replaced_sequences > 0) {
-    out.push_back(
-        fmt::format("characters that could not be read and are lost: {} in {} lines; export the "
-                    "notes as UTF-8",
-                    report.replaced_sequences, report.invalid_utf8_lines));
-  }
-  if (report.rounded_ids > 0) {
-    out.push_back(
-        fmt::format("notes whose patient's id a spreadsheet has rounded: {}; several patients may "
-                    "count as one, so export the ids as text",
-                    report.rounded_ids));
-  }
-  const auto add = [&out](const char* what, std::size_t count) {
-    if (count > 0) out.push_back(fmt::format("left out, {}: {}", what, count));
-  };
-  add("as there is no text to learn from", report.without_text);
-  add("as their patient ID is empty", report.without_patient);
-  add("as duplicates", report.repeated);
-}
-
 }  // namespace
 
 std::string_view to_string(NoteFormat format) { return format_row(format).key; }
@@ -152,10 +154,11 @@ Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& nam
   return read_note_text(text, name, fields);
 }
 
-Result<std::vector<std::string>> read_texts(const std::filesystem::path& path) {
+Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
+                                            std::vector<std::string>* warnings) {
   std::error_code failure;
   if (is_named_as_notes(path) || std::filesystem::is_directory(path, failure)) {
-    return whole_texts(read_notes(path));
+    return whole_texts(read_notes(path), warnings);
   }
   Result<TextFile> file = TextFile::open(path, max_text_file_bytes);
   if (!file) return read_markup(path, file.error());
@@ -166,7 +169,7 @@ Result<std::vector<std::string>> read_texts(const std::filesystem::path& path) {
   if (bytes.empty()) return in_file(path, {Errc::malformed, "no text"});
   if (holds_many_notes(*file, bytes)) {
     HIPPOCRYPT_TRY_VOID(file->rewind());
-    return whole_texts(read_note_text(*file, path, {}));
+    return whole_texts(read_note_text(*file, path, {}), warnings);
   }
   Utf8Repairer repairer{file->encoding()};
   HIPPOCRYPT_TRY(const std::string_view text, repairer.repair(bytes));

@@ -77,8 +77,10 @@ inline constexpr std::size_t max_text_file_bytes = std::size_t{256} << 20;
 
 /// Returns texts to measure a model on: one for each note of whatever read_notes reads, or the
 /// whole of a plain text file. A file holds notes if its name ends in .jsonl, .ndjson, .json, .csv
-/// or .tsv, or if its content shows it. Errors: those of read_notes; malformed (an empty file).
-Result<std::vector<std::string>> read_texts(const std::filesystem::path& path);
+/// or .tsv, or if its content shows it. `warnings` receives what was left out or changed. Errors:
+/// those of read_notes; malformed (an empty file).
+Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
+                                            std::vector<std::string>* warnings = nullptr);
 
 /// What was read, changed and left out, a sentence for each; without any text of a note.
 std::vector<std::string> describe(const NoteFileReport& report,

@@ -58,8 +58,12 @@ Result<Score> score_shown(const PerplexityFlags& flags, const std::vector<std::s
 
 Status evaluate(const PerplexityFlags& flags) {
   const InterruptToken interrupt;
-  HIPPOCRYPT_TRY(const auto texts, notes::read_texts(flags.text));
+  std::vector<std::string> warnings;
+  HIPPOCRYPT_TRY(const auto texts, notes::read_texts(flags.text, &warnings));
   Progress progress{std::cerr, Progress::for_stderr()};
+  for (const std::string& warning : warnings) {
+    progress.note(fmt::format("warning: {}: {}", flags.text, warning));
+  }
   ModelOptions options = reporting_to(progress, flags.model);
   options.stop = interrupt.token();
   progress.show({"opening the model"});

@@ -44,6 +44,13 @@ TEST_F(ReadTextsTest, EveryFormatOfNotesGivesADocumentForEachNoteWhateverItsName
   EXPECT_EQ(value_of(read_texts(folder() / "texts")), both);
 }
 
+TEST_F(ReadTextsTest, SaysWhatItLeavesOut) {
+  write("a.csv", "patient_id,text\n1,one\n,two\n2,three\n");
+  Texts warnings;
+  EXPECT_EQ(value_of(read_texts(folder() / "a.csv", &warnings)), (Texts{"one", "three"}));
+  EXPECT_EQ(warnings, Texts{"left out, as their patient ID is empty: 1"});
+}
+
 TEST_F(ReadTextsTest, NamesTheLineAndTheFieldThatAreWrong) {
   const auto expect = [&](const std::string& text, Errc code, const std::string& part) {
     EXPECT_TRUE(fails_with(texts_in("a.jsonl", text), code, part));
