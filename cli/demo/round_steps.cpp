@@ -4,14 +4,15 @@
 
 #include <iostream>
 
-#include "actors/simulation.hpp"
 #include "app/common/quantities.hpp"
 #include "app/common/scratch_folder.hpp"
 #include "app/common/shipped_files.hpp"
-#include "app/config/load_config.hpp"
+#include "app/runs/run_result.hpp"
 #include "app/runs/run_summary.hpp"
 #include "cli/demo/steps.hpp"
+#include "cli/support/interrupt_token.hpp"
 #include "cli/support/progress.hpp"
+#include "hippocrypt/run.hpp"
 
 namespace hippocrypt::cli::demo {
 namespace {
@@ -21,22 +22,23 @@ Result<Round> round_of(Tour& tour) {
   HIPPOCRYPT_TRY(const auto scratch, ScratchFolder::create("demo"));
   const std::vector<std::string> shorter{"run.rounds=1", "encryption.eval_tiles=1",
                                          "privacy.ledger=run"};
-  actors::SimulationOptions options;
-  HIPPOCRYPT_TRY(options.config,
-                 load_config(shipped_folder() / "configs/three_hospitals.toml", shorter));
-  options.runs = scratch->next();
-  options.stop = &tour.stop;
+  HIPPOCRYPT_TRY(const auto config,
+                 Config::load(shipped_folder() / "configs/three_hospitals.toml", shorter));
   const bool has_bar = progress_style_of_stderr() == ProgressStyle::bar;
   Progress progress{std::cerr,
                     {has_bar ? ProgressStyle::bar : ProgressStyle::quiet, terminal_columns()}};
-  progress.begin("   training",
-                 options.config.hospitals.size() * options.config.run.steps_per_round);
-  options.on_progress = [&](const federation::Progress& heard) {
-    if (heard.kind == federation::ProgressKind::step) progress.advance(1, heard.source);
+  const InterruptToken interrupt;
+  RunOptions options{.runs = scratch->next(), .stop = interrupt.token()};
+  options.on_event = [&progress](const Event& event) {
+    if (const auto* start = std::get_if<events::RunStart>(&event)) {
+      progress.begin("   training", start->budgets.size() * start->steps_per_round);
+    } else if (const auto* step = std::get_if<events::Step>(&event)) {
+      progress.advance(1, step->hospital);
+    }
   };
-  HIPPOCRYPT_TRY(const auto result, actors::simulate(options));
-  HIPPOCRYPT_TRY(auto budgets, read_budgets(result.run_folder, result.record));
-  return tour.round.emplace(Round{result.record, std::move(budgets)});
+  HIPPOCRYPT_TRY(const auto run, hippocrypt::simulate(config, options));
+  HIPPOCRYPT_TRY(auto result, read_result(run.folder()));
+  return tour.round.emplace(Round{std::move(result.record), std::move(result.budgets)});
 }
 
 }  // namespace
