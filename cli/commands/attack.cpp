@@ -25,8 +25,8 @@ Status attack(const AttackFlags& flags) {
 }  // namespace
 
 void add_attack(CLI::App& app, int& exit_code) {
-  CLI::App& group =
-      add_group(app, "attack", "Measure how much text an attacker recovers from the token cipher");
+  CLI::App& group = add_group(
+      app, "attack", "Measure how much text an attacker recovers from the output of `cipher`");
   CLI::App& command = *group.add_subcommand(
       "token-cipher", "Recover obfuscated notes using public text, known notes or embeddings");
   auto& flags = set_work<AttackFlags>(command, attack, exit_code);

@@ -40,7 +40,8 @@ constexpr Command commands[] = {{"Start", add_demo},           {"Start", add_ini
 
 constexpr const char* program_description =
     "Federated fine-tuning of language models on clinical notes. Each hospital trains a LoRA "
-    "adapter with DP-SGD and records the epsilon that it spends in a ledger. An aggregator sums "
+    "adapter with DP-SGD and records the epsilon that it spends in a ledger: its privacy account, "
+    "which all runs on the same patients share. An aggregator sums "
     "the updates of each round. The frozen base model runs locally, or on a blind server, which "
     "computes on encrypted activations that it cannot read.";
 

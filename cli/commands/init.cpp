@@ -330,8 +330,9 @@ Status init_role(const CLI::App& command, const InitFlags& flags) {
 }
 
 void add_party_flags(CLI::App& command, PartyFlags& flags) {
-  auto* const role = command.add_option(
-      "--role", flags.role, "Write the site file of one party of a real federation instead");
+  auto* const role = command.add_option("--role", flags.role,
+                                        "Instead, write a site file: the name, addresses and "
+                                        "certificate of one party of a real federation");
   role->check(CLI::IsMember({"hospital", "server", "aggregator"}));
   command.add_option("--name", flags.name, "Name of the party, as in its certificate")->needs(role);
   add_defaulted(command, "--federation", flags.federation,
@@ -364,8 +365,9 @@ void add_init(CLI::App& app, int& exit_code) {
   command.add_option("--text", flags->fields.text, "Column that holds the text of a note");
   command.add_option("--patient", flags->fields.patient, "Column that holds the patient ID");
   command.add_option("--epsilon", flags->epsilon,
-                     "Privacy budget (epsilon) for the whole run; lower is more private. With "
-                     "--practice, inf trains a baseline without noise");
+                     "Privacy budget (epsilon) for the whole run; lower is more private. Earlier "
+                     "runs on the same patients count against it. With --practice, inf trains a "
+                     "baseline without noise");
   command.add_option(
       "--patients", flags->patients,
       "Public upper bound on the patients per hospital; give a round number, not the true count");

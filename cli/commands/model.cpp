@@ -214,7 +214,7 @@ void add_client_part(CLI::App& group, int& exit_code) {
 }  // namespace
 
 void add_model(CLI::App& app, int& exit_code) {
-  CLI::App& group = add_group(app, "model", "Download, inspect or prepare a base model");
+  CLI::App& group = add_group(app, "model", "Download, inspect or convert a base model");
   add_download(group, exit_code);
   add_inspect(group, exit_code);
   add_smooth(group, exit_code);

@@ -19,8 +19,9 @@ void add_run_flags(CLI::App& command, RunFlags& flags) {
   command.add_flag("--first-use", flags.first_use,
                    "State that these patients were never trained on: opens a new privacy account "
                    "even if the notes overlap those of another account");
-  command.add_flag("--yes", flags.yes,
-                   "Do not ask before a real privacy budget is spent on a shipped toy model");
+  command.add_flag(
+      "--yes", flags.yes,
+      "Do not ask before a privacy account is charged for training a shipped toy model");
   command.add_flag("--json", flags.json, "Print the result as JSON");
 }
 

@@ -173,7 +173,7 @@ std::string table_of(const std::vector<RunSummary>& runs) {
                    {"status"},
                    {"rounds", Align::right},
                    {"hospitals", Align::right},
-                   {"oracle"},
+                   {"backend"},
                    {"worst epsilon", Align::right},
                    {"budget", Align::right},
                    {"started (UTC)"},

@@ -33,8 +33,10 @@ void add_metrics_port(CLI::App& command, std::optional<std::uint16_t>& port) {
 void add_oracle(CLI::App& command, std::optional<std::string>& oracle) {
   command.add_option(
       "--backend,--oracle", oracle,
-      "Compute backend for the frozen base model: plain-int8 or plain-fp32 (local), encrypted or "
-      "encrypted-lwe (a blind server), or auto (the faster); default: the configuration's");
+      "Compute backend for the frozen base model: plain-int8 or plain-fp32 (local), encrypted (a "
+      "blind server), auto (the faster of local and encrypted), or encrypted-lwe (a slower "
+      "encryption scheme, for comparison); default: the configuration's. --oracle is an older "
+      "name");
 }
 
 std::vector<std::string> with_oracle(std::vector<std::string> overrides,

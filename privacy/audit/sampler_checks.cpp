@@ -91,7 +91,7 @@ std::vector<CheckResult> check_sampler(const std::vector<std::vector<std::size_t
           check_joint("pairs", static_cast<double>(neighbours), (n - 1) * count, sampling_rate,
                       "neighbours together"),
           check_joint("repeats", static_cast<double>(repeats), n * (count - 1), sampling_rate,
-                      "units in two consecutive lots")};
+                      "units in two consecutive batches")};
 }
 
 }  // namespace hippocrypt::privacy::audit

@@ -61,7 +61,7 @@ TEST_F(PlacementEventsTest, GenerateTriesTwoTripsWhereItCanCheckThem) {
   };
   EXPECT_THAT(generate("cardiology"), HasSubstr("trips per layer are faster"));
   EXPECT_THAT(generate("oncology"), HasSubstr("trips per layer are faster"));
-  EXPECT_THAT(generate("neurology"), HasSubstr("a part made with --two-trips"));
+  EXPECT_THAT(generate("neurology"), HasSubstr("part made with --two-trips"));
 }
 
 }  // namespace

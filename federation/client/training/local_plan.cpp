@@ -25,11 +25,12 @@ Result<double> overflow_of(const privacy::DpSgdParams& params, double probabilit
   return Error{
       Errc::invalid_config,
       fmt::format(
-          "batches are too large for a step's token capacity: patients or notes would be dropped "
-          "often enough "
-          "to add {:.2g} to delta = {:g}; set privacy.patients to a round number, from which the "
-          "capacity is derived, or raise encryption.train_tiles or training.accumulate, or "
-          "lower privacy.sampling_rate or training.max_patient_tokens",
+          "batches are too large for a step's token capacity (the fixed number of tokens that "
+          "it processes): patients or notes would be dropped so often that delta would grow by "
+          "{:.2g}, from {:g}; set privacy.patients to an upper bound such as 500, from which the "
+          "capacity is derived, or raise encryption.train_tiles (groups of tokens in a "
+          "micro-batch) or training.accumulate, or lower privacy.sampling_rate or "
+          "training.max_patient_tokens",
           privacy::overflow_delta(probability, steps), params.delta)};
 }
 
