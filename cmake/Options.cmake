@@ -14,6 +14,10 @@ target_compile_options(hippocrypt_options INTERFACE
   $<IF:$<CXX_COMPILER_ID:GNU>,-Wshadow=local;-Wno-subobject-linkage,-Wshadow>
   # GCC 12 is wrong about the inside of std::string and std::variant.
   $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized;-Wno-array-bounds;-Wno-restrict>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # GCC spends a twentieth of its time collecting garbage. With this, it collects only in units that reach 1 GB.
+  target_compile_options(hippocrypt_options INTERFACE --param=ggc-min-heapsize=524288)
+endif()
 if(HIPPOCRYPT_WERROR)
   target_compile_options(hippocrypt_options INTERFACE -Werror)
 endif()

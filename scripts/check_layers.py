@@ -89,8 +89,7 @@ LAYERS: dict[str, list[str]] = {
                                  "federation/secagg/common"],
     "federation/secagg/aggregator": ["base", "protocol/core", "federation/common",
                                      "federation/secagg/common",
-                                     "federation/aggregator/collector.hpp",
-                                     "federation/aggregator/strategies/contributions.hpp"],
+                                     "federation/aggregator/collector.hpp"],
     "net/http": ["base"],
     "net/identity": ["base"],
     "net/link": ["base", "net/identity"],
@@ -107,14 +106,15 @@ LAYERS: dict[str, list[str]] = {
     "include": [],
 }
 # Public headers that count as a part of base/.
-PUBLIC_BASE = ["include/hippocrypt/check.hpp", "include/hippocrypt/result.hpp"]
+PUBLIC_BASE = [f"include/hippocrypt/{name}.hpp"
+               for name in ("check", "events", "note_source", "result", "strategy")]
 # Folders outside the layers: they may include everything, also by a path that starts in their own
 # folder, and need no README.md.
 FREE = ["tests", "benchmarks", "examples"]
 CAF_FOLDERS = ["actors", "benchmarks", "tests/actors", "tests/app", "tests/cli"]
 
 CPP = {".hpp", ".cpp", ".inl"}
-SKIPPED = {"build", ".git", ".cache", "runs", "__pycache__"}
+SKIPPED = {"build", ".git", ".cache", "runs"}
 MAX_LINES = 400
 MAX_COLUMNS = 100
 
@@ -157,7 +157,7 @@ class Checker:
     def files(self) -> Iterator[PurePath]:
         for path in sorted(self.root.rglob("*")):
             relative = path.relative_to(self.root)
-            if not SKIPPED.intersection(relative.parts) and path.is_file():
+            if relative.parts[0] not in SKIPPED and path.is_file():
                 yield relative
 
     def run(self) -> list[str]:

@@ -3,6 +3,7 @@ set(gtest LIBS GTest::gtest GTest::gmock HEADERS <gtest/gtest.h> <gmock/gmock.h>
 hippocrypt_precompiled(hippocrypt_tests_precompiled ${gtest})
 hippocrypt_precompiled(hippocrypt_tests_unoptimized ${gtest})
 target_compile_options(hippocrypt_tests_unoptimized PRIVATE -O0)
+find_program(GOLD_LINKER ld.gold)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # `scripts/test NAME` builds the target tests/NAME/all and runs the label tests/NAME.

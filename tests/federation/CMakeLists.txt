@@ -1,6 +1,6 @@
 set(roles federation_aggregator federation_client federation_server)
 # Its own program, as it replaces the global operators new and delete.
-hippocrypt_test(federation_simulation_test
+hippocrypt_test(federation_simulation_test COMPUTES
   SOURCES rounds_simulation_test.cpp simulator ../support/allocation_meter.cpp
   LIBS ${roles} LABELS unit federation)
 hippocrypt_test(federation_network_test

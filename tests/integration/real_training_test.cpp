@@ -92,9 +92,15 @@ TEST(RealTrainingTest, TenPlainStepsFollowTheReference) {
 /// off (with plain int8 products 22 %), those of the others within 2 %.
 constexpr Limits of_int8_weights{0.01, 0.3, 0.995};
 
+RealTraining::FirstStep int8_step_of_first_example() {
+  RealTraining training{OracleKind::plain_int8};
+  training.units.resize(1);
+  return training.first_step();
+}
+
 TEST(RealTrainingTest, EncryptedGradientsAndTenStepsFollowTheReference) {
   HIPPOCRYPT_NEED_REAL_MODEL();
-  const auto int8 = RealTraining{OracleKind::plain_int8}.first_step();
+  const auto int8 = int8_step_of_first_example();
   RealTraining training{OracleKind::encrypted};
   const auto step = expect_first_step(training, of_int8_weights);
   const double to_int8 = cosine(step.gradients[0], int8.gradients[0]);

@@ -10,7 +10,7 @@ target_compile_options(model_reference_cold PRIVATE -Wno-unused-function)
 target_link_options(model_reference INTERFACE LINKER:--allow-multiple-definition)
 
 # Files that were damaged or made to do harm. Its own program, as it replaces the global operators new and delete.
-hippocrypt_test(model_hostile_test
+hippocrypt_test(model_hostile_test COMPUTES
   SOURCES hostile gguf/gguf_memory_test.cpp tokenizer/hostile_tokenizer_test.cpp ../support/allocation_meter.cpp
   LIBS model_text)
 hippocrypt_test(model_math_test COMPUTES SOURCES math LIBS model_core model_reference)

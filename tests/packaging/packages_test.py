@@ -90,9 +90,11 @@ class Packages(Scratch):
         need("mmdebstrap")
         fresh = self.folder / "fresh"
         if not fresh.exists():
+            mirrors = output_of("apt-get", "indextargets", "--format", "$(REPO_URI)", "Origin: Debian",
+                                "Codename: bookworm").split()  # this machine's; without one, the default
             # Like Debian's own images, it neither syncs each file nor fetches translations.
             output_of("mmdebstrap", "--variant=apt", "--skip=cleanup/apt/lists", "--dpkgopt=force-unsafe-io",
-                      '--aptopt=Acquire::Languages "none"', "bookworm", fresh, "http://deb.debian.org/debian")
+                      '--aptopt=Acquire::Languages "none"', "bookworm", fresh, *mirrors[:1])
             (fresh / "etc/hosts").write_text("127.0.0.1 localhost\n", encoding="utf-8")
         return fresh
 
