@@ -78,10 +78,10 @@ Status check_window(const ModelLiteral& literal) {
   const SlidingWindow& window = literal.sliding_window;
   if (window.tokens == 0) return {};
   if (window.blocks.size() != literal.blocks) {
-    return Error{Errc::mismatch, fmt::format("sliding_window describes {} blocks; the model has {}",
+    return Error{Errc::mismatch, fmt::format("sliding_window describes {} layers; the model has {}",
                                              window.blocks.size(), literal.blocks)};
   }
-  return check_positive("rope_theta of the blocks with a sliding window", window.rope_theta);
+  return check_positive("rope_theta of the layers with a sliding window", window.rope_theta);
 }
 
 Status check_rope(const ModelLiteral& literal) {

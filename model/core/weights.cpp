@@ -214,7 +214,7 @@ Status check_weights(const Model& model) {
   const std::size_t blocks = config->blocks;
   if (model.base.blocks.size() != blocks || !has_all_vectors(client, config)) {
     return Error{Errc::mismatch,
-                 fmt::format("the weights are not those of a model of {} blocks", blocks)};
+                 fmt::format("the weights are not those of a model of {} layers", blocks)};
   }
   for (std::size_t b = 0; b < blocks; ++b) {
     for (std::size_t g = 0; g < linear_group_count; ++g) {

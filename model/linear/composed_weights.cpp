@@ -53,7 +53,7 @@ Matrix compose(const Matrix& reader, std::span<const float> gain, const Matrix& 
 Status offer_composed(Model& model, std::size_t threads) {
   if (model.config->post_norms) {
     return Error{Errc::unsupported,
-                 "this model normalises the outputs of o and down, so its blocks cannot take two "
+                 "this model normalises the outputs of o and down, so a layer needs four round "
                  "trips; leave out encryption.two_trips and --two-trips"};
   }
   BaseWeights& base = model.base;

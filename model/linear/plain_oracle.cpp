@@ -19,7 +19,7 @@ Status check_call(LinearSite site, Transpose transpose, bool offered, ConstMatri
   if (!offered) {
     return Error{
         Errc::unsupported,
-        "this oracle does not offer the output head; make it from weights that include the head"};
+        "this backend does not offer the output head; give it weights that include the head"};
   }
   if (!tolerant && !all_finite(x)) return not_finite_input(site, transpose);
   return {};
@@ -84,7 +84,7 @@ Result<Matrix> multiply_quantized(LinearSite site, Transpose transpose, const Qu
 
 Error not_finite_input(LinearSite site, Transpose transpose) {
   return {Errc::not_finite,
-          fmt::format("the {} product of block {} {} was asked for with NaN or infinity; has the "
+          fmt::format("the {} product of layer {} {} was asked for with NaN or infinity; has the "
                       "training diverged?",
                       transpose == Transpose::no ? "forward" : "backward", site.block,
                       to_string(site.group))};

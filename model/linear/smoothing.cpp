@@ -108,7 +108,7 @@ Status smooth_model(Model& model, double strength, const ChannelMagnitudes* magn
       for (std::size_t c = 0; c < gains.size(); ++c) gains[c] *= scales[c];
       const ConstMatrixView gain_view{gains.data(), 1, gains.size()};
       if (!all_finite(weights.view()) || !all_finite(gain_view)) {
-        return Error{Errc::not_finite, std::string{to_string(group)} + " of block " +
+        return Error{Errc::not_finite, std::string{to_string(group)} + " of layer " +
                                            std::to_string(block) +
                                            " leaves the range of floats when it is smoothed"};
       }

@@ -70,7 +70,7 @@ Result<LoraConfig> LoraConfig::create(LoraLiteral literal, const ModelConfig& mo
     return Error{Errc::out_of_range, "LoRA needs at least one target"};
   }
   if (literal.first_block >= model->blocks) {
-    return Error{Errc::out_of_range, "LoRA needs at least one block"};
+    return Error{Errc::out_of_range, "LoRA needs at least one layer"};
   }
   std::sort(literal.targets.begin(), literal.targets.end());
   if (std::adjacent_find(literal.targets.begin(), literal.targets.end()) != literal.targets.end()) {

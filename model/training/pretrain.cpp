@@ -187,7 +187,7 @@ class Trainer {
   Status prepare() {
     if (options_.copying_heads && !add_copying_heads(model_, options_.seed)) {
       return Error{Errc::out_of_range,
-                   "copying heads need two blocks, a tied head, and kv_heads times head_dim of at "
+                   "copying heads need two layers, a tied head, and kv_heads times head_dim of at "
                    "most half the width"};
     }
     for (const Tensor& tensor : tensors_) {

@@ -27,7 +27,7 @@ Status check_answer(LinearSite site, std::size_t rows, std::size_t cols, std::si
                     std::size_t want_cols) {
   if (rows == want_rows && cols == want_cols) return {};
   return Error{Errc::mismatch,
-               fmt::format("the oracle answered block {} {} with {} x {} instead of {} x {}",
+               fmt::format("the backend answered layer {} {} with {} x {} instead of {} x {}",
                            site.block, to_string(site.group), rows, cols, want_rows, want_cols)};
 }
 

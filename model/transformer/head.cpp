@@ -281,7 +281,7 @@ class HeadPass {
 
 Error wrong_shape(std::size_t rows, std::size_t cols, std::size_t vocab) {
   return {Errc::mismatch, fmt::format("the product of the head is {} x {} where {} rows were "
-                                      "requested; was the oracle made from this model?",
+                                      "requested; is the backend made from this model?",
                                       rows, cols, vocab)};
 }
 

@@ -179,7 +179,7 @@ TEST(GgufModel, GivesAGemma3) {
       Errc::malformed, "sliding_window_pattern");
   expect_error(
       loaded_with([](auto& file) { file.list("gemma3.attention.sliding_window_pattern", 7, 0); }),
-      Errc::mismatch, "sliding_window describes 0 blocks");
+      Errc::mismatch, "sliding_window describes 0 layers");
 }
 
 /// What loading a tiny llama gives when `change` has added to its file.

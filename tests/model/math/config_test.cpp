@@ -95,7 +95,7 @@ TEST(ModelConfig, RefusesEveryFieldOutOfItsRange) {
 
 TEST(ModelConfig, ChecksTheSlidingWindowAndForgetsOneThatNoBlockHas) {
   const auto code = Errc::out_of_range;
-  expect_refused(with_window({3, {true}}), Errc::mismatch, "1 blocks; the model has 2");
+  expect_refused(with_window({3, {true}}), Errc::mismatch, "1 layers; the model has 2");
   expect_refused(with_window({3, {true, false}, 0.0}), code, "sliding window");
   expect_refused([](ModelLiteral& l) { l.query_scalar = -1.0; }, code, "query_scalar");
   expect_refused([](ModelLiteral& l) { l.embedding_scale = 0.0; }, code, "embedding_scale");
