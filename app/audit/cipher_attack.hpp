@@ -27,6 +27,7 @@ struct CipherAttackOptions {
   std::uint64_t seed = 1;
 };
 
+// NOLINTNEXTLINE(bugprone-exception-escape): the check misreads the destructor of JSON values.
 struct CipherAttackReport {
   nlohmann::ordered_json json;
   std::string text;

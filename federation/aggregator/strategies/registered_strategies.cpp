@@ -154,8 +154,11 @@ Status register_strategy(StrategyInfo info) {
   }
   federation::StrategyRegistry& registry = federation::strategy_registry();
   const std::lock_guard lock{registry.mutex};
-  if (registry.by_name.try_emplace(name, std::move(info)).second) return {};
-  return refuse("that name is already registered; choose another");
+  if (registry.by_name.contains(name)) {
+    return refuse("that name is already registered; choose another");
+  }
+  registry.by_name[name] = std::move(info);
+  return {};
 }
 
 std::vector<double> Contributions::mean() const {
