@@ -66,7 +66,7 @@ std::string facts(const ReportData& data) {
   const std::pair<const char*, std::string> rows[] = {
       {"rounds", fmt::format("{} of {}", record.rounds, record.rounds_planned)},
       {"hospitals", std::to_string(record.hospitals.size())},
-      {"oracle", record.oracle},
+      {"backend", record.oracle},
       {"began", time_text(data.history.started)},
       {"took", duration_text(record.seconds)},
       {"largest privacy loss", worst_privacy(data)}};
