@@ -39,10 +39,8 @@ nlohmann::ordered_json to_json(const AuditReport::Membership& membership) {
 }
 
 /// Returns a check's name for people. JSON keeps the released names, which call a batch a lot.
-std::string shown_check_name(std::string name) {
-  if (name == "lot size variance") return "batch size variance";
-  if (name.ends_with(" lots")) name.replace(name.size() - 4, 4, "batches");
-  return name;
+std::string shown_check_name(const std::string& name) {
+  return name == "lot size variance" ? "batch size variance" : name;
 }
 
 std::string check_table(const AuditReport& report) {
