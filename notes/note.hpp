@@ -2,12 +2,14 @@
 // A clinical note, and notes grouped by the patient they belong to.
 
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/sha256.hpp"
+#include "notes/annotations.hpp"
 
 namespace hippocrypt::notes {
 
@@ -48,6 +50,7 @@ struct Note {
   std::string prompt = {};       ///< empty: none
   std::vector<Turn> turns = {};  ///< of a conversation; empty: none
   std::size_t line = 0;          ///< for messages; in a folder, the number of the text; 0: unknown
+  std::shared_ptr<const Annotations> annotations = {};  ///< null: none
 
   /// Compares all but the line.
   bool operator==(const Note& other) const;
@@ -64,6 +67,10 @@ std::string whole_text(const Note& note);
 
 /// The patients of `split`, in the order of their first notes.
 std::vector<Patient> group_by_patient(std::span<const Note> notes, Split split);
+
+/// Returns the same patients as positions in `notes`, so that no note is copied.
+std::vector<std::vector<std::uint32_t>> positions_by_patient(std::span<const Note> notes,
+                                                             Split split);
 
 /// SHA-256 over the sorted pairs (patient_id, whole_text) of the train split: the same whatever the
 /// order of the lines and the held-out notes, so that copies of a data folder are recognised.

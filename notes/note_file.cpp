@@ -37,17 +37,9 @@ constexpr FormatRow format_rows[] = {
     {NoteFormat::supplied, "supplied", "a note source", nullptr, nullptr},
 };
 
-const FormatRow& format_row(NoteFormat format) {
-  const FormatRow* row =
-      std::find_if(std::begin(format_rows), std::end(format_rows),
-                   [format](const FormatRow& one) { return one.format == format; });
-  HIPPOCRYPT_CHECK(row != std::end(format_rows), "a format without its row");
-  return *row;
-}
-
 /// Reads a file, not a folder. Errors: those of read_notes.
 Result<NoteFile> read_note_text(TextFile& file, const std::filesystem::path& name,
-                                const FieldNames& fields) {
+                                const ReadOptions& fields) {
   const FormatRow* row = format_rows;
   while (!row->begins(after_spaces(file.start()))) ++row;
   NoteSource source{name, fields};
@@ -57,31 +49,10 @@ Result<NoteFile> read_note_text(TextFile& file, const std::filesystem::path& nam
   return source.finish();
 }
 
-void add_losses(const NoteFileReport& report, std::vector<std::string>& out) {
-  if (report.replaced_sequences > 0) {
-    out.push_back(
-        fmt::format("characters that could not be read and are lost: {} in {} lines; export the "
-                    "notes as UTF-8",
-                    report.replaced_sequences, report.invalid_utf8_lines));
-  }
-  if (report.rounded_ids > 0) {
-    out.push_back(
-        fmt::format("notes whose patient's id a spreadsheet has rounded: {}; several patients may "
-                    "count as one, so export the ids as text",
-                    report.rounded_ids));
-  }
-  const auto add = [&out](const char* what, std::size_t count) {
-    if (count > 0) out.push_back(fmt::format("left out, {}: {}", what, count));
-  };
-  add("as there is no text to learn from", report.without_text);
-  add("as their patient ID is empty", report.without_patient);
-  add("as duplicates", report.repeated);
-}
-
 Result<std::vector<std::string>> whole_texts(const Result<NoteFile>& file,
                                              std::vector<std::string>* warnings) {
   if (!file) return file.error();
-  if (warnings != nullptr) add_losses(file->report, *warnings);
+  if (warnings != nullptr) *warnings = describe_losses(file->report);
   std::vector<std::string> texts;
   texts.reserve(file->notes.size());
   for (const Note& note : file->notes) texts.push_back(whole_text(note));
@@ -105,25 +76,7 @@ Result<std::vector<std::string>> read_markup(const std::filesystem::path& path,
   return std::vector{std::move(text)};
 }
 
-std::string format_name(const NoteFileReport& report) {
-  const std::string_view words = format_row(report.format).words;
-  if (report.format != NoteFormat::table) return std::string{words};
-  if (report.separator == '\t') return fmt::format("{} separated by tabs", words);
-  if (report.separator == '\0') return fmt::format("{} with one column", words);
-  return fmt::format("{} separated by '{}'", words, report.separator);
-}
-
-std::string fields_used(const NoteFileReport& report) {
-  std::string text = "text from " + report.fields.text;
-  if (!report.fields.patient.empty()) text += ", patient from " + report.fields.patient;
-  if (!report.fields.note.empty()) text += ", note from " + report.fields.note;
-  if (!report.fields.split.empty()) text += ", split from " + report.fields.split;
-  return text;
-}
-
 }  // namespace
-
-std::string_view to_string(NoteFormat format) { return format_row(format).key; }
 
 bool is_own_format(const std::filesystem::path& path) {
   std::error_code failure;
@@ -134,7 +87,7 @@ bool is_own_format(const std::filesystem::path& path) {
   return file.value().encoding() == Encoding::utf8 && has_own_fields(file.value());
 }
 
-Result<NoteFile> read_notes(const std::filesystem::path& path, const FieldNames& fields,
+Result<NoteFile> read_notes(const std::filesystem::path& path, const ReadOptions& fields,
                             FileNames file_names) {
   std::error_code failure;
   if (std::filesystem::is_directory(path, failure)) {
@@ -149,13 +102,14 @@ Result<NoteFile> read_notes(const std::filesystem::path& path, const FieldNames&
 }
 
 Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& name,
-                            const FieldNames& fields) {
+                            const ReadOptions& fields) {
   HIPPOCRYPT_TRY(TextFile text, TextFile::from_pipe(pipe, name));
   return read_note_text(text, name, fields);
 }
 
 Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
-                                            std::vector<std::string>* warnings) {
+                                            std::vector<std::string>* warnings,
+                                            const ReadOptions& /*options*/) {
   std::error_code failure;
   if (is_named_as_notes(path) || std::filesystem::is_directory(path, failure)) {
     return whole_texts(read_notes(path), warnings);
@@ -174,29 +128,6 @@ Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
   Utf8Repairer repairer{file->encoding()};
   HIPPOCRYPT_TRY(const std::string_view text, repairer.repair(bytes));
   return std::vector{std::string{text}};
-}
-
-std::vector<std::string> describe(const NoteFileReport& report, FileNames file_names) {
-  std::vector<std::string> out{
-      fmt::format("{} in {}", format_name(report), to_string(report.encoding))};
-  if (report.format != NoteFormat::folder && report.format != NoteFormat::supplied) {
-    out.push_back(fields_used(report));
-  }
-  if (!report.ignored.empty()) {
-    const bool is_folder = report.format == NoteFormat::folder;
-    const bool hides = is_folder && file_names == FileNames::hidden;
-    out.push_back((is_folder ? "not text files, left out: " : "ignored: ") +
-                  (hides ? fmt::format("{} of the files", report.ignored.size())
-                         : list_names(report.ignored)));
-  }
-  if (!report.has_patients) {
-    out.emplace_back("no field names the patient, so every note counts as a patient of its own");
-  }
-  if (!report.has_split) {
-    out.emplace_back("about one patient in ten is held out for evaluation, chosen by the id");
-  }
-  add_losses(report, out);
-  return out;
 }
 
 }  // namespace hippocrypt::notes

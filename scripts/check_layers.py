@@ -63,7 +63,7 @@ LAYERS: dict[str, list[str]] = {
                         "crypto/lwe/server", "protocol/core", "model/core/block_weights.hpp",
                         "model/core/config.hpp", "model/core/linear_oracle.hpp",
                         "model/core/model_fingerprint.hpp", "model/core/weights.hpp"],
-    "federation/common": ["base", "crypto/core", "protocol/core", "notes/reading/fields.hpp",
+    "federation/common": ["base", "crypto/core", "protocol/core", "notes/read_options.hpp",
                           "model/training/schedule.hpp",
                           "model/transformer/transformer_options.hpp",
                           "privacy/ledger/dp_sgd_choices.hpp"],

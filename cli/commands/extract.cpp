@@ -23,7 +23,7 @@ namespace {
 struct ExtractFlags {
   ModelOptions model;
   std::string input;
-  notes::FieldNames fields;
+  notes::ReadOptions fields;
   std::vector<std::string> kinds{notes::fact_kinds.begin(), notes::fact_kinds.end()};
   std::string out = "-";
   std::string format = "csv";

@@ -28,7 +28,7 @@ struct InitFlags {
   std::string model;
   std::vector<std::string> notes;
   std::vector<std::string> hospitals;  ///< one for each of `notes`, or none
-  notes::FieldNames fields;            ///< of all notes
+  notes::ReadOptions fields;           ///< of all notes
   std::string epsilon, patients;
   std::string rounds;  ///< empty: the default
   std::string oracle = "auto";
@@ -83,7 +83,7 @@ Status check_source(const NotesSource& source) {
 
 /// The notes that the user names, with the fields that have to be asked for. Nothing: there are no
 /// more. Errors: those of ask.
-Result<std::optional<NotesSource>> ask_for_notes(const notes::FieldNames& fields) {
+Result<std::optional<NotesSource>> ask_for_notes(const notes::ReadOptions& fields) {
   for (;;) {
     HIPPOCRYPT_TRY(std::string path, ask(notes_question));
     if (path.empty()) return std::optional<NotesSource>{};

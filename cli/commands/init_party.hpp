@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
-#include "notes/reading/fields.hpp"
+#include "notes/read_options.hpp"
 
 namespace hippocrypt::cli {
 
@@ -23,7 +23,7 @@ std::string toml_text(const std::string& text);
 /// A hospital's notes, and the fields that their names do not tell.
 struct NotesSource {
   std::string path;
-  notes::FieldNames fields;
+  notes::ReadOptions fields;
 };
 
 /// Returns the value of a `notes` key: the path, or a table where fields must be named.

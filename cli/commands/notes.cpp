@@ -20,7 +20,7 @@ namespace {
 
 struct NotesFlags {
   std::string input;
-  notes::FieldNames fields;
+  notes::ReadOptions fields;
   std::string out;
   bool examples = false;
   bool json = false;

@@ -18,7 +18,7 @@
 #include "hippocrypt/result.hpp"
 #include "model/training/schedule.hpp"
 #include "model/transformer/transformer_options.hpp"
-#include "notes/reading/fields.hpp"
+#include "notes/read_options.hpp"
 #include "privacy/ledger/dp_sgd_choices.hpp"
 
 namespace hippocrypt::notes {
@@ -228,7 +228,7 @@ struct HospitalConfig {
   std::uint32_t weight = 1;  ///< in the mean; public, so never a count of patients
   SiteConfig site = {};      ///< in a simulation
   DealConfig deal = {};      ///< in a simulation; of a hospital that has no notes of its own
-  hippocrypt::notes::FieldNames note_fields = {};  ///< that the user names
+  hippocrypt::notes::ReadOptions note_fields = {};  ///< that the user names
   std::string title = {};  ///< its name in reports, in any script; empty: `name`
   double share = 1;        ///< a patient takes part if the hash of the id, in [0, 1), is below it
   /// What a program's note source has supplied; `notes` is then empty.

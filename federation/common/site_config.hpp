@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "notes/reading/fields.hpp"
+#include "notes/read_options.hpp"
 #include "protocol/core/block_range.hpp"
 
 namespace hippocrypt::federation {
@@ -48,8 +48,8 @@ struct BlindServerPeer {
 
 struct HospitalSite {
   std::filesystem::path notes;
-  hippocrypt::notes::FieldNames note_fields = {};  ///< that the user names
-  std::filesystem::path folder;                    ///< where the hospital keeps its state
+  hippocrypt::notes::ReadOptions note_fields = {};  ///< that the user names
+  std::filesystem::path folder;                     ///< where the hospital keeps its state
   /// The key that it signs messages of secure aggregation and its budget with.
   std::filesystem::path signing_key;
   double budget = std::numeric_limits<double>::quiet_NaN();  ///< NaN: the federation's file

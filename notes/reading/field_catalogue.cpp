@@ -72,7 +72,7 @@ std::vector<std::string> FieldCatalogue::ignored() const {
 }
 
 Status FieldCatalogue::check_given() const {
-  const FieldNames& given = finder_.names();
+  const ReadOptions& given = finder_.names();
   const std::pair<const std::string&, const std::string&> pairs[] = {
       {given.patient, used_.patient}, {given.note, used_.note}, {given.split, used_.split}};
   for (const auto& [wanted, found] : pairs) {

@@ -5,13 +5,14 @@
 #include <unordered_map>
 #include <vector>
 
+#include "notes/note_report.hpp"
 #include "notes/reading/fields.hpp"
 
 namespace hippocrypt::notes {
 
 class FieldCatalogue {
  public:
-  explicit FieldCatalogue(FieldNames names = {}) : finder_{std::move(names)} {}
+  explicit FieldCatalogue(ReadOptions names = {}) : finder_{std::move(names)} {}
 
   /// The same as FieldFinder's, and the name is remembered.
   FieldRole role_of(const std::string& name);

@@ -133,7 +133,7 @@ bool may_be_an_id(const std::string& name) {
          fewest_digits;
 }
 
-Error no_text(std::span<const std::string> found, const FieldNames& given) {
+Error no_text(std::span<const std::string> found, const ReadOptions& given) {
   std::vector<std::string> names{found.begin(), found.end()};
   std::replace_if(names.begin(), names.end(), may_be_an_id, "(a name that may be an id)");
   if (!given.text.empty()) {
@@ -191,7 +191,7 @@ bool FieldChoice::uses(std::size_t place) const {
   return std::find(places_.begin(), places_.end(), place) != places_.end();
 }
 
-FieldFinder::FieldFinder(FieldNames names) : names_{std::move(names)} {
+FieldFinder::FieldFinder(ReadOptions names) : names_{std::move(names)} {
   if (names_.text.empty()) return;
   text_form_ = form_of(alias_role(names_.text));
   if (text_form_ == FieldRole::other) text_form_ = FieldRole::text;

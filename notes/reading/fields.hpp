@@ -10,14 +10,9 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
+#include "notes/read_options.hpp"
 
 namespace hippocrypt::notes {
-
-/// The fields that a caller names, as the file writes them. Where one is empty, the field is found
-/// by the names that people use.
-struct FieldNames {
-  std::string text = {}, patient = {}, note = {}, split = {};
-};
 
 /// What a field can be. A note is a text; a prompt with its completion; an instruction with its
 /// output, and often an input; or messages.
@@ -57,20 +52,20 @@ std::string list_names(std::span<const std::string> names);
 
 class FieldFinder {
  public:
-  explicit FieldFinder(FieldNames names = {});
+  explicit FieldFinder(ReadOptions names = {});
 
   /// Letter case, spaces, '_' and '-' make no difference.
   FieldRole role_of(std::string_view name) const;
   /// Picks one field for each role; the text in one of its four forms. Errors: malformed (no field
   /// can be the text, or several can; the message says how to name one).
   Result<FieldChoice> choose(std::span<const std::string> names) const;
-  const FieldNames& names() const { return names_; }
+  const ReadOptions& names() const { return names_; }
 
  private:
   /// Of two fields with the same role the one with the lower rank is taken.
   std::size_t rank(const std::string& name) const;
 
-  FieldNames names_;
+  ReadOptions names_;
   FieldRole text_form_ = FieldRole::other;  // of the text that the caller names; other: of none
 };
 

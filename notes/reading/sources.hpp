@@ -25,7 +25,7 @@ struct Record {
 /// are there.
 class NoteSource {
  public:
-  NoteSource(std::filesystem::path place, const FieldNames& fields)
+  NoteSource(std::filesystem::path place, const ReadOptions& fields)
       : path{std::move(place)}, catalogue{fields} {}
 
   /// Takes what `choice` names out of `record` as a note, unless there is nothing to learn: no

@@ -32,19 +32,19 @@ class NoteFiles : public ::testing::Test {
     std::filesystem::create_directories((folder() / name).parent_path());
     std::ofstream{folder() / name, std::ios::binary} << bytes;
   }
-  Result<NoteFile> read(const std::string& bytes, const FieldNames& fields = {}) const {
+  Result<NoteFile> read(const std::string& bytes, const ReadOptions& fields = {}) const {
     write("notes", bytes);
     return read_notes(path(), fields);
   }
 
   /// Of bytes that must be read without an error.
-  NoteFile notes_of(const std::string& bytes, const FieldNames& fields = {}) const {
+  NoteFile notes_of(const std::string& bytes, const ReadOptions& fields = {}) const {
     return value_of(read(bytes, fields));
   }
 
   /// Expects that reading `bytes` fails with `code` and one line that names the file and `what`.
   void expect_error(const std::string& bytes, Errc code, const std::string& what,
-                    const FieldNames& fields = {}) const {
+                    const ReadOptions& fields = {}) const {
     const auto file = read(bytes, fields);
     ASSERT_FALSE(file.has_value()) << what;
     EXPECT_EQ(file.error().code, code) << file.error().detail;
@@ -54,7 +54,7 @@ class NoteFiles : public ::testing::Test {
   }
 
   /// "patient: text" of every note, or the error.
-  std::vector<std::string> texts(const std::string& bytes, const FieldNames& fields = {}) const {
+  std::vector<std::string> texts(const std::string& bytes, const ReadOptions& fields = {}) const {
     const auto file = read(bytes, fields);
     if (!file) return {file.error().detail};
     std::vector<std::string> out;

@@ -8,13 +8,13 @@
 #include "app/common/progress_listener.hpp"
 #include "app/inference/extraction/fact_finder.hpp"
 #include "app/inference/extraction/fact_outcome.hpp"
-#include "notes/reading/fields.hpp"
+#include "notes/read_options.hpp"
 
 namespace hippocrypt::app {
 
 struct NoteFileSpec {
   std::string path;
-  notes::FieldNames fields;
+  notes::ReadOptions fields;
 };
 
 struct KnownNote {

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
-#include "notes/reading/fields.hpp"
+#include "notes/read_options.hpp"
 
 namespace hippocrypt::federation::settings {
 
@@ -95,7 +95,7 @@ struct Path {
 /// The path of notes, or a table with the path and the names of their fields.
 struct Notes {
   std::filesystem::path* path;
-  notes::FieldNames* fields;
+  notes::ReadOptions* fields;
   Exists exists;
 };
 /// One path or a list of them.

@@ -1,0 +1,36 @@
+#pragma once
+// What a user may say about how notes are read. Empty values leave the choice to the reader.
+
+#include <string>
+#include <vector>
+
+namespace hippocrypt::notes {
+
+struct ReadOptions {
+  // Fields, as the file calls them. The fields of a folder are "folder1", "folder2" and so on, and
+  // "file". The value "none" says that there is no such field.
+  std::string text = {}, patient = {}, note = {}, split = {};
+  std::string line = {};   ///< numbers the rows of a note that has several
+  std::string label = {};  ///< holds a document's labels, or its spans
+
+  std::string patient_pattern = {};    ///< regular expression: the patient's part of the field
+  std::string similar_ids = {};        ///< "same" or "different": 0004711 and 4711, a1 and A1
+  std::string quotes = {};             ///< "doubled", "backslash" or "none": in a table's cells
+  std::string markup = {};             ///< "convert" or "keep": RTF and HTML
+  std::string sheet = {};              ///< of a workbook
+  std::string heldout = {};            ///< "dev" or "test": the other one is left out
+  std::string empty_annotations = {};  ///< "skip" or "keep": texts without any annotation
+
+  /// The kinds to keep: "Drug", "SpecificDisease=disease" or "*=disease". Empty: all.
+  std::vector<std::string> kinds = {};
+  /// What attributes of annotations mean: "Status:denied=absent", "Grade=ignore".
+  std::vector<std::string> attributes = {};
+
+  /// False where no guarantee rests on the patient: doubts about it are then remarks, not errors.
+  /// The caller sets it, never the user.
+  bool needs_patients = true;
+
+  bool operator==(const ReadOptions&) const = default;
+};
+
+}  // namespace hippocrypt::notes
