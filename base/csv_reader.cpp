@@ -30,36 +30,75 @@ CsvReader::ReadLine CsvReader::lines_of(std::string_view text) {
 void CsvReader::take_mark(char c) {
   std::string& cell = cells_.back();
   if (place_ == Place::quoted) {
+    quoting_.after_backslash |= !format_.has_escapes && cell.ends_with('\\');
+    quoting_.ends_row = true;
     place_ = Place::after_quote;
   } else if (c != '"') {
     cells_.emplace_back();
+    quoting_.ends_row = false;
     place_ = Place::plain;
   } else if (place_ == Place::after_quote) {
     cell.push_back(c);  // it was doubled
     place_ = Place::quoted;
-  } else if (cell.find_first_not_of(' ') == std::string::npos) {
+  } else if (format_.has_quotes && cell.find_first_not_of(' ') == std::string::npos) {
     cell.clear();  // of spaces before the quote
     place_ = Place::quoted;
   } else {
     cell.push_back(c);
+    quoting_.is_bare = true;
   }
 }
 
+void CsvReader::take_line_break() {
+  std::string& cell = cells_.back();
+  if (format_.has_escapes && cell.ends_with('\r')) cell.pop_back();
+  cell.push_back('\n');
+}
+
+void CsvReader::take_escape(std::string_view& line) {
+  is_line_end_escaped_ = line.empty();
+  if (line.empty()) return;
+  const char c = line.front();
+  line.remove_prefix(1);
+  if (c == 'n') return take_line_break();
+  constexpr std::string_view written = "trfv\\\"'\t", meant = "\t\r\f\v\\\"'\t";
+  const std::size_t known = written.find(c);
+  std::string& cell = cells_.back();
+  // Other backslashes stay, so that \N is still recognised as an empty cell.
+  if (known == std::string_view::npos && c != format_.separator) cell.push_back('\\');
+  cell.push_back(known == std::string_view::npos ? c : meant[known]);
+}
+
+void CsvReader::leave_quotes(std::string_view rest) {
+  place_ = Place::plain;
+  const std::string_view tail = rest.substr(0, rest.find(format_.separator));
+  if (tail.find_first_not_of(" \t\r") == std::string_view::npos) return;
+  std::string written = "\"";
+  for (const char c : cells_.back()) written.append(c == '"' && !format_.has_escapes ? 2 : 1, c);
+  cells_.back() = written + '"';
+  quoting_.is_unfinished = true;
+  quoting_.ends_row = false;
+}
+
 void CsvReader::take_line(std::string_view line) {
-  const char marks[] = {'"', format_.separator == '\0' ? '"' : format_.separator};
+  const char separator = format_.separator == '\0' ? '"' : format_.separator;
+  const char escape = format_.has_escapes ? '\\' : '"';
+  is_line_end_escaped_ = false;
   while (!line.empty()) {
-    const std::size_t mark = place_ == Place::quoted
-                                 ? line.find('"')
-                                 : line.find_first_of(std::string_view{marks, sizeof marks});
-    const std::string_view text = line.substr(0, mark);
+    if (place_ == Place::after_quote && line.front() != '"') leave_quotes(line);
+    const char other = place_ == Place::quoted ? escape : separator;
+    const auto is_mark = [=](char c) { return c == '"' || c == escape || c == other; };
+    const std::string_view text{line.begin(), std::find_if(line.begin(), line.end(), is_mark)};
+    cells_.back().append(text);
     line.remove_prefix(text.size());
-    if (!text.empty()) {
-      cells_.back().append(text);
-      if (place_ == Place::after_quote) place_ = Place::plain;
-    }
     if (line.empty()) break;
-    take_mark(line.front());
+    const char mark = line.front();
     line.remove_prefix(1);
+    if (mark == '\\') {
+      take_escape(line);
+    } else {
+      take_mark(mark);
+    }
   }
 }
 
@@ -72,6 +111,7 @@ bool CsvReader::is_blank() const {
 Result<bool> CsvReader::next() {
   cells_.assign(1, {});
   place_ = Place::plain;
+  quoting_ = {};
   line_ = ++lines_read_;
   std::string_view line;
   HIPPOCRYPT_TRY(const bool is_row, read_line_(line));
@@ -80,14 +120,17 @@ Result<bool> CsvReader::next() {
     return row_above_limit(line.size(), "bytes", format_.max_row_bytes);
   }
   take_line(line);
-  for (std::size_t bytes = line.size(); place_ == Place::quoted; ++lines_read_) {
+  for (std::size_t bytes = line.size(); place_ == Place::quoted || is_line_end_escaped_;
+       ++lines_read_) {
     HIPPOCRYPT_TRY(const bool is_more, read_line_(line));
+    if (!is_more && place_ != Place::quoted) break;
     if (!is_more) return unclosed_quote(Errc::malformed, "the file");
     bytes += line.size() + 1;
     if (bytes > format_.max_row_bytes) {
+      if (place_ != Place::quoted) return row_above_limit(bytes, "bytes", format_.max_row_bytes);
       return unclosed_quote(Errc::limit_exceeded, std::to_string(format_.max_row_bytes) + " bytes");
     }
-    cells_.back().push_back('\n');
+    take_line_break();
     take_line(line);
   }
   if (cells_.size() <= format_.max_columns) return true;
