@@ -4,8 +4,8 @@
 >>> run = hippocrypt.simulate("three_hospitals", settings={"run.rounds": 2})
 >>> run.budget()
 
-Notes may be pandas DataFrames, and results become DataFrames by .to_pandas(). call() runs every other command of the
-program.
+Notes may be pandas DataFrames or Parquet files, and results become DataFrames by .to_pandas(). call() runs every other
+command of the program.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Callable
 
-from hippocrypt._notes import HospitalNotes, NoteFiles
+from hippocrypt._notes import HospitalNotes, NoteFiles, ReadOptions
 from hippocrypt._program import HippocryptError, HippocryptWarning, call
 from hippocrypt._run import (
     HospitalBudget,
@@ -64,12 +64,14 @@ def print_round(found: Round) -> None:
 def simulate(config: str | Path | None = None, *, notes: HospitalNotes | None = None,  # noqa: PLR0913
              settings: Settings | None = None, resume: str | Path | Run | None = None,
              from_adapter: str | Path | Run | None = None, runs: str | Path = "runs",
-             on_round: Callable[[Round], None] | None = print_round, first_use: bool = False) -> Run:
+             on_round: Callable[[Round], None] | None = print_round, first_use: bool = False,
+             read_options: ReadOptions | None = None) -> Run:
     """Runs a whole federation on this machine, or resumes one that was stopped.
 
     `config` is a TOML file or the name of an example; `settings` replace those in it, as {"run.rounds": 2} does.
     `notes` replace the notes of its hospitals: a DataFrame with a column "hospital", or {name: DataFrame or path}.
-    A DataFrame is kept in `runs`/.notes, readable only by you, so that the run can be resumed and audited.
+    DataFrames and Parquet are copied to `runs`/.notes, readable only by you, to resume and audit the run.
+    `read_options` say how `notes` are read, as {"patient": "PATNR", "similar_ids": "same"} does.
     `from_adapter` starts from the adapter of an earlier run.
     `first_use` states that a new account's patients were never trained on, although its notes overlap another's.
     """
@@ -77,13 +79,14 @@ def simulate(config: str | Path | None = None, *, notes: HospitalNotes | None = 
     if from_adapter is not None:
         flags += ["--from-adapter", from_adapter.adapter if isinstance(from_adapter, Run) else from_adapter]
     with NoteFiles(runs, first_use=first_use) as files:
-        return start(["simulate", *flags, *files.flags(notes, several=True)], files, on_round, first_use=first_use)
+        flags += files.flags(notes, several=True, read_options=read_options)
+        return start(["simulate", *flags], files, on_round, first_use=first_use)
 
 
 def train(config: str | Path | None = None, *, notes: HospitalNotes | None = None,  # noqa: PLR0913
           hospital: str | None = None, settings: Settings | None = None, resume: str | Path | Run | None = None,
           runs: str | Path = "runs", on_round: Callable[[Round], None] | None = print_round,
-          first_use: bool = False) -> Run:
+          first_use: bool = False, read_options: ReadOptions | None = None) -> Run:
     """Fine-tunes an adapter at one hospital, without a federation, or resumes a run that was stopped.
 
     `notes` is a DataFrame or a path. `hospital` chooses one if `config` names several. The rest is as for simulate().
@@ -92,7 +95,8 @@ def train(config: str | Path | None = None, *, notes: HospitalNotes | None = Non
     if hospital is not None:
         flags += ["--hospital", hospital]
     with NoteFiles(runs, first_use=first_use) as files:
-        return start(["train", *flags, *files.flags(notes, hospital)], files, on_round, first_use=first_use)
+        flags += files.flags(notes, hospital, read_options=read_options)
+        return start(["train", *flags], files, on_round, first_use=first_use)
 
 
 def run_flags(config: str | Path | None, settings: Settings | None, resume: str | Path | Run | None,
@@ -128,10 +132,10 @@ def start(arguments: list[object], files: NoteFiles, on_round: Callable[[Round],
 
 
 def plan(config: str | Path, *, notes: HospitalNotes | None = None, settings: Settings | None = None,
-         runs: str | Path = "runs") -> Plan:
+         runs: str | Path = "runs", read_options: ReadOptions | None = None) -> Plan:
     """Forecasts what a run will cost. It times a few steps, which takes some seconds, and keeps no copy of `notes`."""
     with NoteFiles(runs) as files:
-        forecast = call("plan", config, *flags_of(settings), *files.flags(notes))
+        forecast = call("plan", config, *flags_of(settings), *files.flags(notes, read_options=read_options))
     hospitals = forecast["hospitals"]
     traffic = forecast["server"]["run"]
     return Plan(forecast["run"], forecast["rounds"], max(number(one["privacy"]["end"]["epsilon"]) for one in hospitals),

@@ -1,4 +1,4 @@
-"""Hands notes to the program, which reads files: a DataFrame becomes a private file below the runs folder."""
+"""Hands notes to the program, which reads files: DataFrames and Parquet become private files below `runs`."""
 
 from __future__ import annotations
 
@@ -9,8 +9,9 @@ import shutil
 import sys
 import tempfile
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Iterator, Mapping, Union
+from typing import TYPE_CHECKING, Any, Iterable, Iterator, Mapping, Union
 
+from hippocrypt._parquet import parquet_lines, parquet_parts
 from hippocrypt._settings import flags_of, plain_scalar
 
 if TYPE_CHECKING:
@@ -20,6 +21,8 @@ if TYPE_CHECKING:
 Notes = Union["pandas.DataFrame", str, Path]
 #: the same for one hospital, a DataFrame with a column "hospital", or notes by the hospital's name
 HospitalNotes = Union[Notes, Mapping[str, Notes]]
+#: the keys that `notes = {path = ...}` has in a configuration, such as {"patient": "PATNR", "sheet": "2024"}
+ReadOptions = Mapping[str, object]
 
 
 class NoteFiles:
@@ -46,26 +49,35 @@ class NoteFiles:
     def keep(self) -> None:
         self._written = []
 
-    def flags(self, notes: HospitalNotes | None, hospital: str | None = None, *, several: bool = False) -> list[str]:
+    def flags(self, notes: HospitalNotes | None, hospital: str | None = None, *, several: bool = False,
+              read_options: ReadOptions | None = None) -> list[str]:
         """Returns the flags that give each hospital its notes.
 
         Notes that name no hospital belong to `hospital` or else to the first one; with `several` they are refused.
         """
         if notes is None:
+            if read_options:
+                raise ValueError("read_options apply to notes=; pass the notes too, or set them in the configuration")
             return []
         parts = by_hospital(notes, hospital)
         if several and None in parts:
             raise ValueError("say whose notes these are: add a column 'hospital', or pass {hospital: notes}")
-        return flags_of({f"hospital.{name or 0}.notes": self._path_of(part) for name, part in parts.items()})
+        # A sheet or a column may be given as a number, but the program takes every option as text.
+        options = {key: value if isinstance(value, (list, tuple)) else str(value)
+                   for key, value in (read_options or {}).items() if value is not None}
+        paths = {f"hospital.{name or 0}.notes": self._path_of(part) for name, part in parts.items()}
+        return flags_of({key: {**options, "path": path} if options else path for key, path in paths.items()})
 
     def _path_of(self, notes: Notes) -> Path:
         if isinstance(notes, (str, os.PathLike)):
-            return Path(notes).absolute()  # The program would start at the configuration's folder.
+            path = Path(notes).absolute()  # The program would start at the configuration's folder.
+            parts = parquet_parts(path)
+            return self._store(parquet_lines(path, parts)) if parts else path
         if not is_frame(notes):
             raise TypeError(f"notes must be a pandas DataFrame or a path, not {type(notes).__name__}")
-        return self._store(notes)
+        return self._store(lines_of(notes))
 
-    def _store(self, frame: pandas.DataFrame) -> Path:
+    def _store(self, rows: Iterable[bytes]) -> Path:
         self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
         (self._folder / ".gitignore").write_text("*\n", encoding="utf-8")
         earlier = sorted(self._folder.glob("*.jsonl"))
@@ -73,7 +85,7 @@ class NoteFiles:
         file = Path(name)
         self._written.append(file)
         with os.fdopen(descriptor, "wb") as lines:
-            lines.writelines(lines_of(frame))
+            lines.writelines(rows)
             lines.flush()
             os.fsync(descriptor)
         if same := next((other for other in earlier if filecmp.cmp(file, other, shallow=False)), None):

@@ -8,3 +8,6 @@ foreach(name call frames install module packages wheel)
   add_test(NAME Packaging.${name} COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${PROJECT_BINARY_DIR})
   set_tests_properties(Packaging.${name} PROPERTIES LABELS slow TIMEOUT 900)
 endforeach()
+add_test(NAME Packaging.parquet
+         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/parquet_test.sh ${PROJECT_BINARY_DIR} ${CMAKE_CURRENT_BINARY_DIR}/pyarrow)
+set_tests_properties(Packaging.parquet PROPERTIES LABELS slow TIMEOUT 900 SKIP_RETURN_CODE 77)
