@@ -8,14 +8,20 @@
 #include <memory>
 #include <sstream>
 
+#include "base/text.hpp"
 #include "notes/note_file.hpp"
 #include "notes/note_line.hpp"
+#include "notes/reading/file_formats.hpp"
+#include "notes/reading/markup.hpp"
+#include "notes/reading/readers.hpp"
 #include "notes/reading/text_file.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
 static_assert(privacy::max_deidentify_line_bytes == notes::max_note_line_bytes);
+
+constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
 
 /// Calls `visit(line, number)` for every line that is not blank, until it says false. Errors: those
 /// of `visit` with the place; cancelled.
@@ -38,16 +44,46 @@ Status for_each_note_line(std::istream& in, const std::string& name, const std::
       return here(is_line.error(), is_line.error().code == Errc::io ? "" : "; split it");
     }
     if (!*is_line) return {};
-    if (lines.line().find_first_not_of(" \t") == std::string_view::npos) continue;
-    const Result<bool> goes_on = visit(lines.line(), lines.number());
+    std::string_view line = lines.line();
+    if (number == 1 && line.starts_with(byte_order_mark))
+      line.remove_prefix(byte_order_mark.size());
+    if (line.find_first_not_of(" \t") == std::string_view::npos) continue;
+    const Result<bool> goes_on = visit(line, lines.number());
     if (!goes_on) return here(goes_on.error());
     if (!*goes_on) return {};
   }
 }
 
+/// Reads a pipe whose first piece can be looked at beforehand.
+class PeekedPipe final : private std::streambuf, public std::istream {
+ public:
+  /// `owned` may be null, or holds `pipe`.
+  PeekedPipe(std::istream& pipe, std::unique_ptr<std::istream> owned)
+      : std::istream{this}, pipe_{pipe}, owned_{std::move(owned)} {
+    peek();
+  }
+  std::string_view first_piece() const { return piece_; }
+
+ private:
+  int underflow() override {
+    piece_.clear();
+    if (!notes::append_piece(pipe_, piece_)) {
+      if (pipe_.bad()) setstate(badbit);
+      return std::char_traits<char>::eof();
+    }
+    setg(piece_.data(), piece_.data(), piece_.data() + piece_.size());
+    return std::char_traits<char>::to_int_type(piece_.front());
+  }
+
+  std::istream& pipe_;
+  std::unique_ptr<std::istream> owned_;
+  std::string piece_;
+};
+
 struct NoteLines {
   std::unique_ptr<std::istream> in;
-  bool is_lasting = true;  ///< can be read again; a pipe cannot
+  bool is_lasting = true;             ///< can be read again; a pipe cannot
+  notes::NoteFileReport report = {};  ///< counts the markup that was converted
 };
 
 /// Notes as the lines that write_notes would write.
@@ -61,22 +97,36 @@ Result<NoteLines> as_lines(const std::string& path, notes::NoteFile read,
     lines.append(line).push_back('\n');
     note = {};  // so that memory holds the texts once
   }
-  return NoteLines{std::make_unique<std::istringstream>(std::move(lines))};
+  return NoteLines{std::make_unique<std::istringstream>(std::move(lines)), true,
+                   std::move(read.report)};
 }
 
-/// A pipe is read once, so that its first character says what it holds.
-Result<NoteLines> open_pipe(const std::string& path, std::unique_ptr<std::istream> in,
+bool has_reading_options(notes::ReadOptions options) {
+  options.markup.clear();
+  return options != notes::ReadOptions{};
+}
+
+bool begins_own_lines(std::string_view first_piece) {
+  if (first_piece.starts_with(byte_order_mark)) first_piece.remove_prefix(byte_order_mark.size());
+  const std::string_view start = after_spaces(first_piece);
+  if (start.empty()) return true;
+  if (!start.starts_with('{')) return false;
+  // Only whole lines are judged, because a character that is cut in two looks like Windows-1252.
+  const std::size_t end = start.rfind('\n');
+  auto file =
+      notes::TextFile::open(notes::InputFile::from_bytes({}, std::string{start.substr(0, end)}));
+  return file && (file->encoding() == notes::Encoding::utf8 || end == std::string_view::npos) &&
+         notes::find_format(*file) == notes::NoteFormat::json_lines && notes::has_own_fields(*file);
+}
+
+/// A pipe is read once, so that its first piece says what it holds.
+Result<NoteLines> open_pipe(const DeidentifyJob& job, std::unique_ptr<PeekedPipe> pipe,
                             ProgressListener& progress) {
-  constexpr int byte_order_mark = 0xEF;
-  if (in->peek() == byte_order_mark) in->ignore(3);
-  constexpr std::string_view starts_of_lines = "{ \t\r\n";
-  const int first = in->peek();
-  if (in->eof() || starts_of_lines.find(static_cast<char>(first)) != std::string_view::npos) {
-    in->clear();
-    return NoteLines{std::move(in), false};
+  if (!has_reading_options(job.reading) && begins_own_lines(pipe->first_piece())) {
+    return NoteLines{std::move(pipe), false};
   }
-  HIPPOCRYPT_TRY(notes::NoteFile read, notes::read_notes(*in, path));
-  return as_lines(path, std::move(read), progress);
+  HIPPOCRYPT_TRY(notes::NoteFile read, notes::read_notes(*pipe, job.input, job.reading));
+  return as_lines(job.input, std::move(read), progress);
 }
 
 /// JSON Lines as they are, with all of their fields; notes of any other format as lines. Errors:
@@ -84,28 +134,50 @@ Result<NoteLines> open_pipe(const std::string& path, std::unique_ptr<std::istrea
 Result<NoteLines> open_notes(const DeidentifyJob& job, ProgressListener& progress) {
   const std::string& path = job.input;
   if (job.pipe != nullptr)
-    return open_pipe(path, std::make_unique<std::istream>(job.pipe->rdbuf()), progress);
-  if (!notes::is_own_format(path)) {
-    HIPPOCRYPT_TRY(notes::NoteFile read, notes::read_notes(path));
+    return open_pipe(job, std::make_unique<PeekedPipe>(*job.pipe, nullptr), progress);
+  std::error_code failure;
+  const bool is_pipe = std::filesystem::is_other(path, failure);
+  const bool is_missing = !std::filesystem::exists(path, failure);
+  if (!is_pipe && !is_missing &&
+      (has_reading_options(job.reading) || !notes::is_own_format(path))) {
+    HIPPOCRYPT_TRY(notes::NoteFile read, notes::read_notes(path, job.reading));
     return as_lines(path, std::move(read), progress);
   }
   auto file = std::make_unique<std::ifstream>(path, std::ios::binary);
   if (!*file) return Error{Errc::not_found, path + ": cannot be opened"};
-  std::error_code failure;
-  if (!std::filesystem::is_regular_file(path, failure))
-    return open_pipe(path, std::move(file), progress);
-  return NoteLines{std::move(file)};
+  if (!is_pipe) return NoteLines{std::move(file)};
+  std::istream& pipe = *file;
+  return open_pipe(job, std::make_unique<PeekedPipe>(pipe, std::move(file)), progress);
+}
+
+privacy::TextPreparer markup_converter(notes::NoteFileReport& report) {
+  return [&report](std::string& text) { return notes::convert_markup(text, report); };
+}
+
+void add_line(const privacy::LineResult& line, DeidentifyTotals& totals) {
+  ++totals.notes;
+  totals.searched.insert(line.searched.begin(), line.searched.end());
+  totals.named.insert(line.named.begin(), line.named.end());
+  totals.removed.insert(line.removed.begin(), line.removed.end());
+  if (!line.removed.empty()) ++totals.without_offsets;
 }
 
 }  // namespace
 
 Result<DeidentifyTotals> deidentify_file(const DeidentifyJob& job, ProgressListener& progress,
                                          const std::atomic<bool>& stop) {
-  HIPPOCRYPT_TRY(const NoteLines lines, open_notes(job, progress));
-  std::uint64_t expected = 0;  // notes of the first reading; 0: unknown
+  if (job.reading.markup == "keep") {
+    return Error{Errc::invalid_config,
+                 "--markup keep: RTF and HTML would hide parts of names, so they are always "
+                 "converted before masking; leave the flag out"};
+  }
+  HIPPOCRYPT_TRY(NoteLines lines, open_notes(job, progress));
+  notes::NoteFileReport uncounted;  // The first reading converts the same texts as the second.
+  std::uint64_t expected = 0;       // notes of the first reading; 0: unknown
   const privacy::TextTraversal learn = [&](const privacy::TextVisitor& visitor) -> Status {
     const auto learn_one = [&](std::string_view line, std::uint64_t) -> Result<bool> {
-      HIPPOCRYPT_TRY_VOID(privacy::learn_line(line, visitor, job.fields));
+      HIPPOCRYPT_TRY_VOID(
+          privacy::learn_line(line, visitor, job.fields, markup_converter(uncounted)));
       ++expected;
       return true;
     };
@@ -118,11 +190,9 @@ Result<DeidentifyTotals> deidentify_file(const DeidentifyJob& job, ProgressListe
   DeidentifyTotals totals;
   const privacy::TextTraversal replace = [&](const privacy::TextVisitor& visitor) {
     const auto replace_one = [&](std::string_view line, std::uint64_t number) -> Result<bool> {
-      HIPPOCRYPT_TRY(const auto result,
-                     privacy::deidentify_line(line, number, visitor, job.fields));
-      ++totals.notes;
-      totals.searched.insert(result.searched.begin(), result.searched.end());
-      totals.named.insert(result.named.begin(), result.named.end());
+      HIPPOCRYPT_TRY(const auto result, privacy::deidentify_line(line, number, visitor, job.fields,
+                                                                 markup_converter(lines.report)));
+      add_line(result, totals);
       if (expected > 0) progress.advance();
       return job.write(result);
     };
@@ -132,6 +202,8 @@ Result<DeidentifyTotals> deidentify_file(const DeidentifyJob& job, ProgressListe
                  privacy::deidentify_texts(
                      job.replace, lines.is_lasting ? learn : privacy::TextTraversal{}, replace));
   if (expected > 0 && totals.notes == expected) progress.end(fmt::format("{} lines", expected));
+  totals.from_rtf = lines.report.count_of(notes::rtf_finding.key);
+  totals.from_html = lines.report.count_of(notes::html_finding.key);
   return totals;
 }
 

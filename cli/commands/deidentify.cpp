@@ -6,6 +6,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/support/flags.hpp"
+#include "cli/support/note_flags.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -26,8 +27,8 @@ const char* const deidentify_limits =
     "Recall on synthetic notes over-estimates recall on real ones, by 20 points or more where\n"
     "tools like this were tested independently. Biometric identifiers and images (P, Q) are found\n"
     "only where text refers to them. A rare disease and a small town can identify a patient\n"
-    "without any of the 18 identifiers. Only text, prompt, completion and messages are searched,\n"
-    "and what --fields names; other fields stay as they are.\n"
+    "without any of the 18 identifiers. Only text, prompt, completion, messages and the other\n"
+    "parts of a chat record are searched, and what --fields names; other fields stay as they are.\n"
     "This assists Safe Harbor (45 CFR 164.514(b)(2)); it does not make text compliant.";
 
 void add_deidentify(CLI::App& app, int& exit_code) {
@@ -78,6 +79,7 @@ void add_deidentify(CLI::App& app, int& exit_code) {
       ->check(CLI::IsMember({"heldout", "development"}));
   command->add_flag("--misses", evaluate->misses,
                     "Print the errors of --evaluate; needs --part development");
+  add_note_flags(*command, flags->reading);
   command->footer(
       std::string{deidentify_limits} +
       "\n\nExamples:\n"

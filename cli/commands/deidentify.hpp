@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
+#include "notes/read_options.hpp"
 
 namespace hippocrypt::cli {
 
@@ -16,6 +17,7 @@ struct DeidentifyFlags {
   std::string key;
   std::string report;
   std::vector<std::string> fields;  ///< searched besides the texts
+  notes::ReadOptions reading;
   bool strict = false;
   bool day_first = false;
   bool json = false;

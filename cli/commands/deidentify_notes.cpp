@@ -55,6 +55,18 @@ void warn_of_names(std::set<std::string> fields) {
       fields.size() == 1 ? "was" : "were", fmt::join(fields, ","));
 }
 
+void print_changes(const DeidentifyTotals& totals) {
+  if (totals.from_rtf + totals.from_html > 0) {
+    std::cerr << fmt::format("converted to plain text before masking: {} from RTF, {} from HTML\n",
+                             totals.from_rtf, totals.from_html);
+  }
+  if (totals.removed.empty()) return;
+  std::cerr << fmt::format(
+      "warning: {} notes lost the field {}, whose offsets no longer fit the text; a completion "
+      "keeps the annotations as facts, and 'hippocrypt notes convert' makes one\n",
+      totals.without_offsets, fmt::join(totals.removed, " or "));
+}
+
 void print_summary(const DeidentifyFlags& flags, const DeidentifyTotals& totals) {
   if (flags.json) {
     nlohmann::ordered_json counts;
@@ -67,6 +79,8 @@ void print_summary(const DeidentifyFlags& flags, const DeidentifyTotals& totals)
                            {"categories", counts},
                            {"unexplained", totals.identifiers.residuals},
                            {"fields_with_names", totals.named},
+                           {"converted", {{"rtf", totals.from_rtf}, {"html", totals.from_html}}},
+                           {"removed_fields", totals.removed},
                            {"limits", deidentify_limits}});
     return;
   }
@@ -80,6 +94,7 @@ void print_summary(const DeidentifyFlags& flags, const DeidentifyTotals& totals)
       "{} notes: {} identifiers replaced{}{}; {} unexplained digit runs or @ {}\n", totals.notes,
       totals.identifiers.sum(), counts.empty() ? "" : ": ", counts, totals.identifiers.residuals,
       flags.strict ? "masked" : "left (see --report and --strict)");
+  print_changes(totals);
   warn_of_names(totals.named);
 }
 
@@ -123,8 +138,9 @@ Status deidentify_notes(const DeidentifyFlags& flags) {
   const auto write = [&](const privacy::LineResult& result) {
     return out.line(result.line) && (!report || report->line(result.report));
   };
-  const DeidentifyJob job{flags.input, flags.input == "-" ? &std::cin : nullptr, options,
-                          flags.fields, write};
+  const DeidentifyJob job{flags.input, flags.input == "-" ? &std::cin : nullptr,
+                          options,     flags.fields,
+                          write,       flags.reading};
   HIPPOCRYPT_TRY(const DeidentifyTotals totals, deidentify_shown(job));
   if (!out.status()) return out.status();
   if (report && !report->status()) return report->status();

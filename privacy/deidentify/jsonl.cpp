@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/json_nesting.hpp"
+#include "base/text.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -26,18 +27,12 @@ Result<Json> parse(std::string_view line) {
   return note;
 }
 
-using Visit = std::function<Status(const std::string& field, Json& text)>;
-
-Status visit_text(const std::string& name, Json& value, const Visit& visit) {
-  if (!value.is_string()) {
-    return Error{Errc::malformed, fmt::format("field '{}' must be a string", name)};
-  }
-  return visit(name, value);
-}
+/// `cue` is the key under which a text stands in a structured prompt or completion, or empty.
+using Visit = std::function<Status(const std::string& field, Json& text, std::string_view cue)>;
 
 /// Every string in `value`, however deep. Errors: those of `visit`.
 Status visit_strings(const std::string& name, Json& value, const Visit& visit) {
-  if (value.is_string()) return visit(name, value);
+  if (value.is_string()) return visit(name, value, {});
   if (!value.is_structured()) return {};
   for (auto& [key, entry] : value.items()) {
     HIPPOCRYPT_TRY_VOID(visit_strings(fmt::format("{}.{}", name, key), entry, visit));
@@ -45,11 +40,38 @@ Status visit_strings(const std::string& name, Json& value, const Visit& visit) {
   return {};
 }
 
+/// Visits the strings and numbers of a list of messages, or of an object such as {"mrn": 448213}.
+Status visit_parts(const std::string& name, Json& value, std::string_view cue, const Visit& visit) {
+  static constexpr std::string_view message_keys[] = {"role",    "from",  "type",
+                                                      "content", "value", "text"};
+  if (value.is_string() || (value.is_number() && !cue.empty())) return visit(name, value, cue);
+  if (!value.is_structured()) return {};
+  for (auto& [key, entry] : value.items()) {
+    const bool keeps_cue = value.is_array() || is_one_of(message_keys, key);
+    HIPPOCRYPT_TRY_VOID(visit_parts(fmt::format("{}.{}", name, key), entry,
+                                    keeps_cue ? cue : std::string_view{key}, visit));
+  }
+  return {};
+}
+
+Status visit_text(const std::string& name, Json& value, const Visit& visit) {
+  if (value.is_string() || (value.is_structured() && name != "text")) {
+    return visit_parts(name, value, {}, visit);
+  }
+  return Error{Errc::malformed, fmt::format("field '{}' must be a string", name)};
+}
+
 constexpr std::string_view text_fields[] = {"text", "prompt", "completion"};
+/// These are searched too, but make no note by themselves.
+constexpr std::string_view chat_fields[] = {"system",      "system_prompt", "history",
+                                            "instruction", "input",         "output"};
+/// Annotation tools keep offsets in these.
+constexpr std::string_view offset_fields[] = {"spans",  "entities",    "label",
+                                              "labels", "annotations", "tokens"};
 
 /// The strings of a field that are no texts of the note: of messages, all but role and content.
 Status visit_other_strings(const std::string& name, Json& value, const Visit& visit) {
-  if (is_one_of(text_fields, name)) return {};
+  if (is_one_of(text_fields, name) || is_one_of(chat_fields, name)) return {};
   if (name != "messages" || !value.is_array()) return visit_strings(name, value, visit);
   for (auto& [index, message] : value.items()) {
     for (auto& [key, entry] : message.items()) {
@@ -58,6 +80,15 @@ Status visit_other_strings(const std::string& name, Json& value, const Visit& vi
     }
   }
   return {};
+}
+
+bool is_among(std::span<const std::string> fields, std::string_view name) {
+  return std::find(fields.begin(), fields.end(), name) != fields.end();
+}
+
+/// Returns whether a field is the list of labels from which the note's completion was made.
+bool repeats_completion(const Json& note, std::string_view name) {
+  return name == "labels" && note.contains("completion");
 }
 
 /// Every text of the note, and every string of `more_fields`. Errors: malformed, those of `visit`.
@@ -86,10 +117,12 @@ Status for_each_text(Json& note, std::span<const std::string> more_fields, const
     return Error{Errc::malformed,
                  "no text: a note has 'text', 'prompt' and 'completion', or 'messages'"};
   }
-  for (const std::string& name : more_fields) {
-    const auto field = note.find(name);
-    if (field == note.end()) continue;
-    HIPPOCRYPT_TRY_VOID(visit_other_strings(name, *field, visit));
+  for (auto& [name, value] : note.items()) {
+    if (is_one_of(chat_fields, name)) {
+      HIPPOCRYPT_TRY_VOID(visit_parts(name, value, {}, visit));
+    } else if (is_among(more_fields, name) || repeats_completion(note, name)) {
+      HIPPOCRYPT_TRY_VOID(visit_other_strings(name, value, visit));
+    }
   }
   return {};
 }
@@ -104,10 +137,10 @@ std::string patient_of(const Json& note) {
 std::vector<std::string> fields_with_names(Json& note, std::span<const std::string> more_fields) {
   std::vector<std::string> found;
   for (auto& [name, value] : note.items()) {
-    if (std::find(more_fields.begin(), more_fields.end(), name) != more_fields.end()) continue;
+    if (is_among(more_fields, name) || repeats_completion(note, name)) continue;
     bool has_name = false;
-    const Status ignored =
-        visit_other_strings(name, value, [&](const std::string&, Json& text) -> Status {
+    const Status ignored = visit_other_strings(
+        name, value, [&](const std::string&, Json& text, std::string_view) -> Status {
           HIPPOCRYPT_TRY(const Finding finding,
                          find_identifiers(text.get_ref<const std::string&>()));
           has_name = has_name ||
@@ -118,6 +151,58 @@ std::vector<std::string> fields_with_names(Json& note, std::span<const std::stri
     if (has_name || !ignored) found.push_back(name);
   }
   return found;
+}
+
+bool holds_number(const Json& value) {
+  return value.is_structured() ? std::any_of(value.begin(), value.end(), holds_number)
+                               : value.is_number();
+}
+
+/// Removes lists such as [[14, 23, "Drug"]], and returns their names.
+std::vector<std::string> remove_offsets(Json& note) {
+  std::vector<std::string> removed;
+  for (const std::string_view offset_field : offset_fields) {
+    const std::string name{offset_field};
+    const auto field = note.find(name);
+    if (field == note.end() || !field->is_array() || field->empty()) continue;
+    if (!field->front().is_structured() || !holds_number(*field)) continue;
+    note.erase(field);
+    removed.push_back(name);
+  }
+  return removed;
+}
+
+/// Makes offsets into a cue and its text offsets into the text.
+template <class Range>
+void subtract_cue(std::vector<Range>& ranges, std::size_t cue_size) {
+  std::erase_if(ranges, [cue_size](const Range& range) { return range.end <= cue_size; });
+  for (Range& range : ranges) {
+    range.begin -= std::min<decltype(range.begin)>(range.begin, cue_size);
+    range.end -= cue_size;
+  }
+}
+
+/// Shows a value to `visitor` as "mrn: 448213", since the digits alone are no identifier. A number
+/// that is replaced becomes a string.
+Result<Finding> search_value(const std::string& patient, Json& value, std::string_view cue,
+                             const TextVisitor& visitor, const TextPreparer& prepare) {
+  if (prepare && value.is_string()) HIPPOCRYPT_TRY_VOID(prepare(value.get_ref<std::string&>()));
+  if (cue.empty()) return visitor(patient, value.get_ref<std::string&>());
+  constexpr std::size_t longest_cue = 64;
+  std::string before{cue.substr(0, longest_cue)};
+  std::replace_if(
+      before.begin(), before.end(), [](char c) { return !is_lower(c) && !is_upper(c); }, ' ');
+  before += ": ";
+  const std::string plain = value.is_string() ? value.get<std::string>() : value.dump();
+  std::string text = before + plain;
+  HIPPOCRYPT_TRY(Finding finding, visitor(patient, text));
+  // An identifier that reaches into the cue may have taken the colon with it.
+  const std::size_t colon = text.find(": ");
+  if (colon != std::string::npos) text.erase(0, colon + 2);
+  if (text != plain) value = std::move(text);
+  subtract_cue(finding.spans, before.size());
+  subtract_cue(finding.residuals, before.size());
+  return finding;
 }
 
 std::string print(const Json& json) {
@@ -145,34 +230,43 @@ Json spans_json(const Finding& finding) {
 
 Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
                                    const TextVisitor& replace,
-                                   std::span<const std::string> more_fields) {
+                                   std::span<const std::string> more_fields,
+                                   const TextPreparer& prepare) {
   HIPPOCRYPT_TRY(Json note, parse(line));
   const std::string patient = patient_of(note);
   LineResult result;
   Json fields = Json::object();
-  const auto replace_field = [&](const std::string& name, Json& text) -> Status {
-    HIPPOCRYPT_TRY(const Finding finding, replace(patient, text.get_ref<std::string&>()));
-    fields[name] = spans_json(finding);
+  bool has_changed = false;  // the text that offsets refer to, or the answer made from them
+  const auto replace_field = [&](const std::string& name, Json& text,
+                                 std::string_view cue) -> Status {
+    const Json before = is_one_of(text_fields, name.substr(0, name.find('.'))) ? text : Json{};
+    HIPPOCRYPT_TRY(const Finding finding, search_value(patient, text, cue, replace, prepare));
+    has_changed = has_changed || (!before.is_null() && before != text);
+    // Most values of a long list hold nothing, and each new name is compared with all before it.
+    if (cue.empty() || !finding.spans.empty() || !finding.residuals.empty())
+      fields[name] = spans_json(finding);
     return {};
   };
-  result.named = fields_with_names(note, more_fields);
   HIPPOCRYPT_TRY_VOID(for_each_text(note, more_fields, replace_field));
   for (const std::string& name : more_fields) {
     if (note.contains(name)) result.searched.push_back(name);
   }
+  if (has_changed) result.removed = remove_offsets(note);
+  result.named = fields_with_names(note, more_fields);
   result.line = print(note);
   result.report = print({{"line", number}, {"fields", fields}});
   return result;
 }
 
 Status learn_line(std::string_view line, const TextVisitor& learn,
-                  std::span<const std::string> more_fields) {
+                  std::span<const std::string> more_fields, const TextPreparer& prepare) {
   HIPPOCRYPT_TRY(Json note, parse(line));
   const std::string patient = patient_of(note);
-  return for_each_text(note, more_fields, [&](const std::string&, Json& text) -> Status {
-    HIPPOCRYPT_TRY_VOID(learn(patient, text.get_ref<std::string&>()));
-    return {};
-  });
+  return for_each_text(note, more_fields,
+                       [&](const std::string&, Json& text, std::string_view cue) -> Status {
+                         HIPPOCRYPT_TRY_VOID(search_value(patient, text, cue, learn, prepare));
+                         return {};
+                       });
 }
 
 }  // namespace hippocrypt::privacy

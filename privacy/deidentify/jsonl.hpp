@@ -3,6 +3,7 @@
 // that the caller names; the rest stays as it is, and those that hold a name are reported.
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -20,17 +21,24 @@ struct LineResult {
   std::string report;  ///< a JSON object: spans and residuals by field, without any of the text
   std::vector<std::string> searched;  ///< those of `more_fields` that the line has
   std::vector<std::string> named;     ///< fields that were not searched and hold a name
+  std::vector<std::string> removed;   ///< fields with offsets into a text that has changed
 };
 
-/// Applies `replace` to "text", "prompt", "completion" and the "content" of "messages", and to all
-/// strings of `more_fields`. The patient is "patient_id" (missing: a patient without name, who is
-/// the same for all such lines). `number` stands in the report. Errors: malformed (no JSON object,
-/// nested deeper than max_json_depth, no such field, a field of another type), limit_exceeded.
+/// Changes a text before it is searched. The offsets of the report refer to the result.
+using TextPreparer = std::function<Status(std::string& text)>;
+
+/// Applies `replace` to "text", "prompt", "completion", the "content" of "messages", the other
+/// parts of a chat record such as "system" and "history", and to all strings of `more_fields`. Any
+/// of them but "text" may be a list or an object. The patient is "patient_id" (missing: a patient
+/// without name, who is the same for all such lines). `number` stands in the report. Errors:
+/// malformed (no JSON object, nested deeper than max_json_depth, no such field, a field of another
+/// type), limit_exceeded, those of `prepare`.
 Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
                                    const TextVisitor& replace,
-                                   std::span<const std::string> more_fields = {});
+                                   std::span<const std::string> more_fields = {},
+                                   const TextPreparer& prepare = {});
 /// Shows the same texts to `learn`, and writes nothing. Errors: the same.
 Status learn_line(std::string_view line, const TextVisitor& learn,
-                  std::span<const std::string> more_fields = {});
+                  std::span<const std::string> more_fields = {}, const TextPreparer& prepare = {});
 
 }  // namespace hippocrypt::privacy

@@ -58,6 +58,43 @@ TEST_F(DeidentifyProgramTest, ReadsTablesFromPipes) {
   EXPECT_THAT(succeeded(run("/dev/stdin < notes.csv")).out, HasSubstr("Seen, [DATE 2021]"));
 }
 
+TEST_F(DeidentifyProgramTest, ConvertsMarkupBeforeMaskingOnEveryPath) {
+  write("notes.jsonl", R"({"own":1,"text":"{\\rtf1 Mrs M\\'fc{\\b ller} has gout.}"})"
+                       "\n"
+                       R"({"own":2,"text":"<p>Mrs M&uuml;<b>ller</b> has gout.</p>"})"
+                       "\n");
+  write("notes.csv",
+        "TEXT\n{\\rtf1 Mrs M\\'fc{\\b ller} has gout.}\n<p>Mr M&uuml;ller has gout.</p>\n");
+  for (const std::string input : {"notes.jsonl", "- < notes.jsonl", "notes.csv", "- < notes.csv"}) {
+    const Outcome masked = succeeded(run(input));
+    EXPECT_THAT(masked.out, HasSubstr(R"("text":"Mrs [NAME] has gout.")")) << input;
+    EXPECT_THAT(masked.out, Not(HasSubstr("ller"))) << input;
+    EXPECT_THAT(masked.err, HasSubstr("1 from RTF, 1 from HTML")) << input;
+  }
+  EXPECT_EQ(printed_json(run("notes.jsonl -o clean.jsonl --json")).at("converted").at("rtf"), 1);
+  EXPECT_THAT(read("clean.jsonl"), HasSubstr(R"({"own":2,"text":"Mrs [NAME] has gout."})"));
+  expect_failure(run("notes.csv --markup keep"), 2, {"would hide parts of names"});
+}
+
+TEST_F(DeidentifyProgramTest, TakesTheReadingFlags) {
+  write("notes.jsonl", R"({"who":"7","text":"final","finding":"Seen 3/4/2021"})"
+                       "\n");
+  for (const std::string input : {"notes.jsonl", "- < notes.jsonl"}) {
+    const auto note =
+        nlohmann::json::parse(succeeded(run("--text finding --patient who " + input)).out);
+    EXPECT_EQ(note.at("patient_id"), "7");
+    EXPECT_EQ(note.at("text"), "Seen [DATE 2021]");
+  }
+}
+
+TEST_F(DeidentifyProgramTest, SaysThatOffsetsAreRemoved) {
+  write("notes.jsonl", R"({"text":"Mr. Miller has gout.","label":[[15,19,"Diagnosis"]]})"
+                       "\n");
+  const Outcome masked = succeeded(run("notes.jsonl"));
+  EXPECT_THAT(masked.out, Not(HasSubstr("15")));
+  EXPECT_THAT(masked.err, HasSubstr("warning: 1 notes lost the field"));
+}
+
 TEST_F(DeidentifyProgramTest, WarnsOfNamesInOtherFieldsAndMasksThem) {
   write("notes.jsonl", R"({"patient_id":"Elin Qorvath","author":"Dr. Karen Hill","text":"Well."})"
                        "\n");

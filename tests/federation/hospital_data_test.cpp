@@ -168,6 +168,21 @@ TEST_F(HospitalDataTest, AMissingSplitIsAnError) {
   EXPECT_EQ(load().error().code, Errc::out_of_range);
 }
 
+TEST_F(HospitalDataTest, NamesInRtfAndHtmlAreMaskedWhole) {
+  write(line("a", "train", "Mrs [NAME] has gout.") +
+        line("b", "train", R"({\\rtf1 Mrs M\\'fc{\\b ller} has gout.})") +
+        line("c", "train", "<p>Mrs M&uuml;<b>ller</b> has gout.</p>") +
+        line("d", "heldout", "four"));
+  TextCodec codec{tokenizer_, special_};
+  codec.deidentify = true;
+  const auto data = load_hospital_data(tiny_.config.hospitals[0].notes, codec,
+                                       tiny_.config.training, PrivacyUnit::patient, 96, 4096)
+                        .value();
+  ASSERT_EQ(data.train.size(), 3U);
+  for (const auto& unit : data.train)
+    EXPECT_EQ(unit.sequences[0].tokens, data.train[0].sequences[0].tokens);
+}
+
 TEST_F(HospitalDataTest, MasksIdentifiersBeforeTokensAndKeepsTheFingerprint) {
   write(line("p1", "train", "qorvath walks") +
         line("p1", "train", "Patient: Elin Qorvath, 3/4/2021") +

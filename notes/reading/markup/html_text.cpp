@@ -190,7 +190,7 @@ void HtmlReader::lay_out(const HtmlTag& tag) {
   } else if (tag.kind == HtmlKind::row || tag.kind == HtmlKind::table) {
     out_.end_row();
   } else if (tag.kind == HtmlKind::cell) {
-    if (tag.is_end) return;
+    if (tag.is_end) return out_.end_word();
     const std::size_t row = find_open(HtmlKind::row, HtmlKind::table);
     if (row == 0 || open_[row].count++ > 0) out_.next_cell();
   } else if (tag.kind >= HtmlKind::block) {

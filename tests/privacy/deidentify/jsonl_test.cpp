@@ -36,6 +36,44 @@ TEST_F(JsonlTest, SearchesPromptsCompletionsAndMessages) {
       R"({"messages":[{"role":"user","content":"MRN [MRN]"}]})");
 }
 
+TEST_F(JsonlTest, SearchesEveryPartOfAChatRecord) {
+  for (const std::string line :
+       {R"({"system":"MRN 448213","history":[["MRN 448213","MRN 448213"]],"text":""})",
+        R"({"prompt":[{"role":"user","content":"MRN 448213"}],"completion":{"a":["MRN 448213"]}})",
+        R"({"messages":[{"role":"user","content":[{"type":"text","text":"MRN 448213"}]}]})",
+        R"({"prompt":"","completion":"MRN 448213","labels":["MRN 448213"]})",
+        R"({"text":"","instruction":"MRN 448213","input":null,"output":"MRN 448213"})"}) {
+    std::string expected = line;
+    while (expected.find("448213") != std::string::npos)
+      expected.replace(expected.find("448213"), 6, "[MRN]");
+    EXPECT_EQ(deidentify_line(line, 1, tags, std::vector<std::string>{"system"})->line, expected);
+    EXPECT_EQ(deidentify_line(line, 1, tags)->line, expected);
+  }
+}
+
+TEST_F(JsonlTest, TheKeysOfAStructuredCompletionAreCuesForItsValues) {
+  const auto result =
+      deidentify_line(
+          R"({"prompt":"","completion":{"mrn":448213,"patient_name":"Elin Qorvath","dose":7.5}})",
+          1, tags)
+          .value();
+  EXPECT_EQ(result.line,
+            R"({"prompt":"","completion":{"mrn":"[MRN]","patient_name":"[NAME]","dose":7.5}})");
+  EXPECT_THAT(result.report, HasSubstr(R"("completion.mrn":{"spans":[{"begin":0,"end":6,)"));
+}
+
+TEST_F(JsonlTest, OffsetsStayOnlyWhileTheirTextDoes) {
+  const std::string same = R"({"text":"Has gout.","label":[[4,8,"Diagnosis"]]})";
+  EXPECT_EQ(deidentify_line(same, 1, tags)->line, same);
+  const auto changed =
+      deidentify_line(R"({"text":"MRN 448213","spans":[{"start":4,"end":10,"value":"448213"}],)"
+                      R"("label":[[4,10,"Id"]],"labels":["urgent"]})",
+                      1, tags)
+          .value();
+  EXPECT_EQ(changed.line, R"({"text":"MRN [MRN]","labels":["urgent"]})");
+  EXPECT_THAT(changed.removed, testing::ElementsAre("spans", "label"));
+}
+
 TEST_F(JsonlTest, SearchesOtherFieldsOnRequestAndReportsThoseWithNames) {
   const std::string line =
       R"({"patient_id":7,"author":"Dr. Karen Hill","ward":"B2","by":{"rn":["Ann Lee"]},"text":""})";
