@@ -1,8 +1,12 @@
 #include "notes/facts.hpp"
 
-#include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
+#include <utility>
+
+#include "base/text.hpp"
+#include "notes/reading/json_fields.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -18,11 +22,9 @@ Error not_facts(const std::string& reason) {
 
 std::string print_facts(const std::vector<Fact>& facts) {
   std::map<std::string_view, std::vector<std::string_view>> by_kind;
+  std::set<std::pair<std::string_view, std::string_view>> printed;
   for (const Fact& fact : facts) {
-    auto& values = by_kind[fact.kind];
-    if (std::find(values.begin(), values.end(), fact.value) == values.end()) {
-      values.push_back(fact.value);
-    }
+    if (printed.emplace(fact.kind, fact.value).second) by_kind[fact.kind].push_back(fact.value);
   }
   Json object = Json::object();
   for (const auto& [kind, values] : by_kind) object[std::string{kind}] = values;
@@ -30,13 +32,19 @@ std::string print_facts(const std::vector<Fact>& facts) {
 }
 
 Result<std::vector<Fact>> parse_facts(std::string_view json) {
-  const Json object = Json::parse(json, nullptr, false);
-  if (!object.is_object()) return not_facts("this is not a JSON object");
+  const auto kinds = split_json(json);
+  if (!kinds || !after_spaces(json).starts_with('{')) return not_facts("this is not a JSON object");
   std::vector<Fact> facts;
-  for (const auto& [kind, values] : object.items()) {
-    for (const Json& value : values.is_array() ? values : Json::array({values})) {
-      if (!value.is_string()) return not_facts("a fact has a value that is not a string");
-      facts.push_back({kind, value.get<std::string>()});
+  for (const JsonField& kind : *kinds) {
+    std::vector<JsonField> values{kind};
+    if (kind.type == JsonType::array) {
+      HIPPOCRYPT_TRY(values, split_json(kind.value));
+    }
+    for (JsonField& value : values) {
+      if (value.type != JsonType::string) {
+        return not_facts("a fact has a value that is not a string");
+      }
+      facts.push_back({kind.name, std::move(value.value)});
     }
   }
   return facts;

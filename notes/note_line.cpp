@@ -8,6 +8,7 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "notes/note_spans.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -48,10 +49,30 @@ Json to_json(const std::vector<Turn>& turns) {
   return messages;
 }
 
+/// Offsets count characters, as readers in most languages do.
+Json spans_to_json(const Note& note) {
+  std::vector<std::size_t> characters{0};  // before each byte
+  characters.reserve(note.prompt.size() + 1);
+  for (const char c : note.prompt) {
+    const bool continues = (static_cast<unsigned char>(c) & 0xC0) == 0x80;
+    characters.push_back(characters.back() + (continues ? 0 : 1));
+  }
+  Json spans = Json::array();
+  for (const Span& span : note.annotations->spans) {
+    spans.push_back(
+        {{"start", characters[span.begin]}, {"end", characters[span.end]}, {"kind", span.kind}});
+    if (!span.value.empty()) spans.back()["value"] = span.value;
+  }
+  return spans;
+}
+
 Status check_utf8(const Note& note) {
   std::vector<const std::string*> texts{&note.patient_id, &note.note_id, &note.speciality,
                                         &note.text, &note.prompt};
   for (const Turn& turn : note.turns) texts.push_back(&turn.text);
+  if (note.annotations) {
+    for (const std::string& label : note.annotations->labels) texts.push_back(&label);
+  }
   for (const std::string* text : texts) {
     if (valid_utf8_prefix(*text) < text->size()) {
       return malformed("a field is not UTF-8; replace the bytes first");
@@ -100,6 +121,10 @@ Result<std::string> print_note_line(const Note& note) {
     object["completion"] = note.text;
   } else {
     object["text"] = note.text;
+  }
+  if (has_valid_spans(note)) object["spans"] = spans_to_json(note);
+  if (note.annotations && !note.annotations->labels.empty()) {
+    object["labels"] = note.annotations->labels;
   }
   return object.dump();
 }

@@ -7,74 +7,204 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "base/text.hpp"
+#include "notes/note_line.hpp"
+#include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-struct MarkedText {
-  std::size_t begin = 0;
-  std::string label;
-  std::string text;
-};
+constexpr Finding continued_quotes{.key = "continued_mentions",
+                                   .words = "lines of .ann files that continue a mention's text",
+                                   .changes_reading = true};
+constexpr Finding trimmed_quotes{.key = "trimmed_mentions",
+                                 .words = "tabs removed from the end of a mention's text",
+                                 .changes_reading = true};
+constexpr Finding orphan_attributes{
+    .key = "attributes_without_mention",
+    .words = "attributes ignored, as they belong to no mention and no event",
+    .is_loss = true};
 
-/// "Drug 10 17\taspirin"; the places of a text in several pieces are divided by ';'.
-std::optional<MarkedText> read_marked_text(std::string_view rest) {
-  std::string_view place = cut_at(rest, '\t');
-  MarkedText marked{.label = lower(cut_at(place, ' ')), .text = std::string{rest}};
-  const auto number = std::from_chars(place.data(), place.data() + place.size(), marked.begin);
-  if (marked.label.empty() || number.ec != std::errc{} || rest.empty()) return {};
-  return marked;
+std::vector<std::string_view> brat_words(std::string_view text) {
+  std::vector<std::string_view> words;
+  while (!(text = after_spaces(text)).empty()) {
+    words.push_back(text.substr(0, text.find_first_of(" \t")));
+    text.remove_prefix(words.back().size());
+  }
+  return words;
 }
 
-/// What the kind of a text with this attribute begins with: "Negation T3", "Status T3 past".
-std::string_view prefix_of(std::string_view name, std::string_view value) {
-  const std::string meaning = lower(value.empty() ? name : value);
-  for (const std::string_view word : {"neg", "negated", "negation", "negative", "absent"}) {
-    if (meaning == word) return "absent_";
+bool read_brat_offset(std::string_view word, std::size_t& offset) {
+  const auto [end, failure] = std::from_chars(word.data(), word.data() + word.size(), offset);
+  return failure == std::errc{} && end == word.data() + word.size();
+}
+
+/// Reads "Drug 10 17\taspirin"; the places of a text in several pieces are divided by ';'.
+std::optional<Mention> read_brat_mention(std::string_view rest) {
+  std::string_view places = cut_at(rest, '\t');
+  Mention mention{.kind = std::string{cut_at(places, ' ')}, .quote = std::string{rest}};
+  while (!places.empty() && mention.pieces.size() < max_mention_parts) {
+    const auto words = brat_words(cut_at(places, ';'));
+    Stretch& piece = mention.pieces.emplace_back();
+    if (words.size() != 2 || !read_brat_offset(words[0], piece.begin) ||
+        !read_brat_offset(words[1], piece.end)) {
+      return {};
+    }
   }
-  for (const std::string_view word : {"past", "history", "historical", "previous"}) {
-    if (meaning == word) return "past_";
+  if (mention.kind.empty() || mention.pieces.empty() || !places.empty() || rest.empty()) return {};
+  return mention;
+}
+
+/// The lines of one .ann file. Ids are views into it.
+class BratFile {
+ public:
+  explicit BratFile(NoteFileReport& report) : report_{&report} {}
+
+  /// Errors: malformed (names the line).
+  Status read(std::string_view annotations);
+  /// Returns the mentions in the order of their ids, a trigger once for each of its events.
+  Result<Marks> marks();
+
+ private:
+  struct Event {
+    std::string_view id;
+    std::vector<std::string_view> arguments;
+  };
+  using Attributes = std::vector<MentionAttribute>;
+
+  /// Returns what the line must look like if it does not.
+  const char* read_line(std::string_view line);
+  bool read_event(std::string_view id, std::string_view rest);
+  bool read_attribute(std::string_view rest);
+  void add_attributes_of(const Event& event, Mention& mention) const;
+
+  NoteFileReport* report_;
+  std::map<std::string_view, Mention> mentions_;
+  std::map<std::string_view, std::vector<Event>> events_;  // by their trigger
+  std::map<std::string_view, Attributes> attributes_;      // by what they belong to
+  Mention* open_ = nullptr;                                // of the line before
+};
+
+/// Reads "Tobacco:T1 Status:T2".
+bool BratFile::read_event(std::string_view id, std::string_view rest) {
+  std::vector<std::string_view> parts = brat_words(rest);
+  if (parts.empty() || parts.front().find(':') == std::string_view::npos) return false;
+  for (std::string_view& part : parts) part.remove_prefix(part.rfind(':') + 1);
+  std::vector<Event>& events = events_[parts.front()];
+  parts.erase(parts.begin());
+  events.push_back({id, std::move(parts)});
+  return events.size() <= max_mention_parts;
+}
+
+/// Reads "Negation T3" and "Status E1 past".
+bool BratFile::read_attribute(std::string_view rest) {
+  const std::string_view name = cut_at(rest, ' ');
+  rest = after_spaces(rest);
+  const std::string_view target = cut_at(rest, ' ');
+  if (target.empty() || std::max(name.size(), rest.size()) > max_name_bytes) return false;
+  Attributes& attributes = attributes_[target];
+  attributes.push_back({std::string{name}, std::string{after_spaces(rest)}});
+  return attributes.size() <= max_mention_parts;
+}
+
+const char* BratFile::read_line(std::string_view line) {
+  std::string_view rest = line;
+  const std::string_view id = cut_at(rest, '\t');
+  const bool has_id = (id.size() < line.size() && id.find(' ') == std::string_view::npos) ||
+                      (id.size() > 1 && is_upper(id[0]) && is_digit(id[1]) &&
+                       std::string_view{"TEAM"}.find(id[0]) != std::string_view::npos);
+  Mention* const before = std::exchange(open_, nullptr);
+  if (!has_id || id.empty()) {
+    // Some converters copy the line breaks of a mention into the file.
+    const bool is_cut = before != nullptr && before->pieces.size() == 1 &&
+                        before->pieces[0].end - before->pieces[0].begin > before->quote.size() + 1;
+    if (!is_cut) return nullptr;
+    before->quote.append(" ").append(after_spaces(line));
+    report_->count(continued_quotes);
+    open_ = before;
+  } else if (id.starts_with('T')) {
+    const auto mention = read_brat_mention(rest);
+    if (!mention) return "look like 'T1<tab>Drug 10 17<tab>aspirin'";
+    open_ = &mentions_.try_emplace(id, *mention).first->second;
+    if (open_->quote != mention->quote || open_->kind != mention->kind)
+      return "have an id of its own";
+  } else if (id.starts_with('E')) {
+    if (!read_event(id, rest)) return "look like 'E1<tab>Drug:T1', with at most 64 for one trigger";
+  } else if (id.starts_with('A') || id.starts_with('M')) {
+    if (!read_attribute(rest)) return "look like 'A1<tab>Negation T1', with at most 64 for one id";
+  } else if (id.starts_with('R')) {
+    report_->count(unused_relations);
   }
-  return "";
+  return nullptr;
+}
+
+Status BratFile::read(std::string_view annotations) {
+  for (std::size_t number = 1; !annotations.empty(); ++number) {
+    std::string_view line = cut_at(annotations, '\n');
+    for (; !line.empty() && is_space(line.back()); line.remove_suffix(1)) {
+      if (line.starts_with('T') && line.ends_with('\t')) report_->count(trimmed_quotes);
+    }
+    if (line.empty()) continue;
+    if (const char* const must = read_line(line)) {
+      return Error{Errc::malformed, fmt::format("line {} must {}", number, must)};
+    }
+  }
+  return {};
+}
+
+void BratFile::add_attributes_of(const Event& event, Mention& mention) const {
+  const auto add = [&](std::string_view id, bool is_argument) {
+    const auto found = attributes_.find(id);
+    if (found == attributes_.end()) return;
+    for (const MentionAttribute& attribute : found->second) {
+      const bool is_full = mention.attributes.size() >= 3 * max_mention_parts;
+      if (is_argument && (is_full || !is_status_of_event(attribute.name))) continue;
+      mention.attributes.push_back({attribute.name, attribute.value, true});
+    }
+  };
+  add(event.id, false);
+  for (const std::string_view argument : event.arguments) add(argument, true);
+}
+
+Result<Marks> BratFile::marks() {
+  Marks all;
+  std::vector<std::string_view> owners;  // of attributes
+  for (auto& [id, mention] : mentions_) {
+    mention.value = mention.quote;
+    owners.push_back(id);
+    if (const auto own = attributes_.find(id); own != attributes_.end()) {
+      mention.attributes = own->second;
+    }
+    const auto events = events_.find(id);
+    if (events == events_.end()) {
+      HIPPOCRYPT_TRY_VOID(all.add(mention));
+      continue;
+    }
+    for (const Event& event : events->second) {
+      Mention of_event = mention;
+      add_attributes_of(event, of_event);
+      HIPPOCRYPT_TRY_VOID(all.add(of_event));
+      owners.push_back(event.id);
+    }
+  }
+  for (const std::string_view id : owners) attributes_.erase(id);
+  for (const auto& [id, attributes] : attributes_) {
+    if (!id.starts_with('R')) report_->count(orphan_attributes, attributes.size());
+  }
+  return all;
 }
 
 }  // namespace
 
-Result<std::vector<Fact>> read_brat_facts(std::string_view annotations) {
-  std::map<std::string, MarkedText, std::less<>> texts;         // by id: "T3"
-  std::map<std::string, std::string_view, std::less<>> prefix;  // of texts with attributes
-  for (std::size_t number = 1; !annotations.empty(); ++number) {
-    std::string_view line = cut_at(annotations, '\n');
-    while (line.ends_with('\r') || line.ends_with(' ')) line.remove_suffix(1);
-    const std::string_view id = cut_at(line, '\t');
-    if (id.starts_with('T')) {
-      auto marked = read_marked_text(line);
-      if (!marked) {
-        return Error{Errc::malformed,
-                     fmt::format("line {} must look like 'T1<tab>Drug 10 17<tab>aspirin'", number)};
-      }
-      texts.emplace(id, std::move(*marked));
-    } else if (id.starts_with('A') || id.starts_with('M')) {
-      const std::string_view name = cut_at(line, ' ');
-      const std::string_view of = cut_at(line, ' ');
-      const std::string_view found = prefix_of(name, line);
-      if (!found.empty()) prefix[std::string{of}] = found;
-    }
-  }
-  std::vector<std::pair<std::size_t, Fact>> placed;
-  for (auto& [id, marked] : texts) {
-    const auto found = prefix.find(id);
-    const std::string before{found == prefix.end() ? std::string_view{} : found->second};
-    placed.push_back({marked.begin, {before + marked.label, std::move(marked.text)}});
-  }
-  std::stable_sort(placed.begin(), placed.end(),
-                   [](const auto& a, const auto& b) { return a.first < b.first; });
-  std::vector<Fact> facts;
-  facts.reserve(placed.size());
-  for (auto& [begin, fact] : placed) facts.push_back(std::move(fact));
-  return facts;
+Status take_brat_document(BratDocument document, NoteSource& source) {
+  BratFile file{source.report};
+  HIPPOCRYPT_TRY_VOID(file.read(document.annotations));
+  HIPPOCRYPT_TRY(Marks marks, file.marks());
+  HIPPOCRYPT_TRY(const bool is_kept, source.annotations.convert(document.note, std::move(marks)));
+  return is_kept ? source.add_note(std::move(document.note), document.split_word) : Status{};
 }
 
 }  // namespace hippocrypt::notes

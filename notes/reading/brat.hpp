@@ -3,16 +3,25 @@
 // file.ann beside each file.txt.
 
 #include <string_view>
-#include <vector>
 
 #include "hippocrypt/result.hpp"
-#include "notes/facts.hpp"
+#include "notes/note.hpp"
 
 namespace hippocrypt::notes {
 
-/// The marked texts in the order of the note, their labels in small letters as kinds. A text that
-/// an attribute calls negated or past has the kind "absent_..." or "past_...". Relations, events
-/// and comments are passed over. Errors: malformed (names the line).
-Result<std::vector<Fact>> read_brat_facts(std::string_view annotations);
+class NoteSource;
+
+struct BratDocument {
+  /// Has the ids and the line. Its text is the .txt file as UTF-8, without a byte order mark and
+  /// with its original line ends, because offsets count them.
+  Note note;
+  std::string_view annotations = {};  ///< the .ann file as UTF-8
+  std::string_view split_word = {};   ///< as for NoteSource::add_note
+};
+
+/// Adds the document to `source` as a prompt with its facts and spans, or counts it as left out.
+/// The caller puts the .ann file's name before an error. Errors: malformed (names the line of the
+/// annotations), those of NoteSource::add_note.
+Status take_brat_document(BratDocument document, NoteSource& source);
 
 }  // namespace hippocrypt::notes

@@ -7,7 +7,9 @@
 
 #include "base/json_depth.hpp"
 #include "base/text.hpp"
+#include "notes/reading/json_fields.hpp"
 #include "notes/reading/json_record.hpp"
+#include "notes/reading/readers.hpp"
 #include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
@@ -121,21 +123,9 @@ Result<bool> JsonObjects::next() {
   return true;
 }
 
-Status take_json(std::string_view json, std::size_t line, NoteSource& source) {
-  HIPPOCRYPT_TRY(JsonRecord parsed, parse_record(json, source.catalogue));
-  const auto choice = source.catalogue.choose(parsed.record.names);
-  if (!choice && !parsed.problem.empty()) return Error{Errc::malformed, parsed.problem};
-  if (!choice && parsed.is_text_missing) {
-    ++source.report.without_text;
-    return {};
-  }
-  if (!choice) return choice.error();
-  if (parsed.has_number_as_patient) source.unify_ids();
-  return source.take(choice.value(), parsed.record, line);
-}
-
 Status read_json_lines(TextFile& file, NoteSource& source) {
   LineReader lines{file};
+  JsonRecordReader records{source};
   while (true) {
     const auto is_line = lines.next();
     if (!is_line) return source.at(lines.number(), is_line.error());
@@ -144,24 +134,25 @@ Status read_json_lines(TextFile& file, NoteSource& source) {
       ++source.report.blank_lines;
       continue;
     }
-    const Status status = take_json(lines.line(), lines.number(), source);
+    const Status status = records.take(lines.line(), lines.number());
     if (!status) return source.at(lines.number(), status.error());
   }
-  source.report.lines = lines.number();
+  source.report.lines += lines.number();
   source.add(lines.repairs());
   return {};
 }
 
 Status read_json_objects(TextFile& file, NoteSource& source) {
   JsonObjects objects{file};
+  JsonRecordReader records{source};
   while (true) {
     const auto is_object = objects.next();
     if (!is_object) return source.at(objects.line(), is_object.error());
     if (!is_object.value()) break;
-    const Status status = take_json(objects.object(), objects.line(), source);
+    const Status status = records.take(objects.object(), objects.line());
     if (!status) return source.at(objects.line(), status.error());
   }
-  source.report.lines = objects.lines();
+  source.report.lines += objects.lines();
   source.add(objects.repairs());
   return {};
 }
@@ -172,13 +163,20 @@ bool has_own_fields(const TextFile& file) {
   std::string_view start = after_spaces(file.start());
   if (start.empty()) return true;
   if (start.front() != '{' || json_layout(start) != JsonLayout::lines) return false;
-  FieldCatalogue catalogue;
-  const auto line = parse_record(cut_at(start, '\n'), catalogue);
-  if (!line) return true;  // which is for the reader of lines to say
-  const auto& names = line.value().record.names;
-  return std::any_of(names.begin(), names.end(), [](const std::string& name) {
+  const auto fields = split_json(cut_at(start, '\n'), [](const std::string& name) {
     return name == "text" || name == "prompt" || name == "completion" || name == "messages";
   });
+  if (!fields) return true;  // which is for the reader of lines to say
+  const auto is_text = [](const JsonField& field) {
+    return field.type == (field.name == "messages" ? JsonType::array : JsonType::string);
+  };
+  const auto is_structure = [](const JsonField& field) {
+    return field.is_nested() && field.name != "messages";
+  };
+  const bool has_plain_text = std::ranges::any_of(
+      *fields, [&](const JsonField& field) { return field.name == "text" && is_text(field); });
+  return has_plain_text ||
+         (std::ranges::any_of(*fields, is_text) && std::ranges::none_of(*fields, is_structure));
 }
 
 bool holds_many_notes(TextFile& file, std::string_view text) {

@@ -3,216 +3,288 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
+#include <utility>
+#include <vector>
 
+#include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "notes/reading/chat_messages.hpp"
+#include "notes/reading/field_names.hpp"
+#include "notes/reading/json_fields.hpp"
 #include "notes/reading/patient_id.hpp"
+#include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-struct Speaker {
-  std::string_view name;
-  Role role;
-};
-constexpr Speaker speakers[] = {{"system", Role::system},       {"developer", Role::system},
-                                {"user", Role::user},           {"human", Role::user},
-                                {"assistant", Role::assistant}, {"gpt", Role::assistant},
-                                {"model", Role::assistant},     {"chatgpt", Role::assistant}};
+constexpr Finding nested_patients{.key = "nested_patient",
+                                  .words = "notes whose patient stands among their metadata",
+                                  .changes_reading = true};
+constexpr Finding structured_inputs{.key = "structured_input",
+                                    .words = "notes whose input is JSON, which the prompt keeps",
+                                    .changes_reading = true};
 
-/// What the parser finds, event by event; the names are the library's. The depth is 1 between the
-/// fields of the record, 2 between messages and 3 between the fields of a message.
-class RecordSax final : public nlohmann::json_sax<nlohmann::json> {
- public:
-  RecordSax(FieldCatalogue& catalogue, JsonRecord& out) : catalogue_{catalogue}, out_{out} {}
+bool is_metadata_field(std::string_view name) {
+  return name == "meta" || name == "metadata" || name == "data";
+}
 
-  std::string failure;
+bool has_json_field(const std::vector<JsonField>& fields, std::string_view name) {
+  return std::ranges::find(fields, name, &JsonField::name) != fields.end();
+}
 
-  bool null() override {
-    out_.is_text_missing |= depth_ == 1 && !is_passing() && role_ >= FieldRole::text;
-    return depth_ == 1 || scalar({}, "null");
-  }
-  bool boolean(bool) override { return scalar({}, "a boolean"); }
-  bool number_integer(number_integer_t value) override { return number(std::to_string(value)); }
-  bool number_unsigned(number_unsigned_t value) override { return number(std::to_string(value)); }
-  bool number_float(number_float_t, const string_t& text) override { return number(text); }
-  bool string(string_t& value) override { return scalar(&value, "a string"); }
-  bool binary(binary_t&) override { return fail("not a JSON object"); }
-  bool start_object(std::size_t) override { return open("an object", depth_ != 1); }
-  bool start_array(std::size_t) override {
-    return open("an array", depth_ == 1 && role_ == FieldRole::messages);
-  }
-  bool end_object() override {
-    if (depth_ == 3 && !is_passing()) add_turn();
-    return close();
-  }
-  bool end_array() override { return close(); }
-  bool key(string_t& name) override;
-  bool parse_error(std::size_t position, const std::string&,
-                   const nlohmann::json::exception&) override {
-    return fail(fmt::format("not a JSON object (near character {})", position));
-  }
+/// Returns whether a field has one of the roles from `first` to `last`.
+bool has_json_role(const std::vector<JsonField>& fields, const FieldCatalogue& catalogue,
+                   FieldRole first, FieldRole last) {
+  return std::ranges::any_of(fields, [&](const JsonField& field) {
+    const FieldRole role = catalogue.finder().role_of(field.name);
+    return role >= first && role <= last;
+  });
+}
 
- private:
-  bool is_passing() const { return passed_from_ > 0; }
-  bool fail(std::string what) {
-    if (failure.empty()) failure = std::move(what);
+/// A record without a text of its own may have it under "data": as an object with all fields in
+/// Label Studio's tasks, and as a string in doccano's older exports. Returns true for a task.
+Result<bool> lift_data(std::vector<JsonField>& fields, NoteSource& source) {
+  FieldCatalogue& catalogue = source.catalogue;
+  const auto data = std::ranges::find(fields, "data", &JsonField::name);
+  if (data == fields.end()) return false;
+  if (has_json_role(fields, catalogue, FieldRole::text, FieldRole::messages)) return false;
+  if (data->type == JsonType::string && source.options().text.empty() &&
+      (has_json_field(fields, "label") || has_json_field(fields, "labels") ||
+       has_json_field(fields, "entities"))) {
+    source.name_fields({.text = std::exchange(data->name, "text")});
     return false;
   }
-  void note_problem(std::string what) {
-    if (out_.problem.empty()) out_.problem = std::move(what);
+  if (data->type != JsonType::object) return false;
+  HIPPOCRYPT_TRY(std::vector<JsonField> inner, split_json(data->value));
+  fields.erase(data);
+  // The ids of a task are the tool's own, and say nothing about patients.
+  std::erase_if(fields, [&](const JsonField& field) {
+    return !field.is_nested() && catalogue.finder().role_of(field.name) == FieldRole::other;
+  });
+  const auto outer = static_cast<std::ptrdiff_t>(std::min<std::size_t>(fields.size(), max_columns));
+  for (JsonField& field : inner) {
+    const auto end = fields.begin() + outer;
+    if (std::ranges::find(fields.begin(), end, field.name, &JsonField::name) == end) {
+      fields.push_back(std::move(field));
+    }
   }
-  /// The messages cannot be used; the rest of them is passed over.
-  void drop_messages(std::string what);
-  bool open(const char* type, bool is_expected);
-  bool close();
-  bool number(const std::string& text);
-  bool scalar(std::string* text, const char* type);
-  void message_scalar(std::string* text, const char* type);
-  void add_field(std::string value) {
-    out_.record.names.push_back(name_);
-    out_.record.values.push_back(std::move(value));
-  }
-  void add_turn();
+  return true;
+}
 
-  static constexpr std::size_t deepest = 64;
-  FieldCatalogue& catalogue_;
-  JsonRecord& out_;
-  std::size_t depth_ = 0;
-  std::size_t passed_from_ = 0;  // everything deeper than this is passed over; 0: nothing is
-  std::string name_;             // of the field under way
-  FieldRole role_ = FieldRole::other;
-  enum class Part { other, speaker, words } part_ = Part::other;  // of the message
-  std::optional<Role> speaker_;
-  std::optional<std::string> words_;
+/// Adds the fields among the metadata that name the patient, may do so, or are named by the user.
+Status lift_metadata(std::vector<JsonField>& fields, NoteSource& source) {
+  const auto is_metadata = [](const JsonField& field) {
+    return field.type == JsonType::object && is_metadata_field(field.name);
+  };
+  if (std::ranges::none_of(fields, is_metadata)) return {};
+  FieldCatalogue& catalogue = source.catalogue;
+  const ReadOptions& options = source.options();
+  const bool has_patient = has_json_role(fields, catalogue, FieldRole::patient, FieldRole::patient);
+  const auto is_named = [&options](const std::string& name) {
+    return name == options.patient || name == options.note || name == options.split ||
+           name == options.label;
+  };
+  constexpr std::size_t most_lifted = 16;
+  std::vector<JsonField> lifted;
+  for (const JsonField& outer : fields) {
+    if (!is_metadata(outer)) continue;
+    HIPPOCRYPT_TRY(std::vector<JsonField> inner, split_json(outer.value));
+    for (JsonField& field : inner) {
+      if (field.name.empty() || lifted.size() == most_lifted) continue;
+      if (is_named(outer.name + '.' + field.name)) field.name.insert(0, outer.name + '.');
+      const FieldRole role = catalogue.finder().role_of(field.name);
+      const bool may_name_patient =
+          role == FieldRole::patient ||
+          (role == FieldRole::other && rank_id_name(field.name).kind != IdName::none);
+      if (!is_named(field.name) && (has_patient || !may_name_patient)) continue;
+      if (has_json_field(lifted, field.name)) continue;
+      lifted.push_back(std::move(field));
+    }
+  }
+  for (JsonField& field : lifted) {
+    if (has_json_field(fields, field.name)) continue;
+    const bool is_patient = catalogue.role_of(field.name) == FieldRole::patient;
+    if (is_patient && field.type != JsonType::null) source.report.count(nested_patients);
+    fields.push_back(std::move(field));
+  }
+  return {};
+}
+
+/// Gathers the fields of an object as a record.
+class RecordBuilder {
+ public:
+  RecordBuilder(NoteSource& source, Marks marks) : source_{&source} {
+    record_.marks = std::move(marks);
+  }
+
+  /// Errors: malformed (a field given twice).
+  Status add(JsonField field);
+  /// Errors: those of FieldCatalogue::choose and NoteSource::take.
+  Status take(std::size_t line);
+
+ private:
+  void keep(JsonField field) {
+    record_.names.push_back(std::move(field.name));
+    record_.values.push_back(std::move(field.value));
+  }
+  void note_problem(std::string what) {
+    if (problem_.empty()) problem_ = std::move(what);
+  }
+  void note_wrong_type(const JsonField& field, FieldRole role);
+  void add_messages(JsonField field);
+  void add_part(JsonField field, FieldRole role);
+  bool has(FieldRole role) const { return (roles_ >> static_cast<unsigned>(role) & 1U) != 0; }
+  Status make_conversation(const FieldChoice& choice, std::size_t first_structure);
+
+  NoteSource* source_;
+  Record record_;
+  std::uint32_t roles_ = 0;            // a bit for each role of the text's parts that are kept
+  std::vector<JsonField> structures_;  // parts of a text that are lists or objects
+  std::size_t watched_ = 0;
+  bool has_number_as_patient_ = false;
+  bool is_text_missing_ = false;  // a field for the text is there, but null
+  std::string problem_;           // why a field for the text could not be used
 };
 
-void RecordSax::drop_messages(std::string what) {
-  note_problem(std::move(what));
-  out_.record.turns.clear();
-  out_.record.names.pop_back();
-  out_.record.values.pop_back();
-  passed_from_ = 1;
+void RecordBuilder::note_wrong_type(const JsonField& field, FieldRole role) {
+  note_problem(fmt::format("field '{}' is {}; it must be {}{}", shown(field.name),
+                           to_string(field.type),
+                           role == FieldRole::messages ? "a list" : "a string",
+                           field.is_nested() ? ", and a list of notes the whole file" : ""));
 }
 
-bool RecordSax::open(const char* type, bool is_expected) {
-  ++depth_;
-  if (depth_ > deepest) return fail(fmt::format("nested more than {} deep", deepest));
-  if (is_passing()) return true;
-  if (depth_ == 1) return is_expected || fail(fmt::format("{}, not a JSON object", type));
-  if (depth_ == 2) {
-    if (is_expected) {
-      add_field({});  // whose turns follow
-      return true;
-    }
-    if (role_ != FieldRole::other) {
-      note_problem(
-          fmt::format("field '{}' is {}; it must be {}, and a list of notes the whole file",
-                      shown(name_), type, role_ == FieldRole::messages ? "a list" : "a string"));
-    }
-    passed_from_ = 1;
-  } else if (depth_ == 3) {
-    speaker_.reset();
-    words_.reset();
-    if (!is_expected) drop_messages("an entry of the messages is an array; it must be an object");
-  } else if (part_ == Part::other) {
-    passed_from_ = depth_ - 1;
+void RecordBuilder::add_messages(JsonField field) {
+  if (field.type != JsonType::array) return note_wrong_type(field, FieldRole::messages);
+  auto turns = read_messages(field.value);
+  if (!turns) return note_problem(turns.error().detail);
+  record_.turns = std::move(*turns);
+  roles_ |= 1U << static_cast<unsigned>(FieldRole::messages);
+  keep({.name = std::move(field.name)});
+}
+
+void RecordBuilder::add_part(JsonField field, FieldRole role) {
+  if (field.type == JsonType::null) {
+    is_text_missing_ = true;
+  } else if (role == FieldRole::messages) {
+    add_messages(std::move(field));
+  } else if (field.type == JsonType::string) {
+    roles_ |= 1U << static_cast<unsigned>(role);
+    keep(std::move(field));
+  } else if (!field.is_nested() || role == FieldRole::text) {
+    note_wrong_type(field, role);
+  } else if (role != FieldRole::input || (field.value != "[]" && field.value != "{}")) {
+    structures_.push_back(std::move(field));
+  }
+}
+
+Status RecordBuilder::add(JsonField field) {
+  constexpr std::size_t most_fields = 64, most_watched = 16;
+  const FieldRole role = source_->catalogue.role_of(field.name);
+  if (role == FieldRole::other && !source_->catalogue.is_watched(field.name)) return {};
+  const bool is_repeated = std::ranges::find(record_.names, field.name) != record_.names.end() ||
+                           has_json_field(structures_, field.name);
+  const bool is_word = field.type == JsonType::string || field.type == JsonType::number;
+  const bool is_aside = role >= FieldRole::line && role < FieldRole::text;
+  if (field.type == JsonType::number && role < FieldRole::text) field.value = plain_id(field.value);
+  if (role == FieldRole::other) {
+    if (is_word && !is_repeated && watched_++ < most_watched) keep(std::move(field));
+    return {};
+  }
+  if (is_repeated && is_aside) return {};
+  if (is_repeated) {
+    return Error{Errc::malformed, fmt::format("field '{}' is given twice", shown(field.name))};
+  }
+  if (record_.names.size() + structures_.size() >= most_fields + most_watched) {
+    return Error{Errc::malformed, "too many fields that could be the text"};
+  }
+  has_number_as_patient_ |= role == FieldRole::patient && field.type == JsonType::number;
+  if (role >= FieldRole::text) {
+    add_part(std::move(field), role);
+  } else if (field.type == JsonType::null) {
+    if (role == FieldRole::patient) keep({.name = std::move(field.name)});
+  } else if (role == FieldRole::system || role == FieldRole::history) {
+    if (field.type == JsonType::string || field.is_nested()) keep(std::move(field));
+  } else if (is_word || role == FieldRole::label) {
+    keep(std::move(field));
   } else {
-    drop_messages(fmt::format("the text of a message is {}; it must be a string", type));
+    note_wrong_type(field, role);
   }
-  return true;
+  return {};
 }
 
-bool RecordSax::close() {
-  --depth_;
-  if (passed_from_ >= depth_) passed_from_ = 0;
-  return true;
-}
-
-bool RecordSax::key(string_t& name) {
-  if (is_passing()) return true;
-  if (depth_ == 3) {
-    part_ = name == "role" || name == "from"       ? Part::speaker
-            : name == "content" || name == "value" ? Part::words
-                                                   : Part::other;
-    return true;
-  }
-  role_ = catalogue_.role_of(name);
-  if (role_ == FieldRole::other) return true;
-  constexpr std::size_t most_fields = 64;
-  const auto& names = out_.record.names;
-  if (names.size() == most_fields) return fail("too many fields that could be the text");
-  if (std::find(names.begin(), names.end(), name) != names.end()) {
-    return fail(fmt::format("field '{}' is given twice", shown(name)));
-  }
-  name_ = std::move(name);
-  return true;
-}
-
-bool RecordSax::number(const std::string& text) {
-  const bool may_be_number = role_ != FieldRole::other && role_ < FieldRole::text;
-  if (is_passing() || depth_ != 1 || !may_be_number) return scalar({}, "a number");
-  out_.has_number_as_patient |= role_ == FieldRole::patient;
-  add_field(plain_id(text));
-  return true;
-}
-
-bool RecordSax::scalar(std::string* text, const char* type) {
-  if (is_passing()) return true;
-  if (depth_ == 0) return fail(fmt::format("{}, not a JSON object", type));
-  if (depth_ == 2) {
-    drop_messages(fmt::format("an entry of the messages is {}; it must be an object", type));
-  } else if (depth_ == 3) {
-    message_scalar(text, type);
-  } else if (role_ != FieldRole::other) {
-    if (text != nullptr && role_ != FieldRole::messages) {
-      add_field(std::move(*text));
-    } else {
-      note_problem(fmt::format("field '{}' is {}; it must be {}", shown(name_), type,
-                               role_ == FieldRole::messages ? "a list" : "a string"));
+/// A prompt and a completion of which one is a list of messages are one conversation.
+Status RecordBuilder::make_conversation(const FieldChoice& choice, std::size_t first_structure) {
+  const auto prompt = choice[FieldRole::prompt], completion = choice[FieldRole::completion];
+  if (!prompt || !completion) return {};
+  const auto has_messages = [&](std::size_t place) {
+    return place >= first_structure && begins_with_message(record_.values[place]);
+  };
+  if (!has_messages(*prompt) && !has_messages(*completion)) return {};
+  for (const std::size_t place : {*prompt, *completion}) {
+    std::string& value = record_.values[place];
+    if (has_messages(place)) {
+      HIPPOCRYPT_TRY(std::vector<Turn> turns, read_messages(value));
+      std::ranges::move(turns, std::back_inserter(record_.turns));
+    } else if (place < first_structure || value != "[]") {
+      record_.turns.push_back({place == *prompt ? Role::user : Role::assistant, std::move(value)});
     }
   }
-  return true;
+  return {};
 }
 
-void RecordSax::message_scalar(std::string* text, const char* type) {
-  if (part_ == Part::other) return;
-  if (text == nullptr) {
-    drop_messages(fmt::format("the {} of a message is {}; it must be a string",
-                              part_ == Part::speaker ? "role" : "text", type));
-    return;
+Status RecordBuilder::take(std::size_t line) {
+  FieldCatalogue& catalogue = source_->catalogue;
+  // Where strings make a whole note, lists and objects beside them are other fields.
+  const bool is_alpaca = has(FieldRole::instruction) && has(FieldRole::output);
+  const bool is_whole = is_alpaca || has(FieldRole::text) || has(FieldRole::messages) ||
+                        (has(FieldRole::prompt) && has(FieldRole::completion));
+  const std::size_t first_structure = record_.names.size();
+  for (JsonField& field : structures_) {
+    const bool is_input = catalogue.role_of(field.name) == FieldRole::input;
+    if (is_input && is_alpaca) source_->report.count(structured_inputs);
+    if (is_input || !is_whole) keep(std::move(field));
   }
-  if (part_ == Part::words) {
-    words_ = std::move(*text);
-    return;
+  const auto is_label = [&](const std::string& name) {
+    return catalogue.role_of(name) == FieldRole::label;
+  };
+  // doccano exports a record even if its text is gone.
+  const bool has_only_labels =
+      roles_ == 0 && structures_.empty() && !catalogue.used().text.empty() &&
+      (!record_.marks.mentions.empty() || std::ranges::any_of(record_.names, is_label));
+  const auto choice = catalogue.choose(record_.names);
+  if (!choice && !problem_.empty()) return Error{Errc::malformed, problem_};
+  if (!choice && (is_text_missing_ || has_only_labels)) {
+    ++source_->report.without_text;
+    return {};
   }
-  const auto found = std::find_if(std::begin(speakers), std::end(speakers),
-                                  [text](const Speaker& speaker) { return speaker.name == *text; });
-  if (found == std::end(speakers)) {
-    drop_messages("the role of a message must be system, user or assistant");
-    return;
-  }
-  speaker_ = found->role;
-}
-
-void RecordSax::add_turn() {
-  if (speaker_ && words_) {
-    out_.record.turns.push_back({*speaker_, std::move(*words_)});
-    return;
-  }
-  drop_messages(fmt::format("a message has no '{}'; it needs role and content, or from and value",
-                            speaker_ ? "content" : "role"));
+  if (!choice) return choice.error();
+  HIPPOCRYPT_TRY_VOID(make_conversation(*choice, first_structure));
+  if (has_number_as_patient_) source_->unify_ids();
+  return source_->take(*choice, record_, line);
 }
 
 }  // namespace
 
-Result<JsonRecord> parse_record(std::string_view json, FieldCatalogue& catalogue) {
-  JsonRecord out;
-  RecordSax sax{catalogue, out};
-  if (!nlohmann::json::sax_parse(json.begin(), json.end(), &sax)) {
-    return Error{Errc::malformed, std::move(sax.failure)};
+Status JsonRecordReader::take(std::string_view json, std::size_t line) {
+  if (after_spaces(json).starts_with('[')) {
+    return Error{Errc::malformed, "an array, not a JSON object"};
   }
-  return out;
+  FieldCatalogue& catalogue = source_->catalogue;
+  // The catalogue lists all names that it meets as ignored, so it meets these only if they are.
+  const bool wants_all = may_be_flat_task(json);
+  const auto is_wanted = [&](const std::string& name) {
+    return wants_all || is_metadata_field(name) || is_annotation_field(name) ||
+           catalogue.role_of(name) != FieldRole::other || catalogue.is_watched(name);
+  };
+  HIPPOCRYPT_TRY(std::vector<JsonField> fields, split_json(json, is_wanted));
+  HIPPOCRYPT_TRY(const bool is_task, lift_data(fields, *source_));
+  HIPPOCRYPT_TRY_VOID(lift_metadata(fields, *source_));
+  Marks marks;
+  HIPPOCRYPT_TRY(const bool is_kept, marks_.read(fields, is_task, marks));
+  if (!is_kept) return {};
+  RecordBuilder builder{*source_, std::move(marks)};
+  for (JsonField& field : fields) HIPPOCRYPT_TRY_VOID(builder.add(std::move(field)));
+  return builder.take(line);
 }
 
 }  // namespace hippocrypt::notes

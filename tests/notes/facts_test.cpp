@@ -1,16 +1,11 @@
-// Facts of notes: as JSON, in their texts, against each other, and out of brat's files.
+// Facts of notes: as JSON, in their texts and against each other.
 
 #include "notes/facts.hpp"
 
 #include <gtest/gtest.h>
 
-#include <filesystem>
-
 #include "notes/fact_place.hpp"
 #include "notes/fact_scores.hpp"
-#include "notes/note_file.hpp"
-#include "notes/reading/brat.hpp"
-#include "tests/notes/note_files.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -24,6 +19,8 @@ TEST(Facts, StandByKindInAlphabeticalOrderAndEachOnce) {
             (std::vector<Fact>{{"diagnosis", "say \"ah\""}, {"drug", "b"}, {"drug", "a"}}));
   EXPECT_EQ(print_facts({}), "{}");
   EXPECT_EQ(parse_facts(R"({"drug":"a"})").value(), (std::vector<Fact>{{"drug", "a"}}));
+  EXPECT_FALSE(
+      parse_facts("{\"a\":" + std::string(100'000, '[') + std::string(100'000, ']') + "}"));
   for (const char* bad : {"", "[]", "{\"drug\":[1]}", "{\"drug\":[\"a\"]"}) {
     EXPECT_EQ(parse_facts(bad).error().code, Errc::malformed) << bad;
   }
@@ -80,47 +77,6 @@ TEST(FactScores, IntervalsHoldTheScoreAndNarrowWithPatients) {
   const ScoreInterval none = f1_change_interval(patients(20), patients(20), Match::strict);
   EXPECT_EQ(none.low, 0.0);
   EXPECT_EQ(none.high, 0.0);
-}
-
-TEST(Brat, GivesMarkedTextsWithTheirAttributes) {
-  const auto facts =
-      value_of(read_brat_facts("T2\tStrength 17 22\t75 mg\r\n"
-                               "T1\tDrug 9 16\taspirin\r\n"
-                               "R1\tStrength-Drug Arg1:T2 Arg2:T1\r\n"
-                               "T3\tDisease 33 36;38 41\tdia betes\r\n"
-                               "A1\tNegation T3\r\n"
-                               "T4\tDisease 50 54\tgout\r\n"
-                               "A2\tStatus T4 past\r\n"
-                               "#1\tAnnotatorNotes T1\tsure?\r\n"
-                               "\r\n"));
-  EXPECT_EQ(facts, (std::vector<Fact>{{"drug", "aspirin"},
-                                      {"strength", "75 mg"},
-                                      {"absent_disease", "dia betes"},
-                                      {"past_disease", "gout"}}));
-  EXPECT_TRUE(read_brat_facts("")->empty());
-  const auto broken = read_brat_facts("T1\tDrug 9 16\taspirin\nT2 Drug 1 2 x\n");
-  ASSERT_FALSE(broken);
-  EXPECT_TRUE(broken.error().detail.starts_with("line 2 ")) << broken.error().detail;
-}
-
-using FactFiles = NoteFiles;
-TEST_F(FactFiles, AnnotatedTextsBecomePromptsWithTheirFacts) {
-  write("brat/p1/a.txt", "He takes aspirin.\n");
-  write("brat/p1/a.ann", "T1\tDrug 9 16\taspirin\n");
-  write("brat/p1/empty.txt", "Nothing new.");
-  write("brat/p1/empty.ann", "");
-  write("brat/p1/left_out.txt", "Nobody has read this.");
-  const auto file = value_of(read_notes(folder() / "brat"));
-  ASSERT_EQ(file.notes.size(), 2U);
-  EXPECT_EQ(file.notes[0].prompt, "He takes aspirin.\nFacts:");
-  EXPECT_EQ(file.notes[0].text, R"({"drug":["aspirin"]})");
-  EXPECT_EQ(file.notes[0].patient_id, "p1");
-  EXPECT_EQ(file.notes[1].text, "{}");
-  EXPECT_EQ(file.report.ignored, (std::vector<std::string>{"p1/left_out.txt"}));
-  write("brat/p1/a.ann", "T1 broken\n");
-  EXPECT_NE(
-      read_notes(folder() / "brat", {}, FileNames::shown).error().detail.find("a.ann: line 1 "),
-      std::string::npos);
 }
 
 }  // namespace

@@ -1,0 +1,218 @@
+// The vocabulary is that of ConText, of the i2b2 2010 and n2c2 2022 tasks, of SHAC and of THYME.
+
+#include "notes/reading/annotations/attribute_meanings.hpp"
+
+#include <fmt/format.h>
+
+#include "base/text.hpp"
+#include "base/utf8.hpp"
+#include "notes/reading/option_help.hpp"
+
+namespace hippocrypt::notes {
+namespace {
+
+/// Bit i of AttributeMeaning::prefixes stands for entry i.
+constexpr std::string_view kind_prefixes[] = {"absent", "possible",   "conditional", "hypothetical",
+                                              "family", "nonpatient", "past"};
+
+// All lists have their words as attribute_word leaves them, with a space on either side.
+
+/// Releases up to 0.1 knew only these words, with any attribute.
+constexpr std::string_view released_absent_words = " neg negated negation negative absent ";
+constexpr std::string_view released_past_words = " past history historical previous ";
+
+struct StatusWords {
+  std::string_view meaning, words;
+};
+
+/// These words mean the same as a value of any attribute, and as the name of a binary one.
+constexpr StatusWords status_words[] = {
+    {"absent", released_absent_words},
+    {"absent", " denied ruledout notpresent negatedexistence definitenegatedexistence negiert "},
+    {"possible",
+     " possible probable speculated speculation speculative uncertain uncertainty suspected "
+     "hedge hedged hedging likely unlikely doubtful questionable possibleexistence "},
+    {"conditional", " conditional "},
+    {"hypothetical", " hypothetical future planned generic "},
+    {"family", " family familymember familyhistory relative "},
+    {"nonpatient", " associatedwithsomeoneelse someoneelse notpatient nonpatient otherperson "},
+    {"past", released_past_words},
+    {"past", " historyof historic former resolved "},
+    {"present",
+     " present affirmed affirmative positive pos certain confirmed definite actual factual "
+     "asserted notnegated nonnegated current recent active ongoing patient self "},
+};
+
+struct StatusValues {
+  std::string_view names, meaning, values;
+};
+
+constexpr std::string_view time_names = " temporality temporal time tense doctimerel ";
+constexpr std::string_view certainty_names = " certainty factuality modality contextualmodality ";
+constexpr std::string_view unstated_values = " unknown unspecified unmarked na ";
+
+/// These values have their meaning only with one of the names.
+constexpr StatusValues status_values[] = {
+    {" status statustime ", "absent", " none never "},
+    {" polarity ", "absent", " -1 "},
+    {" polarity ", "present", " 1 "},
+    {" experiencer subject ", "nonpatient", " other others donorother donorfamilymember "},
+    {time_names, "past", " before "},
+    {time_names, "hypothetical", " after "},
+    {time_names, "present", " overlap beforeoverlap "},
+    {certainty_names, "possible", " low medium moderate "},
+    {certainty_names, "present", " high "},
+    {" assertion experiencer subject ", "present", unstated_values},
+    {time_names, "present", unstated_values},
+    {certainty_names, "present", unstated_values},
+    {" negation negated ", "present", " none "},
+    {" present affirmed asserted ", "absent", " false no 0 "},
+    {" certain confirmed ", "possible", " false no 0 "},
+    {" current ", "past", " false no 0 "},
+    {" patient ", "nonpatient", " false no 0 "},
+};
+
+constexpr std::string_view neutral_names =
+    " severity laterality side grade stage degree size location bodylocation site bodysite course "
+    "route frequency dose dosage unit form duration action actor type subtype category class "
+    "permanence contextualaspect statusemploy typeliving abbreviation cui code section ";
+
+constexpr std::string_view true_values = " true yes y 1 ", false_values = " false no n 0 ";
+
+bool has_word(std::string_view list, std::string_view word) {
+  if (word.empty()) return false;
+  for (std::size_t at = list.find(word); at != std::string_view::npos;
+       at = list.find(word, at + 1)) {
+    if (list[at - 1] == ' ' && list[at + word.size()] == ' ') return true;
+  }
+  return false;
+}
+
+/// Returns the text in small letters, without spaces, '_' and '-' between words.
+std::string attribute_word(std::string_view text) {
+  std::string word;
+  for (const char c : text) {
+    const bool is_between = is_space(c) || c == '_' || c == '/' || (c == '-' && !word.empty());
+    if (!is_between) word.push_back(to_lower(c));
+  }
+  return word;
+}
+
+/// Returns "negated" for "is_negated", and "statustime" for "StatusTimeVal".
+std::string attribute_stem(std::string_view name) {
+  std::string word = attribute_word(name);
+  if (word.starts_with("is")) word.erase(0, 2);
+  if (word.ends_with("val")) word.resize(word.size() - 3);
+  return word;
+}
+
+std::optional<AttributeMeaning> parse_meaning(std::string_view words) {
+  if (words == "present") return AttributeMeaning{};
+  if (words == "ignore") return AttributeMeaning{.is_neutral = true};
+  if (words == "drop") return AttributeMeaning{.drops = true};
+  AttributeMeaning meaning;
+  while (!words.empty()) {
+    const auto found = std::ranges::find(kind_prefixes, cut_at(words, '+'));
+    if (found == std::end(kind_prefixes)) return {};
+    meaning.prefixes |= 1U << (found - std::begin(kind_prefixes));
+  }
+  return meaning.prefixes != 0 ? std::optional{meaning} : std::nullopt;
+}
+
+std::optional<AttributeMeaning> meaning_of_word(std::string_view word) {
+  for (const StatusWords& row : status_words) {
+    if (has_word(row.words, word)) return parse_meaning(row.meaning);
+  }
+  return {};
+}
+
+std::optional<AttributeMeaning> known_meaning(const std::string& name, const std::string& value) {
+  for (const StatusValues& row : status_values) {
+    if (has_word(row.names, name) && has_word(row.values, value)) return parse_meaning(row.meaning);
+  }
+  const bool is_neutral = has_word(neutral_names, name);
+  const auto of_value = meaning_of_word(value);
+  // A file may well say "Type T1 negated" or "Category T1 family".
+  if (of_value && (of_value->prefixes != 0 || !is_neutral)) return of_value;
+  if (is_neutral) return AttributeMeaning{.is_neutral = true};
+  const auto of_name = meaning_of_word(name);
+  if (value.empty() || has_word(true_values, value)) return of_name;
+  if (of_name && of_name->prefixes != 0 && has_word(false_values, value)) return AttributeMeaning{};
+  return {};
+}
+
+}  // namespace
+
+std::string print_prefixes(std::uint32_t prefixes) {
+  std::string text;
+  for (std::size_t i = 0; i < std::size(kind_prefixes); ++i) {
+    if ((prefixes >> i & 1U) != 0) text.append(kind_prefixes[i]).push_back('_');
+  }
+  return text;
+}
+
+std::size_t size_of_prefixes(std::string_view kind) {
+  std::string_view rest = kind;
+  for (const std::string_view prefix : kind_prefixes) {
+    if (rest.size() > prefix.size() + 1 && rest.starts_with(prefix) && rest[prefix.size()] == '_') {
+      rest.remove_prefix(prefix.size() + 1);
+    }
+  }
+  return kind.size() - rest.size();
+}
+
+std::string_view released_prefix(std::span<const MentionAttribute> attributes) {
+  std::string_view prefix;
+  for (const MentionAttribute& attribute : attributes) {
+    const std::string word = lower(attribute.value.empty() ? attribute.name : attribute.value);
+    if (attribute.is_of_event || word.find(' ') != std::string::npos) continue;
+    if (has_word(released_absent_words, word)) prefix = "absent_";
+    if (has_word(released_past_words, word)) prefix = "past_";
+  }
+  return prefix;
+}
+
+bool is_status_of_event(std::string_view name) { return attribute_stem(name) == "statustime"; }
+
+Status AttributeMeanings::add(std::string_view mapping) {
+  const std::size_t equals = mapping.rfind('=');
+  std::string_view value = mapping.substr(0, equals);
+  const std::string name = attribute_word(cut_at(value, ':'));
+  const auto meaning = parse_meaning(attribute_word(mapping.substr(equals + 1)));
+  if (equals == std::string_view::npos || name.empty() || !meaning) {
+    return Error{Errc::invalid_config,
+                 fmt::format("the attribute's mapping '{}' cannot be read; {}", shown(mapping),
+                             how_to_map("NAME:VALUE"))};
+  }
+  mapped_[{name, attribute_word(value)}] = *meaning;
+  return {};
+}
+
+std::optional<AttributeMeaning> AttributeMeanings::of(const MentionAttribute& attribute) const {
+  const std::string name = attribute_word(attribute.name), value = attribute_word(attribute.value);
+  if (const auto exact = mapped_.find({name, value}); exact != mapped_.end()) return exact->second;
+  if (const auto any = mapped_.find({name, ""}); any != mapped_.end()) {
+    return has_word(false_values, value) && !any->second.is_neutral ? AttributeMeaning{}
+                                                                    : any->second;
+  }
+  return known_meaning(attribute_stem(name), value);
+}
+
+bool AttributeMeanings::is_attribute(std::string_view name) const {
+  const std::string word = attribute_word(name), stem = attribute_stem(name);
+  const auto mapped = mapped_.lower_bound({word, ""});
+  if (mapped != mapped_.end() && mapped->first.first == word) return true;
+  if (stem == "pos" || stem == "time" || stem == "subject" || stem == "patient") return false;
+  const auto has_name = [&stem](const StatusValues& row) { return has_word(row.names, stem); };
+  return meaning_of_word(stem) || std::ranges::any_of(status_values, has_name);
+}
+
+std::string AttributeMeanings::how_to_map(std::string_view attribute) {
+  return fmt::format(
+      "say what it means with {}; the meanings are present, absent, possible, conditional, "
+      "hypothetical, family, nonpatient, past, several of them joined by '+', ignore (the "
+      "attribute) and drop (the mention)",
+      how_to_set("attributes", fmt::format("{}=MEANING", attribute)));
+}
+
+}  // namespace hippocrypt::notes

@@ -1,0 +1,53 @@
+#pragma once
+// What the attributes of a mention say about its fact: absent, past, a relative's, and so on.
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "hippocrypt/result.hpp"
+#include "notes/reading/annotations/marks.hpp"
+
+namespace hippocrypt::notes {
+
+struct AttributeMeaning {
+  std::uint32_t prefixes = 0;  ///< one bit for each prefix of a kind; 0: the fact holds
+  bool is_neutral = false;     ///< the attribute does not bear on whether the fact holds
+  bool drops = false;          ///< the mention is no fact at all
+};
+
+/// Returns the prefixes in their fixed order, such as "absent_past_".
+std::string print_prefixes(std::uint32_t prefixes);
+
+/// Returns how many bytes of a fact's kind are such prefixes.
+std::size_t size_of_prefixes(std::string_view kind);
+
+/// Returns the prefix that releases up to 0.1 gave a mention with these attributes.
+std::string_view released_prefix(std::span<const MentionAttribute> attributes);
+
+/// Returns whether the attribute gives the status of the event whose argument has it, as in SHAC.
+bool is_status_of_event(std::string_view name);
+
+class AttributeMeanings {
+ public:
+  /// Adds an entry of ReadOptions::attributes. Errors: invalid_config.
+  Status add(std::string_view mapping);
+
+  /// Returns nothing for an attribute or a value that is not understood.
+  std::optional<AttributeMeaning> of(const MentionAttribute& attribute) const;
+  /// Returns whether a field of this name, beside a mention's offsets, is one of its attributes.
+  bool is_attribute(std::string_view name) const;
+
+  /// Returns the words that tell the user how to map `attribute`.
+  static std::string how_to_map(std::string_view attribute);
+
+ private:
+  // By name and value; an empty value stands for all.
+  std::map<std::pair<std::string, std::string>, AttributeMeaning> mapped_;
+};
+
+}  // namespace hippocrypt::notes

@@ -1,0 +1,224 @@
+// Notes from CoNLL files: a token a line with its tag (BIO, IOB1, BIOES or BILOU), a blank line
+// after each sentence, and -DOCSTART- before each document.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/text.hpp"
+#include "notes/reading/readers.hpp"
+#include "notes/reading/sources.hpp"
+
+namespace hippocrypt::notes {
+namespace {
+
+using ConllCells = std::vector<std::string_view>;
+
+std::string_view conll_trimmed(std::string_view text) {
+  text = after_spaces(text);
+  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
+  return text;
+}
+
+/// Tabs divide the cells of a line that has some, and otherwise spaces do.
+ConllCells conll_cells(std::string_view line) {
+  line = conll_trimmed(line);
+  const char separator = line.find('\t') == std::string_view::npos ? ' ' : '\t';
+  ConllCells cells;
+  while (!line.empty() && cells.size() < max_columns) {
+    const std::string_view cell = conll_trimmed(cut_at(line, separator));
+    if (!cell.empty()) cells.push_back(cell);
+  }
+  return cells;
+}
+
+bool is_conll_tag(std::string_view cell) {
+  if (cell == "O" || cell == "B" || cell == "I") return true;
+  return cell.size() > 2 && (cell[1] == '-' || cell[1] == '_') &&
+         std::string_view{"BIESLUM"}.find(cell[0]) != std::string_view::npos;
+}
+
+struct ConllLayout {
+  std::size_t columns = 0, token = 0, tag = 0;
+  /// Label Studio writes -DOCSTART- once, and then a block for each text.
+  bool has_blocks_as_documents = false;
+};
+
+/// Returns the cells of the first lines that are no comments and begin no document.
+std::vector<ConllCells> first_conll_rows(std::string_view start) {
+  constexpr std::size_t most = 50;
+  std::vector<ConllCells> rows;
+  while (!start.empty() && rows.size() < most) {
+    const bool may_be_cut = start.find('\n') == std::string_view::npos;
+    ConllCells cells = conll_cells(cut_at(start, '\n'));
+    if (cells.empty() || cells[0].starts_with('#') || cells[0] == "-DOCSTART-") continue;
+    if (may_be_cut && !is_conll_tag(cells.back())) break;
+    rows.push_back(std::move(cells));
+  }
+  return rows;
+}
+
+/// The tags stand in the last column that has nothing else. Where tokens are numbered, they stand
+/// in the first such column, and later ones hold nested mentions.
+std::optional<ConllLayout> conll_layout(std::string_view start) {
+  std::vector<ConllCells> rows = first_conll_rows(start);
+  // A token that is white space leaves its tag alone in the line.
+  std::erase_if(rows, [](const ConllCells& row) { return row.size() == 1 && row[0] == "O"; });
+  if (rows.size() < 2) return {};
+  const auto all = [&rows](const auto& holds) { return std::ranges::all_of(rows, holds); };
+  ConllLayout layout{.columns = rows[0].size()};
+  if (!all([&](const ConllCells& row) { return row.size() == layout.columns; })) return {};
+  const bool is_numbered = layout.columns > 2 && (rows[0][0] == "0" || rows[0][0] == "1") &&
+                           all([](const ConllCells& row) { return is_digit(row[0][0]); });
+  layout.token = is_numbered ? 1 : 0;
+  const auto has_space = [&](const ConllCells& row) {
+    return row[layout.token].find(' ') != std::string_view::npos;
+  };
+  if (2 * static_cast<std::size_t>(std::ranges::count_if(rows, has_space)) >= rows.size())
+    return {};
+  for (std::size_t i = layout.token + 1; i < layout.columns; ++i) {
+    const bool has_tags = all([i](const ConllCells& row) { return is_conll_tag(row[i]); });
+    if (has_tags && (layout.tag == 0 || !is_numbered)) layout.tag = i;
+  }
+  if (layout.tag == 0) return {};
+  // A short note may well have "Hepatitis B" and "Group O" as its lines.
+  const bool has_kinds = !all([&](const ConllCells& row) { return row[layout.tag].size() == 1; });
+  if (!has_kinds && rows.size() < 10 && !start.starts_with("-DOCSTART-")) return {};
+  layout.has_blocks_as_documents = layout.columns == 4 && rows[0][1] == "-X-";
+  return layout;
+}
+
+/// Gathers tokens into documents, with a space between tokens and a line for each sentence.
+class ConllDocuments {
+ public:
+  ConllDocuments(const ConllLayout& layout, NoteSource& source)
+      : layout_{layout}, source_{&source} {}
+
+  Status add_line(std::string_view line, std::size_t number);
+  /// Hands the document under way to the source.
+  Status flush();
+
+ private:
+  Status add_token(std::string_view token, std::string_view tag, std::size_t number);
+  Status add_comment(std::string_view comment);
+  Status begin_document();
+
+  ConllLayout layout_;
+  NoteSource* source_;
+  Note note_;
+  std::vector<Mention> mentions_;
+  std::string patient_;
+  bool is_patient_new_ = false;  // no token has followed its comment yet
+  bool has_documents_ = false;   // otherwise each sentence is one
+  bool is_in_mention_ = false, is_in_sentence_ = false;
+};
+
+Status ConllDocuments::flush() {
+  if (note_.text.empty()) return {};
+  Note note = std::exchange(note_, {});
+  note.patient_id = patient_;
+  is_in_mention_ = false;
+  // Every token has a tag, so a text with none but O has been annotated too.
+  Marks marks{.mentions = std::exchange(mentions_, {}), .is_done = true, .is_in_bytes = true};
+  HIPPOCRYPT_TRY(const bool is_kept, source_->annotations.convert(note, std::move(marks)));
+  return is_kept ? source_->add_note(std::move(note)) : Status{};
+}
+
+Status ConllDocuments::begin_document() {
+  HIPPOCRYPT_TRY_VOID(flush());
+  has_documents_ = !layout_.has_blocks_as_documents;
+  if (!is_patient_new_) patient_.clear();
+  return {};
+}
+
+/// Reads "newdoc id = 7" and "patient_id = 12"; other comments say nothing to us.
+Status ConllDocuments::add_comment(std::string_view comment) {
+  const std::string key{conll_trimmed(comment.substr(0, comment.find_first_of("=:")))};
+  if (key == "newdoc" || key.starts_with("newdoc ")) return begin_document();
+  if (source_->catalogue.finder().role_of(key) != FieldRole::patient) return {};
+  const std::string_view patient = conll_trimmed(comment.substr(comment.find_first_of("=:") + 1));
+  if (patient != patient_) HIPPOCRYPT_TRY_VOID(flush());
+  source_->name_fields({.patient = key});
+  patient_ = patient;
+  is_patient_new_ = true;
+  return {};
+}
+
+Status ConllDocuments::add_token(std::string_view token, std::string_view tag, std::size_t number) {
+  std::string& text = note_.text;
+  if (text.size() + token.size() >= max_note_line_bytes) {
+    return Error{
+        Errc::limit_exceeded,
+        fmt::format("the document is longer than {} bytes; begin each document with a line "
+                    "-DOCSTART-, or remove all such lines to read single sentences",
+                    max_note_line_bytes)};
+  }
+  if (text.empty()) note_.line = number;
+  if (!text.empty()) text.push_back(is_in_sentence_ ? ' ' : '\n');
+  const Stretch place{text.size(), text.size() + token.size()};
+  text.append(token);
+  is_in_sentence_ = true;
+  is_patient_new_ = false;
+  const std::string_view kind = tag.size() > 2 ? tag.substr(2) : "entity";
+  const bool begins = tag[0] == 'B' || tag[0] == 'S' || tag[0] == 'U';
+  if (tag != "O" && !begins && is_in_mention_ && mentions_.back().kind == kind) {
+    mentions_.back().pieces.front().end = place.end;
+  } else if (tag != "O") {
+    mentions_.push_back({.pieces = {place}, .kind = std::string{kind}});
+  }
+  is_in_mention_ = tag[0] == 'B' || tag[0] == 'I' || tag[0] == 'M';
+  return {};
+}
+
+Status ConllDocuments::add_line(std::string_view line, std::size_t number) {
+  const ConllCells cells = conll_cells(line);
+  if (cells.empty()) {
+    is_in_mention_ = is_in_sentence_ = false;
+    return has_documents_ ? Status{} : flush();
+  }
+  if (cells[0] == "-DOCSTART-") return begin_document();
+  const bool is_token = cells.size() == layout_.columns && is_conll_tag(cells[layout_.tag]);
+  const bool has_key = line.find_first_of("=:") != std::string_view::npos;
+  if (cells[0].starts_with('#') && (!is_token || (has_key && !is_in_sentence_))) {
+    const std::string_view comment = after_spaces(line).substr(1);
+    return has_key || conll_trimmed(comment) == "newdoc" ? add_comment(comment) : Status{};
+  }
+  if (is_token) return add_token(cells[layout_.token], cells[layout_.tag], number);
+  const bool lacks_token =
+      cells.size() + 1 == layout_.columns && is_conll_tag(cells[layout_.tag - 1]);
+  if (lacks_token) return {};
+  return Error{Errc::malformed,
+               fmt::format("a token of this CoNLL file must have {} columns, with a tag such as O, "
+                           "B-Drug or I-Drug in column {}",
+                           layout_.columns, layout_.tag + 1)};
+}
+
+}  // namespace
+
+bool begins_conll(std::string_view start) { return conll_layout(start).has_value(); }
+
+Status read_conll_notes(TextFile& file, NoteSource& source) {
+  const auto layout = conll_layout(file.start());
+  if (!layout) return source.at(1, {Errc::malformed, "no column holds tags such as O and B-Drug"});
+  source.name_fields({.text = fmt::format("column {}", layout->token + 1),
+                      .label = fmt::format("column {}", layout->tag + 1)});
+  ConllDocuments documents{*layout, source};
+  LineReader lines{file};
+  for (bool is_line = true; is_line;) {
+    const auto next = lines.next();
+    if (!next) return source.at(lines.number(), next.error());
+    is_line = *next;
+    const Status status =
+        is_line ? documents.add_line(lines.line(), lines.number()) : documents.flush();
+    if (!status) return source.at(lines.number(), status.error());
+  }
+  source.report.lines += lines.number();
+  source.add(lines.repairs());
+  return {};
+}
+
+}  // namespace hippocrypt::notes

@@ -1,0 +1,316 @@
+#include "notes/reading/annotations/converter.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <memory>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/text.hpp"
+#include "base/utf8.hpp"
+#include "notes/facts.hpp"
+#include "notes/note_line.hpp"
+#include "notes/note_spans.hpp"
+#include "notes/reading/annotations/offsets.hpp"
+#include "notes/reading/option_help.hpp"
+
+namespace hippocrypt::notes {
+namespace {
+
+constexpr Finding records_with_spans{.key = "texts_with_spans",
+                                     .words = "texts whose marked spans became facts",
+                                     .changes_reading = true};
+constexpr Finding unannotated_texts{
+    .key = "without_annotations",
+    .words =
+        "left out, as they have no annotations (if they have no facts, keep them with "
+        "--empty-annotations keep, or empty_annotations = \"keep\" in a configuration)",
+    .is_loss = true,
+    .changes_reading = true};
+constexpr Finding misfitting_texts{.key = "misfitting_annotations",
+                                   .words = "left out, as none of their annotations fits the text",
+                                   .is_loss = true,
+                                   .changes_reading = true};
+constexpr Finding texts_without_facts{"without_facts", "annotated texts that have no facts"};
+constexpr Finding qualified_mentions{
+    .key = "qualified_mentions",
+    .words = "mentions whose kind has a prefix from an event, a value or several attributes",
+    .changes_reading = true};
+constexpr Finding unchosen_mentions{"unchosen_mentions", "mentions that were not chosen"};
+constexpr Finding labelled_notes{"labelled", "notes with labels"};
+constexpr Finding stale_spans{
+    .key = "stale_spans",
+    .words = "notes whose spans were dropped, as they no longer agree with the text and its facts",
+    .is_loss = true};
+
+constexpr std::size_t most_kinds = 1000;
+
+/// Returns the entries of a list in a sentence, the first few dozen of them.
+template <class Entries, class Print>
+std::string list_entries(const Entries& entries, const Print& print) {
+  constexpr std::size_t most = 60;
+  std::vector<std::string> listed;
+  for (const auto& entry : entries) {
+    if (listed.size() < most) listed.push_back(print(entry));
+  }
+  if (entries.size() > most) listed.push_back(fmt::format("{} more", entries.size() - most));
+  return listed.empty() ? "none" : fmt::format("{}", fmt::join(listed, ", "));
+}
+
+std::string shown_entry(const std::string& entry) { return shown(entry, 80); }
+
+void remember_attribute(std::set<std::string>& known, const std::string& attribute) {
+  if (known.size() < most_kinds) known.insert(shown_entry(attribute));
+}
+
+/// Makes every line break '\n' and removes those at the end; the mentions move with their bytes.
+void clean_document(std::string& text, std::vector<Mention>& mentions) {
+  std::vector<std::size_t> removed;
+  std::size_t kept = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '\r' && i + 1 < text.size() && text[i + 1] == '\n') {
+      removed.push_back(i);
+    } else {
+      text[kept++] = text[i];
+    }
+  }
+  text.resize(kept);
+  text.erase(text.find_last_not_of("\r\n") + 1);
+  const auto moved = [&](std::size_t at) {
+    const auto before = std::ranges::lower_bound(removed, at) - removed.begin();
+    return std::min(at - static_cast<std::size_t>(before), text.size());
+  };
+  for (Mention& mention : mentions) {
+    for (Stretch& piece : mention.pieces) piece = {moved(piece.begin), moved(piece.end)};
+  }
+}
+
+/// Returns the span from the first piece to the last, without white space at its ends.
+Span span_of(std::string_view text, const Mention& mention, std::string kind) {
+  Span span{.begin = text.size(), .kind = std::move(kind), .value = mention.value};
+  for (const Stretch& piece : mention.pieces) {
+    span.begin = std::min(span.begin, piece.begin);
+    span.end = std::max(span.end, piece.end);
+  }
+  while (span.begin < span.end && is_space(text[span.begin])) ++span.begin;
+  while (span.begin < span.end && is_space(text[span.end - 1])) --span.end;
+  if (span.value == text.substr(span.begin, span.end - span.begin)) span.value.clear();
+  return span;
+}
+
+/// Sorts the spans by their place, each once.
+void set_annotations(Note& note, Annotations annotations) {
+  std::vector<Span>& spans = annotations.spans;
+  std::ranges::sort(spans, {}, [](const Span& span) {
+    return std::tie(span.begin, span.end, span.kind, span.value);
+  });
+  spans.erase(std::unique(spans.begin(), spans.end()), spans.end());
+  spans.shrink_to_fit();
+  note.annotations = annotations == Annotations{}
+                         ? nullptr
+                         : std::make_shared<const Annotations>(std::move(annotations));
+}
+
+void ask_for_facts(Note& note, const std::vector<Fact>& facts) {
+  note.prompt = std::exchange(note.text, print_facts(facts));
+  note.prompt.append(facts_question).shrink_to_fit();
+}
+
+}  // namespace
+
+AnnotationConverter::AnnotationConverter(const ReadOptions& options, NoteFileReport& report)
+    : report_{&report}, keeps_all_empty_{options.empty_annotations == "keep"} {
+  if (!keeps_all_empty_ && !options.empty_annotations.empty() &&
+      options.empty_annotations != "skip") {
+    options_ = Error{Errc::invalid_config,
+                     fmt::format("empty_annotations (--empty-annotations) is '{}'; it must be "
+                                 "'skip' or 'keep'",
+                                 shown(options.empty_annotations))};
+  }
+  for (const std::string& kind : options.kinds) {
+    if (options_) options_ = choice_.add(kind);
+  }
+  for (const std::string& mapping : options.attributes) {
+    if (options_) options_ = meanings_.add(mapping);
+  }
+}
+
+Result<std::optional<std::string>> AnnotationConverter::choose(std::string_view prefixes,
+                                                               std::string_view kind) {
+  if (kind.size() <= max_name_bytes) found_kinds_.emplace(kind);
+  if (kind.size() > max_name_bytes || found_kinds_.size() > most_kinds) {
+    return Error{Errc::limit_exceeded,
+                 fmt::format("annotations may have {} kinds, of at most {} bytes each; are these "
+                             "labels codes or texts rather than kinds?",
+                             most_kinds, max_name_bytes)};
+  }
+  return choice_.choose(prefixes, kind);
+}
+
+Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mention& mention) {
+  AttributeMeaning all;
+  std::vector<std::string> unknown;
+  for (const MentionAttribute& attribute : mention.attributes) {
+    const auto meaning = meanings_.of(attribute);
+    if (!meaning) {
+      unknown.push_back(attribute.name + (attribute.value.empty() ? "" : ":") + attribute.value);
+      continue;
+    }
+    if (meaning->is_neutral) remember_attribute(neutral_attributes_, attribute.name);
+    all.prefixes |= meaning->prefixes;
+    all.drops |= meaning->drops;
+  }
+  const std::string prefixes = print_prefixes(all.prefixes);
+  HIPPOCRYPT_TRY(std::optional<std::string> kind, choose(prefixes, lower(mention.kind)));
+  if (!kind || all.drops) {
+    report_->count(unchosen_mentions);
+    return std::optional<std::string>{};
+  }
+  for (const std::string& attribute : unknown) remember_attribute(unknown_attributes_, attribute);
+  if (prefixes != released_prefix(mention.attributes)) report_->count(qualified_mentions);
+  return kind;
+}
+
+bool AnnotationConverter::keeps_empty(bool is_done) {
+  const bool keeps = is_done || keeps_all_empty_;
+  report_->count(keeps ? texts_without_facts : unannotated_texts);
+  return keeps;
+}
+
+Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
+  HIPPOCRYPT_TRY_VOID(options_);
+  if (is_blank(note.text)) {
+    ++report_->without_text;
+    return false;
+  }
+  std::vector<Mention>& mentions = marks.mentions;
+  const bool has_mentions = !mentions.empty();
+  if (has_mentions && !marks.is_in_bytes) {
+    HIPPOCRYPT_TRY_VOID(locate_mentions(note.text, mentions, *report_));
+  }
+  if (has_mentions && mentions.empty()) {
+    report_->count(misfitting_texts);
+    return false;
+  }
+  clean_document(note.text, mentions);
+  std::ranges::stable_sort(mentions, {}, [](const Mention& m) { return m.pieces.front().begin; });
+  Annotations annotations{.labels = std::move(marks.labels)};
+  std::vector<Fact> facts;
+  for (const Mention& mention : mentions) {
+    HIPPOCRYPT_TRY(std::optional<std::string> kind, kind_of(mention));
+    if (!kind) continue;
+    Span span = span_of(note.text, mention, std::move(*kind));
+    if (span.begin == span.end) continue;
+    facts.push_back({span.kind, std::string{value_of_span(span, note.text)}});
+    annotations.spans.push_back(std::move(span));
+  }
+  if (facts.empty() && !keeps_empty(has_mentions || marks.is_done)) return false;
+  ask_for_facts(note, facts);
+  set_annotations(note, std::move(annotations));
+  if (facts.empty()) return true;
+  for (const Span& span : note.annotations->spans) ++kept_kinds_[span.kind];
+  return true;
+}
+
+Status AnnotationConverter::restore(Note& note, Marks marks) {
+  Annotations annotations{.labels = std::move(marks.labels)};
+  if (!marks.mentions.empty()) {
+    if (locate_characters(note.prompt, marks.mentions)) {
+      for (Mention& mention : marks.mentions) {
+        annotations.spans.push_back(span_of(note.prompt, mention, std::move(mention.kind)));
+      }
+    }
+    set_annotations(note, annotations);
+    if (!has_valid_spans(note)) {
+      annotations.spans.clear();
+      report_->count(stale_spans);
+    }
+  }
+  const auto rename = [this](std::string& kind) -> Status {
+    const std::string_view whole = kind;
+    const std::size_t size = size_of_prefixes(whole);
+    HIPPOCRYPT_TRY(const auto chosen, choose(whole.substr(0, size), whole.substr(size)));
+    kind = chosen.value_or("");
+    return {};
+  };
+  auto facts =
+      choice_.keeps_all() ? Result<std::vector<Fact>>{std::vector<Fact>{}} : parse_facts(note.text);
+  if (facts && !facts->empty()) {
+    for (Fact& fact : *facts) HIPPOCRYPT_TRY_VOID(rename(fact.kind));
+    for (Span& span : annotations.spans) HIPPOCRYPT_TRY_VOID(rename(span.kind));
+    const auto is_unchosen = [](const auto& entry) { return entry.kind.empty(); };
+    report_->count(unchosen_mentions, std::erase_if(*facts, is_unchosen));
+    std::erase_if(annotations.spans, is_unchosen);
+    note.text = print_facts(*facts);
+  }
+  for (const Span& span : annotations.spans) {
+    if (kept_kinds_.size() < most_kinds) ++kept_kinds_[span.kind];
+  }
+  set_annotations(note, std::move(annotations));
+  return {};
+}
+
+Result<bool> AnnotationConverter::apply(Note& note, Marks marks) {
+  HIPPOCRYPT_TRY_VOID(options_);
+  if (!marks.labels.empty()) report_->count(labelled_notes);
+  if (note.prompt.ends_with(facts_question)) {
+    HIPPOCRYPT_TRY_VOID(restore(note, std::move(marks)));
+    return true;
+  }
+  const bool is_plain = note.prompt.empty() && note.turns.empty();
+  if (is_plain && !marks.mentions.empty()) {
+    records_have_spans_ = true;
+    report_->count(records_with_spans);
+    return convert(note, std::move(marks));
+  }
+  // Until `settle`, annotations without content say that an annotator has finished the text.
+  if (!marks.labels.empty() || (is_plain && marks.is_done)) {
+    note.annotations =
+        std::make_shared<const Annotations>(Annotations{.labels = std::move(marks.labels)});
+  }
+  return true;
+}
+
+bool AnnotationConverter::settle(Note& note) {
+  if (!note.prompt.empty() || !note.turns.empty()) return true;
+  const bool is_done = note.annotations != nullptr;
+  if (is_done && note.annotations->labels.empty()) note.annotations.reset();
+  if (!records_have_spans_) return true;
+  if (!keeps_empty(is_done)) return false;
+  std::vector<Mention> none;
+  clean_document(note.text, none);
+  ask_for_facts(note, {});
+  return true;
+}
+
+Status AnnotationConverter::finish() {
+  HIPPOCRYPT_TRY_VOID(options_);
+  if (!unknown_attributes_.empty()) {
+    return Error{Errc::invalid_config,
+                 fmt::format("these attributes of annotations are not understood, and may say that "
+                             "a fact does not hold: {}; for each, {}",
+                             list_entries(unknown_attributes_, shown_entry),
+                             AttributeMeanings::how_to_map(*unknown_attributes_.begin()))};
+  }
+  if (const auto missing = choice_.missing(); !missing.empty()) {
+    return Error{
+        Errc::invalid_config,
+        fmt::format("no annotation has the kind {}; the kinds are {}",
+                    list_entries(missing, shown_entry), list_entries(found_kinds_, shown_entry))};
+  }
+  if (!kept_kinds_.empty()) {
+    report_->remarks.push_back("mentions by kind: " + list_entries(kept_kinds_, [](const auto& e) {
+                                 return fmt::format("{} {}", shown_entry(e.first), e.second);
+                               }));
+  }
+  if (!neutral_attributes_.empty()) {
+    report_->remarks.push_back("attributes that do not change a fact: " +
+                               list_entries(neutral_attributes_, shown_entry));
+  }
+  return {};
+}
+
+}  // namespace hippocrypt::notes

@@ -1,0 +1,61 @@
+#pragma once
+// Turns the marked spans of every annotation format into notes: the document and the question for
+// its facts become the prompt, and the facts the completion.
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "hippocrypt/result.hpp"
+#include "notes/note.hpp"
+#include "notes/note_report.hpp"
+#include "notes/read_options.hpp"
+#include "notes/reading/annotations/attribute_meanings.hpp"
+#include "notes/reading/annotations/kind_choice.hpp"
+#include "notes/reading/annotations/marks.hpp"
+
+namespace hippocrypt::notes {
+
+inline constexpr Finding unused_relations{"relations", "relations between mentions, not used"};
+
+/// One converter serves all documents of a NoteSource.
+class AnnotationConverter {
+ public:
+  AnnotationConverter(const ReadOptions& options, NoteFileReport& report);
+
+  /// Converts a note whose text is the document. Returns false if the note is left out, which is
+  /// counted. Errors: malformed (offsets outside the text), limit_exceeded, invalid_config.
+  Result<bool> convert(Note& note, Marks marks);
+  /// Gives the note of a record its marks. A text with mentions is converted, a prompt for facts
+  /// gets back the spans that still agree with it, and others get their labels. Returns and fails
+  /// as `convert` does.
+  Result<bool> apply(Note& note, Marks marks);
+  /// Completes a note once all are read: where other records have spans, a plain text is a document
+  /// without annotations. Returns false if the note is left out, which is counted.
+  bool settle(Note& note);
+  /// Writes the summary; the last call. Errors: invalid_config (a wrong option, attributes that are
+  /// not understood, a chosen kind that no mention has).
+  Status finish();
+
+  const AttributeMeanings& meanings() const { return meanings_; }
+
+ private:
+  /// Returns the kind of the mention's fact, or nothing if it is not kept. Errors: limit_exceeded.
+  Result<std::optional<std::string>> kind_of(const Mention& mention);
+  Result<std::optional<std::string>> choose(std::string_view prefixes, std::string_view kind);
+  Status restore(Note& note, Marks marks);
+  bool keeps_empty(bool is_done);
+
+  NoteFileReport* report_;
+  AttributeMeanings meanings_;
+  KindChoice choice_;
+  Status options_;  // the first error in them
+  bool keeps_all_empty_ = false;
+  bool records_have_spans_ = false;
+  std::set<std::string> found_kinds_, unknown_attributes_, neutral_attributes_;
+  std::map<std::string, std::size_t> kept_kinds_;  // with their numbers of mentions
+};
+
+}  // namespace hippocrypt::notes

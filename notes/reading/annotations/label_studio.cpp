@@ -1,0 +1,169 @@
+#include "notes/reading/annotations/label_studio.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/utf8.hpp"
+#include "notes/note_line.hpp"
+#include "notes/reading/annotations/converter.hpp"
+#include "notes/reading/option_help.hpp"
+
+namespace hippocrypt::notes {
+namespace {
+
+using TaskJson = nlohmann::json;
+
+/// Returns null where there is no such member.
+const TaskJson& task_member(const TaskJson& object, const char* key) {
+  static const TaskJson none;
+  const auto found = object.find(key);
+  return found == object.end() ? none : *found;
+}
+
+std::string task_word(const TaskJson& value) {
+  if (value.is_string()) return value.get<std::string>();
+  return value.is_number() ? value.dump() : "";
+}
+
+/// Returns what was chosen in a result; a path through a taxonomy is joined by '/'.
+Result<std::vector<std::string>> chosen_in(const TaskJson& value) {
+  std::vector<std::string> words;
+  for (const char* key : {"labels", "choices", "taxonomy", "rating", "number"}) {
+    for (const TaskJson& entry : task_member(value, key)) {
+      std::string word;
+      for (const TaskJson& step : entry)
+        word.append(word.empty() ? "" : "/").append(task_word(step));
+      if (word.size() > max_name_bytes || words.size() == max_mention_parts) {
+        return Error{Errc::malformed,
+                     fmt::format("a result may have {} labels or choices, of at most {} bytes each",
+                                 max_mention_parts, max_name_bytes)};
+      }
+      if (!word.empty()) words.push_back(std::move(word));
+    }
+  }
+  return words;
+}
+
+struct TaskRegion {
+  Mention mention;
+  std::vector<std::string> kinds;
+};
+
+/// The results of one region share its id, and its offsets.
+using TaskRegions = std::map<std::tuple<std::size_t, std::size_t, std::string>, TaskRegion>;
+
+Status add_to_region(const TaskJson& result, std::vector<std::string> words, TaskRegions& regions) {
+  const TaskJson& value = task_member(result, "value");
+  const TaskJson &start = task_member(value, "start"), &end = task_member(value, "end");
+  if (!start.is_number_unsigned() || !end.is_number_unsigned()) {
+    return Error{Errc::unsupported,
+                 "a region is not marked by offsets into plain text; annotate with Label Studio's "
+                 "<Text> and <Labels>, or read the texts without annotations with " +
+                     how_to_set("label", "none")};
+  }
+  const Stretch place{start.get<std::size_t>(), end.get<std::size_t>()};
+  TaskRegion& region = regions[{place.begin, place.end, task_word(task_member(result, "id"))}];
+  region.mention.pieces = {place};
+  if (value.contains("labels")) region.mention.quote = task_word(task_member(value, "text"));
+  const std::string name = shown(task_word(task_member(result, "from_name")), max_name_bytes);
+  for (std::string& word : words) {
+    if (value.contains("labels")) {
+      region.kinds.push_back(std::move(word));
+    } else {
+      region.mention.attributes.push_back({name, std::move(word)});
+    }
+  }
+  if (std::max(region.kinds.size(), region.mention.attributes.size()) <= max_mention_parts) {
+    return {};
+  }
+  return Error{Errc::malformed,
+               fmt::format("a region has more than {} labels or choices", max_mention_parts)};
+}
+
+Status read_task_results(const TaskJson& results, std::string_view control, bool& is_control_found,
+                         Marks& marks, NoteFileReport& report) {
+  TaskRegions regions;
+  for (const TaskJson& result : results) {
+    if (task_member(result, "type") == "relation") report.count(unused_relations);
+    const TaskJson& value = task_member(result, "value");
+    const bool is_region = value.contains("start");
+    const bool is_attribute =
+        is_region && (value.contains("choices") || value.contains("taxonomy"));
+    const bool is_named = task_word(task_member(result, "from_name")) == control;
+    is_control_found |= is_named;
+    if (!control.empty() && !is_named && !is_attribute) continue;
+    HIPPOCRYPT_TRY(std::vector<std::string> words, chosen_in(value));
+    if (is_region) {
+      HIPPOCRYPT_TRY_VOID(add_to_region(result, std::move(words), regions));
+    } else {
+      marks.labels.insert(marks.labels.end(), words.begin(), words.end());
+    }
+  }
+  for (auto& [place, region] : regions) {
+    // A region that has only a choice, as with <Choices> that stand in for labels, is no fact.
+    for (std::string& kind : region.kinds) {
+      region.mention.kind = std::move(kind);
+      HIPPOCRYPT_TRY_VOID(marks.add(region.mention));
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<bool> read_task_annotations(std::string_view list, std::string_view control,
+                                   bool& is_control_found, Marks& marks, NoteFileReport& report) {
+  const TaskJson annotations = TaskJson::parse(list, nullptr, false);
+  if (annotations.empty()) return true;
+  std::vector<const TaskJson*> finished;
+  for (const TaskJson& annotation : annotations) {
+    if (task_member(annotation, "was_cancelled") == true) continue;
+    if (task_member(annotation, "skipped") == true) continue;
+    if (!task_member(annotation, "result").is_array()) {
+      return Error{
+          Errc::malformed,
+          "an annotation has no list 'result'; export the tasks from Label Studio as JSON, "
+          "or read the texts without annotations with " +
+              how_to_set("label", "none")};
+    }
+    finished.push_back(&annotation);
+  }
+  if (finished.empty()) return false;
+  const auto truth = std::ranges::find_if(finished, [](const TaskJson* annotation) {
+    return task_member(*annotation, "ground_truth") == true;
+  });
+  const TaskJson& used = truth == finished.end() ? *finished.front() : **truth;
+  report.count(further_annotators, finished.size() - 1);
+  marks.is_done = true;
+  HIPPOCRYPT_TRY_VOID(
+      read_task_results(task_member(used, "result"), control, is_control_found, marks, report));
+  return true;
+}
+
+Status refuse_choices_without_region(const JsonField& field, const AttributeMeanings& meanings) {
+  std::vector<JsonField> choices{field};
+  if (field.type == JsonType::array) {
+    HIPPOCRYPT_TRY(choices, split_json(field.value));
+  }
+  const bool is_known = meanings.is_attribute(field.name);
+  const auto may_qualify = [&](const JsonField& choice) {
+    if (choice.type == JsonType::null || choice.value.empty()) return false;
+    const auto meaning = meanings.of({field.name, choice.value});
+    return meaning ? meaning->prefixes != 0 || meaning->drops : is_known;
+  };
+  if (field.name.size() > max_name_bytes || std::ranges::none_of(choices, may_qualify)) return {};
+  return Error{
+      Errc::unsupported,
+      fmt::format("the field '{}' may say that a fact does not hold, but Label Studio's "
+                  "JSON-MIN does not say which; export the tasks as JSON, or, if the field "
+                  "is about the whole text, pass over it with {}",
+                  shown(field.name), how_to_set("attributes", shown(field.name) + "=ignore"))};
+}
+
+}  // namespace hippocrypt::notes

@@ -1,0 +1,45 @@
+#pragma once
+// What an annotation tool has recorded about one document, before it is checked against the text.
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "hippocrypt/result.hpp"
+
+namespace hippocrypt::notes {
+
+/// The most pieces, attributes or events of one mention, and the most labels of one field.
+inline constexpr std::size_t max_mention_parts = 64;
+
+/// Offsets [begin, end) into a document.
+struct Stretch {
+  std::size_t begin = 0, end = 0;
+};
+
+struct MentionAttribute {
+  std::string name = {};
+  std::string value = {};    ///< empty for a binary attribute
+  bool is_of_event = false;  ///< the mention has it as the trigger of an event
+};
+
+struct Mention {
+  std::vector<Stretch> pieces = {};  ///< at least one, in whatever units the tool counts
+  std::string kind = {};
+  std::string quote = {};  ///< the marked text, if the tool repeats it; it checks the offsets
+  std::string value = {};  ///< of the fact; empty: the marked text
+  std::vector<MentionAttribute> attributes = {};
+};
+
+struct Marks {
+  std::vector<Mention> mentions = {};
+  std::vector<std::string> labels = {};  ///< of the whole document
+  bool is_done = false;      ///< an annotator has finished it, so that no mention means no fact
+  bool is_in_bytes = false;  ///< the reader has computed the offsets itself
+  std::size_t bytes = 0;     ///< that the mentions take
+
+  /// Adds a copy, since one region may give many mentions. Errors: limit_exceeded (over 64 MiB).
+  Status add(const Mention& mention);
+};
+
+}  // namespace hippocrypt::notes

@@ -1,0 +1,233 @@
+#include "notes/reading/annotations/offsets.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <limits>
+#include <optional>
+
+#include "base/text.hpp"
+#include "base/utf8.hpp"
+#include "notes/limits.hpp"
+#include "notes/reading/option_help.hpp"
+
+namespace hippocrypt::notes {
+namespace {
+
+constexpr Finding recounted_offsets{
+    "recounted_offsets",
+    "texts whose offsets count line breaks or characters in another way, and were converted"};
+constexpr Finding moved_mentions{
+    "moved_mentions",
+    "mentions whose offsets do not fit, moved to the nearest place of their text"};
+constexpr Finding lost_mentions{
+    .key = "lost_mentions",
+    .words =
+        "mentions left out, as their text is not at or near their offsets (was the document "
+        "edited after it was annotated?)",
+    .is_loss = true,
+    .changes_reading = true};
+
+enum class OffsetUnit : std::uint8_t { characters, utf16, bytes };
+
+struct Counting {
+  OffsetUnit unit = OffsetUnit::characters;
+  std::size_t line_break = 0;  // what LF and CRLF count; 0: as many as they have characters
+  bool has_mark = false;       // a byte order mark stood before the text
+};
+
+/// Knows the byte at which each offset of one way of counting lies.
+class OffsetMap {
+ public:
+  OffsetMap(std::string_view text, const Counting& counting) {
+    bytes_.reserve(text.size() + 1);
+    if (counting.has_mark) bytes_.assign(counting.unit == OffsetUnit::bytes ? 3 : 1, inside);
+    for (std::size_t at = 0; at < text.size();) {
+      std::size_t size = std::max<std::size_t>(utf8_sequence_size(text.substr(at)), 1);
+      std::size_t units = counting.unit == OffsetUnit::bytes ? size : 1;
+      if (counting.unit == OffsetUnit::utf16 && size == 4) units = 2;
+      if (counting.line_break > 0 && (text[at] == '\n' || text.substr(at, 2) == "\r\n")) {
+        size = text[at] == '\n' ? 1 : 2;
+        units = counting.line_break;
+      }
+      bytes_.push_back(static_cast<std::uint32_t>(at));
+      if (units > 1) bytes_.insert(bytes_.end(), units - 1, inside);
+      at += size;
+    }
+    bytes_.push_back(static_cast<std::uint32_t>(text.size()));
+  }
+
+  /// Returns no piece unless all lie between characters of the text.
+  std::vector<Stretch> bytes_of(const Mention& mention) const {
+    std::vector<Stretch> pieces;
+    for (const auto& [begin, end] : mention.pieces) {
+      if (begin > end || end >= bytes_.size()) return {};
+      if (bytes_[begin] == inside || bytes_[end] == inside) return {};
+      pieces.push_back({bytes_[begin], bytes_[end]});
+    }
+    return pieces;
+  }
+  std::size_t byte_near(std::size_t offset) const {
+    offset = std::min(offset, bytes_.size() - 1);
+    while (bytes_[offset] == inside) ++offset;
+    return bytes_[offset];
+  }
+
+ private:
+  static constexpr std::uint32_t inside = std::numeric_limits<std::uint32_t>::max();
+  std::vector<std::uint32_t> bytes_;
+};
+
+/// White space does not count: brat writes a space for a line break, and Label Studio "\n".
+bool marks_quote(std::string_view text, const std::vector<Stretch>& pieces,
+                 std::string_view quote) {
+  for (const auto& [begin, end] : pieces) {
+    for (const char c : text.substr(begin, end - begin)) {
+      quote = after_spaces(quote);
+      if (c == '\n' && quote.starts_with("\\n")) quote.remove_prefix(2);
+      if (is_space(c)) continue;
+      if (!quote.starts_with(c)) return false;
+      quote.remove_prefix(1);
+    }
+  }
+  return after_spaces(quote).empty();
+}
+
+bool marks_whole_words(std::string_view text, const Stretch& piece) {
+  const auto is_inside_word = [text](std::size_t at) {
+    return at > 0 && at < text.size() && is_alnum(text[at - 1]) && is_alnum(text[at]);
+  };
+  return piece.begin < piece.end && !is_space(text[piece.begin]) &&
+         !is_space(text[piece.end - 1]) && !is_inside_word(piece.begin) &&
+         !is_inside_word(piece.end);
+}
+
+std::size_t count_fitting(std::string_view text, const std::vector<Mention>& mentions,
+                          const OffsetMap& map) {
+  return static_cast<std::size_t>(std::ranges::count_if(mentions, [&](const Mention& mention) {
+    const std::vector<Stretch> pieces = map.bytes_of(mention);
+    if (pieces.empty()) return false;
+    return mention.quote.empty() ? marks_whole_words(text, pieces.front())
+                                 : marks_quote(text, pieces, mention.quote);
+  }));
+}
+
+/// Returns the ways of counting that differ from characters in this text.
+std::vector<Counting> other_countings(std::string_view text, bool has_quotes) {
+  const bool is_ascii =
+      std::ranges::all_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x80; });
+  const bool has_lines = text.find('\n') != std::string_view::npos;
+  std::vector<Counting> countings;
+  for (const bool has_mark : {false, true}) {
+    for (const OffsetUnit unit : {OffsetUnit::characters, OffsetUnit::utf16, OffsetUnit::bytes}) {
+      // Only a quote is evidence enough for the rare ways.
+      if (!has_quotes && (has_mark || unit == OffsetUnit::bytes)) continue;
+      if (is_ascii && unit == OffsetUnit::utf16) continue;
+      for (std::size_t line_break = 0; line_break <= (has_lines ? 2U : 0U); ++line_break) {
+        countings.push_back({unit, line_break, has_mark});
+      }
+    }
+  }
+  countings.erase(countings.begin());
+  return countings;
+}
+
+/// Another way of counting is taken only if most quotes fit it, since one may fit by chance.
+/// Without quotes, it must make whole words of all mentions.
+OffsetMap best_offset_map(std::string_view text, const std::vector<Mention>& mentions,
+                          NoteFileReport& report) {
+  OffsetMap best{text, {}};
+  std::size_t most = count_fitting(text, mentions, best);
+  if (most == mentions.size()) return best;
+  const bool has_quotes =
+      std::ranges::any_of(mentions, [](const Mention& mention) { return !mention.quote.empty(); });
+  most = has_quotes ? std::max(most, mentions.size() / 2) : mentions.size() - 1;
+  const std::size_t to_beat = most;
+  for (const Counting& counting : other_countings(text, has_quotes)) {
+    OffsetMap map{text, counting};
+    const std::size_t fitting = count_fitting(text, mentions, map);
+    if (fitting <= most) continue;
+    most = fitting;
+    best = std::move(map);
+    if (most == mentions.size()) break;
+  }
+  if (most > to_beat) report.count(recounted_offsets);
+  return best;
+}
+
+/// Returns the place of the quote that is nearest to `near`; whole words go first.
+std::optional<Stretch> find_quote(std::string_view text, std::string_view quote, std::size_t near) {
+  constexpr std::size_t reach = 4096, longest = 1024;
+  if (quote.size() > longest) return {};
+  text = text.substr(0, near + reach + quote.size());
+  std::optional<Stretch> best;
+  std::size_t least = std::numeric_limits<std::size_t>::max();
+  for (std::size_t at = text.find(quote, near - std::min(near, reach));
+       at != std::string_view::npos; at = text.find(quote, at + 1)) {
+    const Stretch place{at, at + quote.size()};
+    const std::size_t distance =
+        std::max(at, near) - std::min(at, near) + (marks_whole_words(text, place) ? 0 : 2 * reach);
+    if (distance >= least) continue;
+    least = distance;
+    best = place;
+  }
+  return best;
+}
+
+/// Each mention's text is compared and copied, so their sum must stay in proportion.
+bool covers_too_much(std::string_view text, const std::vector<Mention>& mentions) {
+  std::size_t covered = 0;
+  for (const Mention& mention : mentions) {
+    for (const auto& [begin, end] : mention.pieces) covered += std::min(end - begin, text.size());
+  }
+  return covered > std::min(32 * text.size() + 4096, 4 * max_note_line_bytes);
+}
+
+}  // namespace
+
+Status locate_mentions(std::string_view text, std::vector<Mention>& mentions,
+                       NoteFileReport& report) {
+  if (covers_too_much(text, mentions)) {
+    return Error{Errc::limit_exceeded,
+                 "the annotations cover the text more than 32 times or 16 MiB of it; check their "
+                 "offsets"};
+  }
+  const OffsetMap map = best_offset_map(text, mentions, report);
+  std::size_t searches_left = 1000;
+  for (Mention& mention : mentions) {
+    const Stretch given = mention.pieces.front();
+    mention.pieces = map.bytes_of(mention);
+    if (mention.quote.empty() && mention.pieces.empty()) {
+      return Error{Errc::malformed,
+                   fmt::format("a span from {} to {} does not lie in the text; export the texts as "
+                               "they were annotated, or read them without annotations with {}",
+                               given.begin, given.end, how_to_set("label", "none"))};
+    }
+    if (mention.quote.empty()) continue;
+    if (!mention.pieces.empty() && marks_quote(text, mention.pieces, mention.quote)) continue;
+    mention.pieces.clear();
+    if (searches_left == 0) continue;
+    --searches_left;
+    if (const auto place = find_quote(text, mention.quote, map.byte_near(given.begin))) {
+      mention.pieces = {*place};
+      report.count(moved_mentions);
+    }
+  }
+  report.count(lost_mentions, std::erase_if(mentions, [](const Mention& mention) {
+                 return mention.pieces.empty();
+               }));
+  return {};
+}
+
+bool locate_characters(std::string_view text, std::vector<Mention>& mentions) {
+  if (covers_too_much(text, mentions)) return false;
+  const OffsetMap map{text, {}};
+  for (Mention& mention : mentions) {
+    mention.pieces = map.bytes_of(mention);
+    if (mention.pieces.empty()) return false;
+  }
+  return true;
+}
+
+}  // namespace hippocrypt::notes

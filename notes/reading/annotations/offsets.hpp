@@ -1,0 +1,25 @@
+#pragma once
+// Where in a document the offsets of an annotation tool point. Tools count characters, UTF-16 units
+// or bytes, a line break as one or two, and with or without a byte order mark.
+
+#include <string_view>
+#include <vector>
+
+#include "hippocrypt/result.hpp"
+#include "notes/note_report.hpp"
+#include "notes/reading/annotations/marks.hpp"
+
+namespace hippocrypt::notes {
+
+/// Turns the pieces of all mentions into bytes of `text`, by the way of counting that fits this
+/// document best. A mention whose quote stands elsewhere nearby is moved there, and one whose quote
+/// does not is removed; `report` counts both. Errors: malformed (a mention without a quote lies
+/// outside the text), limit_exceeded (the mentions cover the text dozens of times).
+Status locate_mentions(std::string_view text, std::vector<Mention>& mentions,
+                       NoteFileReport& report);
+
+/// Turns offsets in characters into bytes of `text`. Returns false if they lie outside it, or cover
+/// it dozens of times.
+bool locate_characters(std::string_view text, std::vector<Mention>& mentions);
+
+}  // namespace hippocrypt::notes

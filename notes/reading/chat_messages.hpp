@@ -1,0 +1,29 @@
+#pragma once
+// The messages of a conversation in JSON, as OpenAI's API, ShareGPT and LLaMA-Factory write them.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hippocrypt/result.hpp"
+#include "notes/note.hpp"
+
+namespace hippocrypt::notes {
+
+/// Returns whether `json` is a list whose first entry has a speaker and a text.
+bool begins_with_message(std::string_view json);
+
+/// Reads a list of messages. A text that is a list of parts is joined, and one that is other JSON
+/// stays compact JSON. Errors: malformed.
+Result<std::vector<Turn>> read_messages(std::string_view list);
+
+/// Returns the text of a list of parts such as {"type": "text", "text": "..."}, a line for each,
+/// and nothing for other JSON. Errors: malformed (a part is an image or the like).
+Result<std::optional<std::string>> read_text_parts(std::string_view json);
+
+/// Reads a list of messages, of pairs of a question and its answer, or of both in turn. Errors:
+/// malformed.
+Result<std::vector<Turn>> read_history(std::string_view list);
+
+}  // namespace hippocrypt::notes

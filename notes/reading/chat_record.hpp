@@ -1,0 +1,21 @@
+#pragma once
+// What the fields of a record say: a text, a prompt with its completion, or a conversation.
+
+#include "hippocrypt/result.hpp"
+#include "notes/note.hpp"
+#include "notes/reading/fields.hpp"
+
+namespace hippocrypt::notes {
+
+class NoteSource;
+struct Record;
+
+/// Sets the text, the prompt, the turns and the annotations of `note`, from the fields that
+/// `choice` names for a text's parts and for `system`, `history` and `label`. Their values are
+/// moved out of `record`. A record without anything to learn gives a blank text, or turns without
+/// an answer. Returns false for a record that it has left out and counted for another reason.
+/// Errors: malformed (a history or spans that cannot be read).
+Result<bool> compose_chat(const FieldChoice& choice, Record& record, Note& note,
+                          NoteSource& source);
+
+}  // namespace hippocrypt::notes
