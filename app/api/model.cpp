@@ -29,6 +29,14 @@ struct Model::State {
     if (!said) is_stopped = true;
   }
 
+  /// Errors: unavailable (the callback threw).
+  Status warn_if_closed_early(const Generation& generation) {
+    if (!app::was_closed_early(generation)) return {};
+    say(std::string{app::closed_early_warning});
+    const std::lock_guard lock{mutex};
+    return said;
+  }
+
   std::mutex mutex;  // guards the next two
   std::function<void(const std::string&)> on_message;
   Status said;
@@ -51,7 +59,12 @@ Chat& Chat::operator=(Chat&&) noexcept = default;
 Chat::~Chat() = default;
 
 Result<Generation> Chat::send(std::string_view message, const GenerateOptions& options) {
-  return state_->open_model->generator->answer(state_->conversation, message, options);
+  Model::State& open = *state_->open_model;
+  HIPPOCRYPT_TRY(Generation answer, open.generator->answer(state_->conversation, message, options));
+  const Status warned = open.warn_if_closed_early(answer);
+  if (warned) return answer;
+  state_->conversation.forget_last_turn();
+  return warned.error();
 }
 
 Model::Model(std::shared_ptr<State> state) : state_{std::move(state)} {}
@@ -75,7 +88,9 @@ Result<Model> Model::open(const ModelOptions& options) {
 }
 
 Result<Generation> Model::generate(std::string_view prompt, const GenerateOptions& options) {
-  return state_->generator->continue_prompt(prompt, options);
+  HIPPOCRYPT_TRY(Generation generation, state_->generator->continue_prompt(prompt, options));
+  HIPPOCRYPT_TRY_VOID(state_->warn_if_closed_early(generation));
+  return generation;
 }
 
 Result<Chat> Model::chat(const ChatOptions& options) {

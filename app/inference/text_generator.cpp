@@ -80,6 +80,12 @@ std::uint64_t cache_limit_bytes(std::uint64_t mib) {
   return std::min(mib, std::numeric_limits<std::uint64_t>::max() >> 20) << 20;
 }
 
+bool was_closed_early(const Generation& generation) {
+  return std::ranges::any_of(generation.sequences, [](const Generation::Sequence& sequence) {
+    return sequence.finish == model::to_string(model::FinishReason::length);
+  });
+}
+
 Result<model::GenerationOptions> TextGenerator::engine_options(const GenerateOptions& options) {
   const auto sampling =
       model::SamplingConfig::create({options.temperature, options.top_k, options.top_p});
@@ -89,7 +95,7 @@ Result<model::GenerationOptions> TextGenerator::engine_options(const GenerateOpt
   }
   const model::Tokenizer& tokenizer = session_.bundle().tokenizer;
   const bool has_schema = !options.json_schema.empty();
-  if (has_schema && options.json_schema != schema_) {
+  if (has_schema && (options.json_schema != schema_ || filter_->is_full())) {
     HIPPOCRYPT_TRY(auto automaton, model::json_automaton(options.json_schema, "json_schema"));
     filter_ = std::make_unique<model::TokenFilter>(tokenizer, std::move(automaton),
                                                    session_.stop_tokens());

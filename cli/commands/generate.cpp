@@ -8,6 +8,7 @@
 
 #include "app/common/interrupt.hpp"
 #include "app/inference/conversation.hpp"
+#include "app/inference/text_generator.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
@@ -71,6 +72,12 @@ Status check_generate_flags(const GenerateFlags& flags) {
   return sampling ? Status{} : Error{Errc::invalid_config, sampling.error().detail};
 }
 
+/// Ends the line of the streamed text, so that a warning about it begins a line of its own.
+void end_answer(const GenerateFlags& flags, const Generation& answer) {
+  if (!flags.json) std::cout << std::endl;
+  if (app::was_closed_early(answer)) std::cerr << app::closed_early_warning << '\n';
+}
+
 /// Answers one message, or the lines of standard input until it ends. Returns all answers and the
 /// sum of their costs.
 Result<Generation> converse(const GenerateFlags& flags, Model& opened) {
@@ -85,7 +92,7 @@ Result<Generation> converse(const GenerateFlags& flags, Model& opened) {
   for (auto message = flags.chat ? next() : flags.message; message;
        message = flags.chat ? next() : std::nullopt) {
     HIPPOCRYPT_TRY(const Generation answer, chat.send(*message, flags.options));
-    if (!flags.json) std::cout << std::endl;
+    end_answer(flags, answer);
     all.sequences.push_back(answer.sequences.front());
     all.prompt_tokens += answer.prompt_tokens;
     all.prompt_seconds += answer.prompt_seconds;
@@ -114,7 +121,6 @@ void print_generation(const GenerateFlags& flags, const Generation& all, const M
                            {"bytes_down", opened.bytes_received()}});
     return;
   }
-  if (!flags.is_chatting()) std::cout << std::endl;
   std::string line =
       fmt::format("\nprompt: {} tokens, {:.3f} s", all.prompt_tokens, all.prompt_seconds);
   if (all.steps > 0) {
@@ -134,7 +140,9 @@ Status generate(const GenerateFlags& given) {
   HIPPOCRYPT_TRY_VOID(check_generate_flags(flags));
   const InterruptToken interrupt;
   flags.model.stop = flags.options.stop = interrupt.token();
-  flags.model.on_message = [](const std::string& text) { std::cerr << text + "\n"; };
+  flags.model.on_message = [](const std::string& text) {
+    if (text != app::closed_early_warning) std::cerr << text + "\n";  // end_answer prints that.
+  };
   flags.start.cache_mib = flags.options.cache_mib;
   flags.options.on_text = [&given](std::string_view text) {
     if (!given.json) std::cout << text << std::flush;
@@ -144,6 +152,7 @@ Status generate(const GenerateFlags& given) {
   HIPPOCRYPT_TRY(const Generation all, flags.is_chatting()
                                            ? converse(flags, opened)
                                            : opened.generate(flags.prompt, flags.options));
+  if (!flags.is_chatting()) end_answer(flags, all);
   print_generation(flags, all, opened);
   if (interrupt_flag().load()) return Error{Errc::cancelled, "stopped before the end of the text"};
   return {};

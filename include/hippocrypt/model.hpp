@@ -72,7 +72,9 @@ struct Generation {
   struct Sequence {
     std::string text;                   ///< without the prompt
     std::vector<std::uint32_t> tokens;  ///< with the token that ended it
-    std::string finish;                 ///< "stop", "max_tokens", "context" or "interrupted"
+    /// "stop", "max_tokens", "context" or "interrupted". With a schema, "length" replaces the
+    /// second and third: the text is valid, but was closed early, and on_message gets a warning.
+    std::string finish;
   };
 
   std::vector<Sequence> sequences;  ///< at least one

@@ -25,6 +25,8 @@ class ByteGraph {
   /// The node behind `text`.
   Node text(Node from, std::string_view text);
   std::size_t size() const { return nodes_.size(); }
+  /// Returns the number of steps and skips.
+  std::size_t edges() const { return edges_; }
 
  private:
   friend class ByteAutomaton;
@@ -37,6 +39,7 @@ class ByteGraph {
     std::vector<Node> skips;
   };
   std::vector<Choices> nodes_;
+  std::size_t edges_ = 0;
 };
 
 /// Says of any beginning of a text whether it can still become one of the language. Not for several
@@ -46,20 +49,23 @@ class ByteAutomaton {
   using State = std::uint32_t;
   static constexpr State dead = 0;  ///< no text of the language begins like this
   static constexpr std::size_t max_states = 100'000;
+  static constexpr std::size_t max_state_nodes = 8'000'000;  ///< over all states
 
-  /// Texts end at `end`, which must be reachable.
+  /// Texts end at `end`. If no text reaches it, start() is `dead`.
   ByteAutomaton(ByteGraph graph, ByteGraph::Node end);
 
   State start() const { return start_; }
-  /// The state behind one more byte. A language that needs more than max_states states has no
-  /// others; there the answer is `dead`.
+  /// The state behind one more byte. Once the automaton is full, new states are `dead`.
   State next(State state, std::uint8_t byte);
+  /// Returns whether a state was refused because of max_states or max_state_nodes.
+  bool is_full() const { return is_full_; }
+  /// Returns the lowest byte with which a shortest ending begins. `state` must be neither dead nor
+  /// an end.
+  std::uint8_t byte_towards_end(State state) const;
   /// Whether the text may end here.
   bool ends(State state) const { return states_[state].to_end == 0; }
   /// Bytes that are still missing at least.
   std::size_t bytes_to_end(State state) const { return states_[state].to_end; }
-  /// The largest bytes_to_end() that any beginning can have.
-  std::size_t most_bytes_to_end() const { return most_to_end_; }
 
  private:
   using Nodes = std::vector<ByteGraph::Node>;
@@ -70,15 +76,17 @@ class ByteAutomaton {
   };
 
   void measure(ByteGraph::Node end);
-  Nodes with_skips(Nodes nodes) const;
+  Nodes with_skips(Nodes nodes);
   State state_of(Nodes nodes);
 
   ByteGraph graph_;
   std::vector<std::size_t> to_end_;  ///< by node
-  std::size_t most_to_end_ = 0;
   std::vector<Known> states_;
   std::map<Nodes, State> index_;
   State start_ = dead;
+  std::size_t state_nodes_ = 0;
+  bool is_full_ = false;
+  std::vector<bool> seen_;  ///< by node; all false between calls of with_skips
 };
 
 }  // namespace hippocrypt::model

@@ -99,7 +99,7 @@ class Run {
 }  // namespace
 
 const char* to_string(FinishReason reason) {
-  constexpr std::array names{"stop", "max_tokens", "context", "interrupted"};
+  constexpr std::array names{"stop", "max_tokens", "context", "interrupted", "length"};
   return names.at(static_cast<std::size_t>(reason));
 }
 

@@ -26,12 +26,13 @@ struct GenerationOptions {
 };
 
 enum class FinishReason : std::uint8_t {
-  stop,        ///< the model ended it, or the filter's text is complete
-  max_tokens,  ///< there are as many as asked for
-  context,     ///< the cache is full
-  interrupted  ///< somebody said so
+  stop,         ///< the model ended it, or the filter's text is complete
+  max_tokens,   ///< there are as many as asked for
+  context,      ///< the cache is full
+  interrupted,  ///< somebody said so
+  length        ///< the text fits the filter, but was closed early to fit max_tokens or the cache
 };
-/// "stop", "max_tokens", "context", "interrupted"
+/// "stop", "max_tokens", "context", "interrupted", "length"
 const char* to_string(FinishReason reason);
 
 struct GeneratedSequence {

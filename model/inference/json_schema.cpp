@@ -1,332 +1,302 @@
 #include "model/inference/json_schema.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <array>
-#include <nlohmann/json.hpp>
+#include <bit>
+#include <map>
 #include <optional>
 #include <utility>
 
 #include "model/files/json.hpp"
+#include "model/inference/schema/value_check.hpp"
 
 namespace hippocrypt::model {
+namespace schemas {
 namespace {
 
-using Ordered = nlohmann::ordered_json;
-using Node = ByteGraph::Node;
+constexpr std::size_t max_value_depth = 64;
+/// A recursive schema is unrolled to this many levels, or to fewer if it grows too large.
+constexpr int max_recursion = 4;
+/// Unique items may come in any order if there are so few values, and else in the enum's order.
+constexpr std::size_t max_unordered_values = 10;
 
-constexpr std::size_t max_nodes = 100'000;
-constexpr int max_depth = 64;
-
-/// Keywords that describe and do not restrict.
-constexpr std::array<std::string_view, 12> descriptions{
-    "title",    "description", "default",    "examples", "$schema",   "$id",
-    "$comment", "$defs",       "deprecated", "readOnly", "writeOnly", "definitions"};
-
-bool is_among(std::string_view name, std::initializer_list<std::string_view> names) {
-  return std::find(names.begin(), names.end(), name) != names.end();
-}
-
-/// How often something may stand in a row.
-struct Count {
-  std::size_t least = 0;
-  std::optional<std::size_t> most;
-};
-
-class Compiler {
+/// Each function leads from a node to the one after what it describes. If nothing fits, no text
+/// reaches that node, and the automaton drops whatever depends on it.
+class GraphBuilder {
  public:
-  Compiler(const Ordered& root, const std::string& source) : root_{root}, source_{source} {}
+  using Node = ByteGraph::Node;
 
-  Result<ByteAutomaton> compile() {
-    HIPPOCRYPT_TRY(const Node end, value(root_, ByteGraph::start, 0));
-    return ByteAutomaton{std::move(graph_), end};
+  GraphBuilder(const Value& root, int recursion, Budget& budget)
+      : reader_{root, budget}, budget_{budget}, recursion_{recursion} {}
+
+  Node value(const Schemas& schemas, Node from) {
+    const Node end = graph_.add();
+    for (Shape& shape : reader_.shapes(schemas)) {
+      if (!budget_.holds(graph_)) break;
+      if (const auto values = fitting_values(reader_, shape)) {
+        for (const Value* each : *values) graph_.skip(text(from, each->dump()), end);
+        continue;
+      }
+      keep_apart(reader_, shape);
+      add_types(shape, from, end);
+    }
+    return end;
   }
+
+  bool has_met_recursion() const { return has_met_recursion_; }
+  ByteGraph take() { return std::move(graph_); }
 
  private:
-  Error error(Errc code, const std::string& detail) const {
-    return {code, source_ + ": " + detail};
+  Node text(Node from, std::string_view bytes) {
+    const bool has_room =
+        budget_.require(graph_.size() + bytes.size() <= Budget::max_nodes) && budget_.holds(graph_);
+    return has_room ? graph_.text(from, bytes) : from;
   }
 
-  /// Each of these leads from one node to the one behind what it describes.
-  Result<Node> value(const Ordered& schema, Node from, int depth) {
-    if (!schema.is_object()) return error(Errc::malformed, "a schema must be an object");
-    if (depth > max_depth) {
-      return error(Errc::unsupported, "a schema that refers to itself has no longest text");
+  void add_types(const Shape& shape, Node from, Node end) {
+    const Types written = reader_.written_types(shape);
+    if ((written & types::null) != 0) graph_.skip(text(from, "null"), end);
+    if ((written & types::boolean) != 0) {
+      for (const char* word : {"true", "false"}) graph_.skip(text(from, word), end);
     }
-    if (graph_.size() > max_nodes) {
-      return error(Errc::limit_exceeded, "the schema is too large; lower its counts and lengths");
+    if ((written & types::number) != 0) {
+      const bool are_integers = (written & types::fraction) == 0;
+      graph_.skip(add_numbers(graph_, from, number_range(shape), are_integers, budget_), end);
     }
-    if (schema.contains("$ref")) return reference(schema, from, depth);
-    if (schema.contains("const")) return one_of(Ordered::array({schema["const"]}), from);
-    if (schema.contains("enum")) return one_of(schema["enum"], from);
-    for (const char* name : {"anyOf", "oneOf"}) {
-      if (!schema.contains(name)) continue;
-      HIPPOCRYPT_TRY_VOID(only(schema, {name}));
-      return any_of(schema[name], from, depth);
+    if ((written & types::string) != 0) {
+      graph_.skip(add_strings(graph_, from, texts_of(reader_, shape), budget_), end);
     }
-    if (!schema.contains("type")) {
-      return error(Errc::unsupported, "a schema needs a type, an enum or anyOf");
-    }
-    const Ordered& type = schema["type"];
-    if (type.is_string()) return typed(type.get<std::string>(), schema, from, depth);
-    if (!type.is_array() || type.empty()) return error(Errc::malformed, "type must be a string");
-    Ordered choices = Ordered::array();
-    for (const Ordered& each : type) {
-      choices.push_back(each == "null" ? Ordered::object() : schema);
-      choices.back()["type"] = each;
-    }
-    return any_of(choices, from, depth);
+    if ((written & (types::array | types::object)) == 0 || !open_container(shape)) return;
+    if ((written & types::array) != 0) graph_.skip(array(shape, from), end);
+    if ((written & types::object) != 0) graph_.skip(object(shape, from), end);
+    open_.pop_back();
   }
 
-  /// Refuses keywords that would be broken without a word.
-  Status only(const Ordered& schema, std::initializer_list<std::string_view> known) const {
-    for (const auto& [name, unused] : schema.items()) {
-      if (is_among(name, known)) continue;
-      if (std::find(descriptions.begin(), descriptions.end(), name) != descriptions.end()) continue;
-      return error(Errc::unsupported,
-                   "'" + shortened(name) + "' cannot be enforced during generation; remove it");
+  NumberRange number_range(const Shape& shape) {
+    NumberRange range = reader_.range(shape);
+    for (const Value* format : reader_.all(shape, "format")) {
+      if (*format != "int32") continue;
+      range.of_number.raise({-0x1p31L, false});
+      range.of_negation.raise({-0x1p31L, true});
     }
-    return {};
+    return range;
   }
 
-  Result<Node> typed(const std::string& type, const Ordered& schema, Node from, int depth) {
-    if (type == "object") return object(schema, from, depth);
-    if (type == "array") return array(schema, from, depth);
-    if (type == "string") return string(schema, from);
-    HIPPOCRYPT_TRY_VOID(only(schema, {"type"}));
-    if (type == "boolean") return one_of(Ordered::array({true, false}), from);
-    if (type == "null") return one_of(Ordered::array({nullptr}), from);
-    if (type == "integer") return integer(from);
-    if (type == "number") return number(from);
-    return error(Errc::malformed, "'" + shortened(type) + "' is not a JSON type");
+  /// Returns false if the same container is open too often already.
+  bool open_container(const Shape& shape) {
+    Schemas contents;
+    for (const char* keyword : {"properties", "additionalProperties", "items", "prefixItems"}) {
+      for (const Value* each : reader_.all(shape, keyword)) contents.push_back(each);
+    }
+    const auto levels = std::ranges::count(open_, contents);
+    has_met_recursion_ = has_met_recursion_ || levels > 0;
+    if (levels >= recursion_ || !budget_.require(open_.size() < max_value_depth)) return false;
+    open_.push_back(std::move(contents));
+    return true;
   }
 
-  Result<Node> reference(const Ordered& schema, Node from, int depth) {
-    HIPPOCRYPT_TRY_VOID(only(schema, {"$ref"}));
-    const std::string name = schema["$ref"].is_string() ? schema["$ref"].get<std::string>() : "";
-    for (const std::string section : {"$defs", "definitions"}) {
-      const std::string prefix = "#/" + section + "/";
-      if (!name.starts_with(prefix) || !root_.contains(section)) continue;
-      const Ordered& all = root_[section];
-      const auto found = all.is_object() ? all.find(name.substr(prefix.size())) : all.end();
-      if (found != all.end()) return value(*found, from, depth + 1);
+  Node object(const Shape& shape, Node from) {
+    const std::vector<std::string> names = reader_.names(shape);
+    const std::set<std::string> required = reader_.required(shape);
+    const std::set<std::string> declared{names.begin(), names.end()};
+    for (const std::string& name : required) {
+      if (declared.contains(name)) continue;
+      budget_.fail(Errc::unsupported,
+                   "required names \"" + shortened(name) + "\", which is not among the properties");
     }
-    return error(Errc::malformed, "$ref '" + shortened(name) + "' names nothing in $defs");
-  }
-
-  Result<Node> one_of(const Ordered& values, Node from) {
-    if (!values.is_array() || values.empty()) {
-      return error(Errc::malformed, "enum must be a list with at least one value");
+    if (names.empty() && (reader_.all(shape, "properties").empty() ||
+                          !reader_.all(shape, "additionalProperties").empty())) {
+      return dictionary(shape, from);
     }
-    const Node end = graph_.add();
-    for (const Ordered& each : values) graph_.skip(graph_.text(from, each.dump()), end);
-    return end;
-  }
-
-  Result<Node> any_of(const Ordered& schemas, Node from, int depth) {
-    if (!schemas.is_array() || schemas.empty()) {
-      return error(Errc::malformed, "anyOf must be a list with at least one schema");
-    }
-    const Node end = graph_.add();
-    for (const Ordered& schema : schemas) {
-      HIPPOCRYPT_TRY(const Node behind, value(schema, from, depth + 1));
-      graph_.skip(behind, end);
-    }
-    return end;
-  }
-
-  Result<Node> object(const Ordered& schema, Node from, int depth) {
-    HIPPOCRYPT_TRY_VOID(only(schema, {"type", "properties", "required", "additionalProperties"}));
-    if (!schema.contains("properties") || !schema["properties"].is_object()) {
-      return error(Errc::unsupported, "an object needs properties");
-    }
-    const Ordered required = schema.value("required", Ordered::array());
-    if (!required.is_array()) return error(Errc::malformed, "required must be a list");
-    for (const Ordered& name : required) {
-      if (name.is_string() && schema["properties"].contains(name.get<std::string>())) continue;
-      return error(Errc::unsupported, "required names " + shortened(name.dump()) +
-                                          ", which is not among the properties");
-    }
-    Node none = graph_.text(from, "{");  // behind no property yet
-    std::optional<Node> some;            // behind at least one
-    for (const auto& [name, property] : schema["properties"].items()) {
-      const std::string key = Ordered(name).dump() + ":";
-      const Node begin = graph_.add();
-      graph_.skip(graph_.text(none, key), begin);
-      if (some) graph_.skip(graph_.text(*some, "," + key), begin);
-      HIPPOCRYPT_TRY(const Node behind, value(property, begin, depth + 1));
-      const bool is_optional =
-          std::find(required.begin(), required.end(), Ordered(name)) == required.end();
-      const Node joined = graph_.add();
-      graph_.skip(behind, joined);
-      if (is_optional && some) graph_.skip(*some, joined);
-      some = joined;
-      if (!is_optional) none = graph_.add();  // which nothing reaches
-    }
-    const Node end = graph_.add();
-    graph_.skip(graph_.text(none, "}"), end);
-    if (some) graph_.skip(graph_.text(*some, "}"), end);
-    return end;
-  }
-
-  Result<Node> array(const Ordered& schema, Node from, int depth) {
-    HIPPOCRYPT_TRY_VOID(only(schema, {"type", "items", "minItems", "maxItems"}));
-    if (!schema.contains("items")) return error(Errc::unsupported, "an array needs items");
-    HIPPOCRYPT_TRY(const Count count, count_of(schema, "minItems", "maxItems"));
-    const Node open = graph_.text(from, "[");
-    const Node end = graph_.add();
-    if (count.least == 0) graph_.skip(graph_.text(open, "]"), end);
-    if (count.most == 0) return end;
-    HIPPOCRYPT_TRY(Node behind, value(schema["items"], open, depth + 1));
-    const auto next = [&](Node item) -> Result<Node> {
-      return value(schema["items"], graph_.text(item, ","), depth + 1);
-    };
-    HIPPOCRYPT_TRY(behind, repeat(behind, {count.least, count.most}, next));
-    graph_.skip(graph_.text(behind, "]"), end);
-    return end;
-  }
-
-  /// One is there already; `next` adds another.
-  template <class Next>
-  Result<Node> repeat(Node first, Count count, const Next& next) {
-    Node node = first;
-    std::size_t there = 1;
-    for (; there < count.least; ++there) {
-      HIPPOCRYPT_TRY(node, next(node));
-    }
-    if (!count.most) {
-      const Node loop = graph_.add();
-      graph_.skip(node, loop);
-      HIPPOCRYPT_TRY(const Node behind, next(loop));
-      graph_.skip(behind, loop);
-      return loop;
-    }
-    const Node end = graph_.add();
-    for (; there < *count.most; ++there) {
-      graph_.skip(node, end);
-      HIPPOCRYPT_TRY(node, next(node));
-    }
-    graph_.skip(node, end);
-    return end;
-  }
-
-  Result<Count> count_of(const Ordered& schema, const char* least, const char* most) const {
-    const auto read = [&](const char* name, std::size_t otherwise) -> Result<std::size_t> {
-      if (!schema.contains(name)) return otherwise;
-      if (schema[name].is_number_unsigned()) return schema[name].get<std::size_t>();
-      return error(Errc::malformed, std::string{name} + " must be a whole number from 0");
-    };
-    Count count;
-    HIPPOCRYPT_TRY(count.least, read(least, 0));
-    if (schema.contains(most)) {
-      HIPPOCRYPT_TRY(count.most, read(most, 0));
-    }
-    if (count.most && *count.most < count.least) {
-      return error(Errc::malformed, std::string{most} + " is less than " + least);
-    }
-    return count;
-  }
-
-  Result<Node> string(const Ordered& schema, Node from) {
-    HIPPOCRYPT_TRY_VOID(only(schema, {"type", "minLength", "maxLength"}));
-    HIPPOCRYPT_TRY(const Count count, count_of(schema, "minLength", "maxLength"));
-    const Node open = graph_.text(from, "\"");
-    const Node end = graph_.add();
-    if (count.least == 0) graph_.skip(graph_.text(open, "\""), end);
-    if (count.most == 0) return end;
-    const auto next = [this](Node node) -> Result<Node> {
-      if (graph_.size() > max_nodes) {
-        return error(Errc::limit_exceeded, "minLength or maxLength is too large");
+    Node none = text(from, "{");  // No property has been written here,
+    Node some = graph_.add();     // and at least one here.
+    for (const std::string& name : names) {
+      if (shape.never.contains(name) || !budget_.holds(graph_)) continue;
+      const Node begin = graph_.add(), joined = graph_.add();
+      graph_.skip(none, begin);
+      graph_.skip(text(some, ","), begin);
+      graph_.skip(property(shape, name, begin), joined);
+      if (required.contains(name) || shape.always.contains(name)) {
+        none = graph_.add();
+      } else {
+        graph_.skip(some, joined);
       }
-      return character(node);
-    };
-    HIPPOCRYPT_TRY(const Node first, next(open));
-    HIPPOCRYPT_TRY(const Node behind, repeat(first, count, next));
-    graph_.skip(graph_.text(behind, "\""), end);
+      some = joined;
+    }
+    const Node last = graph_.add();
+    graph_.skip(none, last);
+    graph_.skip(some, last);
+    return text(last, "}");
+  }
+
+  Node property(const Shape& shape, const std::string& name, Node from) {
+    const Value key(name);
+    if (!surely_fits(reader_, key, reader_.all(shape, "propertyNames"))) return graph_.add();
+    std::string outer = budget_.enter("the property \"" + shortened(name) + "\"");
+    const Node end = value(reader_.property(shape, name), text(from, key.dump() + ":"));
+    budget_.enter(std::move(outer));
     return end;
   }
 
-  /// One character in a string: itself, in UTF-8, or with a backslash where it needs one.
-  Node character(Node from) {
-    const Node end = graph_.add();
-    graph_.step(from, 0x20, '"' - 1, end);
-    graph_.step(from, '"' + 1, '\\' - 1, end);
-    graph_.step(from, '\\' + 1, 0x7E, end);
-    const Node escape = graph_.text(from, "\\");
-    for (const char c : std::string_view{"\"\\nrt"}) graph_.skip(graph_.text(escape, {&c, 1}), end);
-    // The ranges of RFC 3629, section 4.
-    const Node last = graph_.add(), third = graph_.add(), second = graph_.add();
-    graph_.step(last, 0x80, 0xBF, end);
-    graph_.step(third, 0x80, 0xBF, last);
-    graph_.step(second, 0x80, 0xBF, third);
-    const auto begin = [&](int lead, int last_lead, int low, int high, Node behind) {
-      const Node node = graph_.add();
-      graph_.step(from, static_cast<std::uint8_t>(lead), static_cast<std::uint8_t>(last_lead),
-                  node);
-      graph_.step(node, static_cast<std::uint8_t>(low), static_cast<std::uint8_t>(high), behind);
-    };
-    graph_.step(from, 0xC2, 0xDF, last);
-    begin(0xE0, 0xE0, 0xA0, 0xBF, last);
-    begin(0xE1, 0xEC, 0x80, 0xBF, last);
-    begin(0xED, 0xED, 0x80, 0x9F, last);
-    begin(0xEE, 0xEF, 0x80, 0xBF, last);
-    begin(0xF0, 0xF0, 0x90, 0xBF, third);
-    begin(0xF1, 0xF3, 0x80, 0xBF, third);
-    begin(0xF4, 0xF4, 0x80, 0x8F, third);
-    return end;
+  /// Adds an object whose names the model chooses.
+  Node dictionary(const Shape& shape, Node from) {
+    static const Value is_string{{"type", "string"}};
+    Schemas of_names = reader_.all(shape, "propertyNames");
+    of_names.push_back(&is_string);
+    const Node open = text(from, "{"), entry = graph_.add(), last = graph_.add();
+    graph_.skip(open, last);
+    graph_.skip(open, entry);
+    const Node colon = text(value(of_names, entry), ":");
+    const Node after = value(reader_.all(shape, "additionalProperties"), colon);
+    graph_.skip(text(after, ","), entry);
+    graph_.skip(after, last);
+    return text(last, "}");
   }
 
-  Node digits(Node from) {
-    const Node loop = graph_.add();
-    graph_.step(from, '0', '9', loop);
-    graph_.step(loop, '0', '9', loop);
-    return loop;
+  Node array(const Shape& shape, Node from) {
+    Count count = reader_.count(shape, "minItems", "maxItems");
+    const std::size_t prefix = reader_.prefix_size(shape);
+    if (prefix > 0 && reader_.item(shape, prefix).empty()) {  // A tuple gets no untyped items.
+      const std::size_t size = std::max(prefix, count.least);
+      count.most = std::min(count.most.value_or(size), size);
+    }
+    const Node open = text(from, "["), last = graph_.add();
+    if (count.has(0)) graph_.skip(open, last);
+    if (reader_.has_unique_items(shape) && count.most.value_or(2) > 1) {
+      const std::vector<std::string> values = distinct_items(shape);
+      values.size() <= max_unordered_values ? add_subsets(values, count, open, last)
+                                            : add_ordered_subsets(values, count, open, last);
+      return text(last, "]");
+    }
+    // Without a limit, the last of these items repeats.
+    const std::size_t items = count.most.value_or(std::max(count.least, prefix + 1));
+    Node next = open, begin = open;
+    for (std::size_t i = 0; i < items && budget_.holds(graph_); ++i) {
+      begin = graph_.add();
+      graph_.skip(next, begin);
+      const Node after = value(reader_.item(shape, i), begin);
+      if (count.has(i + 1)) graph_.skip(after, last);
+      next = text(after, ",");
+    }
+    if (!count.most) graph_.skip(next, begin);
+    return text(last, "]");
   }
 
-  Node integer(Node from) {
-    const Node unsigned_part = graph_.add(), end = graph_.add(), more = graph_.add();
-    graph_.skip(from, unsigned_part);
-    graph_.skip(graph_.text(from, "-"), unsigned_part);
-    graph_.step(unsigned_part, '0', '0', end);
-    graph_.step(unsigned_part, '1', '9', more);
-    graph_.step(more, '0', '9', more);
-    graph_.skip(more, end);
-    return end;
+  /// Returns the texts of the values that the items of an array can have, each once.
+  std::vector<std::string> distinct_items(const Shape& shape) {
+    std::vector<std::string> texts;
+    std::set<std::string> seen;
+    for (const Shape& item : reader_.shapes(reader_.item(shape, 0))) {
+      const std::optional<Schemas> values = fitting_values(reader_, item);
+      if (!values || reader_.prefix_size(shape) > 0) {
+        budget_.refuse("uniqueItems", " unless the items are an enum; remove it");
+        break;
+      }
+      for (const Value* each : *values) {
+        if (seen.insert(equality_key(*each, budget_)).second) texts.push_back(each->dump());
+      }
+    }
+    return texts;
   }
 
-  Node number(Node from) {
-    const Node whole = integer(from), fraction = graph_.add(), end = graph_.add();
-    graph_.skip(whole, fraction);
-    graph_.skip(digits(graph_.text(whole, ".")), fraction);
-    graph_.skip(fraction, end);
-    const Node exponent = graph_.text(fraction, "e"), magnitude = graph_.add();
-    graph_.skip(exponent, magnitude);
-    graph_.skip(graph_.text(exponent, "-"), magnitude);
-    graph_.skip(digits(magnitude), end);
-    return end;
+  /// Each set of values that have been written, as bits, has a node.
+  void add_subsets(const std::vector<std::string>& values, const Count& count, Node open,
+                   Node last) {
+    std::vector<Node> after(std::size_t{1} << values.size());
+    for (Node& node : after) node = graph_.add();
+    for (std::size_t used = 0; used < after.size(); ++used) {
+      const auto size = static_cast<std::size_t>(std::popcount(used));
+      if (count.has(size)) graph_.skip(after[used], last);
+      if (count.most && size >= *count.most) continue;
+      const Node next = used == 0 ? open : text(after[used], ",");
+      for (std::size_t i = 0; i < values.size(); ++i) {
+        const std::size_t more = used | std::size_t{1} << i;
+        if (more != used) graph_.skip(text(next, values[i]), after[more]);
+      }
+    }
   }
 
-  const Ordered& root_;
-  const std::string& source_;
+  /// Each value is written or skipped in turn, and each number of items so far has a node.
+  void add_ordered_subsets(const std::vector<std::string>& values, const Count& count, Node open,
+                           Node last) {
+    const std::size_t largest = count.most.value_or(count.least);
+    std::map<std::size_t, Node> before{{0, open}};
+    for (const std::string& item : values) {
+      std::map<std::size_t, Node> next;
+      const auto link = [&](Node from, std::size_t size) {
+        if (!next.contains(size)) next[size] = graph_.add();
+        graph_.skip(from, next[size]);
+      };
+      for (const auto& [size, node] : before) {
+        if (!budget_.holds(graph_)) return;
+        link(node, size);
+        if (count.most == size) continue;
+        const Node after = text(node, item);
+        if (count.has(size + 1)) graph_.skip(after, last);
+        link(text(after, ","), std::min(size + 1, largest));
+      }
+      before = std::move(next);
+    }
+  }
+
+  ShapeReader reader_;
+  Budget& budget_;
+  int recursion_;
+  bool has_met_recursion_ = false;
+  std::vector<Schemas> open_;  ///< what the enclosing objects and arrays contain
   ByteGraph graph_;
 };
 
+/// Rejects a document that restricts nothing, which is more likely the wrong file than a schema.
+void check_root(const Value& root, Budget& budget) {
+  if (!root.is_object()) return budget.fail(Errc::malformed, "a schema must be an object");
+  check_keywords(root, budget);
+  for (const char* name : {"type", "enum", "const", "$ref", "allOf", "anyOf", "oneOf"}) {
+    if (root.contains(name)) return;
+  }
+  if (implied_types(root) != 0) return;
+  budget.fail(Errc::unsupported, "a schema needs a type, an enum or anyOf");
+}
+
+Result<ByteAutomaton> compile(const Value& document) {
+  for (int recursion = max_recursion;; --recursion) {
+    Budget budget;
+    const Value& root = unwrapped(document, budget);
+    check_root(root, budget);
+    GraphBuilder builder{root, recursion, budget};
+    const ByteGraph::Node end = builder.value({&root}, ByteGraph::start);
+    if (const std::optional<Error>& error = budget.error()) {
+      const bool may_shrink = builder.has_met_recursion() && recursion > 1;
+      if (error->code == Errc::limit_exceeded && may_shrink) continue;
+      return *error;
+    }
+    ByteAutomaton automaton{builder.take(), end};
+    if (automaton.start() != ByteAutomaton::dead) return automaton;
+    return Error{Errc::malformed,
+                 "no value that can be written fits the schema; look for limits that contradict "
+                 "each other, or a required property that refers to itself"};
+  }
+}
+
 }  // namespace
+}  // namespace schemas
 
 Result<ByteAutomaton> json_automaton(std::string_view schema, const std::string& source) {
+  if (schema.size() > max_schema_bytes) {
+    return Error{Errc::limit_exceeded, source + ": the schema is too large; the limit is 1 MiB"};
+  }
   HIPPOCRYPT_TRY_VOID(parse_json(schema, source));  // for its limits; it forgets the keys' order
-  const Ordered root = Ordered::parse(schema);
-  return Compiler{root, source}.compile();
+  Result<ByteAutomaton> automaton = schemas::compile(schemas::Value::parse(schema));
+  if (!automaton) return Error{automaton.error().code, source + ": " + automaton.error().detail};
+  return automaton;
 }
 
 std::string lists_schema(const std::vector<std::string>& names) {
-  Ordered properties = Ordered::object();
+  schemas::Value properties = schemas::Value::object();
   for (const std::string& name : names) {
     properties[name] = {
         {"type", "array"}, {"items", {{"type", "string"}, {"minLength", 1}}}, {"minItems", 1}};
   }
-  return Ordered{{"type", "object"}, {"properties", std::move(properties)}}.dump();
+  return schemas::Value{{"type", "object"}, {"properties", std::move(properties)}}.dump();
 }
 
 }  // namespace hippocrypt::model

@@ -12,12 +12,11 @@ namespace hippocrypt::model {
 
 inline constexpr std::size_t max_schema_bytes = std::size_t{1} << 20;
 
-/// The JSON texts that fit `schema`, without white space, the properties of an object in the
-/// schema's order and no others. Known are type, enum, const, properties, required, items,
-/// minItems, maxItems, minLength, maxLength, anyOf, oneOf and references to $defs; titles and other
-/// descriptions change nothing. Errors, with `source` in front: malformed (no schema); unsupported
-/// (any other keyword, or a reference to itself, as it could not be kept while writing);
-/// limit_exceeded (more than about 100,000 places in the text to tell apart).
+/// Returns an automaton whose texts all validate against `schema`: without white space, with the
+/// properties of an object in the schema's order. docs/reference/json-schemas.md lists the
+/// keywords. Errors, with `source` in front: malformed (no schema, or one that no value fits);
+/// unsupported (a keyword that cannot be guaranteed, or a reference to itself); limit_exceeded (too
+/// large).
 Result<ByteAutomaton> json_automaton(std::string_view schema, const std::string& source);
 
 /// The schema of an object in which every name may have a list of texts.

@@ -20,7 +20,8 @@ struct ManyPromptsOptions {
   std::function<std::size_t(std::size_t prompt_tokens)> answer_tokens = {};
 };
 
-/// Told of every finished answer, in any order; false ends everything.
+/// Told of every finished answer, in any order; false ends everything. An answer that was closed
+/// early to fit its limit has the reason `length`.
 using AnswerSink = std::function<bool(std::size_t prompt, GeneratedSequence answer)>;
 
 /// Fewer are side by side where the caches need it. A prompt's answer does not depend on the

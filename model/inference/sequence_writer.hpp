@@ -20,6 +20,8 @@ class SequenceWriter {
 
  private:
   Result<std::uint32_t> choose(std::span<const float> logits);
+  Result<TokenFilter::Choice> draw(std::span<const TokenFilter::Choice> choices,
+                                   std::span<const float> logits);
   bool finished();
 
   KvCache* cache_;
@@ -28,6 +30,7 @@ class SequenceWriter {
   SeededSequence random_;
   GeneratedSequence sequence_;
   bool done_ = false;
+  bool is_shortened_ = false;  ///< a token was drawn that left no room to finish the text
 };
 
 }  // namespace hippocrypt::model

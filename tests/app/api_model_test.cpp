@@ -86,6 +86,21 @@ TEST_F(ApiModelTest, ASchemaHoldsForItsCallOnly) {
   EXPECT_EQ(base_.generate(prompt, {.max_tokens = 8})->text(), free_text);
 }
 
+TEST_F(ApiModelTest, AnAnswerThatWasClosedEarlySaysLengthAndWarns) {
+  std::vector<std::string> messages;
+  const auto hear = [&messages](const std::string& text) { messages.push_back(text); };
+  Model model = Model::open({.model = toy, .on_message = hear}).value();
+  const GenerateOptions cut{.max_tokens = 4, .json_schema = R"({"type":"string"})"};
+  const Generation answer = model.generate(prompt, cut).value();
+  EXPECT_TRUE(nlohmann::json::parse(answer.text()).is_string());
+  EXPECT_EQ(answer.sequences.at(0).finish, "length");
+  const Generation whole = model.generate(prompt, {.json_schema = R"({"const":1})"}).value();
+  EXPECT_EQ(whole.sequences.at(0).finish, "stop");
+  EXPECT_THAT(messages,
+              testing::ElementsAre(testing::StartsWith("warning: an answer was closed early")));
+  EXPECT_EQ(chat_model().chat()->send(prompt, cut)->sequences.at(0).finish, "length");
+}
+
 TEST_F(ApiModelTest, TheScoresOfAPromptAndItsCompletionAddUpToThatOfTheText) {
   const auto total = [](const Score& score) {
     return score.mean_nll * static_cast<double>(score.predicted);

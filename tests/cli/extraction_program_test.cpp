@@ -62,7 +62,7 @@ TEST_F(ExtractionProgramTest, GenerateWritesJsonOfASchema) {
       "generate --prompt 'A man of 70' --max-tokens 30 --model " + extraction_model;
   const Outcome outcome = succeeded(run(command + " --schema schema.json"));
   EXPECT_TRUE(json::parse(outcome.out).at("age").is_number());
-  write("schema.json", R"({"type":"string","format":"date"})");
+  write("schema.json", R"({"type":"string","format":"regex"})");
   expect_failure(run(command + " --schema schema.json"), 1,
                  {"schema.json: 'format' cannot be enforced"});
 }

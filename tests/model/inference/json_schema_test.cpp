@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <map>
 #include <nlohmann/json.hpp>
 
 #include "model/inference/many_prompts.hpp"
@@ -59,10 +60,29 @@ TEST(JsonSchema, RefusesWhatItCouldNotKeep) {
   const std::pair<const char*, const char*> cases[] = {
       {"[1", "schema"},
       {"{}", "needs a type"},
-      {R"({"type":"string","pattern":"a"})", "'pattern' cannot be enforced"},
-      {R"({"type":"object"})", "needs properties"},
+      {R"x({"type":"string","pattern":"(?=a)"})x", "'pattern' cannot be enforced"},
+      {R"({"type":"string","pattern":"(a)\\1"})", "'pattern' cannot be enforced"},
+      {R"({"type":"string","format":"regex"})", "'format' cannot be enforced"},
+      {R"({"properties":{"a":{"type":"string","maxlength":1}}})",
+       "'maxlength' cannot be enforced during generation; remove it (in the property \"a\")"},
+      {R"({"type":"number","multipleOf":0.1})", "'multipleOf' cannot be enforced"},
+      {R"({"items":{"type":"string"},"uniqueItems":true})", "'uniqueItems' cannot be enforced"},
+      {R"({"oneOf":[{"type":"integer"},{"type":"number"}]})", "'oneOf' cannot be enforced"},
+      {R"({"oneOf":[{"properties":{"a":{}}},{"properties":{"b":{}}}]})", "two of its branches"},
+      {R"({"type":"string","not":{"const":"a"}})", "'not' cannot be enforced"},
+      {R"({"enum":[1],"if":{}})", "'if' cannot be enforced"},
+      {R"({"type":"integer","minimum":0.2,"maximum":0.8})", "no value"},
+      {R"({"type":"integer","minimum":1e40})", "no value"},
+      {R"({"type":"integer","minimum":2,"maximum":1})", "maximum is less than minimum"},
+      {R"({"type":"integer","minimum":"2"})", "minimum must be a number"},
+      {R"({"$ref":"other.json"})", "names nothing"},
+      {R"({"properties":{"a":{"$ref":"#"}},"required":["a"]})", "refers to itself"},
+      {R"([{"parameters":{"const":1}},{"parameters":{"const":2}}])", "several tools"},
+      {R"x({"type":"string","pattern":"((a{999}){999}){999}"})x", "too large"},
+      {R"({"type":"integer","multipleOf":999983})", "too large"},
+      {R"({"items":{"items":false,"maxItems":9999},"minItems":99999999999})", "too large"},
       {R"({"type":"thing"})", "'thing' is not a JSON type"},
-      {R"({"$ref":"#/$defs/a","$defs":{"a":{"type":"array","items":{"$ref":"#/$defs/a"}}}})",
+      {R"({"$ref":"#/$defs/a","$defs":{"a":{"allOf":[{"$ref":"#/$defs/a"}]}}})",
        "refers to itself"},
       {R"({"type":"string","maxLength":1000000})", "too large"}};
   for (const auto& [schema, message] : cases) {
@@ -111,7 +131,7 @@ TEST_F(WritingAlongASchema, EveryAnswerIsWholeAndFitsHoweverFewTokensThereAre) {
       const std::string text = tokenizer_.decode(sequence.tokens).value();
       EXPECT_TRUE(fits(schema, text)) << text;
       EXPECT_TRUE(nlohmann::json::accept(text)) << text;
-      EXPECT_EQ(sequence.reason, FinishReason::stop);
+      EXPECT_THAT(sequence.reason, testing::AnyOf(FinishReason::stop, FinishReason::length));
     }
   }
   KvCache cache = KvCache::create(model_.config, 180, 1 << 24).value();
@@ -120,6 +140,49 @@ TEST_F(WritingAlongASchema, EveryAnswerIsWholeAndFitsHoweverFewTokensThereAre) {
                              [](std::size_t, std::uint32_t) { return true; });
   ASSERT_FALSE(none);
   EXPECT_THAT(none.error().detail, HasSubstr("room for 5 tokens"));
+}
+
+TEST_F(WritingAlongASchema, OnlyAnAnswerThatTheLimitChangedSaysLength) {
+  TokenFilter filter{
+      tokenizer_, json_automaton(R"({"items":{"maxLength":6},"maxItems":4})", "").value(), {}};
+  const std::vector<std::vector<std::uint32_t>> prompts(30, {1, 2, 3});
+  const auto answers = [&](std::size_t max_tokens) {
+    std::vector<GeneratedSequence> all(prompts.size());
+    EXPECT_TRUE(answer_prompts(decoder_, model_.config, prompts,
+                               {.generation = options(filter, max_tokens)},
+                               [&](std::size_t prompt, GeneratedSequence answer) {
+                                 all[prompt] = std::move(answer);
+                                 return true;
+                               }));
+    return all;
+  };
+  const auto whole = answers(150);
+  std::map<FinishReason, int> counts;
+  for (const std::size_t limit : {4U, 9U, 16U, 30U}) {
+    const auto limited = answers(limit);
+    for (std::size_t i = 0; i < prompts.size(); ++i) {
+      ASSERT_EQ(whole[i].reason, FinishReason::stop);
+      const bool is_whole = limited[i].tokens == whole[i].tokens;
+      EXPECT_EQ(limited[i].reason, is_whole ? FinishReason::stop : FinishReason::length);
+      EXPECT_TRUE(nlohmann::json::accept(tokenizer_.decode(limited[i].tokens).value()));
+      ++counts[limited[i].reason];
+    }
+  }
+  EXPECT_GT(counts[FinishReason::stop], 0);
+  EXPECT_GT(counts[FinishReason::length], 0);
+}
+
+TEST_F(WritingAlongASchema, AnEndingIsCountedInTokensAndNotInBytes) {
+  const std::string text = nlohmann::json(texts_.front().substr(0, 40)).dump();
+  const std::size_t tokens = tokenizer_.encode(text)->size();
+  ASSERT_LT(tokens, text.size());
+  TokenFilter filter{tokenizer_, json_automaton("{\"const\":" + text + "}", "").value(), {}};
+  KvCache cache = KvCache::create(model_.config, 180, 1 << 24).value();
+  const std::vector<std::uint32_t> prompt{1};
+  const auto report = generate(decoder_, model_.config, cache, prompt, options(filter, tokens),
+                               1 << 26, [](std::size_t, std::uint32_t) { return true; });
+  ASSERT_TRUE(report) << report.error().detail;
+  EXPECT_EQ(tokenizer_.decode(report->sequences[0].tokens).value(), text);
 }
 
 TEST_F(WritingAlongASchema, ManyPromptsAreAnsweredAsEachAlone) {
