@@ -23,10 +23,12 @@ struct AttackTexts {
   std::string reference_name;
 };
 
-Result<std::vector<notes::Note>> read_note_files(const std::vector<std::string>& paths) {
+Result<std::vector<notes::Note>> read_note_files(const std::vector<std::string>& paths,
+                                                 notes::ReadOptions options) {
+  options.needs_patients = false;
   std::vector<notes::Note> all;
   for (const std::string& path : paths) {
-    HIPPOCRYPT_TRY(auto file, notes::read_notes(own_or_shipped(path)));
+    HIPPOCRYPT_TRY(auto file, notes::read_notes(own_or_shipped(path), options));
     std::move(file.notes.begin(), file.notes.end(), std::back_inserter(all));
   }
   return all;
@@ -37,7 +39,7 @@ Result<std::vector<notes::Note>> public_notes(const CipherAttackOptions& request
                                               AttackTexts& texts) {
   if (!request.reference.empty()) {
     texts.reference_name = fmt::format("{}", fmt::join(request.reference, ", "));
-    return read_note_files(request.reference);
+    return read_note_files(request.reference, request.reading);
   }
   notes::SynthOptions options;
   options.seed = request.seed + 1'000'003;  // no shipped notes have it
@@ -59,7 +61,7 @@ Result<std::vector<notes::Note>> public_notes(const CipherAttackOptions& request
 
 Result<AttackTexts> read_attack_texts(const CipherAttackOptions& request) {
   AttackTexts texts;
-  HIPPOCRYPT_TRY(texts.attacked, read_note_files(request.notes));
+  HIPPOCRYPT_TRY(texts.attacked, read_note_files(request.notes, request.reading));
   SeededSequence order{request.seed, "notes to attack"};
   for (std::size_t i = texts.attacked.size(); i > 1; --i) {
     std::swap(texts.attacked[i - 1], texts.attacked[order.below(i)]);

@@ -8,6 +8,7 @@
 
 #include "app/common/progress_listener.hpp"
 #include "hippocrypt/result.hpp"
+#include "notes/read_options.hpp"
 
 namespace hippocrypt::app {
 
@@ -17,6 +18,7 @@ struct CipherAttackOptions {
                                     "data/hospitals/riverside.jsonl",
                                     "data/hospitals/northgate.jsonl"};
   std::vector<std::string> reference;
+  hippocrypt::notes::ReadOptions reading;  ///< of the notes and the reference
   std::vector<std::string> reference_specialities;
   std::size_t reference_patients = 4000;
   std::string variant = "both";

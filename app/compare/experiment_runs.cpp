@@ -66,6 +66,9 @@ Status pool_hospitals(federation::FederationConfig& config, const DealtNotes& de
   }
   const double budget = config.budget_of(config.hospitals.front());
   keep_only(config, {.name = config.run.name, .notes = file, .budget = budget});
+  // The notes have been read with each hospital's options, and must come back as they are.
+  config.hospitals.front().note_fields = {
+      .patient = "patient_id", .similar_ids = "different", .markup = "keep"};
   config.privacy.patients *= count;
   config.privacy.expected_lot *= static_cast<double>(count);
   config.training.accumulate *= static_cast<std::uint32_t>(count);

@@ -4,7 +4,6 @@
 
 #include <charconv>
 #include <cmath>
-#include <set>
 
 #include "base/file.hpp"
 #include "federation/client/data/dealt_notes.hpp"
@@ -15,19 +14,6 @@
 
 namespace hippocrypt::app::compare {
 namespace {
-
-/// Every file once, however many hospitals share it.
-std::vector<NoteFileSpec> note_sources(const federation::FederationConfig& config) {
-  std::vector<NoteFileSpec> sources;
-  std::set<std::filesystem::path> seen;
-  for (const auto& hospital : config.hospitals) {
-    const auto& pool = hospital.deal.pool;
-    for (const auto& path : pool.empty() ? std::vector{hospital.notes} : pool) {
-      if (seen.insert(path).second) sources.push_back({path.string(), hospital.note_fields});
-    }
-  }
-  return sources;
-}
 
 Hash256 questions_identity(const std::vector<model::Question>& questions) {
   Sha256 hash;

@@ -21,8 +21,8 @@ void check_pool(SectionReader& reader, GroupConfig& group) {
   for (const auto& file : group.each.deal.pool) {
     std::error_code error;
     if (std::filesystem::is_regular_file(file, error)) continue;
-    reader.complain("notes", "there is no file " + file.string() +
-                                 "; give note files (JSONL), one or a list of them");
+    reader.complain(
+        "notes", "there is no file " + file.string() + "; give note files, one or a list of them");
   }
   if (!group.each.deal.pool.empty()) group.each.notes = group.each.deal.pool.front();
 }

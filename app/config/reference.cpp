@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "app/config/reading_rows.hpp"
 #include "app/config/suggest.hpp"
 
 namespace hippocrypt::app {
@@ -63,12 +64,13 @@ struct AllowedText {
   std::string operator()(const Name&) const { return "a name"; }
   std::string operator()(const Path&) const { return "a path"; }
   std::string operator()(const Notes&) const {
-    return "a path, or `{path = \"…\", text = \"…\", patient = \"…\"}` with the names of its "
-           "fields";
+    return "a path, or `{path = \"…\", patient = \"…\"}` with reading options";
   }
-  std::string operator()(const Paths&) const { return "a path or a list of paths"; }
+  std::string operator()(const Paths&) const {
+    return "a path or a list of paths, or `{path = …, patient = \"…\"}` with reading options";
+  }
   std::string operator()(const Words& field) const {
-    return "a list of " + code_list(field.known, "and");
+    return "a list of " + (field.known.empty() ? "texts" : code_list(field.known, "and"));
   }
   std::string operator()(const Formed& field) const {
     return fmt::format("text like `\"{}\"`", field.example);
@@ -77,6 +79,18 @@ struct AllowedText {
     return fmt::format("a list like `[\"{}\"]`", field.example);
   }
 };
+
+/// Lists the keys of `notes = {...}`.
+std::string reading_options_text() {
+  std::string text =
+      "\nBesides `path`, a table `notes = {…}` takes these [reading options](reference/notes.md), "
+      "also in a group and in a\nsite file:\n\n";
+  notes::ReadOptions options;
+  for (const Row& row : reading_rows(options)) {
+    text += fmt::format("- `{}` ({}): {}.\n", row.key, allowed_text(row.field), row.help);
+  }
+  return text;
+}
 
 }  // namespace
 
@@ -176,6 +190,7 @@ std::string markdown_of(const std::vector<SectionReference>& sections, const std
                           section.is_basic(row) ? " **(basic)**" : "", default_text(row),
                           allowed_text(row.field), row.help);
     }
+    if (section.name == "hospital" && !section.is_of_site) text += reading_options_text();
   }
   return for_reference_page(text);
 }

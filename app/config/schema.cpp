@@ -2,6 +2,8 @@
 
 #include <cmath>
 
+#include "app/config/reading_rows.hpp"
+
 namespace hippocrypt::app {
 namespace {
 
@@ -18,6 +20,8 @@ ordered_json table_schema() {
   return {
       {"type", "object"}, {"additionalProperties", false}, {"properties", ordered_json::object()}};
 }
+
+ordered_json notes_schema(const ordered_json& path, const std::vector<std::string>& types);
 
 /// What the value of a field is, without its default.
 struct FieldSchema {
@@ -44,17 +48,16 @@ struct FieldSchema {
     return {{"type", "string"}, {"enum", field.words}};
   }
   ordered_json operator()(const Notes&) const {
-    ordered_json schema = table_schema();
-    schema["type"] = {"string", "object"};
-    for (const char* key : {"path", "text", "patient", "note", "split"}) {
-      schema["properties"][key] = typed("string");
-    }
-    return schema;
+    return notes_schema(typed("string"), {"string", "object"});
   }
   ordered_json operator()(const Paths&) const {
-    return {{"type", {"string", "array"}}, {"items", typed("string")}};
+    const ordered_json path{{"type", {"string", "array"}}, {"items", typed("string")}};
+    ordered_json schema = notes_schema(path, {"string", "array", "object"});
+    schema["items"] = typed("string");
+    return schema;
   }
   ordered_json operator()(const Words& field) const {
+    if (field.known.empty()) return {{"type", "array"}, {"items", typed("string")}};
     return {{"type", "array"}, {"items", {{"type", "string"}, {"enum", field.known}}}};
   }
   ordered_json operator()(const FormedList&) const {
@@ -62,6 +65,19 @@ struct FieldSchema {
   }
   ordered_json operator()(const auto&) const { return typed("string"); }
 };
+
+ordered_json notes_schema(const ordered_json& path, const std::vector<std::string>& types) {
+  ordered_json schema = table_schema();
+  schema["type"] = types;
+  schema["properties"]["path"] = path;
+  notes::ReadOptions options;
+  for (const Row& row : reading_rows(options)) {
+    ordered_json& property = schema["properties"][row.key];
+    property = std::visit(FieldSchema{}, row.field);
+    property["description"] = row.help;
+  }
+  return schema;
+}
 
 }  // namespace
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <system_error>
 
+#include "app/config/reading_rows.hpp"
 #include "app/config/suggest.hpp"
 #include "base/plain_name.hpp"
 
@@ -186,18 +187,23 @@ void SectionReader::take(const Row& row, const settings::Notes& field) {
   const settings::Path path{field.path, field.exists};
   const toml::node* node = node_of(row.key);
   if (node == nullptr || !node->is_table()) return take(row, path);
+  take_notes_table(row, path, *field.fields);
+}
+
+void SectionReader::take_notes_table(const Row& row, const settings::Field& path,
+                                     notes::ReadOptions& options) {
   SectionReader inner{document_, name(row.key)};
   const char* meaning = row.meaning == nullptr ? "the notes' file or folder" : row.meaning;
-  inner.read({{"path", path, row.use, row.help, settings::required, meaning},
-              {"text", settings::text(field.fields->text), row.use, "the field of the text"},
-              {"patient", settings::text(field.fields->patient), row.use, "of the patient's id"},
-              {"note", settings::text(field.fields->note), row.use, "of the note's id"},
-              {"split", settings::text(field.fields->split), row.use, "of `train` or `heldout`"}});
+  inner.read({{"path", path, row.use, row.help, settings::required, meaning}});
+  inner.read(reading_rows(options));
   if (const Status status = inner.finish(); !status && !problem_) problem_ = status.error();
 }
 
 void SectionReader::take(const Row& row, const settings::Paths& field) {
   const toml::node* node = node_of(row.key);
+  if (node != nullptr && node->is_table() && field.fields != nullptr) {
+    return take_notes_table(row, settings::Paths{field.value}, *field.fields);
+  }
   const bool is_one = node != nullptr && node->is_string();
   const auto texts =
       is_one ? std::optional{std::vector{node->as_string()->get()}} : words_of(row.key);

@@ -60,6 +60,8 @@ class SectionReader {
   void take(const Row& row, const federation::settings::Words& field);
   void take(const Row& row, const federation::settings::Formed& field);
   void take(const Row& row, const federation::settings::FormedList& field);
+  void take_notes_table(const Row& row, const federation::settings::Field& path,
+                        notes::ReadOptions& options);
 
   const toml::node* node_of(const char* key) const;
   std::optional<std::string> text_of(const char* key);

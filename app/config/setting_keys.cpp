@@ -80,7 +80,7 @@ bool is_one_of_kinds(const federation::settings::Field& field) {
 bool takes_as_text(const federation::settings::Field& field, std::string_view text) {
   namespace kinds = federation::settings;
   if (is_one_of_kinds<kinds::Notes>(field)) return !text.starts_with('{');
-  if (is_one_of_kinds<kinds::Paths>(field)) return !text.starts_with('[');
+  if (is_one_of_kinds<kinds::Paths>(field)) return !text.starts_with('[') && !text.starts_with('{');
   return is_one_of_kinds<kinds::Choice, kinds::Text, kinds::Name, kinds::Path, kinds::Formed>(
       field);
 }

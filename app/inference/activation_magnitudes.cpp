@@ -5,14 +5,13 @@
 
 #include "model/linear/plain_oracle.hpp"
 #include "model/transformer/transformer.hpp"
-#include "notes/note_file.hpp"
 
 namespace hippocrypt::app {
 
 Result<model::ChannelMagnitudes> measure_activations(const model::ModelBundle& bundle,
+                                                     const std::vector<std::string>& texts,
                                                      const std::string& file, std::size_t window) {
   constexpr std::size_t max_measured_tokens = 8192;  // The mean square settles long before.
-  HIPPOCRYPT_TRY(const auto texts, notes::read_texts(file));
   std::vector<std::uint32_t> ids;
   for (std::size_t i = 0; i < texts.size() && ids.size() < max_measured_tokens; ++i) {
     HIPPOCRYPT_TRY(const auto more, bundle.tokenizer.encode(texts[i]));

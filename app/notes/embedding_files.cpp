@@ -16,6 +16,7 @@
 #include "federation/client/training/local_plan.hpp"
 #include "model/files/safetensors.hpp"
 #include "model/source/open_model.hpp"
+#include "notes/report_warnings.hpp"
 #include "privacy/accounting/analytic_gaussian.hpp"
 #include "privacy/dp_forward/embedding_release.hpp"
 #include "privacy/ledger/ledger.hpp"
@@ -64,17 +65,49 @@ Status make_release_folder(const std::filesystem::path& folder) {
                              "; choose another --output"};
 }
 
+using Tell = std::function<void(const std::string&)>;
+
+notes::Split released_split(const EmbedOptions& flags) {
+  return flags.split == "train" ? notes::Split::train : notes::Split::heldout;
+}
+
+/// Returns what the ledger calls the notes. If it knows them with their markup handled the other
+/// way, the release is charged under that name, so that they get no second budget.
+Hash256 released_dataset(const EmbedOptions& flags, const federation::NoteSequences& read,
+                         const privacy::Ledger& ledger, const Tell& tell) {
+  const auto is_charged = [&ledger](const Hash256& dataset) {
+    return std::ranges::any_of(ledger.rows(), [&dataset](const privacy::LedgerRow& row) {
+      return row.entry.dataset == dataset;
+    });
+  };
+  const auto options = notes::with_other_markup(flags.reading, read.reading);
+  if (!options || ledger.rows().empty() || is_charged(read.fingerprint)) return read.fingerprint;
+  if (auto file = notes::read_notes(flags.notes, *options)) {
+    std::erase_if(file->notes, [&flags](const notes::Note& note) {
+      return note.split != released_split(flags);
+    });
+    for (notes::Note& note : file->notes) note.split = notes::Split::train;
+    const Hash256 other = notes::dataset_fingerprint(file->notes);
+    if (is_charged(other)) return other;
+  }
+  if (const std::string changes = notes::changes_of_reading(read.reading); !changes.empty()) {
+    tell("warning: the notes are read differently than up to release 0.1 (" + changes +
+         "), so the ledger's earlier releases of them do not count towards this epsilon");
+  }
+  return read.fingerprint;
+}
+
 Result<privacy::EmbeddingRelease> pay_for_release(const EmbedOptions& flags,
                                                   const privacy::MatrixGaussianParams& params,
                                                   const federation::NoteSequences& notes,
-                                                  const Matrix& embedding) {
+                                                  const Matrix& embedding, const Tell& tell) {
   SystemRandom random;
   HIPPOCRYPT_TRY(auto seed, noise_seed_of(flags, random));
   const std::string ledger_path =
       flags.ledger.empty() ? flags.notes + ".ledger.sqlite" : flags.ledger;
   HIPPOCRYPT_TRY(auto ledger, privacy::Ledger::open(ledger_path));
   privacy::ReleaseSource source;
-  source.dataset = notes.fingerprint;
+  source.dataset = released_dataset(flags, notes, ledger, tell);
   source.embedding = federation::embedding_fingerprint(embedding);
   for (const auto& sequence : notes.sequences) source.sequences.push_back(sequence.identity);
   privacy::ReleaseTerms terms;
@@ -198,16 +231,21 @@ std::string release_text(const ReleaseTarget& target, const privacy::EmbeddingRe
 
 }  // namespace
 
-Result<EmbeddingFiles> release_embeddings(const EmbedOptions& flags) {
-  const notes::Split split = flags.split == "train" ? notes::Split::train : notes::Split::heldout;
+Result<EmbeddingFiles> release_embeddings(const EmbedOptions& flags, const Tell& tell) {
   HIPPOCRYPT_TRY(const auto bundle, model::open_model(flags.model));
   const Matrix& embedding = bundle.model.client.embedding;
   HIPPOCRYPT_TRY(const auto params, mechanism_of(flags, embedding.cols()));
+  notes::ReadOptions reading = flags.reading;
+  reading.needs_patients = false;  // The guarantee is by note.
   HIPPOCRYPT_TRY(const auto notes,
-                 federation::load_note_sequences(flags.notes, federation::text_codec(bundle), split,
-                                                 flags.tokens));
+                 federation::load_note_sequences(flags.notes, federation::text_codec(bundle),
+                                                 released_split(flags), flags.tokens, reading));
+  tell(flags.notes + ": " + notes::describe_patients(notes.reading));
+  for (const auto& warning : notes::warnings_of(notes.reading, flags.notes)) {
+    tell("warning: " + warning);
+  }
   HIPPOCRYPT_TRY_VOID(make_release_folder(flags.out));
-  const auto release = pay_for_release(flags, params, notes, embedding);
+  const auto release = pay_for_release(flags, params, notes, embedding, tell);
   if (!release) {
     std::error_code ignored;
     std::filesystem::remove(flags.out, ignored);  // it is empty

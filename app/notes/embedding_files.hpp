@@ -3,11 +3,13 @@
 // then writes the files.
 
 #include <cstddef>
+#include <functional>
 #include <limits>
 #include <nlohmann/json.hpp>
 #include <string>
 
 #include "hippocrypt/result.hpp"
+#include "notes/read_options.hpp"
 
 namespace hippocrypt::app {
 
@@ -22,6 +24,7 @@ struct EmbedOptions {
   double delta = 1e-5;
   double budget = std::numeric_limits<double>::infinity();
   bool forget_seed = false;
+  hippocrypt::notes::ReadOptions reading;
 };
 
 struct EmbeddingFiles {
@@ -30,8 +33,10 @@ struct EmbeddingFiles {
   std::size_t truncated = 0;        ///< notes that were cut; this figure is not for release
 };
 
-/// `out` must be a new folder. Errors: invalid_config (the mechanism), budget_exhausted, io; those
+/// `out` must be a new folder. `tell` hears how the notes were read, before anything is charged.
+/// Errors: invalid_config (the mechanism), budget_exhausted, io; those
 /// of open_model, read_notes and Ledger::open.
-Result<EmbeddingFiles> release_embeddings(const EmbedOptions& flags);
+Result<EmbeddingFiles> release_embeddings(const EmbedOptions& flags,
+                                          const std::function<void(const std::string&)>& tell);
 
 }  // namespace hippocrypt::app

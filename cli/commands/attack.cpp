@@ -4,6 +4,7 @@
 
 #include "app/audit/cipher_attack.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "notes/synth/synthesize.hpp"
@@ -58,6 +59,7 @@ void add_attack(CLI::App& app, int& exit_code) {
   add_defaulted(command, "--seed", flags.seed,
                 "Random seed for choosing notes and reference text; the key is always new");
   command.add_flag("--json", flags.json, "Print JSON");
+  add_note_flags(command, flags.reading);
   command.footer(
       "Example:\n  hippocrypt attack token-cipher --variant homophonic --max-notes 2000");
 }

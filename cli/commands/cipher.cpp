@@ -9,8 +9,11 @@
 #include "app/inference/note_tokens.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/commands/read_input.hpp"
+#include "cli/support/note_flags.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "notes/note_file.hpp"
+#include "notes/report_warnings.hpp"
 #include "privacy/token_cipher/cipher_key.hpp"
 
 namespace hippocrypt::cli {
@@ -27,6 +30,7 @@ struct CipherFlags {
   std::string variant = "permutation";
   std::vector<std::string> frequencies;
   std::size_t substitutes = 2;
+  hippocrypt::notes::ReadOptions reading;
 };
 
 Result<privacy::CipherPlan> plan_of(const CipherFlags& flags, const model::Tokenizer& tokenizer) {
@@ -40,7 +44,7 @@ Result<privacy::CipherPlan> plan_of(const CipherFlags& flags, const model::Token
   }
   std::vector<notes::Note> notes;
   for (const std::string& path : flags.frequencies) {
-    HIPPOCRYPT_TRY(auto file, notes::read_notes(path));
+    HIPPOCRYPT_TRY(auto file, read_input_notes(path, flags.reading));
     std::move(file.notes.begin(), file.notes.end(), std::back_inserter(notes));
   }
   HIPPOCRYPT_TRY(const auto frequencies, token_frequencies(tokenizer, notes));
@@ -80,7 +84,8 @@ Result<OpenedCipher> open(const CipherFlags& flags) {
 
 Status encode(const CipherFlags& flags) {
   HIPPOCRYPT_TRY(const OpenedCipher opened, open(flags));
-  HIPPOCRYPT_TRY(const auto file, notes::read_notes(flags.notes));
+  HIPPOCRYPT_TRY(const auto file, notes::read_notes(flags.notes, flags.reading));
+  print_warnings(notes::warnings_of(file.report, flags.notes));
   SystemRandom random;
   std::string lines;
   for (const auto& note : file.notes) {
@@ -182,12 +187,14 @@ void add_cipher(CLI::App& app, int& exit_code) {
       ->check(CLI::Range(std::size_t{1}, std::size_t{16}));
   keygen.add_option("--frequencies", of_keygen.frequencies,
                     "Note files from which token frequencies are counted; repeatable");
+  add_note_flags(keygen, of_keygen.reading);
 
   CLI::App& encoding = *command.add_subcommand("encode", "Convert notes to substituted token IDs");
   auto& of_encoding = set_cipher_work(encoding, encode, exit_code);
   add_required(encoding, "--notes", of_encoding.notes, "Note file to encode");
   add_required(encoding, "-o,--output,--out", of_encoding.out,
                "File to write the substituted token IDs to");
+  add_note_flags(encoding, of_encoding.reading);
 
   CLI::App& decoding =
       *command.add_subcommand("decode", "Convert substituted token IDs back to notes");

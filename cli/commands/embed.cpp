@@ -7,6 +7,7 @@
 #include "app/notes/embedding_files.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
+#include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 
 namespace hippocrypt::cli {
@@ -17,7 +18,10 @@ struct EmbedFlags : EmbedOptions {
 };
 
 Status embed(const EmbedFlags& flags) {
-  HIPPOCRYPT_TRY(const EmbeddingFiles files, release_embeddings(flags));
+  const auto released =
+      release_embeddings(flags, [](const std::string& line) { std::cerr << line << '\n'; });
+  if (!released) return with_renamed_flag(released.error(), "split");
+  const EmbeddingFiles& files = *released;
   if (files.truncated > 0 && !flags.json) {
     std::cerr << fmt::format(
         "{} notes were longer than {} tokens and were truncated (this count is not part of the "
@@ -73,6 +77,7 @@ void add_embed(CLI::App& app, int& exit_code) {
   command.add_option("--hospital", flags.hospital,
                      "Hospital name to record in the ledger; default: the name of the note file");
   command.add_flag("--json", flags.json, "Print the release's metadata.json");
+  add_note_flags(command, flags.reading);
   command.footer(
       "The release is (epsilon, delta)-locally private by note, for any pair of notes. This says\n"
       "nothing about adapters trained on it, or about patients: k notes of one patient compose.\n"

@@ -14,14 +14,15 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/commands/open_session.hpp"
+#include "cli/commands/read_input.hpp"
 #include "cli/support/interrupt_token.hpp"
+#include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "hippocrypt/model.hpp"
 #include "model/inference/choice.hpp"
 #include "model/inference/confidence.hpp"
 #include "model/inference/question_file.hpp"
-#include "notes/note_file.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -31,6 +32,7 @@ using Json = nlohmann::ordered_json;
 struct PerplexityFlags {
   ModelOptions model;
   std::string text;
+  notes::ReadOptions reading;
   std::optional<std::size_t> window;
   std::size_t batch_tokens = 2048;
   bool json = false;
@@ -58,12 +60,8 @@ Result<Score> score_shown(const PerplexityFlags& flags, const std::vector<std::s
 
 Status evaluate(const PerplexityFlags& flags) {
   const InterruptToken interrupt;
-  std::vector<std::string> warnings;
-  HIPPOCRYPT_TRY(const auto texts, notes::read_texts(flags.text, &warnings));
+  HIPPOCRYPT_TRY(const auto texts, read_input_texts(flags.text, flags.reading));
   Progress progress{std::cerr, Progress::for_stderr()};
-  for (const std::string& warning : warnings) {
-    progress.note(fmt::format("warning: {}: {}", flags.text, warning));
-  }
   ModelOptions options = reporting_to(progress, flags.model);
   options.stop = interrupt.token();
   progress.show({"opening the model"});
@@ -106,6 +104,7 @@ void add_eval_perplexity(CLI::App& eval, int& exit_code) {
                 "Maximum tokens per batch; a batch holds at least one window")
       ->check(CLI::Range(std::size_t{1}, std::size_t{1} << 20));
   command.add_flag("--json", flags.json, "Print the result as JSON");
+  add_note_flags(command, flags.reading);
   command.footer(
       "Each text is cut into windows, which do not overlap or see each other; the first token "
       "of\neach is not predicted. All notes of a file are scored, the held-out ones and the "

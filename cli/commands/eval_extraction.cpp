@@ -8,10 +8,13 @@
 #include "app/inference/extraction/known_facts.hpp"
 #include "app/report/report_data.hpp"
 #include "app/runs/invocation.hpp"
+#include "app/runs/trained_notes.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/commands/open_session.hpp"
+#include "cli/commands/read_input.hpp"
+#include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "federation/common/run_record.hpp"
@@ -24,6 +27,7 @@ struct ExtractionFlags {
   std::string run;
   std::vector<std::string> versus;
   std::vector<std::string> data;
+  notes::ReadOptions reading;
   std::size_t batch = 32;
   bool json = false;
 };
@@ -47,21 +51,23 @@ NamedAdapter adapter_of(const std::string& text) {
   return {text.substr(0, equals), text.substr(equals + 1)};
 }
 
-/// The adapters that the run has left, and its hospitals' notes. Errors: those of find_run_folder
-/// and config_of_run.
-Status add_run(const std::filesystem::path& folder, AdapterComparison& comparison) {
-  HIPPOCRYPT_TRY(const auto config, config_of_run(folder, {}));
+/// Adds the adapters that the run has left, and its hospitals' notes. Reading options, if there are
+/// any, replace those of the run. Errors: those of config_of_run and check_evaluated_notes.
+Status add_run(const std::filesystem::path& folder, const notes::ReadOptions& reading,
+               AdapterComparison& comparison) {
+  HIPPOCRYPT_TRY(auto config, config_of_run(folder, {}));
   comparison.model = config.model.path.string();
   comparison.adapters.push_back({"federated", (folder / "adapter").string()});
-  for (const auto& hospital : config.hospitals) {
+  for (auto& hospital : config.hospitals) {
     const auto alone = folder / "alone" / hospital.name / "adapter";
     if (std::filesystem::exists(alone)) {
       comparison.adapters.push_back({hospital.name + " alone", alone.string()});
     }
-    if (!hospital.notes.empty()) {
-      comparison.notes.push_back({hospital.notes.string(), hospital.note_fields});
-    }
+    if (reading != notes::ReadOptions{}) hospital.note_fields = reading;
   }
+  HIPPOCRYPT_TRY(const auto warnings, check_evaluated_notes(folder, config));
+  print_warnings(warnings);
+  comparison.notes = note_sources(config);
   return {};
 }
 
@@ -82,16 +88,20 @@ Status evaluate(const ExtractionFlags& flags) {
   std::filesystem::path run_folder;
   if (!flags.run.empty()) {
     HIPPOCRYPT_TRY(run_folder, federation::find_run_folder(flags.run));
-    HIPPOCRYPT_TRY_VOID(add_run(run_folder, comparison));
+    HIPPOCRYPT_TRY_VOID(add_run(run_folder, flags.reading, comparison));
   }
   if (!flags.model.adapter.empty()) {
     comparison.adapters.push_back({"with the adapter", flags.model.adapter});
   }
   for (const std::string& text : flags.versus) comparison.adapters.push_back(adapter_of(text));
-  for (const std::string& path : flags.data) comparison.notes.push_back({path, {}});
+  notes::ReadOptions reading = flags.reading;
+  reading.needs_patients = false;
+  for (const std::string& path : flags.data) comparison.notes.push_back({path, reading});
 
   const std::atomic<bool>& stop = install_interrupt_handler();
-  HIPPOCRYPT_TRY(const auto known, read_known_notes(comparison.notes));
+  std::vector<std::string> warnings;
+  HIPPOCRYPT_TRY(const auto known, read_known_notes(comparison.notes, &warnings));
+  print_warnings(warnings);
   std::vector<FactOutcome> outcomes;
   for (const NamedAdapter& adapter : comparison.adapters) {
     HIPPOCRYPT_TRY(FactOutcome outcome, measure(flags, comparison, adapter, known, stop));
@@ -127,6 +137,7 @@ void add_eval_extraction(CLI::App& eval, int& exit_code) {
   add_defaulted(command, "--batch", flags->batch, "Maximum number of notes per batch")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
   command.add_flag("--json", flags->json, "Print the result as JSON");
+  add_note_flags(command, flags->reading);
   command.footer(
       "Strict F1 counts exact matches; lenient F1 also counts overlapping ones.\n"
       "Examples:\n"

@@ -11,6 +11,8 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/commands/open_session.hpp"
+#include "cli/commands/read_input.hpp"
+#include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "cli/support/text_output.hpp"
@@ -23,7 +25,7 @@ namespace {
 struct ExtractFlags {
   ModelOptions model;
   std::string input;
-  notes::ReadOptions fields;
+  notes::ReadOptions reading;
   std::vector<std::string> kinds{notes::fact_kinds.begin(), notes::fact_kinds.end()};
   std::string out = "-";
   std::string format = "csv";
@@ -44,7 +46,9 @@ std::string summary(std::size_t notes, const ExtractionTotals& totals) {
 
 Status extract(const ExtractFlags& flags) {
   const std::atomic<bool>& stop = install_interrupt_handler();
-  HIPPOCRYPT_TRY(const notes::NoteFile file, notes::read_notes(flags.input, flags.fields));
+  const auto read = read_input_notes(flags.input, flags.reading);
+  if (!read) return with_renamed_flag(read.error(), "kind");
+  const notes::NoteFile& file = *read;
   Progress progress{std::cerr, Progress::for_stderr()};
   HIPPOCRYPT_TRY(const auto session, open_session(flags.model, progress));
   HIPPOCRYPT_TRY(const auto finder,
@@ -78,13 +82,6 @@ void add_extract(CLI::App& app, int& exit_code) {
   auto& flags = set_work<ExtractFlags>(command, extract, exit_code);
   add_required(command, "notes", flags.input, "Notes in any format that `notes check` reads");
   add_model_flags(command, flags.model);
-  command.add_option("--text", flags.fields.text, "Column or field that holds the note text")
-      ->type_name("COLUMN");
-  command
-      .add_option("--patient", flags.fields.patient, "Column or field that holds the patient ID")
-      ->type_name("COLUMN");
-  command.add_option("--note", flags.fields.note, "Column or field that holds the note ID")
-      ->type_name("COLUMN");
   command.add_option("--kind", flags.kinds,
                      "Type of fact to extract, one that the model was trained on; "
                      "repeatable; default: those of `synth --task extraction`");
@@ -92,6 +89,7 @@ void add_extract(CLI::App& app, int& exit_code) {
   add_choice(command, "--format", flags.format, "Format of the output", {"csv", "jsonl"});
   add_defaulted(command, "--batch", flags.batch, "Maximum number of notes per batch")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
+  add_note_flags(command, flags.reading);
   command.footer(
       "begin and end count characters of the note from 0. In CSV, a text that a spreadsheet would "
       "take\nfor a formula begins with an apostrophe.\n"

@@ -14,11 +14,14 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/init_hospital.hpp"
 #include "cli/commands/init_party.hpp"
+#include "cli/support/help.hpp"
+#include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"
 #include "notes/note_file.hpp"
+#include "notes/reading/fields.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -41,7 +44,7 @@ constexpr Question base_model_question{"--model",
                                        "Base model: a folder, a GGUF file, a Hugging Face name or "
                                        "ollama:NAME (data/model is a small one to try)"};
 constexpr Question notes_question{
-    "--notes", "Notes of a hospital: a CSV or JSON file, or a folder of texts (empty: no more)"};
+    "--notes", "Notes of a hospital: an exported file, an archive or a folder (empty: no more)"};
 constexpr Question text_question{"--text",
                                  "Which field holds the text? (empty: take another file)"};
 constexpr Question patient_question{"--patient",
@@ -295,22 +298,23 @@ Status init(InitFlags flags) {
   return {};
 }
 
-/// Returns whether the file of a party in `role` holds what `flag` says.
-bool is_flag_of_role(const std::string& flag, const std::string& role) {
+/// Returns whether the file of a party in `role` holds what `option` says.
+bool is_flag_of_role(const CLI::Option& option, const std::string& role) {
+  const std::string flag = option.get_name();
   const auto is_among = [&flag](std::initializer_list<std::string_view> flags) {
     return std::find(flags.begin(), flags.end(), flag) != flags.end();
   };
   if (is_among({"--role", "--name", "--federation", "--output"})) return true;
   if (role == "server") return flag == "--model";
-  return role == "hospital" &&
-         is_among({"--notes", "--text", "--patient", "--aggregator", "--server"});
+  return role == "hospital" && (option.get_group() == note_flags_heading ||
+                                is_among({"--notes", "--aggregator", "--server"}));
 }
 
 /// Writes the file of one party, and warns of every flag that has no place in it.
 Status init_role(const CLI::App& command, const InitFlags& flags) {
   const std::string& role = flags.party.role;
   for (const CLI::Option* option : command.get_options()) {
-    if (option->count() == 0 || is_flag_of_role(option->get_name(), role)) continue;
+    if (option->count() == 0 || is_flag_of_role(*option, role)) continue;
     std::cerr << fmt::format(
         "warning: {} is ignored with --role {}; --name names the party, and settings that all "
         "parties share belong in {}\n",
@@ -362,8 +366,6 @@ void add_init(CLI::App& app, int& exit_code) {
       "--hospital", flags->hospitals,
       "Name of the hospital and of its privacy account; once for each source of notes, "
       "in their order");
-  command.add_option("--text", flags->fields.text, "Column that holds the text of a note");
-  command.add_option("--patient", flags->fields.patient, "Column that holds the patient ID");
   command.add_option("--epsilon", flags->epsilon,
                      "Privacy budget (epsilon) for the whole run; lower is more private. Earlier "
                      "runs on the same patients count against it. With --practice, inf trains a "
@@ -380,6 +382,7 @@ void add_init(CLI::App& app, int& exit_code) {
   command.add_flag("--practice", flags->is_practice,
                    "Declare the notes synthetic, so that no hospital's privacy account is charged");
   add_party_flags(command, flags->party);
+  add_note_flags(command, flags->fields);
   command.footer(
       "Asks for whatever the flags leave open. With --role it writes site.toml, server.toml or "
       "aggregator.toml.\n"

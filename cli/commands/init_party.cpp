@@ -10,6 +10,7 @@
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
 #include "net/link/place.hpp"
+#include "notes/option_table.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -144,11 +145,18 @@ Result<std::string> ask(const Question& question) {
 std::string notes_value(const NotesSource& notes) {
   const std::string path = toml_text(notes.path);
   std::string fields;
-  const auto add = [&fields](const char* key, const std::string& name) {
-    if (!name.empty()) fields += fmt::format(", {} = {}", key, toml_text(name));
-  };
-  add("text", notes.fields.text);
-  add("patient", notes.fields.patient);
+  for (const notes::OptionRow& row : notes::option_rows()) {
+    std::string value;
+    if (row.list != nullptr) {
+      for (const std::string& word : notes.fields.*row.list) {
+        value += (value.empty() ? "[" : ", ") + toml_text(word);
+      }
+      if (!value.empty()) value += ']';
+    } else if (!(notes.fields.*row.word).empty()) {
+      value = toml_text(notes.fields.*row.word);
+    }
+    if (!value.empty()) fields += fmt::format(", {} = {}", row.key, value);
+  }
   return fields.empty() ? path : fmt::format("{{path = {}{}}}", path, fields);
 }
 

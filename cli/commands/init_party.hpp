@@ -26,7 +26,7 @@ struct NotesSource {
   notes::ReadOptions fields;
 };
 
-/// Returns the value of a `notes` key: the path, or a table where fields must be named.
+/// Returns the value of a `notes` key: the path, or a table where there are reading options.
 std::string notes_value(const NotesSource& notes);
 
 struct PartyFlags {

@@ -15,6 +15,8 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
 #include "cli/commands/model_flags.hpp"
+#include "cli/commands/read_input.hpp"
+#include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "federation/client/backend/own_check_key.hpp"
 #include "federation/common/federation_config.hpp"
@@ -40,6 +42,7 @@ struct InspectFlags {
 
 struct SmoothFlags {
   std::string model, out, text;
+  notes::ReadOptions reading;
   std::string dtype = "f32";
   double strength = 0.5;
   std::size_t window = 512;
@@ -87,7 +90,8 @@ Status smooth(const SmoothFlags& flags) {
   HIPPOCRYPT_TRY(const auto before, report_matrices(bundle.model));
   std::optional<model::ChannelMagnitudes> magnitudes;
   if (!flags.text.empty()) {
-    HIPPOCRYPT_TRY(magnitudes, measure_activations(bundle, flags.text, flags.window));
+    HIPPOCRYPT_TRY(const auto texts, read_input_texts(flags.text, flags.reading));
+    HIPPOCRYPT_TRY(magnitudes, measure_activations(bundle, texts, flags.text, flags.window));
   }
   HIPPOCRYPT_TRY_VOID(
       model::smooth_model(bundle.model, flags.strength, magnitudes ? &*magnitudes : nullptr));
@@ -184,6 +188,7 @@ void add_smooth(CLI::App& group, int& exit_code) {
   add_defaulted(command, "--window", flags.window, "Tokens per window of the calibration text");
   add_defaulted(command, "--dtype", flags.dtype, "Data type of the weights: f32, f16 or bf16");
   command.add_flag("--json", flags.json, "Print the result as JSON");
+  add_note_flags(command, flags.reading);
   command.footer(
       "The new model computes the same function, but needs adapters of its own.\nExample:\n  "
       "hippocrypt model smooth model.gguf smoothed --text public.txt");

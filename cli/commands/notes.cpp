@@ -11,6 +11,7 @@
 #include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/flags.hpp"
+#include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "federation/common/federation_config.hpp"
 #include "notes/note_file.hpp"
@@ -41,21 +42,30 @@ nlohmann::ordered_json summary_json(const NotesFlags& flags, const notes::NoteFi
   const auto name = [](const std::string& field) {
     return field.empty() ? nlohmann::ordered_json{} : nlohmann::ordered_json(field);
   };
+  auto findings = nlohmann::ordered_json::object();
+  for (const auto& [finding, count] : report.findings) findings[std::string{finding.key}] = count;
+  std::vector<std::string> ignored = report.ignored;
+  ignored.insert(ignored.end(), report.ignored_files.begin(), report.ignored_files.end());
   nlohmann::ordered_json json{
       {"path", flags.input},
       {"format", to_string(report.format)},
+      {"container", name(report.container)},
       {"separator", report.separator == '\0' ? std::string{} : std::string{report.separator}},
       {"encoding", to_string(report.encoding)},
       {"fields",
        {{"text", name(report.fields.text)},
         {"patient", name(report.fields.patient)},
         {"note", name(report.fields.note)},
-        {"split", name(report.fields.split)}}},
-      {"ignored", report.ignored},
+        {"split", name(report.fields.split)},
+        {"line", name(report.fields.line)},
+        {"label", name(report.fields.label)}}},
+      {"ignored", ignored},
       {"names_patients", report.has_patients},
       {"notes", report.notes},
       {"train_patients", report.train_patients},
       {"heldout_patients", report.heldout_patients},
+      {"median_notes", report.median_notes},
+      {"most_notes", report.most_notes},
       {"long_notes", count_long(file)},
       {"repaired_lines", report.invalid_utf8_lines},
       {"lost_characters", report.replaced_sequences},
@@ -63,6 +73,7 @@ nlohmann::ordered_json summary_json(const NotesFlags& flags, const notes::NoteFi
       {"without_text", report.without_text},
       {"without_patient", report.without_patient},
       {"repeated", report.repeated},
+      {"findings", findings},
       {"remarks", describe(report, notes::FileNames::shown)}};
   if (!flags.out.empty()) json["out"] = flags.out;
   return json;
@@ -141,23 +152,16 @@ CLI::App* add_notes_part(CLI::App& parent, const char* name, const char* help, N
   CLI::App* part = parent.add_subcommand(name, help);
   const auto flags = std::make_shared<NotesFlags>();
   part->add_option("input", flags->input,
-                   "Notes: JSON Lines, a JSON list, a table (CSV, TSV), or a folder of texts")
+                   "Notes: a table (CSV, TSV, Excel), JSON, FHIR, HL7 v2, C-CDA, annotations, or a "
+                   "folder or archive of such files or of texts")
       ->required();
-  part->add_option("--text", flags->fields.text, "Column or field that holds the note text")
-      ->type_name("COLUMN");
-  part->add_option("--patient", flags->fields.patient, "Column or field that holds the patient ID")
-      ->type_name("COLUMN");
-  part->add_option("--note", flags->fields.note, "Column or field that holds the note ID")
-      ->type_name("COLUMN");
-  part->add_option("--split", flags->fields.split,
-                   "Column or field that holds the split: train or heldout")
-      ->type_name("COLUMN");
   part->add_flag("--json", flags->json, "Print the summary as JSON");
   if (work == check_note_files) {
     part->add_flag("--examples", flags->examples, "Show the first notes, on a terminal only");
   } else {
     part->add_option("-o,--output,--out", flags->out, "JSON Lines file to write")->required();
   }
+  add_note_flags(*part, flags->fields);
   part->callback([flags, work, &exit_code] { exit_code = conclude(work(*flags)); });
   return part;
 }

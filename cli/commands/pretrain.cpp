@@ -5,6 +5,8 @@
 #include <iostream>
 
 #include "cli/commands/commands.hpp"
+#include "cli/commands/read_input.hpp"
+#include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "model/files/hf_model.hpp"
@@ -19,6 +21,7 @@ namespace {
 
 struct PretrainFlags {
   std::vector<std::string> notes;
+  hippocrypt::notes::ReadOptions reading;
   std::string tokenizer;
   std::string out;
   model::ModelLiteral shape{.hidden = 128,
@@ -62,7 +65,7 @@ Result<Corpus> read_corpus(const PretrainFlags& flags, const model::Tokenizer& t
                            model::TokenId bos, model::TokenId eos) {
   Corpus corpus;
   for (const auto& path : flags.notes) {
-    HIPPOCRYPT_TRY(const auto file, notes::read_notes(path));
+    HIPPOCRYPT_TRY(const auto file, read_input_notes(path, flags.reading));
     for (const auto& note : file.notes) {
       HIPPOCRYPT_TRY(auto sequence, sequence_of(note, flags, tokenizer, bos, eos));
       if (sequence.given >= sequence.tokens.size()) continue;  // the prompt alone is too long
@@ -165,7 +168,8 @@ void add_pretrain(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand(
       "pretrain", "Pretrain a small Llama model on public or synthetic notes, without DP");
   auto& flags = set_work<PretrainFlags>(command, pretrain, exit_code);
-  add_required(command, "--notes", flags.notes, "Note file (JSON Lines); repeatable");
+  add_required(command, "--notes", flags.notes,
+               "Notes in any format that `notes check` reads; repeatable");
   add_required(command, "--tokenizer", flags.tokenizer, "Tokenizer file (tokenizer.json)");
   add_required(command, "-o,--output,--out", flags.out, "Model folder to write");
   add_shape_options(command, flags.shape);
@@ -190,6 +194,7 @@ void add_pretrain(CLI::App& app, int& exit_code) {
   add_defaulted(command, "--seed", options.seed,
                 "Random seed for the initial weights and the order of notes");
   command.add_flag("--json", flags.json, "Print the result as JSON");
+  add_note_flags(command, flags.reading);
   command.footer(
       "Example:\n"
       "  hippocrypt pretrain --notes notes.jsonl --tokenizer tokenizer.json --out model");

@@ -5,6 +5,8 @@
 #include <string_view>
 
 #include "cli/commands/commands.hpp"
+#include "cli/commands/read_input.hpp"
+#include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "model/tokenizer/bpe_trainer.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
@@ -17,6 +19,7 @@ constexpr std::size_t byte_values = 256;
 
 struct TokenizerFlags {
   std::vector<std::string> notes;
+  hippocrypt::notes::ReadOptions reading;
   std::vector<std::string> special = {"<|bos|>", "<|eos|>"};
   std::size_t vocab = 2048;
   std::string out;
@@ -26,7 +29,7 @@ struct TokenizerFlags {
 Status train_tokenizer(const TokenizerFlags& flags) {
   std::vector<std::string> texts;
   for (const std::string& path : flags.notes) {
-    HIPPOCRYPT_TRY(const notes::NoteFile file, notes::read_notes(path));
+    HIPPOCRYPT_TRY(const notes::NoteFile file, read_input_notes(path, flags.reading));
     // A vocabulary that has seen the held-out notes would flatter the evaluation.
     for (const notes::Note& note : file.notes)
       if (note.split == notes::Split::train) texts.push_back(notes::whole_text(note));
@@ -53,7 +56,8 @@ void add_train_tokenizer(CLI::App& app, int& exit_code) {
   CLI::App& command =
       *app.add_subcommand("train-tokenizer", "Train a byte-pair (BPE) tokenizer on notes");
   auto& flags = set_work<TokenizerFlags>(command, train_tokenizer, exit_code);
-  add_required(command, "--notes", flags.notes, "Note file (JSON Lines); repeatable");
+  add_required(command, "--notes", flags.notes,
+               "Notes in any format that `notes check` reads; repeatable");
   add_defaulted(command, "--vocab", flags.vocab,
                 "Vocabulary size, including special tokens and bytes")
       ->check(CLI::Range(byte_values, model::max_vocab_size));
@@ -61,6 +65,7 @@ void add_train_tokenizer(CLI::App& app, int& exit_code) {
                 "Special token; IDs are assigned from 0; repeatable");
   add_required(command, "-o,--output,--out", flags.out, "Tokenizer file (tokenizer.json) to write");
   command.add_flag("--json", flags.json, "Print the result as JSON");
+  add_note_flags(command, flags.reading);
   command.footer(
       "Held-out notes are left out. The vocabulary reveals words of the notes and has no privacy\n"
       "guarantee: use public or synthetic notes only.\n"

@@ -37,6 +37,7 @@ Result<Json> account_notices(federation::FederationConfig config) {
     hospitals.push_back({{"name", account.hospital},
                          {"is_new", account.is_new},
                          {"others", account.others},
+                         {"patients", account.patients},
                          {"before", forecast.before.epsilon},
                          {"after", forecast.after.epsilon},
                          {"budget", forecast.budget},

@@ -15,6 +15,7 @@
 #include "cli/support/app_names.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/federation_config.hpp"
+#include "notes/option_table.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
 
 namespace hippocrypt::cli {
@@ -37,12 +38,19 @@ bool is_set(const Json& body, const char* key) {
   return value != body.end() && *value == true;
 }
 
+void add_reading_flags(std::vector<std::string>& flags, const Json& body) {
+  for (const notes::OptionRow& row : notes::option_rows()) {
+    const auto values =
+        row.list != nullptr ? texts_in(body, row.key) : std::vector{text_in(body, row.key)};
+    for (const std::string& value : values) add_flag(flags, "--" + row.flag(), value);
+  }
+}
+
 Result<Json> check_chosen_notes(const net::HttpCall& call, const Json& body,
                                 const AllowedPaths& paths) {
   HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "path"), AllowedPaths::Purpose::notes));
   std::vector<std::string> arguments{"notes", "check", "--json"};
-  add_flag(arguments, "--text", text_in(body, "text"));
-  add_flag(arguments, "--patient", text_in(body, "patient"));
+  add_reading_flags(arguments, body);
   arguments.emplace_back("--");
   arguments.push_back(text_in(body, "path"));
   HIPPOCRYPT_TRY(const std::string output, output_of(arguments, call.exchange));
@@ -81,7 +89,8 @@ std::string epsilon_curve(const federation::FederationConfig& config) {
 Result<std::vector<std::string>> init_flags_of(const Json& body, const AllowedPaths& paths) {
   std::vector<std::string> flags;
   HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "model"), AllowedPaths::Purpose::model));
-  for (const char* key : {"model", "text", "patient", "epsilon", "patients", "rounds", "oracle"}) {
+  add_reading_flags(flags, body);
+  for (const char* key : {"model", "epsilon", "patients", "rounds", "oracle"}) {
     add_flag(flags, "--" + std::string{key}, text_in(body, key));
   }
   for (const std::string& path : texts_in(body, "notes")) {

@@ -116,16 +116,18 @@ std::vector<const CLI::Option*> all_options_of(const CLI::App& command) {
 std::string help_text(const CLI::App& command) {
   std::string usage = "Usage: " + full_name(command);
   usage += subcommands_of(command).empty() ? " [OPTIONS]" : " COMMAND [OPTIONS]";
-  std::string arguments, flags;
+  std::string arguments, flags, reading;
   for (const CLI::Option* option : all_options_of(command)) {
     if (option->get_group().empty()) continue;  // CLI11 hides such an option
     const std::string term = option_term(command, *option);
     const std::string entry = help_entry(term, option_description(*option), option_column);
-    (option->nonpositional() ? flags : arguments) += entry;
+    std::string& list = option->get_group() == note_flags_heading ? reading : flags;
+    (option->nonpositional() ? list : arguments) += entry;
     if (!option->get_positional()) continue;
     const std::string value = term.substr(term.rfind(' ') + 1);  // it may be a flag too
     usage += option->get_required() ? ' ' + value : " [" + value + ']';
   }
+  if (!reading.empty()) flags += fmt::format("\n{}:\n{}", note_flags_heading, reading);
   return fmt::format("{}\n{}\n{}{}{}\nOptions:\n{}{}", wrap_text(command.get_description()), usage,
                      command_lists(command), arguments.empty() ? "" : "\nArguments:\n", arguments,
                      flags, choice_rules(command) + footer_text(command));

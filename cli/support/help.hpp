@@ -10,6 +10,9 @@
 
 namespace hippocrypt::cli {
 
+/// Flags of this group are listed under it as a heading.
+inline constexpr const char* note_flags_heading = "Reading notes";
+
 /// Returns the command as a user types it: "hippocrypt eval choice".
 std::string full_name(const CLI::App& command);
 /// Returns the subcommands of `command`, without its option groups.

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 
 #include "notes/note_file.hpp"
+#include "notes/report_warnings.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -54,10 +56,28 @@ Result<std::vector<FactAnswer>> ask(FactFinder& finder, const std::vector<KnownN
 
 }  // namespace
 
-Result<std::vector<KnownNote>> read_known_notes(const std::vector<NoteFileSpec>& sources) {
+std::vector<NoteFileSpec> note_sources(const federation::FederationConfig& config) {
+  std::vector<NoteFileSpec> sources;
+  std::set<std::filesystem::path> seen;
+  for (const auto& hospital : config.hospitals) {
+    const auto& pool = hospital.deal.pool;
+    for (const auto& path : pool.empty() ? std::vector{hospital.notes} : pool) {
+      if (path.empty() || !seen.insert(path).second) continue;
+      sources.push_back({path.string(), hospital.note_fields});
+      sources.back().fields.needs_patients = false;
+    }
+  }
+  return sources;
+}
+
+Result<std::vector<KnownNote>> read_known_notes(const std::vector<NoteFileSpec>& sources,
+                                                std::vector<std::string>* warnings) {
   std::vector<KnownNote> known;
   for (const auto& [path, fields] : sources) {
     HIPPOCRYPT_TRY(const notes::NoteFile file, notes::read_notes(path, fields));
+    if (warnings != nullptr) {
+      std::ranges::copy(notes::warnings_of(file.report, path), std::back_inserter(*warnings));
+    }
     for (const notes::Note& note : file.notes) {
       if (note.split != notes::Split::heldout) continue;
       HIPPOCRYPT_TRY(KnownNote one, known_note(note, path));

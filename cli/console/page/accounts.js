@@ -44,6 +44,7 @@ export function spendingView(config, answer, decided) {
       ? [element("p", {}, "This run charges no account, which is right for synthetic notes only.")]
       : [table(spendingColumns, hospitals.map(spendingRow), { class: "hospitals", "aria-label": "Epsilon of each account" }),
         element("p", {}, element("strong", {}, "This is final."), " Deleting the run or its adapter gives no budget back."),
+        ...hospitals.map((one) => element("p", { class: "note user-text" }, `${one.name}: ${one.patients}.`)),
         ...hospitals.filter((one) => one.is_new).map(newAccount)];
     const question = overlap ? firstUseQuestion(overlap, (isStated) => decided((answer.firstUse = isStated))) : [];
     place.replaceChildren(element("h3", {}, "Privacy budget"), ...charged,

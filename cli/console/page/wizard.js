@@ -40,12 +40,19 @@ function moves({ next, back }, canGoOn, text = "Next") {
 /** The columns that the program's sentence names, to choose from. */
 const columnsIn = (sentence) => /the fields are ([^;]*)/.exec(sentence)?.[1].split(", ") ?? [];
 
+/** The reading options that a message names as its remedy, each with an example of its value. */
+const optionsIn = (sentence) => [...sentence.matchAll(/notes = \{path = "\.\.\.", (\w+) = \[?["'](.*?)["']\]?\}/g)].map((match) => match.slice(1));
+
+/** The reading options of some sources, as the server takes them. Exports of one study are read alike. */
+const readingOf = (sources) => Object.fromEntries(sources.flatMap((source) => Object.entries(source.reading)).filter(([, value]) => value)
+  .map(([key, value]) => [key, ["kinds", "attributes"].includes(key) ? value.split(/\s*,\s*/) : value]));
+
 /** What `notes check` says of a source, and questions where its columns do not tell. */
 function sourceView(source, changed, question) {
   const column = (key, text, hint) => {
     const id = `columns-${key}`;
-    const input = element("input", { value: source[key] ?? "", list: id, autocomplete: "off", onchange: () => {
-      source[key] = input.value.trim();
+    const input = element("input", { value: source.reading[key] ?? "", list: id, autocomplete: "off", onchange: () => {
+      source.reading[key] = input.value.trim();
       changed(source);
     } });
     const names = source.found?.ignored ?? columnsIn(source.error.message);
@@ -65,6 +72,11 @@ function sourceView(source, changed, question) {
       parts.push(element("p", { class: "error" }, "Choose the column that holds the patient ID; the privacy guarantee is per patient."),
         column("patient", "Column with the patient's id", " the same for all stays of a patient"));
     }
+  }
+  const asked = source.error ? "text" : !found?.names_patients && "patient";
+  const options = new Map([...Object.keys(source.reading).map((key) => [key, ""]), ...optionsIn(source.error?.message ?? "")]);
+  for (const [key, example] of found || source.error ? options : []) {
+    if (key !== asked) parts.push(column(key, `Reading option ${key}`, example && ` for example ${example}`));
   }
   if (found?.names_patients && !isInvented(source)) parts.push(question);
   if (!found && !source.error) parts.push(element("p", { role: "status" }, "Reading ..."));
@@ -100,7 +112,7 @@ function notesStep(answers, way) {
     source.found = source.error = null;
     show();
     try {
-      source.found = await post("/api/notes/check", { path: source.path, text: source.text ?? "", patient: source.patient ?? "" });
+      source.found = await post("/api/notes/check", { path: source.path, ...readingOf([source]) });
     } catch (error) {
       source.error = error;
     }
@@ -108,7 +120,7 @@ function notesStep(answers, way) {
   };
   const add = (path) => {
     if (!path || answers.notes.some((source) => source.path === path)) return;
-    answers.notes.push({ path, hospital: path === practiceNotes ? "lakeview" : "" });
+    answers.notes.push({ path, reading: {}, hospital: path === practiceNotes ? "lakeview" : "" });
     check(answers.notes.at(-1));
   };
   const failures = element("div");
@@ -124,7 +136,7 @@ function notesStep(answers, way) {
   const path = element("input", { class: "wide", placeholder: "/data/export.csv" });
   show();
   return [element("h2", {}, "Which notes?"),
-    element("p", {}, "An export of your system: a CSV or TSV file, JSON, or a folder of text files. One source is one hospital. The notes stay on this machine."),
+    element("p", {}, "An export of your system: a table (CSV, TSV, Excel), JSON, FHIR, HL7 v2 or C-CDA, an archive, or a folder of text files. One source is one hospital. The notes stay on this machine."),
     field("Files", file), failures,
     element("div", { class: "row" }, field("or name a file or folder on this machine", path), button("Add", () => add(path.value.trim()))),
     element("div", { class: "row" }, button("Use synthetic notes", () => add(practiceNotes)), element("span", { class: "soft" }, "to see how it works")),
@@ -171,11 +183,8 @@ function modelStep(answers, way) {
 
 // Privacy
 
-/** One name for all sources: exports of one study have the same columns. */
-const columnOf = (answers, key) => answers.notes.map((source) => source[key]).find(Boolean) ?? "";
-
 const request = (answers) => ({ name: answers.name || "training", replaces: answers.draft?.file ?? "", model: answers.model,
-  notes: answers.notes.map((source) => source.path), hospitals: answers.notes.map((source) => source.hospital), text: columnOf(answers, "text"), patient: columnOf(answers, "patient"),
+  notes: answers.notes.map((source) => source.path), hospitals: answers.notes.map((source) => source.hospital), ...readingOf(answers.notes),
   epsilon: answers.epsilon, patients: answers.patients, rounds: answers.rounds, oracle: answers.oracle, practice: answers.notes.every(isInvented),
   settings: Object.entries({ ...answers.settings, "privacy.budget": answers.budget }).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`) });
 

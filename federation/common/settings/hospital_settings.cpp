@@ -60,7 +60,7 @@ SettingRows settings_of(HospitalConfig& config) {
       {"title", text(config.title), Use::other,
        "display name of the hospital in reports; any Unicode text", "`name`"},
       {"notes", Notes{&config.notes, &config.note_fields, Exists::unchecked}, Use::other,
-       "the hospital's [notes](reference/notes.md), a file or a folder of texts. In a real "
+       "the hospital's [notes](reference/notes.md), a file, an archive or a folder. In a real "
        "federation leave it out here: the hospital's own file names them",
        required},
       {"share", real(config.share, rate), Use::other,
@@ -79,7 +79,7 @@ SettingRows settings_of(GroupConfig& config) {
        "a name; its hospitals are NAME-001, NAME-002 and so on"},
       {"count", whole(config.count, {1, most_hospitals}), Use::other,
        "how many hospitals the group has", required, "how many hospitals the group has"},
-      {"notes", Paths{&deal.pool}, Use::other,
+      {"notes", Paths{&deal.pool, &config.each.note_fields}, Use::other,
        "a note file or a list of them. Their patients are partitioned among all hospitals that "
        "share the files; the same `run.seed` gives the same partition",
        required, "the note files whose patients are partitioned among the group's hospitals"},

@@ -92,15 +92,16 @@ struct Path {
   std::filesystem::path* value;
   Exists exists;
 };
-/// The path of notes, or a table with the path and the names of their fields.
+/// The path of notes, or a table with the path and how they are read.
 struct Notes {
   std::filesystem::path* path;
   notes::ReadOptions* fields;
   Exists exists;
 };
-/// One path or a list of them.
+/// One path of notes or a list of them, or a table with these as its path and how they are read.
 struct Paths {
   std::vector<std::filesystem::path>* value;
+  notes::ReadOptions* fields = nullptr;  ///< null: no table is taken
 };
 struct Words {
   std::vector<std::string>* value;

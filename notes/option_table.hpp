@@ -1,0 +1,89 @@
+#pragma once
+// The ReadOptions that a user may set. Flags, the `notes` table of a configuration, its schema and
+// its reference all come from these rows. Using them does not require linking the readers.
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "notes/read_options.hpp"
+
+namespace hippocrypt::notes {
+
+/// Describes one option, which is either a `word` or a `list`.
+struct OptionRow {
+  const char* key;
+  const char* value_name;  ///< in help; empty where there are `choices`
+  const char* help;
+  std::string ReadOptions::*word = nullptr;
+  std::vector<std::string> choices = {};  ///< empty: any text
+  std::vector<std::string> ReadOptions::*list = nullptr;
+
+  /// Returns the flag without its dashes: "similar-ids", and "kind" for the list "kinds".
+  std::string flag() const {
+    std::string name{key};
+    if (list != nullptr) name.pop_back();
+    std::replace(name.begin(), name.end(), '_', '-');
+    return name;
+  }
+};
+
+inline const std::vector<OptionRow>& option_rows() {
+  using Options = ReadOptions;
+  static const std::vector<OptionRow> rows{
+      {"text", "COLUMN", "Column or field that holds the note text", &Options::text},
+      {"patient", "COLUMN",
+       "Column or field that holds the patient ID; in a folder: folder1, folder2, ... or file",
+       &Options::patient},
+      {"note", "COLUMN", "Column or field that holds the note ID", &Options::note},
+      {"split", "COLUMN", "Column or field that holds the split, such as train or heldout",
+       &Options::split},
+      {"line", "COLUMN", "Column that numbers the rows of a note that has several", &Options::line},
+      {"label", "COLUMN", "Column or field that holds a document's labels or spans",
+       &Options::label},
+      {"patient_pattern", "REGEX", "Regular expression that finds the patient ID within its field",
+       &Options::patient_pattern},
+      {"similar_ids",
+       "",
+       "Whether IDs that differ only in leading zeros, case or spaces are the same patient",
+       &Options::similar_ids,
+       {"same", "different"}},
+      {"quotes",
+       "",
+       "How a table writes a quotation mark inside a cell",
+       &Options::quotes,
+       {"doubled", "backslash", "none"}},
+      {"markup",
+       "",
+       "Whether RTF and HTML are converted to plain text, which is the default",
+       &Options::markup,
+       {"convert", "keep"}},
+      {"sheet", "NAME", "Sheet of an Excel workbook that holds the notes", &Options::sheet},
+      {"heldout",
+       "",
+       "Which part is held out if the notes have both dev and test; the other is left out",
+       &Options::heldout,
+       {"dev", "test"}},
+      {"empty_annotations",
+       "",
+       "Whether texts without any annotation are skipped, or kept as having no facts",
+       &Options::empty_annotations,
+       {"skip", "keep"}},
+      {"kinds",
+       "KIND",
+       "Kind of annotation to keep, such as Drug; OLD=NEW renames or merges kinds",
+       nullptr,
+       {},
+       &Options::kinds},
+      {"attributes",
+       "RULE",
+       "Meaning of an annotation's attribute, such as Status:denied=absent or Grade=ignore",
+       nullptr,
+       {},
+       &Options::attributes},
+  };
+  return rows;
+}
+
+}  // namespace hippocrypt::notes
