@@ -1,11 +1,20 @@
 #include "notes/note.hpp"
 
 #include <algorithm>
-#include <map>
 #include <tuple>
-#include <utility>
+#include <unordered_map>
 
 namespace hippocrypt::notes {
+namespace {
+
+/// Returns whole_text, which is composed in `buffer` only if the note has several parts.
+std::string_view whole_text_in(const Note& note, std::string& buffer) {
+  if (note.turns.empty() && note.prompt.empty()) return note.text;
+  buffer = whole_text(note);
+  return buffer;
+}
+
+}  // namespace
 
 std::string_view to_string(Split split) { return split == Split::train ? "train" : "heldout"; }
 
@@ -26,7 +35,9 @@ bool Note::operator==(const Note& other) const {
     return std::tie(note.patient_id, note.note_id, note.speciality, note.text, note.split,
                     note.prompt, note.turns);
   };
-  return content(*this) == content(other);
+  if (content(*this) != content(other)) return false;
+  static const Annotations none;
+  return (annotations ? *annotations : none) == (other.annotations ? *other.annotations : none);
 }
 
 std::string whole_text(const Note& note) {
@@ -39,27 +50,43 @@ std::string whole_text(const Note& note) {
   return text;
 }
 
+std::vector<std::vector<std::uint32_t>> positions_by_patient(std::span<const Note> notes,
+                                                             Split split) {
+  std::vector<std::vector<std::uint32_t>> patients;
+  std::unordered_map<std::string_view, std::size_t> index_of;
+  for (std::uint32_t at = 0; at < notes.size(); ++at) {
+    if (notes[at].split != split) continue;
+    const auto [entry, is_new] = index_of.try_emplace(notes[at].patient_id, patients.size());
+    if (is_new) patients.emplace_back();
+    patients[entry->second].push_back(at);
+  }
+  return patients;
+}
+
 std::vector<Patient> group_by_patient(std::span<const Note> notes, Split split) {
   std::vector<Patient> patients;
-  std::map<std::string_view, std::size_t> index_of;
-  for (const Note& note : notes) {
-    if (note.split != split) continue;
-    const auto [entry, is_new] = index_of.try_emplace(note.patient_id, patients.size());
-    if (is_new) patients.push_back(Patient{.patient_id = note.patient_id, .notes = {}});
-    patients[entry->second].notes.push_back(note);
+  for (const auto& positions : positions_by_patient(notes, split)) {
+    patients.push_back({.patient_id = notes[positions.front()].patient_id, .notes = {}});
+    for (const std::uint32_t at : positions) patients.back().notes.push_back(notes[at]);
   }
   return patients;
 }
 
 Hash256 dataset_fingerprint(std::span<const Note> notes) {
-  std::vector<std::pair<std::string_view, std::string>> records;
+  std::vector<const Note*> sorted;
   for (const Note& note : notes) {
-    if (note.split == Split::train) records.emplace_back(note.patient_id, whole_text(note));
+    if (note.split == Split::train) sorted.push_back(&note);
   }
-  std::sort(records.begin(), records.end());
+  std::string first, second;
+  std::sort(sorted.begin(), sorted.end(), [&](const Note* a, const Note* b) {
+    const int order = a->patient_id.compare(b->patient_id);
+    return order != 0 ? order < 0 : whole_text_in(*a, first) < whole_text_in(*b, second);
+  });
   Sha256 hash;
-  hash.add_field("hippocrypt notes fingerprint 1").add_u64(records.size());
-  for (const auto& [patient_id, text] : records) hash.add_field(patient_id).add_field(text);
+  hash.add_field("hippocrypt notes fingerprint 1").add_u64(sorted.size());
+  for (const Note* note : sorted) {
+    hash.add_field(note->patient_id).add_field(whole_text_in(*note, first));
+  }
   return hash.finish();
 }
 

@@ -12,6 +12,7 @@
 #include "app/common/scratch_folder.hpp"
 #include "app/planning/placement/choice.hpp"
 #include "app/runs/invocation.hpp"
+#include "app/runs/trained_notes.hpp"
 #include "base/file.hpp"
 #include "base/phase_timer.hpp"
 #include "federation/client/backend/hidden_states.hpp"
@@ -165,6 +166,12 @@ class RunAudit {
       report_.skipped.push_back("membership inference: the run has no adapter yet");
       return {};
     }
+    const auto warnings = check_evaluated_notes(folder_, *config_);
+    if (!warnings) {
+      report_.skipped.push_back("membership inference: " + warnings.error().detail);
+      return {};
+    }
+    for (const std::string& warning : *warnings) progress_.note("warning: " + warning);
     for (const auto& hospital : record_.hospitals) {
       const auto index = index_of(hospital.name);
       if (!is_chosen(hospital.name) || !index || hospital.steps == 0) continue;

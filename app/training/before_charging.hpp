@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "app/training/run_channel.hpp"
+#include "federation/client/data/participants.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/result.hpp"
 
@@ -17,22 +18,26 @@ struct IntendedRun {
   const federation::FederationConfig& config;
   std::vector<std::size_t> hospitals;            ///< that this process trains for
   std::optional<std::filesystem::path> resumed;  ///< the folder of the run that continues
-  /// Says for each of `hospitals` whether privacy.patients leaves patients out. It stays empty
-  /// unless check_overlap has read all their notes.
-  std::vector<bool> is_capped = {};
+  /// Says for each of `hospitals` whether privacy.patients leaves patients out; nothing where the
+  /// notes cannot be read.
+  std::vector<std::optional<bool>> is_capped = {};
+  bool keeps_notes = false;  ///< the engine takes the only hospital's `notes`, to read them once
+  std::optional<federation::ChosenNotes> notes = {};
 };
 
-/// Refuses a new account whose notes overlap those of another, or warns if
-/// config.privacy.is_first_use allows it. Notes or ledgers that cannot be read are left to the run,
-/// where they fail only their own hospital. Errors: mismatch.
-Status check_overlap(IntendedRun& run, RunChannel& channel);
+/// Reads each hospital's notes, and says who the patients of a real account are. Refuses a doubt
+/// about the patient, a resumed run whose notes are now read differently, and a new account whose
+/// notes overlap those of another, unless config.privacy.is_first_use allows that. Other notes or
+/// ledgers that cannot be read are left to the run, where they fail only their own hospital.
+/// Errors: invalid_config, mismatch; with keeps_notes, those of notes_of.
+Status check_notes(IntendedRun& run, RunChannel& channel);
 
 /// Tells the configuration's warnings and what the run leaves of each budget. A new run that would
 /// spend it on a toy model must be confirmed. Errors: cancelled.
 Status announce_run(const IntendedRun& run, RunChannel& channel);
 
-/// Returns whether privacy.patients leaves out patients of any hospital, and reads the notes only
-/// if check_overlap has not. Notes that cannot be read are not trained on, so they do not count.
+/// Returns whether privacy.patients leaves out patients of any hospital. Notes that cannot be read
+/// are not trained on, so they do not count.
 bool is_any_capped(const IntendedRun& run);
 
 }  // namespace hippocrypt::app

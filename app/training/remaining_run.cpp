@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/run_folder.hpp"
+#include "app/runs/trained_notes.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/ledger/budget_report.hpp"
 
@@ -20,7 +21,7 @@ Result<federation::BudgetForecast> forecast_rest(
     const federation::FederationConfig& config, std::size_t hospital,
     const std::optional<std::filesystem::path>& resumed, std::optional<bool> is_capped) {
   if (!resumed) return federation::forecast_account(config, hospital, 0, is_capped);
-  const std::string run = (*resumed / "").parent_path().filename().string();
+  const std::string run = run_name_of(*resumed);
   HIPPOCRYPT_TRY(const auto rows, federation::rows_before(config, hospital));
   std::uint64_t round = 1, steps = 0;  // the last round that was charged, and its steps
   for (const privacy::LedgerRow& row : rows) {

@@ -87,7 +87,8 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(find_earlier_runs());
     HIPPOCRYPT_TRY_VOID(choose_hospitals());
     HIPPOCRYPT_TRY_VOID(channel_.monitor().prepare(config()));
-    HIPPOCRYPT_TRY_VOID(check_overlap(intended_, channel_));
+    intended_.keeps_notes = request_.kind == RunKind::train;
+    HIPPOCRYPT_TRY_VOID(check_notes(intended_, channel_));
     if (request_.kind == RunKind::join) HIPPOCRYPT_TRY_VOID(check_joining_account());
     HIPPOCRYPT_TRY_VOID(announce_run(intended_, channel_));
     HIPPOCRYPT_TRY_VOID(choose_backend());
@@ -207,6 +208,7 @@ class RunStarter {
     engine.runs = options_.runs;
     engine.resume = intended_.resumed;
     engine.resume_command = train_resume_command(*request_.invocation, options_.hospital);
+    if (intended_.notes) engine.notes = &*intended_.notes;
     return train_hospital(engine);
   }
 

@@ -32,7 +32,7 @@ std::vector<federation::Setting> settings_of(const TrainOptions& options,
                                              const federation::TextCodec& codec) {
   auto settings = federation::run_settings(options.config, options.hospital);
   settings.push_back({"model.path (its weights)", to_hex(model_identity(bundle))});
-  settings.push_back({"hospital.notes (their content)", to_hex(plan.data.fingerprint)});
+  settings.push_back({federation::notes_content_key, to_hex(plan.data.fingerprint)});
   for (auto& setting : federation::text_beginning(codec)) settings.push_back(std::move(setting));
   return settings;
 }
@@ -348,7 +348,11 @@ Result<actors::RunResult> train_hospital(const TrainOptions& options) {
     HIPPOCRYPT_TRY(state, store.load_latest());
     federation::keep_text_beginning(state.settings, codec);
   }
-  HIPPOCRYPT_TRY(auto plan, federation::make_local_plan(config, own.hospital, codec, model.config));
+  HIPPOCRYPT_TRY(auto plan,
+                 own.notes != nullptr
+                     ? federation::make_local_plan(config, own.hospital, codec, model.config,
+                                                   std::move(*own.notes))
+                     : federation::make_local_plan(config, own.hospital, codec, model.config));
   note_full_lots(events, plan.params);
   auto settings = settings_of(own, bundle, plan, codec);
   if (own.resume) HIPPOCRYPT_TRY_VOID(check_checkpoint(own, state, settings));

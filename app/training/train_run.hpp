@@ -9,6 +9,7 @@
 #include <string>
 
 #include "actors/run_folder.hpp"
+#include "federation/client/data/participants.hpp"
 #include "federation/client/training/work_report.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/run_record.hpp"
@@ -30,6 +31,7 @@ struct TrainOptions {
   /// Receives every event. From the RunStart on, they are also written to metrics.jsonl.
   std::function<void(const Event&)> on_event;
   federation::WorkListener on_work;
+  federation::ChosenNotes* notes = nullptr;  ///< that the run consumes; null: it reads them
 };
 
 /// Runs to the end, from the start or from the newest checkpoint and the journal of private steps

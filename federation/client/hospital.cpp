@@ -111,7 +111,7 @@ Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options,
 
 std::vector<Setting> Hospital::identity() const {
   auto settings = run_settings(site_->config(), site_->index());
-  settings.push_back({"hospital.notes (their content)", to_hex(site_->data_fingerprint())});
+  settings.push_back({notes_content_key, to_hex(site_->data_fingerprint())});
   settings.push_back({"adapter (its start)", to_hex(site_->adapter_hash())});
   return settings;
 }

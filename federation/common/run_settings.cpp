@@ -12,6 +12,12 @@ namespace {
 using settings::Use;
 
 Error changed_setting(const Setting& began, const Setting& now) {
+  if (now.key == notes_content_key) {
+    return {Errc::mismatch,
+            now.key +
+                " differ from those that the run began with; restore the file and the options in "
+                "notes = {...}, or start a new run without --resume"};
+  }
   return {Errc::mismatch,
           fmt::format("{} is {}, but was {} when the run began, and a run can only resume with "
                       "unchanged settings; restore it, or start a new run without --resume",

@@ -18,6 +18,9 @@ struct Setting {
   friend bool operator==(const Setting&, const Setting&) = default;
 };
 
+/// The key under which a run keeps the fingerprint of a hospital's training notes.
+inline constexpr const char* notes_content_key = "hospital.notes (their content)";
+
 /// Of the hospital `index`. Left out: what may change from one day to the next without changing
 /// what is learned (budgets, threads, paths, logging, the ciphertexts' parameters).
 std::vector<Setting> run_settings(const FederationConfig& config, std::size_t index);

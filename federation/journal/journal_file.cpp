@@ -22,7 +22,7 @@ Status fill(SqliteDatabase& database, const JournalFormat& format,
   return {};
 }
 
-Status check_settings(SqliteDatabase& database, const std::vector<Setting>& settings) {
+Result<std::vector<Setting>> settings_in(SqliteDatabase& database) {
   HIPPOCRYPT_TRY(auto select, database.prepare("SELECT key, value FROM setting ORDER BY position"));
   std::vector<Setting> began;
   while (true) {
@@ -30,7 +30,7 @@ Status check_settings(SqliteDatabase& database, const std::vector<Setting>& sett
     if (!row) break;
     began.push_back({select.text(0).value_or(""), select.text(1).value_or("")});
   }
-  return check_same_settings(began, settings);
+  return began;
 }
 
 }  // namespace
@@ -51,8 +51,14 @@ Result<SqliteDatabase> open_journal(const std::filesystem::path& path, const Jou
   HIPPOCRYPT_TRY(const auto version, database.query_integer("PRAGMA user_version"));
   HIPPOCRYPT_TRY_VOID(check_version(path.string(), static_cast<std::uint64_t>(version),
                                     static_cast<std::uint64_t>(format.version)));
-  HIPPOCRYPT_TRY_VOID(check_settings(database, settings));
+  HIPPOCRYPT_TRY(const auto began, settings_in(database));
+  HIPPOCRYPT_TRY_VOID(check_same_settings(began, settings));
   return database;
+}
+
+Result<std::vector<Setting>> journal_settings(const std::filesystem::path& path) {
+  HIPPOCRYPT_TRY(auto database, SqliteDatabase::open_to_read(path, {.kind = "journal"}));
+  return settings_in(database);
 }
 
 }  // namespace hippocrypt::federation

@@ -23,4 +23,7 @@ struct JournalFormat {
 Result<SqliteDatabase> open_journal(const std::filesystem::path& path, const JournalFormat& format,
                                     const std::vector<Setting>& settings);
 
+/// Returns the settings that a journal was begun with. Errors: those of SqliteDatabase.
+Result<std::vector<Setting>> journal_settings(const std::filesystem::path& path);
+
 }  // namespace hippocrypt::federation

@@ -13,42 +13,74 @@ namespace hippocrypt::federation {
 namespace {
 
 using notes::NoteFile;
-using notes::Patient;
 using notes::Split;
 
 /// All note files that are shared, and their patients.
 struct Pools {
   std::vector<std::filesystem::path> files;
-  std::vector<Patient> patients;
-  std::vector<notes::DealtPatient> cards;  // as many
-  bool has_patients = true;                // false: some file does not name them
+  std::vector<notes::ReadOptions> options;         // as many
+  std::vector<std::vector<notes::Note>> patients;  // the notes of each
+  std::vector<notes::DealtPatient> cards;          // as many
+  std::map<std::string, std::size_t> file_of_patient;
+  notes::NoteFileReport report;  // holds what is said about all files together
 };
 
-/// Errors: those of read_notes; mismatch.
+notes::ReadOptions reading_of(const FederationConfig& config, const HospitalConfig& hospital) {
+  notes::ReadOptions options = hospital.note_fields;
+  options.needs_patients = config.privacy.unit == PrivacyUnit::patient;
+  return options;
+}
+
+void add_report(notes::NoteFileReport& all, const notes::NoteFileReport& one) {
+  all.has_patients &= one.has_patients;
+  all.rounded_ids += one.rounded_ids;
+  all.without_text += one.without_text;
+  all.without_patient += one.without_patient;
+  all.repeated += one.repeated;
+  for (const auto& [finding, count] : one.findings) all.count(finding, count);
+  all.doubts.insert(all.doubts.end(), one.doubts.begin(), one.doubts.end());
+}
+
+/// Reads the last of pools.files. Errors: those of read_notes; mismatch.
+Status read_last_pool(Pools& pools) {
+  const std::size_t file = pools.files.size() - 1;
+  HIPPOCRYPT_TRY(NoteFile read, notes::read_notes(pools.files[file], pools.options[file]));
+  add_report(pools.report, read.report);
+  for (const Split split : {Split::train, Split::heldout}) {
+    for (const auto& positions : notes::positions_by_patient(read.notes, split)) {
+      auto& own = pools.patients.emplace_back();
+      own.reserve(positions.size());
+      for (const std::uint32_t at : positions) own.push_back(std::move(read.notes[at]));
+      pools.cards.push_back({file, own.front().speciality, split == Split::heldout});
+      const auto [twin, is_new] = pools.file_of_patient.emplace(own.front().patient_id, file);
+      if (is_new) continue;
+      return Error{
+          Errc::mismatch,
+          fmt::format("a patient is in both {} and {}, and would be assigned to two hospitals; "
+                      "give one of the two a different id",
+                      pools.files[twin->second].string(), pools.files[file].string())};
+    }
+  }
+  return {};
+}
+
+/// Errors: those of read_last_pool; invalid_config.
 Result<Pools> read_pools(const FederationConfig& config) {
   Pools pools;
-  std::map<std::string, std::size_t> file_of_patient;
   for (const HospitalConfig& hospital : config.hospitals) {
+    const notes::ReadOptions options = reading_of(config, hospital);
     for (const auto& path : hospital.deal.pool) {
-      if (std::find(pools.files.begin(), pools.files.end(), path) != pools.files.end()) continue;
-      const std::size_t file = pools.files.size();
-      pools.files.push_back(path);
-      HIPPOCRYPT_TRY(const NoteFile read, notes::read_notes(path));
-      pools.has_patients &= read.report.has_patients;
-      for (const Split split : {Split::train, Split::heldout}) {
-        for (Patient& patient : read.patients(split)) {
-          const auto [twin, is_new] = file_of_patient.emplace(patient.patient_id, file);
-          if (!is_new) {
-            return Error{
-                Errc::mismatch,
-                fmt::format(
-                    "a patient is in both {} and {}, and would be assigned to two hospitals; "
-                    "give one of the two a different id",
-                    pools.files[twin->second].string(), path.string())};
-          }
-          pools.cards.push_back({file, patient.notes.front().speciality, split == Split::heldout});
-          pools.patients.push_back(std::move(patient));
-        }
+      const auto file =
+          static_cast<std::size_t>(std::ranges::find(pools.files, path) - pools.files.begin());
+      if (file == pools.files.size()) {
+        pools.files.push_back(path);
+        pools.options.push_back(options);
+        HIPPOCRYPT_TRY_VOID(read_last_pool(pools));
+      } else if (pools.options[file] != options) {
+        return Error{Errc::invalid_config,
+                     fmt::format("group {} reads {} with other options than an earlier group; "
+                                 "give both the same keys in notes = {{...}}",
+                                 hospital.deal.group, path.string())};
       }
     }
   }
@@ -131,13 +163,13 @@ std::shared_ptr<const NoteFile> pick_up(const notes::Hand& hand, Pools& pools) {
   auto file = std::make_shared<NoteFile>();
   for (const auto* positions : {&hand.train, &hand.heldout}) {
     for (const std::size_t position : *positions) {
-      auto& own = pools.patients[position].notes;
+      auto own = std::move(pools.patients[position]);
       file->notes.insert(file->notes.end(), std::make_move_iterator(own.begin()),
                          std::make_move_iterator(own.end()));
     }
   }
+  file->report = pools.report;
   file->report.lines = file->report.notes = file->notes.size();
-  file->report.has_patients = pools.has_patients;
   file->report.train_patients = hand.train.size();
   file->report.heldout_patients = hand.heldout.size();
   return file;
@@ -168,7 +200,9 @@ Result<std::vector<std::shared_ptr<const NoteFile>>> deal_notes(const Federation
 Result<NoteFile> notes_of(const FederationConfig& config, std::size_t index) {
   const HospitalConfig& hospital = config.hospitals[index];
   if (hospital.supplied_notes) return *hospital.supplied_notes;
-  if (hospital.deal.pool.empty()) return notes::read_notes(hospital.notes, hospital.note_fields);
+  if (hospital.deal.pool.empty()) {
+    return notes::read_notes(hospital.notes, reading_of(config, hospital));
+  }
   HIPPOCRYPT_TRY(const auto dealt, deal_notes(config));
   return *dealt[index];
 }

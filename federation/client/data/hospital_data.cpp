@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "federation/client/data/chat_sequence.hpp"
+#include "notes/note_spans.hpp"
 #include "privacy/deidentify/driver.hpp"
 
 namespace hippocrypt::federation {
@@ -31,6 +33,7 @@ Result<std::size_t> mask_identifiers(std::vector<notes::Note>& notes) {
     return {};
   };
   HIPPOCRYPT_TRY(const auto counts, privacy::deidentify_texts({}, all_texts, all_texts));
+  for (notes::Note& note : notes) notes::drop_spans(note);  // Their offsets may have moved.
   return static_cast<std::size_t>(counts.sum());
 }
 
@@ -61,6 +64,8 @@ struct Cutter {
       sequence.tokens.resize(max_tokens);
       sequence.learned.resize(max_tokens);
     }
+    sequence.tokens.shrink_to_fit();
+    sequence.learned.shrink_to_fit();
     sequence.identity = identity_of(note, sequence.tokens);
     return sequence;
   }
@@ -132,22 +137,39 @@ struct Fitting {
   }
 };
 
-/// The patients of a split as they are sampled: whole, or note by note.
-Result<std::vector<DataUnit>> units_of(const std::vector<notes::Patient>& patients,
+/// Returns the note's sequence, and frees the note.
+Result<TokenSequence> consume(notes::Note& note, const Cutter& cut) {
+  const notes::Note taken = std::move(note);
+  return cut(taken);
+}
+
+using Positions = std::vector<std::vector<std::uint32_t>>;
+
+/// Returns the `patients` as they are sampled: whole, or note by note. Their notes are consumed in
+/// the order of the file, so that tokens reuse the memory of neighbouring texts.
+Result<std::vector<DataUnit>> units_of(std::vector<notes::Note>& notes, const Positions& patients,
                                        const Cutter& cut, std::size_t limit_tokens,
                                        PrivacyUnit unit) {
+  std::vector<std::optional<std::uint32_t>> patient_at(notes.size());
+  for (std::uint32_t patient = 0; patient < patients.size(); ++patient) {
+    for (const std::uint32_t at : patients[patient]) patient_at[at] = patient;
+  }
+  std::vector<DataUnit> wholes(patients.size());
+  std::vector<Fitting> fittings(patients.size(), Fitting{limit_tokens, cut.report.dropped_notes});
+  for (std::size_t at = 0; at < notes.size(); ++at) {
+    const std::optional<std::uint32_t> patient = patient_at[at];
+    if (!patient) continue;
+    HIPPOCRYPT_TRY(auto sequence, consume(notes[at], cut));
+    std::vector<TokenSequence>& sequences = wholes[*patient].sequences;
+    sequences.reserve(patients[*patient].size());
+    fittings[*patient].add(sequences, std::move(sequence));
+  }
+  std::erase_if(wholes, [](const DataUnit& whole) { return whole.sequences.empty(); });
+  if (unit == PrivacyUnit::patient) return wholes;
   std::vector<DataUnit> units;
-  for (const notes::Patient& patient : patients) {
-    DataUnit whole;
-    Fitting fitting{limit_tokens, cut.report.dropped_notes};
-    for (const auto& note : patient.notes) {
-      HIPPOCRYPT_TRY(auto sequence, cut(note));
-      fitting.add(whole.sequences, std::move(sequence));
-    }
-    if (unit != PrivacyUnit::patient) {
-      for (auto& sequence : whole.sequences) units.push_back(DataUnit{{std::move(sequence)}});
-    } else if (!whole.sequences.empty()) {
-      units.push_back(std::move(whole));
+  for (DataUnit& whole : wholes) {
+    for (auto& sequence : std::exchange(whole.sequences, {})) {
+      units.emplace_back().sequences.push_back(std::move(sequence));
     }
   }
   return units;
@@ -222,17 +244,21 @@ Result<HospitalData> load_hospital_data(const std::filesystem::path& notes, Text
                             eval_capacity_tokens);
 }
 
+Status check_privacy_unit(const notes::NoteFileReport& report, const std::string& name,
+                          PrivacyUnit unit) {
+  if (unit != PrivacyUnit::patient || report.has_patients) return {};
+  return Error{Errc::invalid_config,
+               name +
+                   ": no field names the patient, so patients cannot be protected as a whole; "
+                   "name it with notes = {path = \"...\", patient = \"NAME\"}, or set "
+                   "privacy.unit = \"note\""};
+}
+
 Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string& name,
                                         TextCodec codec, const TrainingConfig& training,
                                         PrivacyUnit unit, std::size_t max_context,
                                         std::size_t eval_capacity_tokens) {
-  if (unit == PrivacyUnit::patient && !file.report.has_patients) {
-    return Error{Errc::invalid_config,
-                 name +
-                     ": no field names the patient, so patients cannot be protected as a whole; "
-                     "name it with notes = {path = \"...\", patient = \"NAME\"}, or set "
-                     "privacy.unit = \"note\""};
-  }
+  HIPPOCRYPT_TRY_VOID(check_privacy_unit(file.report, name, unit));
   HospitalData data;
   data.fingerprint = notes::dataset_fingerprint(file.notes);
   data.report.reading = notes::describe(file.report);
@@ -243,12 +269,13 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
   }
   const Cutter cut{codec, training.loss,
                    std::min<std::size_t>(training.max_note_tokens, max_context), data.report};
-  HIPPOCRYPT_TRY(data.train, units_of(file.patients(notes::Split::train), cut,
-                                      training.max_patient_tokens, unit));
+  const Positions train = notes::positions_by_patient(file.notes, notes::Split::train);
+  const Positions heldout = notes::positions_by_patient(file.notes, notes::Split::heldout);
+  HIPPOCRYPT_TRY(data.train, units_of(file.notes, train, cut, training.max_patient_tokens, unit));
   Fitting evaluation{eval_capacity_tokens, data.report.heldout_notes_unused};
-  for (const auto& patient : file.patients(notes::Split::heldout)) {
-    for (const auto& note : patient.notes) {
-      HIPPOCRYPT_TRY(auto sequence, cut(note));
+  for (const auto& patient : heldout) {
+    for (const std::uint32_t at : patient) {
+      HIPPOCRYPT_TRY(auto sequence, consume(file.notes[at], cut));
       evaluation.add(data.heldout, std::move(sequence));
     }
   }
@@ -277,7 +304,8 @@ Result<std::vector<DataUnit>> heldout_units(notes::NoteFile file, TextCodec code
   }
   const Cutter cut{codec, training.loss,
                    std::min<std::size_t>(training.max_note_tokens, max_context), report};
-  return units_of(file.patients(notes::Split::heldout), cut, training.max_patient_tokens, unit);
+  return units_of(file.notes, notes::positions_by_patient(file.notes, notes::Split::heldout), cut,
+                  training.max_patient_tokens, unit);
 }
 
 Result<std::vector<notes::Note>> heldout_notes(notes::NoteFile file, bool deidentify) {
@@ -289,26 +317,25 @@ Result<std::vector<notes::Note>> heldout_notes(notes::NoteFile file, bool deiden
 }
 
 Result<NoteSequences> load_note_sequences(const std::filesystem::path& notes, TextCodec codec,
-                                          notes::Split split, std::size_t max_tokens) {
-  HIPPOCRYPT_TRY(notes::NoteFile file, notes::read_notes(notes));
+                                          notes::Split split, std::size_t max_tokens,
+                                          const notes::ReadOptions& options) {
+  HIPPOCRYPT_TRY(notes::NoteFile file, notes::read_notes(notes, options));
   NoteSequences out;
   DataReport report;
   const Cutter cut{codec, LossTokens::all, max_tokens, report};
-  std::vector<notes::Note> chosen;
+  std::erase_if(file.notes, [split](const notes::Note& note) { return note.split != split; });
   for (notes::Note& note : file.notes) {
-    if (note.split != split) continue;
     HIPPOCRYPT_TRY(auto sequence, cut.with_identity(note));
     out.sequences.push_back(std::move(sequence));
     note.split = notes::Split::train;  // which the fingerprint is taken over
-    chosen.push_back(std::move(note));
   }
-  if (chosen.empty()) {
+  if (file.notes.empty()) {
     return Error{Errc::out_of_range, notes.string() + ": has no note in split \"" +
                                          std::string{notes::to_string(split)} + "\""};
   }
-  out.fingerprint = notes::dataset_fingerprint(chosen);
+  out.fingerprint = notes::dataset_fingerprint(file.notes);
   out.truncated = report.truncated_notes;
-  out.invalid_utf8_lines = file.report.invalid_utf8_lines;
+  out.reading = std::move(file.report);
   return out;
 }
 

@@ -106,7 +106,12 @@ Result<HospitalData> load_hospital_data(const std::filesystem::path& notes, Text
                                         const TrainingConfig& training, PrivacyUnit unit,
                                         std::size_t max_context, std::size_t eval_capacity_tokens);
 
-/// The same of notes that were read already; `name` is what errors call them.
+/// Errors: invalid_config (patients as units of the notes `name`, which name none).
+Status check_privacy_unit(const notes::NoteFileReport& report, const std::string& name,
+                          PrivacyUnit unit);
+
+/// Does the same as load_hospital_data with notes that were read already, and frees each text as
+/// it becomes tokens; `name` is what errors call them.
 Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string& name,
                                         TextCodec codec, const TrainingConfig& training,
                                         PrivacyUnit unit, std::size_t max_context,
@@ -128,12 +133,13 @@ struct NoteSequences {
   std::vector<TokenSequence> sequences;
   Hash256 fingerprint;        ///< of these patients and texts; that of the training data for train
   std::size_t truncated = 0;  ///< notes longer than max_tokens
-  std::size_t invalid_utf8_lines = 0;
+  notes::NoteFileReport reading;
 };
 
 /// For uses of notes that are no training. Errors: those of read_notes and render_chat; unsupported
 /// (a conversation without a chat format); out_of_range (no note of the split).
 Result<NoteSequences> load_note_sequences(const std::filesystem::path& notes, TextCodec codec,
-                                          notes::Split split, std::size_t max_tokens);
+                                          notes::Split split, std::size_t max_tokens,
+                                          const notes::ReadOptions& options = {});
 
 }  // namespace hippocrypt::federation

@@ -6,28 +6,51 @@
 #include <numeric>
 
 #include "federation/client/data/dealt_notes.hpp"
-#include "federation/client/data/participants.hpp"
+#include "federation/client/data/note_tagging.hpp"
 #include "federation/client/state/own_account.hpp"
+#include "notes/report_warnings.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
 struct InspectedAccount {
   std::string hospital;
-  privacy::NoteTags tags;
+  std::vector<privacy::NoteTags> tags;  // for each reading
   privacy::AccountStanding standing;
   bool is_capped = false;
+  std::string patients;
 };
 
-Result<InspectedAccount> inspect_account(const FederationConfig& config, std::size_t index) {
-  HIPPOCRYPT_TRY(auto place, account_place(config, index));
-  HIPPOCRYPT_TRY(auto notes, notes_of(config, index));
+/// Returns what the notes are recognised by under notes::with_other_markup.
+std::optional<privacy::NotesIdentity> other_reading(const FederationConfig& config,
+                                                    const AccountNotes& read) {
+  const HospitalConfig& hospital = config.hospitals[read.index];
+  const auto options = notes::with_other_markup(hospital.note_fields, read.report);
+  if (hospital.notes.empty() || !options) return std::nullopt;
+  const auto file = notes::read_notes(hospital.notes, *options);
+  if (!file) return std::nullopt;  // Nobody has trained on what cannot be read.
+  return privacy::NotesIdentity{tags_of(file->notes), {notes::dataset_fingerprint(file->notes)}};
+}
+
+Result<InspectedAccount> inspect_account(const FederationConfig& config, AccountNotes read) {
+  HIPPOCRYPT_TRY(auto place, account_place(config, read.index));
   HIPPOCRYPT_TRY_VOID(privacy::HospitalAccount::preview(place));
-  HIPPOCRYPT_TRY(auto chosen, choose_participants(config, index, notes));
-  place.identity = std::move(chosen.identity);
+  place.identity = std::move(read.participants.identity);
   HIPPOCRYPT_TRY(auto standing, privacy::HospitalAccount::standing(place));
-  return InspectedAccount{place.hospital, std::move(place.identity.tags), std::move(standing),
-                          chosen.beyond_cap > 0};
+  InspectedAccount account{place.hospital,
+                           {},
+                           std::move(standing),
+                           read.participants.beyond_cap > 0,
+                           notes::describe_patients(read.report)};
+  account.tags.push_back(std::move(place.identity.tags));
+  const bool has_others = !account.standing.others.empty() || config.hospitals.size() > 1;
+  auto other = account.standing.is_new && has_others ? other_reading(config, read) : std::nullopt;
+  if (!other) return account;
+  place.identity = std::move(*other);
+  HIPPOCRYPT_TRY(const auto second, privacy::HospitalAccount::standing(place));
+  if (account.standing.overlapping.empty()) account.standing.overlapping = second.overlapping;
+  account.tags.push_back(std::move(place.identity.tags));
+  return account;
 }
 
 /// Returns the accounts of the home and the other hospitals of the run that have some of its notes.
@@ -36,7 +59,10 @@ std::vector<std::string> overlapping_accounts(const InspectedAccount& own,
   std::vector<std::string> names = own.standing.overlapping;
   for (const InspectedAccount& other : all) {
     if (&other == &own || std::ranges::find(names, other.hospital) != names.end()) continue;
-    if (privacy::common_notes(own.tags, other.tags) > 0) names.push_back(other.hospital);
+    const auto overlaps = [&other](const privacy::NoteTags& tags) {
+      return privacy::common_notes(tags, other.tags.front()) > 0;
+    };
+    if (std::ranges::any_of(own.tags, overlaps)) names.push_back(other.hospital);
   }
   return names;
 }
@@ -44,22 +70,34 @@ std::vector<std::string> overlapping_accounts(const InspectedAccount& own,
 }  // namespace
 
 Result<std::vector<AccountCheck>> inspect_accounts(const FederationConfig& config,
-                                                   std::span<const std::size_t> hospitals) {
-  std::vector<AccountCheck> checks;
-  if (config.privacy.ledger == LedgerPlace::run) return checks;
+                                                   std::vector<AccountNotes> hospitals) {
   std::vector<InspectedAccount> all;
-  for (const std::size_t index : hospitals) {
-    HIPPOCRYPT_TRY(auto account, inspect_account(config, index));
+  for (AccountNotes& read : hospitals) {
+    HIPPOCRYPT_TRY(auto account, inspect_account(config, std::move(read)));
     all.push_back(std::move(account));
   }
+  std::vector<AccountCheck> checks;
   for (const InspectedAccount& own : all) {
-    checks.push_back({own.hospital, own.standing.is_new, own.standing.others, {}, own.is_capped});
+    checks.push_back(
+        {own.hospital, own.standing.is_new, own.standing.others, {}, own.is_capped, own.patients});
     if (!own.standing.is_new || config.privacy.is_first_use) continue;
     const auto names = overlapping_accounts(own, all);
     if (!names.empty())
       checks.back().refusal = privacy::overlap_refusal(own.hospital, names).detail;
   }
   return checks;
+}
+
+Result<std::vector<AccountCheck>> inspect_accounts(const FederationConfig& config,
+                                                   std::span<const std::size_t> hospitals) {
+  if (config.privacy.ledger == LedgerPlace::run) return std::vector<AccountCheck>{};
+  std::vector<AccountNotes> read;
+  for (const std::size_t index : hospitals) {
+    HIPPOCRYPT_TRY(auto file, notes_of(config, index));
+    HIPPOCRYPT_TRY(auto chosen, choose_participants(config, index, file));
+    read.push_back({index, std::move(file.report), std::move(chosen)});
+  }
+  return inspect_accounts(config, std::move(read));
 }
 
 Result<std::vector<AccountCheck>> check_accounts(const FederationConfig& config,

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "federation/client/data/participants.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/result.hpp"
 
@@ -19,7 +20,19 @@ struct AccountCheck {
   std::vector<std::string> others;  ///< the names of the other accounts in the ledger home
   std::string refusal;              ///< why it may not begin; empty if it may
   bool is_capped = false;           ///< privacy.patients leaves some of its patients out
+  std::string patients = {};        ///< notes::describe_patients, which is not private
 };
+
+/// What one reading of the notes of config.hospitals[index] has shown.
+struct AccountNotes {
+  std::size_t index = 0;
+  notes::NoteFileReport report;
+  Participants participants;
+};
+
+/// Does what the other overload does, for notes that were read already.
+Result<std::vector<AccountCheck>> inspect_accounts(const FederationConfig& config,
+                                                   std::vector<AccountNotes> hospitals);
 
 /// Returns what check_accounts would, but with every overlap in `refusal` instead of an error.
 Result<std::vector<AccountCheck>> inspect_accounts(const FederationConfig& config,

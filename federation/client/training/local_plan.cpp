@@ -88,20 +88,33 @@ std::size_t eval_capacity(const EncryptionConfig& encryption) {
 Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t index,
                                   TextCodec codec, const model::ModelConfig& model_config,
                                   const notes::NoteFile* dealt) {
-  codec.deidentify = config.privacy.deidentify;
   HIPPOCRYPT_TRY(auto notes,
                  dealt != nullptr ? Result<notes::NoteFile>{*dealt} : notes_of(config, index));
   HIPPOCRYPT_TRY(auto chosen, choose_participants(config, index, notes));
+  return make_local_plan(config, index, codec, model_config,
+                         ChosenNotes{std::move(notes), std::move(chosen)});
+}
+
+Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t index,
+                                  TextCodec codec, const model::ModelConfig& model_config,
+                                  ChosenNotes notes) {
+  codec.deidentify = config.privacy.deidentify;
+  Participants& chosen = notes.participants;
   HIPPOCRYPT_TRY(auto data,
-                 make_hospital_data(std::move(notes), config.hospitals[index].notes_name(), codec,
-                                    config.training, config.privacy.unit, model_config->max_context,
-                                    eval_capacity(config.encryption)));
+                 make_hospital_data(std::move(notes.file), config.hospitals[index].notes_name(),
+                                    codec, config.training, config.privacy.unit,
+                                    model_config->max_context, eval_capacity(config.encryption)));
   data.report.patients_beyond = chosen.beyond_cap;
   data.report.outside_share = chosen.outside_share;
   data.report.warnings =
       training_warnings(config, data.report, data.train.size(), model_config->max_context);
   for (const std::string& warning : {chosen.advice, bypassed_account_warning(config, index)}) {
     if (!warning.empty()) data.report.warnings.push_back(warning);
+  }
+  if (codec.deidentify && config.hospitals[index].note_fields.markup == "keep") {
+    data.report.warnings.emplace_back(
+        "with markup = \"keep\", privacy.deidentify misses names that RTF or HTML escapes; leave "
+        "the option out for a new run");
   }
   HIPPOCRYPT_TRY(const auto params, dp_params(config, index, data.train, chosen.beyond_cap > 0));
   HIPPOCRYPT_TRY(auto adapter, make_initial_adapter(config, model_config));

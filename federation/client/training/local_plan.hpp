@@ -13,6 +13,8 @@
 
 namespace hippocrypt::federation {
 
+struct ChosenNotes;
+
 struct LocalPlan {
   HospitalData data;
   privacy::DpSgdParams params;
@@ -38,5 +40,9 @@ std::size_t eval_capacity(const EncryptionConfig& encryption);
 Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t index,
                                   TextCodec codec, const model::ModelConfig& model_config,
                                   const notes::NoteFile* dealt = nullptr);
+/// Does the same with notes whose participants are chosen already.
+Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t index,
+                                  TextCodec codec, const model::ModelConfig& model_config,
+                                  ChosenNotes notes);
 
 }  // namespace hippocrypt::federation
