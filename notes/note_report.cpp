@@ -51,10 +51,11 @@ std::string container_words(const NoteFileReport& report) {
 }
 
 std::string fields_used(const FieldNames& fields) {
-  std::string text = "text from " + fields.text;
+  std::string text;
   const auto add = [&text](const char* role, const std::string& field) {
-    if (!field.empty()) text += fmt::format(", {} from {}", role, field);
+    if (!field.empty()) text += fmt::format("{}{} from {}", text.empty() ? "" : ", ", role, field);
   };
+  add("text", fields.text);
   add("patient", fields.patient);
   add("note", fields.note);
   add("line", fields.line);
@@ -133,7 +134,8 @@ std::vector<std::string> describe(const NoteFileReport& report, FileNames file_n
   std::vector<std::string> out{fmt::format("{} in {}{}", format_words(report),
                                            to_string(report.encoding), container_words(report))};
   if (report.format != NoteFormat::folder && report.format != NoteFormat::supplied) {
-    out.push_back(fields_used(report.fields));
+    if (std::string used = fields_used(report.fields); !used.empty())
+      out.push_back(std::move(used));
   }
   if (!report.ignored.empty()) out.push_back("ignored: " + list_names(report.ignored));
   if (!report.ignored_files.empty()) {

@@ -6,6 +6,7 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
@@ -32,6 +33,11 @@ Status take_supplied(hippocrypt::Note note, std::size_t number, NoteSource& sour
     return Error{Errc::malformed,
                  "patient_id is empty; the privacy guarantee needs the patient of every note"};
   }
+  if (is_null_marker(note.patient_id, ValueKind::id)) {
+    return Error{Errc::malformed,
+                 "patient_id is a null marker such as NULL or nan; the privacy guarantee needs the "
+                 "patient of every note"};
+  }
   if (note.text.size() + note.prompt.size() > max_note_line_bytes) {
     return Error{Errc::limit_exceeded,
                  fmt::format("the note has more than {} MiB; split it", max_note_line_bytes >> 20)};
@@ -54,7 +60,7 @@ Status take_supplied(hippocrypt::Note note, std::size_t number, NoteSource& sour
 
 Result<NoteFile> read_supplied_notes(std::vector<hippocrypt::Note> supplied,
                                      const std::string& name) {
-  NoteSource source{name, {}};
+  NoteSource source{name, {.patient = "patient_id"}};
   source.report.format = NoteFormat::supplied;
   source.report.lines = supplied.size();
   for (std::size_t i = 0; i < supplied.size(); ++i) {

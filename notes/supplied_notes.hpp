@@ -10,8 +10,8 @@
 namespace hippocrypt::notes {
 
 /// Repairs, checks and splits them as read_notes does. Messages call them `name`, and count them
-/// from 1. Errors: malformed (also a note without a patient ID), mismatch and limit_exceeded, as in
-/// read_notes.
+/// from 1. Errors: malformed (also a note without a patient ID), mismatch, limit_exceeded and
+/// invalid_config (similar IDs), as in read_notes.
 Result<NoteFile> read_supplied_notes(std::vector<hippocrypt::Note> supplied,
                                      const std::string& name);
 

@@ -9,13 +9,21 @@
 
 namespace hippocrypt::notes {
 
-FieldRole FieldCatalogue::role_of(const std::string& name) {
+FieldCatalogue::Seen FieldCatalogue::look_up(const std::string& name) {
   constexpr std::size_t most_names = 500;  // a hostile file may have a new one in every line
   const auto found = seen_.find(name);
-  if (found != seen_.end()) return found->second.role;
-  const FieldRole role = finder_.role_of(name);
-  if (seen_.size() < most_names) seen_.emplace(name, Seen{role, seen_.size()});
-  return role;
+  if (found != seen_.end()) return found->second;
+  const Seen seen{finder_.role_of(name), rank_id_name(name).kind, seen_.size()};
+  if (seen_.size() < most_names) seen_.emplace(name, seen);
+  return seen;
+}
+
+FieldRole FieldCatalogue::role_of(const std::string& name) { return look_up(name).role; }
+
+IdName FieldCatalogue::id_kind_of(const std::string& name) { return look_up(name).id_kind; }
+
+bool FieldCatalogue::is_watched(const std::string& name) {
+  return finder_.names().patient.empty() && id_kind_of(name) != IdName::none;
 }
 
 Result<FieldChoice> FieldCatalogue::choose(const std::vector<std::string>& names) {
@@ -33,7 +41,8 @@ Error FieldCatalogue::explain(const std::vector<std::string>& names, const Error
   if (std::any_of(names.begin(), names.end(), is_text)) return error;
   std::vector<std::string> all = ignored();
   all.erase(std::remove_if(all.begin(), all.end(), is_text), all.end());
-  return finder_.choose(all).error();
+  const auto again = finder_.choose(all);
+  return again ? error : again.error();
 }
 
 void FieldCatalogue::remember_used(const std::vector<std::string>& names) {
@@ -53,9 +62,9 @@ void FieldCatalogue::remember_used(const std::vector<std::string>& names) {
       keep(used_.text, role, ", ");
     }
   }
-  if (used_.patient.empty()) keep(used_.patient, FieldRole::patient, "");
-  if (used_.note.empty()) keep(used_.note, FieldRole::note, "");
-  if (used_.split.empty()) keep(used_.split, FieldRole::split, "");
+  for (const NamedRole& named : named_roles) {
+    if ((used_.*named.used).empty()) keep(used_.*named.used, named.role, "");
+  }
 }
 
 std::vector<std::string> FieldCatalogue::ignored() const {
@@ -71,12 +80,10 @@ std::vector<std::string> FieldCatalogue::ignored() const {
   return names;
 }
 
-Status FieldCatalogue::check_given() const {
-  const ReadOptions& given = finder_.names();
-  const std::pair<const std::string&, const std::string&> pairs[] = {
-      {given.patient, used_.patient}, {given.note, used_.note}, {given.split, used_.split}};
-  for (const auto& [wanted, found] : pairs) {
-    if (wanted.empty() || !found.empty()) continue;
+Status FieldCatalogue::check_given(const FieldNames& used) const {
+  for (const NamedRole& named : named_roles) {
+    const std::string& wanted = finder_.names().*named.option;
+    if (wanted.empty() || is_switched_off(wanted) || !(used.*named.used).empty()) continue;
     return Error{Errc::malformed, fmt::format("there is no field '{}'; the notes have {}",
                                               shown(wanted), list_names(ignored()))};
   }

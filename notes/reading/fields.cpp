@@ -8,6 +8,8 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "notes/reading/field_names.hpp"
+#include "notes/reading/option_help.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -17,38 +19,56 @@ struct FieldAlias {
   FieldRole role;
 };
 
+/// This name and the later ones of its role are the note's ID only beside a line number.
+constexpr std::string_view first_id_of_rows = "notecsnid";
+
 /// Of a role that occurs more than once, the field whose name stands first here is taken; only for
-/// texts that would be a guess.
+/// texts that would be a guess. The patient's names are in field_names.cpp.
 constexpr FieldAlias field_aliases[] = {
-    {"patientid", FieldRole::patient},
-    {"subjectid", FieldRole::patient},
-    {"patid", FieldRole::patient},
-    {"personid", FieldRole::patient},
-    {"mrn", FieldRole::patient},
-    {"patmrnid", FieldRole::patient},
-    {"patientmrn", FieldRole::patient},
-    {"medicalrecordnumber", FieldRole::patient},
-    {"patientnumber", FieldRole::patient},
-    {"patientno", FieldRole::patient},
-    {"patientnum", FieldRole::patient},
-    {"patientnr", FieldRole::patient},
-    {"patientenid", FieldRole::patient},
-    {"patientennummer", FieldRole::patient},
-    {"patientennr", FieldRole::patient},
-    {"patientnummer", FieldRole::patient},
-    {"idpatient", FieldRole::patient},
-    {"idpaciente", FieldRole::patient},
-    {"idpaziente", FieldRole::patient},
-    {"patientkey", FieldRole::patient},
-    {"patientidentifier", FieldRole::patient},
-    {"patient", FieldRole::patient},
-    {"subject", FieldRole::patient},
-    {"pid", FieldRole::patient},
     {"noteid", FieldRole::note},
     {"reportid", FieldRole::note},
     {"documentid", FieldRole::note},
     {"docid", FieldRole::note},
     {"rowid", FieldRole::note},
+    {first_id_of_rows, FieldRole::note},
+    {"notekey", FieldRole::note},
+    {"clinicalnotekey", FieldRole::note},
+    {"orderprocid", FieldRole::note},
+    {"orderid", FieldRole::note},
+    {"messageid", FieldRole::note},
+    {"line", FieldRole::line},
+    {"lineno", FieldRole::line},
+    {"linenr", FieldRole::line},
+    {"linenum", FieldRole::line},
+    {"linenbr", FieldRole::line},
+    {"linenumber", FieldRole::line},
+    {"lineid", FieldRole::line},
+    {"noteline", FieldRole::line},
+    {"notelineno", FieldRole::line},
+    {"notelinenum", FieldRole::line},
+    {"notelinenumber", FieldRole::line},
+    {"textline", FieldRole::line},
+    {"lineseq", FieldRole::line},
+    {"textseq", FieldRole::line},
+    {"seq", FieldRole::line},
+    {"seqno", FieldRole::line},
+    {"seqnr", FieldRole::line},
+    {"seqnum", FieldRole::line},
+    {"sequence", FieldRole::line},
+    {"sequenceno", FieldRole::line},
+    {"sequencenumber", FieldRole::line},
+    {"chunk", FieldRole::line},
+    {"chunkno", FieldRole::line},
+    {"chunkindex", FieldRole::line},
+    {"part", FieldRole::line},
+    {"partno", FieldRole::line},
+    {"zeile", FieldRole::line},
+    {"zeilennr", FieldRole::line},
+    {"label", FieldRole::label},
+    {"labels", FieldRole::label},
+    {"system", FieldRole::system},
+    {"systemprompt", FieldRole::system},
+    {"history", FieldRole::history},
     {"speciality", FieldRole::speciality},
     {"specialty", FieldRole::speciality},
     {"medicalspecialty", FieldRole::speciality},
@@ -87,15 +107,6 @@ constexpr FieldAlias field_aliases[] = {
     {"conversation", FieldRole::messages},
 };
 
-std::string simplified(std::string_view name) {
-  std::string out;
-  for (const char c : name) {
-    if (c == ' ' || c == '_' || c == '-' || c == '.') continue;
-    out.push_back(to_lower(c));
-  }
-  return out;
-}
-
 std::size_t alias_index(const std::string& name) {
   const auto found = std::find_if(std::begin(field_aliases), std::end(field_aliases),
                                   [&name](const FieldAlias& alias) { return alias.name == name; });
@@ -104,7 +115,8 @@ std::size_t alias_index(const std::string& name) {
 
 FieldRole alias_role(std::string_view name) {
   const std::size_t index = alias_index(simplified(name));
-  return index < std::size(field_aliases) ? field_aliases[index].role : FieldRole::other;
+  if (index < std::size(field_aliases)) return field_aliases[index].role;
+  return rank_id_name(name).names_patient() ? FieldRole::patient : FieldRole::other;
 }
 
 /// The role that stands for the whole form of a note: text, completion, output or messages.
@@ -173,6 +185,9 @@ void keep_form(FieldChoice& choice, const TextCandidate& text) {
     if (form_of(role) != FieldRole::other && form_of(role) != text.form) choice.set(role, {});
   }
   if (is_whole(text.form)) choice.set(text.form, text.place);
+  if (text.form != FieldRole::text) return;
+  choice.set(FieldRole::system, {});
+  choice.set(FieldRole::history, {});
 }
 
 }  // namespace
@@ -203,23 +218,51 @@ FieldRole FieldFinder::role_of(std::string_view name) const {
     return !given.empty() && simplified(given) == simple;
   };
   if (is_whole(text_form_) && is_named(names_.text)) return text_form_;
-  if (is_named(names_.patient)) return FieldRole::patient;
-  if (is_named(names_.note)) return FieldRole::note;
-  if (is_named(names_.split)) return FieldRole::split;
   const FieldRole role = alias_role(name);
-  const FieldRole form = form_of(role);
-  const bool is_other = (role == FieldRole::patient && !names_.patient.empty()) ||
-                        (role == FieldRole::note && !names_.note.empty()) ||
-                        (role == FieldRole::split && !names_.split.empty()) ||
-                        (form != FieldRole::other && !names_.text.empty() &&
-                         (is_whole(text_form_) || form != text_form_));
+  bool is_other = form_of(role) != FieldRole::other && !names_.text.empty() &&
+                  (is_whole(text_form_) || form_of(role) != text_form_);
+  for (const NamedRole& named : named_roles) {
+    const std::string& given = names_.*named.option;
+    if (is_named(given)) return named.role;
+    is_other |= role == named.role && !given.empty();
+  }
   return is_other ? FieldRole::other : role;
 }
 
-std::size_t FieldFinder::rank(const std::string& name) const {
-  const bool is_given =
-      name == names_.text || name == names_.patient || name == names_.note || name == names_.split;
-  return is_given ? 0 : 1 + alias_index(simplified(name));
+bool FieldFinder::is_better(FieldRole role, const std::string& name,
+                            const std::string& other) const {
+  const auto is_given = [this](const std::string& field) {
+    return field == names_.text || std::ranges::any_of(named_roles, [&](const NamedRole& named) {
+             return field == names_.*named.option;
+           });
+  };
+  if (is_given(name) || is_given(other)) return !is_given(other);
+  if (role != FieldRole::patient) {
+    return alias_index(simplified(name)) < alias_index(simplified(other));
+  }
+  // The alphabet breaks ties, so that the order of the fields does not matter.
+  return std::pair{rank_id_name(name), simplified(name)} <
+         std::pair{rank_id_name(other), simplified(other)};
+}
+
+Status FieldFinder::keep_rows_with_note(FieldChoice& choice,
+                                        std::span<const std::string> names) const {
+  const auto note = choice[FieldRole::note];
+  if (choice[FieldRole::line] && note && choice[FieldRole::text]) return {};
+  if (choice[FieldRole::line] && !names_.line.empty()) {
+    return Error{Errc::invalid_config,
+                 choice[FieldRole::text]
+                     ? "rows are joined by their note's ID, but no field is known to hold it; "
+                       "name it with " +
+                           how_to_set("note", "NAME")
+                     : "only the rows of plain texts can be joined; leave out the setting 'line'"};
+  }
+  choice.set(FieldRole::line, {});
+  if (note && names_.note.empty() &&
+      alias_index(simplified(names[*note])) >= alias_index(std::string{first_id_of_rows})) {
+    choice.set(FieldRole::note, {});
+  }
+  return {};
 }
 
 Result<FieldChoice> FieldFinder::choose(std::span<const std::string> names) const {
@@ -230,7 +273,8 @@ Result<FieldChoice> FieldFinder::choose(std::span<const std::string> names) cons
     if (role == FieldRole::other) continue;
     if (is_whole(role)) {
       candidates.push_back({role, i});
-    } else if (!choice[role] || rank(names[i]) < rank(names[*choice[role]])) {
+    } else if (const auto taken = choice[role];
+               !taken || is_better(role, names[i], names[*taken])) {
       choice.set(role, i);
     }
   }
@@ -254,6 +298,7 @@ Result<FieldChoice> FieldFinder::choose(std::span<const std::string> names) cons
                                half == FieldRole::prompt ? "prompt" : "completion")};
     }
   }
+  HIPPOCRYPT_TRY_VOID(keep_rows_with_note(choice, names));
   return choice;
 }
 

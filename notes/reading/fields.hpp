@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
+#include "notes/note_report.hpp"
 #include "notes/read_options.hpp"
 
 namespace hippocrypt::notes {
@@ -22,7 +23,11 @@ enum class FieldRole : std::uint8_t {
   note,
   speciality,
   split,
-  text,  // from here on: what a text is made of
+  line,     // numbers the rows of a note that has several
+  label,    // a document's labels, or its spans
+  system,   // chosen only beside a prompt, an instruction or messages
+  history,  // likewise
+  text,     // from here on: what a text is made of
   prompt,
   completion,
   instruction,
@@ -30,7 +35,21 @@ enum class FieldRole : std::uint8_t {
   output,
   messages,
 };
-inline constexpr std::size_t field_role_count = 12;
+inline constexpr std::size_t field_role_count = 16;
+
+/// A role, other than the text, whose field the user may name and the summary states.
+struct NamedRole {
+  FieldRole role;
+  std::string ReadOptions::*option;
+  std::string FieldNames::*used;
+};
+inline constexpr NamedRole named_roles[] = {
+    {FieldRole::patient, &ReadOptions::patient, &FieldNames::patient},
+    {FieldRole::note, &ReadOptions::note, &FieldNames::note},
+    {FieldRole::split, &ReadOptions::split, &FieldNames::split},
+    {FieldRole::line, &ReadOptions::line, &FieldNames::line},
+    {FieldRole::label, &ReadOptions::label, &FieldNames::label},
+};
 
 /// Where each role is among the fields of a record.
 class FieldChoice {
@@ -57,13 +76,16 @@ class FieldFinder {
   /// Letter case, spaces, '_' and '-' make no difference.
   FieldRole role_of(std::string_view name) const;
   /// Picks one field for each role; the text in one of its four forms. Errors: malformed (no field
-  /// can be the text, or several can; the message says how to name one).
+  /// can be the text, or several can; the message says how to name one), invalid_config (a named
+  /// line number without a note's ID).
   Result<FieldChoice> choose(std::span<const std::string> names) const;
   const ReadOptions& names() const { return names_; }
 
  private:
-  /// Of two fields with the same role the one with the lower rank is taken.
-  std::size_t rank(const std::string& name) const;
+  /// Returns whether `name` is taken rather than `other`, which has the same role.
+  bool is_better(FieldRole role, const std::string& name, const std::string& other) const;
+  /// Drops the line number unless there are a note's ID and a plain text to join.
+  Status keep_rows_with_note(FieldChoice& choice, std::span<const std::string> names) const;
 
   ReadOptions names_;
   FieldRole text_form_ = FieldRole::other;  // of the text that the caller names; other: of none

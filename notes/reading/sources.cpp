@@ -3,119 +3,42 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <limits>
-#include <optional>
-#include <unordered_map>
-#include <unordered_set>
 
-#include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/note_line.hpp"
-#include "notes/reading/patient_id.hpp"
+#include "notes/reading/chat_record.hpp"
+#include "notes/reading/gathering/note_rows.hpp"
+#include "notes/reading/gathering/source_state.hpp"
+#include "notes/reading/gathering/splits.hpp"
+#include "notes/reading/markup.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-/// Errors: malformed.
-Result<std::optional<Split>> read_split(std::string_view value) {
-  std::string name;
-  for (const char c : value) {
-    if (c == ' ' || c == '_' || c == '-') continue;
-    name.push_back(to_lower(c));
+Status check_source_options(const ReadOptions& options) {
+  const auto refuse = [](const char* key, const char* values, const std::string& value) {
+    return Error{Errc::invalid_config,
+                 fmt::format("the setting '{}' must be {}, not '{}'", key, values, shown(value))};
+  };
+  const std::string &similar = options.similar_ids, &markup = options.markup;
+  if (!similar.empty() && similar != "same" && similar != "different") {
+    return refuse("similar_ids", "'same' or 'different'", similar);
   }
-  if (name.empty()) return std::optional<Split>{};
-  for (const char* const train : {"train", "training"}) {
-    if (name == train) return std::optional{Split::train};
+  if (!markup.empty() && markup != "convert" && markup != "keep") {
+    return refuse("markup", "'convert' or 'keep'", markup);
   }
-  for (const char* const heldout : {"heldout", "test", "validation", "valid", "val", "dev"}) {
-    if (name == heldout) return std::optional{Split::heldout};
+  const auto heldout = read_split(options.heldout);
+  if (!options.heldout.empty() && heldout != GivenSplit::dev && heldout != GivenSplit::test) {
+    return refuse("heldout", "'dev' or 'test'", options.heldout);
   }
-  return Error{Errc::malformed, "the split must be 'train' or 'heldout'"};
+  return {};
 }
 
-/// Puts an instruction and its input, if there is one, before the output.
-std::string prompt_of(std::string instruction, std::string_view input) {
-  if (!is_blank(input)) instruction.append("\n\n").append(input);
-  return std::move(instruction) + "\n\n";
+Status convert_note_markup(Note& note, NoteFileReport& report) {
+  HIPPOCRYPT_TRY_VOID(convert_markup(note.prompt, report));
+  for (Turn& turn : note.turns) HIPPOCRYPT_TRY_VOID(convert_markup(turn.text, report));
+  return convert_markup(note.text, report);
 }
-
-/// Empty if the file has no such field.
-std::string take_value(const FieldChoice& choice, Record& record, FieldRole role) {
-  const auto place = choice[role];
-  return place ? std::move(record.values[*place]) : std::string{};
-}
-
-/// False if there is nothing to learn.
-bool take_text(const FieldChoice& choice, Record& record, Note& note) {
-  const auto take = [&](FieldRole role) { return take_value(choice, record, role); };
-  if (choice[FieldRole::messages]) {
-    note.turns = std::move(record.turns);
-    return has_answer(note.turns);
-  }
-  if (choice[FieldRole::text]) {
-    note.text = take(FieldRole::text);
-  } else if (choice[FieldRole::output]) {
-    note.text = take(FieldRole::output);
-    note.prompt = prompt_of(take(FieldRole::instruction), take(FieldRole::input));
-  } else {
-    note.text = take(FieldRole::completion);
-    note.prompt = take(FieldRole::prompt);
-  }
-  if (is_blank(note.prompt)) note.prompt.clear();
-  return !is_blank(note.text);
-}
-
-std::uint64_t draw_of(std::string_view patient_id) {
-  Sha256 hash;
-  // Another constant would train on patients that earlier runs have evaluated with.
-  const Hash256 digest =
-      hash.add_field("hippocrypt held-out patients 1").add_field(patient_id).finish();
-  std::uint64_t draw = 0;
-  for (std::size_t i = 0; i < sizeof draw; ++i) draw = draw << 8 | digest[i];
-  return draw;
-}
-
-/// The side of each patient, by a hash of the id alone: about one in ten is held out, and the same
-/// ones in every later export. Of two or more patients, at least one is on each side.
-std::vector<Split> split_patients(std::span<const std::string_view> ids) {
-  constexpr std::uint64_t a_tenth = std::numeric_limits<std::uint64_t>::max() / 10;
-  std::vector<std::uint64_t> draws;
-  std::vector<Split> splits;
-  for (const std::string_view id : ids) {
-    draws.push_back(draw_of(id));
-    splits.push_back(draws.back() < a_tenth ? Split::heldout : Split::train);
-  }
-  if (ids.size() < 2) return std::vector<Split>(ids.size(), Split::train);
-  const auto [least, greatest] = std::minmax_element(draws.begin(), draws.end());
-  splits[static_cast<std::size_t>(least - draws.begin())] = Split::heldout;
-  splits[static_cast<std::size_t>(greatest - draws.begin())] = Split::train;
-  return splits;
-}
-
-/// Stands for the patient where the file names none: the same in every export.
-std::string id_of_text(const Note& note) {
-  Sha256 hash;
-  const Hash256 digest = hash.add_field(whole_text(note)).finish();
-  return "text-" + to_hex(ByteView{digest}.first(8));
-}
-
-/// Notes by their two ids, as positions, so that no id is copied.
-struct SameIds {
-  const std::vector<Note>& notes;
-  std::size_t operator()(std::uint32_t at) const {
-    const std::hash<std::string_view> hash;
-    return hash(notes[at].patient_id) * 31 + hash(notes[at].note_id);
-  }
-  bool operator()(std::uint32_t a, std::uint32_t b) const {
-    return notes[a].patient_id == notes[b].patient_id && notes[a].note_id == notes[b].note_id;
-  }
-};
-
-struct PatientTally {
-  std::size_t notes = 0;
-  std::size_t split_line = 0;  // that gives the split
-  std::optional<Split> split;
-};
 
 }  // namespace
 
@@ -123,8 +46,109 @@ Error in_file(const std::filesystem::path& path, const Error& error) {
   return Error{error.code, path.string() + ": " + error.detail};
 }
 
+bool is_split_word(std::string_view word) {
+  return read_split(word).value_or(GivenSplit::none) != GivenSplit::none;
+}
+
+NoteSource::State::State(NoteSource& owner)
+    : source{owner}, option_status{check_source_options(owner.options())} {
+  if (owner.options().patient_pattern.empty()) return;
+  const RE2& compiled = pattern.emplace(owner.options().patient_pattern, RE2::Quiet);
+  if (compiled.ok()) return;
+  option_status = Error{Errc::invalid_config,
+                        "the setting 'patient_pattern' is no regular expression in RE2's syntax: " +
+                            shown(compiled.error(), 100)};
+}
+
+Status NoteSource::State::apply_pattern(std::string& patient) const {
+  if (!pattern || patient.empty()) return {};
+  re2::StringPiece parts[2];
+  const int count = pattern->NumberOfCapturingGroups() > 0 ? 2 : 1;
+  if (!pattern->Match(patient, 0, patient.size(), RE2::UNANCHORED, parts, count) ||
+      parts[count - 1].empty()) {
+    return Error{Errc::invalid_config,
+                 "the setting 'patient_pattern' finds no ID in this note's patient; correct the "
+                 "pattern or the value"};
+  }
+  patient = std::string{parts[count - 1].data(), parts[count - 1].size()};
+  return {};
+}
+
+Result<bool> NoteSource::State::finish_text(Note& note) {
+  if (!note.annotations || note.annotations->spans.empty()) {
+    if (source.options().markup != "keep") {
+      HIPPOCRYPT_TRY_VOID(convert_note_markup(note, source.report));
+    }
+    if (note.prompt.empty()) null_markers.clear(note.text, ValueKind::text);
+  }
+  if (note.turns.empty() ? is_blank(note.text) : !has_answer(note.turns)) {
+    ++source.report.without_text;
+    return false;
+  }
+  note.text.shrink_to_fit();  // as it has grown cell by cell
+  return true;
+}
+
+Result<bool> NoteSource::State::prepare(Note& note, std::string split_word, NoteOrigin& origin) {
+  HIPPOCRYPT_TRY_VOID(option_status);
+  const ReadOptions& options = source.options();
+  null_markers.clear(split_word, ValueKind::id);
+  if (is_blank(split_word)) split_word = is_switched_off(options.split) ? "" : file.split;
+  const auto split = read_split(split_word);
+  if (!split) {
+    return Error{Errc::malformed, "the split must be 'train' or 'heldout', or 'dev' or 'test'"};
+  }
+  origin.split = *split;
+  if (!origin.is_row) {
+    HIPPOCRYPT_TRY(const bool has_text, finish_text(note));
+    if (!has_text) return false;
+  }
+  if (is_blank(note.patient_id)) {
+    note.patient_id = is_switched_off(options.patient) ? "" : file.patient;
+  }
+  null_markers.clear(note.patient_id, ValueKind::id);
+  null_markers.clear(note.note_id, ValueKind::text);
+  null_markers.clear(note.speciality, ValueKind::part);
+  if (note.speciality.empty()) note.speciality = "any";
+  HIPPOCRYPT_TRY_VOID(apply_pattern(note.patient_id));
+  return true;
+}
+
+Status NoteSource::State::keep(Note note, NoteOrigin origin) {
+  HIPPOCRYPT_TRY_VOID(check_names(note));
+  if (gathered.origins.size() == max_notes) {
+    return Error{Errc::limit_exceeded,
+                 fmt::format("more than {} notes; split the file", max_notes)};
+  }
+  if (!std::exchange(is_file_listed, true)) {
+    gathered.files.push_back((file.name.empty() ? source.path : file.name).string());
+  }
+  origin.file = static_cast<std::uint32_t>(gathered.files.size() - 1);
+  const bool is_whole_file = source.report.format == NoteFormat::folder && !file.name.empty();
+  origin.line = is_whole_file ? 0 : static_cast<std::uint32_t>(note.line);
+  origin.record = static_cast<std::uint32_t>(gathered.origins.size());
+  gathered.add(std::move(note), origin);
+  return {};
+}
+
+NoteSource::NoteSource(std::filesystem::path place, const ReadOptions& options)
+    : path{std::move(place)},
+      catalogue{options},
+      annotations{options, report},
+      state_{std::make_unique<State>(*this)} {}
+
+NoteSource::~NoteSource() = default;
+
+void NoteSource::begin_file(FileContext file) {
+  state_->file = std::move(file);
+  state_->is_file_listed = false;
+}
+
+const FileContext& NoteSource::file() const { return state_->file; }
+
 Error NoteSource::at(std::size_t line, const Error& error) const {
-  return Error{error.code, fmt::format("{}:{}: {}", path.string(), line, error.detail)};
+  const std::filesystem::path& name = state_->file.name.empty() ? path : state_->file.name;
+  return Error{error.code, file_and_line(name.string(), line) + ": " + error.detail};
 }
 
 void NoteSource::add(const Repairs& repairs) {
@@ -132,139 +156,67 @@ void NoteSource::add(const Repairs& repairs) {
   report.replaced_sequences += repairs.lost_characters;
 }
 
+void NoteSource::unify_ids() { state_->are_ids_numbers = true; }
+
+void NoteSource::name_fields(const FieldNames& names) {
+  FieldNames& named = state_->named_fields;
+  if (named.text.empty()) named.text = names.text;
+  for (const NamedRole& role : named_roles) {
+    if ((named.*role.used).empty()) named.*role.used = names.*role.used;
+  }
+}
+
 Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t line) {
-  const auto value = [&](FieldRole role) { return take_value(choice, record, role); };
+  State& state = *state_;
+  NoteOrigin origin;
+  origin.is_cell = report.format == NoteFormat::table || report.format == NoteFormat::workbook;
+  // JSON has a null of its own, so there a part that reads "NULL" is meant.
+  for (const auto role :
+       {FieldRole::text, FieldRole::prompt, FieldRole::completion, FieldRole::instruction,
+        FieldRole::input, FieldRole::output, FieldRole::system, FieldRole::history}) {
+    const auto place = choice[role];
+    if (place && origin.is_cell) state.null_markers.clear(record.values[*place], ValueKind::part);
+  }
+  // A missing label leaves the note as it was, so it is not counted.
+  if (const auto label = choice[FieldRole::label];
+      label && is_null_marker(record.values[*label], ValueKind::part)) {
+    record.values[*label].clear();
+  }
+  const auto value = [&](FieldRole role) {
+    const auto place = choice[role];
+    return place ? std::move(record.values[*place]) : std::string{};
+  };
   Note note;
   note.line = line;
+  HIPPOCRYPT_TRY(const bool is_composed, compose_chat(choice, record, note, *this));
+  if (!is_composed) return {};
   note.patient_id = value(FieldRole::patient);
   note.note_id = value(FieldRole::note);
   note.speciality = value(FieldRole::speciality);
-  if (note.speciality.empty()) note.speciality = "any";
-  HIPPOCRYPT_TRY(const std::optional<Split> split, read_split(value(FieldRole::split)));
-  note.split = split.value_or(Split::train);
-  if (!take_text(choice, record, note)) {
-    ++report.without_text;
-    return {};
+  origin.is_row = choice[FieldRole::line] && note.prompt.empty() && note.turns.empty();
+  if (origin.is_row) {
+    origin.number = read_row_number(value(FieldRole::line));
+    note.text.shrink_to_fit();
   }
-  HIPPOCRYPT_TRY_VOID(check_names(note));
-  if (notes_.size() == max_notes) {
-    return Error{Errc::limit_exceeded,
-                 fmt::format("more than {} notes; split the file", max_notes)};
+  HIPPOCRYPT_TRY(const bool has_text, state.prepare(note, value(FieldRole::split), origin));
+  if (!has_text) return {};
+  state.evidence.add(record.names.empty() ? catalogue.last_names() : record.names, record.values,
+                     choice, note.patient_id,
+                     static_cast<std::uint32_t>(state.gathered.origins.size()), catalogue);
+  if (const Status fits = check_names(note); !fits && state.evidence.has_weak_name()) {
+    if (!state.unfit_patient) state.unfit_patient = at(line, fits.error());
+    note.patient_id.clear();
   }
-  note.text.shrink_to_fit();  // as it has grown cell by cell
-  notes_.push_back(std::move(note));
-  origins_.push_back({static_cast<std::uint32_t>(line), split.has_value()});
-  return {};
+  return state.keep(std::move(note), origin);
 }
 
-template <class Keeps>
-void NoteSource::filter(const Keeps& keeps) {
-  std::size_t kept = 0;
-  for (std::size_t i = 0; i < notes_.size(); ++i) {
-    if (!keeps(i)) continue;
-    if (kept != i) {
-      notes_[kept] = std::move(notes_[i]);
-      origins_[kept] = origins_[i];
-    }
-    ++kept;
-  }
-  notes_.resize(kept);
-  origins_.resize(kept);
-}
-
-void NoteSource::settle_patients() {
-  const auto has_patient = [](const Note& note) { return !note.patient_id.empty(); };
-  report.has_patients = std::any_of(notes_.begin(), notes_.end(), has_patient);
-  if (!report.has_patients) {
-    for (Note& note : notes_) note.patient_id = id_of_text(note);
-    return;
-  }
-  const std::size_t before = notes_.size();
-  filter([&](std::size_t i) { return has_patient(notes_[i]); });
-  report.without_patient = before - notes_.size();
-  if (!are_ids_numbers_) return;
-  for (Note& note : notes_) note.patient_id = plain_id(note.patient_id);
-}
-
-Status NoteSource::group() {
-  std::unordered_map<std::string_view, std::size_t> index_of;
-  std::vector<PatientTally> patients;
-  std::vector<std::string_view> ids;
-  const bool has_note_ids = !report.fields.note.empty();
-  for (std::size_t i = 0; i < notes_.size(); ++i) {
-    Note& note = notes_[i];
-    const auto [entry, is_new] = index_of.try_emplace(note.patient_id, patients.size());
-    if (is_new) {
-      patients.emplace_back();
-      ids.emplace_back(note.patient_id);
-    }
-    PatientTally& patient = patients[entry->second];
-    ++patient.notes;
-    if (note.note_id.empty()) {
-      note.note_id = (has_note_ids ? "#" : "") + std::to_string(patient.notes);
-    }
-    if (!origins_[i].has_split) continue;
-    if (patient.split.value_or(note.split) != note.split) {
-      return at(
-          origins_[i].line,
-          {Errc::mismatch,
-           fmt::format("the patient is in split '{}' here and in '{}' in line {}; "
-                       "all notes of a patient must be in one split",
-                       to_string(note.split), to_string(*patient.split), patient.split_line)});
-    }
-    if (!patient.split) patient.split_line = origins_[i].line;
-    patient.split = note.split;
-  }
-  report.has_split = std::any_of(patients.begin(), patients.end(),
-                                 [](const PatientTally& p) { return p.split.has_value(); });
-  const std::vector<Split> drawn = split_patients(ids);
-  for (std::size_t i = 0; i < patients.size(); ++i) {
-    if (!patients[i].split) patients[i].split = drawn[i];
-    ++(patients[i].split == Split::train ? report.train_patients : report.heldout_patients);
-  }
-  for (Note& note : notes_) note.split = *patients[index_of.at(note.patient_id)].split;
-  return {};
-}
-
-Status NoteSource::drop_repeated() {
-  const SameIds same_ids{notes_};
-  std::unordered_set<std::uint32_t, SameIds, SameIds> seen{notes_.size(), same_ids, same_ids};
-  std::vector<std::uint32_t> repeated;
-  for (std::uint32_t i = 0; i < notes_.size(); ++i) {
-    const auto [first, is_new] = seen.insert(i);
-    if (is_new) continue;
-    if (notes_[*first] != notes_[i]) {
-      return at(origins_[i].line,
-                {Errc::malformed,
-                 fmt::format("the patient already has another note with this id in line {}",
-                             origins_[*first].line)});
-    }
-    repeated.push_back(i);
-  }
-  if (repeated.empty()) return {};
-  filter([&](std::size_t i) { return !std::binary_search(repeated.begin(), repeated.end(), i); });
-  report.repeated = repeated.size();
-  return {};
-}
-
-Result<NoteFile> NoteSource::finish() {
-  if (notes_.empty()) {
-    std::string detail = "no notes";
-    if (report.without_text > 0) {
-      detail += fmt::format("; all {} lack a text or a patient", report.without_text);
-    }
-    return in_file(path, {Errc::malformed, detail});
-  }
-  report.fields = catalogue.used();
-  if (report.format != NoteFormat::folder) {
-    if (const Status given = catalogue.check_given(); !given) return in_file(path, given.error());
-    report.ignored = catalogue.ignored();
-  }
-  settle_patients();
-  HIPPOCRYPT_TRY_VOID(group());
-  HIPPOCRYPT_TRY_VOID(drop_repeated());
-  report.notes = notes_.size();
-  return NoteFile{std::move(notes_), std::move(report)};
+Status NoteSource::add_note(Note note, std::string_view split_word) {
+  if (is_switched_off(options().patient)) note.patient_id.clear();
+  if (is_switched_off(options().note)) note.note_id.clear();
+  if (is_switched_off(options().split)) split_word = {};
+  NoteOrigin origin;
+  HIPPOCRYPT_TRY(const bool has_text, state_->prepare(note, std::string{split_word}, origin));
+  return has_text ? state_->keep(std::move(note), origin) : Status{};
 }
 
 }  // namespace hippocrypt::notes

@@ -108,5 +108,12 @@ TEST_F(FieldsTest, JsonNumbersAreIds) {
       ElementsAre("1.0: a", "1: b"));
 }
 
+TEST_F(FieldsTest, ANoteMayHaveARowForEachLabel) {
+  const auto file = notes_of("mrn,note_id,label,text\n1,9,gout,a\n1,9,None,a\n1,9,gout,a\n");
+  ASSERT_EQ(file.notes.size(), 1U);
+  ASSERT_NE(file.notes[0].annotations, nullptr);
+  EXPECT_THAT(file.notes[0].annotations->labels, ElementsAre("gout", "None"));
+}
+
 }  // namespace
 }  // namespace hippocrypt::notes

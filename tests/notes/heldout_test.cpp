@@ -66,5 +66,26 @@ TEST_F(HeldoutTest, WithoutPatientsEachTextStandsForOne) {
   EXPECT_EQ(file.report.train_patients + file.report.heldout_patients, 2U);
 }
 
+TEST_F(HeldoutTest, DevOrTestMayBeChosen) {
+  const std::string bytes = "mrn,split,text\n1,train,a\n2,devel,b\n3,Validation,c\n4,test,d\n";
+  const auto both = notes_of(bytes);
+  EXPECT_EQ(both.report.heldout_patients, 3U);
+  EXPECT_THAT(describe(both.report),
+              ::testing::Contains("notes in the published splits: train 1, dev 2, test 1"));
+  EXPECT_THAT(texts(bytes, {.heldout = "dev"}), ::testing::ElementsAre("1: a", "2: b", "3: c"));
+  EXPECT_THAT(texts(bytes, {.heldout = "test"}), ::testing::ElementsAre("1: a", "4: d"));
+  EXPECT_EQ(notes_of(bytes, {.heldout = "test"}).report.count_of("other_split"), 2U);
+  expect_error("mrn,text\n1,a\n", Errc::invalid_config, "no dev split", {.heldout = "dev"});
+}
+
+TEST_F(HeldoutTest, WithoutPatientsEqualTextsStayInTheirSplits) {
+  const auto file = notes_of("split,text\ntest,same\ntrain,same\ntrain,same\ntrain,other\n");
+  ASSERT_EQ(file.notes.size(), 4U);
+  EXPECT_EQ(file.notes[0].split, Split::heldout);
+  EXPECT_EQ(file.notes[1].split, Split::train);
+  EXPECT_EQ(file.report.count_of("heldout_texts_in_train"), 1U);
+  EXPECT_EQ(file.report.count_of("equal_texts"), 1U);
+}
+
 }  // namespace
 }  // namespace hippocrypt::notes

@@ -1,0 +1,235 @@
+// Completes the notes of a NoteSource once all are there.
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "base/utf8.hpp"
+#include "notes/reading/gathering/note_rows.hpp"
+#include "notes/reading/gathering/source_state.hpp"
+#include "notes/reading/gathering/splits.hpp"
+#include "notes/reading/option_help.hpp"
+
+namespace hippocrypt::notes {
+namespace {
+
+constexpr Finding respelled_id_finding{
+    "respelled_ids", "patient IDs written without leading zeros and spaces, in capitals", false,
+    true};
+
+void number_notes(std::vector<Note>& notes, const NumberedPatients& patients, bool has_note_ids) {
+  std::vector<std::uint32_t> counts(patients.first_note.size());
+  for (std::size_t i = 0; i < notes.size(); ++i) {
+    const std::uint32_t number = ++counts[patients.of_note[i]];
+    if (!notes[i].note_id.empty()) continue;
+    notes[i].note_id = (has_note_ids ? "#" : "") + std::to_string(number);
+  }
+}
+
+/// Returns whether `again` is `first` once more. A table may have a row for each label of a note,
+/// so `first` gains the labels.
+bool merge_duplicate(Note& first, Note& again) {
+  const auto added = std::exchange(again.annotations, first.annotations);
+  if (first != again) return false;
+  if (!added) return true;
+  Annotations merged = first.annotations ? *first.annotations : *added;
+  for (const std::string& label : added->labels) {
+    if (merged.labels.size() >= max_mention_parts) break;  // which keeps the time linear
+    if (std::ranges::find(merged.labels, label) == merged.labels.end()) {
+      merged.labels.push_back(label);
+    }
+  }
+  first.annotations = std::make_shared<const Annotations>(std::move(merged));
+  again.annotations.reset();
+  return true;
+}
+
+/// Leaves out notes that occur twice, and takes them off their patients' counts. Errors: malformed.
+Status drop_repeated(GatheredNotes& gathered, NumberedPatients& patients, NoteFileReport& report) {
+  std::vector<Note>& notes = gathered.notes;
+  const std::vector<std::uint32_t> firsts = first_equals(
+      notes.size(),
+      [&](std::size_t i) {
+        const std::hash<std::string> hash;
+        return hash(notes[i].patient_id) * 31 + hash(notes[i].note_id);
+      },
+      [&](std::size_t a, std::size_t b) {
+        return patients.of_note[a] == patients.of_note[b] && notes[a].note_id == notes[b].note_id;
+      });
+  const bool has_fields =
+      report.format <= NoteFormat::table || report.format == NoteFormat::workbook;
+  for (std::size_t i = 0; i < notes.size(); ++i) {
+    if (firsts[i] == i) continue;
+    --patients.note_count[patients.of_note[i]];
+    if (merge_duplicate(notes[firsts[i]], notes[i])) continue;
+    std::string detail =
+        "the patient already has another note with this id in " + gathered.place(firsts[i], i);
+    if (has_fields) {
+      detail += "; if these rows are parts of one note, name the field that numbers them with " +
+                how_to_set("line", "NAME");
+    }
+    return gathered.at(i, {Errc::malformed, detail});
+  }
+  report.repeated += gathered.filter([&](std::size_t i) { return firsts[i] == i; });
+  return {};
+}
+
+/// Sets the largest number of notes of a patient, and the median; of two, that is the lower.
+void count_notes_of_patients(std::vector<std::uint32_t> counts, NoteFileReport& report) {
+  const auto middle = counts.begin() + static_cast<std::ptrdiff_t>((counts.size() - 1) / 2);
+  std::ranges::nth_element(counts, middle);
+  report.median_notes = *middle;
+  report.most_notes = std::ranges::max(counts);
+}
+
+}  // namespace
+
+Error NoteSource::State::no_notes() const {
+  NoteFileReport report = source.report;
+  null_markers.add_to(report);
+  std::vector<std::string> reasons = describe_losses(report);
+  if (!report.ignored_files.empty()) {
+    reasons.push_back(fmt::format("files without notes: {}", report.ignored_files.size()));
+  }
+  if (!reasons.empty()) reasons.insert(reasons.end(), report.remarks.begin(), report.remarks.end());
+  if (reasons.empty()) {
+    if (!source.catalogue.used().text.empty()) {
+      reasons.emplace_back("there is a header, but no row below it");
+    } else if (report.format == NoteFormat::folder) {
+      reasons.emplace_back("it holds no files, or only hidden ones");
+    } else {
+      reasons.emplace_back(report.lines == report.blank_lines ? "the file is empty"
+                                                              : "no record in it is a note");
+    }
+  }
+  return in_file(source.path,
+                 {Errc::malformed, fmt::format("no notes; {}", fmt::join(reasons, "; "))});
+}
+
+Status NoteSource::State::name_used_fields() {
+  NoteFileReport& report = source.report;
+  FieldCatalogue& fields = source.catalogue;
+  source.name_fields(fields.used());
+  source.name_fields(report.fields);
+  report.fields = named_fields;
+  if (fields.used().text.empty()) return {};  // no reader had fields to choose
+  if (const Status given = fields.check_given(report.fields); !given) {
+    return in_file(source.path, given.error());
+  }
+  for (std::string& name : fields.ignored()) {
+    if (report.fields.note.empty() && fields.role_of(name) == FieldRole::line) {
+      report.remarks.push_back(
+          fmt::format("each row is a note; if '{}' numbers the rows of longer notes, name the "
+                      "field with their ID with {}",
+                      shown(name), how_to_set("note", "NAME")));
+    }
+    report.ignored.push_back(std::move(name));
+  }
+  return {};
+}
+
+Status NoteSource::State::settle_ids() {
+  if (evidence.holds_prose()) {
+    for (Note& note : gathered.notes) std::string{}.swap(note.patient_id);
+    return {};
+  }
+  if (unfit_patient) return *unfit_patient;
+  const bool are_same = source.options().similar_ids == "same";
+  for (Note& note : gathered.notes) {
+    if (are_ids_numbers) note.patient_id = plain_id(note.patient_id);
+    if (!are_same) continue;
+    std::string id = canonical_id(note.patient_id, keeps_case());
+    if (id != note.patient_id) source.report.count(respelled_id_finding);
+    note.patient_id = std::move(id);
+  }
+  return {};
+}
+
+Status NoteSource::State::finish_rows() {
+  HIPPOCRYPT_TRY_VOID(join_rows(gathered, source.report));
+  std::vector<bool> has_text(gathered.notes.size(), true);
+  for (std::size_t i = 0; i < gathered.notes.size(); ++i) {
+    if (!gathered.origins[i].is_row) continue;
+    std::string& text = gathered.notes[i].text;
+    const std::string_view trimmed = without_outer_spaces(text);
+    if (gathered.origins[i].is_cell && trimmed.size() < text.size()) text = std::string{trimmed};
+    const Result<bool> is_note = finish_text(gathered.notes[i]);
+    if (!is_note) return gathered.at(i, is_note.error());
+    has_text[i] = is_note.value();
+    if (text.size() <= max_note_line_bytes) continue;
+    return gathered.at(i, {Errc::limit_exceeded,
+                           fmt::format("the rows of this note have more than {} MiB; check that "
+                                       "its ID belongs to one note only",
+                                       max_note_line_bytes >> 20)});
+  }
+  gathered.filter([&](std::size_t i) { return has_text[i]; });
+  return {};
+}
+
+Status NoteSource::State::settle_patients() {
+  NoteFileReport& report = source.report;
+  const auto has_patient = [](const Note& note) { return !note.patient_id.empty(); };
+  report.has_patients = std::ranges::any_of(gathered.notes, has_patient);
+  if (report.has_patients) {
+    report.without_patient +=
+        gathered.filter([&](std::size_t i) { return has_patient(gathered.notes[i]); });
+    if (report.fields.patient.empty()) report.fields.patient = "folder";
+    return {};
+  }
+  evidence.explain_absence(gathered, source.options(), report);
+  if (!source.catalogue.used().patient.empty()) report.ignored.push_back(report.fields.patient);
+  report.fields.patient.clear();
+  if (pattern) {
+    return in_file(source.path, {Errc::invalid_config,
+                                 "the setting 'patient_pattern' needs the patient's field; name it "
+                                 "with " +
+                                     how_to_set("patient", "NAME")});
+  }
+  make_up_patients(gathered, report);
+  return {};
+}
+
+Status NoteSource::State::group() {
+  NoteFileReport& report = source.report;
+  const ReadOptions& options = source.options();
+  NumberedPatients patients{gathered.notes};
+  if (report.has_patients) {
+    evidence.doubt(gathered, patients, options, report);
+    if (options.similar_ids.empty()) doubt_similar_ids(gathered, patients, keeps_case(), report);
+  }
+  if (options.needs_patients && !report.doubts.empty()) {
+    return in_file(source.path, {Errc::invalid_config, report.doubts.front()});
+  }
+  HIPPOCRYPT_TRY_VOID(assign_splits(gathered, patients, report));
+  number_notes(gathered.notes, patients,
+               !report.fields.note.empty() && report.format != NoteFormat::folder);
+  HIPPOCRYPT_TRY_VOID(drop_repeated(gathered, patients, report));
+  count_notes_of_patients(std::move(patients.note_count), report);
+  return {};
+}
+
+Result<NoteFile> NoteSource::finish() {
+  State& state = *state_;
+  GatheredNotes& gathered = state.gathered;
+  if (!state.option_status) return in_file(path, state.option_status.error());
+  if (held_notes) HIPPOCRYPT_TRY_VOID(held_notes->hand_over(*this));
+  held_notes.reset();
+  gathered.close();
+  HIPPOCRYPT_TRY_VOID(state.settle_ids());
+  HIPPOCRYPT_TRY_VOID(state.finish_rows());
+  gathered.filter([&](std::size_t i) { return annotations.settle(gathered.notes[i]); });
+  if (const Status settled = annotations.finish(); !settled) return in_file(path, settled.error());
+  if (gathered.notes.empty()) return state.no_notes();
+  HIPPOCRYPT_TRY_VOID(state.name_used_fields());
+  if (const Status chosen = choose_heldout(gathered, options().heldout, report); !chosen) {
+    return in_file(path, chosen.error());
+  }
+  state.null_markers.add_to(report);
+  HIPPOCRYPT_TRY_VOID(state.settle_patients());
+  HIPPOCRYPT_TRY_VOID(state.group());
+  report.notes = gathered.notes.size();
+  return NoteFile{std::move(gathered.notes), std::move(report)};
+}
+
+}  // namespace hippocrypt::notes

@@ -1,0 +1,27 @@
+#pragma once
+// Decides which patients are trained on and which are held out.
+
+#include <optional>
+#include <string_view>
+
+#include "notes/note_report.hpp"
+#include "notes/reading/gathering/gathered_notes.hpp"
+
+namespace hippocrypt::notes {
+
+/// Returns the split that a word names; `none` for a blank one, and nothing for an unknown one.
+std::optional<GivenSplit> read_split(std::string_view word);
+
+/// Leaves out the dev or the test split if `heldout` names the other, and reports the size of each.
+/// Errors: invalid_config (no note is in the split that is named).
+Status choose_heldout(GatheredNotes& gathered, std::string_view heldout, NoteFileReport& report);
+
+/// Gives each note of a file without patients an ID that is derived from its text.
+void make_up_patients(GatheredNotes& gathered, NoteFileReport& report);
+
+/// Puts all notes of a patient into the split that the file gives, or else that the ID draws.
+/// Errors: mismatch (a patient in both splits).
+Status assign_splits(GatheredNotes& gathered, const NumberedPatients& patients,
+                     NoteFileReport& report);
+
+}  // namespace hippocrypt::notes
