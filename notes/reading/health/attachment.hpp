@@ -1,0 +1,49 @@
+#pragma once
+// The content that FHIR resources, HL7 messages and CDA documents embed, as text.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace hippocrypt::notes {
+
+class NoteSource;
+
+/// The most bytes of an encoded attachment, an HL7 segment or a CDA document.
+inline constexpr std::size_t max_attachment_bytes = std::size_t{128} << 20;
+
+struct Attachment {
+  /// The kinds up to `cda` have a text. Of several renderings, the first kind is the best.
+  enum class Kind : std::uint8_t { plain, html, rtf, cda, unreadable, pdf, other, linked };
+
+  Kind kind = Kind::plain;
+  std::string text = {};  ///< without a text: the media type, the link or the problem
+
+  bool has_text() const { return kind <= Kind::cda; }
+};
+
+/// Decodes base64 of either alphabet, with any white space and padding. Empty if it is none.
+std::optional<std::string> decode_base64(std::string_view text);
+/// Decodes pairs of hexadecimal digits. Empty if they are none.
+std::optional<std::string> decode_hex_pairs(std::string_view text);
+
+/// Returns whether content of this media type may be text. An unknown or empty type may.
+bool may_hold_text(std::string_view media_type);
+
+/// Returns the text of `bytes`, by their media type ("text/plain; charset=utf-8") and their start.
+/// RTF and HTML are converted unless the options keep markup. `reads_cda` is false for the body of
+/// a CDA document, so that documents cannot nest.
+Attachment read_attachment(std::string_view media_type, std::string bytes, NoteSource& source,
+                           bool reads_cda = true);
+/// Does the same for bytes in base64.
+Attachment read_base64_attachment(std::string_view media_type, std::string_view encoded,
+                                  NoteSource& source);
+
+/// Counts an attachment that was converted or is left out, and names the first few of the latter.
+void report_attachment(const Attachment& attachment, std::string_view document, NoteSource& source);
+
+/// Counts the characters that decoding `bytes` to `text` has lost.
+void count_lost_characters(std::string_view bytes, std::string_view text, NoteSource& source);
+
+}  // namespace hippocrypt::notes

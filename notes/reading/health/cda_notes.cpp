@@ -1,0 +1,99 @@
+// Notes from CDA documents, one a file.
+
+#include <fmt/format.h>
+
+#include "base/text.hpp"
+#include "notes/note_line.hpp"
+#include "notes/reading/health/cda_document.hpp"
+#include "notes/reading/health/health_export.hpp"
+#include "notes/reading/readers.hpp"
+#include "notes/reading/xml_reader.hpp"
+
+namespace hippocrypt::notes {
+namespace {
+
+Result<std::string> read_cda_bytes(TextFile& file) {
+  // A byte order mark overrides the declaration of a document that has been decoded.
+  const bool is_decoded =
+      file.encoding() == Encoding::utf16_le || file.encoding() == Encoding::utf16_be;
+  std::string bytes = is_decoded ? "\xEF\xBB\xBF" : "";
+  for (bool is_more = true; is_more;) {
+    HIPPOCRYPT_TRY(is_more, file.read_piece(bytes));
+    if (bytes.size() > max_attachment_bytes) break;
+  }
+  return bytes;
+}
+
+PatientKey patient_of_cda(const CdaDocument& document, PatientIndex& patients) {
+  PatientKey patient = unknown_patient;
+  for (const auto& identifiers : document.patients) {
+    const PatientKey next = patients.choose(identifiers);
+    if (patient != unknown_patient && next != patient) return not_a_patient;
+    patient = next;
+  }
+  return patient;
+}
+
+Status take_cda(CdaDocument& cda, NoteSource& source) {
+  source.name_fields({.text = "the narrative",
+                      .patient = cda.patients.empty() ? "" : "recordTarget",
+                      .note = cda.id.empty() ? "" : "id"});
+  HealthExport& held = HealthExport::begin_file(source);
+  HealthDocument document{.id = cda.id,
+                          .series = cda.set_id,
+                          .text = std::move(cda.narrative),
+                          .version = cda.version,
+                          .patient = patient_of_cda(cda, held.patients)};
+  if (cda.body) {
+    Attachment body = read_cda_body(*cda.body, source);
+    report_attachment(body, "document " + cda.id, source);
+    if (!body.has_text()) return {};
+    document.text = std::move(body.text);
+  }
+  if (is_blank(document.text)) {
+    ++source.report.without_text;
+    return {};
+  }
+  if (!cda.replaced_id.empty() && cda.replaced_id != cda.id && cda.replaced_id != cda.set_id) {
+    HIPPOCRYPT_TRY_VOID(held.add(
+        {.id = cda.replaced_id, .patient = document.patient, .stage = DocumentStage::replaced}));
+  }
+  return held.add(std::move(document));
+}
+
+}  // namespace
+
+bool begins_cda(std::string_view start) {
+  const std::string_view root = xml_root_name(start);
+  if (root == "ClinicalDocument") return true;
+  if (root == "section") {
+    return start.find("templateId") != start.npos || start.find("urn:hl7-org:v3") != start.npos;
+  }
+  // A comment may be longer than the start of the file, and then only the reader finds the root.
+  const std::size_t comment = start.rfind("<!--");
+  return root.empty() && start.starts_with("<?xml") && comment != start.npos &&
+         start.find("-->", comment) == start.npos;
+}
+
+Status read_cda_notes(TextFile& file, NoteSource& source) {
+  HIPPOCRYPT_TRY(std::string bytes, read_cda_bytes(file));
+  if (bytes.size() > max_attachment_bytes) {
+    return source.at(0, {Errc::limit_exceeded,
+                         fmt::format("the document is larger than {} bytes; export it without its "
+                                     "images",
+                                     max_attachment_bytes)});
+  }
+  source.report.lines += static_cast<std::size_t>(std::ranges::count(bytes, '\n'));
+  std::size_t line = 0;
+  Result<CdaDocument> document = parse_cda(std::move(bytes), line);
+  if (!document) {
+    const Error& error = document.error();
+    return source.at(line,
+                     {error.code == Errc::mismatch ? Errc::unsupported : error.code, error.detail});
+  }
+  const Status status = take_cda(*document, source);
+  if (!status) return source.at(0, status.error());
+  return {};
+}
+
+}  // namespace hippocrypt::notes

@@ -1,0 +1,44 @@
+#pragma once
+// The members of FHIR resources that notes and their patients are made of.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "notes/reading/health/json_cursor.hpp"
+#include "notes/reading/health/patient_index.hpp"
+
+namespace hippocrypt::notes {
+
+struct FhirReference {
+  std::string url = {}, type = {};
+  PatientIdentifier identifier = {};
+};
+
+struct FhirAttachment {
+  std::string media_type = {}, data = {}, url = {};
+  bool has_data = false, is_too_large = false;
+};
+
+struct FhirResource {
+  std::string type = {}, id = {}, status = {}, document_status = {};
+  std::string version = {}, last_updated = {}, conclusion = {};
+  FhirReference subject = {};
+  std::vector<FhirAttachment> attachments = {};
+  FhirAttachment binary = {};                       ///< of a Binary
+  std::vector<PatientIdentifier> identifiers = {};  ///< of a Patient
+  std::vector<FhirReference> related = {};  ///< the same person, or the documents that it replaces
+  std::vector<FhirResource> contained = {};
+  std::size_t line = 0;
+
+  bool is_document() const { return type == "DocumentReference" || type == "DiagnosticReport"; }
+};
+
+/// Takes the value of the member `key` into the resource, or skips it. Members come in any order.
+void read_fhir_member(JsonCursor& json, std::string_view key, FhirResource& resource);
+
+/// Returns an identifier's system as CDA and HL7 v2 would spell it.
+std::string authority_of_system(std::string_view system);
+
+}  // namespace hippocrypt::notes
