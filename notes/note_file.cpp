@@ -1,79 +1,67 @@
 #include "notes/note_file.hpp"
 
-#include <fmt/format.h>
-
-#include <algorithm>
 #include <string>
+#include <utility>
 
-#include "base/file.hpp"
-#include "base/text.hpp"
+#include "notes/reading/containers/unwrap.hpp"
+#include "notes/reading/file_formats.hpp"
+#include "notes/reading/folder_notes.hpp"
 #include "notes/reading/foreign_formats.hpp"
+#include "notes/reading/markup.hpp"
+#include "notes/reading/readers.hpp"
 #include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-bool begins_a_list(std::string_view start) { return start.starts_with('['); }
-
-/// More blank lines than the start holds come from no table.
-bool begins_an_object(std::string_view start) { return start.empty() || start.starts_with('{'); }
-
-struct FormatRow {
-  NoteFormat format;
-  std::string_view key;    ///< in JSON
-  std::string_view words;  ///< in a sentence
-  /// Whether a file has the format, by its first characters after white space.
-  bool (*begins)(std::string_view start);
-  Status (*read)(TextFile& file, NoteSource& source);
-};
-
-/// The first row that knows the start of a file reads it; a table may begin with anything.
-constexpr FormatRow format_rows[] = {
-    {NoteFormat::json_lines, "json-lines", "JSON Lines", begins_an_object, read_json_notes},
-    {NoteFormat::json_list, "json-list", "a JSON list", begins_a_list, read_json_notes},
-    {NoteFormat::table, "table", "a table", [](std::string_view) { return true; },
-     read_table_notes},
-    {NoteFormat::folder, "folder", "a folder of texts", nullptr, nullptr},
-    {NoteFormat::supplied, "supplied", "a note source", nullptr, nullptr},
-};
-
-/// Reads a file, not a folder. Errors: those of read_notes.
-Result<NoteFile> read_note_text(TextFile& file, const std::filesystem::path& name,
-                                const ReadOptions& fields) {
-  const FormatRow* row = format_rows;
-  while (!row->begins(after_spaces(file.start()))) ++row;
-  NoteSource source{name, fields};
-  source.report.format = row->format;
-  source.report.encoding = file.encoding();
-  HIPPOCRYPT_TRY_VOID(row->read(file, source));
+/// Reads what is inside a file of `packed_bytes`. Errors: those of read_notes.
+Result<NoteFile> read_unwrapped(const Unwrapped& input, std::uint64_t packed_bytes,
+                                const ReadOptions& options, FileNames file_names) {
+  NoteSource source{input.file.name(), options};
+  source.file_names = file_names;
+  source.report.container = input.container;
+  if (input.content == Unwrapped::Content::archive) {
+    HIPPOCRYPT_TRY(FileTree tree, FileTree::of_archive(input.file, packed_bytes));
+    HIPPOCRYPT_TRY_VOID(read_folder_notes(std::move(tree), source));
+  } else {
+    HIPPOCRYPT_TRY_VOID(read_export(input, source));
+  }
   return source.finish();
 }
 
-Result<std::vector<std::string>> whole_texts(const Result<NoteFile>& file,
+Result<NoteFile> read_input_notes(const InputFile& file, const ReadOptions& options,
+                                  FileNames file_names) {
+  HIPPOCRYPT_TRY(const Unwrapped input, unwrap(file));
+  return read_unwrapped(input, file.size().value_or(0), options, file_names);
+}
+
+Result<std::vector<std::string>> whole_texts(Result<NoteFile> file,
                                              std::vector<std::string>* warnings) {
   if (!file) return file.error();
-  if (warnings != nullptr) *warnings = describe_losses(file->report);
+  if (warnings != nullptr) {
+    *warnings = describe_losses(file->report);
+    warnings->insert(warnings->end(), file->report.doubts.begin(), file->report.doubts.end());
+  }
   std::vector<std::string> texts;
   texts.reserve(file->notes.size());
-  for (const Note& note : file->notes) texts.push_back(whole_text(note));
+  for (Note& note : file->notes) texts.push_back(whole_text(std::exchange(note, {})));
   return texts;
 }
 
-bool is_named_as_notes(const std::filesystem::path& path) {
-  const std::string end = lower(path.extension().string());
-  return end == ".jsonl" || end == ".ndjson" || end == ".json" || end == ".csv" || end == ".tsv";
-}
-
-/// Returns a file that is no export of notes but still a text, such as HTML, or else `refusal`.
-Result<std::vector<std::string>> read_markup(const std::filesystem::path& path,
-                                             const Error& refusal) {
-  std::error_code failure;
-  if (refusal.code != Errc::unsupported || !std::filesystem::is_regular_file(path, failure)) {
-    return refusal;
+Result<std::vector<std::string>> read_one_document(const InputFile& file,
+                                                   const ReadOptions& options) {
+  const bool converts_markup = options.markup != "keep";
+  NoteFileReport report;
+  HIPPOCRYPT_TRY(std::string text,
+                 read_single_text(file, max_text_file_bytes, converts_markup, report));
+  if (converts_markup && report.findings.empty()) {
+    const Status converted = convert_markup(text, report);
+    if (!converted) return in_file(file.name(), converted.error());
   }
-  HIPPOCRYPT_TRY(std::string text, read_text_file(path, max_text_file_bytes));
-  HIPPOCRYPT_TRY_VOID(refuse_binary(path, text));
-  return std::vector{std::move(text)};
+  if (text.empty()) return in_file(file.name(), {Errc::malformed, "no text"});
+  std::vector<std::string> texts;
+  texts.push_back(std::move(text));
+  return texts;
 }
 
 }  // namespace
@@ -82,52 +70,59 @@ bool is_own_format(const std::filesystem::path& path) {
   std::error_code failure;
   if (std::filesystem::is_directory(path, failure)) return false;
   if (!std::filesystem::is_regular_file(path, failure)) return true;  // a pipe is read once
-  const auto file = TextFile::open(path, max_note_file_bytes);
+  const Result<InputFile> input = InputFile::from_path(path);
+  if (!input) return true;
+  const Result<Unwrapped> inner = unwrap(*input);
+  if (!inner) return inner.error().code == Errc::io;
+  if (inner->is_compressed || inner->content != Unwrapped::Content::text) return false;
+  const Result<TextFile> file = TextFile::open(*input);
   if (!file) return file.error().code != Errc::unsupported;
-  return file.value().encoding() == Encoding::utf8 && has_own_fields(file.value());
+  return file->encoding() == Encoding::utf8 && find_format(*file) == NoteFormat::json_lines &&
+         refuse_markup(path, file->start()).has_value() && has_own_fields(*file);
 }
 
-Result<NoteFile> read_notes(const std::filesystem::path& path, const ReadOptions& fields,
+Result<NoteFile> read_notes(const std::filesystem::path& path, const ReadOptions& options,
                             FileNames file_names) {
   std::error_code failure;
-  if (std::filesystem::is_directory(path, failure)) {
-    NoteSource source{path, fields};
-    source.report.format = NoteFormat::folder;
-    source.file_names = file_names;
-    HIPPOCRYPT_TRY_VOID(read_folder_notes(source));
-    return source.finish();
+  if (!std::filesystem::is_directory(path, failure)) {
+    HIPPOCRYPT_TRY(const InputFile file, InputFile::from_path(path));
+    return read_input_notes(file, options, file_names);
   }
-  HIPPOCRYPT_TRY(TextFile text, TextFile::open(path, max_note_file_bytes));
-  return read_note_text(text, path, fields);
+  NoteSource source{path, options};
+  source.file_names = file_names;
+  source.report.container = "folder";
+  HIPPOCRYPT_TRY(FileTree tree, FileTree::of_folder(path));
+  HIPPOCRYPT_TRY_VOID(read_folder_notes(std::move(tree), source));
+  return source.finish();
 }
 
 Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& name,
-                            const ReadOptions& fields) {
-  HIPPOCRYPT_TRY(TextFile text, TextFile::from_pipe(pipe, name));
-  return read_note_text(text, name, fields);
+                            const ReadOptions& options) {
+  HIPPOCRYPT_TRY(const InputFile file, InputFile::from_pipe(pipe, name));
+  return read_input_notes(file, options, FileNames::hidden);
 }
 
 Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
                                             std::vector<std::string>* warnings,
-                                            const ReadOptions& /*options*/) {
+                                            const ReadOptions& options) {
+  ReadOptions for_texts = options;
+  for_texts.needs_patients = false;
   std::error_code failure;
-  if (is_named_as_notes(path) || std::filesystem::is_directory(path, failure)) {
-    return whole_texts(read_notes(path), warnings);
+  if (std::filesystem::is_directory(path, failure)) {
+    return whole_texts(read_notes(path, for_texts), warnings);
   }
-  Result<TextFile> file = TextFile::open(path, max_text_file_bytes);
-  if (!file) return read_markup(path, file.error());
-  std::string bytes;
-  for (bool is_more = true; is_more;) {
-    HIPPOCRYPT_TRY(is_more, file->read_piece(bytes));
+  HIPPOCRYPT_TRY(const InputFile file, InputFile::from_path(path));
+  HIPPOCRYPT_TRY(const Unwrapped input, unwrap(file));
+  // Whoever names the field with the text has an export.
+  if (input.content == Unwrapped::Content::text && options.text.empty()) {
+    const std::string name = path.filename().string();
+    HIPPOCRYPT_TRY(const FileSurvey survey, survey_file(input.file));
+    if (survey.kind != FileSurvey::Kind::notes && !is_named_as_export(name)) {
+      return read_one_document(input.file, options);
+    }
   }
-  if (bytes.empty()) return in_file(path, {Errc::malformed, "no text"});
-  if (holds_many_notes(*file, bytes)) {
-    HIPPOCRYPT_TRY_VOID(file->rewind());
-    return whole_texts(read_note_text(*file, path, {}), warnings);
-  }
-  Utf8Repairer repairer{file->encoding()};
-  HIPPOCRYPT_TRY(const std::string_view text, repairer.repair(bytes));
-  return std::vector{std::string{text}};
+  return whole_texts(read_unwrapped(input, file.size().value_or(0), for_texts, FileNames::hidden),
+                     warnings);
 }
 
 }  // namespace hippocrypt::notes

@@ -1,7 +1,6 @@
 #pragma once
 // A text file in whatever encoding, line by line as UTF-8. Memory holds one line and one piece.
 
-#include <filesystem>
 #include <functional>
 #include <istream>
 #include <memory>
@@ -11,7 +10,9 @@
 #include <utility>
 
 #include "hippocrypt/result.hpp"
+#include "notes/limits.hpp"
 #include "notes/reading/encoding.hpp"
+#include "notes/reading/input_file.hpp"
 
 namespace hippocrypt::notes {
 
@@ -20,13 +21,13 @@ bool append_piece(std::istream& in, std::string& text);
 
 class TextFile {
  public:
-  /// Looks at all bytes once, for the encoding; those of a pipe are kept in memory. Errors:
-  /// not_found; io; limit_exceeded (larger than `limit_bytes`, or than a pipe may be); unsupported
-  /// (a document, an archive or the like, see foreign_formats.hpp).
-  static Result<TextFile> open(const std::filesystem::path& path, std::size_t limit_bytes);
-  /// What a pipe still has; `name` is its name in messages. Errors: the same.
-  static Result<TextFile> from_pipe(std::istream& pipe, const std::filesystem::path& name);
+  /// Looks at all bytes once, for the encoding, so that damaged packed data is refused before any
+  /// note is read. Errors: those of ByteStream::read; limit_exceeded (larger than `limit_bytes`);
+  /// unsupported (a PDF or the like, see foreign_formats.hpp).
+  static Result<TextFile> open(InputFile input, std::size_t limit_bytes = max_note_file_bytes);
 
+  /// Gives the bytes as they are, for formats that name their own character set.
+  const InputFile& input() const { return input_; }
   Encoding encoding() const { return encoding_; }
   /// The first characters as UTF-8, without a byte order mark.
   const std::string& start() const { return start_; }
@@ -37,18 +38,14 @@ class TextFile {
   Result<bool> read_piece(std::string& text);
 
  private:
-  TextFile(std::filesystem::path path, std::unique_ptr<std::istream> in)
-      : path_{std::move(path)}, in_{std::move(in)} {}
-  /// Finds out what the file is.
-  Status inspect();
-  Status find_encoding(std::string& bytes);
+  explicit TextFile(InputFile input) : input_{std::move(input)} {}
+  Status find_encoding(std::size_t limit_bytes);
 
-  std::filesystem::path path_;
-  std::unique_ptr<std::istream> in_;
+  InputFile input_;
+  std::unique_ptr<ByteStream> in_;  // null at the start
   Encoding encoding_ = Encoding::utf8;
   std::optional<Decoder> decoder_;  // of UTF-16
   std::string start_;
-  bool at_start_ = true;
 };
 
 struct Repairs {

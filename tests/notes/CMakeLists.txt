@@ -6,4 +6,4 @@ add_test(NAME FactScores.AgreeWithNervaluate
 set_tests_properties(FactScores.AgreeWithNervaluate
   PROPERTIES LABELS unit TIMEOUT 300 SKIP_RETURN_CODE 77)
 
-hippocrypt_test(notes_test SOURCES . LIBS notes)
+hippocrypt_test(notes_test SOURCES . LIBS notes PkgConfig::ARCHIVE)

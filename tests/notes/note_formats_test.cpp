@@ -3,6 +3,7 @@
 #include <cstdint>
 
 #include "tests/notes/note_files.hpp"
+#include "tests/notes/packed_files.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -114,7 +115,7 @@ TEST_F(NoteFormatsTest, ReadsAFolderOfTexts) {
   EXPECT_EQ(file.notes[1].patient_id, "P2");
   EXPECT_EQ(file.notes[1].note_id, "visit/1.txt");
   EXPECT_EQ(file.notes[1].text, "Second.\nLine.");
-  EXPECT_THAT(file.report.ignored, ElementsAre("P1/scan.pdf"));
+  EXPECT_THAT(file.report.ignored_files, ElementsAre("P1/scan.pdf"));
 }
 
 TEST_F(NoteFormatsTest, AFolderWithoutSubfoldersNamesNoPatients) {
@@ -126,7 +127,8 @@ TEST_F(NoteFormatsTest, AFolderWithoutSubfoldersNamesNoPatients) {
   EXPECT_EQ(file.notes[1].text, "[Dictated] Second.");
 }
 
-TEST_F(NoteFormatsTest, AFolderOfNoteFilesIsNotTakenForTexts) {
+TEST_F(NoteFormatsTest, ANoteFileAmongTextsIsNotTakenForAText) {
+  write("in/letter.txt", "Dear colleague.");
   for (const std::string text :
        {"mrn,text\n1,a\n2,b\n", "{\"text\":\"a\"}\n{\"text\":\"b\"}\n", "[{\"text\":\"a\"}]"}) {
     write("in/part", text);
@@ -137,14 +139,20 @@ TEST_F(NoteFormatsTest, AFolderOfNoteFilesIsNotTakenForTexts) {
 }
 
 TEST_F(NoteFormatsTest, OtherFilesAreNamedWithTheWayOut) {
-  const std::string zip = "PK\x03\x04";
   const std::pair<std::string, std::string> cases[] = {
-      {zip + "[Content_Types].xml" + std::string(200'000, 'x') + "xl/workbook.xml",
-       "an Excel workbook; open it and save it as CSV"},
-      {zip + "word/document.xml", "a Word document; save it as plain text"},
-      {zip + "a.csv", "a ZIP archive; unpack it"},
+      {zip_of({{"[Content_Types].xml", "x"}, {"word/document.xml", "x"}}),
+       "a Word document; save it as plain text"},
+      {zip_of({{"mimetype", "x"}, {"META-INF/manifest.xml", "x"}}), "an OpenDocument file"},
+      {zip_of({{"xl/workbook.bin", "x"}}), "save it as .xlsx or CSV"},
+      {"\xD0\xCF\x11\xE0", "an old Excel or Word document, or one with a password"},
       {"%PDF-1.4\n", "a PDF; turn it into text"},
-      {"\x1F\x8B\x08", "compressed with gzip"},
+      {compressed_with("gzip", "%PDF-1.4\n"), "a PDF; turn it into text"},
+      {"PAR1", "python3 -m hippocrypt.parquet"},
+      {"7z\xBC\xAF", "a 7-Zip archive; unpack it"},
+      {"\x89PNG\r\n", "a picture"},
+      {"<?xml version=\"1.0\"?><notes/>", "an XML file, but no C-CDA document"},
+      {"<notes xmlns=\"urn:x\"/>", "an XML file, but no C-CDA document"},
+      {"{\\rtf1 Text}", "a single rich text document"},
       {"\n <!DOCTYPE html><html>", "a web page"},
       {"version https://git-lfs.github.com/spec/v1\noid sha256:0\nsize 9\n", "git lfs pull"},
   };

@@ -1,6 +1,7 @@
 // Texts to measure a model on come through the same readers as notes to train on.
 
 #include "tests/notes/note_files.hpp"
+#include "tests/notes/packed_files.hpp"
 #include "tests/support/errors.hpp"
 
 namespace hippocrypt::notes {
@@ -18,7 +19,7 @@ class ReadTextsTest : public NoteFiles {
 
 TEST_F(ReadTextsTest, ATextFileIsOneDocument) {
   for (const std::string text :
-       {"first, note\n\nsecond line\n", "[Addendum] a", "<html>a</html>"}) {
+       {"first, note\n\nsecond line\n", "[Addendum] a", "<?xml version=\"1.0\"?><note>a</note>"}) {
     EXPECT_EQ(value_of(texts_in("a.txt", text)), Texts{text});
     EXPECT_EQ(value_of(texts_in("noname", text)), Texts{text});
   }
@@ -42,6 +43,29 @@ TEST_F(ReadTextsTest, EveryFormatOfNotesGivesADocumentForEachNoteWhateverItsName
   write("texts/p1/a.txt", both[0]);
   write("texts/p2/b.txt", both[1]);
   EXPECT_EQ(value_of(read_texts(folder() / "texts")), both);
+}
+
+TEST_F(ReadTextsTest, ConvertsAWebPageOrARichTextUnlessToldToKeepIt) {
+  EXPECT_EQ(value_of(texts_in("a", "{\\rtf1\\ansi M\\'fcller}")), Texts{"M\u00FCller"});
+  const std::string page = "<html><body><p>a &amp; b</p></body></html>";
+  EXPECT_EQ(value_of(texts_in("a", page)), Texts{"a & b"});
+  EXPECT_EQ(value_of(read_texts(folder() / "a", nullptr, {.markup = "keep"})), Texts{page});
+}
+
+TEST_F(ReadTextsTest, ReadsCompressedFilesAndArchives) {
+  EXPECT_EQ(value_of(texts_in("a.gz", compressed_with("gzip", "one\n\ntwo\n"))),
+            Texts{"one\n\ntwo\n"});
+  EXPECT_EQ(value_of(texts_in("a.csv.xz", compressed_with("xz", "text\none\ntwo\n"))),
+            (Texts{"one", "two"}));
+  // Nothing rests on the patient here, so the two levels of folders are no error.
+  EXPECT_EQ(value_of(texts_in("a", zip_of({{"w1/p1/a.txt", "one"}, {"w2/p2/a.txt", "two"}}))),
+            (Texts{"one", "two"}));
+}
+
+TEST_F(ReadTextsTest, TakesTheFieldThatTheCallerNames) {
+  write("a", "nr,befund2\n1,one\n2,two\n");
+  EXPECT_EQ(value_of(read_texts(folder() / "a", nullptr, {.text = "befund2"})),
+            (Texts{"one", "two"}));
 }
 
 TEST_F(ReadTextsTest, SaysWhatItLeavesOut) {

@@ -1,0 +1,38 @@
+#pragma once
+// A reader for each format. Each hands its records to a NoteSource, fills its part of the report
+// and names file and line in every error. file_formats.cpp picks one for each file and sets
+// report.format. The files of a folder go into one NoteSource, so readers add to its counts.
+
+#include <string_view>
+
+#include "notes/reading/input_file.hpp"
+#include "notes/reading/text_file.hpp"
+
+namespace hippocrypt::notes {
+
+class NoteSource;
+
+// These tell whether a file has the format. `start` is TextFile::start() after white space.
+bool begins_fhir(std::string_view start);
+bool begins_hl7(std::string_view start);
+bool begins_cda(std::string_view start);
+bool begins_conll(std::string_view start);
+
+// These read a file that stands at its start. Errors: those of read_notes.
+Status read_fhir_notes(TextFile& file, NoteSource& source);
+Status read_hl7_notes(TextFile& file, NoteSource& source);
+Status read_cda_notes(TextFile& file, NoteSource& source);
+Status read_conll_notes(TextFile& file, NoteSource& source);
+Status read_json_notes(TextFile& file, NoteSource& source);
+Status read_table_notes(TextFile& file, NoteSource& source);
+Status read_workbook_notes(const InputFile& file, NoteSource& source);
+
+/// Whether the file begins with a JSON object in a line of its own that has its text where the
+/// project's own files have it. True also where that cannot be told.
+bool has_own_fields(const TextFile& file);
+/// Whether the file is a table whose columns are known.
+bool is_note_table(TextFile& file);
+/// Returns whether a file with the content `text` is JSON or such a table, and so no single text.
+bool holds_many_notes(TextFile& file, std::string_view text);
+
+}  // namespace hippocrypt::notes
