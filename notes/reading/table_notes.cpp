@@ -1,5 +1,6 @@
 // Notes from a table of comma-separated values or the like.
 
+#include <algorithm>
 #include <utility>
 
 #include "notes/reading/readers.hpp"
@@ -87,8 +88,14 @@ Status take_text_rows(TextFile& file, const TextTable& table, const FieldChoice&
 }  // namespace
 
 bool is_note_table(TextFile& file) {
-  const auto table = find_text_table(file, FieldFinder{}, TableQuotes::unsaid);
-  return table && table->header.known > 1;
+  const FieldFinder finder;
+  const char line_end = line_end_of(file.start());
+  // Every text of a folder is asked, so only the separators that it holds are tried.
+  return std::ranges::any_of(std::string_view{",;\t|"}, [&](char separator) {
+    if (file.start().find(separator) == std::string::npos) return false;
+    const auto header = header_with({separator, line_end}, file, finder);
+    return header && header->known > 1;
+  });
 }
 
 Status read_table_notes(TextFile& file, NoteSource& source) {

@@ -61,6 +61,19 @@ bool begins_with_space(std::span<const std::string> cells, std::size_t place) {
   return place < cells.size() && cells[place].starts_with(' ');
 }
 
+/// Returns whether a line has numbers wherever `row` has them before its first line break.
+bool repeats_numbers(std::string_view line, std::span<const std::string> row, char separator) {
+  const auto is_number = [](std::string_view cell) {
+    return !cell.empty() && std::ranges::all_of(cell, is_digit);
+  };
+  for (const std::string& own : row) {
+    if (own.find('\n') != std::string::npos) break;
+    const std::string_view cell = cell_core(cut_at(line, separator));
+    if (is_number(own) && !have_one_id_form(cell, own) && !says_no_patient(cell)) return false;
+  }
+  return true;
+}
+
 bool is_rare_in_text(char separator) { return separator == '\t' || separator == '|'; }
 
 /// Returns a line's ID if, split at every separator, it is a row with an ID like that of `row`.
@@ -74,7 +87,7 @@ std::string_view id_of_line(std::string_view line, std::span<const std::string> 
   std::string_view rest = line;
   for (std::size_t i = 0; i < key; ++i) cut_at(rest, dialect.separator);
   const std::string_view cell = cell_core(cut_at(rest, dialect.separator));
-  if (!have_one_id_form(cell, id)) return {};
+  if (!have_one_id_form(cell, id) || !repeats_numbers(line, row, dialect.separator)) return {};
   if (is_rare_in_text(dialect.separator) || rest.empty()) return cell;
   // Prose has commas too: "2019, appendectomy", "10,000 units".
   const bool is_number = is_digit(rest.front()) && cell.size() + 2 < id.size();
@@ -231,15 +244,16 @@ Status RowCheck::check_continuation(const TextRows& rows, std::size_t patient) {
   if (!is_named || !cell_has_digit(first_id_) || first_id_.find(' ') != std::string::npos) {
     return {};
   }
-  const bool is_prose = (id.find(' ') != std::string_view::npos &&
-                         (std::ranges::any_of(id, is_lower) || !cell_has_digit(id))) ||
+  const auto spaces = std::ranges::count(id, ' ');
+  const bool is_prose = spaces > 1 || (spaces == 1 && !cell_has_digit(id)) ||
                         (begins_with_space(cells, patient + 1) && !has_padded_cells_);
+  const bool is_words = spaces > 0 || !cell_has_digit(id);
   const auto text = choice_[FieldRole::text];
   if (is_short && text && *text >= cells.size()) {
-    if (is_prose || !cell_has_digit(id)) keep_first(fragment_line_);
-  } else if (is_prose || (is_short && !cell_has_digit(id))) {
+    if (is_prose || is_words) keep_first(fragment_line_);
+  } else if (is_prose || (is_short && is_words)) {
     return doubt_continuation(rows.line(), false);
-  } else if (!cell_has_digit(id)) {
+  } else if (is_words) {
     ++word_ids_;
     keep_first(word_line_);
   }
