@@ -70,9 +70,13 @@ class OptionsTest(ReadingTest):
 
     def test_a_doubt_is_a_warning_where_no_guarantee_rests_on_the_patient(self) -> None:
         self.write_similar_ids()
+        self.write_config("federation.toml", {"st-anna": "notes.csv"},
+                          'unit = "note"\nnoise_multiplier = 2\nexpected_lot = 1\nsampling_rate = 0.02')
+        config = self.folder / "federation.toml"
+        config.write_text(config.read_text().replace("patients = 50\n", ""))
         for command in (("eval", "perplexity", "--model", str(MODEL), "--text", "notes.csv"),
                         ("train-tokenizer", "--notes", "notes.csv", "--vocab", "260", "-o", "tokenizer.json"),
-                        ("simulate", "federation.toml", "--set", "privacy.unit=note")):
+                        ("simulate", "federation.toml")):
             self.assertRegex(self.finish(*command), "warning: .*notes.csv: .*--similar-ids")
 
     def test_an_error_names_the_flag_that_the_command_has(self) -> None:
