@@ -132,10 +132,7 @@ bool is_whole(FieldRole role) { return role == FieldRole::text || role == FieldR
 
 /// The way out of both errors about texts.
 std::string name_it(std::string_view field) {
-  return fmt::format(
-      "; name the field to use with --text {0} of 'hippocrypt notes convert', or in a "
-      "configuration with notes = {{path = \"...\", text = \"{0}\"}}",
-      field);
+  return "; name the field to use with " + how_to_set("text", field);
 }
 
 /// In a table without a header, or an object with a key for each patient, the "names" are ids.

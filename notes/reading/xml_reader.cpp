@@ -118,9 +118,9 @@ XmlReader::XmlReader(XmlHandler& handler, bool is_utf8) : state_{std::make_uniqu
 XmlReader::~XmlReader() { XML_ParserFree(state_->parser); }
 
 Status XmlReader::add(std::string_view bytes) {
-  constexpr std::size_t piece_bytes = std::size_t{1} << 18;
-  for (std::size_t at = 0; at < bytes.size(); at += piece_bytes) {
-    HIPPOCRYPT_TRY_VOID(state_->parse(bytes.substr(at, piece_bytes), false));
+  constexpr std::size_t step = std::size_t{1} << 18;
+  for (std::size_t at = 0; at < bytes.size(); at += step) {
+    HIPPOCRYPT_TRY_VOID(state_->parse(bytes.substr(at, step), false));
   }
   return {};
 }

@@ -117,7 +117,7 @@ TEST_F(FolderTest, TwoLevelsAreADoubtThatTheOptionSettles) {
   const auto asked = read_paths(paths);
   EXPECT_TRUE(fails_with(asked, Errc::invalid_config,
                          "folder1 gives 2 patients, folder2 gives 3 patients"));
-  EXPECT_TRUE(fails_with(asked, Errc::invalid_config, "--patient folder1"));
+  EXPECT_TRUE(fails_with(asked, Errc::invalid_config, "--patient NAME"));
   EXPECT_THAT(value_of(read_paths(paths, {.needs_patients = false})).report.doubts,
               ElementsAre(HasSubstr("folders within folders")));
   EXPECT_THAT(ids(read_paths(paths, {.patient = "folder1"})),

@@ -40,7 +40,7 @@ constexpr Finding qualified_mentions{
     .words = "mentions whose kind has a prefix from an event, a value or several attributes",
     .changes_reading = true};
 constexpr Finding unchosen_mentions{"unchosen_mentions", "mentions that were not chosen"};
-constexpr Finding labelled_notes{"labelled", "notes with labels"};
+constexpr Finding labelled_notes{"labelled", "notes with labels, which training does not use"};
 constexpr Finding stale_spans{
     .key = "stale_spans",
     .words = "notes whose spans were dropped, as they no longer agree with the text and its facts",

@@ -45,7 +45,8 @@ Status sort_tree_files(std::vector<TreeFile>& files, const std::filesystem::path
                      ": holds two different files with one path; unpack it, keep the right "
                      "one, and name the folder"};
   }
-  files.erase(std::ranges::unique(files, {}, &TreeFile::path).begin(), files.end());
+  const auto have_one_path = [](const TreeFile& a, const TreeFile& b) { return a.path == b.path; };
+  files.erase(std::unique(files.begin(), files.end(), have_one_path), files.end());
   return {};
 }
 

@@ -263,8 +263,8 @@ void FolderLayout::doubt_level(NoteSource& source) const {
   }
   source.report.doubts.push_back(fmt::format(
       "the patient is in doubt, as {}: {}file takes the patient from each file's name, and none "
-      "makes every note a patient of its own; choose one, as in {}",
-      cause, candidates, how_to_set("patient", fmt::format("folder{}", patient_level_))));
+      "makes every note a patient of its own; name the right one with {}",
+      cause, candidates, how_to_set("patient", "NAME")));
 }
 
 void FolderLayout::add_hints(NoteSource& source) const {
