@@ -12,7 +12,7 @@ using SpanFormatsTest = AnnotatedFiles;
 
 TEST_F(SpanFormatsTest, ToolsWriteTheSameSpanInManyWays) {
   for (const std::string bytes :
-       {R"({"text":"Ü gout","label":[[2,6,"Dx"]]})", R"({"data":"Ü gout","labels":[[1,6,"Dx"]]})",
+       {R"({"text":"Ü gout","label":[[2,6,"Dx"]]})", R"({"data":"Ü gout","labels":[[1,6," Dx "]]})",
         R"({"text":"Ü gout","entities":[{"start_offset":2,"end_offset":6,"label":"Dx"}]})",
         R"({"text":"Ü gout","spans":[{"start":2,"end":6,"label":"DX","is_negated":false}]})",
         R"([{"id":1,"annotator":1,"annotation_id":4,"text":"Ü gout",)"

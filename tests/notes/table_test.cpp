@@ -93,6 +93,9 @@ TEST_F(TableTest, AnUnknownTableIsToldItsColumnsAndALetterIsNotQuoted) {
   ASSERT_FALSE(letter.has_value());
   EXPECT_THAT(letter.error().detail, HasSubstr("single texts belong into a folder"));
   EXPECT_THAT(letter.error().detail, ::testing::Not(HasSubstr("Pinkney")));
+  const auto json = read("#export\n{\"name\":\"Pinkney\",\"finding\":\"gout\"}\n");
+  ASSERT_FALSE(json.has_value());
+  EXPECT_THAT(json.error().detail, ::testing::Not(HasSubstr("Pinkney")));
 }
 
 }  // namespace

@@ -15,6 +15,7 @@
 #include "notes/note_line.hpp"
 #include "notes/note_spans.hpp"
 #include "notes/reading/annotations/offsets.hpp"
+#include "notes/reading/gathering/gathered_notes.hpp"
 #include "notes/reading/option_help.hpp"
 
 namespace hippocrypt::notes {
@@ -164,7 +165,8 @@ Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mention& m
     all.drops |= meaning->drops;
   }
   const std::string prefixes = print_prefixes(all.prefixes);
-  HIPPOCRYPT_TRY(std::optional<std::string> kind, choose(prefixes, lower(mention.kind)));
+  HIPPOCRYPT_TRY(std::optional<std::string> kind,
+                 choose(prefixes, lower(without_outer_spaces(mention.kind))));
   if (!kind || all.drops) {
     report_->count(unchosen_mentions);
     return std::optional<std::string>{};

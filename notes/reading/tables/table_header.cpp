@@ -45,7 +45,9 @@ bool is_better_header(const TableHeader& row, const TableHeader& above) {
 
 bool TableHeader::has_plain_names() const {
   const auto is_plain = [](const std::string& name) {
-    return may_be_column_name(name) && std::ranges::count(name, ' ') < 2;
+    // JSON Lines below a comment would be listed with their values.
+    return may_be_column_name(name) && std::ranges::count(name, ' ') < 2 &&
+           name.find_first_of("{\"") == std::string::npos;
   };
   return columns.size() > 1 && std::ranges::all_of(columns, is_plain);
 }
