@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <iostream>
 #include <memory>
 
@@ -125,10 +124,6 @@ Status check_note_files(const NotesFlags& flags) {
 }
 
 Status convert_notes(const NotesFlags& flags) {
-  std::error_code absent;
-  if (std::filesystem::equivalent(flags.input, flags.out, absent)) {
-    return Error{Errc::invalid_config, flags.out + ": this is the file to read; name another one"};
-  }
   HIPPOCRYPT_TRY(notes::NoteFile file,
                  notes::read_notes(flags.input, flags.fields, notes::FileNames::shown));
   if (!file.report.has_patients) {

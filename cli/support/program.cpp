@@ -14,6 +14,7 @@
 #include "base/allocation.hpp"
 #include "cli/support/help.hpp"
 #include "cli/support/output.hpp"
+#include "cli/support/overwrite_guard.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -23,6 +24,16 @@ namespace {
 void keep_standard_files_apart() {
   for (int file = STDIN_FILENO; file <= STDERR_FILENO; ++file) {
     if (::fcntl(file, F_GETFD) < 0 && errno == EBADF) ::open("/dev/null", O_RDONLY);
+  }
+}
+
+/// The Python wheel starts the programs through its own C library's loader, beside which lie that
+/// library's character sets.
+void use_bundled_character_sets() {
+  std::error_code failure;
+  const auto folder = std::filesystem::read_symlink("/proc/self/exe", failure).parent_path();
+  if (!failure && std::filesystem::is_directory(folder / "gconv", failure)) {
+    ::setenv("GCONV_PATH", (folder / "gconv").c_str(), 1);
   }
 }
 
@@ -58,6 +69,7 @@ void prepare_process() {
   std::set_terminate(end_with_a_sentence);
   keep_standard_files_apart();
   keep_freed_memory();
+  use_bundled_character_sets();
   std::signal(SIGPIPE, SIG_IGN);
 }
 
@@ -66,6 +78,9 @@ int run_program(CLI::App& app, int argc, const char* const* argv, int& exit_code
     std::cout << help_text(app) << std::flush;
     return exit_usage;
   }
+  app.parse_complete_callback([&app] {  // It runs before the command does.
+    if (const auto cause = overwritten_input(app)) throw CLI::ValidationError{*cause};
+  });
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
