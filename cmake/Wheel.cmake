@@ -12,4 +12,7 @@ install(CODE "
   foreach(library IN LISTS libraries)
     get_filename_component(name \"\${library}\" NAME)
     file(COPY_FILE \"\${library}\" \"\${CMAKE_INSTALL_PREFIX}/lib/\${name}\")  # a wheel has no links
-  endforeach()" COMPONENT wheel EXCLUDE_FROM_ALL)
+  endforeach()
+  # The C library loads its character sets as modules, which other distributions keep elsewhere.
+  file(COPY \"/usr/lib/${CMAKE_LIBRARY_ARCHITECTURE}/gconv\" DESTINATION \"\${CMAKE_INSTALL_PREFIX}/lib\"
+    PATTERN *.cache EXCLUDE)" COMPONENT wheel EXCLUDE_FROM_ALL)

@@ -2,6 +2,7 @@
 """The wheel works in a clean environment, and the notebook that comes with it runs."""
 
 import json
+import os
 import subprocess
 import unittest
 import urllib.request
@@ -39,6 +40,7 @@ class Wheel(Scratch):
             self.assertIn("hippocrypt ", output_of(programs / program, "--version", folder=self.folder))
 
         self.check_console(programs / "hippocrypt")
+        self.check_character_sets(programs / "hippocrypt")
 
         notebook = json.loads((SOURCE / "python/examples/three_hospitals.ipynb").read_text(encoding="utf-8"))
         first = next(cell for cell in notebook["cells"] if cell["cell_type"] == "code")
@@ -50,6 +52,14 @@ class Wheel(Scratch):
         shown = json.dumps([cell["outputs"] for cell in cells if cell["cell_type"] == "code"])
         for part in ("round 2: 3 contributed", "loss_after", "northgate", "<iframe srcdoc="):
             self.assertIn(part, shown)
+
+    def check_character_sets(self, program: Path) -> None:
+        """They come from the wheel, and not from the system."""
+        (self.folder / "windows.csv").write_text("patient_id,text\n1,Frau Müller hat Fieber.\n", encoding="cp1252")
+        done = subprocess.run([program, "notes", "convert", "windows.csv", "-o", "windows.jsonl"], cwd=self.folder,
+                              env={**os.environ, "LD_DEBUG": "files"}, capture_output=True, text=True, check=True)
+        self.assertIn("hippocrypt/lib/gconv/CP1252.so", done.stderr)
+        self.assertIn("Müller", (self.folder / "windows.jsonl").read_text(encoding="utf-8"))
 
     def check_console(self, program: Path) -> None:
         """It starts the program again, through the loader that comes with it."""
