@@ -129,9 +129,9 @@ Result<std::optional<std::string>> read_text_parts(std::string_view json) {
 Result<std::vector<Turn>> read_history(std::string_view list) {
   HIPPOCRYPT_TRY(std::vector<JsonField> entries, split_json(list));
   if (!entries.empty() && entries.front().type == JsonType::object) return read_messages(list);
-  const Error unreadable{Errc::malformed,
-                         "the history must be a list of pairs of a question and its answer, or of "
-                         "messages; rename the field if it is no conversation"};
+  Error unreadable{Errc::malformed,
+                   "the history must be a list of pairs of a question and its answer, or of "
+                   "messages; rename the field if it is no conversation"};
   std::vector<Turn> turns;
   for (JsonField& entry : entries) {
     std::vector<JsonField> texts;

@@ -44,7 +44,8 @@ Result<ChatContext> read_context(std::string system, const std::string& history,
   ChatContext context;
   if (!is_empty_field(system)) {
     const auto parts = read_text_parts(system);
-    context.preamble = parts && *parts ? **parts : std::move(system);
+    context.preamble = std::move(system);
+    if (parts && *parts) context.preamble = **parts;
     report.count(system_fields);
   }
   if (is_empty_field(history)) return context;

@@ -24,7 +24,7 @@ void clean_line_ends(std::string& text) {
 /// A file of the tree that holds notes.
 struct FolderItem {
   const TreeFile& file;
-  std::size_t number;  // in messages
+  std::size_t number = 0;  // in messages
   FilePlace place;
 };
 

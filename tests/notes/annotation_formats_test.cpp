@@ -11,13 +11,13 @@ using ::testing::IsEmpty;
 using SpanFormatsTest = AnnotatedFiles;
 
 TEST_F(SpanFormatsTest, ToolsWriteTheSameSpanInManyWays) {
+  const char* const json_min = R"([{"id":1,"annotator":1,"annotation_id":4,"text":"Ü gout",)"
+                               R"("ner":[{"start":2,"end":6,"text":"gout","labels":["Dx"]}]}])";
   for (const std::string bytes :
        {R"({"text":"Ü gout","label":[[2,6,"Dx"]]})", R"({"data":"Ü gout","labels":[[1,6," Dx "]]})",
         R"({"text":"Ü gout","entities":[{"start_offset":2,"end_offset":6,"label":"Dx"}]})",
         R"({"text":"Ü gout","spans":[{"start":2,"end":6,"label":"DX","is_negated":false}]})",
-        R"([{"id":1,"annotator":1,"annotation_id":4,"text":"Ü gout",)"
-        R"("ner":[{"start":2,"end":6,"text":"gout","labels":["Dx"]}]}])",
-        "text,label\nÜ gout,\"[(2, 6, 'Dx')]\"\n", "Ü O\ngout B-Dx\n"}) {
+        json_min, "text,label\nÜ gout,\"[(2, 6, 'Dx')]\"\n", "Ü O\ngout B-Dx\n"}) {
     const Note note = notes_of(bytes).notes.at(0);
     EXPECT_EQ(note.prompt + note.text, "Ü gout\nFacts:{\"dx\":[\"gout\"]}") << bytes;
     EXPECT_THAT(marked_in(note), ElementsAre("dx:gout@3")) << bytes;

@@ -35,14 +35,15 @@ TEST_F(ChatRecordTest, EveryFormGivesTheSameConversation) {
                     ab = R"({"from":"human","value":"a"},{"from":"gpt","value":"b"})",
                     c = R"({"role":"user","content":[{"type":"text","text":"c"}]})",
                     d = R"({"role":"assistant","content":"d"})";
-  for (const std::string& line : std::vector<std::string>{
-           R"({"system":"S","history":[["a","b"]],"instruction":"c","output":"d"})",
-           R"({"history":[)" + s + ab + R"(],"prompt":"c","completion":"d"})",
-           R"({"system":"S","conversations":[)" + ab + "," + c + "," + d + "]}",
-           R"({"system":"S","history":["a","b"],"messages":[)" + s + c + "," + d + "]}",
-           R"({"prompt":[)" + s + ab + "," + c + R"(],"completion":[)" + d + "]}",
-           R"({"completion":"d","prompt":[)" + s + ab + "," + c + "]}",
-           "system,history,instruction,output\nS,\"[[\"\"a\"\",\"\"b\"\"]]\",c,d\n"}) {
+  const std::vector<std::string> lines{
+      R"({"system":"S","history":[["a","b"]],"instruction":"c","output":"d"})",
+      R"({"history":[)" + s + ab + R"(],"prompt":"c","completion":"d"})",
+      R"({"system":"S","conversations":[)" + ab + "," + c + "," + d + "]}",
+      R"({"system":"S","history":["a","b"],"messages":[)" + s + c + "," + d + "]}",
+      R"({"prompt":[)" + s + ab + "," + c + R"(],"completion":[)" + d + "]}",
+      R"({"completion":"d","prompt":[)" + s + ab + "," + c + "]}",
+      "system,history,instruction,output\nS,\"[[\"\"a\"\",\"\"b\"\"]]\",c,d\n"};
+  for (const std::string& line : lines) {
     const Note note = notes_of(line).notes.at(0);
     EXPECT_EQ(note.turns, turns) << line;
     EXPECT_EQ(note.prompt + note.text, "") << line;

@@ -193,6 +193,7 @@ TEST_F(ContainersTest, RefusesABombLongBeforeItsEnd) {
 TEST_F(ContainersTest, SmallBombsInOneArchiveCountTogether) {
   const std::string bomb = compressed_with("zstd", std::string(any_ratio_bytes / 4, '\n'));
   std::vector<PackedEntry> entries;
+  entries.reserve(100);
   for (int i = 0; i < 100; ++i) entries.push_back({std::to_string(i) + ".csv.zst", bomb});
   expect_error(zip_of(entries), Errc::limit_exceeded, "500 times its size");
 }

@@ -91,7 +91,7 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   HIPPOCRYPT_TRY(auto notes,
                  dealt != nullptr ? Result<notes::NoteFile>{*dealt} : notes_of(config, index));
   HIPPOCRYPT_TRY(auto chosen, choose_participants(config, index, notes));
-  return make_local_plan(config, index, codec, model_config,
+  return make_local_plan(config, index, std::move(codec), model_config,
                          ChosenNotes{std::move(notes), std::move(chosen)});
 }
 

@@ -14,7 +14,7 @@ constexpr Finding comments_without_report{
 
 /// Returns the media type for the type and the subtype of encapsulated data.
 std::string media_type_of_hl7(std::string_view type, std::string_view subtype) {
-  const std::string main = lower(type), sub = lower(subtype);
+  std::string main = lower(type), sub = lower(subtype);
   if (sub.find('/') != sub.npos) return sub;
   if (main.find('/') != main.npos) return main;
   if (main == "pdf" || main == "rtf" || main == "html") return "application/" + main;

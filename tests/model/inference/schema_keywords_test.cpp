@@ -20,7 +20,7 @@ bool is_written(ByteAutomaton& automaton, std::string_view text) {
 }
 
 /// The texts have ' in place of ".
-void expect_written(std::string schema, const std::vector<std::string>& good,
+void expect_written(const std::string& schema, const std::vector<std::string>& good,
                     const std::vector<std::string>& bad) {
   const auto as_json = [](std::string text) {
     std::ranges::replace(text, '\'', '"');
