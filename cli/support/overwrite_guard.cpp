@@ -73,7 +73,8 @@ std::optional<std::string> conflict(const NamedPath& output, const NamedPath& ot
     what = "is in a folder that this command reads and would be overwritten";
   }
   if (what == nullptr) return std::nullopt;
-  return fmt::format("{} {}; give {} another path", output.path.string(), what, output.option);
+  return fmt::format("{} {}; write to another path with {}", output.path.string(), what,
+                     output.option);
 }
 
 }  // namespace

@@ -26,7 +26,7 @@ class Overwriting(ProgramTest):
             for output in ("notes.csv", self.notes, "link.csv", "same.csv"):
                 with self.subTest(command=command[0], output=output):
                     self.assertIn("is an input of this command", self.refusal(*command, "-o", output))
-        self.assertIn("give --report another path", self.refusal("deidentify", "notes.csv", "--report", "notes.csv"))
+        self.assertIn("another path with --report", self.refusal("deidentify", "notes.csv", "--report", "notes.csv"))
         self.assertEqual(self.notes.read_text(), NOTES)
 
     def test_a_file_on_standard_input_is_kept(self) -> None:
