@@ -11,6 +11,7 @@
 #include "cli/support/app_names.hpp"
 #include "cli/support/terminal_user.hpp"
 #include "federation/client/state/account_check.hpp"
+#include "notes/reading/containers/unwrap.hpp"
 #include "privacy/registry/account_list.hpp"
 #include "privacy/registry/registry_file.hpp"
 
@@ -45,7 +46,9 @@ Result<HospitalName> chosen_name(const std::string& text, const HospitalNames& e
 
 HospitalName name_of_file(const NotesSource& source, const HospitalNames& earlier) {
   const std::filesystem::path path{source.path};
-  std::string stem = path.stem().string();
+  // An export names the same account whether it is compressed or not.
+  const std::filesystem::path unpacked{notes::without_container_endings(source.path)};
+  std::string stem = unpacked.stem().string();
   if (stem.empty()) stem = path.parent_path().filename().string();
   const std::string wanted = plain_name_of(stem);
   std::string name = wanted;

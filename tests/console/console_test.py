@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import csv
+import gzip
 import json
 import os
 import shutil
@@ -232,6 +233,20 @@ class ConsoleTest(unittest.TestCase):
         self.assertIn("[training]\nlearning_rate = 0.002\n", written)
         self.go("#/budget")
         browser.see("Accounts on this machine")
+
+    def test_9_a_doubt_about_the_patient_is_settled_in_the_wizard(self) -> None:
+        export = self.console.folder / "visits.csv.gz"
+        export.write_bytes(gzip.compress(b"mrn,befund\n0004711,Admitted.\n4711,Discharged.\n5120,Chest clear.\n"))
+        browser = self.browser
+        self.go("#/new")
+        browser.see("Which notes?")
+        browser.choose_file(export)
+        browser.answer("Column with the text", "befund")
+        self.assertNotIn("--similar-ids", browser.see("leading zeros"))
+        self.assertFalse(browser.driver.find_element("xpath", "//button[.='Next']").is_enabled())
+        browser.answer("Similar IDs", "same")
+        browser.see("3 notes of 2 patients")
+        browser.click("Remove")
 
     def wizard_to_cost(self, export: Path, hospital: Callable[[], None], budget: str = "") -> None:
         browser = self.browser

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Every command reads notes with the user's options, and none spends a budget on a doubted patient."""
 
+import gzip
 import json
 import shutil
 import socket
@@ -54,6 +55,11 @@ class OptionsTest(ReadingTest):
                      "--kind", "Drug", "--kind", "*=other", "--patient-pattern", r"^\d+")
         written = tomllib.loads((self.folder / "site.toml").read_text())["hospital"]["notes"]
         self.assertEqual(written, {"path": "notes.csv", "patient_pattern": r"^\d+", "kinds": ["Drug", "*=other"]})
+
+    def test_a_compressed_export_names_the_same_account(self) -> None:
+        (self.folder / "notes.csv.gz").write_bytes(gzip.compress((self.folder / "notes.csv").read_bytes()))
+        self.succeed("init", "--model", MODEL, "--notes", "notes.csv.gz", "--epsilon", "8", "--patients", "50")
+        self.assertEqual(tomllib.loads((self.folder / "study.toml").read_text())["hospital"][0]["name"], "notes")
 
     def test_a_wrong_option_is_refused_with_the_right_ones(self) -> None:
         for option, answer in (('similar_id = "same"', "did you mean 'similar_ids'"), ('quotes = "no"', "backslash")):

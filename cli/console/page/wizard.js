@@ -40,6 +40,14 @@ function moves({ next, back }, canGoOn, text = "Next") {
 /** The columns that the program's sentence names, to choose from. */
 const columnsIn = (sentence) => /the fields are ([^;]*)/.exec(sentence)?.[1].split(", ") ?? [];
 
+const optionLabels = {
+  text: "Column with the text",
+  patient: "Column with the patient's id",
+  similar_ids: "Similar IDs: same or different",
+  quotes: "Quotes in cells: doubled, backslash or none",
+  sheet: "Sheet of the workbook",
+};
+
 /** The reading options that a message names as its remedy, each with an example of its value. */
 const optionsIn = (sentence) => [...sentence.matchAll(/notes = \{path = "\.\.\.", (\w+) = \[?["'](.*?)["']\]?\}/g)].map((match) => match.slice(1));
 
@@ -61,8 +69,9 @@ function sourceView(source, changed, question) {
   const found = source.found;
   const parts = [element("strong", { class: "user-text" }, source.path)];
   if (source.error) {
-    // What follows the names of the columns is for the command line.
-    parts.push(problem(source.error.message.replace(/; name (it|the field) .*/, "")), column("text", "Column with the text"));
+    // Flags and keys of configurations are for the command line.
+    const flagAndKey = /--[a-z-]+ \S+, or in a configuration notes = \{.*?\}/g;
+    parts.push(problem(source.error.message.replace(flagAndKey, "the box below")));
   }
   if (found) {
     const patients = found.train_patients + found.heldout_patients;
@@ -73,10 +82,11 @@ function sourceView(source, changed, question) {
         column("patient", "Column with the patient's id", " the same for all stays of a patient"));
     }
   }
-  const asked = source.error ? "text" : !found?.names_patients && "patient";
+  const asked = found && !found.names_patients && "patient";
   const options = new Map([...Object.keys(source.reading).map((key) => [key, ""]), ...optionsIn(source.error?.message ?? "")]);
   for (const [key, example] of found || source.error ? options : []) {
-    if (key !== asked) parts.push(column(key, `Reading option ${key}`, example && ` for example ${example}`));
+    const hint = example && example !== "NAME" ? ` for example ${example}` : "";
+    if (key !== asked) parts.push(column(key, optionLabels[key] ?? `Reading option ${key}`, hint));
   }
   if (found?.names_patients && !isInvented(source)) parts.push(question);
   if (!found && !source.error) parts.push(element("p", { role: "status" }, "Reading ..."));
