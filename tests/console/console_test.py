@@ -247,7 +247,8 @@ class ConsoleTest(unittest.TestCase):
         browser.answer("Similar IDs", "same")
         browser.see("3 notes of 2 patients")
         browser.click("Remove")
-        (self.console.folder / "notes" / export.name).unlink()  # The wizard offers earlier uploads again.
+        self.go("#/")  # The next test needs an empty file box.
+        browser.see("New training")
 
     def wizard_to_cost(self, export: Path, hospital: Callable[[], None], budget: str = "") -> None:
         browser = self.browser
