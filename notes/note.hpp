@@ -51,8 +51,10 @@ struct Note {
   std::vector<Turn> turns = {};  ///< of a conversation; empty: none
   std::size_t line = 0;          ///< for messages; in a folder, the number of the text; 0: unknown
   std::shared_ptr<const Annotations> annotations = {};  ///< null: none
+  /// The values of ReadOptions::kept_fields; null: none were asked for.
+  std::shared_ptr<const std::vector<std::string>> kept = {};
 
-  /// Compares all but the line.
+  /// Compares all but the line and the kept values.
   bool operator==(const Note& other) const;
 };
 

@@ -13,6 +13,9 @@ struct ReadOptions {
   std::string line = {};   ///< numbers the rows of a note that has several
   std::string label = {};  ///< holds a document's labels, or its spans
 
+  /// A table that gives labels to patients or notes; `label` then names its column.
+  std::string label_file = {};
+
   std::string patient_pattern = {};    ///< regular expression: the patient's part of the field
   std::string similar_ids = {};        ///< "same" or "different": 0004711 and 4711, a1 and A1
   std::string quotes = {};             ///< "doubled", "backslash" or "none": in a table's cells
@@ -29,6 +32,10 @@ struct ReadOptions {
   /// False where no guarantee rests on the patient: doubts about it are then remarks, not errors.
   /// The caller sets it, never the user.
   bool needs_patients = true;
+  /// Set by commands whose output joins back to their input: a text keeps its line ends and outer
+  /// blanks, and a note without an ID is named by its row or its file.
+  bool is_verbatim = false;
+  std::vector<std::string> kept_fields = {};  ///< whose values go into Note::kept
 
   bool operator==(const ReadOptions&) const = default;
 };

@@ -115,6 +115,7 @@ Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
   const model::ModelConfig model_config = opened.bundle.model.config;
   auto codec = federation::text_codec(opened.bundle);
   codec.deidentify = config.privacy.deidentify;
+  codec.task = config.task;
   HIPPOCRYPT_TRY(auto notes, federation::notes_of(config, options.hospital));
   HIPPOCRYPT_TRY(auto others,
                  federation::heldout_units(std::move(notes), codec, config.training,

@@ -159,6 +159,7 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
   }
   trainer.most_tokens_in_memory = most_tokens_in_memory(config, model_config);
   trainer.spill_folder = site->cache_folder();
+  trainer.seed = config.run.seed;
   trainer.threads = site->options_.threads;
   trainer.head = config.encryption.head_place();
   trainer.before_lot = [own = site.get()](std::uint64_t step) { own->begin_step(step); };

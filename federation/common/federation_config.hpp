@@ -19,6 +19,7 @@
 #include "model/training/schedule.hpp"
 #include "model/transformer/transformer_options.hpp"
 #include "notes/read_options.hpp"
+#include "notes/task.hpp"
 #include "privacy/ledger/dp_sgd_choices.hpp"
 
 namespace hippocrypt::notes {
@@ -109,9 +110,9 @@ struct TrainingConfig {
   LossTokens loss = LossTokens::all;
   Backprop backprop = Backprop::exact;
   std::uint32_t accumulate = 1;         ///< passes of train_tiles tiles in every step
-  std::uint32_t max_note_tokens = 128;  ///< longer notes are cut, and counted
-  std::uint32_t max_patient_tokens =
-      256;  ///< further notes of the patient are left out, and counted
+  std::uint32_t max_note_tokens = 128;  ///< of one sequence; without a task, longer notes are cut
+  /// Of one patient in one step; without a task, the patient's further notes are left out.
+  std::uint32_t max_patient_tokens = 256;
   // Of `train` only.
   std::uint32_t log_every = 10;         ///< steps
   std::uint32_t checkpoint_every = 50;  ///< steps
@@ -255,6 +256,7 @@ struct DerivedSetting {
 struct FederationConfig {
   RunConfig run;
   ModelSource model;
+  notes::Task task;
   AdapterConfig adapter;
   TrainingConfig training;
   PrivacyConfig privacy;

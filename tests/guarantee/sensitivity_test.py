@@ -78,11 +78,23 @@ class NeighboursTest(ProgramTest):
         self.succeed(*self.command())
         shutil.move(self.folder / "runs/step/adapter", self.folder / "start")
 
+    def records(self, patient: int, word: str) -> list[dict[str, object]]:
+        """Returns a patient's notes. With a task, they have many times the tokens that a step takes."""
+        task = next((setting[10:] for setting in self.settings if setting.startswith("task.type=")), None)
+        if task is None:
+            return [{"text": NOTES[patient].format(word)}]
+        texts = [" ".join(f"{NOTES[patient].format(word)[:-1]} on day {day}." for day in range(first, first + 4 + patient))
+                 for first in (1, 20)]
+        if task == "extraction":
+            facts = json.dumps({"day": ["day 2", "day 21"]})
+            return [{"prompt": text + "\nFacts:", "completion": facts} for text in texts]
+        return [{"text": text, "label": "ab"[patient % 2]} for text in texts]
+
     def write_notes(self, word: str) -> None:
         for name, patients in HOSPITALS.items():
-            notes = [{"patient_id": f"p{i}", "split": "train", "text": NOTES[i].format(word)} for i in patients]
-            notes += [{"patient_id": f"h{i}", "split": "heldout", "text": NOTES[i].format(word)}
-                      for i in (3, 2) if i == 3 or i in patients]
+            notes = [{"patient_id": f"p{i}", "split": "train", **note} for i in patients for note in self.records(i, word)]
+            notes += [{"patient_id": f"h{i}", "split": "heldout", **note}
+                      for i in (3, 2) if i == 3 or i in patients for note in self.records(i, word)]
             (self.folder / f"{name}.jsonl").write_text("".join(json.dumps(note) + "\n" for note in notes))
 
     def command(self, *settings: str) -> list[str]:
@@ -204,6 +216,27 @@ class NeighboursTest(ProgramTest):
             self.check_local(adapter, mode, "flat")
             self.assertEqual(len(list(self.folder.glob("runs/hidden_states/*.states"))), len(HOSPITALS))
         self.check_server(overflowing_states, "ffa", "flat", noise=0.05)
+
+    def check_windows(self, *task: str) -> None:
+        self.prepare(*task, "task.window=20", "training.max_note_tokens=48", "training.max_patient_tokens=96",
+                     "encryption.train_tiles=4")
+        for case in zip((HONEST, HUGE, CANCELLING, HONEST), MODES, itertools.cycle(CLIPPING)):
+            self.check_local(*case)
+        self.check_local(HONEST, "lora", "flat", "training.activation_mib=0")
+        self.check_server(HONEST, "lora", "flat", noise=0.05)
+        # The adapter does not move, so only the windows can make a later step differ.
+        first, again, second = (self.sums(HONEST, "lora", f"run.rounds={rounds}")["all-5"] for rounds in (1, 1, 2))
+        self.assertEqual(first, again)
+        self.assertGreater(distance(first, second), 0.05)
+
+    def test_windows_of_texts(self) -> None:
+        self.check_windows("task.type=text")
+
+    def test_windows_with_facts(self) -> None:
+        self.check_windows("task.type=extraction", 'task.kinds=["day"]')
+
+    def test_windows_with_labels(self) -> None:
+        self.check_windows("task.type=classification", 'task.labels=["a", "b"]')
 
     def test_above_the_cap_a_patient_is_replaced_and_the_statement_says_so(self) -> None:
         self.prepare("privacy.patients=3")

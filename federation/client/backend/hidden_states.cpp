@@ -76,6 +76,8 @@ std::size_t skipped_blocks(const FederationConfig& config, const model::ModelCon
   const StateKeeping keeping = config.training.hidden_states;
   const bool is_watched = config.encryption.uses_server();
   if (keeping == StateKeeping::recompute || config.dp_forward) return 0;
+  // A task draws new windows in every step, and few of them come twice.
+  if (config.task.is_declared() && keeping != StateKeeping::keep) return 0;
   if (is_watched && config.privacy.patients == 0) return 0;
   const std::uint64_t steps = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
   const bool pays = is_watched ? steps * config.training.accumulate >= hidden_state_passes(config)

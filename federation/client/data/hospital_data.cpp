@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "federation/client/data/chat_sequence.hpp"
+#include "federation/client/data/task_windows.hpp"
 #include "notes/note_spans.hpp"
 #include "privacy/deidentify/driver.hpp"
 
@@ -60,6 +61,7 @@ struct Cutter {
     report.tokens += sequence.size();
     if (sequence.size() > max_tokens) {
       ++report.truncated_notes;
+      report.truncated_answers += note.prompt.empty() ? 0U : 1U;
       report.lost_tokens += sequence.size() - max_tokens;
       sequence.tokens.resize(max_tokens);
       sequence.learned.resize(max_tokens);
@@ -127,7 +129,6 @@ struct Fitting {
   std::size_t used_tokens = 0;
 
   void add(std::vector<TokenSequence>& out, TokenSequence sequence) {
-    if (sequence.tokens.empty()) return;
     if (used_tokens + sequence.size() > limit_tokens) {
       ++dropped;
       return;
@@ -137,10 +138,18 @@ struct Fitting {
   }
 };
 
-/// Returns the note's sequence, and frees the note.
-Result<TokenSequence> consume(notes::Note& note, const Cutter& cut) {
+/// Returns the note's sequences, and frees the note. Only a task's documents give more than one.
+Result<std::vector<TokenSequence>> consume(notes::Note& note, const Cutter& cut) {
   const notes::Note taken = std::move(note);
-  return cut(taken);
+  const notes::Task& task = cut.codec.task;
+  const bool is_plain = taken.prompt.empty() && taken.turns.empty();
+  if (task.is_declared() && (task.type != notes::TaskType::text || is_plain)) {
+    return task_windows(taken, cut.codec, cut.loss, cut.max_tokens, cut.report);
+  }
+  HIPPOCRYPT_TRY(auto sequence, cut(taken));
+  std::vector<TokenSequence> sequences;
+  if (sequence.size() > 0) sequences.push_back(std::move(sequence));
+  return sequences;
 }
 
 using Positions = std::vector<std::vector<std::uint32_t>>;
@@ -154,25 +163,51 @@ Result<std::vector<DataUnit>> units_of(std::vector<notes::Note>& notes, const Po
   for (std::uint32_t patient = 0; patient < patients.size(); ++patient) {
     for (const std::uint32_t at : patients[patient]) patient_at[at] = patient;
   }
-  std::vector<DataUnit> wholes(patients.size());
-  std::vector<Fitting> fittings(patients.size(), Fitting{limit_tokens, cut.report.dropped_notes});
+  // With a task nothing is left out here: each step draws up to the limit.
+  const bool draws = cut.codec.task.is_declared();
+  std::vector<Fitting> fittings(patients.size(),
+                                Fitting{draws ? SIZE_MAX : limit_tokens, cut.report.dropped_notes});
+  std::vector<std::vector<DataUnit>> of_patient(patients.size());
   for (std::size_t at = 0; at < notes.size(); ++at) {
     const std::optional<std::uint32_t> patient = patient_at[at];
     if (!patient) continue;
-    HIPPOCRYPT_TRY(auto sequence, consume(notes[at], cut));
-    std::vector<TokenSequence>& sequences = wholes[*patient].sequences;
-    sequences.reserve(patients[*patient].size());
-    fittings[*patient].add(sequences, std::move(sequence));
+    HIPPOCRYPT_TRY(auto sequences, consume(notes[at], cut));
+    std::vector<DataUnit>& own = of_patient[*patient];
+    if (own.empty() || unit == PrivacyUnit::note) {
+      own.push_back({{}, draws ? limit_tokens : SIZE_MAX});
+      own.back().sequences.reserve(unit == PrivacyUnit::note ? 1 : patients[*patient].size());
+    }
+    for (auto& sequence : sequences)
+      fittings[*patient].add(own.back().sequences, std::move(sequence));
   }
-  std::erase_if(wholes, [](const DataUnit& whole) { return whole.sequences.empty(); });
-  if (unit == PrivacyUnit::patient) return wholes;
   std::vector<DataUnit> units;
-  for (DataUnit& whole : wholes) {
-    for (auto& sequence : std::exchange(whole.sequences, {})) {
-      units.emplace_back().sequences.push_back(std::move(sequence));
+  for (std::vector<DataUnit>& own : of_patient) {
+    for (DataUnit& one : std::exchange(own, {})) {
+      if (!one.sequences.empty()) units.push_back(std::move(one));
     }
   }
   return units;
+}
+
+/// Returns the error for a split that has nothing to learn from.
+Error no_usable_note(const std::string& name, notes::Split split, const Cutter& cut) {
+  const DataReport& report = cut.report;
+  const bool is_extraction = cut.codec.task.type == notes::TaskType::extraction;
+  std::string cause;
+  if (report.unfit_windows > 0) {
+    cause = ": the task's template and answer do not fit training.max_note_tokens (" +
+            std::to_string(cut.max_tokens) + "); raise it";
+  } else if (report.unannotated_notes > 0) {
+    cause = is_extraction ? ": extraction needs annotations, or completions that are facts in JSON"
+                          : ": no note has exactly one of task.labels; correct the list, or name "
+                            "the column with notes = {path = \"...\", label = \"NAME\"}";
+  } else if (report.truncated_notes > 0 && split == notes::Split::train) {
+    cause = ": within training.max_note_tokens (" + std::to_string(cut.max_tokens) +
+            ") there is nothing to learn; raise it, as the longest note has " +
+            std::to_string(report.longest_note) + " tokens";
+  }
+  return {Errc::out_of_range, name + ": has no usable note in split \"" +
+                                  std::string{notes::to_string(split)} + "\"" + cause};
 }
 
 }  // namespace
@@ -218,6 +253,11 @@ std::string describe(const DataReport& report, std::size_t training_units) {
   const auto add = [&text](std::size_t count, const std::string& what) {
     if (count > 0) text += ", " + std::to_string(count) + ' ' + what;
   };
+  add(report.windows, "windows");
+  add(report.unannotated_notes, "notes without the task's annotations left out");
+  add(report.outside_values, "kinds or labels outside the task's list left out");
+  add(report.unplaced_facts, "facts that lie in no window left out");
+  add(report.unfit_windows, "windows left out that do not fit max_note_tokens");
   add(report.outside_share, "patients left out by the hospital's share");
   add(report.patients_beyond, "patients left out, because privacy.patients is lower");
   add(report.truncated_notes, "notes cut to max_note_tokens (the longest has " +
@@ -226,13 +266,16 @@ std::string describe(const DataReport& report, std::size_t training_units) {
   add(report.empty_notes, "notes without anything to learn left out");
   add(report.invalid_utf8_lines, "lines repaired that were not UTF-8");
   add(report.identifiers_masked, "identifiers masked");
-  add(report.heldout_notes_unused, "held-out notes beyond eval_tiles unused");
+  add(report.heldout_notes_unused, report.windows > 0 ? "held-out windows beyond eval_tiles unused"
+                                                      : "held-out notes beyond eval_tiles unused");
   return text;
 }
 
 std::vector<std::uint32_t> token_counts(const std::vector<DataUnit>& units) {
   std::vector<std::uint32_t> counts;
-  for (const auto& unit : units) counts.push_back(static_cast<std::uint32_t>(unit.token_count()));
+  for (const auto& unit : units) {
+    counts.push_back(static_cast<std::uint32_t>(std::min(unit.token_count(), unit.step_tokens)));
+  }
   return counts;
 }
 
@@ -275,23 +318,12 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
   Fitting evaluation{eval_capacity_tokens, data.report.heldout_notes_unused};
   for (const auto& patient : heldout) {
     for (const std::uint32_t at : patient) {
-      HIPPOCRYPT_TRY(auto sequence, consume(file.notes[at], cut));
-      evaluation.add(data.heldout, std::move(sequence));
+      HIPPOCRYPT_TRY(auto sequences, consume(file.notes[at], cut));
+      for (auto& sequence : sequences) evaluation.add(data.heldout, std::move(sequence));
     }
   }
-  if (data.train.empty()) {
-    const bool is_cut = data.report.truncated_notes > 0;
-    return Error{
-        Errc::out_of_range,
-        name + ": has no usable note in split \"train\"" +
-            (is_cut ? ": within training.max_note_tokens (" + std::to_string(cut.max_tokens) +
-                          ") there is nothing to learn; raise it, as the longest note has " +
-                          std::to_string(data.report.longest_note) + " tokens"
-                    : "")};
-  }
-  if (data.heldout.empty()) {
-    return Error{Errc::out_of_range, name + ": has no usable note in split \"heldout\""};
-  }
+  if (data.train.empty()) return no_usable_note(name, notes::Split::train, cut);
+  if (data.heldout.empty()) return no_usable_note(name, notes::Split::heldout, cut);
   return data;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // A hospital's notes as token sequences, grouped by privacy unit.
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -41,10 +42,12 @@ std::size_t predicted_tokens(const std::vector<TokenSequence>& sequences);
 /// What is sampled and clipped together: all notes of a patient, or one note.
 struct DataUnit {
   std::vector<TokenSequence> sequences;
+  /// A step takes no more tokens of the unit: it draws among the sequences (window_draw.hpp).
+  std::size_t step_tokens = SIZE_MAX;
   std::size_t token_count() const;
 };
 
-/// Length of each unit, for the lots' capacity.
+/// Returns the most tokens that each unit adds to a batch.
 std::vector<std::uint32_t> token_counts(const std::vector<DataUnit>& units);
 
 /// What had to be changed on the way; shown to the hospital, never sent.
@@ -52,17 +55,24 @@ struct DataReport {
   std::vector<std::string> reading;   ///< how the file was read: notes::describe
   std::vector<std::string> warnings;  ///< what makes a training worse than it need be
   std::size_t notes = 0;
-  std::size_t tokens = 0;           ///< of all notes, before any was cut
-  std::size_t lost_tokens = 0;      ///< cut off
-  std::size_t patients_beyond = 0;  ///< left out, because privacy.patients is lower
-  std::size_t outside_share = 0;    ///< patients left out by the hospital's share
-  std::size_t truncated_notes = 0;  ///< longer than max_note_tokens
-  std::size_t longest_note = 0;     ///< in tokens, before it was cut
-  std::size_t dropped_notes = 0;    ///< beyond max_patient_tokens of their unit
-  std::size_t empty_notes = 0;      ///< nothing to predict, as where a prompt fills max_note_tokens
+  std::size_t tokens = 0;             ///< of all notes, before any was cut
+  std::size_t lost_tokens = 0;        ///< cut off
+  std::size_t patients_beyond = 0;    ///< left out, because privacy.patients is lower
+  std::size_t outside_share = 0;      ///< patients left out by the hospital's share
+  std::size_t truncated_notes = 0;    ///< longer than max_note_tokens
+  std::size_t truncated_answers = 0;  ///< those of them that are a prompt with its completion
+  std::size_t longest_note = 0;       ///< in tokens, before it was cut
+  std::size_t dropped_notes = 0;      ///< beyond max_patient_tokens of their unit
+  std::size_t empty_notes = 0;  ///< nothing to predict, as where a prompt fills max_note_tokens
   std::size_t invalid_utf8_lines = 0;
   std::size_t identifiers_masked = 0;
   std::size_t heldout_notes_unused = 0;  ///< beyond the evaluation's capacity
+  // With a task:
+  std::size_t windows = 0;
+  std::size_t unannotated_notes = 0;  ///< without facts in JSON, or without a usable label
+  std::size_t outside_values = 0;     ///< kinds of facts, or labels, that the task does not list
+  std::size_t unplaced_facts = 0;     ///< that lie in no window of their note
+  std::size_t unfit_windows = 0;      ///< too long with their answer, however they were cut
 };
 
 /// What the data had to lose, in one line: "421 training units, 500 notes, ...".
@@ -74,9 +84,10 @@ struct HospitalData {
   Hash256 fingerprint;  ///< of the training patients and texts
   DataReport report;
 
+  /// Returns the most tokens of a batch that holds every unit.
   std::size_t training_tokens() const {
     std::size_t sum = 0;
-    for (const DataUnit& unit : train) sum += unit.token_count();
+    for (const DataUnit& unit : train) sum += std::min(unit.token_count(), unit.step_tokens);
     return sum;
   }
 };
@@ -90,6 +101,8 @@ struct TextCodec {
   /// Texts begin with special.bos, whatever the tokenizer puts before them (text_beginning.hpp).
   bool begins_as_config = false;
   TokenMemo* memo = nullptr;  ///< null: every text is tokenised
+  /// If it is declared, documents become windows with their answers, and a unit keeps them all.
+  notes::Task task = {};
 
   /// The tokens before every text.
   std::vector<model::TokenId> beginning() const;
@@ -99,9 +112,10 @@ struct TextCodec {
 /// it; a prompt and its completion are tokenised apart, then joined; a conversation is in the
 /// model's chat format. A sequence has at most max_note_tokens and `max_context` tokens, a unit at
 /// most max_patient_tokens. With training.loss = completion only completions and the assistant's
-/// turns are learned, and texts whole. Held-out sequences stop at `eval_capacity_tokens`. Errors:
-/// those of read_notes and render_chat; unsupported (a conversation without a chat format);
-/// out_of_range (an empty split); invalid_config (patients as units of notes that name none).
+/// turns are learned, and texts whole. With codec.task, see task_windows.hpp instead. Held-out
+/// sequences stop at `eval_capacity_tokens`. Errors: those of read_notes and render_chat;
+/// unsupported (a conversation without a chat format); out_of_range (an empty split);
+/// invalid_config (patients as units of notes that name none).
 Result<HospitalData> load_hospital_data(const std::filesystem::path& notes, TextCodec codec,
                                         const TrainingConfig& training, PrivacyUnit unit,
                                         std::size_t max_context, std::size_t eval_capacity_tokens);

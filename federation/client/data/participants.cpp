@@ -151,6 +151,31 @@ std::vector<std::string> training_warnings(const FederationConfig& config, const
         by_model ? max_context : config.training.max_note_tokens,
         by_model ? "choose a model with a longer context, or split the notes"
                  : fmt::format("raise it (the longest note has {})", report.longest_note)));
+  } else if (20 * report.truncated_answers > report.notes) {
+    warnings.push_back(fmt::format(
+        "{} of {} completions are cut off, so the model does not learn how they end; raise "
+        "training.max_note_tokens (the longest note has {})",
+        report.truncated_answers, report.notes, report.longest_note));
+  }
+  if (10 * report.unannotated_notes > report.notes) {
+    warnings.push_back(fmt::format(
+        "{} of {} notes are left out, because they have {}", report.unannotated_notes, report.notes,
+        config.task.type == notes::TaskType::extraction
+            ? "neither annotations nor a completion that holds facts in JSON; annotate them, or "
+              "check the fields with `hippocrypt notes check`"
+            : "no label of task.labels, or several; complete the list, or set task.multi_label"));
+  }
+  if (report.outside_values > report.notes && config.task.type == notes::TaskType::extraction) {
+    warnings.push_back(fmt::format(
+        "{} facts are left out, because task.kinds does not list their kinds; if that is not "
+        "intended, add the kinds, or rename them with the notes' option `kinds`",
+        report.outside_values));
+  }
+  if (10 * report.unplaced_facts > report.windows) {
+    warnings.push_back(fmt::format(
+        "{} facts are left out, because no window of their note holds their words; copy values "
+        "from the notes, or raise task.window so that a note is one window",
+        report.unplaced_facts));
   }
   return warnings;
 }

@@ -7,6 +7,7 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/data/participants.hpp"
+#include "federation/client/data/window_draw.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/training/capped_noise.hpp"
 #include "federation/client/training/lot_packing.hpp"
@@ -99,11 +100,16 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
                                   TextCodec codec, const model::ModelConfig& model_config,
                                   ChosenNotes notes) {
   codec.deidentify = config.privacy.deidentify;
+  codec.task = config.task;
   Participants& chosen = notes.participants;
   HIPPOCRYPT_TRY(auto data,
                  make_hospital_data(std::move(notes.file), config.hospitals[index].notes_name(),
                                     codec, config.training, config.privacy.unit,
                                     model_config->max_context, eval_capacity(config.encryption)));
+  if (config.dp_forward || config.training.hidden_states == StateKeeping::keep) {
+    // Both prepare every sequence in advance, within a public bound for each patient.
+    for (DataUnit& unit : data.train) unit = draw_windows(unit, config.run.seed, 0);
+  }
   data.report.patients_beyond = chosen.beyond_cap;
   data.report.outside_share = chosen.outside_share;
   data.report.warnings =

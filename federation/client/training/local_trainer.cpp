@@ -6,6 +6,7 @@
 #include <numeric>
 #include <utility>
 
+#include "federation/client/data/window_draw.hpp"
 #include "model/lora/unit_gradient.hpp"
 
 namespace hippocrypt::federation {
@@ -82,7 +83,11 @@ Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_
   StepReport report;
   report.learning_rate = schedule_.at(index);
   const auto began = std::chrono::steady_clock::now();
-  HIPPOCRYPT_TRY(report.loss, add_lot(lot, accumulator));
+  std::vector<DataUnit> drawn;
+  drawn.reserve(lot.size());
+  for (const std::size_t unit : lot)
+    drawn.push_back(draw_windows(units_[unit], options_.seed, index));
+  HIPPOCRYPT_TRY(report.loss, add_lot(drawn, accumulator));
   report.work = std::chrono::steady_clock::now() - began;
   report.rejected = accumulator.rejected();
   rejected_units_ += report.rejected;
@@ -93,7 +98,7 @@ Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_
   if (keep_update_) HIPPOCRYPT_TRY_VOID(keep_update_(index, gradient, round.clip()));
   move(values, gradient, report.learning_rate);
   ++steps_done_;
-  for (const std::size_t unit : lot) report.tokens += unit_tokens_[unit];
+  for (const DataUnit& unit : drawn) report.tokens += unit.token_count();
   return report;
 }
 

@@ -75,6 +75,7 @@ struct LocalTrainerOptions {
   /// RoLoRA, where `trainable` is both: B alone is trained for as many steps, then A alone, and so
   /// on; the optimizer starts anew every time. 0: what is trainable is trained in every step.
   std::uint64_t alternate_every = 0;
+  std::uint64_t seed = 0;  ///< of the windows that a step draws from each unit
   std::size_t threads = 1;
   model::HeadPlace head = model::HeadPlace::local;
   /// Called before the lot of a step (from 0, of the whole training) is drawn, for randomness that
@@ -218,8 +219,7 @@ class LocalTrainer {
   /// the options say so. Errors: one of those of `work`.
   Status for_each_micro_batch(std::size_t count, const std::function<Status(std::size_t)>& work);
   /// Adds the gradients of a step's units to `accumulator`, and returns their mean loss.
-  Result<double> add_lot(const std::vector<std::size_t>& members,
-                         privacy::LotAccumulator& accumulator);
+  Result<double> add_lot(const std::vector<DataUnit>& units, privacy::LotAccumulator& accumulator);
   Result<StepReport> step(privacy::PrivateRound& round, std::uint64_t index,
                           std::vector<float>& values);
 

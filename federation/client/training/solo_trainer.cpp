@@ -21,13 +21,20 @@ Stretch next_stretch(const SoloPlan& plan, std::uint64_t steps_done) {
 
 Status train_solo(LocalTrainer& trainer, const SoloPlan& plan, std::vector<float>& values,
                   const std::atomic<bool>& stop, const StepCallback& on_step,
-                  const std::function<Status()>& keep) {
+                  const std::function<Status()>& keep,
+                  const std::function<Status(std::uint32_t round)>& before_round) {
   while (trainer.steps_done() < plan.total_steps()) {
     const Stretch stretch = next_stretch(plan, trainer.steps_done());
-    Status taken = trainer.take_steps(stretch, values, stop, [&](StepReport report) {
-      report.step += stretch.first_step;
-      on_step(report);
-    });
+    Status taken;
+    if (before_round && !stop && stretch.first_step % plan.steps_per_round == 0) {
+      taken = before_round(static_cast<std::uint32_t>(stretch.round));
+    }
+    if (taken) {
+      taken = trainer.take_steps(stretch, values, stop, [&](StepReport report) {
+        report.step += stretch.first_step;
+        on_step(report);
+      });
+    }
     HIPPOCRYPT_TRY_VOID(check_converging(values));
     const std::uint64_t done = trainer.steps_done();
     const bool due = done % plan.checkpoint_every == 0 || done == plan.total_steps();

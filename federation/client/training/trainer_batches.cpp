@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <numeric>
 #include <utility>
 
 #include "base/flush_denormals.hpp"
@@ -97,17 +98,20 @@ Status LocalTrainer::for_each_micro_batch(std::size_t count,
   });
 }
 
-Result<double> LocalTrainer::add_lot(const std::vector<std::size_t>& members,
+Result<double> LocalTrainer::add_lot(const std::vector<DataUnit>& units,
                                      privacy::LotAccumulator& accumulator) {
   privacy::LotAccumulator discarded{accumulator.layers(), accumulator.rule()};  // never read
   const std::size_t micro = options_.micro_batch_tokens;
-  const auto groups = micro > 0 ? micro_batches(members, unit_tokens_, micro)
-                                : split_lot(members, unit_tokens_, options_.room);
+  std::vector<std::size_t> members(units.size());
+  std::iota(members.begin(), members.end(), std::size_t{0});
+  const std::vector<std::uint32_t> tokens = token_counts(units);
+  const auto groups =
+      micro > 0 ? micro_batches(members, tokens, micro) : split_lot(members, tokens, options_.room);
   std::vector<std::vector<double>> losses(groups.size());
   const FloatMode mode = flush_denormals();
   const auto work = [&](std::size_t index) -> Status {
-    Lot lot = pack(units_, groups[index]);
-    HIPPOCRYPT_TRY_VOID(set_inputs(lot.batch, sequences_of(units_, groups[index])));
+    Lot lot = pack(units, groups[index]);
+    HIPPOCRYPT_TRY_VOID(set_inputs(lot.batch, sequences_of(units, groups[index])));
     HIPPOCRYPT_TRY(const auto report, add_gradients(lot, optimized_, accumulator, discarded));
     for (const auto& spans : lot.unit_spans) {
       losses[index].push_back(weighted_loss(lot.batch, report, spans));

@@ -1,0 +1,18 @@
+#pragma once
+// Turns a document and its annotations into the sequences that a declared task learns from.
+
+#include <cstddef>
+#include <vector>
+
+#include "federation/client/data/hospital_data.hpp"
+
+namespace hippocrypt::federation {
+
+/// Returns one sequence of at most `max_tokens` for each window of the note: the prompt of
+/// codec.task, and the answer for that window. It returns none for a note without the annotations
+/// that the task needs. What is left out is counted in `report`. Errors: the tokenizer's.
+Result<std::vector<TokenSequence>> task_windows(const notes::Note& note, const TextCodec& codec,
+                                                LossTokens loss, std::size_t max_tokens,
+                                                DataReport& report);
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,103 @@
+#include "notes/task_example.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "base/trim.hpp"
+#include "notes/label_parts.hpp"
+
+namespace hippocrypt::notes {
+namespace {
+
+std::string_view last_turn_of(const Note& note, Role role) {
+  const auto turn = std::find_if(note.turns.rbegin(), note.turns.rend(),
+                                 [role](const Turn& one) { return one.role == role; });
+  return turn == note.turns.rend() ? std::string_view{} : std::string_view{turn->text};
+}
+
+/// Returns what stands in the place of the document, if `prompt` has the template's own words.
+std::optional<std::string_view> inside_template(std::string_view prompt, std::string_view form) {
+  const std::size_t at = form.find(text_placeholder);
+  const std::string_view before = form.substr(0, at);
+  const std::string_view after = form.substr(at + text_placeholder.size());
+  const std::size_t own = before.size() + after.size();
+  if (own == 0 || prompt.size() < own) return {};
+  if (!prompt.starts_with(before) || !prompt.ends_with(after)) return {};
+  return prompt.substr(before.size(), prompt.size() - own);
+}
+
+bool has_kind(const Task& task, const std::string& kind) {
+  return task.kinds.empty() ||
+         std::find(task.kinds.begin(), task.kinds.end(), kind) != task.kinds.end();
+}
+
+}  // namespace
+
+std::string_view document_of(const Note& note, const Task& task) {
+  if (note.turns.empty() && note.prompt.empty()) return note.text;
+  const std::string_view prompt =
+      note.turns.empty() ? std::string_view{note.prompt} : last_turn_of(note, Role::user);
+  for (const std::string_view form : {template_of(task), template_of({TaskType::extraction}),
+                                      template_of({TaskType::classification})}) {
+    if (const auto document = inside_template(prompt, form)) return *document;
+  }
+  return prompt;
+}
+
+std::string_view completion_of(const Note& note) {
+  if (!note.turns.empty()) return last_turn_of(note, Role::assistant);
+  return note.prompt.empty() ? std::string_view{} : std::string_view{note.text};
+}
+
+NoteLabels labels_of(const Note& note, const Task& task) {
+  NoteLabels labels;
+  const auto is_taken = [&](std::string_view value) {
+    const std::string key = label_key(value);
+    const auto found =
+        std::find_if(task.labels.begin(), task.labels.end(),
+                     [&key](const std::string& one) { return label_key(one) == key; });
+    if (found == task.labels.end()) return key.empty();
+    labels.known.push_back(static_cast<std::size_t>(found - task.labels.begin()));
+    return true;
+  };
+  // A cell may hold several labels, but a label of the list is never divided.
+  const auto add = [&](std::string_view value) {
+    if (is_taken(value)) return;
+    for (const std::string_view part : label_parts(value, ";|")) {
+      if (is_taken(part)) continue;
+      for (const std::string_view piece : label_parts(part, task.multi_label ? "," : "")) {
+        labels.outside += is_taken(piece) ? 0U : 1U;
+      }
+    }
+  };
+  if (note.annotations && !note.annotations->labels.empty()) {
+    for (const std::string& value : note.annotations->labels) add(value);
+  } else {
+    add(completion_of(note));
+  }
+  std::sort(labels.known.begin(), labels.known.end());
+  labels.known.erase(std::unique(labels.known.begin(), labels.known.end()), labels.known.end());
+  return labels;
+}
+
+std::optional<NoteFacts> facts_of(const Note& note, const Task& task) {
+  auto all = parse_facts(completion_of(note));
+  if (!all) return {};
+  NoteFacts found{std::move(*all), {}, 0};
+  found.outside =
+      std::erase_if(found.facts, [&task](const Fact& fact) { return !has_kind(task, fact.kind); });
+  if (!note.annotations || note.prompt.empty() || !note.turns.empty()) return found;
+  const std::string_view document = document_of(note, task);
+  const auto offset = static_cast<std::size_t>(document.data() - note.prompt.data());
+  for (Span span : note.annotations->spans) {
+    if (!has_kind(task, span.kind)) continue;
+    if (span.begin < offset || span.end > offset + document.size()) continue;
+    span.begin -= offset;
+    span.end -= offset;
+    found.spans.push_back(std::move(span));
+  }
+  return found;
+}
+
+}  // namespace hippocrypt::notes
