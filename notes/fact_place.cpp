@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "base/text.hpp"
+#include "base/word_boundary.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -36,9 +37,9 @@ std::optional<TextPlace> find_value(std::string_view text, std::string_view valu
   for (std::size_t at = in.text.find(wanted); at != std::string::npos;
        at = in.text.find(wanted, at + 1)) {
     const std::size_t end = at + wanted.size();
-    const bool begins = at == 0 || !is_alnum(wanted.front()) || !is_alnum(in.text[at - 1]);
-    const bool ends = end == in.text.size() || !is_alnum(wanted.back()) || !is_alnum(in.text[end]);
-    if (begins && ends) return TextPlace{in.origin[at], in.origin[end - 1] + 1};
+    if (is_word_boundary(in.text, at) && is_word_boundary(in.text, end)) {
+      return TextPlace{in.origin[at], in.origin[end - 1] + 1};
+    }
   }
   return {};
 }

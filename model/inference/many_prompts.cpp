@@ -33,6 +33,16 @@ GenerationOptions options_for(std::size_t prompt_tokens, const ManyPromptsOption
   return own;
 }
 
+Status write_next(Place& place, std::span<const float> logits, const ManyPromptsOptions& options) {
+  if (options.choose) {
+    HIPPOCRYPT_TRY(const ChosenToken chosen, options.choose(place.prompt, logits));
+    place.writer.append(chosen.token, chosen.is_last);
+  } else {
+    HIPPOCRYPT_TRY_VOID(place.writer.write(logits));
+  }
+  return {};
+}
+
 /// Long prompts tend to have long answers, which would be written alone if they began last.
 std::vector<std::size_t> longest_first(std::span<const std::vector<std::uint32_t>> prompts) {
   std::vector<std::size_t> order(prompts.size());
@@ -96,7 +106,7 @@ Status answer_prompts(const Decoder& decoder, const ModelConfig& config,
     const Matrix rows = transposed<float>(logits);
     std::size_t row = 0;
     for (auto place = places.begin(); place != places.end();) {
-      HIPPOCRYPT_TRY_VOID(place->writer.write(rows.row(row++)));
+      HIPPOCRYPT_TRY_VOID(write_next(*place, rows.row(row++), options));
       if (!place->writer.done()) {
         ++place;
         continue;

@@ -8,6 +8,11 @@
 
 namespace hippocrypt::model {
 
+struct ChosenToken {
+  std::uint32_t token = 0;
+  bool is_last = false;  ///< the answer ends with it
+};
+
 struct ManyPromptsOptions {
   GenerationOptions generation;  ///< of each prompt; copies must be 1
   std::size_t side_by_side = 32;
@@ -18,6 +23,8 @@ struct ManyPromptsOptions {
   /// Returns the most tokens of the answer to a prompt of this length. If it is empty,
   /// generation.max_tokens holds for all prompts.
   std::function<std::size_t(std::size_t prompt_tokens)> answer_tokens = {};
+  /// Chooses the next token of a prompt's answer. If it is empty, `generation` says how.
+  std::function<Result<ChosenToken>(std::size_t prompt, std::span<const float> logits)> choose = {};
 };
 
 /// Told of every finished answer, in any order; false ends everything. An answer that was closed
@@ -25,7 +32,8 @@ struct ManyPromptsOptions {
 using AnswerSink = std::function<bool(std::size_t prompt, GeneratedSequence answer)>;
 
 /// Fewer are side by side where the caches need it. A prompt's answer does not depend on the
-/// others, save for the noise of a blind server. Errors: those of generate; cancelled (by `sink`).
+/// others, save for the noise of a blind server. Errors: those of generate and `choose`;
+/// cancelled (by `sink`).
 Status answer_prompts(const Decoder& decoder, const ModelConfig& config,
                       std::span<const std::vector<std::uint32_t>> prompts,
                       const ManyPromptsOptions& options, const AnswerSink& sink);

@@ -15,9 +15,14 @@ SequenceWriter::SequenceWriter(KvCache& cache, const GenerationOptions& options,
 Result<std::uint32_t> SequenceWriter::write(std::span<const float> logits) {
   if (options_->vocab != 0) logits = logits.first(std::min(options_->vocab, logits.size()));
   HIPPOCRYPT_TRY(const std::uint32_t token, choose(logits));
-  sequence_.tokens.push_back(token);
-  done_ = finished();
+  append(token, false);
   return token;
+}
+
+void SequenceWriter::append(std::uint32_t token, bool is_last) {
+  sequence_.tokens.push_back(token);
+  if (is_last) sequence_.reason = FinishReason::stop;
+  done_ = is_last || finished();
 }
 
 /// The first draw ignores the limit. So a text that was never shortened is the one that any higher

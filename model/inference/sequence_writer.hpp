@@ -13,6 +13,8 @@ class SequenceWriter {
   /// Chooses the token behind these logits. Errors: those of sample; limit_exceeded (too
   /// little room for what the filter wants).
   Result<std::uint32_t> write(std::span<const float> logits);
+  /// Adds a token that the caller chose.
+  void append(std::uint32_t token, bool is_last);
   bool done() const { return done_; }
   /// The last token, which the cache does not have yet.
   Continuation next() const { return {cache_, std::span{sequence_.tokens}.last(1)}; }
