@@ -290,13 +290,4 @@ Result<ByteAutomaton> json_automaton(std::string_view schema, const std::string&
   return automaton;
 }
 
-std::string lists_schema(const std::vector<std::string>& names) {
-  schemas::Value properties = schemas::Value::object();
-  for (const std::string& name : names) {
-    properties[name] = {
-        {"type", "array"}, {"items", {{"type", "string"}, {"minLength", 1}}}, {"minItems", 1}};
-  }
-  return schemas::Value{{"type", "object"}, {"properties", std::move(properties)}}.dump();
-}
-
 }  // namespace hippocrypt::model

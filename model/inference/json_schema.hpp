@@ -19,7 +19,4 @@ inline constexpr std::size_t max_schema_bytes = std::size_t{1} << 20;
 /// large).
 Result<ByteAutomaton> json_automaton(std::string_view schema, const std::string& source);
 
-/// The schema of an object in which every name may have a list of texts.
-std::string lists_schema(const std::vector<std::string>& names);
-
 }  // namespace hippocrypt::model

@@ -1,69 +1,76 @@
 #pragma once
-// A model that writes down the facts of notes, many notes side by side.
+// Asks a model for the facts of documents, window by window and many windows side by side.
 
 #include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "app/common/progress_listener.hpp"
 #include "app/inference/model_session.hpp"
 #include "hippocrypt/result.hpp"
-#include "model/inference/many_prompts.hpp"
+#include "notes/fact_place.hpp"
 #include "notes/facts.hpp"
+#include "notes/task.hpp"
 
 namespace hippocrypt::app {
 
-/// A text and the question behind it. Only the text may be divided where the model cannot take
-/// both; it may be empty.
-struct FactQuestion {
-  std::string text;
-  std::string question{notes::facts_question};
+/// One mention of a fact. The value is the text at its place, with one space for each run of white
+/// space.
+struct FoundFact {
+  notes::Fact fact;
+  /// Bytes of the document as it was given. Only Options::is_free gives facts without a place.
+  std::optional<notes::TextPlace> place;
+  double confidence = 0.0;  ///< from 0 to 1
 };
-
-/// The question that a prompt of a training file asks.
-FactQuestion question_of(const std::string& prompt);
 
 struct FactAnswer {
-  std::vector<notes::Fact> facts;
-  /// Into which the text was divided; 0: nothing could be asked, as the question alone is too long.
-  std::size_t parts = 1;
+  /// In the order of the document; those without a place come last. No kind is twice at one place.
+  std::vector<FoundFact> facts;
+  /// Windows that were asked about; 0 for a blank document, or a prompt that is too long.
+  std::size_t windows = 0;
+  bool is_cut_short = false;  ///< an answer reached its token limit, so facts may be missing
 };
+
+/// Returns the task to ask for. `kinds` and `window` come from flags; if they are empty or 0, the
+/// adapter's record decides, or else the default. Errors: invalid_config (an adapter for
+/// classification, or a window that the model has no room for).
+Result<notes::Task> extraction_task(const ModelSession& session, std::vector<std::string> kinds,
+                                    std::uint32_t window);
 
 class FactFinder {
  public:
-  static constexpr std::size_t at_once = 256;  ///< questions for one call of find
+  static constexpr std::size_t at_once = 256;  ///< documents for one call of find
 
   struct Options {
-    std::vector<std::string> kinds;  ///< of the facts, in any order
-    std::size_t batch = 32;          ///< texts side by side, at most
+    notes::Task task;        ///< with kinds and a window, as extraction_task returns it
+    std::size_t batch = 32;  ///< windows side by side, at most
+    bool is_free = false;    ///< values need not be spans of the document
+    /// Each document is a whole prompt, which is asked as it is, without a template or windows.
+    bool are_prompts = false;
   };
 
-  /// `session` must outlive it. Errors: those of json_automaton.
+  /// `session` must outlive the finder. Errors: invalid_config (no kinds, or one that is no text).
   static Result<std::unique_ptr<FactFinder>> create(ModelSession& session, const Options& options);
+  FactFinder(const FactFinder&) = delete;
+  FactFinder& operator=(const FactFinder&) = delete;
+  ~FactFinder();
 
-  /// One answer for each question; each advances `progress` by one. Errors: cancelled (by `stop`);
-  /// those of answer_prompts.
-  Result<std::vector<FactAnswer>> find(std::span<const FactQuestion> questions,
+  /// Returns one answer for each document, which does not depend on the other documents. Each
+  /// advances `progress` by one. Errors: cancelled (by `stop`); those of the tokenizer and Decoder.
+  Result<std::vector<FactAnswer>> find(std::span<const std::string_view> documents,
                                        ProgressListener& progress, const std::atomic<bool>& stop);
 
  private:
-  struct Part {
-    std::size_t question;
-    std::vector<std::uint32_t> prompt;
-  };
+  class Work;
+  explicit FactFinder(std::unique_ptr<Work> work);
 
-  FactFinder(ModelSession& session, const Options& options, model::ByteAutomaton automaton);
-  Status divide(const std::string& text, const FactQuestion& question, std::size_t index,
-                std::vector<Part>& parts) const;
-
-  ModelSession& session_;
-  Options options_;
-  std::size_t longest_prompt_;
-  model::Decoder decoder_;
-  model::TokenFilter filter_;
+  std::unique_ptr<Work> work_;
 };
 
 }  // namespace hippocrypt::app

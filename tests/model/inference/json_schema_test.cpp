@@ -186,7 +186,10 @@ TEST_F(WritingAlongASchema, AnEndingIsCountedInTokensAndNotInBytes) {
 }
 
 TEST_F(WritingAlongASchema, ManyPromptsAreAnsweredAsEachAlone) {
-  TokenFilter filter{tokenizer_, json_automaton(lists_schema({"a", "b"}), "").value(), {}};
+  const std::string schema =
+      R"({"type":"object","properties":{"a":{"type":"array","items":{"type":"string"}},)"
+      R"("b":{"type":"array","items":{"type":"string"}}}})";
+  TokenFilter filter{tokenizer_, json_automaton(schema, "").value(), {}};
   ManyPromptsOptions many{.generation = options(filter, 40), .side_by_side = 3};
   many.generation.sampling = SamplingConfig::create({}).value();
   std::vector<std::vector<std::uint32_t>> prompts;
