@@ -5,14 +5,11 @@
 #include <optional>
 #include <set>
 
-#include "base/random.hpp"
 #include "hippocrypt/check.hpp"
 #include "notes/fact_place.hpp"
 
 namespace hippocrypt::notes {
 namespace {
-
-constexpr std::size_t draws = 1000;
 
 struct Placed {
   std::string key;
@@ -73,15 +70,9 @@ class Pairing {
 ScoreInterval resample(std::size_t patients,
                        const std::function<double(const std::vector<std::size_t>&)>& figure) {
   if (patients == 0) return {};
-  SeededSequence random{1, "patients of an interval"};
   std::vector<double> figures;
-  std::vector<std::size_t> drawn(patients);
-  for (std::size_t draw = 0; draw < draws; ++draw) {
-    for (std::size_t& patient : drawn) patient = random.below(patients);
-    figures.push_back(figure(drawn));
-  }
-  std::sort(figures.begin(), figures.end());
-  return {figures[draws / 40], figures[draws - 1 - draws / 40]};
+  for_each_draw(patients, [&](const auto& drawn) { figures.push_back(figure(drawn)); });
+  return interval_of(std::move(figures));
 }
 
 double f1_of(const std::vector<FactCounts>& patients, const std::vector<std::size_t>& drawn,

@@ -1,6 +1,6 @@
 #pragma once
 // How well found facts agree with the true ones: strictly (the same words) and leniently
-// (overlapping words), as the n2c2 shared tasks count them. docs/how-to/extraction.md has the
+// (overlapping words), as the n2c2 shared tasks count them. docs/reference/measures.md has the
 // rules.
 
 #include <cstddef>
@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "notes/bootstrap.hpp"
 #include "notes/facts.hpp"
 
 namespace hippocrypt::notes {
@@ -40,11 +41,6 @@ FactScore score_of(const FactCounts& counts, Match match);
 
 /// The kinds together.
 FactCounts sum_of(const CountsByKind& counts);
-
-/// The middle 95 % of what 1,000 draws of as many patients, with replacement, give.
-struct ScoreInterval {
-  double low = 0, high = 0;
-};
 
 /// Of F1, over patients; `kind` empty: of all kinds together.
 ScoreInterval f1_interval(const std::vector<CountsByKind>& patients, const std::string& kind,

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "app/inference/scoring/task_measure.hpp"
 #include "base/file.hpp"
 #include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/training/local_plan.hpp"
@@ -36,9 +37,10 @@ std::optional<double> kept_value(const std::filesystem::path& file) {
 
 Result<std::vector<model::Batch>> heldout_batches(const federation::FederationConfig& config,
                                                   const model::ModelBundle& bundle) {
-  const federation::TextCodec codec{bundle.tokenizer, bundle.special,
-                                    model::detect_chat_style(bundle.chat_template),
-                                    config.privacy.deidentify};
+  federation::TextCodec codec{bundle.tokenizer, bundle.special,
+                              model::detect_chat_style(bundle.chat_template),
+                              config.privacy.deidentify};
+  codec.task = config.task;
   HIPPOCRYPT_TRY(const auto dealt, federation::deal_notes(config));
   std::vector<model::Batch> batches(dealt.size());
   for (std::size_t i = 0; i < dealt.size(); ++i) {
@@ -83,7 +85,7 @@ Result<Yardstick> Yardstick::create(const Comparison& comparison,
   Yardstick out;
   for (const Measure& measure : comparison.measures) {
     if (measure.kind == MeasureKind::f1) {
-      HIPPOCRYPT_TRY(out.facts_, read_known_notes(note_sources(base)));
+      HIPPOCRYPT_TRY(out.scored_, read_scored_notes(note_sources(base), ScoredPart::heldout));
     }
     if (measure.kind != MeasureKind::accuracy) continue;
     if (comparison.questions.empty()) {
@@ -136,10 +138,12 @@ Result<double> Yardstick::loss(ModelSession& session, const std::string& model) 
 }
 
 Result<double> Yardstick::f1(ModelSession& session, const std::atomic<bool>& stop) const {
-  constexpr std::size_t batch = 32;
+  const notes::Task task = task_measure_name(base_.task) != nullptr
+                               ? base_.task
+                               : notes::Task{.type = notes::TaskType::extraction};
   ProgressListener quiet;
-  HIPPOCRYPT_TRY(const auto outcome, find_known_facts(session, "", facts_, batch, quiet, stop));
-  return notes::score_of(notes::sum_of(outcome.counts()), notes::Match::strict).f1;
+  HIPPOCRYPT_TRY(const auto measure, task_measure(session, task, scored_.notes, quiet, stop));
+  return measure.value;
 }
 
 Result<double> Yardstick::accuracy(ModelSession& session, const std::atomic<bool>& stop) const {

@@ -6,8 +6,8 @@
 #include <map>
 
 #include "app/compare/comparison.hpp"
-#include "app/inference/extraction/known_facts.hpp"
 #include "app/inference/model_session.hpp"
+#include "app/inference/scoring/scored_notes.hpp"
 #include "base/sha256.hpp"
 #include "model/core/batch.hpp"
 #include "model/inference/question.hpp"
@@ -46,7 +46,7 @@ class Yardstick {
   Result<double> accuracy(ModelSession& session, const std::atomic<bool>& stop) const;
 
   federation::FederationConfig base_;
-  std::vector<KnownNote> facts_;
+  ScoredNotes scored_;
   std::vector<model::Question> questions_;
   std::string notes_hash_, questions_hash_;
   std::map<std::string, std::vector<model::Batch>> heldout_;  ///< in the tokens of each model

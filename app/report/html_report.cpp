@@ -83,9 +83,9 @@ std::string html_page(const std::string& title, const std::string& body,
 
 std::string html_report(const ReportData& data) {
   return html_page("Run " + data.record.run,
-                   header_section(data) + fact_section(data) + comparison_section(data) +
-                       loss_section(data) + privacy_section(data) + participation_section(data) +
-                       cost_section(data) + settings_section(data),
+                   header_section(data) + fact_section(data) + label_section(data) +
+                       comparison_section(data) + loss_section(data) + privacy_section(data) +
+                       participation_section(data) + cost_section(data) + settings_section(data),
                    data.software +
                        ". Made from the run folder's record, metrics and ledgers; this page loads "
                        "nothing from anywhere.");

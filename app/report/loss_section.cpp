@@ -124,9 +124,11 @@ std::string fact_section(const ReportData& data) {
   return html_section(
       "Information extraction",
       html_paragraph(fmt::format(
-          "Diagnoses, drugs, findings and procedures in {} notes of {} held-out patients. Strict "
-          "F1 counts exact matches; lenient F1 also counts overlapping ones.",
-          data.facts->notes, data.facts->patients)) +
+          "The facts in {} notes of {} held-out patients were scored{}. Strict F1 counts exact "
+          "matches; lenient F1 also counts overlapping ones.",
+          data.facts->notes, data.facts->patients,
+          data.facts->threshold > 0 ? fmt::format(" at threshold {}", data.facts->threshold)
+                                    : "")) +
           html_table({{"adapter", "name"},
                       {"strict F1", "number"},
                       {"95 % interval", "number"},

@@ -31,12 +31,29 @@ Result<Comparison> comparison_in(const nlohmann::json& value, const std::string&
 
 Result<FactResults> fact_results_in(const nlohmann::json& value, const std::string& file) {
   HIPPOCRYPT_TRY_VOID(check_version(file, value.at("version"), fact_results_version));
-  FactResults results{value.at("notes"), value.at("patients"), {}};
+  FactResults results{value.at("notes"), value.at("patients"), {}, value.value("threshold", 0.0)};
   for (const auto& model : value.at("models")) {
     const auto& strict = model.at("all").at("strict");
     results.adapters.push_back({model.at("model"), strict.at("f1"), strict.at("f1_low"),
                                 strict.at("f1_high"), model.at("all").at("lenient").at("f1")});
   }
+  return results;
+}
+
+Result<LabelResults> label_results_in(const nlohmann::json& value, const std::string& file) {
+  HIPPOCRYPT_TRY_VOID(check_version(file, value.at("version"), label_results_version));
+  LabelResults results{value.at("notes"), value.at("patients"), {}};
+  const auto add = [&results](const nlohmann::json& model) {
+    const auto estimate = [&model](const char* key) -> std::optional<LabelEstimate> {
+      const auto& one = model.at(key);
+      if (one.is_null()) return {};
+      return LabelEstimate{one.at("value"), one.at("low"), one.at("high")};
+    };
+    results.adapters.push_back({model.at("model"), estimate("accuracy"), estimate("macro_f1"),
+                                estimate("auroc"), estimate("calibration_error")});
+  };
+  add(value.at("majority"));
+  for (const auto& model : value.at("models")) add(model);
   return results;
 }
 
@@ -95,6 +112,10 @@ Result<std::optional<Comparison>> load_comparison(const std::filesystem::path& r
 
 Result<std::optional<FactResults>> load_fact_results(const std::filesystem::path& run_folder) {
   return load_if_there(run_folder / fact_results_file, fact_results_in);
+}
+
+Result<std::optional<LabelResults>> load_label_results(const std::filesystem::path& run_folder) {
+  return load_if_there(run_folder / label_results_file, label_results_in);
 }
 
 }  // namespace hippocrypt::app

@@ -245,10 +245,11 @@ void add_eval_choice(CLI::App& eval, int& exit_code) {
 
 void add_eval(CLI::App& app, int& exit_code) {
   CLI::App& command = add_group(
-      app, "eval", "Evaluate a model: perplexity, multiple choice, information extraction");
+      app, "eval", "Evaluate a model: perplexity, multiple choice, extraction, classification");
   add_eval_perplexity(command, exit_code);
   add_eval_choice(command, exit_code);
   add_eval_extraction(command, exit_code);
+  add_eval_classification(command, exit_code);
 }
 
 }  // namespace hippocrypt::cli

@@ -3,111 +3,244 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <map>
-#include <set>
+#include <tuple>
 
-#include "notes/note_file.hpp"
-#include "notes/report_warnings.hpp"
+#include "base/text.hpp"
+#include "notes/verbatim.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-Result<KnownNote> known_note(const notes::Note& note, const std::string& path) {
-  if (note.prompt.empty()) {
-    return Error{Errc::invalid_config,
-                 path +
-                     ": the notes have no prompts with facts as completions; `hippocrypt synth "
-                     "--task extraction` writes such notes"};
+/// Returns the first byte of each character of a UTF-8 text, and then its size.
+std::vector<std::size_t> character_starts(std::string_view text) {
+  std::vector<std::size_t> starts;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if ((static_cast<unsigned char>(text[i]) & 0xC0U) != 0x80U) starts.push_back(i);
   }
-  auto facts = notes::parse_facts(note.text);
-  if (!facts) {
-    return Error{Errc::malformed, fmt::format("{}:{}: {}", path, note.line, facts.error().detail)};
-  }
-  return KnownNote{path + '\n' + note.patient_id, question_of(note.prompt),
-                   std::move(facts).value()};
+  starts.push_back(text.size());
+  return starts;
 }
 
-std::vector<std::string> kinds_of(const std::vector<KnownNote>& known) {
-  std::set<std::string> kinds;
-  for (const KnownNote& note : known) {
-    for (const notes::Fact& fact : note.facts) kinds.insert(fact.kind);
+/// Asks for the notes `places`, whose texts are `documents`, and stores their answers.
+Status ask_known_notes(ModelSession& session, const FactFinder::Options& options,
+                       const std::vector<std::size_t>& places,
+                       std::span<const std::string_view> documents,
+                       std::vector<FactAnswer>& answers, ProgressListener& progress,
+                       const std::atomic<bool>& stop) {
+  if (places.empty()) return {};
+  HIPPOCRYPT_TRY(const auto finder, FactFinder::create(session, options));
+  for (std::size_t done = 0; done < places.size(); done += FactFinder::at_once) {
+    const std::size_t count = std::min(FactFinder::at_once, places.size() - done);
+    HIPPOCRYPT_TRY(auto more, finder->find(documents.subspan(done, count), progress, stop));
+    for (std::size_t i = 0; i < count; ++i) answers[places[done + i]] = std::move(more[i]);
   }
-  return {kinds.begin(), kinds.end()};
+  return {};
 }
 
-Result<std::vector<FactAnswer>> ask(FactFinder& finder, const std::vector<KnownNote>& known,
-                                    const std::string& name, ProgressListener& progress,
-                                    const std::atomic<bool>& stop) {
-  std::vector<FactQuestion> questions;
-  questions.reserve(known.size());
-  for (const KnownNote& note : known) questions.push_back(note.question);
-  progress.begin(name, questions.size());
-  std::vector<FactAnswer> answers;
-  while (answers.size() < questions.size()) {
-    const std::size_t count = std::min(FactFinder::at_once, questions.size() - answers.size());
-    HIPPOCRYPT_TRY(const auto more, finder.find(std::span{questions}.subspan(answers.size(), count),
-                                                progress, stop));
-    answers.insert(answers.end(), more.begin(), more.end());
+/// `starts` are the character_starts of the row's document.
+Result<FoundFact> fact_in_row(const PredictionTable& table, const PredictionRow& row,
+                              const std::vector<std::size_t>& starts) {
+  const auto characters = static_cast<double>(starts.size() - 1);
+  HIPPOCRYPT_TRY(const auto begin, table.number(row, "begin", characters));
+  HIPPOCRYPT_TRY(const auto end, table.number(row, "end", characters));
+  HIPPOCRYPT_TRY(const auto confidence, table.number(row, "confidence", 1));
+  FoundFact found{{std::string{table.cell(row, "kind")}, std::string{table.cell(row, "value")}},
+                  std::nullopt,
+                  confidence.value_or(1)};
+  if (found.fact.kind.empty() || after_spaces(found.fact.value).empty()) {
+    return table.error_at(row, "a fact needs the cells kind and value");
   }
-  progress.end(fmt::format("{} notes", questions.size()));
-  return answers;
+  if (!begin && !end) return found;
+  if (!begin || !end || *begin >= *end) return table.error_at(row, "begin must be less than end");
+  found.place = {starts[static_cast<std::size_t>(*begin)], starts[static_cast<std::size_t>(*end)]};
+  return found;
+}
+
+void add_threshold_counts(const std::vector<notes::Fact>& there,
+                          const std::vector<FoundFact>& found, FactOutcome& outcome) {
+  using Key = std::pair<std::string, std::string>;
+  std::set<Key> known;
+  for (const notes::Fact& fact : there) known.emplace(fact.kind, notes::same_value_key(fact.value));
+  std::map<Key, double> confidences;
+  for (const FoundFact& one : found) {
+    double& best = confidences[{one.fact.kind, notes::same_value_key(one.fact.value)}];
+    best = std::max(best, one.confidence);
+  }
+  for (notes::FactCounts& counts : outcome.by_threshold) counts.there += known.size();
+  for (const auto& [key, confidence] : confidences) {
+    const std::size_t is_right = known.count(key);
+    for (std::size_t i = 0; i < outcome.by_threshold.size() && confidence >= fact_thresholds[i];
+         ++i) {
+      ++outcome.by_threshold[i].found;
+      outcome.by_threshold[i].strict += is_right;
+    }
+  }
+}
+
+void add_mention_counts(const KnownNote& note, const std::vector<FoundFact>& found,
+                        FactOutcome& outcome) {
+  const std::vector<std::size_t> starts = character_starts(note.document);
+  const auto in_characters = [&starts](std::vector<notes::Span> spans) {
+    for (notes::Span& span : spans) {
+      for (std::size_t* const byte : {&span.begin, &span.end}) {
+        *byte = static_cast<std::size_t>(std::ranges::lower_bound(starts, *byte) - starts.begin());
+      }
+    }
+    std::sort(spans.begin(), spans.end(), [](const notes::Span& a, const notes::Span& b) {
+      return std::tie(a.begin, a.end, a.kind) < std::tie(b.begin, b.end, b.kind);
+    });
+    return spans;
+  };
+  std::vector<notes::Span> spans;
+  for (const FoundFact& one : found) {
+    const notes::TextPlace place = one.place.value_or(notes::TextPlace{});
+    spans.push_back({place.begin, place.end, one.fact.kind});
+  }
+  const auto there = in_characters(note.reference.spans),
+             predicted = in_characters(std::move(spans));
+  auto& counts = outcome.mentions[note.patient];
+  for (std::size_t i = 0; i < counts.size(); ++i) {
+    counts[i] += notes::compare_mentions(there, predicted, static_cast<notes::MentionScheme>(i));
+  }
+  ++outcome.mention_notes;
 }
 
 }  // namespace
 
-std::vector<NoteFileSpec> note_sources(const federation::FederationConfig& config) {
-  std::vector<NoteFileSpec> sources;
-  std::set<std::filesystem::path> seen;
-  for (const auto& hospital : config.hospitals) {
-    const auto& pool = hospital.deal.pool;
-    for (const auto& path : pool.empty() ? std::vector{hospital.notes} : pool) {
-      if (path.empty() || !seen.insert(path).second) continue;
-      sources.push_back({path.string(), hospital.note_fields});
-      sources.back().fields.needs_patients = false;
-    }
+Result<KnownFacts> known_facts(std::span<const notes::Note> notes, const notes::Task& task) {
+  KnownFacts known;
+  known.scored_kinds.insert(task.kinds.begin(), task.kinds.end());
+  for (std::size_t i = 0; i < notes.size(); ++i) {
+    auto reference = notes::facts_of(notes[i], task);
+    if (!reference) continue;
+    known.outside += reference->outside;
+    for (const notes::Fact& fact : reference->facts) known.kinds.insert(fact.kind);
+    // The offsets in a table count in one field of a prompt that was joined from several.
+    const bool is_joined = notes[i].kept && reference->spans.empty();
+    const std::string_view document =
+        is_joined ? notes::own_text_of(notes[i], 0) : notes::document_of(notes[i], task);
+    known.notes.push_back({i, 0, document, std::move(*reference)});
   }
-  return sources;
+  known.unusable = notes.size() - known.notes.size();
+  known.patients = number_patients(known.notes, notes);
+  if (known.notes.empty()) {
+    return Error{Errc::invalid_config,
+                 "the notes have no annotations, and no prompts with facts as completions; "
+                 "`hippocrypt synth --task extraction` writes such notes"};
+  }
+  if (!known.kinds.empty() || known.outside == 0) return known;
+  return Error{Errc::invalid_config,
+               fmt::format("none of the {} facts of the notes has a kind of the task ({}); rename "
+                           "their kinds with --kind OLD=NEW",
+                           known.outside, fmt::join(task.kinds, ", "))};
 }
 
-Result<std::vector<KnownNote>> read_known_notes(const std::vector<NoteFileSpec>& sources,
-                                                std::vector<std::string>* warnings) {
-  std::vector<KnownNote> known;
-  for (const auto& [path, fields] : sources) {
-    HIPPOCRYPT_TRY(const notes::NoteFile file, notes::read_notes(path, fields));
-    if (warnings != nullptr) {
-      std::ranges::copy(notes::warnings_of(file.report, path), std::back_inserter(*warnings));
+Result<std::vector<FactAnswer>> predict_facts(ModelSession& session,
+                                              std::span<const notes::Note> notes,
+                                              const KnownFacts& known, FactFinder::Options options,
+                                              ProgressListener& progress,
+                                              const std::atomic<bool>& stop, std::uint32_t window) {
+  const bool has_record = options.task.window > 0;
+  if (!has_record) {
+    HIPPOCRYPT_TRY(options.task,
+                   extraction_task(session, {known.kinds.begin(), known.kinds.end()}, window));
+  } else if (window > 0) {
+    HIPPOCRYPT_TRY(const notes::Task checked, extraction_task(session, options.task.kinds, window));
+    options.task.window = checked.window;
+  }
+  std::vector<FactAnswer> answers(known.notes.size());
+  for (const bool are_prompts : {false, true}) {
+    std::vector<std::size_t> places;
+    std::vector<std::string_view> documents;
+    for (std::size_t i = 0; i < known.notes.size(); ++i) {
+      const std::string& prompt = notes[known.notes[i].note].prompt;
+      const bool is_own =
+          !has_record && !prompt.empty() && !prompt.ends_with(notes::facts_question);
+      if (is_own != are_prompts) continue;
+      places.push_back(i);
+      documents.push_back(is_own ? std::string_view{prompt} : known.notes[i].document);
     }
-    for (const notes::Note& note : file.notes) {
-      if (note.split != notes::Split::heldout) continue;
-      HIPPOCRYPT_TRY(KnownNote one, known_note(note, path));
-      known.push_back(std::move(one));
+    options.are_prompts = are_prompts;
+    HIPPOCRYPT_TRY_VOID(
+        ask_known_notes(session, options, places, documents, answers, progress, stop));
+    for (std::size_t i = 0; i < places.size(); ++i) {
+      // Places in a whole prompt become those of its document.
+      const auto offset =
+          static_cast<std::size_t>(known.notes[places[i]].document.data() - documents[i].data());
+      for (FoundFact& found : answers[places[i]].facts) {
+        if (found.place && found.place->begin < offset) found.place.reset();
+        if (found.place) found.place = {found.place->begin - offset, found.place->end - offset};
+      }
     }
   }
-  if (!known.empty()) return known;
-  return Error{Errc::out_of_range,
-               "no patient of the notes is held out, so there is nothing to evaluate; give some "
-               "the split heldout"};
+  return answers;
 }
 
-Result<FactOutcome> find_known_facts(ModelSession& session, const std::string& name,
-                                     const std::vector<KnownNote>& known, std::size_t batch,
-                                     ProgressListener& progress, const std::atomic<bool>& stop) {
-  HIPPOCRYPT_TRY(const auto finder,
-                 FactFinder::create(session, {.kinds = kinds_of(known), .batch = batch}));
-  HIPPOCRYPT_TRY(const auto answers, ask(*finder, known, name, progress, stop));
+Result<std::vector<FactAnswer>> facts_in_table(const PredictionTable& table,
+                                               const KnownFacts& known,
+                                               ProgressListener& progress) {
+  std::map<std::size_t, std::vector<const PredictionRow*>> rows;
+  for (const PredictionRow& row : table.rows) {
+    if (row.notes.size() > 1) {
+      return table.error_at(row, "the patient has several notes; give the table the column note");
+    }
+    // A row that is empty but for its IDs stands for a note without facts.
+    const bool is_empty = table.places.contains("kind") && table.cell(row, "kind").empty() &&
+                          table.cell(row, "value").empty();
+    if (!is_empty) rows[row.notes.front()].push_back(&row);
+  }
+  std::vector<FactAnswer> answers;
+  std::size_t misplaced = 0;
+  for (const KnownNote& note : known.notes) {
+    const std::vector<std::size_t> starts = character_starts(note.document);
+    FactAnswer& answer = answers.emplace_back(FactAnswer{{}, 1, false});
+    for (const PredictionRow* row : rows[note.note]) {
+      HIPPOCRYPT_TRY(FoundFact found, fact_in_row(table, *row, starts));
+      if (const auto place = found.place) {
+        const std::string_view marked =
+            note.document.substr(place->begin, place->end - place->begin);
+        if (notes::same_value_key(marked) != notes::same_value_key(found.fact.value)) ++misplaced;
+      }
+      answer.facts.push_back(std::move(found));
+    }
+  }
+  if (misplaced > 0) {
+    progress.note(
+        fmt::format("warning: begin and end of {} predicted facts do not mark their "
+                    "value; they must count characters of the note from 0",
+                    misplaced));
+  }
+  return answers;
+}
+
+FactOutcome score_facts(const KnownFacts& known, const std::vector<FactAnswer>& answers,
+                        double threshold) {
   FactOutcome outcome;
-  outcome.name = name;
-  std::map<std::string_view, notes::CountsByKind> patients;
-  for (std::size_t i = 0; i < known.size(); ++i) {
-    if (answers[i].parts == 0) ++outcome.unanswered;
-    const std::string text = known[i].question.text + known[i].question.question;
-    auto& counts = patients[known[i].patient];
-    for (const auto& [kind, count] : notes::compare_facts(text, known[i].facts, answers[i].facts)) {
-      counts[kind] += count;
+  outcome.patients.resize(known.patients);
+  const auto has_spans = [](const KnownNote& note) { return !note.reference.spans.empty(); };
+  if (std::ranges::any_of(known.notes, has_spans)) outcome.mentions.resize(known.patients);
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    const KnownNote& note = known.notes[i];
+    if (answers[i].windows == 0 && !after_spaces(note.document).empty()) ++outcome.unanswered;
+    if (answers[i].is_cut_short) ++outcome.cut_short;
+    std::vector<FoundFact> found = answers[i].facts;
+    outcome.outside += std::erase_if(found, [&known](const FoundFact& one) {
+      return !known.scored_kinds.empty() && !known.scored_kinds.contains(one.fact.kind);
+    });
+    add_threshold_counts(note.reference.facts, found, outcome);
+    std::erase_if(found, [threshold](const FoundFact& one) { return one.confidence < threshold; });
+    if (!outcome.mentions.empty() && (has_spans(note) || note.reference.facts.empty())) {
+      add_mention_counts(note, found, outcome);
+    }
+    std::vector<notes::Fact> facts;
+    facts.reserve(found.size());
+    for (FoundFact& one : found) facts.push_back(std::move(one.fact));
+    for (const auto& [kind, count] :
+         notes::compare_facts(note.document, note.reference.facts, facts)) {
+      outcome.patients[note.patient][kind] += count;
     }
   }
-  for (auto& [patient, counts] : patients) outcome.patients.push_back(std::move(counts));
   return outcome;
 }
 

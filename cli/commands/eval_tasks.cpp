@@ -1,0 +1,119 @@
+// hippocrypt eval extraction and eval classification: how well a model does its task.
+
+#include <iostream>
+#include <memory>
+#include <sstream>
+
+#include "app/inference/scoring/evaluation.hpp"
+#include "base/file.hpp"
+#include "cli/commands/classification_flags.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/commands/model_flags.hpp"
+#include "cli/commands/open_session.hpp"
+#include "cli/commands/read_input.hpp"
+#include "cli/support/note_flags.hpp"
+#include "cli/support/output.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+struct TaskEvalFlags {
+  EvaluationOptions options;
+  bool json = false;
+};
+
+Status evaluate_task(const TaskEvalFlags& flags) {
+  const std::atomic<bool>& stop = install_interrupt_handler();
+  HIPPOCRYPT_TRY(const EvaluationPlan plan, plan_evaluation(flags.options));
+  print_warnings(plan.scored.warnings);
+  Progress progress{std::cerr, Progress::for_stderr()};
+  const auto open = [&progress](const ModelOptions& model) {
+    return open_session(model, progress);
+  };
+  HIPPOCRYPT_TRY(const Evaluation result, app::evaluate(flags.options, plan, open, progress, stop));
+  print_either(flags.json, result.json, result.text);
+  if (plan.results_file.empty()) return {};
+  std::ostringstream stored;
+  print_json(stored, result.json);
+  return write_file_atomically(plan.results_file, as_bytes(stored.str()));
+}
+
+/// Adds the flags that choose models and notes. The flags for reading notes are left to the caller.
+EvaluationOptions& add_task_eval_flags(CLI::App& command, int& exit_code) {
+  const auto flags = std::make_shared<TaskEvalFlags>();
+  EvaluationOptions& options = flags->options;
+  add_model_flags(command, options.model);
+  CLI::Option* run = command.get_option("--run")->description(
+      "Run whose adapters are scored; without --data on its held-out notes, and `report` then "
+      "shows the result");
+  run->remove_excludes(command.get_option("--adapter"));
+  command.get_option("--adapter")->remove_excludes(run);
+  command.add_option("--data", options.data,
+                     "Notes with their answers. All are scored, or the held-out ones if the file "
+                     "has a split; repeatable");
+  command.add_option(
+      "--versus", options.versus,
+      "Another adapter to compare on the same notes, as DIR or NAME=DIR; repeatable");
+  command.add_flag("--no-base", options.skips_base, "Score only the adapters, not the base model");
+  command
+      .add_option(
+          "--predictions", options.predictions,
+          "Table of predictions to score against --data, instead of a model; CSV or JSON Lines")
+      ->type_name("FILE")
+      ->excludes("--model", "--site", "--adapter", "--run", "--versus");
+  add_defaulted(command, "--batch", options.batch, "Maximum number of windows per batch")
+      ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
+  command.add_flag("--json", flags->json, "Print the result as JSON");
+  command.callback([flags, &exit_code] {
+    const EvaluationOptions& given = flags->options;
+    const bool has_subject =
+        !(given.model.model + given.model.site + given.model.adapter + given.predictions).empty();
+    if (given.model.run.empty() && (given.data.empty() || !has_subject)) {
+      throw CLI::RequiredError(
+          "--run, or --model with --data, or --adapter or --predictions with --data,");
+    }
+    exit_code = conclude(evaluate_task(*flags));
+  });
+  return options;
+}
+
+}  // namespace
+
+void add_eval_extraction(CLI::App& eval, int& exit_code) {
+  CLI::App& command = *eval.add_subcommand(
+      "extraction", "Measure information extraction: precision, recall and F1");
+  EvaluationOptions& options = add_task_eval_flags(command, exit_code);
+  command
+      .add_option("--threshold", options.threshold,
+                  "Confidence below which a fact is left out; default: none")
+      ->type_name("FRACTION")
+      ->check(CLI::Range(0.0, 1.0));
+  command.add_flag("--free", options.is_free, "Allow values that are not spans of the note");
+  command
+      .add_option("--window", options.task.window,
+                  "Tokens of a note that the model sees at once; default: those of its task")
+      ->check(CLI::Range(std::uint32_t{1}, std::uint32_t{1} << 20));
+  add_note_flags(command, options.reading);
+  command.footer(
+      "Strict F1 counts exact matches; lenient F1 also counts overlapping ones.\n"
+      "Examples:\n"
+      "  hippocrypt eval extraction --run extraction\n"
+      "  hippocrypt eval extraction --adapter my/adapter --no-base --data notes.jsonl\n"
+      "  hippocrypt eval extraction --predictions facts.csv --data notes.jsonl");
+}
+
+void add_eval_classification(CLI::App& eval, int& exit_code) {
+  CLI::App& command = *eval.add_subcommand(
+      "classification", "Measure classification: accuracy, macro F1, AUROC and calibration");
+  EvaluationOptions& options = add_task_eval_flags(command, exit_code);
+  options.type = notes::TaskType::classification;
+  add_classification_flags(command, options.task);
+  add_note_flags(command, options.reading);
+  command.footer(
+      "Examples:\n"
+      "  hippocrypt eval classification --run reports\n"
+      "  hippocrypt eval classification --adapter my/adapter --no-base --data reports.csv\n"
+      "  hippocrypt eval classification --predictions labels.csv --data reports.csv");
+}
+
+}  // namespace hippocrypt::cli
