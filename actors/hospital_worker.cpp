@@ -76,6 +76,9 @@ Status set_up(WorkerSelf self, HospitalReady& ready) {
   if (!unchecked.empty()) note(self, "warning: " + unchecked);
   HIPPOCRYPT_TRY_VOID(state.hospital->measure_start(watcher));
   note_warnings(self);
+  const auto& heldout = state.hospital->site().heldout();
+  tell(state.spec.observer,
+       HeldoutSize{name_of(self), heldout.size(), federation::predicted_tokens(heldout)});
   ready.join = state.hospital->join();
   return {};
 }

@@ -10,6 +10,7 @@
 #include <utility>
 #include <variant>
 
+#include "actors/heldout_size.hpp"
 #include "actors/messages.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/common/round_messages.hpp"
@@ -21,7 +22,7 @@ namespace hippocrypt::actors {
 /// An Error is why a hospital cannot take part (any longer), or why the run has stopped.
 using Heard = std::variant<federation::Progress, federation::Report, federation::metrics::Event,
                            federation::RoundSummary, federation::FinalAdapter, federation::RunEnded,
-                           federation::Welcome, federation::BudgetStatement, Error>;
+                           federation::Welcome, federation::BudgetStatement, HeldoutSize, Error>;
 using HeardPointer = std::shared_ptr<const Heard>;
 
 inline void tell(const caf::actor& observer, Heard heard) {

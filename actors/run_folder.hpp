@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/heldout_size.hpp"
 #include "base/file_lock.hpp"
 #include "federation/aggregator/run_journal.hpp"
 #include "federation/common/run_record.hpp"
@@ -17,6 +18,7 @@ namespace hippocrypt::actors {
 struct RunResult {
   std::filesystem::path run_folder;
   federation::RunRecord record;
+  HeldoutSizes heldout = {};  ///< of the hospitals that worked in this process
 };
 
 /// A run under way: nobody else holds it meanwhile.

@@ -45,6 +45,7 @@ class RunObserver {
   bool done() const;
 
   const std::optional<std::vector<float>>& final_adapter() const { return final_; }
+  const HeldoutSizes& heldout_sizes() const { return heldout_sizes_; }
   /// Why the aggregator stopped early, or empty.
   const std::string& aggregator_failure() const { return aggregator_failure_; }
 
@@ -64,6 +65,7 @@ class RunObserver {
   void take(const federation::RoundSummary& summary);
   void take(federation::metrics::Event event);
   void take(const federation::FinalAdapter& final) { final_ = final.values; }
+  void take(const HeldoutSize& size) { heldout_sizes_[size.hospital] = size; }
   // For others to act on.
   void take(const federation::RunEnded&) {}
   void take(const federation::Welcome&) {}
@@ -80,6 +82,7 @@ class RunObserver {
   federation::metrics::MetricsWriter metrics_;
   std::map<std::string, Losses> losses_;    ///< of the round's steps, by hospital
   std::map<std::string, Heldout> heldout_;  ///< the last look, by hospital
+  HeldoutSizes heldout_sizes_;
   std::set<std::string> reported_;
   std::optional<std::vector<float>> final_;
   std::string aggregator_failure_;

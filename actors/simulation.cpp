@@ -87,6 +87,7 @@ Status conclude(const SimulationOptions& options, const SharedStart& start, RunO
       observer.keep_adapter(options.config, start.adapter,
                             federation::run_in_ledgers(options.config, record, result.run_folder)));
   record.status = federation::RunStatus::finished;
+  result.heldout = observer.heldout_sizes();
   return {};
 }
 

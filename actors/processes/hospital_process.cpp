@@ -198,6 +198,7 @@ Status conclude(const Own& own, const Participation& participation, RunObserver&
   HIPPOCRYPT_TRY_VOID(observer.keep_adapter(
       config, std::move(start), federation::run_in_ledgers(config, record, result.run_folder)));
   record.rounds = record.rounds_planned;  // an earlier process may have heard of some
+  result.heldout = observer.heldout_sizes();
   return {};
 }
 

@@ -89,6 +89,7 @@ void TrainEvents::end_round(const metrics::Hospital& so_far) {
   part.bytes_up -= before_.bytes_up;
   part.bytes_down -= before_.bytes_down;
   part.loss = round_loss_.take();
+  part.heldout_loss = std::exchange(heldout_loss_, metrics::unknown);
   before_ = so_far;
   metrics::Round round;
   round.round = part.round;
@@ -96,6 +97,7 @@ void TrainEvents::end_round(const metrics::Hospital& so_far) {
   round.contributed = {hospital_.name};
   round.seconds = part.seconds;
   round.loss = part.loss;
+  round.heldout_loss = part.heldout_loss;
   tell(part);
   tell(round);
 }

@@ -28,6 +28,8 @@ class TrainEvents {
   void add(const federation::StepReport& report);
   /// Tells the means of the steps since the last call.
   void end_interval(double epsilon);
+  /// Keeps the held-out loss that the round under way began with, for that round's events.
+  void set_heldout_loss(double loss) { heldout_loss_ = loss; }
   /// With its last step a round ends.
   bool ends_round(std::uint64_t step) const;
   /// `so_far`: epsilon, steps and bytes of the whole training.
@@ -54,6 +56,7 @@ class TrainEvents {
   federation::metrics::Hospital before_;  ///< of the whole training, when the round began
   std::chrono::steady_clock::time_point began_, interval_began_;
   MeanLoss round_loss_, interval_loss_;
+  double heldout_loss_ = events::unknown;
   events::LogInterval interval_;
   std::size_t interval_tokens_ = 0;
 };

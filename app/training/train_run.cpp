@@ -124,13 +124,14 @@ class SoloRun {
                   site_->engine().params().relation);
     if (!options_.resume) events_.tell(events::Evaluation{0, state_.loss_before});
     const auto& config = options_.config;
-    session_->set_capacity(federation::step_room(config.training, config.encryption).pass_tokens);
+    use_step_capacity();
     const federation::SoloPlan plan{config.run.rounds, config.run.steps_per_round,
                                     config.training.checkpoint_every};
     report_work(nullptr);
     const Status trained = federation::train_solo(
         site_->trainer(), plan, state_.values, *options_.stop,
-        [this](const auto& report) { on_step(report); }, [this] { return keep(); });
+        [this](const auto& report) { on_step(report); }, [this] { return keep(); },
+        [this](std::uint32_t round) { return evaluate_before(round); });
     const std::string wraps = wrap_warning(session_->hospital_oracle());
     if (!wraps.empty()) events_.note(wraps);
     const Status ended = end(trained);
@@ -138,7 +139,9 @@ class SoloRun {
     if (!trained) return explained(trained.error());
     HIPPOCRYPT_TRY_VOID(ended);
     HIPPOCRYPT_TRY_VOID(events_.status());
-    return actors::RunResult{folder_, record_};
+    const actors::HeldoutSize size{entry().name, site_->heldout().size(),
+                                   federation::predicted_tokens(site_->heldout())};
+    return actors::RunResult{folder_, record_, {{size.hospital, size}}};
   }
 
  private:
@@ -147,11 +150,31 @@ class SoloRun {
     return std::uint64_t{options_.config.run.rounds} * options_.config.run.steps_per_round;
   }
   double epsilon() { return site_->engine().spent().epsilon; }
+  void use_step_capacity() {
+    const auto& config = options_.config;
+    session_->set_capacity(federation::step_room(config.training, config.encryption).pass_tokens);
+  }
+  /// The display goes on showing the training during an evaluation between rounds.
   Result<double> heldout_loss(federation::WorkKind kind) {
     session_->set_capacity(federation::eval_capacity(options_.config.encryption));
-    auto loss = federation::heldout_loss_of(*site_, state_.values, kind, options_.on_work);
+    auto loss = federation::heldout_loss_of(
+        *site_, state_.values, kind,
+        kind == federation::WorkKind::training ? nullptr : options_.on_work);
     note_warnings();
     return loss;
+  }
+
+  /// Only public settings decide when it evaluates, and a blind server gets one padded batch.
+  Status evaluate_before(std::uint32_t round) {
+    if (!options_.config.simulation.evaluates_before(round)) return {};
+    double loss = state_.loss_before;
+    if (round > 1) {
+      HIPPOCRYPT_TRY(loss, heldout_loss(federation::WorkKind::training));
+      use_step_capacity();
+      events_.tell(events::Evaluation{site_->trainer().steps_done(), loss});
+    }
+    events_.set_heldout_loss(loss);
+    return {};
   }
 
   void note_warnings() {
