@@ -78,6 +78,16 @@ std::string facts(const ReportData& data) {
   return out + "</dl>\n";
 }
 
+std::string verdict_notice(const ReportData& data) {
+  if (!data.verdict) return {};
+  const Verdict& verdict = *data.verdict;
+  const char* css = verdict.outcome == Verdict::helped ? "good" : "warn";
+  std::string text = "<strong>" + markup_text(verdict.sentence) + "</strong>";
+  if (!verdict.likely_cause.empty()) text += " Why: " + markup_text(verdict.likely_cause) + ".";
+  return fmt::format("<p class=\"notice {}\">{}</p>\n",
+                     verdict.outcome == Verdict::worse ? "bad" : css, text);
+}
+
 std::string failures(const ReportData& data) {
   std::vector<std::vector<std::string>> rows;
   for (const auto& hospital : data.record.hospitals) {
@@ -99,7 +109,7 @@ std::string header_section(const ReportData& data) {
     out += fmt::format(" <span class=\"soft\">resumed {} {}</span>", data.history.resumed,
                        data.history.resumed == 1 ? "time" : "times");
   }
-  out += "</p>\n" + facts(data);
+  out += "</p>\n" + verdict_notice(data) + facts(data);
   if (data.history.end && !data.history.end->cause.empty()) {
     out += html_paragraph(data.history.end->cause);
   }

@@ -10,6 +10,7 @@
 
 #include "app/report/plot/epsilon_plot.hpp"
 #include "app/report/reported_view.hpp"
+#include "app/runs/verdict.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/report/run_history.hpp"
 #include "hippocrypt/result.hpp"
@@ -49,6 +50,25 @@ struct FactResult {
 struct FactResults {
   std::uint64_t notes = 0, patients = 0;
   std::vector<FactResult> adapters;  ///< the base model first
+  double threshold = 0;              ///< below which facts were left out
+};
+
+/// Of classification.json, which `eval classification --run` writes.
+inline constexpr std::uint64_t label_results_version = 1;
+inline constexpr const char* label_results_file = "classification.json";
+
+struct LabelEstimate {
+  double value = 0, low = 0, high = 0;
+};
+
+struct LabelResult {
+  std::string adapter;
+  std::optional<LabelEstimate> accuracy, macro_f1, auroc, calibration_error;
+};
+
+struct LabelResults {
+  std::uint64_t notes = 0, patients = 0;
+  std::vector<LabelResult> adapters;  ///< the majority class first
 };
 
 struct ReportData {
@@ -61,6 +81,8 @@ struct ReportData {
   std::optional<ReportedView> reported;  ///< in place of the accounts, of an aggregator's run
   std::optional<Comparison> comparison;
   std::optional<FactResults> facts;
+  std::optional<LabelResults> labels;
+  std::optional<Verdict> verdict;
   std::string software;
 };
 
@@ -73,5 +95,8 @@ Result<std::optional<Comparison>> load_comparison(const std::filesystem::path& r
 
 /// The same for extraction.json.
 Result<std::optional<FactResults>> load_fact_results(const std::filesystem::path& run_folder);
+
+/// The same for classification.json.
+Result<std::optional<LabelResults>> load_label_results(const std::filesystem::path& run_folder);
 
 }  // namespace hippocrypt::app

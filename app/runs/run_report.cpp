@@ -62,6 +62,8 @@ Result<std::string> internal_report_of(const std::filesystem::path& folder,
   HIPPOCRYPT_TRY_VOID(gather_budgets(folder, data));
   HIPPOCRYPT_TRY(data.comparison, load_comparison(folder));
   HIPPOCRYPT_TRY(data.facts, load_fact_results(folder));
+  HIPPOCRYPT_TRY(data.labels, load_label_results(folder));
+  HIPPOCRYPT_TRY(data.verdict, load_verdict(folder));
   data.software = software;
   use_titles(data);
   return html_report(data);

@@ -42,6 +42,7 @@ Result<StoredResult> read_result(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY(result.record, federation::load_run_record(folder));
   HIPPOCRYPT_TRY(result.budgets, read_budgets(folder, result.record));
   HIPPOCRYPT_TRY(result.forward, read_forward_accounts(folder, result.record));
+  HIPPOCRYPT_TRY(result.verdict, load_verdict(folder));
   HIPPOCRYPT_TRY(const auto metrics, read_run_metrics(folder));
   std::set<std::string> seen;
   for (const federation::metrics::Line& line : metrics.lines) {
@@ -75,7 +76,9 @@ nlohmann::ordered_json result_json(const StoredResult& result) {
                               {"relation", relation_of(result.budgets)},
                               {"hospitals", std::move(hospitals)},
                               {"dp_forward", forward_json(result.forward)},
-                              {"warnings", result.warnings}};
+                              {"warnings", result.warnings},
+                              {"verdict", nullptr}};
+  if (result.verdict) json["verdict"] = verdict_json(*result.verdict);
   if (record.hospitals.size() == 1) {
     json.update(hospital_result_json(record, record.hospitals.front(), "hospital"));
   }

@@ -3,11 +3,13 @@
 
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "app/runs/forward_accounts.hpp"
 #include "app/runs/run_budgets.hpp"
+#include "app/runs/verdict.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/report/metrics_reader.hpp"
 
@@ -20,18 +22,20 @@ struct StoredResult {
   std::vector<HospitalForward> forward;
   std::string unit = "patient";       ///< of privacy
   std::vector<std::string> warnings;  ///< each once, however often the run was resumed
+  std::optional<Verdict> verdict;
 };
 
 /// Returns the lines of a run's metrics.jsonl, and none if there is no such file yet. Errors: io,
 /// unsupported (a newer format).
 Result<federation::metrics::Metrics> read_run_metrics(const std::filesystem::path& folder);
 
-/// Errors: those of load_run_record, read_run_metrics, read_budgets and read_forward_accounts.
+/// Errors: those of load_run_record, read_run_metrics, read_budgets, read_forward_accounts and
+/// load_verdict.
 Result<StoredResult> read_result(const std::filesystem::path& folder);
 
 /// Returns {run, folder, oracle, rounds, seconds, bytes_up, bytes_down, adapter, delta, unit,
-/// relation, hospitals[], dp_forward[], warnings[]}. A run of one hospital also has that hospital's
-/// fields at the top, with its name as `hospital`.
+/// relation, hospitals[], dp_forward[], warnings[], verdict}. A run of one hospital also has that
+/// hospital's fields at the top, with its name as `hospital`.
 nlohmann::ordered_json result_json(const StoredResult& result);
 
 }  // namespace hippocrypt::app

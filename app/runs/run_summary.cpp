@@ -3,12 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cmath>
 #include <map>
 
+#include "app/common/privacy_claim.hpp"
 #include "app/common/quantities.hpp"
 #include "app/common/text_table.hpp"
 #include "app/config/suggest.hpp"
+#include "base/file.hpp"
 #include "privacy/ledger/guarantee.hpp"
 
 namespace hippocrypt::app {
@@ -32,6 +35,30 @@ std::string loss_table(const federation::RunRecord& record) {
          std::to_string(hospital.rounds_sat_out), hospital.failure});
   }
   return table.str();
+}
+
+std::string large_summary(const federation::RunRecord& record) {
+  double before = 0, after = 0;
+  std::size_t count = 0;
+  for (const auto& hospital : record.hospitals) {
+    if (!std::isfinite(hospital.loss_before) || !std::isfinite(hospital.loss_after)) continue;
+    before += hospital.loss_before;
+    after += hospital.loss_after;
+    ++count;
+  }
+  const auto all = static_cast<double>(std::max<std::size_t>(count, 1));
+  return fmt::format(
+      "held-out loss, mean of {} hospitals: {:.4f} before, {:.4f} after\n"
+      "(`hippocrypt report` and `hippocrypt budget` show every hospital and round)\n",
+      count, before / all, after / all);
+}
+
+std::string claim_text(const federation::RunRecord& record, const std::string& unit) {
+  if (!(record.noise_multiplier > 0)) return "the adapter has no differential privacy\n";
+  const auto& hospital = record.hospitals.front();
+  return fmt::format("epsilon {} at delta {:.6g}; budget {}\n", figure_text(hospital.epsilon, 4),
+                     record.delta + hospital.delta_overflow, budget_text(hospital.budget)) +
+         claim_line(unit);
 }
 
 std::string rounds_or_where(const federation::RunRecord& record,
@@ -90,6 +117,32 @@ std::string caveat_lines(const std::vector<HospitalBudget>& budgets) {
     text += fmt::format("{}: {}\n", who, caveat);
   }
   return text;
+}
+
+std::string verdict_lines(const StoredResult& result) {
+  if (!result.verdict) return {};
+  std::string text = "\n";
+  if (!result.verdict->evaluation.empty()) {
+    // A run that joined a federation does not record where its notes are.
+    const std::string flags =
+        is_there(result.folder / "invocation.json")
+            ? "--run " + shell_word(result.folder.string())
+            : "--adapter " + shell_word((result.folder / "adapter").string()) + " --data NOTES";
+    text += fmt::format("To score all held-out notes: hippocrypt eval {} {}\n",
+                        result.verdict->evaluation, flags);
+  }
+  return text + result.verdict->sentence + '\n';
+}
+
+std::string shell_word(const std::string& word) {
+  const auto plain = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+           std::string_view{"-_./=:,+"}.find(c) != std::string_view::npos;
+  };
+  if (!word.empty() && std::all_of(word.begin(), word.end(), plain)) return word;
+  std::string out = "'";
+  for (const char c : word) out += c == '\'' ? "'\\''" : std::string(1, c);
+  return out + "'";
 }
 
 }  // namespace hippocrypt::app

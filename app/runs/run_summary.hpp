@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "app/runs/run_budgets.hpp"
+#include "app/runs/run_result.hpp"
 #include "federation/common/run_record.hpp"
 
 namespace hippocrypt::app {
@@ -15,6 +16,10 @@ double budget_share(double epsilon, double budget);
 
 /// Losses, steps and failures, a row a hospital.
 std::string loss_table(const federation::RunRecord& record);
+/// Returns what the tables leave out of a large federation.
+std::string large_summary(const federation::RunRecord& record);
+/// Returns the epsilon of a run of one hospital, and what it means.
+std::string claim_text(const federation::RunRecord& record, const std::string& unit);
 /// Every round of every hospital, unless that is more than anybody reads.
 std::string rounds_or_where(const federation::RunRecord& record,
                             const std::vector<HospitalBudget>& budgets);
@@ -27,5 +32,12 @@ std::string_view relation_of(const std::vector<HospitalBudget>& budgets);
 /// Returns a line for each fact that qualifies the accounts' epsilons, with the hospitals
 /// concerned.
 std::string caveat_lines(const std::vector<HospitalBudget>& budgets);
+
+/// Returns the sentence that says whether the run helped, after the command that scores its task on
+/// all held-out notes. It is empty for a run without a verdict.
+std::string verdict_lines(const StoredResult& result);
+
+/// Returns the word as a shell takes it.
+std::string shell_word(const std::string& word);
 
 }  // namespace hippocrypt::app

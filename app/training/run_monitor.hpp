@@ -6,6 +6,7 @@
 #include <memory>
 #include <string_view>
 
+#include "app/common/progress_listener.hpp"
 #include "federation/client/training/work_report.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/result.hpp"
@@ -22,11 +23,16 @@ class RunMonitor {
   virtual void show(std::string_view /*activity*/) {}
   /// Reports a step or a part of an evaluation, on the thread that took it.
   virtual void hear(const federation::WorkReport& /*report*/) {}
+  /// Returns the listener for the stages of work that follow the training.
+  virtual ProgressListener& stages() { return silent_; }
 
   /// Makes join read its certificate and key again when it is set. It may be null.
   std::atomic<bool>* reload = nullptr;
   /// Is true while join has a session with the aggregator.
   std::shared_ptr<std::atomic<bool>> connected = std::make_shared<std::atomic<bool>>(false);
+
+ private:
+  ProgressListener silent_;
 };
 
 }  // namespace hippocrypt::app

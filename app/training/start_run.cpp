@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <numeric>
 
 #include "actors/processes/hospital_process.hpp"
@@ -16,9 +15,13 @@
 #include "app/network/hospital_servers.hpp"
 #include "app/network/site_endpoints.hpp"
 #include "app/planning/placement/choice.hpp"
+#include "app/runs/run_summary.hpp"
+#include "app/runs/verdict.hpp"
 #include "app/training/before_charging.hpp"
+#include "app/training/judge_run.hpp"
 #include "app/training/remaining_run.hpp"
 #include "app/training/train_run.hpp"
+#include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "federation/common/ledger_place.hpp"
@@ -42,18 +45,6 @@ Status check_run_options(RunKind kind, const RunOptions& options) {
   return check_metrics(options.metrics);
 }
 
-/// Returns the word as a shell takes it.
-std::string shell_word(const std::string& word) {
-  const auto plain = [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-           std::string_view{"-_./=:,+"}.find(c) != std::string_view::npos;
-  };
-  if (!word.empty() && std::all_of(word.begin(), word.end(), plain)) return word;
-  std::string out = "'";
-  for (const char c : word) out += c == '\'' ? "'\\''" : std::string(1, c);
-  return out + "'";
-}
-
 /// Returns the command that resumes `train`, up to the run's folder.
 std::string train_resume_command(const Invocation& invocation, const std::string& hospital) {
   std::string command = "hippocrypt train " + shell_word(invocation.config.string());
@@ -73,7 +64,12 @@ class RunStarter {
   Result<actors::RunResult> run() {
     HIPPOCRYPT_TRY_VOID(check_run_options(request_.kind, options_));
     auto result = prepare_and_train();
+    // The runs of a comparison have neither, and are measured by the comparison.
+    if (result && (request_.invocation || request_.site)) {
+      judge_run({config(), *result, intended_.hospitals, first_adapter_}, channel_);
+    }
     if (result) tell_metrics(*result);
+    if (!result && intended_.resumed) repeat_verdict(*intended_.resumed);
     const Status closed = channel_.close();
     // The run's own error says more than a failure to write its events, but less than the exception
     // that has stopped it.
@@ -168,8 +164,11 @@ class RunStarter {
   }
 
   Status take_folder(const std::filesystem::path& folder) {
+    HIPPOCRYPT_TRY_VOID(federation::keep_adapter_record(config(), folder));
     HIPPOCRYPT_TRY_VOID(keep_placement(config().encryption, folder));
     channel_.attach(folder);
+    std::error_code ignored;  // A run that trains again replaces its verdict.
+    std::filesystem::remove(folder / verdict_file, ignored);
     // A simulation resumes with its saved overrides, so those of one resumption must not stay.
     const bool is_saved = request_.kind == RunKind::simulate && intended_.resumed;
     if (!request_.invocation || is_saved) return {};
@@ -239,6 +238,12 @@ class RunStarter {
     };
     channel_.monitor().show("waiting for the aggregator");
     return actors::join_federation(engine);
+  }
+
+  /// Tells whoever tries to resume a finished run how it ended.
+  void repeat_verdict(const std::filesystem::path& folder) {
+    std::string sentence = verdict_sentence(folder);
+    if (!sentence.empty()) channel_.note(std::move(sentence));
   }
 
   /// Runs after the engine has closed its links, so that no other party sees how long it takes.

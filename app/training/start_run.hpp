@@ -26,9 +26,9 @@ struct RunRequest {
 };
 
 /// Finds the run to resume, checks the privacy accounts, tells warnings and forecasts, chooses the
-/// backend, trains, and evaluates the caller's metrics. Errors: invalid_config (an option that does
-/// not apply); those of check_overlap, announce_run, place_blocks and RunChannel::close; those of
-/// actors::simulate, train_hospital or actors::join_federation.
+/// backend, trains, judges the result, and evaluates the caller's metrics. Errors: invalid_config
+/// (an option that does not apply); those of check_overlap, announce_run, place_blocks and
+/// RunChannel::close; those of actors::simulate, train_hospital or actors::join_federation.
 Result<actors::RunResult> start_run(RunRequest request, const RunOptions& options);
 
 }  // namespace hippocrypt::app

@@ -29,7 +29,8 @@ void print_participation(const StoredResult& result) {
             << rounds_or_where(record, budgets) << '\n'
             << summary_table(budgets) << caveat_lines(budgets) << '\n'
             << end_summary(record, budgets)
-            << fmt::format("adapter: {}\nrun:     {}\n", record.adapter, result.folder.string());
+            << fmt::format("adapter: {}\nrun:     {}\n", record.adapter, result.folder.string())
+            << verdict_lines(result);
 }
 
 Status run_join(const JoinFlags& flags) {

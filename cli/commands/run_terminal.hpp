@@ -55,6 +55,10 @@ class RunTerminal : public RunMonitor {
   Status prepare(const federation::FederationConfig& config) override;
   void show(std::string_view activity) override { progress_.show({std::string{activity}}); }
   void hear(const federation::WorkReport& report) override { display_->hear(report); }
+  ProgressListener& stages() override {
+    progress_.hide();
+    return progress_;
+  }
 
  protected:
   virtual void print(const Event& event) { console_.hear(event); }

@@ -12,6 +12,7 @@
 #include "app/common/text_table.hpp"
 #include "app/runs/run_budgets.hpp"
 #include "app/runs/run_summary.hpp"
+#include "app/runs/verdict.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 #include "federation/client/backend/hidden_states.hpp"
@@ -40,6 +41,7 @@ struct RunSummary {
   federation::RunRecord record;
   std::string started;  ///< UTC; empty where the metrics do not say
   std::optional<WorstAccount> worst;
+  std::string verdict;  ///< empty: none
 };
 
 std::optional<WorstAccount> worst_of(const federation::RunRecord& record) {
@@ -109,6 +111,7 @@ RunSummary read_run(const std::filesystem::path& folder) {
     return run;
   }
   run.record = std::move(*record);
+  run.verdict = verdict_sentence(folder);
   const auto metrics = folder / "metrics.jsonl";
   run.started = federation::metrics::first_time(metrics);
   const auto status = run.record.status;
@@ -165,7 +168,8 @@ ordered_json to_json(const RunSummary& run) {
           {"oracle", record.oracle},
           {"worst_account", std::move(worst)},
           {"started", run.started},
-          {"seconds", record.seconds}};
+          {"seconds", record.seconds},
+          {"verdict", run.verdict}};
 }
 
 std::string table_of(const std::vector<RunSummary>& runs) {
@@ -197,6 +201,7 @@ std::string table_of(const std::vector<RunSummary>& runs) {
   std::string text = table.str();
   for (const auto& run : runs) {
     if (!run.damage.empty()) text += run.name + ": " + run.damage + '\n';
+    if (!run.verdict.empty()) text += run.name + ": " + run.verdict + '\n';
   }
   return text;
 }

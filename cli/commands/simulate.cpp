@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <cmath>
 #include <iostream>
 #include <optional>
 #include <string>
@@ -57,23 +55,6 @@ class SimulateTerminal final : public RunTerminal {
 };
 
 constexpr std::size_t most_listed = 12;  // hospitals that get lines of their own at the end
-
-/// What the tables leave out of a large federation.
-std::string large_summary(const federation::RunRecord& record) {
-  double before = 0, after = 0;
-  std::size_t count = 0;
-  for (const auto& hospital : record.hospitals) {
-    if (!std::isfinite(hospital.loss_before) || !std::isfinite(hospital.loss_after)) continue;
-    before += hospital.loss_before;
-    after += hospital.loss_after;
-    ++count;
-  }
-  const auto all = static_cast<double>(std::max<std::size_t>(count, 1));
-  return fmt::format(
-      "held-out loss, mean of {} hospitals: {:.4f} before, {:.4f} after\n"
-      "(`hippocrypt report` and `hippocrypt budget` show every hospital and round)\n",
-      count, before / all, after / all);
-}
 
 void print_simulation(const StoredResult& result) {
   const auto& record = result.record;
@@ -129,6 +110,7 @@ Status run_simulate(const SimulateFlags& flags) {
   } else {
     print_simulation(result);
     if (alone) std::cout << '\n' << compare::alone_text(*alone);
+    std::cout << verdict_lines(result);
   }
   return {};
 }

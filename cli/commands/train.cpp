@@ -4,7 +4,6 @@
 
 #include <iostream>
 
-#include "app/common/privacy_claim.hpp"
 #include "app/common/quantities.hpp"
 #include "app/runs/run_result.hpp"
 #include "app/runs/run_summary.hpp"
@@ -36,6 +35,10 @@ class TrainTerminal final : public RunTerminal {
   void print(const Event& event) override {
     if (const auto* interval = std::get_if<events::LogInterval>(&event)) {
       progress().note(interval_line(*interval));
+    } else if (const auto* evaluation = std::get_if<events::Evaluation>(&event)) {
+      if (evaluation->step == 0 || evaluation->step == steps_) return;  // The result has these.
+      progress().note(fmt::format("step {}/{}: held-out loss {}", evaluation->step, steps_,
+                                  figure_text(evaluation->heldout_loss, 4)));
     } else if (std::holds_alternative<events::Note>(event) ||
                std::holds_alternative<events::Warning>(event)) {
       RunTerminal::print(event);
@@ -56,15 +59,6 @@ class TrainTerminal final : public RunTerminal {
   bool is_private_ = false;
 };
 
-/// The adapter's epsilon and what it means.
-std::string claim_text(const federation::RunRecord& record, const std::string& unit) {
-  if (!(record.noise_multiplier > 0)) return "the adapter has no differential privacy\n";
-  const auto& hospital = record.hospitals.front();
-  return fmt::format("epsilon {} at delta {:.6g}; budget {}\n", figure_text(hospital.epsilon, 4),
-                     record.delta + hospital.delta_overflow, budget_text(hospital.budget)) +
-         claim_line(unit);
-}
-
 void print_training(const StoredResult& result) {
   const auto& record = result.record;
   const auto& hospital = record.hospitals.front();
@@ -80,6 +74,7 @@ void print_training(const StoredResult& result) {
       "adapter: {}\nrun:     {}\n",
       record.seconds, record.oracle, static_cast<double>(record.bytes_up) / 1e6,
       static_cast<double>(record.bytes_down) / 1e6, record.adapter, result.folder.string());
+  std::cout << verdict_lines(result);
 }
 
 Status run_train(const TrainFlags& flags) {

@@ -69,7 +69,9 @@ class ProgressTest(ProgramTest):
             env=self.environment, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self.addCleanup(aggregator.kill)
         others = [self.start("join", f"{name}/site.toml", "--first-use") for name in ("riverside", "northgate")]
-        self.assert_shows_training(self.on_terminal("join", "st-anna/site.toml", "--first-use"), 8)
+        shown = self.on_terminal("join", "st-anna/site.toml", "--first-use")
+        self.assert_shows_training(shown, 8)
+        self.assertRegex(shown.splitlines()[-1], r"^(Training|It is unclear).* on \d+ held-out notes")
         for process in others:
             process.communicate()
         self.assertNotIn("tokens", aggregator.communicate()[0])

@@ -1,0 +1,39 @@
+#pragma once
+// Whether a finished run helped, as verdict.json in its folder holds it. It is measured on notes
+// without noise, so it stays in the hospital.
+
+#include <cstdint>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+
+#include "hippocrypt/result.hpp"
+
+namespace hippocrypt::app {
+
+inline constexpr const char* verdict_file = "verdict.json";
+
+struct Verdict {
+  static constexpr const char *helped = "helped", *unclear = "unclear", *worse = "worse";
+
+  std::string outcome = unclear;
+  std::string measure = {};  ///< "held-out loss", "strict F1" or "macro F1"
+  double before = 0, after = 0;
+  std::uint64_t notes = 0;  ///< that it rests on; for the loss of a task, windows
+  std::string sentence = {};
+  std::string likely_cause = {};  ///< empty unless the outcome is worse
+  std::string evaluation = {};    ///< the subcommand of `eval` for the task; empty: none
+};
+
+/// Errors: io.
+Status save_verdict(const std::filesystem::path& run_folder, const Verdict& verdict);
+/// Returns nothing for a run without one. Errors: io, malformed, unsupported (another version).
+Result<std::optional<Verdict>> load_verdict(const std::filesystem::path& run_folder);
+/// Returns the run's sentence, or an empty string if none can be read.
+std::string verdict_sentence(const std::filesystem::path& run_folder);
+
+/// Returns {outcome, measure, before, after, notes, sentence, likely_cause, evaluation}.
+nlohmann::ordered_json verdict_json(const Verdict& verdict);
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,185 @@
+#include "app/training/judge_run.hpp"
+
+#include <fmt/format.h>
+
+#include <cmath>
+#include <optional>
+
+#include "app/api/without_exceptions.hpp"
+#include "app/inference/scoring/task_measure.hpp"
+#include "app/runs/verdict.hpp"
+#include "app/training/heldout_sample.hpp"
+#include "app/training/likely_cause.hpp"
+#include "model/files/hospital_part.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// With fewer patients, not even a gain for each of them is significant at 5 %.
+constexpr std::size_t least_judged_patients = 6;
+/// A run keeps no loss of single notes, so this is assumed for the change of one token's loss.
+constexpr double token_change_variance = 1.5 * 1.5;
+
+/// Holds a verdict whose sentence is still only the clause with the figures.
+using Finding = Verdict;
+
+const char* outcome_of_gain(double gain, double margin) {
+  if (std::abs(gain) <= margin) return Verdict::unclear;
+  return gain > 0 ? Verdict::helped : Verdict::worse;
+}
+
+std::string change_clause(const Finding& finding, const std::string& before,
+                          const std::string& after, const std::string& basis) {
+  const bool is_clear = finding.outcome != Verdict::unclear;
+  const char* verb = finding.after > finding.before ? "rose" : "fell";
+  return fmt::format("{} {} from {} to {} on {}{}", finding.measure, is_clear ? verb : "went",
+                     before, after, basis, is_clear ? "" : ", which is within the noise");
+}
+
+std::string heldout_count(std::uint64_t count, bool are_windows = false) {
+  const char* ending = count == 1 ? "" : "s";
+  return are_windows ? fmt::format("{} window{} of held-out notes", count, ending)
+                     : fmt::format("{} held-out note{}", count, ending);
+}
+
+/// Compares the mean losses of the hospitals that know both, with a margin of two standard errors.
+std::optional<Finding> compare_losses(const FinishedRun& run) {
+  Finding finding{.measure = "held-out loss"};
+  double variance = 0, count = 0;
+  std::size_t harmed = 0;
+  for (const federation::HospitalRecord& hospital : run.result.record.hospitals) {
+    const auto size = run.result.heldout.find(hospital.name);
+    const double gain = hospital.loss_before - hospital.loss_after;
+    if (size == run.result.heldout.end() || !std::isfinite(gain)) continue;
+    const double own_variance =
+        token_change_variance / static_cast<double>(size->second.learned_tokens);
+    finding.before += hospital.loss_before;
+    finding.after += hospital.loss_after;
+    finding.notes += size->second.sequences;
+    variance += own_variance;
+    harmed += gain < -2 * std::sqrt(own_variance) ? 1U : 0U;
+    ++count;
+  }
+  if (finding.notes == 0) return std::nullopt;
+  finding.outcome = outcome_of_gain(finding.before - finding.after, 2 * std::sqrt(variance));
+  finding.before /= count;
+  finding.after /= count;
+  std::string basis = heldout_count(finding.notes, run.config.task.is_declared());
+  if (count > 1) basis += fmt::format(" of {:.0f} hospitals", count);
+  finding.sentence = "the " + change_clause(finding, fmt::format("{:.4f}", finding.before),
+                                            fmt::format("{:.4f}", finding.after), basis);
+  if (harmed > 0 && finding.outcome != Verdict::worse) {
+    finding.sentence += fmt::format(", but it rose at {} of the hospitals", harmed);
+  }
+  return finding;
+}
+
+/// Draws `sample` if it is empty. The backend is local: requests would show a blind server how
+/// long the notes and the answers are.
+Result<TaskMeasure> measure_locally(const FinishedRun& run, const std::filesystem::path& adapter,
+                                    const char* title, std::vector<notes::Note>& sample,
+                                    RunChannel& channel) {
+  const federation::FederationConfig& config = run.config;
+  if (channel.stop()) return Error{Errc::cancelled, "stopped by the user"};
+  channel.monitor().show("opening the model");
+  ModelOptions local{.model = config.model.path.string(), .adapter = adapter.string()};
+  if (config.encryption.oracle == federation::OracleKind::plain_fp32) local.backend = "plain-fp32";
+  HIPPOCRYPT_TRY(const auto session, ModelSession::open(local, channel.stop()));
+  if (sample.empty()) {
+    HIPPOCRYPT_TRY(sample,
+                   sample_heldout_notes(config, run.hospitals, session->bundle().tokenizer));
+  }
+  if (sample.empty()) {
+    return Error{Errc::out_of_range, "no held-out note has an answer and is short enough"};
+  }
+  ProgressListener& progress = channel.monitor().stages();
+  progress.begin(fmt::format("{} {}", task_measure_name(config.task), title), sample.size());
+  HIPPOCRYPT_TRY(const auto measure,
+                 task_measure(*session, config.task, sample, progress, channel.stop()));
+  progress.end(fmt::format("{:.1f} %", 100 * measure.value));
+  return measure;
+}
+
+Result<Finding> compare_task_measures(const FinishedRun& run, RunChannel& channel) {
+  std::vector<notes::Note> sample;
+  HIPPOCRYPT_TRY(const auto before,
+                 measure_locally(run, run.first_adapter, "before", sample, channel));
+  HIPPOCRYPT_TRY(const auto after,
+                 measure_locally(run, run.result.run_folder / "adapter", "after", sample, channel));
+  Finding finding{.measure = task_measure_name(run.config.task),
+                  .before = before.value,
+                  .after = after.value,
+                  .notes = after.notes};
+  // The interval of a difference is derived from the halves of both intervals that face each other.
+  const TaskMeasure& lower = after.value > before.value ? before : after;
+  const TaskMeasure& higher = after.value > before.value ? after : before;
+  const double margin = std::hypot(lower.high - lower.value, higher.value - higher.low);
+  if (after.patients >= least_judged_patients) {
+    finding.outcome = outcome_of_gain(after.value - before.value, margin);
+  }
+  const char* start = run.first_adapter.empty() ? "base model" : "starting adapter";
+  finding.sentence =
+      change_clause(finding, fmt::format("{:.1f} % ({})", 100 * before.value, start),
+                    fmt::format("{:.1f} %", 100 * after.value), heldout_count(after.notes));
+  const auto& record = run.result.record;
+  const std::string hospital = record.hospitals.size() == 1 ? record.hospitals.front().name : "";
+  channel.tell(events::MetricValue{hospital, 0, finding.measure, before.value});
+  channel.tell(events::MetricValue{hospital, record.rounds, finding.measure, after.value});
+  return finding;
+}
+
+/// Completes the sentence and saves the verdict, whose likely cause it returns.
+std::string keep_finding(const FinishedRun& run, Finding finding, const Finding& loss,
+                         RunChannel& channel) {
+  std::string opening = "It is unclear whether training helped";
+  if (finding.outcome == Verdict::helped) opening = "Training helped";
+  if (finding.outcome == Verdict::worse) {
+    opening = "Training made the model worse";
+    finding.likely_cause = likely_cause(run.config, run.result, loss.before, loss.after);
+  }
+  finding.sentence = opening + ": " + finding.sentence + ".";
+  if (task_measure_name(run.config.task)) finding.evaluation = to_string(run.config.task.type);
+  const Status saved = save_verdict(run.result.run_folder, finding);
+  if (!saved) channel.warn(finding.sentence + " This was not saved: " + saved.error().detail);
+  return finding.likely_cause;
+}
+
+/// Returns the finding in the task's measure, or that of the loss with the reason.
+Finding judge_task(const FinishedRun& run, const Finding& loss, RunChannel& channel) {
+  const std::string measure = task_measure_name(run.config.task);
+  Finding by_loss = loss;
+  if (model::is_hospital_part(run.config.model.path)) {
+    by_loss.sentence += "; " + measure + " was not measured, as it needs the whole model locally";
+    return by_loss;
+  }
+  by_loss.sentence += "; " + measure + " was not measured";
+  keep_finding(run, by_loss, loss, channel);  // This one remains if the process is killed.
+  auto found = without_exceptions([&] { return compare_task_measures(run, channel); });
+  if (!found) {
+    if (!channel.stop()) channel.warn(measure + " could not be measured: " + found.error().detail);
+    return by_loss;
+  }
+  // A model that could not do the task at the start shows its damage only in the loss.
+  if (found->outcome != Verdict::unclear || loss.outcome != Verdict::worse) return *found;
+  by_loss.sentence = loss.sentence + ", and " + found->sentence;
+  return by_loss;
+}
+
+}  // namespace
+
+void judge_run(const FinishedRun& run, RunChannel& channel) {
+  // A hospital that joins a finished run again has trained nothing, and keeps what it has.
+  if (run.result.heldout.empty()) return;
+  const std::optional<Finding> loss = compare_losses(run);
+  if (!loss) {
+    return channel.warn("the run has no finite held-out loss to compare; " +
+                        likely_cause(run.config, run.result, events::unknown, events::unknown));
+  }
+  const Finding finding =
+      task_measure_name(run.config.task) ? judge_task(run, *loss, channel) : *loss;
+  const std::string cause = keep_finding(run, finding, *loss, channel);
+  if (cause.empty()) return;
+  channel.warn("the result is worse than the start: " + finding.sentence + "; " + cause);
+}
+
+}  // namespace hippocrypt::app

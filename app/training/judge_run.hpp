@@ -1,0 +1,26 @@
+#pragma once
+// Finds out whether a finished run helped.
+
+#include <cstddef>
+#include <filesystem>
+#include <span>
+
+#include "actors/run_folder.hpp"
+#include "app/training/run_channel.hpp"
+#include "federation/common/federation_config.hpp"
+
+namespace hippocrypt::app {
+
+struct FinishedRun {
+  const federation::FederationConfig& config;
+  const actors::RunResult& result;
+  std::span<const std::size_t> hospitals;  ///< those of `config` whose notes this process has
+  std::filesystem::path first_adapter;     ///< empty: it is compared with the base model
+};
+
+/// Saves the run's verdict, and warns if it is worse than its start. The held-out losses of the run
+/// decide, unless its task has a measure, which is computed locally. A failure becomes a warning.
+/// Call it only after the engine has closed its links, so that no other party sees its duration.
+void judge_run(const FinishedRun& run, RunChannel& channel);
+
+}  // namespace hippocrypt::app
