@@ -1,6 +1,7 @@
 #include "federation/adapter/adapter_output.hpp"
 
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/adapter/adapter_record.hpp"
 #include "federation/common/round_vector.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
@@ -31,7 +32,10 @@ StatedRun planned_run(const FederationConfig& config, const std::string& run) {
 
 Status write_adapter(const FederationConfig& config, const model::LoraAdapter& adapter,
                      const AdapterStatement& statement, const std::filesystem::path& folder) {
-  HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, config.model.path.string(), folder));
+  const std::string base = config.model.path.string();
+  // The record comes first, so that a crash leaves no adapter that has lost its task.
+  HIPPOCRYPT_TRY_VOID(write_adapter_record(make_adapter_record(config.task, base), folder));
+  HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, base, folder));
   HIPPOCRYPT_TRY(auto whole, read_model_statement(config.model.path));
   whole.append(statement);
   return write_statement(whole, folder);

@@ -1,6 +1,6 @@
 #pragma once
 // The tensors of a model folder, whether in one safetensors file or in several with an index. Used
-// by hf_model.cpp alone.
+// by hf_model.cpp and model_sample.cpp alone.
 
 #include <cstdint>
 #include <filesystem>
@@ -26,6 +26,8 @@ class HfShards {
   /// As SafetensorsFile::expect and read_into.
   Status expect(const std::string& name, std::span<const std::uint64_t> shape) const;
   Status read_into(const std::string& name, std::span<float> out);
+
+  const std::vector<SafetensorsFile>& files() const { return files_; }
 
   /// A phrase for each kind of tensor that a model with these parts does not have: leaving it out
   /// would silently give another model.

@@ -1,0 +1,150 @@
+#include "federation/adapter/adapter_record.hpp"
+
+#include <algorithm>
+#include <cstring>
+#include <nlohmann/json.hpp>
+
+#include "base/byte_reader.hpp"
+#include "base/file.hpp"
+#include "base/format_version.hpp"
+#include "base/json_nesting.hpp"
+#include "model/files/hub_cache.hpp"
+#include "model/files/ollama_store.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+using AdapterRecordJson = nlohmann::ordered_json;
+
+constexpr std::uint64_t adapter_record_version = 1;
+constexpr std::size_t max_adapter_record_bytes = std::size_t{8} << 20;
+constexpr std::size_t max_adapter_record_depth = 8;
+constexpr std::size_t most_recorded_labels = 1000;
+constexpr std::uint64_t most_recorded_window = 1'000'000;
+
+/// Spells the template out, so that a later default cannot change what this adapter is asked.
+AdapterRecordJson recorded_task_json(const notes::Task& task) {
+  if (!task.is_declared()) return nullptr;
+  return {{"type", to_string(task.type)},
+          {"kinds", task.kinds},
+          {"labels", task.labels},
+          {"label_names", task.label_names},
+          {"multi_label", task.multi_label},
+          {"template", notes::template_of(task)},
+          {"window", task.window}};
+}
+
+/// Returns nothing for a task that no configuration could declare.
+std::optional<notes::Task> recorded_task_in(const AdapterRecordJson& value) {
+  notes::Task task;
+  if (value.is_null()) return task;
+  for (const notes::TaskType type : notes::task_types) {
+    if (value.at("type") == to_string(type)) task.type = type;
+  }
+  value.at("kinds").get_to(task.kinds);
+  value.at("labels").get_to(task.labels);
+  value.at("label_names").get_to(task.label_names);
+  value.at("multi_label").get_to(task.multi_label);
+  const auto prompt = value.at("template").get<std::string>();
+  if (prompt != notes::template_of(task)) task.prompt_template = prompt;
+  const auto window = value.at("window").get<double>();
+  const std::size_t place = prompt.find(notes::text_placeholder);
+  const bool is_valid =
+      task.is_declared() && window >= 1 && window <= most_recorded_window && place != prompt.npos &&
+      place == prompt.rfind(notes::text_placeholder) &&
+      std::max(task.kinds.size(), task.labels.size()) <= most_recorded_labels &&
+      (task.label_names.empty() || task.label_names.size() == task.labels.size()) &&
+      (task.type != notes::TaskType::classification || !task.labels.empty());
+  if (!is_valid) return std::nullopt;
+  task.window = static_cast<std::uint32_t>(window);
+  return task;
+}
+
+std::optional<AdapterRecord> adapter_record_in(const AdapterRecordJson& value) {
+  const auto task = recorded_task_in(value.at("task"));
+  if (!task) return std::nullopt;
+  const AdapterRecordJson& base = value.at("base_model");
+  AdapterRecord record{*task, base.at("name").get<std::string>(),
+                       base.at("path").get<std::string>()};
+  base.at("fingerprint").at("vocabulary").get_to(record.base_sample.vocabulary);
+  for (const auto& item : base.at("fingerprint").at("weights").items()) {
+    const auto bytes = from_hex(item.value().at("bfloat16").get<std::string>());
+    if (!bytes || bytes->empty() || bytes->size() % 2 != 0) return std::nullopt;
+    model::ModelSample::Values& values = record.base_sample.weights[item.key()];
+    values.bfloat16.resize(bytes->size() / 2);
+    std::memcpy(values.bfloat16.data(), bytes->data(), bytes->size());
+    item.value().at("quantised").get_to(values.is_quantised);
+  }
+  return record;
+}
+
+Status save_adapter_record(const AdapterRecord& record, const std::filesystem::path& folder) {
+  auto weights = AdapterRecordJson::object();
+  for (const auto& [key, values] : record.base_sample.weights) {
+    weights[key] = {{"bfloat16", to_hex(raw_bytes(values.bfloat16))},
+                    {"quantised", values.is_quantised}};
+  }
+  const AdapterRecordJson value{
+      {"version", adapter_record_version},
+      {"task", recorded_task_json(record.task)},
+      {"base_model",
+       {{"name", record.base_name},
+        {"path", record.base_path},
+        {"fingerprint", {{"vocabulary", record.base_sample.vocabulary}, {"weights", weights}}}}}};
+  const std::string text = value.dump(2, ' ', false, AdapterRecordJson::error_handler_t::replace);
+  return write_file_atomically(folder / adapter_record_file, as_bytes(text + '\n'));
+}
+
+}  // namespace
+
+AdapterRecord make_adapter_record(const notes::Task& task, const std::string& spec) {
+  AdapterRecord record{.task = task, .base_sample = model::sample_model(spec)};
+  if (model::ollama_name(spec) || (model::is_hub_name(spec) && !is_there(spec))) {
+    record.base_name = spec;
+    return record;
+  }
+  std::error_code ignored;
+  record.base_name = model::hub_name_of(spec).value_or("");
+  record.base_path = std::filesystem::weakly_canonical(spec, ignored).string();
+  return record;
+}
+
+Status write_adapter_record(std::optional<AdapterRecord> record,
+                            const std::filesystem::path& folder) {
+  if (record) {
+    if (!record->base_name.empty()) record->base_path.clear();
+    return save_adapter_record(*record, folder);
+  }
+  std::error_code failure;
+  const auto file = folder / adapter_record_file;
+  std::filesystem::remove(file, failure);
+  if (failure) return Error{Errc::io, file.string() + ": cannot remove: " + failure.message()};
+  return {};
+}
+
+Status keep_adapter_record(const FederationConfig& config,
+                           const std::filesystem::path& run_folder) {
+  return save_adapter_record(make_adapter_record(config.task, config.model.path.string()),
+                             run_folder);
+}
+
+Result<std::optional<AdapterRecord>> read_adapter_record(const std::filesystem::path& folder) {
+  const auto file = folder / adapter_record_file;
+  if (!is_there(file)) return std::optional<AdapterRecord>{};
+  HIPPOCRYPT_TRY(const std::string text, read_text_file(file, max_adapter_record_bytes));
+  Error damaged{
+      Errc::malformed,
+      file.string() + ": this record of the task and the base model is damaged; copy it again"};
+  if (is_nested_deeper(text, max_adapter_record_depth)) return damaged;
+  try {
+    const auto value = AdapterRecordJson::parse(text);
+    HIPPOCRYPT_TRY_VOID(check_version(file.string(), value.at("version").get<std::uint64_t>(),
+                                      adapter_record_version));
+    if (auto record = adapter_record_in(value)) return record;
+    return damaged;
+  } catch (const AdapterRecordJson::exception&) {
+    return damaged;
+  }
+}
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,40 @@
+#pragma once
+// What an adapter's folder records about its task and its base model. It leaves the hospital with
+// the adapter, so it holds nothing that depends on notes.
+
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "federation/common/federation_config.hpp"
+#include "hippocrypt/result.hpp"
+#include "model/files/model_sample.hpp"
+#include "notes/task.hpp"
+
+namespace hippocrypt::federation {
+
+inline constexpr const char* adapter_record_file = "adapter_record.json";
+
+struct AdapterRecord {
+  notes::Task task = {};
+  std::string base_name = {};  ///< on the Hugging Face Hub or in Ollama; may be empty
+  std::string base_path = {};  ///< absolute; may be empty if there is a name
+  model::ModelSample base_sample = {};
+};
+
+/// Returns the record of an adapter for the model that `spec` names.
+AdapterRecord make_adapter_record(const notes::Task& task, const std::string& spec);
+
+/// Writes the record into the folder of an adapter or a merged model. Without a record, it removes
+/// an earlier one. The path of a model that has a name is left out. Errors: io.
+Status write_adapter_record(std::optional<AdapterRecord> record,
+                            const std::filesystem::path& folder);
+
+/// Keeps the record in a run's own folder from its start on, for its checkpoints. Errors: io.
+Status keep_adapter_record(const FederationConfig& config, const std::filesystem::path& run_folder);
+
+/// Returns nothing if the folder has no record. Errors: io, malformed, limit_exceeded, unsupported
+/// (a newer version).
+Result<std::optional<AdapterRecord>> read_adapter_record(const std::filesystem::path& folder);
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,222 @@
+#include "model/files/model_sample.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "base/file.hpp"
+#include "base/text.hpp"
+#include "model/files/gguf/gguf_file.hpp"
+#include "model/files/gguf/gguf_names.hpp"
+#include "model/files/half.hpp"
+#include "model/files/hf_shards.hpp"
+#include "model/files/hospital_part.hpp"
+#include "model/files/json.hpp"
+#include "model/files/model_family.hpp"
+#include "model/files/open_weights.hpp"
+#include "model/files/tensor_names.hpp"
+
+namespace hippocrypt::model {
+namespace {
+
+// Adapters record samples, so other places or sizes need a new version of that record.
+constexpr std::size_t sampled_values = 32;
+constexpr std::size_t most_sampled_tokens = std::size_t{1} << 20;
+constexpr std::size_t most_sampled_json_bytes = std::size_t{64} << 20;
+
+/// Names one tensor in a sample, a model's folder, a hospital's part and a GGUF file.
+struct SampledTensor {
+  std::string key, in_folder, in_part, in_gguf;
+  std::uint64_t row = 0;
+};
+
+/// Takes the first row of each matrix, because GGUF reorders the other rows of q and k.
+std::vector<SampledTensor> sampled_tensors(const ModelConfig& config) {
+  std::vector<SampledTensor> tensors{
+      {"embedding", std::string{embedding_name}, "embedding", "token_embd.weight",
+       config->vocab / 2},
+      {"norm", std::string{final_norm_name}, "final_norm", "output_norm.weight"}};
+  const std::size_t last = config->blocks - 1;
+  for (std::size_t i = 0; i < lora_target_count; ++i) {
+    const auto target = static_cast<LoraTarget>(i);
+    tensors.push_back({to_string(target), module_path(last, to_string(target)) + ".weight", "",
+                       gguf_block_tensor(last, gguf_module(target)) + ".weight"});
+  }
+  return tensors;
+}
+
+bool has_sampled_row(const std::vector<std::uint64_t>& shape, std::uint64_t row) {
+  if (shape.empty() || shape.size() > 2 || shape.back() == 0) return false;
+  return row < (shape.size() == 2 ? shape.front() : 1);
+}
+
+/// Reads the start of a row without the rest of its tensor, which may have gigabytes.
+Result<ModelSample::Values> sample_row(const SafetensorsFile& file, const TensorInfo& tensor,
+                                       std::uint64_t row, float offset) {
+  HIPPOCRYPT_TRY(const SharedBytes bytes, map_file(file.source(), default_safetensors_limit_bytes));
+  ByteReader reader{*bytes};
+  HIPPOCRYPT_TRY(const auto header_bytes, reader.read<std::uint64_t>());
+  const std::size_t width = value_bytes(tensor.dtype);
+  HIPPOCRYPT_TRY_VOID(reader.take(header_bytes + tensor.begin + row * tensor.shape.back() * width));
+  ModelSample::Values values;
+  for (std::size_t i = 0; i < std::min<std::size_t>(sampled_values, tensor.shape.back()); ++i) {
+    float value = 0;
+    if (tensor.dtype == TensorDtype::f32) {
+      HIPPOCRYPT_TRY(const auto bits, reader.read<std::uint32_t>());
+      value = std::bit_cast<float>(bits);
+    } else {
+      HIPPOCRYPT_TRY(const auto bits, reader.read<std::uint16_t>());
+      value = tensor.dtype == TensorDtype::f16 ? half_to_float(bits) : bfloat16_to_float(bits);
+    }
+    values.bfloat16.push_back(float_to_bfloat16(value + offset));
+  }
+  return values;
+}
+
+void sample_safetensors(const SafetensorsFile& file, const ModelConfig& config, bool is_part,
+                        ModelSample& sample) {
+  for (const SampledTensor& wanted : sampled_tensors(config)) {
+    const auto found = file.tensors().find(is_part ? wanted.in_part : wanted.in_folder);
+    if (found == file.tensors().end() || found->second.dtype == TensorDtype::other) continue;
+    if (!has_sampled_row(found->second.shape, wanted.row)) continue;
+    // Only Gemma's own folders store the gains of norms minus 1.
+    const bool is_offset =
+        !is_part && wanted.key == "norm" && family_of(config) == ModelFamily::gemma3;
+    auto values = sample_row(file, found->second, wanted.row, is_offset ? 1.0F : 0.0F);
+    if (values) sample.weights[wanted.key] = std::move(values).value();
+  }
+}
+
+/// Collects the tokens of a tokenizer.json or of a list, and hashes their final letters.
+class TokenEndings : public JsonEvents {
+ public:
+  void add(std::uint64_t id, std::string_view token) {
+    std::size_t begin = token.size();
+    while (begin > 0 && (is_lower(token[begin - 1]) || is_upper(token[begin - 1]))) --begin;
+    if (begin < token.size() && id < most_sampled_tokens) endings_[id] = token.substr(begin);
+  }
+  std::string hash() const {
+    Sha256 sum;
+    for (const auto& [id, ending] : endings_) sum.add_u64(id).add_field(ending);
+    return endings_.empty() ? "" : to_hex(sum.finish());
+  }
+
+  bool start_object(std::size_t) override {
+    keys_.emplace_back();
+    return true;
+  }
+  bool key(string_t& name) override {
+    keys_.back() = name;
+    return true;
+  }
+  bool string(string_t& text) override {
+    if (is_in_added_token() && keys_.back() == "content") added_text_ = text;
+    return true;
+  }
+  bool number_unsigned(number_unsigned_t id) override {
+    if (keys_.size() == 3 && keys_[0] == "model" && keys_[1] == "vocab") add(id, keys_[2]);
+    if (is_in_added_token() && keys_.back() == "id") added_id_ = id;
+    return true;
+  }
+  bool end_object() override {
+    if (is_in_added_token()) add(added_id_, added_text_);
+    keys_.pop_back();
+    return true;
+  }
+
+ private:
+  bool is_in_added_token() const { return keys_.size() == 2 && keys_[0] == "added_tokens"; }
+
+  std::map<std::uint64_t, std::string> endings_;
+  std::vector<std::string> keys_;  // the current key of each open object
+  std::string added_text_;
+  std::uint64_t added_id_ = 0;
+};
+
+ModelSample sample_folder(const std::filesystem::path& folder, const ModelConfig& config,
+                          Sampled what) {
+  ModelSample sample;
+  if (is_hospital_part(folder)) {
+    const auto file = SafetensorsFile::open(folder / "hospital_part.safetensors");
+    if (file) sample_safetensors(*file, config, true, sample);
+  } else if (const auto shards = HfShards::open(folder, default_safetensors_limit_bytes)) {
+    for (const auto& file : shards->files()) sample_safetensors(file, config, false, sample);
+  }
+  if (what == Sampled::weights) return sample;
+  TokenEndings tokens;
+  const auto text = read_text_file(folder / "tokenizer.json", most_sampled_json_bytes);
+  if (text && parse_json_events(*text, "tokenizer.json", tokens)) sample.vocabulary = tokens.hash();
+  return sample;
+}
+
+ModelSample sample_gguf(const GgufFile& file, const ModelConfig& config, Sampled what) {
+  ModelSample sample;
+  for (const SampledTensor& wanted : sampled_tensors(config)) {
+    const auto found = file.tensors().find(wanted.in_gguf);
+    if (found == file.tensors().end() || found->second.type == nullptr) continue;
+    const GgufTensor& tensor = found->second;
+    if (!has_sampled_row(tensor.shape, wanted.row)) continue;
+    if (tensor.shape.back() > std::max({config->hidden, config->ffn, config.query_width()})) {
+      continue;
+    }
+    std::vector<float> row(tensor.shape.back());
+    if (!file.read_rows(*found, wanted.row, row)) continue;
+    row.resize(std::min(sampled_values, row.size()));
+    ModelSample::Values& values = sample.weights[wanted.key];
+    values.is_quantised = tensor.type->block_values > 1;
+    for (const float value : row) values.bfloat16.push_back(float_to_bfloat16(value));
+  }
+  if (what == Sampled::weights) return sample;
+  TokenEndings tokens;
+  if (const auto texts = file.metadata().texts("tokenizer.ggml.tokens", most_sampled_tokens)) {
+    for (std::size_t id = 0; id < texts->size(); ++id) tokens.add(id, (*texts)[id]);
+  }
+  sample.vocabulary = tokens.hash();
+  return sample;
+}
+
+/// Values that are not quantised must agree one by one. Quantised ones are off by up to half of
+/// their length, and those of unrelated models by 1.4 times their length.
+bool sampled_weights_agree(const ModelSample& first, const ModelSample& second) {
+  constexpr double most_quantisation_error = 0.7, bfloat16_step = 0x1p-7, float16_least = 0x1p-24;
+  double errors = 0, quantised = 0;
+  for (const auto& [key, one] : first.weights) {
+    if (!second.weights.contains(key)) continue;
+    const ModelSample::Values& other = second.weights.at(key);
+    if (one.bfloat16.size() != other.bfloat16.size()) return false;
+    const bool is_quantised = one.is_quantised || other.is_quantised;
+    // A gain that is stored minus 1 is rounded on the scale of 1.
+    const double least = key == "norm" ? bfloat16_step / 2 : float16_least;
+    double distance = 0, length = 0;
+    for (std::size_t i = 0; i < one.bfloat16.size(); ++i) {
+      const double a = bfloat16_to_float(one.bfloat16[i]), b = bfloat16_to_float(other.bfloat16[i]);
+      const double size = std::max(std::abs(a), std::abs(b));
+      if (!is_quantised && std::abs(a - b) > size * bfloat16_step + least) return false;
+      distance += (a - b) * (a - b);
+      length += (a * a + b * b) / 2;
+    }
+    if (!is_quantised || !(length > 0)) continue;
+    errors += std::sqrt(distance / length);
+    ++quantised;
+  }
+  return errors <= most_quantisation_error * quantised;
+}
+
+}  // namespace
+
+ModelSample sample_model(const std::string& spec, Sampled what) {
+  const auto path = locate_model(spec);
+  const auto config = open_config(spec);
+  if (!path || !config) return {};
+  if (!is_gguf_file(*path)) return sample_folder(*path, *config, what);
+  const auto file = GgufFile::open(*path);
+  return file ? sample_gguf(*file, *config, what) : ModelSample{};
+}
+
+std::string sample_difference(const ModelSample& first, const ModelSample& second) {
+  const bool has_other_tokens = !first.vocabulary.empty() && !second.vocabulary.empty() &&
+                                first.vocabulary != second.vocabulary;
+  if (sampled_weights_agree(first, second)) return has_other_tokens ? "tokenizer" : "";
+  return has_other_tokens ? "weights and tokenizer" : "weights";
+}
+
+}  // namespace hippocrypt::model
