@@ -8,6 +8,7 @@
 
 #include "app/inference/conversation.hpp"
 #include "app/inference/model_session.hpp"
+#include "app/inference/task_prompt.hpp"
 #include "app/inference/text_generator.hpp"
 #include "app/inference/text_scores.hpp"
 #include "base/guarded_call.hpp"
@@ -30,11 +31,15 @@ struct Model::State {
   }
 
   /// Errors: unavailable (the callback threw).
-  Status warn_if_closed_early(const Generation& generation) {
-    if (!app::was_closed_early(generation)) return {};
-    say(std::string{app::closed_early_warning});
+  Status tell(const std::string& text) {
+    say(text);
     const std::lock_guard lock{mutex};
     return said;
+  }
+
+  Status warn_if_closed_early(const Generation& generation) {
+    return app::was_closed_early(generation) ? tell(std::string{app::closed_early_warning})
+                                             : Status{};
   }
 
   std::mutex mutex;  // guards the next two
@@ -88,7 +93,10 @@ Result<Model> Model::open(const ModelOptions& options) {
 }
 
 Result<Generation> Model::generate(std::string_view prompt, const GenerateOptions& options) {
-  HIPPOCRYPT_TRY(Generation generation, state_->generator->continue_prompt(prompt, options));
+  const auto asked = options.raw_prompt ? app::TaskPrompt{std::string{prompt}}
+                                        : app::prompt_for_task(*state_->session, prompt);
+  for (const std::string& message : asked.messages) HIPPOCRYPT_TRY_VOID(state_->tell(message));
+  HIPPOCRYPT_TRY(Generation generation, state_->generator->continue_prompt(asked.text, options));
   HIPPOCRYPT_TRY_VOID(state_->warn_if_closed_early(generation));
   return generation;
 }

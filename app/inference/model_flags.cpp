@@ -27,10 +27,6 @@ std::size_t threads_of(const ModelOptions& flags) {
 }
 
 Result<OracleSession::Options> oracle_options(const ModelOptions& flags) {
-  if (flags.model.empty()) {
-    return Error{Errc::invalid_config,
-                 "no model is named; give --model, or a hospital's site file with --site"};
-  }
   OracleSession::Options options;
   HIPPOCRYPT_TRY(options.encryption.oracle, oracle_kind(flags.backend));
   if (options.encryption.oracle == OracleKind::automatic) {

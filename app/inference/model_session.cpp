@@ -4,6 +4,7 @@
 
 #include "actors/processes/server_line.hpp"
 #include "app/config/site_config.hpp"
+#include "app/inference/adapter_source.hpp"
 #include "app/inference/hint_maker.hpp"
 #include "app/network/hospital_servers.hpp"
 #include "federation/adapter/statement_summary.hpp"
@@ -22,20 +23,20 @@ namespace {
 /// The adapter that --adapter names, if any.
 Result<std::optional<model::AdapterFolder>> read_adapter(const ModelOptions& flags) {
   if (flags.adapter.empty()) return std::optional<model::AdapterFolder>{};
-  HIPPOCRYPT_TRY(auto adapter, model::read_adapter_folder(flags.adapter));
+  HIPPOCRYPT_TRY(auto adapter, open_adapter(flags));
   return std::optional{std::move(adapter)};
 }
 
 /// Warns of weights whose statement says that they were trained without noise.
 void warn_of_missing_noise(const ModelOptions& flags, const ModelSession::Note& note) {
-  for (const std::string& folder : {flags.model, flags.adapter}) {
-    if (folder.empty()) continue;
-    const auto statement = federation::read_model_statement(folder);
-    if (!statement || federation::summarize(*statement).status != "not_private") continue;
-    note("warning: " + folder +
+  const auto warn = [&](const std::string& name, const Result<federation::AdapterStatement>& said) {
+    if (!said || federation::summarize(*said).status != "not_private") return;
+    note("warning: " + name +
          " was trained without noise, so it has no differential privacy and may repeat what "
          "patients' notes say");
-  }
+  };
+  if (!flags.model.empty()) warn(flags.model, federation::read_model_statement(flags.model));
+  if (!flags.adapter.empty()) warn(flags.adapter, statement_of_adapter(flags));
 }
 
 /// Whether the adapter changes more than LoRA can, and so goes into the float weights. A blind
@@ -76,7 +77,10 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOpti
   for (const auto& text : federation::encryption_warnings(encryption)) note("warning: " + text);
   encryption.tile_tokens = federation::most_tile_tokens(encryption);
   HIPPOCRYPT_TRY(model::ModelBundle bundle, model::open_hospital_model(spec));
-  HIPPOCRYPT_TRY(const auto files, read_adapter(flags));
+  ModelOptions with_model = flags;
+  with_model.model = spec;
+  HIPPOCRYPT_TRY(const auto files, read_adapter(with_model));
+  HIPPOCRYPT_TRY(notes::Task task, recorded_task(with_model));
   HIPPOCRYPT_TRY(auto adapter, apply_adapter(files, flags, encryption, bundle.model));
   HIPPOCRYPT_TRY(auto residuals, federation::residuals_for(encryption, bundle, threads_of(flags)));
   if (encryption.blind_head && !bundle.part) model::offer_head(bundle.model);
@@ -97,6 +101,7 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOpti
   std::unique_ptr<ModelSession> session{
       new ModelSession{std::move(bundle), {threads_of(flags), nullptr, head}}};
   session->adapter_ = std::move(adapter);
+  session->task_ = std::move(task);
   session->oracle_ = OracleSession::over(std::move(server), encryption, parts, threads_of(flags));
   session->oracle_->set_capacity(0);
   if (encryption.two_trips) HIPPOCRYPT_TRY_VOID(session->choose_trips(note));
@@ -120,8 +125,14 @@ Status ModelSession::choose_trips(const Note& note) {
 Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& flags,
                                                          const std::atomic<bool>& stop) {
   const Note say = flags.on_message ? flags.on_message : Note{[](const std::string&) {}};
-  warn_of_missing_noise(flags, say);
-  if (!flags.site.empty()) return open_at_site(flags, say, stop);
+  HIPPOCRYPT_TRY(const ModelOptions settled, with_base_model(flags));
+  warn_of_missing_noise(settled, say);
+  return flags.site.empty() ? open_locally(settled, say, stop) : open_at_site(settled, say, stop);
+}
+
+Result<std::unique_ptr<ModelSession>> ModelSession::open_locally(const ModelOptions& flags,
+                                                                 const Note& say,
+                                                                 const std::atomic<bool>& stop) {
   HIPPOCRYPT_TRY(OracleSession::Options options, oracle_options(flags));
   for (const auto& text : federation::encryption_warnings(options.encryption)) {
     say("warning: " + text);
@@ -141,6 +152,7 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& fla
   std::unique_ptr<ModelSession> session{
       new ModelSession{std::move(bundle), {threads_of(flags), nullptr, head}}};
   session->adapter_ = std::move(adapter);
+  HIPPOCRYPT_TRY(session->task_, recorded_task(flags));
   if (session->bundle_.packed) {
     session->oracle_ = OracleSession::of_packed(session->bundle_, options.client_threads);
     return session;

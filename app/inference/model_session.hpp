@@ -17,6 +17,7 @@
 #include "model/source/open_model.hpp"
 #include "model/transformer/decoder.hpp"
 #include "model/transformer/transformer.hpp"
+#include "notes/task.hpp"
 
 namespace hippocrypt::app {
 
@@ -26,9 +27,9 @@ class ModelSession {
   using Note = std::function<void(const std::string&)>;
 
   /// The oracle's products are of as many tokens as there are. Errors: invalid_config (a flag),
-  /// those of open_model, load_lora_adapter and OracleSession::create, or with --site those of
-  /// load_site_of, ask_servers and take_oracle_parts. `stop` takes the place of the options' token,
-  /// and must outlive the session.
+  /// those of with_base_model, open_model, open_adapter and OracleSession::create, or with --site
+  /// those of load_site_of, ask_servers and take_oracle_parts. `stop` takes the place of the
+  /// options' token, and must outlive the session.
   static Result<std::unique_ptr<ModelSession>> open(const ModelOptions& flags,
                                                     const std::atomic<bool>& stop);
   ModelSession(const ModelSession&) = delete;
@@ -38,6 +39,8 @@ class ModelSession {
   const model::ModelBundle& bundle() const { return bundle_; }
   /// Null without one, and where it is a part of the weights.
   const model::LoraAdapter* adapter() const { return adapter_ ? &*adapter_ : nullptr; }
+  /// Returns the task that the adapter or the merged model records; its type is none without one.
+  const notes::Task& task() const { return task_; }
   const OracleSession& oracle() const { return *oracle_; }
 
   /// The views below must not outlive the session.
@@ -55,6 +58,9 @@ class ModelSession {
   std::vector<std::uint32_t> stop_tokens() const;
 
  private:
+  static Result<std::unique_ptr<ModelSession>> open_locally(const ModelOptions& flags,
+                                                            const Note& say,
+                                                            const std::atomic<bool>& stop);
   static Result<std::unique_ptr<ModelSession>> open_at_site(const ModelOptions& flags,
                                                             const Note& note,
                                                             const std::atomic<bool>& stop);
@@ -65,6 +71,7 @@ class ModelSession {
   model::ModelBundle bundle_;  // without the matrices, which the oracle has
   model::TransformerOptions options_;
   std::optional<model::LoraAdapter> adapter_;
+  notes::Task task_;
   std::unique_ptr<OracleSession> oracle_;
   std::size_t two_trip_tokens_ = 0;
 };

@@ -7,6 +7,7 @@
 #include "app/common/interrupt.hpp"
 #include "app/common/shipped_files.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/commands/model_flags.hpp"
 #include "cli/support/exit_codes.hpp"
 #include "cli/support/program.hpp"
 #include "cli/support/version.hpp"
@@ -20,22 +21,39 @@ struct Command {
   void (*add)(CLI::App& app, int& exit_code);
 };
 
-constexpr Command commands[] = {{"Start", add_demo},           {"Start", add_init},
-                                {"Start", add_console},        {"Start", add_config},
-                                {"Start", add_help},           {"Start", add_completion},
-                                {"Train", add_plan},           {"Train", add_simulate},
-                                {"Train", add_train},          {"Train", add_compare},
-                                {"Federation", add_provision}, {"Federation", add_preflight},
-                                {"Federation", add_join},      {"Runs", add_runs},
-                                {"Runs", add_report},          {"Runs", add_stop},
-                                {"Privacy", add_budget},       {"Privacy", add_ledger},
-                                {"Privacy", add_audit},        {"Data", add_notes},
-                                {"Data", add_synth},           {"Data", add_deidentify},
-                                {"Models", add_model},         {"Models", add_generate},
-                                {"Models", add_extract},       {"Models", add_eval},
-                                {"Models", add_adapter},       {"Models", add_merge},
-                                {"Research", add_pretrain},    {"Research", add_train_tokenizer},
-                                {"Research", add_embed},       {"Research", add_cipher},
+constexpr Command commands[] = {{"Start", add_demo},
+                                {"Start", add_init},
+                                {"Start", add_console},
+                                {"Start", add_config},
+                                {"Start", add_help},
+                                {"Start", add_completion},
+                                {"Train", add_plan},
+                                {"Train", add_simulate},
+                                {"Train", add_train},
+                                {"Train", add_compare},
+                                {"Federation", add_provision},
+                                {"Federation", add_preflight},
+                                {"Federation", add_join},
+                                {"Runs", add_runs},
+                                {"Runs", add_report},
+                                {"Runs", add_stop},
+                                {"Privacy", add_budget},
+                                {"Privacy", add_ledger},
+                                {"Privacy", add_audit},
+                                {"Data", add_notes},
+                                {"Data", add_synth},
+                                {"Data", add_deidentify},
+                                {"Models", add_model},
+                                {"Models", add_generate},
+                                {"Models", add_extract},
+                                {"Models", add_classify},
+                                {"Models", add_eval},
+                                {"Models", add_adapter},
+                                {"Models", add_merge},
+                                {"Research", add_pretrain},
+                                {"Research", add_train_tokenizer},
+                                {"Research", add_embed},
+                                {"Research", add_cipher},
                                 {"Research", add_attack}};
 
 constexpr const char* program_description =
@@ -84,7 +102,7 @@ int run_command(int argc, const char* const* argv) {
   }
   app.footer(program_footer);  // last, because a new command inherits its parent's footer
   accept_shipped(app);
-  return run_program(app, argc, argv, exit_code);
+  return run_program(app, argc, argv, exit_code, implied_model_inputs);
 }
 
 }  // namespace hippocrypt::cli

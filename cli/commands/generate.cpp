@@ -188,6 +188,8 @@ void add_generate(CLI::App& app, int& exit_code) {
   source->add_flag("--chat", flags.chat,
                    "Interactive chat: each line of standard input is a message");
   source->require_option(1);
+  command.add_flag("--raw-prompt", flags.options.raw_prompt,
+                   "Do not put the prompt into the template of the adapter's task");
   command.add_option("--system", flags.start.system, "System prompt of a chat");
   add_defaulted(command, "--context", flags.start.context,
                 "Maximum length of a whole chat, in tokens")

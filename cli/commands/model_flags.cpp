@@ -1,5 +1,6 @@
 #include "cli/commands/model_flags.hpp"
 
+#include "app/inference/adapter_source.hpp"
 #include "cli/support/flags.hpp"
 
 namespace hippocrypt::cli {
@@ -11,13 +12,15 @@ constexpr std::uint32_t most_pad_mib = 1 << 20;
 }  // namespace
 
 void add_model_flags(CLI::App& command, ModelOptions& flags) {
-  auto* const model = command.add_option("--model", flags.model, model_help);
+  auto* const model = command.add_option("--model", flags.model, base_model_help);
   command
       .add_option("--site", flags.site,
                   "A hospital's site file, instead of --model: its federation's blind servers are "
                   "the compute backend, so the hospital needs only its part of the model")
       ->excludes(model);
-  command.add_option("--adapter", flags.adapter, "Folder of a LoRA adapter; default: none");
+  auto* const adapter = command.add_option("--adapter", flags.adapter, adapter_help);
+  command.add_option("--run", flags.run, "Run whose adapter is used: its name or its folder")
+      ->excludes(adapter);
   add_defaulted(command, "--backend,--oracle", flags.backend,
                 "Compute backend: plain-fp32 or plain-int8 (local), auto (int8 where the model is "
                 "large enough to gain by it), encrypted or encrypted-lwe (a blind server, which "
@@ -36,6 +39,17 @@ void add_model_flags(CLI::App& command, ModelOptions& flags) {
       ->check(CLI::Range(std::uint32_t{0}, most_pad_mib));
   add_defaulted(command, "--threads", flags.threads, "Number of threads; 0: one for each processor")
       ->check(CLI::Range(std::uint32_t{0}, most_threads));
+}
+
+std::vector<std::string> implied_model_inputs(const CLI::App& command) {
+  const auto given = [&command](const char* flag) {
+    const CLI::Option* option = command.get_option_no_throw(flag);
+    return option == nullptr || option->count() == 0 ? "" : option->results().back();
+  };
+  ModelOptions named{.model = given("--model"), .adapter = given("--adapter")};
+  if (named.adapter.empty()) named.run = given("--run");
+  const auto found = with_base_model(named);  // The command itself reports an error.
+  return found ? std::vector{found->model, found->adapter} : std::vector<std::string>{};
 }
 
 }  // namespace hippocrypt::cli

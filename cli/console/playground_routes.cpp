@@ -5,8 +5,8 @@
 
 #include "app/common/scratch_folder.hpp"
 #include "app/common/shipped_files.hpp"
+#include "app/inference/adapter_source.hpp"
 #include "app/report/chart.hpp"
-#include "app/runs/invocation.hpp"
 #include "base/file.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
@@ -22,19 +22,6 @@ namespace {
 constexpr std::size_t most_record_bytes = std::size_t{256} << 20;
 constexpr std::size_t most_shown_bytes = 192;
 
-/// The base model that an adapter was trained for; empty where its file does not say.
-std::string base_of(const std::filesystem::path& adapter) {
-  const auto text = read_text_file(adapter / "adapter_config.json", std::size_t{1} << 20);
-  const Json config = text ? Json::parse(*text, nullptr, false) : Json{};
-  std::string base = config.is_object() ? text_in(config, "base_model_name_or_path") : "";
-  if (!model::is_hub_name(base) || is_there(base)) return base;
-  // The run may have used another snapshot, or another cache, than the name means here.
-  const auto run = config_of_run(adapter.parent_path(), {});
-  if (!run) return base;
-  const auto located = model::locate_model(base);
-  return located && *located == run->model.path ? base : run->model.path.string();
-}
-
 /// What can be tried: adapters of the runs here, by name, and models.
 Result<Json> models(const Workplace& workplace) {
   Json adapters = Json::array();
@@ -42,11 +29,11 @@ Result<Json> models(const Workplace& workplace) {
   for (std::filesystem::directory_iterator entry{workplace.runs(), error}, end;
        !error && entry != end; entry.increment(error)) {
     const auto folder = entry->path() / "adapter";
-    const std::string base = base_of(folder);
-    if (base.empty()) continue;
+    if (!is_there(folder / "adapter_config.json")) continue;
+    const auto base = with_base_model({.adapter = folder.string()});  // `generate` shows an error.
     adapters.push_back({{"run", entry->path().filename().string()},
                         {"adapter", folder.string()},
-                        {"model", base}});
+                        {"model", base ? base->model : ""}});
   }
   std::sort(adapters.begin(), adapters.end(),
             [](const Json& a, const Json& b) { return a["run"] < b["run"]; });
@@ -88,10 +75,14 @@ std::vector<std::string> generate_command(const Json& body) {
   return arguments;
 }
 
-/// Errors: those of AllowedPaths::check.
+/// Errors: those of AllowedPaths::check and with_base_model.
 Status check_tried_paths(const Json& body, const AllowedPaths& paths) {
-  HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "model"), AllowedPaths::Purpose::model));
-  return paths.check(text_in(body, "adapter"), AllowedPaths::Purpose::adapter);
+  const ModelOptions given{.model = text_in(body, "model"), .adapter = text_in(body, "adapter")};
+  HIPPOCRYPT_TRY_VOID(paths.check(given.model, AllowedPaths::Purpose::model));
+  HIPPOCRYPT_TRY_VOID(paths.check(given.adapter, AllowedPaths::Purpose::adapter));
+  if (!given.model.empty() || given.adapter.empty()) return {};
+  HIPPOCRYPT_TRY(const auto found, with_base_model(given));
+  return paths.check(found.model, AllowedPaths::Purpose::model);
 }
 
 /// Standard input carries the text, for others of this machine can see the command line.

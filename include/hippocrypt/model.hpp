@@ -18,9 +18,9 @@ namespace hippocrypt {
 /// Which model to open, and where its matrix products are computed.
 struct ModelOptions {
   /// A Hugging Face folder, the name of a downloaded Hugging Face model, a GGUF file or
-  /// "ollama:NAME".
+  /// "ollama:NAME". Empty: the base model that the adapter names.
   std::string model = {};
-  /// Folder of an adapter, such as a run's; empty: the base model.
+  /// Folder of an adapter, such as a run's, or a checkpoint in a run's folder; empty: none.
   std::string adapter = {};
   /// "plain-fp32" and "plain-int8" compute locally, and "auto" chooses between them by the model's
   /// size. "encrypted" and "encrypted-lwe" start a blind server in this process.
@@ -47,6 +47,9 @@ struct ModelOptions {
   std::function<void(const std::string&)> on_message = {};
   /// Cancels opening the model and, with `site`, every later wait for a server.
   std::stop_token stop = {};
+
+  /// A run, by its folder or its name under runs/, whose adapter is used; instead of `adapter`.
+  std::string run = {};
 };
 
 /// How text is generated. The defaults decode greedily.
@@ -64,6 +67,8 @@ struct GenerateOptions {
   std::function<bool(std::string_view)> on_text = {};
   /// Ends the generation after the current token. The text so far is returned, not an error.
   std::stop_token stop = {};
+  /// Whether the prompt is used as it is, even if it lacks the words of the task's template.
+  bool raw_prompt = false;
 };
 
 /// What was generated, and how long it took.
@@ -157,14 +162,16 @@ class Chat {
 class Model {
  public:
   /// Errors: invalid_config (an option); not_found, malformed, unsupported (the files); mismatch
-  /// (an adapter of another model); unavailable (a site's servers); cancelled.
+  /// (an adapter of other shapes); unavailable (a site's servers); cancelled.
   static Result<Model> open(const ModelOptions& options);
   Model(Model&&) noexcept;
   Model& operator=(Model&&) noexcept;
   ~Model();
 
-  /// Continues `prompt`, without a chat template. Errors: invalid_config (an empty prompt, an
-  /// option); malformed, unsupported (the schema); limit_exceeded (the context or the cache).
+  /// Continues `prompt`, without a chat template. If the adapter was trained for extraction or
+  /// classification, a prompt that lacks the words of the task's template is put into it. Errors:
+  /// invalid_config (an empty prompt, an option); malformed, unsupported (the schema);
+  /// limit_exceeded (the context or the cache).
   Result<Generation> generate(std::string_view prompt, const GenerateOptions& options = {});
   /// Begins a conversation. Errors: unsupported (no chat template that is known); limit_exceeded.
   Result<Chat> chat(const ChatOptions& options = {});

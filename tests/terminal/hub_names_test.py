@@ -80,6 +80,12 @@ class NamesTest(ProgramTest):
         self.write_study(NAME, hospitals=3)
         self.succeed("simulate", "study.toml")
         self.assertEqual(self.base_of("runs/study/adapter"), NAME)
+        base_model = json.loads((self.folder / "runs/study/adapter/adapter_record.json").read_text())["base_model"]
+        self.assertEqual((base_model["name"], base_model["path"]), (NAME, ""))
+        shutil.copytree(self.folder / "runs/study/adapter", self.folder / "sent")
+        generate = ("generate", "--adapter", "sent", "--prompt", "The", "--max-tokens", "1")
+        self.succeed(*generate)
+        self.assertIn(COMMAND, self.refusal(*generate, HF_HUB_CACHE="empty"))
         (self.folder / "link").symlink_to(snapshot)
         for model, base in ((f"{snapshot}/", NAME), ("link", NAME), (str(MODEL), str(MODEL))):
             self.succeed("adapter", "export", "--model", model, "--adapter", "runs/study/adapter", "--peft", "out")

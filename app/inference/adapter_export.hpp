@@ -1,0 +1,41 @@
+#pragma once
+// Writes an adapter or a checkpoint for other software: in its formats, or merged into the model.
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "hippocrypt/model.hpp"
+#include "model/files/safetensors.hpp"
+
+namespace hippocrypt::app {
+
+struct ExportTargets {
+  std::string gguf, peft;    ///< one of them may be empty
+  std::string architecture;  ///< of the GGUF file; empty: the model's family
+};
+
+struct ExportedAdapter {
+  std::vector<std::string> paths;
+  std::string architecture;
+  std::size_t rank = 0;
+  double alpha = 0;
+  std::size_t tensors = 0;
+};
+
+/// `dtype` is that of the GGUF file. Errors: invalid_config (no target), those of with_base_model,
+/// open_config, open_adapter, expect_lora_adapter, statement_of_adapter and of writing.
+Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportTargets& to,
+                                       model::TensorDtype dtype);
+
+struct MergedModel {
+  std::size_t rank = 0, blocks = 0, matrices_per_block = 0;
+  std::vector<std::string> text_files;
+};
+
+/// Errors: those of with_base_model, open_model, open_adapter, fold_adapter, statement_of_adapter
+/// and write_model.
+Result<MergedModel> merge_adapter(const ModelOptions& source, const std::string& out,
+                                  model::TensorDtype dtype);
+
+}  // namespace hippocrypt::app

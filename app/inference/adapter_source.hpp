@@ -1,0 +1,35 @@
+#pragma once
+// Finds what a user means by a run or an adapter: its weights, its task and its base model.
+
+#include <filesystem>
+
+#include "federation/adapter/adapter_statement.hpp"
+#include "hippocrypt/model.hpp"
+#include "model/files/adapter_file.hpp"
+#include "notes/task.hpp"
+
+namespace hippocrypt::app {
+
+/// Returns `options` with `run` replaced by that run's `adapter`, and with the adapter's base model
+/// unless they name a model or a site. No weights are loaded, and a second call changes nothing.
+/// Errors: invalid_config (nothing names a model), not_found (the run, its adapter or the base
+/// model), those of read_adapter_record.
+Result<ModelOptions> with_base_model(ModelOptions options);
+
+/// Returns the task that a session of these options has, without opening the model. Errors:
+/// not_found (the run or its adapter), those of read_adapter_record.
+Result<notes::Task> recorded_task(const ModelOptions& options);
+
+/// Reads the adapter of options that with_base_model has returned, which is a folder or a
+/// checkpoint. It warns through `on_message` if the adapter was trained on another model than
+/// `model`. Errors: those of read_adapter_record, read_adapter_folder and read_run_checkpoint.
+Result<model::AdapterFolder> open_adapter(const ModelOptions& options);
+
+/// Returns that adapter's privacy statement. Errors: those of checkpoint_statement.
+Result<federation::AdapterStatement> statement_of_adapter(const ModelOptions& options);
+
+/// Writes that adapter's record into the folder of its export or merged model. Errors: those of
+/// read_adapter_record and write_adapter_record.
+Status copy_adapter_record(const ModelOptions& options, const std::filesystem::path& folder);
+
+}  // namespace hippocrypt::app

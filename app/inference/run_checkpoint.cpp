@@ -1,0 +1,181 @@
+#include "app/inference/run_checkpoint.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+#include <optional>
+
+#include "app/report/reported_view.hpp"
+#include "app/runs/invocation.hpp"
+#include "app/runs/run_budgets.hpp"
+#include "base/file.hpp"
+#include "base/text.hpp"
+#include "federation/adapter/adapter_factory.hpp"
+#include "federation/adapter/adapter_record.hpp"
+#include "federation/aggregator/run_store.hpp"
+#include "federation/client/state/account_check.hpp"
+#include "federation/client/state/checkpoint_store.hpp"
+#include "federation/client/state/ledger_statement.hpp"
+#include "federation/common/round_vector.hpp"
+#include "federation/journal/journal_file.hpp"
+#include "model/files/adapter_lora.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+template <class Number>
+bool read_stored_number(std::string_view text, Number& number) {
+  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return failure == std::errc{} && end == text.data() + text.size();
+}
+
+std::optional<std::uint32_t> round_in_name(const std::filesystem::path& file) {
+  constexpr std::string_view prefix = "round_";
+  const std::string stem = file.stem().string();
+  std::uint32_t round = 0;
+  const bool is_round = file.extension() == ".bin" && stem.starts_with(prefix) &&
+                        read_stored_number(std::string_view{stem}.substr(prefix.size()), round);
+  return is_round ? std::optional{round} : std::nullopt;
+}
+
+/// Reads the trained values and the settings of either kind of file.
+Result<federation::Checkpoint> load_stored_state(const std::filesystem::path& file) {
+  const auto round = round_in_name(file);
+  if (!round) {
+    HIPPOCRYPT_TRY(const Bytes bytes, read_file(file, federation::max_checkpoint_bytes));
+    return federation::decode_checkpoint(bytes, file.string());
+  }
+  const auto run = run_of_checkpoint(file);
+  const auto journal = run / "aggregator" / "journal.sqlite";
+  if (!is_there(journal)) {
+    return Error{Errc::not_found,
+                 file.string() + " can only be read in its run's folder; name it there"};
+  }
+  federation::Checkpoint state;
+  HIPPOCRYPT_TRY(state.settings, federation::journal_settings(journal));
+  HIPPOCRYPT_TRY(state.values, federation::RunStore{run}.load_global(*round));
+  return state;
+}
+
+/// Returns a configuration that makes the run's first adapter again, whose frozen factors no
+/// checkpoint holds. The run's own file may have changed since.
+std::optional<federation::FederationConfig> initial_adapter_config(
+    std::map<std::string, std::string>& stored) {
+  using federation::AdapterMode;
+  federation::FederationConfig config;
+  federation::AdapterConfig& adapter = config.adapter;
+  for (const auto mode : {AdapterMode::lora, AdapterMode::rolora, AdapterMode::fed_sb}) {
+    if (stored["adapter.mode"] == to_string(mode)) adapter.mode = mode;
+  }
+  if (stored.contains("adapter.blocks")) adapter.blocks = stored["adapter.blocks"];
+  adapter.targets.clear();
+  for (std::string_view rest = stored["adapter.targets"]; !rest.empty();) {
+    adapter.targets.emplace_back(cut_at(rest, ','));
+  }
+  if (stored["aggregation.strategy"] == to_string(federation::StrategyKind::scaffold)) {
+    config.aggregation.strategy = federation::StrategyKind::scaffold;
+  }
+  const bool is_whole = stored["adapter.mode"] == to_string(adapter.mode) &&
+                        read_stored_number(stored["run.seed"], config.run.seed) &&
+                        read_stored_number(stored["adapter.rank"], adapter.rank) &&
+                        read_stored_number(stored["adapter.alpha"], adapter.alpha);
+  return is_whole ? std::optional{std::move(config)} : std::nullopt;
+}
+
+/// Adds what only the run's configuration tells, if that is still to be had.
+void state_bypassed_accounts(const std::filesystem::path& folder, federation::StatedRun& run) {
+  if (run.ledger != "run") return;
+  const auto config = config_of_run(folder, {});
+  for (std::size_t i = 0; config && i < config->hospitals.size(); ++i) {
+    for (federation::StatedHospital& hospital : run.hospitals) {
+      if (hospital.name != config->hospitals[i].name) continue;
+      hospital.bypassed_account = federation::bypassed_account(*config, i).has_value();
+    }
+  }
+}
+
+}  // namespace
+
+bool is_run_checkpoint(const std::filesystem::path& path) {
+  std::error_code ignored;
+  return (path.extension() == ".ckpt" || round_in_name(path)) &&
+         !std::filesystem::is_directory(path, ignored);
+}
+
+std::filesystem::path run_of_checkpoint(const std::filesystem::path& file) {
+  std::error_code ignored;
+  const auto real = std::filesystem::is_symlink(file, ignored)
+                        ? std::filesystem::weakly_canonical(file, ignored)
+                        : file;
+  return (real.parent_path() / "..").lexically_normal();
+}
+
+std::string kept_checkpoints_advice(const std::filesystem::path& run_folder) {
+  std::vector<std::filesystem::path> files;
+  for (const char* name : {"checkpoints", "global"}) {
+    std::error_code failure;
+    for (std::filesystem::directory_iterator entry{run_folder / name, failure}, end;
+         !failure && entry != end; entry.increment(failure)) {
+      if (is_run_checkpoint(entry->path())) files.push_back(entry->path());
+    }
+  }
+  if (files.empty()) return "; the run has kept no checkpoint";
+  return "; give one of the checkpoints that the run has kept, such as --adapter " +
+         std::max_element(files.begin(), files.end())->string();
+}
+
+Result<model::AdapterFolder> read_run_checkpoint(const std::filesystem::path& file,
+                                                 const model::ModelConfig& config) {
+  HIPPOCRYPT_TRY(auto state, load_stored_state(file));
+  std::map<std::string, std::string> stored;
+  for (const auto& [key, value] : state.settings) stored[key] = value;
+  if (stored.contains("task.type") &&
+      !is_there(run_of_checkpoint(file) / federation::adapter_record_file)) {
+    return Error{Errc::not_found,
+                 file.string() +
+                     " needs the task that its run's folder records; name it there, or make an "
+                     "adapter of it there with: hippocrypt adapter export"};
+  }
+  const auto settings = initial_adapter_config(stored);
+  if (!settings) {
+    return Error{
+        Errc::malformed,
+        file.string() + ": its settings do not describe an adapter; use the run's adapter"};
+  }
+  HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(*settings, config));
+  const auto trainable = federation::trainable_of(settings->adapter.mode);
+  const auto values =
+      federation::adapter_part(settings->aggregation.strategy, std::move(state.values));
+  if (values.size() != model::trainable_count(config, adapter.config(), trainable)) {
+    return Error{Errc::mismatch, file.string() +
+                                     " was trained on a model of other shapes; give that model "
+                                     "with --model"};
+  }
+  model::scatter<float>(values, trainable, adapter);
+  return model::to_adapter_folder(adapter, "");
+}
+
+Result<federation::AdapterStatement> checkpoint_statement(const std::filesystem::path& file,
+                                                          const std::string& base_model) {
+  const auto folder = run_of_checkpoint(file);
+  if (!is_there(folder / "run.json")) return federation::AdapterStatement{{}, true};
+  HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder));
+  // The adapter of a run that has not finished may be older than the checkpoint.
+  if (record.status == federation::RunStatus::finished) {
+    HIPPOCRYPT_TRY(auto last, federation::read_statement(folder / "adapter"));
+    if (!last.runs.empty()) return last;
+  }
+  if (!has_no_ledgers(record)) HIPPOCRYPT_TRY_VOID(read_budgets(folder, record));
+  HIPPOCRYPT_TRY(auto statement, federation::read_model_statement(base_model));
+  if (round_in_name(file)) {  // `train` always begins with a fresh adapter.
+    HIPPOCRYPT_TRY(const auto origin, federation::read_origin(folder));
+    statement.append(origin);
+  }
+  statement.runs.push_back(federation::run_in_ledgers(record, folder));
+  state_bypassed_accounts(folder, statement.runs.back());
+  return statement;
+}
+
+}  // namespace hippocrypt::app
