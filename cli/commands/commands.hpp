@@ -19,6 +19,8 @@ void add_attack(CLI::App& app, int& exit_code);
 void add_audit(CLI::App& app, int& exit_code);
 /// Shows what a run has spent.
 void add_budget(CLI::App& app, int& exit_code);
+/// Writes a table of the labels of notes.
+void add_classify(CLI::App& app, int& exit_code);
 /// Substitutes token ids under a key.
 void add_cipher(CLI::App& app, int& exit_code);
 /// Runs a controlled experiment on a simulated federation.
@@ -36,6 +38,8 @@ void add_demo(CLI::App& app, int& exit_code);
 void add_deidentify(CLI::App& app, int& exit_code);
 /// Measures a model on texts or questions.
 void add_eval(CLI::App& app, int& exit_code);
+/// The part of `eval` that measures how well a model labels notes.
+void add_eval_classification(CLI::App& eval, int& exit_code);
 /// The part of `eval` that measures precision, recall and F1 of a model's facts.
 void add_eval_extraction(CLI::App& eval, int& exit_code);
 /// Writes a table of the facts in notes.

@@ -46,6 +46,7 @@ class Call(ModuleScratch):
             "init": (("--model", "data/model", "--notes", "data/hospitals/lakeview.jsonl", "--hospital", "lakeview",
                       "--epsilon", 8, "--patients", 800, "--practice"), str),
             "extract": ((*EXTRACT[1:], "-o", "facts.csv"), str),
+            "classify": (("notes.csv", "--model", "data/model", "--labels", "a,b", "--format", "jsonl"), list),
             "cipher keygen": (CIPHER, str),
             "cipher encode": ((*CIPHER, "--notes", "notes.csv", "--out", "coded.jsonl"), str),
             "cipher decode": ((*CIPHER, "--in", "coded.jsonl", "--out", "decoded.jsonl"), str),
