@@ -28,9 +28,11 @@ from hippocrypt._run import (
     number,
 )
 from hippocrypt._settings import Settings, flags_of
+from hippocrypt._tasks import classify, evaluate, extract
 
 __all__ = ["HippocryptError", "HippocryptWarning", "HospitalBudget", "HospitalResult", "Plan", "Report", "Round",
-           "RoundBudget", "Run", "Table", "call", "download", "generate", "plan", "print_round", "simulate", "train"]
+           "RoundBudget", "Run", "Table", "call", "classify", "download", "evaluate", "extract", "generate", "plan",
+           "print_round", "simulate", "train"]
 
 
 @dataclass(frozen=True)
@@ -148,15 +150,21 @@ def download(name: str) -> Path:
     return Path(call("model", "download", name)["path"])
 
 
-def generate(prompt: str, *, model: str | Path = "data/model", adapter: str | Path | Run | None = None,
+def generate(prompt: str, *, model: str | Path | None = None, adapter: str | Path | Run | None = None,
              max_tokens: int = 256, greedy: bool = False) -> str:
     """Continues a prompt.
 
-    `model` is a folder, a GGUF file, a Hugging Face name or ollama:NAME; the default ships with the program.
+    `model` is a folder, a GGUF file, a Hugging Face name or ollama:NAME. The default is the base model that the
+    adapter records, or else the one that ships with the program.
     """
-    arguments: list[str | Path] = ["generate", "--model", model, "--max-tokens", str(max_tokens), f"--prompt={prompt}"]
-    if adapter is not None:
-        arguments += ["--adapter", adapter.adapter if isinstance(adapter, Run) else adapter]
+    arguments: list[str | Path] = ["generate", "--max-tokens", str(max_tokens), f"--prompt={prompt}"]
+    folder = adapter.adapter if isinstance(adapter, Run) else adapter
+    if folder is not None:
+        arguments += ["--adapter", folder]
+    if model is not None:
+        arguments += ["--model", model]
+    elif folder is None or not (Path(folder).is_file() or Path(folder, "adapter_record.json").is_file()):
+        arguments += ["--model", "data/model"]
     if greedy:
         arguments.append("--greedy")
     text: str = call(*arguments)["outputs"][0]["text"]

@@ -65,17 +65,18 @@ class NoteFiles:
         # A sheet or a column may be given as a number, but the program takes every option as text.
         options = {key: value if isinstance(value, (list, tuple)) else str(value)
                    for key, value in (read_options or {}).items() if value is not None}
-        paths = {f"hospital.{name or 0}.notes": self._path_of(part) for name, part in parts.items()}
+        paths = {f"hospital.{name or 0}.notes": self.path_of(part) for name, part in parts.items()}
         return flags_of({key: {**options, "path": path} if options else path for key, path in paths.items()})
 
-    def _path_of(self, notes: Notes) -> Path:
+    def path_of(self, notes: Notes) -> Path:
+        """Returns a path at which the program can read the notes."""
         if isinstance(notes, (str, os.PathLike)):
             path = Path(notes).absolute()  # The program would start at the configuration's folder.
             parts = parquet_parts(path)
             return self._store(parquet_lines(path, parts)) if parts else path
         if not is_frame(notes):
             raise TypeError(f"notes must be a pandas DataFrame or a path, not {type(notes).__name__}")
-        return self._store(lines_of(notes))
+        return self._store(lines_of(checked_frame(notes)))
 
     def _store(self, rows: Iterable[bytes]) -> Path:
         self._folder.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -110,16 +111,21 @@ def is_frame(value: object) -> bool:
     return "pandas" in sys.modules and isinstance(value, sys.modules["pandas"].DataFrame)
 
 
+def checked_frame(frame: pandas.DataFrame) -> pandas.DataFrame:
+    """Returns the frame with its named index as columns, since that holds data such as the patient ID."""
+    named = [name for name in frame.index.names if name is not None and name not in frame.columns]
+    frame = (frame.reset_index(named) if named else frame).reset_index(drop=True)
+    if frame.columns.has_duplicates:
+        raise ValueError("two columns of the notes have the same name; rename or drop one")
+    if frame.empty:
+        raise ValueError("the DataFrame holds no notes")
+    return frame
+
+
 def by_hospital(notes: Any, hospital: str | None) -> dict[str | None, Notes]:  # noqa: ANN401
     """Returns the notes of each hospital that has some; with `hospital`, only of that one."""
     if is_frame(notes):
-        # A named index holds data, such as the patient ID.
-        named = [name for name in notes.index.names if name is not None and name not in notes.columns]
-        notes = (notes.reset_index(named) if named else notes).reset_index(drop=True)
-        if notes.columns.has_duplicates:
-            raise ValueError("two columns of the notes have the same name; rename or drop one")
-        if notes.empty:
-            raise ValueError("the DataFrame holds no notes")
+        notes = checked_frame(notes)
         if "hospital" in notes.columns:
             if notes["hospital"].isna().any():
                 raise ValueError("the column 'hospital' has missing values; every note needs its hospital")

@@ -139,6 +139,12 @@ class Run:
         """The folder of the trained adapter, in PEFT's layout."""
         return self.folder / "adapter"
 
+    @property
+    def verdict(self) -> str | None:
+        """The sentence that says whether the run helped; None if it has not finished."""
+        file = self.folder / "verdict.json"
+        return str(json.loads(file.read_text(encoding="utf-8"))["sentence"]) if file.is_file() else None
+
     def hospitals(self) -> Table[HospitalResult]:
         """One for each hospital."""
         record = json.loads((self.folder / "run.json").read_text(encoding="utf-8"))

@@ -59,6 +59,34 @@ class Frames(ModuleScratch):
     def train(self, notes: object, **options: Any) -> Run:  # noqa: ANN401
         return hippocrypt.train("one.toml", notes=notes, on_round=None, **options)
 
+    def test_a_run_classifies_and_scores_a_frame_that_is_not_kept(self) -> None:
+        labelled = self.notes.assign(label=["kurz", "lang"] * 50).set_index("patient_id")
+        task = {"task.type": "classification", "task.labels": ["kurz", "lang"], "training.max_note_tokens": 64,
+                "training.max_patient_tokens": 64}
+        run = self.train(labelled, settings=task)
+        self.assertIn("F1", run.verdict or "")
+        kept = self.stored()
+        few = labelled.iloc[3:7].rename(columns={"text": "Befund"})
+        reading = {"text": "Befund"}
+        table = hippocrypt.classify(few, adapter=run, keep=["label"], read_options=reading).to_pandas()
+        self.assertEqual(list(table["patient"]), ["3", "4", "5", "6"])
+        self.assertEqual(list(table["input_label"]), list(few["label"]))
+        self.assertLess((table["p_kurz"] + table["p_lang"] - 1).abs().max(), 1e-3)
+        rows = hippocrypt.classify(few, adapter=run.adapter, per="patient", output="rows.jsonl", read_options=reading)
+        self.assertEqual([row["p_kurz"] for row in rows], list(table["p_kurz"]))
+        self.assertEqual(len(Path("rows.jsonl").read_text(encoding="utf-8").splitlines()), 4)
+        scores = hippocrypt.evaluate("classification", few, adapter=run, read_options=reading)
+        self.assertEqual(scores["notes"], 4)
+        self.assertEqual(self.stored(), kept)
+
+    def test_keywords_are_the_flags_of_extract(self) -> None:
+        notes = self.pandas.DataFrame({"text": ["This man of 43 years has a cough. We diagnosed empyema."]})
+        model = SOURCE / "data/extraction/model"
+        facts = hippocrypt.extract(notes, model=model, kind=["diagnosis"], free=False)
+        self.assertEqual([(fact["kind"], fact["value"]) for fact in facts], [("diagnosis", "empyema")])
+        with self.assertRaisesRegex(HippocryptError, "did you mean '--threshold'"):
+            hippocrypt.extract(notes, model=model, treshold=0.5)
+
     def test_the_same_patients_never_get_a_fresh_budget(self) -> None:
         with self.assertWarnsRegex(HippocryptWarning, "toy"):
             first = self.train(self.notes).budget()[0].epsilon
@@ -133,7 +161,7 @@ class Frames(ModuleScratch):
         page = (SOURCE / "docs/how-to/python.md").read_text(encoding="utf-8")
         with contextlib.redirect_stdout(io.StringIO()) as shown:
             exec("\n".join(re.findall(r"^```python\n(.*?)^```", page, re.M | re.S)), {})
-        for part in ("northgate", "rounds_left", "round 3: 3 contributed"):
+        for part in ("northgate", "rounds_left", "p_urgent", "confidence", "round 3: 3 contributed"):
             self.assertIn(part, shown.getvalue())
 
 
