@@ -1,11 +1,12 @@
 #include "notes/task_example.hpp"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <utility>
 
 #include "base/trim.hpp"
-#include "notes/label_parts.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -27,6 +28,11 @@ std::optional<std::string_view> inside_template(std::string_view prompt, std::st
   return prompt.substr(before.size(), prompt.size() - own);
 }
 
+std::string_view after_byte_order_mark(std::string_view text) {
+  constexpr std::string_view mark = "\xEF\xBB\xBF";
+  return text.substr(text.starts_with(mark) ? mark.size() : 0);
+}
+
 bool has_kind(const Task& task, const std::string& kind) {
   return task.kinds.empty() ||
          std::find(task.kinds.begin(), task.kinds.end(), kind) != task.kinds.end();
@@ -35,9 +41,9 @@ bool has_kind(const Task& task, const std::string& kind) {
 }  // namespace
 
 std::string_view document_of(const Note& note, const Task& task) {
-  if (note.turns.empty() && note.prompt.empty()) return note.text;
-  const std::string_view prompt =
-      note.turns.empty() ? std::string_view{note.prompt} : last_turn_of(note, Role::user);
+  if (note.turns.empty() && note.prompt.empty()) return after_byte_order_mark(note.text);
+  const std::string_view prompt = after_byte_order_mark(
+      note.turns.empty() ? std::string_view{note.prompt} : last_turn_of(note, Role::user));
   for (const std::string_view form : {template_of(task), template_of({TaskType::extraction}),
                                       template_of({TaskType::classification})}) {
     if (const auto document = inside_template(prompt, form)) return *document;
@@ -61,21 +67,15 @@ NoteLabels labels_of(const Note& note, const Task& task) {
     labels.known.push_back(static_cast<std::size_t>(found - task.labels.begin()));
     return true;
   };
-  // A cell may hold several labels, but a label of the list is never divided.
-  const auto add = [&](std::string_view value) {
-    if (is_taken(value)) return;
-    for (const std::string_view part : label_parts(value, ";|")) {
-      if (is_taken(part)) continue;
-      for (const std::string_view piece : label_parts(part, task.multi_label ? "," : "")) {
-        labels.outside += is_taken(piece) ? 0U : 1U;
-      }
-    }
-  };
-  if (note.annotations && !note.annotations->labels.empty()) {
-    for (const std::string& value : note.annotations->labels) add(value);
-  } else {
+  const auto add = [&](std::string_view value) { labels.outside += is_taken(value) ? 0U : 1U; };
+  if (!note.annotations || note.annotations->labels.empty()) {
     add(completion_of(note));
+    return labels;
   }
+  // The reader divides "Carcinoma, ductal" at its comma, but the list may have it as one label.
+  const std::vector<std::string>& values = note.annotations->labels;
+  if (values.size() > 1 && is_taken(fmt::format("{}", fmt::join(values, ", ")))) return labels;
+  for (const std::string& value : values) add(value);
   std::sort(labels.known.begin(), labels.known.end());
   labels.known.erase(std::unique(labels.known.begin(), labels.known.end()), labels.known.end());
   return labels;

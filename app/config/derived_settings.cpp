@@ -7,6 +7,7 @@
 #include <cmath>
 
 #include "app/config/sections.hpp"
+#include "base/text.hpp"
 #include "federation/common/spare_steps.hpp"
 #include "privacy/accounting/calibration.hpp"
 #include "privacy/accounting/overflow.hpp"
@@ -32,14 +33,22 @@ class Derivation {
 
   Status run() {
     patient_tokens();
-    if (config_.privacy.patients > 0 && config_.privacy.unit == federation::PrivacyUnit::note) {
+    const bool is_by_note = config_.privacy.unit == federation::PrivacyUnit::note;
+    const auto lacks_patients = [](const federation::HospitalConfig& hospital) {
+      return lower(hospital.note_fields.patient) == "none";
+    };
+    if (config_.privacy.patients > 0 && is_by_note &&
+        !std::ranges::all_of(config_.hospitals, lacks_patients)) {
       return document_.problem("privacy.patients",
                                "is for privacy.unit = \"patient\"; with notes as units set "
                                "expected_lot, train_tiles and accumulate instead");
     }
     if (config_.privacy.patients > 0) delta_and_lot();
     HIPPOCRYPT_TRY_VOID(noise());
-    return tiles();
+    HIPPOCRYPT_TRY_VOID(tiles());
+    // The bound then only sizes a step. Leaving out patients beyond it could replace several notes.
+    if (is_by_note) config_.privacy.patients = 0;
+    return {};
   }
 
  private:

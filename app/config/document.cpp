@@ -75,11 +75,11 @@ std::string real_text(double value) {
 }
 
 /// The line of the first string with a control character, which a Windows path such as
-/// "C:\\notes" has by mistake; 0: there is none.
-toml::source_index line_of_escape(const toml::node& node) {
+/// "C:\\notes" has by mistake; 0: there is none. `prose` may have line breaks.
+toml::source_index line_of_escape(const toml::node& node, const toml::node* prose) {
   toml::source_index line = 0;
-  const auto look = [&line](const toml::node& child) {
-    if (line == 0) line = line_of_escape(child);
+  const auto look = [&line, prose](const toml::node& child) {
+    if (line == 0 && &child != prose) line = line_of_escape(child, prose);
   };
   if (const toml::table* table = node.as_table()) {
     for (const auto& [key, child] : *table) look(child);
@@ -126,7 +126,8 @@ Result<Document> Document::load(const std::filesystem::path& path,
     return invalid(path.string() + ":" + std::to_string(line) + ": not valid TOML: " +
                    explain_toml_error(text.value(), line, error.description()));
   }
-  if (const auto line = line_of_escape(document->root_); line > 0) {
+  const toml::node* const prose = document->find("task.template");
+  if (const auto line = line_of_escape(document->root_, prose); line > 0) {
     return invalid(path.string() + ":" + std::to_string(line) + ": " + backslash_advice);
   }
   toml::table* const encryption = document->root_["encryption"].as_table();

@@ -11,8 +11,8 @@ namespace {
 
 Status check_federation_sections(const Document& document) {
   const std::vector<std::string> known = {
-      "run",        "model",  "adapter",     "training",   "privacy",  "encryption", "server",
-      "federation", "secagg", "aggregation", "simulation", "hospital", "group"};
+      "run",    "model",      "task",   "adapter",     "training",   "privacy",  "encryption",
+      "server", "federation", "secagg", "aggregation", "simulation", "hospital", "group"};
   if (document.find("compare") != nullptr) {
     return document.problem(
         "compare", "this file is a comparison, not a federation; `hippocrypt compare` runs it");
@@ -42,6 +42,7 @@ Result<federation::FederationConfig> read_config(const Document& document,
   federation::FederationConfig config;
   HIPPOCRYPT_TRY_VOID(read_section(document, "run", settings_of(config.run)));
   HIPPOCRYPT_TRY(config.model, read_model(document));
+  HIPPOCRYPT_TRY(config.task, read_task(document));
   HIPPOCRYPT_TRY(config.adapter, read_adapter(document));
   HIPPOCRYPT_TRY(config.training, read_training(document));
   HIPPOCRYPT_TRY(config.privacy, read_privacy(document));
@@ -54,6 +55,7 @@ Result<federation::FederationConfig> read_config(const Document& document,
   HIPPOCRYPT_TRY_VOID(read_section(document, "simulation", settings_of(config.simulation)));
   HIPPOCRYPT_TRY(config.hospitals, read_hospitals(document, elsewhere));
   HIPPOCRYPT_TRY_VOID(add_groups(document, config.hospitals));
+  HIPPOCRYPT_TRY_VOID(derive_from_task(document, config));
   HIPPOCRYPT_TRY_VOID(derive_settings(document, config));
   HIPPOCRYPT_TRY_VOID(check_together(document, config));
   return config;

@@ -117,7 +117,9 @@ Result<federation::TrainingConfig> read_training(const Document& document) {
   check_optimizer(reader, config);
   check_schedule(reader, config);
   HIPPOCRYPT_TRY_VOID(reader.finish());
-  if (reader.has("max_patient_tokens") && config.max_patient_tokens < config.max_note_tokens) {
+  const bool is_derived = !reader.has("max_note_tokens") && document.find("task.type") != nullptr;
+  if (reader.has("max_patient_tokens") && !is_derived &&
+      config.max_patient_tokens < config.max_note_tokens) {
     return document.problem_at_first(
         {"training.max_patient_tokens", "training.max_note_tokens"},
         "max_patient_tokens (" + std::to_string(config.max_patient_tokens) +

@@ -72,6 +72,7 @@ struct AllowedText {
   std::string operator()(const Words& field) const {
     return "a list of " + (field.known.empty() ? "texts" : code_list(field.known, "and"));
   }
+  std::string operator()(const Values&) const { return "a list of texts or numbers"; }
   std::string operator()(const Formed& field) const {
     return fmt::format("text like `\"{}\"`", field.example);
   }
@@ -108,6 +109,10 @@ Reference::Reference() {
   federation_file_ = {
       {"run", false, "", settings_of(config_.run)},
       {"model", false, "", settings_of(config_.model)},
+      {"task", false,
+       "What the model is trained to do ([tasks.md](how-to/tasks.md)). These settings are public: "
+       "every party sees\nthem, and the adapter records them.",
+       federation::settings_of(config_.task)},
       {"adapter", false, "", settings_of(config_.adapter)},
       {"training", false, "", settings_of(config_.training)},
       {"privacy", false,

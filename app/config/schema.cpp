@@ -60,6 +60,11 @@ struct FieldSchema {
     if (field.known.empty()) return {{"type", "array"}, {"items", typed("string")}};
     return {{"type", "array"}, {"items", {{"type", "string"}, {"enum", field.known}}}};
   }
+  ordered_json operator()(const Values&) const {
+    ordered_json schema = typed("array");
+    schema["items"]["type"] = {"string", "number", "boolean"};
+    return schema;
+  }
   ordered_json operator()(const FormedList&) const {
     return {{"type", "array"}, {"items", typed("string")}};
   }

@@ -196,6 +196,7 @@ void SectionReader::take_notes_table(const Row& row, const settings::Field& path
   const char* meaning = row.meaning == nullptr ? "the notes' file or folder" : row.meaning;
   inner.read({{"path", path, row.use, row.help, settings::required, meaning}});
   inner.read(reading_rows(options));
+  if (!options.label_file.empty()) options.label_file = resolved(options.label_file).string();
   if (const Status status = inner.finish(); !status && !problem_) problem_ = status.error();
 }
 
@@ -218,6 +219,18 @@ void SectionReader::take(const Row& row, const settings::Paths& field) {
 
 void SectionReader::take(const Row& row, const settings::Words& field) {
   if (auto words = words_of(row.key)) *field.value = std::move(*words);
+}
+
+void SectionReader::take(const Row& row, const settings::Values& field) {
+  const toml::node* node = node_of(row.key);
+  if (node == nullptr) return;
+  const std::string allowed = "must be a list of strings or numbers";
+  if (!node->is_array()) return complain(row.key, allowed + ", not " + kind_text(*node));
+  for (const toml::node& entry : *node->as_array()) {
+    if (!entry.is_string() && !entry.is_number() && !entry.is_boolean())
+      return complain(row.key, allowed + "; one entry is " + kind_text(entry));
+    field.value->push_back(entry.is_string() ? entry.as_string()->get() : value_text(entry));
+  }
 }
 
 void SectionReader::take(const Row& row, const settings::Formed& field) {

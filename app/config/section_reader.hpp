@@ -58,6 +58,7 @@ class SectionReader {
   void take(const Row& row, const federation::settings::Notes& field);
   void take(const Row& row, const federation::settings::Paths& field);
   void take(const Row& row, const federation::settings::Words& field);
+  void take(const Row& row, const federation::settings::Values& field);
   void take(const Row& row, const federation::settings::Formed& field);
   void take(const Row& row, const federation::settings::FormedList& field);
   void take_notes_table(const Row& row, const federation::settings::Field& path,

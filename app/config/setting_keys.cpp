@@ -89,6 +89,7 @@ federation::SettingRows rows_in(federation::FederationConfig& config, const KeyP
   const std::string& name = place.section->name;
   if (name == "run") return settings_of(config.run);
   if (name == "model") return settings_of(config.model);
+  if (name == "task" && config.task.is_declared()) return federation::settings_of(config.task);
   if (name == "adapter") return settings_of(config.adapter);
   if (name == "training") return settings_of(config.training);
   if (name == "privacy") return settings_of(config.privacy);
@@ -125,20 +126,6 @@ std::string written_value(const toml::node& node) {
 }
 
 }  // namespace
-
-std::string toml_string(std::string_view text) {
-  std::string quoted = "\"";
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte < 0x20 || byte == 0x7F) {
-      quoted += fmt::format("\\u{:04X}", unsigned{byte});
-      continue;
-    }
-    if (c == '"' || c == '\\') quoted += '\\';
-    quoted += c;
-  }
-  return quoted + '"';
-}
 
 std::string override_value(const Document& document, std::string_view key, std::string_view text) {
   const Reference reference;

@@ -5,11 +5,11 @@
 #include <string_view>
 
 #include "app/config/document.hpp"
+#include "federation/common/settings/row.hpp"
 
 namespace hippocrypt::app {
 
-/// Returns `text` as a TOML string, in quotes.
-std::string toml_string(std::string_view text);
+using federation::settings::toml_string;
 
 /// Returns the value of an override that sets `key` to `text`: quoted where the setting holds text
 /// and `text` would otherwise be read as TOML, such as a run that is named 2024.

@@ -213,6 +213,15 @@ std::string derived_text(const RunPlan& plan) {
   return table.str() + '\n';
 }
 
+std::string plan_task_text(const notes::Task& task) {
+  if (!task.is_declared()) return {};
+  const std::size_t values = task.kinds.size() + task.labels.size();
+  const std::string list =
+      fmt::format(" (public {}: {})", task.kinds.empty() ? "labels" : "kinds", values);
+  return fmt::format("task: {}{}, in windows of {} tokens\n\n", to_string(task.type),
+                     values > 0 ? list : "", task.window);
+}
+
 std::string warnings_text(const RunPlan& plan) {
   std::string text;
   for (const auto& hospital : plan.hospitals) {
@@ -316,7 +325,8 @@ std::string plan_text(const RunPlan& plan) {
       "{}: {} hospital{}, {} rounds of {} steps, backend {}, {} trainable parameters\n\n", run.name,
       plan.config.hospitals.size(), command_text(plan), run.rounds, run.steps_per_round,
       to_string(plan.config.encryption.oracle), plan.values);
-  text += derived_text(plan) + warnings_text(plan) + traffic_table(plan);
+  text += plan_task_text(plan.config.task) + derived_text(plan) + warnings_text(plan) +
+          traffic_table(plan);
   if (plan.config.encryption.uses_server()) {
     text += fmt::format(
         "and once, before the first round, {} of hints (precomputed decryption data) to each "
@@ -350,6 +360,7 @@ ordered_json plan_json(const RunPlan& plan) {
           {"rounds", plan.config.run.rounds},
           {"steps_per_round", plan.config.run.steps_per_round},
           {"oracle", to_string(plan.config.encryption.oracle)},
+          {"task", to_string(plan.config.task.type)},
           {"trained_values", plan.values},
           {"derived", derived_json(plan)},
           {"server",

@@ -9,6 +9,15 @@ std::vector<std::string> config_warnings(const FederationConfig& config) {
                     "privacy.noise_multiplier is 0: the adapter is trained without differential "
                     "privacy and may repeat what patients' notes say");
   }
+  const bool keeps_states =
+      config.training.hidden_states == StateKeeping::keep && config.adapter.last_blocks() > 0;
+  if (config.task.is_declared() && (config.dp_forward || keeps_states)) {
+    warnings.push_back(
+        std::string{config.dp_forward ? "with [privacy.dp_forward]"
+                                      : "with training.hidden_states = \"keep\""} +
+        ", a patient's windows are drawn once and not afresh in every step, so text beyond "
+        "training.max_patient_tokens is never learned; raise that setting to use more of it");
+  }
   return warnings;
 }
 

@@ -4,12 +4,17 @@
 
 #include <algorithm>
 
+#include "base/sha256.hpp"
+#include "base/utf8.hpp"
+#include "federation/common/message_codec.hpp"
 #include "federation/common/settings/tables.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
 using settings::Use;
+
+constexpr const char* absent = "not set";
 
 Error changed_setting(const Setting& began, const Setting& now) {
   if (now.key == notes_content_key) {
@@ -42,6 +47,7 @@ struct SettingList {
 SettingList training_settings(const FederationConfig& config, Use use) {
   SettingList list{use};
   list.add("run", config.run);
+  list.add("task", config.task);
   list.add("adapter", config.adapter);
   list.add("training", config.training);
   list.add("privacy", config.privacy);
@@ -83,6 +89,26 @@ const Setting& listed_or(const std::vector<Setting>& settings, const Setting& un
   return unlisted;
 }
 
+/// Compares [task] alone. Other settings are derived from it, so a difference here is the cause.
+std::optional<SettingDifference> task_difference(const std::vector<Setting>& first,
+                                                 const std::vector<Setting>& second) {
+  SettingList rows{Use::result_if_set};
+  rows.add("task", notes::Task{});
+  for (const Setting& row : rows.found) {
+    const Setting unlisted{row.key, absent};
+    const Setting &one = listed_or(first, unlisted), &other = listed_or(second, unlisted);
+    if (one != other) return SettingDifference{row.key, one.value, other.value};
+  }
+  return std::nullopt;
+}
+
+/// Replaces the end of a value that no message can carry by the hash of all of it.
+void fit_into_message(std::string& value) {
+  if (value.size() <= max_text_bytes) return;
+  const Hash256 hash = sha256(raw_bytes(value));
+  value = fmt::format("{} (SHA-256 {})", shown(value, 200), to_hex(hash));
+}
+
 }  // namespace
 
 std::vector<Setting> run_settings(const FederationConfig& config, std::size_t index) {
@@ -95,12 +121,15 @@ std::vector<Setting> run_settings(const FederationConfig& config, std::size_t in
 std::vector<Setting> federation_settings(const FederationConfig& config) {
   std::vector<Setting> settings = shared_settings(config, Use::result).found;
   add_if_set(settings, shared_settings(config, Use::result_if_set));
+  for (Setting& setting : settings) {
+    if (setting.key.starts_with("task.")) fit_into_message(setting.value);
+  }
   return settings;
 }
 
 std::optional<SettingDifference> first_difference(const std::vector<Setting>& first,
                                                   const std::vector<Setting>& second) {
-  constexpr const char* absent = "not set";
+  if (auto difference = task_difference(first, second)) return difference;
   for (std::size_t i = 0; i < std::max(first.size(), second.size()); ++i) {
     if (i >= first.size()) return SettingDifference{second[i].key, absent, second[i].value};
     if (i >= second.size()) return SettingDifference{first[i].key, first[i].value, absent};
@@ -114,6 +143,9 @@ std::optional<SettingDifference> first_difference(const std::vector<Setting>& fi
 }
 
 Status check_same_settings(const std::vector<Setting>& began, const std::vector<Setting>& now) {
+  if (const auto task = task_difference(began, now)) {
+    return changed_setting({task->key, task->first}, {task->key, task->second});
+  }
   for (std::size_t i = 0; i < began.size() && i < now.size(); ++i) {
     if (began[i] == now[i]) continue;
     if (began[i].key != now[i].key) break;

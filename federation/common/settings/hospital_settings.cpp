@@ -46,8 +46,9 @@ SettingRows settings_of(SimulationConfig& config) {
        "number of hospitals that train at the same time. 0 means one per core, or all if there are "
        "fewer than two per core; with the blind server, two per core. Results do not depend on it"},
       {"evaluate_every", whole(config.evaluate_every, {0, 1'000'000}), Use::other,
-       "rounds between two evaluations on the held-out notes, which the report plots. 0: only "
-       "before and after the run. Each evaluation costs every hospital one micro-batch of "
+       "rounds between two evaluations on the held-out notes, in `simulate` and `train`; the "
+       "report plots them. 0: only before and after the run. Each evaluation costs every hospital "
+       "one micro-batch of "
        "`eval_tiles` tiles"},
   };
 }

@@ -75,7 +75,7 @@ struct Flag {
 /// One of the words that to_string gives for an enumeration.
 struct Choice {
   std::vector<std::string> words;
-  std::size_t now;
+  std::size_t now;  ///< words.size(): none of them
   std::function<void(std::size_t)> set;
 };
 struct Text {
@@ -107,6 +107,10 @@ struct Words {
   std::vector<std::string>* value;
   std::vector<std::string> known;
 };
+/// A list of any texts, which may be written as numbers.
+struct Values {
+  std::vector<std::string>* value;
+};
 /// A string that has a form of its own, which the example shows and the error's detail names.
 struct Formed {
   std::function<Status(const std::string&)> set;
@@ -118,8 +122,8 @@ struct FormedList {
   const char* example;
 };
 
-using Field = std::variant<Whole, Real, Flag, Choice, Text, Name, Path, Notes, Paths, Words, Formed,
-                           FormedList>;
+using Field = std::variant<Whole, Real, Flag, Choice, Text, Name, Path, Notes, Paths, Words, Values,
+                           Formed, FormedList>;
 
 template <class Integer>
 Field whole(Integer& value, IntegerRule rule) {
@@ -164,5 +168,8 @@ struct Row {
 /// The value that the field's variable has now; "" for what has a form of its own. A number reads
 /// back as the same number.
 std::string value_text(const Field& field);
+
+/// Returns `text` in quotes, as a TOML file writes it.
+std::string toml_string(std::string_view text);
 
 }  // namespace hippocrypt::federation::settings

@@ -1,4 +1,4 @@
-// [run], [model], [adapter], [training].
+// [run], [model], [task], [adapter], [training].
 
 #include "federation/common/settings/tables.hpp"
 
@@ -47,6 +47,38 @@ SettingRows settings_of(ModelSource& config) {
   };
 }
 
+SettingRows settings_of(notes::Task& config) {
+  Field type = choice(config.type, notes::task_types);
+  if (!config.is_declared()) std::get<Choice>(type).now = notes::task_types.size();
+  return {
+      {"type", type, Use::result_if_set,
+       "what the model learns: to continue `text`, to quote facts (`extraction`), or to label "
+       "documents (`classification`)",
+       "no task"},
+      {"kinds", Values{&config.kinds}, Use::result_if_set,
+       "`extraction` only: the kinds of facts, at most 1,000. Facts of other kinds are counted "
+       "and left out",
+       "none"},
+      {"labels", Values{&config.labels}, Use::result_if_set,
+       "`classification` only: the labels as the notes write them, at most 1,000. Other values "
+       "are counted and left out",
+       "none"},
+      {"label_names", Values{&config.label_names}, Use::result_if_set,
+       "the words that the model learns for each label; they help where labels are numbers or "
+       "codes",
+       "the labels"},
+      {"multi_label", flag(config.multi_label), Use::result_if_set,
+       "a document may have several labels, or none"},
+      {"template", text(config.prompt_template), Use::result_if_set,
+       "the prompt, in which `{text}` stands for a window of the document",
+       R"(`"{text}"`, `"{text}\nFacts:"` or `"{text}\nLabel:"`)"},
+      {"window", whole(config.window, {2, 1'000'000}), Use::result_if_set,
+       "tokens of a document that the model sees at once; longer documents are divided at the "
+       "ends of sentences",
+       "96 for extraction, 224 for classification, `max_note_tokens` - 2 for text"},
+  };
+}
+
 SettingRows settings_of(AdapterConfig& config) {
   return {
       {"mode", choice(config.mode, adapter_modes), Use::result,
@@ -84,7 +116,8 @@ SettingRows settings_of(TrainingConfig& config) {
        "decoupled weight decay"},
       {"loss", choice(config.loss, losses), Use::result,
        "tokens that count in the loss. `completion` leaves out prompts and the turns of system and "
-       "user. All tokens of a plain text count"},
+       "user. All tokens of a plain text count",
+       R"(`"all"`; `"completion"` for extraction and classification)"},
       {"backprop", choice(config.backprop, backprops), Use::result,
        "how gradients are computed. `top_gradient` is an "
        "[approximation](decisions/008-top-gradient.md) that needs no backward products, for the "
@@ -93,13 +126,15 @@ SettingRows settings_of(TrainingConfig& config) {
        "gradient accumulation: micro-batches of `train_tiles` tiles per step, for larger batches "
        "without more memory"},
       {"max_note_tokens", whole(config.max_note_tokens, {8, 1'000'000}), Use::result,
-       "maximum tokens per note; longer notes are truncated"},
+       "maximum tokens per sequence. Without `[task]`, longer notes are truncated; with it, the "
+       "default fits a window with its prompt and answer"},
       {"max_patient_tokens", whole(config.max_patient_tokens, {8, 1'000'000}), Use::result,
-       "maximum tokens per patient, at least `max_note_tokens`; a patient's further notes are left "
-       "out"},
+       "maximum tokens per patient and step, at least `max_note_tokens`. Without `[task]`, a "
+       "patient's further notes are left out; with it, each step draws windows from all of them"},
       {"hidden_states", choice(config.hidden_states, keepings), Use::other,
        "with `adapter.blocks`: `keep` the output of the frozen layers below the adapter on disk, "
-       "or `recompute` it in every step. `auto` keeps it if that saves time within one run. "
+       "or `recompute` it in every step. `auto` keeps it if that saves time within one run and "
+       "there is no `[task]`. "
        "Keeping needs `privacy.patients` with a blind server, and is off with DP-Forward"},
       {"activation_mib", whole(config.activation_mib, {0, 1 << 30}), Use::other,
        "memory limit in MiB for the activations of a micro-batch; above it they are kept on disk, "

@@ -4,6 +4,8 @@
 
 #include <functional>
 
+#include "federation/common/site_messages.hpp"
+
 namespace hippocrypt::federation {
 namespace run_settings_test {
 
@@ -75,6 +77,25 @@ TEST(RunSettingsTest, LeavesOutWhatDoesNotChangeTheResult) {
               config.run.name = "other";
             }),
             "");
+}
+
+TEST(RunSettingsTest, NamesTheTaskBeforeWhatIsDerivedFromIt) {
+  const auto cause = complaint([](auto& config) {
+    config.task.type = notes::TaskType::text;
+    config.training.max_note_tokens = 200;
+  });
+  EXPECT_EQ(cause.rfind("task.type is text, but was not set", 0), 0U) << cause;
+}
+
+TEST(RunSettingsTest, PartiesCompareAListThatIsLongerThanAMessagesText) {
+  FederationConfig config = sample();
+  config.task.type = notes::TaskType::classification;
+  for (int i = 0; i < 500; ++i) config.task.labels.push_back("label " + std::to_string(i));
+  const Welcome welcome{"run", federation_settings(config), {}};
+  for (const Setting& setting : welcome.settings) EXPECT_LE(setting.value.size(), max_text_bytes);
+  EXPECT_TRUE(check_settings(welcome, config));
+  config.task.labels.back() = "another";
+  EXPECT_FALSE(check_settings(welcome, config));
 }
 
 TEST(RunSettingsTest, ListsOfOtherVersionsAreNoMatch) {

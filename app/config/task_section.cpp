@@ -1,0 +1,200 @@
+// [task], and the lengths that are derived from it. Parties compare the results, so nothing here
+// may depend on notes.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "app/config/sections.hpp"
+#include "app/config/task_limits.hpp"
+#include "base/text.hpp"
+#include "base/utf8.hpp"
+#include "model/files/open_weights.hpp"
+#include "notes/task_example.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+using notes::TaskType;
+
+/// Complains of a list that is too long, or whose entries are unusable or not distinct.
+void check_task_list(SectionReader& reader, const char* key,
+                     const std::vector<std::string>& values) {
+  if (values.size() > most_task_values) {
+    return reader.complain(key, fmt::format("has {} entries, but at most {} are allowed",
+                                            values.size(), most_task_values));
+  }
+  const bool is_exact = std::string_view{key} == "kinds";
+  std::map<std::string, std::string> seen;
+  for (const std::string& value : values) {
+    if (!is_task_value(value)) {
+      return reader.complain(
+          key, fmt::format("'{}' cannot be used; an entry is one line of 1 to {} bytes of UTF-8",
+                           shown(value), most_task_value_bytes));
+    }
+    const auto [first, is_new] = seen.emplace(is_exact ? value : notes::label_key(value), value);
+    if (is_new) continue;
+    return reader.complain(key, fmt::format("'{}' and '{}' count as the same; list each once",
+                                            shown(first->second), shown(value)));
+  }
+}
+
+void check_task_labels(SectionReader& reader, const notes::Task& task) {
+  reader.require("labels", R"(the labels, for example ["benign", "malignant"])");
+  if (task.labels.size() < (task.multi_label ? 1U : 2U)) {
+    reader.complain("labels", "must list at least two labels, or one with multi_label = true");
+  }
+  check_task_list(reader, "labels", task.labels);
+  if (reader.has("label_names") && task.label_names.size() != task.labels.size()) {
+    reader.complain("label_names",
+                    fmt::format("has {} names for {} labels; give one for each, in their order",
+                                task.label_names.size(), task.labels.size()));
+  }
+  check_task_list(reader, "label_names", task.label_names);
+}
+
+void check_task_template(SectionReader& reader, std::string_view text) {
+  const std::size_t place = text.find(notes::text_placeholder);
+  if (place == std::string_view::npos || place != text.rfind(notes::text_placeholder)) {
+    reader.complain("template", "must hold {text} exactly once, where the document goes");
+  }
+  if (text.size() > most_template_bytes || valid_utf8_prefix(text) != text.size()) {
+    reader.complain("template",
+                    fmt::format("must be at most {} bytes of UTF-8", most_template_bytes));
+  }
+}
+
+/// Estimates the tokens of a sequence besides its window and the facts quoted from it. Two bytes
+/// count as a token, which errs on the long side; training halves a window that still does not fit.
+std::size_t tokens_beside_window(const notes::Task& task) {
+  const auto tokens = [](std::size_t bytes) { return (bytes + 1) / 2; };
+  const std::size_t prompt =
+      tokens(notes::template_of(task).size() - notes::text_placeholder.size());
+  if (task.type == TaskType::text) return prompt + 2;
+  std::size_t answer = task.type == TaskType::extraction ? 20 : 0;
+  for (std::size_t i = 0; i < task.labels.size(); ++i) {
+    const std::size_t name = tokens(notes::label_name(task, i).size());
+    answer = task.multi_label ? answer + name + 3 : std::max(answer, name);
+  }
+  return std::max<std::size_t>(32, (prompt + answer + 4 + 15) / 16 * 16);
+}
+
+struct SequenceLimit {
+  std::size_t tokens = 1'000'000;
+  std::string source = "the largest max_note_tokens";
+};
+
+/// Returns the most tokens that the model and the file's own settings allow a sequence.
+SequenceLimit sequence_limit(const Document& document, const federation::FederationConfig& config) {
+  SequenceLimit limit;
+  const auto lower_to = [&limit](std::size_t tokens, const char* source) {
+    if (tokens > 0 && tokens < limit.tokens) limit = {tokens, source};
+  };
+  const auto given = [&](const char* key, std::size_t tokens) {
+    if (document.find(key) != nullptr) lower_to(tokens, key);
+  };
+  given("training.max_note_tokens", config.training.max_note_tokens);
+  given("training.max_patient_tokens", config.training.max_patient_tokens);
+  if (config.dp_forward) given("privacy.dp_forward.tokens", config.dp_forward->tokens);
+  // Whoever opens the model says what is wrong with it.
+  if (const auto shape = model::open_config(config.model.path.string())) {
+    lower_to((*shape)->max_context, "the model's context");
+  }
+  return limit;
+}
+
+void derive_window(federation::FederationConfig& config, const SequenceLimit& limit,
+                   std::size_t copies) {
+  notes::Task& task = config.task;
+  const std::size_t beside = tokens_beside_window(task);
+  const auto fitting = [&](std::size_t tokens) {
+    return std::max(tokens / 4, (tokens - std::min(tokens, beside)) / copies);
+  };
+  std::size_t window = task.type == TaskType::extraction ? 96 : 224;
+  std::string reason = fmt::format("the default for {}", to_string(task.type));
+  if (task.type == TaskType::text) {
+    window = fitting(config.training.max_note_tokens);
+    reason = "fills a sequence of max_note_tokens";
+  }
+  if (fitting(limit.tokens) < window) {
+    window = fitting(limit.tokens);
+    reason = fmt::format("what fits into {} ({} tokens)", limit.source, limit.tokens);
+  }
+  task.window = static_cast<std::uint32_t>(std::max<std::size_t>(window, 2));
+  config.derived.push_back({"task.window", std::to_string(task.window), std::move(reason)});
+}
+
+}  // namespace
+
+bool is_task_value(std::string_view value) {
+  const auto is_control = [](unsigned char c) { return c < 0x20 || c == 0x7F; };
+  return !after_spaces(value).empty() && value.size() <= most_task_value_bytes &&
+         valid_utf8_prefix(value) == value.size() &&
+         std::none_of(value.begin(), value.end(), is_control);
+}
+
+Result<notes::Task> read_task(const Document& document) {
+  notes::Task task;
+  if (document.find("task") == nullptr) return task;
+  SectionReader reader{document, "task"};
+  reader.read(federation::settings_of(task));
+  reader.require("type", R"("text", "extraction" or "classification")");
+  const auto only_with = [&](TaskType type, const char* key) {
+    if (task.type == type || !reader.has(key)) return;
+    reader.complain(key, fmt::format("is a setting of {} only; leave it out or change task.type",
+                                     to_string(type)));
+  };
+  only_with(TaskType::extraction, "kinds");
+  for (const char* key : {"labels", "label_names", "multi_label"}) {
+    only_with(TaskType::classification, key);
+  }
+  if (task.type == TaskType::extraction) {
+    reader.require("kinds", R"(the kinds of facts, for example ["diagnosis", "drug"])");
+    if (task.kinds.empty()) reader.complain("kinds", "must list at least one kind");
+    check_task_list(reader, "kinds", task.kinds);
+  }
+  if (task.type == TaskType::classification) check_task_labels(reader, task);
+  if (reader.has("template")) check_task_template(reader, task.prompt_template);
+  HIPPOCRYPT_TRY_VOID(reader.finish());
+  return task;
+}
+
+Status derive_from_task(const Document& document, federation::FederationConfig& config) {
+  const notes::Task& task = config.task;
+  federation::TrainingConfig& training = config.training;
+  if (!task.is_declared()) return {};
+  if (task.type != TaskType::text && document.find("training.loss") == nullptr) {
+    training.loss = federation::LossTokens::completion;
+    config.derived.push_back(
+        {"training.loss", "completion", "only the task's answers are learned"});
+  }
+  const SequenceLimit limit = sequence_limit(document, config);
+  // Each label's question and answer take three tokens or more.
+  if (task.multi_label && 3 * task.labels.size() + 4 > limit.tokens) {
+    return document.problem(
+        "task.labels",
+        fmt::format("with multi_label, every label is asked in each sequence, and {} do not fit "
+                    "into {} ({} tokens); list fewer labels",
+                    task.labels.size(), limit.source, limit.tokens));
+  }
+  if (task.window > 0 && task.window + 2 > limit.tokens) {
+    return document.problem(
+        "task.window", fmt::format("does not fit into {} ({} tokens); lower it or leave it out",
+                                   limit.source, limit.tokens));
+  }
+  const std::size_t copies = task.type == TaskType::extraction ? 2 : 1;  // facts quote the window
+  if (task.window == 0) derive_window(config, limit, copies);
+  if (document.find("training.max_note_tokens") != nullptr) return {};
+  const std::size_t needed =
+      std::max<std::size_t>(8, copies * task.window + tokens_beside_window(task));
+  const auto tokens = static_cast<std::uint32_t>(std::min(needed, limit.tokens));
+  if (task.type == TaskType::text && tokens == training.max_note_tokens) return {};
+  training.max_note_tokens = tokens;
+  config.derived.push_back({"training.max_note_tokens", std::to_string(tokens),
+                            needed > tokens ? "limited by " + limit.source
+                                            : "fits a window with its prompt and answer"});
+  return {};
+}
+
+}  // namespace hippocrypt::app
