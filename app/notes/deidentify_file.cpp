@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "notes/note_file.hpp"
 #include "notes/note_line.hpp"
+#include "notes/reading/field_names.hpp"
 #include "notes/reading/file_formats.hpp"
 #include "notes/reading/markup.hpp"
 #include "notes/reading/readers.hpp"
@@ -87,11 +88,18 @@ struct NoteLines {
 };
 
 /// Notes as the lines that write_notes would write.
-Result<NoteLines> as_lines(const std::string& path, notes::NoteFile read,
+Result<NoteLines> as_lines(const DeidentifyJob& job, notes::NoteFile read,
                            ProgressListener& progress) {
-  progress.note(fmt::format("{}: {}", path, fmt::join(describe(read.report), "; ")));
+  progress.note(fmt::format("{}: {}", job.input, fmt::join(describe(read.report), "; ")));
+  // A column that was only guessed to hold labels may hold names, and labels are not masked.
+  const std::string& column = read.report.fields.label;
+  const bool drops_labels = job.reading.label.empty() && job.reading.label_file.empty() &&
+                            notes::simplified(column) != "label" &&
+                            notes::simplified(column) != "labels" &&
+                            notes::rank_label_name(column) > 0;
   std::string lines;
   for (notes::Note& note : read.notes) {
+    if (drops_labels && note.prompt.empty()) note.annotations.reset();
     if (!read.report.has_patients) note.patient_id.clear();
     HIPPOCRYPT_TRY(const std::string line, print_note_line(note));
     lines.append(line).push_back('\n');
@@ -126,7 +134,7 @@ Result<NoteLines> open_pipe(const DeidentifyJob& job, std::unique_ptr<PeekedPipe
     return NoteLines{std::move(pipe), false};
   }
   HIPPOCRYPT_TRY(notes::NoteFile read, notes::read_notes(*pipe, job.input, job.reading));
-  return as_lines(job.input, std::move(read), progress);
+  return as_lines(job, std::move(read), progress);
 }
 
 /// JSON Lines as they are, with all of their fields; notes of any other format as lines. Errors:
@@ -141,7 +149,7 @@ Result<NoteLines> open_notes(const DeidentifyJob& job, ProgressListener& progres
   if (!is_pipe && !is_missing &&
       (has_reading_options(job.reading) || !notes::is_own_format(path))) {
     HIPPOCRYPT_TRY(notes::NoteFile read, notes::read_notes(path, job.reading));
-    return as_lines(path, std::move(read), progress);
+    return as_lines(job, std::move(read), progress);
   }
   auto file = std::make_unique<std::ifstream>(path, std::ios::binary);
   if (!*file) return Error{Errc::not_found, path + ": cannot be opened"};
