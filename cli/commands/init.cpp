@@ -1,7 +1,6 @@
 // hippocrypt init: writes the configuration of a training from a few answers.
 
 #include <fmt/format.h>
-#include <toml++/toml.h>
 
 #include <algorithm>
 #include <iostream>
@@ -10,6 +9,7 @@
 
 #include "app/common/shipped_files.hpp"
 #include "app/config/load_config.hpp"
+#include "app/notes/task_survey.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/init_hospital.hpp"
@@ -18,25 +18,19 @@
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"
 #include "notes/note_file.hpp"
+#include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-struct InitFlags {
-  std::string output = "study.toml";
-  std::string model;
+struct InitFlags : StudyAnswers {
   std::vector<std::string> notes;
   std::vector<std::string> hospitals;  ///< one for each of `notes`, or none
   notes::ReadOptions fields;           ///< of all notes
-  std::string epsilon, patients;
-  std::string rounds;  ///< empty: the default
-  std::string oracle = "auto";
-  bool is_practice = false;
-  std::vector<std::string> settings;  ///< KEY=VALUE
+  std::string task_type;               ///< empty: recognised from the notes
   PartyFlags party;
 };
 
@@ -66,36 +60,44 @@ Result<std::string> ask_for_model() {
   }
 }
 
-/// Errors: those of read_notes, invalid_config (no field names the patient), unsupported (a folder
-/// does not say whose the texts are).
-Status check_source(const NotesSource& source) {
+/// Adds usable notes to `survey`. Errors: those of read_notes, invalid_config (no field names the
+/// patient), unsupported (a folder does not say whose the texts are).
+Status check_source(const NotesSource& source, TaskSurvey& survey) {
   HIPPOCRYPT_TRY(const auto file, notes::read_notes(source.path, source.fields));
-  if (file.report.has_patients) return {};
+  if (file.report.has_patients || notes::is_switched_off(source.fields.patient)) {
+    survey.add(file);
+    return {};
+  }
+  const std::string alone = ", or, if no two notes are of the same patient, give --patient none";
   if (file.report.format == notes::NoteFormat::folder) {
     return Error{Errc::unsupported,
                  source.path +
                      ": the texts are not assigned to patients; put the texts of each patient into "
-                     "a sub-folder named after the patient ID"};
+                     "a sub-folder named after the patient ID" +
+                     alone};
   }
+  const auto& others = file.report.ignored;
   return Error{
       Errc::invalid_config,
-      fmt::format("{}: no field is known to hold the patient's id; the fields are {}; name "
-                  "it with --patient NAME",
-                  source.path, notes::list_names(file.report.ignored))};
+      fmt::format("{}: no field is known to hold the patient's id{}; name "
+                  "it with --patient NAME{}",
+                  source.path,
+                  others.empty() ? "" : "; the fields are " + notes::list_names(others), alone)};
 }
 
 /// The notes that the user names, with the fields that have to be asked for. Nothing: there are no
 /// more. Errors: those of ask.
-Result<std::optional<NotesSource>> ask_for_notes(const notes::ReadOptions& fields) {
+Result<std::optional<NotesSource>> ask_for_notes(const notes::ReadOptions& fields,
+                                                 TaskSurvey& survey) {
   for (;;) {
     HIPPOCRYPT_TRY(std::string path, ask(notes_question));
     if (path.empty()) return std::optional<NotesSource>{};
     NotesSource source{std::move(path), fields};
-    Status checked = check_source(source);
+    Status checked = check_source(source, survey);
     const auto retry = [&](const Question& question, std::string& field) -> Result<bool> {
       std::cerr << checked.error().detail << '\n';
       HIPPOCRYPT_TRY(field, ask(question));
-      if (!field.empty()) checked = check_source(source);
+      if (!field.empty()) checked = check_source(source, survey);
       return !field.empty();
     };
     bool goes_on = true;
@@ -110,14 +112,14 @@ Result<std::optional<NotesSource>> ask_for_notes(const notes::ReadOptions& field
   }
 }
 
-Result<std::vector<NotesSource>> notes_of(const InitFlags& flags) {
+Result<std::vector<NotesSource>> notes_of(const InitFlags& flags, TaskSurvey& survey) {
   std::vector<NotesSource> all;
   for (const std::string& path : flags.notes) {
     all.push_back({path, flags.fields});
-    HIPPOCRYPT_TRY_VOID(check_source(all.back()));
+    HIPPOCRYPT_TRY_VOID(check_source(all.back(), survey));
   }
   while (flags.notes.empty()) {
-    HIPPOCRYPT_TRY(auto source, ask_for_notes(flags.fields));
+    HIPPOCRYPT_TRY(auto source, ask_for_notes(flags.fields, survey));
     if (!source) break;
     all.push_back(std::move(*source));
   }
@@ -134,132 +136,39 @@ Status ask_for_rest(InitFlags& flags) {
   return {};
 }
 
-/// Numbers as they are, so that what is wrong with one is said; other answers as text.
-std::string toml_number(const std::string& answer) {
-  return answer.find_first_of("+-0123456789") == 0 ? answer : toml_text(answer);
-}
-
-/// A path as the file in `folder` has to name it.
-std::string from_folder(const std::string& path, const std::filesystem::path& folder) {
-  if (path.starts_with("ollama:") || std::filesystem::path{path}.is_absolute()) return path;
-  return std::filesystem::absolute(path)
-      .lexically_proximate(std::filesystem::absolute(folder))
-      .string();
-}
-
-/// Returns the model as the file in `folder` has to name it. A Hub name stays as it is.
-std::string model_from_folder(const std::string& spec, const std::filesystem::path& folder) {
-  return model::is_hub_name(spec) && !is_there(spec) ? spec : from_folder(spec, folder);
-}
-
-std::string hospital_section(const HospitalName& hospital, const NotesSource& notes,
-                             const std::filesystem::path& folder) {
-  std::string text = fmt::format("\n[[hospital]]\nname = {}\n", toml_text(hospital.name));
-  if (!hospital.title.empty()) text += fmt::format("title = {}\n", toml_text(hospital.title));
-  return text +
-         fmt::format("notes = {}\n", notes_value({from_folder(notes.path, folder), notes.fields}));
-}
-
-/// Returns the text that the last --set gives `key`; empty if none does.
-std::string setting_of(const InitFlags& flags, const std::string& key) {
-  std::string value;
-  for (const std::string& setting : flags.settings) {
-    if (setting.starts_with(key + '=')) value = setting.substr(key.size() + 1);
-  }
-  try {
-    return toml::parse("x = " + value)["x"].value_or(value);
-  } catch (const toml::parse_error&) {
-    return value;
-  }
-}
-
 /// Returns the ledger home that the new file will charge; empty if it charges no account.
 std::filesystem::path charged_home(const InitFlags& flags) {
-  if (flags.is_practice || setting_of(flags, "privacy.ledger") == "run") return {};
-  const std::string chosen = setting_of(flags, "privacy.ledger_home");
+  if (flags.is_practice || flags.setting("privacy.ledger") == "run") return {};
+  const std::string chosen = flags.setting("privacy.ledger_home");
   if (!chosen.empty()) return std::filesystem::path{flags.output}.parent_path() / chosen;
   const auto home = federation::ledger_home({});
   return home ? *home : std::filesystem::path{};
 }
 
-/// Writes SECTION.KEY=VALUE into its section, which is made where there is none.
-void add_setting(std::string& text, const std::string& setting) {
-  const std::size_t equals = std::min(setting.find('='), setting.size());
-  const std::size_t point = std::min(setting.find('.'), equals);
-  const std::string header = fmt::format("\n[{}]\n", setting.substr(0, point));
-  const std::string key = setting.substr(std::min(point + 1, equals), equals - point - 1);
-  std::string value = setting.substr(std::min(equals + 1, setting.size()));
-  try {
-    (void)toml::parse("x = " + value);
-  } catch (const toml::parse_error&) {
-    value = toml_text(value);
-  }
-  std::size_t at = text.find(header);
-  if (at == std::string::npos) {
-    at = text.size();
-    text += header;
-  }
-  text.insert(at + header.size(), fmt::format("{} = {}\n", key, value));
+/// Errors: invalid_config, and then no file is left.
+Result<federation::FederationConfig> write_study(const StudyAnswers& answers,
+                                                 const std::vector<NotesSource>& sources,
+                                                 const std::vector<HospitalName>& names) {
+  HIPPOCRYPT_TRY_VOID(
+      write_file_atomically(answers.output, as_bytes(study_text(answers, sources, names))));
+  auto config = load_config(answers.output, {});
+  std::error_code ignored;
+  if (!config) std::filesystem::remove(answers.output, ignored);
+  return config;
 }
 
-std::string rounds_line(const InitFlags& flags) {
-  return flags.rounds.empty() ? "" : fmt::format("rounds = {}\n", toml_number(flags.rounds));
-}
-
-bool is_without_noise(const InitFlags& flags) {
-  const std::string word = CLI::detail::to_lower(flags.epsilon);
-  return word == "inf" || word == "+inf" || word == "infinity";
-}
-
-std::string epsilon_line(const InitFlags& flags) {
-  if (is_without_noise(flags))
-    return "noise_multiplier = 0  # a baseline without any privacy guarantee";
-  return fmt::format(
-      "epsilon = {}  # privacy budget of the whole run; the noise is derived from it",
-      toml_number(flags.epsilon));
-}
-
-std::string file_text(const InitFlags& flags, const std::vector<NotesSource>& hospitals,
-                      const std::vector<HospitalName>& names) {
-  const std::filesystem::path output{flags.output};
-  const auto folder = output.has_parent_path() ? output.parent_path() : std::filesystem::path{"."};
-  std::string text = fmt::format(
-      "# `hippocrypt plan {0}` shows the settings derived from these and the cost of the\n"
-      "# training run; `hippocrypt config explain KEY` explains a setting.\n\n"
-      "[run]\n"
-      "name = {1}\n"
-      "{5}\n"
-      "[model]\n"
-      "path = {2}\n\n"
-      "[privacy]\n"
-      "{3}\n"
-      "patients = {4}  # public upper bound on the patients per hospital\n",
-      output.filename().string(), toml_text(plain_name_of(output.stem().string())),
-      toml_text(model_from_folder(flags.model, folder)), epsilon_line(flags),
-      toml_number(flags.patients), rounds_line(flags));
-  if (flags.is_practice) {
-    text += "ledger = \"run\"  # the notes are synthetic, so no privacy account is charged\n";
+void report_task(const federation::FederationConfig& config, const TaskSurvey& survey,
+                 const std::string& remark) {
+  if (config.task.is_declared()) {
+    const TaskSummary summary = survey.summary(config.task);
+    std::cout << summary.text << std::flush;
+    if (!summary.warning.empty()) std::cerr << "warning: " << summary.warning << '\n';
   }
-  if (setting_of(flags, "encryption.oracle").empty() &&
-      setting_of(flags, "encryption.backend").empty()) {
-    text += fmt::format(
-        "\n"
-        "[encryption]\n"
-        "oracle = {}  # the compute backend\n",
-        toml_text(flags.oracle));
+  if (!remark.empty()) std::cout << remark << '\n';
+  if (config.privacy.unit == federation::PrivacyUnit::note) {
+    std::cerr << "warning: the privacy guarantee is for each note, so it is weaker for a patient "
+                 "who has several\n";
   }
-  if (hospitals.size() == 2) {
-    text +=
-        "\n"
-        "[secagg]\n"
-        "enabled = false  # secure aggregation needs three hospitals; the aggregator sees each "
-        "update\n";
-  }
-  for (std::size_t i = 0; i < hospitals.size(); ++i) {
-    text += hospital_section(names[i], hospitals[i], folder);
-  }
-  for (const std::string& setting : flags.settings) add_setting(text, setting);
-  return text;
 }
 
 /// Errors: invalid_config, and then no file is left.
@@ -274,24 +183,33 @@ Status init(InitFlags flags) {
   } else {
     HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
   }
-  HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags));
+  TaskSurvey survey;
+  HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
+  const notes::Task given = flags.given_task(flags.task_type);
+  TaskProposal proposal;
+  if (flags.task_type != "none") {
+    const bool names_labels = !flags.fields.label.empty() || !flags.fields.label_file.empty();
+    HIPPOCRYPT_TRY(proposal, survey.propose(given, names_labels));
+  }
+  flags.task = proposal.task;
   HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));
   HIPPOCRYPT_TRY_VOID(ask_for_rest(flags));
-  if (is_without_noise(flags) && !flags.is_practice &&
-      setting_of(flags, "privacy.ledger") != "run") {
+  if (flags.is_without_noise() && !flags.is_practice && flags.setting("privacy.ledger") != "run") {
     return Error{Errc::invalid_config,
                  "epsilon inf trains without noise (privacy.noise_multiplier = 0), which would "
                  "exhaust the patients' privacy account for good; give a finite epsilon, or add "
                  "--practice if the notes are synthetic"};
   }
-  HIPPOCRYPT_TRY_VOID(
-      write_file_atomically(flags.output, as_bytes(file_text(flags, hospitals, names))));
-  const auto config = load_config(flags.output, {});
-  if (!config) {
-    std::filesystem::remove(flags.output, error);
-    return config.error();
+  auto config = write_study(flags, hospitals, names);
+  if (!config && flags.task.is_declared() && given == notes::Task{}) {
+    proposal.remark = "The file declares no task, because its other settings do not allow " +
+                      std::string{to_string(flags.task.type)} + ": " + config.error().detail;
+    flags.task = {};
+    config = write_study(flags, hospitals, names);
   }
+  if (!config) return config.error();
   report_accounts(*config);
+  report_task(*config, survey, proposal.remark);
   const char* command = config->hospitals.size() == 1 ? "train" : "simulate";
   std::cout << fmt::format("wrote {0}\nnext: hippocrypt plan {0}, then hippocrypt {1} {0}\n",
                            flags.output, command);
@@ -331,6 +249,27 @@ Status init_role(const CLI::App& command, const InitFlags& flags) {
   }
   return init_party(flags.party, command.count("--output") > 0 ? flags.output : "",
                     {flags.notes.empty() ? "" : flags.notes.front(), flags.fields}, flags.model);
+}
+
+void add_init_task_flags(CLI::App& command, InitFlags& flags) {
+  const auto add = [&command](const char* name, auto& value, const char* help) {
+    return command.add_option(name, value, help)->group("Task");
+  };
+  add("--task", flags.task_type, "What the model learns; default: recognised from the notes")
+      ->check(CLI::IsMember({"text", "extraction", "classification", "none"}));
+  add("--kinds", flags.task.kinds,
+      "Kinds of facts to extract, which become public; default: those in the notes")
+      ->type_name("KIND");
+  add("--labels", flags.task.labels,
+      "Labels to learn, which become public; default: those in the notes")
+      ->type_name("LABEL");
+  add("--label-names", flags.task.label_names,
+      "Words that the model learns for numbers or codes, in the order of the labels")
+      ->type_name("NAME");
+  command.add_flag("--multi-label", flags.task.multi_label, "Allow a note several labels, or none")
+      ->group("Task");
+  add("--template", flags.task.prompt_template, "Prompt, in which {text} stands for the document")
+      ->type_name("PROMPT");
 }
 
 void add_party_flags(CLI::App& command, PartyFlags& flags) {
@@ -382,6 +321,7 @@ void add_init(CLI::App& app, int& exit_code) {
   command.add_flag("--practice", flags->is_practice,
                    "Declare the notes synthetic, so that no hospital's privacy account is charged");
   add_party_flags(command, flags->party);
+  add_init_task_flags(command, *flags);
   add_note_flags(command, flags->fields);
   command.footer(
       "Asks for whatever the flags leave open. With --role it writes site.toml, server.toml or "

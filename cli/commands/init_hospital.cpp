@@ -84,17 +84,6 @@ HospitalName assume_hospital(const NotesSource& source, const HospitalNames& ear
 
 }  // namespace
 
-std::string plain_name_of(const std::string& text) {
-  std::string name;
-  for (const char c : text) {
-    const bool is_plain = is_plain_name(std::string{'x', c});
-    if (is_plain || name.empty() || name.back() != '-') name.push_back(is_plain ? c : '-');
-  }
-  name.erase(0, std::min(name.find_first_not_of("-."), name.size()));
-  name.resize(std::min(name.size(), max_plain_name_bytes / 2));
-  return name.empty() ? "hospital" : name;
-}
-
 Result<std::vector<HospitalName>> name_hospitals(const std::vector<NotesSource>& sources,
                                                  const std::vector<std::string>& given,
                                                  const std::filesystem::path& home) {

@@ -12,14 +12,6 @@
 
 namespace hippocrypt::cli {
 
-struct HospitalName {
-  std::string name;
-  std::string title;  ///< as the user wrote it, if that is no plain name
-};
-
-/// Returns a name that a folder can have, derived from any text.
-std::string plain_name_of(const std::string& text);
-
 /// Returns the hospital of each source: the one `given` with --hospital, else the answer of a user
 /// at a terminal, else that of the notes' mark or the name of their file. `home` is the ledger
 /// home, and is empty if no account will be charged. Errors: invalid_config.

@@ -1,16 +1,13 @@
 #include "cli/commands/init_party.hpp"
 
 #include <fmt/format.h>
-#include <toml++/toml.h>
 
 #include <algorithm>
 #include <iostream>
-#include <sstream>
 
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
 #include "net/link/place.hpp"
-#include "notes/option_table.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -140,30 +137,6 @@ Result<std::string> ask(const Question& question) {
   std::cerr << '\n';
   return Error{Errc::invalid_config,
                fmt::format("there is no answer to read; give {}", question.flag)};
-}
-
-std::string notes_value(const NotesSource& notes) {
-  const std::string path = toml_text(notes.path);
-  std::string fields;
-  for (const notes::OptionRow& row : notes::option_rows()) {
-    std::string value;
-    if (row.list != nullptr) {
-      for (const std::string& word : notes.fields.*row.list) {
-        value += (value.empty() ? "[" : ", ") + toml_text(word);
-      }
-      if (!value.empty()) value += ']';
-    } else if (!(notes.fields.*row.word).empty()) {
-      value = toml_text(notes.fields.*row.word);
-    }
-    if (!value.empty()) fields += fmt::format(", {} = {}", row.key, value);
-  }
-  return fields.empty() ? path : fmt::format("{{path = {}{}}}", path, fields);
-}
-
-std::string toml_text(const std::string& text) {
-  std::ostringstream out;
-  out << toml::value<std::string>{text};
-  return out.str();
 }
 
 }  // namespace hippocrypt::cli

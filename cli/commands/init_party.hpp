@@ -4,8 +4,9 @@
 #include <string>
 #include <vector>
 
+#include "app/planning/study_file.hpp"
+#include "cli/support/app_names.hpp"
 #include "hippocrypt/result.hpp"
-#include "notes/read_options.hpp"
 
 namespace hippocrypt::cli {
 
@@ -16,18 +17,6 @@ struct Question {
 
 /// An answer without the blanks around it. Errors: invalid_config (there is nobody to ask).
 Result<std::string> ask(const Question& question);
-
-/// As it stands in a TOML file, quotes included.
-std::string toml_text(const std::string& text);
-
-/// A hospital's notes, and the fields that their names do not tell.
-struct NotesSource {
-  std::string path;
-  notes::ReadOptions fields;
-};
-
-/// Returns the value of a `notes` key: the path, or a table where there are reading options.
-std::string notes_value(const NotesSource& notes);
 
 struct PartyFlags {
   std::string role;  ///< hospital, server or aggregator; empty: no party's file

@@ -88,7 +88,7 @@ void print_notes_summary(const NotesFlags& flags, const notes::NoteFile& file) {
   if (const std::size_t count = count_long(file); count > 0) {
     std::cout << fmt::format(
         "  {} notes probably have more than {} tokens; training truncates them there, unless "
-        "training.max_note_tokens is higher\n",
+        "the configuration has a [task] or a higher training.max_note_tokens\n",
         count, federation::TrainingConfig{}.max_note_tokens);
   }
 }

@@ -45,11 +45,11 @@ Error path_refusal(const fs::path& path, Purpose purpose) {
           path.string() + " is not among the files that this console may use; " + remedy};
 }
 
-/// Adds every string under a key "path" or "notes", however deep it is.
+/// Adds every string under a key "path", "notes" or "label_file", however deep it is.
 void gather_inputs(const toml::node& node, bool is_input, std::vector<std::string>& inputs) {
   if (const auto* table = node.as_table()) {
     for (const auto& [key, value] : *table) {
-      gather_inputs(value, key == "path" || key == "notes", inputs);
+      gather_inputs(value, key == "path" || key == "notes" || key == "label_file", inputs);
     }
   } else if (const auto* array = node.as_array()) {
     for (const toml::node& value : *array) gather_inputs(value, is_input, inputs);
@@ -122,6 +122,8 @@ Status AllowedPaths::check_loaded(const federation::FederationConfig& config) co
   HIPPOCRYPT_TRY_VOID(check_tree(config.model.path, Purpose::model));
   for (const auto& hospital : config.hospitals) {
     if (!hospital.notes.empty()) HIPPOCRYPT_TRY_VOID(check_tree(hospital.notes, Purpose::notes));
+    const std::string& labels = hospital.note_fields.label_file;
+    if (!labels.empty()) HIPPOCRYPT_TRY_VOID(check_tree(labels, Purpose::notes));
     for (const auto& file : hospital.deal.pool) {
       HIPPOCRYPT_TRY_VOID(check_tree(file, Purpose::notes));
     }

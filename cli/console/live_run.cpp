@@ -4,6 +4,8 @@
 #include <cmath>
 #include <utility>
 
+#include "app/runs/verdict.hpp"
+
 namespace hippocrypt::cli {
 namespace {
 
@@ -134,6 +136,7 @@ Result<Json> LiveRun::look() {
               {"notes", notes_},
               {"warnings", warnings_},
               {"adapter", record.adapter},
+              {"verdict", app::verdict_sentence(folder_)},
               {"failure", cause_}};
 }
 

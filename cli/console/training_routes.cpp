@@ -38,19 +38,22 @@ bool is_set(const Json& body, const char* key) {
   return value != body.end() && *value == true;
 }
 
-void add_reading_flags(std::vector<std::string>& flags, const Json& body) {
+Status add_reading_flags(std::vector<std::string>& flags, const Json& body,
+                         const AllowedPaths& paths) {
+  HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "label_file"), AllowedPaths::Purpose::notes));
   for (const notes::OptionRow& row : notes::option_rows()) {
     const auto values =
         row.list != nullptr ? texts_in(body, row.key) : std::vector{text_in(body, row.key)};
     for (const std::string& value : values) add_flag(flags, "--" + row.flag(), value);
   }
+  return {};
 }
 
 Result<Json> check_chosen_notes(const net::HttpCall& call, const Json& body,
                                 const AllowedPaths& paths) {
   HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "path"), AllowedPaths::Purpose::notes));
   std::vector<std::string> arguments{"notes", "check", "--json"};
-  add_reading_flags(arguments, body);
+  HIPPOCRYPT_TRY_VOID(add_reading_flags(arguments, body, paths));
   arguments.emplace_back("--");
   arguments.push_back(text_in(body, "path"));
   HIPPOCRYPT_TRY(const std::string output, output_of(arguments, call.exchange));
@@ -89,8 +92,8 @@ std::string epsilon_curve(const federation::FederationConfig& config) {
 Result<std::vector<std::string>> init_flags_of(const Json& body, const AllowedPaths& paths) {
   std::vector<std::string> flags;
   HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "model"), AllowedPaths::Purpose::model));
-  add_reading_flags(flags, body);
-  for (const char* key : {"model", "epsilon", "patients", "rounds", "oracle"}) {
+  HIPPOCRYPT_TRY_VOID(add_reading_flags(flags, body, paths));
+  for (const char* key : {"model", "epsilon", "patients", "rounds", "oracle", "task"}) {
     add_flag(flags, "--" + std::string{key}, text_in(body, key));
   }
   for (const std::string& path : texts_in(body, "notes")) {
@@ -134,7 +137,7 @@ class Drafts {
     HIPPOCRYPT_TRY(auto arguments, init_flags_of(body, paths));
     const std::string file = reserve(text_in(body, "name"), text_in(body, "replaces"));
     arguments.insert(arguments.begin(), {"init", "--output=" + file});
-    HIPPOCRYPT_TRY_VOID(output_of(arguments, call.exchange));
+    HIPPOCRYPT_TRY(const std::string said, output_of(arguments, call.exchange));
     const auto config = runnable_config(file, body, paths);
     if (!config) {
       std::error_code ignored;
@@ -146,6 +149,7 @@ class Drafts {
     HIPPOCRYPT_TRY(Json plan, json_of({"plan", file, "--no-calibration"}, call.exchange));
     return Json{{"file", file},
                 {"toml", text},
+                {"task", said.substr(0, said.rfind("wrote " + file))},
                 {"plan", std::move(plan)},
                 {"curve", epsilon_curve(*config)}};
   }

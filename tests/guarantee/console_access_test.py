@@ -143,6 +143,8 @@ class PathsTest(ConsoleTest):
                            ("/api/sent-bytes", {"model": "../x", "prompt": "a"}),
                            ("/api/plan", {"config": "../outside.toml"}),
                            ("/api/drafts", draft | {"notes": [outside]}),
+                           ("/api/drafts", draft | {"label_file": outside}),
+                           ("/api/notes/check", {"path": "own.csv", "label_file": outside}),
                            ("/api/drafts", draft | {"settings": ["training.cache=../cache"]})):
             with self.subTest(request=path, body=body):
                 self.assertIn(CONFINED, self.ask(path, body, 400)["error"])

@@ -79,7 +79,7 @@ class Report {
   }
   /** There is something new to show. */
   refresh(state) {
-    const stamp = `${state.rounds} ${state.status}`;
+    const stamp = `${state.rounds} ${state.status} ${state.verdict}`;
     if (stamp === this.stamp) return;
     this.stamp = stamp;
     this.isOver = state.status !== "running";

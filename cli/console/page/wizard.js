@@ -43,6 +43,7 @@ const columnsIn = (sentence) => /the fields are ([^;]*)/.exec(sentence)?.[1].spl
 const optionLabels = {
   text: "Column with the text",
   patient: "Column with the patient's id",
+  label: "Column with labels to learn, if any",
   similar_ids: "Similar IDs: same or different",
   quotes: "Quotes in cells: doubled, backslash or none",
   sheet: "Sheet of the workbook",
@@ -84,6 +85,7 @@ function sourceView(source, changed, question) {
   }
   const asked = found && !found.names_patients && "patient";
   const options = new Map([...Object.keys(source.reading).map((key) => [key, ""]), ...optionsIn(source.error?.message ?? "")]);
+  if (found?.names_patients && found.ignored.length > 0 && !found.fields.label) options.set("label", "");
   for (const [key, example] of found || source.error ? options : []) {
     const hint = example && example !== "NAME" ? ` for example ${example}` : "";
     if (key !== asked) parts.push(column(key, optionLabels[key] ?? `Reading option ${key}`, hint));
@@ -216,7 +218,7 @@ function privacyStep(answers, way) {
     try {
       const made = await redraft(answers);
       if (own !== latest) return;
-      result.replaceChildren(...effect(made, Number(answers.patients)));
+      result.replaceChildren(element("pre", { class: "user-text", tabindex: "0" }, made.task), ...effect(made, Number(answers.patients)));
       forward.disabled = !made.plan.budgets_suffice;
     } catch (error) {
       if (own === latest) result.replaceChildren(problem(error));

@@ -1,0 +1,238 @@
+#include "app/planning/study_file.hpp"
+
+#include <fmt/format.h>
+#include <toml++/toml.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "app/config/document.hpp"
+#include "base/file.hpp"
+#include "base/plain_name.hpp"
+#include "base/text.hpp"
+#include "base/trim.hpp"
+#include "federation/common/settings/tables.hpp"
+#include "model/files/hub_cache.hpp"
+#include "notes/option_table.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Numbers as they are, so that what is wrong with one is said; other answers as text.
+std::string toml_number(const std::string& answer) {
+  return answer.find_first_of("+-0123456789") == 0 ? answer : toml_text(answer);
+}
+
+/// A path as the file in `folder` has to name it.
+std::string from_folder(const std::string& path, const std::filesystem::path& folder) {
+  if (path.starts_with("ollama:") || std::filesystem::path{path}.is_absolute()) return path;
+  return std::filesystem::absolute(path)
+      .lexically_proximate(std::filesystem::absolute(folder))
+      .string();
+}
+
+/// Returns the model as the file in `folder` has to name it. A Hub name stays as it is.
+std::string model_from_folder(const std::string& spec, const std::filesystem::path& folder) {
+  return model::is_hub_name(spec) && !is_there(spec) ? spec : from_folder(spec, folder);
+}
+
+std::string hospital_lines(const HospitalName& hospital, const NotesSource& notes,
+                           const std::filesystem::path& folder) {
+  std::string text = fmt::format("\n[[hospital]]\nname = {}\n", toml_text(hospital.name));
+  if (!hospital.title.empty()) text += fmt::format("title = {}\n", toml_text(hospital.title));
+  NotesSource moved{from_folder(notes.path, folder), notes.fields};
+  std::string& label_file = moved.fields.label_file;
+  if (!label_file.empty()) label_file = from_folder(label_file, folder);
+  return text + fmt::format("notes = {}\n", notes_value(moved));
+}
+
+/// Writes SECTION.KEY=VALUE into its section, which is made where there is none.
+void add_setting(std::string& text, const std::string& setting) {
+  const std::size_t equals = std::min(setting.find('='), setting.size());
+  const std::size_t point = std::min(setting.find('.'), equals);
+  const std::string header = fmt::format("\n[{}]\n", setting.substr(0, point));
+  const std::string key = setting.substr(std::min(point + 1, equals), equals - point - 1);
+  std::string value = setting.substr(std::min(equals + 1, setting.size()));
+  try {
+    (void)toml::parse("x = " + value);
+  } catch (const toml::parse_error&) {
+    value = toml_text(value);
+  }
+  std::size_t at = text.find(header);
+  if (at == std::string::npos) {
+    at = text.size();
+    text += header;
+  }
+  text.insert(at + header.size(), fmt::format("{} = {}\n", key, value));
+}
+
+std::string epsilon_line(const StudyAnswers& answers) {
+  if (answers.is_without_noise())
+    return "noise_multiplier = 0  # a baseline without any privacy guarantee";
+  return fmt::format(
+      "epsilon = {}  # privacy budget of the whole run; the noise is derived from it",
+      toml_number(answers.epsilon));
+}
+
+/// Returns [task] without the keys that `settings` will add; empty where there is no task.
+std::string task_section(const StudyAnswers& answers) {
+  namespace rows = federation::settings;
+  if (!answers.task.is_declared()) return {};
+  notes::Task task = answers.task, unset;
+  const auto written = federation::settings_of(task), defaults = federation::settings_of(unset);
+  std::string text = "\n[task]\n";
+  for (std::size_t i = 0; i < written.size(); ++i) {
+    const rows::Row& row = written[i];
+    const std::string value = rows::value_text(row.field);
+    if (value == rows::value_text(defaults[i].field)) continue;
+    if (!answers.setting(std::string{"task."} + row.key).empty()) continue;
+    const bool is_list = std::holds_alternative<rows::Values>(row.field);
+    const bool is_bare = is_list || std::holds_alternative<rows::Flag>(row.field);
+    text += fmt::format("{} = {}{}\n", row.key, is_bare ? value : rows::toml_string(value),
+                        is_list ? "  # public: every party and the adapter get this list" : "");
+  }
+  return text;
+}
+
+/// Replaces `list` by the TOML list `setting`. Without one, it divides a lone entry at its commas.
+void complete_list(std::vector<std::string>& list, const std::string& setting) {
+  if (setting.starts_with('[') && is_toml_value(setting)) {
+    const toml::table parsed = toml::parse("x = " + setting);
+    list.clear();
+    for (const toml::node& entry : *parsed["x"].as_array()) {
+      list.push_back(entry.value_or(value_text(entry)));
+    }
+  } else if (list.size() == 1) {
+    const std::string joined = list.front();
+    list.clear();
+    for (std::string_view rest = joined; !rest.empty();) {
+      list.emplace_back(without_outer_spaces(cut_at(rest, ',')));
+    }
+  }
+}
+
+}  // namespace
+
+std::string StudyAnswers::setting(const std::string& key) const {
+  std::string value;
+  for (const std::string& one : settings) {
+    if (one.starts_with(key + '=')) value = one.substr(key.size() + 1);
+  }
+  try {
+    return toml::parse("x = " + value)["x"].value_or(value);
+  } catch (const toml::parse_error&) {
+    return value;
+  }
+}
+
+bool StudyAnswers::is_without_noise() const {
+  const std::string word = lower(epsilon);
+  return word == "inf" || word == "+inf" || word == "infinity";
+}
+
+notes::Task StudyAnswers::given_task(std::string_view type) const {
+  notes::Task given = task;
+  const std::string set_type = setting("task.type");
+  for (const notes::TaskType one : notes::task_types) {
+    if ((set_type.empty() ? type : std::string_view{set_type}) == to_string(one)) given.type = one;
+  }
+  complete_list(given.kinds, setting("task.kinds"));
+  complete_list(given.labels, setting("task.labels"));
+  complete_list(given.label_names, setting("task.label_names"));
+  given.multi_label |= setting("task.multi_label") == "true";
+  // A shell hands \n over as two characters.
+  std::string& form = given.prompt_template;
+  for (auto at = form.find("\\n"); at != std::string::npos; at = form.find("\\n", at)) {
+    form.replace(at, 2, "\n");
+  }
+  return given;
+}
+
+std::string study_text(const StudyAnswers& answers, const std::vector<NotesSource>& sources,
+                       const std::vector<HospitalName>& names) {
+  const std::filesystem::path output{answers.output};
+  const auto folder = output.has_parent_path() ? output.parent_path() : std::filesystem::path{"."};
+  const std::string rounds =
+      answers.rounds.empty() ? "" : fmt::format("rounds = {}\n", toml_number(answers.rounds));
+  std::string text = fmt::format(
+      "# `hippocrypt plan {0}` shows the settings derived from these and the cost of the\n"
+      "# training run; `hippocrypt config explain KEY` explains a setting.\n\n"
+      "[run]\n"
+      "name = {1}\n"
+      "{5}\n"
+      "[model]\n"
+      "path = {2}\n"
+      "{6}\n"
+      "[privacy]\n"
+      "{3}\n"
+      "patients = {4}  # public upper bound on the patients per hospital\n",
+      output.filename().string(), toml_text(plain_name_of(output.stem().string())),
+      toml_text(model_from_folder(answers.model, folder)), epsilon_line(answers),
+      toml_number(answers.patients), rounds, task_section(answers));
+  const auto lacks_patients = [](const NotesSource& source) {
+    return lower(source.fields.patient) == "none";
+  };
+  if (std::ranges::any_of(sources, lacks_patients) && answers.setting("privacy.unit").empty()) {
+    text += "unit = \"note\"  # the notes name no patients, so each note is protected on its own\n";
+  }
+  if (answers.is_practice) {
+    text += "ledger = \"run\"  # the notes are synthetic, so no privacy account is charged\n";
+  }
+  if (answers.setting("encryption.oracle").empty() &&
+      answers.setting("encryption.backend").empty()) {
+    text += fmt::format(
+        "\n"
+        "[encryption]\n"
+        "oracle = {}  # the compute backend\n",
+        toml_text(answers.oracle));
+  }
+  if (sources.size() == 2) {
+    text +=
+        "\n"
+        "[secagg]\n"
+        "enabled = false  # secure aggregation needs three hospitals; the aggregator sees each "
+        "update\n";
+  }
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    text += hospital_lines(names[i], sources[i], folder);
+  }
+  for (const std::string& setting : answers.settings) add_setting(text, setting);
+  return text;
+}
+
+std::string notes_value(const NotesSource& notes) {
+  const std::string path = toml_text(notes.path);
+  std::string fields;
+  for (const notes::OptionRow& row : notes::option_rows()) {
+    std::string value;
+    if (row.list != nullptr) {
+      for (const std::string& word : notes.fields.*row.list) {
+        value += (value.empty() ? "[" : ", ") + toml_text(word);
+      }
+      if (!value.empty()) value += ']';
+    } else if (!(notes.fields.*row.word).empty()) {
+      value = toml_text(notes.fields.*row.word);
+    }
+    if (!value.empty()) fields += fmt::format(", {} = {}", row.key, value);
+  }
+  return fields.empty() ? path : fmt::format("{{path = {}{}}}", path, fields);
+}
+
+std::string toml_text(const std::string& text) {
+  std::ostringstream out;
+  out << toml::value<std::string>{text};
+  return out.str();
+}
+
+std::string plain_name_of(const std::string& text) {
+  std::string name;
+  for (const char c : text) {
+    const bool is_plain = is_plain_name(std::string{'x', c});
+    if (is_plain || name.empty() || name.back() != '-') name.push_back(is_plain ? c : '-');
+  }
+  name.erase(0, std::min(name.find_first_not_of("-."), name.size()));
+  name.resize(std::min(name.size(), max_plain_name_bytes / 2));
+  return name.empty() ? "hospital" : name;
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,55 @@
+#pragma once
+// The text of a new configuration, as `hippocrypt init` writes it from a user's answers.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "notes/read_options.hpp"
+#include "notes/task.hpp"
+
+namespace hippocrypt::app {
+
+/// A hospital's notes, and the fields that their names do not tell.
+struct NotesSource {
+  std::string path;
+  notes::ReadOptions fields;
+};
+
+struct HospitalName {
+  std::string name;
+  std::string title;  ///< as the user wrote it, if that is no plain name
+};
+
+/// Holds the answers as the user wrote them; loading the file says what is wrong with one.
+struct StudyAnswers {
+  std::string output = "study.toml";
+  std::string model;
+  std::string epsilon, patients;
+  std::string rounds;  ///< empty: the default
+  std::string oracle = "auto";
+  bool is_practice = false;
+  std::vector<std::string> settings;  ///< KEY=VALUE
+  notes::Task task;
+
+  /// Returns the text that the last of `settings` gives `key`; empty if none does.
+  std::string setting(const std::string& key) const;
+  bool is_without_noise() const;
+  /// Returns what `type`, `task` and `settings` together say of the task.
+  notes::Task given_task(std::string_view type) const;
+};
+
+/// Returns the file for these hospitals, with `names` in the order of their `sources`.
+std::string study_text(const StudyAnswers& answers, const std::vector<NotesSource>& sources,
+                       const std::vector<HospitalName>& names);
+
+/// Returns `text` as it stands in a TOML file, quotes included.
+std::string toml_text(const std::string& text);
+
+/// Returns the value of a `notes` key: the path, or a table where there are reading options.
+std::string notes_value(const NotesSource& notes);
+
+/// Returns a name that a folder can have, derived from any text.
+std::string plain_name_of(const std::string& text);
+
+}  // namespace hippocrypt::app
