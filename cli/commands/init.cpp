@@ -252,23 +252,26 @@ Status init_role(const CLI::App& command, const InitFlags& flags) {
 }
 
 void add_init_task_flags(CLI::App& command, InitFlags& flags) {
-  const auto add = [&command](const char* name, auto& value, const char* help) {
-    return command.add_option(name, value, help)->group("Task");
-  };
-  add("--task", flags.task_type, "What the model learns; default: recognised from the notes")
+  command
+      .add_option("--task", flags.task_type,
+                  "What the model learns; default: recognised from the notes")
       ->check(CLI::IsMember({"text", "extraction", "classification", "none"}));
-  add("--kinds", flags.task.kinds,
-      "Kinds of facts to extract, which become public; default: those in the notes")
+  command
+      .add_option("--kinds", flags.task.kinds,
+                  "Kinds of facts to extract, which become public; default: those in the notes")
       ->type_name("KIND");
-  add("--labels", flags.task.labels,
-      "Labels to learn, which become public; default: those in the notes")
+  command
+      .add_option("--labels", flags.task.labels,
+                  "Labels to learn, which become public; default: those in the notes")
       ->type_name("LABEL");
-  add("--label-names", flags.task.label_names,
-      "Words that the model learns for numbers or codes, in the order of the labels")
+  command
+      .add_option("--label-names", flags.task.label_names,
+                  "Words that the model learns for numbers or codes, in the order of the labels")
       ->type_name("NAME");
-  command.add_flag("--multi-label", flags.task.multi_label, "Allow a note several labels, or none")
-      ->group("Task");
-  add("--template", flags.task.prompt_template, "Prompt, in which {text} stands for the document")
+  command.add_flag("--multi-label", flags.task.multi_label, "Allow a note several labels, or none");
+  command
+      .add_option("--template", flags.task.prompt_template,
+                  "Prompt, in which {text} stands for the document")
       ->type_name("PROMPT");
 }
 
