@@ -1,8 +1,11 @@
 #include "notes/note_file.hpp"
 
+#include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 
+#include "base/text.hpp"
 #include "notes/reading/containers/unwrap.hpp"
 #include "notes/reading/file_formats.hpp"
 #include "notes/reading/folder_notes.hpp"
@@ -14,25 +17,74 @@
 namespace hippocrypt::notes {
 namespace {
 
+constexpr Finding labelled_notes{"labelled", "notes with labels, for the task classification"};
+
+/// Hands the records of a file, an archive or a folder to `source`.
+using ReadRecords = std::function<Status(NoteSource& source)>;
+
 /// Reads what is inside a file of `packed_bytes`. Errors: those of read_notes.
-Result<NoteFile> read_unwrapped(const Unwrapped& input, std::uint64_t packed_bytes,
-                                const ReadOptions& options, FileNames file_names) {
-  NoteSource source{input.file.name(), options};
-  source.file_names = file_names;
+Status read_unwrapped(const Unwrapped& input, std::uint64_t packed_bytes, NoteSource& source) {
   source.report.container = input.container;
-  if (input.content == Unwrapped::Content::archive) {
-    HIPPOCRYPT_TRY(FileTree tree, FileTree::of_archive(input.file, packed_bytes));
-    HIPPOCRYPT_TRY_VOID(read_folder_notes(std::move(tree), source));
-  } else {
-    HIPPOCRYPT_TRY_VOID(read_export(input, source));
-  }
-  return source.finish();
+  if (input.content != Unwrapped::Content::archive) return read_export(input, source);
+  HIPPOCRYPT_TRY(FileTree tree, FileTree::of_archive(input.file, packed_bytes));
+  return read_folder_notes(std::move(tree), source);
 }
 
-Result<NoteFile> read_input_notes(const InputFile& file, const ReadOptions& options,
-                                  FileNames file_names) {
+Status read_input_records(const InputFile& file, NoteSource& source) {
   HIPPOCRYPT_TRY(const Unwrapped input, unwrap(file));
-  return read_unwrapped(input, file.size().value_or(0), options, file_names);
+  return read_unwrapped(input, file.size().value_or(0), source);
+}
+
+Status read_path_records(NoteSource& source) {
+  std::error_code failure;
+  if (!std::filesystem::is_directory(source.path, failure)) {
+    HIPPOCRYPT_TRY(const InputFile file, InputFile::from_path(source.path));
+    return read_input_records(file, source);
+  }
+  source.report.container = "folder";
+  HIPPOCRYPT_TRY(FileTree tree, FileTree::of_folder(source.path));
+  return read_folder_notes(std::move(tree), source);
+}
+
+/// Reads the rows of the label file, and counts for the `notes` what was found in their cells.
+Result<LabelFile> read_label_file(const ReadOptions& options, NoteSource& notes) {
+  const bool are_notes_workbook = lower(notes.path.extension().string()) == ".xlsx";
+  LabelFile labels{options};
+  NoteSource source{options.label_file,
+                    {.patient = options.patient,
+                     .note = options.note,
+                     .line = "none",
+                     .quotes = options.quotes,
+                     .sheet = are_notes_workbook ? "" : options.sheet,
+                     .needs_patients = options.needs_patients},
+                    &labels};
+  HIPPOCRYPT_TRY_VOID(read_path_records(source));
+  for (const auto& [finding, count] : source.report.findings) notes.report.count(finding, count);
+  return labels;
+}
+
+Result<NoteFile> gather_notes(const std::filesystem::path& name, const ReadOptions& options,
+                              FileNames file_names, const ReadRecords& read_records) {
+  const bool has_label_file = !options.label_file.empty() && !is_switched_off(options.label);
+  ReadOptions own = options;
+  if (has_label_file) own.label.clear();
+  NoteSource source{name, own};
+  source.file_names = file_names;
+  std::optional<LabelFile> labels;
+  if (has_label_file) {
+    HIPPOCRYPT_TRY(labels, read_label_file(options, source));
+    if (labels->has_plain_ids()) source.side_fields.use_plain_ids();
+  }
+  HIPPOCRYPT_TRY_VOID(read_records(source));
+  HIPPOCRYPT_TRY(NoteFile file, source.finish());
+  if (labels) {
+    const Status applied = labels->apply(file);
+    if (!applied) return in_file(options.label_file, applied.error());
+  }
+  for (const Note& note : file.notes) {
+    if (note.annotations && !note.annotations->labels.empty()) file.report.count(labelled_notes);
+  }
+  return file;
 }
 
 Result<std::vector<std::string>> whole_texts(Result<NoteFile> file,
@@ -83,23 +135,14 @@ bool is_own_format(const std::filesystem::path& path) {
 
 Result<NoteFile> read_notes(const std::filesystem::path& path, const ReadOptions& options,
                             FileNames file_names) {
-  std::error_code failure;
-  if (!std::filesystem::is_directory(path, failure)) {
-    HIPPOCRYPT_TRY(const InputFile file, InputFile::from_path(path));
-    return read_input_notes(file, options, file_names);
-  }
-  NoteSource source{path, options};
-  source.file_names = file_names;
-  source.report.container = "folder";
-  HIPPOCRYPT_TRY(FileTree tree, FileTree::of_folder(path));
-  HIPPOCRYPT_TRY_VOID(read_folder_notes(std::move(tree), source));
-  return source.finish();
+  return gather_notes(path, options, file_names, read_path_records);
 }
 
 Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& name,
                             const ReadOptions& options) {
   HIPPOCRYPT_TRY(const InputFile file, InputFile::from_pipe(pipe, name));
-  return read_input_notes(file, options, FileNames::hidden);
+  return gather_notes(name, options, FileNames::hidden,
+                      [&file](NoteSource& source) { return read_input_records(file, source); });
 }
 
 Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
@@ -121,8 +164,10 @@ Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
       return read_one_document(input.file, options);
     }
   }
-  return whole_texts(read_unwrapped(input, file.size().value_or(0), for_texts, FileNames::hidden),
-                     warnings);
+  const auto read = [&](NoteSource& source) {
+    return read_unwrapped(input, file.size().value_or(0), source);
+  };
+  return whole_texts(gather_notes(path, for_texts, FileNames::hidden, read), warnings);
 }
 
 }  // namespace hippocrypt::notes

@@ -42,6 +42,8 @@ inline const std::vector<OptionRow>& option_rows() {
       {"line", "COLUMN", "Column that numbers the rows of a note that has several", &Options::line},
       {"label", "COLUMN", "Column or field that holds a document's labels or spans",
        &Options::label},
+      {"label_file", "FILE", "Table that gives labels to patients or notes; label names its column",
+       &Options::label_file},
       {"patient_pattern", "REGEX", "Regular expression that finds the patient ID within its field",
        &Options::patient_pattern},
       {"similar_ids",

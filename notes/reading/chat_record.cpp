@@ -86,12 +86,12 @@ Result<bool> compose_chat(const FieldChoice& choice, Record& record, Note& note,
   };
   HIPPOCRYPT_TRY(ChatContext context,
                  read_context(take(FieldRole::system), take(FieldRole::history), source.report));
-  const bool is_alpaca = choice[FieldRole::output].has_value();
+  const bool is_alpaca = choice[FieldRole::instruction].has_value();
   if (choice[FieldRole::text]) {
     note.text = take(FieldRole::text);
   } else if (choice[FieldRole::messages] || (!is_alpaca && !record.turns.empty())) {
     // Answers in the history alone do not make a record that has none worth learning.
-    if (has_answer(record.turns))
+    if (has_answer(record.turns) || source.options().is_verbatim)
       note.turns = with_context(std::move(context), std::move(record.turns));
   } else {
     note.text = take(is_alpaca ? FieldRole::output : FieldRole::completion);

@@ -13,7 +13,8 @@ namespace hippocrypt::notes {
 
 class FieldCatalogue {
  public:
-  explicit FieldCatalogue(ReadOptions names = {}) : finder_{std::move(names)} {}
+  explicit FieldCatalogue(ReadOptions names = {}, bool needs_text = true)
+      : finder_{std::move(names), needs_text} {}
 
   /// The same as FieldFinder's, and the name is remembered.
   FieldRole role_of(const std::string& name);

@@ -113,6 +113,15 @@ IdName kind_by_words(const std::string& words) {
   return RE2::PartialMatch(words, numbering) ? IdName::other_id : IdName::none;
 }
 
+/// Returns whether the last word of a name is `word`. Most names fail the first, cheap test.
+bool has_last_word(std::string_view name, std::string_view word) {
+  if (name.size() < word.size() || lower(name.substr(name.size() - word.size())) != word) {
+    return false;
+  }
+  const std::string words = words_of_name(name);
+  return words.substr(words.rfind(' ') + 1) == word;
+}
+
 }  // namespace
 
 std::string simplified(std::string_view name) {
@@ -140,6 +149,47 @@ IdNameRank rank_id_name(std::string_view name) {
   const std::size_t dot = name.rfind('.');
   if (dot == std::string_view::npos || by_words == IdName::none) return {by_words};
   return {std::min(by_words, kind_by_pattern(simplified(name.substr(dot))))};
+}
+
+int rank_label_name(std::string_view name) {
+  if (has_last_word(name, "label") || has_last_word(name, "labels")) return 3;
+  const std::string word = lower(name);
+  if (word == "class" || word == "classes") return 2;
+  return word == "category" || word == "categories" ? 1 : 0;
+}
+
+int rank_plain_id_name(std::string_view name) {
+  constexpr std::string_view names[] = {"file",        "filename",        "pmid",      "accession",
+                                        "accessionno", "accessionnumber", "exampleid", "sampleid",
+                                        "recordid",    "textid",          "guid",      "uuid",
+                                        "uid",         "identifier",      "id"};
+  const auto place = place_of_name(names, simplified(name));
+  return place ? *place + 1 : 0;
+}
+
+bool is_abstract_name(std::string_view name) {
+  return has_last_word(name, "abstract") && name.find(' ') == name.rfind(' ');
+}
+
+std::optional<std::size_t> best_name(std::span<const std::string> names,
+                                     int (*rank)(std::string_view)) {
+  std::optional<std::size_t> best;
+  int highest = 0;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    const int own = rank(names[i]);
+    if (own == highest) best.reset();
+    if (own > highest) best = i;
+    highest = std::max(highest, own);
+  }
+  return best;
+}
+
+std::optional<std::size_t> place_of_field(std::span<const std::string> names,
+                                          std::string_view given) {
+  auto found = std::ranges::find(names, given);
+  if (found == names.end()) found = std::ranges::find(names, simplified(given), simplified);
+  if (found == names.end()) return {};
+  return static_cast<std::size_t>(found - names.begin());
 }
 
 }  // namespace hippocrypt::notes

@@ -3,6 +3,8 @@
 
 #include <compare>
 #include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -34,5 +36,20 @@ struct IdNameRank {
 };
 
 IdNameRank rank_id_name(std::string_view name);
+
+// These rank the names of fields without a role. A higher rank is better, and 0 is none.
+int rank_label_name(std::string_view name);     ///< condition_label, class, category
+int rank_plain_id_name(std::string_view name);  ///< id, record_id, filename
+
+/// Returns whether a field with this name is the text where no other is: "medical_abstract".
+bool is_abstract_name(std::string_view name);
+
+/// Returns the place of the name with the highest rank, unless several have it.
+std::optional<std::size_t> best_name(std::span<const std::string> names,
+                                     int (*rank)(std::string_view));
+
+/// Returns the place of the field that a user means: spelled exactly so, or else similarly.
+std::optional<std::size_t> place_of_field(std::span<const std::string> names,
+                                          std::string_view given);
 
 }  // namespace hippocrypt::notes

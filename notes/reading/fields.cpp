@@ -175,6 +175,18 @@ void add_pairs(const FieldChoice& choice, std::vector<TextCandidate>& candidates
   }
 }
 
+/// Adds an abstract, or an instruction that a model is yet to answer.
+void add_last_resort(const FieldChoice& choice, std::span<const std::string> names,
+                     const ReadOptions& options, std::vector<TextCandidate>& candidates) {
+  if (const auto place = choice[FieldRole::instruction]; place && options.is_verbatim) {
+    candidates.push_back({FieldRole::output, *place});
+    return;
+  }
+  for (std::size_t i = 0; i < names.size() && options.text.empty(); ++i) {
+    if (is_abstract_name(names[i]) && !choice.uses(i)) candidates.push_back({FieldRole::text, i});
+  }
+}
+
 /// Leaves only the roles of one form of text.
 void keep_form(FieldChoice& choice, const TextCandidate& text) {
   for (std::size_t i = 0; i < field_role_count; ++i) {
@@ -189,8 +201,7 @@ void keep_form(FieldChoice& choice, const TextCandidate& text) {
 
 }  // namespace
 
-std::string list_names(std::span<const std::string> names) {
-  constexpr std::size_t most = 12;
+std::string list_names(std::span<const std::string> names, std::size_t most) {
   std::vector<std::string> listed;
   for (const std::string& name : names.first(std::min(names.size(), most))) {
     listed.push_back(shown(name));
@@ -203,7 +214,8 @@ bool FieldChoice::uses(std::size_t place) const {
   return std::find(places_.begin(), places_.end(), place) != places_.end();
 }
 
-FieldFinder::FieldFinder(ReadOptions names) : names_{std::move(names)} {
+FieldFinder::FieldFinder(ReadOptions names, bool needs_text)
+    : names_{std::move(names)}, needs_text_{needs_text} {
   if (names_.text.empty()) return;
   text_form_ = form_of(alias_role(names_.text));
   if (text_form_ == FieldRole::other) text_form_ = FieldRole::text;
@@ -224,6 +236,11 @@ FieldRole FieldFinder::role_of(std::string_view name) const {
     is_other |= role == named.role && !given.empty();
   }
   return is_other ? FieldRole::other : role;
+}
+
+bool FieldFinder::is_weak_column(std::string_view name) const {
+  if (needs_text_) return is_abstract_name(name);
+  return rank_plain_id_name(name) > 0 || rank_id_name(name).kind <= IdName::personal;
 }
 
 bool FieldFinder::is_better(FieldRole role, const std::string& name,
@@ -275,11 +292,13 @@ Result<FieldChoice> FieldFinder::choose(std::span<const std::string> names) cons
       choice.set(role, i);
     }
   }
+  if (!needs_text_) return choice;
   const auto is_given = [&](const TextCandidate& text) { return names[text.place] == names_.text; };
   if (std::any_of(candidates.begin(), candidates.end(), is_given)) {
     std::erase_if(candidates, [&](const TextCandidate& text) { return !is_given(text); });
   }
   add_pairs(choice, candidates);
+  if (candidates.empty()) add_last_resort(choice, names, names_, candidates);
   if (candidates.empty()) return no_text(names, names_);
   if (candidates.size() > 1) {
     const std::string first = shown(names[candidates[0].place]);
@@ -289,7 +308,8 @@ Result<FieldChoice> FieldFinder::choose(std::span<const std::string> names) cons
   }
   keep_form(choice, candidates.front());
   for (const auto half : {FieldRole::prompt, FieldRole::completion}) {
-    if (candidates.front().form == FieldRole::completion && !choice[half]) {
+    const bool is_needed = half == FieldRole::prompt || !names_.is_verbatim;
+    if (candidates.front().form == FieldRole::completion && is_needed && !choice[half]) {
       return Error{Errc::malformed,
                    fmt::format("field '{}' is missing; a prompt and its completion go together",
                                half == FieldRole::prompt ? "prompt" : "completion")};

@@ -67,11 +67,12 @@ class FieldChoice {
 };
 
 /// Names from a file in a message: the first few, shortened.
-std::string list_names(std::span<const std::string> names);
+std::string list_names(std::span<const std::string> names, std::size_t most = 12);
 
 class FieldFinder {
  public:
-  explicit FieldFinder(ReadOptions names = {});
+  /// Without `needs_text`, records are rows of a label file.
+  explicit FieldFinder(ReadOptions names = {}, bool needs_text = true);
 
   /// Letter case, spaces, '_' and '-' make no difference.
   FieldRole role_of(std::string_view name) const;
@@ -79,6 +80,8 @@ class FieldFinder {
   /// can be the text, or several can; the message says how to name one), invalid_config (a named
   /// line number without a note's ID).
   Result<FieldChoice> choose(std::span<const std::string> names) const;
+  /// Returns whether a name marks the header of a table in which no name has a role.
+  bool is_weak_column(std::string_view name) const;
   const ReadOptions& names() const { return names_; }
 
  private:
@@ -88,6 +91,7 @@ class FieldFinder {
   Status keep_rows_with_note(FieldChoice& choice, std::span<const std::string> names) const;
 
   ReadOptions names_;
+  bool needs_text_;
   FieldRole text_form_ = FieldRole::other;  // of the text that the caller names; other: of none
 };
 

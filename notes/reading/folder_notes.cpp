@@ -2,10 +2,14 @@
 
 #include <algorithm>
 
+#include "base/utf8.hpp"
+#include "notes/note_line.hpp"
 #include "notes/reading/brat.hpp"
 #include "notes/reading/containers/folder_contents.hpp"
 #include "notes/reading/containers/folder_layout.hpp"
+#include "notes/reading/containers/path_names.hpp"
 #include "notes/reading/file_formats.hpp"
+#include "notes/reading/markup.hpp"
 #include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
@@ -41,7 +45,13 @@ Status take_folder_text(const Unwrapped& input, const FolderItem& item, NoteSour
   HIPPOCRYPT_TRY(std::string text,
                  read_single_text(input.file, max_note_line_bytes,
                                   source.options().markup != "keep", source.report));
-  clean_line_ends(text);
+  if (!source.options().is_verbatim) {
+    clean_line_ends(text);
+  } else if (!is_blank(text) && find_markup(text) == Markup::none) {
+    constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";  // which offsets count
+    HIPPOCRYPT_TRY(const std::string start, input.file.read_start(byte_order_mark.size()));
+    if (start.starts_with(byte_order_mark)) text.insert(0, byte_order_mark);
+  }
   const Status added = source.add_note(note_of_folder_item(item, std::move(text)));
   if (!added) return in_file(input.file.name(), added.error());
   return {};
@@ -65,7 +75,7 @@ Status take_annotated_text(const InputFile& file, const FolderItem& item, const 
 Status take_folder_item(const FolderItem& item, FolderContents::Kind kind, const FileTree& tree,
                         NoteSource& source) {
   const std::filesystem::path name = name_in_messages(source, item.file.path, item.number);
-  source.begin_file({name, item.place.split, item.place.patient});
+  source.begin_file({name, item.place.split, item.place.patient, escape_non_utf8(item.file.path)});
   HIPPOCRYPT_TRY(const InputFile file, tree.open(item.file, name));
   if (kind == FolderContents::Kind::annotated_texts) {
     ++source.report.lines;

@@ -110,10 +110,58 @@ Status lift_metadata(std::vector<JsonField>& fields, NoteSource& source) {
   return {};
 }
 
+/// Takes an abstract for the text of a record that has no other.
+void lift_abstract(std::vector<JsonField>& fields, NoteSource& source) {
+  const auto is_abstract = [](const JsonField& field) { return is_abstract_name(field.name); };
+  if (std::ranges::count_if(fields, is_abstract) != 1 || !source.options().text.empty()) return;
+  if (has_json_role(fields, source.catalogue, FieldRole::text, FieldRole::messages)) return;
+  const auto found = std::ranges::find_if(fields, is_abstract);
+  source.name_fields({.text = std::exchange(found->name, "text")});
+}
+
+/// Holds fields as a table's row does.
+struct JsonCells {
+  std::vector<std::string> names, values;
+
+  void add(std::string name, const JsonField& field) {
+    names.push_back(std::move(name));
+    values.push_back(field.type == JsonType::null ? "" : field.value);
+  }
+};
+
+/// A field among the metadata can be kept as "NAME" or as "meta.NAME".
+Result<SideValues> read_side_fields(const std::vector<JsonField>& fields, NoteSource& source) {
+  SideFields& side = source.side_fields;
+  JsonCells cells;
+  for (const JsonField& field : fields) {
+    if (side.wants(field.name)) cells.add(field.name, field);
+  }
+  for (const std::string& kept : source.options().kept_fields) {
+    for (const JsonField& outer : fields) {
+      if (outer.type != JsonType::object || !is_metadata_field(outer.name)) continue;
+      if (place_of_field(cells.names, kept)) break;
+      const auto is_kept = [&](const std::string& name) {
+        return name == kept || outer.name + '.' + name == kept;
+      };
+      HIPPOCRYPT_TRY(const std::vector<JsonField> inner, split_json(outer.value, is_kept));
+      if (!inner.empty()) cells.add(kept, inner.front());
+    }
+  }
+  return side.read(cells.names, cells.values, source.file().path);
+}
+
+Status take_label_object(std::string_view json, NoteSource& source) {
+  HIPPOCRYPT_TRY(const std::vector<JsonField> fields, split_json(json));
+  JsonCells cells;
+  for (const JsonField& field : fields) cells.add(field.name, field);
+  return source.label_rows->add(cells.names, cells.values, source.report);
+}
+
 /// Gathers the fields of an object as a record.
 class RecordBuilder {
  public:
-  RecordBuilder(NoteSource& source, Marks marks) : source_{&source} {
+  RecordBuilder(NoteSource& source, Marks marks, SideValues side) : source_{&source} {
+    record_.side = std::move(side);
     record_.marks = std::move(marks);
   }
 
@@ -142,8 +190,8 @@ class RecordBuilder {
   std::vector<JsonField> structures_;  // parts of a text that are lists or objects
   std::size_t watched_ = 0;
   bool has_number_as_patient_ = false;
-  bool is_text_missing_ = false;  // a field for the text is there, but null
-  std::string problem_;           // why a field for the text could not be used
+  std::string null_text_;  // the name of a field for the text that is there, but null
+  std::string problem_;    // why a field for the text could not be used
 };
 
 void RecordBuilder::note_wrong_type(const JsonField& field, FieldRole role) {
@@ -164,7 +212,7 @@ void RecordBuilder::add_messages(JsonField field) {
 
 void RecordBuilder::add_part(JsonField field, FieldRole role) {
   if (field.type == JsonType::null) {
-    is_text_missing_ = true;
+    if (null_text_.empty()) null_text_ = std::move(field.name);
   } else if (role == FieldRole::messages) {
     add_messages(std::move(field));
   } else if (field.type == JsonType::string) {
@@ -251,9 +299,13 @@ Status RecordBuilder::take(std::size_t line) {
   const bool has_only_labels =
       roles_ == 0 && structures_.empty() && !catalogue.used().text.empty() &&
       (!record_.marks.mentions.empty() || std::ranges::any_of(record_.names, is_label));
-  const auto choice = catalogue.choose(record_.names);
+  auto choice = catalogue.choose(record_.names);
   if (!choice && !problem_.empty()) return Error{Errc::malformed, problem_};
-  if (!choice && (is_text_missing_ || has_only_labels)) {
+  if (!choice && !null_text_.empty() && source_->options().is_verbatim) {
+    keep({.name = null_text_});
+    choice = catalogue.choose(record_.names);
+  }
+  if (!choice && (!null_text_.empty() || has_only_labels)) {
     ++source_->report.without_text;
     return {};
   }
@@ -269,20 +321,26 @@ Status JsonRecordReader::take(std::string_view json, std::size_t line) {
   if (after_spaces(json).starts_with('[')) {
     return Error{Errc::malformed, "an array, not a JSON object"};
   }
+  if (source_->label_rows != nullptr) return take_label_object(json, *source_);
+  ++source_->row;
   FieldCatalogue& catalogue = source_->catalogue;
   // The catalogue lists all names that it meets as ignored, so it meets these only if they are.
   const bool wants_all = may_be_flat_task(json);
   const auto is_wanted = [&](const std::string& name) {
     return wants_all || is_metadata_field(name) || is_annotation_field(name) ||
-           catalogue.role_of(name) != FieldRole::other || catalogue.is_watched(name);
+           is_abstract_name(name) || catalogue.role_of(name) != FieldRole::other ||
+           catalogue.is_watched(name) || source_->side_fields.wants(name);
   };
   HIPPOCRYPT_TRY(std::vector<JsonField> fields, split_json(json, is_wanted));
+  HIPPOCRYPT_TRY(SideValues side, read_side_fields(fields, *source_));
   HIPPOCRYPT_TRY(const bool is_task, lift_data(fields, *source_));
+  if (is_task) side.label.clear();  // the annotators have corrected it
+  lift_abstract(fields, *source_);
   HIPPOCRYPT_TRY_VOID(lift_metadata(fields, *source_));
   Marks marks;
   HIPPOCRYPT_TRY(const bool is_kept, marks_.read(fields, is_task, marks));
   if (!is_kept) return {};
-  RecordBuilder builder{*source_, std::move(marks)};
+  RecordBuilder builder{*source_, std::move(marks), std::move(side)};
   for (JsonField& field : fields) HIPPOCRYPT_TRY_VOID(builder.add(std::move(field)));
   return builder.take(line);
 }

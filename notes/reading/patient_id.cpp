@@ -1,5 +1,7 @@
 #include "notes/reading/patient_id.hpp"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <optional>
 
@@ -116,6 +118,15 @@ std::string canonical_id(std::string_view id, bool keeps_case) {
   while (end + 1 < out.size() && out[end] == '0' && is_digit(out[end + 1])) ++end;
   out.erase(first, end - first);
   return out;
+}
+
+std::optional<std::string_view> id_by_pattern(const RE2& pattern, std::string_view value) {
+  re2::StringPiece parts[2];
+  const int count = pattern.NumberOfCapturingGroups() > 0 ? 2 : 1;
+  const bool is_found =
+      pattern.Match({value.data(), value.size()}, 0, value.size(), RE2::UNANCHORED, parts, count);
+  if (!is_found || parts[count - 1].empty()) return {};
+  return std::string_view{parts[count - 1].data(), parts[count - 1].size()};
 }
 
 bool is_placeholder_id(std::string_view id) {

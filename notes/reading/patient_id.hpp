@@ -2,8 +2,13 @@
 // The ways in which exports spell a patient's ID, and values that are none.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+
+namespace re2 {
+class RE2;
+}
 
 namespace hippocrypt::notes {
 
@@ -18,6 +23,9 @@ bool is_rounded_id(std::string_view text);
 /// Returns the ID without spaces, without the zeros that lead its first number, and in capitals.
 /// A long ID in mixed case keeps its case, as does every ID if `keeps_case`.
 std::string canonical_id(std::string_view id, bool keeps_case);
+
+/// Returns what the pattern's first group, or else the whole pattern, finds in the value.
+std::optional<std::string_view> id_by_pattern(const re2::RE2& pattern, std::string_view value);
 
 /// Returns whether systems write this number where they do not know the patient: 0, -1, 99999.
 bool is_placeholder_id(std::string_view id);

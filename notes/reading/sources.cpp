@@ -6,11 +6,13 @@
 
 #include "base/utf8.hpp"
 #include "notes/note_line.hpp"
+#include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/chat_record.hpp"
 #include "notes/reading/gathering/note_rows.hpp"
 #include "notes/reading/gathering/source_state.hpp"
 #include "notes/reading/gathering/splits.hpp"
 #include "notes/reading/markup.hpp"
+#include "notes/reading/patient_id.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -40,6 +42,18 @@ Status convert_note_markup(Note& note, NoteFileReport& report) {
   return convert_markup(note.text, report);
 }
 
+/// Keeps the field with the document where several become one prompt; see notes/verbatim.hpp.
+void keep_own_text(const FieldChoice& choice, Record& record) {
+  for (const auto role : {FieldRole::input, FieldRole::instruction, FieldRole::prompt}) {
+    const auto place = choice[role];
+    if (!place || is_blank(record.values[*place])) continue;
+    if (role == FieldRole::input || choice[FieldRole::system] || choice[FieldRole::history]) {
+      record.side.kept.push_back(record.values[*place]);
+    }
+    return;
+  }
+}
+
 }  // namespace
 
 Error in_file(const std::filesystem::path& path, const Error& error) {
@@ -62,15 +76,13 @@ NoteSource::State::State(NoteSource& owner)
 
 Status NoteSource::State::apply_pattern(std::string& patient) const {
   if (!pattern || patient.empty()) return {};
-  re2::StringPiece parts[2];
-  const int count = pattern->NumberOfCapturingGroups() > 0 ? 2 : 1;
-  if (!pattern->Match(patient, 0, patient.size(), RE2::UNANCHORED, parts, count) ||
-      parts[count - 1].empty()) {
+  const auto id = id_by_pattern(*pattern, patient);
+  if (!id) {
     return Error{Errc::invalid_config,
                  "the setting 'patient_pattern' finds no ID in this note's patient; correct the "
                  "pattern or the value"};
   }
-  patient = std::string{parts[count - 1].data(), parts[count - 1].size()};
+  patient = std::string{*id};
   return {};
 }
 
@@ -81,7 +93,8 @@ Result<bool> NoteSource::State::finish_text(Note& note) {
     }
     if (note.prompt.empty()) null_markers.clear(note.text, ValueKind::text);
   }
-  if (note.turns.empty() ? is_blank(note.text) : !has_answer(note.turns)) {
+  const bool is_empty = note.turns.empty() ? is_blank(note.text) : !has_answer(note.turns);
+  if (is_empty && !source.options().is_verbatim) {
     ++source.report.without_text;
     return false;
   }
@@ -95,10 +108,10 @@ Result<bool> NoteSource::State::prepare(Note& note, std::string split_word, Note
   null_markers.clear(split_word, ValueKind::id);
   if (is_blank(split_word)) split_word = is_switched_off(options.split) ? "" : file.split;
   const auto split = read_split(split_word);
-  if (!split) {
+  if (!split && !options.is_verbatim) {
     return Error{Errc::malformed, "the split must be 'train' or 'heldout', or 'dev' or 'test'"};
   }
-  origin.split = *split;
+  origin.split = split.value_or(GivenSplit::none);
   if (!origin.is_row) {
     HIPPOCRYPT_TRY(const bool has_text, finish_text(note));
     if (!has_text) return false;
@@ -114,6 +127,27 @@ Result<bool> NoteSource::State::prepare(Note& note, std::string split_word, Note
   return true;
 }
 
+void NoteSource::State::add_side_values(SideValues side, const FieldChoice& choice, Note& note,
+                                        NoteOrigin& origin) {
+  if (!side.kept.empty()) {
+    note.kept = std::make_shared<const std::vector<std::string>>(std::move(side.kept));
+  }
+  if (!side.id.empty() && !choice[FieldRole::note] && !is_null_marker(side.id, ValueKind::text)) {
+    note.note_id = std::move(side.id);
+    if (!check_names(note)) note.note_id.clear();
+    origin.has_plain_id = true;
+    if (side_names.note.empty()) side_names.note = side.id_field;
+  }
+  // Beside a prompt, such a field describes the question; the completion is the answer.
+  if (side.label.empty() || choice[FieldRole::label] || !choice[FieldRole::text]) return;
+  if (note.annotations || !note.prompt.empty()) return;
+  Annotations annotations{.labels = labels_in_cell(side.label, source.report)};
+  if (annotations.labels.empty()) return;
+  note.annotations = std::make_shared<const Annotations>(std::move(annotations));
+  origin.has_side_labels = true;
+  if (side_names.label.empty()) side_names.label = side.label_field;
+}
+
 Status NoteSource::State::keep(Note note, NoteOrigin origin) {
   HIPPOCRYPT_TRY_VOID(check_names(note));
   if (gathered.origins.size() == max_notes) {
@@ -122,18 +156,22 @@ Status NoteSource::State::keep(Note note, NoteOrigin origin) {
   }
   if (!std::exchange(is_file_listed, true)) {
     gathered.files.push_back((file.name.empty() ? source.path : file.name).string());
+    if (source.options().is_verbatim) gathered.paths.push_back(file.path);
   }
   origin.file = static_cast<std::uint32_t>(gathered.files.size() - 1);
   const bool is_whole_file = source.report.format == NoteFormat::folder && !file.name.empty();
   origin.line = is_whole_file ? 0 : static_cast<std::uint32_t>(note.line);
+  origin.row = static_cast<std::uint32_t>(source.row);
   origin.record = static_cast<std::uint32_t>(gathered.origins.size());
   gathered.add(std::move(note), origin);
   return {};
 }
 
-NoteSource::NoteSource(std::filesystem::path place, const ReadOptions& options)
+NoteSource::NoteSource(std::filesystem::path place, const ReadOptions& options, LabelFile* labels)
     : path{std::move(place)},
-      catalogue{options},
+      catalogue{options, labels == nullptr},
+      side_fields{catalogue.finder()},
+      label_rows{labels},
       annotations{options, report},
       state_{std::make_unique<State>(*this)} {}
 
@@ -142,6 +180,7 @@ NoteSource::~NoteSource() = default;
 void NoteSource::begin_file(FileContext file) {
   state_->file = std::move(file);
   state_->is_file_listed = false;
+  row = 0;
 }
 
 const FileContext& NoteSource::file() const { return state_->file; }
@@ -186,6 +225,7 @@ Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t l
     const auto place = choice[role];
     return place ? std::move(record.values[*place]) : std::string{};
   };
+  if (options().is_verbatim) keep_own_text(choice, record);
   Note note;
   note.line = line;
   HIPPOCRYPT_TRY(const bool is_composed, compose_chat(choice, record, note, *this));
@@ -200,6 +240,7 @@ Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t l
   }
   HIPPOCRYPT_TRY(const bool has_text, state.prepare(note, value(FieldRole::split), origin));
   if (!has_text) return {};
+  state.add_side_values(std::move(record.side), choice, note, origin);
   state.evidence.add(record.names.empty() ? catalogue.last_names() : record.names, record.values,
                      choice, note.patient_id,
                      static_cast<std::uint32_t>(state.gathered.origins.size()), catalogue);
@@ -215,6 +256,7 @@ Status NoteSource::add_note(Note note, std::string_view split_word) {
   if (is_switched_off(options().note)) note.note_id.clear();
   if (is_switched_off(options().split)) split_word = {};
   NoteOrigin origin;
+  state_->add_side_values(side_fields.read({}, {}, file().path), {}, note, origin);
   HIPPOCRYPT_TRY(const bool has_text, state_->prepare(note, std::string{split_word}, origin));
   return has_text ? state_->keep(std::move(note), origin) : Status{};
 }

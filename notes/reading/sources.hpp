@@ -14,6 +14,8 @@
 #include "notes/reading/annotations/converter.hpp"
 #include "notes/reading/annotations/marks.hpp"
 #include "notes/reading/field_catalogue.hpp"
+#include "notes/reading/label_file.hpp"
+#include "notes/reading/side_fields.hpp"
 #include "notes/reading/text_file.hpp"
 
 namespace hippocrypt::notes {
@@ -24,6 +26,7 @@ struct Record {
   std::vector<std::string> values;  ///< one for each name that was given to `choose`
   std::vector<Turn> turns;          ///< of the field of messages
   Marks marks = {};                 ///< what annotators said about it
+  SideValues side = {};
 };
 
 /// One file of a folder or an archive.
@@ -31,6 +34,7 @@ struct FileContext {
   std::filesystem::path name = {};  ///< stands in errors; the caller has made it safe to show
   std::string split = {};           ///< "train", "dev", "test", ...: of notes that give none
   std::string patient = {};         ///< of notes that give none
+  std::string path = {};            ///< within the folder; it may name a patient
 };
 
 class NoteSource;
@@ -47,7 +51,8 @@ class HeldNotes {
 /// are there.
 class NoteSource {
  public:
-  NoteSource(std::filesystem::path place, const ReadOptions& options);
+  /// With `labels`, the readers hand their rows to that instead, and finish() is not called.
+  NoteSource(std::filesystem::path place, const ReadOptions& options, LabelFile* labels = nullptr);
   NoteSource(const NoteSource&) = delete;
   NoteSource& operator=(const NoteSource&) = delete;
   ~NoteSource();
@@ -83,6 +88,9 @@ class NoteSource {
   std::filesystem::path path;
   FileNames file_names = FileNames::hidden;
   FieldCatalogue catalogue;
+  SideFields side_fields;
+  LabelFile* label_rows;
+  std::size_t row = 0;  ///< of the record within its file, from 1; its reader counts
   NoteFileReport report;
   AnnotationConverter annotations;
   std::unique_ptr<HeldNotes> held_notes;  ///< finish() takes them first

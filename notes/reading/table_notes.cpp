@@ -67,15 +67,20 @@ Result<TextTable> find_text_table(TextFile& file, const FieldFinder& finder, Tab
 Status take_text_rows(TextFile& file, const TextTable& table, const FieldChoice& choice,
                       NoteSource& source) {
   HIPPOCRYPT_TRY_VOID(file.rewind());
-  TextRows rows{file, table.dialect};
+  TableDialect dialect = table.dialect;
+  dialect.keeps_returns = source.options().is_verbatim;
+  TextRows rows{file, dialect};
   RowCheck check{table.dialect, table.header.line, choice, source};
   while (true) {
     const auto is_row = rows.next();
     if (!is_row) return check.explain(rows, is_row.error());
     if (!is_row.value()) break;
-    if (rows.is_blank()) ++source.report.blank_lines;
-    if (rows.is_blank() || rows.line() <= table.header.line) continue;
-    HIPPOCRYPT_TRY_VOID(check.add(rows));
+    // Other programs count a row of empty cells, so it must have a number here too.
+    const bool is_skipped = source.options().is_verbatim ? rows.written().empty() : rows.is_blank();
+    if (is_skipped) ++source.report.blank_lines;
+    if (is_skipped || rows.line() <= table.header.line) continue;
+    ++source.row;
+    if (!rows.is_blank()) HIPPOCRYPT_TRY_VOID(check.add(rows));
     rows.cells().resize(table.dialect.columns);
     const Status status = take_table_row(rows.cells(), rows.line(), choice, source);
     if (!status) return source.at(rows.line(), status.error());
@@ -103,6 +108,7 @@ Status read_table_notes(TextFile& file, NoteSource& source) {
   if (!quotes) return source.at(0, quotes.error());
   HIPPOCRYPT_TRY(const TextTable table, find_text_table(file, source.catalogue.finder(), *quotes));
   if (table.header.known == 0 && !table.header.has_plain_names()) {
+    if (source.label_rows != nullptr) return {};  // which then has no rows, and says so
     return source.at(0, {Errc::malformed,
                          "no notes; a note file is JSON Lines, a JSON list, or a table (CSV, TSV) "
                          "with the names of its columns, and single texts belong into a folder"});

@@ -123,7 +123,8 @@ Result<bool> LineSplitter::next() {
   ++number_;
   line_ = std::string_view{buffer_}.substr(begin_, end - begin_);
   begin_ = std::min(end + 1, buffer_.size());
-  if (line_.ends_with('\r')) line_.remove_suffix(1);
+  had_return_ = line_.ends_with('\r');
+  if (had_return_) line_.remove_suffix(1);
   return true;
 }
 

@@ -83,6 +83,8 @@ class LineSplitter {
   Result<bool> next();
   /// Valid until next().
   std::string_view line() const { return line_; }
+  /// Returns whether a carriage return was taken off its end.
+  bool had_return() const { return had_return_; }
   /// Of that line, from 1.
   std::size_t number() const { return number_; }
 
@@ -93,6 +95,7 @@ class LineSplitter {
   std::size_t begin_ = 0;  // of what is left of the buffer
   std::string_view line_;
   std::size_t number_ = 0;
+  bool had_return_ = false;
 };
 
 /// The same for a file, as UTF-8 and of at most max_note_line_bytes.
@@ -105,6 +108,7 @@ class LineReader {
   /// Errors: limit_exceeded, io, unsupported.
   Result<bool> next();
   std::string_view line() const { return line_; }
+  bool had_return() const { return lines_.had_return(); }
   std::size_t number() const { return lines_.number(); }
   const Repairs& repairs() const { return repairer_.repairs(); }
 

@@ -41,7 +41,6 @@ constexpr Finding qualified_mentions{
     .words = "mentions whose kind has a prefix from an event, a value or several attributes",
     .changes_reading = true};
 constexpr Finding unchosen_mentions{"unchosen_mentions", "mentions that were not chosen"};
-constexpr Finding labelled_notes{"labelled", "notes with labels, which training does not use"};
 constexpr Finding stale_spans{
     .key = "stale_spans",
     .words = "notes whose spans were dropped, as they no longer agree with the text and its facts",
@@ -123,7 +122,9 @@ void ask_for_facts(Note& note, const std::vector<Fact>& facts) {
 }  // namespace
 
 AnnotationConverter::AnnotationConverter(const ReadOptions& options, NoteFileReport& report)
-    : report_{&report}, keeps_all_empty_{options.empty_annotations == "keep"} {
+    : report_{&report},
+      keeps_all_empty_{options.empty_annotations == "keep"},
+      is_verbatim_{options.is_verbatim} {
   if (!keeps_all_empty_ && !options.empty_annotations.empty() &&
       options.empty_annotations != "skip") {
     options_ = Error{Errc::invalid_config,
@@ -178,15 +179,15 @@ Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mention& m
 
 bool AnnotationConverter::keeps_empty(bool is_done) {
   const bool keeps = is_done || keeps_all_empty_;
-  report_->count(keeps ? texts_without_facts : unannotated_texts);
+  if (keeps || !is_verbatim_) report_->count(keeps ? texts_without_facts : unannotated_texts);
   return keeps;
 }
 
 Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
   HIPPOCRYPT_TRY_VOID(options_);
   if (is_blank(note.text)) {
-    ++report_->without_text;
-    return false;
+    if (!is_verbatim_) ++report_->without_text;
+    return is_verbatim_;
   }
   std::vector<Mention>& mentions = marks.mentions;
   const bool has_mentions = !mentions.empty();
@@ -194,10 +195,10 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
     HIPPOCRYPT_TRY_VOID(locate_mentions(note.text, mentions, *report_));
   }
   if (has_mentions && mentions.empty()) {
-    report_->count(misfitting_texts);
-    return false;
+    if (!is_verbatim_) report_->count(misfitting_texts);
+    return is_verbatim_;
   }
-  clean_document(note.text, mentions);
+  if (!is_verbatim_) clean_document(note.text, mentions);
   std::ranges::stable_sort(mentions, {}, [](const Mention& m) { return m.pieces.front().begin; });
   Annotations annotations{.labels = std::move(marks.labels)};
   std::vector<Fact> facts;
@@ -209,7 +210,7 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
     facts.push_back({span.kind, std::string{value_of_span(span, note.text)}});
     annotations.spans.push_back(std::move(span));
   }
-  if (facts.empty() && !keeps_empty(has_mentions || marks.is_done)) return false;
+  if (facts.empty() && !keeps_empty(has_mentions || marks.is_done)) return is_verbatim_;
   ask_for_facts(note, facts);
   set_annotations(note, std::move(annotations));
   if (facts.empty()) return true;
@@ -257,7 +258,6 @@ Status AnnotationConverter::restore(Note& note, Marks marks) {
 
 Result<bool> AnnotationConverter::apply(Note& note, Marks marks) {
   HIPPOCRYPT_TRY_VOID(options_);
-  if (!marks.labels.empty()) report_->count(labelled_notes);
   if (note.prompt.ends_with(facts_question)) {
     HIPPOCRYPT_TRY_VOID(restore(note, std::move(marks)));
     return true;
@@ -276,14 +276,14 @@ Result<bool> AnnotationConverter::apply(Note& note, Marks marks) {
   return true;
 }
 
-bool AnnotationConverter::settle(Note& note) {
+bool AnnotationConverter::settle(Note& note, bool has_side_labels) {
   if (!note.prompt.empty() || !note.turns.empty()) return true;
-  const bool is_done = note.annotations != nullptr;
+  const bool is_done = note.annotations != nullptr && !has_side_labels;
   if (is_done && note.annotations->labels.empty()) note.annotations.reset();
   if (!records_have_spans_) return true;
-  if (!keeps_empty(is_done)) return false;
+  if (!keeps_empty(is_done)) return is_verbatim_;
   std::vector<Mention> none;
-  clean_document(note.text, none);
+  if (!is_verbatim_) clean_document(note.text, none);
   ask_for_facts(note, {});
   return true;
 }

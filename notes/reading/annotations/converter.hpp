@@ -33,8 +33,9 @@ class AnnotationConverter {
   /// as `convert` does.
   Result<bool> apply(Note& note, Marks marks);
   /// Completes a note once all are read: where other records have spans, a plain text is a document
-  /// without annotations. Returns false if the note is left out, which is counted.
-  bool settle(Note& note);
+  /// without annotations. Returns false if the note is left out, which is counted. Labels from a
+  /// side field do not show that an annotator has read the text.
+  bool settle(Note& note, bool has_side_labels);
   /// Writes the summary; the last call. Errors: invalid_config (a wrong option, attributes that are
   /// not understood, a chosen kind that no mention has).
   Status finish();
@@ -53,6 +54,7 @@ class AnnotationConverter {
   KindChoice choice_;
   Status options_;  // the first error in them
   bool keeps_all_empty_ = false;
+  bool is_verbatim_ = false;  // a text that would be left out stays as a plain note
   bool records_have_spans_ = false;
   std::set<std::string> found_kinds_, unknown_attributes_, neutral_attributes_;
   std::map<std::string, std::size_t> kept_kinds_;  // with their numbers of mentions

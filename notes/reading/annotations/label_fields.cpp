@@ -1,6 +1,7 @@
 #include "notes/reading/annotations/label_fields.hpp"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <charconv>
@@ -9,7 +10,9 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "base/trim.hpp"
 #include "notes/note_line.hpp"
+#include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/json_fields.hpp"
 #include "notes/reading/option_help.hpp"
 #include "notes/reading/patient_id.hpp"
@@ -19,6 +22,8 @@ namespace {
 
 constexpr Finding unusable_labels{
     "unusable_labels", "labels ignored, as they are neither short words, numbers nor spans"};
+constexpr Finding divided_labels{
+    "divided_labels", "cells read as several labels (one label with a comma goes in [\"...\"])"};
 
 /// Returns the field with the first of these names that there is, or null.
 const JsonField* first_field(std::span<const JsonField> fields,
@@ -148,6 +153,65 @@ std::string json_of_python(std::string_view cell) {
   return json;
 }
 
+/// Returns a cell without outer spaces, and as JSON if it is a list in Python's spelling.
+std::string cell_as_json(std::string_view cell) {
+  cell = without_outer_spaces(cell);
+  if (!cell.starts_with('[') || split_json(cell)) return std::string{cell};
+  std::string json = json_of_python(cell);
+  return split_json(json) ? json : std::string{cell};
+}
+
+/// Divides at a separator that stands outside brackets and quotes. "Carcinoma, NOS" stays whole.
+std::vector<std::string_view> divide_labels(std::string_view text, char separator) {
+  static const RE2 qualifier{
+      R"((?i) (nos|nec|not otherwise|unspecified|type|stage|grade|with|without)\b)"};
+  std::vector<std::string_view> parts;
+  std::size_t begin = 0, depth = 0;
+  char quote = '\0';
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const char c = text[i];
+    const bool is_first = i == begin || (i == begin + 1 && text[begin] == ' ');
+    if (quote != '\0' ? c == quote : is_first && (c == '"' || c == '\'')) {
+      quote = quote == '\0' ? c : '\0';
+    }
+    if (c == '(' || c == '[') ++depth;
+    if ((c == ')' || c == ']') && depth > 0) --depth;
+    if (c != separator || depth > 0 || quote != '\0') continue;
+    re2::StringPiece rest{text.data() + i + 1, text.size() - i - 1};
+    if (c == ',' && RE2::Consume(&rest, qualifier)) continue;
+    parts.push_back(text.substr(begin, i - begin));
+    begin = i + 1;
+  }
+  parts.push_back(text.substr(begin));
+  return parts;
+}
+
+/// Reads "a; b", "a|b" and "a, b", also within the brackets of PostgreSQL, R or a Python set.
+std::vector<std::string> labels_of_words(std::string_view text, NoteFileReport& report) {
+  const auto is_within = [](std::string_view part, std::string_view open, char close) {
+    return part.size() > open.size() && part.starts_with(open) && part.ends_with(close);
+  };
+  if (is_within(text, "c(", ')')) text.remove_prefix(1);
+  if (is_within(text, "{", '}') || is_within(text, "[", ']') || is_within(text, "('", ')') ||
+      is_within(text, "(\"", ')')) {
+    text = text.substr(1, text.size() - 2);
+  }
+  std::vector<std::string_view> parts;
+  for (const char separator : {'|', ';', '\n', ','}) {
+    if (parts.size() < 2) parts = divide_labels(text, separator);
+  }
+  std::vector<std::string> labels;
+  for (std::string_view part : parts) {
+    part = without_outer_spaces(part);
+    if (is_within(part, "'", '\'') || is_within(part, "\"", '"')) {
+      part = part.substr(1, part.size() - 2);
+    }
+    if (!part.empty()) labels.emplace_back(part);
+  }
+  if (labels.size() > 1) report.count(divided_labels);
+  return labels;
+}
+
 }  // namespace
 
 Result<bool> read_spans(std::string_view json, const AttributeMeanings& meanings, Marks& marks) {
@@ -170,7 +234,7 @@ Result<bool> read_spans(std::string_view json, const AttributeMeanings& meanings
 void read_labels(std::string_view value, Marks& marks, NoteFileReport& report) {
   if (value.empty()) return;
   const bool is_json = (value.starts_with('[') || value.starts_with('{')) && split_json(value);
-  const auto labels = is_json ? labels_of_json(value) : std::vector{std::string{value}};
+  const auto labels = is_json ? labels_of_json(value) : labels_of_words(value, report);
   const auto is_long = [](const std::string& label) { return label.size() > max_name_bytes; };
   if (!labels || labels->size() > max_mention_parts || std::ranges::any_of(*labels, is_long)) {
     report.count(unusable_labels);
@@ -181,16 +245,16 @@ void read_labels(std::string_view value, Marks& marks, NoteFileReport& report) {
 
 Status read_label_cell(std::string_view cell, const AttributeMeanings& meanings, Marks& marks,
                        NoteFileReport& report) {
-  cell = after_spaces(cell);
-  while (!cell.empty() && is_space(cell.back())) cell.remove_suffix(1);
-  std::string json;
-  if (cell.starts_with('[') && !split_json(cell)) {
-    json = json_of_python(cell);
-    if (split_json(json)) cell = json;
-  }
-  HIPPOCRYPT_TRY(const bool has_spans, read_spans(cell, meanings, marks));
-  if (!has_spans) read_labels(cell, marks, report);
+  const std::string value = cell_as_json(cell);
+  HIPPOCRYPT_TRY(const bool has_spans, read_spans(value, meanings, marks));
+  if (!has_spans) read_labels(value, marks, report);
   return {};
+}
+
+std::vector<std::string> labels_in_cell(std::string_view cell, NoteFileReport& report) {
+  Marks marks;
+  if (!is_null_marker(cell, ValueKind::part)) read_labels(cell_as_json(cell), marks, report);
+  return std::move(marks.labels);
 }
 
 }  // namespace hippocrypt::notes

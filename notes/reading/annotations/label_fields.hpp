@@ -2,7 +2,9 @@
 // Fields and cells that hold a document's spans or labels, as doccano, spaCy, Prodigy, Label
 // Studio's JSON-MIN and our own files write them.
 
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "hippocrypt/result.hpp"
 #include "notes/note_report.hpp"
@@ -15,7 +17,8 @@ namespace hippocrypt::notes {
 /// false if `json` does not begin as such a list. Errors: malformed (a later entry is no span).
 Result<bool> read_spans(std::string_view json, const AttributeMeanings& meanings, Marks& marks);
 
-/// Adds a word, a number, a list of them, or the keys of an object whose values are 1 or true.
+/// Adds a word, a number, a list of them, or the keys of an object whose values are 1 or true. A
+/// list is JSON, or has ';', '|' or ',' between its entries.
 /// Other values are no error, and `report` counts them.
 void read_labels(std::string_view value, Marks& marks, NoteFileReport& report);
 
@@ -23,5 +26,8 @@ void read_labels(std::string_view value, Marks& marks, NoteFileReport& report);
 /// Errors: those of read_spans.
 Status read_label_cell(std::string_view cell, const AttributeMeanings& meanings, Marks& marks,
                        NoteFileReport& report);
+
+/// Returns the labels of a cell that holds no spans.
+std::vector<std::string> labels_in_cell(std::string_view cell, NoteFileReport& report);
 
 }  // namespace hippocrypt::notes

@@ -45,10 +45,9 @@ bool merge_duplicate(Note& first, Note& again) {
   return true;
 }
 
-/// Leaves out notes that occur twice, and takes them off their patients' counts. Errors: malformed.
-Status drop_repeated(GatheredNotes& gathered, NumberedPatients& patients, NoteFileReport& report) {
-  std::vector<Note>& notes = gathered.notes;
-  const std::vector<std::uint32_t> firsts = first_equals(
+std::vector<std::uint32_t> first_with_same_id(const std::vector<Note>& notes,
+                                              const NumberedPatients& patients) {
+  return first_equals(
       notes.size(),
       [&](std::size_t i) {
         const std::hash<std::string> hash;
@@ -57,6 +56,12 @@ Status drop_repeated(GatheredNotes& gathered, NumberedPatients& patients, NoteFi
       [&](std::size_t a, std::size_t b) {
         return patients.of_note[a] == patients.of_note[b] && notes[a].note_id == notes[b].note_id;
       });
+}
+
+/// Leaves out notes that occur twice, and takes them off their patients' counts. Errors: malformed.
+Status drop_repeated(GatheredNotes& gathered, NumberedPatients& patients, NoteFileReport& report) {
+  std::vector<Note>& notes = gathered.notes;
+  const std::vector<std::uint32_t> firsts = first_with_same_id(notes, patients);
   const bool has_fields =
       report.format <= NoteFormat::table || report.format == NoteFormat::workbook;
   for (std::size_t i = 0; i < notes.size(); ++i) {
@@ -73,6 +78,32 @@ Status drop_repeated(GatheredNotes& gathered, NumberedPatients& patients, NoteFi
   }
   report.repeated += gathered.filter([&](std::size_t i) { return firsts[i] == i; });
   return {};
+}
+
+constexpr Finding shared_id_finding{
+    "shared_ids", "notes with the patient and the ID of an earlier note, which were all kept",
+    true};
+
+std::size_t count_shared_ids(const std::vector<Note>& notes, const NumberedPatients& patients) {
+  const std::vector<std::uint32_t> firsts = first_with_same_id(notes, patients);
+  std::size_t shared = 0;
+  for (std::size_t i = 0; i < notes.size(); ++i) {
+    if (firsts[i] != i && !notes[i].note_id.empty()) ++shared;
+  }
+  return shared;
+}
+
+/// Names each note without an ID by its row, its file or both.
+void name_notes_by_place(GatheredNotes& gathered, bool has_note_ids) {
+  for (std::size_t i = 0; i < gathered.notes.size(); ++i) {
+    std::string& id = gathered.notes[i].note_id;
+    if (!id.empty()) continue;
+    const NoteOrigin& origin = gathered.origins[i];
+    id = gathered.paths[origin.file];
+    if (!id.empty() && origin.line == 0) continue;
+    id += !id.empty() ? ":" : has_note_ids ? "#" : "";
+    id += std::to_string(origin.row > 0 ? origin.row : origin.record + 1);
+  }
 }
 
 /// Sets the largest number of notes of a patient, and the median; of two, that is the lower.
@@ -112,6 +143,7 @@ Status NoteSource::State::name_used_fields() {
   FieldCatalogue& fields = source.catalogue;
   source.name_fields(fields.used());
   source.name_fields(report.fields);
+  source.name_fields(side_names);
   report.fields = named_fields;
   if (fields.used().text.empty()) return {};  // no reader had fields to choose
   if (const Status given = fields.check_given(report.fields); !given) {
@@ -124,6 +156,7 @@ Status NoteSource::State::name_used_fields() {
                       "field with their ID with {}",
                       shown(name), how_to_set("note", "NAME")));
     }
+    if (name == report.fields.label || name == report.fields.note) continue;
     report.ignored.push_back(std::move(name));
   }
   return {};
@@ -153,7 +186,8 @@ Status NoteSource::State::finish_rows() {
     if (!gathered.origins[i].is_row) continue;
     std::string& text = gathered.notes[i].text;
     const std::string_view trimmed = without_outer_spaces(text);
-    if (gathered.origins[i].is_cell && trimmed.size() < text.size()) text = std::string{trimmed};
+    const bool is_trimmed = gathered.origins[i].is_cell && !source.options().is_verbatim;
+    if (is_trimmed && trimmed.size() < text.size()) text = std::string{trimmed};
     const Result<bool> is_note = finish_text(gathered.notes[i]);
     if (!is_note) return gathered.at(i, is_note.error());
     has_text[i] = is_note.value();
@@ -171,9 +205,10 @@ Status NoteSource::State::settle_patients() {
   NoteFileReport& report = source.report;
   const auto has_patient = [](const Note& note) { return !note.patient_id.empty(); };
   report.has_patients = std::ranges::any_of(gathered.notes, has_patient);
+  const bool is_verbatim = source.options().is_verbatim;
   if (report.has_patients) {
-    report.without_patient +=
-        gathered.filter([&](std::size_t i) { return has_patient(gathered.notes[i]); });
+    report.without_patient += gathered.filter(
+        [&](std::size_t i) { return is_verbatim || has_patient(gathered.notes[i]); });
     if (report.fields.patient.empty()) report.fields.patient = "folder";
     return {};
   }
@@ -186,14 +221,13 @@ Status NoteSource::State::settle_patients() {
                                  "with " +
                                      how_to_set("patient", "NAME")});
   }
-  make_up_patients(gathered, report);
+  if (!is_verbatim) make_up_patients(gathered, report);
   return {};
 }
 
-Status NoteSource::State::group() {
+Status NoteSource::State::doubt_patients(const NumberedPatients& patients) {
   NoteFileReport& report = source.report;
   const ReadOptions& options = source.options();
-  NumberedPatients patients{gathered.notes};
   if (report.has_patients) {
     evidence.doubt(gathered, patients, options, report);
     if (options.similar_ids.empty()) doubt_similar_ids(gathered, patients, keeps_case(), report);
@@ -201,10 +235,46 @@ Status NoteSource::State::group() {
   if (options.needs_patients && !report.doubts.empty()) {
     return in_file(source.path, {Errc::invalid_config, report.doubts.front()});
   }
+  return {};
+}
+
+Status NoteSource::State::group() {
+  NoteFileReport& report = source.report;
+  NumberedPatients patients{gathered.notes};
+  HIPPOCRYPT_TRY_VOID(doubt_patients(patients));
   HIPPOCRYPT_TRY_VOID(assign_splits(gathered, patients, report));
   number_notes(gathered.notes, patients,
                !report.fields.note.empty() && report.format != NoteFormat::folder);
   HIPPOCRYPT_TRY_VOID(drop_repeated(gathered, patients, report));
+  count_notes_of_patients(std::move(patients.note_count), report);
+  return {};
+}
+
+Status NoteSource::State::group_verbatim() {
+  NoteFileReport& report = source.report;
+  std::vector<Note>& notes = gathered.notes;
+  NumberedPatients patients{notes};
+  if (std::ranges::find(notes, "", &Note::patient_id) == notes.end()) {
+    HIPPOCRYPT_TRY_VOID(doubt_patients(patients));
+  }
+  // No guarantee rests on the splits here, so a patient may be in both.
+  if (!assign_splits(gathered, patients, report)) {
+    for (std::size_t i = 0; i < notes.size(); ++i) {
+      notes[i].split =
+          gathered.origins[i].split > GivenSplit::train ? Split::heldout : Split::train;
+    }
+  }
+  if (!side_names.note.empty() && count_shared_ids(notes, patients) > 0) {
+    // A column whose values repeat is no ID of notes after all.
+    for (std::size_t i = 0; i < notes.size(); ++i) {
+      if (gathered.origins[i].has_plain_id) notes[i].note_id.clear();
+    }
+    if (report.fields.note == side_names.note) {
+      report.ignored.push_back(std::exchange(report.fields.note, {}));
+    }
+  }
+  report.count(shared_id_finding, count_shared_ids(notes, patients));
+  name_notes_by_place(gathered, !report.fields.note.empty());
   count_notes_of_patients(std::move(patients.note_count), report);
   return {};
 }
@@ -218,7 +288,9 @@ Result<NoteFile> NoteSource::finish() {
   gathered.close();
   HIPPOCRYPT_TRY_VOID(state.settle_ids());
   HIPPOCRYPT_TRY_VOID(state.finish_rows());
-  gathered.filter([&](std::size_t i) { return annotations.settle(gathered.notes[i]); });
+  gathered.filter([&](std::size_t i) {
+    return annotations.settle(gathered.notes[i], gathered.origins[i].has_side_labels);
+  });
   if (const Status settled = annotations.finish(); !settled) return in_file(path, settled.error());
   if (gathered.notes.empty()) return state.no_notes();
   HIPPOCRYPT_TRY_VOID(state.name_used_fields());
@@ -227,7 +299,8 @@ Result<NoteFile> NoteSource::finish() {
   }
   state.null_markers.add_to(report);
   HIPPOCRYPT_TRY_VOID(state.settle_patients());
-  HIPPOCRYPT_TRY_VOID(state.group());
+  HIPPOCRYPT_TRY_VOID(options().is_verbatim ? state.group_verbatim() : state.group());
+  if (const Status kept = side_fields.check_kept(report); !kept) return in_file(path, kept.error());
   report.notes = gathered.notes.size();
   return NoteFile{std::move(gathered.notes), std::move(report)};
 }

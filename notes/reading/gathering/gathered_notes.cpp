@@ -49,12 +49,6 @@ std::string file_and_line(std::string_view file, std::size_t line) {
   return line == 0 ? std::string{file} : fmt::format("{}:{}", file, line);
 }
 
-std::string_view without_outer_spaces(std::string_view text) {
-  text = after_spaces(text);
-  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
-  return text;
-}
-
 NumberedPatients::NumberedPatients(const std::vector<Note>& notes)
     : of_note{first_equals(
           notes.size(),

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/trim.hpp"
 #include "hippocrypt/result.hpp"
 #include "notes/note.hpp"
 
@@ -24,7 +25,9 @@ struct NoteOrigin {
   std::uint32_t line = 0;            ///< 0: the file is one note
   std::uint32_t record = 0;          ///< the note's position before any was left out
   std::uint32_t number = no_number;  ///< of a row within its note
+  std::uint32_t row = 0;             ///< NoteSource::row; 0: the format has no rows
   GivenSplit split = GivenSplit::none;
+  bool has_plain_id = false, has_side_labels = false;  ///< they come from SideFields
   bool is_row = false;   ///< it may be one of several rows, and its text is still as in the file
   bool is_cell = false;  ///< it comes from a table, whose cells lose their outer spaces
 };
@@ -61,6 +64,7 @@ class GatheredNotes {
   std::vector<Note> notes;
   std::vector<NoteOrigin> origins;
   std::vector<std::string> files;
+  std::vector<std::string> paths;  ///< FileContext::path of each file, if reading is verbatim
 
  private:
   std::vector<std::vector<Note>> full_blocks_;  // which come before `notes`
@@ -68,8 +72,6 @@ class GatheredNotes {
 
 /// Returns "file:line", or the file alone for line 0.
 std::string file_and_line(std::string_view file, std::size_t line);
-
-std::string_view without_outer_spaces(std::string_view text);
 
 /// Returns for each of `count` things the position of the first that equals it. `hash` and
 /// `are_equal` take positions. It needs a fifth of the memory of a std::unordered_map.

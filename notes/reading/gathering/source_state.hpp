@@ -19,6 +19,7 @@ struct NoteSource::State {
   /// Settles the note's IDs and split. Returns false if it has nothing to learn, and counts that.
   Result<bool> prepare(Note& note, std::string split_word, NoteOrigin& origin);
   Status keep(Note note, NoteOrigin origin);
+  void add_side_values(SideValues side, const FieldChoice& choice, Note& note, NoteOrigin& origin);
   Status apply_pattern(std::string& patient) const;
   /// Converts the markup of a whole note. Returns false if it has nothing to learn, and counts
   /// that.
@@ -28,7 +29,9 @@ struct NoteSource::State {
   Status settle_ids();
   Status finish_rows();
   Status settle_patients();
+  Status doubt_patients(const NumberedPatients& patients);
   Status group();
+  Status group_verbatim();
   Error no_notes() const;
   bool keeps_case() const { return source.report.format == NoteFormat::fhir; }
 
@@ -41,6 +44,7 @@ struct NoteSource::State {
   PatientEvidence evidence;
   NullMarkers null_markers;
   FieldNames named_fields;
+  FieldNames side_names;  // of the first plain ID and the first label that SideFields gave
   /// The error of a value that is no ID, which stands unless its field turns out to hold prose.
   std::optional<Error> unfit_patient;
   bool are_ids_numbers = false;

@@ -28,8 +28,10 @@ bool marks_header(FieldRole role) {
 
 std::size_t known_columns(const std::vector<std::string>& row, const FieldFinder& finder) {
   if (!std::ranges::all_of(row, may_be_column_name)) return 0;
-  return static_cast<std::size_t>(std::ranges::count_if(
+  const auto known = static_cast<std::size_t>(std::ranges::count_if(
       row, [&](const std::string& cell) { return marks_header(finder.role_of(cell)); }));
+  const auto is_weak = [&](const std::string& cell) { return finder.is_weak_column(cell); };
+  return known == 0 && row.size() > 1 && std::ranges::any_of(row, is_weak) ? 1 : known;
 }
 
 /// Whether a row is a better header than one above it. A note may by chance hold one word that is
@@ -68,17 +70,21 @@ bool HeaderSearch::has_enough() const {
 
 Status take_table_row(std::vector<std::string>& cells, std::size_t line, const FieldChoice& choice,
                       NoteSource& source) {
+  const std::vector<std::string>& names = source.catalogue.last_names();
+  if (source.label_rows != nullptr) return source.label_rows->add(names, cells, source.report);
+  Record record;
+  record.side = source.side_fields.read(names, cells, source.file().path);
+  const bool keeps_spaces = choice[FieldRole::line] || source.options().is_verbatim;
   for (const auto role : {FieldRole::patient, FieldRole::note, FieldRole::speciality,
                           FieldRole::split, FieldRole::text}) {
     const auto place = choice[role];
     // The spaces around a piece of a note separate it from the next one.
-    if (place && !(role == FieldRole::text && choice[FieldRole::line])) trim_cell(cells[*place]);
+    if (place && !(role == FieldRole::text && keeps_spaces)) trim_cell(cells[*place]);
   }
   if (const auto patient = choice[FieldRole::patient]) {
     if (is_rounded_id(cells[*patient])) ++source.report.rounded_ids;
     cells[*patient] = plain_id(cells[*patient]);
   }
-  Record record;
   record.values.swap(cells);
   Status status = source.take(choice, record, line);
   cells.swap(record.values);  // whose memory the next row uses

@@ -47,6 +47,7 @@ bool TextRows::is_quote_stray(std::optional<std::string_view> next) const {
 }
 
 Result<bool> TextRows::read_line(std::string_view& line) {
+  const bool follows_return = dialect_.keeps_returns && lines_in_row_ > 0 && lines_.had_return();
   bool is_line = true;
   if (!std::exchange(is_line_unused_, false)) {
     HIPPOCRYPT_TRY(is_line, lines_.next());
@@ -55,6 +56,7 @@ Result<bool> TextRows::read_line(std::string_view& line) {
   is_stray_ = is_quote_stray(is_line ? std::optional{line} : std::nullopt);
   is_line_unused_ = is_stray_ && is_line;
   if (!is_line || is_stray_) return false;
+  if (follows_return) cells().back().push_back('\r');
   has_quoted_break_ = lines_in_row_ > 0 && (has_quoted_break_ || !has_escaped_end(written_));
   if (lines_in_row_++ > 0) written_.push_back('\n');
   written_.append(line);

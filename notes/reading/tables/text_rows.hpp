@@ -20,7 +20,8 @@ struct TableDialect {
   char separator = '\0';
   char line_end = '\n';
   TableQuotes quotes = TableQuotes::unsaid;
-  std::size_t columns = 0;  ///< 0 while the header is sought
+  std::size_t columns = 0;     ///< 0 while the header is sought
+  bool keeps_returns = false;  ///< a CRLF within a cell stays as it is
 };
 
 class TextRows {

@@ -166,6 +166,7 @@ Status take_sheet_rows(const Workbook& book, const SheetTable& table, const Fiel
   const auto take = [&](SheetRow& row) -> Result<bool> {
     ++source.report.lines;
     if (row.number <= table.header.line) return true;
+    source.row = row.number - table.header.line;
     row.cells.resize(table.header.columns.size());
     count_sheet_flaws(row, choice, source.report);
     const auto patient = choice[FieldRole::patient];

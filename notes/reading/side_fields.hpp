@@ -1,0 +1,51 @@
+#pragma once
+// Reads the fields of a record that have no role, and so change nothing about its text or patient:
+// the fields to keep, a plain ID, and a label under a name such as "category".
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hippocrypt/result.hpp"
+#include "notes/note_report.hpp"
+#include "notes/reading/fields.hpp"
+
+namespace hippocrypt::notes {
+
+struct SideValues {
+  std::string id = {}, label = {};
+  std::string id_field = {}, label_field = {};  ///< their names
+  std::vector<std::string> kept = {};           ///< one for each of ReadOptions::kept_fields
+};
+
+class SideFields {
+ public:
+  /// `finder` must outlive this.
+  explicit SideFields(const FieldFinder& finder);
+
+  /// Lets a field such as "id" name the notes that have no ID. Verbatim reading always does.
+  void use_plain_ids() { uses_plain_ids_ = options().note.empty(); }
+  bool wants(std::string_view name) const;
+  /// `path` is that of the record's file within a folder, and can be kept as the field "file".
+  SideValues read(std::span<const std::string> names, std::span<const std::string> values,
+                  const std::string& path);
+  /// Errors: invalid_config (no record had one of the fields to keep).
+  Status check_kept(const NoteFileReport& report) const;
+
+ private:
+  const ReadOptions& options() const { return finder_->names(); }
+  void find_places(std::span<const std::string> names);
+
+  const FieldFinder* finder_;
+  bool uses_plain_ids_ = false, has_paths_ = false;
+  std::vector<bool> is_kept_found_;
+  std::vector<std::string> last_names_;  // which the places refer to
+  std::optional<std::size_t> id_, label_;
+  std::vector<std::optional<std::size_t>> kept_;
+};
+
+}  // namespace hippocrypt::notes

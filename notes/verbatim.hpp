@@ -1,0 +1,24 @@
+#pragma once
+// Finds the file's own text in a note that was read with ReadOptions::is_verbatim.
+
+#include <cstddef>
+#include <string_view>
+
+#include "notes/note.hpp"
+
+namespace hippocrypt::notes {
+
+/// Returns the cell, field, message or file in which offsets count, as a view into the note. Where
+/// several fields were joined into a prompt, the reader appends the one with the document to
+/// Note::kept, after the values of the `kept_fields` that were asked for.
+inline std::string_view own_text_of(const Note& note, std::size_t kept_fields) {
+  std::string_view whole = note.prompt.empty() ? note.text : note.prompt;
+  for (const Turn& turn : note.turns) {
+    if (turn.role == Role::user) whole = turn.text;
+  }
+  if (!note.kept || note.kept->size() == kept_fields) return whole;
+  const std::size_t begin = whole.rfind(note.kept->back());
+  return begin == std::string_view::npos ? whole : whole.substr(begin, note.kept->back().size());
+}
+
+}  // namespace hippocrypt::notes
