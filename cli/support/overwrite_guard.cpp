@@ -79,10 +79,13 @@ std::optional<std::string> conflict(const NamedPath& output, const NamedPath& ot
 
 }  // namespace
 
-std::optional<std::string> overwritten_input(const CLI::App& program) {
+std::optional<std::string> overwritten_input(const CLI::App& program, ImpliedInputs implied) {
   const CLI::App* command = &program;
   while (!command->get_subcommands().empty()) command = command->get_subcommands().front();
-  const std::vector<NamedPath> paths = paths_of(*command);
+  std::vector<NamedPath> paths = paths_of(*command);
+  if (implied != nullptr && std::ranges::any_of(paths, &NamedPath::is_output)) {
+    for (const std::string& path : implied(*command)) paths.push_back({"--model", path});
+  }
   for (const NamedPath& output : paths) {
     for (const NamedPath& other : paths) {
       if (!output.is_output || &other == &output) continue;

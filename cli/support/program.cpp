@@ -73,13 +73,14 @@ void prepare_process() {
   std::signal(SIGPIPE, SIG_IGN);
 }
 
-int run_program(CLI::App& app, int argc, const char* const* argv, int& exit_code) {
+int run_program(CLI::App& app, int argc, const char* const* argv, int& exit_code,
+                ImpliedInputs implied) {
   if (argc < 2) {
     std::cout << help_text(app) << std::flush;
     return exit_usage;
   }
-  app.parse_complete_callback([&app] {  // It runs before the command does.
-    if (const auto cause = overwritten_input(app)) throw CLI::ValidationError{*cause};
+  app.parse_complete_callback([&app, implied] {  // It runs before the command does.
+    if (const auto cause = overwritten_input(app, implied)) throw CLI::ValidationError{*cause};
   });
   try {
     app.parse(argc, argv);
