@@ -31,9 +31,10 @@ TEST_F(ExtractionProgramTest, ExtractWritesATableThatIsSafeInASpreadsheet) {
         "=1+1,N1,\"I saw this 50 year old man because of fever. He takes aspirin 75 mg daily.\"\n"
         "B,N1,\"Examination: Müdigkeit. He takes zinc 5 mg daily.\"\n");
   const Outcome outcome = succeeded(run("extract notes.csv --model " + extraction_model));
-  EXPECT_TRUE(outcome.out.starts_with("patient,note,kind,value,begin,end,in_note\n'=1+1,N1,"))
+  EXPECT_TRUE(outcome.out.starts_with(
+      "patient,note,kind,value,begin,end,in_note,confidence\n'=1+1,N1,"))
       << outcome.out;
-  EXPECT_THAT(outcome.out, HasSubstr("'=1+1,N1,drug,aspirin 75 mg daily,54,73,yes\n"));
+  EXPECT_THAT(outcome.out, HasSubstr("'=1+1,N1,drug,aspirin 75 mg daily,54,73,yes,"));
   EXPECT_TRUE(contains(outcome.err, "2 notes, ")) << outcome.err;
   const Outcome lines = run("extract notes.csv --format jsonl --model " + extraction_model);
   EXPECT_EQ(json::parse(lines.out.substr(0, lines.out.find('\n'))).at("patient"), "=1+1");
@@ -52,7 +53,7 @@ TEST_F(ExtractionProgramTest, LongNotesAreReadInPartsAndNoneIsLost) {
   EXPECT_TRUE(contains_all(table, {"\nA,", "\nB,"}));
   const std::string row = ",drug,aspirin 75 mg daily,";
   EXPECT_TRUE(contains(table, row)) << table;
-  EXPECT_EQ(table.find(row), table.rfind(row)) << "a fact of many parts stands there once";
+  EXPECT_NE(table.find(row), table.rfind(row)) << "each mention has a row";
 }
 
 TEST_F(ExtractionProgramTest, GenerateWritesJsonOfASchema) {

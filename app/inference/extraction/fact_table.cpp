@@ -2,80 +2,113 @@
 
 #include <fmt/format.h>
 
-#include <nlohmann/json.hpp>
-#include <optional>
+#include <memory>
 #include <string_view>
 #include <utility>
 
 #include "app/common/text_table.hpp"
-#include "notes/fact_place.hpp"
-#include "notes/facts.hpp"
+#include "base/text.hpp"
+#include "notes/task_example.hpp"
+#include "notes/verbatim.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-/// One found fact as a row of a table.
-struct FactRow {
-  std::string patient, note;
-  notes::Fact fact;
-  std::optional<notes::TextPlace> place;  ///< in characters; nothing: the note does not hold it
-};
-
-/// Looks for the fact in the text of its note.
-FactRow fact_row(std::string patient, std::string note, notes::Fact fact, std::string_view text) {
-  auto place = notes::find_value(text, fact.value);
-  if (place) {
-    const std::size_t begin = display_width(text.substr(0, place->begin));
-    place = {begin, begin + display_width(text.substr(place->begin, place->end - place->begin))};
+/// Adds a row for each fact. Their places count bytes of `document`, which is a view into `note`.
+void add_fact_rows(const notes::Note& note, std::string_view document, const FactAnswer& answer,
+                   const FactTableOptions& options, TableCounts& counts,
+                   std::vector<TableRow>& rows) {
+  const std::string_view own = notes::own_text_of(note, options.kept_fields);
+  const std::size_t rows_before = rows.size();
+  std::size_t counted_bytes = 0, begin = 0;  // so that a long note is counted only once
+  for (const FoundFact& found : answer.facts) {
+    if (as_in_table(found.confidence) < options.threshold) {
+      ++counts["below_threshold"];
+      continue;
+    }
+    rows.push_back(
+        {&note, {found.fact.kind, found.fact.value, nullptr, nullptr, false, found.confidence}});
+    const auto place = found.place.value_or(notes::TextPlace{});
+    const std::string_view value = document.substr(place.begin, place.end - place.begin);
+    if (!found.place || value.data() < own.data() ||
+        value.data() + value.size() > own.data() + own.size()) {
+      ++counts["unplaced"];
+      continue;
+    }
+    const auto bytes = static_cast<std::size_t>(value.data() - own.data());
+    if (bytes < counted_bytes) counted_bytes = begin = 0;
+    begin += display_width(own.substr(counted_bytes, bytes - counted_bytes));
+    counted_bytes = bytes;
+    rows.back().cells = {found.fact.kind, value, begin, begin + display_width(value), true,
+                         found.confidence};
   }
-  return {std::move(patient), std::move(note), std::move(fact), place};
-}
-
-std::string fact_as_csv(const FactRow& row) {
-  const std::string place =
-      row.place ? fmt::format("{},{},yes", row.place->begin, row.place->end) : ",,no";
-  return fmt::format("{},{},{},{},{}", csv_text_cell(row.patient), csv_text_cell(row.note),
-                     csv_text_cell(row.fact.kind), csv_text_cell(row.fact.value), place);
-}
-
-std::string fact_as_json(const FactRow& row) {
-  nlohmann::ordered_json json{
-      {"patient", row.patient},          {"note", row.note}, {"kind", row.fact.kind},
-      {"value", row.fact.value},         {"begin", nullptr}, {"end", nullptr},
-      {"in_note", row.place.has_value()}};
-  if (row.place) {
-    json["begin"] = row.place->begin;
-    json["end"] = row.place->end;
-  }
-  return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+  const bool is_empty = after_spaces(document).empty();
+  counts["facts"] += rows.size() - rows_before;
+  if (is_empty) ++counts["empty"];
+  if (!is_empty && answer.windows == 0) ++counts["unanswered"];
+  if (answer.windows > 0 && rows.size() == rows_before) ++counts["without_facts"];
+  if (answer.windows > 1) ++counts["divided"];
+  if (answer.is_cut_short) ++counts["cut_short"];
 }
 
 }  // namespace
 
-Result<std::vector<std::string>> fact_rows(std::span<const notes::Note> some, bool has_patients,
-                                           FactFormat format, FactFinder& finder,
-                                           ProgressListener& progress,
-                                           const std::atomic<bool>& stop,
-                                           ExtractionTotals& totals) {
-  std::vector<FactQuestion> questions;
-  for (const notes::Note& note : some) {
-    questions.push_back({note.prompt.empty() ? whole_text(note) : question_of(note.prompt).text});
-  }
-  HIPPOCRYPT_TRY(const auto answers, finder.find(questions, progress, stop));
-  std::vector<std::string> rows;
-  for (std::size_t i = 0; i < some.size(); ++i) {
-    totals.divided += answers[i].parts > 1 ? 1U : 0U;
-    totals.unanswered += answers[i].parts == 0 ? 1U : 0U;
-    totals.empty += answers[i].parts > 0 && answers[i].facts.empty() ? 1U : 0U;
-    for (const notes::Fact& fact : answers[i].facts) {
-      const FactRow row = fact_row(has_patients ? some[i].patient_id : "", some[i].note_id, fact,
-                                   questions[i].text);
-      ++totals.facts;
-      totals.unplaced += row.place ? 0U : 1U;
-      rows.push_back(format == FactFormat::csv ? fact_as_csv(row) : fact_as_json(row));
+Result<TableWork> fact_table_work(const notes::NoteFile& file, ModelSession& session,
+                                  const FactTableOptions& options, ProgressListener& progress,
+                                  const std::atomic<bool>& stop) {
+  HIPPOCRYPT_TRY(const std::shared_ptr<FactFinder> finder,
+                 FactFinder::create(session, options.finder));
+  TableWork work;
+  work.title = "extract";
+  work.columns = {"kind", "value", "begin", "end", "in_note", "confidence"};
+  work.items = file.notes.size();
+  work.task = options.finder.task;
+  work.settings = fmt::format("{} {}", options.finder.is_free, options.threshold);
+  work.rows = [&file, &progress, &stop, options, finder](
+                  std::size_t begin, std::size_t end,
+                  TableCounts& counts) -> Result<std::vector<TableRow>> {
+    std::vector<std::string_view> documents;
+    for (std::size_t i = begin; i < end; ++i) {
+      documents.push_back(notes::document_of(file.notes[i], options.finder.task));
     }
+    HIPPOCRYPT_TRY(const auto answers, finder->find(documents, progress, stop));
+    std::vector<TableRow> rows;
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+      add_fact_rows(file.notes[begin + i], documents[i], answers[i], options, counts, rows);
+    }
+    return rows;
+  };
+  return work;
+}
+
+std::vector<std::string> offset_warnings(const notes::NoteFileReport& report) {
+  using notes::NoteFormat;
+  const std::size_t changed =
+      report.count_of("rtf") + report.count_of("html") + report.count_of("joined_notes");
+  const bool is_converted = report.format == NoteFormat::hl7v2 ||
+                            report.format == NoteFormat::cda || report.format == NoteFormat::fhir ||
+                            report.format == NoteFormat::conll;
+  if (changed == 0 && !is_converted) return {};
+  return {
+      fmt::format("where a text was converted from {}, begin and end count in the text that "
+                  "`hippocrypt notes convert` writes, and not in the file",
+                  is_converted ? "this format" : "RTF or HTML or joined from several rows")};
+}
+
+std::string fact_table_summary(TableCounts counts) {
+  constexpr std::pair<const char*, const char*> phrases[] = {
+      {"unplaced", "facts do not stand in their note (in_note: no)"},
+      {"below_threshold", "facts below the threshold left out"},
+      {"without_facts", "notes without facts"},
+      {"empty", "empty notes"},
+      {"divided", "notes read in parts, as they are longer than the window"},
+      {"cut_short", "notes whose answer was cut short, so facts may be missing"},
+      {"unanswered", "notes not read, as the model takes too few tokens"}};
+  std::string text = fmt::format("{} notes, {} facts", counts["items"], counts["facts"]);
+  for (const auto& [key, words] : phrases) {
+    if (counts[key] > 0) text += fmt::format("; {} {}", counts[key], words);
   }
-  return rows;
+  return text + table_summary(counts) + '\n';
 }
 
 }  // namespace hippocrypt::app

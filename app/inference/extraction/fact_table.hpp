@@ -1,30 +1,31 @@
 #pragma once
-// The facts that a model finds in notes, as rows of CSV or JSON Lines.
+// The facts that a model finds in notes, as the rows of a table.
 
 #include <atomic>
-#include <cstddef>
-#include <cstdint>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "app/inference/extraction/fact_finder.hpp"
-#include "notes/note.hpp"
+#include "app/inference/output/note_table.hpp"
 
 namespace hippocrypt::app {
 
-enum class FactFormat : std::uint8_t { csv, json_lines };
-
-inline constexpr const char* csv_fact_header = "patient,note,kind,value,begin,end,in_note";
-
-struct ExtractionTotals {
-  std::size_t facts = 0, unplaced = 0, empty = 0, divided = 0, unanswered = 0;
+struct FactTableOptions {
+  FactFinder::Options finder;
+  double threshold = 0.0;  ///< facts of lower confidence are left out
+  std::size_t kept_fields = 0;
 };
 
-/// Returns the rows of some notes, and adds to `totals`. Errors: those of FactFinder::find.
-Result<std::vector<std::string>> fact_rows(std::span<const notes::Note> some, bool has_patients,
-                                           FactFormat format, FactFinder& finder,
-                                           ProgressListener& progress,
-                                           const std::atomic<bool>& stop, ExtractionTotals& totals);
+/// Returns the work of a table with one row for each mention. `file`, `progress` and `stop` must
+/// outlive it. Errors: those of FactFinder::create.
+Result<TableWork> fact_table_work(const notes::NoteFile& file, ModelSession& session,
+                                  const FactTableOptions& options, ProgressListener& progress,
+                                  const std::atomic<bool>& stop);
+
+/// Returns a warning if offsets cannot count in the file's own text.
+std::vector<std::string> offset_warnings(const notes::NoteFileReport& report);
+
+/// Returns one line about the finished table.
+std::string fact_table_summary(TableCounts counts);
 
 }  // namespace hippocrypt::app

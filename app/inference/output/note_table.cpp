@@ -1,0 +1,227 @@
+#include "app/inference/output/note_table.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <bit>
+#include <chrono>
+#include <cstdlib>
+
+#include "app/common/text_table.hpp"
+#include "app/inference/output/resumable_file.hpp"
+#include "base/sha256.hpp"
+#include "hippocrypt/check.hpp"
+#include "model/core/model_fingerprint.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+std::string csv_table_cell(const nlohmann::ordered_json& cell) {
+  if (cell.is_null()) return {};
+  if (cell.is_boolean()) return cell.get<bool>() ? "yes" : "no";
+  if (cell.is_number()) return cell.dump();
+  if (cell.is_string()) return csv_text_cell(cell.get_ref<const std::string&>());
+  return csv_text_cell(fmt::to_string(fmt::join(cell.get<std::vector<std::string>>(), "; ")));
+}
+
+/// Prints rows in the table's format.
+class TableLines {
+ public:
+  TableLines(const TableOptions& options, const TableWork& work)
+      : is_csv_{options.format == "csv"},
+        has_note_{work.has_note_column},
+        kept_{options.reading.kept_fields.size()} {
+    if (has_note_) columns_.emplace_back("note");
+    columns_.insert(columns_.end(), work.columns.begin(), work.columns.end());
+    for (std::string name : options.reading.kept_fields) {
+      while (std::ranges::count(columns_, name) > 0) name.insert(0, "input_");
+      columns_.push_back(std::move(name));
+    }
+  }
+
+  std::string header() const { return is_csv_ ? line({columns_.begin(), columns_.end()}) : ""; }
+
+  std::string print(TableRow row) const {
+    std::vector<nlohmann::ordered_json> cells;
+    cells.emplace_back(row.note->patient_id);
+    if (has_note_) cells.emplace_back(row.note->note_id);
+    for (nlohmann::ordered_json& cell : row.cells) {
+      if (cell.is_number_float()) cell = as_in_table(cell.get<double>());
+      if (cell.is_structured()) {
+        for (auto& part : cell) {
+          if (part.is_number_float()) part = as_in_table(part.get<double>());
+        }
+      }
+      cells.push_back(std::move(cell));
+    }
+    for (std::size_t i = 0; i < kept_; ++i) cells.emplace_back(row.note->kept->at(i));
+    return line(cells);
+  }
+
+  const std::vector<std::string>& columns() const { return columns_; }
+
+ private:
+  std::string line(const std::vector<nlohmann::ordered_json>& cells) const {
+    HIPPOCRYPT_CHECK(cells.size() == columns_.size(), "a row that does not fit its table");
+    std::string text;
+    auto object = nlohmann::ordered_json::object();
+    for (std::size_t i = 0; i < cells.size(); ++i) {
+      if (is_csv_) {
+        text.append(i == 0 ? "" : ",").append(csv_table_cell(cells[i]));
+      } else {
+        object[columns_[i]] = cells[i];
+      }
+    }
+    if (is_csv_) return text + '\n';
+    return object.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
+  }
+
+  bool is_csv_, has_note_;
+  std::size_t kept_;
+  std::vector<std::string> columns_{"patient"};
+};
+
+std::string digest_of_table_notes(const std::vector<notes::Note>& notes) {
+  Sha256 hash;
+  for (const notes::Note& note : notes) {
+    hash.add_field(note.patient_id).add_field(note.note_id).add_field(note.prompt);
+    hash.add_field(notes::whole_text(note));
+    if (!note.kept) continue;
+    for (const std::string& value : *note.kept) hash.add_field(value);
+  }
+  return to_hex(hash.finish());
+}
+
+/// Hashes the weights that stay local. A blind server's products differ by their noise.
+std::string digest_of_local_weights(const ModelSession& session) {
+  const model::ModelBundle& bundle = session.bundle();
+  Sha256 hash;
+  hash.add(
+      model::model_identity(bundle.part ? bundle.part->weights : Hash256{}, bundle.model.client));
+  if (const model::LoraAdapter* adapter = session.adapter()) {
+    constexpr auto both = model::Trainable::both;
+    std::vector<float> values(model::trainable_count(session.config(), adapter->config(), both));
+    model::gather(*adapter, both, std::span{values});
+    values.push_back(adapter->scale());
+    for (const float value : values) hash.add_u64(std::bit_cast<std::uint32_t>(value));
+  }
+  return to_hex(hash.finish());
+}
+
+/// Hashes what the model computes for one text. That covers its weights, the adapter and the
+/// backend, wherever their files lie.
+Result<std::string> digest_of_table_model(ModelSession& session) {
+  if (session.oracle().has_server()) return digest_of_local_weights(session);
+  HIPPOCRYPT_TRY(const auto tokens, session.encode("No fever."));
+  model::Batch batch;
+  model::append_sequence(batch, tokens, 0.0F);
+  HIPPOCRYPT_TRY(const auto logits, session.transformer().logits(batch, session.adapter(),
+                                                                 model::LogitPositions::last));
+  const std::span values{logits.data(), logits.size()};
+  return to_hex(sha256(as_bytes(fmt::to_string(fmt::join(values, " ")))));
+}
+
+Result<std::unique_ptr<ResumableFile>> open_table_file(const TableOptions& options,
+                                                       const notes::NoteFile& file,
+                                                       ModelSession& session, const TableWork& work,
+                                                       const TableLines& lines) {
+  const notes::Task& task = work.task;
+  const std::string settings =
+      fmt::format("{} {} {} {} {} {} {} {} {} {}", work.title, work.settings, options.format,
+                  lines.columns(), task.kinds, task.labels, task.label_names, task.multi_label,
+                  task.window, notes::template_of(task));
+  HIPPOCRYPT_TRY(const std::string model, digest_of_table_model(session));
+  return ResumableFile::open({options.out,
+                              {{"other notes or kept columns", digest_of_table_notes(file.notes)},
+                               {"another model, adapter or backend", model},
+                               {"other options", to_hex(sha256(as_bytes(settings)))}},
+                              {options.input, options.reading.label_file},
+                              options.restart});
+}
+
+/// Returns the size of the next piece. It takes about two seconds, or up to thirty if that fills a
+/// batch, because an interruption loses the piece that is under way.
+std::size_t next_piece_items(std::size_t items, double seconds, std::size_t batch) {
+  const double pace = static_cast<double>(items) / std::max(seconds, 1e-3);
+  const double wanted = std::max(2 * pace, std::min(30 * pace, static_cast<double>(batch)));
+  const std::size_t most = std::min(4 * items, std::max<std::size_t>(batch, 256));
+  return std::clamp<std::size_t>(static_cast<std::size_t>(wanted), 1, most);
+}
+
+/// Returns false if the reader has had enough.
+using WritePiece = std::function<Result<bool>(const std::string& text, const TableCounts& counts)>;
+
+Result<TableCounts> write_table_pieces(const TableWork& work, const TableLines& lines,
+                                       std::size_t batch, TableCounts counts,
+                                       const WritePiece& write, const std::atomic<bool>& stop) {
+  std::size_t items = std::min<std::size_t>(batch, 4);
+  for (std::size_t begin = counts["items"]; begin < work.items; begin = counts["items"]) {
+    if (stop) return Error{Errc::cancelled, "interrupted"};
+    const auto start = std::chrono::steady_clock::now();
+    const std::size_t end = std::min(begin + items, work.items);
+    HIPPOCRYPT_TRY(std::vector<TableRow> rows, work.rows(begin, end, counts));
+    const std::chrono::duration<double> time = std::chrono::steady_clock::now() - start;
+    items = next_piece_items(end - begin, time.count(), batch);
+    std::string text = begin == 0 ? lines.header() : "";
+    for (TableRow& row : rows) text += lines.print(std::move(row));
+    counts["items"] = end;
+    HIPPOCRYPT_TRY(const bool is_read, write(text, counts));
+    if (!is_read) return TableCounts{};
+  }
+  return counts;
+}
+
+}  // namespace
+
+double as_in_table(double fraction) {
+  return std::strtod(fmt::format("{:.6g}", fraction).c_str(), nullptr);
+}
+
+Result<TableCounts> write_note_table(const TableOptions& options, const notes::NoteFile& file,
+                                     ModelSession& session, const TableWork& work,
+                                     const PrintTable& print, ProgressListener& progress,
+                                     const std::atomic<bool>& stop) {
+  HIPPOCRYPT_CHECK(work.items > 0, "a table about nothing");
+  const TableLines lines{options, work};
+  const char* const unit = work.has_note_column ? "notes" : "patients";
+  std::unique_ptr<ResumableFile> out;
+  if (!print) {
+    HIPPOCRYPT_TRY(out, open_table_file(options, file, session, work, lines));
+  }
+  const auto done = [&]() -> std::size_t {
+    if (!out || !out->counts().contains("items")) return 0;
+    return std::min<std::size_t>(out->counts().at("items"), work.items);
+  };
+  const auto kept = [&] {
+    return fmt::format("{} holds {} of {} {}", out->partial_path().string(), done(), work.items,
+                       unit);
+  };
+  const auto write = [&](const std::string& text, const TableCounts& counts) -> Result<bool> {
+    if (!out) return print(text);
+    HIPPOCRYPT_TRY_VOID(out->append(text, counts));
+    return true;
+  };
+  if (done() > 0) progress.note("continuing: " + kept());
+  progress.begin(work.title, std::max<std::size_t>(work.items - done(), 1));
+  Result<TableCounts> counts = write_table_pieces(work, lines, options.batch,
+                                                  out ? out->counts() : TableCounts{}, write, stop);
+  if (!counts && done() > 0) {
+    return Error{counts.error().code, fmt::format("{}; {}, and the same command continues it",
+                                                  counts.error().detail, kept())};
+  }
+  if (!counts || counts->empty()) return counts;
+  if (out) HIPPOCRYPT_TRY_VOID(out->finish());
+  progress.end(fmt::format("{} {}", work.items, unit));
+  (*counts)["without_patient"] =
+      static_cast<std::uint64_t>(std::ranges::count(file.notes, "", &notes::Note::patient_id));
+  return counts;
+}
+
+std::string table_summary(const TableCounts& counts) {
+  const auto found = counts.find("without_patient");
+  if (found == counts.end() || found->second == 0) return {};
+  return fmt::format("; {} notes without a patient", found->second);
+}
+
+}  // namespace hippocrypt::app
