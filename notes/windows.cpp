@@ -13,6 +13,7 @@ namespace {
 struct WindowPiece {
   TextPlace place;
   std::size_t tokens = 0;
+  std::size_t line_breaks = 0;  // behind it
 };
 
 std::string_view text_at(std::string_view text, TextPlace place) {
@@ -123,6 +124,31 @@ void add_even_windows(std::span<const WindowPiece> pieces, std::size_t limit,
   }
 }
 
+/// Appends windows that keep a group of pieces whole if it fits. A group ends at `breaks` line
+/// breaks: 2 for paragraphs, 1 for lines. A group that does not fit goes to `divide`.
+template <class Divide>
+void add_groups(std::span<const WindowPiece> pieces, std::size_t breaks, std::size_t limit,
+                std::vector<TextPlace>& windows, const Divide& divide) {
+  std::size_t waiting = 0, group = 0;  // the first piece in no window, and that of the group
+  const auto close = [&](std::size_t end) {
+    if (end > waiting) windows.push_back({pieces[waiting].place.begin, pieces[end - 1].place.end});
+    waiting = end;
+  };
+  for (std::size_t end = 1; end <= pieces.size(); ++end) {
+    if (end < pieces.size() && pieces[end - 1].line_breaks < breaks) continue;
+    const std::size_t before = tokens_in(pieces.subspan(waiting, group - waiting));
+    const std::size_t own = tokens_in(pieces.subspan(group, end - group));
+    // A heading stays with the long text behind it.
+    if (before + own > limit && (own <= limit || before > limit / 4)) close(group);
+    if (own > limit) {
+      divide(pieces.subspan(waiting, end - waiting));
+      waiting = end;
+    }
+    group = end;
+  }
+  close(pieces.size());
+}
+
 }  // namespace
 
 std::string with_line_feeds(std::string_view text) {
@@ -157,29 +183,19 @@ std::vector<TextPlace> find_sentences(std::string_view text) {
 Result<std::vector<TextPlace>> cut_windows(std::string_view text, std::size_t limit,
                                            const TokenCounter& count) {
   limit = std::max<std::size_t>(limit, 1);
-  const std::vector<TextPlace> sentences = find_sentences(text);
-  std::vector<TextPlace> windows;
-  std::vector<WindowPiece> waiting, paragraph;
-  for (std::size_t i = 0; i < sentences.size(); ++i) {
-    HIPPOCRYPT_TRY_VOID(add_pieces(text, sentences[i], limit, count, paragraph));
-    if (i + 1 < sentences.size() &&
-        line_breaks_in(text_at(text, {sentences[i].end, sentences[i + 1].begin})) < 2) {
-      continue;
+  std::vector<WindowPiece> pieces;
+  for (const TextPlace sentence : find_sentences(text)) {
+    if (!pieces.empty()) {
+      const TextPlace gap{pieces.back().place.end, sentence.begin};
+      pieces.back().line_breaks = line_breaks_in(text_at(text, gap));
     }
-    // A paragraph that fits stays whole, and a heading stays with a long paragraph behind it.
-    const std::size_t before = tokens_in(waiting), own = tokens_in(paragraph);
-    if (before + own > limit && (own <= limit || before > limit / 4)) {
-      add_even_windows(waiting, limit, windows);
-      waiting.clear();
-    }
-    waiting.insert(waiting.end(), paragraph.begin(), paragraph.end());
-    paragraph.clear();
-    if (own > limit) {
-      add_even_windows(waiting, limit, windows);
-      waiting.clear();
-    }
+    HIPPOCRYPT_TRY_VOID(add_pieces(text, sentence, limit, count, pieces));
   }
-  add_even_windows(waiting, limit, windows);
+  std::vector<TextPlace> windows;
+  add_groups(pieces, 2, limit, windows, [&](std::span<const WindowPiece> paragraph) {
+    add_groups(paragraph, 1, limit, windows,
+               [&](std::span<const WindowPiece> line) { add_even_windows(line, limit, windows); });
+  });
   return windows;
 }
 

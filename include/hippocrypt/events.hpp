@@ -50,7 +50,7 @@ struct LogInterval {
   double tokens_per_second = unknown;
 };
 
-/// Reports the held-out loss that train() measures before its first step and after its last.
+/// Reports the held-out loss of train(): at the start, at the end, and as evaluate_every says.
 struct Evaluation {
   std::uint64_t step = 0;  ///< steps taken so far
   double heldout_loss = unknown;
@@ -114,7 +114,7 @@ struct Warning {
   std::string message() const { return source.empty() ? text : source + ": " + text; }
 };
 
-/// Reports the value of a Metric on one hospital's held-out notes.
+/// Reports a Metric, or the task's measure, on held-out notes; `hospital` is empty for several.
 struct MetricValue {
   std::string hospital;
   std::uint32_t round = 0;  ///< rounds completed; 0 before training
@@ -122,7 +122,7 @@ struct MetricValue {
   double value = unknown;
 };
 
-/// Training has ended. Only the final values of metrics and their warnings may follow.
+/// Training has ended. Only final values of metrics, and warnings about the result, may follow.
 struct RunEnd {
   std::string status;  ///< finished, interrupted or failed
   std::string cause;

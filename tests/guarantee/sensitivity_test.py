@@ -83,8 +83,8 @@ class NeighboursTest(ProgramTest):
         task = next((setting[10:] for setting in self.settings if setting.startswith("task.type=")), None)
         if task is None:
             return [{"text": NOTES[patient].format(word)}]
-        texts = [" ".join(f"{NOTES[patient].format(word)[:-1]} on day {day}." for day in range(first, first + 4 + patient))
-                 for first in (1, 20)]
+        said = NOTES[patient].format(word)[:-1]
+        texts = [" ".join(f"{said} on day {first + day}." for day in range(4 + patient)) for first in (1, 20)]
         if task == "extraction":
             facts = json.dumps({"day": ["day 2", "day 21"]})
             return [{"prompt": text + "\nFacts:", "completion": facts} for text in texts]
@@ -92,7 +92,8 @@ class NeighboursTest(ProgramTest):
 
     def write_notes(self, word: str) -> None:
         for name, patients in HOSPITALS.items():
-            notes = [{"patient_id": f"p{i}", "split": "train", **note} for i in patients for note in self.records(i, word)]
+            notes = [{"patient_id": f"p{i}", "split": "train", **note}
+                     for i in patients for note in self.records(i, word)]
             notes += [{"patient_id": f"h{i}", "split": "heldout", **note}
                       for i in (3, 2) if i == 3 or i in patients for note in self.records(i, word)]
             (self.folder / f"{name}.jsonl").write_text("".join(json.dumps(note) + "\n" for note in notes))

@@ -47,7 +47,9 @@ TEST(Windows, TheLastWindowIsNoShortRemainder) {
             (WindowTexts{"One day. Two day. Red day.", "Hot day. Wet day. Dry day."}));
 }
 
-TEST(Windows, AParagraphThatFitsStaysWhole) {
+TEST(Windows, AParagraphOrALineThatFitsStaysWhole) {
+  EXPECT_EQ(windows_of("One day. Two day.\nRed day. Hot day. Wet day. Dry day.", 10),
+            (WindowTexts{"One day. Two day.", "Red day. Hot day. Wet day. Dry day."}));
   EXPECT_EQ(windows_of("One day. Two day.\n\nRed day. Hot day. Wet day. Dry day.", 10),
             (WindowTexts{"One day. Two day.", "Red day. Hot day. Wet day. Dry day."}));
 }
