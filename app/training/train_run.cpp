@@ -8,6 +8,7 @@
 
 #include "app/inference/oracle_session.hpp"
 #include "app/training/train_events.hpp"
+#include "app/training/train_settings.hpp"
 #include "base/allocation.hpp"
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_output.hpp"
@@ -25,23 +26,6 @@ namespace {
 
 using federation::Checkpoint;
 using federation::FederationConfig;
-
-std::vector<federation::Setting> settings_of(const TrainOptions& options,
-                                             const model::ModelBundle& bundle,
-                                             const federation::LocalPlan& plan,
-                                             const federation::TextCodec& codec) {
-  auto settings = federation::run_settings(options.config, options.hospital);
-  settings.push_back({"model.path (its weights)", to_hex(model_identity(bundle))});
-  settings.push_back({federation::notes_content_key, to_hex(plan.data.fingerprint)});
-  for (auto& setting : federation::text_beginning(codec)) settings.push_back(std::move(setting));
-  return settings;
-}
-
-Hash256 identity_of(const std::vector<federation::Setting>& settings) {
-  Sha256 hash;
-  for (const auto& setting : settings) hash.add_field(setting.key).add_field(setting.value);
-  return hash.finish();
-}
 
 /// Without noise no delta depends on it, but whoever trains should know.
 void note_full_lots(TrainEvents& events, const privacy::DpSgdParams& params) {
@@ -226,12 +210,12 @@ class SoloRun {
   /// Applies what an earlier process had released after its last checkpoint, and keeps it; a new
   /// run keeps its start, so that its first steps can be applied again, too.
   Status open_journal() {
-    HIPPOCRYPT_TRY(steps_,
-                   federation::DurableSteps::open(
-                       *site_,
-                       {folder_ / "checkpoints" / "steps.journal", identity_of(state_.settings),
-                        site_->trainer().steps_done(), total_steps(), options_.on_stage},
-                       state_.values));
+    HIPPOCRYPT_TRY(
+        steps_, federation::DurableSteps::open(
+                    *site_,
+                    {folder_ / "checkpoints" / "steps.journal", hash_of_settings(state_.settings),
+                     site_->trainer().steps_done(), total_steps(), options_.on_stage},
+                    state_.values));
     const std::uint64_t replayed = steps_->taken_again();
     if (options_.resume && replayed == 0) return {};
     if (replayed > 0) {
@@ -377,7 +361,7 @@ Result<actors::RunResult> train_hospital(const TrainOptions& options) {
                                                    std::move(*own.notes))
                      : federation::make_local_plan(config, own.hospital, codec, model.config));
   note_full_lots(events, plan.params);
-  auto settings = settings_of(own, bundle, plan, codec);
+  auto settings = train_settings(own, bundle, plan, codec);
   if (own.resume) HIPPOCRYPT_TRY_VOID(check_checkpoint(own, state, settings));
   state.settings = std::move(settings);
   HIPPOCRYPT_TRY(auto session, OracleSession::of_run(config, bundle, machine_threads()));

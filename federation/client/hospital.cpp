@@ -9,6 +9,7 @@
 #include "base/allocation.hpp"
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/client/data/task_windows.hpp"
 #include "federation/client/data/text_beginning.hpp"
 #include "federation/client/training/heldout_loss.hpp"
 #include "federation/common/round_vector.hpp"
@@ -112,6 +113,9 @@ Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options,
 std::vector<Setting> Hospital::identity() const {
   auto settings = run_settings(site_->config(), site_->index());
   settings.push_back({notes_content_key, to_hex(site_->data_fingerprint())});
+  if (site_->config().task.is_declared()) {
+    settings.push_back(windows_setting(site_->trainer().units()));
+  }
   settings.push_back({"adapter (its start)", to_hex(site_->adapter_hash())});
   return settings;
 }

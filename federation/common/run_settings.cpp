@@ -17,7 +17,7 @@ using settings::Use;
 constexpr const char* absent = "not set";
 
 Error changed_setting(const Setting& began, const Setting& now) {
-  if (now.key == notes_content_key) {
+  if (now.key.starts_with("hospital.notes (their ")) {
     return {Errc::mismatch,
             now.key +
                 " differ from those that the run began with; restore the file and the options in "

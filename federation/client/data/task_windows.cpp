@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "base/byte_reader.hpp"
 #include "notes/task_example.hpp"
 #include "notes/windows.hpp"
 
@@ -188,6 +189,19 @@ Result<std::vector<TokenSequence>> task_windows(const notes::Note& note, const T
   report.empty_notes += sequences.empty() ? 1U : 0U;
   report.unplaced_facts += writer.unplaced_facts();
   return sequences;
+}
+
+Setting windows_setting(const std::vector<DataUnit>& units) {
+  std::vector<Hash256> windows;
+  for (const DataUnit& unit : units) {
+    for (const TokenSequence& window : unit.sequences) {
+      windows.push_back(sha256(raw_bytes(window.tokens)));
+    }
+  }
+  std::sort(windows.begin(), windows.end());
+  Sha256 all;
+  for (const Hash256& window : windows) all.add(window);
+  return {"hospital.notes (their windows and answers)", to_hex(all.finish())};
 }
 
 }  // namespace hippocrypt::federation

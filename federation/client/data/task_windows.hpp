@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "federation/client/data/hospital_data.hpp"
+#include "federation/common/run_settings.hpp"
 
 namespace hippocrypt::federation {
 
@@ -14,5 +15,9 @@ namespace hippocrypt::federation {
 Result<std::vector<TokenSequence>> task_windows(const notes::Note& note, const TextCodec& codec,
                                                 LossTokens loss, std::size_t max_tokens,
                                                 DataReport& report);
+
+/// Returns a hash of all windows with their answers, in any order, as a setting that a resumed run
+/// compares. The fingerprint of the notes covers neither labels nor spans.
+Setting windows_setting(const std::vector<DataUnit>& units);
 
 }  // namespace hippocrypt::federation
