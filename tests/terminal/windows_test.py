@@ -52,7 +52,7 @@ class WindowsTest(ProgramTest):
         self.check_resumption("train", "checkpoints/step_*8.ckpt", "study.toml", "--resume", "runs/study")
 
     def test_a_simulation_resumes_exactly(self) -> None:
-        self.check_resumption("simulate", "global/round_0002.bin", "study.toml", "--resume", "runs/study")
+        self.check_resumption("simulate", "global/round_0002.bin", "--resume", "runs/study")
 
     def test_a_changed_label_is_refused(self) -> None:
         self.kill_once_saved("train", "checkpoints/step_*8.ckpt")
