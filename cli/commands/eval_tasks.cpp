@@ -4,7 +4,6 @@
 #include <memory>
 #include <sstream>
 
-#include "app/inference/extraction/fact_table.hpp"
 #include "app/inference/scoring/evaluation.hpp"
 #include "base/file.hpp"
 #include "cli/commands/classification_flags.hpp"
@@ -12,7 +11,6 @@
 #include "cli/commands/model_flags.hpp"
 #include "cli/commands/open_session.hpp"
 #include "cli/commands/read_input.hpp"
-#include "cli/support/flags.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 
@@ -85,8 +83,9 @@ void add_eval_extraction(CLI::App& eval, int& exit_code) {
   CLI::App& command = *eval.add_subcommand(
       "extraction", "Measure information extraction: precision, recall and F1");
   EvaluationOptions& options = add_task_eval_flags(command, exit_code);
-  options.threshold = app::default_fact_threshold;
-  add_defaulted(command, "--threshold", options.threshold, "Lowest confidence of a fact to count")
+  command
+      .add_option("--threshold", options.threshold,
+                  "Confidence below which a fact is left out; default: none")
       ->type_name("FRACTION")
       ->check(CLI::Range(0.0, 1.0));
   command.add_flag("--free", options.is_free, "Allow values that are not spans of the note");

@@ -20,7 +20,7 @@ struct ExtractFlags {
   TableOptions table;
   std::vector<std::string> kinds;
   std::uint32_t window = 0;
-  double threshold = app::default_fact_threshold;
+  double threshold = 0.0;
   bool is_free = false;
 };
 

@@ -14,6 +14,9 @@
 namespace hippocrypt::app {
 namespace {
 
+/// A fact below this confidence is nearly always a quotation that decoding has forced.
+constexpr double forced_fact_confidence = 0.001;
+
 /// Adds a row for each fact. Their places count bytes of `document`, which is a view into `note`.
 void add_fact_rows(const notes::Note& note, std::string_view document, const FactAnswer& answer,
                    const FactTableOptions& options, TableCounts& counts,
@@ -26,6 +29,7 @@ void add_fact_rows(const notes::Note& note, std::string_view document, const Fac
       ++counts["below_threshold"];
       continue;
     }
+    if (found.confidence < forced_fact_confidence) ++counts["forced"];
     rows.push_back(
         {&note, {found.fact.kind, found.fact.value, nullptr, nullptr, false, found.confidence}});
     const auto place = found.place.value_or(notes::TextPlace{});
@@ -99,6 +103,7 @@ std::string fact_table_summary(TableCounts counts) {
   constexpr std::pair<const char*, const char*> phrases[] = {
       {"unplaced", "facts do not stand in their note (in_note: no)"},
       {"below_threshold", "facts below the threshold left out"},
+      {"forced", "facts are probably wrong (--threshold 0.001 drops them)"},
       {"without_facts", "notes without facts"},
       {"empty", "empty notes"},
       {"divided", "notes read in parts, as they are longer than the window"},

@@ -10,9 +10,6 @@
 
 namespace hippocrypt::app {
 
-/// A fact below this confidence is nearly always a quotation that decoding has forced.
-inline constexpr double default_fact_threshold = 0.001;
-
 struct FactTableOptions {
   FactFinder::Options finder;
   double threshold = 0.0;  ///< facts of lower confidence are left out

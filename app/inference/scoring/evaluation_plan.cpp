@@ -21,7 +21,7 @@ void add_evaluated_adapter(const std::string& name, const std::string& adapter, 
 }
 
 /// Adds the run's hospitals' notes, read as in training except for the options that `flags` set.
-Status add_notes_of_run(const std::filesystem::path& folder, federation::FederationConfig config,
+Status add_notes_of_run(const std::filesystem::path& folder, federation::FederationConfig& config,
                         const notes::ReadOptions& flags, EvaluationPlan& plan) {
   for (auto& hospital : config.hospitals) {
     notes::ReadOptions& own = hospital.note_fields;
@@ -54,7 +54,7 @@ Status add_evaluated_run(const EvaluationOptions& options, ModelOptions& base,
   if (!options.data.empty()) return {};
   const bool has_facts = options.type == notes::TaskType::extraction;
   plan.results_file = folder / (has_facts ? fact_results_file : label_results_file);
-  return add_notes_of_run(folder, std::move(config), options.reading, plan);
+  return add_notes_of_run(folder, config, options.reading, plan);
 }
 
 /// Gives every model the base model of the first, and the task that it records.

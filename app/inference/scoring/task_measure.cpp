@@ -1,6 +1,5 @@
 #include "app/inference/scoring/task_measure.hpp"
 
-#include "app/inference/extraction/fact_table.hpp"
 #include "app/inference/extraction/known_facts.hpp"
 #include "app/inference/scoring/known_labels.hpp"
 #include "hippocrypt/check.hpp"
@@ -17,7 +16,7 @@ Result<TaskMeasure> strict_f1_measure(ModelSession& session, const notes::Task& 
   if (!known) return Error{Errc::out_of_range, known.error().detail};
   HIPPOCRYPT_TRY(const auto answers,
                  predict_facts(session, notes, *known, {task, measured_batch}, progress, stop));
-  const FactOutcome outcome = score_facts(*known, answers, default_fact_threshold);
+  const FactOutcome outcome = score_facts(*known, answers, 0);
   const auto interval = notes::f1_interval(outcome.patients, "", notes::Match::strict);
   return TaskMeasure{notes::score_of(notes::sum_of(outcome.counts()), notes::Match::strict).f1,
                      interval.low, interval.high, known->notes.size(), known->patients};

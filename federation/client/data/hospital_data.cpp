@@ -273,6 +273,7 @@ std::string describe(const DataReport& report, std::size_t training_units) {
 
 std::vector<std::uint32_t> token_counts(const std::vector<DataUnit>& units) {
   std::vector<std::uint32_t> counts;
+  counts.reserve(units.size());
   for (const auto& unit : units) {
     counts.push_back(static_cast<std::uint32_t>(std::min(unit.token_count(), unit.step_tokens)));
   }
