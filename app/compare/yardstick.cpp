@@ -5,6 +5,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "app/inference/extraction/known_facts.hpp"
+#include "app/inference/scoring/known_labels.hpp"
 #include "app/inference/scoring/task_measure.hpp"
 #include "base/file.hpp"
 #include "federation/client/data/dealt_notes.hpp"
@@ -86,6 +88,12 @@ Result<Yardstick> Yardstick::create(const Comparison& comparison,
   for (const Measure& measure : comparison.measures) {
     if (measure.kind == MeasureKind::f1) {
       HIPPOCRYPT_TRY(out.scored_, read_scored_notes(note_sources(base), ScoredPart::heldout));
+      // Notes that cannot be scored are refused before any run.
+      if (base.task.type == notes::TaskType::classification) {
+        HIPPOCRYPT_TRY_VOID(known_labels(out.scored_.notes, base.task));
+      } else {
+        HIPPOCRYPT_TRY_VOID(known_facts(out.scored_.notes, base.task));
+      }
     }
     if (measure.kind != MeasureKind::accuracy) continue;
     if (comparison.questions.empty()) {
