@@ -19,12 +19,12 @@ from sklearn.metrics import accuracy_score, f1_score
 from sklearn.model_selection import GridSearchCV
 
 Note = dict[str, Any]
-# Each takes the probabilities of a document's windows, one row for each, and returns a score for each label.
-RULES: dict[str, Callable[[Any], Any]] = {
-    "first window": lambda p: p[0],
-    "most confident window": lambda p: p[p.max(axis=1).argmax()],
-    "mean of probabilities": lambda p: p.mean(axis=0),
-    "mean of log-probabilities": lambda p: np.log(p + 1e-9).mean(axis=0),
+# Each takes the probabilities of a document's windows, one row for each, and their tokens. It scores each label.
+RULES: dict[str, Callable[[Any, Any], Any]] = {
+    "first window": lambda p, _: p[0],
+    "most confident window": lambda p, _: p[p.max(axis=1).argmax()],
+    "mean of probabilities": lambda p, tokens: tokens @ p,
+    "mean of log-probabilities, as in classify": lambda p, tokens: tokens @ np.log(p + 1e-300),
 }
 
 
@@ -47,13 +47,13 @@ def tfidf_labels(train: list[Note], heldout: list[Note]) -> list[str]:
 def report_rules(table: Path, heldout: list[Note]) -> None:
     windows = defaultdict(list)
     with table.open(encoding="utf-8", newline="") as file:
-        rows = csv.DictReader(file)
-        columns = [name for name in rows.fieldnames or [] if name.startswith("p_")]
-        for row in rows:
-            windows[row["patient"], row["note"]].append([float(row[name]) for name in columns])
+        reader = csv.DictReader(file)
+        columns = [name for name in reader.fieldnames or [] if name.startswith("p_")]
+        for row in reader:
+            windows[row["patient"], row["note"]].append([float(row[name]) for name in ["tokens", *columns]])
     documents = [np.array(windows[note["patient_id"], note["note_id"]]) for note in heldout]
     for name, rule in RULES.items():
-        report(name, heldout, [columns[rule(document).argmax()][2:] for document in documents])
+        report(name, heldout, [columns[rule(rows[:, 1:], rows[:, 0]).argmax()][2:] for rows in documents])
 
 
 def main() -> None:
