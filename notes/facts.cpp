@@ -18,17 +18,51 @@ Error not_facts(const std::string& reason) {
                reason + R"(; facts look like {"diagnosis":["stable angina"],"drug":["aspirin"]})"};
 }
 
-}  // namespace
-
-std::string print_facts(const std::vector<Fact>& facts) {
+std::map<std::string_view, std::vector<std::string_view>> values_by_kind(
+    const std::vector<Fact>& facts) {
   std::map<std::string_view, std::vector<std::string_view>> by_kind;
   std::set<std::pair<std::string_view, std::string_view>> printed;
   for (const Fact& fact : facts) {
     if (printed.emplace(fact.kind, fact.value).second) by_kind[fact.kind].push_back(fact.value);
   }
+  return by_kind;
+}
+
+/// Returns `value` with one space for each run of white space inside it.
+std::string on_one_line(std::string_view value) {
+  std::string line;
+  for (const char c : value) {
+    const bool is_blank = is_space(c);
+    if (!is_blank || !(line.empty() || line.back() == ' ')) line += is_blank ? ' ' : c;
+  }
+  if (line.ends_with(' ')) line.pop_back();
+  return line;
+}
+
+}  // namespace
+
+std::string print_facts(const std::vector<Fact>& facts) {
   Json object = Json::object();
-  for (const auto& [kind, values] : by_kind) object[std::string{kind}] = values;
+  for (const auto& [kind, values] : values_by_kind(facts)) object[std::string{kind}] = values;
   return object.dump();
+}
+
+std::string print_fact_lines(const std::vector<Fact>& facts) {
+  std::vector<Fact> single_lines;
+  for (const Fact& fact : facts) {
+    std::string value = on_one_line(fact.value);
+    if (!value.empty()) single_lines.push_back({fact.kind, std::move(value)});
+  }
+  std::string text = "\n";
+  for (const auto& [kind, values] : values_by_kind(single_lines)) {
+    for (const std::string_view value : values)
+      text.append(kind).append(": ").append(value) += '\n';
+  }
+  return text;
+}
+
+std::string print_answer(const std::vector<Fact>& facts, AnswerFormat format) {
+  return format == AnswerFormat::lines ? print_fact_lines(facts) : print_facts(facts);
 }
 
 Result<std::vector<Fact>> parse_facts(std::string_view json) {

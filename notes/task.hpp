@@ -21,6 +21,14 @@ inline const char* to_string(TaskType type) {
   return names[static_cast<std::size_t>(type)];
 }
 
+/// How a model writes the facts that it extracts: as print_facts or as print_fact_lines does.
+enum class AnswerFormat : std::uint8_t { json, lines };
+inline constexpr std::array answer_formats{AnswerFormat::json, AnswerFormat::lines};
+
+inline const char* to_string(AnswerFormat format) {
+  return format == AnswerFormat::json ? "json" : "lines";
+}
+
 /// Marks the place of the document in a template.
 inline constexpr std::string_view text_placeholder = "{text}";
 
@@ -33,6 +41,7 @@ struct Task {
   bool multi_label = false;          ///< a document may have several labels, or none
   std::string prompt_template = {};  ///< holds text_placeholder once; empty: the type's default
   std::uint32_t window = 0;          ///< tokens of a document that the model sees at once
+  AnswerFormat answer = AnswerFormat::json;  ///< of extraction
 
   bool is_declared() const { return type != TaskType::none; }
   bool operator==(const Task&) const = default;

@@ -17,6 +17,7 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/adapter/adapter_record.hpp"
+#include "federation/adapter/start_adapter.hpp"
 #include "federation/common/site_messages.hpp"
 #include "federation/report/budget_keeper.hpp"
 #include "federation/report/reported_budgets.hpp"
@@ -179,6 +180,7 @@ Result<OpenRun> open_own_run(const AggregatorProcessOptions& options) {
                      : open_named_run(options));
   HIPPOCRYPT_TRY_VOID(keep_origin_of(run, options.continues));
   HIPPOCRYPT_TRY_VOID(federation::keep_adapter_record(options.config, run.result.run_folder));
+  HIPPOCRYPT_TRY_VOID(federation::keep_start(options.config, run.result.run_folder));
   auto& record = run.result.record;
   for (auto& hospital : record.hospitals) hospital.ledger.clear();  // it stays there
   HIPPOCRYPT_TRY_VOID(federation::save_run_record(run.result.run_folder, record));

@@ -7,12 +7,27 @@
 #include "app/api/without_exceptions.hpp"
 #include "app/common/json_output.hpp"
 #include "app/common/scratch_folder.hpp"
+#include "app/config/document.hpp"
+#include "app/config/load_config.hpp"
 #include "app/config/site_config.hpp"
 #include "app/planning/run_plan.hpp"
 #include "federation/common/config_warnings.hpp"
 
 namespace hippocrypt {
 namespace {
+
+/// Leaves out an effort that the file's other settings do not allow.
+Result<std::vector<federation::FederationConfig>> each_effort(
+    const std::filesystem::path& file, std::span<const std::string> overrides) {
+  HIPPOCRYPT_TRY(auto document, app::Document::load(file, overrides));
+  std::vector<federation::FederationConfig> configs;
+  for (const federation::Effort effort : federation::efforts) {
+    HIPPOCRYPT_TRY_VOID(document.apply(std::string{"training.effort="} + to_string(effort)));
+    auto config = app::read_config(document, {.all_notes = true, .strategy = true});
+    if (config) configs.push_back(std::move(config).value());
+  }
+  return configs;
+}
 
 Result<app::PlanInputs> plan_inputs(const Config& config, const PlanOptions& options) {
   if (!(options.bandwidth_mbit >= 0) || !(options.server_speed > 0)) {
@@ -28,6 +43,10 @@ Result<app::PlanInputs> plan_inputs(const Config& config, const PlanOptions& opt
         app::PlannedSite{app::hospital_index(resolved.config, resolved.site), resolved.site};
   } else {
     HIPPOCRYPT_TRY(inputs.config, app::resolve_config(config, options.note_sources));
+  }
+  if (inputs.config.training.recipe > 0) {
+    HIPPOCRYPT_TRY(inputs.efforts, is_site ? each_effort(inputs.site->file.federation, {})
+                                           : each_effort(config.file(), config.overrides()));
   }
   inputs.config.privacy.is_first_use = options.first_use;
   inputs.calibrate = options.calibrate;

@@ -4,6 +4,7 @@
 
 #include <cmath>
 
+#include "app/config/recipe.hpp"
 #include "app/runs/run_result.hpp"
 #include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/data/participants.hpp"
@@ -32,6 +33,7 @@ Result<actors::RunResult> finished_run(RunRequest request, const std::string& na
   std::filesystem::remove_all(folder, ignored);
   request.config.run.name = name;
   if (regroup) HIPPOCRYPT_TRY_VOID(regroup(request.config));
+  fit_learning_rate(request.config, request.config.hospitals.size());
   return start_run(std::move(request), options);
 }
 

@@ -20,7 +20,7 @@ using federation::most_hospitals;
 void check_pool(SectionReader& reader, GroupConfig& group) {
   for (const auto& file : group.each.deal.pool) {
     std::error_code error;
-    if (std::filesystem::is_regular_file(file, error)) continue;
+    if (std::filesystem::exists(file, error)) continue;
     reader.complain(
         "notes", "there is no file " + file.string() + "; give note files, one or a list of them");
   }

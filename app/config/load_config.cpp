@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "app/config/recipe.hpp"
 #include "app/config/section_reader.hpp"
 #include "app/config/sections.hpp"
 
@@ -55,9 +56,13 @@ Result<federation::FederationConfig> read_config(const Document& document,
   HIPPOCRYPT_TRY_VOID(read_section(document, "simulation", settings_of(config.simulation)));
   HIPPOCRYPT_TRY(config.hospitals, read_hospitals(document, elsewhere));
   HIPPOCRYPT_TRY_VOID(add_groups(document, config.hospitals));
+  derive_from_public_notes(config);
+  HIPPOCRYPT_TRY_VOID(apply_recipe(document, config));
+  if (!elsewhere.start_adapter) HIPPOCRYPT_TRY_VOID(derive_from_start(document, config));
   HIPPOCRYPT_TRY_VOID(derive_from_task(document, config));
   HIPPOCRYPT_TRY_VOID(derive_settings(document, config));
   HIPPOCRYPT_TRY_VOID(check_together(document, config));
+  fit_learning_rate(config, config.hospitals.size());
   return config;
 }
 
@@ -68,14 +73,16 @@ Result<federation::FederationConfig> load_config(const std::filesystem::path& pa
 }
 
 Result<federation::FederationConfig> load_federation(const std::filesystem::path& path,
-                                                     bool aggregates) {
+                                                     federation::PartyRole role) {
   HIPPOCRYPT_TRY(const Document document, Document::load(path, {}));
   if (document.find("group") != nullptr) {
     return document.problem("group",
                             "only a simulation can partition notes among hospitals; list each in "
                             "a [[hospital]] section of its own");
   }
-  return read_config(document, {.all_notes = true, .strategy = !aggregates});
+  return read_config(document, {.all_notes = true,
+                                .strategy = role != federation::PartyRole::aggregator,
+                                .start_adapter = role == federation::PartyRole::server});
 }
 
 }  // namespace hippocrypt::app

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "federation/common/federation_config.hpp"
+#include "federation/common/site_config.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::app {
@@ -18,6 +19,7 @@ struct Elsewhere {
   bool all_notes = false;                  ///< they lie at the hospitals of a real federation
   std::vector<std::string> notes_of = {};  ///< hospitals that have a note source
   bool strategy = false;                   ///< its code is needed by the aggregator only
+  bool start_adapter = false;              ///< a blind server must not get it
 };
 
 /// Reads `path`, lays the overrides over it in their order and checks the whole. An override is
@@ -37,7 +39,8 @@ Result<federation::FederationConfig> read_config(const Document& document,
 /// so that they may be absent and are not looked for. Errors: those of load_config; invalid_config
 /// (a [[group]]: only a simulation deals notes). A party that does not aggregate accepts any name
 /// for the strategy; the aggregator checks it, and that all parties have the same.
-Result<federation::FederationConfig> load_federation(const std::filesystem::path& path,
-                                                     bool aggregates = true);
+Result<federation::FederationConfig> load_federation(
+    const std::filesystem::path& path,
+    federation::PartyRole role = federation::PartyRole::aggregator);
 
 }  // namespace hippocrypt::app

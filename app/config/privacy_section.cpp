@@ -81,6 +81,18 @@ Result<federation::PrivacyConfig> read_privacy(const Document& document) {
   return config;
 }
 
+void derive_from_public_notes(federation::FederationConfig& config) {
+  federation::PrivacyConfig& privacy = config.privacy;
+  if (!privacy.is_public) return;
+  privacy.epsilon = privacy.noise_multiplier = privacy.final_noise_multiplier = 0;
+  privacy.noise_schedule = StepScheduleKind::constant;
+  privacy.ledger = federation::LedgerPlace::run;
+  privacy.budget = federation::PrivacyConfig{}.budget;
+  for (auto& hospital : config.hospitals) hospital.budget = federation::HospitalConfig{}.budget;
+  config.dp_forward.reset();
+  config.derived.push_back({"privacy.noise_multiplier", "0", "the notes are declared public"});
+}
+
 Result<std::optional<federation::DpForwardConfig>> read_dp_forward(const Document& document) {
   if (document.find("privacy.dp_forward") == nullptr) {
     return std::optional<federation::DpForwardConfig>{};

@@ -27,8 +27,12 @@ Result<notes::Task> read_task(const Document& document);
 /// Derives the loss, the window and the length of a sequence from a declared task.
 Status derive_from_task(const Document& document, federation::FederationConfig& config);
 Result<federation::AdapterConfig> read_adapter(const Document& document);
+/// Finds and reads adapter.start, and fits the rank and the answer format to it.
+Status derive_from_start(const Document& document, federation::FederationConfig& config);
 Result<federation::TrainingConfig> read_training(const Document& document);
 Result<federation::PrivacyConfig> read_privacy(const Document& document);
+/// With privacy.public, takes the noise, the budgets and the privacy account out of the run.
+void derive_from_public_notes(federation::FederationConfig& config);
 /// [privacy.dp_forward]; nothing where the file has none.
 Result<std::optional<federation::DpForwardConfig>> read_dp_forward(const Document& document);
 /// tile_tokens is N of `params` where the file does not give it.

@@ -125,7 +125,7 @@ Result<SiteFile> load_site_of(PartyRole role, const std::filesystem::path& path,
 }
 
 Result<federation::FederationConfig> load_federation_of(const SiteFile& site) {
-  HIPPOCRYPT_TRY(auto config, load_federation(site.federation, site.role == PartyRole::aggregator));
+  HIPPOCRYPT_TRY(auto config, load_federation(site.federation, site.role));
   if (site.role != PartyRole::hospital) return config;
   const auto names = config.hospital_names();
   if (std::find(names.begin(), names.end(), site.name) == names.end()) {

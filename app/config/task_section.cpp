@@ -145,7 +145,7 @@ Result<notes::Task> read_task(const Document& document) {
     reader.complain(key, fmt::format("is a setting of {} only; leave it out or change task.type",
                                      to_string(type)));
   };
-  only_with(TaskType::extraction, "kinds");
+  for (const char* key : {"kinds", "answer"}) only_with(TaskType::extraction, key);
   for (const char* key : {"labels", "label_names", "multi_label"}) {
     only_with(TaskType::classification, key);
   }

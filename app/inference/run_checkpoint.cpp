@@ -19,6 +19,7 @@
 #include "federation/client/state/checkpoint_store.hpp"
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/common/round_vector.hpp"
+#include "federation/common/run_settings.hpp"
 #include "federation/journal/journal_file.hpp"
 #include "model/files/adapter_lora.hpp"
 
@@ -144,7 +145,10 @@ Result<model::AdapterFolder> read_run_checkpoint(const std::filesystem::path& fi
         Errc::malformed,
         file.string() + ": its settings do not describe an adapter; use the run's adapter"};
   }
-  HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(*settings, config));
+  const auto start = run_of_checkpoint(file) / federation::start_folder;
+  HIPPOCRYPT_TRY(auto adapter, stored.contains(federation::start_weights_key)
+                                   ? model::load_lora_adapter(start, config)
+                                   : federation::make_initial_adapter(*settings, config));
   const auto trainable = federation::trainable_of(settings->adapter.mode);
   const auto values =
       federation::adapter_part(settings->aggregation.strategy, std::move(state.values));
@@ -165,14 +169,13 @@ Result<federation::AdapterStatement> checkpoint_statement(const std::filesystem:
   // The adapter of a run that has not finished may be older than the checkpoint.
   if (record.status == federation::RunStatus::finished) {
     HIPPOCRYPT_TRY(auto last, federation::read_statement(folder / "adapter"));
-    if (!last.runs.empty()) return last;
+    if (!last.runs.empty() || !last.public_runs.empty()) return last;
   }
   if (!has_no_ledgers(record)) HIPPOCRYPT_TRY_VOID(read_budgets(folder, record));
   HIPPOCRYPT_TRY(auto statement, federation::read_model_statement(base_model));
-  if (round_in_name(file)) {  // `train` always begins with a fresh adapter.
-    HIPPOCRYPT_TRY(const auto origin, federation::read_origin(folder));
-    statement.append(origin);
-  }
+  HIPPOCRYPT_TRY(const auto origin, round_in_name(file) ? federation::read_origin(folder)
+                                                        : federation::read_start_statement(folder));
+  statement.append(origin);
   statement.runs.push_back(federation::run_in_ledgers(record, folder));
   state_bypassed_accounts(folder, statement.runs.back());
   return statement;

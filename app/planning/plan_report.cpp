@@ -8,6 +8,7 @@
 #include "app/common/privacy_claim.hpp"
 #include "app/common/quantities.hpp"
 #include "app/common/text_table.hpp"
+#include "app/planning/effort_table.hpp"
 #include "app/planning/run_plan.hpp"
 
 namespace hippocrypt::app {
@@ -325,8 +326,8 @@ std::string plan_text(const RunPlan& plan) {
       "{}: {} hospital{}, {} rounds of {} steps, backend {}, {} trainable parameters\n\n", run.name,
       plan.config.hospitals.size(), command_text(plan), run.rounds, run.steps_per_round,
       to_string(plan.config.encryption.oracle), plan.values);
-  text += plan_task_text(plan.config.task) + derived_text(plan) + warnings_text(plan) +
-          traffic_table(plan);
+  text += plan_task_text(plan.config.task) + derived_text(plan) + efforts_text(plan) +
+          warnings_text(plan) + traffic_table(plan);
   if (plan.config.encryption.uses_server()) {
     text += fmt::format(
         "and once, before the first round, {} of hints (precomputed decryption data) to each "
@@ -363,6 +364,8 @@ ordered_json plan_json(const RunPlan& plan) {
           {"task", to_string(plan.config.task.type)},
           {"trained_values", plan.values},
           {"derived", derived_json(plan)},
+          {"efforts", efforts_json(plan)},
+          {"advice", advice_json(plan)},
           {"server",
            {{"setup", to_json(plan.server.setup)},
             {"preparation", to_json(plan.server.preparation)},

@@ -195,16 +195,19 @@ double RunPlan::round_seconds() const {
          seconds_for_all(calibration->step_seconds, calibration->step_processor_seconds);
 }
 
-double RunPlan::run_seconds() const {
+double RunPlan::seconds_beside_rounds() const {
   const double cores = static_cast<double>(processors);
   const double sites = static_cast<double>(hospitals.size());
   const double evaluation =
       seconds_for_all(calibration->evaluation_seconds, calibration->evaluation_processor_seconds);
+  return calibration->set_up_seconds + calibration->site_seconds * std::max(1.0, sites / cores) +
+         (2 + config.simulation.evaluations(config.run.rounds)) * evaluation;
+}
+
+double RunPlan::run_seconds() const {
   std::uint32_t rounds = 0;
   for (const auto& hospital : hospitals) rounds = std::max(rounds, hospital.budget.rounds);
-  return calibration->set_up_seconds + calibration->site_seconds * std::max(1.0, sites / cores) +
-         (2 + config.simulation.evaluations(config.run.rounds)) * evaluation +
-         rounds * round_seconds();
+  return seconds_beside_rounds() + rounds * round_seconds();
 }
 
 std::uint32_t RunPlan::quorum() const {
@@ -225,6 +228,7 @@ Result<RunPlan> plan_run(PlanInputs options) {
   RunPlan out;
   HIPPOCRYPT_TRY(out.placement, plan_placement(options));
   out.config = config;
+  out.efforts = std::move(options.efforts);
   out.command = command_of(options);
   if (config.masks_sums()) {
     HIPPOCRYPT_TRY(out.secagg, federation::secagg::params_of(config));

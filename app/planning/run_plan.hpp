@@ -48,9 +48,10 @@ struct RunPlan {
   federation::MemoryForecast memory;
   std::optional<federation::secagg::Params> secagg;  ///< where it is on
   std::optional<Calibration> calibration;
-  std::string calibration_missing;          ///< why there is none
-  std::vector<HospitalPlan> hospitals;      ///< that are planned
-  std::optional<PlacementTable> placement;  ///< none with --no-calibration
+  std::string calibration_missing;                    ///< why there is none
+  std::vector<HospitalPlan> hospitals;                ///< that are planned
+  std::optional<PlacementTable> placement;            ///< none with --no-calibration
+  std::vector<federation::FederationConfig> efforts;  ///< as in PlanInputs
 
   bool is_alone() const { return command == PlannedFor::train; }
   /// Products of one hospital's round, and of all that it takes part in with the evaluations.
@@ -73,6 +74,7 @@ struct RunPlan {
   std::uint64_t peak_bytes() const;
   /// Of all hospitals in this process, seconds; they share the processors. Need the calibration.
   double round_seconds() const;
+  double seconds_beside_rounds() const;
   double run_seconds() const;
 
   /// Fewest contributors of a round that counts.
@@ -89,6 +91,8 @@ struct PlannedSite {
 
 struct PlanInputs {
   federation::FederationConfig config;
+  /// The same file with each training.effort that it allows; none without a recipe.
+  std::vector<federation::FederationConfig> efforts;
   std::optional<PlannedSite> site;  ///< that joins over the network; none: all run in one process
   bool calibrate = true;            ///< never of a site: its products are the server's
   std::filesystem::path scratch;

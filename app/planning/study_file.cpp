@@ -7,10 +7,13 @@
 #include <sstream>
 
 #include "app/config/document.hpp"
+#include "app/config/recipe.hpp"
+#include "app/training/toy_model.hpp"
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
+#include "federation/adapter/adapter_record.hpp"
 #include "federation/common/settings/tables.hpp"
 #include "model/files/hub_cache.hpp"
 #include "notes/option_table.hpp"
@@ -74,6 +77,14 @@ std::string epsilon_line(const StudyAnswers& answers) {
       toml_number(answers.epsilon));
 }
 
+/// A model that was trained to write facts as JSON would first have to unlearn that.
+bool writes_json_facts(const std::string& model) {
+  const auto record = federation::read_adapter_record(model);
+  if (!record || !*record) return is_toy_extractor(model);
+  const notes::Task& task = (*record)->task;
+  return task.type == notes::TaskType::extraction && task.answer == notes::AnswerFormat::json;
+}
+
 /// Returns [task] without the keys that `settings` will add; empty where there is no task.
 std::string task_section(const StudyAnswers& answers) {
   namespace rows = federation::settings;
@@ -90,6 +101,28 @@ std::string task_section(const StudyAnswers& answers) {
     const bool is_bare = is_list || std::holds_alternative<rows::Flag>(row.field);
     text += fmt::format("{} = {}{}\n", row.key, is_bare ? value : rows::toml_string(value),
                         is_list ? "  # public: every party and the adapter get this list" : "");
+  }
+  const bool is_open = answers.setting("task.answer").empty() && answers.start.empty();
+  if (task.type == notes::TaskType::extraction && is_open && writes_json_facts(answers.model)) {
+    text += "answer = \"json\"  # the model has already learned this format\n";
+  }
+  return text;
+}
+
+std::string weight_scale_line(const StudyAnswers& answers) {
+  const std::optional<double> scale = measure_weight_scale(answers.model);
+  if (!scale || !answers.setting("model.weight_scale").empty()) return {};
+  return fmt::format("weight_scale = {}  # measured; the learning rate is fitted to it\n", *scale);
+}
+
+std::string recipe_section(const StudyAnswers& answers) {
+  std::string text = "\n[training]\n";
+  if (answers.setting("training.recipe").empty()) {
+    text += fmt::format("recipe = {}  # derives the steps, the batch size and the learning rate\n",
+                        newest_recipe);
+  }
+  if (answers.setting("training.recipe") != "0" && answers.setting("training.effort").empty()) {
+    text += fmt::format("effort = {}  # quick, standard or thorough\n", toml_text(answers.effort));
   }
   return text;
 }
@@ -168,7 +201,8 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
       "patients = {4}  # public upper bound on the patients per hospital\n",
       output.filename().string(), toml_text(plain_name_of(output.stem().string())),
       toml_text(model_from_folder(answers.model, folder)), epsilon_line(answers),
-      toml_number(answers.patients), rounds, task_section(answers));
+      toml_number(answers.patients), rounds,
+      weight_scale_line(answers) + task_section(answers) + recipe_section(answers));
   const auto lacks_patients = [](const NotesSource& source) {
     return lower(source.fields.patient) == "none";
   };
@@ -195,6 +229,9 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
   }
   for (std::size_t i = 0; i < sources.size(); ++i) {
     text += hospital_lines(names[i], sources[i], folder);
+  }
+  if (!answers.start.empty()) {
+    add_setting(text, "adapter.start=" + toml_text(from_folder(answers.start, folder)));
   }
   for (const std::string& setting : answers.settings) add_setting(text, setting);
   return text;

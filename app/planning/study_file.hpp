@@ -27,6 +27,8 @@ struct StudyAnswers {
   std::string model;
   std::string epsilon, patients;
   std::string rounds;  ///< empty: the default
+  std::string effort = "standard";
+  std::string start;  ///< an adapter or a run; empty: none
   std::string oracle = "auto";
   bool is_practice = false;
   std::vector<std::string> settings;  ///< KEY=VALUE

@@ -9,6 +9,7 @@
 #include "app/runs/trained_notes.hpp"
 #include "app/training/remaining_run.hpp"
 #include "app/training/toy_model.hpp"
+#include "federation/adapter/start_adapter.hpp"
 #include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/data/hospital_data.hpp"
 #include "federation/client/state/account_check.hpp"
@@ -85,6 +86,10 @@ class NotesCheck {
     if (!chosen) return {};
     run_.is_capped[position] = chosen->beyond_cap > 0;
     HIPPOCRYPT_TRY_VOID(check_resumed(hospital, *file));
+    if (run_.config.privacy.is_public) {
+      HIPPOCRYPT_TRY_VOID(
+          federation::check_has_no_account(run_.config, {index, file->report, *chosen}));
+    }
     if (run_.config.privacy.ledger != federation::LedgerPlace::run) {
       channel_.note(hospital.name + ": " + notes::describe_patients(file->report));
       accounts_.push_back({index, file->report, *chosen});
@@ -132,6 +137,8 @@ Status check_notes(IntendedRun& run, RunChannel& channel) { return NotesCheck{ru
 
 Status announce_run(const IntendedRun& run, RunChannel& channel) {
   for (auto& text : federation::config_warnings(run.config)) channel.warn(std::move(text));
+  HIPPOCRYPT_TRY(auto of_start, federation::start_warnings(run.config));
+  for (auto& text : of_start) channel.warn(std::move(text));
   say_spending(run, channel);
   std::string toy_model;
   for (const std::size_t hospital : run.hospitals) {

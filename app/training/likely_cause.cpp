@@ -98,8 +98,10 @@ std::string likely_cause(const federation::FederationConfig& config, const actor
   const double rate = config.training.learning_rate, noise = run.record.noise_multiplier;
   const bool has_risen = curves.last > (1 + clear_loss_change) * curves.first;
   const bool is_finite = std::isfinite(loss_after) && !curves.has_rejected;
-  const bool is_high =
-      rate > high_learning_rate && config.training.optimizer == federation::OptimizerKind::adamw;
+  const bool is_derived = std::ranges::count(config.derived, "training.learning_rate",
+                                             &federation::DerivedSetting::key) > 0;
+  const bool is_high = !is_derived && rate > high_learning_rate &&
+                       config.training.optimizer == federation::OptimizerKind::adamw;
   const bool is_noisy = config.privacy.expected_lot < least_batch_per_noise * noise;
   const std::uint64_t steps = std::uint64_t{run.record.rounds} * run.record.steps_per_round;
   if (!is_finite || (has_risen && !is_noisy) || (is_high && loss_after > loss_before)) {

@@ -9,6 +9,7 @@
 #include "actors/simulation.hpp"
 #include "app/api/evaluate_metrics.hpp"
 #include "app/common/run_lookup.hpp"
+#include "app/config/recipe.hpp"
 #include "app/config/site_config.hpp"
 #include "app/config/suggest.hpp"
 #include "app/inference/hint_maker.hpp"
@@ -23,6 +24,7 @@
 #include "app/training/train_run.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/adapter_statement.hpp"
+#include "federation/adapter/start_adapter.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "federation/common/ledger_place.hpp"
 
@@ -66,7 +68,7 @@ class RunStarter {
     auto result = prepare_and_train();
     // The runs of a comparison have neither, and are measured by the comparison.
     if (result && (request_.invocation || request_.site)) {
-      judge_run({config(), *result, intended_.hospitals, first_adapter_}, channel_);
+      judge_run({config(), *result, intended_.hospitals, first_adapter_of(*result)}, channel_);
     }
     if (result) tell_metrics(*result);
     if (!result && intended_.resumed) repeat_verdict(*intended_.resumed);
@@ -79,6 +81,11 @@ class RunStarter {
 
  private:
   Result<actors::RunResult> prepare_and_train() {
+    if (config().privacy.is_public && request_.kind != RunKind::train) {
+      return Error{Errc::invalid_config,
+                   "privacy.public is for `train` only; for a federation without noise, set "
+                   "privacy.noise_multiplier = 0"};
+    }
     HIPPOCRYPT_TRY_VOID(federation::check_ledger_place(config().privacy));
     HIPPOCRYPT_TRY_VOID(find_earlier_runs());
     HIPPOCRYPT_TRY_VOID(choose_hospitals());
@@ -94,6 +101,12 @@ class RunStarter {
   }
 
   const federation::FederationConfig& config() const { return request_.config; }
+
+  /// Returns the folder of the adapter that the run began with; it is empty for a new one.
+  std::filesystem::path first_adapter_of(const actors::RunResult& result) const {
+    if (!first_adapter_.empty() || config().adapter.start.empty()) return first_adapter_;
+    return result.run_folder / federation::start_folder;
+  }
 
   Status find_earlier_runs() {
     if (request_.site) {
@@ -117,6 +130,7 @@ class RunStarter {
       hospitals = {hospital_index(config(), *request_.site)};
     } else {
       HIPPOCRYPT_TRY(hospitals.emplace_back(), hospital_to_train());
+      fit_learning_rate(request_.config, 1);
     }
     return {};
   }
@@ -165,6 +179,7 @@ class RunStarter {
 
   Status take_folder(const std::filesystem::path& folder) {
     HIPPOCRYPT_TRY_VOID(federation::keep_adapter_record(config(), folder));
+    HIPPOCRYPT_TRY_VOID(federation::keep_start(config(), folder));
     HIPPOCRYPT_TRY_VOID(keep_placement(config().encryption, folder));
     channel_.attach(folder);
     std::error_code ignored;  // A run that trains again replaces its verdict.
@@ -253,9 +268,10 @@ class RunStarter {
     channel_.monitor().show("evaluating metrics");
     // A resumed run does not know the folder of the adapter that it started from.
     const auto origin = federation::read_origin(result.run_folder);
-    const bool knows_start = !first_adapter_.empty() || (origin && origin->runs.empty());
+    const auto first = first_adapter_of(result);
+    const bool knows_start = !first.empty() || (origin && origin->runs.empty());
     for (const std::size_t hospital : intended_.hospitals) {
-      if (knows_start) tell_metrics_of(hospital, 0, first_adapter_);
+      if (knows_start) tell_metrics_of(hospital, 0, first);
       tell_metrics_of(hospital, result.record.rounds, result.run_folder / "adapter");
     }
   }
@@ -278,7 +294,7 @@ class RunStarter {
   const RunOptions& options_;
   RunChannel channel_;
   IntendedRun intended_{request_.config, {}, {}};
-  std::filesystem::path first_adapter_;  ///< empty: a fresh one
+  std::filesystem::path first_adapter_;  ///< that RunOptions::from_adapter names
 };
 
 }  // namespace

@@ -46,6 +46,11 @@ bool is_shipped_note_file(const std::filesystem::path& file) {
 
 }  // namespace
 
+bool is_toy_extractor(const std::filesystem::path& model) {
+  return is_copy_of(model / "model.safetensors",
+                    shipped_folder() / shipped_models.back() / "model.safetensors");
+}
+
 std::string toy_model_warning(const federation::FederationConfig& config, std::size_t hospital) {
   if (config.privacy.ledger == federation::LedgerPlace::run) return {};
   const federation::HospitalConfig& own = config.hospitals[hospital];

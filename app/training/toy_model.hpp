@@ -13,4 +13,7 @@ namespace hippocrypt::app {
 /// copies count as shipped.
 std::string toy_model_warning(const federation::FederationConfig& config, std::size_t hospital);
 
+/// Returns whether `model` is the shipped model that was pretrained to write facts as JSON.
+bool is_toy_extractor(const std::filesystem::path& model);
+
 }  // namespace hippocrypt::app

@@ -7,9 +7,11 @@
 #include <memory>
 
 #include "app/inference/oracle_session.hpp"
+#include "app/runs/run_summary.hpp"
 #include "app/training/train_events.hpp"
 #include "app/training/train_settings.hpp"
 #include "base/allocation.hpp"
+#include "base/file.hpp"
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/client/data/text_beginning.hpp"
@@ -40,16 +42,21 @@ void note_full_lots(TrainEvents& events, const privacy::DpSgdParams& params) {
 /// Whether the run can go on with `settings` and has something left to do. Errors: mismatch.
 Status check_checkpoint(const TrainOptions& options, const Checkpoint& checkpoint,
                         const std::vector<federation::Setting>& settings) {
-  HIPPOCRYPT_TRY_VOID(federation::check_same_settings(checkpoint.settings, settings));
+  const bool has_adapter = is_there(*options.resume / "adapter");
+  const std::string going_on =
+      "; to continue from its adapter, give the new run --set " +
+      shell_word("adapter.start=" + std::filesystem::absolute(*options.resume).string());
+  if (const Status same = federation::check_same_settings(checkpoint.settings, settings); !same) {
+    return Error{same.error().code, same.error().detail + (has_adapter ? going_on : "")};
+  }
   const auto& run = options.config.run;
   const bool has_steps_left =
       checkpoint.steps_done < std::uint64_t{run.rounds} * run.steps_per_round;
-  std::error_code ignored;  // killed between its last checkpoint and its adapter
-  const bool is_cut_short = !std::filesystem::exists(*options.resume / "adapter", ignored);
-  if (has_steps_left || is_cut_short) return {};
+  // It may have been killed between its last checkpoint and its adapter.
+  if (has_steps_left || !has_adapter) return {};
   return Error{Errc::mismatch, options.resume->string() + " has taken all of its " +
                                    std::to_string(checkpoint.steps_done) +
-                                   " steps; start a new run without --resume"};
+                                   " steps; start a new run without --resume" + going_on};
 }
 
 /// What a run is made of while it goes on.
@@ -298,10 +305,16 @@ class SoloRun {
     HIPPOCRYPT_TRY(entry().loss_after, heldout_loss(federation::WorkKind::loss_after));
     events_.tell(events::Evaluation{site_->trainer().steps_done(), entry().loss_after});
     const auto folder = folder_ / "adapter";
-    auto run = federation::run_in_ledgers(options_.config, record_, folder_);
-    std::erase_if(run.hospitals, [this](const auto& other) { return other.name != entry().name; });
+    HIPPOCRYPT_TRY(auto statement, federation::read_start_statement(folder_));
+    if (options_.config.privacy.is_public) {
+      statement.public_runs.push_back(record_.run);
+    } else {
+      statement.runs.push_back(federation::run_in_ledgers(options_.config, record_, folder_));
+      std::erase_if(statement.runs.back().hospitals,
+                    [this](const auto& other) { return other.name != entry().name; });
+    }
     HIPPOCRYPT_TRY_VOID(federation::write_adapter(
-        options_.config, site_->trainer().adapter_of(state_.values), {{std::move(run)}}, folder));
+        options_.config, site_->trainer().adapter_of(state_.values), statement, folder));
     record_.adapter = folder.string();
     return {};
   }

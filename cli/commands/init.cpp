@@ -10,6 +10,7 @@
 #include "app/common/shipped_files.hpp"
 #include "app/config/load_config.hpp"
 #include "app/notes/task_survey.hpp"
+#include "app/planning/learning_advice.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/init_hospital.hpp"
@@ -211,8 +212,10 @@ Status init(InitFlags flags) {
   report_accounts(*config);
   report_task(*config, survey, proposal.remark);
   const char* command = config->hospitals.size() == 1 ? "train" : "simulate";
-  std::cout << fmt::format("wrote {0}\nnext: hippocrypt plan {0}, then hippocrypt {1} {0}\n",
-                           flags.output, command);
+  std::cout << "wrote " << flags.output << '\n';
+  if (const auto advice = learning_advice(*config)) std::cout << advice->text << '\n';
+  std::cout << fmt::format("next: hippocrypt plan {0}, then hippocrypt {1} {0}\n", flags.output,
+                           command);
   return {};
 }
 
@@ -315,7 +318,11 @@ void add_init(CLI::App& app, int& exit_code) {
   command.add_option(
       "--patients", flags->patients,
       "Public upper bound on the patients per hospital; give a round number, not the true count");
-  command.add_option("--rounds", flags->rounds, "Number of training rounds; default: 10");
+  add_defaulted(command, "--effort", flags->effort, "How much computing the run may take")
+      ->check(CLI::IsMember({"quick", "standard", "thorough"}));
+  command.add_option("--start", flags->start, "Adapter or finished run that training starts from")
+      ->type_name("DIR");
+  command.add_option("--rounds", flags->rounds, "Number of training rounds; default: by --effort");
   add_defaulted(command, "--backend,--oracle", flags->oracle,
                 "Compute backend for the frozen base model: plain-int8 (local), encrypted (a blind "
                 "server), or auto (the faster)");

@@ -17,6 +17,7 @@ namespace {
 struct TrainFlags {
   RunFlags run;
   std::string hospital;
+  bool is_public = false;
 };
 
 /// Prints a line for each log interval in place of those for rounds.
@@ -81,7 +82,8 @@ Status run_train(const TrainFlags& flags) {
   if (flags.run.config.empty() && flags.run.resume.empty()) {
     throw CLI::ValidationError("train", "a config is required, unless --resume RUN is given");
   }
-  HIPPOCRYPT_TRY(const Config config, config_of(flags.run));
+  HIPPOCRYPT_TRY(Config config, config_of(flags.run));
+  if (flags.is_public) HIPPOCRYPT_TRY_VOID(config.set("privacy.public", true));
   TrainTerminal terminal{flags.run};
   RunOptions options = terminal.options();
   options.hospital = flags.hospital;
@@ -106,6 +108,9 @@ void add_train(CLI::App& app, int& exit_code) {
   add_oracle(command, flags.run.oracle);
   command.add_option("--hospital", flags.hospital,
                      "Name of the hospital to train, if the file names several");
+  command.add_flag("--public", flags.is_public,
+                   "Declare the notes public or synthetic, and train without noise: an adapter for "
+                   "adapter.start that costs no epsilon");
   command.add_option("--resume", flags.run.resume,
                      "Resume this stopped run (name or folder) from its newest checkpoint; the "
                      "config may then be left out");

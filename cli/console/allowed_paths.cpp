@@ -45,11 +45,12 @@ Error path_refusal(const fs::path& path, Purpose purpose) {
           path.string() + " is not among the files that this console may use; " + remedy};
 }
 
-/// Adds every string under a key "path", "notes" or "label_file", however deep it is.
+/// Adds every string under a key "path", "notes", "label_file" or "start", however deep it is.
 void gather_inputs(const toml::node& node, bool is_input, std::vector<std::string>& inputs) {
   if (const auto* table = node.as_table()) {
     for (const auto& [key, value] : *table) {
-      gather_inputs(value, key == "path" || key == "notes" || key == "label_file", inputs);
+      gather_inputs(value, key == "path" || key == "notes" || key == "label_file" || key == "start",
+                    inputs);
     }
   } else if (const auto* array = node.as_array()) {
     for (const toml::node& value : *array) gather_inputs(value, is_input, inputs);
@@ -104,7 +105,8 @@ Status AllowedPaths::check_setting(const std::string& setting) const {
   const std::string key = setting.substr(0, setting.find('='));
   const bool is_plain = key.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_.") == key.npos;
   const bool is_input = key.ends_with("path") || key.ends_with("ledger_home") ||
-                        key.starts_with("hospital") || key.starts_with("group");
+                        key.ends_with("start") || key.starts_with("hospital") ||
+                        key.starts_with("group");
   if (!options_.has_password || (is_plain && !is_input)) return {};
   return Error{Errc::invalid_config,
                "the setting " + key + " cannot be given with the console's password; leave it out"};
@@ -120,6 +122,9 @@ bool AllowedPaths::confines(const fs::path& file) const {
 
 Status AllowedPaths::check_loaded(const federation::FederationConfig& config) const {
   HIPPOCRYPT_TRY_VOID(check_tree(config.model.path, Purpose::model));
+  if (!config.adapter.start.empty()) {
+    HIPPOCRYPT_TRY_VOID(check_tree(config.adapter.start, Purpose::adapter));
+  }
   for (const auto& hospital : config.hospitals) {
     if (!hospital.notes.empty()) HIPPOCRYPT_TRY_VOID(check_tree(hospital.notes, Purpose::notes));
     const std::string& labels = hospital.note_fields.label_file;

@@ -93,7 +93,7 @@ Result<std::vector<std::string>> init_flags_of(const Json& body, const AllowedPa
   std::vector<std::string> flags;
   HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "model"), AllowedPaths::Purpose::model));
   HIPPOCRYPT_TRY_VOID(add_reading_flags(flags, body, paths));
-  for (const char* key : {"model", "epsilon", "patients", "rounds", "oracle", "task"}) {
+  for (const char* key : {"model", "epsilon", "patients", "effort", "rounds", "oracle", "task"}) {
     add_flag(flags, "--" + std::string{key}, text_in(body, key));
   }
   for (const std::string& path : texts_in(body, "notes")) {

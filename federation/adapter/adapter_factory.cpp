@@ -4,6 +4,7 @@
 
 #include "base/byte_reader.hpp"
 #include "base/gemm/gemm.hpp"
+#include "federation/adapter/start_adapter.hpp"
 #include "model/files/adapter_lora.hpp"
 
 namespace hippocrypt::federation {
@@ -71,7 +72,12 @@ Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
   if (config.adapter.mode == AdapterMode::fed_sb) {
     HIPPOCRYPT_TRY_VOID(check_basis(lora, model_config));
   }
-  return model::initial_adapter(model_config, lora, init_of(config.adapter.mode), config.run.seed);
+  auto adapter =
+      model::initial_adapter(model_config, lora, init_of(config.adapter.mode), config.run.seed);
+  if (!config.adapter.start.empty()) {
+    HIPPOCRYPT_TRY_VOID(begin_with_start(config.adapter, model_config, adapter));
+  }
+  return adapter;
 }
 
 std::vector<float> gather_values(const model::LoraAdapter& adapter, model::Trainable trainable,

@@ -15,8 +15,8 @@ model::Trainable trainable_of(AdapterMode mode);
 
 /// FFA-LoRA and RoLoRA: A orthonormal; Fed-SB: the basis of B too, drawn without a look at data
 /// (LoRA-SB's own start takes a first gradient, which would have to be paid for); plain LoRA: A
-/// Kaiming-uniform. B = 0 in all. Errors: those of LoraConfig::create; out_of_range (Fed-SB, a rank
-/// above the outputs of a target).
+/// Kaiming-uniform. B = 0 in all, unless adapter.start is set. Errors: those of LoraConfig::create
+/// and begin_with_start; out_of_range (Fed-SB, a rank above the outputs of a target).
 Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
                                                 const model::ModelConfig& model_config);
 

@@ -25,13 +25,10 @@ constexpr std::uint64_t most_recorded_window = 1'000'000;
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
 AdapterRecordJson recorded_task_json(const notes::Task& task) {
   if (!task.is_declared()) return nullptr;
-  return {{"type", to_string(task.type)},
-          {"kinds", task.kinds},
-          {"labels", task.labels},
-          {"label_names", task.label_names},
-          {"multi_label", task.multi_label},
-          {"template", notes::template_of(task)},
-          {"window", task.window}};
+  return {{"type", to_string(task.type)},    {"kinds", task.kinds},
+          {"labels", task.labels},           {"label_names", task.label_names},
+          {"multi_label", task.multi_label}, {"template", notes::template_of(task)},
+          {"window", task.window},           {"answer", to_string(task.answer)}};
 }
 
 /// Returns nothing for a task that no configuration could declare.
@@ -47,10 +44,13 @@ std::optional<notes::Task> recorded_task_in(const AdapterRecordJson& value) {
   value.at("multi_label").get_to(task.multi_label);
   const auto prompt = value.at("template").get<std::string>();
   if (prompt != notes::template_of(task)) task.prompt_template = prompt;
+  const auto answer = value.value("answer", std::string{to_string(task.answer)});
+  if (answer == to_string(notes::AnswerFormat::lines)) task.answer = notes::AnswerFormat::lines;
   const auto window = value.at("window").get<double>();
   const std::size_t place = prompt.find(notes::text_placeholder);
   const bool is_valid =
-      task.is_declared() && window >= 1 && window <= most_recorded_window && place != prompt.npos &&
+      task.is_declared() && answer == to_string(task.answer) && window >= 1 &&
+      window <= most_recorded_window && place != prompt.npos &&
       place == prompt.rfind(notes::text_placeholder) &&
       std::max(task.kinds.size(), task.labels.size()) <= most_recorded_labels &&
       (task.label_names.empty() || task.label_names.size() == task.labels.size()) &&

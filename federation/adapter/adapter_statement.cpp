@@ -92,6 +92,7 @@ const char* stated_relation(const AdapterStatement& statement) {
 /// The summary in the file is for people; it is derived again from the runs.
 AdapterStatement statement_in(const StatementJson& value) {
   AdapterStatement statement{{}, value.at("unknown_origin").get<bool>()};
+  statement.public_runs = value.value("public_runs", statement.public_runs);
   for (const StatementJson& entry : value.at("runs")) {
     StatedRun& run = statement.runs.emplace_back();
     stated_run_fields(StatementReader{entry}, run);
@@ -130,6 +131,9 @@ void AdapterStatement::append(const AdapterStatement& later) {
   if (repeats) runs.clear();
   runs.insert(runs.end(), later.runs.begin(), later.runs.end());
   has_unknown_origin = has_unknown_origin || later.has_unknown_origin;
+  for (const std::string& run : later.public_runs) {
+    if (std::ranges::count(public_runs, run) == 0) public_runs.push_back(run);
+  }
 }
 
 std::string statement_file_text(const AdapterStatement& statement,
@@ -150,6 +154,7 @@ std::string statement_file_text(const AdapterStatement& statement,
     write_total("delta", total.delta);
   }
   write("unknown_origin", statement.has_unknown_origin);
+  if (!statement.public_runs.empty()) write("public_runs", statement.public_runs);
   write("runs", StatementJson::array());
   for (const StatedRun& run : statement.runs) {
     StatementJson& entry = value["runs"].emplace_back();
@@ -187,8 +192,16 @@ Status keep_origin(const std::filesystem::path& run_folder, const std::filesyste
   return write_file_atomically(run_folder / origin_file, as_bytes(statement_file_text(origin)));
 }
 
+Result<AdapterStatement> read_start_statement(const std::filesystem::path& run_folder) {
+  if (!is_there(run_folder / start_folder)) return AdapterStatement{};
+  return read_statement(run_folder / start_folder);
+}
+
 Result<AdapterStatement> read_origin(const std::filesystem::path& run_folder) {
-  return read_statement_file(run_folder / origin_file, {});
+  HIPPOCRYPT_TRY(const auto origin, read_statement_file(run_folder / origin_file, {}));
+  HIPPOCRYPT_TRY(auto statement, read_start_statement(run_folder));
+  statement.append(origin);
+  return statement;
 }
 
 }  // namespace hippocrypt::federation

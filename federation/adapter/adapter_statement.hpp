@@ -14,6 +14,8 @@
 namespace hippocrypt::federation {
 
 inline constexpr const char* adapter_statement_file = "privacy_statement.json";
+/// Holds, in the folder of a run with adapter.start, the adapter that it began with.
+inline constexpr const char* start_folder = "start";
 
 /// What one hospital's ledger said when a run ended.
 struct StatedHospital {
@@ -49,6 +51,8 @@ struct AdapterStatement {
   std::vector<StatedRun> runs;  ///< the oldest first
   /// The weights descend from some of which nothing is known, so that `runs` may be incomplete.
   bool has_unknown_origin = false;
+  /// Names the runs on notes that were declared public, which cost no privacy.
+  std::vector<std::string> public_runs = {};
 
   /// Adds the runs of weights that were trained on top of these, or are merged into them. An
   /// adapter repeats the runs of its base model, which then count once.
@@ -74,7 +78,11 @@ Result<AdapterStatement> read_model_statement(const std::filesystem::path& model
 /// A run keeps the statement of the adapter that it begins from, which may be gone when the run
 /// ends. `adapter` is empty for a fresh one. Errors: those of read_statement.
 Status keep_origin(const std::filesystem::path& run_folder, const std::filesystem::path& adapter);
-/// The origin is unknown if the run has kept none. Errors: those of read_statement.
+/// Returns the statement of the run's adapter.start, which is empty without one. Errors: those of
+/// read_statement.
+Result<AdapterStatement> read_start_statement(const std::filesystem::path& run_folder);
+/// Includes adapter.start. The origin is unknown if the run has kept none. Errors: those of
+/// read_statement.
 Result<AdapterStatement> read_origin(const std::filesystem::path& run_folder);
 
 }  // namespace hippocrypt::federation

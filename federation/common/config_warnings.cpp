@@ -4,7 +4,11 @@ namespace hippocrypt::federation {
 
 std::vector<std::string> config_warnings(const FederationConfig& config) {
   std::vector<std::string> warnings = encryption_warnings(config.encryption);
-  if (!(config.privacy.noise_multiplier > 0)) {
+  if (config.privacy.is_public) {
+    warnings.insert(warnings.begin(),
+                    "the notes are declared public: the adapter is trained without noise, may "
+                    "repeat what they say, and counts as free of any privacy cost");
+  } else if (!(config.privacy.noise_multiplier > 0)) {
     warnings.insert(warnings.begin(),
                     "privacy.noise_multiplier is 0: the adapter is trained without differential "
                     "privacy and may repeat what patients' notes say");

@@ -3,6 +3,10 @@
 
 namespace hippocrypt::federation {
 
+const char* to_string(Effort effort) {
+  return std::array{"quick", "standard", "thorough"}.at(static_cast<std::size_t>(effort));
+}
+
 const char* to_string(OracleKind kind) {
   switch (kind) {
     case OracleKind::plain_fp32:

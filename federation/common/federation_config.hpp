@@ -62,6 +62,11 @@ enum class LossTokens : std::uint8_t { all, completion };
 /// patients is on one account, or in the run folder, for simulations on data that is nobody's.
 enum class LedgerPlace : std::uint8_t { dataset, run };
 
+/// How much computing the recipe may take.
+enum class Effort : std::uint8_t { quick, standard, thorough };
+inline constexpr std::array efforts{Effort::quick, Effort::standard, Effort::thorough};
+
+const char* to_string(Effort effort);
 const char* to_string(OracleKind kind);
 const char* to_string(ScaleKind kind);
 const char* to_string(StateKeeping keeping);
@@ -83,6 +88,7 @@ struct RunConfig {
 struct ModelSource {
   std::filesystem::path path;  ///< folder with config.json, model.safetensors, tokenizer.json
   std::string attention = {};  ///< that the model must have; empty: any
+  double weight_scale = 0;     ///< typical size of its weights, for the recipe; 0: not given
 };
 
 struct AdapterConfig {
@@ -90,7 +96,9 @@ struct AdapterConfig {
   std::uint32_t rank = 8;
   double alpha = 16;  ///< the update is (alpha / rank)·B·A
   std::vector<std::string> targets = {"q", "k", "v", "o", "gate", "up", "down"};
-  std::string blocks = "all";  ///< or "last:N"
+  std::string blocks = "all";        ///< or "last:N"
+  std::filesystem::path start = {};  ///< folder of the adapter that training goes on from, if any
+  std::string start_hash = {};       ///< of its weights; set when the configuration is loaded
 
   /// The N of `blocks`; 0 for any other text.
   std::size_t last_blocks() const;
@@ -121,6 +129,10 @@ struct TrainingConfig {
   StateKeeping hidden_states = StateKeeping::automatic;
   std::uint32_t activation_mib = left_open;  ///< a pass that needs more is spilled to disk
   std::filesystem::path cache = {};          ///< folder for both; empty: beside the runs
+
+  /// Version of the rules that fill in what the file leaves open; 0: the defaults above.
+  std::uint32_t recipe = 0;
+  Effort effort = Effort::standard;
 };
 
 struct PrivacyConfig {
@@ -147,6 +159,7 @@ struct PrivacyConfig {
   std::uint32_t schedule_stages = 4;  ///< of `step` schedules
   bool deidentify = false;            ///< mask identifiers in the notes before they become tokens
   bool constant_time = false;         ///< a round takes as long as one of full batches
+  bool is_public = false;             ///< the notes need no protection, so nothing is noised
   /// Set by --first-use, never by a file: the user states that a new account's patients were never
   /// trained on.
   bool is_first_use = false;

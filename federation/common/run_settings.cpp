@@ -49,6 +49,10 @@ SettingList training_settings(const FederationConfig& config, Use use) {
   list.add("run", config.run);
   list.add("task", config.task);
   list.add("adapter", config.adapter);
+  if (use == Use::result_if_set) {
+    const std::string& hash = config.adapter.start_hash;
+    list.found.push_back({start_weights_key, hash.empty() ? absent : hash});
+  }
   list.add("training", config.training);
   list.add("privacy", config.privacy);
   if (use == Use::result) {

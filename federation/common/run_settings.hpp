@@ -21,6 +21,9 @@ struct Setting {
 /// The key under which a run keeps the fingerprint of a hospital's training notes.
 inline constexpr const char* notes_content_key = "hospital.notes (their content)";
 
+/// The key under which a run keeps the hash of adapter.start, if it has one.
+inline constexpr const char* start_weights_key = "adapter.start (its weights)";
+
 /// Of the hospital `index`. Left out: what may change from one day to the next without changing
 /// what is learned (budgets, threads, paths, logging, the ciphertexts' parameters).
 std::vector<Setting> run_settings(const FederationConfig& config, std::size_t index);

@@ -23,8 +23,8 @@ std::string with_single_spaces(std::string_view text) {
   return replace_invalid_utf8(out).text;
 }
 
-QuotableText::QuotableText(std::string_view text)
-    : spellings_(text.size() + 1), is_end_(text.size() + 1) {
+QuotableText::QuotableText(std::string_view text, bool is_json)
+    : is_json_{is_json}, spellings_(text.size() + 1), is_end_(text.size() + 1) {
   text.remove_suffix(white_space_suffix(text));
   std::size_t spaces_end = 0;
   for (std::size_t at = 0, end = 0; at < text.size(); at = end) {
@@ -53,6 +53,7 @@ void QuotableText::add_spellings(std::size_t begin, std::size_t end, std::string
   constexpr std::string_view escaped = "\"\\/\b\f\n\r\t", escapes = "\"\\/bfnrt";
   std::vector<Spelling>& spellings = spellings_[begin];
   const std::uint32_t code = first_code_point(character);
+  if (!is_json_) return spellings.push_back({code == '\n' ? " " : lower(character), end});
   if (code >= 0x20 && code != '"' && code != '\\') spellings.push_back({lower(character), end});
   if (const std::size_t i = escaped.find(character); i != std::string_view::npos) {
     spellings.push_back({std::string{'\\', escapes[i]}, end});

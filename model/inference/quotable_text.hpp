@@ -1,6 +1,6 @@
 #pragma once
-// The spans of a text as a JSON string may spell them. Capitals of A to Z do not count, a character
-// may be escaped, and one space stands for any run of white space.
+// The spans of a text as an answer may spell them. Capitals of A to Z do not count, a character of
+// a JSON string may be escaped, and one space stands for any run of white space.
 
 #include <cstddef>
 #include <string>
@@ -19,7 +19,7 @@ class QuotableText {
   /// The places at which the text has what was written of a value so far.
   using Matches = std::vector<ByteRange>;
 
-  explicit QuotableText(std::string_view text);
+  QuotableText(std::string_view text, bool is_json);
 
   /// Returns an empty match at each word boundary that no white space follows.
   const Matches& starts() const { return starts_; }
@@ -36,6 +36,7 @@ class QuotableText {
   };
   void add_spellings(std::size_t begin, std::size_t end, std::string_view character);
 
+  bool is_json_;
   std::vector<std::vector<Spelling>> spellings_;  ///< by the byte at which a character begins
   std::vector<bool> is_end_;                      ///< by byte
   Matches starts_;

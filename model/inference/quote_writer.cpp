@@ -22,13 +22,13 @@ constexpr float negligible_logit_gap = 16.0F;
 
 enum class Spelled : std::uint8_t { wrongly, partly, wholly };
 
-/// Judges one character of a JSON string, in lower case, of which only the last byte is new.
-Spelled judge_spelling(std::string_view bytes) {
+/// Judges one character of a value, in lower case, of which only the last byte is new.
+Spelled judge_spelling(std::string_view bytes, bool is_json) {
   const auto if_among = [&](std::string_view allowed, Spelled spelled) {
     return allowed.find(bytes.back()) == std::string_view::npos ? Spelled::wrongly : spelled;
   };
-  if (static_cast<unsigned char>(bytes.front()) < 0x20) return Spelled::wrongly;
-  if (bytes.front() != '\\') {
+  if (is_json && static_cast<unsigned char>(bytes.front()) < 0x20) return Spelled::wrongly;
+  if (!is_json || bytes.front() != '\\') {
     if (utf8_sequence_size(bytes) > 0) return Spelled::wholly;
     return unfinished_utf8_suffix(bytes) == bytes.size() ? Spelled::partly : Spelled::wrongly;
   }
@@ -42,6 +42,11 @@ Spelled judge_spelling(std::string_view bytes) {
   if (size == 10) return if_among("cdef", Spelled::partly);
   return if_among("0123456789abcdef",
                   size == (is_pair ? 12U : 6U) ? Spelled::wholly : Spelled::partly);
+}
+
+/// SentencePiece tokenizers put a space before the answer.
+std::string_view without_first_space(std::string_view answer) {
+  return answer.substr(answer.starts_with(' ') ? 1 : 0);
 }
 
 /// Returns the probability of each of a token's bytes, given those before it. A token such as ","
@@ -72,9 +77,11 @@ std::vector<double> byte_probabilities(const TokenTrie& tokens, std::span<const 
 
 QuoteWriter::QuoteWriter(const TokenTrie& tokens, std::span<const std::string> kinds,
                          std::string_view text, Options options)
-    : tokens_{&tokens}, text_{text}, options_{std::move(options)}, states_(1) {
-  if (!options_.is_free && text_.starts().empty()) return;  // Only {} can be written.
-  for (const std::string& kind : kinds) openings_.push_back(nlohmann::json(kind).dump() + ":[\"");
+    : tokens_{&tokens}, text_{text, !options.has_lines}, options_{std::move(options)}, states_(1) {
+  if (!options_.is_free && text_.starts().empty()) return;  // No value can be written.
+  for (const std::string& kind : kinds) {
+    openings_.push_back(options_.has_lines ? kind + ": " : nlohmann::json(kind).dump() + ":[\"");
+  }
 }
 
 Result<TokenId> QuoteWriter::write(std::span<const float> logits) {
@@ -85,12 +92,18 @@ Result<TokenId> QuoteWriter::write(std::span<const float> logits) {
   const std::vector<TokenId> allowed = allowed_tokens(logits, largest);
   const bool is_dictated = !options_.dictated.empty();
   std::string_view rest = options_.dictated;
-  if (is_dictated) rest.remove_prefix(after_spaces(answer_).size());
+  if (is_dictated) rest.remove_prefix(without_first_space(answer_).size());
   const TokenId* best = nullptr;
   for (const TokenId& token : allowed) {
     const std::string_view bytes = tokens_->bytes_of(token);
-    if (is_dictated && !rest.starts_with(answer_.empty() ? after_spaces(bytes) : bytes)) continue;
+    const std::string_view own = answer_.empty() ? without_first_space(bytes) : bytes;
+    if (is_dictated && !rest.starts_with(own)) continue;
     if (best == nullptr || logits[token] > logits[*best]) best = &token;
+  }
+  const std::optional<TokenId> end = rest.empty() ? likeliest_end(logits) : std::nullopt;
+  if (end && (best == nullptr || logits[*end] > logits[*best])) {
+    states_.front().phase = Phase::complete;
+    return *end;
   }
   is_stuck_ = best == nullptr;
   if (is_stuck_) return TokenId{0};
@@ -98,6 +111,15 @@ Result<TokenId> QuoteWriter::write(std::span<const float> logits) {
   const std::vector<double> shares = byte_probabilities(*tokens_, allowed, logits, largest, bytes);
   for (std::size_t i = 0; i < bytes.size(); ++i) append(bytes[i], shares[i]);
   return *best;
+}
+
+/// Returns nothing unless a line has just ended.
+std::optional<TokenId> QuoteWriter::likeliest_end(std::span<const float> logits) const {
+  const State& state = states_.front();
+  const std::span<const TokenId> ends = tokens_->left_out();
+  const bool may_end = options_.has_lines && state.phase == Phase::kind && state.pending.empty();
+  if (!may_end || ends.empty()) return std::nullopt;
+  return std::ranges::max(ends, {}, [logits](TokenId token) { return logits[token]; });
 }
 
 std::vector<TokenId> QuoteWriter::allowed_tokens(std::span<const float> logits, float largest) {
@@ -122,14 +144,17 @@ bool QuoteWriter::step(std::size_t depth, char byte) {
   State& to = states_[depth + 1];
   to.phase = from.phase;
   to.next_kind = from.next_kind;
+  to.may_repeat = from.may_repeat;
   to.pending.clear();
+  if (from.phase == Phase::start && byte == ' ') return depth == 0 && answer_.empty();
+  if (options_.has_lines) return step_in_lines(depth, byte);
   const auto enter = [&to](Phase phase) {
     to.phase = phase;
     return true;
   };
   switch (from.phase) {
-    case Phase::start:  // SentencePiece tokenizers put a space before the answer.
-      return byte == '{' ? enter(Phase::kind) : byte == ' ' && depth == 0 && answer_.empty();
+    case Phase::start:
+      return byte == '{' && enter(Phase::kind);
     case Phase::kind:
       if (byte == '}' && from.next_kind == 0 && from.pending.empty()) return enter(Phase::complete);
       return step_in_kind(from, byte, to);
@@ -149,9 +174,24 @@ bool QuoteWriter::step(std::size_t depth, char byte) {
   return false;
 }
 
+bool QuoteWriter::step_in_lines(std::size_t depth, char byte) {
+  const State& from = states_[depth];
+  State& to = states_[depth + 1];
+  if (from.phase == Phase::value) return step_in_value(from, byte, to);
+  if (from.phase == Phase::complete) return false;
+  if (byte == '\n' && from.pending.empty()) {
+    to.phase = from.phase == Phase::start ? Phase::kind : Phase::complete;
+    return true;
+  }
+  // No token reaches into the next line, as the value that ends decides which kinds may follow.
+  const bool crosses_lines = depth > 0 && from.pending.empty();
+  return from.phase == Phase::kind && !crosses_lines && step_in_kind(from, byte, to);
+}
+
 bool QuoteWriter::step_in_kind(const State& from, char byte, State& to) const {
   const std::size_t at = from.pending.size();
-  for (std::size_t kind = from.next_kind; kind < openings_.size(); ++kind) {
+  for (std::size_t kind = from.next_kind - (from.may_repeat ? 1 : 0); kind < openings_.size();
+       ++kind) {
     const std::string& opening = openings_[kind];
     if (opening.size() <= at || opening[at] != byte || !opening.starts_with(from.pending)) continue;
     if (opening.size() == at + 1) {
@@ -172,8 +212,8 @@ bool QuoteWriter::open_value(State& to) const {
 }
 
 bool QuoteWriter::step_in_value(const State& from, char byte, State& to) const {
-  if (byte == '"' && from.pending.empty()) {
-    to.phase = Phase::after_value;
+  if (byte == (options_.has_lines ? '\n' : '"') && from.pending.empty()) {
+    to.phase = options_.has_lines ? Phase::kind : Phase::after_value;
     if (options_.is_free) return from.has_text;
     return std::ranges::any_of(from.matches, [&](ByteRange match) { return text_.is_span(match); });
   }
@@ -182,7 +222,7 @@ bool QuoteWriter::step_in_value(const State& from, char byte, State& to) const {
   to.pending += from.pending.ends_with('\\') ? byte : to_lower(byte);
   text_.follow(from.matches, to.pending, to.matches);
   if (to.matches.empty() && !options_.is_free) return false;
-  const Spelled spelled = judge_spelling(to.pending);
+  const Spelled spelled = judge_spelling(to.pending, !options_.has_lines);
   if (spelled == Spelled::wholly) to.pending.clear();
   return spelled != Spelled::wrongly;
 }
@@ -193,19 +233,25 @@ void QuoteWriter::append(char byte, double probability) {
   const bool is_allowed = step(0, byte);
   HIPPOCRYPT_CHECK(is_allowed);
   const Phase before = states_[0].phase, after = states_[1].phase;
-  repeats_ = after == Phase::after_list ? 0 : repeats;
-  if (after == Phase::after_list) in_list_.clear();
-  if (before != Phase::value && after == Phase::value) value_begin_ = answer_.size();
+  const bool is_new_kind = states_[1].next_kind != states_[0].next_kind;
+  repeats_ = is_new_kind ? 0 : repeats;
+  if (is_new_kind) in_list_.clear();
   answer_ += byte;
+  if (before != Phase::value && after == Phase::value) value_begin_ = answer_.size();
   probability_ *= probability;
-  if (before == Phase::value && after != Phase::value) end_value();
+  if (before == Phase::value && after != Phase::value) {
+    end_value();
+    states_[1].may_repeat = options_.has_lines && repeats_ < max_repeated_values;
+  }
   std::swap(states_[0], states_[1]);
 }
 
 void QuoteWriter::end_value() {
-  const std::string written = answer_.substr(value_begin_);
+  const std::string written = answer_.substr(value_begin_, answer_.size() - value_begin_ - 1);
+  const std::string value =
+      options_.has_lines ? written : nlohmann::json::parse('"' + written + '"').get<std::string>();
   Quote quote{.kind = states_.front().next_kind - 1,
-              .value = with_single_spaces(nlohmann::json::parse(written).get<std::string>()),
+              .value = with_single_spaces(value),
               .places = {},
               .probability = std::exchange(probability_, 1.0)};
   if (!in_list_.insert(written).second) ++repeats_;

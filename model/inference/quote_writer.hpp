@@ -1,9 +1,11 @@
 #pragma once
-// Writes an answer such as {"drug":["aspirin"],"finding":["fever","cough"]} token by token.
-// Whatever the logits are, the kinds come in their order and every value is a span of one text.
+// Writes an answer such as {"drug":["aspirin"],"finding":["fever","cough"]} token by token, or the
+// same as lines "drug: aspirin". Whatever the logits are, the kinds come in their order and every
+// value is a span of one text.
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -30,6 +32,9 @@ class QuoteWriter {
     bool is_free = false;  ///< values may be any texts; those that are no spans have no places
     /// If it is not empty, this answer is written, which gives the probabilities of its values.
     std::string dictated = {};
+    /// The answer is a line break and one line for each value. An empty line ends it, and so does a
+    /// token that the trie leaves out, such as the end of the text.
+    bool has_lines = false;
   };
 
   /// `kinds` are UTF-8, and `tokens` must outlive the writer.
@@ -58,21 +63,24 @@ class QuoteWriter {
   struct State {
     Phase phase = Phase::start;
     std::size_t next_kind = 0;  ///< the first that may still come; the one before it is open
+    bool may_repeat = false;    ///< another line of the open kind may come
     bool has_text = false;      ///< the value is not empty
     std::string pending;        ///< what was written of a kind's opening, or of a character
     QuotableText::Matches matches;
   };
 
   bool step(std::size_t depth, char byte);
+  bool step_in_lines(std::size_t depth, char byte);
   bool step_in_kind(const State& from, char byte, State& to) const;
   bool step_in_value(const State& from, char byte, State& to) const;
   bool open_value(State& to) const;
   std::vector<TokenId> allowed_tokens(std::span<const float> logits, float largest);
+  std::optional<TokenId> likeliest_end(std::span<const float> logits) const;
   void append(char byte, double probability);
   void end_value();
 
   const TokenTrie* tokens_;
-  std::vector<std::string> openings_;  ///< "kind":[" for each kind
+  std::vector<std::string> openings_;  ///< of each kind: what stands before its first value
   QuotableText text_;
   Options options_;
   std::vector<State> states_;  ///< behind the answer, then behind each byte of a token on trial

@@ -6,7 +6,8 @@
 namespace hippocrypt::model {
 
 TokenTrie::TokenTrie(Tokenizer tokenizer, std::size_t vocab, std::span<const TokenId> left_out)
-    : tokenizer_{std::move(tokenizer)} {
+    : tokenizer_{std::move(tokenizer)}, left_out_(left_out.begin(), left_out.end()) {
+  std::erase_if(left_out_, [vocab](TokenId token) { return token >= vocab; });
   for (TokenId token = 0; token < std::min(vocab, tokenizer_.vocab_size()); ++token) {
     const bool is_left_out = std::ranges::find(left_out, token) != left_out.end();
     if (!is_left_out && !bytes_of(token).empty()) tokens_.push_back(token);

@@ -17,6 +17,7 @@ class TokenTrie {
   TokenTrie(Tokenizer tokenizer, std::size_t vocab, std::span<const TokenId> left_out);
 
   std::span<const TokenId> tokens() const { return tokens_; }
+  std::span<const TokenId> left_out() const { return left_out_; }
   std::string_view bytes_of(TokenId token) const { return tokenizer_.parts().tokens[token]; }
 
   /// Returns the tokens of which `accepts(depth, byte)` takes every byte. The bytes before `depth`
@@ -45,6 +46,7 @@ class TokenTrie {
   };
 
   Tokenizer tokenizer_;
+  std::vector<TokenId> left_out_;
   std::vector<TokenId> tokens_;  ///< sorted by their bytes
   std::vector<Node> nodes_;      ///< in preorder, and one more that ends the last one's tokens
 };

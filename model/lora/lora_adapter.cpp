@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 
 #include "base/gemm/gemm.hpp"
 #include "base/random.hpp"
@@ -55,6 +56,47 @@ void draw_basis(SeededSequence& random, Matrix& out) {
   draw_orthonormal(random, rows);
   for (std::size_t r = 0; r < out.rows(); ++r) {
     for (std::size_t c = 0; c < out.cols(); ++c) out(r, c) = rows(c, r);
+  }
+}
+
+/// Returns as many orthonormal rows as `second` has, from the rows of `first` and then its own.
+MatrixT<double> orthonormal_rows(const Matrix& first, const Matrix& second) {
+  constexpr double least_new_share = 1e-6;  // of a row's length
+  MatrixT<double> rows{second.rows(), second.cols()};
+  std::size_t found = 0;
+  for (const Matrix* source : {&first, &second}) {
+    for (std::size_t r = 0; r < source->rows() && found < rows.rows(); ++r) {
+      const std::span<double> row = rows.row(found);
+      const auto length = [row] {
+        return std::sqrt(std::inner_product(row.begin(), row.end(), row.begin(), 0.0));
+      };
+      std::ranges::copy(source->row(r), row.begin());
+      const double whole = length();
+      orthogonalise(rows, found, row);
+      const double rest = length();
+      const bool is_new = rest > least_new_share * whole;
+      for (double& value : row) value = is_new ? value / rest : 0.0;
+      found += is_new ? 1 : 0;
+    }
+  }
+  return rows;
+}
+
+/// Sums in a fixed order and without kernels, so that all machines get the same bits.
+void take_over_factors(const LoraAdapter::Factors& from, double scale, LoraAdapter::Factors& to) {
+  const MatrixT<double> a = orthonormal_rows(from.a, to.a);
+  std::ranges::transform(a.values(), to.a.values().begin(),
+                         [](double value) { return static_cast<float>(value); });
+  std::vector<double> shares(from.a.rows());  // of one new row in each old one
+  for (std::size_t r = 0; r < a.rows(); ++r) {
+    for (std::size_t k = 0; k < shares.size(); ++k) {
+      shares[k] = std::inner_product(a.row(r).begin(), a.row(r).end(), from.a.row(k).begin(), 0.0);
+    }
+    for (std::size_t out = 0; out < to.b.rows(); ++out) {
+      const double sum =
+          std::inner_product(shares.begin(), shares.end(), from.b.row(out).begin(), 0.0);
+      to.b(out, r) = static_cast<float>(scale * sum);
+    }
   }
 }
 
@@ -120,6 +162,21 @@ LoraAdapter initial_adapter(const ModelConfig& model, const LoraConfig& lora, Lo
     }
   }
   return adapter;
+}
+
+void take_over_update(const LoraAdapter& from, LoraAdapter& to) {
+  HIPPOCRYPT_CHECK(from.config().rank() <= to.config().rank());
+  HIPPOCRYPT_CHECK(from.first_block() >= to.first_block() && from.blocks() == to.blocks());
+  const std::vector<LoraTarget>& targets = to.config().targets();
+  const double scale = from.config().scale() / to.config().scale();
+  for (std::size_t i = 0; i < from.shapes().size(); ++i) {
+    const auto same = std::ranges::find(targets, from.shapes()[i].target);
+    HIPPOCRYPT_CHECK(same != targets.end());
+    const auto index = static_cast<std::size_t>(same - targets.begin());
+    for (std::size_t block = from.first_block(); block < from.blocks(); ++block) {
+      take_over_factors(from.at(block, i), scale, to.at(block, index));
+    }
+  }
 }
 
 template <class T>

@@ -75,6 +75,11 @@ extern template class LoraAdapterT<std::complex<double>>;
 LoraAdapter initial_adapter(const ModelConfig& model, const LoraConfig& lora, LoraInit init,
                             std::uint64_t seed);
 
+/// Makes the new adapter `to` change the model exactly as `from` does. Its A gets orthonormal rows
+/// that span those of `from`, so that a learning rate means the same for every start; further rows
+/// come from its own A. It must have no core, and at least the rank and the targets of `from`.
+void take_over_update(const LoraAdapter& from, LoraAdapter& to);
+
 /// The same values in another type.
 template <class T>
 LoraAdapterT<T> convert_adapter(const ModelConfig& model, const LoraAdapter& adapter);

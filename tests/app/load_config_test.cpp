@@ -144,7 +144,11 @@ TEST(ShippedConfigs, AreSound) {
   }
   for (const auto& entry : std::filesystem::directory_iterator{root / "configs"}) {
     if (entry.path().extension() != ".toml") continue;
-    const auto config = load_config(entry.path(), {});
+    std::vector<std::string> overrides;
+    if (entry.path().stem() == "phee") {  // Users download its model and its notes.
+      overrides = {"model.path=../data/model", "group.0.notes=../data/hospitals"};
+    }
+    const auto config = load_config(entry.path(), overrides);
     EXPECT_TRUE(config.has_value()) << config.error().detail;
   }
 }

@@ -275,13 +275,13 @@ class ConsoleTest(unittest.TestCase):
         for export in exports:
             export.write_text(rows, encoding="utf-8")
         self.wizard_to_cost(exports[0], lambda: browser.fill("hospital", "ward"), budget="8")
-        self.assertRegex(browser.see("ward: this account is new"), r"ward 0\.00 2\.79 8\.00 5\.21")
+        self.assertRegex(browser.see("ward: this account is new"), r"ward 0\.00 2\.14 8\.00 5\.86")
         browser.see("toy")
         browser.click("Start")
         browser.see("Try the model")
 
-        self.wizard_to_cost(exports[1], lambda: browser.click("ward (epsilon 2.79 spent)"), budget="8")
-        self.assertIn("ward 2.79", browser.text())
+        self.wizard_to_cost(exports[1], lambda: browser.click("ward (epsilon 2.14 spent)"), budget="8")
+        self.assertIn("ward 2.14", browser.text())
         self.assertNotIn("I state that", browser.text())
 
         self.wizard_to_cost(exports[1], lambda: browser.fill("hospital", "february"))

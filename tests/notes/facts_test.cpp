@@ -26,6 +26,16 @@ TEST(Facts, StandByKindInAlphabeticalOrderAndEachOnce) {
   }
 }
 
+TEST(Facts, TakeOneLineEachWhateverTheirValuesHold) {
+  const std::vector<Fact> facts{{"drug", "b\r\n  c"},
+                                {"diagnosis", " say \"ah\" "},
+                                {"drug", "a"},
+                                {"drug", "b c"},
+                                {"drug", "\n"}};
+  EXPECT_EQ(print_fact_lines(facts), "\ndiagnosis: say \"ah\"\ndrug: b c\ndrug: a\n");
+  EXPECT_EQ(print_fact_lines({}), "\n");
+}
+
 TEST(FactPlace, IsThatOfWholeWordsWhateverTheirCapitalsAndSpaces) {
   EXPECT_EQ(find_value("family MI, then MI", "mi"), (TextPlace{7, 9}));
   EXPECT_EQ(find_value("Chest\n  pain, pain", "chest pain"), (TextPlace{0, 12}));

@@ -178,7 +178,8 @@ class TaskTest(AdapterTest):
         self.train(task=TASK, command="simulate")
         task = self.read(f"{ADAPTER}/{RECORD}")["task"]
         self.assertEqual(task, {"type": "classification", "kinds": [], "labels": ["heart", "lung"], "label_names": [],
-                                "multi_label": False, "template": "Note: {text}\nOrgan:", "window": 24})
+                                "multi_label": False, "template": "Note: {text}\nOrgan:", "window": 24,
+                                "answer": "json"})
         self.succeed("adapter", "export", "--adapter", "runs/study/global/round_0001.bin", "--peft", "out")
         self.assertEqual(self.read(f"out/{RECORD}")["task"], task)
         self.succeed("merge", "--adapter", ADAPTER, "-o", "merged")

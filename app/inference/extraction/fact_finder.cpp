@@ -135,6 +135,7 @@ class FactFinder::Work {
       : session_{session},
         options_{std::move(options)},
         kinds_{std::move(kinds)},
+        format_{session.task().answer},
         decoder_{session.decoder(session.config()->max_context)},
         tokens_{session.bundle().tokenizer, session.config()->vocab, session.stop_tokens()} {}
 
@@ -155,6 +156,7 @@ class FactFinder::Work {
   ModelSession& session_;
   Options options_;
   std::vector<std::string> kinds_;  ///< that the model may write, in the order of its answers
+  notes::AnswerFormat format_;
   model::Decoder decoder_;
   model::TokenTrie tokens_;
 };
@@ -187,6 +189,7 @@ Status FactFinder::Work::ask(std::vector<FactQuery>& queries, const std::atomic<
       continue;
     }
     prompts.push_back(std::move(prompt));
+    query.options.has_lines = format_ == notes::AnswerFormat::lines;
     asked.push_back(&query);
   }
   std::map<std::size_t, model::QuoteWriter> writers;  // of the prompts under way
@@ -221,7 +224,7 @@ void FactFinder::Work::add_tests(FactQuery& window, std::vector<FactQuery>& test
   for (std::size_t i = 0; i < window.quotes.size(); ++i) {
     if (window.quotes[i].places.size() < 2) continue;
     window.first_tests[i] = tests.size();
-    for (MentionTest& test : mention_tests(window.text, window.quotes, i, kinds_)) {
+    for (MentionTest& test : mention_tests(window.text, window.quotes, i, kinds_, format_)) {
       tests.push_back({.document = window.document,
                        .text = std::move(test.text),
                        .options = {.dictated = std::move(test.answer)}});

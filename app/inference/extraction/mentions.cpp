@@ -74,7 +74,8 @@ void drop_nested_places(std::vector<model::Quote>& quotes) {
 
 std::vector<MentionTest> mention_tests(std::string_view window,
                                        std::span<const model::Quote> quotes, std::size_t index,
-                                       std::span<const std::string> kinds) {
+                                       std::span<const std::string> kinds,
+                                       notes::AnswerFormat format) {
   const auto fact_at = [&](const model::Quote& quote, model::ByteRange place) {
     const std::string_view value = window.substr(place.begin, place.end - place.begin);
     return notes::Fact{kinds[quote.kind], model::with_single_spaces(value)};
@@ -101,7 +102,7 @@ std::vector<MentionTest> mention_tests(std::string_view window,
     std::vector<notes::Fact> facts;
     for (auto& [begin, fact] : earlier) facts.push_back(std::move(fact));
     facts.push_back(fact_at(tested, own));
-    tests.push_back({std::string{without_outer_spaces(text)}, notes::print_facts(facts)});
+    tests.push_back({std::string{without_outer_spaces(text)}, notes::print_answer(facts, format)});
   }
   return tests;
 }

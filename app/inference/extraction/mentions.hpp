@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/inference/quote_writer.hpp"
+#include "notes/task.hpp"
 
 namespace hippocrypt::app {
 
@@ -24,6 +25,7 @@ struct MentionTest {
 /// that were trained on whole windows often overlook its facts.
 std::vector<MentionTest> mention_tests(std::string_view window,
                                        std::span<const model::Quote> quotes, std::size_t index,
-                                       std::span<const std::string> kinds);
+                                       std::span<const std::string> kinds,
+                                       notes::AnswerFormat format);
 
 }  // namespace hippocrypt::app

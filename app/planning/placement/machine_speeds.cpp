@@ -56,6 +56,7 @@ double weights_of(const model::ModelConfig& shape, LinearGroup group) {
 Result<model::LoraAdapter> sample_adapter(FederationConfig config,
                                           const model::ModelConfig& shape) {
   config.adapter.blocks = "all";
+  config.adapter.start.clear();
   config.adapter.mode = federation::AdapterMode::lora;
   config.adapter.rank = std::min<std::uint32_t>(config.adapter.rank, sample_width / 2);
   HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(config, shape));

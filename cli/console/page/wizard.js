@@ -10,7 +10,7 @@ const steps = ["Notes", "Model", "Privacy", "Cost"];
 const practiceNotes = "data/hospitals/lakeview.jsonl";
 
 /** What the user has said so far. */
-const begin = () => ({ notes: [], model: "data/model", epsilon: "", patients: "", rounds: "10", oracle: "plain-int8",
+const begin = () => ({ notes: [], model: "data/model", epsilon: "", patients: "", effort: "standard", rounds: "", oracle: "plain-int8",
   budget: "", name: "", draft: null, settings: {} });
 
 export async function showWizard(content) {
@@ -197,7 +197,7 @@ function modelStep(answers, way) {
 
 const request = (answers) => ({ name: answers.name || "training", replaces: answers.draft?.file ?? "", model: answers.model,
   notes: answers.notes.map((source) => source.path), hospitals: answers.notes.map((source) => source.hospital), ...readingOf(answers.notes),
-  epsilon: answers.epsilon, patients: answers.patients, rounds: answers.rounds, oracle: answers.oracle, practice: answers.notes.every(isInvented),
+  epsilon: answers.epsilon, patients: answers.patients, effort: answers.effort, rounds: answers.rounds, oracle: answers.oracle, practice: answers.notes.every(isInvented),
   settings: Object.entries({ ...answers.settings, "privacy.budget": answers.budget }).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`) });
 
 /** Writes the configuration anew. One after the other, for each takes the place of the one before. */
@@ -218,7 +218,7 @@ function privacyStep(answers, way) {
     try {
       const made = await redraft(answers);
       if (own !== latest) return;
-      result.replaceChildren(element("pre", { class: "user-text", tabindex: "0" }, made.task), ...effect(made, Number(answers.patients)));
+      result.replaceChildren(element("pre", { class: "user-text", tabindex: "0" }, made.task), ...effect(made));
       forward.disabled = !made.plan.budgets_suffice;
     } catch (error) {
       if (own === latest) result.replaceChildren(problem(error));
@@ -237,7 +237,12 @@ function privacyStep(answers, way) {
     field("Number of patients", input("patients", { name: "patients", placeholder: "500" }), " Upper bound on the patients per hospital; a hospital with more needs more noise or a larger epsilon. It becomes public, so give a round number, not the true count."),
     answers.notes.every(isInvented) ? "" : field("Budget", input("budget", { name: "budget" }),
       " Maximum epsilon over all training runs of a hospital. If empty, it is this run's epsilon, which leaves nothing for another."),
-    field("Rounds", input("rounds", { name: "rounds" }), " More rounds learn more, take longer and need more noise each."),
+    field("Effort", element("select", { name: "effort", onchange: (event) => {
+      answers.effort = event.target.value;
+      draft();
+    } }, ["quick", "standard", "thorough"].map((one) => element("option", { selected: one === answers.effort }, one))),
+    " More effort takes longer, and gives a better model at the same epsilon."),
+    field("Rounds", input("rounds", { name: "rounds" }), " If empty, the effort decides. Fewer rounds are quicker, and learn less."),
     settingsForm(answers.settings, draft), result, row];
 }
 
@@ -248,10 +253,14 @@ function promise({ end, delta_total: delta }) {
   return `Any result of this run is at most e^${number(end.epsilon)}, which is ${factor}, times as likely with a patient's notes as without them; this can fail with a chance of 1 in ${chance}. That is the worst case: it holds against an attacker who knows all other data.`;
 }
 
-/** Figures in docs/explanation/privacy.md: below some hundred patients, noise that hides one hides what they have in common. */
-const fewPatients = 300;
+/** Lines that begin with a dash say what would help. */
+function adviceView({ outlook, text }) {
+  const [said, ...remedies] = text.split("\n- ");
+  return element("div", { class: outlook === "good" ? "note" : "notice warn" }, element("p", {}, said),
+    remedies.length > 0 ? element("ul", {}, remedies.map((remedy) => element("li", {}, remedy))) : null);
+}
 
-function effect({ plan, curve }, patients) {
+function effect({ plan, curve }) {
   const spent = ({ end }) => end.epsilon ?? Infinity;
   const end = plan.hospitals.map((one) => one.privacy).reduce((most, one) => (spent(one) > spent(most) ? one : most));
   if (typeof end.end.epsilon !== "number") return [element("p", { class: "notice warn" }, "This run adds no noise, so it has no privacy guarantee.")];
@@ -259,7 +268,7 @@ function effect({ plan, curve }, patients) {
   const warnings = plan.hospitals.flatMap((one) => one.warnings.map((text) => element("p", { class: "note user-text" }, `${one.name}: ${text}`)));
   return [element("p", {}, promise(end)),
     plan.budgets_suffice ? null : element("p", { class: "error" }, "The remaining budget does not cover this run. Lower its epsilon, or raise the budget."),
-    patients < fewPatients ? element("p", { class: "note" }, "With so few patients, the noise that hides each one also hides most of what they have in common: expect the model to learn little.") : null,
+    plan.advice ? adviceView(plan.advice) : null,
     facts([["Epsilon at the end", number(end.end.epsilon)], ["Budget", end.budget ?? "unlimited"], ["Noise multiplier, at least", noise ? Number(noise.value).toPrecision(3) : null]]),
     ...warnings, picture(curve),
     element("p", { class: "soft" }, "The curve shows this run alone, at a hospital that does not exceed the number of patients.")].filter(Boolean);

@@ -118,7 +118,7 @@ Result<Participants> choose_participants(const FederationConfig& config, std::si
   const std::uint64_t cap = config.privacy.patients;
   const bool has_account = config.privacy.ledger == LedgerPlace::dataset;
   Participants chosen;
-  if (has_account)
+  if (has_account || config.privacy.is_public)
     chosen.identity = {tags_of(file.notes), {notes::dataset_fingerprint(file.notes)}};
   const std::set<Hash256> places = places_of(file);
   const auto in_share = static_cast<std::uint64_t>(std::ranges::count_if(

@@ -109,7 +109,7 @@ class WindowWriter {
     if (facts_) {
       std::vector<notes::Fact> facts;
       for (const auto& [place, index] : placed) facts.push_back(fact_at(*facts_, index));
-      return add_text(notes::print_facts(facts), true);
+      return add_text(notes::print_answer(facts, task_.answer), true);
     }
     if (task_.type != TaskType::classification) return {};
     if (!task_.multi_label) return add_text(notes::label_answer(task_, labels_.known[0]), true);

@@ -115,6 +115,29 @@ Result<std::vector<AccountCheck>> check_accounts(const FederationConfig& config)
   return check_accounts(config, all);
 }
 
+Status check_has_no_account(const FederationConfig& config, const AccountNotes& read) {
+  HIPPOCRYPT_TRY(auto place, account_place(config, read.index));
+  place.hospital.clear();  // Every account counts as another one, whatever its name.
+  std::vector<privacy::NotesIdentity> readings{read.participants.identity};
+  if (auto other = other_reading(config, read)) readings.push_back(std::move(*other));
+  std::string known;
+  if (privacy::HospitalAccount::is_known(place) || bypassed_account(config, read.index)) {
+    known = "carry the mark of a privacy account";
+  }
+  for (privacy::NotesIdentity& identity : readings) {
+    place.identity = std::move(identity);
+    HIPPOCRYPT_TRY(const auto standing, privacy::HospitalAccount::standing(place));
+    if (standing.overlapping.empty()) continue;
+    known =
+        "overlap those of the privacy account " + privacy::listed_accounts(standing.overlapping);
+  }
+  if (known.empty()) return {};
+  return Error{Errc::mismatch,
+               fmt::format("the notes in {} {}, so they are not public; train on them without "
+                           "--public, or choose public or synthetic notes",
+                           config.hospitals[read.index].notes_name(), known)};
+}
+
 std::optional<std::string> bypassed_account(const FederationConfig& config, std::size_t hospital) {
   if (config.privacy.ledger != LedgerPlace::run) return std::nullopt;
   std::vector<std::filesystem::path> files = config.hospitals[hospital].deal.pool;

@@ -47,6 +47,10 @@ Result<std::vector<AccountCheck>> check_accounts(const FederationConfig& config,
 /// Does the same for all hospitals of the configuration.
 Result<std::vector<AccountCheck>> check_accounts(const FederationConfig& config);
 
+/// Refuses notes that are declared public although a privacy account knows them: by a mark beside
+/// them, or by their texts. Errors: mismatch, those of HospitalAccount::standing.
+Status check_has_no_account(const FederationConfig& config, const AccountNotes& read);
+
 /// Returns the name of the account that the hospital's notes are marked with, if the run would
 /// bypass it with ledger = "run". The name is empty where the mark cannot be read.
 std::optional<std::string> bypassed_account(const FederationConfig& config, std::size_t hospital);

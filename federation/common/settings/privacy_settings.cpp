@@ -56,6 +56,9 @@ SettingRows settings_of(PrivacyConfig& config) {
       {"ledger", choice(config.ledger, ledger_places), Use::other,
        "where spent epsilon is recorded. `dataset`: one privacy account for all runs of a "
        "hospital; `run`: a ledger for each run, for synthetic notes only"},
+      {"public", flag(config.is_public), Use::result_if_set,
+       "`train` only, as `--public`: the notes are [public or synthetic](how-to/start-adapter.md), "
+       "so they are learned without noise and at no privacy cost"},
       {"ledger_home", path(config.ledger_home), Use::other,
        "folder of the privacy accounts. Without it `$HIPPOCRYPT_HOME`, else `hippocrypt` in "
        "`$XDG_DATA_HOME` or in `~/.local/share`",

@@ -44,6 +44,10 @@ SettingRows settings_of(ModelSource& config) {
        "the [attention](how-to/models.md#kernel-attention) that the model must have been "
        "pretrained with",
        "the model's"},
+      {"weight_scale", real(config.weight_scale, above_zero), Use::other,
+       "typical size of the model's weights, to which the [recipe](explanation/recipe.md) fits the "
+       "learning rate. `init` writes it, so that a party without the weights derives the same rate",
+       "measured"},
   };
 }
 
@@ -76,6 +80,10 @@ SettingRows settings_of(notes::Task& config) {
        "tokens of a document that the model sees at once; longer documents are divided at the "
        "ends of sentences",
        "96 for extraction, 224 for classification, `max_note_tokens` - 2 for text"},
+      {"answer", choice(config.answer, notes::answer_formats), Use::result_if_set,
+       "`extraction` only: the model writes its facts as a `json` object, or as `lines` such as "
+       "`drug: aspirin`, which it [learns faster](explanation/recipe.md). The notes and the output "
+       "of `extract` are the same for both"},
   };
 }
 
@@ -92,11 +100,23 @@ SettingRows settings_of(AdapterConfig& config) {
       {"blocks", text(config.blocks), Use::result_if_set,
        "layers that get an adapter: `all`, or `last:N` for [the last "
        "N](how-to/compute-backend.md#adapters-on-the-last-layers)"},
+      {"start", path(config.start), Use::other,
+       "an adapter or a finished run that training [starts from](how-to/start-adapter.md). Every "
+       "hospital and the aggregator need a copy",
+       "a new adapter"},
   };
 }
 
 SettingRows settings_of(TrainingConfig& config) {
   return {
+      {"recipe", whole(config.recipe, {0, 1}), Use::other,
+       "version of the [recipe](explanation/recipe.md), which derives the steps, the batch size "
+       "and the learning rate and then replaces the defaults of these tables. `init` writes 1; 0 "
+       "is none",
+       "0; 1 with `effort`"},
+      {"effort", choice(config.effort, efforts), Use::other,
+       "how much computing the recipe takes; more gives a better model at the same epsilon. "
+       "`hippocrypt plan` shows the time of each"},
       {"optimizer", choice(config.optimizer, optimizers), Use::result, "the hospitals' optimizer"},
       {"learning_rate", real(config.learning_rate, zero_or_more), Use::result,
        "peak learning rate, reached after the warm-up"},

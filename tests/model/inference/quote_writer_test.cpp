@@ -24,8 +24,9 @@ class QuoteWriterTest : public ::testing::Test {
   static Tokenizer vocabulary() {
     TokenizerParts parts = byte_parts();
     for (const char* token :
-         {"{\"", "\":[\"", "\",\"", "\"],\"", "\"]}", "\"(", ")\",\"", "\",\"a\",\"", "\\\"", "\\n",
-          "\\u00", "fever", " fever", "fev", "er\"", "drug", "dose", " {", "\xb8\xad\xe6"}) {
+         {"{\"",  "\":[\"", "\",\"",        "\"],\"", "\"]}",   "\"(",    ")\",\"", "\",\"a\",\"",
+          "\\\"", "\\n",    "\\u00",        "fever",  " fever", "fev",    "er\"",   "drug",
+          "dose", " {",     "\xb8\xad\xe6", "\n\n",   ")\n",    "\ndrug", ": a"}) {
       parts.tokens.emplace_back(token);
     }
     return Tokenizer::create(std::move(parts)).value();
@@ -33,7 +34,7 @@ class QuoteWriterTest : public ::testing::Test {
 
   /// Writes as a model that wants `wish`, and prefers long tokens, until it leaves that text.
   QuoteWriter follow(std::string_view text, std::string_view wish, bool is_free = false) const {
-    QuoteWriter writer{trie_, kinds_, text, {.is_free = is_free}};
+    QuoteWriter writer{trie_, kinds_, text, {.is_free = is_free, .has_lines = wish[0] == '\n'}};
     while (!writer.is_done() && wish.starts_with(writer.answer()) && writer.answer() != wish) {
       std::vector<float> logits(tokenizer_.vocab_size());
       for (const TokenId token : trie_.tokens()) {
@@ -83,11 +84,11 @@ TEST_F(QuoteWriterTest, WhateverTheLogitsValuesAreSpansAndTheAnswerParses) {
       "\u00a0", "\U0001F600", "\u4e2d\u6587", "\u00fc"};
   SeededSequence random{45, "quotes"};
   std::size_t complete = 0, quotes = 0;
-  for (int round = 0; round < 600; ++round) {
+  for (int round = 0; round < 1200; ++round) {
     std::string text;
     for (std::size_t n = random.below(12); n > 0; --n) text += pieces[random.below(pieces.size())];
-    const bool is_free = round % 4 == 0;
-    QuoteWriter writer{trie_, kinds_, text, {.is_free = is_free}};
+    const bool is_free = round % 4 == 0, has_lines = round >= 600;
+    QuoteWriter writer{trie_, kinds_, text, {.is_free = is_free, .has_lines = has_lines}};
     std::vector<float> logits(tokenizer_.vocab_size());
     for (int token = 0; token < 200 && !writer.is_done(); ++token) {
       for (float& logit : logits) logit = static_cast<float>(random.below(4000)) / 100.0F;
@@ -95,13 +96,16 @@ TEST_F(QuoteWriterTest, WhateverTheLogitsValuesAreSpansAndTheAnswerParses) {
       ASSERT_TRUE(writer.write(logits));
     }
     ASSERT_EQ(writer.is_done(), writer.is_complete()) << "a dead end: " << writer.answer();
-    EXPECT_EQ(nlohmann::json::accept(writer.answer()), writer.is_complete()) << writer.answer();
+    const std::string& answer = writer.answer();
+    EXPECT_EQ(has_lines ? answer.ends_with("\n\n") : nlohmann::json::accept(answer),
+              writer.is_complete())
+        << answer;
     expect_spans_once(writer, text, is_free);
     complete += writer.is_complete() ? 1U : 0U;
     quotes += writer.quotes().size();
   }
-  EXPECT_GT(complete, 450U);
-  EXPECT_GT(quotes, 600U);
+  EXPECT_GT(complete, 900U);
+  EXPECT_GT(quotes, 900U);
 }
 
 TEST_F(QuoteWriterTest, ValuesBeginAndEndAtWordBoundaries) {
@@ -181,6 +185,36 @@ TEST_F(QuoteWriterTest, DoubtAboutTheNextValueDoesNotCountAgainstThisOne) {
   ASSERT_TRUE(writer.is_complete());
   EXPECT_NEAR(writer.quotes().at(0).probability, 1.0, 1e-6);
   EXPECT_NEAR(writer.quotes().at(1).probability, 0.25 * 0.5, 1e-6);  // "x" is no span, but counts
+}
+
+TEST_F(QuoteWriterTest, LinesSpellValuesAsTheyAreAndKeepTheOrderOfKinds) {
+  const std::string text = "Fever (\"a\"\n\\ b)";
+  const QuoteWriter writer = follow(text, "\ndose: fever\ndrug: (\"a\" \\ b)\ndrug: a\n\n");
+  ASSERT_TRUE(writer.is_complete()) << writer.answer();
+  ASSERT_EQ(writer.quotes().size(), 3U);
+  EXPECT_EQ(writer.quotes()[0].kind, 0U);
+  EXPECT_EQ(writer.quotes()[1].value, R"(("a" \ b))");
+  EXPECT_EQ(writer.quotes()[1].places.at(0).end, text.size());
+  EXPECT_EQ(writer.quotes()[2].kind, 1U);
+  for (const std::string wish : {"\ndrug: a\ndose: b\n\n", "\ndrug: cough\n\n", "\ndrug: \n\n",
+                                 "\ndose: a\ndose: a\ndose: a\ndose: a\n\n"}) {
+    EXPECT_NE(follow(text, wish).answer(), wish);
+  }
+}
+
+TEST_F(QuoteWriterTest, TheEndOfTheTextEndsLinesOnlyBetweenThem) {
+  const std::vector<TokenId> ends{0};
+  const TokenTrie trie{tokenizer_, tokenizer_.vocab_size(), ends};
+  std::vector<float> logits(tokenizer_.vocab_size());
+  logits[0] = 9.0F;
+  for (const std::string dictated : {"", "\ndrug: fever\n"}) {
+    QuoteWriter writer{trie, kinds_, "a fever", {.dictated = dictated, .has_lines = true}};
+    TokenId last = 1;
+    for (int i = 0; i < 40 && !writer.is_done(); ++i) last = writer.write(logits).value();
+    EXPECT_TRUE(writer.is_complete());
+    EXPECT_EQ(last, 0U);
+    EXPECT_EQ(writer.quotes().size(), dictated.empty() ? 0U : 1U) << writer.answer();
+  }
 }
 
 TEST_F(QuoteWriterTest, LogitsThatAreNotFiniteAreAnError) {

@@ -43,6 +43,36 @@ TEST(LoraConfig, RefusesWhatCannotBe) {
             Errc::not_finite);
 }
 
+TEST(LoraAdapter, TakesOverTheUpdateOfASmallerOneWithOrthonormalRows) {
+  const auto make = [](const LoraLiteral& literal, LoraInit init, std::uint64_t seed) {
+    return initial_adapter(config(), LoraConfig::create(literal, config()).value(), init, seed);
+  };
+  LoraAdapter from = make({3, 12.0, {LoraTarget::down}, 1}, LoraInit::kaiming_uniform, 1);
+  LoraAdapter::Factors& old = from.at(1, 0);
+  std::iota(old.b.values().begin(), old.b.values().end(), -5.0F);
+  std::ranges::copy(old.a.row(0), old.a.row(2).begin());  // a row that adds no direction
+  LoraAdapter to = make({4, 2.0, {LoraTarget::q, LoraTarget::down}}, LoraInit::orthonormal, 2);
+  take_over_update(from, to);
+  const auto product = [](const Matrix& left, Transpose transpose, const Matrix& right) {
+    Matrix out{left.rows(), transpose == Transpose::yes ? right.rows() : right.cols()};
+    gemm<float>(Transpose::no, left, transpose, right, out.view());
+    return out;
+  };
+  const LoraAdapter::Factors& now = to.at(1, 1);
+  const Matrix before = product(old.b, Transpose::no, old.a);
+  const Matrix after = product(now.b, Transpose::no, now.a);
+  for (std::size_t i = 0; i < before.size(); ++i) {
+    EXPECT_NEAR(to.scale() * after.values()[i], from.scale() * before.values()[i], 1e-4);
+  }
+  const Matrix gram = product(now.a, Transpose::yes, now.a);
+  for (std::size_t i = 0; i < gram.size(); ++i) {
+    EXPECT_NEAR(gram.values()[i], i % 5 == 0 ? 1.0 : 0.0, 1e-6);
+  }
+  for (const Matrix* untouched : {&to.at(0, 1).b, &to.at(1, 0).b}) {
+    EXPECT_TRUE(std::ranges::all_of(untouched->values(), [](float value) { return value == 0; }));
+  }
+}
+
 TEST(LoraConfig, SortsTargetsAndFingerprintsEveryField) {
   const auto make = [](std::size_t rank, double alpha, std::vector<LoraTarget> targets) {
     return LoraConfig::create({rank, alpha, std::move(targets)}, config()).value();

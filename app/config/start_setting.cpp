@@ -1,0 +1,93 @@
+// adapter.start, and the settings that must fit it.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "app/config/sections.hpp"
+#include "base/file.hpp"
+#include "federation/adapter/adapter_record.hpp"
+#include "federation/adapter/start_adapter.hpp"
+#include "model/files/adapter_lora.hpp"
+#include "model/files/open_weights.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+using federation::FederationConfig;
+
+/// Returns the adapter's folder, where `path` may also be a run's folder or its name under runs/.
+std::filesystem::path start_folder_of(const std::filesystem::path& path) {
+  const auto by_name = path.parent_path() / "runs" / path.filename();
+  const auto& folder = !is_there(path) && is_there(by_name) ? by_name : path;
+  return is_there(folder / "run.json") ? folder / "adapter" : folder;
+}
+
+void replace_derived(FederationConfig& config, federation::DerivedSetting setting) {
+  std::erase_if(config.derived, [&](const auto& row) { return row.key == setting.key; });
+  config.derived.push_back(std::move(setting));
+}
+
+/// The run's adapter may be larger than the start, but not smaller.
+Status fit_shape(const Document& document, const model::LoraAdapter& start,
+                 FederationConfig& config) {
+  federation::AdapterConfig& adapter = config.adapter;
+  const auto too_small = [&](const char* key, const std::string& what) {
+    return document.problem(
+        key, "is less than adapter.start has, which is " + what + "; raise it or leave it out");
+  };
+  if (adapter.mode == federation::AdapterMode::fed_sb) {
+    return document.problem("adapter.mode", "cannot be used with adapter.start; use ffa or lora");
+  }
+  const std::size_t rank = start.config().rank();
+  if (rank > adapter.rank) {
+    if (document.find("adapter.rank") != nullptr) {
+      return too_small("adapter.rank", std::to_string(rank));
+    }
+    adapter.rank = static_cast<std::uint32_t>(rank);
+    replace_derived(config, {"adapter.rank", std::to_string(rank), "that of adapter.start"});
+    if (document.find("adapter.alpha") == nullptr) {
+      adapter.alpha = 2.0 * adapter.rank;
+      replace_derived(config, {"adapter.alpha", std::to_string(2 * rank), "twice the rank"});
+    }
+  }
+  if (adapter.first_block(start.blocks()) > start.first_block()) {
+    return too_small("adapter.blocks", fmt::format("{} layers", start.adapted_blocks()));
+  }
+  for (const model::LoraTarget target : start.config().targets()) {
+    const std::string_view name = model::to_string(target), word = name.substr(0, name.find('_'));
+    if (std::ranges::count(adapter.targets, word) > 0) continue;
+    return document.problem("adapter.targets",
+                            fmt::format("lacks '{}', which adapter.start has; add it", word));
+  }
+  return {};
+}
+
+}  // namespace
+
+Status derive_from_start(const Document& document, FederationConfig& config) {
+  federation::AdapterConfig& adapter = config.adapter;
+  if (adapter.start.empty()) return {};
+  adapter.start = start_folder_of(adapter.start);
+  if (!is_there(adapter.start / "adapter_config.json")) {
+    return document.problem("adapter.start",
+                            "there is no adapter in " + adapter.start.string() +
+                                "; give the folder of a PEFT adapter or of a finished run");
+  }
+  const auto shape = model::open_config(config.model.path.string());
+  if (!shape) return document.problem("model.path", shape.error().detail);
+  const auto start = model::load_lora_adapter(adapter.start, *shape);
+  if (!start) return document.problem("adapter.start", start.error().detail);
+  adapter.start_hash = federation::start_hash_of(*start);
+  const auto record = federation::read_adapter_record(adapter.start);
+  if (!record) return document.problem("adapter.start", record.error().detail);
+  const notes::Task learned = *record ? (*record)->task : notes::Task{};
+  if (config.task.type == notes::TaskType::extraction && learned.type == config.task.type &&
+      learned.answer != config.task.answer && document.find("task.answer") == nullptr) {
+    config.task.answer = learned.answer;
+    replace_derived(config, {"task.answer", to_string(learned.answer), "that of adapter.start"});
+  }
+  return fit_shape(document, *start, config);
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,84 @@
+#include "app/planning/effort_table.hpp"
+
+#include <fmt/format.h>
+
+#include "app/common/json_output.hpp"
+#include "app/common/quantities.hpp"
+#include "app/common/text_table.hpp"
+#include "app/planning/learning_advice.hpp"
+#include "federation/client/training/lot_packing.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+using federation::FederationConfig;
+
+std::uint64_t all_steps(const FederationConfig& config) {
+  return std::uint64_t{config.run.rounds} * config.run.steps_per_round;
+}
+
+double epochs_of(const FederationConfig& config) {
+  return static_cast<double>(all_steps(config)) * config.privacy.sampling_rate;
+}
+
+/// Scales the time of the planned steps. A blind server computes a step's whole token capacity.
+std::optional<double> effort_seconds(const RunPlan& plan, const FederationConfig& other) {
+  if (!plan.calibration) return std::nullopt;
+  const auto work = [&plan](const FederationConfig& config) {
+    if (!plan.config.encryption.uses_server()) return epochs_of(config);
+    const auto room = federation::step_room(config.training, config.encryption);
+    return static_cast<double>(all_steps(config) * room.passes * room.pass_tokens);
+  };
+  return plan.seconds_beside_rounds() +
+         plan.config.run.rounds * plan.round_seconds() * work(other) / work(plan.config);
+}
+
+}  // namespace
+
+std::string efforts_text(const RunPlan& plan) {
+  if (plan.efforts.empty()) return {};
+  TextTable table{{{"training.effort"},
+                   {"steps", Align::right},
+                   {"batch", Align::right},
+                   {"epochs", Align::right},
+                   {"noise multiplier", Align::right},
+                   {"remaining noise", Align::right},
+                   {"time", Align::right}}};
+  for (const FederationConfig& config : plan.efforts) {
+    const bool is_chosen = config.training.effort == plan.config.training.effort;
+    const std::optional<double> seconds = effort_seconds(plan, config);
+    table.add_row({std::string{to_string(config.training.effort)} + (is_chosen ? " (chosen)" : ""),
+                   std::to_string(all_steps(config)), figure_text(config.privacy.expected_lot, 0),
+                   figure_text(epochs_of(config), 1),
+                   figure_text(config.privacy.noise_multiplier, 2),
+                   figure_text(run_noise(config), 2), seconds ? duration_text(*seconds) : "-"});
+  }
+  std::string text =
+      table.str() +
+      "remaining noise: in the mean of all gradients, in thousandths of the clipping norm\n";
+  if (const auto advice = learning_advice(plan.config)) text += advice->text + '\n';
+  return text + '\n';
+}
+
+nlohmann::ordered_json efforts_json(const RunPlan& plan) {
+  auto efforts = nlohmann::ordered_json::array();
+  for (const FederationConfig& config : plan.efforts) {
+    efforts.push_back({{"effort", to_string(config.training.effort)},
+                       {"is_chosen", config.training.effort == plan.config.training.effort},
+                       {"steps", all_steps(config)},
+                       {"batch", config.privacy.expected_lot},
+                       {"epochs", epochs_of(config)},
+                       {"noise_multiplier", config.privacy.noise_multiplier},
+                       {"remaining_noise", run_noise(config)},
+                       {"run_seconds", or_null(effort_seconds(plan, config))}});
+  }
+  return efforts;
+}
+
+nlohmann::ordered_json advice_json(const RunPlan& plan) {
+  const auto advice = learning_advice(plan.config);
+  if (!advice) return nullptr;
+  return {{"outlook", to_string(advice->outlook)}, {"text", advice->text}};
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,80 @@
+#include "federation/adapter/start_adapter.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/byte_reader.hpp"
+#include "base/file.hpp"
+#include "federation/adapter/adapter_factory.hpp"
+#include "federation/adapter/adapter_record.hpp"
+#include "federation/adapter/statement_summary.hpp"
+#include "model/files/adapter_lora.hpp"
+#include "model/files/open_weights.hpp"
+
+namespace hippocrypt::federation {
+
+std::string start_hash_of(const model::LoraAdapter& start) {
+  Sha256 hash;
+  hash.add(start.config().fingerprint());
+  for (std::size_t block = start.first_block(); block < start.blocks(); ++block) {
+    for (std::size_t i = 0; i < start.shapes().size(); ++i) {
+      hash.add_field(raw_bytes(start.at(block, i).a.values()));
+      hash.add_field(raw_bytes(start.at(block, i).b.values()));
+    }
+  }
+  return to_hex(hash.finish());
+}
+
+Status begin_with_start(const AdapterConfig& config, const model::ModelConfig& model_config,
+                        model::LoraAdapter& adapter) {
+  HIPPOCRYPT_TRY(const auto start, model::load_lora_adapter(config.start, model_config));
+  const model::LoraConfig &own = start.config(), &wanted = adapter.config();
+  const bool fits = config.mode != AdapterMode::fed_sb && own.rank() <= wanted.rank() &&
+                    own.first_block() >= wanted.first_block() &&
+                    std::ranges::includes(wanted.targets(), own.targets());
+  if (!fits || (!config.start_hash.empty() && config.start_hash != start_hash_of(start))) {
+    return Error{Errc::mismatch, config.start.string() +
+                                     " is no longer the adapter that the run was configured with; "
+                                     "restore it, or start the command again"};
+  }
+  model::take_over_update(start, adapter);
+  return {};
+}
+
+Status keep_start(const FederationConfig& config, const std::filesystem::path& run_folder) {
+  const auto folder = run_folder / start_folder;
+  if (config.adapter.start.empty() || is_there(folder / adapter_statement_file)) return {};
+  const std::string base = config.model.path.string();
+  HIPPOCRYPT_TRY(const auto model_config, model::open_config(base));
+  HIPPOCRYPT_TRY(const auto adapter, make_initial_adapter(config, model_config));
+  HIPPOCRYPT_TRY(const auto statement, read_statement(config.adapter.start));
+  HIPPOCRYPT_TRY_VOID(write_adapter_record(make_adapter_record(config.task, base), folder));
+  HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, base, folder));
+  return write_statement(statement, folder);
+}
+
+Result<std::vector<std::string>> start_warnings(const FederationConfig& config) {
+  std::vector<std::string> warnings;
+  if (config.adapter.start.empty()) return warnings;
+  const std::string name = config.adapter.start.string();
+  HIPPOCRYPT_TRY(const auto record, read_adapter_record(config.adapter.start));
+  const std::string difference =
+      record ? model::sample_difference(record->base_sample,
+                                        model::sample_model(config.model.path.string()))
+             : "";
+  if (!difference.empty()) {
+    warnings.push_back(fmt::format(
+        "adapter.start ({}) was trained on a base model that differs from model.path in its {}, so "
+        "it may do harm; start from an adapter of this model",
+        name, difference));
+  }
+  HIPPOCRYPT_TRY(const auto statement, read_statement(config.adapter.start));
+  for (const std::string& warning : summarize(statement).warnings) {
+    warnings.push_back(
+        fmt::format("the new adapter inherits this from adapter.start ({}): {}", name, warning));
+  }
+  return warnings;
+}
+
+}  // namespace hippocrypt::federation

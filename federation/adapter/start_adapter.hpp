@@ -1,0 +1,31 @@
+#pragma once
+// The adapter that `adapter.start` names, from which a run goes on instead of beginning afresh.
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "federation/common/federation_config.hpp"
+#include "model/lora/lora_adapter.hpp"
+
+namespace hippocrypt::federation {
+
+/// Returns a hash of all that decides how the adapter changes a model.
+std::string start_hash_of(const model::LoraAdapter& start);
+
+/// Makes the new `adapter` change the model as config.start does. Errors: those of
+/// load_lora_adapter; mismatch (it has changed since the configuration was loaded, or does not
+/// fit).
+Status begin_with_start(const AdapterConfig& config, const model::ModelConfig& model_config,
+                        model::LoraAdapter& adapter);
+
+/// Keeps the first adapter in the run's folder, with the run's task and the start's statement, as
+/// checkpoints do not hold its frozen factors. It does nothing without adapter.start, or if the
+/// folder has it already. Errors: io, those of make_initial_adapter and read_statement.
+Status keep_start(const FederationConfig& config, const std::filesystem::path& run_folder);
+
+/// Returns what a user should know before budget is spent on this start: another base model, or
+/// weights that no epsilon covers. Errors: those of read_statement and read_adapter_record.
+Result<std::vector<std::string>> start_warnings(const FederationConfig& config);
+
+}  // namespace hippocrypt::federation
