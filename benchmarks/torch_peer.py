@@ -19,9 +19,9 @@ def load_model(folder: Path) -> nn.Module:
     return transformers.AutoModelForCausalLM.from_pretrained(folder, dtype=torch.float32)
 
 
-def add_adapter(model: nn.Module) -> nn.Module:
+def add_adapter(model: nn.Module, rank: int = RANK, alpha: int = ALPHA) -> nn.Module:
     torch.manual_seed(1)
-    config = peft.LoraConfig(r=RANK, lora_alpha=ALPHA, target_modules=TARGETS,
+    config = peft.LoraConfig(r=rank, lora_alpha=alpha, target_modules=TARGETS,
                              task_type="CAUSAL_LM")
     return peft.get_peft_model(model, config)
 
