@@ -30,6 +30,8 @@ constexpr std::array effort_rules{EffortRule{16, 64, 2}, EffortRule{24, 125, 6},
                                   EffortRule{40, 200, 16}};
 
 constexpr double noiseless_batch = 8;
+/// From here on, extraction is limited by the number of steps rather than by the noise.
+constexpr double patients_times_epsilon_for_more_steps = 12'000;
 
 /// The step size for clipped gradients of length 1 on the reference adapter, where noise is
 /// negligible, and the step noise at which the best one is smaller by the root of 2.
@@ -75,10 +77,16 @@ class Recipe {
 
  private:
   void with_noise() {
+    const bool extracts = config_.task.type == notes::TaskType::extraction;
+    if (extracts && patients_ * config_.privacy.epsilon >= patients_times_epsilon_for_more_steps) {
+      effort_.rounds *= 2;
+      batch_ /= 2;
+    }
     take_steps(1, "the hospitals' noise is averaged after every step");
     sample(batch_, "few large batches need the least noise");
-    set("privacy.clip", config_.privacy.clip, 0.1,
-        "below nearly every gradient's norm, so all patients weigh the same");
+    set("privacy.clip", config_.privacy.clip, extracts ? 0.5 : 0.1,
+        extracts ? "wrong answers all weigh the same, and nearly right ones less"
+                 : "below most gradients' norms, so that patients weigh the same");
     set("adapter.mode", config_.adapter.mode, AdapterMode::ffa,
         "noise enters one factor only, and the hospitals' mean is exact");
     set("adapter.rank", config_.adapter.rank, 8U, "on all seven targets; more gains nothing");

@@ -13,7 +13,7 @@ namespace {
 using federation::FederationConfig;
 
 /// The most remaining noise with which each outlook was measured.
-constexpr double most_noise_for_good = 1.5, most_noise_for_partial = 5;
+constexpr double most_noise_for_good = 1.5, most_noise_for_partial = 9;
 /// Fewer steps do not learn a task, however little noise they have.
 constexpr std::uint64_t least_steps_to_learn = 12;
 

@@ -323,9 +323,9 @@ ordered_json memory_json(const RunPlan& plan) {
 std::string plan_text(const RunPlan& plan) {
   const auto& run = plan.config.run;
   std::string text = fmt::format(
-      "{}: {} hospital{}, {} rounds of {} steps, backend {}, {} trainable parameters\n\n", run.name,
-      plan.config.hospitals.size(), command_text(plan), run.rounds, run.steps_per_round,
-      to_string(plan.config.encryption.oracle), plan.values);
+      "{}: {} hospital{}, {} rounds of {} step{}, backend {}, {} trainable parameters\n\n",
+      run.name, plan.config.hospitals.size(), command_text(plan), run.rounds, run.steps_per_round,
+      run.steps_per_round == 1 ? "" : "s", to_string(plan.config.encryption.oracle), plan.values);
   text += plan_task_text(plan.config.task) + derived_text(plan) + efforts_text(plan) +
           warnings_text(plan) + traffic_table(plan);
   if (plan.config.encryption.uses_server()) {

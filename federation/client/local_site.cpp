@@ -61,6 +61,13 @@ privacy::ChargeHook charge_hook(const std::shared_ptr<privacy::HospitalAccount>&
       [account](std::uint64_t rows, const Hash256& hash) { return account->note_head(rows, hash); };
 }
 
+/// Returns about the tokens of two lines of facts. An empty answer has two tokens, whose mean loss
+/// would outweigh the facts of other patients after clipping, and teach the model to find nothing.
+std::size_t least_loss_divisor(const FederationConfig& config) {
+  const bool has_lines = config.task.answer == notes::AnswerFormat::lines;
+  return has_lines && config.privacy.noise_multiplier > 0 ? 12 : 1;
+}
+
 }  // namespace
 
 LocalSite::LocalSite(LocalSiteOptions options, const model::ModelConfig& model_config,
@@ -159,6 +166,7 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
   }
   trainer.most_tokens_in_memory = most_tokens_in_memory(config, model_config);
   trainer.spill_folder = site->cache_folder();
+  trainer.least_loss_divisor = least_loss_divisor(config);
   trainer.seed = config.run.seed;
   trainer.threads = site->options_.threads;
   trainer.head = config.encryption.head_place();

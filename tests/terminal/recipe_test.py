@@ -38,6 +38,27 @@ class Recipe(ProgramTest):
         derived = self.derived()
         self.assertEqual({key: derived[key] for key in expected}, expected)
 
+    def test_extraction_at_a_large_hospital_takes_twice_the_steps_in_the_same_time(self) -> None:
+        self.init(notes=[SOURCE / "data/extraction/st-anna.jsonl"], patients=2000)
+        keys = ("run.rounds", "privacy.expected_lot", "privacy.clip", "task.answer")
+        for epsilon, rounds, batch in ((8, "48", "62.4"), (3, "24", "125")):
+            derived = self.derived(f"privacy.epsilon={epsilon}")
+            self.assertEqual([derived[key] for key in keys], [rounds, batch, "0.5", "lines"])
+
+    def test_with_noise_an_empty_answer_weighs_as_a_part_of_a_longer_one(self) -> None:
+        note = {"prompt": "She feels well.\nFacts:", "completion": "{}"}
+        notes = self.folder / "empty.jsonl"
+        notes.write_text("".join(json.dumps(note | {"patient_id": split, "split": split}) + "\n"
+                                 for split in ("train", "heldout")))
+        self.init("--task", "extraction", "--kinds", "drug", "--rounds", "1", "--set", "privacy.sampling_rate=1",
+                  notes=[notes], patients=1)
+        for answer, share in (("lines", 2 / 12), ("json", 1)):
+            result = self.succeed("train", "study.toml", "--json", f"--set=task.answer={answer}",
+                                  f"--set=run.name={answer}")
+            events = map(json.loads, (self.folder / f"runs/{answer}/metrics.jsonl").read_text().splitlines())
+            loss = next(event["loss"] for event in events if event["event"] == "step")
+            self.assertAlmostEqual(loss, share * json.loads(result)["hospitals"][0]["loss_before"], places=3)
+
     def test_a_file_without_a_recipe_keeps_the_defaults_of_the_tables(self) -> None:
         self.init("--set", "training.recipe=0")
         plan = self.plan()

@@ -84,6 +84,8 @@ struct LocalTrainerOptions {
   const ForwardInputs* inputs = nullptr;  ///< outlives the trainer; null: the embeddings themselves
   std::size_t most_tokens_in_memory = SIZE_MAX;  ///< a larger pass is spilled
   std::filesystem::path spill_folder;
+  /// A unit's summed loss is divided by the number of its learned tokens, but by at least this.
+  std::size_t least_loss_divisor = 1;
 };
 
 /// What a trainer is made of; the references must outlive it.

@@ -46,8 +46,9 @@ LocalTrainer::Lot LocalTrainer::pack(const std::vector<DataUnit>& units,
   lot.batch.head_takes_all = options_.fill_passes;
   for (const std::size_t member : members) {
     const DataUnit& unit = units[member];
-    const auto predicted = static_cast<float>(predicted_tokens(unit.sequences));
-    lot.unit_spans.push_back(append_sequences(lot.batch, unit.sequences, 1.0F / predicted));
+    const auto divisor =
+        static_cast<float>(std::max(predicted_tokens(unit.sequences), options_.least_loss_divisor));
+    lot.unit_spans.push_back(append_sequences(lot.batch, unit.sequences, 1.0F / divisor));
   }
   if (options_.fill_passes) add_dummies(lot);
   // An empty pass takes the same steps: one token, nothing predicted.
