@@ -72,7 +72,8 @@ std::optional<LearningAdvice> learning_advice(const FederationConfig& config) {
   std::string text = expectation(outlook);
   if (outlook != LearningOutlook::poor) {
     text +=
-        "\nThat assumes a pretrained model, and nearly as many patients as privacy.patients says.";
+        "\nThat assumes a pretrained model, and nearly as many patients as privacy.patients says."
+        "\nIt is based on one extraction corpus; other tasks can need more patients or effort.";
   }
   if (outlook != LearningOutlook::good) text += remedies(config, noise);
   return LearningAdvice{outlook, std::move(text)};
