@@ -32,7 +32,7 @@ from pathlib import Path
 from urllib.parse import unquote
 
 ROOT = Path(__file__).resolve().parent.parent
-SKIPPED = {"build", ".git", ".cache", "runs"}
+SKIPPED = {"build", ".git", ".cache", "runs", "PHEE"}
 
 FENCE = re.compile(r"^ {0,3}(```+|~~~+)\s*(\w*)")
 COMMENT = re.compile(r"^<!--\s*(not run|add|exact|file)(?::\s*(.*?))?\s*-->$")
