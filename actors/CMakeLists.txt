@@ -2,7 +2,7 @@
 hippocrypt_library(actors_server COLD blind_server.cpp LIBS federation_server CAF::core)
 hippocrypt_library(actors_aggregator
   COLD aggregator_spec.cpp fedavg_aggregator.cpp processes/members.cpp run_folder.cpp run_observer.cpp secure_terms.cpp
-  LIBS federation_aggregator net CAF::core PRIVATE PkgConfig::RE2)
+  LIBS federation_aggregator net CAF::core)
 
 # What only the programs of these two roles need.
 hippocrypt_library(server_process
@@ -10,6 +10,7 @@ hippocrypt_library(server_process
   LIBS actors_server net)
 hippocrypt_library(aggregator_process
   COLD gateways/hospital_gateway.cpp processes/aggregator_process.cpp processes/roll_call.cpp
+       processes/status_keeper.cpp processes/study_status.cpp
   LIBS actors_aggregator)
 
 # A hospital, and simulations of all three roles.

@@ -264,6 +264,15 @@ void on_down(Self self, const caf::down_msg& down) {
   run_effects(self, state.coordinator->on_lost(name, why, now_of(self)));
 }
 
+void on_tick(Self self) {
+  auto& state = self->state;
+  if (state.take_shut_out) {
+    for (const auto& [hospital, cause] : state.take_shut_out())
+      withdraw(self, hospital, cause.detail);
+  }
+  run_effects(self, state.coordinator->on_tick(now_of(self)));
+}
+
 /// A new run, or the one that was saved. Errors: those of RoundCoordinator::resume.
 Status begin(Self self, AggregatorSpec& spec) {
   auto& state = self->state;
@@ -286,6 +295,7 @@ AggregatorActor::behavior_type fedavg_aggregator(Self self, std::shared_ptr<Aggr
   auto& state = self->state;
   state.journal = std::move(spec->journal);
   state.on_point = std::move(spec->on_point);
+  state.take_shut_out = std::move(spec->take_shut_out);
   state.hospitals_return = spec->hospitals_return;
   state.lost_links_return = spec->lost_links_return;
   state.splitter = FrameSplitter{"aggregator", spec->chunk_bytes};
@@ -302,7 +312,7 @@ AggregatorActor::behavior_type fedavg_aggregator(Self self, std::shared_ptr<Aggr
         on_join(self, hospital, frame);
       },
       [self](deliver_atom, const Frame& frame) { on_frame(self, frame); },
-      [self](tick_atom) { run_effects(self, self->state.coordinator->on_tick(now_of(self))); },
+      [self](tick_atom) { on_tick(self); },
   };
 }
 

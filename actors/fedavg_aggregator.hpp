@@ -4,6 +4,7 @@
 
 #include <caf/actor.hpp>
 #include <chrono>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -17,6 +18,9 @@
 #include "federation/common/crash_point.hpp"
 
 namespace hippocrypt::actors {
+
+/// Returns the hospitals that were shut out since the last call, and why. Every tick calls it.
+using TakeShutOut = std::function<std::map<std::string, Error>()>;
 
 struct AggregatorSpec {
   federation::CoordinatorConfig coordinator;
@@ -32,6 +36,7 @@ struct AggregatorSpec {
   bool hospitals_return = false;
   bool lost_links_return = false;  ///< the same where only the connection is gone
   federation::CrashHook on_point;
+  TakeShutOut take_shut_out;  ///< may be empty
 };
 
 struct AggregatorState {
@@ -39,6 +44,7 @@ struct AggregatorState {
   std::unique_ptr<federation::RoundCoordinator> coordinator;
   std::shared_ptr<federation::RunJournal> journal;
   federation::CrashHook on_point;
+  TakeShutOut take_shut_out;  ///< may be empty
   bool hospitals_return = false, lost_links_return = false;
   Hash256 adapter_fingerprint{};
   caf::actor observer;

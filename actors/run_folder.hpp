@@ -42,14 +42,4 @@ Result<OpenRun> open_run(const federation::FederationConfig& config,
 /// has already begun. Errors: those of RunJournal::load and federation::keep_origin.
 Status keep_origin_of(const OpenRun& run, const std::filesystem::path& continues);
 
-/// What a real federation's run of the name `name` is called: "trial-20261127T150102". Runs of one
-/// name must not be taken for each other, even by a hospital that has kept one whose folder is gone
-/// at the aggregator.
-std::string name_of_new_run(const std::string& name);
-/// Whether `run` is `name`, or was called so for it.
-bool is_run_of(const std::string& run, const std::string& name);
-/// The folder of the newest run of that name under `runs`; nothing where there is none.
-std::optional<std::filesystem::path> newest_run_of(const std::filesystem::path& runs,
-                                                   const std::string& name);
-
 }  // namespace hippocrypt::actors

@@ -11,6 +11,8 @@ hippocrypt_library(app_common
 hippocrypt_library(app_hub COLD hub LIBS app_common model_files PRIVATE OpenSSL::Crypto ${CMAKE_DL_LIBS})
 target_include_directories(app_hub_cold SYSTEM PRIVATE ${CURL_INCLUDE_DIRS})
 
+hippocrypt_library(app_study COLD study LIBS app_hospital)
+
 hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp app/report/html_parts.hpp
   hippocrypt::app report_asset ${CMAKE_CURRENT_SOURCE_DIR}/report/report.css)
 hippocrypt_library(app_hospital

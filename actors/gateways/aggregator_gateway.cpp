@@ -6,6 +6,7 @@
 
 #include "actors/gateways/sparse_log.hpp"
 #include "actors/observer.hpp"
+#include "net/identity/revoked.hpp"
 
 namespace hippocrypt::actors {
 namespace {
@@ -79,6 +80,10 @@ void on_inbound(GatewaySelf self, const LinkEvent& message) {
 }
 
 void on_refused(AggregatorGatewayState& state, const LinkEvent& event) {
+  if (net::is_revocation(event.reason)) {
+    *state.spec.is_shut_out = true;
+    return tell(state.spec.observer, revoked_hospital_error());
+  }
   const auto now = std::chrono::steady_clock::now();
   std::string text =
       "the aggregator at " + event.address + " cannot be reached: " + to_string(event.reason);
@@ -112,7 +117,7 @@ void on_event(GatewaySelf self, const LinkEvent& event) {
     case LinkEvent::Kind::resumed:
       return state.note("reconnected to the aggregator");
     case LinkEvent::Kind::replaced:
-      *state.spec.is_replaced = true;
+      *state.spec.is_shut_out = true;
       return tell(state.spec.observer,
                   Error{Errc::invalid_config,
                         event.reason.detail +
@@ -157,6 +162,11 @@ AggregatorGatewayActor::behavior_type aggregator_gateway(GatewaySelf self,
 }
 
 }  // namespace
+
+Error revoked_hospital_error() {
+  return {Errc::invalid_config,
+          "the authority has revoked this hospital's certificate; ask the study's coordinator why"};
+}
 
 AggregatorGatewayActor spawn_aggregator_gateway(caf::actor_system& system,
                                                 AggregatorGatewaySpec spec) {

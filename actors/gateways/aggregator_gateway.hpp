@@ -37,10 +37,13 @@ struct AggregatorGatewaySpec {
   std::function<Status(ByteView sealed)> check_witness = {};
   /// Whether there is a session.
   std::shared_ptr<std::atomic<bool>> is_up = std::make_shared<std::atomic<bool>>(false);
-  /// Another process has taken this one's place: there will be no other session. It is set before
-  /// the observer hears the error.
-  std::shared_ptr<std::atomic<bool>> is_replaced = std::make_shared<std::atomic<bool>>(false);
+  /// Another process has taken this one's place, or the certificate is revoked: there will be no
+  /// other session. It is set before the observer hears the error.
+  std::shared_ptr<std::atomic<bool>> is_shut_out = std::make_shared<std::atomic<bool>>(false);
 };
+
+/// Returns why a revoked hospital ends. Its exit code keeps a service from starting again.
+Error revoked_hospital_error();
 
 /// Outlives sessions: when there is a new one the hospital joins again by itself, and goes on with
 /// the next round. What it says while there is none is lost, as the round is.

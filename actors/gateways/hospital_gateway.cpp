@@ -150,7 +150,7 @@ HospitalGatewayActor HospitalIngress::gateway_of(const net::LinkPointer& link) c
 
 void HospitalIngress::on_up(const net::LinkPointer& link) {
   if (link->peer().is_beside) {
-    tell(link, "tests its network link from " + link->peer().address);
+    tell(link, "connected for a check from " + link->peer().address);
     // With it the hospital sees whether its settings are the run's.
     const auto message = link_message(LinkMessageType::welcome, parts_.welcome);
     return static_cast<void>(link->send(net::Lane::data, message).has_value());
@@ -165,9 +165,21 @@ void HospitalIngress::on_up(const net::LinkPointer& link) {
 
 void HospitalIngress::on_message(const net::LinkPointer& link, net::Inbound message) {
   if (net::answer_probe(link, message)) return;
+  const auto type = static_cast<LinkMessageType>(message.message.type);
+  if (type == LinkMessageType::status_request && link->peer().is_beside) return answer_status(link);
   const auto gateway = gateway_of(link);
   if (!gateway) return;
   caf::anon_send(gateway, LinkEvent{LinkEvent::Kind::message, 0, link, std::move(message)});
+}
+
+void HospitalIngress::publish_status(const std::string& json) {
+  const std::lock_guard lock{mutex_};
+  status_ = SharedBytes{Bytes(json.begin(), json.end())};
+}
+
+void HospitalIngress::answer_status(const net::LinkPointer& link) const {
+  const std::lock_guard lock{mutex_};
+  send_or_close(*link, net::Lane::data, LinkMessageType::status, Frame{status_});
 }
 
 void HospitalIngress::on_down(const net::LinkPointer& link, const Error& reason) {

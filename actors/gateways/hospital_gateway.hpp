@@ -68,6 +68,8 @@ class HospitalIngress final : public net::LinkEvents {
   void stop(const std::string& reason);
   /// Every hospital's people read the sentence.
   void tell_hospitals(const std::string& text);
+  /// Sets the answer to status requests.
+  void publish_status(const std::string& json);
   /// Hospitals that said that they have the final adapter.
   std::set<std::string> done() const { return done_->names(); }
   /// Hospitals with a session.
@@ -75,12 +77,14 @@ class HospitalIngress final : public net::LinkEvents {
 
  private:
   HospitalGatewayActor gateway_of(const net::LinkPointer& link) const;
+  void answer_status(const net::LinkPointer& link) const;
   void tell(const net::LinkPointer& link, const std::string& text) const;
 
   Parts parts_;
   mutable std::mutex mutex_;
   std::map<net::LinkPointer, HospitalGatewayActor> gateways_;
   std::shared_ptr<DoneHospitals> done_ = std::make_shared<DoneHospitals>();
+  SharedBytes status_;
   SparseLog refusals_{std::chrono::seconds{10}};
 };
 

@@ -26,7 +26,9 @@ enum class LinkMessageType : std::uint16_t {
   // 7 and 8 are the probes of net/probe.
   /// hospital → aggregator. The other way it is a `deliver`, which a hospital that knows no
   /// witnesses passes over.
-  ledger_witness = 9
+  ledger_witness = 9,
+  status_request = 10,  ///< hospital → aggregator, without a body and beside a run only
+  status = 11           ///< and back: JSON of a StudyStatus, not a frame
 };
 
 inline net::Message link_message(LinkMessageType type, const Frame& frame, std::uint64_t id = 0) {

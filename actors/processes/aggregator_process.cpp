@@ -5,19 +5,21 @@
 #include <caf/all.hpp>
 #include <cmath>
 #include <map>
-#include <mutex>
 #include <set>
 
 #include "actors/actor_threads.hpp"
 #include "actors/gateways/hospital_gateway.hpp"
+#include "actors/processes/allow_list.hpp"
 #include "actors/processes/members.hpp"
 #include "actors/processes/roll_call.hpp"
+#include "actors/processes/status_keeper.hpp"
 #include "actors/run_observer.hpp"
 #include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/start_adapter.hpp"
+#include "federation/common/run_name.hpp"
 #include "federation/common/site_messages.hpp"
 #include "federation/report/budget_keeper.hpp"
 #include "federation/report/reported_budgets.hpp"
@@ -31,33 +33,6 @@ using Clock = std::chrono::steady_clock;
 
 /// How long sessions may take to end once they were told to.
 constexpr std::chrono::seconds patience{5};
-
-/// Who may come in; the list can change while the run goes on.
-class AllowList {
- public:
-  explicit AllowList(Members members) : members_{std::move(members)} {}
-  Status admit(const net::PeerInfo& peer) const {
-    const std::lock_guard lock{mutex_};
-    if (members_.hold(peer.certificate_der)) return {};
-    return Error{Errc::mismatch, "the certificate of " + net::to_uri(peer.certificate.identity) +
-                                     " belongs to no hospital of this run"};
-  }
-  /// Errors: mismatch (a hospital has another signing key than at the start).
-  Status replace(Members members) {
-    const std::lock_guard lock{mutex_};
-    for (std::size_t i = 0; i < members.facts.size(); ++i) {
-      if (members.facts[i].signing_key == members_.facts[i].signing_key) continue;
-      return Error{Errc::mismatch, "hospital " + members.facts[i].identity.name +
-                                       " has a new signing key, which only a new run can use"};
-    }
-    members_ = std::move(members);
-    return {};
-  }
-
- private:
-  mutable std::mutex mutex_;
-  Members members_;
-};
 
 struct Start {
   model::ModelConfig model_config;
@@ -76,6 +51,16 @@ Result<Start> make_start(const AggregatorProcessOptions& options) {
   HIPPOCRYPT_TRY(auto model_config, model::open_config(options.config.model.path.string()));
   HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(options.config, model_config));
   return Start{std::move(model_config), std::move(adapter), std::move(members)};
+}
+
+using CertificateTimes =
+    std::pair<std::filesystem::file_time_type, std::filesystem::file_time_type>;
+
+/// Returns when a hospital's certificate was last added, and when the revocation list changed.
+CertificateTimes certificate_times(const AggregatorProcessOptions& options) {
+  std::error_code ignored;
+  return {std::filesystem::last_write_time(options.certificates, ignored),
+          std::filesystem::last_write_time(options.listen.tls.revoked, ignored)};
 }
 
 /// The actors and the listener of a run; ends them when it dies.
@@ -98,16 +83,21 @@ class Aggregation {
     HIPPOCRYPT_TRY(auto spec, make_aggregator_spec({config, start.model_config, start.adapter,
                                                     run.journal, terms.get(), observer_, true,
                                                     options.on_point, options.continues}));
+    allowed_ = std::make_shared<AllowList>(start.members);
+    spec->take_shut_out = [allowed = allowed_] { return allowed->take_shut_out(); };
     aggregator_ = system_.spawn(fedavg_aggregator, std::move(spec));
     tell(describe(terms.get()));
     tell_shut_out(start.members);
+    caf::anon_send(aggregator_, tick_atom::value);
     const federation::Welcome welcome{result.record.run, federation::federation_settings(config),
                                       start.members.certificates};
     HIPPOCRYPT_TRY(std::shared_ptr<federation::LedgerWitnesses> witnesses,
                    federation::LedgerWitnesses::open(options.runs));
     ingress_ = std::make_shared<HospitalIngress>(HospitalIngress::Parts{
         system_, aggregator_, frame_of(welcome), observer_, std::move(witnesses)});
-    allowed_ = std::make_shared<AllowList>(start.members);
+    status_.emplace(result, options.offered_settings);
+    publish_status();
+    files_changed_ = certificate_times(options);
     auto listen = options.listen;
     listen.admit = [allowed = allowed_](const net::PeerInfo& peer) { return allowed->admit(peer); };
     HIPPOCRYPT_TRY(listener_, net::Listener::start(std::move(listen), ingress_));
@@ -120,27 +110,51 @@ class Aggregation {
 
   /// What cannot be read stays as it was.
   void reload(const AggregatorProcessOptions& options) {
+    files_changed_ = certificate_times(options);
     auto status = listener_->reload();
     if (status) {
       auto members = members_of(options);
       if (members) tell_shut_out(*members);
       status = members ? allowed_->replace(std::move(members).value()) : members.error();
     }
+    caf::anon_send(aggregator_, tick_atom::value);
     tell(status ? "certificates and revocation list reloaded"
                 : "kept the old certificates: " + to_string(status.error()));
   }
 
+  bool has_new_certificates(const AggregatorProcessOptions& options) const {
+    return certificate_times(options) != files_changed_;
+  }
+
+  void update_status() {
+    if (status_->update(ingress_->present(), ingress_->done(), allowed_->shut_out()))
+      publish_status();
+  }
+  /// Returns `names` and the hospitals for which nobody should wait.
+  std::set<std::string> with_shut_out(std::set<std::string> names) const {
+    for (const auto& [name, cause] : allowed_->shut_out()) names.insert(name);
+    return names;
+  }
+
   void tell_shut_out(const Members& members) {
-    for (const std::string& sentence : members.shut_out) tell(sentence);
+    for (const std::string& sentence : members.shut_out_sentences()) tell(sentence);
   }
   void tell(std::string text) { tell_note(observer_, "aggregator", std::move(text)); }
 
  private:
+  void publish_status() {
+    ingress_->publish_status(encode_study_status(status_->status()));
+    const Status saved = status_->save();
+    if (!saved) tell("the study's status could not be saved: " + saved.error().detail);
+  }
+
   caf::actor_system& system_;
   caf::actor observer_;
   AggregatorActor aggregator_;
   std::shared_ptr<HospitalIngress> ingress_;
   std::shared_ptr<AllowList> allowed_;
+  std::optional<StatusKeeper> status_;
+  CertificateTimes files_changed_;
   std::unique_ptr<net::Listener> listener_;
 };
 
@@ -156,9 +170,9 @@ Result<OpenRun> open_named_run(const AggregatorProcessOptions& options) {
   auto config = options.config;
   const std::string name = options.run.empty() ? config.run.name : options.run;
   const auto settings = federation::federation_settings(config);
-  const auto open = newest_run_of(options.runs, name);
+  const auto open = federation::newest_run_of(options.runs, name);
   if (!open) {
-    config.run.name = name_of_new_run(name);
+    config.run.name = federation::name_of_new_run(name);
     return open_run(config, settings, options.runs, std::nullopt);
   }
   const auto before = federation::load_run_record(*open);
@@ -214,7 +228,8 @@ class Watch {
     while (!observer_.final_adapter()) {
       if (*options_.stop) return stop();
       if (!observer_.aggregator_failure().empty()) return fail();
-      const auto missing = roll_call_.look(aggregation_.ingress().present(), WallClock::now());
+      const auto missing = roll_call_.look(
+          aggregation_.with_shut_out(aggregation_.ingress().present()), WallClock::now());
       if (missing) {
         aggregation_.tell(*missing);
         aggregation_.ingress().tell_hospitals(*missing);
@@ -237,9 +252,9 @@ class Watch {
     return WallClock::now() + std::chrono::duration_cast<WallClock::duration>(patience);
   }
   void hear() {
-    if (options_.reload != nullptr && options_.reload->exchange(false)) {
-      aggregation_.reload(options_);
-    }
+    const bool is_asked = options_.reload != nullptr && options_.reload->exchange(false);
+    if (is_asked || aggregation_.has_new_certificates(options_)) aggregation_.reload(options_);
+    aggregation_.update_status();
     self_->receive([this](deliver_atom, const HeardPointer& heard) { hear(*heard); },
                    [this](const caf::down_msg& down) {
                      observer_.lose_aggregator(self_->system().render(down.reason));
@@ -267,7 +282,8 @@ class Watch {
     }
   }
   bool everybody_is_done() const {
-    return aggregation_.ingress().done().size() == options_.config.hospitals.size();
+    return aggregation_.with_shut_out(aggregation_.ingress().done()).size() ==
+           options_.config.hospitals.size();
   }
   /// The hospitals have heard why; they leave.
   void wait_for_leave() {
@@ -303,7 +319,9 @@ Result<Ending> hold_run(const AggregatorProcessOptions& options, const Start& st
   HIPPOCRYPT_TRY_VOID(aggregation.start(options, start, run));
   self->monitor(aggregation.aggregator());
   if (options.on_listening) options.on_listening(aggregation.port());
-  return Watch{self, options, start, run.result, aggregation, observer}.hold_run();
+  const Ending ending = Watch{self, options, start, run.result, aggregation, observer}.hold_run();
+  aggregation.update_status();
+  return ending;
 }
 
 /// Returns the run as the hospitals have reported it. A figure counts if it is signed and is for

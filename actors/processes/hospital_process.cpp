@@ -17,9 +17,11 @@
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "federation/common/round_messages.hpp"
+#include "federation/common/run_name.hpp"
 #include "federation/common/site_messages.hpp"
 #include "federation/report/run_start.hpp"
 #include "model/files/open_weights.hpp"
+#include "net/identity/revoked.hpp"
 
 namespace hippocrypt::actors {
 namespace {
@@ -75,7 +77,7 @@ Result<SecurePart> secure_part(const Own& own, const Welcome& welcome) {
 Status check_run(const Own& own, const std::string& run) {
   const auto& options = own.options;
   if (!options.run.empty()) {
-    if (is_run_of(run, options.run)) return {};
+    if (federation::is_run_of(run, options.run)) return {};
     return Error{
         Errc::invalid_config,
         fmt::format("the aggregator's run is {}, but this hospital was told to take part in {}",
@@ -171,7 +173,7 @@ Status take_part(const Own& own, const Welcome& first, Participation& participat
         outcome = stopped(*ended, is_spent);
       } else if (const auto* error = std::get_if<Error>(&heard)) {
         cause = *error;  // the aggregator is yet to hear that
-        if (participation.is_replaced()) outcome = *error;
+        if (participation.is_shut_out()) outcome = *error;
       } else {
         is_spent = is_spent_after(heard, is_spent);
         observer.hear(heard);
@@ -265,7 +267,9 @@ Status hold_run(const Own& own, const Welcome& welcome, Participation& participa
 
 Result<RunResult> take_part(const Own& own, Participation& participation) {
   const auto began = Clock::now();
-  HIPPOCRYPT_TRY_VOID(participation.connect());
+  if (const Status connected = participation.connect(); !connected) {
+    return net::is_revocation(connected.error()) ? revoked_hospital_error() : connected.error();
+  }
   HIPPOCRYPT_TRY(const auto welcome, wait_for_welcome(own, participation));
   HIPPOCRYPT_TRY_VOID(check_welcome(own, welcome));
   HIPPOCRYPT_TRY_VOID(check_run(own, welcome.run));

@@ -1,36 +1,42 @@
 #include "actors/processes/members.hpp"
 
 #include <algorithm>
-#include <map>
 
 #include "net/identity/certificate_folder.hpp"
+#include "net/identity/signature.hpp"
 
 namespace hippocrypt::actors {
 namespace {
 
 using federation::FederationConfig;
 
-/// Of a folder, by the hospital's name; a later date wins.
-Result<std::map<std::string, net::FolderCertificate>> certificates_in(
-    const std::filesystem::path& folder) {
-  HIPPOCRYPT_TRY(auto certificates, net::hospital_certificates(folder));
-  std::map<std::string, net::FolderCertificate> found;
-  for (auto& certificate : certificates) {
-    const std::string name = certificate.facts.identity.name;
-    const auto there = found.find(name);
-    if (there != found.end() && there->second.facts.not_before >= certificate.facts.not_before) {
-      continue;
-    }
-    found.insert_or_assign(name, std::move(certificate));
-  }
-  return found;
+/// Returns a hospital's certificates, the newest first. Within one second, a valid one wins.
+std::vector<net::FolderCertificate> certificates_of(const std::string& hospital,
+                                                    const std::vector<net::FolderCertificate>& all,
+                                                    const net::TrustAnchor& authority) {
+  std::vector<net::FolderCertificate> own;
+  std::ranges::copy_if(all, std::back_inserter(own),
+                       [&](const auto& each) { return each.facts.identity.name == hospital; });
+  const auto now = std::chrono::system_clock::now();
+  std::ranges::sort(own, std::greater{}, [&](const net::FolderCertificate& each) {
+    return std::pair{each.facts.not_before, authority.verify(each.der, now).has_value()};
+  });
+  return own;
 }
 
 }  // namespace
 
 bool Members::hold(ByteView certificate) const {
-  return std::any_of(certificates.begin(), certificates.end(),
-                     [&](const Bytes& own) { return same_bytes(own, certificate); });
+  const auto is_same = [&](const Bytes& own) { return same_bytes(own, certificate); };
+  return std::ranges::any_of(certificates, is_same) || std::ranges::any_of(earlier, is_same);
+}
+
+std::vector<std::string> Members::shut_out_sentences() const {
+  std::vector<std::string> sentences;
+  for (const auto& [name, cause] : shut_out) {
+    sentences.push_back("hospital " + name + " may not connect: " + cause.detail);
+  }
+  return sentences;
 }
 
 Result<Members> check_members(const FederationConfig& config, std::vector<Bytes> certificates,
@@ -45,7 +51,7 @@ Result<Members> check_members(const FederationConfig& config, std::vector<Bytes>
     const std::string& name = config.hospitals[i].name;
     auto facts = authority.verify(certificates[i], now);
     if (!facts && facts.error().code == Errc::stale) {
-      members.shut_out.push_back("hospital " + name + " may not connect: " + facts.error().detail);
+      members.shut_out.emplace(name, facts.error());
       facts = authority.verify_issued(certificates[i]);
     }
     if (!facts) {
@@ -68,18 +74,26 @@ Result<Members> check_members(const FederationConfig& config, std::vector<Bytes>
 
 Result<Members> load_members(const FederationConfig& config, const std::filesystem::path& folder,
                              const net::TrustAnchor& authority) {
-  HIPPOCRYPT_TRY(auto found, certificates_in(folder));
-  std::vector<Bytes> certificates;
+  HIPPOCRYPT_TRY(const auto found, net::hospital_certificates(folder));
+  std::vector<Bytes> certificates, earlier;
   for (const auto& hospital : config.hospitals) {
-    const auto own = found.find(hospital.name);
-    if (own == found.end()) {
+    const auto own = certificates_of(hospital.name, found, authority);
+    if (own.empty()) {
       return Error{Errc::not_found, folder.string() + " has no certificate of hospital " +
                                         hospital.name +
-                                        "; add the one that `hippocrypt provision sign` wrote"};
+                                        "; run `hippocrypt study approve` on its request, or add "
+                                        "the one that `hippocrypt provision sign` wrote"};
     }
-    certificates.push_back(std::move(own->second.der));
+    certificates.push_back(own.front().der);
+    if (!authority.verify(own.front().der, std::chrono::system_clock::now())) continue;
+    HIPPOCRYPT_TRY(const auto key, net::certified_key(own.front().der));
+    for (const auto& each : std::span{own}.subspan(1)) {
+      if (net::certifies(each.der, *key)) earlier.push_back(each.der);
+    }
   }
-  return check_members(config, std::move(certificates), authority);
+  HIPPOCRYPT_TRY(auto members, check_members(config, std::move(certificates), authority));
+  members.earlier = std::move(earlier);
+  return members;
 }
 
 Result<std::shared_ptr<const SecureTerms>> secure_terms(const FederationConfig& config,

@@ -3,6 +3,8 @@
 // itself.
 
 #include <filesystem>
+#include <map>
+#include <string>
 #include <vector>
 
 #include "actors/aggregator_spec.hpp"
@@ -10,14 +12,19 @@
 
 namespace hippocrypt::actors {
 
+/// Says why hospitals may not connect at present: their certificates have expired or were revoked.
+using ShutOut = std::map<std::string, Error>;
+
 /// In the order of the configuration.
 struct Members {
   std::vector<Bytes> certificates;  ///< DER
   std::vector<net::CertificateFacts> facts;
-  /// Why hospitals may not come in at present, a sentence each: their certificates have expired or
-  /// were revoked. The others need not wait for them.
-  std::vector<std::string> shut_out = {};
+  ShutOut shut_out = {};
+  /// Holds their earlier certificates for the same key, so that a renewal needs no agreed time.
+  std::vector<Bytes> earlier = {};
 
+  /// Returns a sentence for each hospital that is shut out.
+  std::vector<std::string> shut_out_sentences() const;
   /// Whether this very certificate is one of them.
   bool hold(ByteView certificate) const;
 };

@@ -33,7 +33,7 @@ Participation::Participation(caf::actor_system& system, const Own& own)
         federation::check_ledger_witness(own.options.config, own.options.index, sealed));
   };
   gateway_ = spawn_aggregator_gateway(
-      system_, {observer_, own.hospital.name, check, own.options.connected, is_replaced_});
+      system_, {observer_, own.hospital.name, check, own.options.connected, is_shut_out_});
 }
 
 Participation::~Participation() {

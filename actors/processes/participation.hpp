@@ -65,8 +65,8 @@ class Participation {
   void receive(const std::function<void(const Heard&)>& hear);
   /// How the hospital's actor ended, once it has; all that it had to say has been heard then.
   const std::optional<std::string>& hospital_end() const { return end_; }
-  /// Another process has taken this one's place at the aggregator.
-  bool is_replaced() const { return *is_replaced_; }
+  /// Another process has taken this one's place at the aggregator, or the certificate is revoked.
+  bool is_shut_out() const { return *is_shut_out_; }
   /// Errors: tampered (the ledger is older than what the aggregator has kept).
   Status ledger_status() const { return refusal_->status(); }
 
@@ -84,7 +84,7 @@ class Participation {
   caf::scoped_actor self_;
   caf::actor observer_;
   std::shared_ptr<LedgerRefusal> refusal_ = std::make_shared<LedgerRefusal>();
-  std::shared_ptr<std::atomic<bool>> is_replaced_ = std::make_shared<std::atomic<bool>>(false);
+  std::shared_ptr<std::atomic<bool>> is_shut_out_ = std::make_shared<std::atomic<bool>>(false);
   /// Whether a witness was already reported or left, so that the next one is no surprise.
   std::shared_ptr<std::atomic<bool>> expects_witness_ = std::make_shared<std::atomic<bool>>(false);
   AggregatorGatewayActor gateway_;

@@ -1,5 +1,6 @@
 #include "app/common/run_lookup.hpp"
 
+#include "federation/common/run_name.hpp"
 #include "federation/common/run_record.hpp"
 
 namespace hippocrypt::app {
@@ -15,6 +16,7 @@ bool has_file(const std::filesystem::path& folder, const char* name) {
 Result<std::filesystem::path> find_run_in(const std::filesystem::path& runs,
                                           const std::string& name) {
   if (has_file(runs / name, "run.json")) return runs / name;
+  if (auto newest = federation::newest_run_of(runs, name)) return std::move(*newest);
   return federation::find_run_folder(name);
 }
 

@@ -118,13 +118,18 @@ Result<Document> Document::load(const std::filesystem::path& path,
                      "example; 'hippocrypt config example' lists them");
     return invalid("the configuration cannot be read: " + text.error().detail);
   }
+  return parse(*text, path, overrides);
+}
+
+Result<Document> Document::parse(std::string_view text, const std::filesystem::path& path,
+                                 std::span<const std::string> overrides) {
   std::optional<Document> document;
   try {
-    document = Document{path, toml::parse(text.value(), path.string())};
+    document = Document{path, toml::parse(text, path.string())};
   } catch (const toml::parse_error& error) {
     const auto line = error.source().begin.line;
-    return invalid(path.string() + ":" + std::to_string(line) + ": not valid TOML: " +
-                   explain_toml_error(text.value(), line, error.description()));
+    return invalid(path.string() + ":" + std::to_string(line) +
+                   ": not valid TOML: " + explain_toml_error(text, line, error.description()));
   }
   const toml::node* const prose = document->find("task.template");
   if (const auto line = line_of_escape(document->root_, prose); line > 0) {

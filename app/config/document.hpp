@@ -26,6 +26,9 @@ class Document {
   /// override).
   static Result<Document> load(const std::filesystem::path& path,
                                std::span<const std::string> overrides);
+  /// Does the same for the text that `path` would have.
+  static Result<Document> parse(std::string_view text, const std::filesystem::path& path,
+                                std::span<const std::string> overrides);
 
   /// Lays one more override over it. Errors: invalid_config (a malformed override).
   Status apply(const std::string& text);

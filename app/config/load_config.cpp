@@ -75,6 +75,11 @@ Result<federation::FederationConfig> load_config(const std::filesystem::path& pa
 Result<federation::FederationConfig> load_federation(const std::filesystem::path& path,
                                                      federation::PartyRole role) {
   HIPPOCRYPT_TRY(const Document document, Document::load(path, {}));
+  return read_federation(document, role);
+}
+
+Result<federation::FederationConfig> read_federation(const Document& document,
+                                                     federation::PartyRole role) {
   if (document.find("group") != nullptr) {
     return document.problem("group",
                             "only a simulation can partition notes among hospitals; list each in "

@@ -42,5 +42,8 @@ Result<federation::FederationConfig> read_config(const Document& document,
 Result<federation::FederationConfig> load_federation(
     const std::filesystem::path& path,
     federation::PartyRole role = federation::PartyRole::aggregator);
+/// Does the same for a file that has been parsed.
+Result<federation::FederationConfig> read_federation(const Document& document,
+                                                     federation::PartyRole role);
 
 }  // namespace hippocrypt::app

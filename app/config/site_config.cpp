@@ -127,6 +127,18 @@ Result<SiteFile> load_site_of(PartyRole role, const std::filesystem::path& path,
 Result<federation::FederationConfig> load_federation_of(const SiteFile& site) {
   HIPPOCRYPT_TRY(auto config, load_federation(site.federation, site.role));
   if (site.role != PartyRole::hospital) return config;
+  return with_own_hospital(std::move(config), site);
+}
+
+Result<federation::HospitalSite> read_hospital_sections(const Document& document) {
+  federation::HospitalSite site;
+  HIPPOCRYPT_TRY_VOID(check_sections(document, sections_of(PartyRole::hospital)));
+  HIPPOCRYPT_TRY_VOID(read_hospital_site(document, site, false));
+  return site;
+}
+
+Result<federation::FederationConfig> with_own_hospital(federation::FederationConfig config,
+                                                       const federation::SiteFile& site) {
   const auto names = config.hospital_names();
   if (std::find(names.begin(), names.end(), site.name) == names.end()) {
     return Error{Errc::invalid_config, site.federation.string() + " lists no hospital '" +

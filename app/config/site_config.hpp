@@ -11,6 +11,8 @@
 
 namespace hippocrypt::app {
 
+class Document;
+
 /// Reads and checks `path`; overrides and relative paths are as in load_config. Files and folders
 /// that the party must have by now have to exist, but for a hospital's folder and the aggregator's
 /// runs. Errors: invalid_config, one sentence with file and line (or the override), key, value and
@@ -33,6 +35,14 @@ Result<federation::SiteFile> load_site_of(federation::PartyRole role,
 /// file. Errors: those of load_config, invalid_config (a hospital that the federation does not
 /// list).
 Result<federation::FederationConfig> load_federation_of(const federation::SiteFile& site);
+
+/// Reads all of a hospital's file but [site] and [tls], whose files may not exist yet. Errors:
+/// invalid_config.
+Result<federation::HospitalSite> read_hospital_sections(const Document& document);
+/// Adds a hospital's notes and limits to the federation's settings. Errors: invalid_config (it is
+/// not listed).
+Result<federation::FederationConfig> with_own_hospital(federation::FederationConfig config,
+                                                       const federation::SiteFile& site);
 
 /// Which of config.hospitals the site is. It must be one.
 std::size_t hospital_index(const federation::FederationConfig& config,

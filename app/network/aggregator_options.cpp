@@ -2,6 +2,7 @@
 
 #include "app/common/run_lookup.hpp"
 #include "app/config/section_reader.hpp"
+#include "app/config/shared_settings.hpp"
 #include "app/config/site_config.hpp"
 #include "app/network/site_endpoints.hpp"
 #include "base/plain_name.hpp"
@@ -23,6 +24,8 @@ Result<actors::AggregatorProcessOptions> aggregator_options(const std::filesyste
                  load_site_of(federation::PartyRole::aggregator, site_file, overrides));
   actors::AggregatorProcessOptions process;
   HIPPOCRYPT_TRY(process.config, load_federation_of(site));
+  HIPPOCRYPT_TRY(const Document settings, Document::load(site.federation, {}));
+  process.offered_settings = toml_file_text(shared_settings(settings.root()));
   process.listen = listener_options(site.tls, site.aggregator.listen);
   process.certificates = site.aggregator.certificates;
   process.runs = site.aggregator.runs;

@@ -43,6 +43,7 @@ std::string hospital_lines(const HospitalName& hospital, const NotesSource& note
                            const std::filesystem::path& folder) {
   std::string text = fmt::format("\n[[hospital]]\nname = {}\n", toml_text(hospital.name));
   if (!hospital.title.empty()) text += fmt::format("title = {}\n", toml_text(hospital.title));
+  if (notes.path.empty()) return text;  // They are at the hospital.
   NotesSource moved{from_folder(notes.path, folder), notes.fields};
   std::string& label_file = moved.fields.label_file;
   if (!label_file.empty()) label_file = from_folder(label_file, folder);

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/run_folder.hpp"
 #include "app/runs/trained_notes.hpp"
+#include "federation/common/run_name.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/ledger/budget_report.hpp"
 
@@ -11,7 +11,7 @@ namespace hippocrypt::app {
 
 std::optional<std::filesystem::path> unfinished_run_of(const std::filesystem::path& folder,
                                                        const std::string& name) {
-  auto newest = actors::newest_run_of(folder, name);
+  auto newest = federation::newest_run_of(folder, name);
   if (!newest) return std::nullopt;
   const auto record = federation::load_run_record(*newest);
   return record && record->status == federation::RunStatus::finished ? std::nullopt : newest;

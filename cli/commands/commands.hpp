@@ -72,6 +72,8 @@ void add_report(CLI::App& app, int& exit_code);
 void add_runs(CLI::App& app, int& exit_code);
 /// Stops a run from another process.
 void add_stop(CLI::App& app, int& exit_code);
+/// Sets up and follows a real federation.
+void add_study(CLI::App& app, int& exit_code);
 /// Writes synthetic notes.
 void add_synth(CLI::App& app, int& exit_code);
 /// Fine-tunes an adapter at one hospital.

@@ -7,12 +7,12 @@
 #include <memory>
 #include <optional>
 
-#include "app/common/shipped_files.hpp"
 #include "app/config/load_config.hpp"
 #include "app/notes/task_survey.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/commands/init_answers.hpp"
 #include "cli/commands/init_hospital.hpp"
 #include "cli/commands/init_party.hpp"
 #include "cli/support/help.hpp"
@@ -35,32 +35,12 @@ struct InitFlags : StudyAnswers {
   PartyFlags party;
 };
 
-constexpr Question base_model_question{"--model",
-                                       "Base model: a folder, a GGUF file, a Hugging Face name or "
-                                       "ollama:NAME (data/model is a small one to try)"};
 constexpr Question notes_question{
     "--notes", "Notes of a hospital: an exported file, an archive or a folder (empty: no more)"};
 constexpr Question text_question{"--text",
                                  "Which field holds the text? (empty: take another file)"};
 constexpr Question patient_question{"--patient",
                                     "Which field holds the patient ID? (empty: take another file)"};
-constexpr Question epsilon_question{
-    "--epsilon",
-    "Privacy budget (epsilon) for the whole run; lower is more private (1 is strict, 8 is usual)"};
-constexpr Question patients_question{
-    "--patients", "Public upper bound on the patients per hospital, as a round number such as 500"};
-
-/// Asks until there is a model where the answer says.
-Result<std::string> ask_for_model() {
-  for (;;) {
-    HIPPOCRYPT_TRY(const std::string answer, ask(base_model_question));
-    std::string spec = own_or_shipped(answer);
-    const auto config = model::open_config(spec);
-    if (config) return spec;
-    std::cerr << config.error().detail << '\n';
-  }
-}
-
 /// Adds usable notes to `survey`. Errors: those of read_notes, invalid_config (no field names the
 /// patient), unsupported (a folder does not say whose the texts are).
 Status check_source(const NotesSource& source, TaskSurvey& survey) {
@@ -127,16 +107,6 @@ Result<std::vector<NotesSource>> notes_of(const InitFlags& flags, TaskSurvey& su
   return all;
 }
 
-Status ask_for_rest(InitFlags& flags) {
-  if (flags.epsilon.empty()) {
-    HIPPOCRYPT_TRY(flags.epsilon, ask(epsilon_question));
-  }
-  if (flags.patients.empty()) {
-    HIPPOCRYPT_TRY(flags.patients, ask(patients_question));
-  }
-  return {};
-}
-
 /// Returns the ledger home that the new file will charge; empty if it charges no account.
 std::filesystem::path charged_home(const InitFlags& flags) {
   if (flags.is_practice || flags.setting("privacy.ledger") == "run") return {};
@@ -194,13 +164,7 @@ Status init(InitFlags flags) {
   }
   flags.task = proposal.task;
   HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));
-  HIPPOCRYPT_TRY_VOID(ask_for_rest(flags));
-  if (flags.is_without_noise() && !flags.is_practice && flags.setting("privacy.ledger") != "run") {
-    return Error{Errc::invalid_config,
-                 "epsilon inf trains without noise (privacy.noise_multiplier = 0), which would "
-                 "exhaust the patients' privacy account for good; give a finite epsilon, or add "
-                 "--practice if the notes are synthetic"};
-  }
+  HIPPOCRYPT_TRY_VOID(ask_for_privacy(flags));
   auto config = write_study(flags, hospitals, names);
   if (!config && flags.task.is_declared() && given == notes::Task{}) {
     proposal.remark = "The file declares no task, because its other settings do not allow " +
@@ -254,30 +218,6 @@ Status init_role(const CLI::App& command, const InitFlags& flags) {
                     {flags.notes.empty() ? "" : flags.notes.front(), flags.fields}, flags.model);
 }
 
-void add_init_task_flags(CLI::App& command, InitFlags& flags) {
-  command
-      .add_option("--task", flags.task_type,
-                  "What the model learns; default: recognised from the notes")
-      ->check(CLI::IsMember({"text", "extraction", "classification", "none"}));
-  command
-      .add_option("--kinds", flags.task.kinds,
-                  "Kinds of facts to extract, which become public; default: those in the notes")
-      ->type_name("KIND");
-  command
-      .add_option("--labels", flags.task.labels,
-                  "Labels to learn, which become public; default: those in the notes")
-      ->type_name("LABEL");
-  command
-      .add_option("--label-names", flags.task.label_names,
-                  "Words that the model learns for numbers or codes, in the order of the labels")
-      ->type_name("NAME");
-  command.add_flag("--multi-label", flags.task.multi_label, "Allow a note several labels, or none");
-  command
-      .add_option("--template", flags.task.prompt_template,
-                  "Prompt, in which {text} stands for the document")
-      ->type_name("PROMPT");
-}
-
 void add_party_flags(CLI::App& command, PartyFlags& flags) {
   auto* const role = command.add_option("--role", flags.role,
                                         "Instead, write a site file: the name, addresses and "
@@ -303,35 +243,15 @@ void add_init(CLI::App& app, int& exit_code) {
       *app.add_subcommand("init", "Create the configuration file of a training run");
   const auto flags = std::make_shared<InitFlags>();
   add_defaulted(command, "-o,--output,--out", flags->output, "Configuration file to write");
-  command.add_option("--model", flags->model,
-                     "Base model: a folder, a GGUF file, a Hugging Face name or ollama:NAME");
   command.add_option("--notes", flags->notes,
                      "Clinical notes to train on: one file or folder for each hospital");
   command.add_option(
       "--hospital", flags->hospitals,
       "Name of the hospital and of its privacy account; once for each source of notes, "
       "in their order");
-  command.add_option("--epsilon", flags->epsilon,
-                     "Privacy budget (epsilon) for the whole run; lower is more private. Earlier "
-                     "runs on the same patients count against it. With --practice, inf trains a "
-                     "baseline without noise");
-  command.add_option(
-      "--patients", flags->patients,
-      "Public upper bound on the patients per hospital; give a round number, not the true count");
-  add_defaulted(command, "--effort", flags->effort, "How much computing the run may take")
-      ->check(CLI::IsMember({"quick", "standard", "thorough"}));
-  command.add_option("--start", flags->start, "Adapter or finished run that training starts from")
-      ->type_name("DIR");
-  command.add_option("--rounds", flags->rounds, "Number of training rounds; default: by --effort");
-  add_defaulted(command, "--backend,--oracle", flags->oracle,
-                "Compute backend for the frozen base model: plain-int8 (local), encrypted (a blind "
-                "server), or auto (the faster)");
-  add_repeatable(command, "--set", flags->settings,
-                 "Another setting for the file, such as training.learning_rate=1e-4; repeatable");
-  command.add_flag("--practice", flags->is_practice,
-                   "Declare the notes synthetic, so that no hospital's privacy account is charged");
+  add_run_answer_flags(command, *flags);
   add_party_flags(command, flags->party);
-  add_init_task_flags(command, *flags);
+  add_task_answer_flags(command, *flags, flags->task_type, true);
   add_note_flags(command, flags->fields);
   command.footer(
       "Asks for whatever the flags leave open. With --role it writes site.toml, server.toml or "

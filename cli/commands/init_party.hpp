@@ -2,9 +2,8 @@
 // The parts of `init`: how it asks, and with --role the file of one party of a real federation.
 
 #include <string>
-#include <vector>
 
-#include "app/planning/study_file.hpp"
+#include "app/provision/site_text.hpp"
 #include "cli/support/app_names.hpp"
 #include "hippocrypt/result.hpp"
 
@@ -17,14 +16,6 @@ struct Question {
 
 /// An answer without the blanks around it. Errors: invalid_config (there is nobody to ask).
 Result<std::string> ask(const Question& question);
-
-struct PartyFlags {
-  std::string role;  ///< hospital, server or aggregator; empty: no party's file
-  std::string name;  ///< as in its certificate
-  std::string federation = "federation.toml";  ///< the federation's file
-  std::string aggregator;                      ///< a hospital's: HOST or HOST:PORT
-  std::vector<std::string> servers;            ///< likewise
-};
 
 /// Writes `output`, or NAME-OF-THE-ROLE.toml where that is empty, and says what comes next. What is
 /// open is asked. `notes` and `model` as the user gave them; empty: what stands in for them.

@@ -6,8 +6,11 @@
 #include <memory>
 
 #include "app/common/interrupt.hpp"
+#include "app/config/site_config.hpp"
+#include "app/planning/preflight/site_preflight.hpp"
 #include "app/runs/run_result.hpp"
 #include "app/runs/run_summary.hpp"
+#include "app/study/party.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/run_terminal.hpp"
 #include "cli/support/output.hpp"
@@ -33,11 +36,37 @@ void print_participation(const StoredResult& result) {
             << verdict_lines(result);
 }
 
+/// Returns the site file. Given an answer instead, it installs that and checks the hospital first.
+Result<std::filesystem::path> site_to_join(const JoinFlags& flags) {
+  std::filesystem::path given = flags.run.config;
+  std::error_code ignored;
+  const bool is_answer =
+      given.extension() == ".answer" ||
+      (std::filesystem::is_regular_file(given, ignored) && read_study_file(given));
+  if (!is_answer) return given;
+  const auto here = find_site_file({});
+  HIPPOCRYPT_TRY(auto site, here ? here : find_site_file(given.parent_path()));
+  HIPPOCRYPT_TRY(const auto party, StudyParty::load(site));
+  const auto now = WallTime::clock::now();
+  HIPPOCRYPT_TRY_VOID(install_answer(party, given, now));
+  PreflightOptions options;
+  options.reach_out = false;  // The aggregator may start later, and `join` waits for it.
+  HIPPOCRYPT_TRY(options.site,
+                 load_site_of(federation::PartyRole::hospital, site, flags.run.overrides));
+  HIPPOCRYPT_TRY(options.config, load_federation_of(options.site));
+  HIPPOCRYPT_TRY_VOID(first_failure(preflight(options, now)));
+  std::cerr << log_line(
+      flags.log.format(),
+      "the certificate is installed, and keys, model, notes, budget, memory and disk are checked");
+  return site;
+}
+
 Status run_join(const JoinFlags& flags) {
   RunTerminal terminal{RunKind::join, flags.run, Progress::for_stderr(flags.log.format())};
   terminal.reload = &install_reload_handler();
   say_ready();
-  HIPPOCRYPT_TRY(const Config site, Config::load(flags.run.config, flags.run.overrides));
+  HIPPOCRYPT_TRY(const auto file, site_to_join(flags));
+  HIPPOCRYPT_TRY(const Config site, Config::load(file, flags.run.overrides));
   HIPPOCRYPT_TRY(const Run run, hippocrypt::join(site, terminal.options()));
   terminal.finish();
   HIPPOCRYPT_TRY(const StoredResult result, read_result(run.folder()));
@@ -51,7 +80,8 @@ void add_join(CLI::App& app, int& exit_code) {
   CLI::App& command =
       *app.add_subcommand("join", "Take part in a federation as a hospital; listens on no port");
   const auto flags = std::make_shared<JoinFlags>();
-  add_required(command, "site", flags->run.config, "This hospital's site file (site.toml)");
+  add_required(command, "site", flags->run.config,
+               "This hospital's site file (site.toml), or the coordinator's answer");
   add_repeatable(command, "--set", flags->run.overrides,
                  "Override a setting of the file, such as hospital.budget=4; repeatable");
   command.add_option("--run", flags->run.resume,
@@ -67,7 +97,7 @@ void add_join(CLI::App& app, int& exit_code) {
   command.footer(
       "Waits for the aggregator, takes part until the run is over and leaves the final adapter in\n"
       "the hospital's folder. After a crash or a stop, the same command resumes the run.\n"
-      "Examples:\n  hippocrypt join site.toml --first-use\n  hippocrypt join site.toml");
+      "Examples:\n  hippocrypt join st-anna.answer --first-use\n  hippocrypt join site.toml");
   command.callback([flags, &exit_code] {
     const Status status = run_join(*flags);
     exit_code = status.has_value() ? exit_ok : log_error(flags->log.format(), status.error());

@@ -13,9 +13,11 @@
 #include "app/runs/run_budgets.hpp"
 #include "app/runs/run_summary.hpp"
 #include "app/runs/verdict.hpp"
+#include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 #include "federation/client/backend/hidden_states.hpp"
+#include "federation/common/run_name.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/report/metrics_reader.hpp"
 
@@ -207,13 +209,16 @@ std::string table_of(const std::vector<RunSummary>& runs) {
 }
 
 Status list_runs(const RunsFlags& flags) {
-  HIPPOCRYPT_TRY(const auto runs, read_runs(flags.runs));
+  const bool is_at_hospital = flags.runs == RunsFlags{}.runs && !is_there(flags.runs) &&
+                              is_there(federation::hospital_runs_folder);
+  const std::string folder = is_at_hospital ? federation::hospital_runs_folder : flags.runs;
+  HIPPOCRYPT_TRY(const auto runs, read_runs(folder));
   if (flags.json) {
     ordered_json list = ordered_json::array();
     for (const auto& run : runs) list.push_back(to_json(run));
     print_json(std::cout, {{"runs", std::move(list)}});
   } else if (runs.empty()) {
-    std::cout << "no runs in " << flags.runs << '\n';
+    std::cout << "no runs in " << folder << '\n';
   } else {
     std::cout << table_of(runs);
   }

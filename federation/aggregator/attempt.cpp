@@ -18,12 +18,6 @@ void Attempt::set_aside(Absence absence) {
   aside_.try_emplace(name, std::move(absence));
 }
 
-std::size_t Attempt::sat_out() const {
-  return static_cast<std::size_t>(
-      std::count_if(aside_.begin(), aside_.end(),
-                    [](const auto& entry) { return entry.second.cause == AbsenceCause::sat_out; }));
-}
-
 std::set<std::string> Attempt::open_answers() const {
   auto names = collector_->awaited();
   for (const auto& [name, absence] : aside_) names.erase(name);

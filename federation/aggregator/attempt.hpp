@@ -24,7 +24,6 @@ class Attempt {
   /// It has answered without a contribution: it is no longer awaited, whatever it sends.
   void set_aside(Absence absence);
   bool is_aside(const std::string& name) const { return aside_.count(name) == 1; }
-  std::size_t sat_out() const;
 
   /// Whose message may still come: the phase lacks it and it is not set aside.
   std::set<std::string> open_answers() const;

@@ -46,6 +46,17 @@ std::vector<std::string> Membership::present(double now) const {
   return names;
 }
 
+std::size_t Membership::able(double now) const {
+  return static_cast<std::size_t>(std::ranges::count_if(present(now), [this](const auto& name) {
+    return reachable(name) && !sites_.at(name).is_spent;
+  }));
+}
+
+std::size_t Membership::spent() const {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(sites_, [](const auto& entry) { return entry.second.is_spent; }));
+}
+
 bool Membership::reachable(const std::string& name) const {
   const Site& site = sites_.at(name);
   return site.joined && site.connected;

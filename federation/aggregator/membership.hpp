@@ -23,6 +23,8 @@ class Membership {
   void lose(const std::string& name, const std::string& detail);
   /// It cannot take part until it joins again.
   void withdraw(const std::string& name, const std::string& detail);
+  /// Records that its budget allows no round, until it contributes or joins again.
+  void set_spent(const std::string& name, bool is_spent) { sites_.at(name).is_spent = is_spent; }
 
   const std::vector<std::string>& hospitals() const { return hospitals_; }
   bool knows(const std::string& name) const { return sites_.count(name) == 1; }
@@ -33,6 +35,9 @@ class Membership {
 
   /// Who can take part in an attempt that starts now.
   std::vector<std::string> present(double now) const;
+  /// Counts those of them that are connected and are not known to lack the budget.
+  std::size_t able(double now) const;
+  std::size_t spent() const;
   /// To whom a message can be sent.
   std::vector<std::string> reachable() const;
   bool reachable(const std::string& name) const;
@@ -49,6 +54,7 @@ class Membership {
     bool withdrawn = false;
     double seen = -std::numeric_limits<double>::infinity();
     std::string detail;  ///< of its loss or withdrawal
+    bool is_spent = false;
   };
   std::vector<std::string> hospitals_;
   double grace_s_;

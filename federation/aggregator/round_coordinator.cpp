@@ -162,6 +162,7 @@ Effects RoundCoordinator::on_update(Update update, double now) {
     judge(hospital, attempt_->collector().receive_update(std::move(update)), effects);
   } else {
     const bool sat_out = update.status == UpdateStatus::sat_out;
+    members_.set_spent(hospital, sat_out);
     attempt_->set_aside(
         {hospital, sat_out ? AbsenceCause::sat_out : AbsenceCause::failed,
          sat_out ? "its privacy budget does not allow the round" : "its own log says why"});

@@ -41,17 +41,18 @@ bool RoundCoordinator::advance_gathering(double now, Effects& effects) {
     return true;
   }
   if (now < not_before_) return false;
-  auto present = members_.present(now);
+  // Hospitals pay as soon as a round opens, so it waits until it can reach the quorum.
+  const std::size_t able = members_.able(now);
   const bool overdue = gathering_ends() <= now;
   const bool complete = everybody_until_ <= now || members_.everybody_joined() || overdue;
-  if (present.size() >= quorum && complete) {
-    open_attempt(std::move(present), now, effects);
+  if (able >= quorum && complete) {
+    open_attempt(members_.present(now), now, effects);
     return true;
   }
   if (!overdue) return false;
-  void_attempt(std::to_string(present.size()) + " hospitals were present; the quorum is " +
-                   std::to_string(quorum),
-               now, effects);
+  void_attempt(
+      std::to_string(able) + " hospitals were present; the quorum is " + std::to_string(quorum),
+      now, effects);
   return true;
 }
 
@@ -145,6 +146,7 @@ void RoundCoordinator::finish_attempt(double now, Effects& effects) {
 
 void RoundCoordinator::end_round(RoundSummary summary, double now, Effects& effects,
                                  double aggregation_error) {
+  for (const auto& name : summary.contributed) members_.set_spent(name, false);
   ++rounds_over_;
   attempt_.reset();
   retries_left_ = config_.rules.retry_cap;
@@ -160,7 +162,7 @@ void RoundCoordinator::end_round(RoundSummary summary, double now, Effects& effe
 
 void RoundCoordinator::void_attempt(const std::string& reason, double now, Effects& effects) {
   const RoundSummary summary = summarize(RoundOutcome::retried, reason, now);
-  const std::size_t sat_out = attempt_ ? attempt_->sat_out() : 0;
+  const std::size_t sat_out = members_.spent();
   effects.emplace_back(PersistAttempt{round(), attempt_number_ + 1, {}, summary});
   report(summary, unknown, effects);
   gather(attempt_number_ + 1, now, now + config_.rules.heartbeat_s);

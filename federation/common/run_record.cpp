@@ -9,6 +9,7 @@
 #include "base/format_version.hpp"
 #include "base/utf8.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "federation/common/run_name.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -173,6 +174,11 @@ Result<std::filesystem::path> find_run_folder(const std::string& run) {
   for (const auto& folder : {std::filesystem::path{run}, std::filesystem::path{"runs"} / run}) {
     std::error_code ignored;
     if (std::filesystem::is_regular_file(folder / "run.json", ignored)) return folder;
+  }
+  const std::filesystem::path named{run};
+  for (const std::filesystem::path runs : {".", "runs", hospital_runs_folder}) {
+    const auto newest = newest_run_of(runs / named.parent_path(), named.filename().string());
+    if (newest) return newest->lexically_normal();
   }
   return Error{Errc::not_found, "no run '" + run + "': neither it nor runs/" + run +
                                     " holds a run.json; `simulate` prints its run folder"};

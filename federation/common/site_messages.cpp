@@ -18,7 +18,8 @@ Status check_settings(const Welcome& welcome, const FederationConfig& own) {
   if (!differs) return {};
   return Error{Errc::mismatch, "the aggregator runs with " + differs->key + " = " + differs->first +
                                    ", but this hospital's file has " + differs->second +
-                                   "; all parties need the same federation file"};
+                                   "; all parties need the same federation file, and `hippocrypt "
+                                   "study accept` shows what the aggregator offers"};
 }
 
 Bytes statement_bytes(const BudgetStatement& statement) {

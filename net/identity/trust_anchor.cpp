@@ -6,6 +6,7 @@
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
 #include "hippocrypt/check.hpp"
+#include "net/identity/revoked.hpp"
 #include "net/identity/x509.hpp"
 
 namespace hippocrypt::net {
@@ -31,7 +32,7 @@ Error refusal(int reason) {
               "the certificate, or its authority's, is not valid yet: the clock is wrong here, or "
               "was wrong where it was signed"};
     case X509_V_ERR_CERT_REVOKED:
-      return {Errc::stale, "the authority has revoked the certificate"};
+      return revoked_error();
     default:
       return {Errc::mismatch, std::string{"the federation's authority did not sign the "
                                           "certificate: "} +
@@ -64,23 +65,33 @@ Result<AuthorityFacts> authority_facts(const x509_st& certificate) {
 Result<TrustAnchor> TrustAnchor::load(const std::filesystem::path& authority,
                                       const std::filesystem::path& revoked) {
   HIPPOCRYPT_TRY(const Bytes bytes, read_file(authority, max_pem_bytes));
-  HIPPOCRYPT_TRY(const auto certificate, in_file(authority, parse_certificate(bytes)));
+  HIPPOCRYPT_TRY(TrustAnchor anchor, in_file(authority, parse(bytes)));
+  if (revoked.empty()) return anchor;
+  HIPPOCRYPT_TRY(const Bytes list, read_file(revoked, max_pem_bytes));
+  HIPPOCRYPT_TRY_VOID(in_file(revoked, anchor.add_revocations(list)));
+  return anchor;
+}
+
+Result<TrustAnchor> TrustAnchor::parse(ByteView authority) {
   TrustAnchor anchor;
-  HIPPOCRYPT_TRY(anchor.facts_, in_file(authority, authority_facts(*certificate)));
+  HIPPOCRYPT_TRY(anchor.certificate_, parse_certificate(authority));
+  HIPPOCRYPT_TRY(anchor.facts_, authority_facts(*anchor.certificate_));
   anchor.store_.reset(X509_STORE_new(), &X509_STORE_free);
   HIPPOCRYPT_CHECK(anchor.store_ != nullptr &&
-                   X509_STORE_add_cert(anchor.store_.get(), certificate.get()) == 1);
-  if (revoked.empty()) return anchor;
-  HIPPOCRYPT_TRY(const Bytes list_bytes, read_file(revoked, max_pem_bytes));
-  HIPPOCRYPT_TRY(const auto list, in_file(revoked, parse_revocation_list(list_bytes)));
-  if (X509_CRL_verify(list.get(), X509_get0_pubkey(certificate.get())) != 1) {
+                   X509_STORE_add_cert(anchor.store_.get(), anchor.certificate_.get()) == 1);
+  return anchor;
+}
+
+Status TrustAnchor::add_revocations(ByteView revoked) {
+  HIPPOCRYPT_TRY(const auto list, parse_revocation_list(revoked));
+  if (X509_CRL_verify(list.get(), X509_get0_pubkey(certificate_.get())) != 1) {
     ERR_clear_error();
-    return Error{Errc::mismatch, revoked.string() + ": the authority in " + authority.string() +
+    return Error{Errc::mismatch, "the authority of " + facts_.federation +
                                      " did not sign this list; fetch it from the authority again"};
   }
-  HIPPOCRYPT_CHECK(X509_STORE_add_crl(anchor.store_.get(), list.get()) == 1 &&
-                   X509_STORE_set_flags(anchor.store_.get(), X509_V_FLAG_CRL_CHECK) == 1);
-  return anchor;
+  HIPPOCRYPT_CHECK(X509_STORE_add_crl(store_.get(), list.get()) == 1 &&
+                   X509_STORE_set_flags(store_.get(), X509_V_FLAG_CRL_CHECK) == 1);
+  return {};
 }
 
 Result<CertificateFacts> TrustAnchor::verify(ByteView certificate,

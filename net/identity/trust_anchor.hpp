@@ -29,6 +29,9 @@ class TrustAnchor {
   /// (the list is another authority's).
   static Result<TrustAnchor> load(const std::filesystem::path& authority,
                                   const std::filesystem::path& revoked);
+  /// These do the same for bytes. The list is added before the anchor is copied or shared.
+  static Result<TrustAnchor> parse(ByteView authority);
+  Status add_revocations(ByteView revoked);
 
   const AuthorityFacts& authority() const { return facts_; }
   /// The authority and its list, for OpenSSL to verify with.
@@ -49,6 +52,7 @@ class TrustAnchor {
   TrustAnchor() = default;
   AuthorityFacts facts_;
   std::shared_ptr<x509_store_st> store_;
+  std::shared_ptr<x509_st> certificate_;
 };
 
 }  // namespace hippocrypt::net

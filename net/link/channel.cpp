@@ -15,6 +15,7 @@
 #include <boost/beast/websocket/stream.hpp>
 
 #include "hippocrypt/check.hpp"
+#include "net/identity/revoked.hpp"
 #include "net/identity/subject_names.hpp"
 #include "net/identity/x509.hpp"
 
@@ -96,6 +97,7 @@ class BeastChannel final : public Channel {
   void handshake(Done done) override {
     tls().async_handshake([this, done = std::move(done)](ErrorCode error) {
       if (error) return done(error);
+      is_authenticated_ = true;
       const Done ready = [this, done](ErrorCode failed) {
         is_ready_ = !failed;
         done(failed);
@@ -139,8 +141,11 @@ class BeastChannel final : public Channel {
       return {Errc::mismatch, refusal(verified, end_.name)};
     }
     const bool is_tls = error.category() == asio::error::get_ssl_category();
-    const bool is_cut =
-        is_tls && ERR_GET_REASON(static_cast<unsigned long>(error.value())) == unexpected_eof;
+    const int reason = is_tls ? ERR_GET_REASON(static_cast<unsigned long>(error.value())) : 0;
+    const bool is_cut = reason == unexpected_eof;
+    // Anybody on the network could have sent an alert before the peer has proved who it is.
+    if (is_authenticated_ && reason == SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED)
+      return revoked_error();
     if (is_client() && !is_ready_ && (is_cut || is_end(error))) {
       return {
           Errc::unavailable,
@@ -179,7 +184,7 @@ class BeastChannel final : public Channel {
   }
 
   End end_;
-  bool is_ready_ = false;
+  bool is_authenticated_ = false, is_ready_ = false;
   beast::flat_buffer buffer_{most_request_bytes};
   beast::http::request<beast::http::empty_body> request_;
   websocket::stream<TlsStream, false> stream_;  // without compression: ciphertexts have no pattern

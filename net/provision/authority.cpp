@@ -28,10 +28,6 @@ Result<FileLock> lock(const std::filesystem::path& folder) {
   return FileLock::take(folder / "lock");
 }
 
-std::filesystem::path record_path(const std::filesystem::path& folder, const std::string& serial) {
-  return folder / "issued" / (serial + ".crt");
-}
-
 /// An authority's revocation list, read to be continued.
 struct Revocations {
   std::vector<Revocation> revoked;
@@ -157,7 +153,7 @@ Result<Issued> Authority::sign(const Request& request, std::optional<unsigned> d
   HIPPOCRYPT_TRY(issued.facts, facts_of(*certificate));
   issued.pem = to_pem(*certificate);
   HIPPOCRYPT_TRY_VOID(
-      write_file_atomically(record_path(folder_, issued.facts.serial), as_bytes(issued.pem)));
+      write_file_atomically(issued_path(issued.facts.serial), as_bytes(issued.pem)));
   return issued;
 }
 
@@ -191,7 +187,7 @@ Status Authority::revoke(const std::vector<std::string>& serials, Time now) cons
   for (const auto& serial : serials) {
     const auto bytes = from_hex(serial);
     std::error_code ignored;
-    if (!bytes || !std::filesystem::exists(record_path(folder_, serial), ignored)) {
+    if (!bytes || !std::filesystem::exists(issued_path(serial), ignored)) {
       return Error{Errc::not_found,
                    "the authority has issued no certificate with the serial "
                    "number " +

@@ -47,6 +47,9 @@ class Authority {
   const AuthorityFacts& facts() const { return facts_; }
   std::filesystem::path certificate_path() const { return folder_ / authority_file; }
   std::filesystem::path revoked_path() const { return folder_ / revoked_file; }
+  std::filesystem::path issued_path(const std::string& serial) const {
+    return folder_ / "issued" / (serial + ".crt");
+  }
 
   /// Signs the request, for so many days or as long as the authority lives, and puts the
   /// certificate on record. Errors: mismatch (another federation), out_of_range (days beyond the

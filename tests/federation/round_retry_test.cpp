@@ -47,6 +47,26 @@ TEST_F(RoundRetryTest, WithoutAQuorumThatIsThereItWaitsForOne) {
   EXPECT_EQ(find<StartRound>(core_->on_join("b", 31))->to, (Names{"a", "b"}));
 }
 
+TEST_F(RoundRetryTest, NobodyPaysForARoundWhileTooFewAreConnected) {
+  open();
+  updates({"b", "c"}, 1);
+  core_->on_lost("b", "cut", 2);
+  core_->on_lost("c", "cut", 2);
+  EXPECT_EQ(find<StartRound>(update("a", 3)), nullptr);
+  EXPECT_EQ(core_->rounds_over(), 1U);
+  EXPECT_NE(find<StartRound>(core_->on_join("b", 4)), nullptr);
+}
+
+TEST_F(RoundRetryTest, AHospitalWithoutBudgetDoesNotCountTowardsOpeningARound) {
+  open();
+  core_->on_update(without("c", UpdateStatus::sat_out, ""), 1);
+  update("b", 1);
+  core_->on_lost("b", "cut", 2);
+  EXPECT_EQ(find<StartRound>(update("a", 3)), nullptr);
+  // It joins again when its budget was raised.
+  EXPECT_NE(find<StartRound>(core_->on_join("c", 4)), nullptr);
+}
+
 TEST_F(RoundRetryTest, AfterTheLastRetryTheRunStopsAndKeepsWhatIsCommitted) {
   open();
   updates({"a", "b", "c"}, 1, {3, 3});

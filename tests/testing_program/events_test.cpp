@@ -124,12 +124,11 @@ TEST_F(EventsTest, AStudyGoesOnFromAnEarlierAdapter) {
     return Bytes{};
   };
   const Bytes first = adapter_of("net");
-  auto& again = aggregator({"--run", "more", "--continue", "net", "--set",
+  auto& again = aggregator({"--run", "more", "--continue", "ne", "--set",
                             "listen.port=" + std::to_string(network_.port)});
   EXPECT_EQ(again.wait(patience), 1);
   EXPECT_THAT(again.output(), HasSubstr("no run")) << "runs are called by their whole names";
-  const std::string run = only_run();
-  aggregator({"--run", "more", "--continue", run});
+  aggregator({"--run", "more", "--continue", "net"});
   all_hospitals();
   expect_end();
   EXPECT_FALSE(adapter_of("more") == first);

@@ -196,6 +196,7 @@ class Federation:
         def mend() -> None:
             self.certify(name)
             self.reload_all()
+            self.units[name].restart()  # A revoked hospital stays down.
 
         self.later.append((time.monotonic() + 3, mend))
 

@@ -43,6 +43,12 @@ bool all_passed(std::span<const Check> checks) {
                       [](const Check& check) { return check.state == CheckState::failed; });
 }
 
+Status first_failure(std::span<const Check> checks) {
+  const auto check = std::ranges::find(checks, CheckState::failed, &Check::state);
+  if (check == checks.end()) return {};
+  return Error{Errc::invalid_config, shown_name(*check) + ": " + check->text};
+}
+
 std::string checks_text(std::span<const Check> checks) {
   std::size_t width = 0;
   for (const auto& check : checks) width = std::max(width, shown_name(check).size());

@@ -30,6 +30,8 @@ Check failed(std::string name, std::string text);
 Check skipped(std::string name, std::string text);
 
 bool all_passed(std::span<const Check> checks);  ///< none failed
+/// Errors: invalid_config, with the sentence of the first check that failed.
+Status first_failure(std::span<const Check> checks);
 std::string checks_text(std::span<const Check> checks);
 nlohmann::ordered_json checks_json(std::span<const Check> checks);
 

@@ -139,7 +139,9 @@ class Preflight {
       add({warning("protection", text)});
     }
     const auto shape = check_model();
-    if (shape && options_.site.role == PartyRole::hospital) check_data();
+    if (shape && options_.site.role == PartyRole::hospital) {
+      add(check_hospital_data(options_.site, options_.config));
+    }
     if (shape) check_needs(*shape);
     check_members();
     check_listening();
@@ -165,17 +167,6 @@ class Preflight {
     return std::move(shape).value();
   }
 
-  /// What the hospital's run will read.
-  void check_data() {
-    const std::size_t index = hospital_index(options_.config, options_.site);
-    auto found = check_notes(options_.config, index);
-    found.push_back(check_account(options_.config, index));
-    const bool is_readable = all_passed(found);
-    add(std::move(found));
-    if (!is_readable) return add({skipped("privacy budget", "it needs the notes and the account")});
-    add(check_spending(options_.config, index, options_.site.hospital.folder));
-  }
-
   /// The hospitals' certificates, as the aggregator takes them.
   void check_members() {
     if (options_.site.role != PartyRole::aggregator) return;
@@ -188,7 +179,7 @@ class Preflight {
     if (!members) return add({failed(name, members.error().detail)});
     add({passed(name, fmt::format("{} certificates in {}", members->certificates.size(),
                                   options_.site.aggregator.certificates.string()))});
-    for (const std::string& text : members->shut_out) add({warning(name, text)});
+    for (const std::string& text : members->shut_out_sentences()) add({warning(name, text)});
   }
 
   bool is_running() const {
@@ -222,6 +213,10 @@ class Preflight {
 
   void check_server(const federation::BlindServerPeer& server, const model::ModelConfig& shape,
                     const RoundNeeds& needs) {
+    if (!options_.config.encryption.uses_server()) {
+      return add({skipped("port of " + net::place_text(server.peer.host, server.peer.port),
+                          "the run computes locally and does not use this blind server")});
+    }
     net::LineProbeOptions line = options_.line;
     if (!own_model_ && options_.reach_out) own_model_ = own_fingerprint(options_.config);
     const Result<Hash256> own = own_model_.value_or(Hash256{});
@@ -278,6 +273,19 @@ class Preflight {
 };
 
 }  // namespace
+
+std::vector<Check> check_hospital_data(const federation::SiteFile& site,
+                                       const federation::FederationConfig& config) {
+  const std::size_t index = hospital_index(config, site);
+  auto checks = check_notes(config, index);
+  checks.push_back(check_account(config, index));
+  const auto spending =
+      all_passed(checks)
+          ? check_spending(config, index, site.hospital.folder)
+          : std::vector{skipped("privacy budget", "it needs the notes and the account")};
+  checks.insert(checks.end(), spending.begin(), spending.end());
+  return checks;
+}
 
 std::vector<Check> preflight(const PreflightOptions& options, WallTime now) {
   return Preflight{options}.run(now);

@@ -18,6 +18,10 @@ struct PreflightOptions {
   bool reach_out = true;  ///< false: nothing is sent
 };
 
+/// Checks the notes, the privacy account and the budget, for which no certificate is needed.
+std::vector<Check> check_hospital_data(const federation::SiteFile& site,
+                                       const federation::FederationConfig& config);
+
 /// Changes nothing, charges nothing, and leaves a run alone that is under way.
 std::vector<Check> preflight(const PreflightOptions& options, WallTime now);
 

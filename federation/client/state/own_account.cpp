@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "federation/common/ledger_place.hpp"
+#include "federation/common/run_name.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/registry/ledger_witness.hpp"
 
@@ -40,21 +41,12 @@ Result<bool> begins_account(const FederationConfig& config, std::size_t index) {
 
 std::optional<std::string> unfinished_run(const std::filesystem::path& runs,
                                           const std::string& hospital) {
-  std::filesystem::path newest;
-  std::filesystem::file_time_type when{};
-  std::error_code failure;
-  for (std::filesystem::directory_iterator run{runs, failure}, end; !failure && run != end;
-       run.increment(failure)) {
-    std::error_code missing;
-    const auto written = std::filesystem::last_write_time(run->path() / "run.json", missing);
-    if (missing || (!newest.empty() && written <= when)) continue;
-    newest = run->path();
-    when = written;
-  }
-  const auto record = load_run_record(newest);
+  const auto newest = last_written_run(runs);
+  if (!newest) return std::nullopt;
+  const auto record = load_run_record(*newest);
   if (!record || record->status == RunStatus::finished) return std::nullopt;
   for (const auto& entry : record->hospitals) {
-    const auto ledger = privacy::Ledger::open_to_read(newest / entry.ledger);
+    const auto ledger = privacy::Ledger::open_to_read(*newest / entry.ledger);
     if (!ledger || entry.name != hospital) continue;
     for (const auto& row : ledger->rows()) {
       if (row.entry.run == record->run) return record->run;

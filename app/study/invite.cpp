@@ -1,0 +1,213 @@
+#include "app/study/invite.hpp"
+
+#include <fmt/format.h>
+
+#include "app/config/load_config.hpp"
+#include "app/config/site_config.hpp"
+#include "app/planning/preflight/model_checks.hpp"
+#include "app/provision/site_request.hpp"
+#include "app/provision/site_text.hpp"
+#include "base/file.hpp"
+#include "base/plain_name.hpp"
+#include "federation/common/run_name.hpp"
+#include "federation/common/run_settings.hpp"
+#include "net/provision/authority.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+constexpr const char* aggregator_name = "aggregator";
+
+Result<std::string> checked_address(const std::string& text) {
+  HIPPOCRYPT_TRY(const net::Place place, read_place(text));
+  if (net::is_address(place.host) || net::is_dns_name(place.host))
+    return net::place_text(place.host, place.port);
+  return Error{Errc::invalid_config, "'" + text + "' is not an address; write HOST or HOST:PORT"};
+}
+
+/// Checks the federation's file, and puts its settings and its model into the invitation.
+Result<federation::FederationConfig> fill_invitation(const Document& document,
+                                                     Invitation& invitation) {
+  HIPPOCRYPT_TRY(auto config, read_federation(document, federation::PartyRole::hospital));
+  const auto& backend = config.encryption;
+  if (invitation.server.empty() && backend.uses_server() && !backend.is_undecided()) {
+    return Error{Errc::invalid_config,
+                 "this backend needs a blind server; create the study with --server, or choose the "
+                 "backend plain-int8"};
+  }
+  invitation.settings = toml_file_text(shared_settings(document.root()));
+  HIPPOCRYPT_TRY_VOID(invited_settings(invitation));
+  HIPPOCRYPT_TRY(invitation.model_fingerprint, study_model_fingerprint(config));
+  return config;
+}
+
+Result<Invited> write_invitation(const CoordinatorFolder& folder, const net::Authority& authority,
+                                 Invitation& invitation, federation::FederationConfig config,
+                                 WallTime now) {
+  HIPPOCRYPT_TRY(invitation.authority,
+                 read_text_file(authority.certificate_path(), net::max_pem_bytes));
+  HIPPOCRYPT_TRY(invitation.revoked, read_text_file(authority.revoked_path(), net::max_pem_bytes));
+  invitation.expires =
+      iso_time(std::min<WallTime>(now + study_file_life, authority.facts().not_after));
+  const auto sent = folder.root / (authority.facts().federation + ".invitation");
+  for (const auto& path : {folder.aggregator() / kept_invitation_file, sent}) {
+    HIPPOCRYPT_TRY_VOID(
+        write_study_file(path, invitation, folder.authority() / net::authority_key_file));
+  }
+  return Invited{sent, authority.facts().fingerprint, std::move(config)};
+}
+
+Status write_aggregator(const CoordinatorFolder& folder, const net::Authority& authority,
+                        const Invitation& invitation, WallTime now) {
+  SystemRandom random;
+  const net::Place place = net::split_place(invitation.aggregator);
+  const net::Identity identity{authority.facts().federation, net::Role::aggregator,
+                               aggregator_name};
+  HIPPOCRYPT_TRY(const auto made,
+                 make_site_request({identity, {place.host}, folder.aggregator()}, random));
+  HIPPOCRYPT_TRY(const Bytes pem, read_file(made.request, net::max_pem_bytes));
+  HIPPOCRYPT_TRY(const auto request, net::read_request(pem));
+  HIPPOCRYPT_TRY(const auto issued, authority.sign(request, std::nullopt, now, random));
+  const auto write = [&folder](const std::string& name, const std::string& text) {
+    return write_file_atomically(folder.aggregator() / name, as_bytes(text));
+  };
+  HIPPOCRYPT_TRY_VOID(write(identity.name + ".crt", issued.pem));
+  HIPPOCRYPT_TRY_VOID(write(net::authority_file, invitation.authority));
+  HIPPOCRYPT_TRY_VOID(write(net::revoked_file, invitation.revoked));
+  std::error_code ignored;  // Loading the site file reports a missing folder.
+  std::filesystem::create_directory(folder.aggregator() / "hospitals", ignored);
+  PartyFlags party;
+  party.role = party.name = aggregator_name;
+  party.port = place.port;
+  HIPPOCRYPT_TRY(const std::string site, site_text(party, folder.site_file(), {}, {}));
+  return write_file_atomically(folder.site_file(), as_bytes(site));
+}
+
+Result<Document> first_settings(const CoordinatorFolder& folder, NewStudy study) {
+  std::vector<HospitalName> names;
+  names.reserve(study.hospitals.size());
+  for (const std::string& name : study.hospitals) names.push_back({name, {}});
+  study.model = absolute_model(study.model);
+  if (!study.start.empty()) study.start = std::filesystem::absolute(study.start);
+  std::vector<std::string> overrides;
+  if (study.setting("run.name").empty()) overrides.push_back("run.name=" + toml_text(study.name));
+  return Document::parse(study_text(study, std::vector<NotesSource>(names.size()), names),
+                         folder.aggregator() / federation_file_name, overrides);
+}
+
+/// Hospitals that stay keep their sections.
+void replace_hospitals(toml::table& file, const std::vector<std::string>& names) {
+  toml::array sections;
+  for (const std::string& name : names) {
+    toml::table section{{"name", name}};
+    for (std::size_t i = 0; file["hospital"][i].is_table(); ++i) {
+      if (file["hospital"][i]["name"] == name) section = *file["hospital"][i].as_table();
+    }
+    sections.push_back(std::move(section));
+  }
+  file.insert_or_assign("hospital", std::move(sections));
+}
+
+/// A run that has begun could not resume with other settings.
+Status check_run_is_new(const federation::SiteFile& site,
+                        const federation::FederationConfig& next) {
+  const auto begun = federation::newest_run_of(site.aggregator.runs, next.run.name);
+  if (!begun) return {};
+  const auto before = load_federation(site.federation, federation::PartyRole::hospital);
+  if (!before || before->run.name != next.run.name ||
+      federation_settings(*before) == federation_settings(next))
+    return {};
+  return Error{Errc::invalid_config,
+               fmt::format("the run {} has begun with other settings; name a new run with --run",
+                           next.run.name)};
+}
+
+}  // namespace
+
+Result<Invitation> CoordinatorFolder::invitation() const {
+  const auto kept = aggregator() / kept_invitation_file;
+  if (!is_there(kept)) {
+    return Error{
+        Errc::invalid_config,
+        "there is no " + kept.string() +
+            "; run this where `hippocrypt study create` ran, or give that place with --folder"};
+  }
+  if (!is_there(authority() / net::authority_key_file)) {
+    return Error{Errc::invalid_config, "there is no authority in " + authority().string() +
+                                           "; give its folder with --authority"};
+  }
+  HIPPOCRYPT_TRY(auto read, read_study_file_as<Invitation>(kept));
+  HIPPOCRYPT_TRY_VOID(
+      check_same_authority(kept, read.authority, authority() / net::authority_file));
+  return read;
+}
+
+Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, WallTime now) {
+  if (!is_plain_name(study.name)) {
+    return Error{Errc::invalid_config,
+                 "'" + study.name + "' is not a name; use letters, digits, '-', '_' and '.'"};
+  }
+  Invitation invitation;
+  HIPPOCRYPT_TRY(invitation.aggregator, checked_address(study.aggregator));
+  if (!study.server.empty()) {
+    HIPPOCRYPT_TRY(invitation.server, checked_address(study.server));
+  } else if (study.oracle == "auto") {
+    study.oracle = "plain-int8";
+  }
+  HIPPOCRYPT_TRY(const Document document, first_settings(folder, study));
+  HIPPOCRYPT_TRY(auto config, fill_invitation(document, invitation));
+  SystemRandom random;
+  HIPPOCRYPT_TRY(const auto authority,
+                 net::Authority::create(folder.authority(), study.name, study.days, now, random));
+  HIPPOCRYPT_TRY_VOID(save_toml(document.path(), document.root()));
+  HIPPOCRYPT_TRY(auto invited,
+                 write_invitation(folder, authority, invitation, std::move(config), now));
+  HIPPOCRYPT_TRY_VOID(write_aggregator(folder, authority, invitation, now));
+  return invited;
+}
+
+Result<Invited> update_study(const CoordinatorFolder& folder,
+                             const std::vector<std::string>& overrides,
+                             const std::vector<std::string>& hospitals, WallTime now) {
+  HIPPOCRYPT_TRY(Invitation invitation, folder.invitation());
+  HIPPOCRYPT_TRY(const auto authority, net::Authority::open(folder.authority()));
+  HIPPOCRYPT_TRY(const toml::table before, parse_shared_settings(invitation.settings));
+  HIPPOCRYPT_TRY(const auto site, load_site(folder.site_file(), {}));
+  HIPPOCRYPT_TRY(const Document present, Document::load(site.federation, {}));
+  toml::table file = present.root();
+  if (!hospitals.empty()) replace_hospitals(file, hospitals);
+  HIPPOCRYPT_TRY(const Document next,
+                 Document::parse(toml_file_text(file), site.federation, overrides));
+  HIPPOCRYPT_TRY(auto config, fill_invitation(next, invitation));
+  HIPPOCRYPT_TRY_VOID(check_run_is_new(site, config));
+  HIPPOCRYPT_TRY_VOID(save_toml(site.federation, next.root()));
+  HIPPOCRYPT_TRY(auto invited,
+                 write_invitation(folder, authority, invitation, std::move(config), now));
+  invited.changes = changed_settings(before, shared_settings(next.root()));
+  return invited;
+}
+
+Result<toml::table> invited_settings(const Invitation& invitation) {
+  HIPPOCRYPT_TRY_VOID(checked_address(invitation.aggregator));
+  if (!invitation.server.empty()) HIPPOCRYPT_TRY_VOID(checked_address(invitation.server));
+  HIPPOCRYPT_TRY(toml::table settings, parse_shared_settings(invitation.settings));
+  for (const std::string& name : listed_hospitals(settings)) {
+    if (name != "authority" && name != "signing" && name != study_server_name) continue;
+    return Error{Errc::invalid_config,
+                 "a hospital cannot be named '" + name +
+                     "', because other files of a study are; choose another name"};
+  }
+  return settings;
+}
+
+std::string absolute_model(const std::string& spec) {
+  return is_there(spec) ? std::filesystem::absolute(spec).lexically_normal().string() : spec;
+}
+
+Result<std::string> study_model_fingerprint(federation::FederationConfig config) {
+  config.encryption.blind_head = true;
+  HIPPOCRYPT_TRY(const Hash256 hash, own_fingerprint(config));
+  return to_hex(hash);
+}
+
+}  // namespace hippocrypt::app

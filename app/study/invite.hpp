@@ -1,0 +1,57 @@
+#pragma once
+// The coordinator creates a study, changes its settings, and writes its invitation.
+
+#include "app/config/shared_settings.hpp"
+#include "app/planning/study_file.hpp"
+#include "app/study/study_files.hpp"
+#include "federation/common/federation_config.hpp"
+
+namespace hippocrypt::app {
+
+struct CoordinatorFolder {
+  std::filesystem::path root;
+  std::filesystem::path moved_authority = {};  ///< empty: the authority is in `root`
+
+  std::filesystem::path authority() const {
+    return moved_authority.empty() ? root / "authority" : moved_authority;
+  }
+  std::filesystem::path aggregator() const { return root / "aggregator"; }
+  std::filesystem::path site_file() const { return aggregator() / "aggregator.toml"; }
+  /// Returns the newest invitation. Errors: invalid_config (no study or no authority is here),
+  /// those of read_study_file and check_same_authority.
+  Result<Invitation> invitation() const;
+};
+
+struct NewStudy : StudyAnswers {
+  std::string name;
+  std::vector<std::string> hospitals;
+  std::string aggregator, server;  ///< HOST or HOST:PORT; there may be no blind server
+  unsigned days = 1825;            ///< of the authority
+};
+
+struct Invited {
+  std::filesystem::path invitation;
+  std::string fingerprint;  ///< of the authority
+  federation::FederationConfig config;
+  std::vector<SettingChange> changes = {};  ///< since the invitation before
+};
+
+/// Checks everything before it writes anything. Errors: invalid_config, io, those of the model.
+Result<Invited> create_study(const CoordinatorFolder& folder, NewStudy study, WallTime now);
+
+/// Applies `overrides`, replaces the hospitals if any are given, and writes a new invitation.
+/// Errors: those of create_study, invalid_config (the run has begun with other settings).
+Result<Invited> update_study(const CoordinatorFolder& folder,
+                             const std::vector<std::string>& overrides,
+                             const std::vector<std::string>& hospitals, WallTime now);
+
+/// Returns the settings, once addresses and names are usable. Errors: invalid_config, those of
+/// parse_shared_settings.
+Result<toml::table> invited_settings(const Invitation& invitation);
+
+/// Returns a model or a path so that it means the same from any folder.
+std::string absolute_model(const std::string& spec);
+/// Hashes the model's frozen matrices and its head. Errors: those of the model's files.
+Result<std::string> study_model_fingerprint(federation::FederationConfig config);
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,232 @@
+#include "app/study/proposal.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "app/config/load_config.hpp"
+#include "app/config/site_config.hpp"
+#include "app/config/suggest.hpp"
+#include "app/planning/preflight/site_preflight.hpp"
+#include "app/provision/site_text.hpp"
+#include "app/study/invite.hpp"
+#include "app/study/status_request.hpp"
+#include "base/file.hpp"
+#include "federation/client/state/own_account.hpp"
+#include "federation/common/config_warnings.hpp"
+#include "federation/common/run_name.hpp"
+#include "model/files/hub_cache.hpp"
+#include "net/provision/authority.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+NotesSource absolute_notes(NotesSource notes) {
+  for (std::string* path : {&notes.path, &notes.fields.label_file}) {
+    if (!path->empty()) *path = std::filesystem::absolute(*path).lexically_normal();
+  }
+  return notes;
+}
+
+Result<Document> new_site(const StudyOffer& offer, const PartyChoices& choices) {
+  const Invitation& invitation = offer.invitation.value();
+  PartyFlags party;
+  party.role = choices.role;
+  party.name = choices.name;
+  party.aggregator = invitation.aggregator;
+  if (!invitation.server.empty()) party.servers = {invitation.server};
+  const auto invited = listed_hospitals(offer.settings);
+  if (choices.role == "server") {
+    if (party.servers.empty())
+      return Error{Errc::invalid_config, "this study has no blind server; leave out --role"};
+    party.name = study_server_name;
+    party.port = net::split_place(invitation.server).port;
+  } else if (std::ranges::count(invited, party.name) == 0) {
+    return Error{Errc::invalid_config, fmt::format("no hospital '{}' is invited; give --name {}",
+                                                   party.name, word_list(invited, "or"))};
+  }
+  const auto path = choices.folder / site_file_name(party.role);
+  const std::string model = choices.model.empty() ? offer.model() : absolute_model(choices.model);
+  HIPPOCRYPT_TRY(const std::string text,
+                 site_text(party, path, absolute_notes(choices.notes), model));
+  return Document::parse(text, path, choices.overrides);
+}
+
+Result<Document> site_for(const StudyOffer& offer, const PartyChoices& choices) {
+  const auto present = find_site_file(choices.folder);
+  if (!present) return new_site(offer, choices);
+  HIPPOCRYPT_TRY(Document site, Document::load(*present, choices.overrides));
+  const auto identity = site.root()["site"];
+  if ((!choices.name.empty() && identity["name"] != choices.name) ||
+      (choices.role == "server" && identity["role"] != choices.role)) {
+    return site.problem("site.name",
+                        "this folder is another party's; choose a new one with --folder");
+  }
+  if (!choices.notes.path.empty()) {
+    HIPPOCRYPT_TRY_VOID(site.apply("hospital.notes=" + notes_value(absolute_notes(choices.notes))));
+  }
+  if (!choices.model.empty() && identity["role"] == "server") {
+    HIPPOCRYPT_TRY_VOID(site.apply("model.0.path=" + toml_text(absolute_model(choices.model))));
+  }
+  return site;
+}
+
+/// Returns the party's copy of the adapter that the run starts from.
+Result<std::string> own_start(const std::string& name, const toml::table& own,
+                              const PartyChoices& choices) {
+  if (!choices.start.empty()) return std::filesystem::absolute(choices.start).string();
+  if (shared_settings(own)["adapter"]["start"] == name)
+    return own["adapter"]["start"].value_or(name);
+  const auto earlier =
+      federation::newest_run_of(choices.folder / federation::hospital_runs_folder, name);
+  if (earlier) return std::filesystem::absolute(*earlier).string();
+  return Error{Errc::invalid_config,
+               "the run starts from the adapter '" + name +
+                   "'; get a copy from the coordinator, and give its folder with --start"};
+}
+
+/// Returns the offered settings with the party's own paths.
+Result<Document> own_settings(const StudyOffer& offer, const StudyParty& party,
+                              const toml::table& own, const PartyChoices& choices) {
+  toml::table file = offer.settings;
+  keep_own_paths(own, file);
+  if (auto* model = file["model"]["path"].as_string()) {
+    *model = choices.model.empty() ? own["model"]["path"].value_or(model->get())
+                                   : absolute_model(choices.model);
+  }
+  auto* start = file["adapter"]["start"].as_string();
+  if (start != nullptr && party.role == net::Role::hospital) {
+    HIPPOCRYPT_TRY(*start, own_start(start->get(), own, choices));
+  }
+  return Document::parse(toml_file_text(file), party.settings, {});
+}
+
+/// Only an invitation can change the model, because only it has the fingerprint.
+Result<Check> check_study_model(const Proposal& proposal) {
+  const StudyOffer& offer = proposal.offer;
+  std::optional<Invitation> invitation = offer.invitation;
+  if (!invitation) {
+    const auto kept = proposal.party.folder / kept_invitation_file;
+    if (!is_there(kept))
+      return skipped(
+          "model", "no invitation gives its fingerprint; the aggregator calls it " + offer.model());
+    HIPPOCRYPT_TRY(invitation, read_study_file_as<Invitation>(kept));
+    HIPPOCRYPT_TRY(const toml::table invited, parse_shared_settings(invitation->settings));
+    if (invited["model"]["path"] != offer.model()) {
+      return Error{Errc::mismatch, "the aggregator has changed the model to " + offer.model() +
+                                       "; ask the coordinator for a new invitation"};
+    }
+  }
+  HIPPOCRYPT_TRY(const std::string own, study_model_fingerprint(proposal.config));
+  if (own == invitation->model_fingerprint)
+    return passed("model", "fingerprint " + own.substr(0, 16) + ", as in the invitation");
+  return Error{
+      Errc::mismatch,
+      fmt::format(
+          "{} has other weights than the study's model {}; give the right copy with --model",
+          proposal.config.model.path.string(), offer.model())};
+}
+
+Status review_hospital(Proposal& proposal) {
+  federation::SiteFile site;
+  site.name = proposal.party.name;
+  site.federation = "the study";
+  HIPPOCRYPT_TRY(site.hospital, read_hospital_sections(proposal.site));
+  HIPPOCRYPT_TRY(proposal.config, with_own_hospital(std::move(proposal.config), site));
+  proposal.reports_budget = site.hospital.report_budget;
+  auto& checks = proposal.checks;
+  std::ranges::move(check_hospital_data(site, proposal.config), std::back_inserter(checks));
+  for (const auto& text : federation::config_warnings(proposal.config))
+    checks.push_back(warning("protection", text));
+  const auto unfinished = federation::unfinished_run(site.hospital.folder, site.name);
+  if (unfinished && !proposal.changes.empty()) {
+    checks.push_back(warning(
+        "run",
+        *unfinished + " has not finished, and resumes only with the settings that it began with"));
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<StudyOffer> StudyOffer::read(const std::filesystem::path& file,
+                                    const std::filesystem::path& folder, WallTime now) {
+  HIPPOCRYPT_TRY(auto invitation, read_study_file_as<Invitation>(file));
+  HIPPOCRYPT_TRY_VOID(
+      check_not_expired(file, invitation.expires, now,
+                        "the coordinator writes a new one with `hippocrypt study update`"));
+  HIPPOCRYPT_TRY(auto authority,
+                 net::in_file(file, net::TrustAnchor::parse(as_bytes(invitation.authority))));
+  HIPPOCRYPT_TRY_VOID(net::in_file(file, authority.add_revocations(as_bytes(invitation.revoked))));
+  auto trusted = folder / net::authority_file;
+  if (const auto site = find_site_file(folder)) {
+    HIPPOCRYPT_TRY(const auto party, StudyParty::load(*site));
+    trusted = party.authority;
+  }
+  if (is_there(trusted))
+    HIPPOCRYPT_TRY_VOID(check_same_authority(file, invitation.authority, trusted));
+  HIPPOCRYPT_TRY(auto settings, net::in_file(file, invited_settings(invitation)));
+  HIPPOCRYPT_TRY(Bytes bytes, read_file(file, max_config_bytes));
+  const net::AuthorityFacts& facts = authority.authority();
+  return StudyOffer{facts.federation, facts.fingerprint, std::move(settings), std::move(invitation),
+                    std::move(bytes)};
+}
+
+Result<StudyOffer> StudyOffer::fetch(const std::filesystem::path& folder) {
+  HIPPOCRYPT_TRY(const auto site, load_approved_hospital(folder));
+  HIPPOCRYPT_TRY(const auto authority, net::TrustAnchor::load(site.tls.authority, {}));
+  HIPPOCRYPT_TRY(const auto status, request_status(site));
+  HIPPOCRYPT_TRY(auto settings, parse_shared_settings(status.settings));
+  return StudyOffer{authority.authority().federation,
+                    net::spoken_fingerprint(as_bytes(status.settings)), std::move(settings)};
+}
+
+bool StudyOffer::has_global_model_name() const {
+  return model::is_hub_name(model()) || model().starts_with("ollama:");
+}
+
+Result<Proposal> Proposal::review(StudyOffer offer, const PartyChoices& choices) {
+  HIPPOCRYPT_TRY(Document site, site_for(offer, choices));
+  HIPPOCRYPT_TRY(StudyParty party, StudyParty::of(site));
+  HIPPOCRYPT_TRY(const Document own, is_there(party.settings)
+                                         ? Document::load(party.settings, {})
+                                         : Document::parse("", party.settings, {}));
+  HIPPOCRYPT_TRY(Document settings, own_settings(offer, party, own.root(), choices));
+  const bool is_hospital = party.role == net::Role::hospital;
+  Proposal proposal{std::move(offer), std::move(party), std::move(site), std::move(settings)};
+  HIPPOCRYPT_TRY(proposal.config,
+                 read_federation(proposal.settings, is_hospital ? federation::PartyRole::hospital
+                                                                : federation::PartyRole::server));
+  const auto& privacy = proposal.config.privacy;
+  const bool protects = privacy.ledger == federation::LedgerPlace::dataset &&
+                        privacy.noise_multiplier > 0 && !proposal.config.encryption.insecure_test;
+  if (is_hospital && !protects && !choices.is_practice) {
+    return Error{Errc::invalid_config,
+                 "these settings turn off the privacy account, the noise or the encryption; add "
+                 "--practice only if your notes are synthetic or public"};
+  }
+  proposal.changes = offered_changes(own, proposal.offer.settings);
+  HIPPOCRYPT_TRY(proposal.checks.emplace_back(), check_study_model(proposal));
+  if (is_hospital) HIPPOCRYPT_TRY_VOID(review_hospital(proposal));
+  return proposal;
+}
+
+Status Proposal::accept() const {
+  if (offer.invitation) {
+    HIPPOCRYPT_TRY_VOID(
+        write_file_atomically(party.authority, as_bytes(offer.invitation->authority)));
+    HIPPOCRYPT_TRY_VOID(keep_revocations(party, offer.invitation->revoked));
+    HIPPOCRYPT_TRY_VOID(
+        write_file_atomically(party.folder / kept_invitation_file, offer.invitation_bytes));
+  }
+  HIPPOCRYPT_TRY_VOID(save_toml(settings.path(), settings.root()));
+  return save_toml(site.path(), site.root());
+}
+
+std::vector<SettingChange> offered_changes(const Document& own, const toml::table& offered) {
+  auto changes = changed_settings(shared_settings(own.root()), offered);
+  std::erase_if(changes, [](const SettingChange& change) { return change.key == "model.path"; });
+  return changes;
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,61 @@
+#pragma once
+// What a party is asked to accept. Reviewing it changes nothing, and accept() stores exactly what
+// was reviewed.
+
+#include "app/config/shared_settings.hpp"
+#include "app/planning/preflight/check.hpp"
+#include "app/planning/study_file.hpp"
+#include "app/study/party.hpp"
+#include "federation/common/federation_config.hpp"
+
+namespace hippocrypt::app {
+
+/// Holds settings from a verified invitation, or from the study's aggregator.
+struct StudyOffer {
+  std::string study;
+  std::string fingerprint;  ///< of an invitation's authority, or of the aggregator's settings
+  toml::table settings;
+  std::optional<Invitation> invitation = {};
+  Bytes invitation_bytes = {};
+
+  /// Errors: those of read_study_file and parse_shared_settings, stale (it has expired), mismatch
+  /// (`folder` has another study).
+  static Result<StudyOffer> read(const std::filesystem::path& file,
+                                 const std::filesystem::path& folder, WallTime now);
+  /// Errors: those of load_site, request_status and parse_shared_settings.
+  static Result<StudyOffer> fetch(const std::filesystem::path& folder);
+
+  std::string model() const { return settings["model"]["path"].value_or(std::string{}); }
+  /// Returns whether model() finds the model on any machine that has it.
+  bool has_global_model_name() const;
+};
+
+/// Holds what a party decides for itself. An empty value keeps what its files have.
+struct PartyChoices {
+  std::filesystem::path folder;
+  std::string role = "hospital", name;
+  NotesSource notes;
+  std::string model, start;
+  std::vector<std::string> overrides;  ///< of the site file
+  bool is_practice = false;
+};
+
+struct Proposal {
+  StudyOffer offer;
+  StudyParty party;
+  Document site, settings;
+  federation::FederationConfig config = {};  ///< with the hospital's own notes and budget
+  bool reports_budget = false;
+  std::vector<SettingChange> changes = {};  ///< since the settings that were accepted before
+  std::vector<Check> checks = {};
+
+  /// Errors: invalid_config, mismatch (another model).
+  static Result<Proposal> review(StudyOffer offer, const PartyChoices& choices);
+  /// Errors: io.
+  Status accept() const;
+};
+
+/// Compares with the federation's file of a party, whose copy of the model may have any name.
+std::vector<SettingChange> offered_changes(const Document& own, const toml::table& offered);
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,95 @@
+#include "app/study/terms.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "app/common/json_output.hpp"
+#include "app/common/quantities.hpp"
+#include "app/common/text_wrap.hpp"
+#include "app/config/suggest.hpp"
+#include "federation/plan/budget_forecast.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+std::string term(const char* heading, const std::string& text) {
+  return wrap_text(without_controls(text), fmt::format("{:<13}", heading));
+}
+
+std::string task_words(const notes::Task& task) {
+  if (task.type == notes::TaskType::extraction) return "to extract " + word_list(task.kinds, "and");
+  if (task.type != notes::TaskType::classification) return "to write text like the notes";
+  return "to label notes as " + word_list(task.labels, "or");
+}
+
+/// Takes epsilon from the accountant, because a given noise_multiplier wins over privacy.epsilon.
+std::string spending_words(const federation::FederationConfig& config, const std::string& name) {
+  if (!(config.privacy.noise_multiplier > 0)) return "All privacy: the run adds no noise.";
+  const auto own = std::ranges::find(config.hospitals, name, &federation::HospitalConfig::name);
+  const auto forecast = federation::forecast_account(
+      config, static_cast<std::size_t>(own - config.hospitals.begin()));
+  if (!forecast) return "This cannot be computed: " + forecast.error().detail;
+  const bool has_account = config.privacy.ledger == federation::LedgerPlace::dataset;
+  return fmt::format(
+      "This run takes epsilon from {} to {} at delta {:g}, for adding or removing one {}. {}",
+      epsilon_text(forecast->before.epsilon), epsilon_text(forecast->after.epsilon),
+      forecast->delta, to_string(config.privacy.unit),
+      has_account
+          ? fmt::format(
+                "Spent epsilon never comes back. The limit for all runs on these patients is {}.",
+                budget_text(forecast->budget))
+          : "No privacy account is charged, so nothing limits further runs.");
+}
+
+std::string aggregator_words(const Proposal& proposal) {
+  const auto& config = proposal.config;
+  const auto peer = proposal.site.root()["aggregator"];
+  return fmt::format(
+      "The aggregator at {} gets {} update of the adapter in each of {} rounds, {}. It sees when "
+      "you connect or skip a round, and how long a round takes{}.{}",
+      peer["host"].value_or(""), config.privacy.noise_multiplier > 0 ? "a noisy" : "an exact",
+      config.run.rounds,
+      config.masks_sums() ? "masked so that it learns only sums over several hospitals"
+                          : "UNMASKED, so that it sees this hospital's own",
+      config.privacy.constant_time ? "" : ", which epsilon does not cover",
+      proposal.reports_budget ? " It is also told your epsilon." : "");
+}
+
+}  // namespace
+
+std::string terms_text(const Proposal& proposal) {
+  const auto& config = proposal.config;
+  std::string text = term("Study:", fmt::format("{}, with {}", proposal.offer.study,
+                                                word_list(config.hospital_names(), "and")));
+  text +=
+      term("Purpose:", fmt::format("The run {} teaches the base model \"{}\" {}.", config.run.name,
+                                   proposal.offer.model(), task_words(config.task)));
+  if (proposal.party.role == net::Role::server) {
+    return text + term("You provide:",
+                       "This machine multiplies the hospitals' encrypted activations by the "
+                       "model's weights. It gets no notes, keys or adapters.");
+  }
+  text += term("You spend:", spending_words(config, proposal.party.name));
+  text += term("What leaves:", aggregator_words(proposal));
+  if (config.encryption.uses_server())
+    text += term("", "The blind server gets encrypted activations, which it cannot read.");
+  text += term("", "All hospitals get the adapter, and see who is connected or absent.");
+  return text +
+         term("What stays:", "Notes, keys, losses and the privacy ledger stay on this machine.");
+}
+
+std::string changes_text(const std::vector<SettingChange>& changes) {
+  if (changes.empty()) return "No setting changes.\n";
+  std::string text = "New settings (! concerns privacy):\n";
+  for (const SettingChange& change : changes) {
+    text += without_controls(fmt::format("  {} {} = {}{}", change.concerns_privacy() ? '!' : ' ',
+                                         change.key,
+                                         change.after.empty() ? "(the default)" : change.after,
+                                         change.before.empty() ? "" : ", was " + change.before)) +
+            '\n';
+  }
+  return text;
+}
+
+}  // namespace hippocrypt::app

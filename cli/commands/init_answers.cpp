@@ -1,0 +1,96 @@
+#include "cli/commands/init_answers.hpp"
+
+#include <iostream>
+
+#include "app/common/shipped_files.hpp"
+#include "model/files/open_weights.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+constexpr Question base_model_question{"--model",
+                                       "Base model: a folder, a GGUF file, a Hugging Face name or "
+                                       "ollama:NAME (data/model is a small one to try)"};
+constexpr Question epsilon_question{
+    "--epsilon",
+    "Privacy budget (epsilon) for the whole run; lower is more private (1 is strict, 8 is usual)"};
+constexpr Question patients_question{
+    "--patients", "Public upper bound on the patients per hospital, as a round number such as 500"};
+
+}  // namespace
+
+void add_run_answer_flags(CLI::App& command, StudyAnswers& flags) {
+  command.add_option("--model", flags.model,
+                     "Base model: a folder, a GGUF file, a Hugging Face name or ollama:NAME");
+  command.add_option("--epsilon", flags.epsilon,
+                     "Privacy budget (epsilon) for the whole run; lower is more private. Earlier "
+                     "runs on the same patients count against it. With --practice, inf trains a "
+                     "baseline without noise");
+  command.add_option(
+      "--patients", flags.patients,
+      "Public upper bound on the patients per hospital; give a round number, not the true count");
+  add_defaulted(command, "--effort", flags.effort, "How much computing the run may take")
+      ->check(CLI::IsMember({"quick", "standard", "thorough"}));
+  command.add_option("--start", flags.start, "Adapter or finished run that training starts from")
+      ->type_name("DIR");
+  command.add_option("--rounds", flags.rounds, "Number of training rounds; default: by --effort");
+  add_defaulted(command, "--backend,--oracle", flags.oracle,
+                "Compute backend for the frozen base model: plain-int8 (local), encrypted (a blind "
+                "server), or auto (the faster)");
+  add_repeatable(command, "--set", flags.settings,
+                 "Another setting for the file, such as training.learning_rate=1e-4; repeatable");
+  command.add_flag("--practice", flags.is_practice,
+                   "Declare the notes synthetic, so that no hospital's privacy account is charged");
+}
+
+void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& type,
+                           bool has_notes) {
+  const std::string from_notes = has_notes ? "; default: as in the notes" : "";
+  command.add_option("--task", type, "What the model learns" + from_notes)
+      ->check(CLI::IsMember({"text", "extraction", "classification", "none"}));
+  command
+      .add_option("--kinds", flags.task.kinds,
+                  "Kinds of facts to extract, which become public" + from_notes)
+      ->type_name("KIND");
+  command
+      .add_option("--labels", flags.task.labels,
+                  "Labels to learn, which become public" + from_notes)
+      ->type_name("LABEL");
+  command
+      .add_option("--label-names", flags.task.label_names,
+                  "Words that the model learns for numbers or codes, in the order of the labels")
+      ->type_name("NAME");
+  command.add_flag("--multi-label", flags.task.multi_label, "Allow a note several labels, or none");
+  command
+      .add_option("--template", flags.task.prompt_template,
+                  "Prompt, in which {text} stands for the document")
+      ->type_name("PROMPT");
+}
+
+Result<std::string> ask_for_model() {
+  for (;;) {
+    HIPPOCRYPT_TRY(const std::string answer, ask(base_model_question));
+    std::string spec = own_or_shipped(answer);
+    const auto config = model::open_config(spec);
+    if (config) return spec;
+    std::cerr << config.error().detail << '\n';
+  }
+}
+
+Status ask_for_privacy(StudyAnswers& flags) {
+  if (flags.epsilon.empty()) {
+    HIPPOCRYPT_TRY(flags.epsilon, ask(epsilon_question));
+  }
+  if (flags.patients.empty()) {
+    HIPPOCRYPT_TRY(flags.patients, ask(patients_question));
+  }
+  if (flags.is_without_noise() && !flags.is_practice && flags.setting("privacy.ledger") != "run") {
+    return Error{Errc::invalid_config,
+                 "epsilon inf trains without noise (privacy.noise_multiplier = 0), which would "
+                 "exhaust the patients' privacy account for good; give a finite epsilon, or add "
+                 "--practice if the notes are synthetic"};
+  }
+  return {};
+}
+
+}  // namespace hippocrypt::cli

@@ -1,0 +1,19 @@
+#pragma once
+// The flags and questions that `init` and `study create` share.
+
+#include "cli/commands/init_party.hpp"
+#include "cli/support/flags.hpp"
+
+namespace hippocrypt::cli {
+
+void add_run_answer_flags(CLI::App& command, StudyAnswers& flags);
+/// `has_notes` says whether the command can recognise the task by itself.
+void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& type,
+                           bool has_notes);
+
+/// Asks until there is a model where the answer says. Errors: those of ask.
+Result<std::string> ask_for_model();
+/// Asks for epsilon and the patients where they are open. Errors: invalid_config.
+Status ask_for_privacy(StudyAnswers& flags);
+
+}  // namespace hippocrypt::cli

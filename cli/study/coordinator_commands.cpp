@@ -1,0 +1,232 @@
+// hippocrypt study create, update, approve and revoke: what the coordinator does.
+
+#include <fmt/format.h>
+
+#include <iostream>
+
+#include "app/common/text_table.hpp"
+#include "app/config/suggest.hpp"
+#include "app/planning/learning_advice.hpp"
+#include "app/provision/show.hpp"
+#include "app/runs/run_summary.hpp"
+#include "app/study/approve.hpp"
+#include "app/study/terms.hpp"
+#include "base/file.hpp"
+#include "cli/commands/init_answers.hpp"
+#include "cli/study/study_commands.hpp"
+#include "federation/common/config_warnings.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+struct CoordinatorFlags {
+  CoordinatorFolder folder;
+  NewStudy study;
+  std::string task_type, budget, run, hospital;
+  std::vector<std::string> requests;
+  unsigned days = 400;
+  bool yes = false;
+
+  std::vector<std::string> settings() const {
+    std::vector<std::string> all = study.settings;
+    if (!budget.empty()) all.push_back("privacy.budget=" + budget);
+    if (!run.empty()) all.push_back("run.name=" + toml_text(run));
+    return all;
+  }
+};
+
+Status ask_for_task(NewStudy& study, std::string type) {
+  using notes::TaskType;
+  notes::Task given = study.given_task(type);
+  if (type.empty() && !given.kinds.empty()) type = "extraction";
+  if (type.empty() && !given.labels.empty()) type = "classification";
+  while (type != "none" && !study.given_task(type).is_declared()) {
+    HIPPOCRYPT_TRY(type,
+                   ask({"--task", "What the model learns: extraction, classification or text"}));
+  }
+  given = study.given_task(type);
+  if (given.type == TaskType::extraction && given.kinds.empty()) {
+    HIPPOCRYPT_TRY_VOID(ask_if_open(study.task.kinds.emplace_back(), "--kinds",
+                                    "Kinds of facts to extract, with commas between them"));
+  } else if (given.type == TaskType::classification && given.labels.empty()) {
+    HIPPOCRYPT_TRY_VOID(ask_if_open(study.task.labels.emplace_back(), "--labels",
+                                    "Labels to learn, with commas between them"));
+  }
+  study.task = study.given_task(type);
+  return {};
+}
+
+Status ask_for_study(NewStudy& study, const std::string& task_type) {
+  HIPPOCRYPT_TRY_VOID(
+      ask_if_open(study.name, "the study's name", "Name of the study, such as heart"));
+  while (study.hospitals.empty()) {
+    HIPPOCRYPT_TRY(std::string names,
+                   ask({"--hospital",
+                        "Names of the hospitals, with commas between them (st-anna, riverside)"}));
+    for (const std::string& name : CLI::detail::split(names, ',')) {
+      if (!CLI::detail::trim_copy(name).empty())
+        study.hospitals.push_back(CLI::detail::trim_copy(name));
+    }
+  }
+  HIPPOCRYPT_TRY_VOID(
+      ask_if_open(study.aggregator, "--aggregator",
+                  "Address at which the hospitals reach the aggregator: HOST or HOST:PORT"));
+  if (study.model.empty()) {
+    HIPPOCRYPT_TRY(study.model, ask_for_model());
+  }
+  HIPPOCRYPT_TRY_VOID(ask_for_task(study, task_type));
+  return ask_for_privacy(study);
+}
+
+void report_invitation(const Invited& invited) {
+  for (const auto& text : federation::config_warnings(invited.config))
+    std::cerr << "warning: " << text << '\n';
+  if (!invited.config.masks_sums()) {
+    std::cerr << "warning: the aggregator sees each hospital's noisy update; secure aggregation "
+                 "needs three hospitals and secagg.enabled = true\n";
+  }
+  if (const auto advice = learning_advice(invited.config)) std::cout << advice->text << '\n';
+  std::cout << fmt::format("wrote {}\n  fingerprint {}\n", invited.invitation.string(),
+                           invited.fingerprint);
+}
+
+std::string aggregator_command(const CoordinatorFolder& folder) {
+  return "hippocrypt-aggregator " + shell_word(folder.site_file().string());
+}
+
+Status run_study_create(const CoordinatorFlags& flags) {
+  for (const auto& taken :
+       {flags.folder.authority() / net::authority_key_file, flags.folder.aggregator()}) {
+    if (!is_there(taken)) continue;
+    return Error{Errc::invalid_config, taken.string() +
+                                           " exists already; change that study with `hippocrypt "
+                                           "study update`, or choose another place with --folder"};
+  }
+  NewStudy study = flags.study;
+  study.settings = flags.settings();
+  HIPPOCRYPT_TRY_VOID(ask_for_study(study, flags.task_type));
+  HIPPOCRYPT_TRY(const Invited invited, create_study(flags.folder, study, WallTime::clock::now()));
+  report_invitation(invited);
+  std::cout << fmt::format(
+      "Whoever has the folder {} decides who takes part; keep it from the aggregator's operator.\n"
+      "next: send the invitation to every party, and tell them the fingerprint by phone\n"
+      "      hippocrypt study approve *.request\n",
+      flags.folder.authority().string());
+  return {};
+}
+
+Status run_study_update(const CoordinatorFlags& flags) {
+  HIPPOCRYPT_TRY(
+      const Invited invited,
+      update_study(flags.folder, flags.settings(), flags.study.hospitals, WallTime::clock::now()));
+  std::cout << changes_text(invited.changes);
+  report_invitation(invited);
+  std::cout << fmt::format(
+      "next: send the invitation to new parties, or to all if the model has changed\n"
+      "      {}\n"
+      "      the hospitals then fetch the settings with: hippocrypt study accept\n",
+      aggregator_command(flags.folder));
+  return {};
+}
+
+Status run_study_approve(const CoordinatorFlags& flags) {
+  HIPPOCRYPT_TRY(const auto coordinator, Coordinator::open(flags.folder));
+  HIPPOCRYPT_TRY(const auto requests, coordinator.check(flags.requests, WallTime::clock::now()));
+  TextTable table{{{"party"}, {"fingerprint"}, {"request"}}};
+  for (const auto& [request, effect] : requests)
+    table.add_row({party_text(request.names.identity), request.fingerprint, effect});
+  std::cout << table.str() << std::flush;
+  if (!flags.yes)
+    HIPPOCRYPT_TRY_VOID(confirm_step("Has each party told you this fingerprint?", "--yes"));
+  for (const CheckedRequest& each : requests) {
+    HIPPOCRYPT_TRY(const auto answer,
+                   coordinator.approve(each.request, flags.days, WallTime::clock::now()));
+    std::cout << "wrote " << answer.string() << '\n';
+  }
+  HIPPOCRYPT_TRY(const auto missing, coordinator.unanswered());
+  std::cout << "next: send each party its answer\n      "
+            << (missing.empty() ? aggregator_command(flags.folder) + ", unless it is running"
+                                : "the run still needs a request from " + word_list(missing, "and"))
+            << '\n';
+  return {};
+}
+
+Status run_study_revoke(const CoordinatorFlags& flags) {
+  HIPPOCRYPT_TRY(const auto coordinator, Coordinator::open(flags.folder));
+  HIPPOCRYPT_TRY_VOID(coordinator.revoke(flags.hospital, WallTime::clock::now()));
+  std::cout << fmt::format("revoked {}; the aggregator disconnects it and no longer waits for it\n",
+                           flags.hospital);
+  if (coordinator.has_server()) {
+    std::cout << fmt::format("next: copy {} to the blind server, and send that program a SIGHUP\n",
+                             (flags.folder.authority() / net::revoked_file).string());
+  }
+  return {};
+}
+
+CoordinatorFlags& set_coordinator_work(CLI::App& command, Status (*work)(const CoordinatorFlags&),
+                                       int& exit_code) {
+  auto& flags = set_work<CoordinatorFlags>(command, work, exit_code);
+  add_study_folder(command, flags.folder.root);
+  command.add_option(
+      "--authority", flags.folder.moved_authority,
+      "Folder of the certificate authority; default: authority in the study's folder");
+  return flags;
+}
+
+void add_membership_flags(CLI::App& command, CoordinatorFlags& flags) {
+  command
+      .add_option("--hospital", flags.study.hospitals,
+                  "Names of all hospitals; each is also the name of its privacy account")
+      ->delimiter(',');
+  command.add_option("--budget", flags.budget,
+                     "Limit on a hospital's epsilon over all its runs; without one, the run's "
+                     "epsilon is the limit");
+}
+
+}  // namespace
+
+void add_study_create(CLI::App& study, int& exit_code) {
+  CLI::App& command = *study.add_subcommand(
+      "create", "Create the authority, the aggregator's folder and the invitation");
+  auto& flags = set_coordinator_work(command, run_study_create, exit_code);
+  command.add_option("name,--name", flags.study.name, "Name of the study and of its first run");
+  add_membership_flags(command, flags);
+  command.add_option(
+      "--aggregator", flags.study.aggregator,
+      "Address at which the hospitals reach the aggregator; the default port is 443");
+  command.add_option("--server", flags.study.server, "Address of a blind server to invite");
+  add_defaulted(command, "--days", flags.study.days, "Validity of the authority in days")
+      ->check(CLI::Range(1U, net::max_life_days));
+  add_run_answer_flags(command, flags.study);
+  add_task_answer_flags(command, flags.study, flags.task_type, false);
+}
+
+void add_study_update(CLI::App& study, int& exit_code) {
+  CLI::App& command = *study.add_subcommand(
+      "update", "Change settings or hospitals for a later run, and write a new invitation");
+  auto& flags = set_coordinator_work(command, run_study_update, exit_code);
+  command.add_option("--run", flags.run, "Name of the next run")->type_name("NAME");
+  add_membership_flags(command, flags);
+  add_repeatable(command, "--set", flags.study.settings,
+                 "Setting to change, such as privacy.epsilon=4; repeatable");
+}
+
+void add_study_approve(CLI::App& study, int& exit_code) {
+  CLI::App& command = *study.add_subcommand(
+      "approve", "Show the fingerprints of requests, and write an answer for each");
+  auto& flags = set_coordinator_work(command, run_study_approve, exit_code);
+  add_required(command, "request", flags.requests, "Requests that the parties have sent");
+  add_defaulted(command, "--days", flags.days,
+                "Validity of the certificates in days, but at most that of the authority")
+      ->check(CLI::Range(1U, net::max_life_days));
+  command.add_flag("--yes", flags.yes, "Do not ask whether the fingerprints were compared");
+}
+
+void add_study_revoke(CLI::App& study, int& exit_code) {
+  CLI::App& command =
+      *study.add_subcommand("revoke", "Revoke a hospital's certificates, also during a run");
+  auto& flags = set_coordinator_work(command, run_study_revoke, exit_code);
+  add_required(command, "hospital", flags.hospital, "Name of the hospital");
+}
+
+}  // namespace hippocrypt::cli

@@ -1,0 +1,166 @@
+// hippocrypt study accept and renew: what a hospital or a blind server does.
+
+#include <fmt/format.h>
+
+#include <iostream>
+
+#include "app/config/suggest.hpp"
+#include "app/provision/show.hpp"
+#include "app/provision/site_text.hpp"
+#include "app/runs/run_summary.hpp"
+#include "app/study/terms.hpp"
+#include "base/file.hpp"
+#include "base/text.hpp"
+#include "cli/study/study_commands.hpp"
+#include "cli/support/note_flags.hpp"
+#include "cli/support/output.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+struct AcceptFlags {
+  PartyChoices choices;
+  std::string file, fingerprint;
+  bool yes = false;
+};
+
+std::string party_command(const StudyParty& party) {
+  const auto site = party.folder / site_file_name(to_string(party.role));
+  return (party.role == net::Role::hospital ? "hippocrypt join " : "hippocrypt-server ") +
+         shell_word(site.string());
+}
+
+Status send_request(const StudyParty& party) {
+  HIPPOCRYPT_TRY(const auto request, write_study_request(party, WallTime::clock::now()));
+  const bool joins = party.role == net::Role::hospital && !is_there(party.certificate);
+  std::cout << fmt::format(
+      "wrote {}\n  fingerprint {}\n"
+      "next: send the request to the coordinator, and tell them this fingerprint by phone\n"
+      "      hippocrypt {} {}.answer, in {}\n",
+      request.path.string(), request.fingerprint, joins ? "join" : "study accept", party.name,
+      party.folder.empty() ? "this folder" : party.folder.string());
+  if (joins) std::cout << "      add --first-use if these patients were never trained on\n";
+  return {};
+}
+
+Status accept_answer(const AcceptFlags& flags) {
+  const PartyChoices& choices = flags.choices;
+  if (!choices.overrides.empty() || !(choices.notes.path + choices.model + choices.start).empty()) {
+    return Error{Errc::invalid_config,
+                 "an answer changes no settings; give --set, --notes, --model and --start with the "
+                 "invitation"};
+  }
+  HIPPOCRYPT_TRY(const auto site, find_site_file(flags.choices.folder));
+  HIPPOCRYPT_TRY(const auto party, StudyParty::load(site));
+  const auto now = WallTime::clock::now();
+  HIPPOCRYPT_TRY(const auto facts, install_answer(party, flags.file, now));
+  std::cout << fmt::format(
+      "{} is approved until {}\nnext: {}, or send it a SIGHUP if it is running\n",
+      member_text(facts.identity), expiry_text(facts.not_after, now), party_command(party));
+  return {};
+}
+
+Status ask_for_choices(const StudyOffer& offer, PartyChoices& choices) {
+  if (find_site_file(choices.folder)) return {};
+  if (choices.role == "hospital") {
+    const std::string invited = word_list(listed_hospitals(offer.settings), "or");
+    HIPPOCRYPT_TRY_VOID(ask_if_open(choices.name, "--name",
+                                    without_controls("Which hospital is this: " + invited + "?")));
+    HIPPOCRYPT_TRY_VOID(
+        ask_if_open(choices.notes.path, "--notes",
+                    "Notes of this hospital: an exported file, an archive or a folder"));
+  }
+  if (offer.has_global_model_name()) return {};
+  return ask_if_open(
+      choices.model, "--model",
+      without_controls("Folder or file with your copy of the model \"" + offer.model() + '"'));
+}
+
+std::string fingerprint_digits(const std::string& fingerprint) {
+  std::string digits = lower(fingerprint);
+  std::erase_if(digits, [](char c) { return c == ' ' || c == '-' || c == ':'; });
+  return digits;
+}
+
+Status review_and_accept(const AcceptFlags& flags, const StudyOffer& offer) {
+  const std::string digits = fingerprint_digits(offer.fingerprint);
+  if (!flags.fingerprint.empty() && fingerprint_digits(flags.fingerprint) != digits) {
+    return Error{Errc::mismatch,
+                 "the fingerprint is not the one that you gave; leave out --fingerprint to see "
+                 "what is offered, and ask the coordinator"};
+  }
+  PartyChoices choices = flags.choices;
+  HIPPOCRYPT_TRY_VOID(ask_for_choices(offer, choices));
+  HIPPOCRYPT_TRY(const Proposal proposal, Proposal::review(offer, choices));
+  std::cout << fmt::format("{}\n{}\n{}\nThe fingerprint of {} is {}.\n", terms_text(proposal),
+                           changes_text(proposal.changes), checks_text(proposal.checks),
+                           offer.invitation ? "the study" : "these settings", offer.fingerprint)
+            << std::flush;
+  HIPPOCRYPT_TRY_VOID(first_failure(proposal.checks));
+  if (!flags.yes && flags.fingerprint.empty()) {
+    HIPPOCRYPT_TRY_VOID(confirm_step(
+        offer.invitation ? "Has the coordinator told you this fingerprint, and do you accept?"
+                         : "Do you accept?",
+        "--fingerprint " + digits));
+  }
+  HIPPOCRYPT_TRY_VOID(proposal.accept());
+  if (offer.invitation && !is_there(proposal.party.certificate))
+    return send_request(proposal.party);
+  std::cout << "accepted\nnext: " << party_command(proposal.party) << '\n';
+  return {};
+}
+
+Status run_study_accept(const AcceptFlags& flags) {
+  const auto& folder = flags.choices.folder;
+  if (!flags.file.empty() && read_study_file_as<StudyAnswer>(flags.file))
+    return accept_answer(flags);
+  HIPPOCRYPT_TRY(const StudyOffer offer,
+                 flags.file.empty() ? StudyOffer::fetch(folder)
+                                    : StudyOffer::read(flags.file, folder, WallTime::clock::now()));
+  return review_and_accept(flags, offer);
+}
+
+Status run_study_renew(const std::filesystem::path& folder) {
+  HIPPOCRYPT_TRY(const auto site, find_site_file(folder));
+  HIPPOCRYPT_TRY(const auto party, StudyParty::load(site));
+  return send_request(party);
+}
+
+}  // namespace
+
+void add_study_accept(CLI::App& study, int& exit_code) {
+  CLI::App& command = *study.add_subcommand(
+      "accept", "Review and accept an invitation, an answer, or the aggregator's new settings");
+  auto& flags = set_work<AcceptFlags>(command, run_study_accept, exit_code);
+  PartyChoices& choices = flags.choices;
+  command.add_option("file", flags.file,
+                     "Invitation or answer; without one, the aggregator is asked for its settings");
+  add_study_folder(command, choices.folder);
+  add_choice(command, "--role", choices.role, "Role of this party", {"hospital", "server"});
+  command.add_option("--name,--hospital", choices.name,
+                     "Name of this hospital, as in the invitation");
+  command.add_option("--notes", choices.notes.path, "Clinical notes of this hospital");
+  command.add_option("--model", choices.model,
+                     "This party's copy of the base model; default: by its name in the invitation");
+  command
+      .add_option("--start", choices.start,
+                  "This hospital's copy of the adapter that the run starts from")
+      ->type_name("DIR");
+  add_repeatable(command, "--set", choices.overrides,
+                 "Setting for the site file, such as hospital.budget=4; repeatable");
+  command.add_flag(
+      "--practice", choices.is_practice,
+      "Declare the notes synthetic or public, so that settings without protection are allowed");
+  command.add_option("--fingerprint", flags.fingerprint,
+                     "Accept without asking, but only with this fingerprint");
+  command.add_flag("--yes", flags.yes, "Accept whatever is offered without asking");
+  add_note_flags(command, choices.notes.fields);
+}
+
+void add_study_renew(CLI::App& study, int& exit_code) {
+  CLI::App& command =
+      *study.add_subcommand("renew", "Write a request for a new certificate of this party");
+  add_study_folder(command, set_work<std::filesystem::path>(command, run_study_renew, exit_code));
+}
+
+}  // namespace hippocrypt::cli

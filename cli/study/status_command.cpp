@@ -1,0 +1,166 @@
+// hippocrypt study status: who is connected, who is awaited, and who has the final adapter.
+
+#include <fmt/format.h>
+
+#include "app/common/quantities.hpp"
+#include "app/common/text_table.hpp"
+#include "app/config/site_config.hpp"
+#include "app/provision/show.hpp"
+#include "app/study/invite.hpp"
+#include "app/study/proposal.hpp"
+#include "app/study/status_request.hpp"
+#include "base/file.hpp"
+#include "cli/study/study_commands.hpp"
+#include "cli/support/output.hpp"
+#include "federation/common/run_name.hpp"
+#include "federation/common/run_record.hpp"
+#include "net/identity/certificate_folder.hpp"
+#include "net/identity/revoked.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+struct StatusFlags {
+  std::filesystem::path folder;
+  bool json = false;
+};
+
+struct StatusView {
+  struct Row {
+    std::string name, state;
+    std::optional<std::int64_t> since = {};
+  };
+  std::string run, state = "not started";
+  std::uint32_t rounds = 0, rounds_planned = 0;
+  std::vector<Row> hospitals;
+  std::vector<std::string> remarks;
+
+  void add(const actors::StudyStatus& status, bool is_running) {
+    run = status.run;
+    rounds = status.rounds;
+    rounds_planned = status.rounds_planned;
+    if (is_running) state = "running";
+    for (const auto& [name, member, since] : status.hospitals) {
+      const bool is_outdated = !is_running && (member == actors::MemberState::connected ||
+                                               member == actors::MemberState::awaited);
+      hospitals.push_back(is_outdated ? Row{name, "not connected"}
+                                      : Row{name, to_string(member), since});
+    }
+  }
+
+  void add(const federation::RunRecord& record) {
+    run = record.run;
+    state = to_string(record.status);
+    rounds = record.rounds;
+    rounds_planned = record.rounds_planned;
+    if (!record.adapter.empty()) remarks.push_back("adapter: " + record.adapter);
+  }
+};
+
+/// Lists the invited hospitals that the last run does not have, and names unusable certificates.
+Status add_invited(const federation::SiteFile& site, StatusView& view) {
+  HIPPOCRYPT_TRY(const Document settings, Document::load(site.federation, {}));
+  HIPPOCRYPT_TRY(const auto authority,
+                 net::TrustAnchor::load(site.tls.authority, site.tls.revoked));
+  HIPPOCRYPT_TRY(const auto certificates, net::hospital_certificates(site.aggregator.certificates));
+  for (const std::string& name : listed_hospitals(settings.root())) {
+    std::string state = "invited";
+    for (const auto& [der, facts] : certificates) {
+      if (facts.identity.name != name || state == "approved") continue;
+      const auto valid = authority.verify(der, WallTime::clock::now());
+      state = valid ? "approved" : net::is_revocation(valid.error()) ? "revoked" : "expired";
+    }
+    const auto row = std::ranges::find(view.hospitals, name, &StatusView::Row::name);
+    if (row == view.hospitals.end()) {
+      view.hospitals.push_back({name, state});
+    } else if (state != row->state && (state == "revoked" || state == "expired")) {
+      view.remarks.push_back(fmt::format("The certificate of {} is {}.", name, state));
+    }
+  }
+  return {};
+}
+
+Result<StatusView> status_at_aggregator(const std::filesystem::path& file) {
+  HIPPOCRYPT_TRY(const auto site, load_site_of(federation::PartyRole::aggregator, file, {}));
+  StatusView view;
+  if (const auto run = federation::last_written_run(site.aggregator.runs)) {
+    HIPPOCRYPT_TRY(const auto record, federation::load_run_record(*run));
+    view.add(record);
+    const auto status = actors::load_study_status(*run);
+    if (!status && status.error().code != Errc::not_found) return status.error();
+    if (status) view.add(*status, federation::is_claimed(*run));
+  }
+  HIPPOCRYPT_TRY_VOID(add_invited(site, view));
+  return view;
+}
+
+Result<StatusView> status_at_hospital(const std::filesystem::path& folder) {
+  HIPPOCRYPT_TRY(const auto site, load_approved_hospital(folder));
+  HIPPOCRYPT_TRY(const Shown certificate,
+                 show_provisioned(site.tls.certificate, WallTime::clock::now()));
+  StatusView view;
+  view.remarks = certificate.warnings;
+  const auto status = request_status(site);
+  if (!status) {
+    if (status.error().code != Errc::unavailable) return status.error();
+    if (const auto run = federation::last_written_run(site.hospital.folder)) {
+      HIPPOCRYPT_TRY(const auto record, federation::load_run_record(*run));
+      view.add(record);
+    }
+    view.remarks.push_back("This is the hospital's own record, because " + status.error().detail +
+                           '.');
+    return view;
+  }
+  view.add(*status, true);
+  HIPPOCRYPT_TRY(const Document own, Document::load(site.federation, {}));
+  HIPPOCRYPT_TRY(const toml::table offered, parse_shared_settings(status->settings));
+  if (!offered_changes(own, offered).empty()) {
+    view.remarks.emplace_back(
+        "The aggregator offers other settings; `hippocrypt study accept` shows them.");
+  }
+  return view;
+}
+
+void print_status(const StatusView& view, bool as_json) {
+  TextTable table{{{"hospital"}, {"state"}, {"since (UTC)"}}};
+  auto hospitals = nlohmann::ordered_json::array();
+  for (const auto& [name, state, since] : view.hospitals) {
+    table.add_row(
+        {name, state == "done" ? "has the final adapter" : state, since ? utc_text(*since) : ""});
+    hospitals.push_back({{"name", name}, {"state", state}, {"since", or_null(since)}});
+  }
+  std::string text = view.run.empty() ? "No run has started.\n"
+                                      : fmt::format("run {}: {}, {} of {} rounds\n", view.run,
+                                                    view.state, view.rounds, view.rounds_planned);
+  if (!view.hospitals.empty()) text += table.str();
+  for (const std::string& remark : view.remarks) text += without_controls(remark) + '\n';
+  print_either(as_json,
+               {{"run", view.run},
+                {"status", view.state},
+                {"rounds", view.rounds},
+                {"rounds_planned", view.rounds_planned},
+                {"hospitals", hospitals},
+                {"remarks", view.remarks}},
+               text);
+}
+
+Status run_study_status(const StatusFlags& flags) {
+  auto aggregator = CoordinatorFolder{flags.folder}.site_file();
+  if (!is_there(aggregator)) aggregator = flags.folder / aggregator.filename();
+  HIPPOCRYPT_TRY(const StatusView view, is_there(aggregator) ? status_at_aggregator(aggregator)
+                                                             : status_at_hospital(flags.folder));
+  print_status(view, flags.json);
+  return {};
+}
+
+}  // namespace
+
+void add_study_status(CLI::App& study, int& exit_code) {
+  CLI::App& command = *study.add_subcommand(
+      "status", "Show who is connected, who is awaited and who has the final adapter");
+  auto& flags = set_work<StatusFlags>(command, run_study_status, exit_code);
+  add_study_folder(command, flags.folder);
+  command.add_flag("--json", flags.json, "Print the status as JSON");
+}
+
+}  // namespace hippocrypt::cli

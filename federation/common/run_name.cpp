@@ -1,0 +1,69 @@
+#include "federation/common/run_name.hpp"
+
+#include <re2/re2.h>
+#include <array>
+#include <chrono>
+#include <ctime>
+
+#include "base/plain_name.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+/// What a stamp is put behind.
+std::string stem_of(const std::string& name) {
+  constexpr std::size_t room = 20;  // the stamp, and a number of four digits
+  return name.substr(0, max_plain_name_bytes - room);
+}
+
+}  // namespace
+
+std::string name_of_new_run(const std::string& name) {
+  const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
+  std::tm utc{};
+  ::gmtime_r(&now, &utc);
+  std::array<char, 24> stamp{};
+  const std::size_t size = std::strftime(stamp.data(), stamp.size(), "-%Y%m%dT%H%M%S", &utc);
+  return stem_of(name) + std::string{stamp.data(), size};
+}
+
+bool is_run_of(const std::string& run, const std::string& name) {
+  if (run == name) return true;
+  const std::string stem = stem_of(name);
+  if (!run.starts_with(stem)) return false;
+  // Two runs that began in the same second have a number too.
+  static const RE2 stamp{"-[0-9]{8}T[0-9]{6}(-[0-9]+)?"};
+  return RE2::FullMatch(run.substr(stem.size()), stamp);
+}
+
+std::optional<std::filesystem::path> newest_run_of(const std::filesystem::path& runs,
+                                                   const std::string& name) {
+  std::optional<std::filesystem::path> newest;
+  std::error_code failure;
+  for (std::filesystem::directory_iterator run{runs, failure}, end; !failure && run != end;
+       run.increment(failure)) {
+    std::error_code ignored;
+    const bool is_run = std::filesystem::is_regular_file(run->path() / "run.json", ignored) &&
+                        is_run_of(run->path().filename().string(), name);
+    // The stamps sort by time.
+    if (is_run && (!newest || run->path().filename() > newest->filename())) newest = run->path();
+  }
+  return newest;
+}
+
+std::optional<std::filesystem::path> last_written_run(const std::filesystem::path& runs) {
+  std::optional<std::filesystem::path> newest;
+  std::filesystem::file_time_type when{};
+  std::error_code failure;
+  for (std::filesystem::directory_iterator run{runs, failure}, end; !failure && run != end;
+       run.increment(failure)) {
+    std::error_code missing;
+    const auto written = std::filesystem::last_write_time(run->path() / "run.json", missing);
+    if (missing || (newest && written <= when)) continue;
+    newest = run->path();
+    when = written;
+  }
+  return newest;
+}
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,104 @@
+"""Runs the parties of a small study, each in its own folder and with its own ledger home."""
+
+import json
+import socket
+import subprocess
+import time
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from front_end import PATIENCE_S, FrontEndTest
+from program import MODEL, PROGRAM
+
+HOSPITALS = ["st-anna", "riverside", "northgate"]
+INVITATION = "../centre/heart.invitation"
+SMALL = ["--model", str(MODEL), "--task", "none", "--epsilon", "3", "--patients", "50", "--rounds", "2",
+         "--set", "adapter.blocks=last:1", "--set", "training.max_note_tokens=16",
+         "--set", "training.max_patient_tokens=16"]
+
+
+def free_address() -> str:
+    with socket.socket() as free:
+        free.bind(("127.0.0.1", 0))
+        return f"localhost:{free.getsockname()[1]}"
+
+
+class Process:
+    """Runs a program in a party's folder, with all its output in one file."""
+
+    def __init__(self, test: FrontEndTest, party: str, *command: str | Path) -> None:
+        self.test = test
+        folder = test.folder / party
+        folder.mkdir(exist_ok=True)
+        self.log = test.folder / f"{time.monotonic_ns()}.log"
+        with self.log.open("w") as log:
+            self.process = subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+                                            env=test.environment | {"HIPPOCRYPT_HOME": str(folder / "accounts")})
+        test.enterContext(self.process)
+        test.addCleanup(self.process.kill)
+
+    def ends(self, code: int = 0) -> str:
+        self.test.assertEqual(self.process.wait(PATIENCE_S), code, self.log.read_text())
+        return self.log.read_text()
+
+    def runs_until(self, holds: Callable[[], bool]) -> None:
+        deadline = time.monotonic() + PATIENCE_S
+        while not holds():
+            self.test.assertTrue(self.process.poll() is None and time.monotonic() < deadline, self.log.read_text())
+            time.sleep(0.1)
+
+    def says(self, text: str) -> "Process":
+        self.runs_until(lambda: text in self.log.read_text())
+        return self
+
+
+class StudyTest(FrontEndTest):
+    def at(self, party: str, *arguments: str | Path) -> str:
+        return Process(self, party, PROGRAM, *arguments).ends()
+
+    def create(self, *flags: str, hospitals: Sequence[str] = HOSPITALS) -> str:
+        return self.at("centre", "study", "create", "heart", "--aggregator", free_address(), "--hospital", *hospitals,
+                       *SMALL, *flags)
+
+    def acceptance(self, name: str, file: str = INVITATION) -> list[str]:
+        """Returns the command with which a hospital reviews an invitation."""
+        self.write_notes(f"{name}.csv")
+        return ["study", "accept", file, "--name", name, "--notes", f"../{name}.csv", "--model", str(MODEL)]
+
+    def approve(self, *names: str) -> str:
+        return self.at("centre", "study", "approve", "--yes", *(f"../{name}/{name}.request" for name in names))
+
+    def set_up(self, *flags: str, hospitals: Sequence[str] = HOSPITALS) -> None:
+        self.create(*flags, hospitals=hospitals)
+        for name in hospitals:
+            self.at(name, *self.acceptance(name), "--yes")
+        self.approve(*hospitals)
+
+    def aggregator(self, *flags: str) -> Process:
+        return Process(self, "centre", PROGRAM.with_name("hippocrypt-aggregator"), "aggregator/aggregator.toml",
+                       "--set", "listen.address=127.0.0.1", *flags).says("listening on")
+
+    def join(self, name: str) -> Process:
+        return Process(self, name, PROGRAM, "join", f"../centre/{name}.answer", "--first-use")
+
+    def train(self, *running: Process, hospitals: Sequence[str] = HOSPITALS) -> None:
+        for process in [*map(self.join, hospitals), *running]:
+            process.ends()
+
+    def states(self, party: str) -> dict[str, str]:
+        status = json.loads(self.at(party, "study", "status", "--json"))
+        return {hospital["name"]: hospital["state"] for hospital in status["hospitals"]}
+
+    def files_of(self, party: str) -> dict[Path, bytes]:
+        return {path: path.read_bytes() for path in (self.folder / party).rglob("*") if path.is_file()}
+
+    def refuses(self, party: str, cause: str, *arguments: str | Path) -> str:
+        """Checks that the command fails with one error that names `cause`, and that it changes no file."""
+        before = self.files_of(party)
+        command = Process(self, party, PROGRAM, *arguments)
+        self.assertIn(command.process.wait(PATIENCE_S), (1, 2, 4), command.log.read_text())
+        output = command.log.read_text()
+        self.assertEqual(output.count("error: "), 1, output)
+        self.assertRegex(output.splitlines()[-1], f"error: .*({cause})")
+        self.assertEqual(self.files_of(party), before)
+        return output

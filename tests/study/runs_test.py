@@ -1,0 +1,140 @@
+"""A study from its invitation through later runs, renewals and revocations."""
+
+import json
+import re
+import shutil
+import tomllib
+import unittest
+from pathlib import Path
+
+from front_end import Terminal
+from parties import HOSPITALS, INVITATION, Process, StudyTest, free_address
+from program import MODEL, PROGRAM
+
+
+class RunsTest(StudyTest):
+    def test_nine_commands_give_every_party_the_same_adapter(self) -> None:
+        self.set_up()
+        self.train(self.aggregator())
+        adapters = [path.read_bytes() for path in self.folder.rglob("adapter/adapter_model.safetensors")]
+        self.assertEqual((len(adapters), len(set(adapters))), (4, 1))
+        self.assertEqual(self.states("centre"), dict.fromkeys(HOSPITALS, "done"))
+        self.assertRegex(self.at("st-anna", "study", "status"), r"(?s)finished, 2 of 2 rounds.*own record")
+        self.assertIn("st-anna", self.at("st-anna", "budget", "heart"))
+        self.assertIn("heart-", self.at("st-anna", "runs"))
+        self.aggregator("--resume", "heart")
+        self.assertEqual(self.states("st-anna"), dict.fromkeys(HOSPITALS, "done"))
+
+    def test_a_terminal_is_asked_for_everything(self) -> None:
+        create = Terminal(self, "study", "create", "--folder", "centre")
+        for answer in ("heart", ", ".join(HOSPITALS), "localhost", MODEL, "texts", "text", 8, 50):
+            create.answer(f"{answer}\n")
+        self.assertEqual(create.wait(), 0, create.shown)
+        self.write_notes("notes.csv")
+        for consent, code in (("no", 130), ("yes", 0)):
+            self.assertFalse((self.folder / "site").exists())
+            accept = Terminal(self, "study", "accept", "centre/heart.invitation", "--folder", "site")
+            for answer in ("st-anna", "notes.csv", MODEL, consent):
+                accept.answer(f"{answer}\n")
+            self.assertEqual(accept.wait(), code, accept.shown)
+        approve = Terminal(self, "study", "approve", "site/st-anna.request", "--folder", "centre")
+        approve.answer("yes\n")
+        self.assertEqual(approve.wait(), 0, approve.shown)
+        for sender, receiver in ((create, accept), (accept, approve)):
+            self.assertIn(re.findall(r"  fingerprint ([0-9a-f ]{39})", sender.shown)[0], receiver.shown)
+        self.assertIn("needs a request from riverside and northgate", approve.shown)
+        self.assertEqual(self.states("centre"), dict.fromkeys(HOSPITALS, "invited") | {"st-anna": "approved"})
+
+    def test_a_later_run_takes_only_the_settings_that_were_shown(self) -> None:
+        self.set_up()
+        self.train(self.aggregator())
+        self.refuses("centre", "--run", "study", "update", "--set", "privacy.epsilon=2")
+        self.at("centre", "study", "update", "--run", "second", "--budget", "9", "--set", "privacy.epsilon=2")
+        aggregator = self.aggregator()
+        self.assertIn("offers other settings", self.at("st-anna", "study", "status"))
+        shown = self.refuses("st-anna", "--fingerprint", "study", "accept")
+        self.assertIn("! privacy.budget = 9\n  ! privacy.epsilon = 2, was 3\n", shown)
+        aggregator.process.terminate()
+        aggregator.ends(130)
+        everybody = [*HOSPITALS, "lakeview"]
+        self.at("centre", "study", "update", "--run", "third", "--hospital", *everybody)
+        self.at("lakeview", *self.acceptance("lakeview"), "--yes")
+        self.approve("lakeview")
+        aggregator = self.aggregator("--from-adapter", "heart")
+        self.refuses("st-anna", "not the one", "study", "accept", "--fingerprint", shown.split()[-1])
+        fingerprint = self.refuses("st-anna", "--fingerprint", "study", "accept").split()[-1]
+        self.refuses("st-anna", "budget", "study", "accept", "--yes", "--set", "hospital.budget=2")
+        for name in HOSPITALS:
+            self.at(name, "study", "accept", "--fingerprint", fingerprint)
+        self.train(aggregator, hospitals=everybody)
+        self.assertEqual(self.states("centre"), dict.fromkeys(everybody, "done"))
+
+    def test_paths_stay_with_each_party(self) -> None:
+        self.set_up("--set", "privacy.ledger_home=/of/the/centre", hospitals=["st-anna"])
+        self.assertNotRegex((self.folder / "centre/heart.invitation").read_text(), f"of/the/centre|{MODEL}")
+        self.at("st-anna", "study", "accept", "../centre/st-anna.answer")
+        own, offered = self.folder / "st-anna/federation.toml", self.folder / "centre/aggregator/federation.toml"
+        own.write_text(own.read_text().replace("[privacy]\n", '[privacy]\nledger_home = "ours"\n'))
+        offered.write_text(offered.read_text().replace("rounds = 2", "rounds = 3"))
+        self.aggregator()
+        self.assertIn("`hippocrypt study accept`", self.join("st-anna").ends(1))
+        self.at("st-anna", "study", "accept", "--yes")
+        accepted = tomllib.loads(own.read_text())
+        self.assertEqual((accepted["privacy"]["ledger_home"], accepted["run"]["rounds"]), ("ours", 3))
+
+    def test_a_revoked_hospital_stops_and_is_not_awaited(self) -> None:
+        self.set_up(hospitals=[*HOSPITALS, "lakeview"])
+        aggregator, lakeview = self.aggregator(), self.join("lakeview")
+        waiting = dict.fromkeys(HOSPITALS, "awaited") | {"lakeview": "connected"}
+        lakeview.runs_until(lambda: self.states("centre") == waiting)
+        self.assertEqual(self.states("lakeview"), waiting)
+        self.at("centre", "study", "revoke", "lakeview")
+        self.assertIn("revoked this hospital's certificate", lakeview.ends(2))
+        aggregator.process.kill()
+        aggregator.ends(-9)
+        self.assertEqual(self.states("centre")["st-anna"], "not connected")
+        self.train(self.aggregator())
+        self.assertEqual(self.states("centre"), dict.fromkeys(HOSPITALS, "done") | {"lakeview": "revoked"})
+        self.refuses("centre", "key was revoked", "study", "approve", "--yes", "../lakeview/lakeview.request")
+        (self.folder / "lakeview/lakeview.key").unlink()
+        self.at("lakeview", "study", "renew")
+        self.assertIn("REPLACES ITS KEYS", self.approve("lakeview"))
+
+    def test_both_certificates_work_during_a_renewal(self) -> None:
+        self.set_up(hospitals=["st-anna"])
+        self.at("st-anna", "study", "accept", "../centre/st-anna.answer")
+        certificate = self.folder / "st-anna/st-anna.crt"
+        first, aggregator = certificate.read_text(), self.aggregator()
+        self.at("st-anna", "study", "renew")
+        self.assertIn("renewal", self.approve("st-anna"))
+        aggregator.says("reloaded")
+        self.assertEqual(self.states("st-anna"), {"st-anna": "awaited"})
+        self.train(aggregator, hospitals=["st-anna"])
+        self.assertNotEqual(certificate.read_text(), first)
+
+    def test_a_blind_server_is_invited_in_the_same_way(self) -> None:
+        self.set_up("--server", free_address(), "--backend", "encrypted", "--budget", "9", hospitals=["st-anna"])
+        self.at("server", "study", "accept", INVITATION, "--role", "server", "--model", MODEL, "--yes")
+        self.approve("server")
+        self.at("server", "study", "accept", "../centre/server.answer")
+        server = Process(self, "server", PROGRAM.parent / "server/hippocrypt-server", "server.toml",
+                         "--set", "listen.address=127.0.0.1").says("listening on")
+        self.train(self.aggregator(), hospitals=["st-anna"])
+        server.says("st-anna").process.kill()
+        self.at("centre", "study", "update", "--run", "local", "--set", "encryption.oracle=plain-int8")
+        self.aggregator()
+        self.at("st-anna", "study", "accept", "--yes")
+        self.assertIn("does not use this blind server", self.at("st-anna", "preflight", "site.toml"))
+
+    def test_the_first_version_of_the_status_is_read(self) -> None:
+        self.set_up(hospitals=["st-anna"])
+        aggregator = self.aggregator()
+        aggregator.process.terminate()
+        aggregator.ends(130)
+        shutil.copy(Path(__file__).with_name("samples") / "status_1.json", next(self.folder.rglob("status.json")))
+        self.assertEqual(json.loads(self.at("centre", "study", "status", "--json"))["hospitals"],
+                         [{"name": "st-anna", "state": "done", "since": 1798354800}])
+
+
+if __name__ == "__main__":
+    unittest.main()
