@@ -1,6 +1,7 @@
 #include "app/network/aggregator_options.hpp"
 
 #include "app/common/run_lookup.hpp"
+#include "app/config/load_config.hpp"
 #include "app/config/section_reader.hpp"
 #include "app/config/shared_settings.hpp"
 #include "app/config/site_config.hpp"
@@ -23,8 +24,8 @@ Result<actors::AggregatorProcessOptions> aggregator_options(const std::filesyste
   HIPPOCRYPT_TRY(const auto site,
                  load_site_of(federation::PartyRole::aggregator, site_file, overrides));
   actors::AggregatorProcessOptions process;
-  HIPPOCRYPT_TRY(process.config, load_federation_of(site));
   HIPPOCRYPT_TRY(const Document settings, Document::load(site.federation, {}));
+  HIPPOCRYPT_TRY(process.config, read_federation(settings, site.role));
   process.offered_settings = toml_file_text(shared_settings(settings.root()));
   process.listen = listener_options(site.tls, site.aggregator.listen);
   process.certificates = site.aggregator.certificates;
