@@ -56,6 +56,14 @@ class Call(ModuleScratch):
             "config example": (("three_hospitals",), str),
             "completion": (("bash",), str),
             "help": (("train",), str),
+            "study create": (("heart", "--aggregator", "localhost", "--hospital", "ward", "--model", "data/model",
+                              "--task", "none", "--epsilon", 8, "--patients", 800, "--folder", "centre"), str),
+            "study accept": (("centre/heart.invitation", "--name", "ward", "--model", "data/model", "--yes",
+                              "--notes", "data/hospitals/lakeview.jsonl", "--folder", "ward"), str),
+            "study approve": (("ward/ward.request", "--yes", "--folder", "centre"), str),
+            "study renew": (("--folder", "ward"), str),
+            "study update": (("--run", "second", "--folder", "centre"), str),
+            "study revoke": (("ward", "--folder", "centre"), str),
         }
         for command, (arguments, kind) in cases.items():
             self.assertIsInstance(call(*command.split(), *arguments), kind, command)
