@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/observer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/aggregator/grouped_collector.hpp"
 #include "federation/aggregator/measured_strategy.hpp"
@@ -21,7 +22,9 @@ federation::CoordinatorConfig coordinator_config(const FederationConfig& config,
                                                  std::uint32_t least) {
   federation::CoordinatorConfig coordinator;
   coordinator.hospitals = config.hospital_names();
-  coordinator.rounds = config.run.rounds;
+  coordinator.rounds = config.training_rounds();
+  if (config.evaluation.is_enabled())
+    coordinator.evaluation = federation::EvaluationResult::of(config);
   coordinator.rules = config.rounds;
   const auto hospitals = static_cast<std::uint32_t>(config.hospitals.size());
   least = std::max(least, federation::fewest_contributors(config.aggregation));
@@ -93,12 +96,19 @@ Result<std::shared_ptr<AggregatorSpec>> make_aggregator_spec(const AggregatorPar
   HIPPOCRYPT_TRY(spec->strategy, strategy_of(config, parts.adapter));
   HIPPOCRYPT_TRY(auto values, start_values(parts));
   spec->initial = federation::round_vector(config.aggregation.strategy, std::move(values));
-  HIPPOCRYPT_TRY(spec->collectors, collectors_of(parts, spec->initial.size()));
+  HIPPOCRYPT_TRY(spec->collectors,
+                 collectors_of(parts, spec->initial.size() + config.evaluation_values()));
   spec->adapter_fingerprint =
       federation::adapter_fingerprint(config.adapter.mode, parts.adapter, parts.model_config);
   spec->chunk_bytes = std::size_t{config.rounds.chunk_kib} * 1024;
   spec->journal = parts.journal;
   HIPPOCRYPT_TRY(spec->saved, spec->journal->load());
+  if (config.evaluation.only && !spec->saved && parts.continues.empty() &&
+      config.adapter.start.empty()) {
+    tell_note(parts.observer, "aggregator",
+              "warning: this run scores the base model; to score an adapter, start a run of "
+              "another name with --from-adapter");
+  }
   spec->observer = parts.observer;
   spec->hospitals_return = parts.hospitals_return;
   spec->on_point = parts.on_point;

@@ -122,6 +122,11 @@ class EffectVisitor {
   bool operator()(const federation::Finish& effect) const {
     reach("before the end", 0);
     report_gone(self_);
+    if (!effect.evaluation.empty()) {
+      const federation::FinalEvaluation evaluation{effect.evaluation};
+      send_all(effect.to, frame_of(evaluation));
+      tell(self_->state.observer, evaluation);
+    }
     federation::FinalAdapter final{effect.values};
     send_all(effect.to, frame_of(final));
     tell(self_->state.observer, std::move(final));

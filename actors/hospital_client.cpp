@@ -111,7 +111,7 @@ void on_whole(ClientSelf self, ByteView frame) {
   const auto& spec = self->state.spec;
   if (spec.observer_hears_aggregator) {
     auto news = federation::decode_one_of<federation::RoundSummary, federation::FinalAdapter,
-                                          federation::RunEnded>(frame);
+                                          federation::FinalEvaluation, federation::RunEnded>(frame);
     if (news) std::visit([&](auto& message) { tell(spec.observer, std::move(message)); }, *news);
   }
   act(self, self->state.session->on_frame(frame));

@@ -99,7 +99,9 @@ const char* status_text(federation::UpdateStatus status) {
 double heldout_loss(WorkerSelf self, const federation::RoundStart& start) {
   auto& state = self->state;
   constexpr double unknown = federation::metrics::unknown;
-  if (!state.spec.options.config->simulation.evaluates_before(start.round)) return unknown;
+  const auto& config = *state.spec.options.config;
+  if (start.round > config.training_rounds() || !config.simulation.evaluates_before(start.round))
+    return unknown;
   const auto loss = state.hospital->measure(start);
   if (loss) return *loss;
   note(self,

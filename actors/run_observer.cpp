@@ -3,13 +3,29 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/file.hpp"
 #include "base/resident_memory.hpp"
 #include "federation/adapter/adapter_output.hpp"
+#include "federation/evaluation/evaluation_file.hpp"
 #include "federation/report/round_event.hpp"
 
 namespace hippocrypt::actors {
 
 namespace metrics = federation::metrics;
+
+namespace {
+
+/// The round that only scores the final adapter is not one of the run's rounds for users.
+metrics::Note final_evaluation_note(const metrics::Round& round) {
+  std::string text = round.is_closed()
+                         ? round.note
+                         : "the final evaluation is " + round.outcome + ": " + round.note;
+  for (const auto& [name, absence] : round.absent)
+    text += "; " + name + " absent: " + absence.cause;
+  return {"aggregator", 0, std::move(text)};
+}
+
+}  // namespace
 
 RunObserver::RunObserver(const std::filesystem::path& run_folder, federation::RunRecord& record,
                          Listeners listeners)
@@ -24,11 +40,21 @@ double RunObserver::Losses::mean() const {
 
 void RunObserver::begin(const metrics::RunStart& start) { tell(start); }
 
+Status RunObserver::keep_evaluation(const federation::FederationConfig& config) {
+  record_.rounds = record_.rounds_planned;  // An earlier process may have held some.
+  if (!config.evaluation.is_enabled()) return {};
+  HIPPOCRYPT_TRY(const auto result,
+                 with_history(federation::EvaluationResult::of(config), evaluation_));
+  record_.rounds = result.history.rounds_trained;
+  return write_file_atomically(run_folder_ / "adapter" / federation::evaluation_file,
+                               encode_evaluation(result));
+}
+
 Status RunObserver::keep_adapter(const federation::FederationConfig& config,
                                  model::LoraAdapter start, federation::StatedRun run) {
   const auto folder = run_folder_ / "adapter";
   HIPPOCRYPT_TRY(auto statement, federation::read_origin(run_folder_));
-  statement.runs.push_back(std::move(run));
+  if (!config.evaluation.only) statement.runs.push_back(std::move(run));
   HIPPOCRYPT_TRY_VOID(write_adapter(config, std::move(start), *final_, statement, folder));
   record_.adapter = folder.string();
   return {};
@@ -70,7 +96,7 @@ void RunObserver::take(const federation::Progress& progress) {
       break;
     }
     case federation::ProgressKind::round:  // its event says more
-      record_.rounds = progress.round;
+      record_.rounds = std::min(progress.round, record_.rounds_planned);
       break;
     case federation::ProgressKind::note:
       tell(metrics::note_or_warning(progress.source, progress.round, progress.text));
@@ -81,11 +107,17 @@ void RunObserver::take(const federation::Progress& progress) {
 
 void RunObserver::take(metrics::Event event) {
   if (auto* hospital = std::get_if<metrics::Hospital>(&event)) {
+    if (hospital->round > record_.rounds_planned) {
+      if (!hospital->detail.empty())
+        tell(metrics::Warning{hospital->hospital, 0, hospital->detail});
+      return;
+    }
     hospital->loss = losses_[hospital->hospital].mean();
     if (std::isfinite(hospital->heldout_loss)) {
       heldout_[hospital->hospital] = {hospital->round, hospital->heldout_loss};
     }
   } else if (auto* round = std::get_if<metrics::Round>(&event)) {
+    if (round->round > record_.rounds_planned) return tell(final_evaluation_note(*round));
     round->loss = take_mean_loss();
     round->heldout_loss = mean_heldout_loss(round->round);
     round->resident_bytes = resident_bytes();
@@ -95,7 +127,8 @@ void RunObserver::take(metrics::Event event) {
 
 void RunObserver::take(const federation::RoundSummary& summary) {
   const bool is_over = summary.outcome != federation::RoundOutcome::retried;
-  if (is_over) record_.rounds = std::max(record_.rounds, summary.round);
+  if (is_over)
+    record_.rounds = std::min(std::max(record_.rounds, summary.round), record_.rounds_planned);
   take(metrics::Event{metrics::round_of(summary)});
 }
 

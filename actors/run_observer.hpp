@@ -31,6 +31,9 @@ class RunObserver {
   /// The run begins, or goes on.
   void begin(const federation::metrics::RunStart& start);
   void hear(const Heard& heard);
+  /// Puts into the record how many rounds the finished run has trained, and keeps its evaluation
+  /// beside the adapter. Errors: io, those of federation::with_history.
+  Status keep_evaluation(const federation::FederationConfig& config);
   /// Writes the final adapter, which must be there, into the run's folder with its statement, and
   /// names it in the record. Errors: those of federation::read_origin and write_adapter.
   Status keep_adapter(const federation::FederationConfig& config, model::LoraAdapter start,
@@ -65,6 +68,7 @@ class RunObserver {
   void take(const federation::RoundSummary& summary);
   void take(federation::metrics::Event event);
   void take(const federation::FinalAdapter& final) { final_ = final.values; }
+  void take(const federation::FinalEvaluation& final) { evaluation_ = final.document; }
   void take(const HeldoutSize& size) { heldout_sizes_[size.hospital] = size; }
   // For others to act on.
   void take(const federation::RunEnded&) {}
@@ -85,6 +89,7 @@ class RunObserver {
   HeldoutSizes heldout_sizes_;
   std::set<std::string> reported_;
   std::optional<std::vector<float>> final_;
+  Bytes evaluation_;
   std::string aggregator_failure_;
   bool is_aggregator_lost_ = false;
 };

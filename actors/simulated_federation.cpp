@@ -65,6 +65,7 @@ SpecOf hospital_specs(const FederationParts& parts, const BlindServerActor& serv
     spec->options.slots = slots;
     if (!config->encryption.uses_server()) spec->options.threads = machine_threads();
     spec->options.on_work = options.on_work;
+    spec->options.scorer = options.scorer;
     spec->options.workspace = workspace;
     spec->options.on_point = hook_of(options, config->hospitals[i].name);
     spec->server = server;

@@ -55,6 +55,11 @@ Status check_somebody_could_spend(const federation::RunRecord& record) {
   const auto sat_out = std::find_if(all.begin(), all.end(),
                                     [](const auto& entry) { return entry.rounds_sat_out > 0; });
   if (trained || sat_out == all.end()) return {};
+  if (record.rounds_planned == 0) {
+    return Error{Errc::budget_exhausted, sat_out->name +
+                                             "'s privacy budget does not allow the evaluation; "
+                                             "lower evaluation.epsilon, or use a larger budget"};
+  }
   return Error{Errc::budget_exhausted, "no hospital could train: " + sat_out->name +
                                            "'s privacy budget does not allow a single round; use "
                                            "fewer steps per round, more noise or a larger budget"};
@@ -78,11 +83,12 @@ Status conclude(const SimulationOptions& options, const SharedStart& start, RunO
     return Error{Errc::unavailable,
                  "every hospital failed; the first reported: " + record.hospitals.front().failure};
   }
-  HIPPOCRYPT_TRY_VOID(check_somebody_could_spend(record));
+  if (!observer.final_adapter()) HIPPOCRYPT_TRY_VOID(check_somebody_could_spend(record));
   if (!observer.aggregator_failure().empty()) {
     return Error{Errc::unavailable, "the run stopped because " + observer.aggregator_failure() +
                                         ", " + way_on(result)};
   }
+  HIPPOCRYPT_TRY_VOID(observer.keep_evaluation(options.config));
   HIPPOCRYPT_TRY_VOID(
       observer.keep_adapter(options.config, start.adapter,
                             federation::run_in_ledgers(options.config, record, result.run_folder)));

@@ -9,6 +9,7 @@
 #include "actors/run_folder.hpp"
 #include "base/random.hpp"
 #include "federation/client/data/token_memo.hpp"
+#include "federation/client/evaluation/scored_units.hpp"
 #include "federation/client/training/work_report.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/messages.hpp"
@@ -38,6 +39,7 @@ struct SimulationOptions {
   federation::TokenMemo* tokens = nullptr;  ///< shared with other runs of this model; may be null
   federation::WorkListener on_work = {};    ///< called on the hospitals' threads
   std::optional<bool> is_capped = {};       ///< whether privacy.patients leaves anybody out
+  federation::UnitScorer scorer = {};       ///< needed with [evaluation]
 };
 
 using SimulationResult = RunResult;

@@ -13,8 +13,13 @@ target_include_directories(app_hub_cold SYSTEM PRIVATE ${CURL_INCLUDE_DIRS})
 
 hippocrypt_library(app_study COLD study LIBS app_hospital)
 
-hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp app/report/html_parts.hpp
+# The aggregator links this library too.
+hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp app/report/html_page.hpp
   hippocrypt::app report_asset ${CMAKE_CURRENT_SOURCE_DIR}/report/report.css)
+hippocrypt_library(app_result
+  COLD result report/html_page.cpp report/svg_text.cpp ${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp
+  LIBS app_common)
+
 hippocrypt_library(app_hospital
-  COLD . ${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp
-  LIBS app_common app_hub actors_hospital aggregator_process PRIVATE PkgConfig::CAIRO)
+  COLD .
+  LIBS app_common app_hub app_result actors_hospital aggregator_process PRIVATE PkgConfig::CAIRO)

@@ -7,6 +7,7 @@
 #include "app/common/interrupt.hpp"
 #include "app/common/stop_request.hpp"
 #include "app/network/aggregator_options.hpp"
+#include "app/result/result_files.hpp"
 #include "base/plain_name.hpp"
 #include "base/resident_memory.hpp"
 #include "cli/support/flags.hpp"
@@ -17,6 +18,7 @@
 #include "cli/support/service.hpp"
 #include "cli/support/version.hpp"
 #include "federation/common/config_warnings.hpp"
+#include "federation/evaluation/evaluation_file.hpp"
 #include "federation/report/prometheus_page.hpp"
 #include "federation/secagg/common/configured.hpp"
 
@@ -40,7 +42,8 @@ std::string plain_name(const std::string& text) {
              : "'" + text + "' is not a name; use letters, digits, '-', '_' and '.'";
 }
 
-void print(const actors::RunResult& result, bool json) {
+Status print(const actors::RunResult& result, bool json) {
+  HIPPOCRYPT_TRY(const auto evaluation, federation::load_evaluation(result.run_folder / "adapter"));
   const auto& record = result.record;
   if (json) {
     print_json(std::cout, {{"run", record.run},
@@ -48,15 +51,19 @@ void print(const actors::RunResult& result, bool json) {
                            {"status", to_string(record.status)},
                            {"rounds", record.rounds},
                            {"seconds", record.seconds},
-                           {"adapter", record.adapter}});
-    return;
+                           {"adapter", record.adapter},
+                           {"evaluation", evaluation ? evaluation_json(*evaluation) : nullptr}});
+    return {};
   }
   std::cout << fmt::format(
       "\noutcome: {}, {} of {} rounds in {:.1f} s\n"
-      "(losses and ledgers are with the hospitals)\n"
       "adapter: {}\nrun:     {}\n",
       to_string(record.status), record.rounds, record.rounds_planned, record.seconds,
       record.adapter, result.run_folder.string());
+  std::cout << (evaluation ? result_lines(*evaluation, result.run_folder)
+                           : "(losses and ledgers are with the hospitals; evaluation.epsilon gives "
+                             "a run a result for all)\n");
+  return {};
 }
 
 Status run_aggregator_program(const AggregatorFlags& flags) {
@@ -104,8 +111,8 @@ Status run_aggregator_program(const AggregatorFlags& flags) {
     progress.note(fmt::format("metrics: http://127.0.0.1:{}/metrics", server->port()));
   }
   HIPPOCRYPT_TRY(const auto result, actors::run_aggregator(options));
-  print(result, flags.json);
-  return {};
+  HIPPOCRYPT_TRY_VOID(write_result_files(result.run_folder));
+  return print(result, flags.json);
 }
 
 int run(int argc, const char* const* argv) {

@@ -58,6 +58,8 @@ struct NoteFileReport {
   std::vector<std::string> ignored_files;  ///< of a folder or an archive; they may name patients
   bool has_patients = true;                ///< false: every text stands for a patient of its own
   bool has_split = true;                   ///< false: held-out patients were drawn by their ids
+  /// The ID of a patient who is held out only because no hash is low enough; it is never printed.
+  std::string forced_heldout;
 
   std::size_t lines = 0;  ///< all lines, also blank ones; in a folder, files
   std::size_t blank_lines = 0;

@@ -47,4 +47,10 @@ struct NoteFacts {
 /// Returns nothing for a note whose completion is not a JSON object of facts.
 std::optional<NoteFacts> facts_of(const Note& note, const Task& task);
 
+/// Returns whether extraction or classification can be scored on the note.
+inline bool has_answer(const Note& note, const Task& task) {
+  return task.type == TaskType::extraction ? facts_of(note, task).has_value()
+                                           : labels_of(note, task).is_usable(task);
+}
+
 }  // namespace hippocrypt::notes

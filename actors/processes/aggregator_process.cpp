@@ -333,7 +333,7 @@ federation::StatedRun reported_run(const federation::FederationConfig& config,
   if (!reports) return run;
   for (const auto& report : reports->statements) {
     const auto& said = report.statement;
-    if (!report.is_signed || said.round != config.run.rounds) continue;
+    if (!report.is_signed || said.round != result.record.rounds) continue;
     for (auto& hospital : run.hospitals) {
       if (hospital.name != said.hospital) continue;
       hospital.no_noise = std::isinf(said.epsilon);
@@ -359,9 +359,9 @@ Status conclude(const AggregatorProcessOptions& options, const Start& start, End
     return Error{ending == Ending::spent ? Errc::budget_exhausted : Errc::unavailable,
                  "the run stopped: " + observer.aggregator_failure()};
   }
+  HIPPOCRYPT_TRY_VOID(observer.keep_evaluation(options.config));
   HIPPOCRYPT_TRY_VOID(
       observer.keep_adapter(options.config, start.adapter, reported_run(options.config, result)));
-  record.rounds = record.rounds_planned;  // an earlier process may have held some
   record.status = federation::RunStatus::finished;
   return {};
 }

@@ -196,10 +196,10 @@ Status conclude(const Own& own, const Participation& participation, RunObserver&
   const auto& config = own.options.config;
   HIPPOCRYPT_TRY(const auto model_config, model::open_config(config.model.path.string()));
   HIPPOCRYPT_TRY(auto start, federation::make_initial_adapter(config, model_config));
+  HIPPOCRYPT_TRY_VOID(observer.keep_evaluation(config));
   // The aggregator chose the first adapter, so this run folder keeps no origin.
   HIPPOCRYPT_TRY_VOID(observer.keep_adapter(
       config, std::move(start), federation::run_in_ledgers(config, record, result.run_folder)));
-  record.rounds = record.rounds_planned;  // an earlier process may have heard of some
   result.heldout = observer.heldout_sizes();
   return {};
 }
@@ -244,7 +244,11 @@ Listeners listeners(const Own& own, const std::string& run, Participation& parti
             const auto* part = std::get_if<federation::metrics::Hospital>(&event);
             if (part == nullptr) return;
             participation.leave_witness();
-            if (options.report_budget) participation.report_budget(statement_of(own, run, *part));
+            // The last round's figure counts as final, so it waits for the last evaluation.
+            const bool is_early =
+                options.config.evaluation.is_enabled() && part->round == options.config.run.rounds;
+            if (options.report_budget && !is_early)
+              participation.report_budget(statement_of(own, run, *part));
           }};
 }
 
@@ -262,6 +266,7 @@ Status hold_run(const Own& own, const Welcome& welcome, Participation& participa
   HIPPOCRYPT_TRY(const auto secure, secure_part(own, welcome));
   HIPPOCRYPT_TRY_VOID(participation.start_hospital(result, secure));
   HIPPOCRYPT_TRY_VOID(take_part(own, welcome, participation, observer));
+  if (own.options.config.evaluation.is_enabled()) participation.leave_witness();
   return conclude(own, participation, observer, result);
 }
 

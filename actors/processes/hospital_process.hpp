@@ -46,6 +46,7 @@ struct HospitalProcessOptions {
   std::function<Status(const std::filesystem::path&)> on_run_folder;
   federation::CrashHook on_point;
   federation::WorkListener on_work;  ///< unlike those above, called on the thread that trains
+  federation::UnitScorer scorer;     ///< needed with [evaluation]
 };
 
 /// Takes part until the run is over. The folder of the run, folder/RUN, is laid out as a

@@ -57,6 +57,7 @@ Status Participation::start_hospital(const RunResult& result, const SecurePart& 
   spec->options.lots = options.lots;
   spec->options.on_point = options.on_point;
   spec->options.on_work = options.on_work;
+  spec->options.scorer = options.scorer;
   if (options.config.encryption.uses_server()) {
     ServerRoutes::Options routes;
     routes.note = [observer = observer_, name](const std::string& text) {

@@ -22,7 +22,6 @@ struct MemberStatus {
   std::string name;
   MemberState state = MemberState::awaited;
   std::int64_t since = 0;  ///< Unix time in seconds
-  friend bool operator==(const MemberStatus&, const MemberStatus&) = default;
 };
 
 struct StudyStatus {
@@ -30,7 +29,6 @@ struct StudyStatus {
   std::uint32_t rounds = 0, rounds_planned = 0;
   std::vector<MemberStatus> hospitals = {};
   std::string settings = {};  ///< the TOML that the aggregator offers to the hospitals
-  friend bool operator==(const StudyStatus&, const StudyStatus&) = default;
 };
 
 std::string encode_study_status(const StudyStatus& status);

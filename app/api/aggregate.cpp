@@ -5,6 +5,7 @@
 
 #include "app/common/stop_request.hpp"
 #include "app/network/aggregator_options.hpp"
+#include "app/result/result_files.hpp"
 #include "base/guarded_call.hpp"
 #include "federation/common/config_warnings.hpp"
 
@@ -39,6 +40,7 @@ Result<Run> aggregate(const Config& site, const AggregateOptions& options) {
   const auto result = actors::run_aggregator(process);
   HIPPOCRYPT_TRY_VOID(callbacks);
   if (!result) return result.error();
+  HIPPOCRYPT_TRY_VOID(app::write_result_files(result->run_folder));
   return Run::open(result->run_folder);
 }
 

@@ -17,13 +17,14 @@ std::string claim_sentence(std::string_view unit);
 std::string unit_text(std::string_view unit);
 
 inline constexpr std::array claim_covers{
-    "every update and adapter of these rounds, and whatever is computed from them, also where an "
-    "aggregator sends adapters that overflow",
+    "every update, adapter and private evaluation of these rounds, and whatever is computed from "
+    "them, also where an aggregator sends adapters that overflow",
     "not covered: the hospital's run folder and internal report, which hold exact counts and "
     "losses without noise (`report --shareable` leaves them out)",
     "not covered: time. With local compute a round's duration depends on its batch sizes, and the "
     "aggregator sees it, unless privacy.constant_time is set and no step overruns it. With a blind "
-    "server, every step is padded to a constant size. `audit` tests both",
+    "server, every step is padded to a constant size. `audit` tests both. A private evaluation is "
+    "always local, and its duration depends on the scored notes",
     "not covered: whether a hospital has more patients than privacy.patients. If so, it is charged "
     "as replace_one, and shows it by more noise, a higher epsilon or skipped rounds. Releases that "
     "did not know replace_one charged such steps too low"};
@@ -37,6 +38,10 @@ inline constexpr std::array claim_assumes{
     "patients: no hyper-parameters were searched on these data without charging those runs, and "
     "nobody chose the settings of a later run by looking at the results of an earlier one",
     "a patient is on one account; for a patient on several, the epsilons add up",
+    "where evaluation composes in parallel with training, a patient has the same ID in every "
+    "export, and every export holds out at least two patients",
+    "no run stopped early; for one that did, the guarantee is the epsilon of all its planned "
+    "rounds",
     "delta is below 1 / number of units"};
 
 }  // namespace hippocrypt::app

@@ -11,9 +11,10 @@ namespace hippocrypt::app {
 namespace {
 
 Status check_federation_sections(const Document& document) {
-  const std::vector<std::string> known = {
-      "run",    "model",      "task",   "adapter",     "training",   "privacy",  "encryption",
-      "server", "federation", "secagg", "aggregation", "simulation", "hospital", "group"};
+  const std::vector<std::string> known = {"run",        "model",    "task",        "adapter",
+                                          "training",   "privacy",  "encryption",  "server",
+                                          "federation", "secagg",   "aggregation", "evaluation",
+                                          "simulation", "hospital", "group"};
   if (document.find("compare") != nullptr) {
     return document.problem(
         "compare", "this file is a comparison, not a federation; `hippocrypt compare` runs it");
@@ -53,6 +54,7 @@ Result<federation::FederationConfig> read_config(const Document& document,
   HIPPOCRYPT_TRY(config.rounds, read_rounds(document));
   HIPPOCRYPT_TRY_VOID(read_secagg(document, config.secagg));
   HIPPOCRYPT_TRY(config.aggregation, read_aggregation(document, elsewhere));
+  HIPPOCRYPT_TRY_VOID(read_section(document, "evaluation", settings_of(config.evaluation)));
   HIPPOCRYPT_TRY_VOID(read_section(document, "simulation", settings_of(config.simulation)));
   HIPPOCRYPT_TRY(config.hospitals, read_hospitals(document, elsewhere));
   HIPPOCRYPT_TRY_VOID(add_groups(document, config.hospitals));
@@ -61,6 +63,7 @@ Result<federation::FederationConfig> read_config(const Document& document,
   if (!elsewhere.start_adapter) HIPPOCRYPT_TRY_VOID(derive_from_start(document, config));
   HIPPOCRYPT_TRY_VOID(derive_from_task(document, config));
   HIPPOCRYPT_TRY_VOID(derive_settings(document, config));
+  HIPPOCRYPT_TRY_VOID(derive_evaluation(document, config));
   HIPPOCRYPT_TRY_VOID(check_together(document, config));
   fit_learning_rate(config, config.hospitals.size());
   return config;

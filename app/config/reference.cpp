@@ -139,6 +139,11 @@ Reference::Reference() {
        "describes the\n"
        "strategies. A key that the chosen strategy does not use is an error.",
        settings_of(config_.aggregation)},
+      {"evaluation", false,
+       "Private federated evaluation: the hospitals score the adapter, and all parties get a "
+       "result\n"
+       "that may be shared ([evaluation.md](how-to/evaluation.md)).",
+       settings_of(config_.evaluation)},
       {"simulation", false, "", settings_of(config_.simulation)},
       {"hospital", true, "One section for each hospital, at most 10,000 in all.",
        settings_of(config_.hospitals[0])},

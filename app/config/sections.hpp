@@ -56,6 +56,9 @@ Status check_groups(const Document& document, const federation::FederationConfig
 /// config.derived.
 Status derive_settings(const Document& document, federation::FederationConfig& config);
 
+/// Checks [evaluation], and derives its clip and its noise.
+Status derive_evaluation(const Document& document, federation::FederationConfig& config);
+
 /// What a strategy takes from [aggregation], and what it cannot be combined with.
 Status check_aggregation(const Document& document, const federation::FederationConfig& config);
 

@@ -99,6 +99,7 @@ federation::SettingRows rows_in(federation::FederationConfig& config, const KeyP
   if (name == "federation") return settings_of(config.rounds);
   if (name == "secagg") return settings_of(config.secagg);
   if (name == "aggregation") return settings_of(config.aggregation);
+  if (name == "evaluation") return settings_of(config.evaluation);
   if (name == "simulation") return settings_of(config.simulation);
   if (name != "hospital") return {};
   federation::HospitalConfig& hospital = config.hospitals[place.position];

@@ -116,6 +116,10 @@ std::vector<std::string> listed_hospitals(const toml::table& file) {
   return names;
 }
 
+bool is_global_model_name(const std::string& name) {
+  return model::is_hub_name(name) || name.starts_with("ollama:");
+}
+
 toml::table shared_settings(toml::table file) {
   for (const auto& [section, key] : own_path_keys) {
     if (toml::table* table = file[section].as_table()) table->erase(key);
@@ -127,7 +131,7 @@ toml::table shared_settings(toml::table file) {
   }
   if (auto* start = file["adapter"]["start"].as_string()) *start = last_name_of(start->get());
   auto* base = file["model"]["path"].as_string();
-  if (base != nullptr && !model::is_hub_name(base->get()) && !base->get().starts_with("ollama:")) {
+  if (base != nullptr && !is_global_model_name(base->get())) {
     *base = last_name_of(base->get());
   }
   return file;
@@ -160,7 +164,7 @@ void keep_own_paths(const toml::table& own, toml::table& shared) {
 
 bool SettingChange::concerns_privacy() const {
   return std::ranges::any_of(
-      std::array{"privacy.", "secagg.", "encryption.", "hospital", "run.rounds",
+      std::array{"privacy.", "evaluation.", "secagg.", "encryption.", "hospital", "run.rounds",
                  "run.steps_per_round", "training.effort", "training.recipe"},
       [this](const char* start) { return key.starts_with(start); });
 }

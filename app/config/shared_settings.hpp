@@ -40,4 +40,7 @@ struct SettingChange {
 /// Returns every key that differs, in the order of the keys.
 std::vector<SettingChange> changed_settings(const toml::table& before, const toml::table& after);
 
+/// Returns whether `name` means the same model on every machine.
+bool is_global_model_name(const std::string& name);
+
 }  // namespace hippocrypt::app

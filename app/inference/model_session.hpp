@@ -42,6 +42,11 @@ class ModelSession {
   /// Returns the task that the adapter or the merged model records; its type is none without one.
   const notes::Task& task() const { return task_; }
   const OracleSession& oracle() const { return *oracle_; }
+  /// Replaces the adapter by one that is in no file. No view may exist yet.
+  void use_adapter(model::LoraAdapter adapter, notes::Task task) {
+    adapter_ = std::move(adapter);
+    task_ = std::move(task);
+  }
 
   /// The views below must not outlive the session.
   model::Transformer transformer();

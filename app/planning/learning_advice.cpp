@@ -56,7 +56,9 @@ double run_noise(const FederationConfig& config) {
 }
 
 std::optional<LearningAdvice> learning_advice(const FederationConfig& config) {
-  if (config.training.recipe == 0 || !(config.privacy.noise_multiplier > 0)) return std::nullopt;
+  if (config.evaluation.only || config.training.recipe == 0 ||
+      !(config.privacy.noise_multiplier > 0))
+    return std::nullopt;
   const std::uint64_t steps = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
   if (steps < least_steps_to_learn) {
     return LearningAdvice{

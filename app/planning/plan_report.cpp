@@ -80,7 +80,7 @@ std::string budget_table(const RunPlan& plan) {
     table.add_row({hospital.name, budget_figure(budget.before.epsilon),
                    budget_figure(budget.after.epsilon), budget_figure(budget.after.rdp.epsilon),
                    budget.after.pld ? budget_figure(*budget.after.pld) : std::string{"-"},
-                   budget_figure(budget.budget), rounds_text(budget, plan.config.run.rounds),
+                   budget_figure(budget.budget), rounds_text(budget, plan.config.training_rounds()),
                    fmt::format("{:.6g}", budget.delta_total)});
   }
   return table.str();
@@ -92,7 +92,7 @@ std::string command_text(const RunPlan& plan) {
     case PlannedFor::train:
       return " (as `train` runs it)";
     case PlannedFor::simulate:
-      return "s";
+      return plan.hospitals.size() == 1 ? "" : "s";
     case PlannedFor::join:
       break;
   }
@@ -324,8 +324,9 @@ std::string plan_text(const RunPlan& plan) {
   const auto& run = plan.config.run;
   std::string text = fmt::format(
       "{}: {} hospital{}, {} rounds of {} step{}, backend {}, {} trainable parameters\n\n",
-      run.name, plan.config.hospitals.size(), command_text(plan), run.rounds, run.steps_per_round,
-      run.steps_per_round == 1 ? "" : "s", to_string(plan.config.encryption.oracle), plan.values);
+      run.name, plan.config.hospitals.size(), command_text(plan), plan.config.training_rounds(),
+      run.steps_per_round, run.steps_per_round == 1 ? "" : "s",
+      to_string(plan.config.encryption.oracle), plan.values);
   text += plan_task_text(plan.config.task) + derived_text(plan) + efforts_text(plan) +
           warnings_text(plan) + traffic_table(plan);
   if (plan.config.encryption.uses_server()) {
@@ -337,6 +338,7 @@ std::string plan_text(const RunPlan& plan) {
   }
   text += '\n' + budget_table(plan);
   text += claim_line(to_string(plan.config.privacy.unit)) + "nothing was charged\n\n";
+  if (plan.evaluation) text += plan.evaluation->text() + '\n';
   if (plan.placement) text += placement_text(*plan.placement, plan.calibration.has_value()) + '\n';
   return text + rounds_text(plan) + network_text(plan) + machine_text(plan);
 }
@@ -358,7 +360,7 @@ ordered_json plan_json(const RunPlan& plan) {
   }
   return {{"run", plan.config.run.name},
           {"command", to_string(plan.command)},
-          {"rounds", plan.config.run.rounds},
+          {"rounds", plan.config.training_rounds()},
           {"steps_per_round", plan.config.run.steps_per_round},
           {"oracle", to_string(plan.config.encryption.oracle)},
           {"task", to_string(plan.config.task.type)},
@@ -377,6 +379,7 @@ ordered_json plan_json(const RunPlan& plan) {
           {"aggregator", {{"run", to_json(aggregator)}}},
           {"network", network_json(plan)},
           {"placement", plan.placement ? placement_json(*plan.placement) : nullptr},
+          {"evaluation", plan.evaluation ? plan.evaluation->json() : nullptr},
           {"quorum", plan.quorum()},
           {"secagg", secagg_json(plan)},
           {"budgets_suffice", plan.budgets_suffice()},

@@ -39,7 +39,9 @@ std::size_t pass_tokens(const federation::FederationConfig& config,
 
 PlannedFor command_of(const PlanInputs& options) {
   if (options.site) return PlannedFor::join;
-  return options.config.hospitals.size() == 1 ? PlannedFor::train : PlannedFor::simulate;
+  const bool is_alone =
+      options.config.hospitals.size() == 1 && !options.config.evaluation.is_enabled();
+  return is_alone ? PlannedFor::train : PlannedFor::simulate;
 }
 
 std::vector<std::size_t> planned(const PlanInputs& options) {
@@ -92,6 +94,9 @@ class Outlook {
                  static_cast<double>(room.lot_capacity()));
     HospitalPlan found{config.hospitals[hospital].name, plan.data.report.warnings, {}, {}};
     HIPPOCRYPT_TRY(found.budget, budget_of(hospital, plan.params));
+    if (out_.evaluation) out_.evaluation->add_hospital(config, codec.tokenizer, plan.scored);
+    if (!found.budget.covers_evaluations())
+      found.warnings.push_back(skipped_evaluations_sentence(found.name, found.budget));
     if (!out_.is_alone()) {
       HIPPOCRYPT_TRY(found.aggregator,
                      federation::aggregator_traffic(config, hospital, out_.values));
@@ -108,8 +113,8 @@ class Outlook {
     const std::tuple key{params.budget, params.overflow_probability, params.relation};
     const auto known = alike_.find(key);
     if (before.empty() && known != alike_.end()) return known->second;
-    HIPPOCRYPT_TRY(auto budget,
-                   federation::forecast_budget(config.run, config.privacy.unit, params, before));
+    HIPPOCRYPT_TRY(auto budget, federation::forecast_budget(config.run, config.privacy.unit, params,
+                                                            before, {}, config.evaluation));
     if (before.empty()) alike_.emplace(key, budget);
     return budget;
   }
@@ -152,7 +157,7 @@ Traffic RunPlan::server_products(const HospitalPlan& hospital) const {
 }
 
 Traffic RunPlan::aggregator_total(const HospitalPlan& hospital) const {
-  return hospital.aggregator.total(config.run.rounds);
+  return hospital.aggregator.total(config.training_rounds() + (evaluation ? 1 : 0));
 }
 
 Traffic RunPlan::network_round(const HospitalPlan& hospital) const {
@@ -218,8 +223,8 @@ std::uint32_t RunPlan::quorum() const {
 }
 
 bool RunPlan::budgets_suffice() const {
-  return std::all_of(hospitals.begin(), hospitals.end(), [this](const HospitalPlan& hospital) {
-    return hospital.budget.rounds == config.run.rounds;
+  return std::all_of(hospitals.begin(), hospitals.end(), [](const HospitalPlan& hospital) {
+    return hospital.budget.covers_run() && hospital.budget.covers_evaluations();
   });
 }
 
@@ -233,6 +238,7 @@ Result<RunPlan> plan_run(PlanInputs options) {
   if (config.masks_sums()) {
     HIPPOCRYPT_TRY(out.secagg, federation::secagg::params_of(config));
   }
+  if (config.evaluation.is_enabled()) out.evaluation.emplace(config);
   out.processors = machine_threads();
   HIPPOCRYPT_TRY(const auto notes, federation::deal_notes(config));
   Outlook outlook{options, notes, out};

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "app/planning/calibration.hpp"
+#include "app/planning/evaluation_forecast.hpp"
 #include "app/planning/placement/placement_table.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/federation_config.hpp"
@@ -48,8 +49,9 @@ struct RunPlan {
   federation::MemoryForecast memory;
   std::optional<federation::secagg::Params> secagg;  ///< where it is on
   std::optional<Calibration> calibration;
-  std::string calibration_missing;                    ///< why there is none
-  std::vector<HospitalPlan> hospitals;                ///< that are planned
+  std::string calibration_missing;      ///< why there is none
+  std::vector<HospitalPlan> hospitals;  ///< that are planned
+  std::optional<EvaluationForecast> evaluation;
   std::optional<PlacementTable> placement;            ///< none with --no-calibration
   std::vector<federation::FederationConfig> efforts;  ///< as in PlanInputs
 

@@ -34,7 +34,7 @@ privacy::PrivacyUnit unit_of_run(const federation::RunRecord& record,
                                  std::span<const privacy::LedgerRow> rows) {
   auto unit = privacy::PrivacyUnit::patient;
   for (const auto& row : rows) {
-    if (!privacy::is_dp_sgd(row.entry)) continue;
+    if (!privacy::spends_budget(row.entry)) continue;
     unit = row.entry.unit;
     if (row.entry.run == record.run) break;
   }
@@ -82,14 +82,21 @@ Result<std::vector<HospitalBudget>> read_budgets(const std::filesystem::path& ru
     const auto rows = ledger.rows();
     HIPPOCRYPT_TRY(auto report, privacy::budget_report(rows, unit_of_run(record, rows),
                                                        record.delta, hospital.budget, options));
-    if (report.rows.empty()) report = untouched(hospital, record, options);
-    HospitalBudget budget{hospital.name, std::move(report), std::nullopt, ledger.head_hash()};
-    if (!budget.report.rows.empty()) {
-      budget.last = rows[budget.report.rows.back().id - 1].entry;
-    }
+    const auto& charged = report.rows.empty() ? report.evaluation.rows : report.rows;
+    HospitalBudget budget{hospital.name, {}, std::nullopt, ledger.head_hash()};
+    if (!charged.empty()) budget.last = rows[charged.back().id - 1].entry;
+    budget.report = budget.last ? std::move(report) : untouched(hospital, record, options);
     budgets.push_back(std::move(budget));
   }
   return budgets;
+}
+
+ordered_json to_json(const privacy::EvaluationSpending& spending) {
+  if (spending.rows.empty()) return nullptr;
+  return {{"count", spending.rows.size()},
+          {"epsilon", spending.epsilon},
+          {"composition", spending.is_parallel ? "parallel" : "sequential"},
+          {"sequential_epsilon", spending.sequential_epsilon}};
 }
 
 ordered_json to_json(double delta, const std::vector<HospitalBudget>& budgets) {
@@ -117,6 +124,7 @@ ordered_json to_json(double delta, const std::vector<HospitalBudget>& budgets) {
                          {"unit", to_string(report.unit)},
                          {"relation", to_string(report.counts.relation())},
                          {"delta_total", report.delta_total},
+                         {"evaluation", to_json(report.evaluation)},
                          {"rounds", std::move(rounds)}});
   }
   return {{"delta", delta}, {"hospitals", std::move(hospitals)}};
@@ -179,6 +187,7 @@ std::string account_note(const std::vector<HospitalBudget>& budgets) {
     for (const std::string& caveat : privacy::caveats(capped)) {
       note += fmt::format("{}: {}\n", name, caveat);
     }
+    if (!report.evaluation.rows.empty()) note += name + ": " + report.evaluation_remark() + '\n';
     if (report.steps_of_other_unit == 0) continue;
     note += fmt::format(
         "{}: {} more steps on its ledger protect a unit other than each {}, and are not in this "

@@ -47,4 +47,7 @@ std::string account_note(const std::vector<HospitalBudget>& budgets);
 EpsilonPlot budget_plot(const federation::RunRecord& record,
                         const std::vector<HospitalBudget>& budgets);
 
+/// Returns null for an account without evaluations.
+nlohmann::ordered_json to_json(const privacy::EvaluationSpending& spending);
+
 }  // namespace hippocrypt::app

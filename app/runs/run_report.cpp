@@ -4,6 +4,7 @@
 
 #include "app/report/html_report.hpp"
 #include "app/report/shareable_report.hpp"
+#include "app/result/result_files.hpp"
 #include "app/runs/run_budgets.hpp"
 #include "app/runs/run_result.hpp"
 #include "federation/client/state/ledger_statement.hpp"
@@ -15,7 +16,7 @@ namespace {
 PrivacyRow privacy_row_of(const HospitalBudget& budget) {
   const auto& report = budget.report;
   auto remarks = privacy::remarks(report.spent, report.steps, report.delta);
-  for (auto& caveat : privacy::caveats(report.counts)) remarks.push_back(std::move(caveat));
+  for (auto& caveat : report.caveats()) remarks.push_back(std::move(caveat));
   return {budget.name,        report.spent.epsilon, report.budget, report.rounds_that_fit,
           report.delta_total, std::move(remarks)};
 }
@@ -72,6 +73,8 @@ Result<std::string> internal_report_of(const std::filesystem::path& folder,
 Result<std::string> shareable_report_of(const std::filesystem::path& folder,
                                         const std::string& software) {
   HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder));
+  HIPPOCRYPT_TRY(const auto shared, load_shared_result(folder));
+  if (shared) return result_page(*shared);
   HIPPOCRYPT_TRY(const auto statement, statement_of_run(folder, record));
   return shareable_report(statement, software);
 }

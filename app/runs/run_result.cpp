@@ -43,6 +43,7 @@ Result<StoredResult> read_result(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY(result.budgets, read_budgets(folder, result.record));
   HIPPOCRYPT_TRY(result.forward, read_forward_accounts(folder, result.record));
   HIPPOCRYPT_TRY(result.verdict, load_verdict(folder));
+  HIPPOCRYPT_TRY(result.evaluation, federation::load_evaluation(folder / "adapter"));
   HIPPOCRYPT_TRY(const auto metrics, read_run_metrics(folder));
   std::set<std::string> seen;
   for (const federation::metrics::Line& line : metrics.lines) {
@@ -79,6 +80,7 @@ nlohmann::ordered_json result_json(const StoredResult& result) {
                               {"warnings", result.warnings},
                               {"verdict", nullptr}};
   if (result.verdict) json["verdict"] = verdict_json(*result.verdict);
+  json["evaluation"] = result.evaluation ? evaluation_json(*result.evaluation) : nullptr;
   if (record.hospitals.size() == 1) {
     json.update(hospital_result_json(record, record.hospitals.front(), "hospital"));
   }

@@ -11,6 +11,7 @@
 #include "app/runs/run_budgets.hpp"
 #include "app/runs/verdict.hpp"
 #include "federation/common/run_record.hpp"
+#include "federation/evaluation/evaluation_file.hpp"
 #include "federation/report/metrics_reader.hpp"
 
 namespace hippocrypt::app {
@@ -23,6 +24,7 @@ struct StoredResult {
   std::string unit = "patient";       ///< of privacy
   std::vector<std::string> warnings;  ///< each once, however often the run was resumed
   std::optional<Verdict> verdict;
+  std::optional<federation::EvaluationResult> evaluation;
 };
 
 /// Returns the lines of a run's metrics.jsonl, and none if there is no such file yet. Errors: io,
@@ -34,8 +36,8 @@ Result<federation::metrics::Metrics> read_run_metrics(const std::filesystem::pat
 Result<StoredResult> read_result(const std::filesystem::path& folder);
 
 /// Returns {run, folder, oracle, rounds, seconds, bytes_up, bytes_down, adapter, delta, unit,
-/// relation, hospitals[], dp_forward[], warnings[], verdict}. A run of one hospital also has that
-/// hospital's fields at the top, with its name as `hospital`.
+/// relation, hospitals[], dp_forward[], warnings[], verdict, evaluation}. A run of one hospital
+/// also has that hospital's fields at the top, with its name as `hospital`.
 nlohmann::ordered_json result_json(const StoredResult& result);
 
 }  // namespace hippocrypt::app

@@ -11,6 +11,7 @@
 #include "app/common/quantities.hpp"
 #include "app/common/text_table.hpp"
 #include "app/config/suggest.hpp"
+#include "app/result/result_files.hpp"
 #include "base/file.hpp"
 #include "privacy/ledger/guarantee.hpp"
 
@@ -105,7 +106,7 @@ std::string_view relation_of(const std::vector<HospitalBudget>& budgets) {
 std::string caveat_lines(const std::vector<HospitalBudget>& budgets) {
   std::map<std::string, std::vector<std::string>> hospitals_of;
   for (const auto& budget : budgets) {
-    for (const auto& caveat : privacy::caveats(budget.report.counts)) {
+    for (const auto& caveat : budget.report.caveats()) {
       hospitals_of[caveat].push_back(budget.name);
     }
   }
@@ -120,7 +121,8 @@ std::string caveat_lines(const std::vector<HospitalBudget>& budgets) {
 }
 
 std::string verdict_lines(const StoredResult& result) {
-  if (!result.verdict) return {};
+  std::string shared = result.evaluation ? result_lines(*result.evaluation, result.folder) : "";
+  if (!result.verdict) return shared;
   std::string text = "\n";
   if (!result.verdict->evaluation.empty()) {
     // A run that joined a federation does not record where its notes are.
@@ -131,7 +133,7 @@ std::string verdict_lines(const StoredResult& result) {
     text += fmt::format("To score all held-out notes: hippocrypt eval {} {}\n",
                         result.verdict->evaluation, flags);
   }
-  return text + result.verdict->sentence + '\n';
+  return text + result.verdict->sentence + '\n' + shared;
 }
 
 std::string shell_word(const std::string& word) {

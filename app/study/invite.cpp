@@ -91,8 +91,15 @@ Result<Document> first_settings(const CoordinatorFolder& folder, NewStudy study)
   if (!study.start.empty()) study.start = std::filesystem::absolute(study.start);
   std::vector<std::string> overrides;
   if (study.setting("run.name").empty()) overrides.push_back("run.name=" + toml_text(study.name));
-  return Document::parse(study_text(study, std::vector<NotesSource>(names.size()), names),
-                         folder.aggregator() / federation_file_name, overrides);
+  HIPPOCRYPT_TRY(Document document,
+                 Document::parse(study_text(study, std::vector<NotesSource>(names.size()), names),
+                                 folder.aggregator() / federation_file_name, overrides));
+  // Half leaves the held-out patients room for an evaluation that a crash wastes, and for later
+  // runs.
+  const double half = document.root()["privacy"]["epsilon"].value_or(0.0) / 2;
+  if (half > 0 && document.find("evaluation.epsilon") == nullptr)
+    HIPPOCRYPT_TRY_VOID(document.apply(fmt::format("evaluation.epsilon={}", half)));
+  return document;
 }
 
 /// Hospitals that stay keep their sections.

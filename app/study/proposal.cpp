@@ -15,7 +15,6 @@
 #include "federation/client/state/own_account.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/common/run_name.hpp"
-#include "model/files/hub_cache.hpp"
 #include "net/provision/authority.hpp"
 
 namespace hippocrypt::app {
@@ -181,9 +180,7 @@ Result<StudyOffer> StudyOffer::fetch(const std::filesystem::path& folder) {
                     net::spoken_fingerprint(as_bytes(status.settings)), std::move(settings)};
 }
 
-bool StudyOffer::has_global_model_name() const {
-  return model::is_hub_name(model()) || model().starts_with("ollama:");
-}
+bool StudyOffer::has_global_model_name() const { return is_global_model_name(model()); }
 
 Result<Proposal> Proposal::review(StudyOffer offer, const PartyChoices& choices) {
   HIPPOCRYPT_TRY(Document site, site_for(offer, choices));

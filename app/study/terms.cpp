@@ -25,7 +25,8 @@ std::string task_words(const notes::Task& task) {
 
 /// Takes epsilon from the accountant, because a given noise_multiplier wins over privacy.epsilon.
 std::string spending_words(const federation::FederationConfig& config, const std::string& name) {
-  if (!(config.privacy.noise_multiplier > 0)) return "All privacy: the run adds no noise.";
+  if (!(config.privacy.noise_multiplier > 0) && !config.evaluation.only)
+    return "All privacy: the run adds no noise.";
   const auto own = std::ranges::find(config.hospitals, name, &federation::HospitalConfig::name);
   const auto forecast = federation::forecast_account(
       config, static_cast<std::size_t>(own - config.hospitals.begin()));
@@ -45,15 +46,28 @@ std::string spending_words(const federation::FederationConfig& config, const std
 std::string aggregator_words(const Proposal& proposal) {
   const auto& config = proposal.config;
   const auto peer = proposal.site.root()["aggregator"];
+  const std::string updates =
+      fmt::format("{} update of the adapter in each of {} rounds",
+                  config.privacy.noise_multiplier > 0 ? "a noisy" : "an exact", config.run.rounds);
   return fmt::format(
-      "The aggregator at {} gets {} update of the adapter in each of {} rounds, {}. It sees when "
+      "The aggregator at {} gets {}, {}. It sees when "
       "you connect or skip a round, and how long a round takes{}.{}",
-      peer["host"].value_or(""), config.privacy.noise_multiplier > 0 ? "a noisy" : "an exact",
-      config.run.rounds,
+      peer["host"].value_or(""), config.evaluation.only ? "one noisy score" : updates,
       config.masks_sums() ? "masked so that it learns only sums over several hospitals"
                           : "UNMASKED, so that it sees this hospital's own",
       config.privacy.constant_time ? "" : ", which epsilon does not cover",
       proposal.reports_budget ? " It is also told your epsilon." : "");
+}
+
+std::string evaluation_words(const federation::FederationConfig& config) {
+  const std::uint32_t count = config.evaluation.count(config.training_rounds());
+  return fmt::format(
+      "You score the adapter {} on {} patients, and send totals with noise, at epsilon {:g} in "
+      "all. All parties get {}, and may publish it.",
+      count == 1 ? "once" : fmt::format("{} times", count),
+      config.evaluation.split == federation::ScoredSplit::all ? "all your" : "your held-out",
+      config.evaluation.epsilon,
+      config.hospitals.size() == 1 ? "this hospital's result" : "the joint result");
 }
 
 }  // namespace
@@ -62,9 +76,10 @@ std::string terms_text(const Proposal& proposal) {
   const auto& config = proposal.config;
   std::string text = term("Study:", fmt::format("{}, with {}", proposal.offer.study,
                                                 word_list(config.hospital_names(), "and")));
-  text +=
-      term("Purpose:", fmt::format("The run {} teaches the base model \"{}\" {}.", config.run.name,
-                                   proposal.offer.model(), task_words(config.task)));
+  text += term("Purpose:",
+               fmt::format("The run {} {} the base model \"{}\" {}.", config.run.name,
+                           config.evaluation.only ? "tests an adapter that taught" : "teaches",
+                           proposal.offer.model(), task_words(config.task)));
   if (proposal.party.role == net::Role::server) {
     return text + term("You provide:",
                        "This machine multiplies the hospitals' encrypted activations by the "
@@ -72,11 +87,12 @@ std::string terms_text(const Proposal& proposal) {
   }
   text += term("You spend:", spending_words(config, proposal.party.name));
   text += term("What leaves:", aggregator_words(proposal));
+  if (config.evaluation.is_enabled()) text += term("", evaluation_words(config));
   if (config.encryption.uses_server())
     text += term("", "The blind server gets encrypted activations, which it cannot read.");
   text += term("", "All hospitals get the adapter, and see who is connected or absent.");
-  return text +
-         term("What stays:", "Notes, keys, losses and the privacy ledger stay on this machine.");
+  return text + term("What stays:",
+                     "Notes, keys, exact scores and the privacy ledger stay on this machine.");
 }
 
 std::string changes_text(const std::vector<SettingChange>& changes) {

@@ -29,6 +29,8 @@ void say_spending(const IntendedRun& run, RunChannel& channel) {
     if (!forecast) continue;  // The run meets the same error, and reports it.
     const std::string& name = run.config.hospitals[run.hospitals[i]].name;
     channel.note(federation::spending_sentence(name, *forecast));
+    if (!forecast->covers_evaluations())
+      channel.warn(skipped_evaluations_sentence(name, *forecast));
     if (forecast->covers_run()) continue;
     channel.warn(fmt::format("the budget of {} covers {} of this run's {} rounds", name,
                              forecast->rounds, forecast->rounds_wanted));

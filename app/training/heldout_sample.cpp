@@ -21,10 +21,7 @@ void add_sample_candidates(std::vector<notes::Note> heldout, const std::string& 
                            const notes::Task& task, SampleCandidates& candidates) {
   std::map<std::string, std::size_t> notes_of_patient;
   for (notes::Note& note : heldout) {
-    const bool has_answer = task.type == notes::TaskType::extraction
-                                ? notes::facts_of(note, task).has_value()
-                                : notes::labels_of(note, task).is_usable(task);
-    if (!has_answer) continue;
+    if (!notes::has_answer(note, task)) continue;
     // Two hospitals may give the same ID to different patients.
     note.patient_id = to_hex(Sha256{}.add_field(hospital).add_field(note.patient_id).finish());
     const SampleCandidates::key_type key{notes_of_patient[note.patient_id]++, note.patient_id};

@@ -24,14 +24,16 @@ Result<federation::BudgetForecast> forecast_rest(
   const std::string run = run_name_of(*resumed);
   HIPPOCRYPT_TRY(const auto rows, federation::rows_before(config, hospital));
   std::uint64_t round = 1, steps = 0;  // the last round that was charged, and its steps
+  const privacy::LedgerEntry* last = nullptr;
   for (const privacy::LedgerRow& row : rows) {
+    if (row.entry.run == run && privacy::spends_budget(row.entry)) last = &row.entry;
     if (row.entry.run != run || !privacy::is_dp_sgd(row.entry)) continue;
     steps = row.entry.steps + (row.entry.round == round ? steps : 0);
     round = std::max<std::uint64_t>(row.entry.round, 1);
   }
   const std::uint64_t each = config.run.steps_per_round;
   return federation::forecast_account(config, hospital, (round - 1) * each + std::min(steps, each),
-                                      is_capped);
+                                      is_capped, last);
 }
 
 }  // namespace hippocrypt::app

@@ -13,9 +13,11 @@
 #include "app/config/site_config.hpp"
 #include "app/config/suggest.hpp"
 #include "app/inference/hint_maker.hpp"
+#include "app/inference/scoring/unit_counts.hpp"
 #include "app/network/hospital_servers.hpp"
 #include "app/network/site_endpoints.hpp"
 #include "app/planning/placement/choice.hpp"
+#include "app/result/result_files.hpp"
 #include "app/runs/run_summary.hpp"
 #include "app/runs/verdict.hpp"
 #include "app/training/before_charging.hpp"
@@ -66,8 +68,10 @@ class RunStarter {
   Result<actors::RunResult> run() {
     HIPPOCRYPT_TRY_VOID(check_run_options(request_.kind, options_));
     auto result = prepare_and_train();
+    const Status shared = result ? write_result_files(result->run_folder) : Status{};
+    if (!shared) channel_.warn("the result's page was not written: " + shared.error().detail);
     // The runs of a comparison have neither, and are measured by the comparison.
-    if (result && (request_.invocation || request_.site)) {
+    if (result && !config().evaluation.only && (request_.invocation || request_.site)) {
       judge_run({config(), *result, intended_.hospitals, first_adapter_of(*result)}, channel_);
     }
     if (result) tell_metrics(*result);
@@ -87,6 +91,7 @@ class RunStarter {
                    "privacy.noise_multiplier = 0"};
     }
     HIPPOCRYPT_TRY_VOID(federation::check_ledger_place(config().privacy));
+    if (request_.kind == RunKind::train) HIPPOCRYPT_TRY_VOID(leave_out_evaluation());
     HIPPOCRYPT_TRY_VOID(find_earlier_runs());
     HIPPOCRYPT_TRY_VOID(choose_hospitals());
     HIPPOCRYPT_TRY_VOID(channel_.monitor().prepare(config()));
@@ -106,6 +111,19 @@ class RunStarter {
   std::filesystem::path first_adapter_of(const actors::RunResult& result) const {
     if (!first_adapter_.empty() || config().adapter.start.empty()) return first_adapter_;
     return result.run_folder / federation::start_folder;
+  }
+
+  /// A hospital by itself has the exact figures, and nobody to send noisy ones to.
+  Status leave_out_evaluation() {
+    const auto evaluation = std::exchange(request_.config.evaluation, {});
+    if (evaluation.only) {
+      return Error{Errc::invalid_config,
+                   "`train` cannot run with evaluation.only; use `simulate` for a private result, "
+                   "or `eval` for an exact one"};
+    }
+    if (evaluation.is_enabled())
+      channel_.warn("`train` leaves out [evaluation]; `simulate` runs it, also for one hospital");
+    return {};
   }
 
   Status find_earlier_runs() {
@@ -213,6 +231,7 @@ class RunStarter {
     engine.continues = first_adapter_;
     engine.tokens = request_.tokens;
     engine.is_capped = is_any_capped(intended_);
+    engine.scorer = score_units;
     return actors::simulate(engine);
   }
 
@@ -239,6 +258,7 @@ class RunStarter {
     engine.report_budget = site.hospital.report_budget;
     engine.run = options_.resume;
     engine.is_capped = is_any_capped(intended_);
+    engine.scorer = score_units;
     engine.reload = channel_.monitor().reload;
     engine.connected = channel_.monitor().connected;
     engine.on_run_folder = [this](const std::filesystem::path& folder) -> Status {

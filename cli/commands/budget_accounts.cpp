@@ -87,6 +87,7 @@ ordered_json account_json(const Account& account) {
           {"epsilon", account.report.spent.epsilon},
           {"delta_total", account.report.delta_total},
           {"steps", account.report.steps},
+          {"evaluation", app::to_json(account.report.evaluation)},
           {"runs", std::move(runs)}};
 }
 
@@ -99,17 +100,23 @@ std::string accounts_text(const std::filesystem::path& home, const std::vector<A
                    {"steps", Align::right},
                    {"epsilon after it", Align::right},
                    {"last charge (UTC)"}}};
+  std::string evaluations;
   for (const Account& account : accounts) {
+    if (!account.report.evaluation.rows.empty()) {
+      evaluations += fmt::format("{}: epsilon is {:.4f} in all; {}\n", account.hospital,
+                                 account.report.spent.epsilon, account.report.evaluation_remark());
+    }
     for (const AccountRun& run : account.runs) {
       table.add_row({account.hospital, run.run, std::to_string(run.rounds),
                      std::to_string(run.steps), fmt::format("{:.4f}", run.epsilon),
                      utc_text(run.last_charge)});
     }
   }
-  return table.str() + fmt::format(
-                           "epsilon adds up over all runs of a hospital; delta {:g}\n"
-                           "accounts: {}\n",
-                           delta, home.string());
+  return table.str() + evaluations +
+         fmt::format(
+             "epsilon adds up over all runs of a hospital; delta {:g}\n"
+             "accounts: {}\n",
+             delta, home.string());
 }
 
 }  // namespace

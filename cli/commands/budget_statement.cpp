@@ -60,7 +60,7 @@ std::string neighbours_text(const privacy::BudgetReport& report) {
 std::vector<std::string> statement_remarks(const federation::RunRecord& record,
                                            const HospitalBudget& budget) {
   const privacy::BudgetReport& report = budget.report;
-  std::vector<std::string> lines = privacy::caveats(report.counts);
+  std::vector<std::string> lines = report.caveats();
   for (const auto& hospital : record.hospitals) {
     if (hospital.name != budget.name || std::filesystem::path{hospital.ledger}.is_absolute())
       continue;
@@ -76,7 +76,8 @@ std::vector<std::string> statement_remarks(const federation::RunRecord& record,
 
 double without_amplification(const privacy::BudgetReport& report) {
   const auto epsilon = privacy::epsilon_without_amplification(report.events(), report.delta);
-  return epsilon.has_value() ? *epsilon : std::numeric_limits<double>::infinity();
+  return epsilon.has_value() ? std::max(*epsilon, report.evaluation.epsilon)
+                             : std::numeric_limits<double>::infinity();
 }
 
 std::string of_hospital(const federation::RunRecord& record, const HospitalBudget& budget) {
@@ -167,6 +168,7 @@ ordered_json statement_json(const federation::RunRecord& record,
                   {"sampler", weakest_source(report.variants.samplers)},
                   {"seeded_steps", report.counts.seeded},
                   {"steps", std::move(mechanisms)},
+                  {"evaluation", app::to_json(report.evaluation)},
                   {"epsilon_rdp", report.spent.rdp.epsilon},
                   {"rdp_order", report.spent.rdp.order},
                   {"epsilon_pld", or_null(report.spent.pld)},

@@ -60,7 +60,8 @@ ordered_json to_json(const privacy::LedgerRow& row) {
           {"software_version", entry.software_version},
           {"row_version", row.version},
           {"previous", to_hex(row.previous)},
-          {"hash", to_hex(row.hash)}};
+          {"hash", to_hex(row.hash)},
+          {"split", to_string(entry.split)}};
 }
 
 /// Follow each other, of one round, and with the same constants: shown as one.

@@ -58,7 +58,7 @@ RunOptions RunTerminal::options() {
 
 Status RunTerminal::prepare(const federation::FederationConfig& config) {
   display_.emplace(progress_, kind_ == RunKind::simulate ? config.hospitals.size() : 1,
-                   config.run.rounds);
+                   config.training_rounds());
   page_.emplace(config.run.name);
   if (flags_.events) events_.emplace(*flags_.events, config.run.name);
   HIPPOCRYPT_TRY(server_, serve_metrics(flags_.metrics_port, [this] { return metrics_page(); }));

@@ -17,6 +17,11 @@ TrainingDisplay::TrainingDisplay(Progress& progress, std::size_t hospitals, std:
 
 void TrainingDisplay::hear(const federation::WorkReport& report) {
   const std::lock_guard lock{mutex_};
+  if (report.kind == WorkKind::scoring) {
+    return progress_.show({"private evaluation",
+                           static_cast<double>(report.done) / static_cast<double>(report.total),
+                           fmt::format("{}/{}", report.done, report.total)});
+  }
   if (phase_ && report.kind < phase_->kind) return;  // This hospital is behind the others.
   if (!phase_ || report.kind != phase_->kind) phase_ = Phase{report.kind, now_()};
   phase_->tokens += report.tokens;

@@ -25,7 +25,9 @@ StatedRun planned_run(const FederationConfig& config, const std::string& run) {
     privacy::BudgetAccountant account;
     account.add({settings.sampling_rate, sigma,
                  std::uint64_t{config.run.rounds} * config.run.steps_per_round});
-    stated.planned_epsilon = account.spent(settings.delta).epsilon;
+    // Within one run, training and evaluation have different patients.
+    stated.planned_epsilon =
+        std::max(account.spent(settings.delta).epsilon, config.evaluation.epsilon);
   }
   return stated;
 }

@@ -68,6 +68,7 @@ struct Refused {
 struct Finish {
   std::vector<std::string> to;
   std::vector<float> values;
+  Bytes evaluation = {};  ///< of encode_evaluation; empty without one
 };
 
 enum class RunFailure : std::uint8_t {

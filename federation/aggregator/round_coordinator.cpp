@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "federation/evaluation/evaluation_file.hpp"
+
 namespace hippocrypt::federation {
 namespace {
 
@@ -26,6 +28,17 @@ RoundCoordinator::RoundCoordinator(CoordinatorConfig config, std::unique_ptr<Str
       retries_left_{config_.rules.retry_cap} {
   HIPPOCRYPT_CHECK(config_.rules.quorum >= 1);
   HIPPOCRYPT_CHECK(config_.rules.quorum <= config_.hospitals.size());
+  if (config_.evaluation) evaluation_.emplace(*config_.evaluation);
+}
+
+Bytes RoundCoordinator::saved_state() const {
+  return evaluation_ ? evaluation_->save(strategy_->save()) : strategy_->save();
+}
+
+Finish RoundCoordinator::finish_for(std::vector<std::string> hospitals) const {
+  if (!evaluation_) return {std::move(hospitals), global_};
+  return {std::move(hospitals), evaluation_->kept_adapter(),
+          encode_evaluation(evaluation_->result())};
 }
 
 Result<RoundCoordinator> RoundCoordinator::resume(CoordinatorConfig config,
@@ -39,10 +52,13 @@ Result<RoundCoordinator> RoundCoordinator::resume(CoordinatorConfig config,
 }
 
 Status RoundCoordinator::restore(SavedRun saved, double now) {
-  if (saved.round > config_.rounds) {
+  if (saved.round > last_round()) {
     return Error{Errc::mismatch, "the run has " + std::to_string(saved.round) +
                                      " rounds already, but the configuration has only " +
                                      std::to_string(config_.rounds)};
+  }
+  if (evaluation_) {
+    HIPPOCRYPT_TRY(saved.strategy_state, evaluation_->restore(saved.strategy_state));
   }
   HIPPOCRYPT_TRY_VOID(strategy_->restore(saved.strategy_state));
   rounds_over_ = saved.round;
@@ -79,11 +95,11 @@ Effects RoundCoordinator::start(double now) {
   if (!resumed_) {
     gather(1, now, now);
     everybody_until_ = gathering_ends();
-    effects.emplace_back(PersistGlobal{0, global_, strategy_->save(), {}});
+    effects.emplace_back(PersistGlobal{0, global_, saved_state(), {}});
   }
-  if (rounds_over_ == config_.rounds) {
+  if (needs_no_more_rounds()) {
     state_ = State::finished;
-    effects.emplace_back(Finish{{}, global_});
+    effects.emplace_back(finish_for({}));
   }
   return settle(now, std::move(effects));
 }
@@ -93,7 +109,7 @@ Effects RoundCoordinator::on_join(const std::string& hospital, double now) {
     return {refuse(hospital, Errc::mismatch, "is not a hospital of this federation")};
   }
   members_.join(hospital, now);
-  if (state_ == State::finished) return {Finish{{hospital}, global_}};
+  if (state_ == State::finished) return {finish_for({hospital})};
   if (state_ == State::failed) return {RunFailed{failure_cause_, failure_, {hospital}}};
   Effects effects;
   if (last_closed_) effects.emplace_back(Announce{{hospital}, *last_closed_});

@@ -20,6 +20,7 @@
 #include "federation/aggregator/attempt.hpp"
 #include "federation/aggregator/collector.hpp"
 #include "federation/aggregator/effects.hpp"
+#include "federation/aggregator/evaluation_tracker.hpp"
 #include "federation/aggregator/membership.hpp"
 #include "federation/aggregator/strategies/strategy.hpp"
 #include "federation/common/messages.hpp"
@@ -35,6 +36,8 @@ struct CoordinatorConfig {
   /// Who cannot take part may do so once its people have mended what is wrong; if too few are left
   /// meanwhile, the run waits for it as for one that is away.
   bool withdrawn_return = false;
+  /// With one, a last round that trains nothing follows the `rounds`.
+  std::optional<EvaluationResult> evaluation = {};
 };
 
 /// What was persisted of a run, to go on from.
@@ -96,6 +99,12 @@ class RoundCoordinator {
   bool over() const { return state_ == State::finished || state_ == State::failed; }
   std::uint32_t round() const { return rounds_over_ + 1; }
   Status restore(SavedRun saved, double now);
+  std::uint32_t last_round() const { return config_.rounds + (evaluation_ ? 1 : 0); }
+  bool needs_no_more_rounds() const {
+    return rounds_over_ == last_round() || (evaluation_ && evaluation_->is_out_of_patience());
+  }
+  Bytes saved_state() const;
+  Finish finish_for(std::vector<std::string> hospitals) const;
 
   /// Whether a message may be handed to the collector; refuses it otherwise.
   bool admit(const std::string& hospital, std::uint32_t round, std::uint32_t attempt, double now,
@@ -128,6 +137,7 @@ class RoundCoordinator {
   CollectorFactory collectors_;
   Membership members_;
   std::vector<float> global_;
+  std::optional<EvaluationTracker> evaluation_;
   State state_ = State::gathering;
   bool started_ = false;
   bool resumed_ = false;

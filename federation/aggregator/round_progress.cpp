@@ -11,6 +11,11 @@ namespace {
 
 constexpr double unknown = std::numeric_limits<double>::quiet_NaN();
 
+void add_note(RoundSummary& summary, const std::string& note) {
+  if (!summary.note.empty() && !note.empty()) summary.note += "; ";
+  summary.note += note;
+}
+
 }  // namespace
 
 const char* to_string(RunFailure cause) {
@@ -122,7 +127,9 @@ void RoundCoordinator::finish_attempt(double now, Effects& effects) {
   RoundSummary summary = summarize(RoundOutcome::closed, collector.note(), now);
   double aggregation_error = unknown;
   const auto next = [&]() -> Result<std::vector<float>> {
-    HIPPOCRYPT_TRY(const auto contributions, collector.take());
+    HIPPOCRYPT_TRY(auto contributions, collector.take());
+    if (evaluation_) add_note(summary, evaluation_->take_counts(contributions, global_));
+    if (round() > config_.rounds) return global_;
     HIPPOCRYPT_TRY(auto values, strategy_->apply(global_, contributions));
     const bool finite =
         std::all_of(values.begin(), values.end(), [](float value) { return std::isfinite(value); });
@@ -131,9 +138,7 @@ void RoundCoordinator::finish_attempt(double now, Effects& effects) {
   }();
   if (next) {
     global_ = next.value();
-    const std::string note = strategy_->note();
-    if (!summary.note.empty() && !note.empty()) summary.note += "; ";
-    summary.note += note;
+    if (round() <= config_.rounds) add_note(summary, strategy_->note());
     if (const auto* measured = dynamic_cast<const MeasuredStrategy*>(strategy_.get())) {
       aggregation_error = measured->measured_error();
     }
@@ -148,13 +153,14 @@ void RoundCoordinator::end_round(RoundSummary summary, double now, Effects& effe
                                  double aggregation_error) {
   for (const auto& name : summary.contributed) members_.set_spent(name, false);
   ++rounds_over_;
+  if (evaluation_) evaluation_->end_round(rounds_over_, global_);
   attempt_.reset();
   retries_left_ = config_.rules.retry_cap;
-  effects.emplace_back(PersistGlobal{rounds_over_, global_, strategy_->save(), summary});
+  effects.emplace_back(PersistGlobal{rounds_over_, global_, saved_state(), summary});
   report(summary, aggregation_error, effects);
-  if (rounds_over_ == config_.rounds) {
+  if (needs_no_more_rounds()) {
     state_ = State::finished;
-    effects.emplace_back(Finish{members_.reachable(), global_});
+    effects.emplace_back(finish_for(members_.reachable()));
   } else {
     gather(1, now, now);
   }

@@ -98,10 +98,16 @@ Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options,
   site.random = std::move(options.random);
   const bool goes_on = DurableRounds::is_begun(options.folder);
   if (goes_on) site.ledger_mode = privacy::LedgerMode::must_exist;
+  ScoredUnits scored = std::move(opened.plan.scored);
   HIPPOCRYPT_TRY(hospital->site_,
                  LocalSite::create(std::move(site), model.config, model.weights,
                                    std::move(opened.plan), hospital->oracle_->get()));
   hospital->report_.hospital = hospital->site_->name();
+  if (config.evaluation.is_enabled() && options.scorer) {
+    hospital->evaluator_ = std::make_unique<PrivateEvaluator>(
+        PrivateEvaluator::Parts{*hospital->site_, std::move(scored), options.scorer, options.folder,
+                                options.on_point, hospital->on_work_});
+  }
   HIPPOCRYPT_TRY(hospital->rounds_, DurableRounds::open(*hospital->site_, std::move(options.folder),
                                                         std::move(options.on_point)));
   if (!goes_on) hospital->rounds_->note_settings(std::move(opened.text_beginning));
@@ -200,7 +206,7 @@ Result<double> Hospital::measure(const RoundStart& start) {
 Result<Update> Hospital::train_checked(const RoundStart& start, const std::atomic<bool>& stop,
                                        const StepCallback& on_step) {
   const FederationConfig& config = site_->config();
-  HIPPOCRYPT_TRY_VOID(check_incoming_round(start.round, config.run.rounds));
+  HIPPOCRYPT_TRY_VOID(check_incoming_round(start.round, config.training_rounds()));
   HIPPOCRYPT_TRY_VOID(check_global(start.values));
   std::optional<WorkTurn> turn{slots_.get()};
   const auto began = std::chrono::steady_clock::now();
@@ -223,9 +229,36 @@ Result<Update> Hospital::train_checked(const RoundStart& start, const std::atomi
   return answer;
 }
 
+Result<Update> Hospital::train_and_evaluate(const RoundStart& start, const std::atomic<bool>& stop,
+                                            const StepCallback& on_step) {
+  Update update;
+  if (evaluator_ && start.round == site_->config().training_rounds() + 1) {
+    HIPPOCRYPT_TRY_VOID(check_global(start.values));
+    update.values.resize(start.values.size());
+  } else {
+    HIPPOCRYPT_TRY(update, train_checked(start, stop, on_step));
+  }
+  if (!evaluator_ || update.status != UpdateStatus::contributed) return update;
+  const WorkTurn turn{slots_.get()};
+  const auto counts = evaluator_->answer(start, stop);
+  if (!counts && counts.error().code == Errc::budget_exhausted) {
+    report_.rounds_sat_out = 1;  // Only a run of one evaluation gets here.
+    return Update{{}, start.round, 0, UpdateStatus::sat_out, counts.error().detail, {}};
+  }
+  if (!counts) return counts.error();
+  update.values.insert(update.values.end(), counts->begin(), counts->end());
+  return update;
+}
+
+std::vector<std::string> Hospital::take_warnings() {
+  std::vector<std::string> warnings = site_->trainer().take_warnings();
+  if (evaluator_) std::ranges::move(evaluator_->take_warnings(), std::back_inserter(warnings));
+  return warnings;
+}
+
 Update Hospital::train(const RoundStart& start, const std::atomic<bool>& stop,
                        const StepCallback& on_step) {
-  auto answer = train_checked(start, stop, on_step);
+  auto answer = train_and_evaluate(start, stop, on_step);
   Update update;
   if (answer) {
     update = std::move(answer).value();
@@ -249,7 +282,7 @@ Report Hospital::account() const {
   report.epsilon = status.spent.epsilon;
   report.delta_overflow = status.delta_total - status.delta;
   report.steps = site_->trainer().steps_done();
-  report.rounds_sat_out = rounds_->state().rounds_sat_out;
+  report.rounds_sat_out += rounds_->state().rounds_sat_out;
   const auto moved = rounds_->total(traffic());
   report.bytes_up = moved.up;
   report.bytes_down = moved.down;

@@ -8,6 +8,7 @@
 
 #include "federation/client/backend/oracle_factory.hpp"
 #include "federation/client/backend/shared_model.hpp"
+#include "federation/client/evaluation/private_evaluator.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/state/durable_rounds.hpp"
 #include "federation/client/training/local_trainer.hpp"
@@ -46,6 +47,7 @@ struct HospitalOptions {
   const std::atomic<bool>* interrupt = nullptr;
   std::size_t threads = 1;      ///< they change no result
   TokenMemo* tokens = nullptr;  ///< of `model`; may be null
+  UnitScorer scorer;            ///< without one, updates lack the counts of [evaluation]
 };
 
 class Hospital {
@@ -95,8 +97,8 @@ class Hospital {
     const ConstantTime* const time = site_->trainer().constant_time();
     return time != nullptr ? time->step_time() : Seconds{};
   }
-  /// As LocalTrainer::take_warnings().
-  std::vector<std::string> take_warnings() { return site_->trainer().take_warnings(); }
+  /// Returns the trainer's and the evaluator's warnings since the last call.
+  std::vector<std::string> take_warnings();
 
  private:
   Hospital() = default;
@@ -110,6 +112,8 @@ class Hospital {
   Status check_global(const std::vector<float>& global) const;
   Result<Update> train_checked(const RoundStart& start, const std::atomic<bool>& stop,
                                const StepCallback& on_step);
+  Result<Update> train_and_evaluate(const RoundStart& start, const std::atomic<bool>& stop,
+                                    const StepCallback& on_step);
   Status start_constant_time(const Watcher& watcher);
   Report account() const;
   DurableRounds::Traffic traffic() const { return {oracle_->bytes_up(), oracle_->bytes_down()}; }
@@ -117,7 +121,8 @@ class Hospital {
   std::unique_ptr<HospitalOracle> oracle_;
   std::unique_ptr<LocalSite> site_;  // after the oracle that it uses
   std::unique_ptr<DurableRounds> rounds_;
-  std::shared_ptr<WorkSlots> slots_;  ///< null: no limit
+  std::unique_ptr<PrivateEvaluator> evaluator_;  ///< null without [evaluation]
+  std::shared_ptr<WorkSlots> slots_;             ///< null: no limit
   WorkListener on_work_;
   const std::atomic<bool>* interrupt_ = nullptr;
   Report report_;

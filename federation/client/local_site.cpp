@@ -92,6 +92,16 @@ privacy::UniformSource& LocalSite::sampler() {
   return seeded_;
 }
 
+Result<privacy::PrivacyEngine> LocalSite::make_engine(const privacy::DpSgdParams& params,
+                                                      std::size_t units) {
+  if (!options_.workspace) options_.workspace = std::make_shared<privacy::PldWorkspace>();
+  privacy::DatasetId dataset = dataset_;
+  dataset.units = units;
+  return privacy::PrivacyEngine::create(params, ledger_, dataset,
+                                        {options_.run, name(), HIPPOCRYPT_VERSION}, sampler(),
+                                        *random_, unix_now, options_.workspace);
+}
+
 void LocalSite::begin_step(std::uint64_t step) {
   random_->seek("step", step / config().run.steps_per_round + 1, step, 0);
   if (options_.lots != LotSource::seeded_by_step) return;
@@ -135,15 +145,8 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
       std::move(options), model_config, std::move(weights), plan, std::move(opened.ledger)}};
   if (opened.account) site->account_note_ = opened.account->explanation(site->ledger_);
   const auto& config = site->config();
-  const privacy::DatasetId dataset{fingerprint, config.privacy.unit, plan.data.train.size(),
-                                   charge_hook(opened.account)};
-  HIPPOCRYPT_TRY(site->engine_,
-                 privacy::PrivacyEngine::create(
-                     plan.params, site->ledger_, dataset,
-                     privacy::RunIdentity{site->options_.run, site->name(), HIPPOCRYPT_VERSION},
-                     site->sampler(), *site->random_, unix_now,
-                     site->options_.workspace ? site->options_.workspace
-                                              : std::make_shared<privacy::PldWorkspace>()));
+  site->dataset_ = {fingerprint, config.privacy.unit, 0, charge_hook(opened.account)};
+  HIPPOCRYPT_TRY(site->engine_, site->make_engine(plan.params, plan.data.train.size()));
   HIPPOCRYPT_TRY_VOID(site->set_up_forward(plan, fingerprint));
   LocalTrainerOptions trainer;
   trainer.inputs = site->forward_ ? &*site->forward_ : nullptr;

@@ -65,6 +65,9 @@ class LocalSite {
   Status prepare_scale(HospitalOracle& oracle);
   Status prepare_states(HospitalOracle& oracle, const Watcher& watcher);
 
+  /// Returns an engine that charges this site's ledger. Errors: those of PrivacyEngine::create.
+  Result<privacy::PrivacyEngine> make_engine(const privacy::DpSgdParams& params, std::size_t units);
+
   const FederationConfig& config() const { return *options_.config; }
   std::size_t index() const { return options_.index; }
   const HospitalConfig& hospital() const { return options_.config->hospitals[options_.index]; }
@@ -106,6 +109,7 @@ class LocalSite {
   std::vector<TokenSequence> heldout_;
   std::size_t train_units_;
   privacy::Ledger ledger_;
+  privacy::DatasetId dataset_;
   std::string account_note_;
   std::shared_ptr<StepRandom> random_;
   privacy::SeededUniformSource seeded_;

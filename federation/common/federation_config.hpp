@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "crypto/core/params.hpp"
+#include "federation/common/evaluation_config.hpp"
 #include "federation/common/round_config.hpp"
 #include "federation/common/simulation_config.hpp"
 #include "hippocrypt/result.hpp"
@@ -278,6 +279,7 @@ struct FederationConfig {
   RoundRules rounds;
   SecAggConfig secagg;
   AggregationConfig aggregation;
+  EvaluationConfig evaluation;
   SimulationConfig simulation;
   std::optional<DpForwardConfig> dp_forward;  ///< [privacy.dp_forward]; nothing: not used
   std::vector<HospitalConfig> hospitals;
@@ -292,6 +294,12 @@ struct FederationConfig {
   /// Whether the aggregator sees sums only. A hospital that trains by itself has nobody to hide its
   /// update among, and nobody to hide it from.
   bool masks_sums() const { return secagg.enabled && hospitals.size() > 1; }
+  std::uint32_t training_rounds() const { return evaluation.only ? 0 : run.rounds; }
+  /// Returns how many values end each update: the noisy counts in multiples of evaluation.clip, and
+  /// then 1 if the hospital has scored the adapter.
+  std::size_t evaluation_values() const {
+    return evaluation.is_enabled() ? CountLayout::of(task).size() + 1 : 0;
+  }
   /// The hospital's own budget, or that of the federation.
   double budget_of(const HospitalConfig& hospital) const {
     return hospital.budget > 0 ? hospital.budget : privacy.budget;

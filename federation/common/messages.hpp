@@ -84,6 +84,17 @@ struct FinalAdapter {
   }
 };
 
+/// aggregator → hospital, just before the final adapter of a run with [evaluation].
+struct FinalEvaluation {
+  static constexpr MessageType message_type = MessageType::evaluation;
+  Bytes document;  ///< of encode_evaluation
+
+  template <class Codec, class Self>
+  static void code(Codec& codec, Self& self) {
+    codec.values(self.document);
+  }
+};
+
 enum class ProgressKind : std::uint8_t { step = 0, round = 1, note = 2 };
 
 /// hospital or aggregator → observer of a simulation. Losses stay at the hospital in a real

@@ -224,7 +224,7 @@ RunRecord start_record(const FederationConfig& config, std::span<const HospitalC
   record.run = run_folder.filename().string();
   record.oracle = to_string(config.encryption.oracle);
   record.delta = config.privacy.delta;
-  record.rounds_planned = config.run.rounds;
+  record.rounds_planned = config.training_rounds();
   record.steps_per_round = config.run.steps_per_round;
   record.sampling_rate = config.privacy.sampling_rate;
   record.noise_multiplier = config.privacy.noise_multiplier;

@@ -67,6 +67,7 @@ SettingList shared_settings(const FederationConfig& config, Use use) {
   SettingList list = training_settings(config, use);
   list.add("secagg", config.secagg);
   list.add("aggregation", config.aggregation);
+  list.add("evaluation", config.evaluation);
   for (const HospitalConfig& hospital : config.hospitals) list.add("hospital", hospital);
   return list;
 }

@@ -103,13 +103,14 @@ Result<AggregatorTraffic> aggregator_traffic(const FederationConfig& config, std
       return index < group.first + group.count;
     });
     HIPPOCRYPT_TRY(const auto session, sample_session(config, *own));
-    out.round += secagg_traffic(*session, index - own->first, values.size());
+    out.round +=
+        secagg_traffic(*session, index - own->first, values.size() + config.evaluation_values());
     out.round_frames = {5, 6};
     return out;
   }
   Update update;
   update.hospital = name;
-  update.values = values;
+  update.values.resize(values.size() + config.evaluation_values());
   out.round.up = encode(update).size();
   out.round_frames = {1, 2};
   return out;

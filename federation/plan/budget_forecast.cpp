@@ -24,6 +24,7 @@ Result<privacy::Ledger> ledger_with(std::span<const privacy::LedgerRow> rows) {
 privacy::LedgerEntry planned_entry() {
   privacy::LedgerEntry entry;
   entry.run = entry.hospital = entry.sampler = entry.noise_source = entry.software_version = "plan";
+  entry.dataset = sha256(as_bytes("planned data set"));
   return entry;
 }
 
@@ -36,32 +37,13 @@ Status check_length(const RunConfig& run) {
                            run.rounds, run.steps_per_round, steps, privacy::max_ledger_rows)};
 }
 
-}  // namespace
-
-Result<std::vector<privacy::LedgerRow>> rows_before(const FederationConfig& config,
-                                                    std::size_t hospital) {
-  if (config.privacy.ledger == LedgerPlace::run) return std::vector<privacy::LedgerRow>{};
-  HIPPOCRYPT_TRY(const auto place, account_place(config, hospital));
-  return privacy::HospitalAccount::preview(place);
-}
-
-Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
-                                       const privacy::DpSgdParams& params,
-                                       std::span<const privacy::LedgerRow> before,
-                                       std::uint64_t steps_done) {
-  HIPPOCRYPT_TRY_VOID(params.check());
-  HIPPOCRYPT_TRY_VOID(check_length(run));
-  const privacy::DatasetId dataset{sha256(as_bytes("planned data set")), unit, 1};
-  HIPPOCRYPT_TRY(auto ledger, ledger_with(before));
-  privacy::DpAccount account{params, ledger, dataset, planned_entry(), [] { return 0; }};
-  HIPPOCRYPT_TRY_VOID(account.absorb());
-  BudgetForecast out;
-  out.before = account.spent();
-  out.steps_before = account.steps();
+Status forecast_training(const RunConfig& run, std::uint64_t steps_done,
+                         privacy::DpAccount& account, privacy::Ledger& ledger,
+                         BudgetForecast& out) {
+  const privacy::DpSgdParams& params = account.params();
   const auto rounds_done = static_cast<std::uint32_t>(
       std::min<std::uint64_t>(steps_done / run.steps_per_round, run.rounds));
   out.rounds_wanted = run.rounds - rounds_done;
-  out.is_replace_one = params.relation == privacy::NeighbouringRelation::replace_one;
   // A long run with constant noise is charged many rounds at a time, and fewer when they do not
   // fit.
   const bool is_bulk = params.noise_schedule.kind == StepScheduleKind::constant &&
@@ -87,6 +69,60 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
       ++done;  // The hospital skips this round.
     }
   }
+  return {};
+}
+
+/// Follows all training, which a hospital also puts first.
+Status forecast_evaluations(const EvaluationConfig& evaluation, std::uint32_t rounds,
+                            const privacy::LedgerEntry* last, privacy::DpAccount& account,
+                            BudgetForecast& out) {
+  // The adapter of `done` rounds is scored after the steps of the next round.
+  const std::uint64_t first = last == nullptr ? 0 : last->round - (is_evaluation(*last) ? 0 : 1);
+  for (auto done = static_cast<std::uint32_t>(first); done <= rounds; ++done) {
+    if (!evaluation.is_due(done, rounds)) continue;
+    ++out.evaluations_wanted;
+    auto permit = account.permit(done + 1, 0, 1, evaluation.clip);
+    if (!permit && permit.error().code != Errc::budget_exhausted) return permit.error();
+    if (!permit) continue;
+    HIPPOCRYPT_TRY_VOID(account.charge_lot(*permit, evaluation.clip));
+    ++out.evaluations;
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<std::vector<privacy::LedgerRow>> rows_before(const FederationConfig& config,
+                                                    std::size_t hospital) {
+  if (config.privacy.ledger == LedgerPlace::run) return std::vector<privacy::LedgerRow>{};
+  HIPPOCRYPT_TRY(const auto place, account_place(config, hospital));
+  return privacy::HospitalAccount::preview(place);
+}
+
+Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
+                                       const privacy::DpSgdParams& params,
+                                       std::span<const privacy::LedgerRow> before,
+                                       const RunProgress& progress,
+                                       const EvaluationConfig& evaluation) {
+  HIPPOCRYPT_TRY_VOID(params.check());
+  HIPPOCRYPT_TRY_VOID(check_length(run));
+  const auto entry = progress.last_entry != nullptr ? *progress.last_entry : planned_entry();
+  const privacy::DatasetId dataset{entry.dataset, unit, 1};
+  HIPPOCRYPT_TRY(auto ledger, ledger_with(before));
+  privacy::DpAccount account{params, ledger, dataset, entry, [] { return 0; }};
+  HIPPOCRYPT_TRY_VOID(account.absorb());
+  BudgetForecast out;
+  out.before = account.spent();
+  out.steps_before = account.steps();
+  out.is_replace_one = params.relation == privacy::NeighbouringRelation::replace_one;
+  if (!evaluation.only)
+    HIPPOCRYPT_TRY_VOID(forecast_training(run, progress.steps, account, ledger, out));
+  if (evaluation.is_enabled()) {
+    privacy::DpAccount scoring{evaluation_params(evaluation, params), ledger, dataset, entry,
+                               [] { return 0; }};
+    HIPPOCRYPT_TRY_VOID(forecast_evaluations(evaluation, evaluation.only ? 0 : run.rounds,
+                                             progress.last_entry, scoring, out));
+  }
   out.after = account.spent();
   out.delta = params.delta;
   out.delta_total = account.delta_total();
@@ -105,13 +141,23 @@ Result<bool> exceeds_patient_cap(const FederationConfig& config, std::size_t hos
 }
 
 Result<BudgetForecast> forecast_account(const FederationConfig& config, std::size_t hospital,
-                                        std::uint64_t steps_done, std::optional<bool> is_capped) {
+                                        std::uint64_t steps_done, std::optional<bool> is_capped,
+                                        const privacy::LedgerEntry* last_entry) {
   if (!is_capped) {
     HIPPOCRYPT_TRY(is_capped, exceeds_patient_cap(config, hospital));
   }
   HIPPOCRYPT_TRY(const auto before, rows_before(config, hospital));
-  return forecast_budget(config.run, config.privacy.unit,
-                         configured_params(config, hospital, *is_capped), before, steps_done);
+  privacy::DpSgdParams params = configured_params(config, hospital, *is_capped);
+  params.split = privacy::PatientSplit::of_run;
+  const bool has_evaluations =
+      config.evaluation.is_enabled() ||
+      std::ranges::any_of(before, privacy::is_evaluation, &privacy::LedgerRow::entry);
+  if (has_evaluations && !before.empty()) {
+    HIPPOCRYPT_TRY(const auto file, notes_of(config, hospital));
+    params.split = patient_split_of(file.report);
+  }
+  return forecast_budget(config.run, config.privacy.unit, params, before, {steps_done, last_entry},
+                         config.evaluation);
 }
 
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast) {
@@ -123,6 +169,14 @@ std::string spending_sentence(const std::string& hospital, const BudgetForecast&
               : fmt::format(", so {:.2f} of its budget of {:g} will be left", forecast.left(),
                             forecast.budget);
   return text + "; this is final, as spent privacy cannot be regained";
+}
+
+std::string skipped_evaluations_sentence(const std::string& hospital,
+                                         const BudgetForecast& forecast) {
+  return fmt::format(
+      "the budget of {} covers {} of this run's {} evaluations; agree on a lower "
+      "evaluation.epsilon, or have a larger budget approved",
+      hospital, forecast.evaluations, forecast.evaluations_wanted);
 }
 
 }  // namespace hippocrypt::federation

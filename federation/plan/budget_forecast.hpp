@@ -30,8 +30,10 @@ struct BudgetForecast {
   std::uint64_t steps = 0;          ///< that the run takes
   std::uint32_t rounds_wanted = 0;  ///< that the run still has to do
   bool is_replace_one = false;      ///< privacy.patients cuts, so the steps cost more
+  std::uint32_t evaluations = 0, evaluations_wanted = 0;  ///< as `rounds` and `rounds_wanted`
 
   bool covers_first_round() const { return rounds > 0 || rounds_wanted == 0; }
+  bool covers_evaluations() const { return evaluations == evaluations_wanted; }
   bool covers_run() const { return rounds == rounds_wanted; }
   /// Returns the epsilon that is left after the run; infinite without a budget.
   double left() const {
@@ -44,12 +46,19 @@ struct BudgetForecast {
 Result<std::vector<privacy::LedgerRow>> rows_before(const FederationConfig& config,
                                                     std::size_t hospital);
 
-/// Plays the run from step `steps_done` on, after `before`. Errors: mismatch (rows of another
+/// Says how far a resumed run has come.
+struct RunProgress {
+  std::uint64_t steps = 0;
+  const privacy::LedgerEntry* last_entry = nullptr;  ///< null: it has charged nothing
+};
+
+/// Plays the rest of the run, after `before`. Errors: mismatch (rows of another
 /// privacy unit), limit_exceeded (more steps than a ledger holds), those of DpSgdParams::check.
 Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
                                        const privacy::DpSgdParams& params,
                                        std::span<const privacy::LedgerRow> before,
-                                       std::uint64_t steps_done = 0);
+                                       const RunProgress& progress = {},
+                                       const EvaluationConfig& evaluation = {});
 
 /// Returns whether privacy.patients leaves out some of the hospital's patients. It reads the notes
 /// only if that limit is set and they were not `dealt`. Errors: those of notes_of.
@@ -61,9 +70,14 @@ Result<bool> exceeds_patient_cap(const FederationConfig& config, std::size_t hos
 /// of the three above.
 Result<BudgetForecast> forecast_account(const FederationConfig& config, std::size_t hospital,
                                         std::uint64_t steps_done = 0,
-                                        std::optional<bool> is_capped = std::nullopt);
+                                        std::optional<bool> is_capped = std::nullopt,
+                                        const privacy::LedgerEntry* last_entry = nullptr);
 
 /// Returns one sentence: what the run spends of the budget, what it leaves, and that this is final.
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast);
+
+/// Returns a sentence with the remedy for a forecast that does not cover all evaluations.
+std::string skipped_evaluations_sentence(const std::string& hospital,
+                                         const BudgetForecast& forecast);
 
 }  // namespace hippocrypt::federation

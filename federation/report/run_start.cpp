@@ -44,7 +44,7 @@ RunStart run_start(const FederationConfig& config, std::uint32_t first_round,
                    std::optional<bool> is_capped) {
   RunStart start;
   start.oracle = to_string(config.encryption.oracle);
-  start.rounds_planned = config.run.rounds;
+  start.rounds_planned = config.training_rounds();
   start.steps_per_round = config.run.steps_per_round;
   start.first_round = first_round;
   start.unit = to_string(config.privacy.unit);
@@ -62,6 +62,9 @@ RunStart run_start(const FederationConfig& config, std::uint32_t first_round,
   add_rounds(start.settings, config.rounds);
   add_secagg(start.settings, config.secagg);
   add_aggregation(start.settings, config.aggregation);
+  for (const Setting& setting : federation_settings(config)) {
+    if (setting.key.starts_with("evaluation.")) start.settings[setting.key] = setting.value;
+  }
   return start;
 }
 

@@ -21,8 +21,8 @@ Heartbeat HospitalSession::heartbeat() const {
 
 SessionActions HospitalSession::on_frame(ByteView frame) {
   SessionActions out;
-  auto message =
-      decode_one_of<RoundStart, RoundMessage, RoundSummary, FinalAdapter, RunEnded>(frame);
+  auto message = decode_one_of<RoundStart, RoundMessage, RoundSummary, FinalEvaluation,
+                               FinalAdapter, RunEnded>(frame);
   if (!message) {
     out.emplace_back(TellHospital{0, "received an invalid message: " + to_string(message.error())});
     return out;
@@ -31,6 +31,7 @@ SessionActions HospitalSession::on_frame(ByteView frame) {
       [&](RoundStart& start) { on_start(std::move(start), out); },
       [&](const RoundMessage& part) { on_message(part, out); },
       [&](const RoundSummary& summary) { on_summary(summary, out); },
+      [](const FinalEvaluation&) {},  // The run's observer keeps it.
       [&](FinalAdapter& final) {
         end_attempt(out);
         out.emplace_back(FinishRun{std::move(final)});

@@ -12,13 +12,13 @@ namespace hippocrypt::privacy {
 
 DpAccount::DpAccount(const DpSgdParams& params, Ledger& ledger, const DatasetId& dataset,
                      LedgerEntry entry_template, UnixClock clock,
-                     std::shared_ptr<PldWorkspace> workspace)
+                     const std::shared_ptr<PldWorkspace>& workspace)
     : params_{params},
       ledger_{&ledger},
       dataset_{dataset},
       template_{std::move(entry_template)},
       clock_{std::move(clock)},
-      accountant_{std::move(workspace)} {}
+      accountant_{workspace} {}
 
 LedgerEntry DpAccount::entry(std::uint64_t round, std::uint64_t first_step, std::uint64_t steps,
                              double clip) const {
@@ -26,6 +26,8 @@ LedgerEntry DpAccount::entry(std::uint64_t round, std::uint64_t first_step, std:
   entry.round = round;
   entry.dataset = dataset_.fingerprint;
   entry.unit = dataset_.unit;
+  entry.mechanism = params_.mechanism;
+  entry.split = params_.split;
   entry.relation = params_.relation;
   entry.sampling_rate = params_.sampling_rate;
   entry.noise_multiplier = params_.smallest_multiplier(first_step, steps);
@@ -40,7 +42,7 @@ LedgerEntry DpAccount::entry(std::uint64_t round, std::uint64_t first_step, std:
 Status DpAccount::absorb(std::span<const LedgerRow> rows) {
   for (; rows_absorbed_ < rows.size(); ++rows_absorbed_) {
     const LedgerRow& row = rows[rows_absorbed_];
-    if (!is_dp_sgd(row.entry)) continue;
+    if (!spends_budget(row.entry)) continue;
     if (row.entry.unit != dataset_.unit) {
       return Error{
           Errc::mismatch,
@@ -49,15 +51,16 @@ Status DpAccount::absorb(std::span<const LedgerRow> rows) {
                       "both, give this run its own ledger home (privacy.ledger_home)",
                       row.id, to_string(row.entry.unit), to_string(dataset_.unit))};
     }
-    accountant_.add(row.entry.event());
+    accountant_.add(row.entry);
     ++rows_counted_;
   }
   return {};
 }
 
 Status DpAccount::check_fits(const LedgerEntry& planned, const std::string& what) {
-  if (accountant_.fits(planned.event(), params_.delta, params_.budget)) return {};
-  const SpentEpsilon after = accountant_.spent_with(planned.event(), 1, params_.delta);
+  BudgetAccountant& account = accountant_.account_for(planned);
+  if (account.fits(planned.event(), params_.delta, params_.budget)) return {};
+  const SpentEpsilon after = account.spent_with(planned.event(), 1, params_.delta);
   const std::string bounds =
       after.pld.has_value() ? fmt::format("RDP {:.6g}, PLD {:.6g}", after.rdp.epsilon, *after.pld)
                             : fmt::format("RDP {:.6g}, no PLD", after.rdp.epsilon);
@@ -66,7 +69,7 @@ Status DpAccount::check_fits(const LedgerEntry& planned, const std::string& what
       fmt::format(
           "{} would bring epsilon to {:.6g} at delta {:g} ({}); {:.6g} is already spent and the "
           "budget is {:.6g}; use fewer steps, more noise or a larger budget, or stop here",
-          what, after.epsilon, params_.delta, bounds, accountant_.spent(params_.delta).epsilon,
+          what, after.epsilon, params_.delta, bounds, account.spent(params_.delta).epsilon,
           params_.budget)};
 }
 
@@ -83,7 +86,8 @@ Result<RoundPermit> DpAccount::permit(std::uint64_t round, std::uint64_t first_s
             "round {} needs {} rows, one per step, but the ledger already holds {} of at most {}",
             round, steps, ledger_->rows().size(), max_ledger_rows)};
   }
-  HIPPOCRYPT_TRY_VOID(check_fits(planned, fmt::format("round {}", round)));
+  HIPPOCRYPT_TRY_VOID(check_fits(
+      planned, is_evaluation(planned) ? "the evaluation" : fmt::format("round {}", round)));
   return RoundPermit{round, rows_counted_, first_step};
 }
 
@@ -126,8 +130,9 @@ BudgetStatus DpAccount::status(std::uint64_t steps_per_round) {
   status.delta_total = delta_total();
   status.budget = params_.budget;
   status.remaining = std::max(0.0, params_.budget - status.spent.epsilon);
-  status.steps = accountant_.steps();
-  status.rounds_that_fit = accountant_.rounds_that_fit(round, params_.delta, params_.budget);
+  status.steps = steps();
+  status.rounds_that_fit = accountant_.account_for(entry(0, 0, 1, params_.clip))
+                               .rounds_that_fit(round, params_.delta, params_.budget);
   return status;
 }
 

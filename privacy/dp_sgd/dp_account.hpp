@@ -9,9 +9,9 @@
 #include <string>
 
 #include "hippocrypt/result.hpp"
-#include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/dp_sgd/dp_sgd_params.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "privacy/ledger/ledger_accountant.hpp"
 
 namespace hippocrypt::privacy {
 
@@ -48,9 +48,10 @@ class DpAccount {
  public:
   DpAccount(const DpSgdParams& params, Ledger& ledger, const DatasetId& dataset,
             LedgerEntry entry_template, UnixClock clock,
-            std::shared_ptr<PldWorkspace> workspace = std::make_shared<PldWorkspace>());
+            const std::shared_ptr<PldWorkspace>& workspace = std::make_shared<PldWorkspace>());
 
   const DpSgdParams& params() const { return params_; }
+  const LedgerAccountant& accountant() const { return accountant_; }
   std::size_t units() const { return dataset_.units; }
 
   /// Counts the rows that the ledger has read. Errors: mismatch (a row of another unit).
@@ -75,7 +76,7 @@ class DpAccount {
   /// As of the ledger's last charge or refresh.
   SpentEpsilon spent();
   /// BudgetStatus::steps and delta_total, without counting the rounds that fit, which takes long.
-  std::uint64_t steps() const { return accountant_.steps(); }
+  std::uint64_t steps() const { return accountant_.training_steps(); }
   double delta_total() const;
   BudgetStatus status(std::uint64_t steps_per_round);
 
@@ -89,9 +90,9 @@ class DpAccount {
   DatasetId dataset_;
   LedgerEntry template_;
   UnixClock clock_;
-  BudgetAccountant accountant_;
+  LedgerAccountant accountant_;
   std::size_t rows_absorbed_ = 0;   // looked at
-  std::uint64_t rows_counted_ = 0;  // of them, DP-SGD's
+  std::uint64_t rows_counted_ = 0;  // of them, those that spend budget
 };
 
 }  // namespace hippocrypt::privacy

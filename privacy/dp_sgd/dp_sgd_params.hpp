@@ -54,6 +54,8 @@ struct DpSgdParams {
   /// Is replace_one where removing a unit lets another take its place, which moves a sum by up to 2
   /// C.
   NeighbouringRelation relation = NeighbouringRelation::add_remove;
+  Mechanism mechanism = Mechanism::poisson_sampled_gaussian;  ///< or evaluation_gaussian
+  PatientSplit split = PatientSplit::unknown;
 
   /// Errors: out_of_range (names the field, its value and what is allowed), invalid_config (no
   /// noise under a finite budget, a counter with less noise than the whole may have).

@@ -140,7 +140,7 @@ Result<PrivacyEngine> PrivacyEngine::create(const DpSgdParams& params, Ledger& l
                                             const DatasetId& dataset, RunIdentity identity,
                                             UniformSource& sampler, RandomSource& noise,
                                             UnixClock clock,
-                                            std::shared_ptr<PldWorkspace> workspace) {
+                                            const std::shared_ptr<PldWorkspace>& workspace) {
   HIPPOCRYPT_CHECK(clock != nullptr);
   HIPPOCRYPT_TRY_VOID(params.check());
   if (dataset.units == 0) {
@@ -157,7 +157,7 @@ Result<PrivacyEngine> PrivacyEngine::create(const DpSgdParams& params, Ledger& l
   entry.clipping = params.clipping;
   entry.noise = NoiseKind::discrete_gaussian;
   auto account = std::make_shared<DpAccount>(params, ledger, dataset, std::move(entry),
-                                             std::move(clock), std::move(workspace));
+                                             std::move(clock), workspace);
   HIPPOCRYPT_TRY_VOID(account->entry(0, 0, 1, params.clip).check());
   HIPPOCRYPT_TRY_VOID(account->absorb());
   return PrivacyEngine{std::move(account), sampler, noise};

@@ -81,7 +81,7 @@ class PrivacyEngine {
   static Result<PrivacyEngine> create(
       const DpSgdParams& params, Ledger& ledger, const DatasetId& dataset, RunIdentity identity,
       UniformSource& sampler, RandomSource& noise, UnixClock clock,
-      std::shared_ptr<PldWorkspace> workspace = std::make_shared<PldWorkspace>());
+      const std::shared_ptr<PldWorkspace>& workspace = std::make_shared<PldWorkspace>());
 
   /// Looks whether `steps` more steps fit, so that a hospital sits a round out rather than stops in
   /// the middle of it, and hands out the round; nothing is charged yet. Everything that the ledger
@@ -110,6 +110,7 @@ class PrivacyEngine {
   void restore_clip(double clip);
 
   const DpSgdParams& params() const { return account_->params(); }
+  const DpAccount& account() const { return *account_; }
 
  private:
   PrivacyEngine(std::shared_ptr<DpAccount> account, UniformSource& sampler, RandomSource& noise);

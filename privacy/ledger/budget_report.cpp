@@ -5,6 +5,7 @@
 #include <fmt/core.h>
 
 #include "privacy/accounting/overflow.hpp"
+#include "privacy/ledger/ledger_accountant.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -33,13 +34,39 @@ void add_variant(StepVariants& variants, const LedgerEntry& entry) {
   variants.noises.emplace(to_string(entry.noise));
 }
 
+void add_report_row(std::vector<BudgetReportRow>& rows, const LedgerRow& row) {
+  const LedgerEntry& entry = row.entry;
+  if (rows.empty() || is_evaluation(entry) || !goes_on(rows.back(), entry)) {
+    rows.push_back({row.id, entry.run, entry.hospital, entry.round, entry.sampling_rate,
+                    entry.noise_multiplier, 0, entry.unix_time_s, 0, 0, std::nullopt,
+                    entry.event().replaces});
+  }
+  BudgetReportRow& shown = rows.back();
+  shown.id = row.id;
+  shown.steps += entry.steps;
+  shown.unix_time_s = entry.unix_time_s;
+}
+
+/// Returns the evaluations that add to the epsilon of training.
+std::span<const BudgetReportRow> sequential_evaluations(const BudgetReport& report) {
+  if (report.evaluation.is_parallel) return {};
+  return report.evaluation.rows;
+}
+
 /// Fills the epsilons of all rows.
-void account(std::vector<BudgetReportRow>& rows, double delta, const BudgetReportOptions& options) {
+void account(BudgetReport& report, double delta, const BudgetReportOptions& options) {
+  std::vector<BudgetReportRow>& rows = report.rows;
+  std::span<const BudgetReportRow> evaluations = sequential_evaluations(report);
   RdpAccountant rdp;
   BudgetAccountant both{options.workspace};
   const std::size_t stride = 1 + rows.size() / std::max<std::size_t>(options.most_pld_rows, 1);
   for (std::size_t i = 0; i < rows.size(); ++i) {
     BudgetReportRow& row = rows[i];
+    for (; !evaluations.empty() && evaluations.front().id < row.id;
+         evaluations = evaluations.subspan(1)) {
+      rdp.add(evaluations.front().event());
+      both.add(evaluations.front().event());
+    }
     rdp.add(row.event());
     both.add(row.event());
     row.epsilon = row.rdp = rdp.epsilon(delta).epsilon;
@@ -62,7 +89,30 @@ void account(std::vector<BudgetReportRow>& rows, double delta, const BudgetRepor
 std::vector<SampledGaussian> BudgetReport::events() const {
   std::vector<SampledGaussian> events;
   for (const BudgetReportRow& row : rows) events.push_back(row.event());
+  for (const BudgetReportRow& row : sequential_evaluations(*this)) events.push_back(row.event());
   return events;
+}
+
+std::vector<std::string> BudgetReport::caveats() const {
+  std::vector<std::string> lines = privacy::caveats(counts);
+  if (!evaluation.rows.empty()) lines.push_back(evaluation_remark());
+  return lines;
+}
+
+std::string BudgetReport::evaluation_remark() const {
+  const std::size_t count = evaluation.rows.size();
+  if (count == 0) return {};
+  std::string text = fmt::format("{} evaluation{} cost epsilon {:.4f}", count,
+                                 count == 1 ? "" : "s", evaluation.epsilon);
+  if (rows.empty()) return text;
+  if (!evaluation.is_parallel)
+    return text +
+           ", which is composed with training, as the ledger cannot prove that their patients "
+           "differ";
+  return text + fmt::format(
+                    " on patients who were never trained on, so the larger epsilon counts; if a "
+                    "patient's ID changed between runs, the bound is {:.4f}",
+                    evaluation.sequential_epsilon);
 }
 
 double delta_with_overflow(std::span<const LedgerRow> rows, double delta) {
@@ -94,33 +144,32 @@ Result<BudgetReport> budget_report(std::span<const LedgerRow> rows, PrivacyUnit 
   report.budget = budget;
   report.unit = unit;
   report.counts = count_steps(rows);
-  BudgetAccountant accountant{options.workspace};
+  LedgerAccountant accountant{options.workspace};
   for (const LedgerRow& row : rows) {
     const LedgerEntry& entry = row.entry;
-    if (!is_dp_sgd(entry)) continue;
+    if (!spends_budget(entry)) continue;
     if (entry.unit != unit) {
       report.steps_of_other_unit += entry.steps;
       continue;
     }
-    accountant.add(entry.event());
+    accountant.add(entry);
     add_variant(report.variants, entry);
-    if (report.rows.empty() || !goes_on(report.rows.back(), entry)) {
-      report.rows.push_back({row.id, entry.run, entry.hospital, entry.round, entry.sampling_rate,
-                             entry.noise_multiplier, 0, entry.unix_time_s, 0, 0, std::nullopt,
-                             entry.event().replaces});
-    }
-    BudgetReportRow& shown = report.rows.back();
-    shown.id = row.id;
-    shown.steps += entry.steps;
-    shown.unix_time_s = entry.unix_time_s;
+    add_report_row(is_evaluation(entry) ? report.evaluation.rows : report.rows, row);
   }
-  account(report.rows, delta, options);
+  if (!report.evaluation.rows.empty()) {
+    report.evaluation.epsilon = accountant.evaluation_epsilon(delta);
+    report.evaluation.is_parallel = accountant.is_parallel();
+    report.evaluation.sequential_epsilon = accountant.sequential_epsilon(delta);
+  }
+  account(report, delta, options);
   report.spent = accountant.spent(delta);
-  report.steps = accountant.steps();
+  report.steps = accountant.training_steps();
   report.remaining = std::max(0.0, budget - report.spent.epsilon);
   report.delta_total = delta_with_overflow(rows, delta);
   if (!report.rows.empty()) {
-    report.rounds_that_fit = accountant.rounds_that_fit(last_round(report.rows), delta, budget);
+    const auto last = std::ranges::find(rows, report.rows.back().id, &LedgerRow::id);
+    report.rounds_that_fit =
+        accountant.account_for(last->entry).rounds_that_fit(last_round(report.rows), delta, budget);
   }
   return report;
 }

@@ -46,8 +46,17 @@ struct StepVariants {
   std::set<std::string> samplers, noise_sources, clippings, noises;
 };
 
+/// What private evaluations have spent. BudgetReport::spent includes it.
+struct EvaluationSpending {
+  std::vector<BudgetReportRow> rows;  ///< without epsilons
+  double epsilon = 0;                 ///< of these rows alone
+  bool is_parallel = false;           ///< their patients were never trained on
+  double sequential_epsilon = 0;      ///< of the account, for a patient who was on both sides
+};
+
 struct BudgetReport {
-  std::vector<BudgetReportRow> rows;
+  std::vector<BudgetReportRow> rows;  ///< of training
+  EvaluationSpending evaluation;
   PrivacyUnit unit = PrivacyUnit::patient;
   SpentEpsilon spent;
   double delta = 0;
@@ -61,7 +70,12 @@ struct BudgetReport {
   StepCounts counts;  ///< of all rows
   StepVariants variants;
 
+  /// Returns the mechanisms that a training patient may have been in.
   std::vector<SampledGaussian> events() const;
+  /// Returns the caveats of `counts`, and how evaluations enter epsilon.
+  std::vector<std::string> caveats() const;
+  /// Returns that last sentence without a full stop; it is empty without evaluations.
+  std::string evaluation_remark() const;
 };
 
 struct BudgetReportOptions {

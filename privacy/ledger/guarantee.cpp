@@ -2,8 +2,8 @@
 
 #include <fmt/core.h>
 
-#include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/ledger/budget_report.hpp"
+#include "privacy/ledger/ledger_accountant.hpp"
 
 namespace hippocrypt::privacy {
 
@@ -48,10 +48,10 @@ std::vector<std::string> caveats(const StepCounts& steps) {
 
 Guarantee guarantee_of(std::span<const LedgerRow> rows, double delta) {
   Guarantee guarantee;
-  BudgetAccountant accountant;
+  LedgerAccountant accountant;
   for (const LedgerRow& row : rows) {
-    if (!is_dp_sgd(row.entry)) continue;
-    accountant.add(row.entry.event());
+    if (!spends_budget(row.entry)) continue;
+    accountant.add(row.entry);
     // Where a ledger holds both units, only the weaker claim is true.
     if (row.entry.unit == PrivacyUnit::note) guarantee.unit = PrivacyUnit::note;
   }

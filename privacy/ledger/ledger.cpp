@@ -25,7 +25,7 @@ CREATE TABLE entries(
   overflow_probability REAL NOT NULL, noise_source TEXT NOT NULL, unix_time_s INTEGER NOT NULL,
   software_version TEXT NOT NULL, previous BLOB NOT NULL, hash BLOB NOT NULL,
   version INTEGER NOT NULL DEFAULT 1, clipping TEXT NOT NULL DEFAULT 'flat',
-  noise TEXT NOT NULL DEFAULT 'gaussian_doubles') STRICT;
+  noise TEXT NOT NULL DEFAULT 'gaussian_doubles', split TEXT NOT NULL DEFAULT 'unknown') STRICT;
 CREATE TABLE head(only INTEGER PRIMARY KEY CHECK (only = 0), rows INTEGER NOT NULL,
   hash BLOB NOT NULL) STRICT;
 INSERT INTO head VALUES (0, 0, zeroblob(32));
@@ -34,7 +34,7 @@ CREATE TRIGGER entries_never_change BEFORE UPDATE ON entries
 CREATE TRIGGER entries_never_go BEFORE DELETE ON entries
   BEGIN SELECT RAISE(ABORT, 'the privacy ledger is append-only'); END;
 PRAGMA application_id = 1213221959;
-PRAGMA user_version = 2;
+PRAGMA user_version = 3;
 COMMIT;
 )sql";
 
@@ -46,28 +46,33 @@ ALTER TABLE entries ADD COLUMN clipping TEXT NOT NULL DEFAULT 'flat';
 ALTER TABLE entries ADD COLUMN noise TEXT NOT NULL DEFAULT 'gaussian_doubles';
 PRAGMA user_version = 2;
 )sql";
+constexpr const char* from_schema_2 = R"sql(
+ALTER TABLE entries ADD COLUMN split TEXT NOT NULL DEFAULT 'unknown';
+PRAGMA user_version = 3;
+)sql";
 
 constexpr Schema ledger_schema{
     .application_id = 0x48504c47,  // "HPLG"
-    .version = 2,
+    .version = 3,
     .from_version_1 = from_schema_1,
+    .from_version_2 = from_schema_2,
     .refusal = "is not a privacy ledger, or was cut short; restore the ledger from a backup"};
 static_assert(ledger_schema.application_id == 1213221959);
 
 constexpr const char* select_after =
     "SELECT id, run, hospital, round, dataset, unit, relation, mechanism, sampler, sampling_rate, "
     "noise_multiplier, clip, steps, delta, overflow_probability, noise_source, unix_time_s, "
-    "software_version, previous, hash, version, clipping, noise FROM entries WHERE id > ? ORDER BY "
-    "id";
+    "software_version, previous, hash, version, clipping, noise, split FROM entries WHERE id > ? "
+    "ORDER BY id";
 constexpr const char* insert_row =
-    "INSERT INTO entries VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)";
+    "INSERT INTO entries VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)";
 
 /// The fields of a row in the order of the columns.
 template <class Row>
 auto columns_of(Row& row) {
-  return std::tuple_cat(
-      std::tie(row.id), first_fields(row.entry),
-      std::tie(row.previous, row.hash, row.version, row.entry.clipping, row.entry.noise));
+  return std::tuple_cat(std::tie(row.id), first_fields(row.entry),
+                        std::tie(row.previous, row.hash, row.version, row.entry.clipping,
+                                 row.entry.noise, row.entry.split));
 }
 
 Error tampered(const std::string& name, std::uint64_t row, const std::string& reason) {
@@ -92,6 +97,7 @@ class RowReader {
   void read(Mechanism& field) { choose(mechanism_from, field); }
   void read(Clipping& field) { choose(clipping_from, field); }
   void read(NoiseKind& field) { choose(noise_kind_from, field); }
+  void read(PatientSplit& field) { choose(patient_split_from, field); }
   bool is_complete() const { return is_complete_; }
   bool is_known() const { return is_known_; }
 
@@ -133,7 +139,9 @@ Result<LedgerRow> read_row(const SqliteStatement& statement, const std::string& 
   const LedgerEntry defaults;
   const bool is_as_version_1 = row.entry.clipping == defaults.clipping &&
                                row.entry.noise == defaults.noise && row.version == 1;
-  if (row.version != ledger_row_version && !is_as_version_1) {
+  const bool is_as_earlier =
+      row.entry.split == defaults.split && (is_as_version_1 || row.version == 2);
+  if (row.version != ledger_row_version && !is_as_earlier) {
     return tampered(name, expected, "has a version that this schema does not know");
   }
   if (row.previous != previous) return tampered(name, expected, "does not follow the row before");

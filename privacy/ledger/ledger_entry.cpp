@@ -12,7 +12,9 @@ namespace hippocrypt::privacy {
 namespace {
 
 constexpr std::array relation_names{"add_remove", "any_pair", "replace_one"};
-constexpr std::array mechanism_names{"poisson_sampled_gaussian", "matrix_gaussian"};
+constexpr std::array mechanism_names{"poisson_sampled_gaussian", "matrix_gaussian",
+                                     "evaluation_gaussian"};
+constexpr std::array split_names{"unknown", "of_run", "id_hash"};
 constexpr std::array noise_names{"gaussian_doubles", "discrete_gaussian"};
 
 template <class Value>
@@ -66,7 +68,7 @@ Status check_claim(const LedgerEntry& entry) {
         "relation", to_string(entry.relation),
         is_local ? "any_pair for this mechanism" : "add_remove or replace_one for this mechanism");
   }
-  if (is_local && entry.sampling_rate != 1.0) {
+  if (!is_dp_sgd(entry) && entry.sampling_rate != 1.0) {
     return not_allowed("sampling rate", entry.sampling_rate, "1 for this mechanism");
   }
   return {};
@@ -79,6 +81,7 @@ std::string_view to_string(NeighbouringRelation relation) {
 }
 std::string_view to_string(Mechanism mechanism) { return name_among(mechanism_names, mechanism); }
 std::string_view to_string(NoiseKind noise) { return name_among(noise_names, noise); }
+std::string_view to_string(PatientSplit split) { return name_among(split_names, split); }
 
 Result<PrivacyUnit> privacy_unit_from(std::string_view name) {
   return named<PrivacyUnit>("unit", name, privacy_unit_names);
@@ -98,6 +101,10 @@ Result<Clipping> clipping_from(std::string_view name) {
 
 Result<NoiseKind> noise_kind_from(std::string_view name) {
   return named<NoiseKind>("noise", name, noise_names);
+}
+
+Result<PatientSplit> patient_split_from(std::string_view name) {
+  return named<PatientSplit>("split", name, split_names);
 }
 
 Status LedgerEntry::check() const {
@@ -133,6 +140,7 @@ Hash256 row_hash(const LedgerRow& row) {
   if (row.version >= 2) {
     hash.add_field(to_string(entry.clipping)).add_field(to_string(entry.noise));
   }
+  if (row.version >= 3) hash.add_field(to_string(entry.split));
   hash.add_field(ByteView{row.previous});
   return hash.finish();
 }

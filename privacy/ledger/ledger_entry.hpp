@@ -19,8 +19,15 @@ namespace hippocrypt::privacy {
 enum class NeighbouringRelation { add_remove, any_pair, replace_one };
 /// What was run. DP-SGD hides patients or notes under add_remove or replace_one; the matrix
 /// Gaussian mechanism (DP-Forward, arXiv:2309.06746) hides sequences under any_pair. The two are
-/// never composed.
-enum class Mechanism { poisson_sampled_gaussian, matrix_gaussian };
+/// never composed. An evaluation releases a noisy sum of clipped counts, and shares DP-SGD's
+/// budget.
+enum class Mechanism { poisson_sampled_gaussian, matrix_gaussian, evaluation_gaussian };
+/// What keeps the patients that are trained on apart from those that are scored.
+enum class PatientSplit {
+  unknown,  ///< nothing: a row of an earlier release, or an evaluation on all patients
+  of_run,   ///< the split that the run's notes give
+  id_hash   ///< the hash of the patient's ID, which is the same in every run
+};
 /// How the noise is made: of doubles (rows of earlier versions), or exactly on a grid of whole
 /// numbers.
 enum class NoiseKind { gaussian_doubles, discrete_gaussian };
@@ -28,12 +35,14 @@ enum class NoiseKind { gaussian_doubles, discrete_gaussian };
 std::string_view to_string(NeighbouringRelation relation);
 std::string_view to_string(Mechanism mechanism);
 std::string_view to_string(NoiseKind noise);
+std::string_view to_string(PatientSplit split);
 /// Errors of them all: unsupported (a name that this version does not know).
 Result<PrivacyUnit> privacy_unit_from(std::string_view name);
 Result<NeighbouringRelation> neighbouring_relation_from(std::string_view name);
 Result<Mechanism> mechanism_from(std::string_view name);
 Result<Clipping> clipping_from(std::string_view name);
 Result<NoiseKind> noise_kind_from(std::string_view name);
+Result<PatientSplit> patient_split_from(std::string_view name);
 
 /// What one row pays for: `steps` steps of DP-SGD with the same constants, or `steps` releases of
 /// every sequence with sampling rate 1.
@@ -60,6 +69,7 @@ struct LedgerEntry {
   std::string software_version;
   Clipping clipping = Clipping::flat;
   NoiseKind noise = NoiseKind::gaussian_doubles;
+  PatientSplit split = PatientSplit::unknown;
 
   /// Errors: out_of_range, naming the field, its value and what is allowed.
   Status check() const;
@@ -91,9 +101,16 @@ decltype(auto) as_stored(const Field& field) {
 inline bool is_dp_sgd(const LedgerEntry& entry) {
   return entry.mechanism == Mechanism::poisson_sampled_gaussian;
 }
+inline bool is_evaluation(const LedgerEntry& entry) {
+  return entry.mechanism == Mechanism::evaluation_gaussian;
+}
+inline bool spends_budget(const LedgerEntry& entry) {
+  return is_dp_sgd(entry) || is_evaluation(entry);
+}
 
-/// Rows of version 1 had neither clipping nor noise kind; they stay as they were written.
-inline constexpr std::uint64_t ledger_row_version = 2;
+/// Version 2 added clipping and noise kind, and version 3 the split. Rows stay as they were
+/// written.
+inline constexpr std::uint64_t ledger_row_version = 3;
 
 /// An entry in its place in the chain.
 struct LedgerRow {

@@ -13,9 +13,10 @@ namespace hippocrypt::privacy {
 /// Errors of all its functions: those of SqliteDatabase.
 struct Schema {
   std::int64_t application_id;
-  std::int64_t version;        ///< today's
-  const char* from_version_1;  ///< SQL
-  const char* refusal;         ///< what is said of a file of another kind, behind its name
+  std::int64_t version;                  ///< today's
+  const char* from_version_1;            ///< SQL
+  const char* from_version_2 = nullptr;  ///< SQL; null if that is the newest
+  const char* refusal;  ///< what is said of a file of another kind, behind its name
 
   /// Whether this program can read the file; `name` is for messages. Errors also: malformed,
   /// unsupported (a newer schema).
@@ -39,7 +40,8 @@ struct Schema {
     return database.in_transaction([&]() -> Status {
       // Another process may have been faster.
       HIPPOCRYPT_TRY(const std::int64_t now, database.query_integer("PRAGMA user_version"));
-      return now == 1 ? database.execute(from_version_1) : Status{};
+      if (now == 1) HIPPOCRYPT_TRY_VOID(database.execute(from_version_1));
+      return now <= 2 && from_version_2 != nullptr ? database.execute(from_version_2) : Status{};
     });
   }
 };

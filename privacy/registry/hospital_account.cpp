@@ -233,8 +233,8 @@ std::string HospitalAccount::explanation(const Ledger& ledger) const {
   }
   std::map<std::string, std::uint64_t> steps;
   for (const LedgerRow& row : ledger.rows()) {
-    if (!is_dp_sgd(row.entry)) continue;
-    steps[row.entry.run] += row.entry.steps;
+    if (!spends_budget(row.entry)) continue;
+    steps[row.entry.run] += is_dp_sgd(row.entry) ? row.entry.steps : 0;
   }
   if (steps.empty()) return new_account_text(standing_, place_.home) + remarks;
   constexpr std::size_t most_shown = 5;

@@ -33,7 +33,8 @@ namespace hippocrypt::protocol {
   ROW(welcome, 27, false)             \
   ROW(budget_statement, 28, true)     \
   ROW(ledger_witness, 29, true)       \
-  ROW(notice, 30, false)
+  ROW(notice, 30, false)              \
+  ROW(evaluation, 31, false)
 
 #define HIPPOCRYPT_ENUMERATOR(name, number, to_aggregator) name = (number),
 enum class MessageType : std::uint16_t { HIPPOCRYPT_MESSAGE_TYPES(HIPPOCRYPT_ENUMERATOR) };

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import html
 import json
+import re
 from dataclasses import dataclass, fields
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Iterable, List, TypeVar
@@ -128,6 +129,9 @@ class Run:
     def __init__(self, name: str | Path, runs: str | Path = "runs") -> None:
         named = Path(runs) / name
         self.folder = named if named.is_dir() else Path(name)
+        if not self.folder.is_dir():  # A real federation puts the time behind the name.
+            stamped = re.compile(re.escape(str(name)) + r"-\d{8}T\d{6}(-\d+)?")
+            self.folder = max((one for one in Path(runs).glob("*") if stamped.fullmatch(one.name)), default=self.folder)
         if not (self.folder / "metrics.jsonl").is_file():
             raise FileNotFoundError(f"there is no run {name} in {runs}, nor is it a run's folder")
 
@@ -144,6 +148,12 @@ class Run:
         """The sentence that says whether the run helped; None if it has not finished."""
         file = self.folder / "verdict.json"
         return str(json.loads(file.read_text(encoding="utf-8"))["sentence"]) if file.is_file() else None
+
+    @property
+    def evaluation(self) -> dict[str, Any] | None:
+        """The result of the private evaluation, which may be shared; None if the run has none."""
+        file = self.adapter / "evaluation.json"
+        return dict(json.loads(file.read_text(encoding="utf-8"))) if file.is_file() else None
 
     def hospitals(self) -> Table[HospitalResult]:
         """One for each hospital."""

@@ -42,6 +42,12 @@ class Module(ModuleScratch):
         self.assertEqual(rows[1].epsilon, budget.epsilon)
         self.assertTrue((run.adapter / "adapter_config.json").is_file())
 
+    def test_a_stamped_run_is_found_by_its_name_with_its_private_evaluation(self) -> None:
+        self.assertIsNone(self.run_.evaluation)
+        hippocrypt.simulate("three_hospitals", on_round=None,
+                            settings={**PLAIN, "run.name": "heart-20260101T120000", "evaluation.epsilon": 2})
+        self.assertEqual((Run("heart").evaluation or {})["measure"], "loss")
+
     def test_a_report_shows_itself_in_a_notebook(self) -> None:
         report = self.run_.report()
         self.assertTrue(report.path.is_file())

@@ -10,6 +10,7 @@ from pathlib import Path
 from front_end import PATIENCE_S, FrontEndTest
 from program import MODEL, PROGRAM
 
+TESTING_PROGRAM = PROGRAM.parents[1] / "tests/testing_program/hippocrypt-testing"
 HOSPITALS = ["st-anna", "riverside", "northgate"]
 INVITATION = "../centre/heart.invitation"
 SMALL = ["--model", str(MODEL), "--task", "none", "--epsilon", "3", "--patients", "50", "--rounds", "2",

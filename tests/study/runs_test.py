@@ -25,6 +25,25 @@ class RunsTest(StudyTest):
         self.aggregator("--resume", "heart")
         self.assertEqual(self.states("st-anna"), dict.fromkeys(HOSPITALS, "done"))
 
+    def test_a_fourth_hospital_evaluates_the_adapter(self) -> None:
+        self.set_up()
+        aggregator = self.aggregator()
+        self.train(aggregator)
+        self.assertRegex(aggregator.ends(), r"(?s)loss before training.*loss went from .* at 3 hospitals")
+        self.assertEqual(len(list(self.folder.rglob("adapter/result.html"))), 4)
+        self.at("centre", "study", "update", "--run", "outside", "--hospital", "lakeview",
+                "--set", "evaluation.only=true", "--set", "evaluation.split=all")
+        self.assertIn("once on all your patients", self.at("lakeview", *self.acceptance("lakeview"), "--yes"))
+        self.approve("lakeview")
+        self.train(self.aggregator("--from-adapter", "heart"), hospitals=["lakeview"])
+        self.assertEqual(len({path.read_bytes() for path in self.folder.rglob("adapter_model.safetensors")}), 1)
+        card = next(self.folder.glob("centre/**/outside-*/adapter/README.md")).read_text()
+        self.assertIn("training: northgate, riverside, st-anna\n- Hospitals in evaluation: lakeview\n", card)
+        account = json.loads(self.at("lakeview", "budget", "outside", "--json"))["hospitals"][0]
+        self.assertEqual((round(account["epsilon"], 3), account["rounds"]), (1.5, []))
+        self.assertIn("evaluation_gaussian", self.at("lakeview", "budget", "outside", "--statement"))
+        self.at("lakeview", "report", "outside")
+
     def test_a_terminal_is_asked_for_everything(self) -> None:
         create = Terminal(self, "study", "create", "--folder", "centre")
         for answer in ("heart", ", ".join(HOSPITALS), "localhost", MODEL, "texts", "text", 8, 50):

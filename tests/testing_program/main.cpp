@@ -16,6 +16,7 @@
 #include "app/config/load_config.hpp"
 #include "app/config/site_config.hpp"
 #include "app/inference/hint_maker.hpp"
+#include "app/inference/scoring/unit_counts.hpp"
 #include "app/network/hospital_servers.hpp"
 #include "app/network/site_endpoints.hpp"
 #include "federation/server/served_models.hpp"
@@ -93,6 +94,7 @@ Status join(const std::string& file, const std::vector<std::string>& words) {
   options.reload = &app::install_reload_handler();
   options.lots = federation::LotSource::seeded_by_step;  // as a simulation's
   options.random = prf_factory(options.config.run.seed);
+  options.scorer = app::score_units;
   options.on_progress = tell;
   options.on_point = kill_hook(site.name);
   const auto result = actors::join_federation(options);
@@ -176,6 +178,7 @@ int main(int count, char** arguments) {
     options.runs = words[1];
   }
   options.random = testing_program::prf_factory(options.config.run.seed);
+  options.scorer = app::score_units;
   const char* kill = std::getenv("HIPPOCRYPT_KILL");
   const bool actor = std::getenv("HIPPOCRYPT_KILL_ACTOR") != nullptr;
   if (kill != nullptr) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "app/common/quantities.hpp"
+#include "app/inference/scoring/unit_counts.hpp"
 #include "app/training/remaining_run.hpp"
 #include "app/training/toy_model.hpp"
 #include "federation/client/state/account_check.hpp"
@@ -15,6 +16,10 @@ Check judge_budget(const federation::FederationConfig& config, std::size_t hospi
   constexpr const char* name = "privacy budget";
   const auto forecast = forecast_rest(config, hospital, unfinished_run_of(folder, config.run.name));
   if (!forecast) return failed(name, forecast.error().detail);
+  if (forecast->covers_run() && !forecast->covers_evaluations()) {
+    const auto text = skipped_evaluations_sentence(config.hospitals[hospital].name, *forecast);
+    return config.evaluation.only ? failed(name, text) : warning(name, text);
+  }
   if (forecast->covers_run()) {
     if (config.privacy.ledger == federation::LedgerPlace::run)
       return passed(name, "covers the run");
@@ -42,6 +47,10 @@ std::vector<Check> check_spending(const federation::FederationConfig& config, st
   const auto accounts = federation::check_accounts(config, {&hospital, 1});
   if (!accounts && accounts.error().code == Errc::mismatch) {
     checks.push_back(warning("other accounts", accounts.error().detail));
+  }
+  if (config.evaluation.is_enabled()) {
+    const Status can_score = check_can_score(config);
+    if (!can_score) checks.push_back(warning("evaluation", can_score.error().detail));
   }
   const std::string toy_model = toy_model_warning(config, hospital);
   if (!toy_model.empty()) checks.push_back(warning("toy model", toy_model));

@@ -85,6 +85,10 @@ std::size_t keep_patients(notes::NoteFile& file, std::uint64_t most) {
   return line.size() - most;
 }
 
+bool is_patient_in_share(const std::string& patient_id, double share) {
+  return is_in_share(place_in_line(patient_id), share);
+}
+
 std::size_t keep_share(notes::NoteFile& file, double share) {
   std::set<Hash256> left_out;
   std::erase_if(file.notes, [&](const notes::Note& note) {

@@ -9,6 +9,7 @@
 #include "federation/client/data/hospital_data.hpp"
 #include "federation/common/federation_config.hpp"
 #include "notes/note_file.hpp"
+#include "privacy/ledger/ledger_entry.hpp"
 #include "privacy/registry/account_overlap.hpp"
 
 namespace hippocrypt::federation {
@@ -20,6 +21,12 @@ std::size_t keep_patients(notes::NoteFile& file, std::uint64_t most);
 /// Leaves the training patients whose hash of the id, in [0, 1), is below `share`, and says how
 /// many it took out. Whether a patient stays does not depend on any other.
 std::size_t keep_share(notes::NoteFile& file, double share);
+
+bool is_patient_in_share(const std::string& patient_id, double share);
+
+inline privacy::PatientSplit patient_split_of(const notes::NoteFileReport& report) {
+  return report.has_split ? privacy::PatientSplit::of_run : privacy::PatientSplit::id_hash;
+}
 
 /// Returns the largest share of one significant digit with which at most `most` of the file's
 /// patients take part, with a margin for chance; 0 if no such share leaves a patient. It is coarse

@@ -20,9 +20,10 @@ void state_rows(std::span<const privacy::LedgerRow> rows,
                 StatedHospital& hospital) {
   auto unit = PrivacyUnit::patient;
   for (const auto& row : rows) {
-    if (!privacy::is_dp_sgd(row.entry)) continue;
+    if (!privacy::spends_budget(row.entry)) continue;
     unit = row.entry.unit;
-    if (row.entry.run == run.run) hospital.steps += row.entry.steps;
+    if (row.entry.run == run.run && privacy::is_dp_sgd(row.entry))
+      hospital.steps += row.entry.steps;
   }
   if (hospital.steps > 0) run.unit = to_string(unit);
   const privacy::StepCounts counts = privacy::count_steps(rows);

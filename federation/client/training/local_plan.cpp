@@ -91,9 +91,21 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
                                   const notes::NoteFile* dealt) {
   HIPPOCRYPT_TRY(auto notes,
                  dealt != nullptr ? Result<notes::NoteFile>{*dealt} : notes_of(config, index));
+  ScoredUnits scored;
+  if (config.evaluation.is_enabled()) {
+    HIPPOCRYPT_TRY(scored, scored_units(config, index, notes));
+  }
   HIPPOCRYPT_TRY(auto chosen, choose_participants(config, index, notes));
-  return make_local_plan(config, index, std::move(codec), model_config,
-                         ChosenNotes{std::move(notes), std::move(chosen)});
+  HIPPOCRYPT_TRY(LocalPlan plan, make_local_plan(config, index, std::move(codec), model_config,
+                                                 ChosenNotes{std::move(notes), std::move(chosen)}));
+  if (config.evaluation.only) plan.data.report.warnings.clear();  // They are about training.
+  if (config.evaluation.is_enabled() && scored.size() < 2) {
+    plan.data.report.warnings.emplace_back(
+        "fewer than two held-out patients can be scored, so this hospital adds little but noise to "
+        "the evaluation; give its notes a split column");
+  }
+  plan.scored = std::move(scored);
+  return plan;
 }
 
 Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t index,
@@ -101,6 +113,7 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
                                   ChosenNotes notes) {
   codec.deidentify = config.privacy.deidentify;
   codec.task = config.task;
+  const privacy::PatientSplit split = patient_split_of(notes.file.report);
   Participants& chosen = notes.participants;
   HIPPOCRYPT_TRY(auto data,
                  make_hospital_data(std::move(notes.file), config.hospitals[index].notes_name(),
@@ -122,7 +135,8 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
         "with markup = \"keep\", privacy.deidentify misses names that RTF or HTML escapes; leave "
         "the option out for a new run");
   }
-  HIPPOCRYPT_TRY(const auto params, dp_params(config, index, data.train, chosen.beyond_cap > 0));
+  HIPPOCRYPT_TRY(auto params, dp_params(config, index, data.train, chosen.beyond_cap > 0));
+  params.split = split;
   HIPPOCRYPT_TRY(auto adapter, make_initial_adapter(config, model_config));
   return LocalPlan{std::move(data), params, std::move(adapter), std::move(chosen.identity)};
 }

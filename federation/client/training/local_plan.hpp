@@ -5,6 +5,7 @@
 #include <cstddef>
 
 #include "federation/client/data/hospital_data.hpp"
+#include "federation/client/evaluation/scored_units.hpp"
 #include "federation/common/federation_config.hpp"
 #include "model/lora/lora_adapter.hpp"
 #include "model/source/open_model.hpp"
@@ -20,6 +21,7 @@ struct LocalPlan {
   privacy::DpSgdParams params;
   model::LoraAdapter adapter;
   privacy::NotesIdentity identity = {};  ///< for the account; empty with a ledger of the run
+  ScoredUnits scored = {};               ///< of [evaluation]
 };
 
 /// How the opened model turns notes into ids; the bundle must outlive it.
@@ -40,7 +42,7 @@ std::size_t eval_capacity(const EncryptionConfig& encryption);
 Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t index,
                                   TextCodec codec, const model::ModelConfig& model_config,
                                   const notes::NoteFile* dealt = nullptr);
-/// Does the same with notes whose participants are chosen already.
+/// Does the same with notes whose participants are chosen already, but leaves `scored` empty.
 Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t index,
                                   TextCodec codec, const model::ModelConfig& model_config,
                                   ChosenNotes notes);

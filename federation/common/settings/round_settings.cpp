@@ -1,4 +1,4 @@
-// [federation], [secagg], [aggregation].
+// [federation], [secagg], [aggregation], [evaluation].
 
 #include <algorithm>
 
@@ -101,6 +101,30 @@ SettingRows settings_of(AggregationConfig& config) {
       {"faulty", whole(config.faulty, hospitals), Use::result,
        "`krum`: the number of malicious hospitals that it tolerates; every round needs 2 × "
        "`faulty` + 3 hospitals"},
+  };
+}
+
+SettingRows settings_of(EvaluationConfig& config) {
+  constexpr IntegerRule rounds{0, 1'000'000};
+  constexpr RealRule clip{"from 0 to 1000000", 0, 1e6, Includes::both};
+  return {
+      {"epsilon", real(config.epsilon, zero_or_more), Use::result_if_set,
+       "privacy budget for all evaluations of the run together; 0 turns them off"},
+      {"every", whole(config.every, rounds), Use::result_if_set,
+       "number of rounds between evaluations; the best of these rounds is kept. 0 evaluates only "
+       "before and after training"},
+      {"patience", whole(config.patience, rounds), Use::result_if_set,
+       "early stopping: number of evaluations in a row without a gain that end the run; 0 never "
+       "stops early"},
+      {"clip", real(config.clip, clip), Use::result_if_set,
+       "largest L2 norm of one patient's counts, or the largest loss; the noise grows with it. 0 "
+       "means 10 for the loss, 8 for facts, 1 for a confusion matrix and 2 for other labels"},
+      {"only", flag(config.only), Use::result_if_set,
+       "whether the run only evaluates the adapter that it starts from, and trains nothing"},
+      {"split", choice(config.split, std::array{ScoredSplit::heldout, ScoredSplit::all}),
+       Use::result_if_set,
+       "which patients are scored; `all` needs `only`, and suits hospitals that took no part in "
+       "training"},
   };
 }
 

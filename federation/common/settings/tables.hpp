@@ -27,6 +27,7 @@ SettingRows settings_of(ServerConfig& config);
 SettingRows settings_of(RoundRules& config);
 SettingRows settings_of(SecAggConfig& config);
 SettingRows settings_of(AggregationConfig& config);
+SettingRows settings_of(EvaluationConfig& config);
 SettingRows settings_of(SimulationConfig& config);
 SettingRows settings_of(HospitalConfig& config);
 SettingRows settings_of(GroupConfig& config);

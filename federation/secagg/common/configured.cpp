@@ -33,6 +33,7 @@ Result<Params> params_of(const FederationConfig& config, const GroupPlace& group
   literal.min_contributors = config.secagg.min_contributors;
   literal.value_bits = config.secagg.value_bits;
   literal.range = config.secagg.range;
+  literal.counts = config.evaluation_values();
   return Params::create(literal);
 }
 

@@ -14,6 +14,7 @@ namespace {
 /// nearest integer, ties to even, and its lowest 32 bits are that integer mod 2^32. No call, no
 /// conversion: the compiler does several at once.
 constexpr double rounding = 0x1.8p52;
+constexpr double count_steps = 0x1p10;
 
 }  // namespace
 
@@ -30,7 +31,12 @@ Result<Encoded> encode(std::span<const float> values, std::uint32_t weight, cons
     return Error{Errc::not_finite, "value " + std::to_string(bad - values.begin()) +
                                        " of the update is NaN or infinity and cannot be summed"};
   }
-  for (std::size_t i = 0; i < values.size(); ++i) {
+  const std::size_t first_count = values.size() - params.counts();
+  for (std::size_t i = first_count; i < values.size(); ++i) {
+    words[i] = static_cast<std::uint32_t>(
+        std::bit_cast<std::uint64_t>(double{values[i]} * count_steps + rounding));
+  }
+  for (std::size_t i = 0; i < first_count; ++i) {
     const double value = double{values[i]};
     const double inside = std::min(std::max(value, -range), range);
     clamped += inside != value ? 1U : 0U;
@@ -50,6 +56,10 @@ std::vector<float> decode_mean(std::span<const std::uint32_t> sum, std::uint64_t
   for (std::size_t i = 0; i < sum.size(); ++i) {
     const auto total = static_cast<std::int32_t>(sum[i]);
     mean[i] = static_cast<float>(static_cast<double>(total) * params.range() / divisor);
+  }
+  for (std::size_t i = sum.size() - std::min(sum.size(), params.counts()); i < sum.size(); ++i) {
+    mean[i] = static_cast<float>(static_cast<std::int32_t>(sum[i]) / count_steps /
+                                 static_cast<double>(weight_sum));
   }
   return mean;
 }

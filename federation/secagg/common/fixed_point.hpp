@@ -9,6 +9,9 @@
 // the weight of those in the sum. Each q is within 1/2 of x / scale, so before the last rounding to
 // float the mean is within scale / 2 of the mean of the values; the divisions in double add less
 // than 2^-20 of a scale. Values beyond the range are clamped and counted.
+//
+// The last Params::counts() values are an evaluation's. They have no weight and no range: each is
+// rounded to a multiple of 2^-10, and their sum must stay below 2^21. It is divided by W' as well.
 
 #include <cstdint>
 #include <span>

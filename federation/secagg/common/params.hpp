@@ -22,6 +22,7 @@ struct ParamsLiteral {
   std::uint32_t min_contributors = 3;  ///< fewer in a sum: the round is void
   std::uint32_t value_bits = 24;       ///< of one value, its sign included
   double range = 8.0;                  ///< larger values are clamped
+  std::size_t counts = 0;  ///< values at the end of an update that are summed without weights
 };
 
 class Params {
@@ -38,6 +39,7 @@ class Params {
   std::uint32_t min_contributors() const { return literal_.min_contributors; }
   const std::vector<std::uint32_t>& weights() const { return literal_.weights; }
   std::uint64_t weight_sum() const { return weight_sum_; }
+  std::size_t counts() const { return literal_.counts; }
   double range() const { return literal_.range; }
   /// 2^(value_bits-1) - 1: what the range becomes.
   double largest_step() const;

@@ -33,6 +33,8 @@ Split side_of(GivenSplit split) {
   return split == GivenSplit::train ? Split::train : Split::heldout;
 }
 
+constexpr std::uint64_t a_tenth = std::numeric_limits<std::uint64_t>::max() / 10;
+
 std::uint64_t draw_of(std::string_view patient_id) {
   Sha256 hash;
   // Another constant would train on patients that earlier runs have evaluated with.
@@ -47,7 +49,6 @@ std::uint64_t draw_of(std::string_view patient_id) {
 /// ones in every later export. Of two or more patients, at least one is on each side.
 std::vector<Split> split_patients(const std::vector<Note>& notes,
                                   const NumberedPatients& patients) {
-  constexpr std::uint64_t a_tenth = std::numeric_limits<std::uint64_t>::max() / 10;
   std::vector<std::uint64_t> draws;
   std::vector<Split> splits;
   for (const std::uint32_t first : patients.first_note) {
@@ -148,6 +149,11 @@ Status assign_splits(GatheredNotes& gathered, const NumberedPatients& patients,
                                         "notes of a patient must be in one split",
                                         to_string(side), to_string(splits[patient]),
                                         gathered.place(given_by[patient], i))});
+  }
+  for (std::size_t patient = 0; patient < splits.size(); ++patient) {
+    if (splits[patient] == Split::train || given_by[patient] != no_number) continue;
+    const std::string& id = gathered.notes[patients.first_note[patient]].patient_id;
+    if (draw_of(id) >= a_tenth) report.forced_heldout = id;
   }
   report.train_patients = static_cast<std::size_t>(std::ranges::count(splits, Split::train));
   report.heldout_patients = splits.size() - report.train_patients;

@@ -179,10 +179,10 @@ TEST_F(LedgerTest, RefusesTruncatedFiles) {
 
 TEST_F(LedgerTest, RefusesANewerSchema) {
   make_ledger(1);
-  ASSERT_EQ(raw_sql("PRAGMA user_version = 3"), SQLITE_OK);
+  ASSERT_EQ(raw_sql("PRAGMA user_version = 4"), SQLITE_OK);
   EXPECT_TRUE(fails_with(reopen(), Errc::unsupported));
   EXPECT_EQ(reopen().error().detail,
-            "ledger.db" + test_support::newer_sentence(3, "versions 1 to 2"));
+            "ledger.db" + test_support::newer_sentence(4, "versions 1 to 3"));
 }
 
 TEST_F(LedgerTest, SaysThatItIsLocked) {

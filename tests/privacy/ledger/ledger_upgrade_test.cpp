@@ -26,7 +26,7 @@ class LedgerUpgradeTest : public LedgerTest {
              to_hex(row.hash) + "' WHERE id = " + std::to_string(id) + ";";
     }
     sql += "UPDATE head SET hash = x'" + to_hex(row.hash) + "';";
-    for (const char* column : {"version", "clipping", "noise"}) {
+    for (const char* column : {"version", "clipping", "noise", "split"}) {
       sql += std::string{"ALTER TABLE entries DROP COLUMN "} + column + ";";
     }
     force_sql(sql + "PRAGMA user_version = 1;");
@@ -63,6 +63,13 @@ TEST_F(LedgerUpgradeTest, GuardsTheNewColumnsOfOldRows) {
   make_version_1();
   { const Ledger upgraded = open_or_die(LedgerMode::must_exist); }
   ASSERT_EQ(raw_sql("UPDATE entries SET noise = 'discrete_gaussian' WHERE id = 2"), SQLITE_OK);
+  EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 2 "}));
+}
+
+TEST_F(LedgerUpgradeTest, AnOldRowCannotClaimASplit) {
+  make_version_1();
+  { const Ledger upgraded = open_or_die(LedgerMode::must_exist); }
+  ASSERT_EQ(raw_sql("UPDATE entries SET split = 'id_hash' WHERE id = 2"), SQLITE_OK);
   EXPECT_TRUE(fails_with(reopen(), Errc::tampered, {"row 2 "}));
 }
 

@@ -1,0 +1,103 @@
+#include "app/planning/evaluation_forecast.hpp"
+
+#include <fmt/format.h>
+
+#include <cmath>
+#include <numeric>
+
+#include "app/common/text_wrap.hpp"
+#include "app/inference/scoring/unit_counts.hpp"
+#include "notes/task_example.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Returns the counts of a model that is wrong about every note, or about none.
+std::vector<float> assumed_label_counts(const notes::Task& task,
+                                        const std::vector<notes::Note>& scored, bool is_wrong) {
+  const auto layout = federation::CountLayout::of(task);
+  std::vector<float> counts(layout.size());
+  for (const notes::Note& note : scored) {
+    LabelCase one{.truth = notes::labels_of(note, task).known};
+    for (const std::size_t label : one.truth)
+      one.chosen.push_back((label + (is_wrong ? 1 : 0)) % layout.labels);
+    std::ranges::sort(one.chosen);
+    add_label_counts(layout, one, counts);
+  }
+  return counts;
+}
+
+std::vector<float> assumed_counts(const federation::FederationConfig& config,
+                                  const model::Tokenizer& tokenizer,
+                                  const std::vector<notes::Note>& unit, bool is_wrong) {
+  const auto kind = federation::CountLayout::of(config.task).kind;
+  const auto clip = static_cast<float>(config.evaluation.clip);
+  if (kind == federation::CountKind::loss) return {clip / 4, clip * 3 / 4};
+  const auto scored = notes_to_score(config, tokenizer, unit);
+  if (kind != federation::CountKind::facts)
+    return assumed_label_counts(config.task, scored, is_wrong);
+  float half = 0;
+  for (const notes::Note& note : scored) {
+    if (const auto known = notes::facts_of(note, config.task))
+      half += static_cast<float>(known->facts.size()) / 2;
+  }
+  return {half, half, half};
+}
+
+}  // namespace
+
+EvaluationForecast::EvaluationForecast(const federation::FederationConfig& config)
+    : planned_{federation::EvaluationResult::of(config)},
+      sums_(planned_.layout.size()),
+      hospitals_{static_cast<std::uint32_t>(config.hospitals.size())} {}
+
+void EvaluationForecast::add_hospital(const federation::FederationConfig& config,
+                                      const model::Tokenizer& tokenizer,
+                                      const federation::ScoredUnits& units) {
+  ++added_;
+  for (const auto& unit : units) {
+    const auto counts = assumed_counts(config, tokenizer, unit, ++units_ % 2 == 0);
+    const double norm =
+        std::sqrt(std::inner_product(counts.begin(), counts.end(), counts.begin(), 0.0F));
+    for (std::size_t i = 0; i < counts.size(); ++i)
+      sums_[i] += double{counts[i]} / std::max(1.0, norm / config.evaluation.clip);
+  }
+}
+
+double EvaluationForecast::half_width() const {
+  federation::EvaluatedRound assumed{0, {}, hospitals_, sums_};
+  for (double& count : assumed.counts) count *= static_cast<double>(hospitals_) / added_;
+  const federation::Estimate measure = planned_.measure_of(assumed);
+  return (measure.high - measure.low) / 2;
+}
+
+std::string EvaluationForecast::text() const {
+  const bool is_loss = planned_.layout.kind == federation::CountKind::loss;
+  const double width = half_width();
+  const std::uint32_t count = planned_.settings.count(planned_.rounds_planned);
+  std::string text = fmt::format(
+      "{} evaluation{} on {} {}s, at epsilon {:g} in all. The 95 % interval of the {} will be "
+      "about "
+      "±{}{}. The time below leaves the scoring out.",
+      count, count == 1 ? "" : "s", units_, planned_.unit, planned_.settings.epsilon,
+      measure_name(planned_.layout.kind),
+      is_loss ? fmt::format("{:.3f}", width) : fmt::format("{:.1f} points", 100 * width),
+      added_ < hospitals_ ? ", if the other hospitals are like this one" : "");
+  if (width > (is_loss ? 0.25 : 0.1)) {
+    text +=
+        " That hides all but large gains; evaluate less often, raise evaluation.epsilon, or hold "
+        "out more patients.";
+  }
+  return wrap_text(text, "private evaluation: ");
+}
+
+nlohmann::ordered_json EvaluationForecast::json() const {
+  return {{"measure", measure_name(planned_.layout.kind)},
+          {"evaluations", planned_.settings.count(planned_.rounds_planned)},
+          {"epsilon", planned_.settings.epsilon},
+          {"noise_multiplier", planned_.settings.noise_multiplier},
+          {"units", units_},
+          {"half_width", half_width()}};
+}
+
+}  // namespace hippocrypt::app

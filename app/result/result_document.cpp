@@ -1,0 +1,140 @@
+#include "app/result/result_document.hpp"
+
+#include <fmt/format.h>
+
+#include <cctype>
+#include <cmath>
+#include <set>
+
+#include "app/common/privacy_claim.hpp"
+#include "app/config/suggest.hpp"
+#include "federation/adapter/statement_summary.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+std::string as_sentence(std::string text) {
+  text.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(text.front())));
+  return text + '.';
+}
+
+std::string task_description(const notes::Task& task) {
+  if (task.type == notes::TaskType::extraction)
+    return "information extraction of " + word_list(task.kinds, "and");
+  if (task.type != notes::TaskType::classification) return "language modelling on clinical notes";
+  return "classification as " + word_list(task.labels, task.multi_label ? "and" : "or");
+}
+
+ResultSection model_section(const SharedResult& result) {
+  const federation::AdapterRecord& record = result.record;
+  const std::string base = record.base_name.empty()
+                               ? std::filesystem::path{record.base_path}.filename().string()
+                               : record.base_name;
+  std::set<std::string> trained, evaluated;
+  for (const federation::StatedRun& run : result.statement.runs) {
+    for (const auto& hospital : run.hospitals) trained.insert(hospital.name);
+  }
+  for (const federation::EvaluatedRound& round : result.evaluation.history.rounds)
+    evaluated.insert(round.hospitals.begin(), round.hospitals.end());
+  const auto listed = [](const std::set<std::string>& names) {
+    return names.empty() ? "none on record" : fmt::format("{}", fmt::join(names, ", "));
+  };
+  return {.heading = "Model",
+          .items = {"Task: " + task_description(record.task), "LoRA adapter for: " + base,
+                    "Hospitals in training: " + listed(trained),
+                    "Hospitals in evaluation: " + listed(evaluated)}};
+}
+
+ResultSection measures_section(const federation::EvaluationResult& result) {
+  const bool scores_all = result.settings.split == federation::ScoredSplit::all;
+  ResultSection section{
+      "Evaluation",
+      {fmt::format("The hospitals scored the adapter on {} {}s, limited what each one contributes, "
+                   "and added noise. The brackets hold 95 % intervals for that noise. They do not "
+                   "cover how the result would vary on other patients.",
+                   scores_all ? "all their" : "their held-out", result.unit)}};
+  for (const federation::EvaluatedRound& round : result.history.rounds) {
+    std::vector<std::string> header{"score", "hospitals"};
+    std::vector<std::string> row{result.time_of(round), std::to_string(round.scored_by)};
+    if (result.history.rounds.size() > 2 && &round == result.after()) row.front() += " (kept)";
+    for (const federation::Estimate& estimate : estimates_of(result.counts_of(round))) {
+      header.push_back(estimate.name);
+      row.push_back(estimate_text(result.layout.kind, estimate));
+    }
+    if (section.table.empty()) section.table.push_back(std::move(header));
+    section.table.push_back(std::move(row));
+  }
+  return section;
+}
+
+ResultSection label_counts_section(const notes::Task& task, const federation::NoisyCounts& counts) {
+  const bool is_matrix = counts.layout.kind == federation::CountKind::confusion;
+  ResultSection section{
+      is_matrix ? "Confusion matrix" : "Labels",
+      {fmt::format("{}Each count has noise with a standard deviation of {:.1f}, so it can be "
+                   "negative.",
+                   is_matrix ? "Rows are true labels, and columns are predicted ones. " : "",
+                   counts.deviation)}};
+  std::vector<std::string> header{"true", "false", "missed"};
+  if (is_matrix) header = task.label_names.empty() ? task.labels : task.label_names;
+  const std::size_t columns = header.size();
+  header.insert(header.begin(), {"label", "F1"});
+  section.table.push_back(std::move(header));
+  const auto estimates = label_estimates(counts);
+  for (std::size_t label = 0; label < estimates.size(); ++label) {
+    std::vector<std::string> row{notes::label_name(task, label),
+                                 estimate_text(counts.layout.kind, estimates[label])};
+    for (const double count : counts.sums.subspan(label * columns, columns))
+      row.push_back(std::to_string(std::llround(count)));
+    section.table.push_back(std::move(row));
+  }
+  return section;
+}
+
+ResultSection epsilon_section(const SharedResult& result) {
+  const federation::EvaluationResult& evaluation = result.evaluation;
+  const auto summary = federation::summarize(result.statement);
+  ResultSection section{"Privacy"};
+  section.paragraphs = {summary.status == "not_private" ? "The adapter is not private."
+                                                        : claim_sentence(evaluation.unit),
+                        "Training and evaluation of one run use different patients, so the larger "
+                        "epsilon counts. Runs on the same patients add up."};
+  section.table = {{"figure", "epsilon", "delta"}};
+  const auto add = [&section](std::string name, std::optional<double> epsilon, double delta) {
+    if (!epsilon) return;
+    section.table.push_back({std::move(name),
+                             fmt::format("{:.2f}", std::ceil(*epsilon * 100 - 1e-9) / 100),
+                             fmt::format("{:.4g}", delta)});
+  };
+  for (const federation::StatedRun& run : result.statement.runs)
+    add("run " + run.run + ", by its settings", run.planned_epsilon, run.delta);
+  add("this evaluation, by its settings", evaluation.settings.epsilon, evaluation.delta);
+  for (const federation::StatedTotal& total : summary.hospitals)
+    add("ledger of " + total.hospital + " after training", total.epsilon, total.delta);
+  if (evaluation.has_stopped_early()) {
+    section.paragraphs.emplace_back(
+        "The ledgers hold only the rounds that took place. Since the stop depended on results, the "
+        "guarantee for this run is the figure by its settings.");
+  }
+  for (const std::string& warning : summary.warnings) section.items.push_back(as_sentence(warning));
+  return section;
+}
+
+}  // namespace
+
+std::vector<ResultSection> result_sections(const SharedResult& result) {
+  const federation::EvaluationResult& evaluation = result.evaluation;
+  const notes::Task& task = result.record.task;
+  std::vector<ResultSection> sections{model_section(result), measures_section(evaluation)};
+  const federation::EvaluatedRound* last = evaluation.after();
+  if (last != nullptr && !task.labels.empty() && task.labels.size() == evaluation.layout.labels)
+    sections.push_back(label_counts_section(task, evaluation.counts_of(*last)));
+  sections.push_back(epsilon_section(result));
+  sections.push_back({"What epsilon covers"});
+  for (const char* line : claim_covers) sections.back().items.push_back(as_sentence(line));
+  sections.push_back({"What it assumes"});
+  for (const char* line : claim_assumes) sections.back().items.push_back(as_sentence(line));
+  return sections;
+}
+
+}  // namespace hippocrypt::app

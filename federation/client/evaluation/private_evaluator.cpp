@@ -1,0 +1,145 @@
+#include "federation/client/evaluation/private_evaluator.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "base/file.hpp"
+#include "base/format_version.hpp"
+#include "base/phase_timer.hpp"
+#include "federation/client/training/work_slots.hpp"
+#include "federation/common/round_vector.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+constexpr std::uint64_t stored_counts_version = 1;
+constexpr std::size_t max_stored_counts_bytes = std::size_t{1} << 20;
+
+struct StoredCounts {
+  std::uint32_t round = 0;
+  std::string start;  ///< the hash of the adapter that was scored
+  std::vector<float> values;
+};
+
+Result<StoredCounts> load_counts(const std::filesystem::path& file) {
+  StoredCounts stored;
+  if (!is_there(file)) return stored;
+  HIPPOCRYPT_TRY(const std::string text, read_text_file(file, max_stored_counts_bytes));
+  try {
+    const auto document = nlohmann::json::parse(text);
+    HIPPOCRYPT_TRY_VOID(check_version(file.string(), document.at("version").get<std::uint64_t>(),
+                                      stored_counts_version));
+    document.at("round").get_to(stored.round);
+    document.at("start").get_to(stored.start);
+    document.at("values").get_to(stored.values);
+    return stored;
+  } catch (const nlohmann::json::exception&) {
+    return Error{Errc::malformed,
+                 file.string() + " is damaged; delete it, and the evaluation is charged again"};
+  }
+}
+
+Status save_counts(const std::filesystem::path& file, const StoredCounts& stored) {
+  const nlohmann::json document{{"version", stored_counts_version},
+                                {"round", stored.round},
+                                {"start", stored.start},
+                                {"values", stored.values}};
+  return write_file_atomically(file, as_bytes(document.dump() + '\n'), Readers::owner);
+}
+
+}  // namespace
+
+Result<std::vector<float>> PrivateEvaluator::answer(const RoundStart& start,
+                                                    const std::atomic<bool>& stop) {
+  const FederationConfig& config = parts_.site.config();
+  StoredCounts next{start.round, {}, std::vector<float>(config.evaluation_values())};
+  if (!config.evaluation.is_due(start.round - 1, config.training_rounds())) return next.values;
+  next.start = to_hex(start_hash(start.values));
+  const auto file = parts_.folder / "evaluation.state";
+  HIPPOCRYPT_TRY(StoredCounts last, load_counts(file));
+  if (last.round == next.round && last.start == next.start) return std::move(last.values);
+  if (last.round >= next.round) {
+    return Error{Errc::stale, fmt::format("an evaluation was requested in round {} after another "
+                                          "adapter was scored in round {}",
+                                          next.round, last.round)};
+  }
+  auto released = release(start, stop);
+  if (released) {
+    next.values = std::move(*released);
+  } else if (config.evaluation.only || released.error().code == Errc::cancelled) {
+    return released;
+  } else {
+    warnings_.push_back("warning: this hospital skips an evaluation: " + released.error().detail);
+  }
+  HIPPOCRYPT_TRY_VOID(save_counts(file, next));
+  reach("evaluation kept", start.round);
+  return std::move(next.values);
+}
+
+Result<std::vector<float>> PrivateEvaluator::release(const RoundStart& start,
+                                                     const std::atomic<bool>& stop) {
+  LocalSite& site = parts_.site;
+  const auto params = evaluation_params(site.config().evaluation, site.engine().params());
+  // A hospital without patients to score sends noise, as any other would.
+  HIPPOCRYPT_TRY(auto engine,
+                 site.make_engine(params, std::max<std::size_t>(parts_.units.size(), 1)));
+  HIPPOCRYPT_TRY(auto round, engine.begin_round(start.round, 1));
+  HIPPOCRYPT_TRY_VOID(check_training_fits(params, start.round));
+  // Scoring comes before the charge, so that a stop during this long part costs nothing.
+  HIPPOCRYPT_TRY(const UnitCounts units, score(start, stop));
+  reach("evaluation scored", start.round);
+  site.random().seek("private evaluation", start.round, 0, 0);
+  HIPPOCRYPT_TRY_VOID(round.next_lot());
+  reach("evaluation charged", start.round);
+  std::vector<float> values(CountLayout::of(site.config().task).size());
+  auto sum = round.accumulator(values.size());
+  for (const std::vector<float>& counts : units) sum.add(counts);
+  round.privatize(std::move(sum), values);
+  values.push_back(1);
+  return values;
+}
+
+Result<UnitCounts> PrivateEvaluator::score(const RoundStart& start, const std::atomic<bool>& stop) {
+  const FederationConfig& config = parts_.site.config();
+  const auto began = std::chrono::steady_clock::now();
+  const auto values = adapter_part(config.aggregation.strategy, start.values);
+  const auto report = [this](std::size_t done) {
+    if (parts_.on_work)
+      parts_.on_work({WorkKind::scoring, parts_.site.index(), 0, done, parts_.units.size()});
+  };
+  auto units =
+      parts_.score(config, parts_.site.trainer().adapter_of(values), parts_.units, stop, report);
+  if (!units || !config.privacy.constant_time) return units;
+  // The length of an answer has no useful bound, so the time is a public part of the deadline.
+  const double allowed = config.rounds.deadline_s / 4, used = seconds_since(began);
+  if (used > allowed) {
+    warnings_.push_back(fmt::format(
+        "warning: an evaluation took longer than the {:g} s that privacy.constant_time allows, "
+        "which other parties can see; raise federation.deadline_s",
+        allowed));
+  }
+  wait_out(Seconds{allowed - std::fmod(used, allowed)}, stop);
+  if (stop) return Error{Errc::cancelled, "stopped during an evaluation"};
+  return units;
+}
+
+/// Where evaluation and training add up, the rounds that are left come first.
+Status PrivateEvaluator::check_training_fits(const privacy::DpSgdParams& params,
+                                             std::uint32_t round) const {
+  const FederationConfig& config = parts_.site.config();
+  if (round >= config.training_rounds()) return {};
+  const std::uint64_t steps = config.run.steps_per_round;
+  const privacy::DpAccount& training = parts_.site.engine().account();
+  privacy::LedgerAccountant planned = training.accountant();
+  auto entry = training.entry(round, round * steps, (config.run.rounds - round) * steps, 1);
+  planned.add(entry);
+  entry.mechanism = params.mechanism;
+  if (planned.account_for(entry).fits({1, params.noise_multiplier, 1}, params.delta, params.budget))
+    return {};
+  return Error{Errc::budget_exhausted,
+               "the rest of its budget is needed for training; have a larger budget approved"};
+}
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,48 @@
+#pragma once
+// A hospital's side of private evaluation. Counts are charged, then noised, then stored, and only
+// then returned. A round that is asked for again gets the stored ones, so it has one release.
+
+#include <filesystem>
+#include <optional>
+
+#include "federation/client/evaluation/scored_units.hpp"
+#include "federation/client/local_site.hpp"
+#include "federation/client/training/work_report.hpp"
+#include "federation/common/crash_point.hpp"
+#include "federation/common/messages.hpp"
+
+namespace hippocrypt::federation {
+
+class PrivateEvaluator {
+ public:
+  struct Parts {
+    LocalSite& site;  ///< must outlive the evaluator
+    ScoredUnits units;
+    UnitScorer score;
+    std::filesystem::path folder;
+    CrashHook on_point;
+    WorkListener on_work;
+  };
+  explicit PrivateEvaluator(Parts parts) : parts_{std::move(parts)} {}
+
+  /// Returns the evaluation_values() that end the round's update. They are all 0 if no evaluation
+  /// is due, or if this hospital cannot take part in it. Errors: cancelled, io, malformed, stale (a
+  /// later round or another adapter was scored); with evaluation.only, also why it cannot.
+  Result<std::vector<float>> answer(const RoundStart& start, const std::atomic<bool>& stop);
+
+  /// Returns the warnings since the last call.
+  std::vector<std::string> take_warnings() { return std::exchange(warnings_, {}); }
+
+ private:
+  Result<std::vector<float>> release(const RoundStart& start, const std::atomic<bool>& stop);
+  Result<UnitCounts> score(const RoundStart& start, const std::atomic<bool>& stop);
+  Status check_training_fits(const privacy::DpSgdParams& params, std::uint32_t round) const;
+  void reach(std::string_view point, std::uint32_t round) const {
+    if (parts_.on_point) parts_.on_point(point, round);
+  }
+
+  Parts parts_;
+  std::vector<std::string> warnings_;
+};
+
+}  // namespace hippocrypt::federation

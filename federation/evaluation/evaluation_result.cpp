@@ -1,0 +1,84 @@
+#include "federation/evaluation/evaluation_result.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+namespace hippocrypt::federation {
+namespace {
+
+std::string scoring_hospitals(const EvaluatedRound& evaluated) {
+  return fmt::format("{} hospital{}", evaluated.scored_by, evaluated.scored_by == 1 ? "" : "s");
+}
+
+std::string comparison_sentence(const EvaluationResult& result, const EvaluatedRound& first,
+                                const EvaluatedRound& last) {
+  const CountKind kind = result.layout.kind;
+  const Estimate before = result.measure_of(first), after = result.measure_of(last);
+  const auto& [lower, higher] = std::ranges::minmax(before, after, {}, &Estimate::value);
+  const double margin = std::hypot(lower.high - lower.value, higher.value - higher.low);
+  const double gain = gain_of(kind, before, after);
+  const bool are_alike = first.has_hospitals_of(last);
+  const char* opening = gain > 0 ? "Training helped" : "Training made the model worse";
+  if (std::abs(gain) <= margin || !are_alike) opening = "It is unclear whether training helped";
+  return fmt::format("{}: {} went from {} to {}{}.", opening, after.name,
+                     estimate_text(kind, before), estimate_text(kind, after),
+                     are_alike ? " at " + scoring_hospitals(last)
+                               : ", but not all hospitals took part in both evaluations");
+}
+
+}  // namespace
+
+EvaluationResult EvaluationResult::of(const FederationConfig& config) {
+  return {config.evaluation, CountLayout::of(config.task), to_string(config.privacy.unit),
+          config.privacy.delta, config.training_rounds()};
+}
+
+NoisyCounts EvaluationResult::counts_of(const EvaluatedRound& evaluated) const {
+  return {layout, evaluated.counts,
+          settings.noise_multiplier * settings.clip * std::sqrt(evaluated.scored_by), settings.clip,
+          std::max(settings.count(rounds_planned), 2U) - 1};
+}
+
+Estimate EvaluationResult::measure_of(const EvaluatedRound& evaluated) const {
+  return estimates_of(counts_of(evaluated)).front();
+}
+
+const EvaluatedRound* EvaluationResult::find(std::uint32_t round) const {
+  const auto found = std::ranges::find(history.rounds, round, &EvaluatedRound::round);
+  return found == history.rounds.end() ? nullptr : &*found;
+}
+
+std::string EvaluationResult::time_of(const EvaluatedRound& evaluated) const {
+  if (settings.only) return "of the adapter";
+  return evaluated.round == 0 ? "before training" : fmt::format("after round {}", evaluated.round);
+}
+
+std::string EvaluationResult::line_of(const EvaluatedRound& evaluated) const {
+  return fmt::format("{} {}: {} at {}", measure_name(layout.kind), time_of(evaluated),
+                     estimate_text(layout.kind, measure_of(evaluated)),
+                     scoring_hospitals(evaluated));
+}
+
+std::string EvaluationResult::verdict() const {
+  const EvaluatedRound *first = before(), *last = after();
+  if (last == nullptr) return "The final adapter has no score; the hospitals' logs say why.";
+  std::string text =
+      first != nullptr
+          ? comparison_sentence(*this, *first, *last)
+          : fmt::format("The adapter's {} is {} at {}.", measure_name(layout.kind),
+                        estimate_text(layout.kind, measure_of(*last)), scoring_hospitals(*last));
+  const Estimate score = measure_of(*last);
+  if (score.high - score.low > (layout.kind == CountKind::loss ? settings.clip : 1) / 2)
+    text += " The noise hides this score, because too few patients were scored.";
+  if (has_stopped_early()) {
+    text += fmt::format(" The run stopped early, after {} of {} rounds.", history.rounds_trained,
+                        rounds_planned);
+  }
+  if (history.kept_round != rounds_planned)
+    text += fmt::format(" The adapter is that of round {}, which scored best.", history.kept_round);
+  return text;
+}
+
+}  // namespace hippocrypt::federation
