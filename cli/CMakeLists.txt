@@ -11,7 +11,9 @@ hippocrypt_library(cli_common COLD support LIBS app_common CLI11::CLI11)
 file(GLOB console_page CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/console/page/*)
 hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/console_asset.cpp cli/console/assets.hpp
   hippocrypt::cli console_asset ${console_page})
-hippocrypt_library(cli_hospital COLD . ${CMAKE_CURRENT_BINARY_DIR}/console_asset.cpp LIBS cli_common app_study)
+hippocrypt_library(cli_console_page COLD ${CMAKE_CURRENT_BINARY_DIR}/console_asset.cpp LIBS base)
+hippocrypt_library(cli_console COLD console LIBS cli_console_page cli_common app_study PRIVATE PkgConfig::ARCHIVE PkgConfig::RE2)
+hippocrypt_library(cli_hospital COLD . LIBS cli_console)
 
 # The commit; a tree without git or without commits has none, which is no error. It is looked up
 # again after every commit, checkout and pull.

@@ -50,7 +50,7 @@ std::string change_chart(const ChangeChart& chart) {
   const double height = ChartFrame::top + ChartFrame::bottom + 8 +
                         row_height * static_cast<double>(chart.rows.size());
   ChartFrame frame{chart.title, height};
-  const AxisRange range = axis_range(low, high, 6);
+  const AxisRange range = axis_range(low, high, 3);
   // The names have a column of their own, left of the axis.
   const double share =
       (row_name_column - ChartFrame::left) / (frame.plot_right() - row_name_column);

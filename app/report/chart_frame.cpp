@@ -29,12 +29,13 @@ std::string tick_label(double value, double step) {
   return fmt::format("{:.{}f}", value, digits);
 }
 
-ChartFrame::ChartFrame(const std::string& title, double height) : height_{height} {
+ChartFrame::ChartFrame(const std::string& title, double height, double width)
+    : height_{height}, width_{width} {
   const std::string text = markup_text(title);
   body_ = fmt::format(
-      "<svg class=\"chart\" viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"{}\">"
+      "<svg class=\"chart{}\" viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"{}\">"
       "<title>{}</title>\n",
-      coordinate(width), coordinate(height), text, text);
+      width > compact ? " wide" : "", coordinate(width), coordinate(height), text, text);
 }
 
 double ChartFrame::x(double value) const {

@@ -12,17 +12,17 @@ namespace hippocrypt::app {
 /// An SVG under construction.
 class ChartFrame {
  public:
-  static constexpr double width = 900;
-  static constexpr double left = 88, right = 16, top = 10, bottom = 46;
+  static constexpr double wide = 900, compact = 420;  ///< widths; three compact charts fit in a row
+  static constexpr double left = 76, right = 16, top = 10, bottom = 46;
 
-  ChartFrame(const std::string& title, double height);
+  ChartFrame(const std::string& title, double height, double width = compact);
 
   void set_x(double low, double high) { x_low_ = low, x_high_ = high; }
   void set_y(double low, double high) { y_low_ = low, y_high_ = high; }
   double x(double value) const;
   double y(double value) const;
   double plot_bottom() const { return height_ - bottom; }
-  double plot_right() const { return width - right; }
+  double plot_right() const { return width_ - right; }
 
   void add(std::string_view markup) { body_ += markup; }
   void text(double x, double y, const char* css, const std::string& text);
@@ -35,7 +35,7 @@ class ChartFrame {
   std::string str() &&;
 
  private:
-  double height_;
+  double height_, width_;
   double x_low_ = 0, x_high_ = 1, y_low_ = 0, y_high_ = 1;
   std::string body_;
 };

@@ -9,6 +9,7 @@
 #include "app/common/quantities.hpp"
 #include "app/report/chart.hpp"
 #include "app/report/html_parts.hpp"
+#include "app/report/layout.hpp"
 #include "app/report/svg_text.hpp"
 
 namespace hippocrypt::app {
@@ -91,21 +92,24 @@ std::string round_table(const ReportData& data, const std::vector<Round>& rounds
 std::string cost_section(const ReportData& data) {
   const auto rounds = rounds_of(data);
   if (rounds.empty()) {
-    return html_section("Time and traffic", html_paragraph("No round is on record."));
+    return html_fold("Time and traffic", html_paragraph("No round is on record."));
   }
-  std::string body = "<h3>Time</h3>\n" + seconds_chart(rounds);
-  body += "<h3>Between hospitals and aggregator</h3>\n" + bytes_chart(data, rounds, false);
+  std::string figures = html_figure("Time", seconds_chart(rounds));
+  figures += html_figure("Between hospitals and aggregator", bytes_chart(data, rounds, false));
   const bool served = data.record.bytes_up + data.record.bytes_down > 0;
   if (served) {
-    body += "<h3>Between hospitals and blind server</h3>\n" + bytes_chart(data, rounds, true) +
-            html_paragraph(
-                fmt::format("In total, including measurements of held-out loss: {} up, {} down.",
+    figures +=
+        html_figure("Between hospitals and blind server",
+                    bytes_chart(data, rounds, true) +
+                        html_paragraph(fmt::format(
+                            "In total, including measurements of held-out loss: {} up, {} down.",
                             bytes_text(static_cast<double>(data.record.bytes_up)),
-                            bytes_text(static_cast<double>(data.record.bytes_down))));
+                            bytes_text(static_cast<double>(data.record.bytes_down)))));
   }
-  body += "<h3>Memory</h3>\n" + memory_chart(rounds);
-  body += html_details("Table of all rounds", round_table(data, rounds));
-  return html_section("Time and traffic", body);
+  figures += html_figure("Memory", memory_chart(rounds));
+  return html_fold(
+      "Time and traffic",
+      html_figures(figures) + html_details("Table of all rounds", round_table(data, rounds)));
 }
 
 std::string settings_section(const ReportData& data) {
@@ -144,7 +148,7 @@ std::string settings_section(const ReportData& data) {
         fmt::format("Messages during the run ({})", notes.size()),
         html_table({{"round", "number"}, {"source", "name"}, {"note", "text"}}, notes));
   }
-  return html_section("Settings", body);
+  return html_fold("Settings", body);
 }
 
 }  // namespace hippocrypt::app

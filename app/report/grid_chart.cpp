@@ -62,11 +62,11 @@ class Grid {
       : chart_{chart},
         per_group_{(chart.columns + most_columns - 1) / most_columns},
         drawn_{(chart.columns + per_group_ - 1) / per_group_},
-        cell_{
-            std::min(widest_cell, (ChartFrame::width - ChartFrame::right - name_column) / drawn_)},
+        cell_{std::min(widest_cell, (ChartFrame::wide - ChartFrame::right - name_column) / drawn_)},
         row_{chart.rows.size() <= 30 ? 20.0 : 12.0},
-        frame_{chart.title, ChartFrame::top + ChartFrame::bottom +
-                                row_ * static_cast<double>(chart.rows.size())} {}
+        frame_{chart.title,
+               ChartFrame::top + ChartFrame::bottom + row_ * static_cast<double>(chart.rows.size()),
+               ChartFrame::wide} {}
 
   std::string str() && {
     double y = ChartFrame::top;

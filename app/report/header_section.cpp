@@ -46,9 +46,9 @@ std::string worst_reported(const ReportedView& view) {
     const auto& said = reported.statement;
     if (reported.is_signed && (worst == nullptr || said.epsilon > worst->epsilon)) worst = &said;
   }
-  if (worst == nullptr) return "-";
-  return fmt::format("ε {} ({}, as reported)", figure_text(worst->epsilon, 2, "unlimited"),
-                     worst->hospital);
+  if (worst == nullptr) return html_paragraph("No hospital has reported its epsilon.");
+  return html_paragraph(fmt::format("The largest privacy loss is ε {} ({}, as reported).",
+                                    figure_text(worst->epsilon, 2, "unlimited"), worst->hospital));
 }
 
 std::string worst_privacy(const ReportData& data) {
@@ -56,9 +56,12 @@ std::string worst_privacy(const ReportData& data) {
   const auto worst =
       std::max_element(data.privacy.begin(), data.privacy.end(),
                        [](const auto& a, const auto& b) { return a.epsilon < b.epsilon; });
-  if (worst == data.privacy.end()) return "-";
-  return fmt::format("ε {} of {} ({})", figure_text(worst->epsilon, 2), budget_text(worst->budget),
-                     worst->hospital);
+  if (worst == data.privacy.end()) return html_paragraph("Nothing is on record.");
+  return fmt::format(
+      "<p class=\"figure\">ε {} of {}</p>\n<p>This is the largest privacy loss ({}), over all runs "
+      "on its ledger.</p>\n",
+      figure_text(worst->epsilon, 2, "unlimited"), budget_text(worst->budget),
+      markup_text(worst->hospital));
 }
 
 std::string facts(const ReportData& data) {
@@ -68,8 +71,7 @@ std::string facts(const ReportData& data) {
       {"hospitals", std::to_string(record.hospitals.size())},
       {"backend", record.oracle},
       {"began", time_text(data.history.started)},
-      {"took", duration_text(record.seconds)},
-      {"largest privacy loss", worst_privacy(data)}};
+      {"took", duration_text(record.seconds)}};
   std::string out = "<dl class=\"facts\">\n";
   for (const auto& [term, value] : rows) {
     out +=
@@ -78,14 +80,35 @@ std::string facts(const ReportData& data) {
   return out + "</dl>\n";
 }
 
-std::string verdict_notice(const ReportData& data) {
-  if (!data.verdict) return {};
+std::string answer_card(const char* question, const std::string& body) {
+  return fmt::format("<div class=\"card\"><h2>{}</h2>\n{}</div>\n", question, body);
+}
+
+std::string benefit_answer(const ReportData& data) {
+  if (!data.verdict) return html_paragraph("No measure of this run is on record here.");
   const Verdict& verdict = *data.verdict;
+  const auto figure = [&verdict](double value) {
+    return verdict.measure.ends_with("F1") ? fmt::format("{:.1f} %", 100 * value)
+                                           : figure_text(value, 2);
+  };
   const char* css = verdict.outcome == Verdict::helped ? "good" : "warn";
-  std::string text = "<strong>" + markup_text(verdict.sentence) + "</strong>";
-  if (!verdict.likely_cause.empty()) text += " Why: " + markup_text(verdict.likely_cause) + ".";
-  return fmt::format("<p class=\"notice {}\">{}</p>\n",
-                     verdict.outcome == Verdict::worse ? "bad" : css, text);
+  const std::string cause =
+      verdict.likely_cause.empty() ? "" : " Why: " + verdict.likely_cause + ".";
+  return fmt::format("<p class=\"figure {}\">{} → {}</p>\n{}",
+                     verdict.outcome == Verdict::worse ? "bad" : css, figure(verdict.before),
+                     figure(verdict.after), html_paragraph(verdict.sentence + cause));
+}
+
+std::string next_answer(const federation::RunRecord& record) {
+  if (record.adapter.empty()) return html_paragraph("There is no final adapter.");
+  return "<p>Adapter: <code>" + markup_text(record.adapter) +
+         "</code></p>\n<p>Use, evaluate or download it with <code>hippocrypt console</code>.</p>\n";
+}
+
+std::string answer_cards(const ReportData& data) {
+  return "<div class=\"answers\">\n" + answer_card("Did it help?", benefit_answer(data)) +
+         answer_card("What did it cost?", worst_privacy(data)) +
+         answer_card("What next?", next_answer(data.record)) + "</div>\n";
 }
 
 std::string failures(const ReportData& data) {
@@ -109,13 +132,10 @@ std::string header_section(const ReportData& data) {
     out += fmt::format(" <span class=\"soft\">resumed {} {}</span>", data.history.resumed,
                        data.history.resumed == 1 ? "time" : "times");
   }
-  out += "</p>\n" + verdict_notice(data) + facts(data);
+  out += "</p>\n" + answer_cards(data) + facts(data);
   if (data.history.end && !data.history.end->cause.empty()) {
     out += html_paragraph(data.history.end->cause);
   }
-  out += record.adapter.empty()
-             ? std::string{"<p class=\"soft\">There is no final adapter.</p>\n"}
-             : "<p>Adapter: <code>" + markup_text(record.adapter) + "</code></p>\n";
   return out + failures(data) + "</header>\n";
 }
 

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t most_colours = 8;
 constexpr std::size_t most_names = 3;  // of equal series in one legend entry
-constexpr double line_chart_height = 320;
+constexpr double line_chart_height = 220;
 constexpr std::size_t most_points_with_dots = 40;
 
 bool finite(const Point& point) { return std::isfinite(point.x) && std::isfinite(point.y); }
@@ -187,7 +187,8 @@ std::string line_chart(const LineChart& chart) {
   const auto series = merge_equal(chart.series);
   if (series.empty()) return no_chart(chart.title + ": nothing is on record.");
   const Extent extent = extent_of(chart, series);
-  ChartFrame frame{chart.title, line_chart_height};
+  ChartFrame frame{chart.title, line_chart_height,
+                   chart.x_names.empty() ? ChartFrame::compact : ChartFrame::wide};
   draw_axes(frame, chart, extent);
   draw_levels(frame, chart, extent);
   std::vector<LegendEntry> entries;

@@ -8,6 +8,7 @@
 
 #include "app/report/chart.hpp"
 #include "app/report/html_parts.hpp"
+#include "app/report/layout.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -99,17 +100,19 @@ std::string before_and_after(const ReportData& data) {
 
 std::string loss_section(const ReportData& data) {
   if (data.reported) {
-    return html_section("Loss",
-                        html_paragraph("Losses stay with the hospitals: 'hippocrypt report' "
-                                       "on a hospital's own run folder shows them."));
+    return html_fold("Loss", html_paragraph("Losses stay with the hospitals: 'hippocrypt report' "
+                                            "on a hospital's own run folder shows them."));
   }
-  std::string body = html_paragraph(
-      "Held-out loss is measured by each hospital on its own patients that no training step saw.");
+  std::string figures = html_figure("Training loss", line_chart(training_loss(data)));
   const auto heldout = heldout_over_rounds(data);
-  if (!heldout.series.empty()) body += "<h3>Held-out loss by round</h3>\n" + line_chart(heldout);
-  body += "<h3>Held-out loss before and after</h3>\n" + before_and_after(data);
-  body += "<h3>Training loss</h3>\n" + line_chart(training_loss(data));
-  return html_section("Loss", body);
+  if (!heldout.series.empty())
+    figures += html_figure("Held-out loss by round", line_chart(heldout));
+  figures += html_figure("Held-out loss before and after", before_and_after(data));
+  figures += html_figure("Epsilon", epsilon_chart(data));
+  return html_section(
+      "Loss and epsilon",
+      html_figures(figures) + html_paragraph("Held-out loss is measured by each hospital on its "
+                                             "own patients that no training step saw."));
 }
 
 std::string fact_section(const ReportData& data) {

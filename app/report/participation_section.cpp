@@ -6,6 +6,7 @@
 
 #include "app/report/chart.hpp"
 #include "app/report/html_parts.hpp"
+#include "app/report/layout.hpp"
 #include "app/report/svg_text.hpp"
 
 namespace hippocrypt::app {
@@ -141,7 +142,7 @@ std::string participation_section(const ReportData& data) {
   } else if (!rows.empty()) {
     body += "<h3>Absences</h3>\n" + table;
   }
-  return html_section("Participation", body);
+  return html_fold("Participation", body);
 }
 
 }  // namespace hippocrypt::app

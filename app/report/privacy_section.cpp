@@ -8,29 +8,11 @@
 #include "app/common/privacy_claim.hpp"
 #include "app/report/chart.hpp"
 #include "app/report/html_parts.hpp"
+#include "app/report/layout.hpp"
 #include "app/report/svg_text.hpp"
 
 namespace hippocrypt::app {
 namespace {
-
-std::string epsilon_chart(const ReportData& data) {
-  LineChart chart{"Epsilon spent against rounds, for each hospital",
-                  "rounds on record for the hospital's patients",
-                  "epsilon",
-                  {}};
-  chart.from_zero = true;
-  for (const EpsilonCurve& curve : data.epsilon.curves) {
-    ChartSeries series{curve.hospital, {{0, 0}}};
-    for (std::size_t i = 0; i < curve.epsilon.size(); ++i) {
-      series.points.push_back({static_cast<double>(i + 1), curve.epsilon[i]});
-    }
-    if (!curve.epsilon.empty()) chart.series.push_back(std::move(series));
-  }
-  for (const double budget : budgets_of(data.epsilon)) {
-    chart.levels.push_back({budget, fmt::format("budget {:g}", budget)});
-  }
-  return line_chart(chart);
-}
 
 std::string account_table(const ReportData& data) {
   std::vector<std::vector<std::string>> rows;
@@ -120,6 +102,25 @@ std::string claim_item(std::string_view line) {
 
 }  // namespace
 
+std::string epsilon_chart(const ReportData& data) {
+  LineChart chart{"Epsilon spent against rounds, for each hospital",
+                  "rounds on record for the hospital's patients",
+                  "epsilon",
+                  {}};
+  chart.from_zero = true;
+  for (const EpsilonCurve& curve : data.epsilon.curves) {
+    ChartSeries series{curve.hospital, {{0, 0}}};
+    for (std::size_t i = 0; i < curve.epsilon.size(); ++i) {
+      series.points.push_back({static_cast<double>(i + 1), curve.epsilon[i]});
+    }
+    if (!curve.epsilon.empty()) chart.series.push_back(std::move(series));
+  }
+  for (const double budget : budgets_of(data.epsilon)) {
+    chart.levels.push_back({budget, fmt::format("budget {:g}", budget)});
+  }
+  return line_chart(chart);
+}
+
 std::string claim_lists() {
   constexpr std::string_view exception = "not covered: ";
   std::string covered, excepted, assumed;
@@ -138,9 +139,9 @@ std::string claim_lists() {
 }
 
 std::string privacy_section(const ReportData& data) {
-  if (data.reported) return html_section("Privacy", reported_section(*data.reported));
+  if (data.reported) return html_fold("Privacy", reported_section(*data.reported));
   std::string body =
-      epsilon_chart(data) + account_table(data) +
+      account_table(data) +
       html_paragraph(fmt::format(
           "Privacy guarantee: {} (privacy unit: {}; neighbouring datasets: add or remove one, "
           "unless a remark below says otherwise; delta {:g}, to which the table adds the "
@@ -154,7 +155,7 @@ std::string privacy_section(const ReportData& data) {
     for (const auto& remark : row.remarks)
       body += html_paragraph(row.hospital + ": " + remark + ".");
   }
-  return html_section("Privacy", body);
+  return html_fold("Privacy and its assumptions", body);
 }
 
 }  // namespace hippocrypt::app

@@ -8,6 +8,7 @@
 #include "app/common/shipped_files.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
+#include "cli/console/worker/worker.hpp"
 #include "cli/support/exit_codes.hpp"
 #include "cli/support/program.hpp"
 #include "cli/support/version.hpp"
@@ -93,6 +94,9 @@ int run_command(int argc, const char* const* argv) {
   // A service: `systemctl reload` may come at once.
   if (argc > 1 && std::string_view{argv[1]} == "join") install_reload_handler();
   prepare_process();
+  if (argc > 2 && std::string_view{argv[1]} == worker_command) {
+    return conclude(run_console_worker(argv[2], argc > 3 ? argv[3] : ""));
+  }
   CLI::App app{program_description, "hippocrypt"};
   app.set_version_flag("--version", [] { return version_text(); });
   app.require_subcommand(1);

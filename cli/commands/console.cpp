@@ -60,13 +60,14 @@ Status serve(const ConsoleFlags& flags) {
 
 void add_console(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand(
-      "console", "Start, monitor and try out training runs in a local web page");
+      "console", "Train, use models and take part in a study in a local web page");
   auto& flags = set_work<ConsoleFlags>(command, serve, exit_code);
   add_defaulted(command, "--runs", flags.runs, "Folder that holds the runs");
   command.add_option("--port", flags.options.port,
                      "Port to listen on; 0 picks a free port; default: 8470 if it is free");
   command.add_flag("--control", flags.options.may_control,
-                   "Allow the page to stop this machine's part in a real federation");
+                   "Allow the page to stop or delete any run of a real federation, and password "
+                   "users to change a study");
   add_defaulted(command, "--address", flags.options.address,
                 "Address of this machine to listen on");
   auto* certificate =
@@ -83,8 +84,8 @@ void add_console(CLI::App& app, int& exit_code) {
                  "configurations may read; repeatable")
       ->check(CLI::ExistingDirectory);
   command.footer(
-      "The console writes configurations to the current folder, uploads to notes/ and runs to "
-      "runs/.\n"
+      "The console writes configurations to the current folder, uploads to notes/, runs to "
+      "runs/ and tables to results/.\n"
       "Example:\n"
       "  hippocrypt console");
 }

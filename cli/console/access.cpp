@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "app/report/html_parts.hpp"
 #include "base/random.hpp"
 #include "base/sha256.hpp"
 #include "cli/console/assets.hpp"
@@ -40,17 +41,23 @@ std::string_view cookie_of(const net::HttpExchange& exchange, std::string_view n
 }
 
 net::HttpAnswer access_page(int status, std::string_view name) {
+  // No file is served before the login, so the page carries its style sheets.
+  std::string page{console_asset(name)};
+  page.insert(page.find("</head>"), "<style>" + std::string{app::report_asset("report")} +
+                                        std::string{console_asset("console")} + "</style>\n");
   return {status,
           "text/html; charset=utf-8",
-          std::string{console_asset(name)},
+          std::move(page),
           {{"Content-Security-Policy",
-            "default-src 'none'; img-src 'self'; form-action 'self'; frame-ancestors 'none'"}}};
+            "default-src 'none'; style-src 'unsafe-inline'; img-src 'self'; form-action 'self'; "
+            "frame-ancestors 'none'"}}};
 }
 
 /// Returns the login page with a sentence above its form.
 net::HttpAnswer login_page(int status, const std::string& sentence) {
   net::HttpAnswer page = access_page(status, "login");
-  page.body.insert(page.body.find("<form"), "<p role=\"alert\">" + sentence + "</p>\n");
+  page.body.insert(page.body.find("<form"),
+                   "<p class=\"error\" role=\"alert\">" + sentence + "</p>\n");
   return page;
 }
 
@@ -74,9 +81,10 @@ Access::Access(Options options)
 
 bool Access::admit(net::HttpExchange& exchange) {
   if (!is_from_here(exchange)) {
-    exchange.answer({403, "text/plain; charset=utf-8",
-                     "this request comes from another site's page, or names another machine; open "
-                     "the console by the link that it printed\n"});
+    exchange.answer(
+        {403, "text/plain; charset=utf-8",
+         "this request comes from another site's page, or names another machine; open "
+         "the console by the link that it printed, or give it --password-file behind a proxy\n"});
     return false;
   }
   constexpr std::string_view bearer = "Bearer ";
@@ -94,7 +102,17 @@ bool Access::is_from_here(const net::HttpExchange& exchange) const {
   if (options_.only_this_machine && !net::is_this_machine(host)) return false;
   const std::string_view origin = exchange.header("Origin");
   if (origin.empty()) return true;
-  return origin == (options_.is_encrypted ? "https://" : "http://") + std::string{host};
+  // A proxy may change the scheme and the host. The browser's own verdict passes through it.
+  const std::string_view site = exchange.header("Sec-Fetch-Site");
+  if (!site.empty()) return site == "same-origin";
+  return origin == "https://" + std::string{host} ||
+         (!is_secure(exchange) && origin == "http://" + std::string{host});
+}
+
+/// Returns whether the browser uses TLS, which a proxy may have ended.
+bool Access::is_secure(const net::HttpExchange& exchange) const {
+  return options_.is_encrypted || exchange.header("X-Forwarded-Proto") == "https" ||
+         exchange.header("Origin").starts_with("https://");
 }
 
 bool Access::admit_bearer(net::HttpExchange& exchange, std::string_view given) {
@@ -131,13 +149,13 @@ void Access::log_in(net::HttpExchange& exchange) {
     return exchange.answer(access_page(401, "expired"));
   }
   net::HttpAnswer welcome = access_page(200, "welcome");
-  welcome.headers["Set-Cookie"] = cookie();
+  welcome.headers["Set-Cookie"] = cookie(exchange);
   exchange.answer(welcome);
 }
 
-std::string Access::cookie() const {
+std::string Access::cookie(const net::HttpExchange& exchange) const {
   return name_ + '=' + session_ + "; Path=/; HttpOnly; SameSite=Strict" +
-         (options_.is_encrypted ? "; Secure" : "");
+         (is_secure(exchange) ? "; Secure" : "");
 }
 
 }  // namespace hippocrypt::cli

@@ -27,10 +27,11 @@ class Access {
 
  private:
   bool is_from_here(const net::HttpExchange& exchange) const;
+  bool is_secure(const net::HttpExchange& exchange) const;
   bool admit_bearer(net::HttpExchange& exchange, std::string_view given);
   bool accept_password(net::HttpExchange& exchange, std::string_view given);
   void log_in(net::HttpExchange& exchange);
-  std::string cookie() const;
+  std::string cookie(const net::HttpExchange& exchange) const;
 
   Options options_;
   PasswordCheck password_check_;

@@ -70,6 +70,7 @@ AllowedPaths::AllowedPaths(Options options) : options_{std::move(options)} {
 
 bool AllowedPaths::allows(const fs::path& path, Purpose purpose) const {
   const fs::path real = real_path(path);
+  if (real.extension() == ".key" || path.native().find('\0') != std::string::npos) return false;
   const auto holds_it = [&real](const fs::path& root) { return lies_in(real, real_path(root)); };
   for (const fs::path& secret : options_.secrets) {
     if (holds_it(secret) || lies_in(real_path(secret), real)) return false;
@@ -89,6 +90,8 @@ Status AllowedPaths::check_tree(const fs::path& path, Purpose purpose) const {
            entry{path, fs::directory_options::skip_permission_denied, failure},
        end;
        !failure && entry != end; entry.increment(failure)) {
+    if (entry->path().extension() == ".key")
+      return path_refusal("a key in " + path.string(), purpose);
     if (entry->is_symlink(ignored) && !allows(entry->path(), purpose)) {
       return path_refusal("a link in " + path.string(), purpose);
     }

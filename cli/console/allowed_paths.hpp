@@ -38,6 +38,7 @@ class AllowedPaths {
   /// Whether the paths in this configuration are confined.
   bool confines(const std::filesystem::path& file) const;
   static bool is_upload(const std::filesystem::path& file);
+  const Options& options() const { return options_; }
 
  private:
   bool allows(const std::filesystem::path& path, Purpose purpose) const;

@@ -14,7 +14,10 @@
 #include <fstream>
 #include <utility>
 
+#include <sys/file.h>
 #include "base/file.hpp"
+#include "base/file_lock.hpp"
+#include "base/text.hpp"
 #include "cli/support/exit_codes.hpp"
 
 namespace hippocrypt::cli {
@@ -56,8 +59,8 @@ class Actions {
   Actions(const Actions&) = delete;
   Actions& operator=(const Actions&) = delete;
 
-  Result<pid_t> spawn(const std::vector<std::string>& arguments) const {
-    std::vector<std::string> command = own_command();
+  Result<pid_t> spawn(const std::vector<std::string>& arguments,
+                      std::vector<std::string> command = own_command()) const {
     command.insert(command.end(), arguments.begin(), arguments.end());
     std::vector<char*> words;
     words.reserve(command.size() + 1);
@@ -97,6 +100,7 @@ std::string all_of(int file) {
 Errc code_of(int exit_code) {
   switch (exit_code) {
     case exit_usage:
+    case exit_failure:
       return Errc::invalid_config;
     case exit_budget:
       return Errc::budget_exhausted;
@@ -124,6 +128,14 @@ std::vector<std::string> own_command() {
   const bool has_loader = words.size() == 4 && words[1] == "--library-path";
   // The link leads to this very program, even if an upgrade has replaced its file.
   return has_loader ? words : std::vector<std::string>{"/proc/self/exe"};
+}
+
+std::vector<std::string> sibling_command(const std::string& program) {
+  std::vector<std::string> words = own_command();
+  std::error_code ignored;  // Starting the program then names what is missing.
+  if (words.size() == 1) words.back() = std::filesystem::read_symlink(words.back(), ignored);
+  words.back() = std::filesystem::path{words.back()}.replace_filename(program);
+  return words;
 }
 
 Result<OwnProcess> OwnProcess::start(const std::vector<std::string>& arguments,
@@ -170,14 +182,32 @@ Status OwnProcess::finish() {
   return error_in(all_of(errors_->get()), exit_code);
 }
 
+std::vector<std::string> OwnProcess::warnings() const {
+  constexpr std::string_view mark = "warning: ";
+  const std::string said = all_of(errors_->get());
+  std::vector<std::string> found;
+  for (std::string_view rest = said; !rest.empty();) {
+    const std::string_view line = cut_at(rest, '\n');
+    if (line.starts_with(mark)) found.emplace_back(line.substr(mark.size()));
+  }
+  return found;
+}
+
 Result<pid_t> start_apart(const std::vector<std::string>& arguments,
-                          const std::filesystem::path& log) {
-  const Descriptor file{::open(log.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)};
+                          const std::filesystem::path& log,
+                          const std::vector<std::string>& program) {
+  const Descriptor file{::open(log.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600)};
   if (file.get() < 0) {
     return Error{Errc::io, log.string() + ": cannot be written: " + std::strerror(errno)};
   }
+  if (FileLock::is_held(log)) {
+    return Error{Errc::unavailable, "this is already running; wait for it, or stop it"};
+  }
+  // The process inherits the lock with its standard output.
+  ::flock(file.get(), LOCK_EX);
+  if (::ftruncate(file.get(), 0) != 0) return refused(log.c_str(), errno);
   const Descriptor nothing{::open("/dev/null", O_RDONLY | O_CLOEXEC)};
-  return Actions{nothing.get(), file.get(), file.get()}.spawn(arguments);
+  return Actions{nothing.get(), file.get(), file.get()}.spawn(arguments, program);
 }
 
 std::optional<int> ended(pid_t process) {
@@ -190,11 +220,16 @@ Error error_in(const std::string& said, int exit_code) {
   constexpr std::string_view mark = "error: ";
   const std::size_t last = said.rfind(mark);
   if (last == std::string::npos) {
-    return {code_of(exit_code), "the program ended without a message, with exit code " +
-                                    std::to_string(exit_code) + "; it may have been killed"};
+    return {Errc::io, "the program ended without a message, with exit code " +
+                          std::to_string(exit_code) + "; it may have been killed"};
   }
   const std::size_t begin = last + mark.size();
-  return {code_of(exit_code), said.substr(begin, said.find('\n', begin) - begin)};
+  const std::string cause = said.substr(begin, said.find('\n', begin) - begin);
+  // One exit code stands for both a wrong input and a failing machine.
+  for (const int fault : {ENOSPC, EDQUOT, EIO, EROFS, ENOMEM, EMFILE}) {
+    if (cause.find(std::strerror(fault)) != std::string::npos) return {Errc::io, cause};
+  }
+  return {code_of(exit_code), cause};
 }
 
 }  // namespace hippocrypt::cli

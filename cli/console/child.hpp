@@ -17,6 +17,8 @@ namespace hippocrypt::cli {
 /// How this process was started, without its arguments: the program, behind its own loader where it
 /// came with one.
 std::vector<std::string> own_command();
+/// Returns the same for another program that is installed beside this one.
+std::vector<std::string> sibling_command(const std::string& program);
 
 /// A command whose output is read. It is killed with this object.
 class OwnProcess {
@@ -33,6 +35,8 @@ class OwnProcess {
   std::optional<std::string> read();
   /// Waits for its end. Errors: what the program says in its error line.
   Status finish();
+  /// Returns the warnings that it has printed.
+  std::vector<std::string> warnings() const;
 
  private:
   OwnProcess(pid_t process, std::unique_ptr<Descriptor> output, std::unique_ptr<Descriptor> errors)
@@ -42,9 +46,11 @@ class OwnProcess {
   std::unique_ptr<Descriptor> output_, errors_;
 };
 
-/// Starts a command that outlives this process and writes all that it says to `log`. Errors: io.
+/// Starts a command that outlives this process and writes all that it says to `log`, which it
+/// keeps locked until it ends. Errors: io, unavailable (the log is locked).
 Result<pid_t> start_apart(const std::vector<std::string>& arguments,
-                          const std::filesystem::path& log);
+                          const std::filesystem::path& log,
+                          const std::vector<std::string>& program = own_command());
 
 /// The exit code of a process that start_apart() has started, once it has ended.
 std::optional<int> ended(pid_t process);

@@ -43,6 +43,10 @@ Console::Console(const ConsoleOptions& options)
   add_assets(router_);
   add_run_routes(router_, workplace_);
   add_training_routes(router_, workplace_);
+  add_note_routes(router_, workplace_);
+  add_download_routes(router_, workplace_);
+  add_job_routes(router_, workplace_);
+  add_study_routes(router_, workplace_);
   add_playground_routes(router_, workplace_);
 }
 

@@ -3,7 +3,9 @@
 #include <utility>
 
 #include "base/json_nesting.hpp"
+#include "base/text.hpp"
 #include "cli/console/child.hpp"
+#include "cli/console/worker/worker.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -34,8 +36,7 @@ Result<Json> body_of(net::HttpExchange& exchange) {
 }  // namespace
 
 void answer_json(net::HttpExchange& exchange, int status, const Json& value) {
-  net::HttpAnswer answer{status, "application/json",
-                         value.dump(-1, ' ', false, Json::error_handler_t::replace) + '\n'};
+  net::HttpAnswer answer{status, "application/json", json_line(value) + '\n'};
   answer.headers["X-Content-Type-Options"] = "nosniff";
   exchange.answer(answer);
 }
@@ -63,12 +64,39 @@ void add_json_stream(net::HttpRouter& router, const char* method, const char* pa
   });
 }
 
+void add_file(net::HttpRouter& router, const char* pattern,
+              std::function<Status(net::HttpCall&)> function) {
+  router.add("GET", pattern, [function = std::move(function)](net::HttpCall& call) {
+    if (const Status sent = function(call); !sent) answer_error(call.exchange, sent.error());
+  });
+}
+
+net::HttpAnswer attachment(const char* type, std::string file_name) {
+  for (char& c : file_name) {
+    if (!is_lower(c) && !is_upper(c) && !is_digit(c) && c != '.' && c != '_') c = '-';
+  }
+  return {200,
+          type,
+          "",
+          {{"Content-Disposition", "attachment; filename=\"" + file_name + '"'},
+           {"X-Content-Type-Options", "nosniff"}}};
+}
+
+void answer_page(net::HttpExchange& exchange, std::string page) {
+  net::HttpAnswer answer{200, "text/html; charset=utf-8", std::move(page)};
+  answer.headers["Content-Security-Policy"] =
+      "default-src 'none'; style-src 'unsafe-inline'; img-src 'self'; frame-ancestors 'none'";
+  exchange.answer(answer);
+}
+
 Status stream_of(const std::vector<std::string>& arguments, const net::HttpExchange& exchange,
-                 const std::string& input, const std::function<Status(std::string_view)>& take) {
+                 const std::string& input, const std::function<Status(std::string_view)>& take,
+                 std::vector<std::string>* warnings) {
   HIPPOCRYPT_TRY(OwnProcess child, OwnProcess::start(arguments, input));
   while (exchange.is_open()) {
     const auto piece = child.read();
     if (!piece) continue;
+    if (piece->empty() && warnings != nullptr) *warnings = child.warnings();
     if (piece->empty()) return child.finish();
     HIPPOCRYPT_TRY_VOID(take(*piece));
   }
@@ -76,14 +104,18 @@ Status stream_of(const std::vector<std::string>& arguments, const net::HttpExcha
 }
 
 Result<std::string> output_of(const std::vector<std::string>& arguments,
-                              const net::HttpExchange& exchange, const std::string& input) {
+                              const net::HttpExchange& exchange, const std::string& input,
+                              std::vector<std::string>* warnings) {
   std::string output;
-  HIPPOCRYPT_TRY_VOID(stream_of(arguments, exchange, input, [&output](auto piece) -> Status {
-    output += piece;
-    if (output.size() <= most_output_bytes) return {};
-    return Error{Errc::limit_exceeded,
-                 "the result is too large for this page; use the command line"};
-  }));
+  HIPPOCRYPT_TRY_VOID(stream_of(
+      arguments, exchange, input,
+      [&output](auto piece) -> Status {
+        output += piece;
+        if (output.size() <= most_output_bytes) return {};
+        return Error{Errc::limit_exceeded,
+                     "the result is too large for this page; use the command line"};
+      },
+      warnings));
   return output;
 }
 
@@ -100,9 +132,14 @@ Result<Json> json_of(std::vector<std::string> arguments, const net::HttpExchange
   return value;
 }
 
-std::string text_in(const Json& body, const char* key) {
-  const auto value = body.find(key);
-  return value != body.end() && value->is_string() ? value->get<std::string>() : std::string{};
+Result<Json> ask_worker(const char* work, const Json& request, const net::HttpExchange& exchange) {
+  HIPPOCRYPT_TRY(const std::string output,
+                 output_of({worker_command, work}, exchange, json_line(request)));
+  Json answer = Json::parse(output, nullptr, false);
+  if (!answer.is_object()) return Error{Errc::io, "the program has printed no JSON"};
+  if (answer.contains("error"))
+    return Error{answer.at("code").get<Errc>(), text_in(answer, "error")};
+  return answer;
 }
 
 }  // namespace hippocrypt::cli

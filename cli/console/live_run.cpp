@@ -4,12 +4,13 @@
 #include <cmath>
 #include <utility>
 
+#include "actors/processes/study_status.hpp"
 #include "app/runs/verdict.hpp"
+#include "cli/console/run_outcome.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-using Json = nlohmann::ordered_json;
 namespace metrics = federation::metrics;
 
 constexpr std::size_t most_notes = 8, most_warnings = 32;
@@ -17,6 +18,23 @@ constexpr const char* contributed = "contributed";
 
 /// Null for what is unknown, a word for what has no end.
 Json number(double value) { return std::isinf(value) ? Json("unlimited") : Json(value); }
+
+/// Adds who is connected now, which only an aggregator knows.
+void add_connections(const std::filesystem::path& folder, Json& state) {
+  const auto status = actors::load_study_status(folder);
+  if (!status) return;
+  const bool is_running = federation::is_claimed(folder);
+  for (Json& hospital : state["hospitals"]) {
+    const auto member = std::ranges::find(status->hospitals, text_in(hospital, "name"),
+                                          &actors::MemberStatus::name);
+    if (member == status->hospitals.end()) continue;
+    const bool is_away = member->state == actors::MemberState::awaited ||
+                         (member->state == actors::MemberState::connected && !is_running);
+    hospital["connection"] = is_away ? "not connected" : to_string(member->state);
+    hospital["since"] = is_running ? Json(member->since) : Json{};
+    if (is_away) state["seconds_left"] = nullptr;
+  }
+}
 
 }  // namespace
 
@@ -84,10 +102,21 @@ double LiveRun::progress() const {
   return std::min(1.0, steps / (parties * start_.steps_per_round));
 }
 
+/// Returns no estimate once a run has been silent for much longer than a round takes.
 double LiveRun::seconds_left(const federation::RunRecord& record) const {
-  if (record.status != federation::RunStatus::running || completed_ == 0) return metrics::unknown;
-  const double rounds = record.rounds_planned - completed_ - progress();
-  return std::max(0.0, rounds) * seconds_ / completed_;
+  using Seconds = std::chrono::duration<double>;
+  if (record.status != federation::RunStatus::running) return metrics::unknown;
+  if (completed_ == 0 && progress() == 0) return metrics::unknown;
+  std::error_code no_record, no_events;
+  const auto began = std::filesystem::last_write_time(folder_ / "run.json", no_record);
+  const auto heard = std::filesystem::last_write_time(folder_ / "metrics.jsonl", no_events);
+  if (no_record || no_events) return metrics::unknown;
+  const double round =
+      completed_ > 0 ? seconds_ / completed_ : Seconds{heard - began}.count() / progress();
+  const double silence = Seconds{std::chrono::file_clock::now() - heard}.count();
+  if (round <= 0 || silence > 20 + 3 * round) return metrics::unknown;
+  return std::max(0.0, static_cast<double>(record.rounds_planned) - completed_ - progress()) *
+         round;
 }
 
 Json LiveRun::hospitals(const federation::RunRecord& record) const {
@@ -120,24 +149,30 @@ Result<Json> LiveRun::look() {
     std::visit([this](const auto& event) { take(event); }, news);
   });
   const bool runs = record.status == federation::RunStatus::running;
-  return Json{{"run", folder_.filename().string()},
-              {"status", to_string(record.status)},
-              {"oracle", record.oracle},
-              {"rounds", std::max(record.rounds, completed_)},
-              {"rounds_planned", record.rounds_planned},
-              {"progress", runs ? Json(progress()) : Json{}},
-              {"seconds", runs ? seconds_ : record.seconds},
-              {"seconds_left", seconds_left(record)},
-              {"loss", last_.loss},
-              {"heldout_loss", heldout_loss_},
-              {"server_bytes", std::max(record.bytes_up + record.bytes_down, server_bytes_)},
-              {"aggregator_bytes", aggregator_bytes_},
-              {"hospitals", hospitals(record)},
-              {"notes", notes_},
-              {"warnings", warnings_},
-              {"adapter", record.adapter},
-              {"verdict", app::verdict_sentence(folder_)},
-              {"failure", cause_}};
+  const std::uint32_t rounds = std::max(record.rounds, completed_);
+  Json state{{"run", folder_.filename().string()},
+             {"status", to_string(record.status)},
+             {"oracle", record.oracle},
+             {"rounds", rounds},
+             {"step", static_cast<std::uint64_t>((rounds + progress()) * record.steps_per_round)},
+             {"steps_planned", std::uint64_t{record.rounds_planned} * record.steps_per_round},
+             {"rounds_planned", record.rounds_planned},
+             {"progress", runs ? Json(progress()) : Json{}},
+             {"seconds", runs ? seconds_ : record.seconds},
+             {"seconds_left", seconds_left(record)},
+             {"loss", last_.loss},
+             {"heldout_loss", heldout_loss_},
+             {"server_bytes", std::max(record.bytes_up + record.bytes_down, server_bytes_)},
+             {"aggregator_bytes", aggregator_bytes_},
+             {"hospitals", hospitals(record)},
+             {"notes", notes_},
+             {"warnings", warnings_},
+             {"adapter", record.adapter},
+             {"verdict", app::verdict_sentence(folder_)},
+             {"failure", cause_}};
+  add_connections(folder_, state);
+  state.update(run_outcome(folder_));
+  return state;
 }
 
 }  // namespace hippocrypt::cli

@@ -20,8 +20,9 @@ class LiveRun {
 
   /// {run, status, control, oracle, rounds, rounds_planned, progress, seconds, seconds_left, loss,
   /// heldout_loss, server_bytes, aggregator_bytes, hospitals[{name, title, status, detail, epsilon,
-  /// budget, loss, rounds}], notes[], warnings[], failure}; what is not known is null. Errors:
-  /// those of load_run_record.
+  /// budget, loss, rounds}], notes[], warnings[], failure, step, steps_planned}, the fields of
+  /// run_outcome(), and at an aggregator each hospital's connection and since; what is not known is
+  /// null. Errors: those of load_run_record.
   Result<nlohmann::ordered_json> look();
 
  private:

@@ -3,13 +3,16 @@
 #include <algorithm>
 #include <array>
 
+#include <set>
 #include "app/common/scratch_folder.hpp"
 #include "app/common/shipped_files.hpp"
 #include "app/inference/adapter_source.hpp"
 #include "app/report/chart.hpp"
 #include "base/file.hpp"
+#include "cli/console/files.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
+#include "cli/console/run_outcome.hpp"
 #include "cli/support/app_names.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/ollama_store.hpp"
@@ -22,28 +25,44 @@ namespace {
 constexpr std::size_t most_record_bytes = std::size_t{256} << 20;
 constexpr std::size_t most_shown_bytes = 192;
 
+/// Returns the models that lie directly in the console's folders.
+std::set<std::string> models_in_folders(const AllowedPaths& paths) {
+  std::vector<std::filesystem::path> folders{".", "models"};
+  for (const auto& folder : paths.options().readable) {
+    if (folder != shipped_folder() / "data") folders.push_back(folder);
+  }
+  std::set<std::string> found;
+  for (const auto& folder : folders) {
+    for (const auto& entry : entries_of(folder)) {
+      if (entry.extension() != ".gguf" && !is_there(entry / "config.json")) continue;
+      const std::string name = entry.lexically_normal().string();
+      if (paths.check(name, AllowedPaths::Purpose::model) && model::open_config(name))
+        found.insert(name);
+    }
+  }
+  return found;
+}
+
 /// What can be tried: adapters of the runs here, by name, and models.
 Result<Json> models(const Workplace& workplace) {
   Json adapters = Json::array();
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry{workplace.runs(), error}, end;
-       !error && entry != end; entry.increment(error)) {
-    const auto folder = entry->path() / "adapter";
+  for (const auto& [run, place] : workplace.all_runs()) {
+    const auto folder = place / "adapter";
     if (!is_there(folder / "adapter_config.json")) continue;
     const auto base = with_base_model({.adapter = folder.string()});  // `generate` shows an error.
-    adapters.push_back({{"run", entry->path().filename().string()},
+    adapters.push_back({{"run", run},
+                        {"task", task_of_run(place)},
                         {"adapter", folder.string()},
                         {"model", base ? base->model : ""}});
   }
-  std::sort(adapters.begin(), adapters.end(),
-            [](const Json& a, const Json& b) { return a["run"] < b["run"]; });
-  Json names = Json::array({"data/model"});
+  Json names = Json::array({"data/model", "data/extraction/model"});
   for (const std::string& name : model::list_hub_models(model::default_hub_cache())) {
     if (model::open_config(name)) names.push_back(name);
   }
   for (const std::string& name : model::list_ollama_models(model::default_ollama_store())) {
     names.push_back("ollama:" + name);
   }
+  for (const std::string& name : models_in_folders(workplace.paths())) names.push_back(name);
   return Json{{"adapters", std::move(adapters)}, {"models", std::move(names)}};
 }
 
@@ -66,8 +85,8 @@ std::vector<std::string> generate_command(const Json& body) {
   add_flag(arguments, "--model", text_in(body, "model"));
   add_flag(arguments, "--adapter", text_in(body, "adapter"));
   add_flag(arguments, body.contains("messages") ? "--conversation" : "--prompt-file", "/dev/stdin");
-  if (body.value("encrypted", false)) arguments.emplace_back("--oracle=encrypted");
-  if (body.value("greedy", true)) arguments.emplace_back("--greedy");
+  if (is_set(body, "encrypted")) arguments.emplace_back("--oracle=encrypted");
+  if (!body.contains("greedy") || is_set(body, "greedy")) arguments.emplace_back("--greedy");
   const auto most = body.find("max_tokens");
   if (most != body.end() && most->is_number_unsigned()) {
     add_flag(arguments, "--max-tokens", most->dump());

@@ -6,6 +6,7 @@
 #include <memory>
 #include <mutex>
 
+#include "cli/console/json_fields.hpp"
 #include "cli/console/live_run.hpp"
 #include "cli/console/trainings.hpp"
 #include "net/http/router.hpp"
@@ -24,6 +25,16 @@ class Workplace {
   const std::filesystem::path& runs() const { return runs_; }
   const AllowedPaths& paths() const { return paths_; }
   Trainings& trainings() { return trainings_; }
+  /// Returns the folders that hold runs: that of --runs, and those of a study's parties.
+  std::vector<std::filesystem::path> run_places() const;
+  /// Returns the folder of each run by its name.
+  std::map<std::string, std::filesystem::path> all_runs() const;
+  /// Errors: not_found.
+  Result<std::filesystem::path> adapter_of(const std::string& run) const;
+  /// Privacy accounts keep the run's charges. Errors: not_found, unavailable (it is running), io.
+  Status delete_run(const std::string& run);
+  /// Returns whether requests may change the study of this folder.
+  bool may_change_study() const { return may_control_ || !paths_.options().has_password; }
   /// The folder of an existing run. Errors: not_found.
   Result<std::filesystem::path> folder_of(const std::string& run) const;
   /// What LiveRun::look() says, or what is known of a run without a record. Errors: not_found,
@@ -41,9 +52,24 @@ class Workplace {
   std::map<std::string, std::shared_ptr<LiveRun>> live_;
 };
 
+/// Returns whether the run is one party's side of a real federation, with no configuration of its
+/// own.
+bool is_federated(const std::filesystem::path& run_folder);
+
+/// Returns the flags of `init` or `study create` for a form's answers. Errors: invalid_config.
+Result<std::vector<std::string>> init_flags_of(const Json& body, const AllowedPaths& paths);
+
+/// Returns {path, reading options} of a request, if it may read those notes. Errors:
+/// invalid_config.
+Result<Json> allowed_notes(const Json& body, const AllowedPaths& paths);
+
 /// The workplace must outlive the router.
 void add_run_routes(net::HttpRouter& router, Workplace& workplace);
 void add_training_routes(net::HttpRouter& router, Workplace& workplace);
+void add_note_routes(net::HttpRouter& router, Workplace& workplace);
+void add_download_routes(net::HttpRouter& router, Workplace& workplace);
+void add_job_routes(net::HttpRouter& router, Workplace& workplace);
+void add_study_routes(net::HttpRouter& router, Workplace& workplace);
 void add_playground_routes(net::HttpRouter& router, Workplace& workplace);
 
 }  // namespace hippocrypt::cli

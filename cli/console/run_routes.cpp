@@ -2,12 +2,11 @@
 
 #include <thread>
 
-#include "base/file.hpp"
-#include "base/plain_name.hpp"
+#include "app/common/stop_request.hpp"
+#include "app/report/chart.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
-#include "cli/support/version.hpp"
-#include "hippocrypt/run.hpp"
+#include "cli/console/run_outcome.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -45,22 +44,46 @@ void follow(net::HttpCall& call, Workplace& workplace) {
 }
 
 Result<Json> list(const net::HttpCall& call, const Workplace& workplace) {
-  if (!is_there(workplace.runs())) return Json{{"runs", Json::array()}};
-  return json_of({"runs", "--runs=" + workplace.runs().string()}, call.exchange);
+  Json all = Json::array();
+  for (const auto& place : workplace.run_places()) {
+    HIPPOCRYPT_TRY(Json listed, json_of({"runs", "--runs=" + place.string()}, call.exchange));
+    for (Json& run : listed["runs"]) {
+      const auto folder = workplace.folder_of(text_in(run, "run"));
+      if (folder ? *folder != place / text_in(run, "run") : place != workplace.runs()) continue;
+      if (folder) run.update(run_outcome(*folder));
+      all.push_back(std::move(run));
+    }
+  }
+  return Json{{"runs", std::move(all)}};
 }
 
-/// The program's own page about the run.
-void report(net::HttpCall& call, const Workplace& workplace) {
-  const auto folder = workplace.folder_of(call.names.front());
-  if (!folder) return answer_error(call.exchange, folder.error());
-  const auto run = Run::open(*folder);
-  if (!run) return answer_error(call.exchange, run.error());
-  const auto page = run->report({call.query.count("shareable") != 0, version_line()});
-  if (!page) return answer_error(call.exchange, page.error());
-  net::HttpAnswer answer{200, "text/html; charset=utf-8", *page};
-  answer.headers["Content-Security-Policy"] =
-      "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
-  call.exchange.answer(answer);
+/// Returns the runs with their settings, and their training losses in one chart.
+Result<Json> compare_runs(const Json& body, Workplace& workplace) {
+  namespace metrics = federation::metrics;
+  constexpr std::size_t most_compared = 8;
+  const std::vector<std::string> names = texts_in(body, "runs");
+  if (names.size() > most_compared) {
+    return Error{Errc::invalid_config, "at most 8 runs can be compared at once; choose fewer"};
+  }
+  app::LineChart chart{
+      "Training loss by round, for each run", "round", "loss (nats per token)", {}};
+  Json runs = Json::array();
+  for (const std::string& name : names) {
+    HIPPOCRYPT_TRY(const auto folder, workplace.folder_of(name));
+    HIPPOCRYPT_TRY(Json state, workplace.look(name));
+    app::ChartSeries losses{name, {}};
+    metrics::MetricsFollower{folder / "metrics.jsonl"}.news([&](const metrics::Event& event) {
+      if (const auto* start = std::get_if<metrics::RunStart>(&event))
+        state["settings"] = start->settings;
+      if (const auto* round = std::get_if<metrics::Round>(&event);
+          round != nullptr && round->is_closed()) {
+        losses.points.push_back({static_cast<double>(round->round), round->loss});
+      }
+    });
+    chart.series.push_back(std::move(losses));
+    runs.push_back(std::move(state));
+  }
+  return Json{{"runs", std::move(runs)}, {"chart", app::line_chart(chart)}};
 }
 
 Result<Json> budget(const net::HttpCall& call, const Workplace& workplace) {
@@ -79,11 +102,6 @@ Result<Json> statement(const net::HttpCall& call, const Workplace& workplace) {
   return Json{{"statement", text}};
 }
 
-/// A party of a real federation, which others wait for. Its run has no configuration of its own.
-bool is_federated(const std::filesystem::path& folder) {
-  return !is_there(folder / "invocation.json");
-}
-
 }  // namespace
 
 void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
@@ -92,7 +110,11 @@ void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
   add_json(router, "GET", "/api/runs/*",
            [&](const auto& call, const Json&) { return workplace.look(call.names.front()); });
   router.add("GET", "/api/runs/*/live", [&](auto& call) { follow(call, workplace); });
-  router.add("GET", "/api/runs/*/report", [&](auto& call) { report(call, workplace); });
+  add_json(router, "DELETE", "/api/runs/*", [&](const auto& call, const Json&) {
+    return done(workplace.delete_run(call.names.front()));
+  });
+  add_json(router, "POST", "/api/comparison",
+           [&](const auto&, const Json& body) { return compare_runs(body, workplace); });
   add_json(router, "GET", "/api/runs/*/budget",
            [&](const auto& call, const Json&) { return budget(call, workplace); });
   add_json(router, "GET", "/api/accounts", [](const auto& call, const Json&) {
@@ -102,8 +124,8 @@ void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
            [&](const auto& call, const Json&) { return statement(call, workplace); });
   add_json(router, "POST", "/api/runs/*/stop", [&](const auto& call, const Json&) -> Result<Json> {
     HIPPOCRYPT_TRY_VOID(workplace.check_control(call.names.front()));
-    HIPPOCRYPT_TRY_VOID(workplace.trainings().stop(call.names.front()));
-    return Json::object();
+    HIPPOCRYPT_TRY(const auto folder, workplace.folder_of(call.names.front()));
+    return done(app::request_stop(folder));
   });
   add_json(
       router, "POST", "/api/runs/*/resume", [&](const auto& call, const Json&) -> Result<Json> {
@@ -111,41 +133,6 @@ void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
         HIPPOCRYPT_TRY_VOID(workplace.trainings().resume(call.names.front(), workplace.paths()));
         return Json::object();
       });
-}
-
-Result<std::filesystem::path> Workplace::folder_of(const std::string& run) const {
-  auto folder = runs_ / run;
-  if (is_plain_name(run) && is_there(folder / "run.json")) return folder;
-  return Error{Errc::not_found, "there is no run '" + run + "' in " + runs_.string()};
-}
-
-Result<nlohmann::ordered_json> Workplace::look(const std::string& run) {
-  const auto folder = folder_of(run);
-  auto word = trainings_.word_of(run);
-  if (!folder && word.is_null()) return folder.error();
-  if (!folder) return word;
-  std::shared_ptr<LiveRun> live;
-  {
-    const std::lock_guard lock{mutex_};
-    auto& known = live_[run];
-    if (known == nullptr) known = std::make_shared<LiveRun>(*folder);
-    live = known;
-  }
-  HIPPOCRYPT_TRY(auto state, live->look());
-  if (!word.is_null() && state["status"] != "running") {
-    if (word["status"] == "starting") state["status"] = "starting";
-    if (word["failure"] != "") state["failure"] = word["failure"];
-  }
-  state["federated"] = is_federated(*folder);
-  state["control"] = check_control(run).has_value();
-  return state;
-}
-
-Status Workplace::check_control(const std::string& run) const {
-  HIPPOCRYPT_TRY(const auto folder, folder_of(run));
-  if (may_control_ || !is_federated(folder)) return {};
-  return Error{Errc::unavailable,
-               "others take part in this run; start the console with --control to stop it here"};
 }
 
 }  // namespace hippocrypt::cli

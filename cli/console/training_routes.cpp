@@ -23,21 +23,6 @@ namespace {
 
 constexpr std::size_t most_config_bytes = std::size_t{1} << 20;
 
-std::vector<std::string> texts_in(const Json& body, const char* key) {
-  std::vector<std::string> texts;
-  const auto list = body.find(key);
-  if (list == body.end() || !list->is_array()) return texts;
-  for (const Json& value : *list) {
-    if (value.is_string()) texts.push_back(value.get<std::string>());
-  }
-  return texts;
-}
-
-bool is_set(const Json& body, const char* key) {
-  const auto value = body.find(key);
-  return value != body.end() && *value == true;
-}
-
 Status add_reading_flags(std::vector<std::string>& flags, const Json& body,
                          const AllowedPaths& paths) {
   HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "label_file"), AllowedPaths::Purpose::notes));
@@ -88,29 +73,6 @@ std::string epsilon_curve(const federation::FederationConfig& config) {
   return line_chart(chart);
 }
 
-/// Returns the flags of `init` for the wizard's answers. Errors: invalid_config.
-Result<std::vector<std::string>> init_flags_of(const Json& body, const AllowedPaths& paths) {
-  std::vector<std::string> flags;
-  HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "model"), AllowedPaths::Purpose::model));
-  HIPPOCRYPT_TRY_VOID(add_reading_flags(flags, body, paths));
-  for (const char* key : {"model", "epsilon", "patients", "effort", "rounds", "oracle", "task"}) {
-    add_flag(flags, "--" + std::string{key}, text_in(body, key));
-  }
-  for (const std::string& path : texts_in(body, "notes")) {
-    HIPPOCRYPT_TRY_VOID(paths.check(path, AllowedPaths::Purpose::notes));
-    add_flag(flags, "--notes", path);
-  }
-  for (const std::string& name : texts_in(body, "hospitals")) add_flag(flags, "--hospital", name);
-  for (const std::string& setting : texts_in(body, "settings")) {
-    HIPPOCRYPT_TRY_VOID(paths.check_setting(setting));
-    add_flag(flags, "--set", setting);
-  }
-  if (is_set(body, "practice")) flags.emplace_back("--practice");
-  const auto has_lines = [](const std::string& flag) { return flag.find('\n') != flag.npos; };
-  if (std::none_of(flags.begin(), flags.end(), has_lines)) return flags;
-  return Error{Errc::invalid_config, "an answer holds a line break; give each on one line"};
-}
-
 /// Returns the configuration that a request names, if the console may run it. Errors:
 /// invalid_config.
 Result<federation::FederationConfig> runnable_config(const std::string& file, const Json& body,
@@ -133,11 +95,17 @@ class Drafts {
  public:
   /// The configuration that follows from the answers, and what it costs but for the time. An
   /// earlier draft is replaced. Errors: those of init and plan.
-  Result<Json> write(const net::HttpCall& call, const Json& body, const AllowedPaths& paths) {
+  Result<Json> write(const net::HttpCall& call, const Json& body, const Workplace& workplace) {
+    const AllowedPaths& paths = workplace.paths();
     HIPPOCRYPT_TRY(auto arguments, init_flags_of(body, paths));
+    if (!text_in(body, "start").empty()) {
+      HIPPOCRYPT_TRY(const auto adapter, workplace.adapter_of(text_in(body, "start")));
+      add_flag(arguments, "--start", adapter.string());
+    }
     const std::string file = reserve(text_in(body, "name"), text_in(body, "replaces"));
     arguments.insert(arguments.begin(), {"init", "--output=" + file});
-    HIPPOCRYPT_TRY(const std::string said, output_of(arguments, call.exchange));
+    std::vector<std::string> warnings;
+    HIPPOCRYPT_TRY(const std::string said, output_of(arguments, call.exchange, {}, &warnings));
     const auto config = runnable_config(file, body, paths);
     if (!config) {
       std::error_code ignored;
@@ -149,6 +117,7 @@ class Drafts {
     HIPPOCRYPT_TRY(Json plan, json_of({"plan", file, "--no-calibration"}, call.exchange));
     return Json{{"file", file},
                 {"toml", text},
+                {"warnings", warnings},
                 {"task", said.substr(0, said.rfind("wrote " + file))},
                 {"plan", std::move(plan)},
                 {"curve", epsilon_curve(*config)}};
@@ -166,6 +135,9 @@ class Drafts {
     if (files_.erase(replaced) != 0) std::filesystem::remove(replaced, ignored);
     std::string stem = file_name_of(name);
     if (stem.empty()) stem = "training";
+    // A study's files have these names.
+    if (stem == "site" || stem == "federation" || stem == "server" || stem == "aggregator")
+      stem += "-run";
     std::string file = stem + ".toml";
     for (int i = 2; std::filesystem::exists(file, ignored); ++i) {
       file = stem + '-' + std::to_string(i) + ".toml";
@@ -180,14 +152,31 @@ class Drafts {
 
 }  // namespace
 
+Result<std::vector<std::string>> init_flags_of(const Json& body, const AllowedPaths& paths) {
+  std::vector<std::string> flags;
+  HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "model"), AllowedPaths::Purpose::model));
+  HIPPOCRYPT_TRY_VOID(add_reading_flags(flags, body, paths));
+  for (const char* key : {"model", "epsilon", "patients", "effort", "rounds", "oracle", "task"}) {
+    add_flag(flags, "--" + std::string{key}, text_in(body, key));
+  }
+  for (const std::string& path : texts_in(body, "notes")) {
+    HIPPOCRYPT_TRY_VOID(paths.check(path, AllowedPaths::Purpose::notes));
+    add_flag(flags, "--notes", path);
+  }
+  for (const std::string& name : texts_in(body, "hospitals")) add_flag(flags, "--hospital", name);
+  for (const std::string& setting : texts_in(body, "settings")) {
+    HIPPOCRYPT_TRY_VOID(paths.check_setting(setting));
+    add_flag(flags, "--set", setting);
+  }
+  if (is_set(body, "practice")) flags.emplace_back("--practice");
+  const auto has_lines = [](const std::string& flag) { return flag.find('\n') != flag.npos; };
+  if (std::none_of(flags.begin(), flags.end(), has_lines)) return flags;
+  return Error{Errc::invalid_config, "an answer holds a line break; give each on one line"};
+}
+
 void add_training_routes(net::HttpRouter& router, Workplace& workplace) {
   const auto drafts = std::make_shared<Drafts>();
   const AllowedPaths& paths = workplace.paths();
-  router.add("POST", "/api/notes", [](net::HttpCall& call) {
-    const auto path = store_upload(call.parameter("name"), call.exchange);
-    if (!path) return answer_error(call.exchange, path.error());
-    answer_json(call.exchange, 200, {{"path", path->string()}});
-  });
   add_json(router, "POST", "/api/notes/check", [&paths](const auto& call, const Json& body) {
     return check_chosen_notes(call, body, paths);
   });
@@ -195,8 +184,8 @@ void add_training_routes(net::HttpRouter& router, Workplace& workplace) {
     HIPPOCRYPT_TRY(const std::string schema, output_of({"config", "schema"}, call.exchange));
     return Json::parse(schema, nullptr, false);
   });
-  add_json(router, "POST", "/api/drafts", [&paths, drafts](const auto& call, const Json& body) {
-    return drafts->write(call, body, paths);
+  add_json(router, "POST", "/api/drafts", [&workplace, drafts](const auto& call, const Json& body) {
+    return drafts->write(call, body, workplace);
   });
   add_json(router, "POST", "/api/plan", [&paths](const auto& call, const Json& body) {
     return plan_of_request(call, body, paths);

@@ -1,6 +1,5 @@
 #include "cli/console/trainings.hpp"
 
-#include "app/common/stop_request.hpp"
 #include "app/runs/invocation.hpp"
 #include "base/file.hpp"
 #include "cli/console/child.hpp"
@@ -53,7 +52,12 @@ Status Trainings::resume(const std::string& run, const AllowedPaths& paths) {
   return launch(run, arguments);
 }
 
-Status Trainings::stop(const std::string& run) { return request_stop(runs_ / run); }
+void Trainings::forget(const std::string& run) {
+  const std::lock_guard lock{mutex_};
+  started_.erase(run);
+  std::error_code ignored;
+  std::filesystem::remove(log_of(run), ignored);
+}
 
 /// Under the lock.
 Status Trainings::launch(const std::string& run, const std::vector<std::string>& arguments) {

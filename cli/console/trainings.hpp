@@ -24,7 +24,8 @@ class Trainings {
                             const federation::FederationConfig& loaded);
   /// Errors: unavailable (it is being run), those of invocation_of_run and AllowedPaths::load, io.
   Status resume(const std::string& run, const AllowedPaths& paths);
-  Status stop(const std::string& run);
+  /// Removes what is kept beside the folder of a deleted run.
+  void forget(const std::string& run);
 
   /// What there is to say of a run that this console has started and that has no record yet, or
   /// whose process said why it ended: {run, status, failure}. Null: nothing.

@@ -6,9 +6,12 @@
 #include <iterator>
 #include <mutex>
 
+#include <set>
+#include "app/config/document.hpp"
 #include "base/file.hpp"
 #include "base/random.hpp"
 #include "cli/console/allowed_paths.hpp"
+#include "cli/console/files.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -16,6 +19,24 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::uint64_t most_upload_bytes = std::uint64_t{4} << 30;
+
+struct UploadNames {
+  std::mutex mutex;  // guards the set and the names in the folder
+  /// Holds the names of deleted configurations. A process may be about to read one that was
+  /// checked.
+  std::set<fs::path> retired;
+};
+
+UploadNames& upload_names() {
+  static UploadNames names;
+  return names;
+}
+
+bool is_uploaded_file(const fs::path& path) {
+  std::error_code ignored;
+  return fs::is_regular_file(fs::symlink_status(path, ignored)) && path.extension() != ".account" &&
+         !path.filename().string().starts_with('.');
+}
 
 bool is_copy_of(const fs::path& file, const fs::path& received) {
   std::error_code ignored;
@@ -27,13 +48,15 @@ bool is_copy_of(const fs::path& file, const fs::path& received) {
 
 /// Moves the received file to the first name that is free or has the same content.
 Result<fs::path> name_upload(const fs::path& received, const fs::path& name) {
-  static std::mutex mutex;
-  const std::lock_guard lock{mutex};
+  const std::lock_guard lock{upload_names().mutex};
   const fs::path folder = received.parent_path();
   fs::path path = folder / name;
   std::error_code failure;
-  for (int i = 2; fs::exists(fs::symlink_status(path, failure)) && !is_copy_of(path, received);
-       ++i) {
+  const auto is_taken = [&] {
+    return upload_names().retired.contains(path) ||
+           (fs::exists(fs::symlink_status(path, failure)) && !is_copy_of(path, received));
+  };
+  for (int i = 2; is_taken(); ++i) {
     path = folder / (name.stem().string() + '-' + std::to_string(i) + name.extension().string());
   }
   fs::rename(received, path, failure);
@@ -75,6 +98,23 @@ Result<fs::path> store_upload(const std::string& name, net::HttpExchange& exchan
       most_upload_bytes, [&file](std::string_view piece) { return file.append(as_bytes(piece)); }));
   HIPPOCRYPT_TRY_VOID(file.commit());
   return name_upload(received, own);
+}
+
+std::vector<fs::path> list_uploads() {
+  std::vector<fs::path> files = entries_of(upload_folder);
+  std::erase_if(files, [](const fs::path& path) { return !is_uploaded_file(path); });
+  return files;
+}
+
+Status delete_upload(const std::string& name) {
+  const fs::path path = fs::path{upload_folder} / name;
+  const std::lock_guard lock{upload_names().mutex};
+  if (path.filename() != name || !is_uploaded_file(path)) {
+    return Error{Errc::not_found, "there is no upload '" + name + "'; reload the page"};
+  }
+  if (app::Document::load(path, {})) upload_names().retired.insert(path);
+  HIPPOCRYPT_TRY_VOID(delete_path(path));
+  return delete_path(path.string() + ".account");
 }
 
 }  // namespace hippocrypt::cli

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <string>
 
+#include <vector>
 #include "hippocrypt/result.hpp"
 #include "net/http/exchange.hpp"
 
@@ -16,5 +17,10 @@ std::string file_name_of(const std::string& name);
 /// replaced, so a configuration stays as it was checked: different content under a name that is
 /// taken gets a number. Errors: malformed (the name), io, those of read_body.
 Result<std::filesystem::path> store_upload(const std::string& name, net::HttpExchange& exchange);
+
+std::vector<std::filesystem::path> list_uploads();
+
+/// Deletes an upload and its account's marker. The account stays. Errors: not_found, io.
+Status delete_upload(const std::string& name);
 
 }  // namespace hippocrypt::cli

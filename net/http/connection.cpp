@@ -27,6 +27,17 @@ http::response<http::string_body> response_of(const HttpAnswer& answer) {
   return response;
 }
 
+Error too_large(std::uint64_t limit_bytes) {
+  const char* unit = "bytes";
+  for (const char* next : {"KiB", "MiB", "GiB"}) {
+    if (limit_bytes == 0 || limit_bytes % 1024 != 0) break;
+    limit_bytes /= 1024;
+    unit = next;
+  }
+  return {Errc::limit_exceeded, "this is larger than the limit of " + std::to_string(limit_bytes) +
+                                    ' ' + unit + "; send less at once"};
+}
+
 class Exchange final : public HttpExchange {
  public:
   Exchange(BlockingStream& stream, const HttpServerOptions& options, beast::flat_buffer& buffer,
@@ -42,6 +53,8 @@ class Exchange final : public HttpExchange {
 
   Status read_body(std::uint64_t limit_bytes,
                    const std::function<Status(std::string_view)>& take) override {
+    if (parser_.content_length().value_or(0) > limit_bytes) return too_large(limit_bytes);
+    if (awaits_continue()) write(asio::buffer(std::string_view{"HTTP/1.1 100 Continue\r\n\r\n"}));
     std::array<char, 65536> piece{};
     std::uint64_t read = 0;
     while (!parser_.is_done()) {
@@ -55,10 +68,7 @@ class Exchange final : public HttpExchange {
       }
       const std::size_t size = piece.size() - parser_.get().body().size;
       read += size;
-      if (read > limit_bytes) {
-        return Error{Errc::limit_exceeded,
-                     "this is more than " + std::to_string(limit_bytes) + " bytes"};
-      }
+      if (read > limit_bytes) return too_large(limit_bytes);
       HIPPOCRYPT_TRY_VOID(take({piece.data(), size}));
     }
     return {};
@@ -81,13 +91,14 @@ class Exchange final : public HttpExchange {
     auto response = response_of(head);
     response.chunked(parser_.get().version() > 10);
     is_chunked_ = response.chunked();
+    response.set("X-Accel-Buffering", "no");  // A proxy would hold the pieces back.
     response.keep_alive(false);
     http::response_serializer<http::string_body> serializer{response};
     stream_.allow(options_.body_timeout);
     beast::error_code error;
     http::write_header(stream_, serializer, error);
     is_answered_ = is_begun_ = true;
-    is_gone_ = static_cast<bool>(error);
+    is_gone_ = error || parser_.get().method() == http::verb::head;
   }
   bool send(std::string_view piece) override {
     if (piece.empty() || is_gone_) return !is_gone_;
@@ -105,6 +116,10 @@ class Exchange final : public HttpExchange {
 
  private:
   static std::string_view text_of(beast::string_view text) { return {text.data(), text.size()}; }
+  bool awaits_continue() const {
+    return has_body() && parser_.get().version() > 10 &&
+           beast::iequals(parser_.get()[http::field::expect], "100-continue");
+  }
   template <class Buffers>
   bool write(const Buffers& buffers) {
     stream_.allow(options_.body_timeout);

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include <arpa/inet.h>
 #include "base/percent_encoding.hpp"
 #include "net/http/exchange.hpp"
 
@@ -15,11 +16,13 @@ Result<std::string> decoded_query(std::string text) {
 }  // namespace
 
 bool is_this_machine(std::string_view host) {
-  for (const std::string_view local : {"127.0.0.1", "localhost", "[::1]"}) {
+  for (const std::string_view local : {"localhost", "[::1]"}) {
     if (!host.starts_with(local)) continue;
     if (host.size() == local.size() || host[local.size()] == ':') return true;
   }
-  return false;
+  const std::string name{host.substr(0, host.find(':'))};
+  in_addr address{};
+  return name.starts_with("127.") && ::inet_pton(AF_INET, name.c_str(), &address) == 1;
 }
 
 Result<HttpTarget> parse_target(std::string_view target) {

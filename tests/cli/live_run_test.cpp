@@ -97,6 +97,11 @@ TEST_F(LiveRunTest, SaysHowMuchOfTheRoundIsDoneWhileSomebodyWorksOnIt) {
   EXPECT_EQ(state.at("status"), "running");
   EXPECT_EQ(state.at("progress"), 0.5);
   EXPECT_EQ(state.at("seconds_left"), 25.0);
+  EXPECT_EQ(state.at("step"), 3);
+
+  const auto long_ago = std::chrono::file_clock::now() - std::chrono::hours{1};
+  std::filesystem::last_write_time(folder_.path() / "metrics.jsonl", long_ago);
+  EXPECT_EQ(look().at("seconds_left").dump(), "null") << "a silent run has no time left";
 }
 
 TEST_F(LiveRunTest, TellsWhyARunHasEnded) {

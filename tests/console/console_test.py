@@ -7,9 +7,7 @@ import csv
 import gzip
 import json
 import os
-import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 import urllib.error
@@ -17,11 +15,10 @@ import urllib.request
 from collections.abc import Callable
 from pathlib import Path
 
-from console import SOURCE, Browser, Console, need_a_browser
+from console import PROGRAM, SOURCE, Browser, Console, need_a_browser
+from screens import axe_source, check_screen
+from tls_proxy import tls_proxy
 
-PROGRAM = Path(sys.argv.pop(1)).resolve() / "cli/hippocrypt" if len(sys.argv) > 1 else Path("hippocrypt")
-
-AXE = "4.14.1"
 PROMPT = "The patient presents with"
 FEDERATION = """
 [run]
@@ -182,23 +179,13 @@ class ConsoleTest(unittest.TestCase):
 
     def test_8_nothing_keeps_people_out(self) -> None:
         """axe-core finds no violation on any page, in light and dark."""
-        if shutil.which("npm") is None:
+        if not axe_source():
             self.skipTest("npm: not installed")
-        folder = self.console.folder / "axe"
-        subprocess.run(["npm", "install", "--silent", "--prefix", folder, f"axe-core@{AXE}"], check=True)
-        axe = (folder / "node_modules/axe-core/axe.min.js").read_text(encoding="utf-8")
-        driver = self.browser.driver
-        for scheme in ("light", "dark"):
-            driver.execute_cdp_cmd("Emulation.setEmulatedMedia",
-                                   {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
-            for page, words in (("#/", "Training runs"), ("#/new", "Which notes?"), ("#/try", "Continue the text"),
-                                ("#/budget", "Privacy budget"), ("#/runs/training", "Held-out loss before and after")):
-                self.go(page)
-                self.browser.see(words)
-                driver.execute_cdp_cmd("Runtime.evaluate", {"expression": axe})
-                found = driver.execute_async_script("axe.run().then(arguments[0])")
-                problems = [(one["id"], one["nodes"][0]["html"][:200]) for one in found["violations"]]
-                self.assertEqual(problems, [], f"{page}, {scheme}")
+        for page, words in (("", "three_hospitals"), ("new", "Which notes?"), ("try", "Continue the text"),
+                            ("runs/odd-2", "Held-out loss before and after"), ("use", "No model here")):
+            self.go(f"#/{page}")
+            self.browser.see(words)
+            check_screen(self.browser, "page-" + page.partition("/")[0])
 
     def test_9_an_export_from_a_spreadsheet(self) -> None:
         """As a clinic has it: semicolons, columns of its own, letters that are not ASCII."""
@@ -212,7 +199,7 @@ class ConsoleTest(unittest.TestCase):
         self.go("#/new")
         browser.see("Which notes?")
         browser.choose_file(export)
-        browser.answer("Column with the patient's id", "Aufnahmekürzel")
+        browser.choose("patient", "Aufnahmekürzel")
         browser.see("923 notes of 500 patients")
         browser.fill("hospital", "Klinik Süd")
         browser.click("Next")
@@ -241,10 +228,10 @@ class ConsoleTest(unittest.TestCase):
         self.go("#/new")
         browser.see("Which notes?")
         browser.choose_file(export)
-        browser.answer("Column with the text", "befund")
+        browser.choose("text", "befund")
         self.assertNotIn("--similar-ids", browser.see("leading zeros"))
         self.assertFalse(browser.driver.find_element("xpath", "//button[.='Next']").is_enabled())
-        browser.answer("Similar IDs", "same")
+        browser.choose("similar_ids", "same")
         browser.see("3 notes of 2 patients")
         browser.click("Remove")
         self.go("#/")  # The next test needs an empty file box.
@@ -299,7 +286,7 @@ class ConsoleTest(unittest.TestCase):
 
 
 class LoginTest(unittest.TestCase):
-    def test_the_right_password_opens_the_console(self) -> None:
+    def test_the_right_password_opens_the_console_also_behind_a_proxy(self) -> None:
         need_a_browser()
         password = Path(self.enterContext(tempfile.TemporaryDirectory())) / "password"
         password.write_text("grüne Tür + 100 %\n", encoding="utf-8")
@@ -310,10 +297,20 @@ class LoginTest(unittest.TestCase):
         browser.driver.get(console.link)
         browser.fill("password", "mistyped\n")
         browser.see("That password is wrong", 20)
+        check_screen(browser, "login")
         browser.fill("password", "grüne Tür + 100 %\n")
         browser.click("Train on your notes", 20)
         browser.click("Use synthetic notes")
-        browser.see("notes of")
+        self.assertIn("The first rows are shown only", browser.see("923 notes of"))
+
+        for keeps_host in (True, False):
+            browser.driver.delete_all_cookies()
+            browser.driver.get(self.enterContext(tls_proxy(console.link, password.parent, keeps_host)))
+            browser.fill("password", "grüne Tür + 100 %\n")
+            browser.click("Train on your notes", 20)
+            browser.click("Use synthetic notes")
+            browser.see("923 notes of")
+            self.assertEqual([cookie["secure"] for cookie in browser.driver.get_cookies()], [True])
 
 
 if __name__ == "__main__":

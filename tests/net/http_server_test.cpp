@@ -52,6 +52,33 @@ TEST(HttpServerTest, ReadsABodyUpToItsLimit) {
   EXPECT_EQ(post(300'001).substr(9, 3), "413");
 }
 
+TEST(HttpServerTest, AsksForABodyOnlyIfItsDeclaredLengthFits) {
+  const auto server = serve([](HttpExchange& exchange) {
+    const Status read = exchange.read_body(2048, [](std::string_view) { return Status{}; });
+    exchange.answer({read ? 200 : 413, "text/plain", read ? "taken" : read.error().detail});
+  });
+  const std::string head =
+      "POST / HTTP/1.1\r\nConnection: close\r\nExpect: 100-Continue\r\nContent-Length: ";
+  const Client small{server->port()}, large{server->port()};
+  small.send(head + "4\r\n\r\n");
+  EXPECT_EQ(small.receive_until("\r\n\r\n"), "HTTP/1.1 100 Continue\r\n\r\n");
+  small.send("body");
+  EXPECT_TRUE(small.receive().ends_with("taken"));
+  large.send(head + "2049\r\n\r\n");
+  const std::string refusal = large.receive();
+  EXPECT_TRUE(refusal.starts_with("HTTP/1.1 413")) << refusal;
+  EXPECT_NE(refusal.find("limit of 2 KiB"), std::string::npos) << refusal;
+}
+
+TEST(HttpServerTest, EveryLoopbackAddressIsThisMachine) {
+  for (const char* host : {"127.0.0.1", "127.8.9.10:8470", "[::1]:8470", "localhost:1"}) {
+    EXPECT_TRUE(is_this_machine(host)) << host;
+  }
+  for (const char* host : {"127.0.0.1.example", "127.example:80", "192.0.2.1", ""}) {
+    EXPECT_FALSE(is_this_machine(host)) << host;
+  }
+}
+
 TEST(HttpServerTest, ABodyThatNobodyReadsEndsTheConnection) {
   const auto server = serve([](HttpExchange& exchange) {
     exchange.answer({200, "text/plain", "fine"});

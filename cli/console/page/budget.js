@@ -1,7 +1,7 @@
 // What a run's hospitals have spent, what would still fit, and the statement to sign.
 
-import { button, element, field, named, number, problem, table } from "./elements.js";
-import { get, runPath } from "./server.js";
+import { button, element, field, fill, hint, named, newTab, number, problem, select, table } from "./elements.js";
+import { get, getText, runPath } from "./server.js";
 
 const columns = [{ name: "Hospital", css: "name" }, { name: "Epsilon", css: "number" }, { name: "Budget", css: "number" },
   { name: "Spent" }, { name: "Rounds that still fit", css: "number" }, { name: "Delta", css: "number" }];
@@ -22,7 +22,7 @@ function whatIf(run) {
   };
   const target = element("input", { inputmode: "decimal", placeholder: "5" });
   const rounds = element("input", { inputmode: "numeric", placeholder: "100" });
-  return element("section", { class: "no-print" }, element("h2", {}, "What if the run continued?"),
+  return element("details", { class: "no-print" }, element("summary", {}, "What if the run continued?"),
     element("div", { class: "row" }, field("Target epsilon", target),
       button("How many more rounds?", () => ask("target-epsilon", target.value, (one) => `${one.name}: ${one.rounds_that_fit} more rounds`))),
     element("div", { class: "row" }, field("Additional rounds", rounds),
@@ -30,16 +30,33 @@ function whatIf(run) {
     answer);
 }
 
+/** Shows the document that one hospital signs. Printing the page prints only that. */
+function statementView(run, hospitals) {
+  const sheet = element("div");
+  const show = async (hospital) => {
+    const path = runPath(run, `/statement/${encodeURIComponent(hospital)}`);
+    try {
+      const text = await getText(path);
+      const page = new DOMParser().parseFromString(text.slice(text.indexOf("<main>")), "text/html");
+      fill(sheet, element("div", { class: "row no-print" }, button("Print", () => window.print(), { class: "main" }), newTab("Open as a document", path)),
+        element("div", { class: "sheet" }, [...page.querySelector("main").children]));
+    } catch (error) {
+      fill(sheet, problem(error));
+    }
+  };
+  show(hospitals[0]);
+  return [element("div", { class: "no-print" }, element("h2", {}, "The statement to sign"),
+    hospitals.length > 1 && field("Hospital", select("hospital", hospitals, hospitals[0], show))), sheet];
+}
+
 async function showRunBudget(place, run) {
   place.replaceChildren(element("p", { role: "status" }, "Reading the ledgers ..."));
   try {
-    const [budget, { statement }] = await Promise.all([get(runPath(run, "/budget")), get(runPath(run, "/statement"))]);
-    place.replaceChildren(
-      element("p", {}, "Epsilon adds up over all training runs of a hospital. It bounds what they can reveal, together, about any single patient."),
-      table(columns, budget.hospitals.map(row), { class: "hospitals", "aria-label": "Budgets" }),
-      element("section", {}, element("h2", {}, "Privacy statement"), element("pre", { class: "statement user-text", tabindex: "0" }, statement),
-        element("p", { class: "row no-print" }, button("Print", () => window.print()))),
-      whatIf(run));
+    const { hospitals } = await get(runPath(run, "/budget"));
+    fill(place, element("div", { class: "no-print" },
+      hint("Epsilon adds up over all training runs of a hospital. It bounds what they can reveal, together, about any single patient."),
+      table(columns, hospitals.map(row), { class: "hospitals", "aria-label": "Budgets" })),
+    whatIf(run), statementView(run, hospitals.map((one) => one.name)));
   } catch (error) {
     place.replaceChildren(problem(error));
   }
@@ -61,18 +78,17 @@ async function accounts() {
 }
 
 export async function showBudget(content, run) {
-  content.append(element("h1", {}, "Privacy budget"));
+  content.append(element("h1", { class: "no-print" }, "Privacy budget"));
   const { runs } = await get("/api/runs");
-  const names = runs.filter((one) => one.rounds > 0).map((one) => one.run).reverse();
+  const names = runs.filter((one) => one.worst_account && one.worst_account.epsilon !== 0).map((one) => one.run).reverse();
   const place = element("div");
-  const all = element("div");
+  const all = element("div", { class: "no-print" });
   if (names.length === 0) {
-    content.append(element("p", {}, "No run in this folder has spent anything yet. Each round spends a part of its hospitals' budgets."));
+    content.append(element("p", {}, "No run in this folder has charged a ledger on this machine yet. Each round spends a part of its hospitals' budgets."));
   } else {
     const chosen = run && names.includes(run) ? run : names[0];
-    const select = element("select", { onchange: () => (location.hash = `#/budget/${encodeURIComponent(select.value)}`) },
-      names.map((name) => element("option", { selected: name === chosen }, name)));
-    content.append(element("div", { class: "no-print" }, field("Training run", select)), place);
+    const list = select("run", names, chosen, (name) => (location.hash = `#/budget/${encodeURIComponent(name)}`));
+    content.append(element("div", { class: "no-print" }, field("Training run", list)), place);
     showRunBudget(place, chosen);
   }
   content.append(all);

@@ -8,21 +8,100 @@ export function element(tag, attributes = {}, ...children) {
     else if (value === true) made.setAttribute(name, "");
     else if (value !== false && value !== null && value !== undefined) made.setAttribute(name, value);
   }
-  made.append(...children.flat().filter((child) => child !== null && child !== undefined && child !== false));
+  return fill(made, children);
+}
+
+/** Replaces the children of `place`. Lists are flattened, and null, undefined and false are left out. */
+export function fill(place, ...children) {
+  place.replaceChildren(...children.flat(Infinity).filter((child) => child !== null && child !== undefined && child !== false));
+  return place;
+}
+
+export const paragraph = (...children) => element("p", {}, children);
+export const hint = (...children) => element("p", { class: "soft" }, children);
+export const busy = (text) => element("p", { role: "status", class: "soft" }, text);
+export const warning = (text) => element("p", { class: "notice warn user-text" }, `Warning: ${text}`);
+export const row = (...children) => element("div", { class: "row" }, children);
+export const fields = (...children) => element("div", { class: "fields" }, children);
+export const card = (title, ...children) => element("section", { class: "card" }, element("h2", { class: "user-text" }, title), children);
+export const fold = (title, ...children) => element("details", {}, element("summary", {}, title), children);
+export const link = (text, href, attributes = {}) => element("a", { class: "button", href, ...attributes }, text);
+export const newTab = (text, href, attributes = {}) => element("a", { href, target: "_blank", rel: "noopener", ...attributes }, text);
+export const pageOf = (...parts) => `#/${parts.map(encodeURIComponent).join("/")}`;
+export const textBox = (name, attributes = {}) => element("input", { name, autocomplete: "off", ...attributes });
+export const checkbox = (attributes = {}) => element("input", { type: "checkbox", ...attributes });
+export const choice = (input, ...text) => element("label", { class: "choice" }, input, element("span", {}, text));
+export const listIn = (text) => text.split(",").map((one) => one.trim()).filter(Boolean);
+
+/** Each option is a text, or a pair of a value and its text. */
+export function select(name, options, chosen, changed = () => {}) {
+  const pairs = options.map((option) => (Array.isArray(option) ? option : [option, option]));
+  return element("select", { name, onchange: (event) => changed(event.target.value) },
+    pairs.map(([value, text]) => element("option", { value, selected: value === chosen }, text)));
+}
+
+/** Returns a button that is disabled while `act` runs, and that shows its error in `failures`. */
+export function action(text, act, failures, attributes = {}) {
+  const made = button(text, async () => {
+    made.disabled = true;
+    fill(failures);
+    try {
+      await act();
+    } catch (error) {
+      fill(failures, problem(error)).scrollIntoView({ block: "nearest" });
+    }
+    made.disabled = false;
+  }, attributes);
   return made;
+}
+
+/** Asks before something that cannot be undone, and resolves to the answer. */
+export const confirmed = (question, consequence, verb) => new Promise((resolve) => {
+  const dialog = element("dialog", { "aria-label": question }, element("h2", { class: "user-text" }, question), paragraph(consequence),
+    row(button("Cancel", () => dialog.close()), button(`Yes, ${verb}`, () => dialog.close("yes"), { class: "danger" })));
+  dialog.onclose = () => {
+    dialog.remove();
+    resolve(dialog.returnValue === "yes");
+  };
+  document.getElementById("page").append(dialog);
+  dialog.showModal();
+});
+
+/** Returns a part of the page that is redrawn only when what it shows has changed, so that focus and open parts stay. */
+export function part(attributes = {}) {
+  const place = element("div", attributes);
+  let last = null;
+  const draw = (shown, make) => {
+    const key = JSON.stringify(shown);
+    if (key !== last) fill(place, make(shown));
+    last = key;
+  };
+  return { place, draw };
+}
+
+/** Calls `refresh` repeatedly while the returned element, which shows its errors, is on the page. */
+export function polling(refresh, milliseconds) {
+  const failures = element("div");
+  const again = async () => {
+    if (!failures.isConnected) return;
+    if (!document.hidden) await refresh().then(() => fill(failures), (error) => fill(failures, problem(error)));
+    setTimeout(again, milliseconds);
+  };
+  setTimeout(again);
+  return failures;
 }
 
 export const button = (text, act, attributes = {}) => element("button", { type: "button", onclick: act, ...attributes }, text);
 
 /** A label around its input, so that both are one to a screen reader. */
-export const field = (text, input, hint) =>
-  element("label", {}, text, input, hint ? element("span", { class: "soft" }, hint) : null);
+export const field = (text, input, help) =>
+  element("label", {}, text, input, help ? element("span", { class: "soft" }, help) : null);
 
 export const problem = (error) => element("p", { class: "error", role: "alert" }, error.message ?? String(error));
 
 export function table(columns, rows, attributes = {}) {
   const head = element("tr", {}, columns.map(({ name, css }) => element("th", { scope: "col", class: css }, name)));
-  const body = rows.map((row) => element("tr", {}, row.map((cell, i) =>
+  const body = rows.map((cells) => element("tr", {}, cells.map((cell, i) =>
     element("td", { class: columns[i].css, "data-label": columns[i].name }, cell))));
   return element("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": attributes["aria-label"] ?? "Table" },
     element("table", attributes, element("thead", {}, head), element("tbody", {}, body)));
@@ -34,6 +113,10 @@ export const facts = (pairs) => element("dl", { class: "facts" },
 
 export const number = (value, digits = 2) =>
   typeof value === "number" ? value.toFixed(digits) : value ?? "-";
+
+export const percent = (share) => (typeof share === "number" ? `${(100 * share).toFixed(1)}\u00a0%` : "-");
+export const whole = (value) => value.toLocaleString("en");
+export const moment = (unixTime) => new Date(1000 * unixTime).toLocaleString([], { dateStyle: "medium", timeStyle: "short" });
 
 export function duration(seconds) {
   if (typeof seconds !== "number") return null;
@@ -57,5 +140,6 @@ export function named(text) {
   return element("span", { class: "user-text", title: shown === text ? null : letters.slice(0, 1000).join("") }, shown);
 }
 
-const kinds = { finished: "good", failed: "bad", damaged: "bad", interrupted: "warn" };
+const kinds = { finished: "good", failed: "bad", damaged: "bad", interrupted: "warn", stopped: "warn",
+  connected: "good", done: "good", "not connected": "warn", awaited: "warn", revoked: "bad", expired: "bad" };
 export const badge = (status) => element("span", { class: `badge ${kinds[status] ?? "soft"}` }, status);

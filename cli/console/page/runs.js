@@ -1,55 +1,44 @@
 // All runs of the folder, the newest first.
 
-import { badge, button, element, number, problem, table } from "./elements.js";
+import { accountText, changeText, resultOf } from "./answers.js";
+import { action, badge, button, checkbox, choice, element, link, moment, number, pageOf, part, polling, row, table } from "./elements.js";
 import { get, post } from "./server.js";
 
-const every = 3000;
+const columns = [{ name: "Run", css: "name" }, { name: "Status" }, { name: "Measure" }, { name: "Before and after", css: "number" },
+  { name: "Epsilon of the run", css: "number" }, { name: "Budget spent", css: "number" }, { name: "Rounds", css: "number" }, { name: "Started" }];
 
-const row = (run) => [
-  element("a", { href: `#/runs/${encodeURIComponent(run.run)}`, class: "user-text" }, run.run),
-  badge(run.status),
-  run.rounds === undefined ? "-" : `${run.rounds}/${run.rounds_planned}`,
-  String(run.hospitals ?? "-"),
-  run.worst_account ? `${number(run.worst_account.epsilon)} of ${run.worst_account.budget ?? "unlimited"}` : "-",
-  (run.started ?? "").slice(0, 16).replace("T", " "),
-];
-
-const columns = [{ name: "Run", css: "name" }, { name: "Status" }, { name: "Rounds", css: "number" },
-  { name: "Hospitals", css: "number" }, { name: "Highest epsilon", css: "number" }, { name: "Started (UTC)" }];
+function runRow(run, box) {
+  const result = resultOf(run);
+  return [choice(box, element("a", { href: pageOf("runs", run.run), class: "user-text" }, run.run)), badge(run.status),
+    result?.measure ?? "-", result ? changeText(result) : "-", number(run.planned_epsilon), run.worst_account ? accountText(run.worst_account) : "-",
+    run.rounds_planned ? `${run.rounds}/${run.rounds_planned}` : "-", run.started ? moment(Date.parse(run.started) / 1000) : "-"];
+}
 
 function welcome(start) {
   return element("section", { class: "card" },
     element("h2", {}, "Nothing has been trained here yet"),
-    element("p", {}, "Train a small model on notes of your own, or watch three simulated hospitals train one together. Nothing leaves this machine."),
+    element("p", {}, "Train a small model on notes of your own, or watch three simulated hospitals train one together. Your notes stay on this machine."),
     element("div", { class: "row" },
-      element("a", { class: "button main", href: "#/new" }, "Train on your notes"), start));
+      element("a", { class: "button main", href: "#/new" }, "Train on your notes"), link("Take part in a study", "#/study"), start));
 }
 
-export async function showRuns(content) {
-  const start = button("Run the example", async () => {
-    start.disabled = true;
-    try {
-      const { run } = await post("/api/trainings", { config: "three_hospitals" });
-      location.hash = `#/runs/${encodeURIComponent(run)}`;
-    } catch (error) {
-      start.disabled = false;
-      content.append(problem(error));
-    }
-  });
-  const list = element("div");
-  content.append(element("h1", {}, "Training runs"), list);
-  let last = "";
+export function showRuns(content) {
+  const failures = element("div");
+  const start = action("Run the example", async () => {
+    location.hash = pageOf("runs", (await post("/api/trainings", { config: "three_hospitals" })).run);
+  }, failures);
+  const chosen = new Set();
+  const compare = button("Compare the ticked runs", () => (location.hash = pageOf("compare", ...chosen)), { disabled: true });
+  const box = ({ run, status }) => checkbox({ "aria-label": `Compare ${run}`, checked: chosen.has(run), disabled: status === "damaged", onchange: () => {
+    if (!chosen.delete(run)) chosen.add(run);
+    compare.disabled = chosen.size < 2;
+  } });
+  const list = part();
   const refresh = async () => {
-    if (document.hidden) return;
-    const { runs } = await get("/api/runs");
-    const text = JSON.stringify(runs);
-    if (text === last) return;
-    last = text;
-    list.replaceChildren(runs.length === 0 ? welcome(start)
-      : table(columns, runs.reverse().map(row), { class: "hospitals", "aria-label": "Training runs" }),
-    ...(runs.length === 0 ? [] : [element("div", { class: "row" }, element("a", { class: "button main", href: "#/new" }, "New training run"), start)]));
+    const runs = (await get("/api/runs")).runs.sort((a, b) => (b.started ?? "").localeCompare(a.started ?? ""));
+    list.draw(runs, () => (runs.length === 0 ? welcome(start) : [
+      row(link("New training run", "#/new", { class: "button main" }), compare, start),
+      table(columns, runs.map((run) => runRow(run, box(run))), { class: "hospitals", "aria-label": "Training runs" })]));
   };
-  await refresh();
-  const timer = setInterval(() => refresh().catch(() => {}), every);
-  return () => clearInterval(timer);
+  content.append(element("h1", {}, "Training runs"), failures, polling(refresh, 3000), list.place);
 }

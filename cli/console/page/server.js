@@ -7,6 +7,7 @@ async function answer(response) {
   try {
     sentence = JSON.parse(text).error;
   } catch {
+    if (text.startsWith("<")) sentence = `A proxy has answered with status ${response.status}; check its upload limit, and that the console is running.`;
     if (response.status === 401) sentence = "The console was restarted. Open it by the link that it has printed.";
   }
   throw new Error(sentence);
@@ -27,10 +28,21 @@ export const get = async (path) => (await request(path)).json();
 export const getText = async (path) => (await request(path)).text();
 export const post = async (path, body = {}) =>
   (await request(path, { method: "POST", body: JSON.stringify(body) })).json();
+export const remove = (path) => request(path, { method: "DELETE" });
+
+/** Saves a file that the console has to make first, which may fail. */
+export async function download(path, name) {
+  const href = URL.createObjectURL(await (await request(path)).blob());
+  Object.assign(document.createElement("a"), { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60000);
+}
 
 /** Streams a file to the console; gives its path there. */
-export const upload = async (file) =>
-  (await (await request(`/api/notes?name=${encodeURIComponent(file.name)}`, { method: "POST", body: file })).json()).path;
+export async function upload(file) {
+  // A browser does not show an answer that arrives while it is still sending.
+  if (file.size > 4 * 2 ** 30) throw new Error(`${file.name} is larger than the limit of 4 GiB; compress it, or name its path on this machine.`);
+  return (await (await request(`/api/notes?name=${encodeURIComponent(file.name)}`, { method: "POST", body: file })).json()).path;
+}
 
 /** Calls `take` with each piece of text as it comes. */
 export async function stream(path, body, take, signal) {
@@ -43,4 +55,5 @@ export async function stream(path, body, take, signal) {
   }
 }
 
+export const jobPath = (job, rest = "") => `/api/jobs/${encodeURIComponent(job)}${rest}`;
 export const runPath = (run, rest = "") => `/api/runs/${encodeURIComponent(run)}${rest}`;

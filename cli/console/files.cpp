@@ -1,0 +1,46 @@
+#include "cli/console/files.hpp"
+
+#include <algorithm>
+#include "base/file.hpp"
+#include "base/json_nesting.hpp"
+
+namespace hippocrypt::cli {
+
+std::vector<std::filesystem::path> entries_of(const std::filesystem::path& folder) {
+  std::vector<std::filesystem::path> paths;
+  std::error_code failure;
+  for (std::filesystem::directory_iterator entry{folder, failure}, end; !failure && entry != end;
+       entry.increment(failure)) {
+    paths.push_back(entry->path());
+  }
+  std::sort(paths.begin(), paths.end());
+  return paths;
+}
+
+Status delete_path(const std::filesystem::path& path) {
+  std::error_code failure;
+  std::filesystem::remove_all(path, failure);
+  if (!failure) return {};
+  return Error{Errc::io, path.string() + ": cannot be deleted: " + failure.message()};
+}
+
+Json stored_json(const std::filesystem::path& file) {
+  const auto text = read_text_file(file, std::size_t{16} << 20);
+  if (!text || is_nested_deeper(*text, 32)) return nullptr;
+  Json value = Json::parse(*text, nullptr, false);
+  if (!value.is_object()) return nullptr;
+  return value;
+}
+
+Status store_json(const std::filesystem::path& file, const Json& value) {
+  return write_file_atomically(file, as_bytes(json_line(value) + '\n'), Readers::owner);
+}
+
+void for_each_piece(std::istream& in, const std::function<bool(std::string_view)>& take) {
+  std::string piece(std::size_t{1} << 16, '\0');
+  while (in.read(piece.data(), static_cast<std::streamsize>(piece.size())).gcount() > 0) {
+    if (!take({piece.data(), static_cast<std::size_t>(in.gcount())})) return;
+  }
+}
+
+}  // namespace hippocrypt::cli

@@ -1,0 +1,40 @@
+#pragma once
+// Internal to cli/console: long work other than training. Each job is a folder and a process.
+
+#include <filesystem>
+#include "cli/console/background.hpp"
+
+namespace hippocrypt::cli {
+
+class Job {
+ public:
+  /// Stores the request, whose field `work` names a worker's function, and starts it. Errors: those
+  /// of start.
+  static Result<Job> create(Json request);
+  /// Errors: not_found.
+  static Result<Job> find(const std::string& name);
+  static std::vector<Job> all();
+
+  /// Starts or continues the job. Errors: unavailable (it runs, has finished, or too many run), io.
+  Status start() const;
+  Status stop() const { return process().stop(); }
+  /// Errors: unavailable (it runs), io.
+  Status remove() const;
+  /// Returns {job, status, failure, request, progress}. The status is finished, or that of its
+  /// process.
+  Json state() const;
+
+  std::string name() const { return folder_.filename().string(); }
+  std::filesystem::path request_file() const { return folder_ / "job.json"; }
+  std::filesystem::path progress_file() const { return folder_ / "progress.json"; }
+  std::filesystem::path result_file() const { return folder_ / "result.json"; }
+  std::filesystem::path table_file() const { return folder_ / "table.csv"; }
+
+ private:
+  explicit Job(std::filesystem::path folder) : folder_{std::move(folder)} {}
+  BackgroundProcess process() const { return BackgroundProcess{folder_ / "log"}; }
+
+  std::filesystem::path folder_;
+};
+
+}  // namespace hippocrypt::cli

@@ -1,0 +1,96 @@
+// The three answers at the top of a run's page: whether it helped, what it cost, and what comes next.
+
+import { action, duration, element, hint, link, named, newTab, number, pageOf, paragraph, percent, row } from "./elements.js";
+import { download, post, runPath } from "./server.js";
+
+const heading = (text) => element("h2", {}, text);
+const figure = (text, css = "") => element("p", { class: `figure ${css}` }, text);
+
+export const hasTask = ({ task }) => task === "extraction" || task === "classification";
+export const resultOf = (run) => run.study_result ?? run.result;
+export const accountText = ({ epsilon, budget }) => `${number(epsilon ?? "unlimited")} of ${budget ?? "unlimited"}`;
+
+export function changeText({ measure, before, after }) {
+  const text = (value) => (measure.endsWith("F1") ? percent(value) : number(value));
+  return [before, after].filter((value) => value !== null).map(text).join(" → ");
+}
+
+/** Returns the account on this machine that is nearest to its budget, if there is one. */
+export function worstAccount({ hospitals }) {
+  const share = ({ epsilon, budget }) => (typeof epsilon === "number" ? epsilon / budget || 0 : Infinity);
+  return hospitals.filter((one) => one.budget !== null).sort((a, b) => share(b) - share(a) || b.epsilon - a.epsilon)[0];
+}
+
+export function benefitAnswer(state) {
+  const result = resultOf(state);
+  if (!result) {
+    return [heading("Did it help?"), paragraph(worstAccount(state) ? "No measure of this run is on record yet."
+      : "Each hospital measures that on its own notes, and sees it in its own console.")];
+  }
+  return [heading("Did it help?"), figure(changeText(result), { helped: "good", unclear: "warn", worse: "bad" }[result.outcome]),
+    paragraph(result.sentence, result.likely_cause ? ` Why: ${result.likely_cause}.` : ""),
+    state.study_result && state.result && hint(`On this machine's notes, the ${state.result.measure} is ${changeText(state.result)}.`),
+    state.has_result_page && paragraph(newTab("The study's shareable result", runPath(state.run, "/result")))];
+}
+
+function outlook(state) {
+  if (state.status !== "running") return "Whether it helps is measured when the run has finished.";
+  const away = state.hospitals.filter((one) => one.connection === "not connected").map((one) => one.name);
+  if (away.length > 0) return `Not connected: ${away.join(", ")}.`;
+  if (state.adapter || state.rounds === state.rounds_planned) return "The result is being measured.";
+  if (state.seconds_left !== null) return `Time left: about ${duration(state.seconds_left)}.`;
+  return state.rounds === 0 ? "The time left is not known yet." : "This round is overdue, so the time left is not known.";
+}
+
+export function progressAnswer(state) {
+  if (state.rounds_planned === 0) return [heading("How far is it?"), figure("Evaluation"), paragraph(outlook(state))];
+  return [heading("How far is it?"), figure(`Step ${state.step} of ${state.steps_planned}`),
+    element("progress", { max: state.steps_planned, value: state.step, "aria-label": "Steps done" }),
+    paragraph(outlook(state)), hint(`${state.rounds} of ${state.rounds_planned} rounds are done.`)];
+}
+
+export function costAnswer(state) {
+  const account = worstAccount(state);
+  const title = heading("What did it cost?");
+  if (!account) {
+    const isKnown = state.planned_epsilon !== null;
+    return [title, isKnown && figure(`ε ${number(state.planned_epsilon)}`),
+      paragraph(isKnown && "The settings give this epsilon for this run alone. ", "Each hospital keeps its own account and budget.")];
+  }
+  const { epsilon, budget } = account;
+  if (typeof epsilon !== "number") return [title, figure("No guarantee", "bad"), paragraph("Training without noise protects no patient.")];
+  const isLimited = typeof budget === "number";
+  return [title, figure(`ε ${accountText(account)}`),
+    isLimited && element("progress", { max: budget, value: Math.min(epsilon, budget), "aria-label": "Part of the budget that is spent" }),
+    paragraph(named(account.title || account.name), " has spent this much of its privacy budget, earlier runs included",
+      state.hospitals.length > 1 ? "; no other hospital is nearer to its limit." : "."),
+    epsilon > 0 && paragraph(element("a", { href: pageOf("budget", state.run) }, "The statement to sign"))];
+}
+
+function adapterActions(state, failures) {
+  const { run } = state;
+  const save = (format) => action(`Download ${format.toUpperCase()}`,
+    () => download(runPath(run, `/adapter/${format}`), `${run}-${format}.zip`), failures);
+  const main = { class: "button main" };
+  return [
+    hasTask(state) ? row(link("Use the model", pageOf("use", run), main), link("Evaluate", pageOf("use", run, "evaluation")))
+      : row(link("Try the model", pageOf("try", run), main)),
+    row(save("peft"), save("gguf")), row(link("Train further", pageOf("new", run)))];
+}
+
+function nextActions(state, failures) {
+  if (state.status === "finished" && state.adapter) return adapterActions(state, failures);
+  if (state.status === "running" && state.control) {
+    const stopping = element("p", { role: "status", class: "soft" }, "The run continues if you close this page.");
+    const stop = async () => {
+      await post(runPath(state.run, "/stop"));
+      stopping.textContent = "The run stops after this step.";
+    };
+    return [row(action("Stop after this step", stop, failures)), stopping];
+  }
+  if (state.federated) return paragraph("Others take part in this run. It is started and stopped with ", element("a", { href: "#/study" }, "the study"), ".");
+  if (state.status === "interrupted") return row(action("Resume", () => post(runPath(state.run, "/resume")), failures, { class: "main" }));
+  return state.status !== "starting" && row(link("New training run", "#/new"));
+}
+
+export const nextAnswer = (state, failures) => [heading("What next?"), nextActions(state, failures)];

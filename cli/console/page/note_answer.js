@@ -1,0 +1,52 @@
+// One pasted note, with the facts or labels of the base model beside those of the fine-tuned one.
+
+import { action, busy, element, field, fill, fold, hint, percent, problem, row, table, warning } from "./elements.js";
+import { shares } from "./note_source.js";
+import { post, runPath } from "./server.js";
+
+/** Cuts the text wherever a fact begins or ends, so that facts may overlap. Offsets count code points. */
+export function markedText(text, facts, kinds) {
+  const letters = [...text];
+  const cuts = [...new Set([0, letters.length, ...facts.flatMap(({ begin, end }) => [begin, end])])].sort((a, b) => a - b);
+  return element("p", { class: "marked user-text" }, cuts.slice(1).map((to, i) => {
+    const piece = letters.slice(cuts[i], to).join("");
+    const covering = facts.filter(({ begin, end }) => begin < to && end >= to);
+    if (covering.length === 0) return piece;
+    const mark = element("mark", { title: covering.map((fact) => `${fact.kind}: ${percent(fact.confidence)}`).join(", "),
+      "data-kinds": covering.filter(({ end }) => end === to).map(({ kind }) => kind).join(", ") || null }, piece);
+    mark.style.setProperty("--kind", `var(--c${Math.max(0, kinds.indexOf(covering.at(-1).kind)) % 8})`);
+    return mark;
+  }));
+}
+
+function factsView(text, facts, kinds, title) {
+  const columns = [{ name: "Kind" }, { name: "Value", css: "text" }, { name: "Confidence", css: "number" }];
+  return [markedText(text, facts.filter((fact) => fact.in_note), kinds), facts.length === 0 ? hint("It has found no facts.")
+    : fold(`Facts with their confidence (${facts.length})`,
+      table(columns, facts.map((fact) => [fact.kind, fact.value, percent(fact.confidence)]), { class: "rows", "aria-label": `${title}: facts` }))];
+}
+
+function labelsView({ label, ...probabilities }) {
+  const rows = Object.entries(probabilities).sort(([, a], [, b]) => b - a).map(([column, share]) => [column.slice("p_".length), share, percent(share)]);
+  return [element("p", { class: "figure user-text" }, [label].flat().join(", ") || "None of the labels"), shares(rows)];
+}
+
+export function noteView({ run, task }) {
+  const box = element("textarea", { name: "note", spellcheck: "false" });
+  const [sides, failures] = [element("div", { class: "beside", "aria-live": "polite" }), element("div")];
+  const answer = async (text, base, title) => {
+    const { columns, rows, kinds, warnings } = await post(runPath(run, "/answer"), { text, base });
+    const found = rows.map((cells) => Object.fromEntries(cells.map((cell, i) => [columns[i], cell])));
+    return [task === "extraction" ? factsView(text, found, kinds, title) : labelsView(found[0]), warnings.map(warning)];
+  };
+  const ask = async () => {
+    const text = box.value;
+    if (!text.trim()) throw new Error("Paste a note first.");
+    const models = [["Base model", true], ["Fine-tuned", false]].map(([title, base]) => ({ title, base, place: element("div", {}, busy("Reading ...")) }));
+    fill(sides, models.map(({ title, place }) => element("section", {}, element("h2", {}, title), place)));
+    // Each uses all of the machine, so the fine-tuned one goes first.
+    for (const { title, base, place } of models.reverse()) fill(place, await answer(text, base, title).catch(problem));
+  };
+  return [field("Paste a note", box, "It is not stored."),
+    row(action(task === "extraction" ? "Find the facts" : "Classify", ask, failures, { class: "main" })), failures, sides];
+}

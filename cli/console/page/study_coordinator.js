@@ -1,0 +1,108 @@
+// The coordinator creates a study, approves its hospitals, runs the aggregator and prepares later runs.
+
+import { action, card, checkbox, choice, confirmed, element, field, fields, fill, fold, hint, listIn, paragraph, part, row, select, textBox, warning } from "./elements.js";
+import { isActive } from "./jobs.js";
+import { modelChoice } from "./model_choice.js";
+import { settingsForm } from "./settings.js";
+import { afterComparing, fileLink, fingerprint, heading, processView, step, studyFile } from "./study_parts.js";
+import { tasks } from "./wizard.js";
+import { privacyFields } from "./wizard_privacy.js";
+
+const assignments = (settings) => Object.entries(settings).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`);
+const adviceView = ({ warnings, advice }) => [warnings.map(warning), advice.trim() && element("p", { class: "note answer user-text" }, advice.trim())];
+
+function required(values) {
+  const missing = Object.keys(values).filter((name) => !values[name]?.trim());
+  if (missing.length > 0) throw new Error(`Fill in ${missing.join(", ")}.`);
+}
+
+/** Calls `created` with the program's warnings and advice. */
+export function creationForm(created) {
+  const [answers, settings, failures] = [{ model: "", effort: "standard" }, {}, element("div")];
+  const [name, hospitals, aggregator, server, values] = ["study", "hospitals", "aggregator", "server", "values"].map((key) => textBox(key));
+  const task = select("task", Object.entries(tasks), "extraction", (chosen) => (values.disabled = chosen === "text"));
+  const create = action("Create the study", async () => {
+    required({ "the name": name.value, "the hospitals": hospitals.value, "the aggregator's address": aggregator.value,
+      "the kinds or labels": values.disabled ? "none" : values.value, epsilon: answers.epsilon, "the number of patients": answers.patients });
+    await created(adviceView(await step("create", { ...answers, name: name.value.trim(), hospitals: listIn(hospitals.value),
+      aggregator: aggregator.value.trim(), server: server.value.trim(), task: task.value, values: values.disabled ? [] : listIn(values.value),
+      settings: assignments(settings) })));
+  }, failures, { class: "main", disabled: true });
+  return card("A new study", fields(
+    field("Name of the study", name, "Use letters, digits and hyphens."),
+    field("Hospitals", hospitals, "Give the names of their privacy accounts, with commas between them."),
+    field("Address of this machine", aggregator, "The hospitals reach the aggregator there, such as sums.example.org:8443."),
+    field("What the model learns", task), field("Kinds of fact, or labels", values, "Write them as the notes do, with commas between them."),
+    field("Address of a blind server", server, "Leave it empty if the hospitals compute locally.")),
+  modelChoice(answers, (isUsable) => (create.disabled = !isUsable)), privacyFields(answers), settingsForm(settings, () => {}), failures, row(create));
+}
+
+async function requestView(file, send) {
+  const { party, effect, fingerprint: digits } = await send("approve", file);
+  const failures = element("div");
+  const approve = async () => {
+    await send("approve", { ...file, fingerprint: digits });
+    fill(view, paragraph(`The ${party} is approved. Send it its answer.`));
+  };
+  const view = element("div", {}, paragraph(element("strong", {}, party), ` (${effect})`), afterComparing(digits, party, `Approve ${party}`, approve, failures), failures);
+  return view;
+}
+
+function laterRunForm(role, send) {
+  const [settings, outcome] = [{}, element("div")];
+  const [run, epsilon, budget, rounds] = ["next-run", "next-epsilon", "next-budget", "next-rounds"].map((key) => textBox(key));
+  const hospitals = textBox("next-hospitals", { value: role.hospitals.join(", ") });
+  const update = async () => {
+    const said = await send("update", { run: run.value.trim(), budget: budget.value.trim(), hospitals: listIn(hospitals.value),
+      settings: assignments({ ...settings, "privacy.epsilon": epsilon.value.trim(), "run.rounds": rounds.value.trim() }) });
+    fill(outcome, adviceView(said), paragraph("The settings are saved. The aggregator offers them from its next start, and a new hospital needs the new invitation."));
+  };
+  return fold("Change the settings for a later run", hint("An empty box keeps its setting. Epsilon assumes that you do not choose settings by looking at earlier results."),
+    fields(field("Name of the next run", run), field("Epsilon", epsilon), field("Budget over all runs", budget), field("Rounds", rounds), field("Hospitals", hospitals)),
+    settingsForm(settings, () => {}), row(action("Save the settings", update, outcome)), outcome);
+}
+
+function revocationForm(hospitals, send) {
+  const [hospital, outcome] = [select("revoked", hospitals), element("div")];
+  const revoke = async () => {
+    if (!await confirmed(`Revoke ${hospital.value}?`, "It is shut out at once, and needs a new key to come back.", "revoke")) return;
+    const { has_server: hasServer } = await send("revoke", { hospital: hospital.value });
+    fill(outcome, paragraph(`${hospital.value} is revoked.`, hasServer && " Copy the authority's revoked.crl to the blind server, and reload that."));
+  };
+  return fold("Shut a hospital out", row(field("Hospital", hospital), action("Revoke", revoke, outcome, { class: "danger" })), outcome);
+}
+
+function aggregatorButtons(role, runStatus, send, failures) {
+  if (isActive(role.process)) return row(action("Stop the aggregator", () => send("aggregate/stop"), failures));
+  if (runStatus === "running") return hint("The aggregator was started outside the console.");
+  if (role.has_begun && runStatus === "finished") {
+    return [hint("The run has finished."), row(action("Serve its adapter again", () => send("aggregate", { resume: role.run }), failures))];
+  }
+  const missing = role.hospitals.filter((name) => !role.answered.includes(name));
+  const continues = checkbox();
+  return [missing.length > 0 && hint(`The run still needs a request from ${missing.join(", ")}.`),
+    runStatus === "finished" && choice(continues, `Start from the adapter of ${role.run}`),
+    row(action(`${role.has_begun ? "Resume" : "Start"} the run ${role.next_run}`,
+      () => send("aggregate", { start: continues.checked ? role.run : "" }), failures, { class: "main" }))];
+}
+
+/** Returns the view, and a function that brings it up to date without touching its forms. */
+export function coordinatorView(first, refresh) {
+  const [answers, process, buttons, revocation] = Array.from({ length: 4 }, () => part());
+  const [failures, authority] = [element("div"), textBox("authority", { class: "wide" })];
+  const send = (name, body) => step(name, { ...body, authority: authority.value.trim() }).finally(refresh);
+  const view = card("As the coordinator",
+    heading("1. Invite the hospitals"), paragraph("Send each of them the invitation, and tell them this fingerprint by phone."),
+    fingerprint(first.fingerprint), row(fileLink(`${first.study}.invitation`)),
+    heading("2. Approve their requests"),
+    first.has_authority ? hint("Whoever has the folder authority decides who takes part. Move it to a drive that only you have.") : field("Folder of the authority", authority),
+    studyFile("Requests", "request", (file) => requestView(file, send), true), answers.place,
+    heading("3. Run the aggregator"), process.place, buttons.place, failures, laterRunForm(first, send), revocation.place);
+  const update = (role, run) => {
+    answers.draw(role.answered, (names) => row(names.map((name) => fileLink(`${name}.answer`))));
+    process.draw(role.process, processView);
+    buttons.draw([{ ...role, process: role.process.status }, run?.status], () => aggregatorButtons(role, run?.status, send, failures));
+    revocation.draw(role.hospitals, (names) => revocationForm(names, send));
+  };
+  return { view, update };
+}

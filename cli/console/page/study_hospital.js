@@ -1,0 +1,108 @@
+// A hospital reviews an invitation, sends its request, joins, and accepts changed settings.
+
+import { action, busy, card, checkbox, choice, element, field, fields, fill, fold, hint, paragraph, part, problem, row, select, table, textBox, warning } from "./elements.js";
+import { isActive } from "./jobs.js";
+import { modelChoice } from "./model_choice.js";
+import { singleSource } from "./note_source.js";
+import { afterComparing, fileLink, fingerprint, heading, inPageWords, processView, step, studyFile } from "./study_parts.js";
+
+/** The program writes each term as a heading with a colon, and indents its further lines. */
+const termsView = (terms) => element("dl", { class: "terms user-text" }, terms.trim().split(/\n(?=\S)/).map((term) => {
+  const colon = term.indexOf(":");
+  return [element("dt", {}, term.slice(0, colon)), element("dd", {}, term.slice(colon + 1))];
+}));
+
+const changesView = (changes) => table([{ name: "Setting", css: "name" }, { name: "Accepted so far", css: "text" }, { name: "Offered", css: "text" }, { name: "Concerns privacy" }],
+  changes.map((change) => [change.key, change.before || "the default", change.after || "the default",
+    change.concerns_privacy ? element("strong", { class: "warn" }, "yes") : "no"]), { class: "hospitals", "aria-label": "Changed settings" });
+
+function checksView(checks) {
+  const sentences = (...states) => checks.filter(({ state }) => states.includes(state)).map(({ check, text }) => inPageWords(`${check}: ${text}`));
+  return [sentences("failed").map(problem), sentences("warning").map(warning), fold("What was checked", sentences("passed", "skipped").map((text) => hint(text)))];
+}
+
+/** Shows in `place` what `request` would accept. Its button accepts exactly that. */
+async function review(place, request, isFirst, accepted) {
+  const waiting = busy("Checking the model, the notes and the budget ...");
+  fill(place, waiting);
+  const { terms, changes, checks, passed, fingerprint: digits } = await step("accept", request);
+  if (!waiting.isConnected) return;
+  if (!request.file && changes.length === 0) return fill(place, paragraph("The aggregator offers the settings that you have accepted."));
+  const failures = element("div");
+  const accept = async () => {
+    await step("accept", { ...request, fingerprint: digits });
+    fill(place, paragraph("You have accepted the settings."));
+    await accepted();
+  };
+  fill(place, heading("What you agree to"), termsView(terms), isFirst ? fold("All settings", changesView(changes)) : changesView(changes), checksView(checks),
+    passed && (request.file ? afterComparing(digits, "coordinator", "Accept the invitation", accept, failures)
+      : row(action("Accept these settings", accept, failures, { class: "main" }))), failures);
+}
+
+function rareChoices() {
+  const [practice, start] = [checkbox(), textBox("start", { class: "wide" })];
+  return {
+    view: fold("Practice notes, or a start adapter", choice(practice, "The notes are for practice: synthetic or public, so settings without protection are allowed."),
+      field("Folder of the adapter that the run starts from", start, "It is needed only if the study names one.")),
+    values: () => ({ practice: practice.checked, start: start.value.trim() }),
+  };
+}
+
+/** `ownName` is that of a hospital which is in the study already, and which may keep its notes. */
+async function invitationForm(file, ownName, accepted) {
+  const { study, hospitals, model } = await step("invitation", file);
+  const answers = { model: /[/:]/.test(model) ? model : "" };
+  const [terms, rare, budget] = [element("div"), rareChoices(), textBox("own-budget", { inputmode: "decimal" })];
+  const name = select("own-name", ownName ? [ownName] : [["", "Not chosen"], ...hospitals]);
+  const chosen = { source: null, hasModel: false };
+  const show = action("Review the terms", () => review(terms,
+    { ...file, ...answers, ...rare.values(), name: name.value, notes: chosen.source?.request, budget: budget.value.trim() }, !ownName, accepted),
+  terms, { class: "main", disabled: true });
+  const changed = (changes) => {
+    Object.assign(chosen, changes);
+    show.disabled = !(name.value && chosen.hasModel && (chosen.source || ownName));
+    fill(terms);
+  };
+  return [element("div", { oninput: () => changed(), onchange: () => changed() }, heading(`Invitation to the study ${study}`),
+    fields(field("This hospital", name), field("Your own budget", budget, "This optional limit on epsilon holds whatever the study asks later.")),
+    singleSource(false, (source) => changed({ source })), paragraph(`Choose your copy of the study's base model “${model}”.`),
+    modelChoice(answers, (hasModel) => changed({ hasModel }), answers.model), rare.view), row(show), terms];
+}
+
+export const invitationInput = (ownName, accepted) => studyFile("Invitation", "invitation", (file) => invitationForm(file, ownName, accepted));
+
+function certificateSteps(role, send) {
+  const failures = element("div");
+  const request = role.request_fingerprint && [paragraph("Send the coordinator your request, and tell them this fingerprint by phone."),
+    fingerprint(role.request_fingerprint), row(fileLink(`${role.name}.request`))];
+  const answer = studyFile("The coordinator's answer", "answer", (file) => send("answer", file).then(() => paragraph("The certificate is installed.")));
+  const renew = row(action("Write a new request", () => send("renew").then(() => fill(failures, paragraph("The new request is ready."))), failures));
+  return role.is_approved ? fold("Renew the certificate", renew, failures, request, answer) : [request, answer, fold("If the request has expired", renew, failures)];
+}
+
+function joinButtons(role, runStatus, send, failures) {
+  if (isActive(role.process)) return row(action("Stop taking part", () => send("join/stop"), failures));
+  if (runStatus === "running") return hint("This hospital was started outside the console.");
+  if (role.has_begun && runStatus === "finished") return hint("The run has finished. For a later one, review the aggregator's settings.");
+  const [firstUse, leaves] = [checkbox(), checkbox()];
+  return [(!role.run || role.process.failure.includes("--first-use")) && choice(firstUse, "These patients were never trained on, so they have no privacy account yet."),
+    role.run && !role.has_begun && runStatus !== "finished" && choice(leaves, `Leave the unfinished run ${role.run}`),
+    row(action(`Join the run ${role.next_run}`, () => send("join", { first_use: firstUse.checked, run: leaves.checked ? role.next_run : "" }), failures, { class: "main" }))];
+}
+
+/** Returns the view, and a function that brings it up to date without touching its forms. */
+export function hospitalView(first, refresh) {
+  const [process, buttons, settings, certificate] = Array.from({ length: 4 }, () => part());
+  const [failures, terms, rare] = [element("div"), element("div"), rareChoices()];
+  const send = (name, body) => step(name, body).finally(refresh);
+  const view = card(`As the hospital ${first.name}`, process.place, buttons.place, failures, settings.place, certificate.place,
+    fold("Accept a new invitation, or change the notes", invitationInput(first.name, refresh)));
+  const update = (role, run) => {
+    process.draw(role.process, processView);
+    buttons.draw([{ ...role, process: role.process.status }, run?.status], () => role.is_approved && joinButtons(role, run?.status, send, failures));
+    settings.draw(role.is_approved, () => role.is_approved &&
+      [row(action("Review the aggregator's settings", () => review(terms, rare.values(), false, refresh), terms)), terms, rare.view]);
+    certificate.draw([role.is_approved, role.request_fingerprint], () => certificateSteps(role, send));
+  };
+  return { view, update };
+}

@@ -1,0 +1,54 @@
+// What the coordinator's and the hospital's side of a study share.
+
+import { action, badge, checkbox, choice, element, field, fill, link, moment, named, problem, row, table } from "./elements.js";
+import { post } from "./server.js";
+
+/** Replaces a remedy for the command line by the one on this page. */
+const remedies = [
+  [/state so once with `[^`]*`/, "tick the box below and join again"],
+  [/add --practice/, "tick that the notes are for practice"],
+  [/give the right copy with --model/, "choose the right copy"],
+  [/name a new run with --run/, "give the next run a new name"],
+  [/with --(authority|start)/, "in its box on this page"],
+  [/`hippocrypt study accept`/, "“Review the aggregator's settings”"]];
+export const inPageWords = (sentence) => remedies.reduce((text, [flag, words]) => text.replace(flag, words), sentence);
+
+export const step = (name, body) => post(`/api/study/${name}`, body).catch((error) => {
+  throw new Error(inPageWords(error.message));
+});
+
+export const heading = (text) => element("h3", {}, text);
+export const fingerprint = (digits) => element("p", {}, element("code", { class: "fingerprint" }, digits));
+export const fileLink = (name) => link(`Download ${name}`, `/api/study/files/${encodeURIComponent(name)}`, { download: true });
+
+/** Calls `take` with the fields that carry each chosen file to the console, and shows what it returns. */
+export function studyFile(label, name, take, multiple = false) {
+  const place = element("div");
+  const read = async (file) => {
+    if (file.size > 500000) throw new Error(`${file.name} is too large to be a study's ${name}; choose the file that ends in .${name}.`);
+    return take({ file: await file.text(), file_name: file.name });
+  };
+  const input = element("input", { type: "file", name, multiple, onchange: async () => {
+    const files = [...input.files];
+    fill(place, await Promise.all(files.map((file) => read(file).catch(problem))));
+    input.value = "";
+  } });
+  return [field(label, input), place];
+}
+
+/** Returns a button that works only once the user has said that the fingerprint was compared. */
+export function afterComparing(digits, who, text, act, failures) {
+  const confirm = action(text, act, failures, { class: "main", disabled: true });
+  const box = checkbox({ onchange: () => (confirm.disabled = !box.checked) });
+  return [fingerprint(digits), choice(box, `The ${who} has told me this fingerprint by phone.`), row(confirm)];
+}
+
+export function processView({ status, failure, last_line: lastLine }) {
+  if (failure) return problem(inPageWords(failure));
+  return status !== "stopped" && element("p", { class: "soft user-text" }, badge(status), ` ${lastLine}`);
+}
+
+export function memberTable(hospitals) {
+  const rows = hospitals.map(({ name, state, since }) => [named(name), badge(state), since ? moment(since) : "-"]);
+  return rows.length > 0 && table([{ name: "Hospital", css: "name" }, { name: "State" }, { name: "Since" }], rows, { class: "hospitals", "aria-label": "Hospitals of the study" });
+}

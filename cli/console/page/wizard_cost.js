@@ -1,0 +1,48 @@
+// The wizard's last step: one card with the time, the memory and the budget before and after.
+
+import { spendingView } from "./accounts.js";
+import { action, busy, bytes, card, choice, duration, element, facts, field, fill, fold, hint, pageOf, problem, row, textBox } from "./elements.js";
+import { post } from "./server.js";
+import { redraft } from "./wizard_privacy.js";
+
+function backendChoice(answers, changed) {
+  const backend = (value, text) => choice(element("input", { type: "radio", name: "oracle", checked: answers.oracle === value, onchange: () => {
+    answers.oracle = value;
+    redraft(answers);
+    changed();
+  } }), text);
+  return fold("Compute backend for the frozen base model",
+    backend("plain-int8", "Local: faster, and the adapter is just as private"),
+    backend("encrypted", "A blind server that sees only ciphertexts; here it runs on this machine, too"),
+    hint("With the local backend, the duration of a round depends on the number of patients in its batches, unless privacy.constant_time is set. Epsilon does not cover that, so keep times inside the hospital."));
+}
+
+export function costStep(answers, _allow, { back }) {
+  const [result, failures, toml] = [element("div", { "aria-live": "polite" }), element("div"), element("pre", { tabindex: "0" })];
+  const spending = { firstUse: false };
+  const name = textBox("name", { value: answers.name, placeholder: "training" });
+  const start = action("Start", async () => {
+    if (name.value.trim() !== answers.name) {
+      answers.name = name.value.trim();
+      redraft(answers);
+    }
+    const { run } = await post("/api/trainings", { config: (await answers.drafting).file, first_use: spending.firstUse });
+    location.hash = pageOf("runs", run);
+  }, failures, { class: "main", disabled: true });
+  const measure = async () => {
+    const { oracle } = answers;
+    fill(result, busy("Measuring a few steps ..."));
+    try {
+      toml.textContent = (await answers.drafting).toml;
+      const { time, memory, server } = await post("/api/plan", { config: answers.draft.file });
+      if (oracle !== answers.oracle) return;
+      fill(result, facts([["Time", duration(time.run_seconds)], ["Memory", bytes(memory.peak_bytes)], ["Base model", answers.model],
+        ["Blind server traffic", oracle === "encrypted" ? bytes(server.run.up + server.run.down) : null]]));
+    } catch (error) {
+      fill(result, problem(error));
+    }
+  };
+  measure();
+  return [card("What will it cost?", result, spendingView(answers.draft.file, spending, (mayStart) => (start.disabled = !mayStart))),
+    backendChoice(answers, measure), fold("The configuration file", toml), field("Name of the run", name), failures, row(back, start)];
+}

@@ -1,0 +1,92 @@
+// The wizard's third step: epsilon and effort, and the configuration that is derived from all answers.
+
+import { busy, element, facts, field, fields, fill, fold, number, problem, select, textBox, warning } from "./elements.js";
+import { isInvented } from "./note_source.js";
+import { picture } from "./picture.js";
+import { post } from "./server.js";
+import { settingsForm } from "./settings.js";
+
+const request = (answers) => ({
+  ...answers.reading, name: answers.name || "training", replaces: answers.draft?.file ?? "", model: answers.model, start: answers.start,
+  notes: answers.notes.map((source) => source.path), hospitals: answers.notes.map((source) => source.hospital), task: answers.task,
+  epsilon: answers.epsilon, patients: answers.patients, effort: answers.effort, rounds: answers.rounds, oracle: answers.oracle,
+  practice: answers.notes.every(isInvented),
+  settings: Object.entries({ ...answers.settings, "privacy.budget": answers.budget }).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`),
+});
+
+/** Writes the configuration anew. One after the other, for each takes the place of the one before. */
+export function redraft(answers) {
+  const write = async () => (answers.draft = await post("/api/drafts", request(answers)));
+  return (answers.drafting = (answers.drafting ?? Promise.resolve()).then(write, write));
+}
+
+/** Returns the questions that a run and a study share. They set `answers` and call `changed`. */
+export function privacyFields(answers, changed = () => {}) {
+  const set = (key, value) => {
+    answers[key] = value;
+    changed();
+  };
+  const input = (key, placeholder) => textBox(key, { inputmode: "decimal", placeholder, value: answers[key],
+    oninput: (event) => set(key, event.target.value.trim().replace(/^(\d+),(\d\d?)$/, "$1.$2")) });
+  return fields(
+    field("Epsilon", input("epsilon", "such as 8"), "Privacy budget for the whole run; lower is more private. 1 is strict, 8 is usual."),
+    field("Number of patients", input("patients", "such as 500"), "Upper bound per hospital. It becomes public, so give a round number, not the true count."),
+    field("Budget", input("budget"), "Maximum epsilon over all runs of a hospital. If empty, this run leaves nothing for another."),
+    field("Effort", select("effort", ["quick", "standard", "thorough"], answers.effort, (effort) => set("effort", effort)),
+      "More effort takes longer, and gives a better model at the same epsilon."),
+    field("Rounds", input("rounds"), "If empty, the effort decides. Fewer rounds are quicker, and learn less."));
+}
+
+export function privacyStep(answers, allow) {
+  const result = element("div", { "aria-live": "polite" });
+  let latest = 0;
+  const draft = async (own) => {
+    if (own !== latest) return;
+    try {
+      const made = await redraft(answers);
+      if (own !== latest) return;
+      fill(result, made.warnings.map(warning), effect(made),
+        made.task && fold("What the model learns from these notes", element("pre", { class: "user-text", tabindex: "0" }, made.task)));
+      allow(made.plan.budgets_suffice);
+    } catch (error) {
+      if (own === latest) fill(result, problem(error));
+    }
+  };
+  const changed = () => {
+    const isComplete = Boolean(answers.epsilon && answers.patients);
+    allow(false);
+    fill(result, isComplete && busy("Computing the noise ..."));
+    ++latest;
+    if (isComplete) setTimeout(draft, 400, latest);
+  };
+  changed();
+  return [element("h2", {}, "How much privacy?"), privacyFields(answers, changed), settingsForm(answers.settings, changed), result];
+}
+
+/** What (epsilon, delta) say about a single patient. */
+function promise({ end, delta_total: delta }) {
+  const factor = Number(Math.exp(end.epsilon).toPrecision(2)).toLocaleString("en");
+  const chance = Number((1 / delta).toPrecision(1)).toLocaleString("en");
+  return `Any result of this run is at most e^${number(end.epsilon)}, which is ${factor}, times as likely with a patient's notes as without them; this can fail with a chance of 1 in ${chance}. That is the worst case: it holds against an attacker who knows all other data.`;
+}
+
+/** Lines that begin with a dash say what would help. */
+function adviceView({ outlook, text }) {
+  const [said, ...remedies] = text.split("\n- ");
+  return element("div", { class: outlook === "good" ? "note" : "notice warn" }, element("p", {}, said),
+    remedies.length > 0 ? element("ul", {}, remedies.map((remedy) => element("li", {}, remedy))) : null);
+}
+
+function effect({ plan, curve }) {
+  const spent = ({ end }) => end.epsilon ?? Infinity;
+  const end = plan.hospitals.map((one) => one.privacy).reduce((most, one) => (spent(one) > spent(most) ? one : most));
+  if (typeof end.end.epsilon !== "number") return [element("p", { class: "notice warn" }, "This run adds no noise, so it has no privacy guarantee.")];
+  const noise = plan.derived.find((setting) => setting.key.endsWith("noise_multiplier"));
+  const warnings = plan.hospitals.flatMap((one) => one.warnings.map((text) => element("p", { class: "note user-text" }, `${one.name}: ${text}`)));
+  return [element("p", {}, promise(end)),
+    plan.budgets_suffice ? null : element("p", { class: "error" }, "The remaining budget does not cover this run. Lower its epsilon, or raise the budget."),
+    plan.advice ? adviceView(plan.advice) : null,
+    facts([["Epsilon at the end", number(end.end.epsilon)], ["Budget", end.budget ?? "unlimited"], ["Noise multiplier, at least", noise ? Number(noise.value).toPrecision(3) : null]]),
+    ...warnings, fold("Epsilon after each round", picture(curve),
+      element("p", { class: "soft" }, "The curve shows this run alone, at a hospital that does not exceed the number of patients."))];
+}

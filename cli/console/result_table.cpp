@@ -1,0 +1,133 @@
+#include "cli/console/result_table.hpp"
+
+#include <re2/re2.h>
+#include <algorithm>
+#include <charconv>
+#include <fstream>
+#include <optional>
+#include <set>
+#include "base/csv_reader.hpp"
+#include "base/text.hpp"
+#include "base/utf8.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+constexpr std::size_t page_rows = 50, most_cell_bytes = 400, most_choices = 200;
+constexpr std::size_t most_row_bytes = std::size_t{16} << 20, most_table_columns = 4096;
+
+using Cells = std::vector<std::string>;
+
+template <class Number>
+bool parse_whole(const std::string& text, Number& number) {
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc{} && end == text.data() + text.size();
+}
+
+class RowFilter {
+ public:
+  /// Errors: invalid_config.
+  Status add(const std::string& key, const std::string& value, const Cells& columns) {
+    const std::string name = key.starts_with("is.") ? key.substr(3) : key;
+    const auto column =
+        static_cast<std::size_t>(std::ranges::find(columns, name) - columns.begin());
+    bool is_valid = column < columns.size();
+    if (key == "offset") {
+      is_valid = parse_whole(value, offset_);
+    } else if (key == "search") {
+      RE2::Options options{RE2::Quiet};
+      options.set_literal(true);
+      options.set_case_sensitive(false);
+      is_valid = search_.emplace(value, options).ok();
+    } else if (key == "confidence") {
+      is_valid = is_valid && parse_whole(value, lowest_[column]);
+    } else {
+      exact_[column] = value;
+    }
+    if (is_valid) return {};
+    return Error{Errc::invalid_config,
+                 "the table cannot be filtered by " + key + '=' + value + "; leave that out"};
+  }
+
+  bool matches(const Cells& cells) const {
+    for (const auto& [column, value] : exact_) {
+      if (cells[column] != value) return false;
+    }
+    for (const auto& [column, lowest] : lowest_) {
+      if (double value = 0; !parse_whole(cells[column], value) || value < lowest) return false;
+    }
+    return !search_ || std::ranges::any_of(cells, [this](const std::string& cell) {
+      return RE2::PartialMatch(cell, *search_);
+    });
+  }
+
+  std::size_t offset() const { return offset_; }
+
+ private:
+  std::size_t offset_ = 0;
+  std::optional<RE2> search_;
+  std::map<std::size_t, std::string> exact_;
+  std::map<std::size_t, double> lowest_;
+};
+
+/// Removes the apostrophes that keep a spreadsheet from taking a text for a formula.
+void remove_formula_guards(Cells& cells) {
+  for (std::string& cell : cells) {
+    if (cell.starts_with('\'') && cell.find_first_of("=+-@\t\r\n") == 1) cell.erase(0, 1);
+  }
+}
+
+Result<Json> filter_rows(CsvReader& reader, const Cells& columns, const RowFilter& filter) {
+  const std::set<std::string> chosen_from_lists{"kind", "label", "error", "expected", "predicted"};
+  std::map<std::string, std::set<std::string>> values;
+  std::vector<Cells> rows;
+  std::size_t total = 0, matches = 0;
+  Result<bool> has_row = reader.next();
+  for (; has_row && *has_row; has_row = reader.next()) {
+    Cells& cells = reader.cells();
+    cells.resize(columns.size());
+    remove_formula_guards(cells);
+    ++total;
+    for (std::size_t i = 0; i < columns.size(); ++i) {
+      if (!chosen_from_lists.contains(columns[i]) || cells[i].size() > most_cell_bytes) continue;
+      if (auto& seen = values[columns[i]]; seen.size() < most_choices) seen.insert(cells[i]);
+    }
+    if (!filter.matches(cells) || ++matches <= filter.offset() || rows.size() == page_rows)
+      continue;
+    for (std::string& cell : cells) {
+      std::ranges::replace_if(cell, is_space, ' ');
+      cell = shown(cell, most_cell_bytes);
+    }
+    rows.push_back(cells);
+  }
+  // A quote that never closes is the end of a table that is being written.
+  if (!has_row && has_row.error().code != Errc::malformed) return has_row.error();
+  return Json{{"columns", columns},
+              {"rows", rows},
+              {"matches", matches},
+              {"total", total},
+              {"values", values}};
+}
+
+}  // namespace
+
+Result<Json> table_page(const std::filesystem::path& file,
+                        const std::map<std::string, std::string>& query) {
+  std::ifstream in{file, std::ios::binary};
+  std::string text;
+  const auto read_line = [&](std::string_view& line) -> Result<bool> {
+    const bool is_whole = std::getline(in, text).good();
+    line = text;
+    return is_whole;
+  };
+  CsvReader reader{read_line, {',', most_row_bytes, most_table_columns}};
+  HIPPOCRYPT_TRY(const bool has_header, reader.next());
+  const Cells columns = has_header ? reader.cells() : Cells{};
+  RowFilter filter;
+  for (const auto& [key, value] : query) {
+    if (has_header && !value.empty()) HIPPOCRYPT_TRY_VOID(filter.add(key, value, columns));
+  }
+  return filter_rows(reader, columns, filter);
+}
+
+}  // namespace hippocrypt::cli

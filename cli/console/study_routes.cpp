@@ -1,0 +1,209 @@
+// The steps of a study, for its coordinator and for a hospital.
+
+#include <csignal>
+#include "app/common/scratch_folder.hpp"
+#include "app/common/shipped_files.hpp"
+#include "app/provision/show.hpp"
+#include "app/study/approve.hpp"
+#include "app/study/party.hpp"
+#include "base/file.hpp"
+#include "base/plain_name.hpp"
+#include "cli/console/json_api.hpp"
+#include "cli/console/routes.hpp"
+#include "cli/console/study_folder.hpp"
+#include "cli/console/uploads.hpp"
+#include "cli/support/app_names.hpp"
+#include "federation/common/run_name.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+constexpr unsigned certificate_days = 400;
+
+struct StudyStep {
+  const net::HttpExchange& exchange;
+  const Json& body;
+  const Workplace& workplace;
+  std::filesystem::path file;  ///< holds the invitation, request or answer that was sent, if any
+
+  std::string text(const char* key) const { return text_in(body, key); }
+  CoordinatorFolder folder() const { return {{}, text("authority")}; }
+};
+
+/// Runs `study create` or `study update` with the flags that both take, and returns its warnings.
+Result<Json> write_study_invitation(const StudyStep& step, std::vector<std::string> arguments) {
+  HIPPOCRYPT_TRY(const auto flags, init_flags_of(step.body, step.workplace.paths()));
+  arguments.insert(arguments.end(), flags.begin(), flags.end());
+  add_flag(arguments, "--budget", step.text("budget"));
+  std::vector<std::string> warnings;
+  HIPPOCRYPT_TRY(const std::string said, output_of(arguments, step.exchange, {}, &warnings));
+  return Json{{"warnings", warnings}, {"advice", said.substr(0, said.rfind("wrote "))}};
+}
+
+Result<Json> create_step(const StudyStep& step) {
+  std::vector<std::string> arguments{"study", "create"};
+  for (const char* key : {"name", "aggregator", "server"})
+    add_flag(arguments, "--" + std::string{key}, step.text(key));
+  const char* list = step.text("task") == "extraction" ? "--kinds" : "--labels";
+  for (const std::string& value : texts_in(step.body, "values")) add_flag(arguments, list, value);
+  return write_study_invitation(step, std::move(arguments));
+}
+
+Result<Json> update_step(const StudyStep& step) {
+  std::vector<std::string> arguments{"study", "update"};
+  add_flag(arguments, "--run", step.text("run"));
+  add_flag(arguments, "--authority", step.text("authority"));
+  return write_study_invitation(step, std::move(arguments));
+}
+
+/// Shows a request, and approves it only if the body repeats its fingerprint.
+Result<Json> approve_step(const StudyStep& step) {
+  const auto now = WallTime::clock::now();
+  HIPPOCRYPT_TRY(const auto coordinator, Coordinator::open(step.folder()));
+  HIPPOCRYPT_TRY(const auto checked, coordinator.check({step.file.string()}, now));
+  const auto& [request, effect] = checked.front();
+  if (step.body.contains("fingerprint")) {
+    if (step.text("fingerprint") != request.fingerprint) {
+      return Error{Errc::mismatch, "the request has another fingerprint; review it again"};
+    }
+    HIPPOCRYPT_TRY_VOID(coordinator.approve(request, certificate_days, now));
+  }
+  return Json{{"party", party_text(request.names.identity)},
+              {"fingerprint", request.fingerprint},
+              {"effect", effect}};
+}
+
+Result<Json> revoke_step(const StudyStep& step) {
+  HIPPOCRYPT_TRY(const auto coordinator, Coordinator::open(step.folder()));
+  HIPPOCRYPT_TRY_VOID(coordinator.revoke(step.text("hospital"), WallTime::clock::now()));
+  return Json{{"has_server", coordinator.has_server()}};
+}
+
+Result<Json> aggregate_step(const StudyStep& step) {
+  HIPPOCRYPT_TRY_VOID(invitation_summary(step.folder().aggregator() / kept_invitation_file));
+  std::vector<std::string> arguments{step.folder().site_file().string()};
+  for (const auto& [key, flag] : {std::pair{"start", "--from-adapter"}, {"resume", "--resume"}}) {
+    if (step.text(key).empty()) continue;
+    HIPPOCRYPT_TRY_VOID(step.workplace.folder_of(step.text(key)));
+    add_flag(arguments, flag, step.text(key));
+  }
+  return done(background_aggregator().start(arguments, sibling_command("hippocrypt-aggregator")));
+}
+
+Result<Json> accept_step(const StudyStep& step) {
+  const AllowedPaths& paths = step.workplace.paths();
+  Json request = step.body;
+  request["file"] = step.file.string();
+  HIPPOCRYPT_TRY_VOID(paths.check(step.text("model"), AllowedPaths::Purpose::model));
+  HIPPOCRYPT_TRY_VOID(paths.check(step.text("start"), AllowedPaths::Purpose::adapter));
+  if (!step.text("model").empty()) request["model"] = own_or_shipped(step.text("model"));
+  if (step.body.contains("notes")) {
+    HIPPOCRYPT_TRY(request["notes"], allowed_notes(step.body["notes"], paths));
+  }
+  return ask_worker("accept", request, step.exchange);
+}
+
+Result<Json> answer_step(const StudyStep& step) {
+  HIPPOCRYPT_TRY(const auto party, StudyParty::load(hospital_site_file));
+  HIPPOCRYPT_TRY_VOID(install_answer(party, step.file, WallTime::clock::now()));
+  background_hospital().send_signal(SIGHUP);  // A running hospital reloads its certificate.
+  return done(write_file_atomically(party.name + ".answer", as_bytes(step.text("file"))));
+}
+
+Result<Json> renew_step(const StudyStep& /*step*/) {
+  HIPPOCRYPT_TRY(const auto party, StudyParty::load(hospital_site_file));
+  HIPPOCRYPT_TRY(const auto request, write_study_request(party, WallTime::clock::now()));
+  return Json{{"fingerprint", request.fingerprint}};
+}
+
+Result<Json> join_step(const StudyStep& step) {
+  HIPPOCRYPT_TRY(const auto party, StudyParty::load(hospital_site_file));
+  // Given the answer, `join` first checks keys, memory and disk.
+  const std::string answer = "./" + party.name + ".answer";
+  const bool is_first = is_there(answer) && !is_there(federation::hospital_runs_folder);
+  std::vector<std::string> arguments{"join", is_first ? answer : hospital_site_file};
+  add_flag(arguments, "--run", step.text("run"));
+  if (is_set(step.body, "first_use")) arguments.emplace_back("--first-use");
+  return done(background_hospital().start(arguments));
+}
+
+struct StudyRoute {
+  const char* path;
+  Result<Json> (*take)(const StudyStep&);
+  bool needs_file = false;
+};
+
+constexpr StudyRoute study_routes[] = {
+    {"/api/study/create", create_step},
+    {"/api/study/update", update_step},
+    {"/api/study/approve", approve_step, true},
+    {"/api/study/revoke", revoke_step},
+    {"/api/study/aggregate", aggregate_step},
+    {"/api/study/aggregate/stop",
+     [](const StudyStep&) { return done(background_aggregator().stop()); }},
+    {"/api/study/invitation", [](const StudyStep& step) { return invitation_summary(step.file); },
+     true},
+    {"/api/study/accept", accept_step},
+    {"/api/study/answer", answer_step, true},
+    {"/api/study/renew", renew_step},
+    {"/api/study/join", join_step},
+    {"/api/study/join/stop", [](const StudyStep&) { return done(background_hospital().stop()); }}};
+
+/// A file arrives with each step that needs it, so what was reviewed cannot be replaced meanwhile.
+Result<Json> take_study_step(const StudyRoute& route, StudyStep step) {
+  if (!step.workplace.may_change_study()) {
+    return Error{
+        Errc::unavailable,
+        "the password does not allow changes to a study; start the console with --control"};
+  }
+  if (!route.needs_file && !step.body.contains("file")) return route.take(step);
+  HIPPOCRYPT_TRY(const auto scratch, ScratchFolder::create("console"));
+  const std::string folder = scratch->next().string() + '/',
+                    name = file_name_of(step.text("file_name"));
+  step.file = folder + (name.empty() ? "file" : name);
+  HIPPOCRYPT_TRY_VOID(write_file_atomically(step.file, as_bytes(step.text("file"))));
+  auto answer = route.take(step);
+  if (answer) return answer;
+  Error error = answer.error();
+  if (const std::size_t place = error.detail.find(folder); place != std::string::npos) {
+    error.detail.erase(place, folder.size());
+    error.code = Errc::malformed;
+  }
+  return error;
+}
+
+/// Sends only invitations, requests and answers, none of which is secret.
+Status send_study_file(net::HttpCall& call) {
+  const std::filesystem::path name = call.names.front();
+  if (!is_plain_name(name.stem().string()) || !read_study_file(name)) {
+    return Error{Errc::not_found, "there is no invitation, request or answer '" + name.string() +
+                                      "' in the console's folder"};
+  }
+  net::HttpAnswer answer = attachment("application/octet-stream", name.string());
+  HIPPOCRYPT_TRY(answer.body, read_text_file(name, max_config_bytes));
+  call.exchange.answer(answer);
+  return {};
+}
+
+}  // namespace
+
+void add_study_routes(net::HttpRouter& router, Workplace& workplace) {
+  add_json(router, "GET", "/api/study", [&](const auto&, const Json&) -> Result<Json> {
+    HIPPOCRYPT_TRY(Json roles, study_roles());
+    roles["control"] = workplace.may_change_study();
+    return roles;
+  });
+  add_json(router, "GET", "/api/study/status", [](const auto& call, const Json&) {
+    return json_of({"study", "status"}, call.exchange);
+  });
+  add_file(router, "/api/study/files/*", send_study_file);
+  const auto mutex = std::make_shared<std::mutex>();  // lets one step at a time change the files
+  for (const StudyRoute& route : study_routes) {
+    add_json(router, "POST", route.path, [&, mutex](const auto& call, const Json& body) {
+      const std::lock_guard lock{*mutex};
+      return take_study_step(route, {call.exchange, body, workplace, {}});
+    });
+  }
+}
+
+}  // namespace hippocrypt::cli

@@ -1,0 +1,94 @@
+// Extracts facts or classifies, for one pasted note or for a whole file.
+
+#include "app/common/interrupt.hpp"
+#include "app/inference/adapter_source.hpp"
+#include "app/inference/classification/label_table.hpp"
+#include "app/inference/extraction/fact_table.hpp"
+#include "base/text.hpp"
+#include "cli/console/worker/works.hpp"
+#include "cli/support/app_names.hpp"
+#include "notes/report_warnings.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+constexpr std::size_t most_pasted_bytes = 20'000;
+
+/// Hands the task's rows to `table.write`, and returns their summary.
+Result<std::string> write_task_table(const LabelTable& table, const notes::NoteFile& file,
+                                     std::size_t kept_columns, ModelSession& session,
+                                     ProgressListener& progress) {
+  const notes::Task& task = table.classifier.task;
+  if (task.type == notes::TaskType::classification) {
+    return write_label_table(table, file, session, progress, interrupt_flag());
+  }
+  const FactTableOptions options{{task, TableOptions{}.batch, false}, 0, kept_columns};
+  HIPPOCRYPT_TRY(const TableWork work,
+                 fact_table_work(file, session, options, progress, interrupt_flag()));
+  HIPPOCRYPT_TRY(const TableCounts counts, table.write(work));
+  return fact_table_summary(counts);
+}
+
+}  // namespace
+
+Result<Json> answer_work(const Json& request) {
+  notes::NoteFile file;
+  const std::string& text = file.notes.emplace_back().text = text_in(request, "text");
+  if (after_spaces(text).empty())
+    return Error{Errc::invalid_config, "the note is empty; paste its text"};
+  if (text.size() > most_pasted_bytes) {
+    return Error{Errc::limit_exceeded,
+                 "a pasted note may have 20,000 bytes; run a longer one as a file"};
+  }
+  Json answer{{"rows", Json::array()}, {"warnings", Json::array()}};
+  HIPPOCRYPT_TRY(ModelOptions model, with_base_model({.adapter = text_in(request, "adapter")}));
+  HIPPOCRYPT_TRY(const notes::Task task, recorded_task(model));
+  if (is_set(request, "base")) model.adapter.clear();
+  model.on_message = [&answer](const std::string& line) {
+    if (line.starts_with("warning: "))
+      answer["warnings"].push_back(line.substr(line.find(' ') + 1));
+  };
+  HIPPOCRYPT_TRY(const auto session, ModelSession::open(model, interrupt_flag()));
+  const auto collect = [&answer](const TableWork& work) -> Result<TableCounts> {
+    TableCounts counts;
+    HIPPOCRYPT_TRY(const auto rows, work.rows(0, 1, counts));
+    answer["columns"] = work.columns;
+    for (const TableRow& row : rows) answer["rows"].push_back(row.cells);
+    if (counts["cut_short"] > 0)
+      answer["warnings"].push_back("the answer was cut short, so facts may be missing");
+    return counts;
+  };
+  ProgressListener silent;
+  HIPPOCRYPT_TRY_VOID(
+      write_task_table({"note", {task, TableOptions{}.batch}, collect}, file, 0, *session, silent));
+  answer["kinds"] = task.kinds;
+  return answer;
+}
+
+Result<Json> table_work(const Json& request, const Job& job, JobProgress& progress) {
+  const Json source = field_in(request, "notes");
+  TableOptions options{text_in(source, "path"), reading_in(source), job.table_file().string()};
+  options.reading.kept_fields = texts_in(request, "keep");
+  options.reading.needs_patients = false;
+  options.reading.is_verbatim = true;
+  HIPPOCRYPT_TRY(const auto file, notes::read_notes(options.input, options.reading));
+  for (const std::string& warning : notes::warnings_of(file.report, options.input))
+    progress.note("warning: " + warning);
+  HIPPOCRYPT_TRY(ModelOptions model, with_base_model({.adapter = text_in(request, "adapter")}));
+  model.on_message = [&progress](const std::string& line) { progress.note(line); };
+  HIPPOCRYPT_TRY(const auto session, ModelSession::open(model, interrupt_flag()));
+  if (session->task().type == notes::TaskType::extraction) {
+    for (const std::string& warning : offset_warnings(file.report))
+      progress.note("warning: " + warning);
+  }
+  progress.expect(file.notes.size());
+  const auto write = [&](const TableWork& work) {
+    return write_note_table(options, file, *session, work, {}, progress, interrupt_flag());
+  };
+  HIPPOCRYPT_TRY(const std::string summary,
+                 write_task_table({"note", {session->task(), options.batch}, write}, file,
+                                  options.reading.kept_fields.size(), *session, progress));
+  return Json{{"summary", summary}};
+}
+
+}  // namespace hippocrypt::cli

@@ -1,0 +1,172 @@
+// Shows the first rows of a source of notes, and what a choice of columns gives.
+
+#include <algorithm>
+#include "app/common/text_table.hpp"
+#include "app/notes/task_survey.hpp"
+#include "app/report/chart.hpp"
+#include "base/text.hpp"
+#include "base/utf8.hpp"
+#include "cli/console/worker/works.hpp"
+#include "notes/reading/containers/unwrap.hpp"
+#include "notes/reading/file_formats.hpp"
+#include "notes/reading/folder_notes.hpp"
+#include "notes/reading/sources.hpp"
+#include "notes/task_example.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+constexpr std::size_t preview_rows = 5, preview_cell_bytes = 160, most_tallied = 24;
+
+Status probe_records(notes::NoteSource& source) {
+  std::error_code ignored;
+  if (std::filesystem::is_directory(source.path, ignored)) {
+    HIPPOCRYPT_TRY(auto tree, notes::FileTree::of_folder(source.path));
+    return notes::read_folder_notes(std::move(tree), source);
+  }
+  HIPPOCRYPT_TRY(const auto file, notes::InputFile::from_path(source.path));
+  HIPPOCRYPT_TRY(const auto input, notes::unwrap(file));
+  if (input.content != notes::Unwrapped::Content::archive) return notes::read_export(input, source);
+  HIPPOCRYPT_TRY(auto tree, notes::FileTree::of_archive(input.file, file.size().value_or(0)));
+  return notes::read_folder_notes(std::move(tree), source);
+}
+
+/// Returns the columns in the file's order. A reader that is asked for a text column which does not
+/// exist stops at the first record, and has then seen their names.
+std::vector<std::string> columns_of_notes(const std::string& path, notes::ReadOptions options) {
+  options.text = "a column that no file has";
+  notes::NoteSource source{path, options};
+  (void)probe_records(source);
+  return source.catalogue.ignored();
+}
+
+/// Reads every column as it stands. Any of them will do as the text.
+Result<notes::NoteFile> read_all_columns(const std::string& path, notes::ReadOptions options,
+                                         const std::vector<std::string>& columns) {
+  options.kept_fields = columns;
+  options.patient = options.note = options.split = options.line = options.label = "none";
+  auto file = notes::read_notes(path, options);
+  for (std::size_t i = 0; !file && i < std::min<std::size_t>(columns.size(), 3); ++i) {
+    options.text = columns[i];
+    file = notes::read_notes(path, options);
+  }
+  return file;
+}
+
+Json first_rows(const notes::NoteFile& file, std::size_t columns) {
+  Json rows = Json::array();
+  for (const notes::Note& note :
+       std::span{file.notes}.first(std::min(preview_rows, file.notes.size()))) {
+    std::vector<std::string> cells{note.patient_id, note.note_id,
+                                   std::string{notes::document_of(note, {})}};
+    if (note.kept && columns > 0) {
+      cells = *note.kept;
+      cells.resize(columns);
+    }
+    for (std::string& cell : cells) {
+      std::ranges::replace_if(cell, is_space, ' ');
+      cell = shown(cell, preview_cell_bytes);
+    }
+    rows.push_back(cells);
+  }
+  return rows;
+}
+
+/// Returns {step, counts[], median, longest} in characters. The last bin also holds the outliers.
+Json length_histogram(const notes::NoteFile& file) {
+  std::vector<std::size_t> lengths;
+  lengths.reserve(file.notes.size());
+  for (const notes::Note& note : file.notes)
+    lengths.push_back(app::display_width(notes::document_of(note, {})));
+  std::sort(lengths.begin(), lengths.end());
+  const std::size_t usual = lengths[(lengths.size() - 1) * 99 / 100];
+  const auto step = static_cast<std::size_t>(
+      std::max(1.0, app::axis_range(0, static_cast<double>(usual), 20).step));
+  std::vector<std::size_t> counts(usual / step + 1);
+  for (const std::size_t length : lengths) ++counts[std::min(length / step, counts.size() - 1)];
+  return {{"step", step},
+          {"counts", counts},
+          {"median", lengths[lengths.size() / 2]},
+          {"longest", lengths.back()}};
+}
+
+/// Returns {distinct, top[{name, count}]}, the most frequent first.
+Json tally_json(const std::map<std::string, std::size_t>& tally) {
+  std::vector<std::pair<std::string, std::size_t>> sorted{tally.begin(), tally.end()};
+  std::stable_sort(sorted.begin(), sorted.end(),
+                   [](const auto& a, const auto& b) { return a.second > b.second; });
+  sorted.resize(std::min(sorted.size(), most_tallied));
+  Json top = Json::array();
+  for (const auto& [name, count] : sorted) top.push_back({{"name", shown(name)}, {"count", count}});
+  return {{"distinct", tally.size()}, {"top", std::move(top)}};
+}
+
+Json annotation_summary(const notes::NoteFile& file, const notes::ReadOptions& options) {
+  std::map<std::string, std::size_t> labels, kinds;
+  for (const notes::Note& note : file.notes) {
+    if (const auto found = notes::facts_of(note, {})) {
+      for (const notes::Fact& fact : found->facts) ++kinds[fact.kind];
+    }
+    if (!note.annotations) continue;
+    for (const std::string& label : note.annotations->labels) ++labels[label];
+  }
+  app::TaskSurvey survey;
+  survey.add(file);
+  const auto proposal = survey.propose({}, !options.label.empty() || !options.label_file.empty());
+  return {{"labels", tally_json(labels)},
+          {"kinds", tally_json(kinds)},
+          {"task", proposal ? to_string(proposal->task.type) : "text"}};
+}
+
+}  // namespace
+
+Result<Json> preview_work(const Json& request) {
+  const std::string path = text_in(request, "path");
+  const notes::ReadOptions layout{.quotes = text_in(request, "quotes"),
+                                  .sheet = text_in(request, "sheet"),
+                                  .needs_patients = false,
+                                  .is_verbatim = true};
+  const std::vector<std::string> columns = columns_of_notes(path, layout);
+  Json preview{{"columns", columns}, {"header", columns}, {"rows", nullptr}};
+  if (!is_set(request, "with_rows")) return preview;
+  if (!columns.empty()) {
+    if (const auto file = read_all_columns(path, layout, columns)) {
+      preview["rows"] = first_rows(*file, columns.size());
+      return preview;
+    }
+  }
+  notes::ReadOptions chosen = reading_in(request);
+  chosen.needs_patients = false;
+  const auto file = notes::read_notes(path, chosen);  // The summary says why this fails.
+  preview["header"] = {"patient", "note", "text"};
+  preview["rows"] = file ? first_rows(*file, 0) : Json::array();
+  return preview;
+}
+
+Result<Json> summary_work(const Json& request) {
+  notes::ReadOptions options = reading_in(request);
+  options.is_verbatim = is_set(request, "inference");
+  options.needs_patients = !options.is_verbatim;
+  const auto file = notes::read_notes(text_in(request, "path"), options, notes::FileNames::shown);
+  if (!file && file.error().code == Errc::not_found) return file.error();
+  if (!file) return Json{{"question", file.error().detail}};
+  const notes::NoteFileReport& report = file->report;
+  Json summary{{"format", to_string(report.format)},
+               {"fields",
+                {{"text", report.fields.text},
+                 {"patient", report.fields.patient},
+                 {"label", report.fields.label}}},
+               {"names_patients", report.has_patients},
+               {"notes", report.notes},
+               {"patients", report.train_patients + report.heldout_patients},
+               {"heldout_patients", report.heldout_patients},
+               {"median_notes", report.median_notes},
+               {"most_notes", report.most_notes},
+               {"lengths", length_histogram(*file)},
+               {"losses", describe_losses(report)},
+               {"remarks", describe(report, notes::FileNames::shown)}};
+  summary.update(annotation_summary(*file, options));
+  return summary;
+}
+
+}  // namespace hippocrypt::cli

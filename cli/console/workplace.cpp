@@ -1,0 +1,95 @@
+// Finds, follows and deletes the runs of the console's folder.
+
+#include "base/file.hpp"
+#include "base/plain_name.hpp"
+#include "cli/console/files.hpp"
+#include "cli/console/routes.hpp"
+#include "cli/console/study_folder.hpp"
+#include "federation/common/run_name.hpp"
+
+namespace hippocrypt::cli {
+
+bool is_federated(const std::filesystem::path& run_folder) {
+  return !is_there(run_folder / "invocation.json");
+}
+
+std::vector<std::filesystem::path> Workplace::run_places() const {
+  std::vector<std::filesystem::path> places;
+  if (is_there(runs_)) places.push_back(runs_);
+  // A coordinator who is also a hospital has each run twice, and the hospital's copy says more.
+  for (const char* place : {federation::hospital_runs_folder, aggregator_runs_folder}) {
+    std::error_code ignored;
+    if (std::filesystem::is_directory(place, ignored) &&
+        !std::filesystem::equivalent(place, runs_, ignored))
+      places.emplace_back(place);
+  }
+  return places;
+}
+
+std::map<std::string, std::filesystem::path> Workplace::all_runs() const {
+  std::map<std::string, std::filesystem::path> runs;
+  for (const auto& place : run_places()) {
+    for (const auto& folder : entries_of(place)) runs.emplace(folder.filename().string(), folder);
+  }
+  return runs;
+}
+
+Result<std::filesystem::path> Workplace::folder_of(const std::string& run) const {
+  for (const auto& place : run_places()) {
+    if (is_plain_name(run) && is_there(place / run / "run.json")) return place / run;
+  }
+  return Error{Errc::not_found, "there is no run '" + run + "' in " + runs_.string()};
+}
+
+Result<std::filesystem::path> Workplace::adapter_of(const std::string& run) const {
+  HIPPOCRYPT_TRY(const auto folder, folder_of(run));
+  if (is_there(folder / "adapter/adapter_config.json")) return folder / "adapter";
+  return Error{Errc::not_found, run + " has no adapter yet; let the run finish first"};
+}
+
+Result<Json> Workplace::look(const std::string& run) {
+  const auto folder = folder_of(run);
+  auto word = trainings_.word_of(run);
+  if (!folder && word.is_null()) return folder.error();
+  if (!folder) return word;
+  std::shared_ptr<LiveRun> live;
+  {
+    const std::lock_guard lock{mutex_};
+    auto& known = live_[folder->string()];
+    if (known == nullptr) known = std::make_shared<LiveRun>(*folder);
+    live = known;
+  }
+  HIPPOCRYPT_TRY(auto state, live->look());
+  if (!word.is_null() && state["status"] != "running") {
+    // After its last round, the process still measures whether the run has helped.
+    if (word["status"] == "starting")
+      state["status"] = state["status"] == "finished" ? "running" : "starting";
+    if (word["failure"] != "") state["failure"] = word["failure"];
+  }
+  state["federated"] = is_federated(*folder);
+  state["control"] = check_control(run).has_value();
+  return state;
+}
+
+Status Workplace::check_control(const std::string& run) const {
+  HIPPOCRYPT_TRY(const auto folder, folder_of(run));
+  if (may_control_ || !is_federated(folder)) return {};
+  return Error{
+      Errc::unavailable,
+      "others take part in this run; start the console with --control to stop or delete it here"};
+}
+
+Status Workplace::delete_run(const std::string& run) {
+  HIPPOCRYPT_TRY_VOID(check_control(run));
+  HIPPOCRYPT_TRY(const auto folder, folder_of(run));
+  if (federation::is_claimed(folder) || text_in(trainings_.word_of(run), "status") == "starting") {
+    return Error{Errc::unavailable, run + " is running; stop it before you delete it"};
+  }
+  HIPPOCRYPT_TRY_VOID(delete_path(folder));
+  trainings_.forget(run);
+  const std::lock_guard lock{mutex_};
+  live_.erase(folder.string());
+  return {};
+}
+
+}  // namespace hippocrypt::cli

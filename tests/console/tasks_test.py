@@ -1,0 +1,240 @@
+"""The whole job in a browser: from an export to a table of labels, and from annotations to highlighted facts."""
+
+import csv
+import json
+import subprocess
+import tempfile
+import threading
+import unittest
+import zipfile
+from dataclasses import replace
+from pathlib import Path
+
+from console import PROGRAM, SOURCE, Browser, Console, need_a_browser
+from exports import write_annotated, write_labelled
+from mock_hub import NAME, MockHub
+from screens import check_screen, printed_pages
+
+
+class TasksTest(unittest.TestCase):
+    def setUp(self) -> None:
+        need_a_browser()
+        self.files = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.hub = MockHub({path.name: path.read_bytes() for path in (SOURCE / "data/model").iterdir()})
+        self.addCleanup(self.hub.close)
+        self.console = Console(PROGRAM, environment={"HF_ENDPOINT": self.hub.url, "no_proxy": "127.0.0.1",
+                                                     "HF_HUB_CACHE": str(self.files / "hub"),
+                                                     "HF_HUB_DOWNLOAD_TIMEOUT": "120"})
+        self.addCleanup(self.console.close)
+        self.browser = Browser()
+        self.addCleanup(self.browser.close)
+        self.browser.open(self.console)
+        self.browser.click("Train on your notes")
+
+    def screen(self, name: str, words: str) -> None:
+        self.browser.see(words)
+        check_screen(self.browser, name)
+
+    def command(self, *arguments: str) -> str:
+        return subprocess.run([PROGRAM, *arguments], cwd=self.console.folder, check=True, capture_output=True,
+                              encoding="utf-8").stdout
+
+    def answer_privacy(self, rounds: int, settings: dict[str, str]) -> None:
+        self.browser.see("million")
+        self.browser.click("Next")
+        for key, value in settings.items():
+            if not self.browser.find("input[list=settings]").is_displayed():
+                self.browser.click("More settings")
+            self.browser.find("#settings option")
+            self.browser.answer("Setting", key)
+            if key == "task.answer":
+                self.browser.find("details select").send_keys(value + "\t")
+            else:
+                self.browser.answer(key, value)
+        for name, value in (("rounds", str(rounds)), ("budget", "20"), ("patients", "100"), ("epsilon", "8")):
+            self.browser.fill(name, value)
+
+    def start(self, name: str) -> None:
+        self.browser.fill("name", name)
+        self.browser.click("Start")
+        self.browser.see("Use the model", 300)
+
+    def test_from_a_spreadsheet_to_a_table_of_labels(self) -> None:
+        self.choose_columns()
+        self.download_a_model()
+        self.answer_privacy(3, {})
+        self.screen("wizard-privacy", "Noise multiplier")
+        self.browser.click("Next")
+        self.screen("wizard-cost", "Memory")
+        self.start("befunde")
+        self.screen("run-finished", "Held-out loss before and after")
+        self.assertRegex(self.browser.find(".answers").text, r"(?s)% → .*macro F1.*ε \d\.\d\d of 20.*Download PEFT")
+        self.assertLess(self.browser.driver.execute_script(
+            "return document.querySelector('.answers').getBoundingClientRect().bottom + scrollY"), 800)
+        self.download_the_adapter()
+        self.classify_a_note_and_a_file()
+        self.find_confused_labels()
+        self.train_further_compare_and_delete()
+        self.print_the_documents()
+        self.assertEqual(self.browser.complaints(), [])
+
+    def choose_columns(self) -> None:
+        browser = self.browser
+        browser.choose_file(write_labelled(self.files / "Befunde März.csv"))
+        self.screen("notes-unknown", "Choose the column with the text")
+        self.assertEqual(browser.texts(".rows th"), ["Kürzel", "Station", "Beurteilung", "Einstufung"])
+        self.assertIn("<b>Süd</b>", browser.texts(".rows td"))
+        browser.choose("text", "Beurteilung")
+        browser.see("Choose the column with the patient ID")
+        browser.choose("patient", "Station")
+        browser.see("120 notes of 2 patients")
+        browser.choose("patient", "Kürzel")
+        browser.see("120 notes of 60 patients")
+        browser.choose("label", "Einstufung")
+        browser.fill("hospital", "st-anna")
+        browser.see("Labels: 2")
+        browser.driver.refresh()
+        self.screen("notes-chosen", "Labels: 2")
+        self.assertEqual(browser.find("[name=task]:checked").get_attribute("value"), "classification")
+        browser.click("Next")
+
+    def download_a_model(self) -> None:
+        rest = threading.Event()
+        self.hub.alter = lambda request, reply: (replace(reply, cut_after=len(reply.body) // 2, holds=rest)
+                                                 if request.path.endswith(".safetensors") else reply)
+        self.browser.fill("download", NAME)
+        self.browser.click("Download")
+        self.screen("wizard-model", "model.safetensors: ")
+        rest.set()
+        self.browser.wait(lambda: self.browser.texts("label:has([name=model]:checked)") == [NAME], "downloaded model")
+
+    def download_the_adapter(self) -> None:
+        weights = (self.console.folder / "runs/befunde/adapter/adapter_model.safetensors").read_bytes()
+        for form, file, begins in (("peft", "adapter_model.safetensors", weights), ("gguf", "adapter.gguf", b"GGUF")):
+            with zipfile.ZipFile(self.browser.download(f"Download {form.upper()}", f"befunde-{form}.zip")) as archive:
+                self.assertTrue(archive.read(f"befunde-{form}/{file}").startswith(begins))
+                statement = json.loads(archive.read(f"befunde-{form}/privacy_statement.json"))
+                self.assertEqual(statement["status"], "private")
+
+    def classify_a_note_and_a_file(self) -> None:
+        browser = self.browser
+        browser.click("Use the model")
+        browser.fill("note", "Chest pain and fever; day 0.")
+        browser.click("Classify")
+        browser.wait(lambda: len(browser.texts(".beside .shares")) == 2, "both answers")
+        base, tuned = browser.texts(".beside .shares")
+        self.assertNotEqual(base, tuned)
+        check_screen(browser, "use-labels")
+        browser.click("A whole file")
+        browser.click("Earlier uploads")
+        browser.find("[aria-label='Use Befunde März.csv']").click()
+        browser.choose("text", "Beurteilung")
+        browser.find("input[value=Station]").click()
+        self.screen("use-file", "Run the file")
+        browser.click("Run the file")
+        table = browser.download("Download the whole table", "befunde-table.csv").read_text(encoding="utf-8-sig")
+        self.assertEqual(table, self.command("classify", "notes/Befunde März.csv", "--run=befunde", "--keep=Station",
+                                             "--text=Beurteilung", f"--model={SOURCE}/data/model"))
+        rows = list(csv.DictReader(table.splitlines()))
+        self.assertIn(f"{100 * float(rows[0]['p_auffällig']):.1f}", tuned)
+        self.assertEqual(rows[1]["Station"], "'=1+1")
+        browser.see("Rows 1 to 50 of 120")
+        browser.click("Next")
+        self.screen("result-table", "Rows 51 to 100 of 120")
+        browser.fill("search", "<B>SÜD")
+        browser.see("Rows 1 to 40 of 40")
+        self.assertEqual(browser.texts("main b"), [])
+
+    def find_confused_labels(self) -> None:
+        browser = self.browser
+        browser.go("#/use/befunde/evaluation")
+        browser.fill("path", "notes/Befunde März.csv")
+        browser.click("Add")
+        browser.choose("text", "Beurteilung")
+        browser.see("120 notes")
+        browser.choose("label", "Einstufung")
+        self.screen("use-evaluation", "Labels: 2")
+        browser.click("Evaluate on this file")
+        browser.see("Confusion matrix")
+        cell = browser.find(".confusion button")
+        browser.see("Rows 1 to")
+        cell.click()
+        self.screen("result-labels", f"Rows 1 to {min(int(cell.text), 50)} of {cell.text}")
+
+    def train_further_compare_and_delete(self) -> None:
+        browser = self.browser
+        browser.go("#/runs/befunde")
+        browser.click("Train further")
+        browser.choose_file(self.files / "Befunde März.csv")
+        for name, column, words in (("text", "Beurteilung", "120 notes"), ("patient", "Kürzel", "60 patients"),
+                                    ("label", "Einstufung", "Labels: 2")):
+            browser.choose(name, column)
+            browser.see(words)
+        browser.click("st-anna (epsilon")
+        browser.click("Next")
+        self.answer_privacy(2, {})
+        browser.click("Next")
+        self.start("further")
+        self.assertTrue((self.console.folder / "runs/further/start").is_dir())
+        browser.go("#/")
+        for run in ("befunde", "further"):
+            browser.find(f"[aria-label='Compare {run}']").click()
+        self.screen("runs", "macro F1")
+        browser.click("Compare the ticked runs")
+        self.screen("compare", "run.rounds 3 2")
+        accounts = self.console.ask("/api/accounts")
+        browser.go("#/runs/further")
+        browser.see("Held-out loss before and after")
+        browser.click("Delete the run")
+        self.screen("delete", "stays charged")
+        browser.click("Yes, delete")
+        self.assertNotIn("further", browser.see("Compare the ticked runs"))
+        self.assertEqual(self.console.ask("/api/accounts"), accounts)
+
+    def print_the_documents(self) -> None:
+        browser = self.browser
+        browser.go("#/budget/befunde")
+        self.screen("budget", "Signature")
+        self.assertEqual(printed_pages(browser, "budget"), 2)
+        address = self.console.link.partition("?")[0] + "api/runs/befunde"
+        browser.driver.get(address + "/statement/st-anna")
+        self.screen("statement", "Signature")
+        self.assertEqual(printed_pages(browser, "statement"), 2)
+        self.assertNotRegex(browser.text().partition("Signature")[0], "delta|sigma|RDP|ledger|_")
+        browser.driver.get(address + "/report")
+        self.screen("report", "Did it help?")
+
+    def test_from_an_annotated_archive_to_highlighted_facts(self) -> None:
+        browser = self.browser
+        browser.choose_file(write_annotated(self.files / "annotated.zip"))
+        browser.fill("hospital", "st-anna")
+        self.screen("notes-annotated", "Kinds of fact")
+        browser.click("Next")
+        browser.click("toy model for extraction")
+        # The toy model already writes JSON, and so little training leaves that as it is.
+        self.answer_privacy(1, {"task.answer": "json", "training.learning_rate": "0.00001"})
+        browser.click("Next")
+        self.start("facts")
+        browser.click("Use the model")
+        note = "🙂 <b>80</b> y/o F\nPMH: asthma\nDx: pneumonia\nDrugs: aspirin 75 mg once daily"
+        browser.driver.execute_script("arguments[0].value = arguments[1]", browser.find("[name=note]"), note)
+        browser.click("Find the facts")
+        browser.wait(lambda: browser.texts(".marked") == [note, note], "both answers")
+        self.assertIn("aspirin 75 mg once daily", browser.texts(".beside > :last-child mark[data-kinds=drug]"))
+        check_screen(browser, "use-facts")
+
+        browser.click("Evaluation")
+        browser.click("Evaluate on the held-out notes")
+        browser.see("Strict F1")
+        self.screen("result-facts", "Rows 1 to")
+        scores = json.loads(self.command("eval", "extraction", "--run=facts", "--no-base", "--json"))["models"][0]["all"]
+        self.assertEqual(self.console.ask("/api/jobs/evaluation")["result"]["models"][1]["all"], scores)
+        right = round(scores["strict"]["recall"] * scores["facts"])
+        for error, count in (("missed", scores["facts"] - right), ("wrong", scores["found"] - right)):
+            browser.choose("is.error", error)
+            browser.see(f" of {count} (")
+        self.assertEqual(browser.complaints(), [])
+
+
+if __name__ == "__main__":
+    unittest.main()
