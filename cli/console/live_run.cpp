@@ -20,7 +20,8 @@ constexpr const char* contributed = "contributed";
 Json number(double value) { return std::isinf(value) ? Json("unlimited") : Json(value); }
 
 /// Adds who is connected now, which only an aggregator knows.
-void add_connections(const std::filesystem::path& folder, Json& state) {
+void add_connections(const std::filesystem::path& folder, const std::set<std::string>& cut_off,
+                     Json& state) {
   const auto status = actors::load_study_status(folder);
   if (!status) return;
   const bool is_running = federation::is_claimed(folder);
@@ -28,10 +29,12 @@ void add_connections(const std::filesystem::path& folder, Json& state) {
     const auto member = std::ranges::find(status->hospitals, text_in(hospital, "name"),
                                           &actors::MemberStatus::name);
     if (member == status->hospitals.end()) continue;
-    const bool is_away = member->state == actors::MemberState::awaited ||
-                         (member->state == actors::MemberState::connected && !is_running);
+    const bool is_cut = cut_off.contains(member->name);
+    const bool is_away =
+        member->state == actors::MemberState::awaited ||
+        (member->state == actors::MemberState::connected && (!is_running || is_cut));
     hospital["connection"] = is_away ? "not connected" : to_string(member->state);
-    hospital["since"] = is_running ? Json(member->since) : Json{};
+    hospital["since"] = is_running && !is_cut ? Json(member->since) : Json{};
     if (is_away) state["seconds_left"] = nullptr;
   }
 }
@@ -46,6 +49,7 @@ void LiveRun::take(const metrics::RunStart& event) {
   round_ = event.first_round;
   steps_.clear();
   cause_.clear();
+  cut_off_.clear();
 }
 
 void LiveRun::take(const metrics::Step& event) {
@@ -81,6 +85,11 @@ void LiveRun::take(const metrics::Hospital& event) {
 }
 
 void LiveRun::take(const metrics::Note& event) {
+  if (event.text.starts_with("connected for a check")) return;
+  // A session outlives its connection by ten minutes, and only these messages tell the two apart.
+  if (event.text.starts_with("connection lost")) cut_off_.insert(event.source);
+  if (event.text.starts_with("connected from") || event.text.starts_with("reconnected from"))
+    cut_off_.erase(event.source);
   if (notes_.size() == most_notes) notes_.erase(notes_.begin());
   notes_.push_back((event.source.empty() ? "" : event.source + ": ") + event.text);
 }
@@ -170,7 +179,7 @@ Result<Json> LiveRun::look() {
              {"adapter", record.adapter},
              {"verdict", app::verdict_sentence(folder_)},
              {"failure", cause_}};
-  add_connections(folder_, state);
+  add_connections(folder_, cut_off_, state);
   state.update(run_outcome(folder_));
   return state;
 }

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include <set>
 #include "federation/common/run_record.hpp"
 #include "federation/report/metrics_reader.hpp"
 
@@ -54,6 +55,7 @@ class LiveRun {
   double seconds_ = 0, heldout_loss_ = federation::metrics::unknown;
   std::uint64_t server_bytes_ = 0, aggregator_bytes_ = 0;  ///< of all hospitals, both ways
   std::map<std::string, Hospital> hospitals_;
+  std::set<std::string> cut_off_;      ///< hospitals whose connection the aggregator has lost
   std::vector<std::string> notes_;     ///< the latest
   std::vector<std::string> warnings_;  ///< the first ones, each once
   std::string cause_;                  ///< of the end

@@ -53,22 +53,20 @@ std::string reservations(const Json& account) {
 /// Rounds every figure towards the weaker claim.
 std::string guarantee_in_words(const Json& account) {
   const double epsilon = figure_in(account, "epsilon"), factor = std::exp(epsilon);
-  return html_paragraph(fmt::format("The influence of each {} on the model was limited, and random "
-                                    "noise was added before anything left the hospital. "
-                                    "This method is called differential privacy. It measures the "
-                                    "loss of privacy by a number, epsilon; lower is more private.",
-                                    text_in(account, "unit"))) +
+  return html_paragraph(fmt::format(
+             "The influence of each {} on the model was limited, and random noise was added before "
+             "any update left the hospital. This method is called differential privacy. It "
+             "measures the loss of privacy by a number, epsilon; lower is more private.",
+             text_in(account, "unit"))) +
          fmt::format(
              "<p><strong>All training on record has used epsilon {:.2f}. The hospital's budget is "
-             "{}.</strong> "
-             "Deleting a model gives none of it back.</p>\n",
+             "{}.</strong> Deleting a model gives none of it back.</p>\n",
              std::ceil(100 * epsilon) / 100, budget_text(figure_in(account, "budget"))) +
          html_paragraph(fmt::format(
              "Whatever someone concludes from the model, that conclusion is at most {:.7g} times "
-             "as likely as it would be if any one {} "
-             "had been left out. This holds even if they know all other records. It may fail with "
-             "a chance of at most 1 in {:.0f}. "
-             "It is a limit for the worst case, and not an estimate of the actual risk.",
+             "as likely as it would be if any one {} had been left out. This holds even if they "
+             "know all other records. It may fail with a chance of at most 1 in {:.0f}. It is a "
+             "limit for the worst case, and not an estimate of the actual risk.",
              factor < 100 ? std::ceil(10 * factor) / 10 : std::ceil(factor),
              text_in(account, "unit"), std::floor(1 / figure_in(account, "delta_total"))));
 }
@@ -79,11 +77,14 @@ std::string scope_in_words() {
              html_paragraph(
                  "The guarantee covers the trained model, the updates that were sent during "
                  "training, and whatever is computed from them alone. It does not cover:") +
-                 statement_list({"the notes, the internal reports, and tables that the model makes "
-                                 "from notes;",
-                                 "how long the training took, and whether the hospital has more "
-                                 "patients than it declared;",
-                                 "what the model learns about patients in general."})) +
+                 statement_list(
+                     {"the notes, the internal reports, and tables that the model makes from "
+                      "notes;",
+                      "how long the training took, and whether the hospital has more patients than "
+                      "it declared;",
+                      "the names of labels and kinds of fact, which are public settings;",
+                      "what the model had learned in training that is not on this record;",
+                      "what the model learns about patients in general."})) +
          html_section(
              "What the hospital must ensure",
              statement_list(
@@ -144,11 +145,10 @@ Result<std::string> statement_page(const Json& statement, const std::string& hos
   for (const Json& account : field_in(statement, "hospitals")) {
     if (text_in(account, "name") != hospital || !account.contains("ledger_head")) continue;
     std::string body = "<article class=\"statement\">\n<h1>Privacy statement</h1>\n";
-    body += html_paragraph(
-        fmt::format("The hospital {} has used its clinical notes to train a language model, in the "
-                    "run {}. The training sent no readable note "
-                    "to anyone. This statement counts all training on the same record up to {}.",
-                    hospital, text_in(statement, "run"), text_in(account, "last_charge")));
+    body += html_paragraph(fmt::format(
+        "The hospital {} has used its clinical notes to train or evaluate a language model, in the "
+        "run {}. This statement counts all training on the same record up to {}.",
+        hospital, text_in(statement, "run"), text_in(account, "last_charge")));
     body += reservations(account);
     if (std::isfinite(figure_in(account, "epsilon"))) {
       body += html_section("How patients are protected", guarantee_in_words(account)) +

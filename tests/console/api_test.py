@@ -12,6 +12,7 @@ import unittest
 import zipfile
 from pathlib import Path
 
+import openpyxl  # type: ignore[import-untyped]
 from console import PROGRAM, SOURCE, Console
 from exports import write_labelled
 
@@ -37,7 +38,7 @@ class ApiTest(unittest.TestCase):
 
     def second_console(self, *flags: str) -> Console:
         console = Console(PROGRAM, *flags, folder=self.console.folder)
-        self.addCleanup(console.interrupt)
+        self.addCleanup(console.close)
         return console
 
     def start_table(self, console: Console, file: str) -> str:
@@ -66,14 +67,19 @@ class ApiTest(unittest.TestCase):
                 self.assertRegex(json.loads(text)["error"], cause)
 
     def test_unknown_columns_are_previewed_in_any_container(self) -> None:
-        columns = [f"Spalte {letter}" for letter in "ABCDEFGHIJKLMNOP"]
-        cells = [f"wert {letter}" for letter in "abcdefghijklmnop"]
+        columns = [f"Größe der Spalte {letter}" for letter in "ABCDEFGHIJKLMNOP"]
+        cells = [f"eins, zwei, {letter}" for letter in "abcdefghijklmnop"]
         table = f"{';'.join(columns)}\r\n{';'.join(cells)}\r\n"
+        book, sheet = openpyxl.Workbook(), io.BytesIO()
+        for row in (["Export, März"], columns, cells):
+            book.active.append(row)
+        book.save(sheet)
         packed = io.BytesIO()
         with zipfile.ZipFile(packed, "w") as archive:
             archive.writestr("export.csv", table)
         for name, content in {"a.csv": table.encode("utf-16"), "a.csv.gz": gzip.compress(table.encode()),
-                              "a.zip": packed.getvalue(),
+                              "a.zip": packed.getvalue(), "a.xlsx": sheet.getvalue(),
+                              "titled.csv": f"Export, März\n{table}".encode("cp1252"),
                               "a.jsonl": json.dumps(dict(zip(columns, cells, strict=True))).encode()}.items():
             with self.subTest(name):
                 preview = self.console.ask("/api/notes/preview", self.console.ask(f"/api/notes?name={name}", content))

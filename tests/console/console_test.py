@@ -141,7 +141,7 @@ class ConsoleTest(unittest.TestCase):
     def test_4_says_why_a_hospital_is_missing(self) -> None:
         away = 'failures = ["crash@2"]\n'
         self.start(3, hospital("st-anna"), hospital("riverside", more="budget = 1.7\n"),
-                   hospital("northgate", more=away), hospital("lakeview"))
+                   hospital("northgate", more=away), hospital("lakeview"), "[federation]\nquorum = 2")
         self.browser.see("skipped", 180)
         self.browser.see("failed", 180)
         self.assertIn("budget", self.browser.see("finished", 180))

@@ -119,7 +119,7 @@ class StudyTest(unittest.TestCase):
                 for key in ("hospital", "coordinator")))
             self.at(party)
             self.screen(f"result-{role}", "Download PEFT")
-        self.assertIn("macro F1", self.browser.find(".answers").text)
+        self.browser.see("macro F1")
         adapters = [path.read_bytes() for console in self.consoles.values()
                     for path in console.folder.rglob(f"{name}-*/adapter/adapter_model.safetensors")]
         self.assertEqual((len(adapters), len(set(adapters))), (3, 1))
@@ -133,7 +133,7 @@ class StudyTest(unittest.TestCase):
         browser.click("Start from the adapter")
         self.screen("update", "Start the run second")
         browser.click("Start the run second")
-        browser.see("Stop the aggregator")
+        browser.see("awaited")
         for name in HOSPITALS:
             self.at(name).see("offers other settings")
             status, text = self.consoles[name].send("POST", "/api/study/accept", {"fingerprint": "of other settings"})
@@ -150,7 +150,8 @@ class StudyTest(unittest.TestCase):
         self.assertEqual(hospital.finished(f"/api/jobs/{job['job']}")["result"]["scored"], "heldout")
         before = (hospital.folder / f"{name}.crt").read_bytes()
         request = hospital.ask("/api/study/renew", {})
-        centre.ask("/api/study/approve", request | {"file": json.dumps(hospital.ask(f"/api/study/files/{name}.request"))})
+        request["file"] = json.dumps(hospital.ask(f"/api/study/files/{name}.request"))
+        centre.ask("/api/study/approve", request)
         hospital.ask("/api/study/answer", {"file": json.dumps(centre.ask(f"/api/study/files/{name}.answer"))})
         self.assertNotEqual((hospital.folder / f"{name}.crt").read_bytes(), before)
         self.assertEqual(hospital.send("GET", f"/api/study/files/{name}.key")[0], 404)

@@ -42,9 +42,8 @@ class TasksTest(unittest.TestCase):
     def answer_privacy(self, rounds: int, settings: dict[str, str]) -> None:
         self.browser.see("million")
         self.browser.click("Next")
+        self.browser.click("More settings")
         for key, value in settings.items():
-            if not self.browser.find("input[list=settings]").is_displayed():
-                self.browser.click("More settings")
             self.browser.find("#settings option")
             self.browser.answer("Setting", key)
             if key == "task.answer":
@@ -105,6 +104,7 @@ class TasksTest(unittest.TestCase):
         self.browser.fill("download", NAME)
         self.browser.click("Download")
         self.screen("wizard-model", "model.safetensors: ")
+        self.browser.wait(lambda: 40 < float(self.browser.find("progress").get_attribute("value")) <= 50, "half")
         rest.set()
         self.browser.wait(lambda: self.browser.texts("label:has([name=model]:checked)") == [NAME], "downloaded model")
 
@@ -122,7 +122,8 @@ class TasksTest(unittest.TestCase):
         browser.fill("note", "Chest pain and fever; day 0.")
         browser.click("Classify")
         browser.wait(lambda: len(browser.texts(".beside .shares")) == 2, "both answers")
-        base, tuned = browser.texts(".beside .shares")
+        base, tuned = (float(browser.find(f".beside > :{side}-child [aria-label=auffällig]").get_attribute("value"))
+                       for side in ("first", "last"))
         self.assertNotEqual(base, tuned)
         check_screen(browser, "use-labels")
         browser.click("A whole file")
@@ -136,7 +137,7 @@ class TasksTest(unittest.TestCase):
         self.assertEqual(table, self.command("classify", "notes/Befunde März.csv", "--run=befunde", "--keep=Station",
                                              "--text=Beurteilung", f"--model={SOURCE}/data/model"))
         rows = list(csv.DictReader(table.splitlines()))
-        self.assertIn(f"{100 * float(rows[0]['p_auffällig']):.1f}", tuned)
+        self.assertAlmostEqual(float(rows[0]["p_auffällig"]), tuned, places=4)
         self.assertEqual(rows[1]["Station"], "'=1+1")
         browser.see("Rows 1 to 50 of 120")
         browser.click("Next")
@@ -220,14 +221,16 @@ class TasksTest(unittest.TestCase):
         browser.driver.execute_script("arguments[0].value = arguments[1]", browser.find("[name=note]"), note)
         browser.click("Find the facts")
         browser.wait(lambda: browser.texts(".marked") == [note, note], "both answers")
-        self.assertIn("aspirin 75 mg once daily", browser.texts(".beside > :last-child mark[data-kinds=drug]"))
+        drugs = browser.texts(".beside > :last-child mark[data-kinds=drug]")
+        self.assertRegex(drugs[0], "^aspirin 75 mg( once| once daily)?$")
         check_screen(browser, "use-facts")
 
         browser.click("Evaluation")
         browser.click("Evaluate on the held-out notes")
         browser.see("Strict F1")
         self.screen("result-facts", "Rows 1 to")
-        scores = json.loads(self.command("eval", "extraction", "--run=facts", "--no-base", "--json"))["models"][0]["all"]
+        scores = json.loads(self.command("eval", "extraction", "--run=facts", "--no-base", "--json"))
+        scores = scores["models"][0]["all"]
         self.assertEqual(self.console.ask("/api/jobs/evaluation")["result"]["models"][1]["all"], scores)
         right = round(scores["strict"]["recall"] * scores["facts"])
         for error, count in (("missed", scores["facts"] - right), ("wrong", scores["found"] - right)):

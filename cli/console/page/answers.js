@@ -28,7 +28,7 @@ export function benefitAnswer(state) {
       : "Each hospital measures that on its own notes, and sees it in its own console.")];
   }
   return [heading("Did it help?"), figure(changeText(result), { helped: "good", unclear: "warn", worse: "bad" }[result.outcome]),
-    paragraph(result.sentence, result.likely_cause ? ` Why: ${result.likely_cause}.` : ""),
+    paragraph(result.sentence.replaceAll(" %", "\u00a0%"), result.likely_cause ? ` Why: ${result.likely_cause}.` : ""),
     state.study_result && state.result && hint(`On this machine's notes, the ${state.result.measure} is ${changeText(state.result)}.`),
     state.has_result_page && paragraph(newTab("The study's shareable result", runPath(state.run, "/result")))];
 }
@@ -59,11 +59,12 @@ export function costAnswer(state) {
   }
   const { epsilon, budget } = account;
   if (typeof epsilon !== "number") return [title, figure("No guarantee", "bad"), paragraph("Training without noise protects no patient.")];
+  if (epsilon === 0 && state.status !== "finished") return [title, paragraph("The spent budget is shown after the first round.")];
   const isLimited = typeof budget === "number";
   return [title, figure(`ε ${accountText(account)}`),
     isLimited && element("progress", { max: budget, value: Math.min(epsilon, budget), "aria-label": "Part of the budget that is spent" }),
-    paragraph(named(account.title || account.name), " has spent this much of its privacy budget, earlier runs included",
-      state.hospitals.length > 1 ? "; no other hospital is nearer to its limit." : "."),
+    paragraph("Up to and including this run, ", named(account.title || account.name), " has spent this much of its budget",
+      state.hospitals.length > 1 ? ", the largest share of any hospital." : "."),
     epsilon > 0 && paragraph(element("a", { href: pageOf("budget", state.run) }, "The statement to sign"))];
 }
 

@@ -120,7 +120,7 @@ export const moment = (unixTime) => new Date(1000 * unixTime).toLocaleString([],
 
 export function duration(seconds) {
   if (typeof seconds !== "number") return null;
-  if (seconds < 90) return `${Math.round(seconds)} s`;
+  if (seconds < 90) return `${Math.ceil(seconds)} s`;
   if (seconds < 5400) return `${Math.round(seconds / 60)} min`;
   return seconds < 172800 ? `${(seconds / 3600).toFixed(1)} h` : `${(seconds / 86400).toFixed(1)} days`;
 }

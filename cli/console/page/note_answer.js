@@ -5,7 +5,7 @@ import { shares } from "./note_source.js";
 import { post, runPath } from "./server.js";
 
 /** Cuts the text wherever a fact begins or ends, so that facts may overlap. Offsets count code points. */
-export function markedText(text, facts, kinds) {
+function markedText(text, facts, kinds) {
   const letters = [...text];
   const cuts = [...new Set([0, letters.length, ...facts.flatMap(({ begin, end }) => [begin, end])])].sort((a, b) => a - b);
   return element("p", { class: "marked user-text" }, cuts.slice(1).map((to, i) => {

@@ -145,7 +145,7 @@ export class NoteSource {
 
   question({ question }) {
     if (!question) return "Choose the column with the patient ID, because the privacy guarantee is per patient.";
-    if (optionsIn(question).has("text") && this.columns.length > 0) return "Choose the column with the text.";
+    if (this.known.needs_text && !this.reading.text && this.columns.length > 0) return "Choose the column with the text.";
     return question.replace(/--[a-z-]+ ('[^']*'|\S+), or in a configuration notes = \{.*?["'\]]\}/g, "$1 in the box above").replaceAll("NAME in the box", "the box");
   }
 

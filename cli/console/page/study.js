@@ -28,25 +28,37 @@ function lastRun() {
   return { view: [title.place, element("div", { class: "answers" }, benefit.place, cost.place, next.place), failures], update };
 }
 
-/** A hospital asks the aggregator for this, which may be slow, so it is refreshed apart from the rest. */
-function members() {
+/** A hospital's question is slow and is logged by the aggregator, so it is asked only when `known()` changes, or twice a minute. */
+function members(known) {
   const list = part();
   const remarkView = (text) => (text.includes("own record") ? fold("The aggregator does not answer at the moment", hint(text))
     : element("p", { class: "notice warn user-text" }, inPageWords(text)));
-  const refresh = async () => list.draw(await get("/api/study/status"), ({ hospitals, remarks }) =>
-    [memberTable(hospitals), remarks.filter((text) => !text.startsWith("adapter: ")).map(remarkView)]);
-  return [list.place, polling(refresh, 4000)];
+  let last = { key: "", time: 0 };
+  const refresh = async () => {
+    const { connections } = known();
+    const key = JSON.stringify(known());
+    if (key === last.key && Date.now() - last.time < 30000) return;
+    const { hospitals, remarks } = await get("/api/study/status");
+    last = { key, time: Date.now() };
+    const now = hospitals.map((one) => (one.state === "connected" && connections[one.name] === "not connected" ? { name: one.name, state: "not connected" } : one));
+    list.draw([now, remarks], () => [memberTable(now), remarks.filter((text) => !text.startsWith("adapter: ")).map(remarkView)]);
+  };
+  return [list.place, polling(refresh, 2000)];
 }
 
 export function showStudy(content) {
   const [title, advice, run] = [element("h1", { class: "user-text" }, "Study"), element("div"), lastRun()];
   const [status, steps] = [part(), part()];
-  let [views, turns, shownTurn] = [{}, 0, 0];
+  let [views, known, turns, shownTurn, stepsTaken] = [{}, {}, 0, 0, 0];
+  const stepped = () => {
+    ++stepsTaken;
+    return refresh();
+  };
   const created = (said) => refresh().then(() => fill(advice, said));
   const stepsView = ({ coordinator, hospital, control }) => {
     if (!control) return hint("The password does not allow changes to a study. Whoever runs the console allows them with --control.");
     if (!coordinator && !hospital) return beginning(refresh, created);
-    views = { coordinator: coordinator && coordinatorView(coordinator, refresh), hospital: hospital && hospitalView(hospital, refresh) };
+    views = { coordinator: coordinator && coordinatorView(coordinator, stepped), hospital: hospital && hospitalView(hospital, stepped) };
     return [views.coordinator?.view, views.hospital?.view ?? fold("Take part as a hospital too", invitationInput("", refresh))];
   };
   const refresh = async () => {
@@ -57,8 +69,10 @@ export function showStudy(content) {
     if (turn < shownTurn) return;
     shownTurn = turn;
     title.textContent = `Study ${(coordinator ?? hospital)?.study ?? ""}`;
-    run.update(ofCoordinator ?? ofHospital);
-    status.draw(Boolean(coordinator || hospital?.is_approved), (isMember) => isMember && members());
+    const shown = ofCoordinator ?? ofHospital;
+    known = { stepsTaken, status: shown?.status, rounds: shown?.rounds, connections: Object.fromEntries(shown?.hospitals.map((one) => [one.name, one.connection]) ?? []) };
+    run.update(shown);
+    status.draw(Boolean(coordinator || hospital?.is_approved), (isMember) => isMember && members(() => known));
     steps.draw([coordinator?.has_authority, hospital?.name], () => stepsView(roles));
     if (coordinator) views.coordinator?.update(coordinator, ofCoordinator);
     if (hospital) views.hospital?.update(hospital, ofHospital);

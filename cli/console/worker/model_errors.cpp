@@ -26,8 +26,13 @@ struct ScoresAndErrors {
   std::string errors;  ///< CSV
 };
 
-std::string error_row(const NoteKey& note, std::initializer_list<std::string_view> cells) {
-  std::string row = csv_text_cell(note.first) + ',' + csv_text_cell(note.second);
+std::string error_row(const ScoredNotes& scored, std::size_t note,
+                      std::initializer_list<std::string_view> cells) {
+  const auto& [patient, id] = scored.keys[note];
+  // Without a patient, a note's number among that patient's says nothing.
+  const std::string name =
+      patient.empty() && id == "1" ? "line " + std::to_string(scored.notes[note].line) : id;
+  std::string row = csv_text_cell(patient) + ',' + csv_text_cell(name);
   for (const std::string_view cell : cells) row += ',' + csv_text_cell(cell);
   return row + '\n';
 }
@@ -65,8 +70,9 @@ std::string fact_errors(const ScoredNotes& scored, const KnownFacts& known,
     for (const FoundFact& one : answers[i].facts) found.push_back(one.fact);
     const auto add = [&](const char* error, const std::vector<notes::Fact>& facts) {
       for (const notes::Fact& fact : facts) {
-        table += error_row(scored.keys[note.note], {error, fact.kind, fact.value,
-                                                    passage_around(note.document, fact.value)});
+        table +=
+            error_row(scored, note.note,
+                      {error, fact.kind, fact.value, passage_around(note.document, fact.value)});
       }
     };
     add("missed", facts_beyond(note.reference.facts, found));
@@ -86,7 +92,7 @@ std::string label_errors(const ScoredNotes& scored, const KnownLabels& known) {
   for (const LabelCase& one : known.cases) {
     if (one.truth == one.chosen) continue;
     const std::string_view document = notes::document_of(scored.notes[one.note], known.task);
-    table += error_row(scored.keys[one.note],
+    table += error_row(scored, one.note,
                        {names(one.truth), names(one.chosen), passage_around(document, "")});
   }
   return table;

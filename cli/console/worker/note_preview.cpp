@@ -6,39 +6,14 @@
 #include "app/report/chart.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "cli/console/worker/note_columns.hpp"
 #include "cli/console/worker/works.hpp"
-#include "notes/reading/containers/unwrap.hpp"
-#include "notes/reading/file_formats.hpp"
-#include "notes/reading/folder_notes.hpp"
-#include "notes/reading/sources.hpp"
 #include "notes/task_example.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
 constexpr std::size_t preview_rows = 5, preview_cell_bytes = 160, most_tallied = 24;
-
-Status probe_records(notes::NoteSource& source) {
-  std::error_code ignored;
-  if (std::filesystem::is_directory(source.path, ignored)) {
-    HIPPOCRYPT_TRY(auto tree, notes::FileTree::of_folder(source.path));
-    return notes::read_folder_notes(std::move(tree), source);
-  }
-  HIPPOCRYPT_TRY(const auto file, notes::InputFile::from_path(source.path));
-  HIPPOCRYPT_TRY(const auto input, notes::unwrap(file));
-  if (input.content != notes::Unwrapped::Content::archive) return notes::read_export(input, source);
-  HIPPOCRYPT_TRY(auto tree, notes::FileTree::of_archive(input.file, file.size().value_or(0)));
-  return notes::read_folder_notes(std::move(tree), source);
-}
-
-/// Returns the columns in the file's order. A reader that is asked for a text column which does not
-/// exist stops at the first record, and has then seen their names.
-std::vector<std::string> columns_of_notes(const std::string& path, notes::ReadOptions options) {
-  options.text = "a column that no file has";
-  notes::NoteSource source{path, options};
-  (void)probe_records(source);
-  return source.catalogue.ignored();
-}
 
 /// Reads every column as it stands. Any of them will do as the text.
 Result<notes::NoteFile> read_all_columns(const std::string& path, notes::ReadOptions options,
@@ -122,12 +97,14 @@ Json annotation_summary(const notes::NoteFile& file, const notes::ReadOptions& o
 
 Result<Json> preview_work(const Json& request) {
   const std::string path = text_in(request, "path");
-  const notes::ReadOptions layout{.quotes = text_in(request, "quotes"),
+  const notes::ReadOptions layout{.text = text_in(request, "text"),
+                                  .quotes = text_in(request, "quotes"),
                                   .sheet = text_in(request, "sheet"),
                                   .needs_patients = false,
                                   .is_verbatim = true};
-  const std::vector<std::string> columns = columns_of_notes(path, layout);
-  Json preview{{"columns", columns}, {"header", columns}, {"rows", nullptr}};
+  const auto [columns, needs_text] = columns_of_notes(path, layout);
+  Json preview{
+      {"columns", columns}, {"needs_text", needs_text}, {"header", columns}, {"rows", nullptr}};
   if (!is_set(request, "with_rows")) return preview;
   if (!columns.empty()) {
     if (const auto file = read_all_columns(path, layout, columns)) {

@@ -42,8 +42,10 @@ void JobProgress::begin(std::string title, std::uint64_t total) {
 
 void JobProgress::advance(std::uint64_t count, std::string_view detail) {
   const std::lock_guard lock{mutex_};
+  const auto percent = [this] { return 100 * done_ / std::max<std::uint64_t>(total_, 1); };
+  const std::uint64_t before = percent();
   done_ += std::min(count, total_ - done_);
-  if (Clock::now() - stored_ > std::chrono::milliseconds{500}) store(detail);
+  if (percent() != before || Clock::now() - stored_ > std::chrono::milliseconds{500}) store(detail);
 }
 
 void JobProgress::note(std::string_view line) {

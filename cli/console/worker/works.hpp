@@ -37,7 +37,8 @@ class JobProgress final : public app::ProgressListener {
   std::vector<std::string> warnings_;
 };
 
-/// Returns {columns[], header[], rows[][]}, also of notes whose text column is not known yet.
+/// Returns {columns[], needs_text, header[], rows[][]}, also of notes whose text column is not
+/// known yet.
 Result<Json> preview_work(const Json& request);
 /// Returns what the chosen columns give, or {question} if the notes cannot be read with them.
 Result<Json> summary_work(const Json& request);
