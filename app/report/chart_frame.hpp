@@ -13,7 +13,7 @@ namespace hippocrypt::app {
 class ChartFrame {
  public:
   static constexpr double wide = 900, compact = 420;  ///< widths; three compact charts fit in a row
-  static constexpr double left = 76, right = 16, top = 10, bottom = 46;
+  static constexpr double left = 88, right = 16, top = 10, bottom = 46;
 
   ChartFrame(const std::string& title, double height, double width = compact);
 

@@ -57,11 +57,12 @@ std::string worst_privacy(const ReportData& data) {
       std::max_element(data.privacy.begin(), data.privacy.end(),
                        [](const auto& a, const auto& b) { return a.epsilon < b.epsilon; });
   if (worst == data.privacy.end()) return html_paragraph("Nothing is on record.");
-  return fmt::format(
-      "<p class=\"figure\">ε {} of {}</p>\n<p>This is the largest privacy loss ({}), over all runs "
-      "on its ledger.</p>\n",
-      figure_text(worst->epsilon, 2, "unlimited"), budget_text(worst->budget),
-      markup_text(worst->hospital));
+  std::string text =
+      "This is the largest privacy loss (" + worst->hospital + "), over all runs on its ledger.";
+  for (const std::string& remark : worst->remarks) text += " Remark: " + remark + '.';
+  return fmt::format("<p class=\"figure\">ε {} of {}</p>\n{}",
+                     figure_text(worst->epsilon, 2, "unlimited"), budget_text(worst->budget),
+                     html_paragraph(text));
 }
 
 std::string facts(const ReportData& data) {

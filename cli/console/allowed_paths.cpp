@@ -90,7 +90,7 @@ Status AllowedPaths::check_tree(const fs::path& path, Purpose purpose) const {
            entry{path, fs::directory_options::skip_permission_denied, failure},
        end;
        !failure && entry != end; entry.increment(failure)) {
-    if (entry->path().extension() == ".key")
+    if (purpose == Purpose::notes && entry->path().extension() == ".key")
       return path_refusal("a key in " + path.string(), purpose);
     if (entry->is_symlink(ignored) && !allows(entry->path(), purpose)) {
       return path_refusal("a link in " + path.string(), purpose);

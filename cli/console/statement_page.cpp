@@ -72,29 +72,22 @@ std::string guarantee_in_words(const Json& account) {
 }
 
 std::string scope_in_words() {
-  return html_section(
-             "What is covered",
-             html_paragraph(
-                 "The guarantee covers the trained model, the updates that were sent during "
-                 "training, and whatever is computed from them alone. It does not cover:") +
-                 statement_list(
-                     {"the notes, the internal reports, and tables that the model makes from "
-                      "notes;",
-                      "how long the training took, and whether the hospital has more patients than "
-                      "it declared;",
-                      "the names of labels and kinds of fact, which are public settings;",
-                      "what the model had learned in training that is not on this record;",
-                      "what the model learns about patients in general."})) +
-         html_section(
-             "What the hospital must ensure",
-             statement_list(
-                 {"Each patient has one ID, and all training on that patient is charged to the "
-                  "same account.",
-                  "The settings were not chosen by trying them on these patients, or by looking at "
-                  "earlier results.",
-                  "The training machine is protected, so that its random choices stay secret.",
-                  "The further conditions in the appendix are met. The appendix is a part of this "
-                  "statement."}));
+  const std::string covered = html_paragraph(
+      "The guarantee covers the trained model, the updates that were sent during training, and "
+      "whatever is computed from them alone. It does not cover:");
+  const std::vector<std::string> exceptions{
+      "the notes, the internal reports, and tables that the model makes from notes;",
+      "how long the training took, and whether the hospital has more patients than it declared;",
+      "the names of labels and kinds of fact, which are public settings;",
+      "what the model had learned in training that is not on this record;",
+      "what the model learns about patients in general."};
+  const std::vector<std::string> conditions{
+      "Each patient has one ID, and all training on that patient is charged to the same account.",
+      "The settings were not chosen by trying them on these patients, or from earlier results.",
+      "The training machine is protected, so that its random choices stay secret.",
+      "The further conditions in the appendix are met. The appendix is a part of this statement."};
+  return html_section("What is covered", covered + statement_list(exceptions)) +
+         html_section("What the hospital must ensure", statement_list(conditions));
 }
 
 std::string steps_in_figures(const Json& account) {

@@ -5,6 +5,7 @@
 #include "base/file.hpp"
 #include "cli/support/app_names.hpp"
 #include "federation/common/run_name.hpp"
+#include "federation/common/run_record.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -15,6 +16,8 @@ void add_party_run(const BackgroundProcess& process, const std::filesystem::path
   const std::string run = federation::last_written_run(runs).value_or("").filename().string();
   party["process"] = process.state();
   party["run"] = run;
+  const auto record = federation::load_run_record(runs / run);
+  party["run_status"] = record ? to_string(record->status) : "";
   party["has_begun"] = federation::is_run_of(run, text_in(party, "next_run"));
 }
 

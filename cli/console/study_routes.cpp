@@ -128,8 +128,8 @@ Result<Json> join_step(const StudyStep& step) {
 }
 
 struct StudyRoute {
-  const char* path;
-  Result<Json> (*take)(const StudyStep&);
+  const char* path = nullptr;
+  Result<Json> (*take)(const StudyStep&) = nullptr;
   bool needs_file = false;
 };
 

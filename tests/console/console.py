@@ -107,7 +107,8 @@ class Browser:
     def __init__(self, width: int = 1100) -> None:
         options = webdriver.ChromeOptions()
         for flag in ("--headless=new", "--no-sandbox", "--disable-dev-shm-usage", f"--window-size={width},1400",
-                     "--disable-gpu", "--disable-background-networking", "--disable-component-update"):
+                     "--hide-scrollbars", "--disable-gpu", "--disable-background-networking",
+                     "--disable-component-update"):
             options.add_argument(flag)
         options.accept_insecure_certs = True
         options.set_capability("goog:loggingPrefs", {"browser": "ALL"})

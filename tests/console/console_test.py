@@ -182,7 +182,7 @@ class ConsoleTest(unittest.TestCase):
         if not axe_source():
             self.skipTest("npm: not installed")
         for page, words in (("", "three_hospitals"), ("new", "Which notes?"), ("try", "Continue the text"),
-                            ("runs/odd-2", "Held-out loss before and after"), ("use", "No model here")):
+                            ("runs/odd-2", "Resume"), ("use", "No model here")):
             self.go(f"#/{page}")
             self.browser.see(words)
             check_screen(self.browser, "page-" + page.partition("/")[0])

@@ -41,7 +41,7 @@ class StudyTest(unittest.TestCase):
         self.browser.click("Start the run heart")
         self.browser.see("Stop the aggregator")
         self.join("st-anna", answers["st-anna"])
-        self.lose_a_hospital("st-anna")
+        self.kill_stop_and_resume("st-anna")
         self.join("riverside", answers["riverside"])
         self.read_the_result("heart")
         self.change_the_settings()
@@ -102,7 +102,7 @@ class StudyTest(unittest.TestCase):
         browser.click("Join the run heart")
         self.consoles[name].until("/api/study", lambda roles: roles["hospital"]["process"]["last_line"])
 
-    def lose_a_hospital(self, name: str) -> None:
+    def kill_stop_and_resume(self, name: str) -> None:
         browser = self.at("centre")
         browser.click("heart-")
         self.screen("aggregator", "Not connected: riverside.")
@@ -110,6 +110,12 @@ class StudyTest(unittest.TestCase):
         self.assertNotIn("Time left", browser.see(f"{name} not connected"))
         self.consoles[name].ask("/api/study/join", {"first_use": True})
         browser.see(f"{name} connected")
+        self.at(name).click("Stop taking part")
+        browser.see("Join the run heart")
+        self.at("centre").click("Stop the aggregator")
+        browser.click("Resume the run heart")
+        browser.see("Stop the aggregator")
+        self.consoles[name].ask("/api/study/join", {"first_use": True})
 
     def read_the_result(self, name: str) -> None:
         for party, console in self.consoles.items():

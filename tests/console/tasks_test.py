@@ -54,6 +54,7 @@ class TasksTest(unittest.TestCase):
             self.browser.fill(name, value)
 
     def start(self, name: str) -> None:
+        self.browser.see("Memory")
         self.browser.fill("name", name)
         self.browser.click("Start")
         self.browser.see("Use the model", 300)
@@ -74,6 +75,7 @@ class TasksTest(unittest.TestCase):
         self.classify_a_note_and_a_file()
         self.find_confused_labels()
         self.train_further_compare_and_delete()
+        self.delete_the_upload()
         self.print_the_documents()
         self.assertEqual(self.browser.complaints(), [])
 
@@ -103,8 +105,8 @@ class TasksTest(unittest.TestCase):
                                                  if request.path.endswith(".safetensors") else reply)
         self.browser.fill("download", NAME)
         self.browser.click("Download")
-        self.screen("wizard-model", "model.safetensors: ")
         self.browser.wait(lambda: 40 < float(self.browser.find("progress").get_attribute("value")) <= 50, "half")
+        check_screen(self.browser, "wizard-model")
         rest.set()
         self.browser.wait(lambda: self.browser.texts("label:has([name=model]:checked)") == [NAME], "downloaded model")
 
@@ -191,6 +193,13 @@ class TasksTest(unittest.TestCase):
         browser.click("Yes, delete")
         self.assertNotIn("further", browser.see("Compare the ticked runs"))
         self.assertEqual(self.console.ask("/api/accounts"), accounts)
+
+    def delete_the_upload(self) -> None:
+        self.browser.go("#/new")
+        for words in ("Earlier uploads", "Delete", "Yes, delete"):
+            self.browser.click(words)
+        self.browser.wait(lambda: "Earlier uploads" not in self.browser.text(), "empty list")
+        self.assertEqual(list((self.console.folder / "notes").iterdir()), [])
 
     def print_the_documents(self) -> None:
         browser = self.browser

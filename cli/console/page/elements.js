@@ -107,6 +107,9 @@ export function table(columns, rows, attributes = {}) {
     element("table", attributes, element("thead", {}, head), element("tbody", {}, body)));
 }
 
+/** Returns the class of a column of texts: only long ones wrap. */
+export const widthOf = (rows, column) => (rows.some((cells) => cells[column].length > 40) ? "long" : "short");
+
 export const facts = (pairs) => element("dl", { class: "facts" },
   pairs.filter(([, value]) => value !== null).map(([name, value]) =>
     element("div", {}, element("dt", {}, name), element("dd", {}, value))));

@@ -26,18 +26,19 @@ function factsView(text, facts, kinds, title) {
       table(columns, facts.map((fact) => [fact.kind, fact.value, percent(fact.confidence)]), { class: "rows", "aria-label": `${title}: facts` }))];
 }
 
-function labelsView({ label, ...probabilities }) {
-  const rows = Object.entries(probabilities).sort(([, a], [, b]) => b - a).map(([column, share]) => [column.slice("p_".length), share, percent(share)]);
-  return [element("p", { class: "figure user-text" }, [label].flat().join(", ") || "None of the labels"), shares(rows)];
+function labelsView(found, { labels, label_names: names }) {
+  const nameOf = (label) => (names.length > 0 ? `${label} (${names[labels.indexOf(label)]})` : label);
+  const rows = labels.map((label) => [nameOf(label), found[`p_${label}`], percent(found[`p_${label}`])]).sort(([, a], [, b]) => b - a);
+  return [element("p", { class: "figure user-text" }, [found.label].flat().map(nameOf).join(", ") || "None of the labels"), shares(rows)];
 }
 
 export function noteView({ run, task }) {
   const box = element("textarea", { name: "note", spellcheck: "false" });
   const [sides, failures] = [element("div", { class: "beside", "aria-live": "polite" }), element("div")];
   const answer = async (text, base, title) => {
-    const { columns, rows, kinds, warnings } = await post(runPath(run, "/answer"), { text, base });
+    const { columns, rows, warnings, ...names } = await post(runPath(run, "/answer"), { text, base });
     const found = rows.map((cells) => Object.fromEntries(cells.map((cell, i) => [columns[i], cell])));
-    return [task === "extraction" ? factsView(text, found, kinds, title) : labelsView(found[0]), warnings.map(warning)];
+    return [task === "extraction" ? factsView(text, found, names.kinds, title) : labelsView(found[0], names), warnings.map(warning)];
   };
   const ask = async () => {
     const text = box.value;

@@ -1,6 +1,6 @@
 // Chooses a source of notes, shows its first rows, and lets the user say which column is which.
 
-import { action, busy, button, bytes, confirmed, element, field, fields, fill, fold, hint, listIn, named, paragraph, problem, row, select, table, textBox, warning, whole } from "./elements.js";
+import { action, busy, button, bytes, confirmed, element, field, fields, fill, fold, hint, listIn, named, paragraph, problem, row, select, table, textBox, warning, whole, widthOf } from "./elements.js";
 import { get, post, remove, upload } from "./server.js";
 
 export const practiceNotes = "data/hospitals/lakeview.jsonl";
@@ -78,7 +78,7 @@ function summaryView(found, isInference) {
 
 function previewTable({ header, rows }, path) {
   if (rows === null) return hint("The first rows are shown only to whoever started the console, on its own machine.");
-  const columns = header.map((name, i) => ({ name, css: rows.some((cells) => cells[i].length > 40) ? "long" : null }));
+  const columns = header.map((name, i) => ({ name, css: widthOf(rows, i) }));
   return rows.length > 0 && table(columns, rows, { class: "rows", "aria-label": `First rows of ${path}` });
 }
 

@@ -1,13 +1,13 @@
 // A table of any length. The console filters it and sends one page, so the browser never holds more.
 
-import { button, element, field, fill, part, percent, problem, row, select, table, textBox, whole } from "./elements.js";
+import { button, element, field, fill, part, percent, problem, row, select, table, textBox, whole, widthOf } from "./elements.js";
 import { get, jobPath } from "./server.js";
 
 const pageRows = 50;
 
 function rowsView({ columns, rows }, keptColumns) {
   const isShare = columns.map((name, i) => i < columns.length - keptColumns && (name === "confidence" || name.startsWith("p_")));
-  const cssOf = (i) => (isShare[i] ? "number" : rows.some((cells) => cells[i].length > 40) && "long");
+  const cssOf = (i) => (isShare[i] ? "number" : widthOf(rows, i));
   return table(columns.map((name, i) => ({ name, css: cssOf(i) })),
     rows.map((cells) => cells.map((cell, i) => (isShare[i] && cell !== "" ? percent(Number(cell)) : cell))), { class: "rows", "aria-label": "Rows" });
 }

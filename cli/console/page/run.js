@@ -41,7 +41,7 @@ function hospitalTable(hospitals) {
 }
 
 function explain({ status, failure }) {
-  if (failure) return element("p", status === "failed" ? { class: "error", role: "alert" } : { class: "note" }, failure);
+  if (failure) return element("p", status === "failed" ? { class: "error", role: "alert" } : { class: "note" }, failure.split(", continue with: ")[0]);
   return status === "starting" && busy("Loading the model.");
 }
 

@@ -65,17 +65,17 @@ export function showStudy(content) {
     const turn = ++turns;
     const roles = await get("/api/study");
     const { coordinator, hospital } = roles;
-    const [ofCoordinator, ofHospital] = await Promise.all([coordinator, hospital].map((role) => (role?.run ? get(runPath(role.run)) : null)));
+    const name = coordinator?.run || hospital?.run;
+    const shown = name ? await get(runPath(name)) : null;
     if (turn < shownTurn) return;
     shownTurn = turn;
     title.textContent = `Study ${(coordinator ?? hospital)?.study ?? ""}`;
-    const shown = ofCoordinator ?? ofHospital;
     known = { stepsTaken, status: shown?.status, rounds: shown?.rounds, connections: Object.fromEntries(shown?.hospitals.map((one) => [one.name, one.connection]) ?? []) };
     run.update(shown);
     status.draw(Boolean(coordinator || hospital?.is_approved), (isMember) => isMember && members(() => known));
     steps.draw([coordinator?.has_authority, hospital?.name], () => stepsView(roles));
-    if (coordinator) views.coordinator?.update(coordinator, ofCoordinator);
-    if (hospital) views.hospital?.update(hospital, ofHospital);
+    if (coordinator) views.coordinator?.update(coordinator);
+    if (hospital) views.hospital?.update(hospital);
   };
   fill(content, title, polling(refresh, 1500), advice, run.view, status.place, steps.place);
 }

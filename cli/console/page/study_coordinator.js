@@ -72,16 +72,16 @@ function revocationForm(hospitals, send) {
   return fold("Shut a hospital out", row(field("Hospital", hospital), action("Revoke", revoke, outcome, { class: "danger" })), outcome);
 }
 
-function aggregatorButtons(role, runStatus, send, failures) {
+function aggregatorButtons(role, send, failures) {
   if (isActive(role.process)) return row(action("Stop the aggregator", () => send("aggregate/stop"), failures));
-  if (runStatus === "running") return hint("The aggregator was started outside the console.");
-  if (role.has_begun && runStatus === "finished") {
+  if (role.run_status === "running") return hint("The aggregator was started outside the console.");
+  if (role.has_begun && role.run_status === "finished") {
     return [hint("The run has finished."), row(action("Serve its adapter again", () => send("aggregate", { resume: role.run }), failures))];
   }
   const missing = role.hospitals.filter((name) => !role.answered.includes(name));
   const continues = checkbox();
   return [missing.length > 0 && hint(`The run still needs a request from ${missing.join(", ")}.`),
-    runStatus === "finished" && choice(continues, `Start from the adapter of ${role.run}`),
+    role.run_status === "finished" && choice(continues, `Start from the adapter of ${role.run}`),
     row(action(`${role.has_begun ? "Resume" : "Start"} the run ${role.next_run}`,
       () => send("aggregate", { start: continues.checked ? role.run : "" }), failures, { class: "main" }))];
 }
@@ -98,10 +98,10 @@ export function coordinatorView(first, refresh) {
     first.has_authority ? hint("Whoever has the folder authority decides who takes part. Move it to a drive that only you have.") : field("Folder of the authority", authority),
     studyFile("Requests", "request", (file) => requestView(file, send), true), answers.place,
     heading("3. Run the aggregator"), process.place, buttons.place, failures, laterRunForm(first, send), revocation.place);
-  const update = (role, run) => {
+  const update = (role) => {
     answers.draw(role.answered, (names) => row(names.map((name) => fileLink(`${name}.answer`))));
     process.draw(role.process, processView);
-    buttons.draw([{ ...role, process: role.process.status }, run?.status], () => aggregatorButtons(role, run?.status, send, failures));
+    buttons.draw({ ...role, process: role.process.status }, () => aggregatorButtons(role, send, failures));
     revocation.draw(role.hospitals, (names) => revocationForm(names, send));
   };
   return { view, update };

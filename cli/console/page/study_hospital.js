@@ -80,13 +80,13 @@ function certificateSteps(role, send) {
   return role.is_approved ? fold("Renew the certificate", renew, failures, request, answer) : [request, answer, fold("If the request has expired", renew, failures)];
 }
 
-function joinButtons(role, runStatus, send, failures) {
+function joinButtons(role, send, failures) {
   if (isActive(role.process)) return row(action("Stop taking part", () => send("join/stop"), failures));
-  if (runStatus === "running") return hint("This hospital was started outside the console.");
-  if (role.has_begun && runStatus === "finished") return hint("The run has finished. For a later one, review the aggregator's settings.");
+  if (role.run_status === "running") return hint("This hospital was started outside the console.");
+  if (role.has_begun && role.run_status === "finished") return hint("The run has finished. For a later one, review the aggregator's settings.");
   const [firstUse, leaves] = [checkbox(), checkbox()];
   return [(!role.run || role.process.failure.includes("--first-use")) && choice(firstUse, "These patients were never trained on, so they have no privacy account yet."),
-    role.run && !role.has_begun && runStatus !== "finished" && choice(leaves, `Leave the unfinished run ${role.run}`),
+    role.run && !role.has_begun && role.run_status !== "finished" && choice(leaves, `Leave the unfinished run ${role.run}`),
     row(action(`Join the run ${role.next_run}`, () => send("join", { first_use: firstUse.checked, run: leaves.checked ? role.next_run : "" }), failures, { class: "main" }))];
 }
 
@@ -97,9 +97,9 @@ export function hospitalView(first, refresh) {
   const send = (name, body) => step(name, body).finally(refresh);
   const view = card(`As the hospital ${first.name}`, process.place, buttons.place, failures, settings.place, certificate.place,
     fold("Accept a new invitation, or change the notes", invitationInput(first.name, refresh)));
-  const update = (role, run) => {
+  const update = (role) => {
     process.draw(role.process, processView);
-    buttons.draw([{ ...role, process: role.process.status }, run?.status], () => role.is_approved && joinButtons(role, run?.status, send, failures));
+    buttons.draw({ ...role, process: role.process.status }, () => role.is_approved && joinButtons(role, send, failures));
     settings.draw(role.is_approved, () => role.is_approved &&
       [row(action("Review the aggregator's settings", () => review(terms, rare.values(), false, refresh), terms)), terms, rare.view]);
     certificate.draw([role.is_approved, role.request_fingerprint], () => certificateSteps(role, send));

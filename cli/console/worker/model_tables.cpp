@@ -61,7 +61,8 @@ Result<Json> answer_work(const Json& request) {
   ProgressListener silent;
   HIPPOCRYPT_TRY_VOID(
       write_task_table({"note", {task, TableOptions{}.batch}, collect}, file, 0, *session, silent));
-  answer["kinds"] = task.kinds;
+  answer.update(
+      {{"kinds", task.kinds}, {"labels", task.labels}, {"label_names", task.label_names}});
   return answer;
 }
 

@@ -24,7 +24,9 @@ Status run_job(const std::string& name) {
   app::install_interrupt_handler();
   HIPPOCRYPT_TRY(const Job job, Job::find(name));
   JobProgress progress{job};
-  HIPPOCRYPT_TRY(Json result, job_result(job, progress));
+  Result<Json> outcome = job_result(job, progress);
+  progress.flush();
+  HIPPOCRYPT_TRY(Json result, std::move(outcome));
   result["warnings"] = progress.warnings();
   return store_json(job.result_file(), result);
 }
@@ -46,6 +48,11 @@ void JobProgress::advance(std::uint64_t count, std::string_view detail) {
   const std::uint64_t before = percent();
   done_ += std::min(count, total_ - done_);
   if (percent() != before || Clock::now() - stored_ > std::chrono::milliseconds{500}) store(detail);
+}
+
+void JobProgress::flush() {
+  const std::lock_guard lock{mutex_};
+  if (total_ > 0) store({});
 }
 
 void JobProgress::note(std::string_view line) {

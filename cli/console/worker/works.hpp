@@ -15,6 +15,8 @@ class JobProgress final : public app::ProgressListener {
  public:
   explicit JobProgress(const Job& job) : file_{job.progress_file()} {}
 
+  /// Stores the last count, which a stopped job keeps showing.
+  void flush();
   /// Says that the next stage is the remainder of so many steps.
   void expect(std::uint64_t total) { expected_ = total; }
   void begin(std::string title, std::uint64_t total) override;
@@ -42,8 +44,8 @@ class JobProgress final : public app::ProgressListener {
 Result<Json> preview_work(const Json& request);
 /// Returns what the chosen columns give, or {question} if the notes cannot be read with them.
 Result<Json> summary_work(const Json& request);
-/// Returns {columns[], rows[][], kinds[], warnings[]}: the table of `extract` or `classify` for one
-/// text.
+/// Returns {columns[], rows[][], kinds[], labels[], label_names[], warnings[]}: the table of
+/// `extract` or `classify` for one text.
 Result<Json> answer_work(const Json& request);
 /// Returns the terms of an invitation or of the aggregator's settings. It accepts them only if the
 /// request repeats their fingerprint.
