@@ -17,6 +17,7 @@ class LiveRunTest : public testing::Test {
  protected:
   LiveRunTest() {
     record_.rounds_planned = 4;
+    record_.steps_per_round = 2;
     for (const char* name : {"st-anna", "riverside"}) {
       federation::HospitalRecord hospital;
       hospital.name = name;
