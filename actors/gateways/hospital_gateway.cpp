@@ -188,6 +188,7 @@ void HospitalIngress::on_down(const net::LinkPointer& link, const Error& reason)
   {
     const std::lock_guard lock{mutex_};
     gateways_.erase(link);
+    cut_.erase(link);
   }
   tell(link, "disconnected: " + reason.detail);
   if (gateway) caf::anon_send(gateway, LinkEvent{LinkEvent::Kind::down, 0, link, {}, reason});
@@ -195,10 +196,14 @@ void HospitalIngress::on_down(const net::LinkPointer& link, const Error& reason)
 
 void HospitalIngress::on_cut(const net::LinkPointer& link, const Error& reason) {
   tell(link, "connection lost, waiting for it to come back: " + reason.detail);
+  const std::lock_guard lock{mutex_};
+  if (gateways_.contains(link)) cut_.insert(link);
 }
 
 void HospitalIngress::on_resumed(const net::LinkPointer& link) {
   tell(link, "reconnected from " + link->peer().address);
+  const std::lock_guard lock{mutex_};
+  cut_.erase(link);
 }
 
 void HospitalIngress::on_refused(const std::string& address, const Error& reason) {
@@ -236,6 +241,15 @@ std::set<std::string> HospitalIngress::present() const {
   const std::lock_guard lock{mutex_};
   std::set<std::string> names;
   for (const auto& [link, gateway] : gateways_) names.insert(name_of(link));
+  return names;
+}
+
+std::set<std::string> HospitalIngress::connected() const {
+  const std::lock_guard lock{mutex_};
+  std::set<std::string> names;
+  for (const auto& [link, gateway] : gateways_) {
+    if (!cut_.contains(link)) names.insert(name_of(link));
+  }
   return names;
 }
 

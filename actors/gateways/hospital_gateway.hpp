@@ -74,6 +74,8 @@ class HospitalIngress final : public net::LinkEvents {
   std::set<std::string> done() const { return done_->names(); }
   /// Hospitals with a session.
   std::set<std::string> present() const;
+  /// Those of them whose session is not waiting for a lost connection.
+  std::set<std::string> connected() const;
 
  private:
   HospitalGatewayActor gateway_of(const net::LinkPointer& link) const;
@@ -83,6 +85,7 @@ class HospitalIngress final : public net::LinkEvents {
   Parts parts_;
   mutable std::mutex mutex_;
   std::map<net::LinkPointer, HospitalGatewayActor> gateways_;
+  std::set<net::LinkPointer> cut_;
   std::shared_ptr<DoneHospitals> done_ = std::make_shared<DoneHospitals>();
   SharedBytes status_;
   SparseLog refusals_{std::chrono::seconds{10}};

@@ -127,7 +127,7 @@ class Aggregation {
   }
 
   void update_status() {
-    if (status_->update(ingress_->present(), ingress_->done(), allowed_->shut_out()))
+    if (status_->update(ingress_->connected(), ingress_->done(), allowed_->shut_out()))
       publish_status();
   }
   /// Returns `names` and the hospitals for which nobody should wait.

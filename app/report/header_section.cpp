@@ -86,6 +86,8 @@ std::string answer_card(const char* question, const std::string& body) {
 }
 
 std::string benefit_answer(const ReportData& data) {
+  if (!data.verdict && !data.private_evaluation.empty())
+    return html_paragraph(data.private_evaluation);
   if (!data.verdict) return html_paragraph("No measure of this run is on record here.");
   const Verdict& verdict = *data.verdict;
   const auto figure = [&verdict](double value) {

@@ -83,6 +83,7 @@ struct ReportData {
   std::optional<FactResults> facts;
   std::optional<LabelResults> labels;
   std::optional<Verdict> verdict;
+  std::string private_evaluation;  ///< its verdict; empty without one
   std::string software;
 };
 

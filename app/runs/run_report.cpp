@@ -65,6 +65,8 @@ Result<std::string> internal_report_of(const std::filesystem::path& folder,
   HIPPOCRYPT_TRY(data.facts, load_fact_results(folder));
   HIPPOCRYPT_TRY(data.labels, load_label_results(folder));
   HIPPOCRYPT_TRY(data.verdict, load_verdict(folder));
+  HIPPOCRYPT_TRY(const auto shared, load_shared_result(folder));
+  if (shared) data.private_evaluation = shared->evaluation.verdict();
   data.software = software;
   use_titles(data);
   return html_report(data);

@@ -61,6 +61,12 @@ std::vector<std::string> statement_remarks(const federation::RunRecord& record,
                                            const HospitalBudget& budget) {
   const privacy::BudgetReport& report = budget.report;
   std::vector<std::string> lines = report.caveats();
+  if (record.status == federation::RunStatus::finished && record.rounds < record.rounds_planned &&
+      !report.evaluation.rows.empty()) {
+    lines.emplace_back(
+        "the run stopped early; if its scores decided that, the guarantee is the epsilon of all "
+        "planned rounds, which adapter/result.html states, and not the smaller one on record");
+  }
   for (const auto& hospital : record.hospitals) {
     if (hospital.name != budget.name || std::filesystem::path{hospital.ledger}.is_absolute())
       continue;

@@ -43,6 +43,10 @@ std::string reservations(const Json& account) {
     add("The guarantee is for a single note. It does not protect a patient who has several.");
   }
   for (const std::string& remark : texts_in(account, "remarks")) {
+    if (remark.starts_with("the run stopped early")) {
+      add("The run stopped early. If its scores decided that, the guarantee is the larger epsilon "
+          "on the page of its result.");
+    }
     if (remark.find("privacy.ledger = \"run\"") == std::string::npos) continue;
     add("This practice run kept a record of its own. Other training on the same patients is not "
         "counted.");
@@ -73,7 +77,7 @@ std::string guarantee_in_words(const Json& account) {
 
 std::string scope_in_words() {
   const std::string covered = html_paragraph(
-      "The guarantee covers the trained model, the updates that were sent during training, and "
+      "The guarantee covers the trained model, the updates and scores that were sent, and "
       "whatever is computed from them alone. It does not cover:");
   const std::vector<std::string> exceptions{
       "the notes, the internal reports, and tables that the model makes from notes;",
@@ -103,11 +107,19 @@ std::string steps_in_figures(const Json& account) {
                                     : text;
 }
 
+std::string evaluations_in_figures(const Json& evaluation) {
+  if (evaluation.is_null()) return "";
+  return fmt::format("; {:.0f} of evaluation at epsilon {:.4f} in all, by {} composition",
+                     figure_in(evaluation, "count"), figure_in(evaluation, "epsilon"),
+                     text_in(evaluation, "composition"));
+}
+
 std::string statement_appendix(const Json& account) {
   const auto text = [&account](const char* key) { return text_in(account, key); };
   const auto epsilon = [&account](const char* key) {
     return figure_text(figure_in(account, key), 4, "none");
   };
+  const std::string steps = steps_in_figures(account);
   const std::vector<std::vector<std::string>> rows{
       {"Privacy unit", unit_text(text("unit")) + "; neighbouring datasets: " + text("relation")},
       {"Epsilon",
@@ -122,7 +134,8 @@ std::string statement_appendix(const Json& account) {
                    text("clipping"), figure_in(account, "clip"), text("noise"))},
       {"Randomness",
        "Poisson sampling from " + text("sampler") + ", noise from " + text("noise_source")},
-      {"Steps", steps_in_figures(account)},
+      {"Steps", (steps.empty() ? "none of training" : steps) +
+                    evaluations_in_figures(field_in(account, "evaluation"))},
       {"Ledger hash", text("ledger_head")}};
   const std::vector<std::string> remarks = texts_in(account, "remarks");
   return html_section("Appendix: technical terms",

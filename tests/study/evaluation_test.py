@@ -67,6 +67,7 @@ class EvaluationTest(FrontEndTest):
         evaluation = result["evaluation"]
         self.assertEqual((result["rounds"], result["steps"]), (evaluation["kept_round"] + 5,) * 2)
         self.assertIn("stopped early", evaluation["sentence"])
+        self.assertIn("the run stopped early", self.succeed("budget", "study", "--statement"))
         losses = [one["measures"]["loss"]["value"] for one in evaluation["evaluations"][1:]]
         self.assertEqual(evaluation["after"]["value"], min(losses))
 

@@ -101,6 +101,14 @@ class RunsTest(StudyTest):
         accepted = tomllib.loads(own.read_text())
         self.assertEqual((accepted["privacy"]["ledger_home"], accepted["run"]["rounds"]), ("ours", 3))
 
+    def test_a_killed_hospital_is_awaited_again(self) -> None:
+        self.set_up()
+        aggregator, hospital = self.aggregator(), self.join("st-anna")
+        aggregator.runs_until(lambda: self.states("centre")["st-anna"] == "connected")
+        hospital.process.kill()
+        hospital.ends(-9)
+        aggregator.runs_until(lambda: self.states("centre")["st-anna"] == "awaited")
+
     def test_a_revoked_hospital_stops_and_is_not_awaited(self) -> None:
         self.set_up(hospitals=[*HOSPITALS, "lakeview"])
         aggregator, lakeview = self.aggregator(), self.join("lakeview")
