@@ -12,12 +12,14 @@ namespace {
 /// Is below 5 %, which leaves room for the approximation in macro F1.
 constexpr double miss_probability = 0.03;
 
-/// Returns the square of the distance within which the noise on one count is taken to stay.
-double squared_margin(const NoisyCounts& counts) {
+/// Returns the square of the distance within which the noise on one count is taken to stay, in
+/// so many intervals at once.
+double squared_margin(const NoisyCounts& counts, std::size_t intervals = 1) {
+  const double each = miss_probability / static_cast<double>(intervals);
   double low = 0, high = 10;
   while (high - low > 1e-9) {
     const double z = (low + high) / 2;
-    (std::erfc(z / std::numbers::sqrt2) * counts.candidates > miss_probability ? low : high) = z;
+    (std::erfc(z / std::numbers::sqrt2) * counts.candidates > each ? low : high) = z;
   }
   return std::pow(high * counts.deviation, 2);
 }
@@ -66,9 +68,10 @@ Proportion f1_proportion(const NoisyCounts& counts, std::size_t label) {
 }
 
 /// The errors of frequent labels add up in squares. Those of labels that the noise hides may all
-/// have one sign, so they add up as they are.
+/// have one sign, so they add up as they are, from intervals that hold for all labels at once.
 Estimate estimate_macro_f1(const NoisyCounts& counts, double margin) {
   Estimate sum{measure_name(counts.layout.kind)};
+  const double joint_margin = squared_margin(counts, counts.layout.labels);
   double squares_below = 0, squares_above = 0;
   for (std::size_t label = 0; label < counts.layout.labels; ++label) {
     Proportion f1 = f1_proportion(counts, label);
@@ -77,7 +80,7 @@ Estimate estimate_macro_f1(const NoisyCounts& counts, double margin) {
                  f1.rest.value / std::sqrt(f1.rest.variance)) > std::sqrt(margin);
     // A cell beside the diagonal belongs to two labels, which at most doubles its variance.
     if (is_frequent && counts.layout.kind == CountKind::confusion) f1.rest.variance *= 2;
-    const Estimate one = estimate_proportion({}, f1, margin);
+    const Estimate one = estimate_proportion({}, f1, is_frequent ? margin : joint_margin);
     sum.value += one.value;
     sum.low += is_frequent ? one.value : one.low;
     sum.high += is_frequent ? one.value : one.high;

@@ -8,6 +8,7 @@ import os
 import re
 import shutil
 import signal
+import subprocess
 import unittest
 import zipfile
 from pathlib import Path
@@ -131,16 +132,19 @@ class ApiTest(unittest.TestCase):
         self.assertLess(int(peak[0]) * 1024, 150e6)
 
     def test_a_studys_result_is_shown_and_packed_but_no_other_file(self) -> None:
-        adapter = self.console.folder / "runs/labels/adapter"
-        result = {"sentence": "It helped.", "measure": "macro F1", "before": None}
-        files = {"evaluation.json": json.dumps(result | {"after": {"value": 0.5, "low": 0.4, "high": 0.6}}),
-                 "result.html": "<p>It helped.</p>", "README.md": "# Model"}
-        for name, text in (files | {"patients.csv": "K1"}).items():
-            (adapter / name).write_text(text)
-        self.assertEqual(self.console.ask("/api/runs/labels")["study_result"], result | {"after": 0.5})
-        self.assertEqual(self.console.send("GET", "/api/runs/labels/result"), (200, b"<p>It helped.</p>"))
-        with zipfile.ZipFile(io.BytesIO(self.console.send("GET", "/api/runs/labels/adapter/peft")[1])) as archive:
-            self.assertEqual({Path(name).name for name in archive.namelist()} & {*files, "patients.csv"}, set(files))
+        config = next(self.console.folder.rglob("labels.toml"))
+        subprocess.run([PROGRAM, "simulate", config, "--set=run.name=scored", "--set=evaluation.epsilon=4"],
+                       cwd=self.console.folder, capture_output=True, check=True)
+        adapter = self.console.folder / "runs/scored/adapter"
+        (adapter / "patients.csv").write_text("K1")
+        stored = json.loads((adapter / "evaluation.json").read_text())
+        shown = self.console.ask("/api/runs/scored")["study_result"]
+        self.assertEqual((shown["sentence"], shown["after"]), (stored["sentence"], stored["after"]["value"]))
+        self.assertEqual(self.console.send("GET", "/api/runs/scored/result")[1], (adapter / "result.html").read_bytes())
+        self.assertIn(b"2 of evaluation", self.console.send("GET", "/api/runs/scored/statement/ward")[1])
+        files = {"evaluation.json", "result.html", "README.md"}
+        with zipfile.ZipFile(io.BytesIO(self.console.send("GET", "/api/runs/scored/adapter/peft")[1])) as archive:
+            self.assertEqual({Path(name).name for name in archive.namelist()} & {*files, "patients.csv"}, files)
 
     def test_a_statement_says_where_its_guarantee_is_void(self) -> None:
         self.train("exact", "inf")

@@ -58,7 +58,7 @@ class EvaluationTest(FrontEndTest):
         result = self.simulate("evaluation.epsilon=3.6")
         self.assertEqual((result["steps"], result["evaluation"]["evaluations"]), (2, []))
         self.assertIn("needed for training", str(result["warnings"]))
-        self.finish("simulate", "study.toml", *flags("evaluation.only=true", "evaluation.epsilon=3.6"), code=4)
+        self.finish("simulate", "study.toml", *flags("evaluation.only=true", "evaluation.epsilon=3.6"), code=3)
         self.assertIsNone(self.account()["evaluation"])
 
     def test_a_run_that_gets_worse_stops_early_with_its_best_round(self) -> None:
@@ -144,7 +144,7 @@ class EvaluationTest(FrontEndTest):
 
     def test_stored_counts_forbid_a_second_adapter_in_their_round(self) -> None:
         settings = flags("evaluation.epsilon=1", "evaluation.only=true", "federation.retry_cap=0")
-        self.finish("simulate", "study.toml", *settings, *flags("privacy.budget=0.5"), code=4)
+        self.finish("simulate", "study.toml", *settings, *flags("privacy.budget=0.5"), code=3)
         stored = '{"round":1,"start":"of another adapter","values":[11.5,5.75,1.0],"version":1}'
         (self.folder / "runs/study/hospitals/a/evaluation.state").write_text(stored)
         self.assertIn("another adapter was scored",
