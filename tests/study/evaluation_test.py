@@ -148,7 +148,7 @@ class EvaluationTest(FrontEndTest):
         stored = '{"round":1,"start":"of another adapter","values":[11.5,5.75,1.0],"version":1}'
         (self.folder / "runs/study/hospitals/a/evaluation.state").write_text(stored)
         self.assertIn("another adapter was scored",
-                      self.refusal("simulate", "study.toml", "--resume", "study", *settings))
+                      self.refusal("simulate", "--resume", "study", *flags("privacy.budget=3")))
         self.assertIsNone(self.account()["evaluation"])
 
 

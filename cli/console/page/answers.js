@@ -55,7 +55,8 @@ export function costAnswer(state) {
   if (!account) {
     const isKnown = state.planned_epsilon !== null;
     return [title, isKnown && figure(`ε ${number(state.planned_epsilon)}`),
-      paragraph(isKnown && "The settings give this epsilon for this run alone. ", "Each hospital keeps its own account and budget.")];
+      paragraph(isKnown && "The settings give this epsilon for this run's training alone. ",
+        state.study_result && `Its evaluation has epsilon ${number(state.study_result.epsilon)}. `, "Each hospital keeps its own account and budget.")];
   }
   const { epsilon, budget } = account;
   if (typeof epsilon !== "number") return [title, figure("No guarantee", "bad"), paragraph("Training without noise protects no patient.")];

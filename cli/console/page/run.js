@@ -83,7 +83,7 @@ export function showRun(content, run) {
     if (!state.hospitals) return;
     warnings.draw([...state.warnings, ...state.privacy_warnings], (all) => all.map(warning));
     benefit.draw(state, state.status === "finished" ? benefitAnswer : progressAnswer);
-    cost.draw([state.hospitals, state.planned_epsilon, state.status], () => costAnswer(state));
+    cost.draw([state.hospitals, state.planned_epsilon, state.study_result, state.status], () => costAnswer(state));
     next.draw([state.status, state.adapter, state.task], () => nextAnswer(state, failures));
     hospitals.draw(state.hospitals, (all) => (all.length > 1 || state.federated) && hospitalTable(all));
     messages.draw(state.notes, (all) => all.length > 0 && fold("Messages", all.map((text) => element("p", { class: "note user-text" }, text))));
