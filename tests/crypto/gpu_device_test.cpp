@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "crypto/server/gpu/gpu_device.hpp"
+#include "tests/crypto/failing_opencl.hpp"
 #include "tests/crypto/product_case.hpp"
 #include "tests/support/values.hpp"
 
@@ -69,6 +70,26 @@ TEST_F(GpuDeviceTest, AnswersManyRequestsOfManyThreadsLikeEachAlone) {
   std::vector<std::thread> threads;
   for (const WireFormat format : all_formats) threads.emplace_back(ask, format);
   for (std::thread& thread : threads) thread.join();
+}
+
+TEST_F(GpuDeviceTest, TheProcessorAnswersWhenAnyCommandFails) {
+  const ProductCase test{{65, 33, 65}};
+  for (const auto fault : {CommandFault::ends_abnormally, CommandFault::is_rejected}) {
+    // The commands write the weights and the request, run two kernels, and read the answer.
+    for (int healthy = 0; healthy < 5; ++healthy) {
+      SCOPED_TRACE(healthy);
+      int reports = 0;
+      const auto device = GpuDevice::open([&reports](const std::string&) { ++reports; }).value();
+      fail_opencl_command(healthy, fault);
+      const auto packed = device.pack(test.view()).value();
+      const Bytes answer = packed->multiply(test.body, test.tokens, 1).value();
+      EXPECT_TRUE(was_opencl_queue_drained());
+      EXPECT_EQ(answer, test.reference());
+      EXPECT_EQ(packed->multiply(test.body, test.tokens, 1).value(), answer);
+      EXPECT_STRNE(packed->kernel_name(), "gpu");
+      EXPECT_EQ(reports, 1);
+    }
+  }
 }
 
 TEST_F(GpuDeviceTest, MeasuresItselfAgainstTheProcessor) {

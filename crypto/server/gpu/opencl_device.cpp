@@ -51,6 +51,44 @@ cl::Kernel kernel_with(const cl::Program& program, const char* name, const Argum
 
 cl_uint number(std::size_t value) { return static_cast<cl_uint>(value); }
 
+/// A queue that keeps the event of each command. A command that is accepted and then ends
+/// abnormally says so only through its event: clFinish still succeeds.
+class CheckedQueue {
+ public:
+  CheckedQueue(const cl::Context& context, const cl::Device& device) : queue_{context, device} {}
+  CheckedQueue(const CheckedQueue&) = delete;
+  CheckedQueue& operator=(const CheckedQueue&) = delete;
+  /// Drains the queue, so that after an error no command touches memory that is reused or freed.
+  ~CheckedQueue() { ::clFinish(queue_.get()); }
+
+  void write(const cl::Buffer& to, std::size_t offset, std::size_t size, const void* from) {
+    queue_.enqueueWriteBuffer(to, CL_FALSE, offset, size, from, nullptr, &events_.emplace_back());
+  }
+  void run(const cl::Kernel& kernel, const cl::NDRange& global, const cl::NDRange& local) {
+    queue_.enqueueNDRangeKernel(kernel, cl::NullRange, global, local, nullptr,
+                                &events_.emplace_back());
+  }
+  void read(const cl::Buffer& from, std::size_t offset, WritableBytes to) {
+    queue_.enqueueReadBuffer(from, CL_FALSE, offset, to.size(), to.data(), nullptr,
+                             &events_.emplace_back());
+  }
+
+  /// Waits for all commands, and throws the error of the first one that failed.
+  void wait() const {
+    queue_.flush();
+    for (const cl::Event& event : events_) {
+      const cl_int waited = ::clWaitForEvents(1, &event());
+      const cl_int status = event.getInfo<CL_EVENT_COMMAND_EXECUTION_STATUS>();
+      if (status < 0) throw cl::Error{status, "a command"};
+      if (waited != CL_SUCCESS) throw cl::Error{waited, "clWaitForEvents"};
+    }
+  }
+
+ private:
+  cl::CommandQueue queue_;
+  std::vector<cl::Event> events_;
+};
+
 }  // namespace
 
 OpenClDevice::OpenClDevice(const cl::Device& device, const std::string& options,
@@ -65,7 +103,7 @@ OpenClDevice::OpenClDevice(const cl::Device& device, const std::string& options,
 
 void OpenClDevice::give_up(const std::string& cause) {
   if (failed_.exchange(true) || !report_) return;
-  report_("the GPU " + name_ + " failed, so the CPU computes the products: " + cause);
+  report_("the GPU " + name_ + " is given up, so the CPU computes the products: " + cause);
 }
 
 cl::Buffer OpenClDevice::upload(Int8MatrixView weights) const {
@@ -78,8 +116,9 @@ cl::Buffer OpenClDevice::upload(Int8MatrixView weights) const {
   }
   // Copied by a command, since some drivers allocate only when a buffer is first used.
   cl::Buffer buffer{context_, CL_MEM_READ_ONLY, words.size()};
-  cl::CommandQueue{context_, device_}.enqueueWriteBuffer(buffer, CL_TRUE, 0, words.size(),
-                                                         words.data());
+  CheckedQueue queue{context_, device_};
+  queue.write(buffer, 0, words.size(), words.data());
+  queue.wait();
   return buffer;
 }
 
@@ -99,29 +138,28 @@ void OpenClDevice::multiply(const cl::Buffer& weights, std::size_t out, std::siz
   const cl::Buffer results{context_, CL_MEM_WRITE_ONLY, to.bytes};
 
   // A queue for each call: products of several threads overlap with each other's copies.
-  const cl::CommandQueue queue{context_, device_};
+  CheckedQueue queue{context_, device_};
   std::size_t offset = 0;
   for (const ProductInput& input : inputs) {
     if (input.tokens == 0) continue;
-    queue.enqueueWriteBuffer(bodies, CL_FALSE, offset, input.body.size(), input.body.data());
+    queue.write(bodies, offset, input.body.size(), input.body.data());
     offset += input.body.size();
   }
-  queue.enqueueNDRangeKernel(
-      kernel_with(program_, "split_values", bodies, sources, cl_uint{format.upload_bits},
-                  number(in), number(columns), limbs),
-      cl::NullRange, cl::NDRange{columns / 2, (in + 3) / 4});
-  queue.enqueueNDRangeKernel(kernel_with(program_, "multiply", weights, limbs, targets,
-                                         number(padded_quads(in)), number(out), number(outputs),
-                                         number(columns), cl_uint{format.download_bits}, results),
-                             cl::NullRange, cl::NDRange{columns / item_width, outputs / item_width},
-                             cl::NDRange{tile / item_width, tile / item_width});
+  queue.run(kernel_with(program_, "split_values", bodies, sources, cl_uint{format.upload_bits},
+                        number(in), number(columns), limbs),
+            cl::NDRange{columns / 2, (in + 3) / 4}, cl::NullRange);
+  queue.run(kernel_with(program_, "multiply", weights, limbs, targets, number(padded_quads(in)),
+                        number(out), number(outputs), number(columns),
+                        cl_uint{format.download_bits}, results),
+            cl::NDRange{columns / item_width, outputs / item_width},
+            cl::NDRange{tile / item_width, tile / item_width});
   offset = 0;
   for (const WritableBytes& answer : answers) {
     if (answer.empty()) continue;
-    queue.enqueueReadBuffer(results, CL_FALSE, offset, answer.size(), answer.data());
+    queue.read(results, offset, answer);
     offset += answer.size();
   }
-  queue.finish();
+  queue.wait();
 }
 
 }  // namespace hippocrypt::crypto
