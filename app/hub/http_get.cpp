@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 
+#include "app/network/environment_proxy.hpp"
 #include "base/file.hpp"
 #include "base/text.hpp"
 #include "model/files/hub_cache.hpp"
@@ -99,6 +100,8 @@ void configure_request(const CurlFunctions& curl, CURL* handle, const HttpReques
   curl.set(handle, CURLOPT_LOW_SPEED_LIMIT, 1L);
   curl.set(handle, CURLOPT_LOW_SPEED_TIME, request.stall_seconds);
   if (const auto file = trusted_certificates()) curl.set(handle, CURLOPT_CAINFO, file->c_str());
+  // libcurl reads the proxy variables itself, but knows no ports in NO_PROXY.
+  if (bypasses_proxy(origin_of_url(request.url))) curl.set(handle, CURLOPT_NOPROXY, "*");
   if (request.first_byte > 0) {
     curl.set(handle, CURLOPT_RANGE, (std::to_string(request.first_byte) + "-").c_str());
   }

@@ -25,7 +25,7 @@ net::ConnectorOptions connector_options(const federation::TlsConfig& tls,
   options.port = peer.port;
   options.role = role;
   options.server_name = peer.server_name;
-  options.proxy = peer.proxy.empty() ? environment_proxy(peer.host) : peer.proxy;
+  options.proxy = peer.proxy.empty() ? environment_proxy(peer.host, peer.port) : peer.proxy;
   options.proxy_password = peer.proxy_password;
   return options;
 }

@@ -185,6 +185,7 @@ class DownloadTest(ProgramTest):
     def test_the_proxy_of_the_environment_is_used(self) -> None:
         proxy = self.serve()
         self.download(http_proxy=proxy.url, no_proxy="127.0.0.1")
+        self.download(http_proxy=proxy.url, no_proxy=self.hub.url.removeprefix("http://"))
         self.assertEqual(proxy.requests, [])
         self.hub.requests.clear()
         self.download(http_proxy=proxy.url)
