@@ -14,6 +14,7 @@
 #include "model/files/hospital_part.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/json.hpp"
+#include "model/files/model_place.hpp"
 #include "model/files/open_weights.hpp"
 
 namespace hippocrypt::app {
@@ -38,6 +39,7 @@ Status settle_adapter(ModelOptions& options) {
     return Error{Errc::not_found, options.adapter + ": does not exist" +
                                       kept_checkpoints_advice(run_of_checkpoint(given))};
   }
+  if (!is_run_checkpoint(given)) HIPPOCRYPT_TRY_VOID(model::check_adapter_place(given));
   const auto folder = given.has_filename() ? given : given.parent_path();
   if (folder.filename() == "checkpoints" && is_there(folder.parent_path() / "run.json")) {
     return Error{Errc::not_found,

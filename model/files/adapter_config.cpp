@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "base/text.hpp"
 #include "model/files/json.hpp"
 
 namespace hippocrypt::model {
@@ -13,8 +14,8 @@ namespace {
 /// an adapter belongs to another base than the one it names. These do not touch the base.
 bool keeps_base(const Json& init) {
   if (init.is_boolean()) return true;
-  return init.is_string() &&
-         (init == "gaussian" || init == "eva" || init == "default" || init == "orthogonal");
+  const std::set<std::string> names{"default", "eva", "gaussian", "mica", "nora", "orthogonal"};
+  return init.is_string() && names.contains(lower(init.get<std::string>()));
 }
 
 /// Phrases for everything that would make the adapter mean something else than what AdapterFolder

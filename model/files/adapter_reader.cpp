@@ -15,6 +15,7 @@
 #include "model/files/adapter_file.hpp"
 #include "model/files/adapter_names.hpp"
 #include "model/files/json.hpp"
+#include "model/files/model_place.hpp"
 #include "model/files/tensor_names.hpp"
 
 namespace hippocrypt::model {
@@ -269,6 +270,7 @@ Result<std::vector<AdapterTensor>> read_adapter_tensors(const std::filesystem::p
 
 Result<AdapterFolder> read_adapter_folder(const std::filesystem::path& folder,
                                           std::uint64_t limit_bytes) {
+  HIPPOCRYPT_TRY_VOID(check_adapter_place(folder));
   const auto config_path = folder / "adapter_config.json";
   HIPPOCRYPT_TRY(const std::string text, read_text_file(config_path, max_adapter_config_bytes));
   AdapterFolder adapter;

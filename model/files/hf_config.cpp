@@ -63,6 +63,33 @@ Status check_activation(const JsonObject& config, const Family* family, Reasons&
   return {};
 }
 
+std::string quantisation_phrase(const Json& settings) {
+  std::string method = "an unnamed method";
+  if (settings.contains("quant_method") && settings.at("quant_method").is_string()) {
+    method = shortened(settings.at("quant_method").get<std::string>());
+  } else if (settings.contains("load_in_4bit") || settings.contains("load_in_8bit")) {
+    method = "bitsandbytes";
+  }
+  return "weights quantised by " + method + " (quantization_config)";
+}
+
+/// Returns the configuration of the language model. Gemma 3 with images keeps it in text_config,
+/// where published files leave out all that equals transformers' defaults.
+Result<JsonObject> language_config(const JsonObject& whole) {
+  HIPPOCRYPT_TRY(const std::string type, whole.text("model_type"));
+  if (type != "gemma3") return whole;
+  HIPPOCRYPT_TRY(const JsonObject part, whole.object("text_config"));
+  Json config{{"model_type", "gemma3_text"}, {"vocab_size", 262208},    {"hidden_size", 2304},
+              {"intermediate_size", 9216},   {"num_hidden_layers", 26}, {"num_attention_heads", 8},
+              {"bos_token_id", 2},           {"eos_token_id", 1}};
+  config.update(part.json());
+  for (const char* key :
+       {"bos_token_id", "eos_token_id", "tie_word_embeddings", "quantization_config"}) {
+    if (const Json* value = whole.find(key)) config[key] = *value;
+  }
+  return JsonObject::parse(json_text(config, JsonLayout::compact), part.source());
+}
+
 Status list_unsupported(const JsonObject& config, Reasons& unsupported) {
   HIPPOCRYPT_TRY(const std::string type, config.text("model_type"));
   const Family* const family = find_family(type);
@@ -78,7 +105,7 @@ Status list_unsupported(const JsonObject& config, Reasons& unsupported) {
     if (has_bias) unsupported.push_back(std::string{"biases ("} + key + ")");
   }
   if (config.find("quantization_config") != nullptr) {
-    unsupported.push_back("quantised weights (quantization_config)");
+    unsupported.push_back(quantisation_phrase(*config.find("quantization_config")));
   }
   return {};
 }
@@ -195,7 +222,8 @@ const char* torch_dtype(TensorDtype dtype) {
 }  // namespace
 
 Result<HfConfig> parse_hf_config(std::string_view text, const std::string& source) {
-  HIPPOCRYPT_TRY(const JsonObject config, JsonObject::parse(text, source));
+  HIPPOCRYPT_TRY(const JsonObject whole, JsonObject::parse(text, source));
+  HIPPOCRYPT_TRY(const JsonObject config, language_config(whole));
   HfConfig out;
   HIPPOCRYPT_TRY(const std::string type, config.text("model_type"));
   const Family* const family = find_family(type);
@@ -208,6 +236,11 @@ Result<HfConfig> parse_hf_config(std::string_view text, const std::string& sourc
   }
   HIPPOCRYPT_TRY_VOID(list_unsupported(config, out.unsupported));
   HIPPOCRYPT_TRY_VOID(read_hf_rope(config, out.literal, out.unsupported));
+  if (out.unsupported.size() == 1 && config.find("quantization_config") != nullptr) {
+    return Error{Errc::unsupported, source + ": " + out.unsupported.front() +
+                                        " cannot be read; use the original model with 16-bit or "
+                                        "32-bit weights, or a GGUF file of it"};
+  }
   // Another kind of model names its sizes differently, so do not complain about those as well.
   if (!out.unsupported.empty()) return out;
   HIPPOCRYPT_TRY_VOID(read_shape(config, *family, out.literal));

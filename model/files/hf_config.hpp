@@ -27,7 +27,8 @@ struct HfConfig {
 /// transformers gives them in that family (llama, mistral, qwen2, qwen3, gemma3_text). Except in
 /// Gemma 3, a sliding window shortens max_context to where it changes nothing. Errors: malformed,
 /// limit_exceeded (JSON too deep). What is well formed but unsupported is listed in the result, so
-/// that a caller can report everything at once.
+/// that a caller can report everything at once; only quantised weights of an otherwise supported
+/// model are an error (unsupported). Of a gemma3 with images, the text part is read.
 Result<HfConfig> parse_hf_config(std::string_view text, const std::string& source);
 
 /// All of eos_token_id in the text of a config.json or generation_config.json. Errors: malformed,

@@ -93,6 +93,11 @@ Status HfShards::add_shard(const std::filesystem::path& path, std::uint64_t limi
     if (!file_of_tensor_.emplace(name, files_.size()).second) {
       return Error{Errc::malformed, path.string() + ": tensor " + name + " is in two files"};
     }
+    const std::string own = language_tensor_name(name);
+    if (!own.empty() && !stored_names_.emplace(own, name).second) {
+      return Error{Errc::malformed, path.string() + ": tensor " + shortened(own) +
+                                        " is stored under two names; save the model again"};
+    }
   }
   files_.push_back(std::move(file));
   return {};
@@ -147,25 +152,35 @@ Result<HfShards> HfShards::open(const std::filesystem::path& folder,
 }
 
 Status HfShards::expect(const std::string& name, std::span<const std::uint64_t> shape) const {
-  const auto found = file_of_tensor_.find(name);
-  if (found == file_of_tensor_.end()) {
+  const auto found = stored_names_.find(name);
+  if (found == stored_names_.end()) {
     return Error{Errc::not_found,
                  folder_ + ": there is no tensor " + name + ", which config.json requires"};
   }
-  return files_[found->second].expect(name, shape);
+  const SafetensorsFile& file = files_[file_of_tensor_.at(found->second)];
+  const auto& stored = file.tensors().at(found->second).shape;
+  if (name == embedding_name && stored.size() == 2 && shape.size() == 2 && stored[0] != shape[0] &&
+      stored[1] == shape[1]) {
+    return Error{Errc::mismatch,
+                 fmt::format("{0}: config.json has vocab_size {1}, but the weights ({2}) have a "
+                             "vocabulary of {3} tokens; set vocab_size to {3}, or use the "
+                             "config.json that was saved with these weights",
+                             folder_, shape[0], name, stored[0])};
+  }
+  return file.expect(found->second, shape);
 }
 
 Status HfShards::read_into(const std::string& name, std::span<float> out) {
-  const auto found = file_of_tensor_.find(name);
-  if (found == file_of_tensor_.end()) {
+  const auto found = stored_names_.find(name);
+  if (found == stored_names_.end()) {
     return Error{Errc::not_found, folder_ + ": there is no tensor " + name};
   }
-  return files_[found->second].read_into(name, out);
+  return files_[file_of_tensor_.at(found->second)].read_into(found->second, out);
 }
 
 std::vector<std::string> HfShards::unsupported_tensors(const ModelLiteral& literal) const {
   std::set<std::string> kinds;
-  for (const auto& [name, file] : file_of_tensor_) {
+  for (const auto& [name, stored] : stored_names_) {
     if (!is_known_tensor(name, literal)) kinds.emplace(without_block(name));
   }
   std::vector<std::string> phrases;

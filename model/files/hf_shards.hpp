@@ -1,6 +1,5 @@
 #pragma once
-// The tensors of a model folder, whether in one safetensors file or in several with an index. Used
-// by hf_model.cpp and model_sample.cpp alone.
+// The tensors of a model folder, whether in one safetensors file or in several with an index.
 
 #include <cstdint>
 #include <filesystem>
@@ -23,7 +22,7 @@ class HfShards {
   static Result<HfShards> open(const std::filesystem::path& folder,
                                std::uint64_t shard_limit_bytes);
 
-  /// As SafetensorsFile::expect and read_into.
+  /// As SafetensorsFile::expect and read_into, by the names of the language model alone.
   Status expect(const std::string& name, std::span<const std::uint64_t> shape) const;
   Status read_into(const std::string& name, std::span<float> out);
 
@@ -41,6 +40,7 @@ class HfShards {
   std::string folder_;
   std::vector<SafetensorsFile> files_;
   std::map<std::string, std::size_t> file_of_tensor_;
+  std::map<std::string, std::string> stored_names_;  ///< by language_tensor_name
 };
 
 /// Writes model.safetensors, or model-00001-of-0000N.safetensors and their index, and removes the

@@ -101,6 +101,11 @@ Status check_file(const fs::path& file) {
     return Error{Errc::unsupported,
                  name + ": is one file of a model; give the model's folder, " + folder.string()};
   }
+  if (has_file(folder, "adapter_config.json")) {
+    return Error{Errc::unsupported,
+                 name + ": is one file of an adapter; give the model that it belongs to, and " +
+                     folder.string() + " as adapter"};
+  }
   return Error{
       Errc::unsupported,
       name + ": is not a GGUF file; give one, or a folder with config.json and safetensors"};
@@ -130,6 +135,18 @@ Status check_model_place(const fs::path& path) {
                           "ollama:NAME";
   }
   return error;
+}
+
+Status check_adapter_place(const fs::path& path) {
+  std::error_code ignored;
+  if (!fs::is_regular_file(path, ignored)) return {};
+  const fs::path folder = path.has_parent_path() ? path.parent_path() : fs::path{"."};
+  const std::string cause =
+      has_file(folder, "adapter_config.json")
+          ? ": is one file of an adapter; give the adapter's folder, " + folder.string()
+          : ": is a file, but an adapter is a folder; give the one with adapter_config.json and "
+            "adapter_model.safetensors";
+  return Error{Errc::unsupported, path.string() + cause};
 }
 
 Error missing_weights(const fs::path& folder) {

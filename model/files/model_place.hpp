@@ -13,6 +13,9 @@ namespace hippocrypt::model {
 /// one file of a model's folder), malformed (those of mistaken_file).
 Status check_model_place(const std::filesystem::path& path);
 
+/// Refuses a file where an adapter's folder is expected. Errors: unsupported (names the folder).
+Status check_adapter_place(const std::filesystem::path& path);
+
 /// The sentence for a model's folder without safetensors: what it has in their place, if anything.
 Error missing_weights(const std::filesystem::path& folder);
 

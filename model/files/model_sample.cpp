@@ -75,7 +75,11 @@ Result<ModelSample::Values> sample_row(const SafetensorsFile& file, const Tensor
 void sample_safetensors(const SafetensorsFile& file, const ModelConfig& config, bool is_part,
                         ModelSample& sample) {
   for (const SampledTensor& wanted : sampled_tensors(config)) {
-    const auto found = file.tensors().find(is_part ? wanted.in_part : wanted.in_folder);
+    const auto found =
+        std::find_if(file.tensors().begin(), file.tensors().end(), [&](const auto& tensor) {
+          return language_tensor_name(tensor.first) ==
+                 (is_part ? wanted.in_part : wanted.in_folder);
+        });
     if (found == file.tensors().end() || found->second.dtype == TensorDtype::other) continue;
     if (!has_sampled_row(found->second.shape, wanted.row)) continue;
     // Only Gemma's own folders store the gains of norms minus 1.

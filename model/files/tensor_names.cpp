@@ -16,6 +16,16 @@ std::string module_path(std::size_t block, std::string_view module) {
   return block_tensor_name(block, parent_of_module(module)) + "." + std::string{module};
 }
 
+std::string language_tensor_name(std::string_view name) {
+  constexpr std::string_view outer = "model.", language = "language_model.";
+  std::string_view rest = name.substr(name.starts_with(outer) ? outer.size() : 0);
+  if (rest.starts_with("vision_tower.") || rest.starts_with("multi_modal_projector.")) return {};
+  if (!rest.starts_with(language)) return std::string{name};
+  rest.remove_prefix(language.size());
+  const bool is_whole = rest.starts_with(outer) || rest == head_name;
+  return std::string{is_whole ? "" : outer}.append(rest);
+}
+
 std::string_view norm_name(BlockVector norm, bool has_post_norms) {
   switch (norm) {
     case BlockVector::attention_norm:

@@ -23,6 +23,10 @@ inline constexpr std::string_view embedding_name = "model.embed_tokens.weight";
 inline constexpr std::string_view final_norm_name = "model.norm.weight";
 inline constexpr std::string_view head_name = "lm_head.weight";
 
+/// Returns the name that a tensor of a model with images has in the language model alone, and an
+/// empty one for the image encoder's. Other names are returned as they are.
+std::string language_tensor_name(std::string_view name);
+
 /// "input_layernorm.weight". With norms behind attention and feed-forward, the names of the others
 /// say where they are too.
 std::string_view norm_name(BlockVector norm, bool has_post_norms);

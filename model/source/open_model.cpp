@@ -1,14 +1,17 @@
 #include "model/source/open_model.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "model/core/model_fingerprint.hpp"
 #include "model/files/gguf/gguf_file.hpp"
 #include "model/files/gguf/gguf_model.hpp"
+#include "model/files/hf_shards.hpp"
 #include "model/files/model_place.hpp"
 #include "model/files/ollama_store.hpp"
 #include "model/files/open_weights.hpp"
+#include "model/files/tensor_names.hpp"
 #include "model/source/gguf_text.hpp"
 #include "model/tokenizer/chat.hpp"
 #include "model/tokenizer/folder_tokenizer.hpp"
@@ -131,8 +134,14 @@ Result<ModelText> open_model_text(const std::string& spec) {
     return gguf_text(spec, file);
   };
   HIPPOCRYPT_TRY(ModelText text, read());
-  HIPPOCRYPT_TRY_VOID(check_vocabulary(spec, text.tokenizer, config->vocab));
-  return text;
+  const Status fits = check_vocabulary(spec, text.tokenizer, config->vocab);
+  if (fits) return text;
+  // The tokenizer may be right and config.json wrong, which only the weights can tell.
+  if (const auto shards = HfShards::open(path, default_safetensors_limit_bytes)) {
+    const std::array<std::uint64_t, 2> shape{config->vocab, config->hidden};
+    HIPPOCRYPT_TRY_VOID(shards->expect(std::string{embedding_name}, shape));
+  }
+  return fits.error();
 }
 
 }  // namespace hippocrypt::model

@@ -103,7 +103,7 @@ Result<std::vector<std::string>> write_text_files(const ModelBundle& bundle, con
 /// images keeps them in text_config), with what may have changed.
 Result<Json> kept_config(const std::filesystem::path& folder, const Json& made) {
   HIPPOCRYPT_TRY(Json config, read_json(folder / config_name));
-  if (!config.contains("hidden_size")) return made;
+  if (config.contains("text_config") || !config.contains("hidden_size")) return made;
   const char* dtype = config.contains("dtype") ? "dtype" : "torch_dtype";
   config[dtype] = made.at("torch_dtype");
   config["tie_word_embeddings"] = made.at("tie_word_embeddings");

@@ -91,6 +91,21 @@ class ConfigReader {
   std::string key(std::string_view rest) const { return architecture_ + "." + std::string{rest}; }
   void refuse(std::string phrase) { out_.unsupported.push_back(std::move(phrase)); }
 
+  /// Ollama keeps Gemma 3's image encoder in the same file as the language model.
+  bool has_vision() const {
+    return family_ == ModelFamily::gemma3 && metadata_.has(key("vision.block_count"));
+  }
+  bool has_ollama_keys() const {
+    return has_vision() ||
+           (family_ == ModelFamily::gemma3 && metadata_.has(key("rope.local.freq_base")));
+  }
+  /// Recognises one of Google's sizes as Ollama does: by its layers and its sliding window.
+  bool is_ollama_gemma(std::size_t blocks) const {
+    const ModelLiteral& literal = out_.literal;
+    return has_ollama_keys() && literal.blocks == blocks &&
+           literal.sliding_window.tokens < literal.max_context;
+  }
+
   Status read_kind() {
     HIPPOCRYPT_TRY(architecture_, metadata_.text("general.architecture"));
     const auto* const known =
@@ -136,7 +151,9 @@ class ConfigReader {
     if (metadata_.has(key("attention.head_count_kv"))) {
       HIPPOCRYPT_TRY_VOID(read_size("attention.head_count_kv", literal.kv_heads));
     }
-    HIPPOCRYPT_TRY(literal.rms_epsilon, metadata_.number(key("attention.layer_norm_rms_epsilon")));
+    const std::string epsilon = key("attention.layer_norm_rms_epsilon");
+    HIPPOCRYPT_TRY(literal.rms_epsilon,
+                   has_vision() ? metadata_.number_or(epsilon, 1e-6) : metadata_.number(epsilon));
     literal.embedding_scale = embedding_scale_of(family_, literal.hidden);
     HIPPOCRYPT_TRY(const auto experts, metadata_.unsigned_or(key("expert_count"), 0));
     if (experts > 0) refuse("a mixture of " + std::to_string(experts) + " experts");
@@ -168,8 +185,9 @@ class ConfigReader {
     }
     HIPPOCRYPT_TRY(literal.sliding_window.tokens,
                    metadata_.unsigned_or(key("attention.sliding_window"), 0));
+    HIPPOCRYPT_TRY(const double of_ollama, metadata_.number_or(key("rope.local.freq_base"), 1e4));
     HIPPOCRYPT_TRY(literal.sliding_window.rope_theta,
-                   metadata_.number_or(key("rope.freq_base_swa"), 10000.0));
+                   metadata_.number_or(key("rope.freq_base_swa"), of_ollama));
     const std::string pattern = key("attention.sliding_window_pattern");
     if (metadata_.is_list(pattern)) {
       HIPPOCRYPT_TRY(literal.sliding_window.blocks, metadata_.flags(pattern, max_window_blocks));
@@ -196,8 +214,13 @@ class ConfigReader {
 
   Status read_rope() {
     ModelLiteral& literal = out_.literal;
-    HIPPOCRYPT_TRY(literal.rope_theta, metadata_.number_or(key("rope.freq_base"), 10000.0));
-    HIPPOCRYPT_TRY(const double older, metadata_.number_or(key("rope.scale_linear"), 1.0));
+    HIPPOCRYPT_TRY(const double base, metadata_.number_or(key("rope.global.freq_base"),
+                                                          has_ollama_keys() ? 1e6 : 1e4));
+    HIPPOCRYPT_TRY(literal.rope_theta, metadata_.number_or(key("rope.freq_base"), base));
+    // Ollama leaves the factor of Gemma 3 4B, 12B and 27B out of its files, and adds it itself.
+    const bool is_stretched = is_ollama_gemma(34) || is_ollama_gemma(48) || is_ollama_gemma(62);
+    HIPPOCRYPT_TRY(const double older,
+                   metadata_.number_or(key("rope.scale_linear"), is_stretched ? 8.0 : 1.0));
     HIPPOCRYPT_TRY(const double factor, metadata_.number_or(key("rope.scaling.factor"), older));
     HIPPOCRYPT_TRY(const std::string kind,
                    metadata_.text_or(key("rope.scaling.type"), factor == 1.0 ? "none" : "linear"));
@@ -217,6 +240,8 @@ class ConfigReader {
 
   void list_foreign_settings() {
     for (const std::string_view setting : foreign_settings) {
+      // Ollama's gemma3:1b has a cap that the model never had, and Ollama ignores it.
+      if (setting == "final_logit_softcapping" && is_ollama_gemma(26)) continue;
       if (metadata_.has(key(setting))) refuse("the setting " + key(setting));
     }
   }
@@ -227,6 +252,7 @@ class ConfigReader {
     std::set<std::string> unknown;
     std::set<std::string> types;
     for (const auto& [name, tensor] : file_.tensors()) {
+      if (has_vision() && (name.starts_with("v.") || name.starts_with("mm."))) continue;
       const std::string_view part = block_part(name);
       const bool is_bias = may_have_biases_ && contains(block_biases, part);
       const bool is_known = name == gguf_embedding_name || name == gguf_head_name ||

@@ -144,6 +144,8 @@ TEST_F(AdapterFileTest, RefusesWhatIsNoLoraAndSaysTheWayOut) {
 TEST_F(AdapterFileTest, TakesSettingsThatChangeNothing) {
   const std::vector<std::pair<const char*, Json>> changes{{"init_lora_weights", "orthogonal"},
                                                           {"init_lora_weights", "eva"},
+                                                          {"init_lora_weights", "nora"},
+                                                          {"init_lora_weights", "MiCA"},
                                                           {"fan_in_fan_out", true},
                                                           {"bias", "lora_only"},
                                                           {"modules_to_save", {"x"}},

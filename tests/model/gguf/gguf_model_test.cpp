@@ -153,6 +153,41 @@ ModelLiteral gemma_literal() {
   return literal;
 }
 
+Result<Model> gemma_with(std::size_t blocks, const Change& change) {
+  ModelLiteral literal = gemma_literal();
+  literal.blocks = blocks;
+  literal.sliding_window.blocks = all_but_every(6, blocks);
+  return load_gguf_model(*file_of(tiny_model(config_of(literal)), "gemma3", [&](GgufBuilder& file) {
+                            file.u32("gemma3.attention.sliding_window", 5);
+                            change(file);
+                          }).parse());
+}
+
+TEST(GgufModel, IgnoresTheCapOfOllamasGemma1BOnly) {
+  const Change cap = [](auto& file) { file.f32("gemma3.final_logit_softcapping", 30.0F); };
+  const Change ollama = [&](auto& file) {
+    cap(file);
+    file.f32("gemma3.rope.global.freq_base", 5e5F);
+    file.f32("gemma3.rope.local.freq_base", 500.0F);
+  };
+  const ModelConfig config = gemma_with(26, ollama)->config;
+  EXPECT_EQ(config->rope_theta, 5e5);
+  EXPECT_EQ(config->sliding_window.rope_theta, 500.0);
+  EXPECT_EQ(config->rope_scaling.kind, RopeScalingKind::none);
+  expect_error(gemma_with(7, ollama), Errc::unsupported, "softcapping");
+  expect_error(gemma_with(26, cap), Errc::unsupported, "softcapping");
+}
+
+TEST(GgufModel, GivesTheTextPartOfOllamasGemma4B) {
+  const auto loaded = gemma_with(34, [](GgufBuilder& file) {
+    file.u32("gemma3.vision.block_count", 1);
+    file.floats("v.post_layernorm.weight", {8}, std::vector<float>(8));
+    file.floats("mm.mm_soft_emb_norm.weight", {8}, std::vector<float>(8));
+  });
+  EXPECT_EQ(loaded->config->rope_theta, 1e6);
+  EXPECT_EQ(loaded->config->rope_scaling.factor, 8.0);
+}
+
 TEST(GgufModel, GivesAGemma3) {
   const Model model = tiny_model(config_of(gemma_literal()));
   const auto loaded_with = [&](const Change& change) {
