@@ -15,7 +15,10 @@ Result<model::ChatStyle> style_of(const model::ModelBundle& bundle) {
                                         ": the model has no chat template, so it was not made for "
                                         "conversations; use --prompt"};
   }
-  if (auto style = model::detect_chat_style(bundle.chat_template)) return *style;
+  if (auto style = model::detect_chat_style(bundle.chat_template)) {
+    if (style->refusal.empty()) return *style;
+    return Error{Errc::unsupported, bundle.name + ": " + style->refusal};
+  }
   return Error{Errc::unsupported, bundle.name +
                                       ": its chat template is of an unknown family; use --prompt "
                                       "with the text that the model expects"};
@@ -68,12 +71,13 @@ Result<Conversation> Conversation::create(ModelSession& session, const Options& 
 
 Result<model::GenerationReport> Conversation::answer(const std::string& message,
                                                      model::GenerationOptions options,
-                                                     const model::TokenSink& sink) {
+                                                     const model::TokenSink& sink,
+                                                     std::optional<bool> thinking) {
   HIPPOCRYPT_CHECK(options.copies == 1);
   const model::Tokenizer& tokenizer = session_.bundle().tokenizer;
   std::vector<model::ChatMessage> messages = messages_;
   messages.push_back({"user", message});
-  HIPPOCRYPT_TRY(const model::RenderedChat text, render_chat(style_, messages, true));
+  HIPPOCRYPT_TRY(const model::RenderedChat text, render_chat(style_, messages, true, thinking));
   HIPPOCRYPT_TRY(const auto prompt, encode_chat(tokenizer, text));
   if (prompt.size() >= cache_.capacity_tokens()) {
     return Error{Errc::limit_exceeded,

@@ -3,6 +3,7 @@
 // computed.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,7 +37,8 @@ class Conversation {
   /// room is full).
   Result<model::GenerationReport> answer(const std::string& message,
                                          model::GenerationOptions options,
-                                         const model::TokenSink& sink);
+                                         const model::TokenSink& sink,
+                                         std::optional<bool> thinking);
 
   /// Removes the last message and its answer.
   void forget_last_turn();

@@ -142,7 +142,7 @@ std::string tokenizer_text(const model::Tokenizer& tokenizer) {
 std::string chat_text(const model::ModelBundle& bundle) {
   if (bundle.chat_template.empty()) return "none";
   const auto style = model::detect_chat_style(bundle.chat_template);
-  return style ? to_string(style->format) : "an unknown template";
+  return style && style->refusal.empty() ? to_string(style->format) : "an unknown template";
 }
 
 std::string token_text(std::optional<std::uint64_t> id) {

@@ -133,8 +133,11 @@ Result<Generation> TextGenerator::answer(Conversation& conversation, std::string
     return Error{Errc::invalid_config, "a chat has one answer at a time; set sequences to 1"};
   }
   GeneratedTextStream stream{session_.bundle().tokenizer, options};
+  // A schema allows no thinking block, so the model is told that it has none.
+  std::optional<bool> thinking = options.thinking;
+  if (!thinking && !options.json_schema.empty()) thinking = false;
   HIPPOCRYPT_TRY(const auto report,
-                 conversation.answer(std::string{message}, engine, std::ref(stream)));
+                 conversation.answer(std::string{message}, engine, std::ref(stream), thinking));
   Result<Generation> generation = stream.finish(report, conversation.prompt_tokens());
   if (!generation) conversation.forget_last_turn();
   return generation;

@@ -29,6 +29,7 @@ struct GenerateFlags {
   ChatOptions start;
   std::string prompt, message;
   std::string prompt_file, conversation, schema;  ///< files
+  std::string thinking;                           ///< "on", "off" or empty
   bool chat = false;
   bool greedy = false;
   bool json = false;
@@ -63,6 +64,9 @@ Status check_generate_flags(const GenerateFlags& flags) {
   }
   if (!flags.is_chatting() && !flags.start.system.empty()) {
     return Error{Errc::invalid_config, "--system needs --chat or --message"};
+  }
+  if (!flags.is_chatting() && !flags.thinking.empty()) {
+    return Error{Errc::invalid_config, "--thinking needs --chat, --message or --conversation"};
   }
   if (!flags.model.record_request.empty() && !flags.model.backend.starts_with("encrypted")) {
     return Error{Errc::invalid_config, "--record-request needs --backend encrypted"};
@@ -137,6 +141,7 @@ void print_generation(const GenerateFlags& flags, const Generation& all, const M
 Status generate(const GenerateFlags& given) {
   HIPPOCRYPT_TRY(GenerateFlags flags, with_files_read(given));
   if (flags.greedy) flags.options.temperature = 0.0;
+  if (!flags.thinking.empty()) flags.options.thinking = flags.thinking == "on";
   HIPPOCRYPT_TRY_VOID(check_generate_flags(flags));
   const InterruptToken interrupt;
   flags.model.stop = flags.options.stop = interrupt.token();
@@ -191,6 +196,11 @@ void add_generate(CLI::App& app, int& exit_code) {
   command.add_flag("--raw-prompt", flags.options.raw_prompt,
                    "Do not put the prompt into the template of the adapter's task");
   command.add_option("--system", flags.start.system, "System prompt of a chat");
+  command
+      .add_option("--thinking", flags.thinking,
+                  "Thinking mode of a chat model such as Qwen3; default: the model's own, but off "
+                  "with --schema")
+      ->check(CLI::IsMember({"on", "off"}));
   add_defaulted(command, "--context", flags.start.context,
                 "Maximum length of a whole chat, in tokens")
       ->check(CLI::PositiveNumber);

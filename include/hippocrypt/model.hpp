@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <stop_token>
 #include <string>
@@ -69,6 +70,9 @@ struct GenerateOptions {
   std::stop_token stop = {};
   /// Whether the prompt is used as it is, even if it lacks the words of the task's template.
   bool raw_prompt = false;
+  /// Whether a model such as Qwen3 thinks before it answers in a chat. By default it does not with
+  /// a schema, and otherwise follows its chat template.
+  std::optional<bool> thinking = {};
 };
 
 /// What was generated, and how long it took.

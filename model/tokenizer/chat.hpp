@@ -26,6 +26,11 @@ enum class ChatFormat {
   phi3,          ///< <|user|> … <|end|>
   phi4,          ///< <|im_start|>role<|im_sep|> … <|im_end|>
   gemma,         ///< <start_of_turn>user … <end_of_turn>; the assistant is called model
+  mistral_v02,   ///< mistral without the space after </s>: the first template of 7B v0.2
+  mistral_nemo,  ///< [INST]…[/INST]…</s> without spaces
+  phi4_mini,     ///< phi3 without line breaks
+  qwq,           ///< chatml that leaves out the thinking of earlier answers
+  qwen3,         ///< qwq whose last answer always has a thinking block, even an empty one
 };
 
 /// "chatml", "llama3", …
@@ -33,15 +38,41 @@ const char* to_string(ChatFormat format);
 /// The format of that name. Errors: not_found (which lists the names).
 Result<ChatFormat> chat_format_named(std::string_view name);
 
+inline constexpr std::size_t chat_format_count = static_cast<std::size_t>(ChatFormat::qwen3) + 1;
+inline constexpr std::string_view empty_thinking = "<think>\n\n</think>\n\n";
+
 struct ChatStyle {
+  /// What follows the start of the assistant's message in a prompt, in the formats that think.
+  struct ThinkingPrompts {
+    std::string by_default, on, off;
+  };
+  /// A format that is chosen by the marker tokens in a template's text alone.
+  struct ByMarkers {
+    ChatFormat format = ChatFormat::chatml;
+    std::string default_system;
+  };
+
   ChatFormat format = ChatFormat::chatml;
-  /// chatml: the system message of conversations that begin without one; empty: none.
+  /// The system message of conversations that begin without one; empty: none.
   std::string default_system{};
+  /// Whether the system message goes into the user's last message instead of the first.
+  bool system_in_last_turn = false;
+  ThinkingPrompts thinking{"", "", std::string{empty_thinking}};
+  /// Why no conversation is rendered, if the template only resembles the format.
+  std::string refusal{};
+  /// How earlier releases read the template, if differently. Runs that they began keep it.
+  std::optional<ByMarkers> earlier{};
 };
 
-/// The style of a template, in Jinja or in the language of Ollama's, by its features; nothing for
-/// templates of other families.
+/// Returns the style that renders sample conversations as a Jinja template does. A template that
+/// only has a format's marker tokens gives a style with a refusal, and any other nothing. Ollama's
+/// templates, in the language of Go, are recognised by their markers alone.
 std::optional<ChatStyle> detect_chat_style(std::string_view chat_template);
+
+/// Returns whether the format's answers may begin with <think> … </think>.
+constexpr bool has_thinking(ChatFormat format) {
+  return format == ChatFormat::qwq || format == ChatFormat::qwen3;
+}
 
 /// The format as the Jinja template that other software runs, for models whose own template is in
 /// another language. Gives the text that render_chat gives, with the BOS that tokenizers leave to
@@ -58,17 +89,21 @@ struct RenderedChat {
   /// Where the messages' contents lie. No special token may be found there: a note must not be able
   /// to end its own message.
   std::vector<ByteRange> contents;
+  /// What the model writes in each of the assistant's messages, with the token that ends it.
+  std::vector<ByteRange> answers = {};
+  bool needs_eos = false;  ///< whether "</s>" must be a token of the model
 };
 
 /// `add_generation_prompt`: with the start of the assistant's next message. Errors: malformed (no
 /// messages; in the formats with [INST] and in Gemma's, users and assistants that do not take
 /// turns, a user first), unsupported (another role; in the same formats, a system message later
-/// on).
+/// on; a style with a refusal; thinking in a format that has none). Without `thinking`, the
+/// template's default applies.
 Result<RenderedChat> render_chat(const ChatStyle& style, std::span<const ChatMessage> messages,
-                                 bool add_generation_prompt);
+                                 bool add_generation_prompt, std::optional<bool> thinking = {});
 
 /// The ids of a conversation, BOS included where the tokenizer adds it. Errors: as
-/// Tokenizer::encode.
+/// Tokenizer::encode; unsupported (the format needs "</s>", which the tokenizer lacks).
 Result<std::vector<TokenId>> encode_chat(const Tokenizer& tokenizer, const RenderedChat& chat);
 
 /// The special token that ends a message: generation stops there.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/tokenizer/chat.hpp"
+#include "model/tokenizer/chat_probe.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -61,9 +62,7 @@ ChatFormat inst_format(std::string_view chat_template) {
   return ChatFormat::mistral;
 }
 
-}  // namespace
-
-std::optional<ChatStyle> detect_chat_style(std::string_view chat_template) {
+std::optional<ChatStyle> style_by_markers(std::string_view chat_template) {
   if (contains(chat_template, "<|im_start|>") && contains(chat_template, "<|im_sep|>")) {
     return ChatStyle{ChatFormat::phi4};
   }
@@ -84,6 +83,37 @@ std::optional<ChatStyle> detect_chat_style(std::string_view chat_template) {
   const bool ends_with_eos =
       contains(chat_template, "eos_token") || contains(chat_template, "</s>");
   return ends_with_eos ? std::optional{ChatStyle{ChatFormat::zephyr}} : std::nullopt;
+}
+
+/// Ollama's template of Qwen3 differs from ChatML in what it does with thinking.
+ChatStyle go_style(std::string_view chat_template, ChatStyle marked) {
+  if (marked.format == ChatFormat::chatml && contains(chat_template, ".Think") &&
+      contains(chat_template, "<think>")) {
+    marked.format = ChatFormat::qwen3;
+  }
+  return marked;
+}
+
+}  // namespace
+
+std::optional<ChatStyle> detect_chat_style(std::string_view chat_template) {
+  const std::optional<ChatStyle> marked = style_by_markers(chat_template);
+  const Result<ChatStyle> found =
+      marked && is_go(chat_template)
+          ? Result<ChatStyle>{go_style(chat_template, *marked)}
+          : probe_chat_template(chat_template, marked ? marked->format : ChatFormat::chatml);
+  if (!marked) return found ? std::optional{*found} : std::nullopt;
+  ChatStyle style = found ? *found : *marked;
+  if (!found) {
+    style.refusal = std::string{"the model's chat template resembles the format "} +
+                    to_string(marked->format) + ", but " + found.error().detail +
+                    "; use prompts that hold the text the model expects, not conversations";
+  }
+  if (!found || style.format != marked->format || style.system_in_last_turn ||
+      style.default_system != marked->default_system) {
+    style.earlier = ChatStyle::ByMarkers{marked->format, marked->default_system};
+  }
+  return style;
 }
 
 }  // namespace hippocrypt::model

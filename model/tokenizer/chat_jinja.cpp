@@ -41,6 +41,27 @@ std::string llama3(const std::string& before, const std::string& list) {
                "<|start_header_id|>assistant<|end_header_id|>\\n\\n");
 }
 
+/// ChatML that cuts earlier thinking. `last` is the expression for the last answer's text.
+std::string thinking_chatml(const std::string& last) {
+  return "{% for message in messages %}{% set text = message['content'] %}"
+         "{% if message['role'] == 'assistant' %}{% set parts = text.split('</think>') %}"
+         "{% if loop.last %}{% set text = " +
+         last +
+         " %}{% elif parts[1:] %}{% set text = parts[-1].lstrip('\\n') %}{% endif %}{% endif %}"
+         "{{ '<|im_start|>' + message['role'] + '\\n' + text + '<|im_end|>\\n' }}{% endfor %}"
+         "{% if add_generation_prompt %}{{ '<|im_start|>assistant\\n' }}"
+         "{{ '<think>\\n\\n</think>\\n\\n' if enable_thinking is false }}{% endif %}";
+}
+
+/// One of Mistral's templates. `open` and `close` surround the user's message.
+std::string instructions(const std::string& open, const std::string& close,
+                         const std::string& assistant) {
+  return turns(
+      "{{ bos_token }}", "system + '\\n\\n'",
+      "'" + open + "' + (system if loop.first else '') + message['content'] + '" + close + "'",
+      assistant);
+}
+
 }  // namespace
 
 std::string jinja_template(ChatFormat format) {
@@ -78,17 +99,25 @@ std::string jinja_template(ChatFormat format) {
           "bos_token + '[INST] ' + " + first_system + "message['content'] | trim + ' [/INST]'",
           "' ' + message['content'] | trim + ' ' + eos_token");
     case ChatFormat::mistral:
-      return turns("{{ bos_token }}", two_lines,
-                   "'[INST] ' + " + first_system + "message['content'] + ' [/INST]'",
-                   "message['content'] + eos_token + ' '");
+      return instructions("[INST] ", " [/INST]", "message['content'] + eos_token + ' '");
+    case ChatFormat::mistral_v02:
+      return instructions("[INST] ", " [/INST]", "message['content'] + eos_token");
     case ChatFormat::mistral_v1:
-      return turns("{{ bos_token }}", two_lines,
-                   "' [INST] ' + " + first_system + "message['content'] + ' [/INST]'",
-                   "' ' + message['content'] + eos_token");
+      return instructions(" [INST] ", " [/INST]", "' ' + message['content'] + eos_token");
     case ChatFormat::mistral_v3:
-      return turns("{# for models that know [AVAILABLE_TOOLS] #}{{ bos_token }}", two_lines,
-                   "'[INST] ' + " + first_system + "message['content'] + '[/INST]'",
-                   "' ' + message['content'] | trim + eos_token");
+      return "{# for models that know [AVAILABLE_TOOLS] #}" +
+             instructions("[INST] ", "[/INST]", "' ' + message['content'] | trim + eos_token");
+    case ChatFormat::mistral_nemo:
+      return instructions("[INST]", "[/INST]", "message['content'] + eos_token");
+    case ChatFormat::phi4_mini:
+      return roles("", "messages", "'<|' + message['role'] + '|>' + message['content'] + '<|end|>'",
+                   "<|assistant|>");
+    case ChatFormat::qwq:
+      return thinking_chatml("text");
+    case ChatFormat::qwen3:
+      return thinking_chatml(
+          "'<think>\\n' + (parts[0].split('<think>')[-1].strip('\\n') if parts[1:] else '') + "
+          "'\\n</think>\\n\\n' + parts[-1].lstrip('\\n')");
     case ChatFormat::gemma:
       return turns("{{ bos_token }}", two_lines,
                    "'<start_of_turn>user\\n' + " + first_system +

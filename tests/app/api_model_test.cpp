@@ -29,7 +29,8 @@ class ApiModelTest : public testing::Test {
     std::ofstream{copy / "tokenizer_config.json"} << nlohmann::json{
         {"chat_template",
          "{% for message in messages %}{{'<|im_start|>' + message['role'] + '\\n' + "
-         "message['content'] + '<|im_end|>' + '\\n'}}{% endfor %}"}};
+         "message['content'] + '<|im_end|>' + '\\n'}}{% endfor %}"
+         "{% if add_generation_prompt %}<|im_start|>assistant\n{% endif %}"}};
     return Model::open({.model = copy.string()}).value();
   }
 

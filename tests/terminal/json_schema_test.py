@@ -103,7 +103,8 @@ class JsonSchemaTest(ProgramTest):
 
     def test_an_answer_that_was_closed_early_warns_once(self) -> None:
         shutil.copytree(MODEL, self.folder / "chat")
-        template = "{% for m in messages %}{{'<|im_start|>' + m['role'] + m['content'] + '<|im_end|>'}}{% endfor %}"
+        template = ("{% for m in messages %}<|im_start|>{{ m.role }}\n{{ m.content }}<|im_end|>\n{% endfor %}"
+                    "{% if add_generation_prompt %}<|im_start|>assistant\n{% endif %}")
         (self.folder / "chat/tokenizer_config.json").write_text(json.dumps({"chat_template": template}))
         for schema, warnings in (text(), 1), ({"const": 1}, 0):
             (self.folder / "schema.json").write_text(json.dumps(schema))

@@ -7,20 +7,18 @@ namespace hippocrypt::federation {
 namespace {
 
 using Ids = std::vector<model::TokenId>;
-using Messages = std::span<const model::ChatMessage>;
 
-enum class Ends : bool { with_the_last_message, where_an_answer_begins };
-
-Result<Ids> encode(const model::Tokenizer& tokenizer, const model::ChatStyle& style,
-                   Messages messages, Ends ends) {
-  HIPPOCRYPT_TRY(const auto chat,
-                 model::render_chat(style, messages, ends == Ends::where_an_answer_begins));
-  return model::encode_chat(tokenizer, chat);
-}
-
-std::size_t common_prefix(const Ids& a, const Ids& b) {
-  return static_cast<std::size_t>(std::mismatch(a.begin(), a.end(), b.begin(), b.end()).first -
-                                  a.begin());
+/// Returns how many of the conversation's tokens, `all`, lie within its first `bytes`.
+Result<std::size_t> tokens_within(const model::Tokenizer& tokenizer,
+                                  const model::RenderedChat& chat, const Ids& all,
+                                  std::size_t bytes) {
+  model::RenderedChat start{chat.text.substr(0, bytes), {}};
+  for (const auto& content : chat.contents) {
+    if (content.end <= bytes) start.contents.push_back(content);
+  }
+  HIPPOCRYPT_TRY(const Ids ids, model::encode_chat(tokenizer, start));
+  return static_cast<std::size_t>(
+      std::mismatch(ids.begin(), ids.end(), all.begin(), all.end()).first - ids.begin());
 }
 
 }  // namespace
@@ -33,21 +31,18 @@ Result<TokenSequence> chat_sequence(const model::Tokenizer& tokenizer,
   for (const auto& turn : turns) {
     messages.push_back({std::string{notes::to_string(turn.role)}, turn.text});
   }
-  HIPPOCRYPT_TRY(const Ids all, encode(tokenizer, style, messages, Ends::with_the_last_message));
+  HIPPOCRYPT_TRY(const auto chat, model::render_chat(style, messages, false));
+  HIPPOCRYPT_TRY(const Ids all, model::encode_chat(tokenizer, chat));
   TokenSequence sequence;
   sequence.tokens.assign(all.begin(), all.end());
   sequence.learned.assign(all.size(), loss == LossTokens::all);
   if (loss == LossTokens::completion) {
-    for (std::size_t i = 1; i < turns.size(); ++i) {
-      if (turns[i].role != notes::Role::assistant) continue;
-      const Messages before = Messages{messages}.first(i);
-      HIPPOCRYPT_TRY(const Ids asked,
-                     encode(tokenizer, style, before, Ends::where_an_answer_begins));
-      const std::size_t begin = common_prefix(asked, all);
+    // An assistant that opens the conversation answers nothing.
+    const bool opens = turns.front().role == notes::Role::assistant;
+    for (const auto& answer : std::span{chat.answers}.subspan(opens ? 1 : 0)) {
+      HIPPOCRYPT_TRY(const std::size_t begin, tokens_within(tokenizer, chat, all, answer.begin));
       if (begin >= max_tokens) break;
-      HIPPOCRYPT_TRY(const Ids answered, encode(tokenizer, style, Messages{messages}.first(i + 1),
-                                                Ends::with_the_last_message));
-      const std::size_t end = common_prefix(answered, all);
+      HIPPOCRYPT_TRY(const std::size_t end, tokens_within(tokenizer, chat, all, answer.end));
       for (std::size_t t = begin; t < end; ++t) sequence.learned[t] = true;
     }
   }

@@ -10,9 +10,8 @@
 namespace hippocrypt::federation {
 
 /// The ids of the turns in the model's chat format. Learned are all but the first, or with
-/// LossTokens::completion what the assistant says and the token that ends it: those between the
-/// conversation that asks for an answer and the one that holds it. Turns beyond `max_tokens` need
-/// not be marked. Errors: those of render_chat and encode_chat.
+/// LossTokens::completion what the assistant says and the token that ends it. Turns beyond
+/// `max_tokens` need not be marked. Errors: those of render_chat and encode_chat.
 Result<TokenSequence> chat_sequence(const model::Tokenizer& tokenizer,
                                     const model::ChatStyle& style,
                                     const std::vector<notes::Turn>& turns, LossTokens loss,

@@ -1,6 +1,7 @@
 #pragma once
 // How texts begin in a run that goes on. Earlier versions put config.json's BOS before every text,
 // also where the model's tokenizer puts none there; runs that they began keep it to their end.
+// They also keep the chat format that those versions chose by a template's marker tokens.
 
 #include <vector>
 

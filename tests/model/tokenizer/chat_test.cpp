@@ -129,7 +129,7 @@ TEST(ChatTest, EncodesHarmlessMessagesAsTheTextThatTheyMake) {
             *tokenizer->encode(chat->text, {.parse_special = true}));
 }
 
-TEST(ChatTest, RecognisesTemplates) {
+TEST(ChatTest, NamesTheFormatThatATemplateResembles) {
   const auto format_of = [](std::string_view text) {
     const auto style = detect_chat_style(text);
     return style ? to_string(style->format) : std::string{"none"};
@@ -159,6 +159,7 @@ TEST(ChatTest, RecognisesTheTemplatesOfOllama) {
       {"[INST] {{ .System }} {{ .Prompt }} [/INST]", ChatFormat::mistral},
       {"<|user|>\n{{ .Prompt }}</s>\n<|assistant|>\n", ChatFormat::zephyr},
       {"<|user|>\n{{ .Prompt }}<|end|>\n<|assistant|>\n", ChatFormat::phi3},
+      {"<|im_start|>assistant\n<think>{{ .Thinking }}</think>{{ .Content }}", ChatFormat::qwen3},
       {"<start_of_turn>user\n{{ .Prompt }}<end_of_turn>\n", ChatFormat::gemma}};
   for (const auto& [text, format] : cases) {
     const auto style = detect_chat_style(text);
@@ -199,12 +200,13 @@ TEST(ChatTest, NamesItsFormats) {
 }
 
 TEST(ChatJinja, IsRecognisedAsTheFormatThatItWrites) {
-  for (const char* name : {"chatml", "llama3", "llama3_dated", "llama2", "zephyr", "mistral",
-                           "mistral_v1", "mistral_v3", "phi3", "phi4", "gemma"}) {
-    const ChatFormat format = *chat_format_named(name);
+  for (std::size_t i = 0; i < chat_format_count; ++i) {
+    const auto format = static_cast<ChatFormat>(i);
+    const char* const name = to_string(format);
     const auto style = detect_chat_style(jinja_template(format));
     ASSERT_TRUE(style.has_value()) << name;
     EXPECT_EQ(style->format, format) << name;
+    EXPECT_EQ(style->refusal, "") << name;
     EXPECT_EQ(style->default_system, "") << name;
   }
 }

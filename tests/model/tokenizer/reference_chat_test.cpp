@@ -42,6 +42,7 @@ TEST(ReferenceChatTest, RecognisesTheTemplatesOfTheSmallModels) {
   EXPECT_EQ(style_of("llama3")->format, ChatFormat::llama3);
   EXPECT_EQ(style_of("qwen2")->format, ChatFormat::chatml);
   EXPECT_EQ(style_of("qwen2")->default_system, "You are a helpful assistant.");
+  EXPECT_EQ(style_of("llama3")->refusal + style_of("qwen2")->refusal, "");
   EXPECT_FALSE(style_of("llama2").has_value());
 }
 

@@ -1,0 +1,15 @@
+#pragma once
+// Finds a Jinja template's chat format by rendering sample conversations with both. The template
+// never sees a real conversation.
+
+#include <string_view>
+
+#include "model/tokenizer/chat.hpp"
+
+namespace hippocrypt::model {
+
+/// Returns the style that gives the template's text for every sample. Errors: unsupported, with a
+/// clause that says where the template differs from the format `likely`, or why it cannot be run.
+Result<ChatStyle> probe_chat_template(std::string_view chat_template, ChatFormat likely);
+
+}  // namespace hippocrypt::model

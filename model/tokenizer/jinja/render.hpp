@@ -1,0 +1,16 @@
+#pragma once
+// Runs the part of Jinja that chat templates use for conversations without tools. A template is
+// outside input: it reaches nothing but its variables, and its time, memory and depth are limited.
+
+#include <string>
+
+#include "model/files/json.hpp"
+#include "model/tokenizer/jinja/parser.hpp"
+
+namespace hippocrypt::model::jinja {
+
+/// `variables` is an object. Errors, with a clause as the detail: mismatch (the template called
+/// raise_exception), unsupported (any other failure).
+Result<std::string> render(const Node& parsed, const Json& variables);
+
+}  // namespace hippocrypt::model::jinja
