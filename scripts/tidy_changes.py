@@ -64,7 +64,7 @@ def main() -> int:
     changed = changed_lines(arguments.since)
     line_filter = [{"name": path, "lines": ranges} for path, ranges in changed.items()]
     command = [
-        "clang-tidy-14",
+        "clang-tidy",
         "-p",
         str(arguments.build),
         "-quiet",
