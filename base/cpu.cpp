@@ -7,6 +7,9 @@
 #include <cpuid.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+#else
+#include <asm/hwcap.h>
+#include <sys/auxv.h>
 #endif
 
 namespace hippocrypt {
@@ -46,15 +49,46 @@ bool has_tile_state() {
 }
 
 const char* missing_for_amx() {
-  if (const char* missing = missing_feature(SimdLevel::avx512)) return missing;
   const Features features = leaf_7(0);
   if (!is_set(features.edx, 24)) return "AMX-TILE";
   if (!is_set(features.edx, 25)) return "AMX-INT8";
   static const bool has_state = has_tile_state();
   return has_state ? nullptr : "AMX state from the operating system";
 }
+
+const char* missing_beyond_level(IntegerFeature feature) {
+  if (feature == IntegerFeature::amx) return missing_for_amx();
+  if (feature == IntegerFeature::avx_vnni) return is_set(leaf_7(1).eax, 4) ? nullptr : "AVX-VNNI";
+  return is_set(leaf_7(0).ecx, 11) ? nullptr : "AVX512_VNNI";
+}
+
+constexpr const char* unnamed_processor = "unknown";
+#else
+const char* missing_beyond_level(IntegerFeature feature) {
+  if ((getauxval(AT_HWCAP) & HWCAP_ASIMDDP) == 0) return "NEON dot product";
+  if (feature == IntegerFeature::neon_dot) return nullptr;
+  return (getauxval(AT_HWCAP2) & HWCAP2_I8MM) != 0 ? nullptr : "NEON i8mm";
+}
+
+constexpr const char* unnamed_processor = "64-bit ARM";  // Linux gives these no model name.
 #endif
 
+SimdLevel level_below(IntegerFeature feature) {
+  switch (feature) {
+    case IntegerFeature::avx_vnni:
+      return SimdLevel::avx2;
+    case IntegerFeature::avx512_vnni:
+    case IntegerFeature::amx:
+      return SimdLevel::avx512;
+    case IntegerFeature::neon_dot:
+    case IntegerFeature::neon_i8mm:
+      return SimdLevel::neon;
+  }
+  return SimdLevel::portable;
+}
+
+constexpr SimdLevel all_simd_levels[] = {SimdLevel::avx512, SimdLevel::avx2, SimdLevel::neon,
+                                         SimdLevel::portable};
 constexpr const char* variable = "HIPPOCRYPT_KERNEL";
 
 }  // namespace
@@ -67,29 +101,29 @@ SimdLevel machine_simd_level() {
     return SimdLevel::avx512;
   }
   if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("fma")) return SimdLevel::avx2;
-#endif
   return SimdLevel::portable;
+#else
+  return SimdLevel::neon;
+#endif
+}
+
+std::vector<SimdLevel> machine_simd_levels() {
+  std::vector<SimdLevel> levels;
+  for (const SimdLevel level : all_simd_levels) {
+    if (missing_feature(level) == nullptr) levels.push_back(level);
+  }
+  return levels;
 }
 
 const char* missing_feature(SimdLevel level) {
+  if (level == SimdLevel::neon && machine_simd_level() != level) return "NEON";
   if (machine_simd_level() >= level) return nullptr;
   return level == SimdLevel::avx512 ? "AVX-512 (F, DQ, BW, VL)" : "AVX2 with FMA";
 }
 
 const char* missing_feature(IntegerFeature feature) {
-#if defined(__x86_64__)
-  switch (feature) {
-    case IntegerFeature::avx_vnni:
-      if (const char* missing = missing_feature(SimdLevel::avx2)) return missing;
-      return is_set(leaf_7(1).eax, 4) ? nullptr : "AVX-VNNI";
-    case IntegerFeature::avx512_vnni:
-      if (const char* missing = missing_feature(SimdLevel::avx512)) return missing;
-      return is_set(leaf_7(0).ecx, 11) ? nullptr : "AVX512_VNNI";
-    case IntegerFeature::amx:
-      return missing_for_amx();
-  }
-#endif
-  return to_string(feature);
+  const char* const missing = missing_feature(level_below(feature));
+  return missing != nullptr ? missing : missing_beyond_level(feature);
 }
 
 Result<KernelSetting> parse_kernel_setting(std::string_view asked) {
@@ -100,19 +134,18 @@ Result<KernelSetting> parse_kernel_setting(std::string_view asked) {
                                         ", but this machine has no " + missing +
                                         ": unset the variable or name another kernel"};
   };
-  for (const SimdLevel level : {SimdLevel::portable, SimdLevel::avx2, SimdLevel::avx512}) {
+  for (const SimdLevel level : all_simd_levels) {
     if (asked == to_string(level)) return checked(level, missing_feature(level));
   }
   for (const IntegerFeature feature :
-       {IntegerFeature::avx_vnni, IntegerFeature::avx512_vnni, IntegerFeature::amx}) {
-    if (asked != to_string(feature)) continue;
-    return checked(feature == IntegerFeature::avx_vnni ? SimdLevel::avx2 : SimdLevel::avx512,
-                   missing_feature(feature));
+       {IntegerFeature::avx_vnni, IntegerFeature::avx512_vnni, IntegerFeature::amx,
+        IntegerFeature::neon_dot, IntegerFeature::neon_i8mm}) {
+    if (asked == to_string(feature)) return checked(level_below(feature), missing_feature(feature));
   }
-  return Error{Errc::invalid_config,
-               std::string{variable} +
-                   " must be portable, avx2, avx512, avx_vnni, avx512_vnni or amx, not '" +
-                   std::string{asked} + "'"};
+  return Error{Errc::invalid_config, std::string{variable} +
+                                         " must be portable, avx2, avx512, avx_vnni, avx512_vnni, "
+                                         "amx, neon, neon_dot or neon_i8mm, not '" +
+                                         std::string{asked} + "'"};
 }
 
 const KernelSetting& kernel_setting() {
@@ -131,6 +164,8 @@ const char* to_string(SimdLevel level) {
   switch (level) {
     case SimdLevel::portable:
       return "portable";
+    case SimdLevel::neon:
+      return "neon";
     case SimdLevel::avx2:
       return "avx2";
     case SimdLevel::avx512:
@@ -147,6 +182,10 @@ const char* to_string(IntegerFeature feature) {
       return "avx512_vnni";
     case IntegerFeature::amx:
       return "amx";
+    case IntegerFeature::neon_dot:
+      return "neon_dot";
+    case IntegerFeature::neon_i8mm:
+      return "neon_i8mm";
   }
   return "unknown";
 }
@@ -156,7 +195,7 @@ std::string cpu_name() {
   for (std::string line; std::getline(info, line);) {
     if (line.rfind("model name", 0) == 0) return line.substr(line.find(':') + 2);
   }
-  return "unknown";
+  return unnamed_processor;
 }
 
 }  // namespace hippocrypt

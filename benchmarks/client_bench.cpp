@@ -76,7 +76,7 @@ void add_whole(const Options& options, Section& section) {
 
 /// The other levels and the other treatment of memory, which need processes of their own.
 void add_children(const Options& options, Section& section) {
-  for (const auto level : {SimdLevel::avx512, SimdLevel::avx2, SimdLevel::portable}) {
+  for (const auto level : machine_simd_levels()) {
     for (const bool keep_memory : {true, false}) {
       const bool is_done = level == simd_level() && keep_memory == options.keep_memory;
       if (level > simd_level() || is_done) continue;

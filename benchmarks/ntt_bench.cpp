@@ -19,8 +19,7 @@ Section ntt_section(const Options& options) {
     const Transforms transforms{crypto::Params::named(name).value()};
     std::vector<SimdLevel> levels;
     std::vector<Contestant> contestants;
-    for (const auto level : {SimdLevel::avx512, SimdLevel::avx2, SimdLevel::portable}) {
-      if (level > machine_simd_level()) continue;
+    for (const auto level : machine_simd_levels()) {
       levels.push_back(level);
       contestants.push_back({to_string(level), [&transforms, level] { transforms.run(level); }});
     }

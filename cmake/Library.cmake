@@ -42,6 +42,7 @@ function(hippocrypt_sources out)
     if(IS_DIRECTORY ${found})
       file(GLOB_RECURSE found CONFIGURE_DEPENDS "${found}/[a-z]*.cpp")  # not the hidden files of editors
       list(REMOVE_ITEM found ${taken})
+      list(FILTER found EXCLUDE REGEX "${HIPPOCRYPT_FOREIGN_KERNELS}")
     endif()
     list(APPEND sources ${found})
     list(APPEND taken ${found})

@@ -18,6 +18,17 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC spends a twentieth of its time collecting garbage. With this, it collects only in units that reach 1 GB.
   target_compile_options(hippocrypt_options INTERFACE --param=ggc-min-heapsize=524288)
 endif()
+# HIPPOCRYPT_FOREIGN_KERNELS matches the sources for the other processor family.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+  set(HIPPOCRYPT_FOREIGN_KERNELS "_(avx2|avx512|vnni|amx)\\.cpp$")
+  # Text must compare and hash as on x86-64. GCC's notes on the ABI are about versions before 10.
+  target_compile_options(hippocrypt_options INTERFACE -fsigned-char -Wno-psabi)
+elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  set(HIPPOCRYPT_FOREIGN_KERNELS "_neon(_dot|_i8mm)?\\.cpp$")
+else()
+  message(FATAL_ERROR "Hippocrypt does not run on ${CMAKE_SYSTEM_PROCESSOR}, "
+    "so use a system for x86-64 or 64-bit ARM.")
+endif()
 if(HIPPOCRYPT_WERROR)
   target_compile_options(hippocrypt_options INTERFACE -Werror)
 endif()
@@ -52,11 +63,14 @@ list(APPEND HIPPOCRYPT_AVX512_OPTIONS  # GCC 105593: false warnings inside its o
 set(HIPPOCRYPT_AVX_VNNI_OPTIONS "${HIPPOCRYPT_AVX2_OPTIONS};-mavxvnni")
 set(HIPPOCRYPT_AVX512_VNNI_OPTIONS "${HIPPOCRYPT_AVX512_OPTIONS};-mavx512vnni")
 set(HIPPOCRYPT_AMX_OPTIONS "${HIPPOCRYPT_AVX512_OPTIONS};-mamx-tile;-mamx-int8")
+set(HIPPOCRYPT_NEON_OPTIONS -O3)
+set(HIPPOCRYPT_NEON_DOT_OPTIONS "${HIPPOCRYPT_NEON_OPTIONS};-march=armv8.2-a+dotprod")
+set(HIPPOCRYPT_NEON_I8MM_OPTIONS "${HIPPOCRYPT_NEON_OPTIONS};-march=armv8.2-a+dotprod+i8mm")
 set(HIPPOCRYPT_PORTABLE_OPTIONS -O3)
 
 # hippocrypt_kernels(stems...): each file STEM_SET.cpp is compiled alone, for its instruction set.
 function(hippocrypt_kernels)
-  foreach(set portable avx2 avx512 avx_vnni avx512_vnni amx)
+  foreach(set portable avx2 avx512 avx_vnni avx512_vnni amx neon neon_dot neon_i8mm)
     string(TOUPPER ${set} name)
     list(TRANSFORM ARGN APPEND _${set}.cpp OUTPUT_VARIABLE sources)
     set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS "${HIPPOCRYPT_${name}_OPTIONS}")

@@ -7,6 +7,8 @@
 
 #if defined(__AVX2__)
 #include <immintrin.h>
+#elif defined(HIPPOCRYPT_NEON_FMA)  // The portable kernel rounds twice on ARM too.
+#include <arm_neon.h>
 #endif
 
 namespace hippocrypt::gemm_kernels {
@@ -79,6 +81,8 @@ inline Floats multiply_add(Floats a, Floats b, Floats c) {
   return _mm512_fmadd_ps(a, b, c);
 #elif defined(__AVX2__)
   return _mm256_fmadd_ps(a, b, c);
+#elif defined(HIPPOCRYPT_NEON_FMA)
+  return vfmaq_f32(c, a, b);
 #else
   return a * b + c;
 #endif

@@ -1,31 +1,17 @@
 #include "base/gemm/gemm.hpp"
 
-#include "base/cpu.hpp"
 #include "base/gemm/gemm_kernels.hpp"
+#include "base/kernel_dispatch.hpp"
 
 namespace hippocrypt {
 namespace {
 
 void run(const gemm_kernels::Operands<float>& operands) {
-  switch (simd_level()) {
-    case SimdLevel::avx512:
-      return gemm_kernels::avx512_f32(operands);
-    case SimdLevel::avx2:
-      return gemm_kernels::avx2_f32(operands);
-    case SimdLevel::portable:
-      return gemm_kernels::portable_f32(operands);
-  }
+  HIPPOCRYPT_KERNEL_AT(simd_level(), gemm_kernels, f32)(operands);
 }
 
 void run(const gemm_kernels::Operands<double>& operands) {
-  switch (simd_level()) {
-    case SimdLevel::avx512:
-      return gemm_kernels::avx512_f64(operands);
-    case SimdLevel::avx2:
-      return gemm_kernels::avx2_f64(operands);
-    case SimdLevel::portable:
-      return gemm_kernels::portable_f64(operands);
-  }
+  HIPPOCRYPT_KERNEL_AT(simd_level(), gemm_kernels, f64)(operands);
 }
 
 /// The complex type serves gradient checks only, so a plain loop does.

@@ -7,6 +7,7 @@
 namespace hippocrypt {
 
 gemm_kernels::Int16Kernel* int16_kernel() {
+#if defined(__x86_64__)
   if (simd_level() == SimdLevel::avx512) {
     const bool has_vnni = missing_feature(IntegerFeature::avx512_vnni) == nullptr &&
                           kernel_setting().product != to_string(SimdLevel::avx512);
@@ -15,6 +16,9 @@ gemm_kernels::Int16Kernel* int16_kernel() {
   // This feature marks Zen 3, Alder Lake and later, which multiply two integer vectors in a cycle.
   const bool is_recent = __builtin_cpu_supports("vpclmulqdq");
   return simd_level() == SimdLevel::avx2 && is_recent ? gemm_kernels::avx2_int16 : nullptr;
+#else
+  return nullptr;  // NEON multiplies as many floats at once as 16-bit integers with 32-bit sums.
+#endif
 }
 
 void gemm_int16(gemm_kernels::Int16Kernel& kernel, Transpose transpose_a, ConstMatrixView a,

@@ -88,6 +88,6 @@ struct Int8Kernel {
 };
 
 extern const Int8Kernel portable_int8, avx2_int8, avx_vnni_int8, avx512_int8, avx512_vnni_int8,
-    amx_int8;
+    amx_int8, neon_int8, neon_dot_int8, neon_i8mm_int8;
 
 }  // namespace hippocrypt::gemm_kernels

@@ -28,6 +28,8 @@ void avx2_f32(const Operands<float>& operands);
 void avx2_f64(const Operands<double>& operands);
 void avx512_f32(const Operands<float>& operands);
 void avx512_f64(const Operands<double>& operands);
+void neon_f32(const Operands<float>& operands);
+void neon_f64(const Operands<double>& operands);
 
 /// Rounded operands of one block of gemm_int16(), two values in a word. A unit is what 1 stands
 /// for.

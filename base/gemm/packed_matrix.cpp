@@ -29,11 +29,17 @@ std::span<const Int8Kernel* const> int8_kernels() {
     const auto add = [&found](auto needed, const Int8Kernel& kernel) {
       if (missing_feature(needed) == nullptr) found.push_back(&kernel);
     };
+#if defined(__x86_64__)
     add(IntegerFeature::amx, gemm_kernels::amx_int8);
     add(IntegerFeature::avx512_vnni, gemm_kernels::avx512_vnni_int8);
     add(IntegerFeature::avx_vnni, gemm_kernels::avx_vnni_int8);
     add(SimdLevel::avx512, gemm_kernels::avx512_int8);
     add(SimdLevel::avx2, gemm_kernels::avx2_int8);
+#else
+    add(IntegerFeature::neon_i8mm, gemm_kernels::neon_i8mm_int8);
+    add(IntegerFeature::neon_dot, gemm_kernels::neon_dot_int8);
+    add(SimdLevel::neon, gemm_kernels::neon_int8);
+#endif
     add(SimdLevel::portable, gemm_kernels::portable_int8);
     return found;
   }();

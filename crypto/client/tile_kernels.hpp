@@ -102,6 +102,15 @@ void avx512_projections(const std::uint32_t* rows, const float* weights, std::si
                         float* sums, std::size_t sum_stride);
 void avx512_multiples(const std::uint32_t* values, std::size_t tokens, const std::int32_t* factors,
                       std::size_t count, std::uint32_t* sums);
+void neon_pads(const PadRows& job);
+void neon_encrypt(const EncryptRows& job);
+void neon_decrypt(const DecryptRows& job);
+void neon_squares(const float* x, std::size_t x_stride, std::size_t features, std::size_t tokens,
+                  double* sums);
+void neon_projections(const std::uint32_t* rows, const float* weights, std::size_t tokens,
+                      float* sums, std::size_t sum_stride);
+void neon_multiples(const std::uint32_t* values, std::size_t tokens, const std::int32_t* factors,
+                    std::size_t count, std::uint32_t* sums);
 }  // namespace tile_kernels
 
 }  // namespace hippocrypt::crypto

@@ -48,19 +48,23 @@ struct ForwardTransform {
 void portable_forward_transform(const ForwardTransform& job);
 void avx2_forward_transform(const ForwardTransform& job);
 void avx512_forward_transform(const ForwardTransform& job);
+void neon_forward_transform(const ForwardTransform& job);
 
 void portable_inner_products(const InnerProducts& job);
 void avx2_inner_products(const InnerProducts& job);
 void avx512_inner_products(const InnerProducts& job);
+void neon_inner_products(const InnerProducts& job);
 
 /// The first 8 (for count ≤ 8) or 16 coefficients of each product; only these are written, and
 /// nothing is fetched.
 void portable_first_coefficients(const InverseProduct& job, std::size_t count);
 void avx2_first_coefficients(const InverseProduct& job, std::size_t count);
 void avx512_first_coefficients(const InverseProduct& job, std::size_t count);
+void neon_first_coefficients(const InverseProduct& job, std::size_t count);
 
 void portable_inverse_product(const InverseProduct& job);
 void avx2_inverse_product(const InverseProduct& job);
 void avx512_inverse_product(const InverseProduct& job);
+void neon_inverse_product(const InverseProduct& job);
 
 }  // namespace hippocrypt::crypto::lane_kernels

@@ -4,6 +4,7 @@
 #include <array>
 #include <vector>
 
+#include "base/kernel_dispatch.hpp"
 #include "base/secret.hpp"
 #include "crypto/core/lane_kernels.hpp"
 #include "crypto/core/lane_polys.hpp"
@@ -38,14 +39,7 @@ void forward_transform(const NttTables& tables, std::uint32_t* group, SimdLevel 
   HIPPOCRYPT_CHECK(tables.ring_dim() >= 16);
   const lane_kernels::ForwardTransform job{group, tables.roots(), tables.root_quotients(),
                                            tables.ring_dim(), modulus_q};
-  switch (level) {
-    case SimdLevel::avx512:
-      return lane_kernels::avx512_forward_transform(job);
-    case SimdLevel::avx2:
-      return lane_kernels::avx2_forward_transform(job);
-    case SimdLevel::portable:
-      return lane_kernels::portable_forward_transform(job);
-  }
+  HIPPOCRYPT_KERNEL_AT(level, lane_kernels, forward_transform)(job);
 }
 
 void inverse_product(const NttTables& tables, const std::uint32_t* group,
@@ -53,14 +47,7 @@ void inverse_product(const NttTables& tables, const std::uint32_t* group,
                      std::uint32_t* out, SimdLevel level, const Upcoming& upcoming,
                      std::size_t wanted) {
   const auto job = job_of(tables, group, secret, secret_quotients, out, upcoming, wanted);
-  switch (level) {
-    case SimdLevel::avx512:
-      return lane_kernels::avx512_inverse_product(job);
-    case SimdLevel::avx2:
-      return lane_kernels::avx2_inverse_product(job);
-    case SimdLevel::portable:
-      return lane_kernels::portable_inverse_product(job);
-  }
+  HIPPOCRYPT_KERNEL_AT(level, lane_kernels, inverse_product)(job);
 }
 
 void first_coefficients(const NttTables& tables, const std::uint32_t* group,
@@ -68,27 +55,13 @@ void first_coefficients(const NttTables& tables, const std::uint32_t* group,
                         std::size_t count, std::uint32_t* out, SimdLevel level) {
   HIPPOCRYPT_CHECK(count >= 1 && count <= most_first_coefficients);
   const auto job = job_of(tables, group, secret, secret_quotients, out, {}, count);
-  switch (level) {
-    case SimdLevel::avx512:
-      return lane_kernels::avx512_first_coefficients(job, count);
-    case SimdLevel::avx2:
-      return lane_kernels::avx2_first_coefficients(job, count);
-    case SimdLevel::portable:
-      return lane_kernels::portable_first_coefficients(job, count);
-  }
+  HIPPOCRYPT_KERNEL_AT(level, lane_kernels, first_coefficients)(job, count);
 }
 
 namespace {
 
 void run_kernel(const lane_kernels::InnerProducts& job, SimdLevel level) {
-  switch (level) {
-    case SimdLevel::avx512:
-      return lane_kernels::avx512_inner_products(job);
-    case SimdLevel::avx2:
-      return lane_kernels::avx2_inner_products(job);
-    case SimdLevel::portable:
-      return lane_kernels::portable_inner_products(job);
-  }
+  HIPPOCRYPT_KERNEL_AT(level, lane_kernels, inner_products)(job);
 }
 
 }  // namespace

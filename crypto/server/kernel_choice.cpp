@@ -31,14 +31,21 @@ std::size_t measured_size(std::size_t size) {
 }  // namespace
 
 std::span<const ProductKernel> product_kernels() {
-  static const std::array kernels{
-      limb_entry<IntegerFeature::amx, amx_kernel>(),
-      limb_entry<IntegerFeature::avx512_vnni, avx512_vnni_kernel>(),
-      limb_entry<IntegerFeature::avx_vnni, avx_vnni_kernel>(),
-      limb_entry<SimdLevel::avx512, avx512_kernel>(),
-      limb_entry<SimdLevel::avx2, avx2_kernel>(),
-      ProductKernel{"exact double portable", to_string(SimdLevel::portable),
-                    []() -> const char* { return nullptr; }, pack_exact_double}};
+  static const std::array kernels = {
+#if defined(__x86_64__)
+    limb_entry<IntegerFeature::amx, amx_kernel>(),
+    limb_entry<IntegerFeature::avx512_vnni, avx512_vnni_kernel>(),
+    limb_entry<IntegerFeature::avx_vnni, avx_vnni_kernel>(),
+    limb_entry<SimdLevel::avx512, avx512_kernel>(),
+    limb_entry<SimdLevel::avx2, avx2_kernel>(),
+#else
+    limb_entry<IntegerFeature::neon_i8mm, neon_i8mm_kernel>(),
+    limb_entry<IntegerFeature::neon_dot, neon_dot_kernel>(),
+    limb_entry<SimdLevel::neon, neon_kernel>(),
+#endif
+    ProductKernel{"exact double portable", to_string(SimdLevel::portable),
+                  []() -> const char* { return nullptr; }, pack_exact_double},
+  };
   return kernels;
 }
 

@@ -41,5 +41,6 @@ struct LimbKernel {
 inline void no_thread_state() {}
 
 extern const LimbKernel amx_kernel, avx512_vnni_kernel, avx512_kernel, avx_vnni_kernel, avx2_kernel;
+extern const LimbKernel neon_i8mm_kernel, neon_dot_kernel, neon_kernel;
 
 }  // namespace hippocrypt::crypto

@@ -1,7 +1,8 @@
 #pragma once
 // The loops over one row of tokens in which exponentials dominate, compiled once per instruction
 // set and chosen at run time for float; plain loops for the other types. All give the same bits, as
-// -ffp-contract=off leaves each operation its own rounding. Internal to model/.
+// -ffp-contract=off leaves each operation its own rounding. On ARM, the portable loops compile to
+// NEON. Internal to model/.
 
 #include <cstddef>
 
@@ -34,14 +35,11 @@ void exponentials(T* row, const T* largest, T scale, T* sum, std::size_t n) {
   }
 }
 inline void exponentials(float* row, const float* largest, float scale, float* sum, std::size_t n) {
-  switch (simd_level()) {
-    case SimdLevel::avx512:
-      return avx512::exponentials(row, largest, scale, sum, n);
-    case SimdLevel::avx2:
-      return avx2::exponentials(row, largest, scale, sum, n);
-    case SimdLevel::portable:
-      return portable::exponentials(row, largest, scale, sum, n);
-  }
+#if defined(__x86_64__)
+  if (simd_level() == SimdLevel::avx512) return avx512::exponentials(row, largest, scale, sum, n);
+  if (simd_level() == SimdLevel::avx2) return avx2::exponentials(row, largest, scale, sum, n);
+#endif
+  portable::exponentials(row, largest, scale, sum, n);
 }
 
 /// out = gate·sigmoid(z)·up, z as `activation` has it.
@@ -58,14 +56,11 @@ void gated(Activation activation, const T* gate, const T* up, T* out, std::size_
 }
 inline void gated(Activation activation, const float* gate, const float* up, float* out,
                   std::size_t n) {
-  switch (simd_level()) {
-    case SimdLevel::avx512:
-      return avx512::gated(activation, gate, up, out, n);
-    case SimdLevel::avx2:
-      return avx2::gated(activation, gate, up, out, n);
-    case SimdLevel::portable:
-      return portable::gated(activation, gate, up, out, n);
-  }
+#if defined(__x86_64__)
+  if (simd_level() == SimdLevel::avx512) return avx512::gated(activation, gate, up, out, n);
+  if (simd_level() == SimdLevel::avx2) return avx2::gated(activation, gate, up, out, n);
+#endif
+  portable::gated(activation, gate, up, out, n);
 }
 
 /// Its derivatives times dout.
@@ -89,14 +84,13 @@ void gated_backward(Activation activation, const T* gate, const T* up, const T* 
 }
 inline void gated_backward(Activation activation, const float* gate, const float* up,
                            const float* dout, float* dgate, float* dup, std::size_t n) {
-  switch (simd_level()) {
-    case SimdLevel::avx512:
-      return avx512::gated_backward(activation, gate, up, dout, dgate, dup, n);
-    case SimdLevel::avx2:
-      return avx2::gated_backward(activation, gate, up, dout, dgate, dup, n);
-    case SimdLevel::portable:
-      return portable::gated_backward(activation, gate, up, dout, dgate, dup, n);
-  }
+#if defined(__x86_64__)
+  if (simd_level() == SimdLevel::avx512)
+    return avx512::gated_backward(activation, gate, up, dout, dgate, dup, n);
+  if (simd_level() == SimdLevel::avx2)
+    return avx2::gated_backward(activation, gate, up, dout, dgate, dup, n);
+#endif
+  portable::gated_backward(activation, gate, up, dout, dgate, dup, n);
 }
 
 }  // namespace hippocrypt::model::row_kernels

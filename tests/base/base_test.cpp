@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "base/byte_reader.hpp"
-#include "base/cpu.hpp"
 #include "base/file.hpp"
 #include "base/gemm/gemm.hpp"
 #include "base/gemm/gemm_kernels.hpp"
+#include "base/kernel_dispatch.hpp"
 #include "base/random.hpp"
 #include "base/secret.hpp"
 #include "base/sha256.hpp"
@@ -82,19 +82,17 @@ TEST(GemmTest, BitsDoNotDependOnWhereTheResultLies) {
 TEST(GemmTest, InstructionSetsAgreeOnIntegers) {
   const auto a = random_integers<double>(33, 65, 3, 127);
   const auto b = random_integers<double>(65, 130, 4, 1 << 24);
-  MatrixT<double> portable{33, 130}, other{33, 130};
+  MatrixT<double> portable{33, 130};
   const auto operands = [&](MatrixT<double>& c) {
     return gemm_kernels::Operands<double>{a.data(), 65,  false, b.data(), 130, false,
                                           c.data(), 130, 33,    130,      65,  false};
   };
   gemm_kernels::portable_f64(operands(portable));
-  if (machine_simd_level() < SimdLevel::avx2) GTEST_SKIP() << "this machine has no AVX2";
-  gemm_kernels::avx2_f64(operands(other));
-  EXPECT_TRUE(same_values(portable, other));
-  if (machine_simd_level() < SimdLevel::avx512)
-    GTEST_SKIP() << "AVX2 checked; this machine has no AVX-512";
-  gemm_kernels::avx512_f64(operands(other));
-  EXPECT_TRUE(same_values(portable, other));
+  for (const SimdLevel level : machine_simd_levels()) {
+    MatrixT<double> other{33, 130};
+    HIPPOCRYPT_KERNEL_AT(level, gemm_kernels, f64)(operands(other));
+    EXPECT_TRUE(same_values(portable, other)) << to_string(level);
+  }
 }
 
 TEST(ByteReaderTest, RefusesToReadPastTheEnd) {

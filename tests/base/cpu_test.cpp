@@ -15,7 +15,8 @@ TEST(CpuTest, AnUnsetVariableMeansTheBestOfTheMachine) {
 }
 
 TEST(CpuTest, LevelsAreTakenAsNamedWhereTheMachineHasThem) {
-  for (const SimdLevel level : {SimdLevel::portable, SimdLevel::avx2, SimdLevel::avx512}) {
+  for (const SimdLevel level :
+       {SimdLevel::portable, SimdLevel::neon, SimdLevel::avx2, SimdLevel::avx512}) {
     const auto setting = parse_kernel_setting(to_string(level));
     EXPECT_EQ(setting.has_value(), missing_feature(level) == nullptr);
     if (setting) {
@@ -31,7 +32,9 @@ TEST(CpuTest, LevelsAreTakenAsNamedWhereTheMachineHasThem) {
 TEST(CpuTest, IntegerKernelsImplyTheLevelBelowThem) {
   for (const auto& [feature, level] : {std::pair{IntegerFeature::avx_vnni, SimdLevel::avx2},
                                        {IntegerFeature::avx512_vnni, SimdLevel::avx512},
-                                       {IntegerFeature::amx, SimdLevel::avx512}}) {
+                                       {IntegerFeature::amx, SimdLevel::avx512},
+                                       {IntegerFeature::neon_dot, SimdLevel::neon},
+                                       {IntegerFeature::neon_i8mm, SimdLevel::neon}}) {
     const auto setting = parse_kernel_setting(to_string(feature));
     if (const char* missing = missing_feature(feature)) {
       ASSERT_FALSE(setting);
@@ -41,6 +44,19 @@ TEST(CpuTest, IntegerKernelsImplyTheLevelBelowThem) {
       EXPECT_EQ(setting.value().level, level);
       EXPECT_EQ(setting.value().product, to_string(feature));
     }
+  }
+}
+
+TEST(CpuTest, RefusesTheKernelsOfTheOtherProcessorFamily) {
+#if defined(__x86_64__)
+  const auto names = {"neon", "neon_dot", "neon_i8mm"};
+#else
+  const auto names = {"avx2", "avx512", "avx_vnni", "avx512_vnni", "amx"};
+#endif
+  for (const char* const name : names) {
+    const auto setting = parse_kernel_setting(name);
+    ASSERT_FALSE(setting) << name;
+    EXPECT_EQ(setting.error().code, Errc::unsupported);
   }
 }
 

@@ -34,9 +34,11 @@ void emulated(const gemm_kernels::Operands<float>& operands, gemm_kernels::Int16
 
 std::vector<gemm_kernels::Int16Kernel*> kernels() {
   std::vector<gemm_kernels::Int16Kernel*> all{emulated};
+#if defined(__x86_64__)
   if (missing_feature(SimdLevel::avx2) == nullptr) all.push_back(gemm_kernels::avx2_int16);
   if (missing_feature(IntegerFeature::avx512_vnni) == nullptr)
     all.push_back(gemm_kernels::avx512_vnni_int16);
+#endif
   return all;
 }
 

@@ -2,8 +2,8 @@
 
 #include <cmath>
 
-#include "base/cpu.hpp"
 #include "base/gemm/gemm_kernels.hpp"
+#include "base/kernel_dispatch.hpp"
 #include "tests/support/values.hpp"
 
 namespace hippocrypt {
@@ -27,10 +27,9 @@ TEST(GemmOrderTest, EveryEntryOfFloatsIsOneChainWhateverTheShape) {
   const Matrix a = normal_matrix(side, side, 1), b = normal_matrix(side, side, 2);
   const Matrix before = normal_matrix(side, side, 3);
   SeededSequence random{1, "shapes"};
-  for (const auto& [level, kernel] : {std::pair{SimdLevel::portable, &gemm_kernels::portable_f32},
-                                      {SimdLevel::avx2, &gemm_kernels::avx2_f32},
-                                      {SimdLevel::avx512, &gemm_kernels::avx512_f32}}) {
-    for (unsigned i = 0; i < 160 && missing_feature(level) == nullptr; ++i) {
+  for (const SimdLevel level : machine_simd_levels()) {
+    const auto kernel = HIPPOCRYPT_KERNEL_AT(level, gemm_kernels, f32);
+    for (unsigned i = 0; i < 160; ++i) {
       const auto size = [&](unsigned turn) { return random.below(i % 5 == turn ? side : 50); };
       Matrix got = before, want = before;
       const Operands<float> o{a.data(),   side, (i & 1) != 0, b.data(),    side,    (i & 2) != 0,

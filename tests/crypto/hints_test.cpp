@@ -23,11 +23,13 @@ void expect_direct_sum(std::size_t out, std::size_t in, std::size_t ring_dim, bo
   const LanePolys many = compute_hints({weights, out, in}, masks.view(), 3);
   ASSERT_TRUE(std::equal(one.view().words().begin(), one.view().words().end(),
                          many.view().words().begin()));
+#if defined(__x86_64__)
   if (missing_feature(SimdLevel::avx2) == nullptr) {
     const LanePolys limbs = compute_limb_hints({weights, out, in}, masks.view(), 2);
     ASSERT_TRUE(std::equal(one.view().words().begin(), one.view().words().end(),
                            limbs.view().words().begin()));
   }
+#endif
   ASSERT_EQ(one.view().count(), out);
   for (std::size_t i = 0; i < out; ++i) {
     for (std::size_t k = 0; k < ring_dim; ++k) {

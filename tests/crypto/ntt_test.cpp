@@ -120,13 +120,6 @@ void expect_equal_to_portable(SimdLevel level) {
   }
 }
 
-std::vector<SimdLevel> machine_levels() {
-  std::vector<SimdLevel> levels{SimdLevel::portable};
-  if (machine_simd_level() >= SimdLevel::avx2) levels.push_back(SimdLevel::avx2);
-  if (machine_simd_level() >= SimdLevel::avx512) levels.push_back(SimdLevel::avx512);
-  return levels;
-}
-
 TEST(LaneTransformTest, InnerProductsAreTheFirstCoefficients) {
   SeededSequence sequence{5, "lanes"};
   constexpr std::size_t most = 9;
@@ -135,7 +128,7 @@ TEST(LaneTransformTest, InnerProductsAreTheFirstCoefficients) {
     Poly weights(most * ring_dim);
     coefficient_weights(test.tables, test.secret.data(), most, weights.data());
     const Poly all = test.run(SimdLevel::portable);
-    for (const SimdLevel level : machine_levels()) {
+    for (const SimdLevel level : machine_simd_levels()) {
       for (std::size_t count = 0; count <= most; ++count) {
         Poly out(most * lanes, 7), want(most * lanes, 7);
         inner_products(test.tables, test.group.data(), weights.data(), count, out.data(), level);
@@ -152,7 +145,7 @@ TEST(LaneTransformTest, FirstCoefficientsAreThoseOfTheWholeTransform) {
     for (const bool extreme : {false, true}) {
       const LaneCase test{ring_dim, sequence, extreme};
       const Poly all = test.run(SimdLevel::portable);
-      for (const SimdLevel level : machine_levels()) {
+      for (const SimdLevel level : machine_simd_levels()) {
         for (const std::size_t count : {1U, 3U, 8U, 9U, 16U}) {
           Poly out(most_first_coefficients * lanes, 7);
           first_coefficients(test.tables, test.group.data(), test.secret.data(),
@@ -171,7 +164,7 @@ TEST(LaneTransformTest, WantedCoefficientsAreThoseOfTheWholeTransform) {
   for (std::size_t ring_dim = 16; ring_dim <= 2048; ring_dim *= 2) {
     const LaneCase test{ring_dim, sequence};
     const Poly all = test.run(SimdLevel::portable);
-    for (const SimdLevel level : machine_levels()) {
+    for (const SimdLevel level : machine_simd_levels()) {
       for (std::size_t wanted = 1; wanted <= ring_dim; wanted *= 2) {
         Poly out(ring_dim * lanes);
         inverse_product(test.tables, test.group.data(), test.secret.data(), test.quotients.data(),
@@ -187,7 +180,7 @@ TEST(LaneTransformTest, WantedCoefficientsAreThoseOfTheWholeTransform) {
 TEST(LaneTransformTest, InnerProductsOfTheLargestValuesDoNotOverflow) {
   const NttTables& tables = NttTables::of(2048);
   const Poly group(2048 * lanes, modulus_q - 1), weights(4 * 2048, modulus_q - 1);
-  for (const SimdLevel level : machine_levels()) {
+  for (const SimdLevel level : machine_simd_levels()) {
     Poly out(4 * lanes);
     inner_products(tables, group.data(), weights.data(), 4, out.data(), level);
     EXPECT_EQ(out, Poly(4 * lanes, 2048)) << "(-1)·(-1) two thousand and forty-eight times";
@@ -198,7 +191,7 @@ TEST(LaneTransformTest, FetchingAheadChangesNothing) {
   SeededSequence sequence{6, "lanes"};
   const LaneCase test{512, sequence};
   const std::vector<std::uint8_t> read(100'000, 3), written(70'001, 4);
-  for (const SimdLevel level : machine_levels()) {
+  for (const SimdLevel level : machine_simd_levels()) {
     Poly out(test.group.size());
     inverse_product(test.tables, test.group.data(), test.secret.data(), test.quotients.data(),
                     out.data(), level, {read.data(), read.size(), written.data(), written.size()});
@@ -207,8 +200,12 @@ TEST(LaneTransformTest, FetchingAheadChangesNothing) {
   EXPECT_EQ(written, std::vector<std::uint8_t>(70'001, 4));
 }
 
+#if defined(__x86_64__)
 TEST(LaneTransformTest, Avx2EqualsPortable) { expect_equal_to_portable(SimdLevel::avx2); }
 TEST(LaneTransformTest, Avx512EqualsPortable) { expect_equal_to_portable(SimdLevel::avx512); }
+#else
+TEST(LaneTransformTest, NeonEqualsPortable) { expect_equal_to_portable(SimdLevel::neon); }
+#endif
 
 }  // namespace ntt_test
 }  // namespace hippocrypt::crypto

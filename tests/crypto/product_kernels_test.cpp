@@ -155,6 +155,7 @@ INSTANTIATE_TEST_SUITE_P(Product, ProductKernelTest, testing::ValuesIn(tested_ke
                            return name;
                          });
 
+#if defined(__x86_64__)
 /// The vectorised packing and rounding of an integer kernel, which need less than its products.
 void expect_packing_of(const LimbKernel& kernel, const LimbKernel& emulation) {
   constexpr std::size_t groups = 5;
@@ -215,6 +216,7 @@ TEST(LimbKernelTest, EmulationTilesLikeTheKernel) {
     EXPECT_EQ(kernel->group_inputs, emulation->group_inputs);
   }
 }
+#endif
 
 }  // namespace
 }  // namespace hippocrypt::crypto

@@ -107,8 +107,8 @@ TEST_F(TfheBootstrap, AllInstructionSetsAndThreadsGiveTheSameWords) {
   const Table table = random_table();
   const auto expected = bootstrap(server_, values, {&table, 1}, 2, SimdLevel::portable);
   EXPECT_EQ(key_.decrypt(expected.back(), 4), table[key_.decrypt(values.back(), 4)]);
-  for (const SimdLevel level : {SimdLevel::avx2, SimdLevel::avx512}) {
-    if (level > machine_simd_level()) continue;
+  for (const SimdLevel level : machine_simd_levels()) {
+    if (level == SimdLevel::portable) continue;
     EXPECT_TRUE(bootstrap(server_, values, {&table, 1}, 1, level) == expected) << to_string(level);
   }
 }

@@ -50,8 +50,7 @@ TEST_F(TfheParts, TheLaneTransformEqualsTheScalarOne) {
       tables.forward(one);
       for (std::size_t k = 0; k < size; ++k) expected[k * lanes + lane] = one[k];
     }
-    for (const SimdLevel level : {SimdLevel::portable, SimdLevel::avx2, SimdLevel::avx512}) {
-      if (level > machine_simd_level()) continue;
+    for (const SimdLevel level : machine_simd_levels()) {
       auto transformed = group;
       forward_transform(tables, transformed.data(), level);
       EXPECT_EQ(transformed, expected) << size << ' ' << to_string(level);

@@ -5,7 +5,7 @@
 #include <cmath>
 #include <vector>
 
-#include "base/cpu.hpp"
+#include "base/kernel_dispatch.hpp"
 #include "base/random.hpp"
 #include "crypto/core/modulus.hpp"
 #include "crypto/core/sampler.hpp"
@@ -24,13 +24,14 @@ struct Kernels {
   void (*squares)(const float*, std::size_t, std::size_t, std::size_t, double*);
 };
 
-constexpr Kernels portable{SimdLevel::portable, tile_kernels::portable_pads,
-                           tile_kernels::portable_encrypt, tile_kernels::portable_decrypt,
-                           tile_kernels::portable_squares};
-constexpr Kernels avx2{SimdLevel::avx2, tile_kernels::avx2_pads, tile_kernels::avx2_encrypt,
-                       tile_kernels::avx2_decrypt, tile_kernels::avx2_squares};
-constexpr Kernels avx512{SimdLevel::avx512, tile_kernels::avx512_pads, tile_kernels::avx512_encrypt,
-                         tile_kernels::avx512_decrypt, tile_kernels::avx512_squares};
+constexpr Kernels kernels_at(SimdLevel level) {
+  return {level, HIPPOCRYPT_KERNEL_AT(level, tile_kernels, pads),
+          HIPPOCRYPT_KERNEL_AT(level, tile_kernels, encrypt),
+          HIPPOCRYPT_KERNEL_AT(level, tile_kernels, decrypt),
+          HIPPOCRYPT_KERNEL_AT(level, tile_kernels, squares)};
+}
+
+constexpr Kernels portable = kernels_at(SimdLevel::portable);
 
 struct KernelCase {
   std::vector<std::uint32_t> lane_pads = std::vector<std::uint32_t>(max_tokens * features);
@@ -154,9 +155,8 @@ TEST(TileKernelsTest, PortableDecryptIsTheFormula) {
 /// Pads just below, at and above where the rounded value changes, and every representative that
 /// the kernels may meet.
 TEST(TileKernelsTest, UploadRoundingIsExactAtItsSteps) {
-  std::vector<Kernels> all{portable};
-  if (machine_simd_level() >= SimdLevel::avx2) all.push_back(avx2);
-  if (machine_simd_level() >= SimdLevel::avx512) all.push_back(avx512);
+  std::vector<Kernels> all;
+  for (const SimdLevel level : machine_simd_levels()) all.push_back(kernels_at(level));
   KernelCase test{features, max_tokens, 1};
   std::fill(test.x.begin(), test.x.end(), 0.0F);
   SeededSequence sequence{2, "steps"};
@@ -209,9 +209,15 @@ void expect_equal_to_portable(const Kernels& kernels) {
   }
 }
 
-TEST(TileKernelsTest, Avx2EqualsPortable) { expect_equal_to_portable(avx2); }
+#if defined(__x86_64__)
+TEST(TileKernelsTest, Avx2EqualsPortable) { expect_equal_to_portable(kernels_at(SimdLevel::avx2)); }
 
-TEST(TileKernelsTest, Avx512EqualsPortable) { expect_equal_to_portable(avx512); }
+TEST(TileKernelsTest, Avx512EqualsPortable) {
+  expect_equal_to_portable(kernels_at(SimdLevel::avx512));
+}
+#else
+TEST(TileKernelsTest, NeonEqualsPortable) { expect_equal_to_portable(kernels_at(SimdLevel::neon)); }
+#endif
 
 TEST(TileKernelsTest, SquaresAddUpFeatureByFeature) {
   const KernelCase test{11, 20, 4};  // two passes of four features, and three single ones

@@ -1,10 +1,9 @@
 #include "crypto/tfhe/server/kernels.hpp"
 
+#include "base/kernel_dispatch.hpp"
+
 namespace hippocrypt::crypto::tfhe {
 
-const Kernels& kernels_for(SimdLevel level) {
-  if (level == SimdLevel::avx512) return avx512_kernels;
-  return level == SimdLevel::avx2 ? avx2_kernels : portable_kernels;
-}
+const Kernels& kernels_for(SimdLevel level) { return HIPPOCRYPT_KERNEL_AT(level, tfhe, kernels); }
 
 }  // namespace hippocrypt::crypto::tfhe

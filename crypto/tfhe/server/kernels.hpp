@@ -30,7 +30,7 @@ struct Kernels {
   void (*subtract_rows)(const In* rows, In digits, Out from);
 };
 
-extern const Kernels portable_kernels, avx2_kernels, avx512_kernels;
+extern const Kernels portable_kernels, avx2_kernels, avx512_kernels, neon_kernels;
 const Kernels& kernels_for(SimdLevel level);
 
 }  // namespace hippocrypt::crypto::tfhe

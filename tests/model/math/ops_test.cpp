@@ -62,12 +62,14 @@ TEST(RowKernels, GiveTheSameBitsOnEveryInstructionSet) {
   const auto expected =
       run(k::portable::exponentials, k::portable::gated, k::portable::gated_backward);
   EXPECT_EQ(expected[0][3], exponential(0.25F * (gate[3] - up[3])));
+#if defined(__x86_64__)
   if (machine_simd_level() >= SimdLevel::avx2) {
     EXPECT_EQ(run(k::avx2::exponentials, k::avx2::gated, k::avx2::gated_backward), expected);
   }
   if (machine_simd_level() >= SimdLevel::avx512) {
     EXPECT_EQ(run(k::avx512::exponentials, k::avx512::gated, k::avx512::gated_backward), expected);
   }
+#endif
 }
 
 struct Normed {

@@ -1,0 +1,7 @@
+#include "base/gemm/gemm_int8_dots.inl"
+
+namespace hippocrypt::gemm_kernels {
+
+constexpr Int8Kernel neon_int8 = int8_kernel_of("neon", multiply_by_dots);
+
+}  // namespace hippocrypt::gemm_kernels
