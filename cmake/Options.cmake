@@ -31,6 +31,10 @@ else()
 endif()
 if(HIPPOCRYPT_WERROR)
   target_compile_options(hippocrypt_options INTERFACE -Werror)
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+    # Debian 13's Expat deprecates a function whose successor Debian 12 lacks.
+    target_compile_options(hippocrypt_options INTERFACE -Wno-error=deprecated-declarations)
+  endif()
 endif()
 if(HIPPOCRYPT_SANITIZE)
   target_compile_options(hippocrypt_options INTERFACE
@@ -53,6 +57,11 @@ endif()
 set(HIPPOCRYPT_VECTORIZED_OPTIONS $<$<NOT:$<CONFIG:Debug>>:-O3>)
 set(HIPPOCRYPT_COLD_OPTIONS $<$<CONFIG:Release>:-O1> -ffinite-loops
     "$<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow;-Wno-stringop-overread>")
+# From GCC 13 on, -O2 implies these, and a precompiled header is ignored where they differ.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU"
+   AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+  target_compile_options(hippocrypt_options INTERFACE -munroll-only-small-loops -mvzeroupper)
+endif()
 
 # Flags of the translation units that are compiled once per instruction set.
 set(HIPPOCRYPT_AVX2_OPTIONS "-mavx2;-mfma;-ffp-contract=off;-O3")

@@ -18,7 +18,7 @@ namespace {
 Batch stand_in_text(const ModelConfig& config) {
   constexpr std::size_t sequences = 8, length = 32;
   SeededSequence random{1, "tokens that stand in for text"};
-  const std::size_t octaves = std::bit_width(config->vocab / 256 | 1);
+  const auto octaves = static_cast<std::size_t>(std::bit_width(config->vocab / 256 | 1));
   Batch batch;
   for (std::size_t s = 0; s < sequences; ++s) {
     std::vector<std::uint32_t> tokens(std::min(length, config->max_context));
