@@ -9,17 +9,25 @@ set(CPACK_STRIP_FILES ON)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS adduser)
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")  # CPack would name the machine that cross-compiles.
+  set(CPACK_DEBIAN_PACKAGE_ARCHITECTURE arm64)
+endif()
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, procps")  # The services reload with /bin/kill.
 # `model download` loads libcurl when it runs, which dpkg-shlibdeps cannot see.
-set(CPACK_DEBIAN_HIPPOCRYPT_PACKAGE_DEPENDS "adduser, ca-certificates, libcurl4")
+set(CPACK_DEBIAN_HIPPOCRYPT_PACKAGE_DEPENDS
+  "${CPACK_DEBIAN_PACKAGE_DEPENDS}, ca-certificates, libcurl4t64 | libcurl4")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
-# hippocrypt_package(COMPONENT NAME SECTION SUMMARY TEXT)
+# hippocrypt_package(COMPONENT NAME SECTION SUMMARY TEXT). Licences stay out of share/doc, which
+# slim container images do not unpack.
 function(hippocrypt_package component name section summary text)
   string(TOUPPER ${component} key)
   install(CODE "
     execute_process(COMMAND \"${PROJECT_SOURCE_DIR}/packaging/install_documents\" ${name} ${PROJECT_VERSION}
-      \"${CPACK_PACKAGE_CONTACT}\" \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/share/doc/${name}\" COMMAND_ERROR_IS_FATAL ANY)"
+      \"${CPACK_PACKAGE_CONTACT}\" \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/share/doc/${name}\" COMMAND_ERROR_IS_FATAL ANY)
+    execute_process(COMMAND \"${PROJECT_SOURCE_DIR}/packaging/install_licences.py\"
+      \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/share/licenses/${name}\" ${PROJECT_VERSION}
+      ${libgomp} COMMAND_ERROR_IS_FATAL ANY)"
     COMPONENT ${component})
   set(CPACK_DEBIAN_${key}_PACKAGE_NAME ${name} PARENT_SCOPE)
   set(CPACK_DEBIAN_${key}_PACKAGE_SECTION ${section} PARENT_SCOPE)

@@ -13,6 +13,11 @@ install(CODE "
     get_filename_component(name \"\${library}\" NAME)
     file(COPY_FILE \"\${library}\" \"\${CMAKE_INSTALL_PREFIX}/lib/\${name}\")  # a wheel has no links
   endforeach()
+  get_filename_component(curl_folder \"\${curl}\" DIRECTORY)
+  execute_process(COMMAND \"${PROJECT_SOURCE_DIR}/packaging/install_licences.py\"
+    \"\${CMAKE_INSTALL_PREFIX}/licenses\" ${PROJECT_VERSION} ${libgomp} \${libraries}
+    \"\${curl_folder}/libcurl.so.4\" \"/usr/lib/${CMAKE_LIBRARY_ARCHITECTURE}/gconv\"
+    COMMAND_ERROR_IS_FATAL ANY)
   # The C library loads its character sets as modules, which other distributions keep elsewhere.
   file(COPY \"/usr/lib/${CMAKE_LIBRARY_ARCHITECTURE}/gconv\" DESTINATION \"\${CMAKE_INSTALL_PREFIX}/lib\"
     PATTERN *.cache EXCLUDE)" COMPONENT wheel EXCLUDE_FROM_ALL)

@@ -3,12 +3,14 @@
 
 import json
 import os
+import platform
 import subprocess
 import unittest
 import urllib.request
 import venv
 from pathlib import Path
 
+from licences import licensed_parts
 from scratch import BUILD, SHORT, SOURCE, Scratch, output_of
 
 WITHOUT_PANDAS = f"""
@@ -23,7 +25,7 @@ print(budget)
 class Wheel(Scratch):
     def test_programs_and_notebook_run_from_it(self) -> None:
         output_of(SOURCE / "scripts/package", "wheel", self.folder / "wheels", BUILD)
-        wheel = next((self.folder / "wheels").glob("hippocrypt-*-py3-none-linux_x86_64.whl"))
+        wheel = next((self.folder / "wheels").glob(f"*-py3-none-linux_{platform.machine()}.whl"))
         venv.create(self.folder / "user")
         programs = self.folder / "user/bin"
         install = (SOURCE / "build/python-tools/bin/pip", "--python", programs / "python", "install", "--no-compile",
@@ -33,9 +35,12 @@ class Wheel(Scratch):
                       output_of(programs / "python", "-c", WITHOUT_PANDAS, folder=self.folder))
         output_of(*install, "nbclient", "ipykernel", "pandas")
 
-        libraries = self.folder.glob("user/lib/python*/site-packages/hippocrypt/lib/*")
-        self.assertLessEqual({"ld-linux-x86-64.so.2", "libc.so.6", "libcurl.so.4", "libnghttp2.so.14"},
-                             {library.name for library in libraries})
+        package = next(self.folder.glob("user/lib/python*/site-packages/hippocrypt"))
+        libraries = {library.name for library in package.glob("lib/*")}
+        self.assertLessEqual({"libc.so.6", "libcurl.so.4", "libnghttp2.so.14"}, libraries)
+        self.assertTrue(libraries & {"ld-linux-x86-64.so.2", "ld-linux-aarch64.so.1"})
+        self.assertEqual(libraries - licensed_parts(package / "licenses"), set())
+        self.assertTrue(list(package.parent.glob("hippocrypt-*.dist-info/licenses/NOTICE")))
         for program in ("hippocrypt", "hippocrypt-server", "hippocrypt-aggregator"):
             self.assertIn("hippocrypt ", output_of(programs / program, "--version", folder=self.folder))
 
