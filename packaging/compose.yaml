@@ -1,8 +1,8 @@
 # Hippocrypt on one machine, each party in a container of its own with its own keys and state:
 #   podman-compose --file packaging/compose.yaml --profile federation up   (docker compose takes the same)
 # Profiles: `federation` has three hospitals, a blind server and an aggregator; `split` one hospital that trains through
-# a blind server. A first start makes certificates and settings. State and ledgers are volumes: `down` keeps them,
-# `down --volumes` deletes them.
+# a blind server; `gpu` is `split` with the host's GPU at the server. A first start makes certificates
+# and settings. State and ledgers are volumes: `down` keeps them, `down --volumes` deletes them.
 
 x-party: &party
   read_only: true
@@ -91,6 +91,42 @@ services:
     entrypoint: [guard_state, client, hippocrypt]
     volumes: ["client:/etc/hippocrypt:ro", "client-state:/var/lib/hippocrypt", "started:/var/lib/hippocrypt-started"]
 
+  make-gpu:
+    <<: *make
+    profiles: [gpu]
+    command: [--example, train_one_hospital, --device, gpu,
+              --server, "gpu-server:8441", --aggregator, "gpu-aggregator:8440"]
+    volumes:
+      - gpu-authority:/federation/authority
+      - gpu-server:/federation/server
+      - gpu-aggregator:/federation/aggregator
+      - gpu-client:/federation/st-anna
+  gpu-server:
+    <<: *party
+    profiles: [gpu]
+    image: hippocrypt-server-gpu
+    build:
+      context: ..
+      dockerfile: packaging/Containerfile
+      target: server
+      args: {DEBIAN: "13", OPENCL_DRIVER: "${OPENCL_DRIVER:-}"}  # 13 has the newer drivers.
+    devices: ["${GPU_DEVICE:-nvidia.com/gpu=all}"]
+    group_add: ["${GPU_GROUP:-video}"]
+    tmpfs: [/tmp]  # Drivers compile the kernel there.
+    volumes: ["gpu-server:/etc/hippocrypt:ro", "gpu-server-state:/var/lib/hippocrypt"]
+  gpu-aggregator:
+    <<: *aggregator
+    profiles: [gpu]
+    volumes: ["gpu-aggregator:/etc/hippocrypt:ro", "gpu-aggregator-state:/var/lib/hippocrypt"]
+  gpu-client:
+    <<: *hospital
+    profiles: [gpu]
+    entrypoint: [guard_state, gpu-client, hippocrypt]
+    volumes:
+      - gpu-client:/etc/hippocrypt:ro
+      - gpu-client-state:/var/lib/hippocrypt
+      - started:/var/lib/hippocrypt-started
+
 volumes:
   started:
   authority:
@@ -111,3 +147,10 @@ volumes:
   client-aggregator-state:
   client:
   client-state:
+  gpu-authority:
+  gpu-server:
+  gpu-server-state:
+  gpu-aggregator:
+  gpu-aggregator-state:
+  gpu-client:
+  gpu-client-state:

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any, Callable, Iterator, NoReturn
 
 HERE = Path(__file__).resolve().parent
-LOADER = HERE / "lib" / "ld-linux-x86-64.so.2"
+LOADER = next(HERE.glob("lib/ld-linux-*"), None)
 
 Listener = Callable[[str], None]
 
@@ -39,7 +39,7 @@ class HippocryptWarning(UserWarning):
 
 def command_of(program: str = "hippocrypt") -> list[str]:
     """The first words of a command line that starts `program`."""
-    if LOADER.exists():
+    if LOADER is not None:
         # The wheel brings its own C library: the system's may be older than its other libraries need.
         return [str(LOADER), "--library-path", str(LOADER.parent), str(HERE / "bin" / program)]
     chosen = os.environ.get("HIPPOCRYPT_PROGRAM") if program == "hippocrypt" else None

@@ -11,3 +11,6 @@ endforeach()
 add_test(NAME Packaging.parquet
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/parquet_test.sh ${PROJECT_BINARY_DIR} ${CMAKE_CURRENT_BINARY_DIR}/pyarrow)
 set_tests_properties(Packaging.parquet PROPERTIES LABELS slow TIMEOUT 900 SKIP_RETURN_CODE 77)
+add_test(NAME Packaging.setup
+         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/setup_test.py)
+set_tests_properties(Packaging.setup PROPERTIES LABELS unit TIMEOUT 60)

@@ -133,7 +133,7 @@ class Library(Scratch):
 
     def test_the_library_needs_what_its_debian_package_depends_on(self) -> None:
         extra = needed_by(PREFIX / "lib/libhippocrypt.so") - needed_by(PREFIX / "bin/hippocrypt")
-        self.assertLessEqual(extra, {"libgomp.so.1", "ld-linux-x86-64.so.2"})
+        self.assertLessEqual(extra, {"libgomp.so.1", "ld-linux-x86-64.so.2", "ld-linux-aarch64.so.1"})
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 
 import copy
 import os
+import platform
 import re
 import shlex
 import shutil
@@ -11,11 +12,13 @@ import subprocess
 import unittest
 from pathlib import Path
 
+from licences import components_in, licensed_parts
 from scratch import BUILD, ONE_STEP, SOURCE, Scratch, need, output_of
 
 # What a container engine gives a process: its own mounts and processes, and the names of other machines.
 ENTER = """
-mount -t proc proc "$0/proc" && mount --bind /dev "$0/dev" && mount -t tmpfs tmpfs "$0/tmp" &&
+mount -t proc proc "$0/proc" && mount --rbind /dev "$0/dev" && mount -t tmpfs tmpfs "$0/tmp" &&
+mount --rbind /sys "$0/sys" &&
 mount --bind /etc/resolv.conf "$0/etc/resolv.conf" && exec chroot "$0" "$@"
 """
 
@@ -32,15 +35,18 @@ def stage(name: str) -> list[str]:
 class Image:
     """A root file system in which the instructions of a target were carried out."""
 
-    def __init__(self, root: Path, packages: Path, target: str) -> None:
+    def __init__(self, root: Path, packages: Path, target: str, *build_arguments: str) -> None:
         self.root = root
+        self.variables = list[str]()
         self.user, self.folder, self.entry = "root", "/", list[str]()
         self.arguments, self.health = list[str](), list[str]()
         (root / "packages").mkdir()
         for line in stage(target):
             word, rest = line.split(maxsplit=1)
             if word == "RUN":
-                self.run("sh", "-c", rest)
+                self.run(*build_arguments, "sh", "-c", rest)
+            elif word == "ENV":
+                self.variables += rest.split()
             elif word == "COPY":
                 *files, folder = rest.split()
                 # What another stage has built is here already.
@@ -61,7 +67,7 @@ class Image:
     def inside(self, *command: str) -> list[str]:
         return ["unshare", "--mount", "--pid", "--fork", "--kill-child", "sh", "-c", ENTER, str(self.root), "env", "-i",
                 "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8",
-                "DEBIAN_FRONTEND=noninteractive", *command]
+                "DEBIAN_FRONTEND=noninteractive", *self.variables, *command]
 
     def run(self, *command: str) -> str:
         """As root."""
@@ -88,20 +94,39 @@ class Packages(Scratch):
     def fresh_debian(self) -> Path:
         """Returns a minimal root file system with current package lists, which is made once."""
         need("mmdebstrap")
+        system = platform.freedesktop_os_release()
+        if system["ID"] != "debian":
+            self.skipTest("the images need packages that were built on Debian")
+        release = system["VERSION_CODENAME"]
+        architecture = next(self.folder.glob("packages/*.deb")).stem.split("_")[-1]
         fresh = self.folder / "fresh"
         if not fresh.exists():
             mirrors = output_of("apt-get", "indextargets", "--format", "$(REPO_URI)", "Origin: Debian",
-                                "Codename: bookworm").split()  # this machine's; without one, the default
-            # Like Debian's own images, it neither syncs each file nor fetches translations.
+                                f"Codename: {release}").split()  # this machine's; without one, the default
+            # Like Debian's slim images, it has no manuals or translations, and does not sync files.
             output_of("mmdebstrap", "--variant=apt", "--skip=cleanup/apt/lists", "--dpkgopt=force-unsafe-io",
-                      '--aptopt=Acquire::Languages "none"', "bookworm", fresh, *mirrors[:1])
+                      "--dpkgopt=path-exclude=/usr/share/doc/*",
+                      "--dpkgopt=path-include=/usr/share/doc/*/copyright",
+                      f"--architectures={architecture}", "--skip=check/qemu",
+                      '--aptopt=Acquire::Languages "none"', release, fresh, *mirrors[:1])
             (fresh / "etc/hosts").write_text("127.0.0.1 localhost\n", encoding="utf-8")
         return fresh
 
-    def image(self, target: str) -> Image:
-        root = self.folder / f"image-{target}"
+    def image(self, target: str, *build_arguments: str) -> Image:
+        root = self.folder / "-".join(["image", target, *build_arguments])
         output_of("cp", "--archive", self.fresh_debian(), root)
-        return Image(root, self.folder / "packages", target)
+        image = Image(root, self.folder / "packages", target, *build_arguments)
+        self.check_licences_and_service(image)
+        return image
+
+    def check_licences_and_service(self, image: Image) -> None:
+        licences = image.root / "usr/share/licenses"
+        self.assertIn("libgomp.a", licensed_parts(next(licences.glob("hippocrypt*"))))
+        texts = {row["part"]: row["licence"] for row in components_in(licences)}
+        self.assertIn("libc6", texts)
+        unit = next(image.root.glob("usr/lib/systemd/system/hippocrypt-*.service"))
+        programs = re.findall(r"^Exec\w+=(\S+)", unit.read_text(encoding="utf-8"), re.M)
+        image.run("ls", "--dereference", *texts.values(), *programs)
 
     def hospital(self, name: str) -> Image:
         """Returns a copy of the hospital's image, which is built once."""
@@ -171,6 +196,31 @@ class Packages(Scratch):
         refused = subprocess.run(hospital.container(), capture_output=True, text=True, timeout=60, check=False)
         self.assertEqual(refused.returncode, 2)
         self.assertIn("the volume with its privacy ledger is gone", refused.stderr)
+
+    @unittest.skipUnless(os.geteuid() == 0, "only root can make a root file system")
+    def test_the_server_finds_a_driver_where_nvidia_mounts_it(self) -> None:
+        server = self.image("server", "OPENCL_DRIVER=pocl-opencl-icd")
+        # PoCL, which computes on the processor, takes the place of the host's driver.
+        server.run("sh", "-c", "rm /etc/OpenCL/vendors/pocl.icd && "
+                   "ln -s /usr/lib/*/libpocl.so.2 /usr/lib/libnvidia-opencl.so.1")
+        server.variables.append("HIPPOCRYPT_OPENCL_DEVICES=all")
+        maker = self.hospital("maker")
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            maker.run("/usr/share/hippocrypt/scripts/make_federation", "/federation",
+                      "--owner", "hippocrypt", "--example", "train_one_hospital",
+                      "--device", "gpu", "--server", f"localhost:{free.getsockname()[1]}")
+        output_of("cp", "--archive", "-T", maker.root / "federation/server",
+                  server.root / "etc/hippocrypt")
+        server.entry = ["timeout", "300", server.entry[0]]
+        process = self.enterContext(subprocess.Popen(
+            server.container(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
+        self.addCleanup(process.kill)
+        said = ""
+        for line in process.stdout or ():
+            said += line
+            if "times as fast as the processor" in line:
+                return
+        self.fail(f"the server did not use the driver:\n{said}")
 
 
 if __name__ == "__main__":
