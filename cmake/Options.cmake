@@ -72,7 +72,8 @@ list(APPEND HIPPOCRYPT_AVX512_OPTIONS  # GCC 105593: false warnings inside its o
 set(HIPPOCRYPT_AVX_VNNI_OPTIONS "${HIPPOCRYPT_AVX2_OPTIONS};-mavxvnni")
 set(HIPPOCRYPT_AVX512_VNNI_OPTIONS "${HIPPOCRYPT_AVX512_OPTIONS};-mavx512vnni")
 set(HIPPOCRYPT_AMX_OPTIONS "${HIPPOCRYPT_AVX512_OPTIONS};-mamx-tile;-mamx-int8")
-set(HIPPOCRYPT_NEON_OPTIONS -O3)
+# GCC's first scheduling pass moves all loads to the front, and then sums spill to the stack.
+set(HIPPOCRYPT_NEON_OPTIONS -O3 $<$<CXX_COMPILER_ID:GNU>:-fno-schedule-insns>)
 set(HIPPOCRYPT_NEON_DOT_OPTIONS "${HIPPOCRYPT_NEON_OPTIONS};-march=armv8.2-a+dotprod")
 set(HIPPOCRYPT_NEON_I8MM_OPTIONS "${HIPPOCRYPT_NEON_OPTIONS};-march=armv8.2-a+dotprod+i8mm")
 set(HIPPOCRYPT_PORTABLE_OPTIONS -O3)

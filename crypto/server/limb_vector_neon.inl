@@ -24,14 +24,15 @@ struct NeonVector {
   static Vec shift_left(Vec x) {
     return x << bits;
   }
+  /// Loads lane 0 alone, which is all that dpbusd() reads of the weights.
   static Vec broadcast(const void* four_bytes) {
-    std::uint32_t word = 0;
-    __builtin_memcpy(&word, four_bytes, sizeof word);
-    return vdupq_n_u32(word);
+    Vec weights{};
+    asm("ldr %s0, %1" : "=w"(weights) : "m"(*static_cast<const std::int8_t(*)[4]>(four_bytes)));
+    return weights;
   }
   static Vec dpbusd(Vec sum, Vec limbs, Vec weights) {
-    return vreinterpretq_u32_s32(add_dots(vreinterpretq_s32_u32(sum), vreinterpretq_s8_u32(limbs),
-                                          vreinterpretq_s8_u32(weights)));
+    return vreinterpretq_u32_s32(add_dots_by_lane<0>(
+        vreinterpretq_s32_u32(sum), vreinterpretq_s8_u32(limbs), vreinterpretq_s8_u32(weights)));
   }
 
   static Vec interleave_low_8(Vec x, Vec y) {
