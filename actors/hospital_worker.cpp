@@ -131,13 +131,17 @@ void tell_round(WorkerSelf self, const federation::Update& update, double heldou
   tell(self->state.spec.observer, federation::metrics::Event{std::move(part)});
 }
 
-/// A hospital that has caught its blind server leaves the run before it pays for another lot.
+/// A hospital that has caught its blind server, or whose engine has failed, leaves the run before
+/// it pays for another lot.
 bool withdraws(WorkerSelf self) {
-  const Status verdict = self->state.hospital ? self->state.hospital->oracle().verdict() : Status{};
+  const auto& hospital = self->state.hospital;
+  const Status verdict = hospital ? hospital->verdict() : Status{};
   if (verdict) return false;
-  const Status kept =
-      write_file_atomically(caught_file(self), as_bytes(verdict.error().detail + "\n"));
-  if (!kept) note(self, to_string(kept.error()));
+  if (!self->state.spec.options.config->encryption.engine.is_external()) {
+    const Status kept =
+        write_file_atomically(caught_file(self), as_bytes(verdict.error().detail + "\n"));
+    if (!kept) note(self, to_string(kept.error()));
+  }
   self->send(self->state.spec.client, ready_atom::value,
              std::make_shared<HospitalReady>(HospitalReady{verdict.error(), {}}));
   return true;

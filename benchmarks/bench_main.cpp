@@ -37,6 +37,7 @@ int run(const Options& options) {
       {"link", link_section},
       {"compare", compare_section},
       {"bootstrap", bootstrap_section},
+      {"engine", engine_section},
       {"shape_1b", shape_1b_section}};
   const Setting setting{cpu_name(), chosen_kernel(), options.commit, options.threads};
   if (!options.json) print(to_text(setting));

@@ -22,9 +22,9 @@ struct Options {
 };
 
 inline constexpr const char* section_names[] = {
-    "product", "ntt",          "client",      "hints",     "lora_step",
-    "dp_step", "dp_step_135m", "small_batch", "rounds",    "tokenizer",
-    "secagg",  "link",         "compare",     "bootstrap", "shape_1b"};
+    "product",      "ntt",         "client", "hints",     "lora_step", "dp_step",
+    "dp_step_135m", "small_batch", "rounds", "tokenizer", "secagg",    "link",
+    "compare",      "bootstrap",   "engine", "shape_1b"};
 /// Takes gigabytes and minutes: measured only when it is named.
 inline constexpr const char* on_demand_section = "shape_1b";
 

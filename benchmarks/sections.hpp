@@ -21,6 +21,7 @@ Section small_batch_section(const Options& options);
 Section rounds_section(const Options& options);
 Section tokenizer_section(const Options& options);
 Section secagg_section(const Options& options);
+Section engine_section(const Options& options);
 Section shape_1b_section(const Options& options);
 
 }  // namespace hippocrypt::bench

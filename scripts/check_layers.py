@@ -40,6 +40,7 @@ LAYERS: dict[str, list[str]] = {
     "model/inference": ["base", *MODEL_MATH, "model/files/json.hpp",
                         "model/tokenizer/normalize.hpp", "model/tokenizer/tokenizer.hpp",
                         "model/tokenizer/white_space.hpp"],
+    "model/engine": ["base", *MODEL_MATH, "model/files"],
     "model/source": ["base", *MODEL_MATH, "model/files", "model/tokenizer"],
     "notes": ["base"],
     "privacy/accounting": ["base"],
@@ -111,7 +112,8 @@ LAYERS: dict[str, list[str]] = {
 }
 # Public headers that count as a part of base/.
 PUBLIC_BASE = [f"include/hippocrypt/{name}.hpp"
-               for name in ("check", "events", "note_source", "result", "strategy")]
+               for name in ("check", "events", "gradient_engine", "note_source", "result",
+                            "strategy")]
 # Folders outside the layers: they may include everything, also by a path that starts in their own
 # folder, and need no README.md.
 FREE = ["tests", "benchmarks", "examples"]

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <set>
 
+#include "app/inference/model_flags.hpp"
 #include "base/guarded_call.hpp"
 #include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/data/hospital_data.hpp"
@@ -36,9 +37,7 @@ Result<MetricInputs> metric_inputs(const federation::FederationConfig& config, s
                        std::move(note.prompt), true});
   }
   // The backend is local: requests would show a blind server how long the held-out notes are.
-  ModelOptions local{.model = config.model.path.string(), .adapter = adapter.string()};
-  if (config.encryption.oracle == federation::OracleKind::plain_fp32) local.backend = "plain-fp32";
-  HIPPOCRYPT_TRY(Model opened, Model::open(local));
+  HIPPOCRYPT_TRY(Model opened, Model::open(local_options(config, adapter)));
   return MetricInputs{std::move(opened), std::move(heldout)};
 }
 

@@ -7,6 +7,8 @@
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/backend/oracle_factory.hpp"
+#include "federation/client/backend/run_engine.hpp"
+#include "federation/client/backend/shared_model.hpp"
 #include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/server/product_server.hpp"
@@ -79,7 +81,10 @@ struct Opened {
 };
 
 Result<Opened> open(const SiteAuditOptions& options) {
-  HIPPOCRYPT_TRY(auto bundle, model::open_model(options.config.model.path.string()));
+  const federation::EngineConfig& engine = options.config.encryption.engine;
+  const std::string spec = options.config.model.path.string();
+  HIPPOCRYPT_TRY(auto bundle, engine.is_external() ? open_model_in_engine(engine, spec, {})
+                                                   : model::open_model(spec));
   HIPPOCRYPT_TRY(auto plan,
                  federation::make_local_plan(options.config, options.hospital,
                                              federation::text_codec(bundle), bundle.model.config));
@@ -134,9 +139,9 @@ Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
   federation::EncryptionConfig plain = config.encryption;
   plain.oracle = federation::OracleKind::plain_fp32;
   plain.blind_head = false;
-  HIPPOCRYPT_TRY(const auto oracle, federation::HospitalOracle::create(
-                                        plain, model_config, std::move(opened.bundle.model.base),
-                                        nullptr, machine_threads()));
+  HIPPOCRYPT_TRY(const auto parts,
+                 federation::take_oracle_parts(plain, opened.bundle, {}, nullptr));
+  const auto oracle = federation::HospitalOracle::create(plain, parts, nullptr, machine_threads());
   SiteAuditOptions local = options;
   local.config.encryption = plain;
   HIPPOCRYPT_TRY(const auto site,

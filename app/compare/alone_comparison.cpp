@@ -66,9 +66,8 @@ Result<AloneComparison> evaluate_adapters(const federation::FederationConfig& co
                                           const std::filesystem::path& federated,
                                           const AdapterFolders& alone,
                                           const std::atomic<bool>& stop) {
-  ModelOptions base;
-  base.model = config.model.path.string();
-  base.backend = "plain-int8";
+  ModelOptions base = local_options(config, "");
+  if (base.engine == "builtin") base.backend = "plain-int8";
   HIPPOCRYPT_TRY(const auto session, ModelSession::open(base, stop));
   HIPPOCRYPT_TRY(const auto batches, heldout_batches(config, session->bundle()));
   HIPPOCRYPT_TRY(const PooledLoss start, pooled_loss(*session, batches, nullptr));

@@ -14,7 +14,7 @@ Status check_federation_sections(const Document& document) {
   const std::vector<std::string> known = {"run",        "model",    "task",        "adapter",
                                           "training",   "privacy",  "encryption",  "server",
                                           "federation", "secagg",   "aggregation", "evaluation",
-                                          "simulation", "hospital", "group"};
+                                          "simulation", "hospital", "group",       "engine"};
   if (document.find("compare") != nullptr) {
     return document.problem(
         "compare", "this file is a comparison, not a federation; `hippocrypt compare` runs it");
@@ -45,7 +45,7 @@ Result<federation::FederationConfig> read_config(const Document& document,
   HIPPOCRYPT_TRY_VOID(read_section(document, "run", settings_of(config.run)));
   HIPPOCRYPT_TRY(config.model, read_model(document));
   HIPPOCRYPT_TRY(config.task, read_task(document));
-  HIPPOCRYPT_TRY(config.adapter, read_adapter(document));
+  HIPPOCRYPT_TRY(config.adapter, read_adapter(document, config.model));
   HIPPOCRYPT_TRY(config.training, read_training(document));
   HIPPOCRYPT_TRY(config.privacy, read_privacy(document));
   HIPPOCRYPT_TRY(config.dp_forward, read_dp_forward(document));
@@ -66,6 +66,8 @@ Result<federation::FederationConfig> read_config(const Document& document,
   HIPPOCRYPT_TRY_VOID(derive_evaluation(document, config));
   HIPPOCRYPT_TRY_VOID(check_together(document, config));
   fit_learning_rate(config, config.hospitals.size());
+  // It comes last, because no derived setting may depend on one hospital's engine.
+  HIPPOCRYPT_TRY(config.encryption.engine, read_engine(document));
   return config;
 }
 
@@ -87,6 +89,10 @@ Result<federation::FederationConfig> read_federation(const Document& document,
     return document.problem("group",
                             "only a simulation can partition notes among hospitals; list each in "
                             "a [[hospital]] section of its own");
+  }
+  if (document.find("engine") != nullptr) {
+    return document.problem(
+        "engine", "each hospital chooses its own engine; move this section to its site file");
   }
   return read_config(document, {.all_notes = true,
                                 .strategy = role != federation::PartyRole::aggregator,

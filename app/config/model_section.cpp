@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <system_error>
+#include <utility>
 
 #include "app/config/section_reader.hpp"
 #include "app/config/sections.hpp"
@@ -13,17 +14,34 @@
 namespace hippocrypt::app {
 namespace {
 
-void check_targets(SectionReader& reader, const std::vector<std::string>& targets) {
-  const std::vector<std::string> known = federation::AdapterConfig{}.targets;  // all there are
+/// Returns the targets that a model has. Those of our own families are named without "_proj".
+std::vector<std::string> targets_of_model(const federation::ModelSource& source) {
+  std::vector<std::string> names;
+  std::error_code ignored;
+  if (std::filesystem::is_directory(source.path, ignored)) {
+    const auto shape = model::open_config(source.path.string());
+    for (std::size_t i = 0; shape && i < (*shape)->foreign.matrices.size(); ++i)
+      names.push_back((*shape)->foreign.matrices[i].name);
+  }
+  return names.empty() ? federation::AdapterConfig{}.targets : names;
+}
+
+/// As in PEFT, a name means every module whose path ends with it.
+void resolve_targets(SectionReader& reader, const std::vector<std::string>& known,
+                     std::vector<std::string>& targets) {
   if (targets.empty())
     return reader.complain("targets", "must name at least one of " + word_list(known, "and"));
-  for (std::size_t i = 0; i < targets.size(); ++i) {
-    const auto here = targets.begin() + static_cast<std::ptrdiff_t>(i);
-    if (std::find(known.begin(), known.end(), targets[i]) == known.end())
-      return reader.complain("targets", "unknown target '" + targets[i] + "'; the targets are " +
-                                            word_list(known, "and"));
-    if (std::find(targets.begin(), here, targets[i]) != here)
-      return reader.complain("targets", "'" + targets[i] + "' is named twice; name it once");
+  for (const std::string& name : std::exchange(targets, {})) {
+    const std::size_t before = targets.size();
+    for (const std::string& module : known) {
+      if (!('.' + module).ends_with('.' + name) && module + "_proj" != name) continue;
+      if (std::ranges::count(targets, module) > 0)
+        return reader.complain("targets", "'" + module + "' is named twice; name it once");
+      targets.push_back(module);
+    }
+    if (targets.size() > before) continue;
+    return reader.complain(
+        "targets", "unknown target '" + name + "'; the targets are " + word_list(known, "and"));
   }
 }
 
@@ -101,11 +119,24 @@ Result<federation::ModelSource> read_model(const Document& document) {
   return config;
 }
 
-Result<federation::AdapterConfig> read_adapter(const Document& document) {
-  federation::AdapterConfig config;
+Result<federation::AdapterConfig> read_adapter(const Document& document,
+                                               const federation::ModelSource& source) {
+  const std::vector<std::string> known = targets_of_model(source);
+  federation::AdapterConfig config{.targets = known};
   SectionReader reader{document, "adapter"};
   reader.read(settings_of(config));
-  check_targets(reader, config.targets);
+  if (reader.has("targets")) resolve_targets(reader, known, config.targets);
+  HIPPOCRYPT_TRY_VOID(reader.finish());
+  return config;
+}
+
+Result<federation::EngineConfig> read_engine(const Document& document) {
+  federation::EngineConfig config;
+  SectionReader reader{document, "engine"};
+  reader.read(settings_of(config));
+  if (reader.has("device") || reader.has("precision")) {
+    reader.require("type", "\"torch\", to which the device and the precision apply");
+  }
   HIPPOCRYPT_TRY_VOID(reader.finish());
   return config;
 }

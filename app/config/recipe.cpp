@@ -176,9 +176,10 @@ AdapterSize adapter_size(const federation::AdapterConfig& adapter,
   const std::size_t rows = (shape->blocks - adapter.first_block(shape->blocks)) * adapter.rank;
   AdapterSize size;
   for (const std::string& name : adapter.targets) {
-    const auto target = model::lora_target_from_string(name + "_proj").value();
+    const auto target = model::lora_target_named(shape->foreign, name);
+    if (!target) continue;  // The model has changed, which the run reports.
     size.factors += static_cast<double>(rows);
-    size.values += static_cast<double>(rows * model::lora_target_shape(shape, target).out);
+    size.values += static_cast<double>(rows * model::lora_target_shape(shape, *target).out);
   }
   return size;
 }
@@ -207,7 +208,7 @@ Status apply_recipe(const Document& document, FederationConfig& config) {
 std::optional<double> measure_weight_scale(const std::string& model) {
   std::vector<double> scales;
   for (const auto& [name, values] : model::sample_model(model, model::Sampled::weights).weights) {
-    if (!name.ends_with("_proj")) continue;
+    if (name == "embedding" || name == "norm") continue;
     double squares = 0;
     for (const std::uint16_t bits : values.bfloat16) {
       const double value = model::bfloat16_to_float(bits);

@@ -125,6 +125,9 @@ Reference::Reference() {
        "([privacy.md](explanation/privacy.md#noisy-embeddings)).",
        settings_of(*config_.dp_forward)},
       {"encryption", false, "", settings_of(config_.encryption)},
+      {"engine", false,
+       "For `train` and `simulate`. In a real federation it belongs in the site file.",
+       settings_of(config_.encryption.engine)},
       {"server", false, "", settings_of(config_.server)},
       {"federation", false,
        "When rounds begin, which hospitals they wait for and when they are repeated.\n"
@@ -160,6 +163,7 @@ Reference::Reference() {
       {"aggregator", false, "For hospitals: where the aggregator is.",
        settings_of(site_.hospital.aggregator)},
       {"server", true, "For hospitals: one section for each blind server.", settings_of(server)},
+      {"engine", false, "For hospitals.", settings_of(site_.hospital.engine)},
       {"model", true, "For servers: one section for each model that they serve.",
        settings_of(model)},
       {"limits", false, "For servers.", settings_of(site_.server.limits)},

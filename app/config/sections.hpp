@@ -26,7 +26,9 @@ Result<federation::ModelSource> read_model(const Document& document);
 Result<notes::Task> read_task(const Document& document);
 /// Derives the loss, the window and the length of a sequence from a declared task.
 Status derive_from_task(const Document& document, federation::FederationConfig& config);
-Result<federation::AdapterConfig> read_adapter(const Document& document);
+Result<federation::AdapterConfig> read_adapter(const Document& document,
+                                               const federation::ModelSource& source);
+Result<federation::EngineConfig> read_engine(const Document& document);
 /// Finds and reads adapter.start, and fits the rank and the answer format to it.
 Status derive_from_start(const Document& document, federation::FederationConfig& config);
 Result<federation::TrainingConfig> read_training(const Document& document);

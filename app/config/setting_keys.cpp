@@ -95,6 +95,7 @@ federation::SettingRows rows_in(federation::FederationConfig& config, const KeyP
   if (name == "privacy") return settings_of(config.privacy);
   if (name == "privacy.dp_forward" && config.dp_forward) return settings_of(*config.dp_forward);
   if (name == "encryption") return settings_of(config.encryption);
+  if (name == "engine") return settings_of(config.encryption.engine);
   if (name == "server") return settings_of(config.server);
   if (name == "federation") return settings_of(config.rounds);
   if (name == "secagg") return settings_of(config.secagg);

@@ -18,7 +18,7 @@ using federation::SiteFile;
 std::vector<std::string> sections_of(PartyRole role) {
   switch (role) {
     case PartyRole::hospital:
-      return {"site", "tls", "hospital", "aggregator", "server"};
+      return {"site", "tls", "hospital", "aggregator", "server", "engine"};
     case PartyRole::server:
       return {"site", "tls", "listen", "model", "limits"};
     case PartyRole::aggregator:
@@ -57,6 +57,7 @@ Status read_hospital_site(const Document& document, federation::HospitalSite& si
   }
   HIPPOCRYPT_TRY_VOID(read_section(document, "hospital", rows));
   HIPPOCRYPT_TRY_VOID(read_section(document, "aggregator", settings_of(site.aggregator)));
+  HIPPOCRYPT_TRY(site.engine, read_engine(document));
   HIPPOCRYPT_TRY(const auto servers, count_of(document, "server"));
   for (std::size_t i = 0; i < servers; ++i) {
     const std::string name = "server." + std::to_string(i);
@@ -150,6 +151,7 @@ Result<federation::FederationConfig> with_own_hospital(federation::FederationCon
   if (!std::isnan(site.hospital.budget)) own.budget = site.hospital.budget;
   if (!std::isnan(site.hospital.share)) own.share = site.hospital.share;
   if (site.hospital.constant_time) config.privacy.constant_time = true;
+  config.encryption.engine = site.hospital.engine;
   if (config.encryption.is_undecided() && site.hospital.servers.empty()) {
     config.encryption.server_blocks = 0;
   }

@@ -55,7 +55,8 @@ Status fit_shape(const Document& document, const model::LoraAdapter& start,
     return too_small("adapter.blocks", fmt::format("{} layers", start.adapted_blocks()));
   }
   for (const model::LoraTarget target : start.config().targets()) {
-    const std::string_view name = model::to_string(target), word = name.substr(0, name.find('_'));
+    std::string word = start.config().name_of(target);
+    if (start.config().foreign().empty()) word.erase(word.find('_'));
     if (std::ranges::count(adapter.targets, word) > 0) continue;
     return document.problem("adapter.targets",
                             fmt::format("lacks '{}', which adapter.start has; add it", word));

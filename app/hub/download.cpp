@@ -9,6 +9,7 @@
 #include "app/hub/checksum.hpp"
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
+#include "model/files/foreign_model.hpp"
 #include "model/files/hf_config.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/json.hpp"
@@ -84,6 +85,8 @@ class SnapshotDownload {
     HIPPOCRYPT_TRY(const auto config,
                    model::parse_hf_config(text, client_.name() + "/" + hub_config));
     if (config.unsupported.empty()) return {};
+    HIPPOCRYPT_TRY(const auto json, model::JsonObject::parse(text, hub_config));
+    if (model::is_causal_model(json)) return {};  // The PyTorch engine can open it.
     return Error{Errc::unsupported,
                  fmt::format("{} needs what is not supported: {}; choose another model",
                              client_.name(), fmt::join(config.unsupported, ", "))};

@@ -17,6 +17,11 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
   }
   HIPPOCRYPT_TRY(const ModelOptions found, with_base_model(source));
   HIPPOCRYPT_TRY(const auto config, model::open_config(found.model));
+  if (!to.gguf.empty() && !config->foreign.empty()) {
+    return Error{Errc::unsupported,
+                 "GGUF is written only for the architectures of the built-in engine; export with "
+                 "--peft, and convert that with llama.cpp"};
+  }
   HIPPOCRYPT_TRY(const auto files, open_adapter(found));
   HIPPOCRYPT_TRY(const auto adapter, model::expect_lora_adapter(files, found.adapter, config));
   HIPPOCRYPT_TRY(const auto statement, statement_of_adapter(found));
@@ -49,6 +54,11 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
 Result<MergedModel> merge_adapter(const ModelOptions& source, const std::string& out,
                                   model::TensorDtype dtype) {
   HIPPOCRYPT_TRY(const ModelOptions found, with_base_model(source));
+  if (const auto config = model::open_config(found.model); config && !(*config)->foreign.empty()) {
+    return Error{Errc::unsupported,
+                 "only the architectures of the built-in engine can be merged here; use PEFT's "
+                 "merge_and_unload"};
+  }
   HIPPOCRYPT_TRY(auto bundle, model::open_model(found.model));
   HIPPOCRYPT_TRY(const auto adapter, open_adapter(found));
   HIPPOCRYPT_TRY_VOID(model::fold_adapter(adapter, bundle.model));

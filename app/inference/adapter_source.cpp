@@ -11,6 +11,7 @@
 #include "base/utf8.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/common/run_record.hpp"
+#include "model/files/foreign_model.hpp"
 #include "model/files/hospital_part.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/json.hpp"
@@ -159,8 +160,8 @@ Result<model::AdapterFolder> open_adapter(const ModelOptions& options) {
         options.adapter, shown(base, most_shown_base_bytes),
         shown(options.model, most_shown_base_bytes), difference));
   }
-  if (!is_run_checkpoint(options.adapter)) return model::read_adapter_folder(options.adapter);
   HIPPOCRYPT_TRY(const auto config, model::open_config(options.model));
+  if (!is_run_checkpoint(options.adapter)) return model::read_adapter_for(config, options.adapter);
   return read_run_checkpoint(options.adapter, config);
 }
 

@@ -20,10 +20,50 @@ Result<OracleKind> oracle_kind(const std::string& name) {
       "the backend must be auto, plain-fp32, plain-int8, encrypted or encrypted-lwe, not " + name};
 }
 
+template <class Enum, std::size_t count>
+bool take_named(const std::string& name, const std::array<Enum, count>& values, Enum& found) {
+  for (const Enum value : values) {
+    if (name == to_string(value)) found = value;
+  }
+  return name == to_string(found);
+}
+
 }  // namespace
 
 std::size_t threads_of(const ModelOptions& flags) {
   return flags.threads > 0 ? flags.threads : machine_threads();
+}
+
+Result<federation::EngineConfig> engine_of(const ModelOptions& flags) {
+  federation::EngineConfig engine{.device = flags.device, .threads = flags.threads};
+  if (!take_named(flags.engine, federation::engine_kinds, engine.type))
+    return Error{Errc::invalid_config, "the engine must be builtin or torch, not " + flags.engine};
+  if (!take_named(flags.precision, federation::precisions, engine.precision)) {
+    return Error{Errc::invalid_config,
+                 "the precision must be fp32, bf16 or nf4, not " + flags.precision};
+  }
+  if (!engine.is_external() && (flags.device != "auto" || flags.precision != "fp32")) {
+    return Error{Errc::invalid_config,
+                 "--device and --precision apply to the PyTorch engine; add --engine torch"};
+  }
+  if (engine.is_external() && (flags.backend != "auto" || !flags.site.empty())) {
+    return Error{Errc::invalid_config,
+                 "the PyTorch engine needs no compute backend; leave out --backend and --site"};
+  }
+  return engine;
+}
+
+ModelOptions local_options(const federation::FederationConfig& config, const std::string& adapter) {
+  ModelOptions local{.model = config.model.path.string(), .adapter = adapter};
+  const federation::EngineConfig& engine = config.encryption.engine;
+  if (engine.type == federation::EngineKind::torch) {
+    local.engine = to_string(engine.type);
+    local.device = engine.device;
+    local.precision = to_string(engine.precision);
+  } else if (config.encryption.oracle == OracleKind::plain_fp32) {
+    local.backend = "plain-fp32";
+  }
+  return local;
 }
 
 Result<OracleSession::Options> oracle_options(const ModelOptions& flags) {

@@ -16,4 +16,10 @@ Result<OracleSession::Options> oracle_options(const ModelOptions& flags);
 /// At least 1.
 std::size_t threads_of(const ModelOptions& flags);
 
+/// Errors: invalid_config.
+Result<federation::EngineConfig> engine_of(const ModelOptions& flags);
+
+/// Returns the options with which a run's model computes at the hospital, without a blind server.
+ModelOptions local_options(const federation::FederationConfig& config, const std::string& adapter);
+
 }  // namespace hippocrypt::app

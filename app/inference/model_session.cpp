@@ -8,7 +8,7 @@
 #include "app/inference/hint_maker.hpp"
 #include "app/network/hospital_servers.hpp"
 #include "federation/adapter/statement_summary.hpp"
-#include "federation/client/backend/run_model.hpp"
+#include "federation/client/backend/run_engine.hpp"
 #include "federation/client/backend/shared_model.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/common/settings/tables.hpp"
@@ -127,7 +127,34 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& fla
   const Note say = flags.on_message ? flags.on_message : Note{[](const std::string&) {}};
   HIPPOCRYPT_TRY(const ModelOptions settled, with_base_model(flags));
   warn_of_missing_noise(settled, say);
+  HIPPOCRYPT_TRY(const auto engine, engine_of(flags));
+  if (engine.is_external()) return open_in_engine(settled, engine, say, stop);
   return flags.site.empty() ? open_locally(settled, say, stop) : open_at_site(settled, say, stop);
+}
+
+Result<std::unique_ptr<ModelSession>> ModelSession::of_run(
+    const federation::FederationConfig& config, const std::string& adapter,
+    const std::atomic<bool>& stop) {
+  const ModelOptions flags = local_options(config, adapter);
+  if (config.encryption.engine.type != federation::EngineKind::torch) return open(flags, stop);
+  return open_in_engine(
+      flags, config.encryption.engine, [](const std::string&) {}, stop);
+}
+
+Result<std::unique_ptr<ModelSession>> ModelSession::open_in_engine(
+    const ModelOptions& flags, const federation::EngineConfig& engine, const Note& say,
+    const std::atomic<bool>& stop) {
+  HIPPOCRYPT_TRY(const auto files, read_adapter(flags));
+  const federation::Watcher watcher{say, [&stop] { return stop.load(); }};
+  HIPPOCRYPT_TRY(auto bundle, federation::open_model_in_engine(engine, flags.model, watcher));
+  std::unique_ptr<ModelSession> session{new ModelSession{std::move(bundle), {}}};
+  if (files) {
+    HIPPOCRYPT_TRY(session->adapter_,
+                   model::expect_lora_adapter(*files, flags.adapter, session->config()));
+  }
+  HIPPOCRYPT_TRY(session->task_, recorded_task(flags));
+  session->oracle_ = OracleSession::over(nullptr, {}, {.engine = session->bundle_.engine}, 1);
+  return session;
 }
 
 Result<std::unique_ptr<ModelSession>> ModelSession::open_locally(const ModelOptions& flags,

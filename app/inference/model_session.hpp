@@ -32,6 +32,10 @@ class ModelSession {
   /// options' token, and must outlive the session.
   static Result<std::unique_ptr<ModelSession>> open(const ModelOptions& flags,
                                                     const std::atomic<bool>& stop);
+  /// Opens a run's model with local_options(), and shares the run's PyTorch worker if it has one.
+  static Result<std::unique_ptr<ModelSession>> of_run(const federation::FederationConfig& config,
+                                                      const std::string& adapter,
+                                                      const std::atomic<bool>& stop);
   ModelSession(const ModelSession&) = delete;
   ModelSession& operator=(const ModelSession&) = delete;
 
@@ -42,6 +46,7 @@ class ModelSession {
   /// Returns the task that the adapter or the merged model records; its type is none without one.
   const notes::Task& task() const { return task_; }
   const OracleSession& oracle() const { return *oracle_; }
+  OracleSession& oracle() { return *oracle_; }
   /// Replaces the adapter by one that is in no file. No view may exist yet.
   void use_adapter(model::LoraAdapter adapter, notes::Task task) {
     adapter_ = std::move(adapter);
@@ -69,6 +74,9 @@ class ModelSession {
   static Result<std::unique_ptr<ModelSession>> open_at_site(const ModelOptions& flags,
                                                             const Note& note,
                                                             const std::atomic<bool>& stop);
+  static Result<std::unique_ptr<ModelSession>> open_in_engine(
+      const ModelOptions& flags, const federation::EngineConfig& engine, const Note& say,
+      const std::atomic<bool>& stop);
   Status choose_trips(const Note& note);
   ModelSession(model::ModelBundle bundle, model::TransformerOptions options)
       : bundle_{std::move(bundle)}, options_{options} {}

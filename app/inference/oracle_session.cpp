@@ -62,6 +62,7 @@ Result<std::unique_ptr<OracleSession>> OracleSession::create(const Options& opti
 
 Result<std::unique_ptr<OracleSession>> OracleSession::of_run(
     const federation::FederationConfig& config, model::ModelBundle& bundle, std::size_t threads) {
+  if (bundle.engine) return over(nullptr, {}, {.engine = bundle.engine}, threads);
   if (bundle.packed) return of_packed(bundle, threads);
   model::Model& model = bundle.model;
   HIPPOCRYPT_TRY(auto residuals, federation::residuals_for(config.encryption, model, threads));

@@ -156,6 +156,7 @@ class Bench {
   }
 
   Status check_size(const model::ModelConfig& config) const {
+    if (options_.config.encryption.engine.is_external()) return {};
     if (frozen_values(config) <= most_frozen_values) return {};
     return Error{Errc::limit_exceeded,
                  "the model is too large to set up for a calibration; run one round, or use the "

@@ -9,6 +9,7 @@
 #include "app/common/quantities.hpp"
 #include "app/common/text_table.hpp"
 #include "app/planning/effort_table.hpp"
+#include "app/planning/gpu_forecast.hpp"
 #include "app/planning/run_plan.hpp"
 
 namespace hippocrypt::app {
@@ -159,6 +160,7 @@ std::string network_text(const RunPlan& plan) {
 
 /// What the peak is made of.
 std::string memory_text(const RunPlan& plan) {
+  if (plan.config.encryption.engine.is_external()) return "without the worker, which has the model";
   const auto& memory = plan.memory;
   if (plan.command == PlannedFor::join) {
     return fmt::format("{} while the model is opened, {} for a micro-batch; estimated",
@@ -326,7 +328,7 @@ std::string plan_text(const RunPlan& plan) {
       "{}: {} hospital{}, {} rounds of {} step{}, backend {}, {} trainable parameters\n\n",
       run.name, plan.config.hospitals.size(), command_text(plan), plan.config.training_rounds(),
       run.steps_per_round, run.steps_per_round == 1 ? "" : "s",
-      to_string(plan.config.encryption.oracle), plan.values);
+      plan.config.encryption.backend_name(), plan.values);
   text += plan_task_text(plan.config.task) + derived_text(plan) + efforts_text(plan) +
           warnings_text(plan) + traffic_table(plan);
   if (plan.config.encryption.uses_server()) {
@@ -340,7 +342,7 @@ std::string plan_text(const RunPlan& plan) {
   text += claim_line(to_string(plan.config.privacy.unit)) + "nothing was charged\n\n";
   if (plan.evaluation) text += plan.evaluation->text() + '\n';
   if (plan.placement) text += placement_text(*plan.placement, plan.calibration.has_value()) + '\n';
-  return text + rounds_text(plan) + network_text(plan) + machine_text(plan);
+  return text + rounds_text(plan) + network_text(plan) + machine_text(plan) + gpu_text(plan);
 }
 
 ordered_json plan_json(const RunPlan& plan) {
@@ -362,7 +364,7 @@ ordered_json plan_json(const RunPlan& plan) {
           {"command", to_string(plan.command)},
           {"rounds", plan.config.training_rounds()},
           {"steps_per_round", plan.config.run.steps_per_round},
-          {"oracle", to_string(plan.config.encryption.oracle)},
+          {"oracle", plan.config.encryption.backend_name()},
           {"task", to_string(plan.config.task.type)},
           {"trained_values", plan.values},
           {"derived", derived_json(plan)},
@@ -385,6 +387,7 @@ ordered_json plan_json(const RunPlan& plan) {
           {"budgets_suffice", plan.budgets_suffice()},
           {"hospitals", std::move(hospitals)},
           {"memory", memory_json(plan)},
+          {"gpu", gpu_json(plan)},
           {"time", time_json(plan)}};
 }
 

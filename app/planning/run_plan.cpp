@@ -10,7 +10,9 @@
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
+#include "federation/client/backend/run_engine.hpp"
 #include "federation/client/data/dealt_notes.hpp"
+#include "federation/client/data/window_draw.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/client/training/simulation_workers.hpp"
@@ -70,6 +72,9 @@ class Outlook {
     for (const std::size_t i : planned(options_)) {
       HIPPOCRYPT_TRY_VOID(look_at(i, federation::text_codec(text), shape));
     }
+    out_.work.weights = static_cast<double>(model::parameter_counts(shape).total());
+    out_.work.layers = static_cast<double>(shape->blocks);
+    out_.work.tokens = batch_tokens();
     out_.memory = federation::forecast_memory(config, shape, largest_pass_);
     HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(config, planned(options_)));
     for (std::size_t i = 0; i < accounts.size(); ++i) out_.hospitals[i].account = accounts[i];
@@ -92,6 +97,7 @@ class Outlook {
     batch_tokens_ +=
         std::min(plan.params.sampling_rate * static_cast<double>(plan.data.training_tokens()),
                  static_cast<double>(room.lot_capacity()));
+    count_sequences(plan);
     HospitalPlan found{config.hospitals[hospital].name, plan.data.report.warnings, {}, {}};
     HIPPOCRYPT_TRY(found.budget, budget_of(hospital, plan.params));
     if (out_.evaluation) out_.evaluation->add_hospital(config, codec.tokenizer, plan.scored);
@@ -103,6 +109,15 @@ class Outlook {
     }
     out_.hospitals.push_back(std::move(found));
     return {};
+  }
+
+  void count_sequences(const federation::LocalPlan& plan) {
+    const std::size_t hospitals = options_.site ? 1 : options_.config.hospitals.size();
+    const double share = plan.params.sampling_rate / static_cast<double>(hospitals);
+    for (const federation::DataUnit& unit : plan.data.train) {
+      out_.work.units += share;
+      out_.work.sequences += share * static_cast<double>(draw_windows(unit, 0, 0).sequences.size());
+    }
   }
 
   /// Hospitals that nothing was charged to yet differ in their budget and relation at most.
@@ -132,7 +147,7 @@ class Outlook {
 Result<std::optional<PlacementTable>> plan_placement(PlanInputs& options) {
   auto& config = options.config;
   HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
-  if (!options.calibrate) {
+  if (!options.calibrate || config.encryption.engine.is_external()) {
     if (config.encryption.is_undecided())
       config.encryption.server_blocks = least_server_blocks(config, shape);
     return std::optional<PlacementTable>{};
@@ -188,6 +203,9 @@ std::size_t RunPlan::hospital_threads() const {
 }
 
 double RunPlan::seconds_for_all(double seconds, double processor_seconds) const {
+  // Hospitals take turns at one engine.
+  if (config.encryption.engine.is_external())
+    return static_cast<double>(hospitals.size()) * seconds;
   const double sites_per_core =
       static_cast<double>(hospitals.size()) / static_cast<double>(processors);
   if (config.encryption.uses_server()) return std::max(seconds, sites_per_core * processor_seconds);
@@ -231,6 +249,7 @@ bool RunPlan::budgets_suffice() const {
 Result<RunPlan> plan_run(PlanInputs options) {
   const auto& config = options.config;
   RunPlan out;
+  HIPPOCRYPT_TRY_VOID(federation::check_engine(config));
   HIPPOCRYPT_TRY(out.placement, plan_placement(options));
   out.config = config;
   out.efforts = std::move(options.efforts);
@@ -243,14 +262,15 @@ Result<RunPlan> plan_run(PlanInputs options) {
   HIPPOCRYPT_TRY(const auto notes, federation::deal_notes(config));
   Outlook outlook{options, notes, out};
   HIPPOCRYPT_TRY_VOID(outlook.look());
-  if (!options.calibrate || options.site) {
+  if (!options.calibrate || (options.site && !config.encryption.engine.is_external())) {
     out.calibration_missing = options.site ? "it depends on the network and the blind server; "
                                              "`hippocrypt preflight` measures the network"
                                            : "--no-calibration";
     return out;
   }
-  auto calibration = calibrate(
-      {config, 0, notes[0], out.hospital_threads(), 8, options.scratch, outlook.batch_tokens()});
+  const std::size_t timed = planned(options).front();
+  auto calibration = calibrate({config, timed, notes[timed], out.hospital_threads(), 8,
+                                options.scratch, outlook.batch_tokens()});
   if (calibration) {
     // The measured hospital works unseen in what the opened model has freed, and the others cannot.
     if (!out.is_alone()) {

@@ -40,6 +40,12 @@ struct HospitalPlan {
   std::optional<federation::AccountCheck> account = {};  ///< none with a ledger of the run
 };
 
+/// The size of the model, and of an expected batch as the mean over the hospitals.
+struct StepWork {
+  double weights = 0, layers = 0;
+  double tokens = 0, sequences = 0, units = 0;
+};
+
 struct RunPlan {
   federation::FederationConfig config;
   PlannedFor command = PlannedFor::simulate;
@@ -47,6 +53,7 @@ struct RunPlan {
   std::size_t values = 0;            ///< trained values of the adapter
   federation::ServerTraffic server;  ///< of each hospital
   federation::MemoryForecast memory;
+  StepWork work;
   std::optional<federation::secagg::Params> secagg;  ///< where it is on
   std::optional<Calibration> calibration;
   std::string calibration_missing;      ///< why there is none
@@ -96,7 +103,7 @@ struct PlanInputs {
   /// The same file with each training.effort that it allows; none without a recipe.
   std::vector<federation::FederationConfig> efforts;
   std::optional<PlannedSite> site;  ///< that joins over the network; none: all run in one process
-  bool calibrate = true;            ///< never of a site: its products are the server's
+  bool calibrate = true;            ///< of a site only with an external engine
   std::filesystem::path scratch;
   AssumedServer assumed;
   const std::atomic<bool>* stop = nullptr;  ///< ends the wait for a server; may be null

@@ -82,9 +82,7 @@ Result<TaskMeasure> measure_locally(const FinishedRun& run, const std::filesyste
   const federation::FederationConfig& config = run.config;
   if (channel.stop()) return Error{Errc::cancelled, "stopped by the user"};
   channel.monitor().show("opening the model");
-  ModelOptions local{.model = config.model.path.string(), .adapter = adapter.string()};
-  if (config.encryption.oracle == federation::OracleKind::plain_fp32) local.backend = "plain-fp32";
-  HIPPOCRYPT_TRY(const auto session, ModelSession::open(local, channel.stop()));
+  HIPPOCRYPT_TRY(const auto session, ModelSession::of_run(config, adapter, channel.stop()));
   if (sample.empty()) {
     HIPPOCRYPT_TRY(sample,
                    sample_heldout_notes(config, run.hospitals, session->bundle().tokenizer));

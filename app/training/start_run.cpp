@@ -27,6 +27,7 @@
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/start_adapter.hpp"
+#include "federation/client/backend/run_engine.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "federation/common/ledger_place.hpp"
 
@@ -63,6 +64,8 @@ class RunStarter {
   RunStarter(RunRequest request, const RunOptions& options)
       : request_{std::move(request)}, options_{options}, channel_{options} {
     request_.config.privacy.is_first_use = options.first_use;
+    if (options.engine)
+      request_.config.encryption.engine = federation::supplied_engine(options.engine);
   }
 
   Result<actors::RunResult> run() {
@@ -74,6 +77,7 @@ class RunStarter {
     if (result && !config().evaluation.only && (request_.invocation || request_.site)) {
       judge_run({config(), *result, intended_.hospitals, first_adapter_of(*result)}, channel_);
     }
+    request_.config.encryption.engine.running.reset();  // Metrics open a model of their own.
     if (result) tell_metrics(*result);
     if (!result && intended_.resumed) repeat_verdict(*intended_.resumed);
     const Status closed = channel_.close();
@@ -91,6 +95,7 @@ class RunStarter {
                    "privacy.noise_multiplier = 0"};
     }
     HIPPOCRYPT_TRY_VOID(federation::check_ledger_place(config().privacy));
+    HIPPOCRYPT_TRY_VOID(federation::check_engine(config()));
     if (request_.kind == RunKind::train) HIPPOCRYPT_TRY_VOID(leave_out_evaluation());
     HIPPOCRYPT_TRY_VOID(find_earlier_runs());
     HIPPOCRYPT_TRY_VOID(choose_hospitals());
@@ -99,7 +104,8 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(check_notes(intended_, channel_));
     if (request_.kind == RunKind::join) HIPPOCRYPT_TRY_VOID(check_joining_account());
     HIPPOCRYPT_TRY_VOID(announce_run(intended_, channel_));
-    HIPPOCRYPT_TRY_VOID(choose_backend());
+    HIPPOCRYPT_TRY_VOID(config().encryption.engine.is_external() ? start_engine()
+                                                                 : choose_backend());
     channel_.monitor().show(preparing_activity);
     if (request_.kind == RunKind::simulate) return run_simulation();
     return request_.kind == RunKind::train ? run_training() : run_participation();
@@ -183,6 +189,15 @@ class RunStarter {
       channel_.note("--first-use is no longer needed: " + config().hospitals[hospital].name +
                     " has a privacy account; leave it out, so that a lost account is noticed");
     }
+    return {};
+  }
+
+  Status start_engine() {
+    channel_.monitor().show("loading the model into the engine");
+    federation::EngineConfig& engine = request_.config.encryption.engine;
+    const federation::Watcher watcher{[this](const std::string& text) { channel_.note(text); },
+                                      [this] { return channel_.stop().load(); }};
+    HIPPOCRYPT_TRY(engine.running, federation::start_engine(engine, config().model.path, watcher));
     return {};
   }
 

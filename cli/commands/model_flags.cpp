@@ -27,6 +27,13 @@ void add_model_flags(CLI::App& command, ModelOptions& flags) {
                 "sees only the number of tokens)")
       ->check(CLI::IsMember({"auto", "plain-fp32", "plain-int8", "encrypted", "encrypted-lwe"})
                   .description(""));
+  add_choice(command, "--engine", flags.engine,
+             "What runs the model: the built-in transformer, or PyTorch, which can use GPUs",
+             {"builtin", "torch"});
+  add_defaulted(command, "--device", flags.device, "PyTorch device, such as cpu, cuda or cuda:1")
+      ->type_name("DEVICE");
+  add_choice(command, "--precision", flags.precision, "Data type of the frozen weights in PyTorch",
+             {"fp32", "bf16", "nf4"});
   add_choice(command, "--params", flags.params, "Parameter set of the encrypted backend",
              {"rlwe2048", "rlwe1024"});
   command.add_flag("--blind-head", flags.blind_head,

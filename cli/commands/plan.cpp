@@ -49,6 +49,7 @@ void add_plan(CLI::App& app, int& exit_code) {
   add_repeatable(command, "--set", flags.overrides,
                  "Override a setting of the file, such as run.rounds=3; repeatable");
   add_oracle(command, flags.oracle);
+  add_engine(command, flags.overrides);
   command
       .add_option("--bandwidth,--line", flags.options.bandwidth_mbit,
                   "Bandwidth to a blind server in Mbit/s; adds a row to the table of backends")

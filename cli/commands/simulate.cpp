@@ -128,6 +128,7 @@ void add_simulate(CLI::App& app, int& exit_code) {
       "Override a setting of the file, such as run.rounds=3 or hospital.st-anna.budget=4; "
       "repeatable");
   add_oracle(command, flags.run.oracle);
+  add_engine(command, flags.run.overrides);
   add_defaulted(command, "--runs", flags.run.runs, "Folder in which run folders are created");
   auto* const alone =
       command.add_flag("--compare-alone", flags.compare_alone,

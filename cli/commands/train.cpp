@@ -106,6 +106,7 @@ void add_train(CLI::App& app, int& exit_code) {
                  "Override a setting of the file, such as run.rounds=3 or "
                  "training.learning_rate=1e-4; repeatable");
   add_oracle(command, flags.run.oracle);
+  add_engine(command, flags.run.overrides);
   command.add_option("--hospital", flags.hospital,
                      "Name of the hospital to train, if the file names several");
   command.add_flag("--public", flags.is_public,

@@ -22,6 +22,11 @@
 namespace hippocrypt::cli {
 namespace {
 
+bool is_builtin_model(const std::string& name) {
+  const auto config = model::open_config(name);
+  return config && (*config)->foreign.empty();
+}
+
 constexpr std::size_t most_record_bytes = std::size_t{256} << 20;
 constexpr std::size_t most_shown_bytes = 192;
 
@@ -36,7 +41,7 @@ std::set<std::string> models_in_folders(const AllowedPaths& paths) {
     for (const auto& entry : entries_of(folder)) {
       if (entry.extension() != ".gguf" && !is_there(entry / "config.json")) continue;
       const std::string name = entry.lexically_normal().string();
-      if (paths.check(name, AllowedPaths::Purpose::model) && model::open_config(name))
+      if (paths.check(name, AllowedPaths::Purpose::model) && is_builtin_model(name))
         found.insert(name);
     }
   }
@@ -57,7 +62,7 @@ Result<Json> models(const Workplace& workplace) {
   }
   Json names = Json::array({"data/model", "data/extraction/model"});
   for (const std::string& name : model::list_hub_models(model::default_hub_cache())) {
-    if (model::open_config(name)) names.push_back(name);
+    if (is_builtin_model(name)) names.push_back(name);
   }
   for (const std::string& name : model::list_ollama_models(model::default_ollama_store())) {
     names.push_back("ollama:" + name);

@@ -39,6 +39,16 @@ void add_oracle(CLI::App& command, std::optional<std::string>& oracle) {
       "name");
 }
 
+void add_engine(CLI::App& command, std::vector<std::string>& overrides) {
+  command
+      .add_option_function<std::string>(
+          "--engine",
+          [&overrides](const std::string& name) { overrides.push_back("engine.type=" + name); },
+          "What computes gradients: the built-in transformer, or PyTorch, which can use GPUs; "
+          "default: the configuration's")
+      ->check(CLI::IsMember({"builtin", "torch"}));
+}
+
 std::vector<std::string> with_oracle(std::vector<std::string> overrides,
                                      const std::optional<std::string>& oracle) {
   if (oracle) overrides.push_back("encryption.oracle=\"" + *oracle + "\"");

@@ -58,6 +58,8 @@ void add_metrics_port(CLI::App& command, std::optional<std::uint16_t>& port);
 
 /// --backend, for commands that read a federation's file.
 void add_oracle(CLI::App& command, std::optional<std::string>& oracle);
+/// Adds --engine, which becomes one more override. It must be declared after --set.
+void add_engine(CLI::App& command, std::vector<std::string>& overrides);
 /// The values of --set, and that of --backend as one more.
 std::vector<std::string> with_oracle(std::vector<std::string> overrides,
                                      const std::optional<std::string>& oracle);

@@ -31,7 +31,7 @@ Status check_basis(const model::LoraConfig& lora, const model::ModelConfig& mode
     return Error{Errc::out_of_range,
                  "fed-sb needs a rank no larger than the outputs of every target, but " +
                      std::to_string(lora.rank()) + " is more than the " + std::to_string(out) +
-                     " of " + model::to_string(target) +
+                     " of " + lora.name_of(target) +
                      "; lower adapter.rank or leave that target out"};
   }
   return {};
@@ -65,7 +65,7 @@ Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
   literal.rank = config.adapter.rank;
   literal.alpha = config.adapter.alpha;
   for (const auto& name : config.adapter.targets) {
-    HIPPOCRYPT_TRY(const auto target, model::lora_target_from_string(name + "_proj"));
+    HIPPOCRYPT_TRY(const auto target, model::lora_target_named(model_config->foreign, name));
     literal.targets.push_back(target);
   }
   HIPPOCRYPT_TRY(const auto lora, model::LoraConfig::create(literal, model_config));

@@ -52,9 +52,8 @@ Result<Opened> open(const HospitalOptions& options, protocol::ProductTransport* 
     return Opened{options.model, std::move(plan), text_beginning(codec)};
   }
   const std::string spec = config.model.path.string();
-  const bool takes_part =
-      model::is_hospital_part(spec) &&
-      (config.encryption.uses_server() || config.encryption.oracle == OracleKind::automatic);
+  const bool takes_part = model::is_hospital_part(spec) &&
+                          (config.encryption.uses_server() || config.encryption.is_automatic());
   HIPPOCRYPT_TRY(auto bundle, takes_part ? model::open_hospital_model(spec)
                                          : open_model_for(config.encryption, spec, watcher));
   TextCodec codec = text_codec(bundle);
@@ -248,6 +247,11 @@ Result<Update> Hospital::train_and_evaluate(const RoundStart& start, const std::
   if (!counts) return counts.error();
   update.values.insert(update.values.end(), counts->begin(), counts->end());
   return update;
+}
+
+Status Hospital::verdict() const {
+  HIPPOCRYPT_TRY_VOID(oracle_->verdict());
+  return site_->trainer().engine_status();
 }
 
 std::vector<std::string> Hospital::take_warnings() {

@@ -99,6 +99,8 @@ class Hospital {
   }
   /// Returns the trainer's and the evaluator's warnings since the last call.
   std::vector<std::string> take_warnings();
+  /// Returns the error after which its backend or engine must not be used again, if any.
+  Status verdict() const;
 
  private:
   Hospital() = default;

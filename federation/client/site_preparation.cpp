@@ -73,6 +73,7 @@ std::filesystem::path LocalSite::cache_folder() const {
 }
 
 Status LocalSite::prepare(HospitalOracle& oracle, const Watcher& watcher) {
+  HIPPOCRYPT_TRY_VOID(trainer_->try_engine());
   HIPPOCRYPT_TRY_VOID(prepare_scale(oracle));
   return prepare_states(oracle, watcher);
 }

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "crypto/core/params.hpp"
+#include "federation/common/engine_config.hpp"
 #include "federation/common/evaluation_config.hpp"
 #include "federation/common/round_config.hpp"
 #include "federation/common/simulation_config.hpp"
@@ -195,8 +196,14 @@ struct EncryptionConfig {
   /// With `automatic`, so many of the lowest blocks are the server's; all, until that is decided.
   std::uint32_t server_blocks = left_open;
   bool two_trips = false;  ///< the server offers the composed matrices
+  /// The section [engine]. An external engine takes the place of `oracle` at this hospital.
+  EngineConfig engine = {};
 
+  const char* backend_name() const {
+    return engine.is_external() ? to_string(engine.type) : to_string(oracle);
+  }
   bool uses_server() const {
+    if (engine.is_external()) return false;
     return oracle == OracleKind::encrypted || oracle == OracleKind::encrypted_lwe ||
            (oracle == OracleKind::automatic && server_blocks > 0);
   }
@@ -205,11 +212,10 @@ struct EncryptionConfig {
     if (blind_head) return model::HeadPlace::blind;
     return oracle == OracleKind::plain_fp32 ? model::HeadPlace::local : model::HeadPlace::rounded;
   }
-  bool is_undecided() const {
-    return oracle == OracleKind::automatic && server_blocks == left_open;
-  }
+  bool is_automatic() const { return oracle == OracleKind::automatic && !engine.is_external(); }
+  bool is_undecided() const { return is_automatic() && server_blocks == left_open; }
   std::size_t blocks_at_server(std::size_t model_blocks) const {
-    if (oracle == OracleKind::automatic) return std::min<std::size_t>(server_blocks, model_blocks);
+    if (is_automatic()) return std::min<std::size_t>(server_blocks, model_blocks);
     return uses_server() ? model_blocks : 0;
   }
   bool checks_scale() const {

@@ -222,7 +222,7 @@ RunRecord start_record(const FederationConfig& config, std::span<const HospitalC
                        const std::filesystem::path& run_folder) {
   RunRecord record;
   record.run = run_folder.filename().string();
-  record.oracle = to_string(config.encryption.oracle);
+  record.oracle = config.encryption.backend_name();
   record.delta = config.privacy.delta;
   record.rounds_planned = config.training_rounds();
   record.steps_per_round = config.run.steps_per_round;

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "federation/common/engine_config.hpp"
 #include "notes/read_options.hpp"
 #include "protocol/core/block_range.hpp"
 
@@ -60,6 +61,7 @@ struct HospitalSite {
   HintSource hint_source = HintSource::automatic;
   PeerConfig aggregator;
   std::vector<BlindServerPeer> servers;
+  EngineConfig engine = {};
 };
 
 struct ListenConfig {

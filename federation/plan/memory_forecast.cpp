@@ -92,6 +92,17 @@ MemoryForecast forecast_memory(const FederationConfig& config,
   const std::uint64_t frozen = counts.frozen, client = counts.client();
   MemoryForecast out;
   out.program = program_bytes;
+  if (encryption.engine.is_external()) {
+    // The hospital holds about 16 words for each value of the adapter, and the engine the rest.
+    for (const std::string& name : config.adapter.targets) {
+      const auto target = model::lora_target_named(model_config->foreign, name);
+      if (!target) continue;
+      const auto shape = model::lora_target_shape(model_config, *target);
+      out.working +=
+          16 * word * model_config->blocks * config.adapter.rank * (shape.in + shape.out);
+    }
+    return out;
+  }
   out.model = (frozen + client) * word;
   out.shared = client * word;
   if (model::is_hospital_part(config.model.path)) {

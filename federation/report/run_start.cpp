@@ -43,7 +43,7 @@ void add_aggregation(Settings& out, const AggregationConfig& aggregation) {
 RunStart run_start(const FederationConfig& config, std::uint32_t first_round,
                    std::optional<bool> is_capped) {
   RunStart start;
-  start.oracle = to_string(config.encryption.oracle);
+  start.oracle = config.encryption.backend_name();
   start.rounds_planned = config.training_rounds();
   start.steps_per_round = config.run.steps_per_round;
   start.first_round = first_round;

@@ -4,6 +4,7 @@
 #include "hippocrypt/aggregate.hpp"
 #include "hippocrypt/config.hpp"
 #include "hippocrypt/events.hpp"
+#include "hippocrypt/gradient_engine.hpp"
 #include "hippocrypt/metric.hpp"
 #include "hippocrypt/model.hpp"
 #include "hippocrypt/note_source.hpp"

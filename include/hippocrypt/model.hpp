@@ -51,6 +51,13 @@ struct ModelOptions {
 
   /// A run, by its folder or its name under runs/, whose adapter is used; instead of `adapter`.
   std::string run = {};
+
+  /// "builtin", or "torch" for the PyTorch worker, which takes the place of `backend`.
+  std::string engine = "builtin";
+  /// The worker's device, such as "cpu" or "cuda:1".
+  std::string device = "auto";
+  /// The data type of the worker's frozen weights: "fp32", "bf16" or "nf4".
+  std::string precision = "fp32";
 };
 
 /// How text is generated. The defaults decode greedily.

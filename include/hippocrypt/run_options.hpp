@@ -13,6 +13,7 @@
 
 namespace hippocrypt {
 
+class GradientEngine;
 class Metric;
 class NoteSource;
 
@@ -53,6 +54,10 @@ struct RunOptions {
 
   /// Connects the progress display of the hippocrypt program. Other callers leave it null.
   app::RunMonitor* monitor = nullptr;
+
+  /// Computes the gradients and held-out losses of this process's hospitals, instead of the engine
+  /// that the configuration names. Other measures use the built-in transformer.
+  std::shared_ptr<GradientEngine> engine = {};
 };
 
 }  // namespace hippocrypt

@@ -46,6 +46,20 @@ struct SlidingWindow {
 /// How much a token takes from an earlier one; attention.hpp has the formulas.
 enum class Attention : std::uint8_t { softmax, gaussian };
 
+/// Describes a model whose architecture our transformer lacks by the matrices that each layer has.
+struct ForeignLayout {
+  struct Module {
+    std::string name;  ///< within its layer, such as "attn.c_attn"
+    std::size_t out = 0, in = 0;
+  };
+  std::string layers = {};         ///< their path in transformers, such as "transformer.h"
+  std::string stored_layers = {};  ///< the same in the model's files
+  std::vector<Module> matrices = {};
+  bool is_transposed = false;  ///< the files hold them as (in, out)
+
+  bool empty() const { return matrices.empty(); }
+};
+
 /// Unchecked values, as a file or a command line gives them.
 struct ModelLiteral {
   std::size_t vocab = 0;
@@ -68,6 +82,8 @@ struct ModelLiteral {
   double query_scalar = 0.0;     ///< scores are divided by its root; 0 means head_dim
   SlidingWindow sliding_window = {};
   Attention attention = Attention::softmax;
+  /// Unless it is empty, only vocab, hidden, blocks and max_context are exact.
+  ForeignLayout foreign = {};
 };
 
 /// Checked and immutable.

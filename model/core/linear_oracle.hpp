@@ -10,6 +10,10 @@
 #include "base/matrix.hpp"
 #include "hippocrypt/result.hpp"
 
+namespace hippocrypt {
+class GradientEngine;
+}
+
 namespace hippocrypt::model {
 
 /// The frozen matrices of a block that share an input are one group, stacked by rows in this order:
@@ -93,6 +97,8 @@ class LinearOracleT {
   /// Gives the lengths of the privacy units that lie side by side in the next products. No unit may
   /// influence the result of another. They hold until the next call or the end of run_whole().
   virtual void set_units(std::span<const std::size_t> /*tokens*/) {}
+  /// Unless it is null, this engine computes whole passes, and no product may be asked for.
+  virtual GradientEngine* engine() const { return nullptr; }
 
  protected:
   /// Whether the run_whole() of this class is under way.

@@ -119,6 +119,8 @@ ParameterCounts parameter_counts(const ModelConfig& config) {
     const auto group = static_cast<LinearGroup>(g);
     out.frozen += std::uint64_t{config.out_features(group)} * config.in_features(group);
   }
+  if (!config->foreign.empty()) out.frozen = 0;
+  for (const auto& matrix : config->foreign.matrices) out.frozen += matrix.out * matrix.in;
   out.frozen *= config->blocks;
   out.embedding = std::uint64_t{config->vocab} * config->hidden;
   out.head = config->tied_head ? 0 : out.embedding;

@@ -156,7 +156,7 @@ std::string render_adapter_config(const AdapterFileConfig& config) {
       {"auto_mapping", nullptr},
       {"base_model_name_or_path", config.base_model},
       {"bias", "none"},
-      {"fan_in_fan_out", false},
+      {"fan_in_fan_out", config.foreign.is_transposed},
       {"inference_mode", true},
       {"init_lora_weights", true},
       {"layers_pattern", nullptr},

@@ -4,14 +4,15 @@
 
 #include "base/file.hpp"
 #include "model/files/adapter_config.hpp"
-#include "model/files/tensor_names.hpp"
+#include "model/lora/lora_config.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
 /// PEFT's name of an adapted module.
-std::string tensor_stem(std::size_t block, std::string_view module) {
-  return "base_model.model." + module_path(block, module);
+std::string tensor_stem(const ForeignLayout& layout, const AdapterTensor& tensor) {
+  const LoraTarget target = lora_target_named(layout, tensor.module).value();
+  return "base_model.model." + lora_module_path(layout, tensor.block, target);
 }
 
 }  // namespace
@@ -23,7 +24,7 @@ Status write_adapter_folder(const AdapterFolder& adapter, const std::filesystem:
     HIPPOCRYPT_CHECK(std::count(targets.begin(), targets.end(), tensor.module) == 1, tensor.module);
     HIPPOCRYPT_CHECK(tensor.a.rows() == adapter.config.rank);
     HIPPOCRYPT_CHECK(tensor.b.cols() == adapter.config.rank);
-    const std::string stem = tensor_stem(tensor.block, tensor.module);
+    const std::string stem = tensor_stem(adapter.config.foreign, tensor);
     tensors.push_back(
         {stem + ".lora_A.weight", {tensor.a.rows(), tensor.a.cols()}, tensor.a.values()});
     tensors.push_back(
@@ -36,9 +37,9 @@ Status write_adapter_folder(const AdapterFolder& adapter, const std::filesystem:
 
 Status check_adapter_fits(const AdapterFolder& adapter, const ModelConfig& config) {
   for (const AdapterTensor& tensor : adapter.tensors) {
-    const LoraTarget target = lora_target_from_string(tensor.module).value();
+    HIPPOCRYPT_TRY(const LoraTarget target, lora_target_named(config->foreign, tensor.module));
     const LoraTargetShape shape = lora_target_shape(config, target);
-    const std::string stem = tensor_stem(tensor.block, tensor.module);
+    const std::string stem = tensor_stem(adapter.config.foreign, tensor);
     if (tensor.block >= config->blocks) {
       return Error{Errc::mismatch,
                    stem + ": the model has only " + std::to_string(config->blocks) + " layers"};

@@ -40,6 +40,7 @@ struct AdapterFileConfig {
   std::map<std::string, double> rank_pattern = {}, alpha_pattern = {};
   /// modules_to_save: copies of these were trained, so that a tied head does not follow them.
   std::vector<std::string> copied_modules = {};
+  ForeignLayout foreign = {};  ///< of the model, which then names the modules
 };
 
 /// The adapter of one projection.

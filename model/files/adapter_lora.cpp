@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "model/files/foreign_model.hpp"
 #include "model/files/hub_cache.hpp"
 
 namespace hippocrypt::model {
@@ -14,8 +15,9 @@ AdapterFolder to_adapter_folder(const LoraAdapter& adapter, std::string base_mod
   out.config.rank = adapter.config().rank();
   out.config.alpha = adapter.config().alpha();
   out.config.base_model = std::move(base_model);
+  out.config.foreign = adapter.config().foreign();
   for (const LoraTargetShape& shape : adapter.shapes()) {
-    out.config.target_modules.emplace_back(to_string(shape.target));
+    out.config.target_modules.push_back(adapter.config().name_of(shape.target));
   }
   for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
     if (adapter.first_block() > 0) out.config.only_blocks.push_back(block);
@@ -31,7 +33,7 @@ AdapterFolder to_adapter_folder(const LoraAdapter& adapter, std::string base_mod
 Result<LoraAdapter> to_lora_adapter(const AdapterFolder& folder, const ModelConfig& model) {
   LoraLiteral literal{folder.config.rank, folder.config.alpha, {}};
   for (const std::string& module : folder.config.target_modules) {
-    HIPPOCRYPT_TRY(const LoraTarget target, lora_target_from_string(module));
+    HIPPOCRYPT_TRY(const LoraTarget target, lora_target_named(model->foreign, module));
     literal.targets.push_back(target);
   }
   const auto& only = folder.config.only_blocks;
@@ -46,8 +48,8 @@ Result<LoraAdapter> to_lora_adapter(const AdapterFolder& folder, const ModelConf
                                        std::to_string(tensor.block) + " twice"};
     }
     const auto& shapes = out.shapes();
-    const auto shape = std::find_if(shapes.begin(), shapes.end(), [&tensor](const auto& s) {
-      return tensor.module == to_string(s.target);
+    const auto shape = std::find_if(shapes.begin(), shapes.end(), [&](const auto& s) {
+      return tensor.module == config.name_of(s.target);
     });
     if (shape == shapes.end()) {
       return Error{Errc::mismatch, "the adapter has matrices for " + tensor.module +
@@ -88,7 +90,7 @@ Result<LoraAdapter> expect_lora_adapter(const AdapterFolder& adapter,
 
 Result<LoraAdapter> load_lora_adapter(const std::filesystem::path& folder,
                                       const ModelConfig& model) {
-  HIPPOCRYPT_TRY(const AdapterFolder adapter, read_adapter_folder(folder));
+  HIPPOCRYPT_TRY(const AdapterFolder adapter, read_adapter_for(model, folder));
   return expect_lora_adapter(adapter, folder, model);
 }
 

@@ -241,12 +241,12 @@ Result<HfConfig> parse_hf_config(std::string_view text, const std::string& sourc
                                         " cannot be read; use the original model with 16-bit or "
                                         "32-bit weights, or a GGUF file of it"};
   }
-  // Another kind of model names its sizes differently, so do not complain about those as well.
-  if (!out.unsupported.empty()) return out;
-  HIPPOCRYPT_TRY_VOID(read_shape(config, *family, out.literal));
   HIPPOCRYPT_TRY(const auto begin_tokens, token_ids(config, "bos_token_id"));
   HIPPOCRYPT_TRY(const auto end_tokens, token_ids(config, "eos_token_id"));
   out.tokens = {first_of(begin_tokens), first_of(end_tokens), end_tokens};
+  // Another kind of model names its sizes differently, so do not complain about those as well.
+  if (!out.unsupported.empty()) return out;
+  HIPPOCRYPT_TRY_VOID(read_shape(config, *family, out.literal));
   return out;
 }
 

@@ -147,7 +147,6 @@ Result<ModelConfig> load_folder_config(const std::filesystem::path& folder) {
 
 Result<SpecialTokenIds> load_special_token_ids(const std::filesystem::path& folder) {
   HIPPOCRYPT_TRY(const HfConfig config, read_config(folder));
-  if (!config.unsupported.empty()) return unsupported_model(folder.string(), config.unsupported);
   SpecialTokenIds out = config.tokens;
   const auto path = folder / "generation_config.json";
   const auto text = read_text_file(path, max_config_json_bytes);

@@ -36,6 +36,10 @@ std::vector<SampledTensor> sampled_tensors(const ModelConfig& config) {
        config->vocab / 2},
       {"norm", std::string{final_norm_name}, "final_norm", "output_norm.weight"}};
   const std::size_t last = config->blocks - 1;
+  const std::string stem = config->foreign.stored_layers + '.' + std::to_string(last) + '.';
+  for (const auto& matrix : config->foreign.matrices)
+    tensors.push_back({matrix.name, stem + matrix.name + ".weight", "", ""});
+  if (!config->foreign.empty()) return tensors;
   for (std::size_t i = 0; i < lora_target_count; ++i) {
     const auto target = static_cast<LoraTarget>(i);
     tensors.push_back({to_string(target), module_path(last, to_string(target)) + ".weight", "",

@@ -23,7 +23,9 @@ struct ModelSample {
   /// matrices ("q_proj", ...), which every merged adapter changes.
   std::map<std::string, Values> weights = {};
 
-  bool is_of_whole_model() const { return weights.contains("down_proj"); }
+  bool is_of_whole_model() const {
+    return weights.size() > weights.count("embedding") + weights.count("norm");
+  }
 };
 
 /// A large vocabulary takes a moment to read; the weights take none.

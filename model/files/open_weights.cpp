@@ -5,6 +5,7 @@
 
 #include "base/file.hpp"
 #include "model/core/model_fingerprint.hpp"
+#include "model/files/foreign_model.hpp"
 #include "model/files/gguf/gguf_model.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/files/hub_cache.hpp"
@@ -29,22 +30,55 @@ Result<Model> open_weights(const std::string& spec, const BlockSink& sink) {
   return load_model_folder(path, default_safetensors_limit_bytes, sink);
 }
 
-Result<Hash256> open_fingerprint(const std::string& spec, bool with_head) {
+namespace {
+
+/// Returns the fingerprint, and the weights that are in no layer.
+Result<std::pair<Hash256, ClientWeights>> hash_layers(const std::string& spec, bool with_head) {
   std::optional<ModelFingerprint> hash;
   const auto sink = [&](Model& model, std::uint32_t block) {
     if (!hash) hash.emplace(model.config, model.config->blocks);
     hash->add(std::exchange(model.base.blocks[block], {}));
     return Status{};
   };
-  HIPPOCRYPT_TRY(const Model rest, open_weights(spec, sink));
+  HIPPOCRYPT_TRY(Model rest, open_weights(spec, sink));
   HIPPOCRYPT_CHECK(hash.has_value());  // a model has a block
-  return hash->finish(with_head ? rest.client.output_head() : Matrix{});
+  const Hash256 fingerprint = hash->finish(with_head ? rest.client.output_head() : Matrix{});
+  return std::pair{fingerprint, std::move(rest.client)};
+}
+
+}  // namespace
+
+Result<Hash256> open_fingerprint(const std::string& spec, bool with_head) {
+  HIPPOCRYPT_TRY(const auto read, hash_layers(spec, with_head));
+  return read.first;
+}
+
+Result<WeightHashes> hash_weights(const std::string& spec) {
+  const auto read = hash_layers(spec, false);
+  if (read) return WeightHashes{read->first, model_identity(read->first, read->second)};
+  if (read.error().code != Errc::unsupported) return read.error();
+  HIPPOCRYPT_TRY(const std::filesystem::path path, locate_model(spec));
+  HIPPOCRYPT_TRY(const Hash256 files, hash_model_files(path));
+  return WeightHashes{files, files};
 }
 
 Result<ModelConfig> open_config(const std::string& spec) {
   HIPPOCRYPT_TRY(const std::filesystem::path path, locate_model(spec));
   HIPPOCRYPT_TRY_VOID(check_model_place(path));
-  return is_gguf_file(path) ? load_gguf_config(path) : load_folder_config(path);
+  if (is_gguf_file(path)) return load_gguf_config(path);
+  auto own = load_folder_config(path);
+  if (own || own.error().code != Errc::unsupported) return own;
+  auto foreign = load_foreign_config(path);
+  return foreign ? std::move(foreign) : std::move(own);
+}
+
+Error needs_torch_engine(const std::string& spec) {
+  const auto path = locate_model(spec);
+  if (!path) return path.error();
+  const auto own = load_folder_config(*path);
+  return {Errc::unsupported,
+          (own ? spec + " has changed; try again" : own.error().detail) +
+              ", or the PyTorch engine (--engine torch, or engine.type = \"torch\")"};
 }
 
 }  // namespace hippocrypt::model

@@ -25,8 +25,19 @@ Result<Model> open_weights(const std::string& spec, const BlockSink& sink = {});
 /// They are read block by block, and never in memory together. Errors: those of open_weights.
 Result<Hash256> open_fingerprint(const std::string& spec, bool with_head);
 
-/// The shape of the same model, without its weights. Errors: those of locate_model,
-/// check_model_place, load_folder_config and load_gguf_config.
+/// The shape of the same model, without its weights. It may be that of a foreign model, which only
+/// an external engine computes. Errors: those of locate_model, check_model_place,
+/// load_folder_config and load_gguf_config.
 Result<ModelConfig> open_config(const std::string& spec);
+
+/// Returns the error of our own transformer for a foreign model, with the remedy.
+Error needs_torch_engine(const std::string& spec);
+
+struct WeightHashes {
+  Hash256 fingerprint{}, identity{};
+};
+/// Returns model_fingerprint() and model_identity(), with one layer in memory at a time. For a
+/// model that our transformer lacks, both are the hash of its files. Errors: those of open_weights.
+Result<WeightHashes> hash_weights(const std::string& spec);
 
 }  // namespace hippocrypt::model

@@ -41,7 +41,40 @@ Result<LoraTarget> lora_target_from_string(std::string_view name) {
                                                name.substr(0, 64), known)};
 }
 
+std::vector<LoraTarget> all_lora_targets(const ForeignLayout& layout) {
+  std::vector<LoraTarget> targets(layout.empty() ? lora_target_count : layout.matrices.size());
+  for (std::size_t i = 0; i < targets.size(); ++i) targets[i] = static_cast<LoraTarget>(i);
+  return targets;
+}
+
+std::string lora_target_name(const ForeignLayout& layout, LoraTarget target) {
+  if (layout.empty()) return to_string(target);
+  return layout.matrices.at(static_cast<std::size_t>(target)).name;
+}
+
+Result<LoraTarget> lora_target_named(const ForeignLayout& layout, const std::string& name) {
+  std::string known;
+  for (const LoraTarget target : all_lora_targets(layout)) {
+    const std::string own = lora_target_name(layout, target);
+    if (own == name || (layout.empty() && own == name + "_proj")) return target;
+    known += (known.empty() ? "" : ", ") + own;
+  }
+  return Error{Errc::out_of_range, fmt::format("'{}' is not a LoRA target; choose one of {}",
+                                               name.substr(0, 64), known)};
+}
+
+std::string lora_module_path(const ForeignLayout& layout, std::size_t block, LoraTarget target) {
+  const std::string name = lora_target_name(layout, target);
+  if (!layout.empty()) return fmt::format("{}.{}.{}", layout.layers, block, name);
+  return fmt::format("model.layers.{}.{}.{}", block, target <= LoraTarget::o ? "self_attn" : "mlp",
+                     name);
+}
+
 LoraTargetShape lora_target_shape(const ModelConfig& config, LoraTarget target) {
+  if (!config->foreign.empty()) {
+    const auto& matrix = config->foreign.matrices.at(static_cast<std::size_t>(target));
+    return {target, {}, 0, matrix.out, matrix.in};
+  }
   const std::size_t query = config.query_width();
   const std::size_t kv = config.kv_width();
   const std::size_t hidden = config->hidden;
@@ -79,8 +112,9 @@ Result<LoraConfig> LoraConfig::create(LoraLiteral literal, const ModelConfig& mo
   for (const LoraTarget target : literal.targets) {
     const std::size_t in = lora_target_shape(model, target).in;
     if (literal.rank == 0 || literal.rank > in) {
-      return Error{Errc::out_of_range, fmt::format("LoRA rank is {}; {} takes 1 to {}",
-                                                   literal.rank, to_string(target), in)};
+      return Error{Errc::out_of_range,
+                   fmt::format("LoRA rank is {}; {} takes 1 to {}", literal.rank,
+                               lora_target_name(model->foreign, target), in)};
     }
   }
   if (!std::isfinite(literal.alpha)) {
@@ -90,14 +124,14 @@ Result<LoraConfig> LoraConfig::create(LoraLiteral literal, const ModelConfig& mo
     return Error{Errc::out_of_range,
                  fmt::format("LoRA alpha is {}; it must be above 0", literal.alpha)};
   }
-  return LoraConfig{std::move(literal)};
+  return LoraConfig{std::move(literal), model->foreign};
 }
 
 Hash256 LoraConfig::fingerprint() const {
   Sha256 hash;
   hash.add_field("hippocrypt lora config 1");
   hash.add_u64(literal_.rank).add_u64(std::bit_cast<std::uint64_t>(literal_.alpha));
-  for (const LoraTarget target : literal_.targets) hash.add_field(to_string(target));
+  for (const LoraTarget target : literal_.targets) hash.add_field(name_of(target));
   if (literal_.first_block > 0) hash.add_u64(literal_.first_block);
   return hash.finish();
 }

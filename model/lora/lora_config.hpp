@@ -13,6 +13,7 @@
 
 namespace hippocrypt::model {
 
+/// In a foreign model, a target is an index into ForeignLayout::matrices.
 enum class LoraTarget : std::uint8_t { q = 0, k, v, o, gate, up, down };
 inline constexpr std::size_t lora_target_count = 7;
 
@@ -20,6 +21,14 @@ inline constexpr std::size_t lora_target_count = 7;
 const char* to_string(LoraTarget target);
 /// Errors: out_of_range, naming the seven that exist.
 Result<LoraTarget> lora_target_from_string(std::string_view name);
+
+// These also serve foreign models; an empty layout stands for our own families.
+std::vector<LoraTarget> all_lora_targets(const ForeignLayout& layout);
+std::string lora_target_name(const ForeignLayout& layout, LoraTarget target);
+/// Takes a lora_target_name(), whose "_proj" may be left out. Errors: out_of_range.
+Result<LoraTarget> lora_target_named(const ForeignLayout& layout, const std::string& name);
+/// Returns the module's path in transformers, such as "model.layers.3.self_attn.q_proj".
+std::string lora_module_path(const ForeignLayout& layout, std::size_t block, LoraTarget target);
 
 /// Where a target sits: rows [row_begin, row_begin + out) of the stacked matrix of `group`.
 struct LoraTargetShape {
@@ -51,12 +60,16 @@ class LoraConfig {
   double scale() const { return literal_.alpha / static_cast<double>(literal_.rank); }
   const std::vector<LoraTarget>& targets() const { return literal_.targets; }
   const LoraLiteral& literal() const { return literal_; }
+  const ForeignLayout& foreign() const { return foreign_; }
+  std::string name_of(LoraTarget target) const { return lora_target_name(foreign_, target); }
   /// Over every field, for stamping on updates and adapter files.
   Hash256 fingerprint() const;
 
  private:
-  explicit LoraConfig(LoraLiteral literal) : literal_{std::move(literal)} {}
+  LoraConfig(LoraLiteral literal, ForeignLayout foreign)
+      : literal_{std::move(literal)}, foreign_{std::move(foreign)} {}
   LoraLiteral literal_;
+  ForeignLayout foreign_;
 };
 
 }  // namespace hippocrypt::model

@@ -80,6 +80,8 @@ Result<ModelBundle> open_model(const std::string& spec) {
   HIPPOCRYPT_TRY(const std::filesystem::path path, locate_model(spec));
   HIPPOCRYPT_TRY_VOID(check_model_place(path));
   if (!is_gguf_file(path)) {
+    const auto config = open_config(spec);
+    if (config && !(*config)->foreign.empty()) return needs_torch_engine(spec);
     return open_bundle(spec, folder_text(path), [&path] { return load_model_folder(path); });
   }
   HIPPOCRYPT_TRY(const GgufFile file, GgufFile::open(path));
@@ -102,7 +104,9 @@ Result<ModelBundle> open_hospital_model(const std::string& spec) {
 Result<ModelBundle> open_model_packed(const std::string& spec, const PackingOptions& options) {
   // The loaders know more about what is wrong with a model than its configuration shows.
   const auto config = open_config(spec);
-  if (!config || !gains_by_packing(*config) || is_hospital_part(spec)) return open_model(spec);
+  if (!config || !(*config)->foreign.empty() || !gains_by_packing(*config) ||
+      is_hospital_part(spec))
+    return open_model(spec);
   HIPPOCRYPT_TRY(const std::filesystem::path path, locate_model(spec));
   HIPPOCRYPT_TRY(ModelText text, open_model_text(spec));
   HIPPOCRYPT_TRY(PackedModel packed, open_packed_weights(path, *config, options));
@@ -116,10 +120,12 @@ Result<ModelBundle> open_model_packed(const std::string& spec, const PackingOpti
 }
 
 Hash256 model_fingerprint(const ModelBundle& bundle) {
+  if (bundle.engine) return bundle.engine_weights.fingerprint;
   return bundle.packed ? bundle.packed->fingerprint : model_fingerprint(bundle.model, false);
 }
 
 Hash256 model_identity(const ModelBundle& bundle) {
+  if (bundle.engine) return bundle.engine_weights.identity;
   if (bundle.packed) return bundle.packed->identity;
   return model_identity(model_fingerprint(bundle), bundle.model.client);
 }

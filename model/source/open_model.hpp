@@ -8,6 +8,7 @@
 #include "model/core/weights.hpp"
 #include "model/files/hf_model.hpp"
 #include "model/files/hospital_part.hpp"
+#include "model/files/open_weights.hpp"
 #include "model/source/packed_cache.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 
@@ -29,6 +30,8 @@ struct ModelBundle {
   std::string chat_template;  ///< in Jinja, or of Ollama in the language of Go; empty without one
   std::optional<HospitalPart> part = {};  ///< where the model's base weights are not there
   std::shared_ptr<const PackedWeights> packed = {};  ///< stands in for the base weights
+  std::shared_ptr<GradientEngine> engine = {};       ///< stands in for all weights
+  WeightHashes engine_weights = {};
 };
 
 /// `spec` is a Hugging Face folder with config.json, safetensors and a tokenizer, a GGUF file, or

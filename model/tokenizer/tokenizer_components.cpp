@@ -343,7 +343,9 @@ Status read_components(const JsonObject& root, TokenizerParts& parts) {
     return unsupported_tokenizer(root.source(), "a tokenizer without a model");
   }
   HIPPOCRYPT_TRY(const JsonObject bpe, root.object("model"));
-  HIPPOCRYPT_TRY(const std::string type, bpe.text("type"));
+  // Early files, such as GPT-2's, name no type. Only BPE has merges.
+  HIPPOCRYPT_TRY(const std::string type,
+                 bpe.find("merges") != nullptr ? bpe.text_or("type", "BPE") : bpe.text("type"));
   if (type != "BPE") return unsupported_tokenizer(root.source(), "the model " + type);
   HIPPOCRYPT_TRY_VOID(check_model(root, bpe));
   HIPPOCRYPT_TRY(const bool falls_back, bpe.flag_or("byte_fallback", false));

@@ -7,6 +7,7 @@
 
 #include "model/core/numeric.hpp"
 #include "model/transformer/block.hpp"
+#include "model/transformer/external_engine.hpp"
 #include "model/transformer/head.hpp"
 
 namespace hippocrypt::model {
@@ -102,6 +103,9 @@ void DecoderT<T>::commit(std::span<const ContinuationT<T>> next, const Batch& ba
 template <class T>
 Result<MatrixT<T>> DecoderT<T>::advance(std::span<const ContinuationT<T>> next) const {
   HIPPOCRYPT_TRY(const Batch batch, batch_of(next));
+  if constexpr (std::is_same_v<T, float>) {
+    if (GradientEngine* engine = oracle_.engine()) return engine_logits(*engine, next, adapter_);
+  }
   HIPPOCRYPT_TRY(const MatrixT<T> h, pass(next, batch));
   MatrixT<T> ends{h.rows(), next.size()};
   for (std::size_t s = 0; s < next.size(); ++s) {
@@ -123,6 +127,9 @@ template <class T>
 Result<std::vector<std::vector<T>>> DecoderT<T>::score(
     std::span<const ContinuationT<T>> next) const {
   HIPPOCRYPT_TRY(const Batch batch, batch_of(next));
+  if constexpr (std::is_same_v<T, float>) {
+    if (GradientEngine* engine = oracle_.engine()) return engine_scores(*engine, next, adapter_);
+  }
   HIPPOCRYPT_TRY(const MatrixT<T> h, pass(next, batch));
   LossReportT<T> report;
   if (options_.head == HeadPlace::blind) {

@@ -75,7 +75,8 @@ KvCacheT<T> KvCacheT<T>::fork(std::size_t capacity_tokens) const {
 template <class T>
 void KvCacheT<T>::begin_with(const KvCacheT& other) {
   HIPPOCRYPT_CHECK(other.tokens_ <= capacity_ && other.kv_heads_ == kv_heads_);
-  for (std::size_t b = 0; b < keys_.size(); ++b) {
+  external_ = other.external_;
+  for (std::size_t b = 0; !external_ && b < keys_.size(); ++b) {
     const std::size_t dim = keys_[b].cols();
     for (std::size_t head = 0; head < kv_heads_; ++head) {
       const std::size_t count = other.tokens_ * dim, at = head * capacity_ * dim;

@@ -5,6 +5,7 @@
 #include <complex>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <vector>
 
@@ -13,6 +14,12 @@
 #include "model/core/config.hpp"
 
 namespace hippocrypt::model {
+
+/// Stands for keys and values that an external engine holds as long as this object lives.
+struct ExternalCache {
+  std::uint64_t id = 0;
+  std::vector<std::uint32_t> tokens;
+};
 
 /// One sequence. All memory is taken when it is made. A copy is a fork: two continuations of the
 /// same beginning.
@@ -47,6 +54,13 @@ class KvCacheT {
              ConstMatrixViewT<T> values);
   /// From now on there are `tokens` tokens.
   void commit(std::size_t tokens);
+  /// From now on it has the tokens of `external`, and its own memory is not used.
+  void commit(std::shared_ptr<const ExternalCache> external) {
+    commit(external->tokens.size());
+    external_ = std::move(external);
+  }
+  /// May be null. After truncate(), it has more tokens than this cache.
+  const ExternalCache* external() const { return external_.get(); }
 
  private:
   KvCacheT(std::size_t blocks, std::size_t kv_heads, std::size_t head_dim, std::size_t capacity);
@@ -55,6 +69,7 @@ class KvCacheT {
   std::size_t kv_heads_ = 0;
   std::size_t capacity_ = 0;
   std::size_t tokens_ = 0;
+  std::shared_ptr<const ExternalCache> external_;
 };
 using KvCache = KvCacheT<float>;
 

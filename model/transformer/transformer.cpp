@@ -8,6 +8,7 @@
 #include "model/core/numeric.hpp"
 #include "model/core/ops.hpp"
 #include "model/transformer/block.hpp"
+#include "model/transformer/external_engine.hpp"
 #include "model/transformer/head.hpp"
 #include "model/transformer/spilled_cache.hpp"
 
@@ -150,6 +151,7 @@ TransformerT<T>::TransformerT(const ModelConfig& config, const ClientWeightsT<T>
                               LinearOracleT<T>& oracle, TransformerOptions options)
     : config_{config}, weights_{weights}, oracle_{oracle}, options_{options} {
   HIPPOCRYPT_CHECK(options.threads >= 1);
+  if (oracle.engine() != nullptr) return;
   HIPPOCRYPT_CHECK(weights.embedding_table().rows() == config->vocab);
   HIPPOCRYPT_CHECK(weights.embedding_table().cols() == config->hidden);
   HIPPOCRYPT_CHECK(weights.mapped || config->tied_head == (weights.head.size() == 0));
@@ -170,6 +172,9 @@ Result<LossReportT<T>> TransformerT<T>::evaluate(const Batch& batch,
                                                  const LoraAdapterT<T>* adapter) const {
   if (adapter != nullptr) check_adapter(*adapter);
   HIPPOCRYPT_TRY_VOID(check_batch(batch, config_));
+  if constexpr (std::is_same_v<T, float>) {
+    if (GradientEngine* engine = oracle_.engine()) return engine_losses(*engine, batch, adapter);
+  }
   Pass pass{*this, batch, adapter};
   HIPPOCRYPT_TRY(const MatrixT<T> h, pass.forward(Pass::Keep::nothing));
   return loss(h, batch, nullptr, nullptr);

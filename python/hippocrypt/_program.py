@@ -6,6 +6,7 @@ import json
 import os
 import re
 import selectors
+import shlex
 import shutil
 import signal
 import subprocess
@@ -47,6 +48,11 @@ def command_of(program: str = "hippocrypt") -> list[str]:
     if found is None:
         raise FileNotFoundError(f"{program} is neither in this package nor on the PATH; install the package again")
     return [found]
+
+
+def environment() -> dict[str, str]:
+    """Returns the program's environment, in which this Python runs the PyTorch worker unless another is named."""
+    return {"HIPPOCRYPT_PYTHON": shlex.quote(sys.executable), **os.environ}
 
 
 def call(*arguments: object, on_event: Callable[[dict[str, Any]], None] | None = None,
@@ -156,7 +162,7 @@ def run(words: list[str], output: int | None, on_line: Listener,
             flags = [f"--events=/dev/fd/{writer}" for writer in events]
             process = subprocess.Popen(
                 [*command_of(), *with_flags(words, *flags)], stdin=subprocess.DEVNULL, stdout=output,
-                stderr=pipe_to(on_line), pass_fds=events,
+                stderr=pipe_to(on_line), pass_fds=events, env=environment(),
                 start_new_session=True)  # a terminal's Ctrl-C comes from here only, for a second one kills
         try:
             for reader, line in lines_of(list(listeners)):
@@ -189,4 +195,4 @@ def lines_of(readers: list[int]) -> Iterator[tuple[int, str]]:
 def main() -> NoReturn:
     """Becomes the program of the same name as the script that was called."""
     command = command_of(Path(sys.argv[0]).name)
-    os.execv(command[0], [*command, *sys.argv[1:]])
+    os.execve(command[0], [*command, *sys.argv[1:]], environment())

@@ -23,10 +23,7 @@ class UnitCounter {
 
   Status open(model::LoraAdapter adapter) {
     HIPPOCRYPT_TRY_VOID(check_can_score(config_));
-    ModelOptions local{.model = config_.model.path.string()};
-    if (config_.encryption.oracle == federation::OracleKind::plain_fp32)
-      local.backend = "plain-fp32";
-    HIPPOCRYPT_TRY(session_, ModelSession::open(local, stop_));
+    HIPPOCRYPT_TRY(session_, ModelSession::of_run(config_, "", stop_));
     session_->use_adapter(std::move(adapter), config_.task);
     if (layout_.kind == CountKind::facts) {
       HIPPOCRYPT_TRY(finder_, FactFinder::create(*session_, {config_.task}));
@@ -45,6 +42,9 @@ class UnitCounter {
     });
     return counts ? std::move(*counts) : std::vector<float>(layout_.size());
   }
+
+  /// A worker that has failed on one unit cannot score the others either.
+  Status verdict() { return session_->oracle().hospital_oracle().verdict(); }
 
  private:
   Result<std::vector<float>> count_loss(const std::vector<notes::Note>& unit) {
@@ -130,6 +130,7 @@ Result<federation::UnitCounts> score_units(const federation::FederationConfig& c
   federation::UnitCounts counts;
   for (const auto& unit : units) {
     counts.push_back(counter.count(unit));
+    HIPPOCRYPT_TRY_VOID(counter.verdict());
     on_unit(counts.size());
     if (stop) return Error{Errc::cancelled, "stopped during an evaluation"};
   }

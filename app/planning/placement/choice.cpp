@@ -78,7 +78,7 @@ Result<std::string> place_blocks(FederationConfig& config,
                                  const std::optional<std::filesystem::path>& continued_run,
                                  const federation::SiteFile* site, const std::atomic<bool>* stop) {
   federation::EncryptionConfig& encryption = config.encryption;
-  if (encryption.oracle != OracleKind::automatic) return std::string{};
+  if (!encryption.is_automatic()) return std::string{};
   HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
   std::string reason = encryption.is_undecided() ? "as before in this run" : "as configured";
   if (continued_run) HIPPOCRYPT_TRY_VOID(restore_placement(encryption, *continued_run));
@@ -96,7 +96,7 @@ Result<std::string> place_blocks(FederationConfig& config,
 
 Status keep_placement(const federation::EncryptionConfig& encryption,
                       const std::filesystem::path& run_folder) {
-  if (encryption.oracle != OracleKind::automatic) return {};
+  if (!encryption.is_automatic()) return {};
   const std::string text = model::json_text(
       {{"version", placement_version}, {"server_blocks", encryption.server_blocks}});
   return write_file_atomically(run_folder / placement_name, as_bytes(text));

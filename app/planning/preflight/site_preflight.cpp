@@ -19,6 +19,7 @@
 #include "base/machine_limits.hpp"
 #include "base/shared_bytes.hpp"
 #include "federation/client/backend/own_check_key.hpp"
+#include "federation/client/backend/run_engine.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/common/config_warnings.hpp"
@@ -116,6 +117,19 @@ std::vector<Check> check_server_key(const federation::FederationConfig& config) 
   return {passed(name, "fits the model, so the blind server's answers will be checked")};
 }
 
+/// Starts the PyTorch worker, if the hospital has chosen it.
+std::vector<Check> check_gradient_engine(const federation::FederationConfig& config) {
+  constexpr const char* name = "engine";
+  const Status fits = federation::check_engine(config);
+  if (!fits) return {failed(name, fits.error().detail)};
+  if (!config.encryption.engine.is_external()) return {};
+  std::string found;
+  const auto engine =
+      federation::start_engine(config.encryption.engine, config.model.path,
+                               {[&found](const std::string& text) { found = text; }});
+  return {engine ? passed(name, found) : failed(name, engine.error().detail)};
+}
+
 /// Whether the aggregator at `where` runs with the settings of this site; `greeting` is its
 /// Welcome.
 Check judge_settings(const std::string& where, const SharedBytes& greeting,
@@ -141,6 +155,7 @@ class Preflight {
     const auto shape = check_model();
     if (shape && options_.site.role == PartyRole::hospital) {
       add(check_hospital_data(options_.site, options_.config));
+      add(check_gradient_engine(options_.config));
     }
     if (shape) check_needs(*shape);
     check_members();

@@ -73,6 +73,7 @@ std::size_t hidden_state_passes(const FederationConfig& config) {
 }
 
 std::size_t skipped_blocks(const FederationConfig& config, const model::ModelConfig& shape) {
+  if (config.encryption.engine.is_external()) return 0;
   const StateKeeping keeping = config.training.hidden_states;
   const bool is_watched = config.encryption.uses_server();
   if (keeping == StateKeeping::recompute || config.dp_forward) return 0;

@@ -7,6 +7,7 @@
 #include "model/linear/plain_oracle.hpp"
 #include "model/linear/residual_oracle.hpp"
 #include "model/linear/split_oracle.hpp"
+#include "model/transformer/external_engine.hpp"
 #include "protocol/client/encrypted_oracle.hpp"
 #include "protocol/client/server_setup.hpp"
 
@@ -43,6 +44,28 @@ class Packed final : public HospitalOracle {
  private:
   Hash256 identity_;
   model::PackedOracle oracle_;
+};
+
+/// Carries an engine to those who would otherwise ask for products.
+class EngineBackend final : public HospitalOracle, model::LinearOracle {
+ public:
+  explicit EngineBackend(std::shared_ptr<GradientEngine> engine) : engine_{std::move(engine)} {}
+  model::LinearOracle& get() override { return *this; }
+  Status verdict() const override {
+    const auto* const worker = dynamic_cast<const model::DecodingEngine*>(engine_.get());
+    return worker != nullptr ? worker->status() : Status{};
+  }
+  void identify(Sha256& /*hash*/) const override { has_no_products(); }
+
+ private:
+  [[noreturn]] static void has_no_products() {
+    check_failed(__FILE__, __LINE__, "an engine has no single products");
+  }
+  GradientEngine* engine() const override { return engine_.get(); }
+  Result<Matrix> forward(model::LinearSite, ConstMatrixView) override { has_no_products(); }
+  Result<Matrix> backward(model::LinearSite, ConstMatrixView) override { has_no_products(); }
+
+  std::shared_ptr<GradientEngine> engine_;
 };
 
 void add_quantized(Sha256& hash, const model::QuantizedMatrix& matrix) {
@@ -178,6 +201,7 @@ std::unique_ptr<HospitalOracle> make_rounded(const EncryptionConfig& encryption,
                                              protocol::ProductTransport* server,
                                              std::size_t threads,
                                              std::shared_ptr<StepRandom> random) {
+  if (parts.engine) return std::make_unique<EngineBackend>(parts.engine);
   if (parts.base) return std::make_unique<PlainFp32>(parts.base, threads);
   if (parts.packed) return std::make_unique<Packed>(parts.packed, threads);
   if (!parts.setup) return std::make_unique<PlainInt8>(parts.int8, threads);
@@ -201,7 +225,7 @@ Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption
 Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption,
                                               const model::ModelBundle& bundle,
                                               std::size_t threads) {
-  if (bundle.packed) return model::ChannelResiduals{};
+  if (bundle.packed || bundle.engine) return model::ChannelResiduals{};
   if (!bundle.part) return residuals_for(encryption, bundle.model, threads);
   if (encryption.exact_channels == 0) return model::ChannelResiduals{};
   if (bundle.part->exact_channels == encryption.exact_channels) return bundle.part->residuals;

@@ -42,6 +42,7 @@ struct OracleParts {
   std::shared_ptr<const protocol::ServerSetup> setup = {};
   std::shared_ptr<const model::ChannelResiduals> residuals = {};
   SharedCheckKey check_key = {};
+  std::shared_ptr<GradientEngine> engine = {};  ///< stands in for all of the above
 
   /// The parts of HospitalOracle::create(), and its errors. With a keeper the setup comes without
   /// hints, and those from it (protocol/client/hint_store.hpp). `weights` as of
@@ -83,7 +84,7 @@ class HospitalOracle {
   virtual void set_capacity(std::size_t /*tokens*/) {}
   virtual std::uint64_t bytes_up() const { return 0; }
   virtual std::uint64_t bytes_down() const { return 0; }
-  /// Errors: tampered, once the blind server has failed a check.
+  /// Errors: tampered, once the blind server has failed a check; what has ended a worker.
   virtual Status verdict() const { return {}; }
   /// What the checked scale has cost so far.
   virtual protocol::WrapCounts wraps() const { return {}; }

@@ -21,12 +21,8 @@ inline bool packs_model(const EncryptionConfig& encryption) {
          !encryption.blind_head;
 }
 
-/// Errors: those of open_model and open_model_packed.
-inline Result<model::ModelBundle> open_model_for(const EncryptionConfig& encryption,
-                                                 const std::string& spec,
-                                                 const Watcher& watcher = {}) {
-  if (!packs_model(encryption)) return model::open_model(spec);
-  return model::open_model_packed(spec, {.note = watcher.note, .is_stopped = watcher.is_stopped});
-}
+/// Errors: those of open_model, open_model_packed, open_model_in_engine and hash_weights.
+Result<model::ModelBundle> open_model_for(const EncryptionConfig& encryption,
+                                          const std::string& spec, const Watcher& watcher = {});
 
 }  // namespace hippocrypt::federation

@@ -52,6 +52,7 @@ Result<OracleParts> take_oracle_parts(const EncryptionConfig& encryption,
                                       protocol::ProductTransport* server,
                                       std::shared_ptr<protocol::HintKeeper> keeper,
                                       SharedCheckKey key) {
+  if (bundle.engine) return OracleParts{.engine = bundle.engine};
   if (bundle.packed) return OracleParts{.packed = bundle.packed};
   const WeightNames names{encryption, bundle};
   if (!key) {

@@ -41,6 +41,18 @@ std::vector<DataUnit> costliest_units(const LocalTrainerOptions& options, double
 
 }  // namespace
 
+Status LocalTrainer::try_engine() {
+  if (oracle_.engine() == nullptr) return {};
+  const privacy::DpSgdParams& params = engine_.params();
+  privacy::LotAccumulator sum{model::layer_sizes(adapter_, options_.trainable),
+                              params.rule(params.noise_multiplier, params.clip)};
+  // While a patient's later sequences are computed, the sum of the earlier ones takes memory too.
+  DataUnit unit = dummy_unit(options_.dummy_tokens + shortest_unit, options_.dummy_tokens);
+  std::ranges::reverse(unit.sequences);
+  HIPPOCRYPT_TRY_VOID(add_lot_by_engine({unit}, options_.trainable, sum));
+  return {};
+}
+
 Result<Seconds> LocalTrainer::time_full_batch(const Watcher& watcher) {
   const privacy::DpSgdParams& params = engine_.params();
   const std::vector<DataUnit> units = costliest_units(options_, params.expected_lot);
@@ -55,6 +67,11 @@ Result<Seconds> LocalTrainer::time_full_batch(const Watcher& watcher) {
   const auto layers = model::layer_sizes(adapter_, options_.trainable);
   privacy::LotAccumulator sum{layers, params.rule(params.noise_multiplier, params.clip)};
   model::scatter<float>(std::vector<float>(sum.size(), 1e-4F), options_.trainable, adapter_);
+  if (oracle_.engine() != nullptr) {
+    const auto asked = std::chrono::steady_clock::now();
+    HIPPOCRYPT_TRY_VOID(add_lot_by_engine(units, options_.trainable, sum));
+    return Seconds{std::chrono::steady_clock::now() - asked};
+  }
   const auto work = [&](const std::vector<std::size_t>& group) -> Status {
     if (watcher.is_stopped()) return Error{Errc::cancelled, "stopped by the user"};
     Lot lot = pack(units, group);

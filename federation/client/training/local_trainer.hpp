@@ -141,6 +141,12 @@ class LocalTrainer {
   /// Measures one step's work on the costliest batch of dummies. It charges nothing and changes no
   /// result. Errors: cancelled, those of the oracle, io.
   Result<Seconds> time_full_batch(const Watcher& watcher = {});
+  /// Gives an external engine the longest sequence that the settings allow, so that a lack of
+  /// memory shows before any charge, and not for one patient. Errors: those of
+  /// add_engine_gradients.
+  Status try_engine();
+  /// Returns the error of an external engine's last batch.
+  const Status& engine_status() const { return engine_status_; }
   /// Every later step ends with the wait of `time`.
   void use_constant_time(ConstantTime time) { constant_time_ = time; }
   /// Null where steps do not wait.
@@ -222,6 +228,8 @@ class LocalTrainer {
   Status for_each_micro_batch(std::size_t count, const std::function<Status(std::size_t)>& work);
   /// Adds the gradients of a step's units to `accumulator`, and returns their mean loss.
   Result<double> add_lot(const std::vector<DataUnit>& units, privacy::LotAccumulator& accumulator);
+  Result<double> add_lot_by_engine(const std::vector<DataUnit>& units, model::Trainable trained,
+                                   privacy::LotAccumulator& accumulator);
   Result<StepReport> step(privacy::PrivateRound& round, std::uint64_t index,
                           std::vector<float>& values);
 
@@ -238,6 +246,7 @@ class LocalTrainer {
   model::Trainable optimized_;  ///< what the optimizer's values are
   std::uint64_t steps_done_ = 0;
   UpdateKeeper keep_update_;
+  Status engine_status_;
   std::mutex shared_;  ///< guards the inputs and the sum, which parallel micro-batches share
   std::optional<HiddenStates> states_;
   std::optional<ConstantTime> constant_time_;

@@ -9,9 +9,11 @@
 
 #include "base/flush_denormals.hpp"
 #include "base/parallel.hpp"
+#include "federation/client/training/engine_gradients.hpp"
 #include "federation/client/training/local_trainer.hpp"
 #include "federation/client/training/lot_gradients.hpp"
 #include "federation/client/training/spilled_pass.hpp"
+#include "model/transformer/external_engine.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -99,8 +101,23 @@ Status LocalTrainer::for_each_micro_batch(std::size_t count,
   });
 }
 
+Result<double> LocalTrainer::add_lot_by_engine(const std::vector<DataUnit>& units,
+                                               model::Trainable trained,
+                                               privacy::LotAccumulator& accumulator) {
+  std::vector<PatientTokens> patients(units.size());
+  for (std::size_t i = 0; i < units.size(); ++i) {
+    const model::Batch batch = pack(units, {i}).batch;
+    for (const auto& span : batch.sequences) patients[i].push_back(weighted_tokens(batch, span));
+  }
+  auto loss = add_engine_gradients(*oracle_.engine(), adapter_, trained, patients, accumulator,
+                                   options_.threads);
+  engine_status_ = loss ? Status{} : loss.error();
+  return loss;
+}
+
 Result<double> LocalTrainer::add_lot(const std::vector<DataUnit>& units,
                                      privacy::LotAccumulator& accumulator) {
+  if (oracle_.engine() != nullptr) return add_lot_by_engine(units, optimized_, accumulator);
   privacy::LotAccumulator discarded{accumulator.layers(), accumulator.rule()};  // never read
   const std::size_t micro = options_.micro_batch_tokens;
   std::vector<std::size_t> members(units.size());

@@ -23,6 +23,7 @@ SettingRows settings_of(PrivacyConfig& config);
 SettingRows settings_of(DpForwardConfig& config);
 /// The rows depend on oracle and parameters.
 SettingRows settings_of(EncryptionConfig& config);
+SettingRows settings_of(EngineConfig& config);
 SettingRows settings_of(ServerConfig& config);
 SettingRows settings_of(RoundRules& config);
 SettingRows settings_of(SecAggConfig& config);

@@ -95,8 +95,10 @@ SettingRows settings_of(AdapterConfig& config) {
       {"rank", whole(config.rank, {1, 1024}), Use::result, "LoRA rank"},
       {"alpha", real(config.alpha, above_zero), Use::result,
        "LoRA alpha: the update of a matrix is (alpha / rank)·B·A"},
-      {"targets", Words{&config.targets, AdapterConfig{}.targets}, Use::result,
-       "LoRA target modules: the matrices of each layer that are adapted", "all seven"},
+      {"targets", Words{&config.targets, {}}, Use::result,
+       "LoRA target modules: the matrices of each layer that are adapted, from `q`, `k`, `v`, `o`, "
+       "`gate`, `up` and `down`, or by PEFT's names such as `q_proj` or `c_attn`",
+       "all"},
       {"blocks", text(config.blocks), Use::result_if_set,
        "layers that get an adapter: `all`, or `last:N` for [the last "
        "N](how-to/compute-backend.md#adapters-on-the-last-layers)"},
@@ -169,6 +171,20 @@ SettingRows settings_of(TrainingConfig& config) {
        "`train` only: steps between two checkpoints"},
       {"checkpoints_kept", whole(config.checkpoints_kept, {1, 1000}), Use::other,
        "`train` only: number of checkpoints that a run keeps"},
+  };
+}
+
+SettingRows settings_of(EngineConfig& config) {
+  return {
+      {"type", choice(config.type, engine_kinds), Use::other,
+       "what computes gradients: the built-in transformer on the compute backend, or a "
+       "[PyTorch worker](how-to/gpu.md), to which the other keys apply"},
+      {"device", text(config.device), Use::other,
+       "PyTorch device, such as `cpu`, `cuda` or `cuda:1`; `auto` is `cuda` if there is one"},
+      {"precision", choice(config.precision, precisions), Use::other,
+       "data type of the frozen weights; `nf4` has 4 bits and needs bitsandbytes"},
+      {"timeout_s", real(config.timeout_s, above_zero), Use::other,
+       "seconds that the worker may take to load the model, or for one patient"},
   };
 }
 

@@ -1,0 +1,61 @@
+#include "app/planning/gpu_forecast.hpp"
+
+#include <fmt/format.h>
+
+#include "app/common/quantities.hpp"
+#include "app/planning/run_plan.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+// These are assumptions, which docs/how-to/gpu.md states.
+constexpr double gpu_flops = 30e12, core_flops = 0.1e12;
+constexpr double launch_seconds_per_layer = 0.004, worker_start_seconds = 30;
+constexpr double gradient_bytes_per_second = 1e9, noise_seconds_per_value = 50e-9;
+
+struct GpuForecast {
+  double seconds = 0, seconds_without = 0, weight_bytes = 0;
+  bool pays() const { return seconds_without > 2 * seconds && seconds_without > seconds + 600; }
+};
+
+std::optional<GpuForecast> forecast_gpu(const RunPlan& plan) {
+  double steps = 0;
+  for (const auto& hospital : plan.hospitals) steps += static_cast<double>(hospital.budget.steps);
+  if (steps == 0 || plan.config.encryption.engine.is_external()) return std::nullopt;
+  const StepWork& work = plan.work;
+  const auto values = static_cast<double>(plan.values);
+  // The forward and the backward pass each multiply and add once for every weight.
+  const double flops = 4 * work.weights * work.tokens;
+  const double step =
+      std::max(flops / gpu_flops, work.sequences * work.layers * launch_seconds_per_layer) +
+      work.units * values * sizeof(float) / gradient_bytes_per_second +
+      values * noise_seconds_per_value;
+  const double without = plan.calibration
+                             ? plan.run_seconds() - plan.seconds_beside_rounds()
+                             : steps * flops / (core_flops * static_cast<double>(plan.processors));
+  return GpuForecast{worker_start_seconds + steps * step, without, 2 * work.weights};
+}
+
+}  // namespace
+
+std::string gpu_text(const RunPlan& plan) {
+  const auto gpu = forecast_gpu(plan);
+  if (!gpu) return {};
+  if (!gpu->pays()) return "GPU:      one would save little on this run, by an estimate\n";
+  return fmt::format(
+      "GPU:      one would pay: the steps would take roughly {} instead of {}, by an estimate.\n"
+      "          The weights need {} of its memory in bf16; see docs/how-to/gpu.md\n",
+      duration_text(gpu->seconds), duration_text(gpu->seconds_without),
+      bytes_text(gpu->weight_bytes));
+}
+
+nlohmann::ordered_json gpu_json(const RunPlan& plan) {
+  const auto gpu = forecast_gpu(plan);
+  if (!gpu) return nullptr;
+  return {{"pays", gpu->pays()},
+          {"estimated_seconds", gpu->seconds},
+          {"seconds_without", gpu->seconds_without},
+          {"weight_bytes", gpu->weight_bytes}};
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,77 @@
+#include "federation/client/backend/run_engine.hpp"
+
+#include <mutex>
+
+#include "base/guarded_call.hpp"
+#include "model/engine/torch_engine.hpp"
+#include "model/files/open_weights.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+class GuardedEngine final : public GradientEngine {
+ public:
+  explicit GuardedEngine(std::shared_ptr<GradientEngine> inner) : inner_{std::move(inner)} {}
+
+  Status gradients(const LoraValues& adapter, std::span<const PatientTokens> patients,
+                   const Sink& sink) override {
+    const std::lock_guard lock{mutex_};
+    return guarded_call(name, [&] { return inner_->gradients(adapter, patients, sink); });
+  }
+  Result<std::vector<float>> losses(const LoraValues& adapter,
+                                    const WeightedTokens& sequence) override {
+    const std::lock_guard lock{mutex_};
+    return guarded_call(name, [&] { return inner_->losses(adapter, sequence); });
+  }
+
+ private:
+  static constexpr const char* name = "the gradient engine";
+  std::mutex mutex_;
+  std::shared_ptr<GradientEngine> inner_;
+};
+
+}  // namespace
+
+Status check_engine(const FederationConfig& config) {
+  if (!config.encryption.engine.is_external()) {
+    const auto shape = model::open_config(config.model.path.string());
+    if (!shape || (*shape)->foreign.empty()) return {};  // Opening the model reports other errors.
+    return model::needs_torch_engine(config.model.path.string());
+  }
+  if (!config.dp_forward && config.training.backprop == Backprop::exact) return {};
+  return Error{Errc::unsupported,
+               std::string{config.dp_forward ? "privacy.dp_forward" : "training.backprop"} +
+                   " works only with the built-in engine; leave it out, or use that engine"};
+}
+
+Result<std::shared_ptr<GradientEngine>> start_engine(const EngineConfig& engine,
+                                                     const std::string& spec,
+                                                     const Watcher& watcher) {
+  if (engine.running) return engine.running;
+  HIPPOCRYPT_CHECK(engine.type == EngineKind::torch);
+  HIPPOCRYPT_TRY(
+      std::shared_ptr<GradientEngine> started,
+      model::start_torch_engine({spec, engine.device, to_string(engine.precision), engine.timeout_s,
+                                 engine.threads, watcher.note, watcher.is_stopped}));
+  return started;
+}
+
+Result<model::ModelBundle> open_model_in_engine(const EngineConfig& engine, const std::string& spec,
+                                                const Watcher& watcher) {
+  HIPPOCRYPT_TRY(model::ModelText text, model::open_model_text(spec));
+  HIPPOCRYPT_TRY(const auto config, model::open_config(spec));
+  model::ModelBundle bundle{spec,
+                            {config, {}, {}},
+                            std::move(text.tokenizer),
+                            text.special,
+                            std::move(text.chat_template)};
+  HIPPOCRYPT_TRY(bundle.engine, start_engine(engine, spec, watcher));
+  return bundle;
+}
+
+EngineConfig supplied_engine(std::shared_ptr<GradientEngine> engine) {
+  return {.type = EngineKind::supplied,
+          .running = std::make_shared<GuardedEngine>(std::move(engine))};
+}
+
+}  // namespace hippocrypt::federation

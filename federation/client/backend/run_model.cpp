@@ -1,0 +1,18 @@
+#include "federation/client/backend/run_model.hpp"
+
+#include "federation/client/backend/run_engine.hpp"
+
+namespace hippocrypt::federation {
+
+Result<model::ModelBundle> open_model_for(const EncryptionConfig& encryption,
+                                          const std::string& spec, const Watcher& watcher) {
+  if (encryption.engine.is_external()) {
+    HIPPOCRYPT_TRY(auto bundle, open_model_in_engine(encryption.engine, spec, watcher));
+    HIPPOCRYPT_TRY(bundle.engine_weights, model::hash_weights(spec));
+    return bundle;
+  }
+  if (!packs_model(encryption)) return model::open_model(spec);
+  return model::open_model_packed(spec, {.note = watcher.note, .is_stopped = watcher.is_stopped});
+}
+
+}  // namespace hippocrypt::federation

@@ -1,0 +1,195 @@
+#include "model/engine/torch_engine.hpp"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <cstring>
+#include <map>
+#include <mutex>
+
+#include "base/guarded_call.hpp"
+#include "base/secret.hpp"
+#include "model/engine/worker_process.hpp"
+#include "model/files/gguf/gguf_file.hpp"
+#include "model/files/hospital_part.hpp"
+#include "model/files/json.hpp"
+#include "model/files/open_weights.hpp"
+
+namespace hippocrypt::model {
+namespace {
+
+constexpr int worker_protocol = 1;
+constexpr std::size_t description_bytes = 256;
+
+Json sequence_json(const WeightedTokens& sequence) {
+  return {{"tokens", sequence.tokens}, {"weights", sequence.weights}};
+}
+
+Json adapter_request(const LoraValues& adapter) {
+  HIPPOCRYPT_CHECK(adapter.rank > 0);
+  Json matrices = Json::array();
+  for (const LoraMatrix& matrix : adapter.matrices) {
+    matrices.push_back(
+        {matrix.module, matrix.a.size() / adapter.rank, matrix.b.size() / adapter.rank});
+  }
+  return {{"kind", "adapter"},
+          {"rank", adapter.rank},
+          {"scale", adapter.scale},
+          {"trains_a", adapter.trains_a},
+          {"trains_b", adapter.trains_b},
+          {"matrices", std::move(matrices)}};
+}
+
+/// Makes `values` hold all factors, and returns whether that has changed them.
+bool update_factors(const LoraValues& adapter, std::vector<float>& values) {
+  std::size_t size = 0;
+  for (const LoraMatrix& matrix : adapter.matrices) size += matrix.a.size() + matrix.b.size();
+  values.resize(size);
+  bool is_changed = false;
+  float* place = values.data();
+  for (const LoraMatrix& matrix : adapter.matrices) {
+    for (const auto factor : {std::as_bytes(matrix.a), std::as_bytes(matrix.b)}) {
+      is_changed = is_changed || std::memcmp(std::as_bytes(std::span{place, 1}).data(),
+                                             factor.data(), factor.size()) != 0;
+      if (is_changed) std::memcpy(place, factor.data(), factor.size());
+      place += factor.size() / sizeof(float);
+    }
+  }
+  return is_changed;
+}
+
+class TorchEngine final : public DecodingEngine {
+ public:
+  TorchEngine(std::unique_ptr<WorkerProcess> worker, std::size_t vocab)
+      : worker_{std::move(worker)}, vocab_{vocab} {}
+
+  Status gradients(const LoraValues& adapter, std::span<const PatientTokens> patients,
+                   const Sink& sink) override {
+    Json request{{"kind", "gradients"}, {"patients", Json::array()}};
+    for (const PatientTokens& patient : patients) {
+      Json& sequences = request["patients"].emplace_back(Json::array());
+      for (const WeightedTokens& sequence : patient) sequences.push_back(sequence_json(sequence));
+    }
+    SecretArray<float> memory(adapter.gradient_size() + 1);
+    const std::span<float> answer = memory.reveal();
+    const std::lock_guard lock{mutex_};
+    HIPPOCRYPT_TRY_VOID(ask(adapter, request));
+    for (std::size_t i = 0; i < patients.size(); ++i) {
+      HIPPOCRYPT_TRY_VOID(worker_->receive(answer));
+      const Status taken = guarded_call("adding a gradient", [&] {
+        return sink(static_cast<double>(answer.back()), answer.first(answer.size() - 1));
+      });
+      // The remaining answers must never be taken for those of another batch.
+      if (!taken) return worker_->abandon(taken.error());
+    }
+    return {};
+  }
+
+  Result<std::vector<float>> losses(const LoraValues& adapter,
+                                    const WeightedTokens& sequence) override {
+    Json request = sequence_json(sequence);
+    request["kind"] = "losses";
+    std::vector<float> answer(sequence.tokens.size());
+    const std::lock_guard lock{mutex_};
+    HIPPOCRYPT_TRY_VOID(ask(adapter, request));
+    HIPPOCRYPT_TRY_VOID(worker_->receive(answer));
+    return answer;
+  }
+
+  Result<std::vector<std::vector<float>>> advance(const LoraValues& adapter,
+                                                  std::span<const Continuation> next,
+                                                  bool scores) override {
+    const std::lock_guard lock{mutex_};
+    Json request{{"kind", "advance"}, {"scores", scores}, {"kept", caches_in_use()}};
+    std::vector<std::shared_ptr<const ExternalCache>> longer;
+    std::vector<std::vector<float>> answers;
+    for (const Continuation& part : next) {
+      const ExternalCache* const parent = part.cache->external();
+      const ExternalCache& cache = *longer.emplace_back(continued(part));
+      request["sequences"].push_back({{"id", cache.id},
+                                      {"parent", parent != nullptr ? parent->id : 0},
+                                      {"past", part.cache->tokens()},
+                                      {"tokens", cache.tokens}});
+      answers.emplace_back(scores ? part.tokens.size() - 1 : vocab_);
+    }
+    HIPPOCRYPT_TRY_VOID(ask(adapter, request));
+    for (std::vector<float>& answer : answers) HIPPOCRYPT_TRY_VOID(worker_->receive(answer));
+    for (std::size_t i = 0; i < next.size(); ++i) next[i].cache->commit(std::move(longer[i]));
+    return answers;
+  }
+
+  Status status() const override {
+    const std::lock_guard lock{mutex_};
+    return worker_->status();
+  }
+
+ private:
+  /// Sends the adapter first, unless the worker has it.
+  Status ask(const LoraValues& adapter, const Json& request) {
+    std::string layout = json_text(adapter_request(adapter), JsonLayout::compact);
+    if (update_factors(adapter, sent_factors_) || layout != sent_layout_) {
+      sent_layout_ = std::move(layout);
+      HIPPOCRYPT_TRY_VOID(worker_->send(sent_layout_, sent_factors_));
+    }
+    return worker_->send(json_text(request, JsonLayout::compact));
+  }
+
+  std::shared_ptr<const ExternalCache> continued(const Continuation& part) {
+    auto cache = std::make_shared<ExternalCache>();
+    if (part.cache->external() != nullptr) cache->tokens = part.cache->external()->tokens;
+    HIPPOCRYPT_CHECK(part.cache->tokens() <= cache->tokens.size());
+    cache->tokens.resize(part.cache->tokens());
+    cache->tokens.insert(cache->tokens.end(), part.tokens.begin(), part.tokens.end());
+    cache->id = ++last_cache_;
+    caches_[cache->id] = cache;
+    return cache;
+  }
+
+  Json caches_in_use() {
+    std::erase_if(caches_, [](const auto& entry) { return entry.second.expired(); });
+    Json ids = Json::array();
+    for (const auto& entry : caches_) ids.push_back(entry.first);
+    return ids;
+  }
+
+  mutable std::mutex mutex_;
+  std::unique_ptr<WorkerProcess> worker_;
+  std::size_t vocab_;
+  std::string sent_layout_;
+  std::vector<float> sent_factors_;
+  std::map<std::uint64_t, std::weak_ptr<const ExternalCache>> caches_;
+  std::uint64_t last_cache_ = 0;
+};
+
+}  // namespace
+
+Result<std::shared_ptr<DecodingEngine>> start_torch_engine(const TorchOptions& options) {
+  HIPPOCRYPT_TRY(const auto path, locate_model(options.model));
+  if (is_gguf_file(path) || is_hospital_part(path)) {
+    return Error{Errc::unsupported,
+                 options.model +
+                     ": the PyTorch engine needs a whole model in safetensors; give its Hugging "
+                     "Face folder or name"};
+  }
+  HIPPOCRYPT_TRY(const ModelConfig config, open_config(options.model));
+  HIPPOCRYPT_TRY(auto worker, WorkerProcess::start(WorkerProcess::Timeout{options.timeout_s}));
+  std::error_code ignored;  // The worker then says that there is no model.
+  HIPPOCRYPT_TRY_VOID(
+      worker->send(json_text({{"kind", "open"},
+                              {"protocol", worker_protocol},
+                              {"model", std::filesystem::absolute(path, ignored).string()},
+                              {"device", options.device},
+                              {"precision", options.precision},
+                              {"threads", options.threads}})));
+  std::array<float, description_bytes / sizeof(float)> answer{};
+  HIPPOCRYPT_TRY_VOID(worker->receive(answer, options.is_stopped));
+  std::string description(description_bytes, ' ');
+  std::memcpy(description.data(), answer.data(), description_bytes);
+  description.erase(description.find_last_not_of(' ') + 1);
+  options.note(fmt::format("computing in {} with {}", options.precision,
+                           shown(description, description_bytes)));
+  return std::shared_ptr<DecodingEngine>{
+      std::make_shared<TorchEngine>(std::move(worker), config->vocab)};
+}
+
+}  // namespace hippocrypt::model

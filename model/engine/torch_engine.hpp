@@ -1,0 +1,24 @@
+#pragma once
+// The engine that computes in a worker process, with PyTorch, transformers and PEFT.
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "model/transformer/external_engine.hpp"
+
+namespace hippocrypt::model {
+
+struct TorchOptions {
+  std::string model, device, precision;
+  double timeout_s = 0;
+  std::size_t threads = 0;                       ///< 0: PyTorch decides
+  std::function<void(const std::string&)> note;  ///< hears which device was found
+  std::function<bool()> is_stopped;              ///< is asked only while the model loads
+};
+
+/// Returns once the worker has loaded the model. Any number of threads may share the engine.
+/// Errors: unsupported (no folder with a whole model), those of open_config and WorkerProcess.
+Result<std::shared_ptr<DecodingEngine>> start_torch_engine(const TorchOptions& options);
+
+}  // namespace hippocrypt::model

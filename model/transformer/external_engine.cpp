@@ -1,0 +1,79 @@
+#include "model/transformer/external_engine.hpp"
+
+#include <fmt/format.h>
+
+namespace hippocrypt::model {
+namespace {
+
+DecodingEngine& as_decoding(GradientEngine& engine) {
+  auto* const decoding = dynamic_cast<DecodingEngine*>(&engine);
+  HIPPOCRYPT_CHECK(decoding != nullptr);
+  return *decoding;
+}
+
+}  // namespace
+
+LoraValues lora_values(const LoraAdapter* adapter, Trainable trainable) {
+  if (adapter == nullptr) return {};
+  const LoraConfig& config = adapter->config();
+  LoraValues values{config.rank(), config.scale(), trains_a(trainable),
+                    trains_b(trainable) || trains_core(trainable)};
+  for (std::size_t block = adapter->first_block(); block < adapter->blocks(); ++block) {
+    for (std::size_t i = 0; i < config.targets().size(); ++i) {
+      const auto& factors = adapter->at(block, i);
+      values.matrices.push_back({lora_module_path(config.foreign(), block, config.targets()[i]),
+                                 factors.a.values(), factors.b.values()});
+    }
+  }
+  return values;
+}
+
+WeightedTokens weighted_tokens(const Batch& batch, const SequenceSpan& span) {
+  const auto tokens = std::span{batch.tokens}.subspan(span.begin, span.count);
+  const auto weights = std::span{batch.loss_weight}.subspan(span.begin, span.count);
+  return {{tokens.begin(), tokens.end()}, {weights.begin(), weights.end()}};
+}
+
+Result<LossReport> engine_losses(GradientEngine& engine, const Batch& batch,
+                                 const LoraAdapter* adapter) {
+  const LoraValues values = lora_values(adapter);
+  LossReport report;
+  report.nll.resize(batch.tokens.size());
+  for (const SequenceSpan& span : batch.sequences) {
+    HIPPOCRYPT_TRY(const auto losses, engine.losses(values, weighted_tokens(batch, span)));
+    if (losses.size() != span.count) {
+      return Error{Errc::mismatch,
+                   fmt::format("the gradient engine returned {} losses for {} tokens; it must "
+                               "return one for each",
+                               losses.size(), span.count)};
+    }
+    for (std::size_t t = 0; t < span.count; ++t) {
+      const auto weight = static_cast<double>(batch.loss_weight[span.begin + t]);
+      if (weight == 0) continue;
+      report.nll[span.begin + t] = losses[t];
+      report.weighted_nll += weight * static_cast<double>(losses[t]);
+      report.weight += weight;
+      ++report.predicted;
+    }
+  }
+  return report;
+}
+
+Result<Matrix> engine_logits(GradientEngine& engine, std::span<const Continuation> next,
+                             const LoraAdapter* adapter) {
+  HIPPOCRYPT_TRY(const auto columns,
+                 as_decoding(engine).advance(lora_values(adapter), next, false));
+  Matrix logits{columns.front().size(), columns.size()};
+  for (std::size_t token = 0; token < logits.rows(); ++token) {
+    for (std::size_t s = 0; s < columns.size(); ++s) logits(token, s) = columns[s][token];
+  }
+  return logits;
+}
+
+Result<std::vector<std::vector<float>>> engine_scores(GradientEngine& engine,
+                                                      std::span<const Continuation> next,
+                                                      const LoraAdapter* adapter) {
+  return as_decoding(engine).advance(lora_values(adapter), next, true);
+}
+
+}  // namespace hippocrypt::model

@@ -1,0 +1,43 @@
+#pragma once
+// Hands the passes of Transformer and Decoder to an engine that holds the whole model.
+
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "hippocrypt/gradient_engine.hpp"
+#include "model/core/batch.hpp"
+#include "model/lora/lora_adapter.hpp"
+#include "model/transformer/decoder.hpp"
+
+namespace hippocrypt::model {
+
+/// An engine that can also continue sequences.
+class DecodingEngine : public GradientEngine {
+ public:
+  /// Adds the tokens to their caches. Returns for each sequence the logits after its last token, or
+  /// with `scores` the losses of its new tokens but the first.
+  virtual Result<std::vector<std::vector<float>>> advance(const LoraValues& adapter,
+                                                          std::span<const Continuation> next,
+                                                          bool scores) = 0;
+  /// Returns the error that has ended the engine, if any.
+  virtual Status status() const = 0;
+};
+
+/// Returns a view of `adapter`, which may be null. A core is trained through the gradient of B.
+LoraValues lora_values(const LoraAdapter* adapter, Trainable trainable = Trainable::b_only);
+
+WeightedTokens weighted_tokens(const Batch& batch, const SequenceSpan& span);
+
+/// Does what Transformer::evaluate does. Errors: the engine's; mismatch (a wrong length).
+Result<LossReport> engine_losses(GradientEngine& engine, const Batch& batch,
+                                 const LoraAdapter* adapter);
+
+/// These do what Decoder::advance and Decoder::score do. `engine` must be a DecodingEngine.
+Result<Matrix> engine_logits(GradientEngine& engine, std::span<const Continuation> next,
+                             const LoraAdapter* adapter);
+Result<std::vector<std::vector<float>>> engine_scores(GradientEngine& engine,
+                                                      std::span<const Continuation> next,
+                                                      const LoraAdapter* adapter);
+
+}  // namespace hippocrypt::model

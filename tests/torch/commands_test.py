@@ -1,0 +1,57 @@
+"""Commands give the same results with the worker as with the built-in engine."""
+
+import json
+import unittest
+
+from program import MODEL, SOURCE
+from with_torch import TORCH, TorchTest, flags
+
+
+class CommandsTest(TorchTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.write_notes("a.csv")
+        self.write_config("study.toml", {"a": "a.csv"}, 'ledger = "run"\nsampling_rate = 0.2', rounds=3,
+                          encryption='oracle = "plain-fp32"')
+
+    def assert_alike(self, *command: str) -> None:
+        """Compares two tables, whose numbers may differ by rounding."""
+        numbers: list[list[float]] = [[], []]
+        ours, theirs = ([json.loads(line, parse_float=lambda text, found=found: found.append(float(text)))
+                         for line in self.succeed(*command, "--format=jsonl", *engine).splitlines()]
+                        for found, engine in zip(numbers, (("--backend", "plain-fp32"), TORCH), strict=True))
+        self.assertEqual(ours, theirs)
+        self.assertGreater(len(numbers[0]), 3)
+        for one, other in zip(*numbers, strict=True):
+            self.assertAlmostEqual(one, other, delta=1e-3)
+
+    def test_training_in_each_precision(self) -> None:
+        exact = flags("privacy.noise_multiplier=0", "adapter.mode=rolora", "training.learning_rate=0.02")
+        ours = self.result("simulate", "study.toml", *exact)
+        gain = ours["loss_before"] - ours["loss_after"]
+        self.assertGreater(gain, 0.5)
+        for precision, error in (("fp32", 1e-3), ("bf16", 0.1), ("nf4", 0.3)):
+            theirs = self.result("simulate", "study.toml", *exact, *TORCH, *flags(f"engine.precision={precision}"))
+            self.assertAlmostEqual(theirs["loss_after"], ours["loss_after"], delta=error * gain, msg=precision)
+
+    def test_one_patient_moves_a_step_by_at_most_the_clip_norm(self) -> None:
+        self.succeed("train", "study.toml", *TORCH)
+        output, errors = self.start("audit", "study", "--quick").communicate()  # Other checks may fail by chance.
+        self.assertRegex(output, r"step sensitivity +PASS", errors)
+        self.assertIn("is not installed", self.refusal("audit", "study", "--quick", HIPPOCRYPT_PYTHON="no-python"))
+
+    def test_extract_and_classify(self) -> None:
+        lines = (SOURCE / "data/extraction/st-anna.jsonl").read_text().splitlines(keepends=True)
+        (self.folder / "few.jsonl").write_text("".join(lines[:4]))
+        self.assert_alike("extract", "few.jsonl", f"--model={SOURCE}/data/extraction/model", "--kind=drug")
+        self.assert_alike("classify", "few.jsonl", f"--model={MODEL}", "--labels=very urgent,very mild,not yet,not now")
+
+    def test_plan_times_the_worker_or_says_whether_a_gpu_would_pay(self) -> None:
+        plan = self.result("plan", "study.toml", *TORCH)
+        self.assertEqual((plan["oracle"], plan["gpu"]), ("torch", None))
+        self.assertGreater(plan["time"]["measured_steps"], 0)
+        self.assertFalse(self.result("plan", "study.toml", "--no-calibration")["gpu"]["pays"])
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,49 @@
+"""DistilGPT2, whose architecture the built-in engine lacks, trains through the worker."""
+
+import json
+import os
+import subprocess
+import unittest
+
+from with_torch import PYTHON, TORCH, TorchTest, flags
+
+NAME = "distilbert/distilgpt2"
+PROMPT = "Patient 3 left the"
+CONTINUE_WITH_PEFT = """
+import sys, peft, transformers
+name, adapter, prompt = sys.argv[1:]
+tokenizer = transformers.AutoTokenizer.from_pretrained(name)
+model = peft.AutoPeftModelForCausalLM.from_pretrained(adapter)
+assert all(value.any() for key, value in model.named_parameters() if "lora_B" in key)
+print(tokenizer.decode(model.generate(**tokenizer(prompt, return_tensors="pt"), max_new_tokens=8)[0][-8:]))
+"""
+
+
+class Gpt2Test(TorchTest):
+    def test_it_trains_and_peft_loads_its_adapter(self) -> None:
+        self.succeed("model", "download", NAME, **os.environ | {"HF_HUB_CACHE": str(self.cache)})
+        self.write_notes("a.csv")
+        self.write_config("study.toml", {"a": "a.csv"}, 'ledger = "run"\nnoise_multiplier = 0\nsampling_rate = 0.1', 8)
+        settings = flags(f"model.path={NAME}", "adapter.blocks=last:4", "training.learning_rate=0.02")
+        self.assertIn("--engine torch", self.refusal("train", "study.toml", *settings))
+        self.assertIn("attn.c_attn", self.refusal("train", "study.toml", *settings, *flags('adapter.targets=["q"]')))
+        run = self.result("simulate", "study.toml", *TORCH, *settings, *flags('adapter.targets=["c_attn", "c_proj"]'))
+        self.assertLess(run["loss_after"], run["loss_before"] - 2)
+        adapter = self.folder / "runs/study/adapter"
+        config = json.loads((adapter / "adapter_config.json").read_text())
+        self.assertEqual(config["target_modules"], ["attn.c_attn", "attn.c_proj", "mlp.c_proj"])
+
+        generate = ("generate", "--run", "study", "--greedy", "--max-tokens=8", "--prompt", PROMPT)
+        self.assertIn("--engine torch", self.refusal(*generate))
+        theirs = subprocess.check_output([PYTHON, "-c", CONTINUE_WITH_PEFT, NAME, adapter, PROMPT], text=True,
+                                         env=self.environment | {"HF_HUB_OFFLINE": "1"})
+        ours = self.succeed(*generate, *TORCH).removeprefix(PROMPT).strip()
+        self.assertIn("ward", ours)
+        self.assertIn(ours, theirs)
+        self.assertIn("--peft", self.refusal("adapter", "export", "--adapter", adapter, "--gguf", "a.gguf"))
+        again = self.result("train", "study.toml", *TORCH, *settings, *flags("adapter.start=study", "run.rounds=1"))
+        self.assertAlmostEqual(again["loss_before"], run["loss_after"], delta=1e-3)
+
+
+if __name__ == "__main__":
+    unittest.main()
