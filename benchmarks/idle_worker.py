@@ -4,7 +4,6 @@ from typing import Any
 from unittest.mock import patch
 
 import torch
-
 from hippocrypt.torch_worker import __main__, worker
 from hippocrypt.torch_worker.adapted_model import AdaptedModel
 

@@ -6,7 +6,6 @@ import signal
 import sys
 
 import torch
-
 from hippocrypt.torch_worker import __main__, worker
 
 FAULTS = {"kill": lambda _: os.kill(os.getpid(), signal.SIGKILL),
