@@ -31,9 +31,11 @@ else()
 endif()
 if(HIPPOCRYPT_WERROR)
   target_compile_options(hippocrypt_options INTERFACE -Werror)
-  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
-    # Debian 13's Expat deprecates a function whose successor Debian 12 lacks.
-    target_compile_options(hippocrypt_options INTERFACE -Wno-error=deprecated-declarations)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+    # Debian 13's Expat deprecates a function whose successor Debian 12 lacks, and its GCC mistakes
+    # views for dangling references.
+    target_compile_options(hippocrypt_options INTERFACE
+      -Wno-error=deprecated-declarations -Wno-error=dangling-reference)
   endif()
 endif()
 if(HIPPOCRYPT_SANITIZE)
