@@ -88,7 +88,7 @@ TEST(FrameTest, AnotherVersionIsUnsupportedAndNamesBoth) {
 }
 
 TEST(FrameTest, UnknownTypesAreUnsupported) {
-  for (const int type : {0, 11, 15, 31, 65535}) {
+  for (const int type : {0, 11, 15, 255, 65535}) {
     Bytes frame = sample_frame();
     overwrite(frame, 6, static_cast<std::uint16_t>(type));
     EXPECT_EQ(failure(frame), Errc::unsupported) << type;
