@@ -31,6 +31,10 @@ else()
 endif()
 if(HIPPOCRYPT_WERROR)
   target_compile_options(hippocrypt_options INTERFACE -Werror)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+    # There, GCC 12 is wrong about std::string with -O2 too.
+    target_compile_options(hippocrypt_options INTERFACE -Wno-error=stringop-overread)
+  endif()
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
     # Debian 13's Expat deprecates a function whose successor Debian 12 lacks, and its GCC mistakes
     # views for dangling references.
