@@ -104,7 +104,8 @@ class Packages(Scratch):
             mirrors = output_of("apt-get", "indextargets", "--format", "$(REPO_URI)", "Origin: Debian",
                                 f"Codename: {release}").split()  # this machine's; without one, the default
             # Like Debian's slim images, it has no manuals or translations, and does not sync files.
-            output_of("mmdebstrap", "--variant=apt", "--skip=cleanup/apt/lists", "--dpkgopt=force-unsafe-io",
+            output_of("mmdebstrap", "--variant=minbase", "--skip=cleanup/apt/lists",
+                      "--dpkgopt=force-unsafe-io",
                       "--dpkgopt=path-exclude=/usr/share/doc/*",
                       "--dpkgopt=path-include=/usr/share/doc/*/copyright",
                       f"--architectures={architecture}", "--skip=check/qemu",
