@@ -203,7 +203,7 @@ class Packages(Scratch):
         server = self.image("server", "OPENCL_DRIVER=pocl-opencl-icd")
         # PoCL, which computes on the processor, takes the place of the host's driver.
         server.run("sh", "-c", "rm /etc/OpenCL/vendors/pocl.icd && "
-                   "ln -s /usr/lib/*/libpocl.so.2 /usr/lib/libnvidia-opencl.so.1")
+                   "cd /usr/lib/*-linux-gnu && ln -s libpocl.so.2 libnvidia-opencl.so.1")
         server.variables.append("HIPPOCRYPT_OPENCL_DEVICES=all")
         maker = self.hospital("maker")
         with socket.create_server(("127.0.0.1", 0)) as free:
