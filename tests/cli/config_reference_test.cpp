@@ -105,7 +105,7 @@ TEST(ConfigSchemaTest, FindsMistakes) {
   EXPECT_EQ(wrong("[privacy]\ndelta = inf\n"), "privacy.delta");
   EXPECT_EQ(wrong("[privacy.dp_forward]\ntokens = 0\n"), "privacy.dp_forward.tokens");
   EXPECT_EQ(wrong("[adapter]\nmode = \"dora\"\n"), "adapter.mode");
-  EXPECT_EQ(wrong("[adapter]\ntargets = [\"q\", \"x\"]\n"), "adapter.targets");
+  EXPECT_EQ(wrong("[adapter]\ntargets = [\"q\", 7]\n"), "adapter.targets");
   EXPECT_EQ(wrong("[encryption]\nupload_bits = 17\n"), "encryption.upload_bits");
   EXPECT_EQ(wrong("[[hospital]]\nnotes = \"a.jsonl\"\n"), "hospital.name");
 }

@@ -216,7 +216,7 @@ TEST_F(HfModelTest, NamesEverythingUnsupportedAtOnce) {
                              "rope scaling of type yarn"}) {
     expect_error(loaded, Errc::unsupported, reason);
   }
-  expect_error(load_special_token_ids(folder_.path()), Errc::unsupported, "gemma");
+  EXPECT_TRUE(load_special_token_ids(folder_.path()));  // The PyTorch engine needs them.
   save_with({{"rope_parameters", {{"full_attention", {{"rope_type", "default"}}}}}});
   expect_error(load(), Errc::unsupported, "kind of layer");
 }
