@@ -46,6 +46,7 @@ class Wheel(Scratch):
 
         self.check_console(programs / "hippocrypt")
         self.check_character_sets(programs / "hippocrypt")
+        self.check_worker(programs / "hippocrypt")
 
         notebook = json.loads((SOURCE / "python/examples/three_hospitals.ipynb").read_text(encoding="utf-8"))
         first = next(cell for cell in notebook["cells"] if cell["cell_type"] == "code")
@@ -57,6 +58,12 @@ class Wheel(Scratch):
         shown = json.dumps([cell["outputs"] for cell in cells if cell["cell_type"] == "code"])
         for part in ("round 2: 3 contributed", "loss_after", "northgate", "<iframe srcdoc="):
             self.assertIn(part, shown)
+
+    def check_worker(self, program: Path) -> None:
+        """It comes with the wheel and starts in the wheel's Python, which has no PyTorch."""
+        done = subprocess.run([program, "generate", "--model=data/model", "--prompt=On", "--engine=torch"],
+                              cwd=self.folder, capture_output=True, text=True, check=False)
+        self.assertIn("lacks the package torch", done.stderr)
 
     def check_character_sets(self, program: Path) -> None:
         """They come from the wheel, and not from the system."""
