@@ -49,6 +49,25 @@ char line_end_of(std::string_view start) {
   return '\n';
 }
 
+bool has_single_words(const TableHeader& header) {
+  const auto is_word = [](const std::string& name) {
+    return name.find_first_of(",;\t|: ") == name.npos;
+  };
+  return header.has_plain_names() && std::ranges::all_of(header.columns, is_word);
+}
+
+/// Compares the headers that two separators give. Where no name is known, a note that the wrong
+/// separator splits can be wider than the header, so a first line of single words comes first.
+bool is_better_split(const TableHeader& header, const TableHeader& other) {
+  if (header.known != other.known) return header.known > other.known;
+  const bool has_words = has_single_words(header);
+  if (header.known == 0 && has_words != has_single_words(other) &&
+      (has_words ? header : other).line == 1) {
+    return has_words;
+  }
+  return header.columns.size() > other.columns.size();
+}
+
 Result<TextTable> find_text_table(TextFile& file, const FieldFinder& finder, TableQuotes quotes) {
   const char line_end = line_end_of(file.start());
   TextTable best;
@@ -56,10 +75,7 @@ Result<TextTable> find_text_table(TextFile& file, const FieldFinder& finder, Tab
     TableDialect dialect{separator, line_end, quotes};
     HIPPOCRYPT_TRY(TableHeader header, header_with(dialect, file, finder));
     dialect.columns = header.columns.size();
-    if (header.known > best.header.known ||
-        (header.known == best.header.known && dialect.columns > best.dialect.columns)) {
-      best = {dialect, std::move(header)};
-    }
+    if (is_better_split(header, best.header)) best = {dialect, std::move(header)};
   }
   return best;
 }

@@ -86,6 +86,16 @@ TEST_F(TableTest, TextsThatFallApartAreNotMisread) {
   expect_error("mrn,text\n" + std::string(5000, ','), Errc::limit_exceeded, ":2: the row has 5001");
 }
 
+TEST_F(TableTest, SeparatorsInNotesDoNotHideAnUnknownHeader) {
+  for (const char* table :
+       {"Wer;Xyz\n1;Cough, fever, and a rash since Monday\n", "Wer\tXyz\n1\tcough, fever, rash\n",
+        "Wer,Xyz\n1,cough; fever; rash\n"}) {
+    expect_error(table, Errc::malformed, "the fields are Wer, Xyz;");
+  }
+  expect_error("Name:\tHarold Pinkney\nHe is well, again, today.\n", Errc::malformed,
+               "single texts belong into a folder");
+}
+
 TEST_F(TableTest, AnUnknownTableIsToldItsColumnsAndALetterIsNotQuoted) {
   expect_error("id,befund\n1,Gut.\n", Errc::malformed,
                ":1: no field is known to hold the text; the fields are id, befund; name the field");
