@@ -30,17 +30,6 @@ const char* to_string(LoraTarget target) {
   check_failed(__FILE__, __LINE__, "LoRA target");
 }
 
-Result<LoraTarget> lora_target_from_string(std::string_view name) {
-  std::string known;
-  for (std::size_t i = 0; i < lora_target_count; ++i) {
-    const auto target = static_cast<LoraTarget>(i);
-    if (name == to_string(target)) return target;
-    known += fmt::format("{}{}", i == 0 ? "" : ", ", to_string(target));
-  }
-  return Error{Errc::out_of_range, fmt::format("'{}' is not a LoRA target; choose one of {}",
-                                               name.substr(0, 64), known)};
-}
-
 std::vector<LoraTarget> all_lora_targets(const ForeignLayout& layout) {
   std::vector<LoraTarget> targets(layout.empty() ? lora_target_count : layout.matrices.size());
   for (std::size_t i = 0; i < targets.size(); ++i) targets[i] = static_cast<LoraTarget>(i);
@@ -52,15 +41,28 @@ std::string lora_target_name(const ForeignLayout& layout, LoraTarget target) {
   return layout.matrices.at(static_cast<std::size_t>(target)).name;
 }
 
-Result<LoraTarget> lora_target_named(const ForeignLayout& layout, const std::string& name) {
+namespace {
+
+Result<LoraTarget> find_lora_target(const ForeignLayout& layout, std::string_view name) {
   std::string known;
   for (const LoraTarget target : all_lora_targets(layout)) {
     const std::string own = lora_target_name(layout, target);
-    if (own == name || (layout.empty() && own == name + "_proj")) return target;
+    if (own == name) return target;
     known += (known.empty() ? "" : ", ") + own;
   }
   return Error{Errc::out_of_range, fmt::format("'{}' is not a LoRA target; choose one of {}",
                                                name.substr(0, 64), known)};
+}
+
+}  // namespace
+
+Result<LoraTarget> lora_target_from_string(std::string_view name) {
+  return find_lora_target({}, name);
+}
+
+Result<LoraTarget> lora_target_named(const ForeignLayout& layout, const std::string& name) {
+  const auto completed = lora_target_from_string(name + "_proj");
+  return layout.empty() && completed ? completed : find_lora_target(layout, name);
 }
 
 std::string lora_module_path(const ForeignLayout& layout, std::size_t block, LoraTarget target) {
