@@ -86,8 +86,8 @@ class Bench {
     const FederationConfig& config = options_.config;
     HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
     HIPPOCRYPT_TRY_VOID(check_size(shape));
-    HIPPOCRYPT_TRY(auto bundle,
-                   federation::open_model_for(config.encryption, config.model.path.string()));
+    HIPPOCRYPT_TRY(auto bundle, federation::open_unhashed_model_for(config.encryption,
+                                                                    config.model.path.string()));
     HIPPOCRYPT_TRY(session_, OracleSession::of_run(config, bundle, options_.threads));
     weights_ = std::make_shared<const model::ClientWeights>(std::move(bundle.model.client));
     out_.base_bytes = resident_bytes();

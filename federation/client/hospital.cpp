@@ -54,8 +54,9 @@ Result<Opened> open(const HospitalOptions& options, protocol::ProductTransport* 
   const std::string spec = config.model.path.string();
   const bool takes_part = model::is_hospital_part(spec) &&
                           (config.encryption.uses_server() || config.encryption.is_automatic());
-  HIPPOCRYPT_TRY(auto bundle, takes_part ? model::open_hospital_model(spec)
-                                         : open_model_for(config.encryption, spec, watcher));
+  HIPPOCRYPT_TRY(auto bundle, takes_part
+                                  ? model::open_hospital_model(spec)
+                                  : open_unhashed_model_for(config.encryption, spec, watcher));
   TextCodec codec = text_codec(bundle);
   HIPPOCRYPT_TRY_VOID(keep_beginning(options.folder, codec));
   HIPPOCRYPT_TRY(auto plan, make_local_plan(config, options.index, codec, bundle.model.config,

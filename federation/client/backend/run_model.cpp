@@ -4,15 +4,22 @@
 
 namespace hippocrypt::federation {
 
-Result<model::ModelBundle> open_model_for(const EncryptionConfig& encryption,
-                                          const std::string& spec, const Watcher& watcher) {
-  if (encryption.engine.is_external()) {
-    HIPPOCRYPT_TRY(auto bundle, open_model_in_engine(encryption.engine, spec, watcher));
-    HIPPOCRYPT_TRY(bundle.engine_weights, model::hash_weights(spec));
-    return bundle;
-  }
+Result<model::ModelBundle> open_unhashed_model_for(const EncryptionConfig& encryption,
+                                                   const std::string& spec,
+                                                   const Watcher& watcher) {
+  if (encryption.engine.is_external())
+    return open_model_in_engine(encryption.engine, spec, watcher);
   if (!packs_model(encryption)) return model::open_model(spec);
   return model::open_model_packed(spec, {.note = watcher.note, .is_stopped = watcher.is_stopped});
+}
+
+Result<model::ModelBundle> open_model_for(const EncryptionConfig& encryption,
+                                          const std::string& spec, const Watcher& watcher) {
+  HIPPOCRYPT_TRY(auto bundle, open_unhashed_model_for(encryption, spec, watcher));
+  if (bundle.engine) {
+    HIPPOCRYPT_TRY(bundle.engine_weights, model::hash_weights(spec));
+  }
+  return bundle;
 }
 
 }  // namespace hippocrypt::federation

@@ -25,4 +25,10 @@ inline bool packs_model(const EncryptionConfig& encryption) {
 Result<model::ModelBundle> open_model_for(const EncryptionConfig& encryption,
                                           const std::string& spec, const Watcher& watcher = {});
 
+/// Does the same for callers that need no fingerprint, which costs an engine's model a second
+/// reading of all its weights.
+Result<model::ModelBundle> open_unhashed_model_for(const EncryptionConfig& encryption,
+                                                   const std::string& spec,
+                                                   const Watcher& watcher = {});
+
 }  // namespace hippocrypt::federation
