@@ -8,6 +8,7 @@ function(hippocrypt_fuzzer name)
 endfunction()
 
 hippocrypt_fuzzer(tokenizer_json_fuzz LIBS model_text)
+hippocrypt_fuzzer(chat_template_fuzz LIBS model_text)
 hippocrypt_fuzzer(adapter_config_fuzz LIBS model_files)
 hippocrypt_fuzzer(gguf_fuzz LIBS model_files)
 hippocrypt_fuzzer(safetensors_fuzz LIBS model_files)
