@@ -8,6 +8,7 @@
 #include "hippocrypt/metric.hpp"
 #include "hippocrypt/model.hpp"
 #include "hippocrypt/note_source.hpp"
+#include "hippocrypt/notice.hpp"
 #include "hippocrypt/plan.hpp"
 #include "hippocrypt/result.hpp"
 #include "hippocrypt/run.hpp"
