@@ -61,7 +61,7 @@ void on_inbound(GatewaySelf self, const LinkEvent& message) {
     if (const auto witness = federation::decode<federation::LedgerWitness>(*frame.bytes)) {
       return on_witness(self, *witness);
     }
-    if (const auto notice = federation::decode<federation::Notice>(*frame.bytes)) {
+    if (const auto notice = federation::decode<federation::SiteNotice>(*frame.bytes)) {
       return tell_note(state.spec.observer, "aggregator", notice->text);
     }
     if (!state.hospital) {

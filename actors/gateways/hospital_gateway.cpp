@@ -229,7 +229,7 @@ void HospitalIngress::stop(const std::string& reason) {
 }
 
 void HospitalIngress::tell_hospitals(const std::string& text) {
-  const Frame frame = frame_of(federation::Notice{text});
+  const Frame frame = frame_of(federation::SiteNotice{text});
   const std::lock_guard lock{mutex_};
   for (const auto& [link, gateway] : gateways_) {
     // Who does not read it will not miss it.

@@ -84,7 +84,7 @@ struct LedgerWitness {
 
 /// aggregator → hospital: a sentence for its people, such as for whom the run waits. Hospitals of
 /// earlier releases pass over it.
-struct Notice {
+struct SiteNotice {
   static constexpr MessageType message_type = MessageType::notice;
   std::string text;
 

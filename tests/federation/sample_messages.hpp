@@ -105,7 +105,7 @@ inline std::vector<Bytes> sample_frames() {
           encode(sample_welcome()),
           encode(sample_statement()),
           encode(sample_witness()),
-          encode(Notice{"waiting for riverside"}),
+          encode(SiteNotice{"waiting for riverside"}),
           encode(FinalEvaluation{{'{', '}'}})};
 }
 
