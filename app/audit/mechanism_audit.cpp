@@ -6,6 +6,7 @@
 #include <iterator>
 #include <tuple>
 
+#include "federation/common/federation_config.hpp"
 #include "privacy/accounting/pld_accountant.hpp"
 #include "privacy/accounting/rdp_accountant.hpp"
 #include "privacy/audit/engine/engine_subject.hpp"
@@ -128,7 +129,7 @@ Result<std::vector<audit::Scored>> canary_scores(const std::vector<Group>& group
 Result<MechanismAudit> audit_mechanism(const MechanismAuditOptions& options) {
   const auto groups = groups_of(options);
   const bool is_noisy = std::all_of(groups.begin(), groups.end(), [](const Group& group) {
-    return group.params.noise_multiplier > 0;
+    return federation::is_private(group.params);
   });
   if (groups.empty() || !is_noisy) {
     return Error{Errc::out_of_range,

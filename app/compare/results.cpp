@@ -75,7 +75,7 @@ double cost_of(const Runs& runs, MeasureKind kind) {
     if (kind == MeasureKind::bytes)
       cost += static_cast<double>(record.bytes_up + record.bytes_down);
     if (kind != MeasureKind::epsilon) continue;
-    if (record.noise_multiplier == 0) return std::numeric_limits<double>::infinity();
+    if (!federation::is_private(record)) return std::numeric_limits<double>::infinity();
     for (const auto& hospital : record.hospitals) cost = std::max(cost, hospital.epsilon);
   }
   return cost;

@@ -55,7 +55,7 @@ void check_schedules(SectionReader& reader, federation::PrivacyConfig& config) {
                     "is a setting of step schedules only; leave it out or set "
                     "privacy.noise_schedule or privacy.clip_schedule to step");
   }
-  if (config.noise_schedule != StepScheduleKind::constant && !(config.noise_multiplier > 0)) {
+  if (config.noise_schedule != StepScheduleKind::constant && !federation::is_private(config)) {
     reader.complain("noise_schedule", "needs a noise_multiplier above 0 to start from");
   }
   if (config.clip_schedule != StepScheduleKind::constant && config.clipping == Clipping::adaptive) {

@@ -62,7 +62,7 @@ class Recipe {
         batch_{std::min(effort_.batch, effort_.most_epochs * patients_ / effort_.rounds)} {}
 
   void apply() {
-    config_.privacy.noise_multiplier > 0 ? with_noise() : without_noise();
+    federation::is_private(config_.privacy) ? with_noise() : without_noise();
     set("training.schedule", config_.training.schedule, federation::ScheduleKind::linear,
         "small last steps average out the errors of earlier ones");
     if (config_.training.schedule != federation::ScheduleKind::constant) {

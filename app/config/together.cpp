@@ -9,7 +9,7 @@ namespace hippocrypt::app {
 namespace {
 
 Status check_noise(const Document& document, const federation::FederationConfig& config) {
-  if (config.privacy.noise_multiplier > 0) return {};
+  if (federation::is_private(config.privacy)) return {};
   std::vector<std::string> keys{"privacy.noise_multiplier"};
   bool finite = std::isfinite(config.privacy.budget);
   if (finite) keys.emplace_back("privacy.budget");

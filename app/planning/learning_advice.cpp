@@ -57,7 +57,7 @@ double run_noise(const FederationConfig& config) {
 
 std::optional<LearningAdvice> learning_advice(const FederationConfig& config) {
   if (config.evaluation.only || config.training.recipe == 0 ||
-      !(config.privacy.noise_multiplier > 0))
+      !federation::is_private(config.privacy))
     return std::nullopt;
   const std::uint64_t steps = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
   if (steps < least_steps_to_learn) {

@@ -55,7 +55,7 @@ std::string large_summary(const federation::RunRecord& record) {
 }
 
 std::string claim_text(const federation::RunRecord& record, const std::string& unit) {
-  if (!(record.noise_multiplier > 0)) return "the adapter has no differential privacy\n";
+  if (!federation::is_private(record)) return "the adapter has no differential privacy\n";
   const auto& hospital = record.hospitals.front();
   return fmt::format("epsilon {} at delta {:.6g}; budget {}\n", figure_text(hospital.epsilon, 4),
                      record.delta + hospital.delta_overflow, budget_text(hospital.budget)) +

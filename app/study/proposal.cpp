@@ -196,7 +196,8 @@ Result<Proposal> Proposal::review(StudyOffer offer, const PartyChoices& choices)
                                                                 : federation::PartyRole::server));
   const auto& privacy = proposal.config.privacy;
   const bool protects = privacy.ledger == federation::LedgerPlace::dataset &&
-                        privacy.noise_multiplier > 0 && !proposal.config.encryption.insecure_test;
+                        federation::is_private(privacy) &&
+                        !proposal.config.encryption.insecure_test;
   if (is_hospital && !protects && !choices.is_practice) {
     return Error{Errc::invalid_config,
                  "these settings turn off the privacy account, the noise or the encryption; add "

@@ -25,7 +25,7 @@ std::string task_words(const notes::Task& task) {
 
 /// Takes epsilon from the accountant, because a given noise_multiplier wins over privacy.epsilon.
 std::string spending_words(const federation::FederationConfig& config, const std::string& name) {
-  if (!(config.privacy.noise_multiplier > 0) && !config.evaluation.only)
+  if (!federation::is_private(config.privacy) && !config.evaluation.only)
     return "All privacy: the run adds no noise.";
   const auto own = std::ranges::find(config.hospitals, name, &federation::HospitalConfig::name);
   const auto forecast = federation::forecast_account(
@@ -46,9 +46,9 @@ std::string spending_words(const federation::FederationConfig& config, const std
 std::string aggregator_words(const Proposal& proposal) {
   const auto& config = proposal.config;
   const auto peer = proposal.site.root()["aggregator"];
-  const std::string updates =
-      fmt::format("{} update of the adapter in each of {} rounds",
-                  config.privacy.noise_multiplier > 0 ? "a noisy" : "an exact", config.run.rounds);
+  const std::string updates = fmt::format(
+      "{} update of the adapter in each of {} rounds",
+      federation::is_private(config.privacy) ? "a noisy" : "an exact", config.run.rounds);
   return fmt::format(
       "The aggregator at {} gets {}, {}. It sees when "
       "you connect or skip a round, and how long a round takes{}.{}",

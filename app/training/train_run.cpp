@@ -31,7 +31,7 @@ using federation::FederationConfig;
 
 /// Without noise no delta depends on it, but whoever trains should know.
 void note_full_lots(TrainEvents& events, const privacy::DpSgdParams& params) {
-  if (params.noise_multiplier > 0 || params.overflow_probability < 0.01) return;
+  if (federation::is_private(params) || params.overflow_probability < 0.01) return;
   events.note(fmt::format(
       "warning: with probability {:.2g} a batch has more tokens than a step can hold, so patients "
       "or notes are dropped from it at random; raise encryption.train_tiles or "
@@ -91,7 +91,7 @@ class SoloRun {
     site.run = record_.run;
     site.noise_seed = federation::noise_seed_file(folder_, entry().name);
     HIPPOCRYPT_TRY(record_.dp_forward, federation::forward_record(options_.config, config->hidden));
-    const bool is_private = options_.config.privacy.noise_multiplier > 0;
+    const bool is_private = federation::is_private(options_.config.privacy);
     site.lots = is_private ? federation::LotSource::secret : federation::LotSource::seeded_by_step;
     site.threads = machine_threads();
     HIPPOCRYPT_TRY(site_, federation::LocalSite::create(std::move(site), config, std::move(weights),

@@ -28,7 +28,7 @@ class TrainTerminal final : public RunTerminal {
 
   Status prepare(const federation::FederationConfig& config) override {
     steps_ = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
-    is_private_ = config.privacy.noise_multiplier > 0;
+    is_private_ = federation::is_private(config.privacy);
     return RunTerminal::prepare(config);
   }
 
@@ -68,7 +68,7 @@ void print_training(const StoredResult& result) {
                            figure_text(hospital.loss_after, 4), hospital.steps,
                            100 * (hospital.loss_after / hospital.loss_before - 1));
   std::cout << claim_text(record, result.unit);
-  if (record.noise_multiplier > 0) std::cout << caveat_lines(result.budgets);
+  if (federation::is_private(record)) std::cout << caveat_lines(result.budgets);
   std::cout << forward_text(record, result.forward);
   std::cout << fmt::format(
       "{:.1f} s, backend {}; {:.1f} MB to the blind server, {:.1f} MB back\n"

@@ -65,7 +65,7 @@ privacy::ChargeHook charge_hook(const std::shared_ptr<privacy::HospitalAccount>&
 /// would outweigh the facts of other patients after clipping, and teach the model to find nothing.
 std::size_t least_loss_divisor(const FederationConfig& config) {
   const bool has_lines = config.task.answer == notes::AnswerFormat::lines;
-  return has_lines && config.privacy.noise_multiplier > 0 ? 12 : 1;
+  return has_lines && is_private(config.privacy) ? 12 : 1;
 }
 
 }  // namespace

@@ -167,6 +167,13 @@ struct PrivacyConfig {
   bool is_first_use = false;
 };
 
+/// Returns whether a run trains with differential privacy. It takes the run's PrivacyConfig, or
+/// whatever is derived from that: its DP-SGD parameters, its record or its statement.
+template <class Settings>
+bool is_private(const Settings& settings) {
+  return settings.noise_multiplier > 0;
+}
+
 /// Embeddings with noise on them (privacy/dp_forward) instead of the embeddings themselves.
 struct DpForwardConfig {
   double epsilon = 8;           ///< of one release of a sequence; unless there is a multiplier

@@ -65,7 +65,7 @@ void add_lot_warnings(std::vector<std::string>& warnings, const PrivacyConfig& p
                     mean, people, privacy.expected_lot, mean / privacy.expected_lot, people));
   }
   const double largest = 1 / static_cast<double>(units);
-  if (privacy.noise_multiplier > 0 && privacy.delta > largest) {
+  if (is_private(privacy) && privacy.delta > largest) {
     warnings.push_back(
         fmt::format("privacy.delta {:g} is more than 1 / {} {}, so the privacy guarantee would "
                     "allow one of them to be revealed completely; choose it well below {:.2g}",

@@ -30,7 +30,7 @@ void state_rows(std::span<const privacy::LedgerRow> rows,
   hospital.earlier_steps = counts.all - hospital.steps;
   hospital.relation = to_string(counts.relation());
   hospital.seeded = counts.seeded > 0;
-  hospital.no_noise = counts.without_noise > 0 || !(run.noise_multiplier > 0);
+  hospital.no_noise = counts.without_noise > 0 || !is_private(run);
   if (hospital.no_noise) return;
   const auto report = privacy::budget_report(rows, unit, run.delta,
                                              std::numeric_limits<double>::infinity(), options);

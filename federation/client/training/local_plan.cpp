@@ -20,7 +20,7 @@ namespace {
 /// patients. `probability` is this hospital's own. Errors: invalid_config when that is larger.
 Result<double> overflow_of(const privacy::DpSgdParams& params, double probability,
                            std::uint64_t steps) {
-  if (!(params.noise_multiplier > 0)) return probability;  // without noise no delta is claimed
+  if (!is_private(params)) return probability;  // without noise no delta is claimed
   const double charged = privacy::charged_overflow(params.delta, steps);
   if (probability <= charged) return charged;
   return Error{
