@@ -5,17 +5,26 @@
 #include <string>
 #include <vector>
 
+#include "base/notice_texts.hpp"
 #include "notes/note_report.hpp"
 #include "notes/read_options.hpp"
 
 namespace hippocrypt::notes {
 
 /// Returns the doubts that were no errors, and the losses, each behind the `name` of the notes.
-inline std::vector<std::string> warnings_of(const NoteFileReport& report, const std::string& name) {
-  std::vector<std::string> warnings = report.doubts;
-  for (std::string& loss : describe_losses(report)) warnings.push_back(std::move(loss));
-  for (std::string& warning : warnings) warning.insert(0, name + ": ");
+inline std::vector<Notice> reading_warnings(const NoteFileReport& report, const std::string& name) {
+  const std::string prefix = name + ": ";
+  const std::vector<std::string> losses = describe_losses(report);
+  std::vector<Notice> warnings;
+  warnings.reserve(report.doubts.size() + losses.size());
+  for (const auto& doubt : report.doubts)
+    warnings.push_back(Notice::warning("notes_doubt", prefix + doubt));
+  for (const auto& loss : losses)
+    warnings.push_back(Notice::warning("notes_left_out", prefix + loss));
   return warnings;
+}
+inline std::vector<std::string> warnings_of(const NoteFileReport& report, const std::string& name) {
+  return texts_of(reading_warnings(report, name));
 }
 
 /// Returns the findings that releases up to 0.1 read differently; empty if there are none.

@@ -17,22 +17,28 @@ namespace hippocrypt {
 
 struct Model::State {
   explicit State(const ModelOptions& options)
-      : on_message{options.on_message}, on_stop{options.stop, [this] { is_stopped = true; }} {}
+      : on_message{options.on_message}, on_notice{options.on_notice}, on_stop{options.stop, [this] {
+                                                                                is_stopped = true;
+                                                                              }} {}
 
   /// Passes a message on, from one thread at a time. An exception stops the session.
-  void say(const std::string& text) {
+  void say(const Notice& notice) {
     const std::lock_guard lock{mutex};
-    if (!on_message || !said) return;
-    said = guarded_call("on_message", [&] {
-      on_message(text);
-      return Status{};
-    });
+    const auto pass_on = [this](const char* name, const auto& callback, const auto& message) {
+      if (!callback || !said) return;
+      said = guarded_call(name, [&] {
+        callback(message);
+        return Status{};
+      });
+    };
+    pass_on("on_message", on_message, notice.line());
+    pass_on("on_notice", on_notice, notice);
     if (!said) is_stopped = true;
   }
 
   /// Errors: unavailable (the callback threw).
-  Status tell(const std::string& text) {
-    say(text);
+  Status tell(const Notice& notice) {
+    say(notice);
     const std::lock_guard lock{mutex};
     return said;
   }
@@ -42,8 +48,9 @@ struct Model::State {
                                              : Status{};
   }
 
-  std::mutex mutex;  // guards the next two
+  std::mutex mutex;  // guards the next three
   std::function<void(const std::string&)> on_message;
+  OnNotice on_notice;
   Status said;
   std::atomic<bool> is_stopped{false};
   std::stop_callback<std::function<void()>> on_stop;
@@ -80,7 +87,7 @@ Model::~Model() = default;
 Result<Model> Model::open(const ModelOptions& options) {
   auto state = std::make_shared<State>(options);
   ModelOptions guarded = options;
-  guarded.on_message = [listener = state.get()](const std::string& text) { listener->say(text); };
+  guarded.on_notice = [listener = state.get()](const Notice& notice) { listener->say(notice); };
   auto session = app::ModelSession::open(guarded, state->is_stopped);
   {
     const std::lock_guard lock{state->mutex};
@@ -95,7 +102,7 @@ Result<Model> Model::open(const ModelOptions& options) {
 Result<Generation> Model::generate(std::string_view prompt, const GenerateOptions& options) {
   const auto asked = options.raw_prompt ? app::TaskPrompt{std::string{prompt}}
                                         : app::prompt_for_task(*state_->session, prompt);
-  for (const std::string& message : asked.messages) HIPPOCRYPT_TRY_VOID(state_->tell(message));
+  for (const auto& message : asked.messages) HIPPOCRYPT_TRY_VOID(state_->tell(message));
   HIPPOCRYPT_TRY(Generation generation, state_->generator->continue_prompt(asked.text, options));
   HIPPOCRYPT_TRY_VOID(state_->warn_if_closed_early(generation));
   return generation;

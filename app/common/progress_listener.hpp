@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include "hippocrypt/notice.hpp"
 
 namespace hippocrypt::app {
 
@@ -21,8 +22,8 @@ class ProgressListener {
   virtual void advance_tokens(std::uint64_t /*count*/, std::uint64_t /*tokens*/) {}
   /// Ends the stage with a summary of one line.
   virtual void end(std::string_view /*summary*/) {}
-  /// Reports a line that belongs to no stage.
-  virtual void note(std::string_view /*line*/) {}
+  /// Reports a warning or other notice that belongs to no stage.
+  virtual void note(const Notice& /*notice*/) {}
 };
 
 }  // namespace hippocrypt::app

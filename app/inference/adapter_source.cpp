@@ -152,13 +152,15 @@ Result<model::AdapterFolder> open_adapter(const ModelOptions& options) {
   const std::string difference =
       record ? model::sample_difference(record->base_sample, model::sample_model(options.model))
              : "";
-  if (!difference.empty() && options.on_message) {
+  if (!difference.empty() && options.on_notice) {
     const std::string& base = record->base_name.empty() ? record->base_path : record->base_name;
-    options.on_message(fmt::format(
-        "warning: the adapter {} was trained on {}, but is used with {}, which differs from that "
-        "model in its {}; the results may be meaningless, so give the right model with --model",
-        options.adapter, shown(base, most_shown_base_bytes),
-        shown(options.model, most_shown_base_bytes), difference));
+    options.on_notice(Notice::warning(
+        "other_base_model",
+        fmt::format(
+            "the adapter {} was trained on {}, but is used with {}, which differs from that "
+            "model in its {}; the results may be meaningless, so give the right model with --model",
+            options.adapter, shown(base, most_shown_base_bytes),
+            shown(options.model, most_shown_base_bytes), difference)));
   }
   HIPPOCRYPT_TRY(const auto config, model::open_config(options.model));
   if (!is_run_checkpoint(options.adapter)) return model::read_adapter_for(config, options.adapter);

@@ -21,7 +21,7 @@ Result<ModelOptions> with_base_model(ModelOptions options);
 Result<notes::Task> recorded_task(const ModelOptions& options);
 
 /// Reads the adapter of options that with_base_model has returned, which is a folder or a
-/// checkpoint. It warns through `on_message` if the adapter was trained on another model than
+/// checkpoint. It warns through `on_notice` if the adapter was trained on another model than
 /// `model`. Errors: those of read_adapter_record, read_adapter_folder and read_run_checkpoint.
 Result<model::AdapterFolder> open_adapter(const ModelOptions& options);
 

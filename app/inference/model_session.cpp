@@ -28,12 +28,13 @@ Result<std::optional<model::AdapterFolder>> read_adapter(const ModelOptions& fla
 }
 
 /// Warns of weights whose statement says that they were trained without noise.
-void warn_of_missing_noise(const ModelOptions& flags, const ModelSession::Note& note) {
+void warn_of_missing_noise(const ModelOptions& flags, const OnNotice& note) {
   const auto warn = [&](const std::string& name, const Result<federation::AdapterStatement>& said) {
     if (!said || federation::summarize(*said).status != "not_private") return;
-    note("warning: " + name +
-         " was trained without noise, so it has no differential privacy and may repeat what "
-         "patients' notes say");
+    note(Notice::warning(
+        "no_noise",
+        name + " was trained without noise, so it has no differential privacy and may repeat what "
+               "patients' notes say"));
   };
   if (!flags.model.empty()) warn(flags.model, federation::read_model_statement(flags.model));
   if (!flags.adapter.empty()) warn(flags.adapter, statement_of_adapter(flags));
@@ -62,7 +63,7 @@ Result<std::optional<model::LoraAdapter>> apply_adapter(
 }  // namespace
 
 Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOptions& flags,
-                                                                 const Note& note,
+                                                                 const OnNotice& note,
                                                                  const std::atomic<bool>& stop) {
   HIPPOCRYPT_TRY(const auto site, load_site_of(federation::PartyRole::hospital, flags.site, {}));
   HIPPOCRYPT_TRY(const auto federation, load_federation_of(site));
@@ -74,7 +75,7 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOpti
                  flags.site + ": the hospitals of this federation compute locally; use --model " +
                      spec + " --backend " + to_string(encryption.oracle)};
   }
-  for (const auto& text : federation::encryption_warnings(encryption)) note("warning: " + text);
+  for (const auto& warning : federation::encryption_warnings(encryption)) note(warning);
   encryption.tile_tokens = federation::most_tile_tokens(encryption);
   HIPPOCRYPT_TRY(model::ModelBundle bundle, model::open_hospital_model(spec));
   ModelOptions with_model = flags;
@@ -88,7 +89,7 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOpti
     HIPPOCRYPT_TRY_VOID(model::offer_composed(bundle.model, threads_of(flags)));
   }
   const std::string unchecked = federation::unchecked_server_warning(federation);
-  if (!unchecked.empty()) note("warning: " + unchecked);
+  if (!unchecked.empty()) note(Notice::warning("unchecked_server", unchecked));
   auto servers = server_peers(site);
   if (servers.empty())
     return Error{Errc::invalid_config, flags.site + " has no [[server]] section"};
@@ -108,23 +109,24 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOpti
   return session;
 }
 
-Status ModelSession::choose_trips(const Note& note) {
+Status ModelSession::choose_trips(const OnNotice& note) {
   const auto oracles = oracle_->trip_oracles();
   if (!oracles || config()->post_norms) {
-    note(
-        "warning: each layer needs four round trips to the server; two require one server for all "
-        "layers that also sets encryption.two_trips, and a model part made with --two-trips");
+    note(Notice::warning(
+        "four_round_trips",
+        "each layer needs four round trips to the server; two require one server for all "
+        "layers that also sets encryption.two_trips, and a model part made with --two-trips"));
     return {};
   }
   HIPPOCRYPT_TRY(two_trip_tokens_, model::measure_two_trips(config(), *oracles, steady_seconds));
-  note(std::string{two_trip_tokens_ > 0 ? "two" : "four"} +
-       " round trips per layer are faster on this network link");
+  note(Notice::info("round_trips", std::string{two_trip_tokens_ > 0 ? "two" : "four"} +
+                                       " round trips per layer are faster on this network link"));
   return {};
 }
 
 Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& flags,
                                                          const std::atomic<bool>& stop) {
-  const Note say = flags.on_message ? flags.on_message : Note{[](const std::string&) {}};
+  const OnNotice say = flags.on_notice ? flags.on_notice : [](const Notice&) {};
   HIPPOCRYPT_TRY(const ModelOptions settled, with_base_model(flags));
   warn_of_missing_noise(settled, say);
   HIPPOCRYPT_TRY(const auto engine, engine_of(flags));
@@ -138,11 +140,11 @@ Result<std::unique_ptr<ModelSession>> ModelSession::of_run(
   const ModelOptions flags = local_options(config, adapter);
   if (config.encryption.engine.type != federation::EngineKind::torch) return open(flags, stop);
   return open_in_engine(
-      flags, config.encryption.engine, [](const std::string&) {}, stop);
+      flags, config.encryption.engine, [](const Notice&) {}, stop);
 }
 
 Result<std::unique_ptr<ModelSession>> ModelSession::open_in_engine(
-    const ModelOptions& flags, const federation::EngineConfig& engine, const Note& say,
+    const ModelOptions& flags, const federation::EngineConfig& engine, const OnNotice& say,
     const std::atomic<bool>& stop) {
   HIPPOCRYPT_TRY(const auto files, read_adapter(flags));
   const federation::Watcher watcher{say, [&stop] { return stop.load(); }};
@@ -158,12 +160,10 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_in_engine(
 }
 
 Result<std::unique_ptr<ModelSession>> ModelSession::open_locally(const ModelOptions& flags,
-                                                                 const Note& say,
+                                                                 const OnNotice& say,
                                                                  const std::atomic<bool>& stop) {
   HIPPOCRYPT_TRY(OracleSession::Options options, oracle_options(flags));
-  for (const auto& text : federation::encryption_warnings(options.encryption)) {
-    say("warning: " + text);
-  }
+  for (const auto& warning : federation::encryption_warnings(options.encryption)) say(warning);
   HIPPOCRYPT_TRY(const auto files, read_adapter(flags));
   if (is_folded(files, options.encryption) && flags.backend == "auto") {
     options.encryption.oracle = federation::OracleKind::plain_fp32;

@@ -3,7 +3,6 @@
 
 #include <atomic>
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,9 +22,6 @@ namespace hippocrypt::app {
 
 class ModelSession {
  public:
-  /// Hears warnings, and that a model is being packed.
-  using Note = std::function<void(const std::string&)>;
-
   /// The oracle's products are of as many tokens as there are. Errors: invalid_config (a flag),
   /// those of with_base_model, open_model, open_adapter and OracleSession::create, or with --site
   /// those of load_site_of, ask_servers and take_oracle_parts. `stop` takes the place of the
@@ -69,15 +65,15 @@ class ModelSession {
 
  private:
   static Result<std::unique_ptr<ModelSession>> open_locally(const ModelOptions& flags,
-                                                            const Note& say,
+                                                            const OnNotice& say,
                                                             const std::atomic<bool>& stop);
   static Result<std::unique_ptr<ModelSession>> open_at_site(const ModelOptions& flags,
-                                                            const Note& note,
+                                                            const OnNotice& note,
                                                             const std::atomic<bool>& stop);
   static Result<std::unique_ptr<ModelSession>> open_in_engine(
-      const ModelOptions& flags, const federation::EngineConfig& engine, const Note& say,
+      const ModelOptions& flags, const federation::EngineConfig& engine, const OnNotice& say,
       const std::atomic<bool>& stop);
-  Status choose_trips(const Note& note);
+  Status choose_trips(const OnNotice& note);
   ModelSession(model::ModelBundle bundle, model::TransformerOptions options)
       : bundle_{std::move(bundle)}, options_{options} {}
 

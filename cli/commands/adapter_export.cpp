@@ -14,7 +14,7 @@ namespace hippocrypt::cli {
 namespace {
 
 struct ExportFlags {
-  ModelOptions source{.on_message = [](const std::string& text) { std::cerr << text << '\n'; }};
+  ModelOptions source{.on_notice = [](const std::string& text) { std::cerr << text << '\n'; }};
   ExportTargets to;
   std::string dtype = "f32";
   bool json = false;

@@ -145,7 +145,7 @@ Status generate(const GenerateFlags& given) {
   HIPPOCRYPT_TRY_VOID(check_generate_flags(flags));
   const InterruptToken interrupt;
   flags.model.stop = flags.options.stop = interrupt.token();
-  flags.model.on_message = [](const std::string& text) {
+  flags.model.on_notice = [](const std::string& text) {
     if (text != app::closed_early_warning) std::cerr << text + "\n";  // end_answer prints that.
   };
   flags.start.cache_mib = flags.options.cache_mib;

@@ -14,7 +14,7 @@ namespace hippocrypt::cli {
 namespace {
 
 struct MergeFlags {
-  ModelOptions source{.on_message = [](const std::string& text) { std::cerr << text << '\n'; }};
+  ModelOptions source{.on_notice = [](const std::string& text) { std::cerr << text << '\n'; }};
   std::string out, dtype = "f32";
   bool json = false;
 };

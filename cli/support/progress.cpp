@@ -141,10 +141,10 @@ void Progress::end(std::string_view summary) {
   draw();
 }
 
-void Progress::note(std::string_view line) {
+void Progress::note(const Notice& notice) {
   const std::lock_guard lock{mutex_};
   clear();
-  if (options_.style != ProgressStyle::quiet) write(std::string{line});
+  if (options_.style != ProgressStyle::quiet) write(notice.line());
   draw();
 }
 

@@ -66,7 +66,7 @@ class Progress final : public ProgressListener {
   void advance(std::uint64_t count = 1, std::string_view detail = {}) override;
   void advance_tokens(std::uint64_t count, std::uint64_t tokens) override;
   void end(std::string_view summary) override;
-  void note(std::string_view line) override;
+  void note(const Notice& notice) override;
 
   /// Draws `state` in the place of any stage until hide(). Off a terminal, a state with a share
   /// becomes a line if there has been none for a minute.

@@ -54,8 +54,8 @@ Status keep_start(const FederationConfig& config, const std::filesystem::path& r
   return write_statement(statement, folder);
 }
 
-Result<std::vector<std::string>> start_warnings(const FederationConfig& config) {
-  std::vector<std::string> warnings;
+Result<std::vector<Notice>> start_adapter_warnings(const FederationConfig& config) {
+  std::vector<Notice> warnings;
   if (config.adapter.start.empty()) return warnings;
   const std::string name = config.adapter.start.string();
   HIPPOCRYPT_TRY(const auto record, read_adapter_record(config.adapter.start));
@@ -64,15 +64,17 @@ Result<std::vector<std::string>> start_warnings(const FederationConfig& config) 
                                         model::sample_model(config.model.path.string()))
              : "";
   if (!difference.empty()) {
-    warnings.push_back(fmt::format(
-        "adapter.start ({}) was trained on a base model that differs from model.path in its {}, so "
-        "it may do harm; start from an adapter of this model",
-        name, difference));
+    warnings.push_back(Notice::warning(
+        "other_base_model", fmt::format("adapter.start ({}) was trained on a base model that "
+                                        "differs from model.path in its {}, so "
+                                        "it may do harm; start from an adapter of this model",
+                                        name, difference)));
   }
   HIPPOCRYPT_TRY(const auto statement, read_statement(config.adapter.start));
   for (const std::string& warning : summarize(statement).warnings) {
-    warnings.push_back(
-        fmt::format("the new adapter inherits this from adapter.start ({}): {}", name, warning));
+    warnings.push_back(Notice::warning(
+        "inherited_weakness",
+        fmt::format("the new adapter inherits this from adapter.start ({}): {}", name, warning)));
   }
   return warnings;
 }

@@ -5,6 +5,21 @@
 
 namespace hippocrypt::federation::metrics {
 
+Event event_of(Notice notice, std::string source, std::uint32_t round) {
+  auto& [code, text, is_warning] = notice;
+  if (is_warning) return Warning{std::move(source), round, std::move(text), std::move(code)};
+  return Note{std::move(source), round, std::move(text), std::move(code)};
+}
+
+std::optional<Notice> notice_of(const Event& event) {
+  if (const auto* warning = std::get_if<Warning>(&event))
+    return Notice::warning(warning->code, warning->message());
+  const auto* note = std::get_if<Note>(&event);
+  if (note == nullptr) return std::nullopt;
+  return Notice::info(note->code,
+                      note->source.empty() ? note->text : note->source + ": " + note->text);
+}
+
 Event note_or_warning(std::string source, std::uint32_t round, std::string text) {
   constexpr std::string_view prefix = "warning: ";
   if (!text.starts_with(prefix)) return Note{std::move(source), round, std::move(text)};

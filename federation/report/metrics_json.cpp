@@ -83,11 +83,13 @@ void fields(Codec& line, Hospital& event) {
   line.optional("heldout_loss", event.heldout_loss);
 }
 
-template <class Codec>
-void fields(Codec& line, Note& event) {
+template <class Codec, class Message>
+requires std::is_same_v<Message, Note> || std::is_same_v<Message, Warning>
+void fields(Codec& line, Message& event) {
   line.needed("source", event.source);
   line.optional("round", event.round);
   line.needed("text", event.text);
+  line.optional("code", event.code);
 }
 
 template <class Codec>
@@ -98,13 +100,6 @@ void fields(Codec& line, RunEnd& event) {
   line.optional("seconds", event.seconds);
   line.optional("adapter", event.adapter);
   line.optional("failing", event.failing);
-}
-
-template <class Codec>
-void fields(Codec& line, Warning& event) {
-  line.needed("source", event.source);
-  line.optional("round", event.round);
-  line.needed("text", event.text);
 }
 
 template <class Codec>
@@ -216,9 +211,11 @@ std::optional<Event> event_from(const json& line) {
     Event event = blank;
     const LineReader reader{line};
     std::visit([&](auto& alternative) { fields(reader, alternative); }, event);
-    // Earlier releases wrote warnings as notes.
+    // Earlier releases wrote warnings as notes with this prefix, and without a code.
+    constexpr std::string_view prefix = "warning: ";
     const auto* note = std::get_if<Note>(&event);
-    return note == nullptr ? event : note_or_warning(note->source, note->round, note->text);
+    if (note == nullptr || !note->code.empty() || !note->text.starts_with(prefix)) return event;
+    return Warning{note->source, note->round, note->text.substr(prefix.size())};
   }
   return std::nullopt;
 }

@@ -102,6 +102,7 @@ struct Note {
   std::string source;       ///< a hospital or another party; empty for the run as a whole
   std::uint32_t round = 0;  ///< 0 outside rounds
   std::string text;
+  std::string code = {};  ///< as in Notice; empty in the files of earlier releases
 };
 
 /// Reports something that weakens privacy, security or the result. A front end should show it.
@@ -109,6 +110,7 @@ struct Warning {
   std::string source;       ///< a hospital or another party; empty for the run as a whole
   std::uint32_t round = 0;  ///< 0 outside rounds
   std::string text;
+  std::string code = {};  ///< as in Notice; empty in the files of earlier releases
 
   /// Returns the text, preceded by its source if there is one.
   std::string message() const { return source.empty() ? text : source + ": " + text; }

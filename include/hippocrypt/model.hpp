@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt {
@@ -58,6 +59,9 @@ struct ModelOptions {
   std::string device = "auto";
   /// The data type of the worker's frozen weights: "fp32", "bf16" or "nf4".
   std::string precision = "fp32";
+
+  /// Receives the same as `on_message`, with codes.
+  OnNotice on_notice = {};
 };
 
 /// How text is generated. The defaults decode greedily.

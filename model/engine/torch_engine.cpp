@@ -186,8 +186,9 @@ Result<std::shared_ptr<DecodingEngine>> start_torch_engine(const TorchOptions& o
   std::string description(description_bytes, ' ');
   std::memcpy(description.data(), answer.data(), description_bytes);
   description.erase(description.find_last_not_of(' ') + 1);
-  options.note(fmt::format("computing in {} with {}", options.precision,
-                           shown(description, description_bytes)));
+  options.note(
+      Notice::info("engine_device", fmt::format("computing in {} with {}", options.precision,
+                                                shown(description, description_bytes))));
   return std::shared_ptr<DecodingEngine>{
       std::make_shared<TorchEngine>(std::move(worker), config->vocab)};
 }

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "hippocrypt/notice.hpp"
 #include "model/transformer/external_engine.hpp"
 
 namespace hippocrypt::model {
@@ -12,9 +13,9 @@ namespace hippocrypt::model {
 struct TorchOptions {
   std::string model, device, precision;
   double timeout_s = 0;
-  std::size_t threads = 0;                       ///< 0: PyTorch decides
-  std::function<void(const std::string&)> note;  ///< hears which device was found
-  std::function<bool()> is_stopped;              ///< is asked only while the model loads
+  std::size_t threads = 0;           ///< 0: PyTorch decides
+  OnNotice note;                     ///< hears which device was found
+  std::function<bool()> is_stopped;  ///< is asked only while the model loads
 };
 
 /// Returns once the worker has loaded the model. Any number of threads may share the engine.

@@ -100,8 +100,8 @@ class CacheEntry {
   }
 
  private:
-  void note(const std::string& text) const {
-    if (options_.note) options_.note(text);
+  void note(const Notice& notice) const {
+    if (options_.note) options_.note(notice);
   }
 
   Result<PackedModel> map() const {
@@ -145,8 +145,10 @@ class CacheEntry {
     if (free < size_) return of_cache(Error{Errc::io, options_.cache.string() + " is too full"});
     auto file = AtomicFile::create(file_);
     if (!file) return of_cache(file.error());
-    note(fmt::format("packing the model for local compute, which is done once ({:.1f} GB in {})",
-                     static_cast<double>(size_) / 1e9, options_.cache.string()));
+    note(Notice::info(
+        "packing_model",
+        fmt::format("packing the model for local compute, which is done once ({:.1f} GB in {})",
+                    static_cast<double>(size_) / 1e9, options_.cache.string())));
     const auto write = [&](ByteView bytes) { return of_cache(file->append(bytes)); };
     std::string source = place_.string();
     source.resize(longest_source_path);
@@ -157,8 +159,10 @@ class CacheEntry {
   }
 
   Result<PackedModel> pack_in_memory(const std::string& reason) const {
-    note("warning: the packed model cannot be cached (" + reason +
-         "), so every start packs it again; set HIPPOCRYPT_CACHE to a writable folder");
+    note(Notice::warning(
+        "model_not_cached",
+        "the packed model cannot be cached (" + reason +
+            "), so every start packs it again; set HIPPOCRYPT_CACHE to a writable folder"));
     HIPPOCRYPT_TRY_VOID(check_room_for("the packed weights of the model", size_));
     const auto memory = aligned_bytes(size_);
     HIPPOCRYPT_TRY_VOID(pack(writer_into(memory.second)));

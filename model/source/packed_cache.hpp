@@ -9,6 +9,7 @@
 #include <functional>
 #include <string>
 
+#include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/linear/packed_model.hpp"
 
@@ -21,7 +22,7 @@ std::filesystem::path default_packed_cache();
 struct PackingOptions {
   std::filesystem::path cache = default_packed_cache();
   /// Is told what takes long and why, in sentences for people. It may be empty.
-  std::function<void(const std::string&)> note = {};
+  OnNotice note = {};
   /// Is asked after each layer whether to give up. It may be empty.
   std::function<bool()> is_stopped = {};
 };

@@ -213,23 +213,29 @@ Status HospitalAccount::note_head(std::uint64_t rows, const Hash256& hash) {
   return place_.head.empty() ? Status{} : write_head(place_.head, head);
 }
 
+std::vector<Notice> HospitalAccount::warnings() const {
+  std::vector<Notice> found;
+  if (const std::string network = network_file_system(place_.home); !network.empty()) {
+    found.push_back(Notice::warning(
+        "account_on_network", fmt::format("{} is on a network file system ({}), where two machines "
+                                          "could charge it at once: move it to a local disk",
+                                          place_.home.string(), network)));
+  }
+  if (!standing_.overlapping.empty()) {
+    found.push_back(Notice::warning(
+        "accounts_overlap",
+        fmt::format("these notes overlap those of {}, and for a patient on several accounts the "
+                    "epsilons add up",
+                    listed_accounts(standing_.overlapping))));
+  }
+  return found;
+}
+
 std::string HospitalAccount::explanation(const Ledger& ledger) const {
   std::string remarks;
   if (!unmarked_.empty()) {
     remarks = fmt::format("; the notes could not be marked ({}), so only {} knows of this account",
                           unmarked_, place_.home.string());
-  }
-  if (const std::string network = network_file_system(place_.home); !network.empty()) {
-    remarks += fmt::format(
-        "; warning: {} is on a network file system ({}), where two machines "
-        "could charge it at once: move it to a local disk",
-        place_.home.string(), network);
-  }
-  if (!standing_.overlapping.empty()) {
-    remarks += fmt::format(
-        "; warning: these notes overlap those of {}, and for a patient on several accounts the "
-        "epsilons add up",
-        listed_accounts(standing_.overlapping));
   }
   std::map<std::string, std::uint64_t> steps;
   for (const LedgerRow& row : ledger.rows()) {

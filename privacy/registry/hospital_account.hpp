@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/sha256.hpp"
+#include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/registry/account_overlap.hpp"
@@ -55,7 +56,7 @@ class HospitalAccount {
   /// Whether anything is known of an account: in the home, or beside the notes.
   static bool is_known(const AccountPlace& place);
   /// Whether a home may begin there; one that is there already goes on, with a warning in
-  /// explanation(). Errors: unsupported (a network file system).
+  /// warnings(). Errors: unsupported (a network file system).
   static Status check_home(const std::filesystem::path& home);
   /// The file of a hospital's ledger in `home`.
   static std::filesystem::path ledger_file(const std::filesystem::path& home,
@@ -74,6 +75,8 @@ class HospitalAccount {
   /// One line for people: which earlier runs count, or that the account is new and which others
   /// there are, and what could not be written.
   std::string explanation(const Ledger& ledger) const;
+  /// Returns the warnings of a home on a network file system, and of overlapping accounts.
+  std::vector<Notice> warnings() const;
 
  private:
   /// A head, and where it was seen.

@@ -159,7 +159,7 @@ Result<Json> evaluation_work(const Json& request, const Job& job, JobProgress& p
   EvaluationOptions options;
   options.type = has_facts ? notes::TaskType::extraction : notes::TaskType::classification;
   options.model.adapter = text_in(request, "adapter");
-  options.model.on_message = [&progress](const std::string& line) { progress.note(line); };
+  options.model.on_notice = [&progress](const std::string& line) { progress.note(line); };
   options.reading = reading_in(source);
   if (!source.is_null()) options.data = {text_in(source, "path")};
   HIPPOCRYPT_TRY(EvaluationPlan plan, plan_evaluation(options));

@@ -44,7 +44,7 @@ Result<Json> answer_work(const Json& request) {
   HIPPOCRYPT_TRY(ModelOptions model, with_base_model({.adapter = text_in(request, "adapter")}));
   HIPPOCRYPT_TRY(const notes::Task task, recorded_task(model));
   if (is_set(request, "base")) model.adapter.clear();
-  model.on_message = [&answer](const std::string& line) {
+  model.on_notice = [&answer](const std::string& line) {
     if (line.starts_with("warning: "))
       answer["warnings"].push_back(line.substr(line.find(' ') + 1));
   };
@@ -76,7 +76,7 @@ Result<Json> table_work(const Json& request, const Job& job, JobProgress& progre
   for (const std::string& warning : notes::warnings_of(file.report, options.input))
     progress.note("warning: " + warning);
   HIPPOCRYPT_TRY(ModelOptions model, with_base_model({.adapter = text_in(request, "adapter")}));
-  model.on_message = [&progress](const std::string& line) { progress.note(line); };
+  model.on_notice = [&progress](const std::string& line) { progress.note(line); };
   HIPPOCRYPT_TRY(const auto session, ModelSession::open(model, interrupt_flag()));
   if (session->task().type == notes::TaskType::extraction) {
     for (const std::string& warning : offset_warnings(file.report))

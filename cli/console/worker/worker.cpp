@@ -55,10 +55,9 @@ void JobProgress::flush() {
   if (total_ > 0) store({});
 }
 
-void JobProgress::note(std::string_view line) {
-  constexpr std::string_view mark = "warning: ";
+void JobProgress::note(const Notice& notice) {
   const std::lock_guard lock{mutex_};
-  if (line.starts_with(mark)) warnings_.emplace_back(line.substr(mark.size()));
+  if (notice.is_warning) warnings_.push_back(notice.text);
 }
 
 void JobProgress::store(std::string_view detail) {

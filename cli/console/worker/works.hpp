@@ -24,7 +24,7 @@ class JobProgress final : public app::ProgressListener {
   void advance_tokens(std::uint64_t count, std::uint64_t /*tokens*/) override {
     advance(count, {});
   }
-  void note(std::string_view line) override;
+  void note(const Notice& notice) override;
   const std::vector<std::string>& warnings() const { return warnings_; }
 
  private:
