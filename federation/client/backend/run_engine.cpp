@@ -57,7 +57,8 @@ Result<std::shared_ptr<GradientEngine>> start_engine(const EngineConfig& engine,
 }
 
 Result<model::ModelBundle> open_model_in_engine(const EngineConfig& engine, const std::string& spec,
-                                                const Watcher& watcher) {
+                                                const Watcher& watcher,
+                                                const std::shared_ptr<GradientEngine>& running) {
   HIPPOCRYPT_TRY(model::ModelText text, model::open_model_text(spec));
   HIPPOCRYPT_TRY(const auto config, model::open_config(spec));
   model::ModelBundle bundle{spec,
@@ -65,6 +66,8 @@ Result<model::ModelBundle> open_model_in_engine(const EngineConfig& engine, cons
                             std::move(text.tokenizer),
                             text.special,
                             std::move(text.chat_template)};
+  bundle.engine = running;
+  if (running) return bundle;
   HIPPOCRYPT_TRY(bundle.engine, start_engine(engine, spec, watcher));
   return bundle;
 }

@@ -14,10 +14,11 @@ Result<std::shared_ptr<GradientEngine>> start_engine(const EngineConfig& engine,
                                                      const std::string& spec,
                                                      const Watcher& watcher = {});
 
-/// Opens a model whose weights only the engine holds. Its fingerprints are left zero. Errors: those
-/// of open_model_text and start_engine.
-Result<model::ModelBundle> open_model_in_engine(const EngineConfig& engine, const std::string& spec,
-                                                const Watcher& watcher);
+/// Opens a model whose weights only the engine holds, which is started unless it is `running`. Its
+/// fingerprints are left zero. Errors: those of open_model_text and start_engine.
+Result<model::ModelBundle> open_model_in_engine(
+    const EngineConfig& engine, const std::string& spec, const Watcher& watcher,
+    const std::shared_ptr<GradientEngine>& running = {});
 
 /// Wraps a user's engine, so that it gets one call at a time and its exceptions become errors.
 EngineConfig supplied_engine(std::shared_ptr<GradientEngine> engine);

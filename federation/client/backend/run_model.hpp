@@ -5,13 +5,14 @@
 #include <string>
 
 #include "federation/common/federation_config.hpp"
+#include "hippocrypt/notice.hpp"
 #include "model/source/open_model.hpp"
 
 namespace hippocrypt::federation {
 
 /// Whoever waits for a site's preparation.
 struct Watcher {
-  std::function<void(const std::string&)> note = [](const std::string&) {};
+  OnNotice note = [](const Notice&) {};
   std::function<bool()> is_stopped = [] { return false; };
 };
 
@@ -21,14 +22,16 @@ inline bool packs_model(const EncryptionConfig& encryption) {
          !encryption.blind_head;
 }
 
-/// Errors: those of open_model, open_model_packed, open_model_in_engine and hash_weights.
+/// `running` is the external engine if the run has started one. Errors: those of open_model,
+/// open_model_packed, open_model_in_engine and hash_weights.
 Result<model::ModelBundle> open_model_for(const EncryptionConfig& encryption,
-                                          const std::string& spec, const Watcher& watcher = {});
+                                          const std::string& spec, const Watcher& watcher = {},
+                                          const std::shared_ptr<GradientEngine>& running = {});
 
 /// Does the same for callers that need no fingerprint, which costs an engine's model a second
 /// reading of all its weights.
-Result<model::ModelBundle> open_unhashed_model_for(const EncryptionConfig& encryption,
-                                                   const std::string& spec,
-                                                   const Watcher& watcher = {});
+Result<model::ModelBundle> open_unhashed_model_for(
+    const EncryptionConfig& encryption, const std::string& spec, const Watcher& watcher = {},
+    const std::shared_ptr<GradientEngine>& running = {});
 
 }  // namespace hippocrypt::federation
