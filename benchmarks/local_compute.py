@@ -42,11 +42,11 @@ def parse_arguments() -> argparse.Namespace:
     accuracy = add_command("accuracy", "LoRA gradient and perplexity beside PyTorch in fp32")
     generate = add_command("generate", "Text generation beside llama.cpp with Q8_0")
     large = add_command("large", "Memory and start time in the shape of Llama-3.1-8B")
-    study = add_command("study", "Three hospitals train at epsilon 8; time, memory and F1")
-    for command in (step, accuracy, generate, study):
+    federation = add_command("federation", "Three hospitals train at epsilon 8; time, memory and F1")
+    for command in (step, accuracy, generate, federation):
         command.add_argument("model", nargs="?", default=MODEL,
                              help=f"Folder or cached Hugging Face name; default: {MODEL}")
-    for command in (step, accuracy, study):
+    for command in (step, accuracy, federation):
         command.add_argument("--corpus", type=Path, required=True,
                              help="JSON Lines with patient_id, split, prompt and completion")
     for command in (step, generate):
@@ -77,10 +77,10 @@ def parse_arguments() -> argparse.Namespace:
     add_count(large, "--vocab", 128256, "Size of its vocabulary, from 2048")
     add_count(large, "--sentences", 4, "Sentences in the step")
 
-    study.add_argument("--sentences", type=positive,
-                       help="Use only the first sentences of each split; default: all")
-    study.add_argument("--set", action="append", default=[], metavar="KEY=VALUE",
-                       help="Override a setting of the simulation; repeatable")
+    federation.add_argument("--sentences", type=positive,
+                            help="Use only the first sentences of each split; default: all")
+    federation.add_argument("--set", action="append", default=[], metavar="KEY=VALUE",
+                            help="Override a setting of the simulation; repeatable")
     return parser.parse_args()
 
 

@@ -191,7 +191,7 @@ void add_config(CLI::App& app, int& exit_code) {
       "Examples:\n"
       "  hippocrypt config explain               # the basic settings\n"
       "  hippocrypt config explain privacy.delta\n"
-      "  hippocrypt config example three_hospitals >study.toml\n"
+      "  hippocrypt config example three_hospitals >example.toml\n"
       "  hippocrypt config schema >federation.schema.json");
 }
 

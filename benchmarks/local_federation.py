@@ -1,4 +1,4 @@
-"""A whole study: three hospitals train with the file that `init` writes, and the result is scored."""
+"""Three hospitals train with the file that `init` writes, and the result is scored."""
 
 import argparse
 from pathlib import Path
@@ -21,7 +21,7 @@ def main(program: Program, arguments: argparse.Namespace) -> None:
     model = Path(arguments.model).resolve() if Path(arguments.model).exists() else arguments.model
     train, heldout = (read_notes(arguments.corpus, split)[:arguments.sentences]
                       for split in ("train", "heldout"))
-    config = program.folder / "study.toml"
+    config = program.folder / "federation.toml"
     program.run("init", "--output", config, "--model", model, "--epsilon", 8, "--patients", 1000,
                 "--task", "none", "--set", "training.recipe=0",
                 "--set", "training.loss=completion", "--notes", *deal(train + heldout, program.folder))
