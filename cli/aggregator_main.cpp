@@ -46,13 +46,13 @@ Status print(const actors::RunResult& result, bool json) {
   HIPPOCRYPT_TRY(const auto evaluation, federation::load_evaluation(result.run_folder / "adapter"));
   const auto& record = result.record;
   if (json) {
-    print_json(std::cout, {{"run", record.run},
-                           {"folder", result.run_folder.string()},
-                           {"status", to_string(record.status)},
-                           {"rounds", record.rounds},
-                           {"seconds", record.seconds},
-                           {"adapter", record.adapter},
-                           {"evaluation", evaluation ? evaluation_json(*evaluation) : nullptr}});
+    print_result({{"run", record.run},
+                  {"folder", result.run_folder.string()},
+                  {"status", to_string(record.status)},
+                  {"rounds", record.rounds},
+                  {"seconds", record.seconds},
+                  {"adapter", record.adapter},
+                  {"evaluation", evaluation ? evaluation_json(*evaluation) : nullptr}});
     return {};
   }
   std::cout << fmt::format(
@@ -75,9 +75,7 @@ Status run_aggregator_program(const AggregatorFlags& flags) {
   options.reload = &install_reload_handler();
   say_ready();
   Progress progress{std::cerr, {ProgressStyle::ends, terminal_columns(), flags.log.format()}};
-  for (const auto& text : federation::config_warnings(options.config)) {
-    progress.note("warning: " + text);
-  }
+  for (const auto& warning : federation::setting_warnings(options.config)) progress.note(warning);
   RoundConsole console{progress};
   federation::metrics::PrometheusPage page{options.config.run.name};
   options.on_event = [&](const federation::metrics::Event& event) {
@@ -97,18 +95,20 @@ Status run_aggregator_program(const AggregatorFlags& flags) {
     } else if (!options.continues.empty()) {
       how = ", begins from the adapter in " + options.continues.string();
     }
-    progress.note("run: " + folder.string() + how);
+    progress.note(Notice::info("run_folder", "run: " + folder.string() + how));
     return Status{};
   };
   options.on_listening = [&](std::uint16_t port) {
-    progress.note(fmt::format("listening on {} for {} hospitals",
-                              net::place_text(options.listen.address, port),
-                              options.config.hospitals.size()));
+    progress.note(
+        Notice::info("listening", fmt::format("listening on {} for {} hospitals",
+                                              net::place_text(options.listen.address, port),
+                                              options.config.hospitals.size())));
   };
   HIPPOCRYPT_TRY(const auto server, serve_metrics(flags.metrics_port,
                                                   [&page] { return page.text(resident_bytes()); }));
   if (server) {
-    progress.note(fmt::format("metrics: http://127.0.0.1:{}/metrics", server->port()));
+    progress.note(Notice::info(
+        "listening", fmt::format("metrics: http://127.0.0.1:{}/metrics", server->port())));
   }
   HIPPOCRYPT_TRY(const auto result, actors::run_aggregator(options));
   HIPPOCRYPT_TRY_VOID(write_result_files(result.run_folder));

@@ -13,6 +13,7 @@
 #include "notes/reading/markup.hpp"
 #include "notes/reading/readers.hpp"
 #include "notes/reading/sources.hpp"
+#include "notes/report_warnings.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -87,13 +88,10 @@ Result<NoteFile> gather_notes(const std::filesystem::path& name, const ReadOptio
   return file;
 }
 
-Result<std::vector<std::string>> whole_texts(Result<NoteFile> file,
-                                             std::vector<std::string>* warnings) {
+Result<std::vector<std::string>> whole_texts(Result<NoteFile> file, const std::string& name,
+                                             std::vector<Notice>* warnings) {
   if (!file) return file.error();
-  if (warnings != nullptr) {
-    *warnings = describe_losses(file->report);
-    warnings->insert(warnings->end(), file->report.doubts.begin(), file->report.doubts.end());
-  }
+  if (warnings != nullptr) *warnings = reading_warnings(file->report, name);
   std::vector<std::string> texts;
   texts.reserve(file->notes.size());
   for (Note& note : file->notes) texts.push_back(whole_text(std::exchange(note, {})));
@@ -145,14 +143,33 @@ Result<NoteFile> read_notes(std::istream& pipe, const std::filesystem::path& nam
                       [&file](NoteSource& source) { return read_input_records(file, source); });
 }
 
+NoteColumns columns_of_notes(const std::filesystem::path& path, ReadOptions options) {
+  // A source keeps the names that its reader has seen, whether or not that fails.
+  NoteSource usual{path, options};
+  (void)read_path_records(usual);
+  NoteColumns columns{usual.catalogue.last_names(), usual.catalogue.last_names().empty()};
+  std::erase(columns.names, "");
+  if (usual.report.format == NoteFormat::table || usual.report.format == NoteFormat::workbook) {
+    if (!columns.needs_text) return columns;
+    // A reader recognises the header by a name that has a role.
+    options.patient = usual.first_column.name();
+  }
+  // Asked for a text that is not there, a reader stops at the first record with all of its names.
+  options.text = "a column that no file has";
+  NoteSource first_record{path, options};
+  (void)read_path_records(first_record);
+  columns.names = first_record.catalogue.ignored();
+  return columns;
+}
+
 Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
-                                            std::vector<std::string>* warnings,
+                                            std::vector<Notice>* warnings,
                                             const ReadOptions& options) {
   ReadOptions for_texts = options;
   for_texts.needs_patients = false;
   std::error_code failure;
   if (std::filesystem::is_directory(path, failure)) {
-    return whole_texts(read_notes(path, for_texts), warnings);
+    return whole_texts(read_notes(path, for_texts), path.string(), warnings);
   }
   HIPPOCRYPT_TRY(const InputFile file, InputFile::from_path(path));
   HIPPOCRYPT_TRY(const Unwrapped input, unwrap(file));
@@ -167,7 +184,8 @@ Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
   const auto read = [&](NoteSource& source) {
     return read_unwrapped(input, file.size().value_or(0), source);
   };
-  return whole_texts(gather_notes(path, for_texts, FileNames::hidden, read), warnings);
+  return whole_texts(gather_notes(path, for_texts, FileNames::hidden, read), path.string(),
+                     warnings);
 }
 
 }  // namespace hippocrypt::notes

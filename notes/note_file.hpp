@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "notes/limits.hpp"
 #include "notes/note.hpp"
@@ -46,8 +47,16 @@ inline constexpr std::size_t max_text_file_bytes = std::size_t{256} << 20;
 /// or .tsv, or if its content shows it. `warnings` receives what was left out or changed. Errors:
 /// those of read_notes; malformed (an empty file).
 Result<std::vector<std::string>> read_texts(const std::filesystem::path& path,
-                                            std::vector<std::string>* warnings = nullptr,
+                                            std::vector<Notice>* warnings = nullptr,
                                             const ReadOptions& options = {});
+
+struct NoteColumns {
+  std::vector<std::string> names;  ///< in the file's order; none for texts, FHIR and the like
+  bool needs_text = false;         ///< the user has to say which one holds the text
+};
+
+/// Returns the columns of an export, also where the readers know none of their names.
+NoteColumns columns_of_notes(const std::filesystem::path& path, ReadOptions options);
 
 /// Whether the file is JSON Lines in UTF-8 with the text where write_notes puts it, so that it can
 /// be changed line by line. False also where read_notes has a better error than a look at lines.

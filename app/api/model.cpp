@@ -44,8 +44,7 @@ struct Model::State {
   }
 
   Status warn_if_closed_early(const Generation& generation) {
-    return app::was_closed_early(generation) ? tell(std::string{app::closed_early_warning})
-                                             : Status{};
+    return app::was_closed_early(generation) ? tell(app::closed_early_warning()) : Status{};
   }
 
   std::mutex mutex;  // guards the next three

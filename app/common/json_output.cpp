@@ -2,6 +2,8 @@
 
 #include <ostream>
 
+#include "base/notice_stream.hpp"
+
 namespace hippocrypt::app {
 namespace {
 
@@ -13,6 +15,14 @@ bool is_control(char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x
 
 void print_json(std::ostream& out, const nlohmann::ordered_json& value) {
   out << value.dump(indent, ' ', false, nlohmann::ordered_json::error_handler_t::replace) << '\n';
+}
+
+nlohmann::ordered_json notices_json(const std::vector<Notice>& notices) {
+  auto list = nlohmann::ordered_json::array();
+  for (const Notice& notice : notices) {
+    list.push_back({{"code", notice.code}, {"level", level_of(notice)}, {"text", notice.text}});
+  }
+  return list;
 }
 
 std::string without_controls(std::string_view text) {

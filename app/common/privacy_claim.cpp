@@ -4,6 +4,12 @@
 
 namespace hippocrypt::app {
 
+std::vector<std::string> claim_scope() {
+  std::vector<std::string> lines{claim_covers};
+  for (const char* line : claim_excepts) lines.push_back(std::string{"not covered: "} + line);
+  return lines;
+}
+
 std::string unit_text(std::string_view unit) {
   return unit == "note" ? "one note; a patient with several notes is not protected by this figure, "
                           "nor by a multiple of it: use unit = \"patient\" for that"

@@ -5,6 +5,7 @@
 #include <array>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace hippocrypt::app {
 
@@ -13,19 +14,23 @@ namespace hippocrypt::app {
 std::string claim_line(std::string_view unit);
 /// The whole promise in one sentence.
 std::string claim_sentence(std::string_view unit);
+/// Returns what is covered, followed by each exception behind "not covered: ".
+std::vector<std::string> claim_scope();
 /// Who is protected.
 std::string unit_text(std::string_view unit);
 
-inline constexpr std::array claim_covers{
+inline constexpr const char* claim_covers =
     "every update, adapter and private evaluation of these rounds, and whatever is computed from "
-    "them, also where an aggregator sends adapters that overflow",
-    "not covered: the hospital's run folder and internal report, which hold exact counts and "
+    "them, also where an aggregator sends adapters that overflow";
+
+inline constexpr std::array claim_excepts{
+    "the hospital's run folder and internal report, which hold exact counts and "
     "losses without noise (`report --shareable` leaves them out)",
-    "not covered: time. With local compute a round's duration depends on its batch sizes, and the "
+    "time. With local compute a round's duration depends on its batch sizes, and the "
     "aggregator sees it, unless privacy.constant_time is set and no step overruns it. With a blind "
     "server, every step is padded to a constant size. `audit` tests both. A private evaluation is "
     "always local, and its duration depends on the scored notes",
-    "not covered: whether a hospital has more patients than privacy.patients. If so, it is charged "
+    "whether a hospital has more patients than privacy.patients. If so, it is charged "
     "as replace_one, and shows it by more noise, a higher epsilon or skipped rounds. Releases that "
     "did not know replace_one charged such steps too low"};
 

@@ -118,7 +118,9 @@ class SnapshotDownload {
     for (bool is_first = true;; is_first = false) {
       auto taken = FileLock::try_take(path);
       if (taken || taken.error().code != Errc::unavailable) return taken;
-      if (is_first) progress_.note(file.name + ": waiting for another download of this file");
+      if (is_first)
+        progress_.note(
+            Notice::info("waiting", file.name + ": waiting for another download of this file"));
       HIPPOCRYPT_TRY_VOID(client_.pause(0.1));
     }
   }

@@ -210,7 +210,7 @@ void add_error_row(TextTable& table, std::string name, const ErrorSummary& summa
                  std::to_string(summary.outlier_channels)});
 }
 
-std::string outlier_text(const std::vector<MatrixReport>& reports) {
+std::vector<Notice> outlier_warnings(const std::vector<MatrixReport>& reports) {
   std::size_t count = 0;
   const MatrixReport* worst = nullptr;
   for (const MatrixReport& report : reports) {
@@ -221,13 +221,16 @@ std::string outlier_text(const std::vector<MatrixReport>& reports) {
     }
   }
   if (worst == nullptr) return {};
-  return fmt::format(
-      "warning: {} of {} matrices have input channels with weights {:g} times the median "
-      "channel's or more,\nwhich make int8 quantization coarse; the worst is channel {} of layer "
-      "{} {} with {:.0f} times.\n`hippocrypt model smooth` can rescale them in the matrices "
-      "that follow a norm (qkv, gate_up).\n",
-      count, reports.size(), model::outlier_ratio, worst->outliers.largest_index, worst->site.block,
-      model::to_string(worst->site.group), worst->outliers.largest_ratio);
+  return {Notice::warning(
+      "weight_outliers",
+      fmt::format(
+          "{} of {} matrices have input channels with weights {:g} times the median "
+          "channel's or more,\nwhich make int8 quantization coarse; the worst is channel {} of "
+          "layer "
+          "{} {} with {:.0f} times.\n`hippocrypt model smooth` can rescale them in the matrices "
+          "that follow a norm (qkv, gate_up).",
+          count, reports.size(), model::outlier_ratio, worst->outliers.largest_index,
+          worst->site.block, model::to_string(worst->site.group), worst->outliers.largest_ratio))};
 }
 
 Json matrix_json(const MatrixReport& report) {
@@ -327,7 +330,9 @@ std::string inspection_text(const model::ModelBundle& bundle,
           summarise({report}));
     }
   }
-  return bundle.name + "\n\n" + facts_text(bundle) + "\n" + errors.str() + outlier_text(reports);
+  std::string text = bundle.name + "\n\n" + facts_text(bundle) + "\n" + errors.str();
+  for (const Notice& warning : outlier_warnings(reports)) text += warning.line() + '\n';
+  return text;
 }
 
 nlohmann::ordered_json inspection_json(const model::ModelBundle& bundle,
@@ -360,6 +365,7 @@ nlohmann::ordered_json inspection_json(const model::ModelBundle& bundle,
           {"int8_bytes", int8_bytes(config)},
           {"hint_bytes", std::move(hints)},
           {"token_bytes", {{"forward", traffic.forward()}, {"step", traffic.step()}}},
+          {"notices", notices_json(outlier_warnings(reports))},
           {"int8_error",
            {{"all", summary_json(summarise(reports))},
             {"groups", std::move(groups)},

@@ -15,9 +15,12 @@ namespace hippocrypt::app {
 /// Returns MiB as bytes, and the largest number where that would overflow.
 std::uint64_t cache_limit_bytes(std::uint64_t mib);
 
-inline constexpr std::string_view closed_early_warning =
-    "warning: an answer was closed early to fit the token limit, so it fits the schema but may be "
-    "incomplete; allow more tokens (--max-tokens), or shorten the prompt if the context is full";
+inline Notice closed_early_warning() {
+  return Notice::warning(
+      "closed_early",
+      "an answer was closed early to fit the token limit, so it fits the schema but may be "
+      "incomplete; allow more tokens (--max-tokens), or shorten the prompt if the context is full");
+}
 
 /// Returns whether a sequence has the finish "length".
 bool was_closed_early(const Generation& generation);

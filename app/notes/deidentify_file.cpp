@@ -90,7 +90,8 @@ struct NoteLines {
 /// Notes as the lines that write_notes would write.
 Result<NoteLines> as_lines(const DeidentifyJob& job, notes::NoteFile read,
                            ProgressListener& progress) {
-  progress.note(fmt::format("{}: {}", job.input, fmt::join(describe(read.report), "; ")));
+  progress.note(Notice::info(
+      "notes_read", fmt::format("{}: {}", job.input, fmt::join(describe(read.report), "; "))));
   // A column that was only guessed to hold labels may hold names, and labels are not masked.
   const std::string& column = read.report.fields.label;
   const bool drops_labels = job.reading.label.empty() && job.reading.label_file.empty() &&

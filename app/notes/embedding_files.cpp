@@ -65,8 +65,6 @@ Status make_release_folder(const std::filesystem::path& folder) {
                              "; choose another --output"};
 }
 
-using Tell = std::function<void(const std::string&)>;
-
 notes::Split released_split(const EmbedOptions& flags) {
   return flags.split == "train" ? notes::Split::train : notes::Split::heldout;
 }
@@ -74,7 +72,7 @@ notes::Split released_split(const EmbedOptions& flags) {
 /// Returns what the ledger calls the notes. If it knows them with their markup handled the other
 /// way, the release is charged under that name, so that they get no second budget.
 Hash256 released_dataset(const EmbedOptions& flags, const federation::NoteSequences& read,
-                         const privacy::Ledger& ledger, const Tell& tell) {
+                         const privacy::Ledger& ledger, const OnNotice& tell) {
   const auto is_charged = [&ledger](const Hash256& dataset) {
     return std::ranges::any_of(ledger.rows(), [&dataset](const privacy::LedgerRow& row) {
       return row.entry.dataset == dataset;
@@ -91,8 +89,10 @@ Hash256 released_dataset(const EmbedOptions& flags, const federation::NoteSequen
     if (is_charged(other)) return other;
   }
   if (const std::string changes = notes::changes_of_reading(read.reading); !changes.empty()) {
-    tell("warning: the notes are read differently than up to release 0.1 (" + changes +
-         "), so the ledger's earlier releases of them do not count towards this epsilon");
+    tell(Notice::warning(
+        "reading_changed",
+        "the notes are read differently than up to release 0.1 (" + changes +
+            "), so the ledger's earlier releases of them do not count towards this epsilon"));
   }
   return read.fingerprint;
 }
@@ -100,7 +100,7 @@ Hash256 released_dataset(const EmbedOptions& flags, const federation::NoteSequen
 Result<privacy::EmbeddingRelease> pay_for_release(const EmbedOptions& flags,
                                                   const privacy::MatrixGaussianParams& params,
                                                   const federation::NoteSequences& notes,
-                                                  const Matrix& embedding, const Tell& tell) {
+                                                  const Matrix& embedding, const OnNotice& tell) {
   SystemRandom random;
   HIPPOCRYPT_TRY(auto seed, noise_seed_of(flags, random));
   const std::string ledger_path =
@@ -231,7 +231,7 @@ std::string release_text(const ReleaseTarget& target, const privacy::EmbeddingRe
 
 }  // namespace
 
-Result<EmbeddingFiles> release_embeddings(const EmbedOptions& flags, const Tell& tell) {
+Result<EmbeddingFiles> release_embeddings(const EmbedOptions& flags, const OnNotice& tell) {
   HIPPOCRYPT_TRY(const auto bundle, model::open_model(flags.model));
   const Matrix& embedding = bundle.model.client.embedding;
   HIPPOCRYPT_TRY(const auto params, mechanism_of(flags, embedding.cols()));
@@ -240,10 +240,8 @@ Result<EmbeddingFiles> release_embeddings(const EmbedOptions& flags, const Tell&
   HIPPOCRYPT_TRY(const auto notes,
                  federation::load_note_sequences(flags.notes, federation::text_codec(bundle),
                                                  released_split(flags), flags.tokens, reading));
-  tell(flags.notes + ": " + notes::describe_patients(notes.reading));
-  for (const auto& warning : notes::warnings_of(notes.reading, flags.notes)) {
-    tell("warning: " + warning);
-  }
+  tell(Notice::info("notes_read", flags.notes + ": " + notes::describe_patients(notes.reading)));
+  for (const auto& warning : notes::reading_warnings(notes.reading, flags.notes)) tell(warning);
   HIPPOCRYPT_TRY_VOID(make_release_folder(flags.out));
   const auto release = pay_for_release(flags, params, notes, embedding, tell);
   if (!release) {

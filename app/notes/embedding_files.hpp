@@ -3,11 +3,11 @@
 // then writes the files.
 
 #include <cstddef>
-#include <functional>
 #include <limits>
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "notes/read_options.hpp"
 
@@ -36,7 +36,6 @@ struct EmbeddingFiles {
 /// `out` must be a new folder. `tell` hears how the notes were read, before anything is charged.
 /// Errors: invalid_config (the mechanism), budget_exhausted, io; those
 /// of open_model, read_notes and Ledger::open.
-Result<EmbeddingFiles> release_embeddings(const EmbedOptions& flags,
-                                          const std::function<void(const std::string&)>& tell);
+Result<EmbeddingFiles> release_embeddings(const EmbedOptions& flags, const OnNotice& tell);
 
 }  // namespace hippocrypt::app

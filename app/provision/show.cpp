@@ -22,7 +22,8 @@ std::string field(const char* name, const std::string& value) {
 
 void warn(Shown& shown, const std::string& whose, WallTime expiry, WallTime now) {
   const std::string warning = expiry_warning(expiry, now);
-  if (!warning.empty()) shown.warnings.push_back(whose + ' ' + warning);
+  if (!warning.empty())
+    shown.warnings.push_back(Notice::warning("certificate_ends", whose + ' ' + warning));
 }
 
 Shown shown_authority(const net::AuthorityFacts& facts, WallTime now) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "app/provision/expiry.hpp"
+#include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "net/identity/certificate.hpp"
 
@@ -15,7 +16,7 @@ namespace hippocrypt::app {
 struct Shown {
   std::string text;
   nlohmann::ordered_json json;
-  std::vector<std::string> warnings;  ///< of what ends soon, or has
+  std::vector<Notice> warnings;  ///< of what ends soon, or has
 };
 
 /// A certificate, a request, an authority's folder with all that it has signed, or a folder of

@@ -122,20 +122,13 @@ std::string epsilon_chart(const ReportData& data) {
 }
 
 std::string claim_lists() {
-  constexpr std::string_view exception = "not covered: ";
-  std::string covered, excepted, assumed;
-  for (const std::string_view line : claim_covers) {
-    if (line.starts_with(exception)) {
-      excepted += claim_item(line.substr(exception.size()));
-    } else {
-      covered += claim_item(line);
-    }
-  }
+  std::string excepted, assumed;
+  for (const char* line : claim_excepts) excepted += claim_item(line);
   for (const char* line : claim_assumes) assumed += claim_item(line);
   return fmt::format(
       "<h3>Covered</h3>\n<ul>\n{}</ul>\n<h3>Not covered</h3>\n<ul>\n{}</ul>\n"
       "<h3>Assumed</h3>\n<ul>\n{}</ul>\n",
-      covered, excepted, assumed);
+      claim_item(claim_covers), excepted, assumed);
 }
 
 std::string privacy_section(const ReportData& data) {

@@ -131,7 +131,7 @@ std::vector<ResultSection> result_sections(const SharedResult& result) {
     sections.push_back(label_counts_section(task, evaluation.counts_of(*last)));
   sections.push_back(epsilon_section(result));
   sections.push_back({"What epsilon covers"});
-  for (const char* line : claim_covers) sections.back().items.push_back(as_sentence(line));
+  for (const auto& line : claim_scope()) sections.back().items.push_back(as_sentence(line));
   sections.push_back({"What it assumes"});
   for (const char* line : claim_assumes) sections.back().items.push_back(as_sentence(line));
   return sections;

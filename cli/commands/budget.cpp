@@ -144,7 +144,7 @@ Status show_view(const RunView& view, const BudgetFlags& flags) {
                                     : to_json(view.record.delta, view.budgets);
     if (!flags.statement) document["dp_forward"] = forward_json(view.forward);
     if (asks) document["what_if"] = to_json(flags.what_if, answers);
-    print_json(std::cout, document);
+    print_result(document);
     return {};
   }
   if (flags.statement) {

@@ -3,9 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cmath>
-#include <ctime>
 #include <limits>
 #include <map>
 #include <set>
@@ -14,6 +12,7 @@
 #include "app/common/quantities.hpp"
 #include "app/common/text_table.hpp"
 #include "base/bytes.hpp"
+#include "base/notice_texts.hpp"
 #include "cli/commands/budget.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/version.hpp"
@@ -25,12 +24,7 @@ namespace {
 using nlohmann::ordered_json;
 
 std::string date_of(std::int64_t unix_time_s) {
-  const auto time = static_cast<std::time_t>(unix_time_s);
-  std::tm calendar{};
-  if (gmtime_r(&time, &calendar) == nullptr) return "unknown";
-  std::array<char, 32> text{};
-  const std::size_t size = std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M UTC", &calendar);
-  return {text.data(), size};
+  return utc_text(unix_time_s).substr(0, std::string_view{"YYYY-MM-DD hh:mm"}.size()) + " UTC";
 }
 
 std::map<privacy::SampledStep, std::uint64_t> steps_by_kind(const privacy::BudgetReport& report) {
@@ -57,25 +51,28 @@ std::string neighbours_text(const privacy::BudgetReport& report) {
 }
 
 /// Returns what a reader must know beyond the figures, of all rows of the account.
-std::vector<std::string> statement_remarks(const federation::RunRecord& record,
-                                           const HospitalBudget& budget) {
+std::vector<Notice> statement_remarks(const federation::RunRecord& record,
+                                      const HospitalBudget& budget) {
   const privacy::BudgetReport& report = budget.report;
-  std::vector<std::string> lines = report.caveats();
+  std::vector<Notice> lines;
+  for (const auto& caveat : report.caveats()) lines.push_back(Notice::info("accounting", caveat));
   if (record.status == federation::RunStatus::finished && record.rounds < record.rounds_planned &&
       !report.evaluation.rows.empty()) {
-    lines.emplace_back(
+    lines.push_back(Notice::warning(
+        "stopped_early",
         "the run stopped early; if its scores decided that, the guarantee is the epsilon of all "
-        "planned rounds, which adapter/result.html states, and not the smaller one on record");
+        "planned rounds, which adapter/result.html states, and not the smaller one on record"));
   }
   for (const auto& hospital : record.hospitals) {
     if (hospital.name != budget.name || std::filesystem::path{hospital.ledger}.is_absolute())
       continue;
-    lines.emplace_back(
+    lines.push_back(Notice::warning(
+        "own_ledger",
         "the ledger is this run's own (privacy.ledger = \"run\"), so other runs on the same "
-        "patients are not counted");
+        "patients are not counted"));
   }
   for (auto& remark : privacy::remarks(report.spent, report.steps, report.delta)) {
-    lines.push_back(std::move(remark));
+    lines.push_back(Notice::info("accounting", std::move(remark)));
   }
   return lines;
 }
@@ -123,7 +120,7 @@ std::string of_hospital(const federation::RunRecord& record, const HospitalBudge
   table.add_row({"last charge", date_of(last.unix_time_s)});
   table.add_row({"ledger head", to_hex(budget.head)});
   std::string text = table.str();
-  for (const auto& remark : statement_remarks(record, budget)) text += remark + '\n';
+  for (const auto& remark : statement_remarks(record, budget)) text += remark.text + '\n';
   return text;
 }
 
@@ -142,7 +139,7 @@ std::string statement_text(const federation::RunRecord& record,
       record.run, version_line(), claim_sentence(unit_of(budgets)));
   for (const HospitalBudget& budget : budgets) text += of_hospital(record, budget) + '\n';
   text += "covered:\n";
-  for (const char* line : claim_covers) text += fmt::format("- {}\n", line);
+  for (const auto& line : claim_scope()) text += fmt::format("- {}\n", line);
   text += "assumed:\n";
   for (const char* line : claim_assumes) text += fmt::format("- {}\n", line);
   return text;
@@ -165,6 +162,7 @@ ordered_json statement_json(const federation::RunRecord& record,
                               {"steps", steps},
                               {"relation", kind.replaces ? "replace_one" : "add_remove"}});
       }
+      const std::vector<Notice> remarks = statement_remarks(record, budget);
       one.update({{"relation", to_string(report.counts.relation())},
                   {"mechanism", to_string(last.mechanism)},
                   {"clipping", to_string(last.clipping)},
@@ -181,14 +179,15 @@ ordered_json statement_json(const federation::RunRecord& record,
                   {"epsilon_without_amplification", without_amplification(report)},
                   {"last_charge", date_of(last.unix_time_s)},
                   {"ledger_head", to_hex(budget.head)},
-                  {"remarks", statement_remarks(record, budget)}});
+                  {"remarks", texts_of(remarks)},
+                  {"notices", notices_json(remarks)}});
     }
     hospitals.push_back(std::move(one));
   }
   return {{"run", record.run},
           {"software", version_line()},
           {"hospitals", std::move(hospitals)},
-          {"covered", claim_covers},
+          {"covered", claim_scope()},
           {"assumed", claim_assumes}};
 }
 

@@ -11,6 +11,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/read_input.hpp"
 #include "cli/support/note_flags.hpp"
+#include "cli/support/notices.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "notes/note_file.hpp"
 #include "notes/report_warnings.hpp"
@@ -85,7 +86,7 @@ Result<OpenedCipher> open(const CipherFlags& flags) {
 Status encode(const CipherFlags& flags) {
   HIPPOCRYPT_TRY(const OpenedCipher opened, open(flags));
   HIPPOCRYPT_TRY(const auto file, notes::read_notes(flags.notes, flags.reading));
-  print_warnings(notes::warnings_of(file.report, flags.notes));
+  print_notices(notes::reading_warnings(file.report, flags.notes));
   SystemRandom random;
   std::string lines;
   for (const auto& note : file.notes) {

@@ -68,8 +68,8 @@ Status run_compare(const CompareFlags& flags) {
   const auto page = folder / "comparison.html";
   HIPPOCRYPT_TRY_VOID(write_file_atomically(folder / "comparison.json", as_bytes(json.str())));
   HIPPOCRYPT_TRY_VOID(write_file_atomically(page, as_bytes(findings_page(findings))));
-  std::cout << (flags.json ? json.str()
-                           : findings_text(findings) + "\npage: " + page.string() + '\n');
+  print_either(flags.json, findings_json(findings),
+               findings_text(findings) + "\npage: " + page.string() + '\n');
   return {};
 }
 

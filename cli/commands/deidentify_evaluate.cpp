@@ -56,16 +56,16 @@ void print_report(const EvaluateFlags& flags, const Measured& measured) {
       categories[std::string{row.name}] =
           score_json(report.categories[static_cast<std::size_t>(row.category)]);
     }
-    print_json(std::cout, {{"corpus", flags.i2b2.empty() ? flags.part : flags.i2b2},
-                           {"seed", flags.seed},
-                           {"notes", report.notes},
-                           {"categories", categories},
-                           {"all", score_json(report.all)},
-                           {"f2", report.f2()},
-                           {"clean_notes", share_json(report.clean_notes)},
-                           {"masked_characters", share_json(report.characters)},
-                           {"megabytes_per_second", measured.megabytes_per_second()},
-                           {"limits", deidentify_limits}});
+    print_result({{"corpus", flags.i2b2.empty() ? flags.part : flags.i2b2},
+                  {"seed", flags.seed},
+                  {"notes", report.notes},
+                  {"categories", categories},
+                  {"all", score_json(report.all)},
+                  {"f2", report.f2()},
+                  {"clean_notes", share_json(report.clean_notes)},
+                  {"masked_characters", share_json(report.characters)},
+                  {"megabytes_per_second", measured.megabytes_per_second()},
+                  {"limits", deidentify_limits}});
     return;
   }
   TextTable table{{{"", Align::left},

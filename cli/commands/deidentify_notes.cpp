@@ -46,42 +46,48 @@ Result<privacy::ReplaceOptions> options_of(const DeidentifyFlags& flags) {
 /// Says which fields still hold names, and what to do.
 void warn_of_names(std::set<std::string> fields) {
   if (fields.erase(patient_field) > 0) {
-    std::cerr << "warning: patient_id holds names; put numbers in their place\n";
+    print_notice(
+        Notice::warning("names_left", "patient_id holds names; put numbers in their place"));
   }
   if (fields.empty()) return;
-  std::cerr << fmt::format(
-      "warning: {} {} names and {} not searched; to mask them, add --fields {}\n",
-      fmt::join(fields, ", "), fields.size() == 1 ? "holds" : "hold",
-      fields.size() == 1 ? "was" : "were", fmt::join(fields, ","));
+  print_notice(Notice::warning(
+      "names_left", fmt::format("{} {} names and {} not searched; to mask them, add --fields {}",
+                                fmt::join(fields, ", "), fields.size() == 1 ? "holds" : "hold",
+                                fields.size() == 1 ? "was" : "were", fmt::join(fields, ","))));
 }
 
 void print_changes(const DeidentifyTotals& totals) {
   if (totals.from_rtf + totals.from_html > 0) {
-    std::cerr << fmt::format("converted to plain text before masking: {} from RTF, {} from HTML\n",
-                             totals.from_rtf, totals.from_html);
+    print_notice(Notice::info(
+        "notes_read",
+        fmt::format("converted to plain text before masking: {} from RTF, {} from HTML",
+                    totals.from_rtf, totals.from_html)));
   }
   if (totals.removed.empty()) return;
-  std::cerr << fmt::format(
-      "warning: {} notes lost the field {}, whose offsets no longer fit the text; a completion "
-      "keeps the annotations as facts, and 'hippocrypt notes convert' makes one\n",
-      totals.without_offsets, fmt::join(totals.removed, " or "));
+  print_notice(Notice::warning(
+      "offsets_removed",
+      fmt::format("{} notes lost the field {}, whose offsets no longer fit the text; a completion "
+                  "keeps the annotations as facts, and 'hippocrypt notes convert' makes one",
+                  totals.without_offsets, fmt::join(totals.removed, " or "))));
 }
 
 void print_summary(const DeidentifyFlags& flags, const DeidentifyTotals& totals) {
+  print_changes(totals);
+  warn_of_names(totals.named);
   if (flags.json) {
     nlohmann::ordered_json counts;
     for (const auto& row : privacy::category_table()) {
       counts[std::string{row.name}] =
           totals.identifiers.categories[static_cast<std::size_t>(row.category)];
     }
-    print_json(std::cout, {{"notes", totals.notes},
-                           {"identifiers", totals.identifiers.sum()},
-                           {"categories", counts},
-                           {"unexplained", totals.identifiers.residuals},
-                           {"fields_with_names", totals.named},
-                           {"converted", {{"rtf", totals.from_rtf}, {"html", totals.from_html}}},
-                           {"removed_fields", totals.removed},
-                           {"limits", deidentify_limits}});
+    print_result({{"notes", totals.notes},
+                  {"identifiers", totals.identifiers.sum()},
+                  {"categories", counts},
+                  {"unexplained", totals.identifiers.residuals},
+                  {"fields_with_names", totals.named},
+                  {"converted", {{"rtf", totals.from_rtf}, {"html", totals.from_html}}},
+                  {"removed_fields", totals.removed},
+                  {"limits", deidentify_limits}});
     return;
   }
   std::string counts;
@@ -94,8 +100,6 @@ void print_summary(const DeidentifyFlags& flags, const DeidentifyTotals& totals)
       "{} notes: {} identifiers replaced{}{}; {} unexplained digit runs or @ {}\n", totals.notes,
       totals.identifiers.sum(), counts.empty() ? "" : ": ", counts, totals.identifiers.residuals,
       flags.strict ? "masked" : "left (see --report and --strict)");
-  print_changes(totals);
-  warn_of_names(totals.named);
 }
 
 /// Errors: invalid_config (a field that no note has).

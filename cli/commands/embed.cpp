@@ -18,8 +18,7 @@ struct EmbedFlags : EmbedOptions {
 };
 
 Status embed(const EmbedFlags& flags) {
-  const auto released =
-      release_embeddings(flags, [](const std::string& line) { std::cerr << line << '\n'; });
+  const auto released = release_embeddings(flags, print_notice);
   if (!released) return with_renamed_flag(released.error(), "split");
   const EmbeddingFiles& files = *released;
   if (files.truncated > 0 && !flags.json) {
@@ -28,7 +27,9 @@ Status embed(const EmbedFlags& flags) {
         "release)\n",
         files.truncated, flags.tokens);
   }
-  print_either(flags.json, files.metadata, files.summary);
+  // The metadata is part of the release, so it must not gain notices, which count patients.
+  if (flags.json) print_json(std::cout, files.metadata);
+  if (!flags.json) std::cout << files.summary;
   return {};
 }
 

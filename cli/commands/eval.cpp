@@ -163,7 +163,7 @@ void print(const ChoiceFlags& flags, const std::vector<model::Question>& questio
     for (const auto& [name, tally] : decided.subjects) document["subjects"][name] = to_json(tally);
     document["bytes_up"] = oracle.bytes_up();
     document["bytes_down"] = oracle.bytes_down();
-    print_json(std::cout, document);
+    print_result(document);
     return;
   }
   TextTable table{

@@ -79,7 +79,7 @@ Status check_generate_flags(const GenerateFlags& flags) {
 /// Ends the line of the streamed text, so that a warning about it begins a line of its own.
 void end_answer(const GenerateFlags& flags, const Generation& answer) {
   if (!flags.json) std::cout << std::endl;
-  if (app::was_closed_early(answer)) std::cerr << app::closed_early_warning << '\n';
+  if (app::was_closed_early(answer)) print_notice(app::closed_early_warning());
 }
 
 /// Answers one message, or the lines of standard input until it ends. Returns all answers and the
@@ -115,14 +115,14 @@ void print_generation(const GenerateFlags& flags, const Generation& all, const M
     for (const auto& [text, tokens, finish] : all.sequences) {
       outputs.push_back({{"text", text}, {"tokens", tokens}, {"finish", finish}});
     }
-    print_json(std::cout, {{"outputs", std::move(outputs)},
-                           {"prompt_tokens", all.prompt_tokens},
-                           {"prompt_seconds", all.prompt_seconds},
-                           {"steps", all.steps},
-                           {"seconds_per_step", per_step},
-                           {"seconds_per_token", per_token},
-                           {"bytes_up", opened.bytes_sent()},
-                           {"bytes_down", opened.bytes_received()}});
+    print_result({{"outputs", std::move(outputs)},
+                  {"prompt_tokens", all.prompt_tokens},
+                  {"prompt_seconds", all.prompt_seconds},
+                  {"steps", all.steps},
+                  {"seconds_per_step", per_step},
+                  {"seconds_per_token", per_token},
+                  {"bytes_up", opened.bytes_sent()},
+                  {"bytes_down", opened.bytes_received()}});
     return;
   }
   std::string line =
@@ -145,8 +145,8 @@ Status generate(const GenerateFlags& given) {
   HIPPOCRYPT_TRY_VOID(check_generate_flags(flags));
   const InterruptToken interrupt;
   flags.model.stop = flags.options.stop = interrupt.token();
-  flags.model.on_notice = [](const std::string& text) {
-    if (text != app::closed_early_warning) std::cerr << text + "\n";  // end_answer prints that.
+  flags.model.on_notice = [](const Notice& notice) {
+    if (notice.code != "closed_early") print_notice(notice);  // end_answer prints that.
   };
   flags.start.cache_mib = flags.options.cache_mib;
   flags.options.on_text = [&given](std::string_view text) {

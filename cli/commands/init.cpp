@@ -128,17 +128,24 @@ Result<federation::FederationConfig> write_study(const StudyAnswers& answers,
   return config;
 }
 
+void print_task_summary(const std::string& text) {
+  record_notice(Notice::info("task_summary", text));
+  std::cout << text << std::flush;
+}
+
 void report_task(const federation::FederationConfig& config, const TaskSurvey& survey,
                  const std::string& remark) {
   if (config.task.is_declared()) {
     const TaskSummary summary = survey.summary(config.task);
-    std::cout << summary.text << std::flush;
-    if (!summary.warning.empty()) std::cerr << "warning: " << summary.warning << '\n';
+    print_task_summary(summary.text);
+    if (!summary.warning.empty()) print_notice(Notice::warning("rare_values", summary.warning));
   }
-  if (!remark.empty()) std::cout << remark << '\n';
+  if (!remark.empty()) print_task_summary(remark + '\n');
   if (config.privacy.unit == federation::PrivacyUnit::note) {
-    std::cerr << "warning: the privacy guarantee is for each note, so it is weaker for a patient "
-                 "who has several\n";
+    print_notice(
+        Notice::warning("unit_is_note",
+                        "the privacy guarantee is for each note, so it is weaker for a patient "
+                        "who has several"));
   }
 }
 
@@ -200,16 +207,19 @@ Status init_role(const CLI::App& command, const InitFlags& flags) {
   const std::string& role = flags.party.role;
   for (const CLI::Option* option : command.get_options()) {
     if (option->count() == 0 || is_flag_of_role(*option, role)) continue;
-    std::cerr << fmt::format(
-        "warning: {} is ignored with --role {}; --name names the party, and settings that all "
-        "parties share belong in {}\n",
-        option->get_name(), role, flags.party.federation);
+    print_notice(Notice::warning(
+        "flag_ignored",
+        fmt::format("{} is ignored with --role {}; --name names the party, and settings that all "
+                    "parties share belong in {}",
+                    option->get_name(), role, flags.party.federation)));
   }
   if (role == "hospital" && flags.notes.size() > 1) {
-    std::cerr << fmt::format(
-        "warning: a hospital has one source of notes, so only {} is used; merge the files to train "
-        "on all of them\n",
-        flags.notes.front());
+    print_notice(Notice::warning(
+        "flag_ignored",
+        fmt::format(
+            "a hospital has one source of notes, so only {} is used; merge the files to train "
+            "on all of them",
+            flags.notes.front())));
   }
   if (role == "hospital" && flags.party.name.empty()) {
     if (const auto home = federation::ledger_home({})) offer_accounts(*home);

@@ -9,6 +9,7 @@
 #include "app/config/suggest.hpp"
 #include "base/plain_name.hpp"
 #include "cli/support/app_names.hpp"
+#include "cli/support/notices.hpp"
 #include "cli/support/terminal_user.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "notes/reading/containers/unwrap.hpp"
@@ -75,10 +76,12 @@ HospitalName assume_hospital(const NotesSource& source, const HospitalNames& ear
   const std::string marked = marked_hospital(source);
   if (marked == assumed.name) return assumed;
   if (!marked.empty() && !is_taken(marked, earlier)) return {marked, {}};
-  std::cerr << fmt::format(
-      "warning: the hospital and its privacy account are called '{}', after the file; name it with "
-      "--hospital, so that all exports of its patients share one account\n",
-      assumed.name);
+  print_notice(Notice::warning(
+      "name_assumed",
+      fmt::format(
+          "the hospital and its privacy account are called '{}', after the file; name it with "
+          "--hospital, so that all exports of its patients share one account",
+          assumed.name)));
   return assumed;
 }
 
@@ -112,7 +115,7 @@ Result<std::vector<HospitalName>> name_hospitals(const std::vector<NotesSource>&
 
 void offer_accounts(const std::filesystem::path& home) {
   const auto accounts = privacy::list_accounts(home);
-  if (!accounts) std::cerr << "warning: " << accounts.error().detail << '\n';
+  if (!accounts) print_notice(Notice::warning("accounts_unreadable", accounts.error().detail));
   if (!accounts || accounts->empty()) return;
   std::cerr << "These hospitals have a privacy account in " << home.string() << ":\n";
   for (const privacy::AccountSummary& account : *accounts) {
@@ -124,11 +127,12 @@ void offer_accounts(const std::filesystem::path& home) {
 void report_accounts(const federation::FederationConfig& config) {
   for (std::size_t i = 0; i < config.hospitals.size(); ++i) {
     const std::string bypassed = federation::bypassed_account_warning(config, i);
-    if (!bypassed.empty()) std::cerr << "warning: " << bypassed << '\n';
+    if (!bypassed.empty()) print_notice(Notice::warning("account_bypassed", bypassed));
   }
   const auto accounts = federation::check_accounts(config);
   if (!accounts) {
-    std::cerr << "warning: a run will be refused: " << accounts.error().detail << '\n';
+    print_notice(
+        Notice::warning("run_refused", "a run will be refused: " + accounts.error().detail));
     return;
   }
   for (const federation::AccountCheck& account : *accounts) {

@@ -55,9 +55,10 @@ Result<std::filesystem::path> site_to_join(const JoinFlags& flags) {
                  load_site_of(federation::PartyRole::hospital, site, flags.run.overrides));
   HIPPOCRYPT_TRY(options.config, load_federation_of(options.site));
   HIPPOCRYPT_TRY_VOID(first_failure(preflight(options, now)));
-  std::cerr << log_line(
-      flags.log.format(),
-      "the certificate is installed, and keys, model, notes, budget, memory and disk are checked");
+  std::cerr << log_line(flags.log.format(),
+                        Notice::info("progress",
+                                     "the certificate is installed, and keys, model, notes, "
+                                     "budget, memory and disk are checked"));
   return site;
 }
 
@@ -70,7 +71,7 @@ Status run_join(const JoinFlags& flags) {
   HIPPOCRYPT_TRY(const Run run, hippocrypt::join(site, terminal.options()));
   terminal.finish();
   HIPPOCRYPT_TRY(const StoredResult result, read_result(run.folder()));
-  flags.run.json ? print_json(std::cout, result_json(result)) : print_participation(result);
+  flags.run.json ? print_result(result_json(result)) : print_participation(result);
   return {};
 }
 

@@ -98,7 +98,7 @@ Status verify(const LedgerFlags& flags) {
           path.string(), ledger->rows().size(), head);
     }
   }
-  if (flags.json) print_json(std::cout, {{"ledgers", std::move(list)}});
+  if (flags.json) print_result({{"ledgers", std::move(list)}});
   if (first) return *first;
   return {};
 }
@@ -150,7 +150,7 @@ Status show(const LedgerFlags& flags) {
     std::cout << fmt::format("{}\n{}head {} ({} rows)\n", path.string(),
                              table_of(ledger.rows(), flags.all), head, ledger.rows().size());
   }
-  if (flags.json) print_json(std::cout, {{"ledgers", std::move(list)}});
+  if (flags.json) print_result({{"ledgers", std::move(list)}});
   return {};
 }
 

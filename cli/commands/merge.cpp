@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <iostream>
-
 #include "app/inference/adapter_export.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
@@ -14,7 +12,7 @@ namespace hippocrypt::cli {
 namespace {
 
 struct MergeFlags {
-  ModelOptions source{.on_notice = [](const std::string& text) { std::cerr << text << '\n'; }};
+  ModelOptions source{.on_notice = print_notice};
   std::string out, dtype = "f32";
   bool json = false;
 };

@@ -129,12 +129,12 @@ Status write_part(const PartFlags& flags) {
   std::uint64_t bytes = 0;
   for (const auto& file : std::filesystem::directory_iterator{flags.out}) bytes += file.file_size();
   if (flags.json) {
-    print_json(std::cout, {{"out", flags.out},
-                           {"bytes", bytes},
-                           {"exact_channels", part.exact_channels},
-                           {"weights", to_hex(part.weights)},
-                           {"check_key", key},
-                           {"text_files", texts}});
+    print_result({{"out", flags.out},
+                  {"bytes", bytes},
+                  {"exact_channels", part.exact_channels},
+                  {"weights", to_hex(part.weights)},
+                  {"check_key", key},
+                  {"text_files", texts}});
     return {};
   }
   std::cout << fmt::format(

@@ -115,7 +115,7 @@ Status check_note_files(const NotesFlags& flags) {
   HIPPOCRYPT_TRY(const notes::NoteFile file,
                  notes::read_notes(flags.input, flags.fields, notes::FileNames::shown));
   if (flags.json) {
-    print_json(std::cout, summary_json(flags, file));
+    print_result(summary_json(flags, file));
     return {};
   }
   print_notes_summary(flags, file);
@@ -132,7 +132,7 @@ Status convert_notes(const NotesFlags& flags) {
   }
   HIPPOCRYPT_TRY_VOID(notes::write_notes(flags.out, file.notes));
   if (flags.json) {
-    print_json(std::cout, summary_json(flags, file));
+    print_result(summary_json(flags, file));
     return {};
   }
   print_notes_summary(flags, file);

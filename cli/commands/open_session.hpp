@@ -11,7 +11,7 @@ namespace hippocrypt::cli {
 
 /// Returns `options` with their messages going to `progress`, which must outlive the model.
 inline ModelOptions reporting_to(Progress& progress, ModelOptions options) {
-  options.on_notice = [&progress](const std::string& text) { progress.note(text); };
+  options.on_notice = [&progress](const Notice& notice) { progress.note(notice); };
   return options;
 }
 

@@ -129,8 +129,9 @@ Status pretrain(const PretrainFlags& flags) {
     progress.advance(
         1, fmt::format("loss {:.3f}, {:.0f} tokens/s", event.loss, event.tokens_per_second));
     if (event.step % 100 == 0) {
-      progress.note(fmt::format("step {}: loss {:.4f}, {:.0f} tokens/s", event.step, event.loss,
-                                event.tokens_per_second));
+      progress.note(
+          Notice::info("progress", fmt::format("step {}: loss {:.4f}, {:.0f} tokens/s", event.step,
+                                               event.loss, event.tokens_per_second)));
     }
   };
   HIPPOCRYPT_TRY(const auto trained,

@@ -29,10 +29,6 @@ struct ProvisionFlags {
 
 WallTime wall_time() { return std::chrono::system_clock::now(); }
 
-void warn(const std::vector<std::string>& warnings) {
-  for (const auto& warning : warnings) std::cerr << "warning: " << warning << '\n';
-}
-
 /// Errors about what was typed are usage errors.
 Error as_usage(const Error& error) {
   const bool is_usage = error.code == Errc::out_of_range;
@@ -46,11 +42,11 @@ Status init(const ProvisionFlags& flags) {
   if (!made) return as_usage(made.error());
   const auto& facts = made->facts();
   if (flags.json) {
-    print_json(std::cout, {{"authority", made->certificate_path().string()},
-                           {"revoked", made->revoked_path().string()},
-                           {"federation", facts.federation},
-                           {"fingerprint", facts.fingerprint},
-                           {"not_after", iso_time(facts.not_after)}});
+    print_result({{"authority", made->certificate_path().string()},
+                  {"revoked", made->revoked_path().string()},
+                  {"federation", facts.federation},
+                  {"fingerprint", facts.fingerprint},
+                  {"not_after", iso_time(facts.not_after)}});
     return {};
   }
   std::cout << fmt::format(
@@ -78,7 +74,7 @@ Status request(const ProvisionFlags& flags) {
                       {"fingerprint", made.fingerprint},
                       {"is_new", made.is_new}};
     if (!made.signing_key.empty()) json["signing_key"] = made.signing_key.string();
-    print_json(std::cout, json);
+    print_result(json);
     return {};
   }
   std::cout << fmt::format(
@@ -124,18 +120,19 @@ Status sign(const ProvisionFlags& flags) {
   const auto issued = authority.sign(*asked, days, now, random);
   if (!issued) return as_usage(issued.error());
   HIPPOCRYPT_TRY_VOID(write_file_atomically(out, as_bytes(issued->pem)));
-  std::vector<std::string> warnings;
   for (const auto& record : still_good(before, identity, now)) {
-    warnings.push_back(fmt::format(
-        "{} has another certificate that is still valid, serial {}; revoke it unless this one "
-        "renews it",
-        party_text(identity), record.facts.serial));
+    print_notice(Notice::warning(
+        "second_certificate",
+        fmt::format(
+            "{} has another certificate that is still valid, serial {}; revoke it unless this one "
+            "renews it",
+            party_text(identity), record.facts.serial)));
   }
   if (flags.json) {
     ordered_json json = certificate_json(issued->facts);
     json["path"] = out.string();
     json["fingerprint"] = asked->fingerprint;
-    print_json(std::cout, json);
+    print_result(json);
   } else {
     std::cout << fmt::format(
         "{}\n"
@@ -145,7 +142,6 @@ Status sign(const ProvisionFlags& flags) {
         member_text(identity), asked->fingerprint, expiry_text(issued->facts.not_after, now),
         out.string());
   }
-  warn(warnings);
   return {};
 }
 
@@ -190,7 +186,7 @@ Status revoke(const ProvisionFlags& flags) {
   HIPPOCRYPT_TRY_VOID(authority.revoke(serials, wall_time()));
   const std::string list = authority.revoked_path().string();
   if (flags.json) {
-    print_json(std::cout, {{"revoked", serials}, {"list", list}});
+    print_result({{"revoked", serials}, {"list", list}});
     return {};
   }
   for (const auto& serial : serials) {
@@ -206,8 +202,8 @@ Status revoke(const ProvisionFlags& flags) {
 
 Status show(const ProvisionFlags& flags) {
   HIPPOCRYPT_TRY(const Shown shown, show_provisioned(flags.target, wall_time()));
+  print_notices(shown.warnings);
   print_either(flags.json, shown.json, shown.text);
-  warn(shown.warnings);
   return {};
 }
 

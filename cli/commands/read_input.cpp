@@ -3,6 +3,7 @@
 #include <iostream>
 
 #include "cli/support/note_flags.hpp"
+#include "cli/support/notices.hpp"
 #include "notes/report_warnings.hpp"
 
 namespace hippocrypt::cli {
@@ -14,18 +15,17 @@ void print_warnings(const std::vector<std::string>& warnings) {
 Result<notes::NoteFile> read_input_notes(const std::string& path, notes::ReadOptions options) {
   options.needs_patients = false;
   auto file = notes::read_notes(path, options);
-  if (file) print_warnings(notes::warnings_of(file->report, path));
+  if (file) print_notices(notes::reading_warnings(file->report, path));
   return file;
 }
 
 Result<std::vector<std::string>> read_input_texts(const std::string& path,
                                                   notes::ReadOptions options) {
   options.needs_patients = false;
-  std::vector<std::string> warnings;
+  std::vector<Notice> warnings;
   auto texts = notes::read_texts(path, &warnings, options);
   if (!texts) return with_renamed_flag(texts.error(), "text");
-  for (std::string& warning : warnings) warning.insert(0, path + ": ");
-  print_warnings(warnings);
+  print_notices(warnings);
   return texts;
 }
 

@@ -50,10 +50,10 @@ Status report(const ReportFlags& flags) {
   }
   HIPPOCRYPT_TRY(const auto record, federation::load_run_record(run.folder()));
   const auto metrics = read_run_metrics(run.folder());
-  print_json(std::cout, {{"run", record.run},
-                         {"report", file.string()},
-                         {"bytes", page.size()},
-                         {"damaged_lines", metrics && !flags.is_shareable ? metrics->damaged : 0}});
+  print_result({{"run", record.run},
+                {"report", file.string()},
+                {"bytes", page.size()},
+                {"damaged_lines", metrics && !flags.is_shareable ? metrics->damaged : 0}});
   return {};
 }
 

@@ -62,13 +62,16 @@ Status RunTerminal::prepare(const federation::FederationConfig& config) {
   page_.emplace(config.run.name);
   if (flags_.events) events_.emplace(*flags_.events, config.run.name);
   HIPPOCRYPT_TRY(server_, serve_metrics(flags_.metrics_port, [this] { return metrics_page(); }));
-  if (server_) progress_.note(fmt::format("metrics: http://127.0.0.1:{}/metrics", server_->port()));
+  if (server_)
+    progress_.note(Notice::info(
+        "listening", fmt::format("metrics: http://127.0.0.1:{}/metrics", server_->port())));
   return {};
 }
 
 void RunTerminal::finish() {
   progress_.hide();
-  if (events_ && !events_->status()) progress_.note("warning: " + events_->status().error().detail);
+  if (events_ && !events_->status())
+    progress_.note(Notice::warning("not_saved", events_->status().error().detail));
 }
 
 bool RunTerminal::ask(const std::string& question) {

@@ -216,7 +216,7 @@ Status list_runs(const RunsFlags& flags) {
   if (flags.json) {
     ordered_json list = ordered_json::array();
     for (const auto& run : runs) list.push_back(to_json(run));
-    print_json(std::cout, {{"runs", std::move(list)}});
+    print_result({{"runs", std::move(list)}});
   } else if (runs.empty()) {
     std::cout << "no runs in " << folder << '\n';
   } else {

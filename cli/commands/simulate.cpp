@@ -106,7 +106,7 @@ Status run_simulate(const SimulateFlags& flags) {
   if (flags.run.json) {
     auto document = result_json(result);
     if (alone) document["compared"] = compare::alone_json(*alone);
-    print_json(std::cout, document);
+    print_result(document);
   } else {
     print_simulation(result);
     if (alone) std::cout << '\n' << compare::alone_text(*alone);

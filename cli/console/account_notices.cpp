@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "app/common/json_output.hpp"
 #include "app/training/toy_model.hpp"
+#include "base/notice_texts.hpp"
 #include "cli/support/app_names.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/config_warnings.hpp"
@@ -28,7 +30,7 @@ Result<Json> account_notices(federation::FederationConfig config) {
     accounts = federation::check_accounts(config);
   }
   if (!accounts) return accounts.error();
-  std::vector<std::string> warnings = federation::config_warnings(config);
+  std::vector<Notice> warnings = federation::setting_warnings(config);
   Json hospitals = Json::array();
   for (std::size_t i = 0; i < accounts->size(); ++i) {
     const federation::AccountCheck& account = (*accounts)[i];
@@ -44,12 +46,13 @@ Result<Json> account_notices(federation::FederationConfig config) {
                          {"left", forecast.left()},
                          {"covers_run", forecast.covers_run()},
                          {"sentence", federation::spending_sentence(account.hospital, forecast)}});
-    std::string toy = toy_model_warning(config, i);
-    if (!toy.empty() && std::find(warnings.begin(), warnings.end(), toy) == warnings.end()) {
-      warnings.push_back(std::move(toy));
-    }
+    const auto toy = Notice::warning("toy_model", toy_model_warning(config, i));
+    if (!toy.text.empty() && std::ranges::count(warnings, toy) == 0) warnings.push_back(toy);
   }
-  return Json{{"overlap", overlap}, {"warnings", warnings}, {"hospitals", hospitals}};
+  return Json{{"overlap", overlap},
+              {"warnings", texts_of(warnings)},
+              {"notices", notices_json(warnings)},
+              {"hospitals", hospitals}};
 }
 
 }  // namespace hippocrypt::cli

@@ -7,23 +7,9 @@
 #include <thread>
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
-#include "base/text.hpp"
 #include "cli/console/files.hpp"
 
 namespace hippocrypt::cli {
-namespace {
-
-std::string last_line_of(const std::filesystem::path& log) {
-  constexpr std::streamoff most_bytes = 8192;
-  std::ifstream file{log, std::ios::binary | std::ios::ate};
-  file.seekg(std::max<std::streamoff>(0, file.tellg() - most_bytes));
-  const std::string end = read_rest(file, 2 * most_bytes).value_or("");
-  std::string_view last;
-  for (std::string_view rest = end; !rest.empty();) last = cut_at(rest, '\n');
-  return std::string{last};
-}
-
-}  // namespace
 
 Status BackgroundProcess::start(const std::vector<std::string>& arguments,
                                 const std::vector<std::string>& program) const {
@@ -53,16 +39,11 @@ Status BackgroundProcess::stop() const {
 }
 
 Json BackgroundProcess::state() const {
-  constexpr std::string_view mark = "error: ";
   const bool runs = is_running(), is_wanted = is_there(id_file());
-  const std::string line = last_line_of(log_);
-  const std::size_t error = line.find(mark);
-  const bool has_failed = !runs && is_wanted && error != std::string::npos;
-  const char* status = has_failed ? "failed" : "stopped";
+  const std::string failure = !runs && is_wanted ? failure_beside(log_) : "";
+  const char* status = failure.empty() ? "stopped" : "failed";
   if (runs) status = is_wanted ? "running" : "stopping";
-  return {{"status", status},
-          {"failure", has_failed ? line.substr(error + mark.size()) : ""},
-          {"last_line", line}};
+  return {{"status", status}, {"failure", failure}, {"last_line", last_line_of(log_)}};
 }
 
 }  // namespace hippocrypt::cli

@@ -17,13 +17,15 @@
 #include <sys/file.h>
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
+#include "base/notice_stream.hpp"
 #include "base/text.hpp"
 #include "cli/support/exit_codes.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-constexpr std::size_t most_said_bytes = std::size_t{1} << 16;
+constexpr std::size_t most_said_bytes = std::size_t{1} << 20;
+constexpr int notices_number = STDERR_FILENO + 1;
 
 Error refused(const char* what, int error) {
   return {Errc::io, std::string{"the program could not be started again: "} + what + ": " +
@@ -33,13 +35,14 @@ Error refused(const char* what, int error) {
 /// The standard files of a process that is to be started.
 class Actions {
  public:
-  Actions(int input, int output, int errors) {
+  Actions(int input, int output, int errors, int notices) {
     ::posix_spawn_file_actions_init(&files_);
     ::posix_spawn_file_actions_adddup2(&files_, input, STDIN_FILENO);
     ::posix_spawn_file_actions_adddup2(&files_, output, STDOUT_FILENO);
     ::posix_spawn_file_actions_adddup2(&files_, errors, STDERR_FILENO);
+    ::posix_spawn_file_actions_adddup2(&files_, notices, notices_number);
     // A training must not keep the console's port.
-    ::posix_spawn_file_actions_addclosefrom_np(&files_, STDERR_FILENO + 1);
+    ::posix_spawn_file_actions_addclosefrom_np(&files_, notices_number + 1);
     ::posix_spawnattr_init(&attributes_);
     sigset_t usual;
     sigemptyset(&usual);
@@ -66,9 +69,13 @@ class Actions {
     words.reserve(command.size() + 1);
     for (std::string& word : command) words.push_back(word.data());
     words.push_back(nullptr);
+    std::string stream = std::string{notice_stream_variable} + '=' + std::to_string(notices_number);
+    std::vector<char*> variables{stream.data()};
+    for (char** own = environ; *own != nullptr; ++own) variables.push_back(*own);
+    variables.push_back(nullptr);
     pid_t process = 0;
-    const int error =
-        ::posix_spawn(&process, words.front(), &files_, &attributes_, words.data(), environ);
+    const int error = ::posix_spawn(&process, words.front(), &files_, &attributes_, words.data(),
+                                    variables.data());
     if (error != 0) return refused(words.front(), error);
     return process;
   }
@@ -143,21 +150,22 @@ Result<OwnProcess> OwnProcess::start(const std::vector<std::string>& arguments,
   const Descriptor given{::memfd_create("input", MFD_CLOEXEC)};
   const bool is_given = given.get() >= 0 && write_all(given.get(), as_bytes(input)) &&
                         ::lseek(given.get(), 0, SEEK_SET) == 0;
-  auto errors = std::make_unique<Descriptor>(::memfd_create("errors", MFD_CLOEXEC));
-  if (!is_given || errors->get() < 0) return refused("memfd_create", errno);
+  auto notices = std::make_unique<Descriptor>(::memfd_create("notices", MFD_CLOEXEC));
+  if (!is_given || notices->get() < 0) return refused("memfd_create", errno);
   std::array<int, 2> pipe{-1, -1};
   if (::pipe2(pipe.data(), O_CLOEXEC) != 0) return refused("pipe", errno);
   auto output = std::make_unique<Descriptor>(pipe[0]);
   const Descriptor end{pipe[1]};
-  const Actions actions{given.get(), end.get(), errors->get()};
+  const Descriptor nothing{::open("/dev/null", O_WRONLY | O_CLOEXEC)};
+  const Actions actions{given.get(), end.get(), nothing.get(), notices->get()};
   HIPPOCRYPT_TRY(const pid_t process, actions.spawn(arguments));
-  return OwnProcess{process, std::move(output), std::move(errors)};
+  return OwnProcess{process, std::move(output), std::move(notices)};
 }
 
 OwnProcess::OwnProcess(OwnProcess&& other) noexcept
     : process_{std::exchange(other.process_, 0)},
       output_{std::move(other.output_)},
-      errors_{std::move(other.errors_)} {}
+      notices_{std::move(other.notices_)} {}
 
 OwnProcess::~OwnProcess() {
   if (process_ == 0) return;
@@ -179,16 +187,20 @@ std::optional<std::string> OwnProcess::read() {
 Status OwnProcess::finish() {
   const int exit_code = wait_for(std::exchange(process_, 0));
   if (exit_code == exit_ok) return {};
-  return error_in(all_of(errors_->get()), exit_code);
+  for (const Json& line : notices()) {
+    if (text_in(line, "level") != "error") continue;
+    // One exit code stands for both a wrong input and a failing machine.
+    const bool is_io = text_in(line, "code") == to_string(Errc::io);
+    return Error{is_io ? Errc::io : code_of(exit_code), text_in(line, "text")};
+  }
+  return Error{Errc::io, silent_failure(exit_code)};
 }
 
-std::vector<std::string> OwnProcess::warnings() const {
-  constexpr std::string_view mark = "warning: ";
-  const std::string said = all_of(errors_->get());
-  std::vector<std::string> found;
-  for (std::string_view rest = said; !rest.empty();) {
-    const std::string_view line = cut_at(rest, '\n');
-    if (line.starts_with(mark)) found.emplace_back(line.substr(mark.size()));
+Json OwnProcess::notices() const {
+  const std::string sent = all_of(notices_->get());
+  Json found = Json::array();
+  for (std::string_view rest = sent; !rest.empty();) {
+    found.push_back(Json::parse(cut_at(rest, '\n'), nullptr, false));
   }
   return found;
 }
@@ -207,7 +219,10 @@ Result<pid_t> start_apart(const std::vector<std::string>& arguments,
   ::flock(file.get(), LOCK_EX);
   if (::ftruncate(file.get(), 0) != 0) return refused(log.c_str(), errno);
   const Descriptor nothing{::open("/dev/null", O_RDONLY | O_CLOEXEC)};
-  return Actions{nothing.get(), file.get(), file.get()}.spawn(arguments, program);
+  const auto beside = notices_file(log);
+  const Descriptor notices{::open(beside.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)};
+  if (notices.get() < 0) return refused(beside.c_str(), errno);
+  return Actions{nothing.get(), file.get(), file.get(), notices.get()}.spawn(arguments, program);
 }
 
 std::optional<int> ended(pid_t process) {
@@ -216,20 +231,24 @@ std::optional<int> ended(pid_t process) {
   return exit_code_of(status);
 }
 
-Error error_in(const std::string& said, int exit_code) {
-  constexpr std::string_view mark = "error: ";
-  const std::size_t last = said.rfind(mark);
-  if (last == std::string::npos) {
-    return {Errc::io, "the program ended without a message, with exit code " +
-                          std::to_string(exit_code) + "; it may have been killed"};
-  }
-  const std::size_t begin = last + mark.size();
-  const std::string cause = said.substr(begin, said.find('\n', begin) - begin);
-  // One exit code stands for both a wrong input and a failing machine.
-  for (const int fault : {ENOSPC, EDQUOT, EIO, EROFS, ENOMEM, EMFILE}) {
-    if (cause.find(std::strerror(fault)) != std::string::npos) return {Errc::io, cause};
-  }
-  return {code_of(exit_code), cause};
+std::string failure_beside(const std::filesystem::path& log) {
+  const Json last = Json::parse(last_line_of(notices_file(log)), nullptr, false);
+  return text_in(last, "level") == "error" ? text_in(last, "text") : "";
+}
+
+std::string silent_failure(int exit_code) {
+  return "the program ended without a message, with exit code " + std::to_string(exit_code) +
+         "; it may have been killed";
+}
+
+std::string last_line_of(const std::filesystem::path& log) {
+  constexpr std::streamoff most_bytes = 8192;
+  std::ifstream file{log, std::ios::binary | std::ios::ate};
+  file.seekg(std::max<std::streamoff>(0, file.tellg() - most_bytes));
+  const std::string end = read_rest(file, 2 * most_bytes).value_or("");
+  std::string_view last;
+  for (std::string_view rest = end; !rest.empty();) last = cut_at(rest, '\n');
+  return std::string{last};
 }
 
 }  // namespace hippocrypt::cli

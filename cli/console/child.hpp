@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/descriptor.hpp"
+#include "cli/console/json_fields.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::cli {
@@ -33,17 +34,17 @@ class OwnProcess {
   /// What it has printed since the last call; empty once there will be nothing more. Nothing where
   /// a moment has passed without a byte, so that the caller may look whether it is still wanted.
   std::optional<std::string> read();
-  /// Waits for its end. Errors: what the program says in its error line.
+  /// Waits for its end. Errors: the one that it has sent.
   Status finish();
-  /// Returns the warnings that it has printed.
-  std::vector<std::string> warnings() const;
+  /// Returns the list of {code, level, text} that it has sent.
+  Json notices() const;
 
  private:
-  OwnProcess(pid_t process, std::unique_ptr<Descriptor> output, std::unique_ptr<Descriptor> errors)
-      : process_{process}, output_{std::move(output)}, errors_{std::move(errors)} {}
+  OwnProcess(pid_t process, std::unique_ptr<Descriptor> output, std::unique_ptr<Descriptor> notices)
+      : process_{process}, output_{std::move(output)}, notices_{std::move(notices)} {}
 
   pid_t process_;  ///< 0: it has ended and was waited for
-  std::unique_ptr<Descriptor> output_, errors_;
+  std::unique_ptr<Descriptor> output_, notices_;
 };
 
 /// Starts a command that outlives this process and writes all that it says to `log`, which it
@@ -55,7 +56,16 @@ Result<pid_t> start_apart(const std::vector<std::string>& arguments,
 /// The exit code of a process that start_apart() has started, once it has ended.
 std::optional<int> ended(pid_t process);
 
-/// The program's error line in what it has said, with the code that goes with its exit code.
-Error error_in(const std::string& said, int exit_code);
+/// Returns the file beside `log` in which such a process leaves its notices and its error.
+inline std::filesystem::path notices_file(const std::filesystem::path& log) {
+  return log.string() + ".notices";
+}
+/// Returns the text of that error; empty if there is none.
+std::string failure_beside(const std::filesystem::path& log);
+/// Returns the cause to show for a process that has failed without sending an error.
+std::string silent_failure(int exit_code);
+
+/// Returns the last line of a file that may be long.
+std::string last_line_of(const std::filesystem::path& log);
 
 }  // namespace hippocrypt::cli

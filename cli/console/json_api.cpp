@@ -1,5 +1,6 @@
 #include "cli/console/json_api.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/json_nesting.hpp"
@@ -91,12 +92,12 @@ void answer_page(net::HttpExchange& exchange, std::string page) {
 
 Status stream_of(const std::vector<std::string>& arguments, const net::HttpExchange& exchange,
                  const std::string& input, const std::function<Status(std::string_view)>& take,
-                 std::vector<std::string>* warnings) {
+                 Json* notices) {
   HIPPOCRYPT_TRY(OwnProcess child, OwnProcess::start(arguments, input));
   while (exchange.is_open()) {
     const auto piece = child.read();
     if (!piece) continue;
-    if (piece->empty() && warnings != nullptr) *warnings = child.warnings();
+    if (piece->empty() && notices != nullptr) *notices = child.notices();
     if (piece->empty()) return child.finish();
     HIPPOCRYPT_TRY_VOID(take(*piece));
   }
@@ -104,18 +105,14 @@ Status stream_of(const std::vector<std::string>& arguments, const net::HttpExcha
 }
 
 Result<std::string> output_of(const std::vector<std::string>& arguments,
-                              const net::HttpExchange& exchange, const std::string& input,
-                              std::vector<std::string>* warnings) {
+                              const net::HttpExchange& exchange, const std::string& input) {
   std::string output;
-  HIPPOCRYPT_TRY_VOID(stream_of(
-      arguments, exchange, input,
-      [&output](auto piece) -> Status {
-        output += piece;
-        if (output.size() <= most_output_bytes) return {};
-        return Error{Errc::limit_exceeded,
-                     "the result is too large for this page; use the command line"};
-      },
-      warnings));
+  HIPPOCRYPT_TRY_VOID(stream_of(arguments, exchange, input, [&output](auto piece) -> Status {
+    output += piece;
+    if (output.size() <= most_output_bytes) return {};
+    return Error{Errc::limit_exceeded,
+                 "the result is too large for this page; use the command line"};
+  }));
   return output;
 }
 
@@ -125,11 +122,24 @@ void add_flag(std::vector<std::string>& arguments, const std::string& flag,
 }
 
 Result<Json> json_of(std::vector<std::string> arguments, const net::HttpExchange& exchange) {
-  arguments.emplace_back("--json");
+  arguments.insert(std::ranges::find(arguments, "--"), "--json");
   HIPPOCRYPT_TRY(const std::string output, output_of(arguments, exchange));
   Json value = Json::parse(output, nullptr, false);
   if (value.is_discarded()) return Error{Errc::malformed, "the program has printed no JSON"};
   return value;
+}
+
+Result<Json> remarks_of(const std::vector<std::string>& arguments,
+                        const net::HttpExchange& exchange, const char* key, const char* code) {
+  Json notices, warnings = Json::array();
+  const auto ignore = [](std::string_view) { return Status{}; };
+  HIPPOCRYPT_TRY_VOID(stream_of(arguments, exchange, {}, ignore, &notices));
+  std::string text;
+  for (const Json& notice : notices) {
+    if (text_in(notice, "level") == "warning") warnings.push_back(text_in(notice, "text"));
+    if (text_in(notice, "code") == code) text += text_in(notice, "text");
+  }
+  return Json{{"warnings", warnings}, {key, text}};
 }
 
 Result<Json> ask_worker(const char* work, const Json& request, const net::HttpExchange& exchange) {

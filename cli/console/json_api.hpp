@@ -37,13 +37,17 @@ void answer_error(net::HttpExchange& exchange, const Error& error);
 /// comes. Errors: its own; cancelled (the console ends); those of `take`, which kill it.
 Status stream_of(const std::vector<std::string>& arguments, const net::HttpExchange& exchange,
                  const std::string& input, const std::function<Status(std::string_view)>& take,
-                 std::vector<std::string>* warnings = nullptr);
+                 Json* notices = nullptr);
 /// The same at once.
 Result<std::string> output_of(const std::vector<std::string>& arguments,
-                              const net::HttpExchange& exchange, const std::string& input = {},
-                              std::vector<std::string>* warnings = nullptr);
+                              const net::HttpExchange& exchange, const std::string& input = {});
 /// The same with --json.
 Result<Json> json_of(std::vector<std::string> arguments, const net::HttpExchange& exchange);
+
+/// Calls a command that writes files. Returns its "warnings", and under `key` the joined texts of
+/// its notices with this `code`.
+Result<Json> remarks_of(const std::vector<std::string>& arguments,
+                        const net::HttpExchange& exchange, const char* key, const char* code);
 
 /// Has a worker process answer `request`. Errors: the worker's own, with their codes.
 Result<Json> ask_worker(const char* work, const Json& request, const net::HttpExchange& exchange);

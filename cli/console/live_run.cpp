@@ -85,11 +85,10 @@ void LiveRun::take(const metrics::Hospital& event) {
 }
 
 void LiveRun::take(const metrics::Note& event) {
-  if (event.text.starts_with("connected for a check")) return;
+  if (event.code == "check_connected") return;
   // A session outlives its connection by ten minutes, and only these messages tell the two apart.
-  if (event.text.starts_with("connection lost")) cut_off_.insert(event.source);
-  if (event.text.starts_with("connected from") || event.text.starts_with("reconnected from"))
-    cut_off_.erase(event.source);
+  if (event.code == "connection_lost") cut_off_.insert(event.source);
+  if (event.code == "connected" || event.code == "reconnected") cut_off_.erase(event.source);
   if (notes_.size() == most_notes) notes_.erase(notes_.begin());
   notes_.push_back((event.source.empty() ? "" : event.source + ": ") + event.text);
 }

@@ -42,12 +42,12 @@ std::string reservations(const Json& account) {
   if (text_in(account, "unit") == "note") {
     add("The guarantee is for a single note. It does not protect a patient who has several.");
   }
-  for (const std::string& remark : texts_in(account, "remarks")) {
-    if (remark.starts_with("the run stopped early")) {
+  for (const Json& remark : field_in(account, "notices")) {
+    if (text_in(remark, "code") == "stopped_early") {
       add("The run stopped early. If its scores decided that, the guarantee is the larger epsilon "
           "on the page of its result.");
     }
-    if (remark.find("privacy.ledger = \"run\"") == std::string::npos) continue;
+    if (text_in(remark, "code") != "own_ledger") continue;
     add("This practice run kept a record of its own. Other training on the same patients is not "
         "counted.");
   }

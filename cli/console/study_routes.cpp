@@ -35,9 +35,7 @@ Result<Json> write_study_invitation(const StudyStep& step, std::vector<std::stri
   HIPPOCRYPT_TRY(const auto flags, init_flags_of(step.body, step.workplace.paths()));
   arguments.insert(arguments.end(), flags.begin(), flags.end());
   add_flag(arguments, "--budget", step.text("budget"));
-  std::vector<std::string> warnings;
-  HIPPOCRYPT_TRY(const std::string said, output_of(arguments, step.exchange, {}, &warnings));
-  return Json{{"warnings", warnings}, {"advice", said.substr(0, said.rfind("wrote "))}};
+  return remarks_of(arguments, step.exchange, "advice", "study_advice");
 }
 
 Result<Json> create_step(const StudyStep& step) {

@@ -1,12 +1,11 @@
 // A new training: notes, a configuration and what it will cost.
 
 #include <algorithm>
-#include <cmath>
 #include <set>
 #include <string>
 
 #include "app/common/shipped_files.hpp"
-#include "app/report/chart.hpp"
+#include "app/planning/epsilon_curve.hpp"
 #include "base/file.hpp"
 #include "cli/console/account_notices.hpp"
 #include "cli/console/json_api.hpp"
@@ -16,7 +15,6 @@
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/federation_config.hpp"
 #include "notes/option_table.hpp"
-#include "privacy/accounting/budget_accountant.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -37,40 +35,11 @@ Status add_reading_flags(std::vector<std::string>& flags, const Json& body,
 Result<Json> check_chosen_notes(const net::HttpCall& call, const Json& body,
                                 const AllowedPaths& paths) {
   HIPPOCRYPT_TRY_VOID(paths.check(text_in(body, "path"), AllowedPaths::Purpose::notes));
-  std::vector<std::string> arguments{"notes", "check", "--json"};
+  std::vector<std::string> arguments{"notes", "check"};
   HIPPOCRYPT_TRY_VOID(add_reading_flags(arguments, body, paths));
   arguments.emplace_back("--");
   arguments.push_back(text_in(body, "path"));
-  HIPPOCRYPT_TRY(const std::string output, output_of(arguments, call.exchange));
-  return Json::parse(output, nullptr, false);
-}
-
-/// Epsilon after each round against the budget, as an SVG; a sentence without noise.
-std::string epsilon_curve(const federation::FederationConfig& config) {
-  constexpr std::uint32_t most_points = 20;
-  const std::uint32_t rounds = config.run.rounds;
-  const auto& settings = config.privacy;
-  ChartSeries series{"epsilon", {}};
-  const privacy::SampledGaussian round{settings.sampling_rate, settings.noise_multiplier,
-                                       config.run.steps_per_round};
-  const bool is_private = settings.noise_multiplier > 0;
-  const std::uint32_t stride = std::max(1U, rounds / most_points);
-  privacy::BudgetAccountant account;
-  for (std::uint32_t i = 1; is_private && i <= rounds; ++i) {
-    account.add(round);
-    if (i % stride != 0 && i != rounds) continue;
-    series.points.push_back({static_cast<double>(i), account.spent(settings.delta).epsilon});
-  }
-  LineChart chart;
-  chart.title = "Epsilon after each round";
-  chart.x_label = "round";
-  chart.y_label = "epsilon";
-  chart.series = {std::move(series)};
-  chart.from_zero = true;
-  const double budget =
-      config.hospitals.empty() ? settings.budget : config.budget_of(config.hospitals.front());
-  if (std::isfinite(budget)) chart.levels = {{budget, "budget"}};
-  return line_chart(chart);
+  return json_of(std::move(arguments), call.exchange);
 }
 
 /// Returns the configuration that a request names, if the console may run it. Errors:
@@ -104,23 +73,19 @@ class Drafts {
     }
     const std::string file = reserve(text_in(body, "name"), text_in(body, "replaces"));
     arguments.insert(arguments.begin(), {"init", "--output=" + file});
-    std::vector<std::string> warnings;
-    HIPPOCRYPT_TRY(const std::string said, output_of(arguments, call.exchange, {}, &warnings));
+    HIPPOCRYPT_TRY(Json draft, remarks_of(arguments, call.exchange, "task", "task_summary"));
     const auto config = runnable_config(file, body, paths);
     if (!config) {
       std::error_code ignored;
       std::filesystem::remove(file, ignored);
       return config.error();
     }
-    HIPPOCRYPT_TRY(const std::string text, read_text_file(file, most_config_bytes));
+    HIPPOCRYPT_TRY(draft["toml"], read_text_file(file, most_config_bytes));
     // Nothing is charged, and the time is measured when it is asked for.
-    HIPPOCRYPT_TRY(Json plan, json_of({"plan", file, "--no-calibration"}, call.exchange));
-    return Json{{"file", file},
-                {"toml", text},
-                {"warnings", warnings},
-                {"task", said.substr(0, said.rfind("wrote " + file))},
-                {"plan", std::move(plan)},
-                {"curve", epsilon_curve(*config)}};
+    HIPPOCRYPT_TRY(draft["plan"], json_of({"plan", file, "--no-calibration"}, call.exchange));
+    draft["file"] = file;
+    draft["curve"] = epsilon_curve(*config);
+    return draft;
   }
   void keep(const std::string& file) {
     const std::lock_guard lock{mutex_};

@@ -10,8 +10,6 @@
 namespace hippocrypt::cli {
 namespace {
 
-constexpr std::size_t most_log_bytes = std::size_t{16} << 20;
-
 void add_overrides(std::vector<std::string>& arguments, const std::vector<std::string>& overrides) {
   for (const std::string& text : overrides) arguments.push_back("--set=" + text);
 }
@@ -57,6 +55,7 @@ void Trainings::forget(const std::string& run) {
   started_.erase(run);
   std::error_code ignored;
   std::filesystem::remove(log_of(run), ignored);
+  std::filesystem::remove(notices_file(log_of(run)), ignored);
 }
 
 /// Under the lock.
@@ -79,9 +78,9 @@ nlohmann::ordered_json Trainings::word_of(const std::string& run) {
     process = {0, *exit_code};
   }
   if (process.exit_code == exit_ok || process.exit_code == exit_interrupted) return nullptr;
-  const auto said = read_text_file(log_of(run), most_log_bytes);
-  const Error cause = error_in(said ? *said : std::string{}, process.exit_code);
-  return {{"run", run}, {"status", "failed"}, {"failure", cause.detail}};
+  std::string cause = failure_beside(log_of(run));
+  if (cause.empty()) cause = silent_failure(process.exit_code);
+  return {{"run", run}, {"status", "failed"}, {"failure", cause}};
 }
 
 }  // namespace hippocrypt::cli

@@ -57,7 +57,7 @@ Status run_demo(const DemoFlags& flags) {
     figures[step.name] = shown->figures;
   }
   if (flags.json) {
-    print_json(std::cout, figures);
+    print_result(figures);
   } else if (flags.steps.empty()) {
     std::cout << "Next, `hippocrypt simulate three_hospitals` does a whole training run, and\n"
                  "`hippocrypt init` sets one up for your own notes.\n";

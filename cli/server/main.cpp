@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <iostream>
-#include <mutex>
 
 #include "actors/processes/server_process.hpp"
 #include "app/common/interrupt.hpp"
@@ -13,6 +12,7 @@
 #include "cli/server/server_page.hpp"
 #include "cli/support/flags.hpp"
 #include "cli/support/program.hpp"
+#include "cli/support/progress.hpp"
 #include "cli/support/service.hpp"
 #include "cli/support/version.hpp"
 #include "federation/common/config_warnings.hpp"
@@ -28,34 +28,19 @@ struct ServerFlags {
   LogFlag log;
 };
 
-/// Lines of the log, from any thread.
-class Log {
- public:
-  explicit Log(LogFormat format)
-      : format_{format == LogFormat::plain ? LogFormat::timed : format} {}
-  void operator()(const std::string& text) {
-    const std::lock_guard lock{mutex_};
-    std::cerr << log_line(format_, text) << std::flush;
-  }
-
- private:
-  const LogFormat format_;
-  std::mutex mutex_;
-};
-
 Result<federation::ServedModels> open_models(const federation::FederationConfig& config,
-                                             const federation::SiteFile& site, Log& log) {
+                                             const federation::SiteFile& site, Progress& log) {
   std::vector<federation::ModelToServe> models;
   for (const auto& model : site.server.models) {
     models.push_back({model.path.string(), model.blocks});
   }
   HIPPOCRYPT_TRY(auto served, federation::serve_models(config.encryption, config.server, models));
-  for (const std::string& note : served.notes) log(note);
+  for (const std::string& note : served.notes) log.note(Notice::info("serving", note));
   return served;
 }
 
 actors::ServerProcessOptions process_options(const federation::FederationConfig& config,
-                                             const federation::SiteFile& site, Log& log) {
+                                             const federation::SiteFile& site, Progress& log) {
   actors::ServerProcessOptions options;
   options.listen = listener_options(site.tls, site.server.listen);
   const auto& limits = site.server.limits;
@@ -69,9 +54,9 @@ actors::ServerProcessOptions process_options(const federation::FederationConfig&
   options.stop = &install_interrupt_handler();
   options.reload = &install_reload_handler();
   say_ready();
-  options.log = [&log](const std::string& text) { log(text); };
+  options.log = [&log](const Notice& notice) { log.note(notice); };
   options.on_listening = [&log, address = site.server.listen.address](std::uint16_t port) {
-    log("listening on " + net::place_text(address, port));
+    log.note(Notice::info("listening", "listening on " + net::place_text(address, port)));
   };
   return options;
 }
@@ -86,18 +71,22 @@ Status serve(const ServerFlags& flags) {
                      to_string(config.encryption.oracle) +
                      "\": the hospitals of this federation use no blind server"};
   }
-  Log log{flags.log.format()};
+  Progress log{
+      std::cerr,
+      {.format = flags.log.format() == LogFormat::json ? LogFormat::json : LogFormat::timed}};
   auto options = process_options(config, site, log);
   ServerPage page{options.counters, ServerPage::Clock::now()};
   HIPPOCRYPT_TRY(const auto metrics, serve_metrics(flags.metrics_port, [&page] {
                    return page.text(ServerPage::Clock::now(), resident_bytes());
                  }));
-  if (metrics) log(fmt::format("metrics at http://127.0.0.1:{}/metrics", metrics->port()));
+  if (metrics)
+    log.note(Notice::info("listening",
+                          fmt::format("metrics at http://127.0.0.1:{}/metrics", metrics->port())));
   HIPPOCRYPT_TRY(auto served, open_models(config, site, log));
-  for (const auto& text : federation::config_warnings(config)) log("warning: " + text);
+  for (const auto& warning : federation::setting_warnings(config)) log.note(warning);
   options.service = std::move(served.service);
   HIPPOCRYPT_TRY_VOID(actors::run_server(options));
-  log("stopped");
+  log.note(Notice::info("serving", "stopped"));
   return {};
 }
 

@@ -14,6 +14,7 @@
 #include "base/file.hpp"
 #include "cli/commands/init_answers.hpp"
 #include "cli/study/study_commands.hpp"
+#include "cli/support/notices.hpp"
 #include "federation/common/config_warnings.hpp"
 
 namespace hippocrypt::cli {
@@ -78,14 +79,20 @@ Status ask_for_study(NewStudy& study, const std::string& task_type) {
   return ask_for_privacy(study);
 }
 
+void print_advice(const std::string& text) {
+  record_notice(Notice::info("study_advice", text));
+  std::cout << text;
+}
+
 void report_invitation(const Invited& invited) {
-  for (const auto& text : federation::config_warnings(invited.config))
-    std::cerr << "warning: " << text << '\n';
+  print_notices(federation::setting_warnings(invited.config));
   if (!invited.config.masks_sums()) {
-    std::cerr << "warning: the aggregator sees each hospital's noisy update; secure aggregation "
-                 "needs three hospitals and secagg.enabled = true\n";
+    print_notice(
+        Notice::warning("updates_visible",
+                        "the aggregator sees each hospital's noisy update; secure aggregation "
+                        "needs three hospitals and secagg.enabled = true"));
   }
-  if (const auto advice = learning_advice(invited.config)) std::cout << advice->text << '\n';
+  if (const auto advice = learning_advice(invited.config)) print_advice(advice->text + '\n');
   std::cout << fmt::format("wrote {}\n  fingerprint {}\n", invited.invitation.string(),
                            invited.fingerprint);
 }
@@ -119,7 +126,7 @@ Status run_study_update(const CoordinatorFlags& flags) {
   HIPPOCRYPT_TRY(
       const Invited invited,
       update_study(flags.folder, flags.settings(), flags.study.hospitals, WallTime::clock::now()));
-  std::cout << changes_text(invited.changes);
+  print_advice(changes_text(invited.changes));
   report_invitation(invited);
   std::cout << fmt::format(
       "next: send the invitation to new parties, or to all if the model has changed\n"

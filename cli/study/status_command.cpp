@@ -10,6 +10,7 @@
 #include "app/study/proposal.hpp"
 #include "app/study/status_request.hpp"
 #include "base/file.hpp"
+#include "base/notice_texts.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/output.hpp"
 #include "federation/common/run_name.hpp"
@@ -33,7 +34,7 @@ struct StatusView {
   std::string run, state = "not started";
   std::uint32_t rounds = 0, rounds_planned = 0;
   std::vector<Row> hospitals;
-  std::vector<std::string> remarks;
+  std::vector<Notice> remarks;
 
   void add(const actors::StudyStatus& status, bool is_running) {
     run = status.run;
@@ -53,7 +54,8 @@ struct StatusView {
     state = to_string(record.status);
     rounds = record.rounds;
     rounds_planned = record.rounds_planned;
-    if (!record.adapter.empty()) remarks.push_back("adapter: " + record.adapter);
+    if (!record.adapter.empty())
+      remarks.push_back(Notice::info("final_adapter", "adapter: " + record.adapter));
   }
 };
 
@@ -74,7 +76,8 @@ Status add_invited(const federation::SiteFile& site, StatusView& view) {
     if (row == view.hospitals.end()) {
       view.hospitals.push_back({name, state});
     } else if (state != row->state && (state == "revoked" || state == "expired")) {
-      view.remarks.push_back(fmt::format("The certificate of {} is {}.", name, state));
+      view.remarks.push_back(Notice::warning(
+          "certificate_ends", fmt::format("The certificate of {} is {}.", name, state)));
     }
   }
   return {};
@@ -107,16 +110,17 @@ Result<StatusView> status_at_hospital(const std::filesystem::path& folder) {
       HIPPOCRYPT_TRY(const auto record, federation::load_run_record(*run));
       view.add(record);
     }
-    view.remarks.push_back("This is the hospital's own record, because " + status.error().detail +
-                           '.');
+    view.remarks.push_back(Notice::info(
+        "own_record", "This is the hospital's own record, because " + status.error().detail + '.'));
     return view;
   }
   view.add(*status, true);
   HIPPOCRYPT_TRY(const Document own, Document::load(site.federation, {}));
   HIPPOCRYPT_TRY(const toml::table offered, parse_shared_settings(status->settings));
   if (!offered_changes(own, offered).empty()) {
-    view.remarks.emplace_back(
-        "The aggregator offers other settings; `hippocrypt study accept` shows them.");
+    view.remarks.push_back(Notice::warning(
+        "settings_offered",
+        "The aggregator offers other settings; `hippocrypt study accept` shows them."));
   }
   return view;
 }
@@ -133,14 +137,15 @@ void print_status(const StatusView& view, bool as_json) {
                                       : fmt::format("run {}: {}, {} of {} rounds\n", view.run,
                                                     view.state, view.rounds, view.rounds_planned);
   if (!view.hospitals.empty()) text += table.str();
-  for (const std::string& remark : view.remarks) text += without_controls(remark) + '\n';
+  for (const Notice& remark : view.remarks) text += without_controls(remark.text) + '\n';
   print_either(as_json,
                {{"run", view.run},
                 {"status", view.state},
                 {"rounds", view.rounds},
                 {"rounds_planned", view.rounds_planned},
                 {"hospitals", hospitals},
-                {"remarks", view.remarks}},
+                {"remarks", texts_of(view.remarks)},
+                {"notices", notices_json(view.remarks)}},
                text);
 }
 

@@ -10,6 +10,7 @@
 
 #include "app/common/quantities.hpp"
 #include "base/phase_timer.hpp"
+#include "cli/support/notices.hpp"
 #include "hippocrypt/check.hpp"
 
 namespace hippocrypt::cli {
@@ -99,7 +100,7 @@ void Progress::begin(std::string title, std::uint64_t total) {
   quarters_said_ = 0;
   tokens_ = 0;
   stage_began_ = Clock::now();
-  if (options_.style == ProgressStyle::lines) write(title_ + " ...");
+  if (options_.style == ProgressStyle::lines) write_progress(title_ + " ...");
   draw();
 }
 
@@ -128,7 +129,7 @@ void Progress::advance_locked(std::uint64_t count) {
   // The last quarter is said by end().
   if (options_.style == ProgressStyle::lines && quarter > quarters_said_ && quarter < quarters) {
     quarters_said_ = quarter;
-    write(title_ + ": " + std::to_string(done_) + "/" + std::to_string(total_));
+    write_progress(title_ + ": " + std::to_string(done_) + "/" + std::to_string(total_));
   }
   draw();
 }
@@ -137,14 +138,15 @@ void Progress::end(std::string_view summary) {
   const std::lock_guard lock{mutex_};
   clear();
   running_ = false;
-  if (options_.style != ProgressStyle::quiet) write(title_ + ": " + std::string{summary});
+  if (options_.style != ProgressStyle::quiet) write_progress(title_ + ": " + std::string{summary});
   draw();
 }
 
 void Progress::note(const Notice& notice) {
+  record_notice(notice);
   const std::lock_guard lock{mutex_};
   clear();
-  if (options_.style != ProgressStyle::quiet) write(notice.line());
+  if (options_.style != ProgressStyle::quiet) write(notice);
   draw();
 }
 
@@ -153,7 +155,7 @@ void Progress::show(State state) {
   const bool is_log =
       options_.style == ProgressStyle::lines || options_.style == ProgressStyle::ends;
   if (is_log && state.share && Clock::now() - last_line_ >= std::chrono::minutes{1}) {
-    write(state.title + ": " + state.detail);
+    write_progress(state.title + ": " + state.detail);
   }
   shown_ = std::move(state);
   draw();
@@ -166,9 +168,9 @@ void Progress::hide() {
   draw();
 }
 
-void Progress::write(const std::string& line) {
+void Progress::write(const Notice& notice) {
   last_line_ = Clock::now();
-  out_ << log_line(options_.format, line) << std::flush;
+  out_ << log_line(options_.format, notice) << std::flush;
 }
 
 std::string Progress::bar_line() const {

@@ -87,7 +87,8 @@ class Progress final : public ProgressListener {
   using Clock = std::chrono::steady_clock;
   void advance_locked(std::uint64_t count);
   void redraw_until_destroyed();
-  void write(const std::string& line);
+  void write(const Notice& notice);
+  void write_progress(std::string line) { write(Notice::info("progress", std::move(line))); }
   std::string bar_line() const;
   void draw();
   void clear();

@@ -51,13 +51,18 @@ std::string line_of(const metrics::Hospital& part, std::size_t name_columns) {
 }  // namespace
 
 void RoundConsole::hear(const metrics::Event& event) {
+  // What kept a hospital out of a round is in its line of the round.
+  const auto* note = std::get_if<metrics::Note>(&event);
+  if (note != nullptr && note->round != 0) return;
+  if (const auto notice = metrics::notice_of(event)) progress_.note(*notice);
   std::visit([this](const auto& alternative) { on(alternative); }, event);
 }
 
 void RoundConsole::on(const metrics::RunStart& event) {
   start_ = event;
   if (event.first_round > 1) {
-    progress_.note(fmt::format("resumed: continues with round {}", event.first_round));
+    progress_.note(Notice::info(
+        "resumed", fmt::format("resumed: continues with round {}", event.first_round)));
   }
 }
 
@@ -70,20 +75,10 @@ void RoundConsole::on(const metrics::Hospital& event) {
   if (event.round == round_ || round_ == 0) parts_[event.hospital] = event;
 }
 
-void RoundConsole::on(const metrics::Note& event) {
-  // What kept a hospital out of a round is in its line of the round.
-  if (event.round != 0) return;
-  progress_.note(event.source.empty() ? event.text : event.source + ": " + event.text);
-}
-
-void RoundConsole::on(const metrics::Warning& event) {
-  progress_.note("warning: " + event.message());
-}
-
 void RoundConsole::on(const metrics::Round& event) {
   begin(event.round);
   progress_.end(summary(event));
-  for (const auto& line : hospital_lines(event)) progress_.note(line);
+  for (const auto& line : hospital_lines(event)) progress_.note(Notice::info("progress", line));
   if (std::isfinite(event.loss)) last_loss_ = event.loss;
   round_ = 0;
   parts_.clear();
@@ -92,7 +87,7 @@ void RoundConsole::on(const metrics::Round& event) {
 void RoundConsole::on(const metrics::RunEnd& event) {
   if (event.status == "finished") return;  // the result says it all
   for (const auto& [hospital, cause] : event.failing) {
-    progress_.note(fmt::format("{} failed: {}", hospital, cause));
+    progress_.note(Notice::info("hospital_failed", fmt::format("{} failed: {}", hospital, cause)));
   }
 }
 

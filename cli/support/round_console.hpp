@@ -23,8 +23,6 @@ class RoundConsole {
   void on(const federation::metrics::Step& event);
   void on(const federation::metrics::Hospital& event);
   void on(const federation::metrics::Round& event);
-  void on(const federation::metrics::Note& event);
-  void on(const federation::metrics::Warning& event);
   void on(const federation::metrics::RunEnd& event);
   template <class Other>
   void on(const Other& /*event*/) {}

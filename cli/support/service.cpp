@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "base/descriptor.hpp"
+#include "base/notice_stream.hpp"
 #include "cli/support/output.hpp"
 
 namespace hippocrypt::cli {
@@ -41,20 +42,22 @@ LogFormat LogFlag::format() const {
   return ::isatty(STDERR_FILENO) == 1 ? LogFormat::plain : LogFormat::timed;
 }
 
-std::string log_line(LogFormat format, std::string_view text) {
+std::string log_line(LogFormat format, const Notice& notice) {
+  const std::string text = notice.line();
   switch (format) {
     case LogFormat::plain:
       break;
     case LogFormat::timed:
       return time_text() + " " + without_controls(text) + '\n';
     case LogFormat::json:
-      return json_line({{"time", time_text()}, {"message", text}});
+      return json_line({{"time", time_text()}, {"message", text}, {"code", notice.code}});
   }
-  return std::string{text} + '\n';
+  return text + '\n';
 }
 
 ExitCode log_error(LogFormat format, const Error& error) {
   if (format != LogFormat::json) return report_error(std::cerr, error);
+  send_error(error.code, error.detail);
   std::cerr << json_line({{"time", time_text()}, {"level", "error"}, {"message", error.detail}})
             << std::flush;
   return exit_code(error.code);

@@ -6,10 +6,10 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 
 #include "cli/support/command_line.hpp"
 #include "cli/support/exit_codes.hpp"
+#include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "net/http/metrics_page.hpp"
 
@@ -18,7 +18,7 @@ namespace hippocrypt::cli {
 enum class LogFormat {
   plain,  ///< the line alone, for a terminal
   timed,  ///< the time in UTC before it
-  json,   ///< an object with "time" and "message"
+  json,   ///< an object with "time", "message" and "code"
 };
 
 /// --log-format text|json. Without it, and with text, lines have the time where standard error is
@@ -34,7 +34,7 @@ class LogFlag {
 
 /// A whole line of the log. Control characters become question marks, so that no peer can forge
 /// another line.
-std::string log_line(LogFormat format, std::string_view text);
+std::string log_line(LogFormat format, const Notice& notice);
 
 /// Prints why the service ends and returns its exit code; as report_error, with "level": "error"
 /// where lines are JSON.

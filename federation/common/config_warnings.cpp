@@ -10,7 +10,7 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
         Notice::warning("public_notes",
                         "the notes are declared public: the adapter is trained without noise, may "
                         "repeat what they say, and counts as free of any privacy cost"));
-  } else if (!(config.privacy.noise_multiplier > 0)) {
+  } else if (!is_private(config.privacy)) {
     warnings.insert(
         warnings.begin(),
         Notice::warning(

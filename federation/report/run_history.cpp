@@ -38,7 +38,7 @@ class Historian {
   }
   void operator()(const Note& event) { history_.notes.push_back(event); }
   void operator()(const Warning& event) {
-    history_.notes.push_back({event.source, event.round, "warning: " + event.text});
+    history_.notes.push_back({event.source, event.round, "warning: " + event.text, event.code});
   }
   void operator()(const RunEnd& event) { history_.end = event; }
   void operator()(const MetricValue& event) {

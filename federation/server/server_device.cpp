@@ -4,6 +4,7 @@
 
 #include <iostream>
 
+#include "base/notice_stream.hpp"
 #include "crypto/server/gpu/gpu_device.hpp"
 
 namespace hippocrypt::federation {
@@ -12,7 +13,9 @@ Result<ProductDevice> open_product_device(ServerDevice wanted, int threads) {
   const ProductDevice processor{crypto::pack_weights, ""};
   if (wanted == ServerDevice::cpu) return processor;
   const auto gpu = crypto::GpuDevice::open([](const std::string& sentence) {
-    std::cerr << "warning: " + sentence + "\n" << std::flush;
+    const auto warning = Notice::warning("gpu_failed", sentence);
+    send_notice(warning);
+    std::cerr << warning.line() + "\n" << std::flush;
   });
   if (!gpu) {
     if (wanted == ServerDevice::automatic) return processor;

@@ -101,7 +101,7 @@ std::optional<Error> mistaken_file(const fs::path& path) {
   return mistaken_content({begin.data(), static_cast<std::size_t>(file.gcount())}, path.string());
 }
 
-Error missing_file(const fs::path& path) {
+Error missing_file(const fs::path& path, const std::string& advice) {
   for (const std::string_view end : unfinished_endings) {
     const fs::path unfinished = path.string() + std::string{end};
     if (!is_there(unfinished)) continue;
@@ -109,7 +109,7 @@ Error missing_file(const fs::path& path) {
                                       unfinished.filename().string() +
                                       " does; finish the download"};
   }
-  return Error{Errc::not_found, path.string() + ": does not exist"};
+  return Error{Errc::not_found, path.string() + ": does not exist" + advice};
 }
 
 }  // namespace hippocrypt::model

@@ -29,7 +29,8 @@ std::optional<Error> mistaken_file(const std::filesystem::path& path);
 
 /// The sentence for a file that does not exist; it names the unfinished download where there is
 /// one. Its code is not_found.
-Error missing_file(const std::filesystem::path& path);
+/// `advice` ends the sentence unless there is such a download.
+Error missing_file(const std::filesystem::path& path, const std::string& advice = {});
 
 /// `result` with the name of a file, or of a place in it, before the sentence of its error.
 template <class T>

@@ -127,14 +127,11 @@ Status check_model_place(const fs::path& path) {
     return Error{Errc::io, path.string() + ": cannot open: " +
                                (failure ? failure.message() : "neither a folder nor a file")};
   }
-  Error error = missing_file(path);
-  if (error.detail.ends_with("does not exist")) {
-    error.detail += is_hub_name(path.string())
-                        ? uncached_hub_advice(path.string())
-                        : "; give a folder with config.json, a GGUF file, a Hugging Face name or "
-                          "ollama:NAME";
-  }
-  return error;
+  return missing_file(path,
+                      is_hub_name(path.string())
+                          ? uncached_hub_advice(path.string())
+                          : "; give a folder with config.json, a GGUF file, a Hugging Face name or "
+                            "ollama:NAME");
 }
 
 Status check_adapter_place(const fs::path& path) {

@@ -16,6 +16,7 @@
 #include "notes/reading/field_catalogue.hpp"
 #include "notes/reading/label_file.hpp"
 #include "notes/reading/side_fields.hpp"
+#include "notes/reading/tables/column_guess.hpp"
 #include "notes/reading/text_file.hpp"
 
 namespace hippocrypt::notes {
@@ -88,6 +89,7 @@ class NoteSource {
   std::filesystem::path path;
   FileNames file_names = FileNames::hidden;
   FieldCatalogue catalogue;
+  FirstColumnGuess first_column;
   SideFields side_fields;
   LabelFile* label_rows;
   std::size_t row = 0;  ///< of the record within its file, from 1; its reader counts

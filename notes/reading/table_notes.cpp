@@ -26,14 +26,16 @@ Result<TableQuotes> table_quotes_of(const ReadOptions& options) {
 }
 
 Result<TableHeader> header_with(const TableDialect& dialect, TextFile& file,
-                                const FieldFinder& finder) {
+                                const FieldFinder& finder, FirstColumnGuess* guess = nullptr) {
   HIPPOCRYPT_TRY_VOID(file.rewind());
   TextRows rows{file, dialect};
   HeaderSearch search{finder};
   while (!search.has_enough()) {
     const auto is_row = rows.next();
     if (!is_row || !is_row.value()) break;  // an error comes again when the notes are read
-    if (!rows.is_blank()) search.add(rows.line(), rows.cells());
+    if (rows.is_blank()) continue;
+    search.add(rows.line(), rows.cells());
+    if (guess != nullptr) guess->add(rows.cells(), dialect.separator);
   }
   return search.best();
 }
@@ -68,12 +70,13 @@ bool is_better_split(const TableHeader& header, const TableHeader& other) {
   return header.columns.size() > other.columns.size();
 }
 
-Result<TextTable> find_text_table(TextFile& file, const FieldFinder& finder, TableQuotes quotes) {
+Result<TextTable> find_text_table(TextFile& file, NoteSource& source, TableQuotes quotes) {
   const char line_end = line_end_of(file.start());
   TextTable best;
   for (const char separator : {'\0', ',', ';', '\t', '|'}) {
     TableDialect dialect{separator, line_end, quotes};
-    HIPPOCRYPT_TRY(TableHeader header, header_with(dialect, file, finder));
+    HIPPOCRYPT_TRY(TableHeader header,
+                   header_with(dialect, file, source.catalogue.finder(), &source.first_column));
     dialect.columns = header.columns.size();
     if (is_better_split(header, best.header)) best = {dialect, std::move(header)};
   }
@@ -122,7 +125,7 @@ bool is_note_table(TextFile& file) {
 Status read_table_notes(TextFile& file, NoteSource& source) {
   const Result<TableQuotes> quotes = table_quotes_of(source.options());
   if (!quotes) return source.at(0, quotes.error());
-  HIPPOCRYPT_TRY(const TextTable table, find_text_table(file, source.catalogue.finder(), *quotes));
+  HIPPOCRYPT_TRY(const TextTable table, find_text_table(file, source, *quotes));
   if (table.header.known == 0 && !table.header.has_plain_names()) {
     if (source.label_rows != nullptr) return {};  // which then has no rows, and says so
     return source.at(0, {Errc::malformed,

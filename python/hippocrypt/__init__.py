@@ -10,7 +10,7 @@ command of the program.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Callable
 
@@ -47,6 +47,8 @@ class Plan:
     server_bytes_up: int  #: from all hospitals to the blind server, in the whole run
     server_bytes_down: int
     warnings: tuple[str, ...]
+    #: each with "code", "level" and "text"
+    notices: tuple[dict[str, str], ...] = field(default=(), compare=False, repr=False)
 
 
 def print_round(found: Round) -> None:
@@ -142,7 +144,8 @@ def plan(config: str | Path, *, notes: HospitalNotes | None = None, settings: Se
     traffic = forecast["server"]["run"]
     return Plan(forecast["run"], forecast["rounds"], max(number(one["privacy"]["end"]["epsilon"]) for one in hospitals),
                 forecast["time"]["run_seconds"], forecast["memory"]["peak_bytes"], traffic["up"], traffic["down"],
-                tuple(f"{one['name']}: {text}" for one in hospitals for text in one["warnings"]))
+                tuple(f"{one['name']}: {text}" for one in hospitals for text in one["warnings"]),
+                tuple(forecast.get("notices", ())))
 
 
 def download(name: str) -> Path:

@@ -26,16 +26,23 @@ Listener = Callable[[str], None]
 class HippocryptError(Exception):
     """What the program could not do, in its own words."""
 
-    def __init__(self, message: str, exit_code: int, result: object = None) -> None:
+    def __init__(self, message: str, exit_code: int, result: object = None, code: str = "") -> None:
         super().__init__(message)
         #: 1 failed, 2 wrong configuration, 3 privacy budget spent, 4 damaged ledger or file, or a wrong product
         self.exit_code = exit_code
         #: what the command printed all the same, such as the checks of a failed preflight; None: nothing
         self.result = result
+        #: the kind of error, such as "not_found"; empty if the program named none
+        self.code = code
 
 
 class HippocryptWarning(UserWarning):
     """A warning of the program."""
+
+    def __init__(self, message: str = "", code: str = "") -> None:
+        super().__init__(message)
+        #: such as "no_noise"; unlike the message, it stays the same in later releases
+        self.code = code
 
 
 def command_of(program: str = "hippocrypt") -> list[str]:
@@ -69,12 +76,12 @@ def call(*arguments: object, on_event: Callable[[dict[str, Any]], None] | None =
     with tempfile.TemporaryFile() as output:
         # The console prints its address and then runs until it is interrupted.
         target = None if words[:1] == ["console"] and not {"-h", "--help"} & set(words) else output.fileno()
-        exit_code = run(with_flags(words, "--json") if asks_json else words, target, log.read, on_event)
+        exit_code = run(with_flags(words, "--json") if asks_json else words, target, log, on_event)
         output.seek(0)
         printed = output.read().decode(errors="replace")
     result = printed if text else parsed(printed)
     if exit_code != 0:
-        raise HippocryptError(log.cause(exit_code), exit_code, result or None)
+        raise HippocryptError(log.cause(exit_code), exit_code, result or None, log.error_code)
     return [] if not text and not printed and {"jsonl", "--format=jsonl"} & set(words) else result
 
 
@@ -118,18 +125,22 @@ def parsed(printed: str) -> object:
 
 
 class ErrorLog:
-    """Reads the program's standard error: passes warnings on at once, and keeps the cause of a failure."""
+    """Passes the program's warnings on at once, and keeps the cause of a failure."""
 
     def __init__(self) -> None:
+        self.error_code = ""
         self._error = ""
         self._last: list[str] = []
 
-    def read(self, line: str) -> None:
+    def keep_printed(self, line: str) -> None:
         self._last = [*self._last[-2:], line]
-        if line.startswith("error: "):
-            self._error = line[len("error: "):]
-        elif found := re.match(r"(?:\d{4}-\S+ +)?warning: (.*)", line):  # The log of join has the time in front.
-            warnings.warn(found[1], HippocryptWarning, stacklevel=depth_of_caller())
+
+    def read_notice(self, line: str) -> None:
+        notice = json.loads(line)
+        if notice["level"] == "error":
+            self.error_code, self._error = notice["code"], notice["text"]
+        elif notice["level"] == "warning":
+            warnings.warn(HippocryptWarning(notice["text"], notice["code"]), stacklevel=depth_of_caller())
 
     def cause(self, exit_code: int) -> str:
         ending = "the program was killed" if exit_code < 0 else f"the command failed with exit code {exit_code}"
@@ -144,7 +155,7 @@ def depth_of_caller() -> int:
     return depth
 
 
-def run(words: list[str], output: int | None, on_line: Listener,
+def run(words: list[str], output: int | None, log: ErrorLog,
         on_event: Callable[[dict[str, Any]], None] | None) -> int:
     """Runs the program to its end and returns its exit code. An exception of a listener interrupts it first."""
     with ExitStack() as reading:
@@ -160,9 +171,11 @@ def run(words: list[str], output: int | None, on_line: Listener,
 
             events = [] if on_event is None else [pipe_to(lambda line: on_event(json.loads(line)))]
             flags = [f"--events=/dev/fd/{writer}" for writer in events]
+            notices = pipe_to(log.read_notice)
             process = subprocess.Popen(
                 [*command_of(), *with_flags(words, *flags)], stdin=subprocess.DEVNULL, stdout=output,
-                stderr=pipe_to(on_line), pass_fds=events, env=environment(),
+                stderr=pipe_to(log.keep_printed), pass_fds=[notices, *events],
+                env={**environment(), "HIPPOCRYPT_NOTICE_FD": str(notices)},
                 start_new_session=True)  # a terminal's Ctrl-C comes from here only, for a second one kills
         try:
             for reader, line in lines_of(list(listeners)):

@@ -31,7 +31,7 @@ TEST(ProgressLines, HoldNoCarriageReturns) {
     Progress progress{out, {.style = ProgressStyle::lines}};
     progress.begin("round", 2);
     progress.advance(1, "st-anna");
-    progress.note("a note");
+    progress.note(Notice::info("progress", "a note"));
   }
   EXPECT_EQ(count(out.str(), '\r'), 0U);
   EXPECT_NE(out.str().find("a note\n"), std::string::npos);
@@ -98,7 +98,7 @@ TEST(ProgressQuiet, WritesNothing) {
     Progress progress{out, {.style = ProgressStyle::quiet}};
     progress.begin("r", 2);
     progress.advance();
-    progress.note("note");
+    progress.note(Notice::info("progress", "note"));
     progress.end("done");
   }
   EXPECT_EQ(out.str(), "");

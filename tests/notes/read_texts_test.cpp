@@ -70,9 +70,11 @@ TEST_F(ReadTextsTest, TakesTheFieldThatTheCallerNames) {
 
 TEST_F(ReadTextsTest, SaysWhatItLeavesOut) {
   write("a.csv", "patient_id,text\n1,one\n,two\n2,three\n");
-  Texts warnings;
+  std::vector<Notice> warnings;
   EXPECT_EQ(value_of(read_texts(folder() / "a.csv", &warnings)), (Texts{"one", "three"}));
-  EXPECT_EQ(warnings, Texts{"left out, as their patient ID is empty: 1"});
+  EXPECT_EQ(warnings, std::vector{Notice::warning(
+                          "notes_left_out", (folder() / "a.csv").string() +
+                                                ": left out, as their patient ID is empty: 1")});
 }
 
 TEST_F(ReadTextsTest, NamesTheLineAndTheFieldThatAreWrong) {

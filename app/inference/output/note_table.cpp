@@ -207,7 +207,7 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
     HIPPOCRYPT_TRY_VOID(out->append(text, counts));
     return true;
   };
-  if (done() > 0) progress.note("continuing: " + kept());
+  if (done() > 0) progress.note(Notice::info("resumed", "continuing: " + kept()));
   progress.begin(work.title, std::max<std::size_t>(work.items - done(), 1));
   Result<TableCounts> counts = write_table_pieces(work, lines, options.batch,
                                                   out ? out->counts() : TableCounts{}, write, stop);

@@ -1,6 +1,6 @@
 // The wizard's questions and notices about privacy accounts.
 
-import { button, element, field, named, number, problem, table } from "./elements.js";
+import { button, element, field, named, number, problem, table, warning } from "./elements.js";
 import { post } from "./server.js";
 
 /** Asks whose the notes are, and offers the accounts that exist. Sets `source.hospital` and calls `changed`. */
@@ -27,11 +27,13 @@ const spendingRow = (one) => [named(one.name), ...[one.before, one.after, one.bu
 const newAccount = ({ name, others }) => element("p", { class: "note user-text" },
   `${name}: this account is new${others.length > 0 ? `; the other accounts are ${others.join(", ")}` : ""}.`);
 
+/** Leaves out what follows the semicolon, which in every message is the remedy for the command line. */
+const causeOf = (text) => text.split(";")[0];
+
 /** Shows the refusal of overlapping notes, and the statement that lifts it. */
 function firstUseQuestion(overlap, changed) {
   const box = element("input", { type: "checkbox", name: "first-use", onchange: () => changed(box.checked) });
-  // What follows the cause is the remedy for the command line.
-  return [problem(`${overlap.split(";")[0]}. Go back and choose that account.`),
+  return [problem(`${causeOf(overlap)}. Go back and choose that account.`),
     element("label", { class: "choice" }, box,
       "I state that these are other patients, who were never trained on. If that is wrong, their epsilon is larger than any account shows.")];
 }
@@ -39,7 +41,7 @@ function firstUseQuestion(overlap, changed) {
 /** Shows what a configuration will spend. Sets `answer.firstUse`, and tells `decided` whether the training may start. */
 export function spendingView(config, answer, decided) {
   const place = element("div", { "aria-live": "polite" }, element("p", { role: "status" }, "Reading the accounts ..."));
-  const show = ({ overlap, warnings, hospitals }) => {
+  const show = ({ overlap, notices, hospitals }) => {
     const charged = hospitals.length === 0
       ? [element("p", {}, "This run charges no account, which is right for synthetic notes only.")]
       : [table(spendingColumns, hospitals.map(spendingRow), { class: "hospitals", "aria-label": "Epsilon of each account" }),
@@ -48,7 +50,7 @@ export function spendingView(config, answer, decided) {
         ...hospitals.filter((one) => one.is_new).map(newAccount)];
     const question = overlap ? firstUseQuestion(overlap, (isStated) => decided((answer.firstUse = isStated))) : [];
     place.replaceChildren(element("h3", {}, "Privacy budget"), ...charged,
-      ...warnings.map((text) => element("p", { class: "notice warn user-text" }, `Warning: ${text.split("; set ")[0]}.`)), ...question);
+      ...notices.map(({ code, text }) => warning(`${code === "toy_model" ? causeOf(text) : text}.`)), ...question);
     decided(!overlap);
   };
   post("/api/spending", { config }).then(show, (error) => place.replaceChildren(problem(error)));

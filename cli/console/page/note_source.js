@@ -146,7 +146,7 @@ export class NoteSource {
   question({ question }) {
     if (!question) return "Choose the column with the patient ID, because the privacy guarantee is per patient.";
     if (this.known.needs_text && !this.reading.text && this.columns.length > 0) return "Choose the column with the text.";
-    return question.replace(/--[a-z-]+ ('[^']*'|\S+), or in a configuration notes = \{.*?["'\]]\}/g, "$1 in the box above").replaceAll("NAME in the box", "the box");
+    return question.replace(/--[a-z-]+ ('[^']*'|\S+),[a-z ]* notes = \{.*?["'\]]\}/g, "$1 in the box above").replaceAll("NAME in the box", "the box");
   }
 
   columnsFor(key) {

@@ -31,7 +31,7 @@ class Side {
     } catch (error) {
       this.messages.pop();
       // On a command line the way out would be --prompt.
-      const sentence = error.message.replace("; use --prompt", "; untick the conversation");
+      const sentence = error.message.replace("--prompt", "a plain prompt (untick the conversation)");
       if (error.name !== "AbortError") answer.replaceChildren(problem(sentence));
     }
   }

@@ -26,7 +26,7 @@ export async function showResult(content, name) {
     rows.view.scrollIntoView();
   };
   const summary = (result) => [result.warnings.map(warning),
-    request.work === "evaluation" ? scoresView(result, filter) : paragraph(result.summary.replace("--threshold 0.001 drops", "the confidence filter hides"))];
+    request.work === "evaluation" ? scoresView(result, filter) : paragraph(result.summary.replace(/--threshold [\d.]+/, "the confidence filter"))];
   let loaded = { status: "", time: 0 };
   const changed = async (job) => {
     const isFinished = job.status === "finished";

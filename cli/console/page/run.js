@@ -25,7 +25,8 @@ const connectionRow = (hospital) => [named(hospital.title || hospital.name), bad
 
 const hospitalRow = (hospital) => [
   named(hospital.title || hospital.name),
-  element("span", {}, (hospital.status === "sat out" ? "skipped the round" : hospital.status) || "-", hospital.detail ? element("span", { class: "soft" }, `: ${hospital.detail.replace("skips the round: ", "")}`) : null),
+  hospital.status === "sat out" ? element("span", {}, hospital.detail || "skipped the round")
+    : element("span", {}, hospital.status || "-", hospital.detail ? element("span", { class: "soft" }, `: ${hospital.detail}`) : null),
   number(hospital.loss ?? hospital.loss_after, 4), ...spent(hospital)];
 
 /** Those with something to say first, where there are too many. */
@@ -40,8 +41,11 @@ function hospitalTable(hospitals) {
     rest > 0 ? element("p", { class: "soft" }, `${rest} more hospitals are in the report below.`) : null];
 }
 
+/** Matches the clause with the command to resume, for which the page has a button. */
+const resumeClause = /[,;][^,;]*hippocrypt .*--resume .*/;
+
 function explain({ status, failure }) {
-  if (failure) return element("p", status === "failed" ? { class: "error", role: "alert" } : { class: "note" }, failure.split(", continue with: ")[0]);
+  if (failure) return element("p", status === "failed" ? { class: "error", role: "alert" } : { class: "note" }, failure.replace(resumeClause, ""));
   return status === "starting" && busy("Loading the model.");
 }
 

@@ -31,17 +31,17 @@ function lastRun() {
 /** A hospital's question is slow and is logged by the aggregator, so it is asked only when `known()` changes, or twice a minute. */
 function members(known) {
   const list = part();
-  const remarkView = (text) => (text.includes("own record") ? fold("The aggregator does not answer at the moment", hint(text))
+  const remarkView = ({ code, text }) => (code === "own_record" ? fold("The aggregator does not answer at the moment", hint(text))
     : element("p", { class: "notice warn user-text" }, inPageWords(text)));
   let last = { key: "", time: 0 };
   const refresh = async () => {
     const { connections } = known();
     const key = JSON.stringify(known());
     if (key === last.key && Date.now() - last.time < 30000) return;
-    const { hospitals, remarks } = await get("/api/study/status");
+    const { hospitals, notices } = await get("/api/study/status");
     last = { key, time: Date.now() };
     const now = hospitals.map((one) => (one.state === "connected" && connections[one.name] === "not connected" ? { name: one.name, state: "not connected" } : one));
-    list.draw([now, remarks], () => [memberTable(now), remarks.filter((text) => !text.startsWith("adapter: ")).map(remarkView)]);
+    list.draw([now, notices], () => [memberTable(now), notices.filter(({ code }) => code !== "final_adapter").map(remarkView)]);
   };
   return [list.place, polling(refresh, 2000)];
 }

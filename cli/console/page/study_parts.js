@@ -3,15 +3,13 @@
 import { action, badge, checkbox, choice, element, field, fill, link, moment, named, problem, row, table } from "./elements.js";
 import { post } from "./server.js";
 
-/** Replaces a remedy for the command line by the one on this page. */
-const remedies = [
-  [/state so once with `[^`]*`/, "tick the box below and join again"],
-  [/add --practice/, "tick that the notes are for practice"],
-  [/give the right copy with --model/, "choose the right copy"],
-  [/name a new run with --run/, "give the next run a new name"],
-  [/with --(authority|start)/, "in its box on this page"],
-  [/`hippocrypt study accept`/, "“Review the aggregator's settings”"]];
-export const inPageWords = (sentence) => remedies.reduce((text, [flag, words]) => text.replace(flag, words), sentence);
+/** Remedies name flags and commands. Unlike the words around them, those never change. */
+const controls = [
+  [/(`[^`]*)?--first-use`?/, "the tick box below"],
+  ["--practice", "the tick for practice notes"],
+  [/--(model|run|authority|start)(?![\w-])/, "its box on this page"],
+  ["`hippocrypt study accept`", "“Review the aggregator's settings”"]];
+export const inPageWords = (sentence) => controls.reduce((text, [flag, words]) => text.replace(flag, words), sentence);
 
 export const step = (name, body) => post(`/api/study/${name}`, body).catch((error) => {
   throw new Error(inPageWords(error.message));

@@ -6,8 +6,8 @@
 #include "app/report/chart.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
-#include "cli/console/worker/note_columns.hpp"
 #include "cli/console/worker/works.hpp"
+#include "notes/note_file.hpp"
 #include "notes/task_example.hpp"
 
 namespace hippocrypt::cli {
@@ -102,7 +102,7 @@ Result<Json> preview_work(const Json& request) {
                                   .sheet = text_in(request, "sheet"),
                                   .needs_patients = false,
                                   .is_verbatim = true};
-  const auto [columns, needs_text] = columns_of_notes(path, layout);
+  const auto [columns, needs_text] = notes::columns_of_notes(path, layout);
   Json preview{
       {"columns", columns}, {"needs_text", needs_text}, {"header", columns}, {"rows", nullptr}};
   if (!is_set(request, "with_rows")) return preview;

@@ -35,13 +35,14 @@ struct SheetTable {
   SheetPromise promise = SheetPromise::nothing;
 };
 
-Result<SheetTable> find_sheet_table(const Workbook& book, std::size_t index,
-                                    const FieldFinder& finder) {
+Result<SheetTable> find_sheet_table(const Workbook& book, std::size_t index, NoteSource& source) {
+  const FieldFinder& finder = source.catalogue.finder();
   HeaderSearch search{finder};
   std::size_t last_row = 0;
   HIPPOCRYPT_TRY_VOID(read_sheet_rows(book, book.sheets[index], [&](SheetRow& row) -> Result<bool> {
     last_row = row.number;
     if (search.has_enough()) return false;
+    source.first_column.add(row.cells);
     search.add(row.number, std::move(row.cells));
     return true;
   }));
@@ -87,17 +88,16 @@ Result<std::size_t> find_named_sheet(const Workbook& book, const NoteSource& sou
                                    list_sheets(book, all, source.file_names))});
 }
 
-Result<SheetTable> choose_sheet(const Workbook& book, const NoteSource& source) {
-  const FieldFinder& finder = source.catalogue.finder();
+Result<SheetTable> choose_sheet(const Workbook& book, NoteSource& source) {
   if (!source.options().sheet.empty()) {
     HIPPOCRYPT_TRY(const std::size_t index, find_named_sheet(book, source));
-    return find_sheet_table(book, index, finder);
+    return find_sheet_table(book, index, source);
   }
   SheetTable best;
   std::vector<std::size_t> candidates;
   for (std::size_t i = 0; i < book.sheets.size(); ++i) {
     if (book.sheets[i].is_hidden) continue;
-    HIPPOCRYPT_TRY(SheetTable table, find_sheet_table(book, i, finder));
+    HIPPOCRYPT_TRY(SheetTable table, find_sheet_table(book, i, source));
     if (table.promise == SheetPromise::nothing || table.promise < best.promise) continue;
     if (table.promise > best.promise) candidates.clear();
     candidates.push_back(i);

@@ -1,0 +1,37 @@
+#include "app/planning/epsilon_curve.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "app/report/chart.hpp"
+#include "privacy/accounting/budget_accountant.hpp"
+
+namespace hippocrypt::app {
+
+std::string epsilon_curve(const federation::FederationConfig& config) {
+  constexpr std::uint32_t most_points = 20;
+  const std::uint32_t rounds = config.run.rounds;
+  const auto& settings = config.privacy;
+  ChartSeries series{"epsilon", {}};
+  const privacy::SampledGaussian round{settings.sampling_rate, settings.noise_multiplier,
+                                       config.run.steps_per_round};
+  const std::uint32_t stride = std::max(1U, rounds / most_points);
+  privacy::BudgetAccountant account;
+  for (std::uint32_t i = 1; federation::is_private(settings) && i <= rounds; ++i) {
+    account.add(round);
+    if (i % stride != 0 && i != rounds) continue;
+    series.points.push_back({static_cast<double>(i), account.spent(settings.delta).epsilon});
+  }
+  LineChart chart;
+  chart.title = "Epsilon after each round";
+  chart.x_label = "round";
+  chart.y_label = "epsilon";
+  chart.series = {std::move(series)};
+  chart.from_zero = true;
+  const double budget =
+      config.hospitals.empty() ? settings.budget : config.budget_of(config.hospitals.front());
+  if (std::isfinite(budget)) chart.levels = {{budget, "budget"}};
+  return line_chart(chart);
+}
+
+}  // namespace hippocrypt::app
