@@ -148,7 +148,7 @@ int run(int argc, const char* const* argv) {
       "it. A new run spends the hospitals' privacy budgets, so it needs a new name (--run).\n"
       "SIGTERM: tells the hospitals and exits. SIGHUP: reloads certificates and revocation list.\n"
       "Examples:\n  hippocrypt-aggregator aggregator.toml\n"
-      "  hippocrypt-aggregator aggregator.toml --run second-study");
+      "  hippocrypt-aggregator aggregator.toml --run second");
   app.callback([&] {
     const Status status = run_aggregator_program(flags);
     exit_code = status.has_value() ? exit_ok : log_error(flags.log.format(), status.error());

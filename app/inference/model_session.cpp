@@ -136,19 +136,20 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& fla
 
 Result<std::unique_ptr<ModelSession>> ModelSession::of_run(
     const federation::FederationConfig& config, const std::string& adapter,
-    const std::atomic<bool>& stop) {
+    const std::atomic<bool>& stop, const std::shared_ptr<GradientEngine>& running) {
   const ModelOptions flags = local_options(config, adapter);
   if (config.encryption.engine.type != federation::EngineKind::torch) return open(flags, stop);
   return open_in_engine(
-      flags, config.encryption.engine, [](const Notice&) {}, stop);
+      flags, config.encryption.engine, [](const Notice&) {}, stop, running);
 }
 
 Result<std::unique_ptr<ModelSession>> ModelSession::open_in_engine(
     const ModelOptions& flags, const federation::EngineConfig& engine, const OnNotice& say,
-    const std::atomic<bool>& stop) {
+    const std::atomic<bool>& stop, const std::shared_ptr<GradientEngine>& running) {
   HIPPOCRYPT_TRY(const auto files, read_adapter(flags));
   const federation::Watcher watcher{say, [&stop] { return stop.load(); }};
-  HIPPOCRYPT_TRY(auto bundle, federation::open_model_in_engine(engine, flags.model, watcher));
+  HIPPOCRYPT_TRY(auto bundle,
+                 federation::open_model_in_engine(engine, flags.model, watcher, running));
   std::unique_ptr<ModelSession> session{new ModelSession{std::move(bundle), {}}};
   if (files) {
     HIPPOCRYPT_TRY(session->adapter_,

@@ -11,6 +11,7 @@
 
 #include "app/inference/model_flags.hpp"
 #include "app/inference/oracle_session.hpp"
+#include "hippocrypt/gradient_engine.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/lora/lora_adapter.hpp"
 #include "model/source/open_model.hpp"
@@ -29,9 +30,9 @@ class ModelSession {
   static Result<std::unique_ptr<ModelSession>> open(const ModelOptions& flags,
                                                     const std::atomic<bool>& stop);
   /// Opens a run's model with local_options(), and shares the run's PyTorch worker if it has one.
-  static Result<std::unique_ptr<ModelSession>> of_run(const federation::FederationConfig& config,
-                                                      const std::string& adapter,
-                                                      const std::atomic<bool>& stop);
+  static Result<std::unique_ptr<ModelSession>> of_run(
+      const federation::FederationConfig& config, const std::string& adapter,
+      const std::atomic<bool>& stop, const std::shared_ptr<GradientEngine>& running = {});
   ModelSession(const ModelSession&) = delete;
   ModelSession& operator=(const ModelSession&) = delete;
 
@@ -72,7 +73,7 @@ class ModelSession {
                                                             const std::atomic<bool>& stop);
   static Result<std::unique_ptr<ModelSession>> open_in_engine(
       const ModelOptions& flags, const federation::EngineConfig& engine, const OnNotice& say,
-      const std::atomic<bool>& stop);
+      const std::atomic<bool>& stop, const std::shared_ptr<GradientEngine>& running = {});
   Status choose_trips(const OnNotice& note);
   ModelSession(model::ModelBundle bundle, model::TransformerOptions options)
       : bundle_{std::move(bundle)}, options_{options} {}

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include "federation/common/federation_config.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -51,7 +52,7 @@ std::vector<StatedTotal> stated_totals(const std::vector<StatedRun>& runs) {
 }
 
 bool lacks_noise(const StatedRun& run) {
-  return !(run.noise_multiplier > 0) ||
+  return !is_private(run) ||
          std::any_of(run.hospitals.begin(), run.hospitals.end(),
                      [](const StatedHospital& hospital) { return hospital.no_noise; });
 }
@@ -65,7 +66,7 @@ void add_run_warnings(const StatedRun& run, std::vector<std::string>& warnings) 
     if (names.empty()) return;
     warnings.push_back(fmt::format("run {} ({}): {}", run.run, fmt::join(names, ", "), what));
   };
-  if (run.noise_multiplier > 0) {
+  if (is_private(run)) {
     warn_of([](const auto& one) { return one.no_noise; },
             "the account holds steps without noise, so no epsilon bounds it");
     warn_of([](const auto& one) { return !one.epsilon && !one.no_noise; },

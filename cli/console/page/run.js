@@ -25,7 +25,7 @@ const connectionRow = (hospital) => [named(hospital.title || hospital.name), bad
 
 const hospitalRow = (hospital) => [
   named(hospital.title || hospital.name),
-  hospital.status === "sat out" ? element("span", {}, hospital.detail || "skipped the round")
+  hospital.status === "sat out" ? element("span", {}, ["", hospital.status].includes(hospital.detail) ? "skipped the round" : hospital.detail)
     : element("span", {}, hospital.status || "-", hospital.detail ? element("span", { class: "soft" }, `: ${hospital.detail}`) : null),
   number(hospital.loss ?? hospital.loss_after, 4), ...spent(hospital)];
 
