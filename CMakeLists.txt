@@ -40,10 +40,13 @@ option(HIPPOCRYPT_WERROR "Treat warnings as errors" OFF)
 option(HIPPOCRYPT_BENCHMARKS "Build the benchmarks" OFF)
 option(HIPPOCRYPT_FUZZERS "Build the fuzz targets (clang only)" OFF)
 set(HIPPOCRYPT_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, e.g. address,undefined")
-set(HIPPOCRYPT_FOLDERS "base;crypto;model;notes;privacy;protocol;federation;net;actors;app;cli" CACHE STRING
+set(HIPPOCRYPT_FOLDERS "base;crypto;model;notes;task;privacy;protocol;federation;net;actors;app;cli" CACHE STRING
     "Top-level folders to build, with their tests")
 if("actors" IN_LIST HIPPOCRYPT_FOLDERS AND NOT "net" IN_LIST HIPPOCRYPT_FOLDERS)
   list(APPEND HIPPOCRYPT_FOLDERS net)  # gateways; caches of older build folders lack it
+endif()
+if("federation" IN_LIST HIPPOCRYPT_FOLDERS AND NOT "task" IN_LIST HIPPOCRYPT_FOLDERS)
+  list(APPEND HIPPOCRYPT_FOLDERS task)  # the same
 endif()
 if("cli" IN_LIST HIPPOCRYPT_FOLDERS AND NOT "app" IN_LIST HIPPOCRYPT_FOLDERS)
   list(APPEND HIPPOCRYPT_FOLDERS app)  # the same

@@ -8,12 +8,12 @@
 
 #include "actors/run_folder.hpp"
 #include "base/random.hpp"
-#include "federation/client/data/token_memo.hpp"
 #include "federation/client/evaluation/scored_units.hpp"
 #include "federation/client/training/work_report.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/report/metrics_event.hpp"
+#include "task/sequences/token_memo.hpp"
 
 namespace hippocrypt::actors {
 
@@ -36,10 +36,10 @@ struct SimulationOptions {
   bool restart_hospitals = false;
   /// Folder of the adapter that a new run begins from; empty: a fresh one.
   std::filesystem::path continues = {};
-  federation::TokenMemo* tokens = nullptr;  ///< shared with other runs of this model; may be null
-  federation::WorkListener on_work = {};    ///< called on the hospitals' threads
-  std::optional<bool> is_capped = {};       ///< whether privacy.patients leaves anybody out
-  federation::UnitScorer scorer = {};       ///< needed with [evaluation]
+  task::TokenMemo* tokens = nullptr;      ///< shared with other runs of this model; may be null
+  federation::WorkListener on_work = {};  ///< called on the hospitals' threads
+  std::optional<bool> is_capped = {};     ///< whether privacy.patients leaves anybody out
+  federation::UnitScorer scorer = {};     ///< needed with [evaluation]
 };
 
 using SimulationResult = RunResult;

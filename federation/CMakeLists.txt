@@ -1,7 +1,7 @@
 hippocrypt_library(federation_common
   VECTORIZED aggregator/strategies/updates.cpp secagg/common/fixed_point.cpp secagg/common/mask.cpp
   COLD adapter aggregator/strategies common evaluation report secagg/common
-  LIBS protocol_core model_files privacy_accounting PRIVATE PkgConfig::RE2)
+  LIBS protocol_core model_files privacy_accounting task_config PRIVATE PkgConfig::RE2)
 hippocrypt_library(federation_journal COLD journal LIBS base_sqlite federation_common)
 hippocrypt_library(federation_aggregator
   VECTORIZED secagg/aggregator/masked_sum.cpp
@@ -10,4 +10,4 @@ hippocrypt_library(federation_aggregator
 hippocrypt_library(federation_server COLD server LIBS federation_common protocol_server crypto_gpu)
 hippocrypt_library(federation_client
   COLD client plan secagg/client session
-  LIBS federation_journal model_text notes privacy privacy_deidentify protocol_client)
+  LIBS federation_journal task privacy privacy_deidentify protocol_client)

@@ -61,10 +61,6 @@ std::string print_fact_lines(const std::vector<Fact>& facts) {
   return text;
 }
 
-std::string print_answer(const std::vector<Fact>& facts, AnswerFormat format) {
-  return format == AnswerFormat::lines ? print_fact_lines(facts) : print_facts(facts);
-}
-
 Result<std::vector<Fact>> parse_facts(std::string_view json) {
   const auto kinds = split_json(json);
   if (!kinds || !after_spaces(json).starts_with('{')) return not_facts("this is not a JSON object");

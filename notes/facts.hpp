@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "hippocrypt/result.hpp"
-#include "notes/task.hpp"
 
 namespace hippocrypt::notes {
 
@@ -35,8 +34,6 @@ std::string print_facts(const std::vector<Fact>& facts);
 /// Returns the same facts in the same order as "\ndiagnosis: stable angina\ndrug: aspirin\n". A
 /// value follows a space as it does in its note, so it has the same tokens and is easier to copy.
 std::string print_fact_lines(const std::vector<Fact>& facts);
-
-std::string print_answer(const std::vector<Fact>& facts, AnswerFormat format);
 
 /// The facts of a JSON object; a value may also stand alone instead of in a list. Errors:
 /// malformed (no object, or values that are no texts).

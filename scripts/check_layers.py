@@ -11,7 +11,8 @@ import sys
 from collections.abc import Iterable, Iterator
 from pathlib import PurePath
 
-ENGINE = ["base", "crypto", "model", "notes", "privacy", "protocol", "federation", "net", "actors"]
+ENGINE = ["base", "crypto", "model", "notes", "task", "privacy", "protocol", "federation", "net",
+          "actors"]
 MODEL_MATH = ["model/core", "model/linear", "model/lora", "model/transformer", "model/training"]
 # Folder -> what its files may include besides their own folder. "a" is all below a/, "a/*" only the
 # files right in a/, "a/b.hpp" that file. The blind server's side (crypto/server, protocol/server)
@@ -43,6 +44,8 @@ LAYERS: dict[str, list[str]] = {
     "model/engine": ["base", *MODEL_MATH, "model/files"],
     "model/source": ["base", *MODEL_MATH, "model/files", "model/tokenizer"],
     "notes": ["base"],
+    "task": ["base", "model", "notes", "task/config"],
+    "task/config": ["base"],
     "privacy/accounting": ["base"],
     "privacy/ledger": ["base", "privacy/accounting"],
     "privacy/deidentify": ["base"],
@@ -66,19 +69,19 @@ LAYERS: dict[str, list[str]] = {
                         "model/core/config.hpp", "model/core/linear_oracle.hpp",
                         "model/core/model_fingerprint.hpp", "model/core/weights.hpp"],
     "federation/common": ["base", "crypto/core", "protocol/core", "notes/read_options.hpp",
-                          "notes/task.hpp", "model/training/schedule.hpp",
+                          "task/config", "model/training/schedule.hpp",
                           "model/transformer/transformer_options.hpp",
                           "privacy/ledger/dp_sgd_choices.hpp"],
-    "federation/evaluation": ["base", "federation/common"],
+    "federation/evaluation": ["base", "task/config", "federation/common"],
     "federation/report": ["base", "federation/common", "federation/secagg/common/signatures.hpp"],
     "federation/adapter": ["base", *MODEL_MATH, "model/files/adapter_lora.hpp", "federation/common",
                            "model/files/hub_cache.hpp", "model/files/model_sample.hpp",
                            "model/files/ollama_store.hpp", "model/files/open_weights.hpp",
-                           "notes/task.hpp", "privacy/accounting"],
+                           "task/config", "privacy/accounting"],
     "federation/server": ["base", "crypto/core", "crypto/server/gpu", "protocol/core",
                           "protocol/server", *MODEL_MATH, "model/files", "federation/common"],
     "federation/client": ["base", "crypto/core", "protocol/core", "protocol/client", "model",
-                          "notes", "privacy", "federation/common", "federation/adapter"],
+                          "notes", "task", "privacy", "federation/common", "federation/adapter"],
     "federation/plan": ["base", "crypto/core", "protocol/core", *MODEL_MATH, "privacy",
                         "federation/common", "federation/adapter", "federation/client",
                         "model/files/hospital_part.hpp",
@@ -100,7 +103,7 @@ LAYERS: dict[str, list[str]] = {
     "net/link": ["base", "net/identity"],
     "net/probe": ["base", "net/identity", "net/link"],
     "net/provision": ["base", "net/identity"],
-    "actors": ["base", "crypto", "model", "notes", "privacy", "protocol", "federation"],
+    "actors": ["base", "crypto", "model", "notes", "task", "privacy", "protocol", "federation"],
     "actors/gateways": ["base", "protocol", "federation", "net/identity", "net/link", "net/probe",
                         "actors/*"],
     "actors/processes": ["base", "model", "protocol", "federation", "net/identity", "net/link",

@@ -8,10 +8,10 @@
 
 #include "app/inference/conversation.hpp"
 #include "app/inference/model_session.hpp"
-#include "app/inference/task_prompt.hpp"
 #include "app/inference/text_generator.hpp"
 #include "app/inference/text_scores.hpp"
 #include "base/guarded_call.hpp"
+#include "task/generation/task_prompt.hpp"
 
 namespace hippocrypt {
 
@@ -99,8 +99,8 @@ Result<Model> Model::open(const ModelOptions& options) {
 }
 
 Result<Generation> Model::generate(std::string_view prompt, const GenerateOptions& options) {
-  const auto asked = options.raw_prompt ? app::TaskPrompt{std::string{prompt}}
-                                        : app::prompt_for_task(*state_->session, prompt);
+  const auto asked = options.raw_prompt ? task::TaskPrompt{std::string{prompt}}
+                                        : task::prompt_for_task(*state_->session, prompt);
   for (const auto& message : asked.messages) HIPPOCRYPT_TRY_VOID(state_->tell(message));
   HIPPOCRYPT_TRY(Generation generation, state_->generator->continue_prompt(asked.text, options));
   HIPPOCRYPT_TRY_VOID(state_->warn_if_closed_early(generation));

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "app/common/json_output.hpp"
-#include "app/common/text_table.hpp"
+#include "base/text_table.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -7,9 +7,9 @@
 #include <set>
 
 #include "app/common/shipped_files.hpp"
-#include "app/common/text_table.hpp"
 #include "app/inference/note_tokens.hpp"
 #include "base/phase_timer.hpp"
+#include "base/text_table.hpp"
 #include "model/source/open_model.hpp"
 #include "notes/note_file.hpp"
 #include "notes/synth/synthesize.hpp"

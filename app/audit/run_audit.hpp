@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "app/audit/audit_report.hpp"
-#include "app/common/progress_listener.hpp"
+#include "base/progress_listener.hpp"
 
 namespace hippocrypt::app {
 

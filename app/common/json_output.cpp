@@ -9,8 +9,6 @@ namespace {
 
 constexpr int indent = 2;
 
-bool is_control(char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; }
-
 }  // namespace
 
 void print_json(std::ostream& out, const nlohmann::ordered_json& value) {
@@ -23,14 +21,6 @@ nlohmann::ordered_json notices_json(const std::vector<Notice>& notices) {
     list.push_back({{"code", notice.code}, {"level", level_of(notice)}, {"text", notice.text}});
   }
   return list;
-}
-
-std::string without_controls(std::string_view text) {
-  std::string out{text};
-  for (char& c : out) {
-    if (is_control(c)) c = '?';
-  }
-  return out;
 }
 
 }  // namespace hippocrypt::app

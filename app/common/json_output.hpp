@@ -1,5 +1,5 @@
 #pragma once
-// Helpers for writing results as JSON, and untrusted text as one line.
+// Helpers for writing results as JSON.
 
 #include <iosfwd>
 #include <nlohmann/json.hpp>
@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/text_table.hpp"
 #include "hippocrypt/notice.hpp"
 
 namespace hippocrypt::app {
@@ -24,9 +25,5 @@ template <class Value>
 nlohmann::ordered_json or_null(const std::optional<Value>& value) {
   return value ? nlohmann::ordered_json(*value) : nlohmann::ordered_json(nullptr);
 }
-
-/// Control characters become question marks: what peers say must not move a terminal's cursor or
-/// forge another line.
-std::string without_controls(std::string_view text);
 
 }  // namespace hippocrypt::app

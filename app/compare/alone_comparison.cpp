@@ -5,12 +5,12 @@
 #include <atomic>
 
 #include "app/common/quantities.hpp"
-#include "app/common/text_table.hpp"
 #include "app/compare/experiment_runs.hpp"
 #include "app/compare/yardstick.hpp"
 #include "app/report/report_data.hpp"
 #include "app/runs/run_result.hpp"
 #include "base/file.hpp"
+#include "base/text_table.hpp"
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/data/dealt_notes.hpp"
 #include "model/files/adapter_lora.hpp"

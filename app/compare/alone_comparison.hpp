@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "app/common/progress_listener.hpp"
+#include "base/progress_listener.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/run_options.hpp"
 

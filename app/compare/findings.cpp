@@ -6,8 +6,8 @@
 #include <cmath>
 #include <set>
 
-#include "app/common/text_table.hpp"
 #include "app/compare/statistics.hpp"
+#include "base/text_table.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {

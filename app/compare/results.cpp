@@ -14,11 +14,11 @@
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/backend/run_model.hpp"
 #include "federation/client/data/dealt_notes.hpp"
-#include "federation/client/data/token_memo.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "privacy/ledger/guarantee.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "task/sequences/token_memo.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
@@ -27,7 +27,7 @@ using Runs = std::vector<actors::RunResult>;
 
 /// Returns one finished run under options.runs, or one for each hospital that trains alone.
 Result<Runs> run_arm(const Arm& arm, std::uint64_t seed, const std::filesystem::path& shared,
-                     federation::TokenMemo& tokens, const RunOptions& options) {
+                     task::TokenMemo& tokens, const RunOptions& options) {
   RunRequest request;
   request.tokens = &tokens;
   request.config = arm.config;
@@ -185,7 +185,7 @@ class Runner {
   }
 
   Yardstick yardstick_;
-  std::map<std::filesystem::path, federation::TokenMemo> tokens_;  ///< by model
+  std::map<std::filesystem::path, task::TokenMemo> tokens_;  ///< by model
   std::filesystem::path folder_;
   DistinctWarnings warnings_;
   std::stop_token token_;

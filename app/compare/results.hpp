@@ -1,8 +1,8 @@
 #pragma once
 // Runs every arm with every seed, and takes the measures.
 
-#include "app/common/progress_listener.hpp"
 #include "app/compare/comparison.hpp"
+#include "base/progress_listener.hpp"
 #include "hippocrypt/run_options.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 

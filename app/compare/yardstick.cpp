@@ -5,15 +5,13 @@
 #include <charconv>
 #include <cmath>
 
-#include "app/inference/extraction/known_facts.hpp"
-#include "app/inference/scoring/known_labels.hpp"
-#include "app/inference/scoring/task_measure.hpp"
 #include "base/file.hpp"
 #include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/common/run_settings.hpp"
 #include "model/inference/choice.hpp"
 #include "model/inference/question_file.hpp"
+#include "task/scoring/measure.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
@@ -89,11 +87,8 @@ Result<Yardstick> Yardstick::create(const Comparison& comparison,
     if (measure.kind == MeasureKind::f1) {
       HIPPOCRYPT_TRY(out.scored_, read_scored_notes(note_sources(base), ScoredPart::heldout));
       // Notes that cannot be scored are refused before any run.
-      if (base.task.type == notes::TaskType::classification) {
-        HIPPOCRYPT_TRY_VOID(known_labels(out.scored_.notes, base.task));
-      } else {
-        HIPPOCRYPT_TRY_VOID(known_facts(out.scored_.notes, base.task));
-      }
+      const task::TaskConfig task = measured_task(base.task);
+      HIPPOCRYPT_TRY_VOID(task_of(task).known_documents(out.scored_.notes, task));
     }
     if (measure.kind != MeasureKind::accuracy) continue;
     if (comparison.questions.empty()) {
@@ -146,9 +141,7 @@ Result<double> Yardstick::loss(ModelSession& session, const std::string& model) 
 }
 
 Result<double> Yardstick::f1(ModelSession& session, const std::atomic<bool>& stop) const {
-  const notes::Task task = task_measure_name(base_.task) != nullptr
-                               ? base_.task
-                               : notes::Task{.type = notes::TaskType::extraction};
+  const task::TaskConfig task = measured_task(base_.task);
   ProgressListener quiet;
   HIPPOCRYPT_TRY(const auto measure, task_measure(session, task, scored_.notes, quiet, stop));
   return measure.value;

@@ -46,7 +46,7 @@ class Yardstick {
   Result<double> accuracy(ModelSession& session, const std::atomic<bool>& stop) const;
 
   federation::FederationConfig base_;
-  ScoredNotes scored_;
+  task::ScoredNotes scored_;
   std::vector<model::Question> questions_;
   std::string notes_hash_, questions_hash_;
   std::map<std::string, std::vector<model::Batch>> heldout_;  ///< in the tokens of each model

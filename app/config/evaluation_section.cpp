@@ -37,8 +37,7 @@ void derive_evaluation_clip(federation::FederationConfig& config) {
                                 std::pair{8.0, "a patient counts with about so many facts at most"},
                                 std::pair{1.0, "a patient counts as one note"},
                                 std::pair{2.0, "a note with four labels counts fully"}};
-  const auto [clip, reason] =
-      defaults.at(static_cast<std::size_t>(federation::CountLayout::of(config.task).kind));
+  const auto [clip, reason] = defaults.at(static_cast<std::size_t>(count_layout(config.task).kind));
   config.evaluation.clip = clip;
   config.derived.push_back({"evaluation.clip", fmt::format("{:g}", clip), reason});
 }

@@ -36,8 +36,6 @@ constexpr double patients_times_epsilon_for_more_steps = 12'000;
 /// The step size for clipped gradients of length 1 on the reference adapter, where noise is
 /// negligible, and the step noise at which the best one is smaller by the root of 2.
 constexpr double largest_step_size = 8.5, limiting_noise = 0.008;
-/// A label is one decision, which larger steps make overconfident.
-constexpr double classification_step_share = 0.6;
 /// The reference is rank 8 on all matrices of SmolLM2-135M.
 constexpr double reference_factors = 8 * 7 * 30, reference_width = 576, reference_scale = 0.16;
 /// Stands in for a model without weights. It is at the low end, where no run diverges.
@@ -69,24 +67,23 @@ class Recipe {
       set("training.final_learning_rate", config_.training.final_learning_rate, 0.1,
           "the last step is paid for, so it still counts");
     }
-    if (config_.task.type == notes::TaskType::extraction) {
-      set("task.answer", config_.task.answer, notes::AnswerFormat::lines,
+    if (type_of(config_.task).has_key("answer")) {
+      set("task.answer", config_.task.answer, task::AnswerFormat::lines,
           "a model learns to copy values into lines faster than into JSON");
     }
   }
 
  private:
   void with_noise() {
-    const bool extracts = config_.task.type == notes::TaskType::extraction;
-    if (extracts && patients_ * config_.privacy.epsilon >= patients_times_epsilon_for_more_steps) {
+    const task::RecipeValues& values = type_of(config_.task).recipe;
+    if (values.gains_from_more_steps &&
+        patients_ * config_.privacy.epsilon >= patients_times_epsilon_for_more_steps) {
       effort_.rounds *= 2;
       batch_ /= 2;
     }
     take_steps(1, "the hospitals' noise is averaged after every step");
     sample(batch_, "few large batches need the least noise");
-    set("privacy.clip", config_.privacy.clip, extracts ? 0.5 : 0.1,
-        extracts ? "wrong answers all weigh the same, and nearly right ones less"
-                 : "below most gradients' norms, so that patients weigh the same");
+    set("privacy.clip", config_.privacy.clip, values.clip, values.clip_reason);
     set("adapter.mode", config_.adapter.mode, AdapterMode::ffa,
         "noise enters one factor only, and the hospitals' mean is exact");
     set("adapter.rank", config_.adapter.rank, 8U, "on all seven targets; more gains nothing");
@@ -239,9 +236,7 @@ void fit_learning_rate(FederationConfig& config, std::size_t hospitals) {
   // A step changes the model more if the adapter is large, or the matrices' rows are short.
   const double row_length = config.model.weight_scale / reference_scale *
                             std::sqrt(static_cast<double>((*shape)->hidden) / reference_width);
-  const bool has_labels = config.task.type == notes::TaskType::classification;
-  const double step_size = largest_step_size * (has_labels ? classification_step_share : 1) *
-                           row_length *
+  const double step_size = largest_step_size * type_of(config.task).recipe.step_share * row_length *
                            std::sqrt(reference_factors / size.factors / (1 + noise * noise));
   // Adam divides by the size of a hospital's gradient values, which are mostly noise.
   const double own_noise = step_noise(config, 1);

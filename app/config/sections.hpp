@@ -23,7 +23,7 @@ void resolve_model_path(SectionReader& reader, const toml::node* written,
 /// The model must exist.
 Result<federation::ModelSource> read_model(const Document& document);
 /// Returns a task of type none where the file has no [task].
-Result<notes::Task> read_task(const Document& document);
+Result<task::TaskConfig> read_task(const Document& document);
 /// Derives the loss, the window and the length of a sequence from a declared task.
 Status derive_from_task(const Document& document, federation::FederationConfig& config);
 Result<federation::AdapterConfig> read_adapter(const Document& document,

@@ -82,8 +82,8 @@ Status derive_from_start(const Document& document, FederationConfig& config) {
   adapter.start_hash = federation::start_hash_of(*start);
   const auto record = federation::read_adapter_record(adapter.start);
   if (!record) return document.problem("adapter.start", record.error().detail);
-  const notes::Task learned = *record ? (*record)->task : notes::Task{};
-  if (config.task.type == notes::TaskType::extraction && learned.type == config.task.type &&
+  const task::TaskConfig learned = *record ? (*record)->task : task::TaskConfig{};
+  if (type_of(config.task).has_key("answer") && learned.type == config.task.type &&
       learned.answer != config.task.answer && document.find("task.answer") == nullptr) {
     config.task.answer = learned.answer;
     replace_derived(config, {"task.answer", to_string(learned.answer), "that of adapter.start"});

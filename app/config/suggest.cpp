@@ -42,13 +42,4 @@ std::string nearest(std::string_view word, std::span<const std::string> known) {
   return best;
 }
 
-std::string word_list(std::span<const std::string> words, std::string_view last) {
-  std::string text;
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    if (i > 0) text.append(i + 1 == words.size() ? " " + std::string{last} + " " : ", ");
-    text.append(words[i]);
-  }
-  return text;
-}
-
 }  // namespace hippocrypt::app

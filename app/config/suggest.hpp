@@ -4,6 +4,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include "base/text_table.hpp"
 
 namespace hippocrypt::app {
 
@@ -13,8 +14,5 @@ std::size_t edit_distance(std::string_view from, std::string_view to);
 
 /// The word of `known` nearest to `word`, or "" if none is near enough to be a slip of the fingers.
 std::string nearest(std::string_view word, std::span<const std::string> known);
-
-/// "a, b or c"; `last` is "and" or "or".
-std::string word_list(std::span<const std::string> words, std::string_view last);
 
 }  // namespace hippocrypt::app

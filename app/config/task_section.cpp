@@ -7,41 +7,38 @@
 #include <map>
 
 #include "app/config/sections.hpp"
-#include "app/config/task_limits.hpp"
 #include "base/text.hpp"
+#include "base/text_table.hpp"
 #include "base/utf8.hpp"
 #include "model/files/open_weights.hpp"
-#include "notes/task_example.hpp"
+#include "task/config/task_config.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-using notes::TaskType;
-
 /// Complains of a list that is too long, or whose entries are unusable or not distinct.
 void check_task_list(SectionReader& reader, const char* key,
                      const std::vector<std::string>& values) {
-  if (values.size() > most_task_values) {
+  if (values.size() > task::most_task_values) {
     return reader.complain(key, fmt::format("has {} entries, but at most {} are allowed",
-                                            values.size(), most_task_values));
+                                            values.size(), task::most_task_values));
   }
   const bool is_exact = std::string_view{key} == "kinds";
   std::map<std::string, std::string> seen;
   for (const std::string& value : values) {
-    if (!is_task_value(value)) {
+    if (!task::is_task_value(value)) {
       return reader.complain(
           key, fmt::format("'{}' cannot be used; an entry is one line of 1 to {} bytes of UTF-8",
-                           shown(value), most_task_value_bytes));
+                           shown(value), task::most_task_value_bytes));
     }
-    const auto [first, is_new] = seen.emplace(is_exact ? value : notes::label_key(value), value);
+    const auto [first, is_new] = seen.emplace(is_exact ? value : task::label_key(value), value);
     if (is_new) continue;
     return reader.complain(key, fmt::format("'{}' and '{}' count as the same; list each once",
                                             shown(first->second), shown(value)));
   }
 }
 
-void check_task_labels(SectionReader& reader, const notes::Task& task) {
-  reader.require("labels", R"(the labels, for example ["benign", "malignant"])");
+void check_task_labels(SectionReader& reader, const task::TaskConfig& task) {
   if (task.labels.size() < (task.multi_label ? 1U : 2U)) {
     reader.complain("labels", "must list at least two labels, or one with multi_label = true");
   }
@@ -55,26 +52,24 @@ void check_task_labels(SectionReader& reader, const notes::Task& task) {
 }
 
 void check_task_template(SectionReader& reader, std::string_view text) {
-  const std::size_t place = text.find(notes::text_placeholder);
-  if (place == std::string_view::npos || place != text.rfind(notes::text_placeholder)) {
+  if (!task::is_template(text)) {
     reader.complain("template", "must hold {text} exactly once, where the document goes");
   }
-  if (text.size() > most_template_bytes || valid_utf8_prefix(text) != text.size()) {
+  if (text.size() > task::most_template_bytes || valid_utf8_prefix(text) != text.size()) {
     reader.complain("template",
-                    fmt::format("must be at most {} bytes of UTF-8", most_template_bytes));
+                    fmt::format("must be at most {} bytes of UTF-8", task::most_template_bytes));
   }
 }
 
 /// Estimates the tokens of a sequence besides its window and the facts quoted from it. Two bytes
 /// count as a token, which errs on the long side; training halves a window that still does not fit.
-std::size_t tokens_beside_window(const notes::Task& task) {
+std::size_t tokens_beside_window(const task::TaskConfig& task) {
   const auto tokens = [](std::size_t bytes) { return (bytes + 1) / 2; };
-  const std::size_t prompt =
-      tokens(notes::template_of(task).size() - notes::text_placeholder.size());
-  if (task.type == TaskType::text) return prompt + 2;
-  std::size_t answer = task.type == TaskType::extraction ? 20 : 0;
+  const std::size_t prompt = tokens(task::template_of(task).size() - task::text_placeholder.size());
+  if (!type_of(task).has_answers) return prompt + 2;
+  std::size_t answer = type_of(task).lengths.answer;
   for (std::size_t i = 0; i < task.labels.size(); ++i) {
-    const std::size_t name = tokens(notes::label_name(task, i).size());
+    const std::size_t name = tokens(task::label_name(task, i).size());
     answer = task.multi_label ? answer + name + 3 : std::max(answer, name);
   }
   return std::max<std::size_t>(32, (prompt + answer + 4 + 15) / 16 * 16);
@@ -106,14 +101,14 @@ SequenceLimit sequence_limit(const Document& document, const federation::Federat
 
 void derive_window(federation::FederationConfig& config, const SequenceLimit& limit,
                    std::size_t copies) {
-  notes::Task& task = config.task;
+  task::TaskConfig& task = config.task;
   const std::size_t beside = tokens_beside_window(task);
   const auto fitting = [&](std::size_t tokens) {
     return std::max(tokens / 4, (tokens - std::min(tokens, beside)) / copies);
   };
-  std::size_t window = task.type == TaskType::extraction ? 96 : 224;
-  std::string reason = fmt::format("the default for {}", to_string(task.type));
-  if (task.type == TaskType::text) {
+  std::size_t window = type_of(task).lengths.window;
+  std::string reason = fmt::format("the default for {}", task.type);
+  if (window == 0) {
     window = fitting(config.training.max_note_tokens);
     reason = "fills a sequence of max_note_tokens";
   }
@@ -127,44 +122,38 @@ void derive_window(federation::FederationConfig& config, const SequenceLimit& li
 
 }  // namespace
 
-bool is_task_value(std::string_view value) {
-  const auto is_control = [](unsigned char c) { return c < 0x20 || c == 0x7F; };
-  return !after_spaces(value).empty() && value.size() <= most_task_value_bytes &&
-         valid_utf8_prefix(value) == value.size() &&
-         std::none_of(value.begin(), value.end(), is_control);
-}
-
-Result<notes::Task> read_task(const Document& document) {
-  notes::Task task;
+Result<task::TaskConfig> read_task(const Document& document) {
+  task::TaskConfig task;
   if (document.find("task") == nullptr) return task;
   SectionReader reader{document, "task"};
   reader.read(federation::settings_of(task));
-  reader.require("type", R"("text", "extraction" or "classification")");
-  const auto only_with = [&](TaskType type, const char* key) {
-    if (task.type == type || !reader.has(key)) return;
-    reader.complain(key, fmt::format("is a setting of {} only; leave it out or change task.type",
-                                     to_string(type)));
-  };
-  for (const char* key : {"kinds", "answer"}) only_with(TaskType::extraction, key);
-  for (const char* key : {"labels", "label_names", "multi_label"}) {
-    only_with(TaskType::classification, key);
+  std::vector<std::string> names = task::type_names();
+  for (std::string& name : names) name = fmt::format("\"{}\"", name);
+  reader.require("type", word_list(names, "or"));
+  const task::TaskType& type = type_of(task);
+  for (const task::TaskType* other : task::task_types()) {
+    for (const char* key : other->keys) {
+      if (type.has_key(key) || !reader.has(key)) continue;
+      reader.complain(key, fmt::format("is a setting of {} only; leave it out or change task.type",
+                                       other->name));
+    }
   }
-  if (task.type == TaskType::extraction) {
-    reader.require("kinds", R"(the kinds of facts, for example ["diagnosis", "drug"])");
+  if (type.list.key != nullptr) reader.require(type.list.key, type.list.example);
+  if (type.has_key("kinds")) {
     if (task.kinds.empty()) reader.complain("kinds", "must list at least one kind");
     check_task_list(reader, "kinds", task.kinds);
   }
-  if (task.type == TaskType::classification) check_task_labels(reader, task);
+  if (type.has_key("labels")) check_task_labels(reader, task);
   if (reader.has("template")) check_task_template(reader, task.prompt_template);
   HIPPOCRYPT_TRY_VOID(reader.finish());
   return task;
 }
 
 Status derive_from_task(const Document& document, federation::FederationConfig& config) {
-  const notes::Task& task = config.task;
+  const task::TaskConfig& task = config.task;
   federation::TrainingConfig& training = config.training;
   if (!task.is_declared()) return {};
-  if (task.type != TaskType::text && document.find("training.loss") == nullptr) {
+  if (type_of(task).has_answers && document.find("training.loss") == nullptr) {
     training.loss = federation::LossTokens::completion;
     config.derived.push_back(
         {"training.loss", "completion", "only the task's answers are learned"});
@@ -183,13 +172,13 @@ Status derive_from_task(const Document& document, federation::FederationConfig& 
         "task.window", fmt::format("does not fit into {} ({} tokens); lower it or leave it out",
                                    limit.source, limit.tokens));
   }
-  const std::size_t copies = task.type == TaskType::extraction ? 2 : 1;  // facts quote the window
+  const std::size_t copies = type_of(task).lengths.copies;
   if (task.window == 0) derive_window(config, limit, copies);
   if (document.find("training.max_note_tokens") != nullptr) return {};
   const std::size_t needed =
       std::max<std::size_t>(8, copies * task.window + tokens_beside_window(task));
   const auto tokens = static_cast<std::uint32_t>(std::min(needed, limit.tokens));
-  if (task.type == TaskType::text && tokens == training.max_note_tokens) return {};
+  if (!type_of(task).has_answers && tokens == training.max_note_tokens) return {};
   training.max_note_tokens = tokens;
   config.derived.push_back({"training.max_note_tokens", std::to_string(tokens),
                             needed > tokens ? "limited by " + limit.source

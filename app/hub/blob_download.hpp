@@ -4,8 +4,8 @@
 
 #include <filesystem>
 
-#include "app/common/progress_listener.hpp"
 #include "app/hub/listing.hpp"
+#include "base/progress_listener.hpp"
 
 namespace hippocrypt::app {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "app/common/progress_listener.hpp"
+#include "base/progress_listener.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::app {

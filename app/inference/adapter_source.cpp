@@ -134,17 +134,17 @@ Result<ModelOptions> with_base_model(ModelOptions options) {
   return options;
 }
 
-Result<notes::Task> recorded_task(const ModelOptions& options) {
+Result<task::TaskConfig> recorded_task(const ModelOptions& options) {
   ModelOptions settled = options;
   HIPPOCRYPT_TRY_VOID(settle_adapter(settled));
   std::filesystem::path source = settled.adapter;
   if (source.empty()) {  // A merged model has the record of its adapter.
     const auto located = model::locate_model(settled.model);
-    if (settled.model.empty() || !located) return notes::Task{};
+    if (settled.model.empty() || !located) return task::TaskConfig{};
     source = *located;
   }
   HIPPOCRYPT_TRY(const KnownRecord record, record_of_adapter(source));
-  return record ? record->task : notes::Task{};
+  return record ? record->task : task::TaskConfig{};
 }
 
 Result<model::AdapterFolder> open_adapter(const ModelOptions& options) {

@@ -6,7 +6,7 @@
 #include "federation/adapter/adapter_statement.hpp"
 #include "hippocrypt/model.hpp"
 #include "model/files/adapter_file.hpp"
-#include "notes/task.hpp"
+#include "task/config/task_config.hpp"
 
 namespace hippocrypt::app {
 
@@ -18,7 +18,7 @@ Result<ModelOptions> with_base_model(ModelOptions options);
 
 /// Returns the task that a session of these options has, without opening the model. Errors:
 /// not_found (the run or its adapter), those of read_adapter_record.
-Result<notes::Task> recorded_task(const ModelOptions& options);
+Result<task::TaskConfig> recorded_task(const ModelOptions& options);
 
 /// Reads the adapter of options that with_base_model has returned, which is a folder or a
 /// checkpoint. It warns through `on_notice` if the adapter was trained on another model than

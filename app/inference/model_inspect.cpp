@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "app/common/json_output.hpp"
-#include "app/common/text_table.hpp"
+#include "base/text_table.hpp"
 #include "crypto/core/params.hpp"
 #include "model/core/config.hpp"
 #include "model/core/weights.hpp"

@@ -81,7 +81,7 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOpti
   ModelOptions with_model = flags;
   with_model.model = spec;
   HIPPOCRYPT_TRY(const auto files, read_adapter(with_model));
-  HIPPOCRYPT_TRY(notes::Task task, recorded_task(with_model));
+  HIPPOCRYPT_TRY(task::TaskConfig task, recorded_task(with_model));
   HIPPOCRYPT_TRY(auto adapter, apply_adapter(files, flags, encryption, bundle.model));
   HIPPOCRYPT_TRY(auto residuals, federation::residuals_for(encryption, bundle, threads_of(flags)));
   if (encryption.blind_head && !bundle.part) model::offer_head(bundle.model);

@@ -17,11 +17,11 @@
 #include "model/source/open_model.hpp"
 #include "model/transformer/decoder.hpp"
 #include "model/transformer/transformer.hpp"
-#include "notes/task.hpp"
+#include "task/task_model.hpp"
 
 namespace hippocrypt::app {
 
-class ModelSession {
+class ModelSession final : public task::TaskModel {
  public:
   /// The oracle's products are of as many tokens as there are. Errors: invalid_config (a flag),
   /// those of with_base_model, open_model, open_adapter and OracleSession::create, or with --site
@@ -36,33 +36,32 @@ class ModelSession {
   ModelSession(const ModelSession&) = delete;
   ModelSession& operator=(const ModelSession&) = delete;
 
-  const model::ModelConfig& config() const { return bundle_.model.config; }
-  const model::ModelBundle& bundle() const { return bundle_; }
+  const model::ModelBundle& bundle() const override { return bundle_; }
   /// Null without one, and where it is a part of the weights.
   const model::LoraAdapter* adapter() const { return adapter_ ? &*adapter_ : nullptr; }
-  /// Returns the task that the adapter or the merged model records; its type is none without one.
-  const notes::Task& task() const { return task_; }
+  bool has_server() const override { return oracle_->has_server(); }
+  const task::TaskConfig& task() const override { return task_; }
   const OracleSession& oracle() const { return *oracle_; }
   OracleSession& oracle() { return *oracle_; }
   /// Replaces the adapter by one that is in no file. No view may exist yet.
-  void use_adapter(model::LoraAdapter adapter, notes::Task task) {
+  void use_adapter(model::LoraAdapter adapter, task::TaskConfig task) {
     adapter_ = std::move(adapter);
     task_ = std::move(task);
   }
 
   /// The views below must not outlive the session.
   model::Transformer transformer();
-  /// For sequences of up to `positions` tokens.
-  model::Decoder decoder(std::size_t positions);
+  model::Decoder decoder(std::size_t positions) override;
+  Result<model::LossReport> losses(const model::Batch& batch) override {
+    return transformer().evaluate(batch, adapter());
+  }
 
   /// The ids of a text as the model expects them at the start of a sequence. Errors: those of
   /// Tokenizer::encode.
   Result<std::vector<std::uint32_t>> encode(std::string_view text) const;
   /// The token that the model expects before every text, if any.
   std::optional<std::uint32_t> start_token() const;
-  /// The tokens that end a text: those that the model's files name, and the one that ends a message
-  /// of its conversations.
-  std::vector<std::uint32_t> stop_tokens() const;
+  task::TokenIds stop_tokens() const override;
 
  private:
   static Result<std::unique_ptr<ModelSession>> open_locally(const ModelOptions& flags,
@@ -81,7 +80,7 @@ class ModelSession {
   model::ModelBundle bundle_;  // without the matrices, which the oracle has
   model::TransformerOptions options_;
   std::optional<model::LoraAdapter> adapter_;
-  notes::Task task_;
+  task::TaskConfig task_;
   std::unique_ptr<OracleSession> oracle_;
   std::size_t two_trip_tokens_ = 0;
 };

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "app/common/progress_listener.hpp"
+#include "base/progress_listener.hpp"
 #include "notes/read_options.hpp"
 #include "privacy/deidentify/jsonl.hpp"
 

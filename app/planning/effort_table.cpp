@@ -4,8 +4,8 @@
 
 #include "app/common/json_output.hpp"
 #include "app/common/quantities.hpp"
-#include "app/common/text_table.hpp"
 #include "app/planning/learning_advice.hpp"
+#include "base/text_table.hpp"
 #include "federation/client/training/lot_packing.hpp"
 
 namespace hippocrypt::app {

@@ -7,44 +7,8 @@
 
 #include "app/common/text_wrap.hpp"
 #include "app/inference/scoring/unit_counts.hpp"
-#include "notes/task_example.hpp"
 
 namespace hippocrypt::app {
-namespace {
-
-/// Returns the counts of a model that is wrong about every note, or about none.
-std::vector<float> assumed_label_counts(const notes::Task& task,
-                                        const std::vector<notes::Note>& scored, bool is_wrong) {
-  const auto layout = federation::CountLayout::of(task);
-  std::vector<float> counts(layout.size());
-  for (const notes::Note& note : scored) {
-    LabelCase one{.truth = notes::labels_of(note, task).known};
-    for (const std::size_t label : one.truth)
-      one.chosen.push_back((label + (is_wrong ? 1 : 0)) % layout.labels);
-    std::ranges::sort(one.chosen);
-    add_label_counts(layout, one, counts);
-  }
-  return counts;
-}
-
-std::vector<float> assumed_counts(const federation::FederationConfig& config,
-                                  const model::Tokenizer& tokenizer,
-                                  const std::vector<notes::Note>& unit, bool is_wrong) {
-  const auto kind = federation::CountLayout::of(config.task).kind;
-  const auto clip = static_cast<float>(config.evaluation.clip);
-  if (kind == federation::CountKind::loss) return {clip / 4, clip * 3 / 4};
-  const auto scored = notes_to_score(config, tokenizer, unit);
-  if (kind != federation::CountKind::facts)
-    return assumed_label_counts(config.task, scored, is_wrong);
-  float half = 0;
-  for (const notes::Note& note : scored) {
-    if (const auto known = notes::facts_of(note, config.task))
-      half += static_cast<float>(known->facts.size()) / 2;
-  }
-  return {half, half, half};
-}
-
-}  // namespace
 
 EvaluationForecast::EvaluationForecast(const federation::FederationConfig& config)
     : planned_{federation::EvaluationResult::of(config)},
@@ -56,23 +20,27 @@ void EvaluationForecast::add_hospital(const federation::FederationConfig& config
                                       const federation::ScoredUnits& units) {
   ++added_;
   for (const auto& unit : units) {
-    const auto counts = assumed_counts(config, tokenizer, unit, ++units_ % 2 == 0);
+    const bool is_wrong = ++units_ % 2 == 0;
+    std::vector<double> counts(sums_.size());
+    for (const task::Document& document : documents_to_score(config, tokenizer, unit)) {
+      task::task_of(config.task).assume_counts(scoring_request(config), document, is_wrong, counts);
+    }
     const double norm =
-        std::sqrt(std::inner_product(counts.begin(), counts.end(), counts.begin(), 0.0F));
+        std::sqrt(std::inner_product(counts.begin(), counts.end(), counts.begin(), 0.0));
     for (std::size_t i = 0; i < counts.size(); ++i)
-      sums_[i] += double{counts[i]} / std::max(1.0, norm / config.evaluation.clip);
+      sums_[i] += counts[i] / std::max(1.0, norm / config.evaluation.clip);
   }
 }
 
 double EvaluationForecast::half_width() const {
   federation::EvaluatedRound assumed{0, {}, hospitals_, sums_};
   for (double& count : assumed.counts) count *= static_cast<double>(hospitals_) / added_;
-  const federation::Estimate measure = planned_.measure_of(assumed);
+  const task::Estimate measure = planned_.measure_of(assumed);
   return (measure.high - measure.low) / 2;
 }
 
 std::string EvaluationForecast::text() const {
-  const bool is_loss = planned_.layout.kind == federation::CountKind::loss;
+  const bool is_loss = planned_.layout.kind == task::CountKind::loss;
   const double width = half_width();
   const std::uint32_t count = planned_.settings.count(planned_.rounds_planned);
   std::string text = fmt::format(

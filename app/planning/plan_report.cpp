@@ -7,10 +7,10 @@
 #include "app/common/json_output.hpp"
 #include "app/common/privacy_claim.hpp"
 #include "app/common/quantities.hpp"
-#include "app/common/text_table.hpp"
 #include "app/planning/effort_table.hpp"
 #include "app/planning/gpu_forecast.hpp"
 #include "app/planning/run_plan.hpp"
+#include "base/text_table.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -216,13 +216,13 @@ std::string derived_text(const RunPlan& plan) {
   return table.str() + '\n';
 }
 
-std::string plan_task_text(const notes::Task& task) {
+std::string plan_task_text(const task::TaskConfig& task) {
   if (!task.is_declared()) return {};
   const std::size_t values = task.kinds.size() + task.labels.size();
   const std::string list =
       fmt::format(" (public {}: {})", task.kinds.empty() ? "labels" : "kinds", values);
-  return fmt::format("task: {}{}, in windows of {} tokens\n\n", to_string(task.type),
-                     values > 0 ? list : "", task.window);
+  return fmt::format("task: {}{}, in windows of {} tokens\n\n", task.type, values > 0 ? list : "",
+                     task.window);
 }
 
 std::string warnings_text(const RunPlan& plan) {
@@ -365,7 +365,7 @@ ordered_json plan_json(const RunPlan& plan) {
           {"rounds", plan.config.training_rounds()},
           {"steps_per_round", plan.config.run.steps_per_round},
           {"oracle", plan.config.encryption.backend_name()},
-          {"task", to_string(plan.config.task.type)},
+          {"task", plan.config.task.type},
           {"trained_values", plan.values},
           {"derived", derived_json(plan)},
           {"efforts", efforts_json(plan)},

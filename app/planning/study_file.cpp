@@ -82,15 +82,15 @@ std::string epsilon_line(const StudyAnswers& answers) {
 bool writes_json_facts(const std::string& model) {
   const auto record = federation::read_adapter_record(model);
   if (!record || !*record) return is_toy_extractor(model);
-  const notes::Task& task = (*record)->task;
-  return task.type == notes::TaskType::extraction && task.answer == notes::AnswerFormat::json;
+  const task::TaskConfig& task = (*record)->task;
+  return type_of(task).has_key("answer") && task.answer == task::AnswerFormat::json;
 }
 
 /// Returns [task] without the keys that `settings` will add; empty where there is no task.
 std::string task_section(const StudyAnswers& answers) {
   namespace rows = federation::settings;
   if (!answers.task.is_declared()) return {};
-  notes::Task task = answers.task, unset;
+  task::TaskConfig task = answers.task, unset;
   const auto written = federation::settings_of(task), defaults = federation::settings_of(unset);
   std::string text = "\n[task]\n";
   for (std::size_t i = 0; i < written.size(); ++i) {
@@ -104,7 +104,7 @@ std::string task_section(const StudyAnswers& answers) {
                         is_list ? "  # public: every party and the adapter get this list" : "");
   }
   const bool is_open = answers.setting("task.answer").empty() && answers.start.empty();
-  if (task.type == notes::TaskType::extraction && is_open && writes_json_facts(answers.model)) {
+  if (type_of(task).has_key("answer") && is_open && writes_json_facts(answers.model)) {
     text += "answer = \"json\"  # the model has already learned this format\n";
   }
   return text;
@@ -164,21 +164,16 @@ bool StudyAnswers::is_without_noise() const {
   return word == "inf" || word == "+inf" || word == "infinity";
 }
 
-notes::Task StudyAnswers::given_task(std::string_view type) const {
-  notes::Task given = task;
+task::TaskConfig StudyAnswers::given_task(std::string_view type) const {
+  task::TaskConfig given = task;
   const std::string set_type = setting("task.type");
-  for (const notes::TaskType one : notes::task_types) {
-    if ((set_type.empty() ? type : std::string_view{set_type}) == to_string(one)) given.type = one;
-  }
+  if (const auto* named = task::find_type(set_type.empty() ? type : set_type))
+    given.type = named->name;
   complete_list(given.kinds, setting("task.kinds"));
   complete_list(given.labels, setting("task.labels"));
   complete_list(given.label_names, setting("task.label_names"));
   given.multi_label |= setting("task.multi_label") == "true";
-  // A shell hands \n over as two characters.
-  std::string& form = given.prompt_template;
-  for (auto at = form.find("\\n"); at != std::string::npos; at = form.find("\\n", at)) {
-    form.replace(at, 2, "\n");
-  }
+  given.prompt_template = task::typed_template(given.prompt_template);
   return given;
 }
 

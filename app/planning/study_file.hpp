@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "notes/read_options.hpp"
-#include "notes/task.hpp"
+#include "task/config/task_config.hpp"
 
 namespace hippocrypt::app {
 
@@ -32,13 +32,13 @@ struct StudyAnswers {
   std::string oracle = "auto";
   bool is_practice = false;
   std::vector<std::string> settings;  ///< KEY=VALUE
-  notes::Task task;
+  task::TaskConfig task;
 
   /// Returns the text that the last of `settings` gives `key`; empty if none does.
   std::string setting(const std::string& key) const;
   bool is_without_noise() const;
   /// Returns what `type`, `task` and `settings` together say of the task.
-  notes::Task given_task(std::string_view type) const;
+  task::TaskConfig given_task(std::string_view type) const;
 };
 
 /// Returns the file for these hospitals, with `names` in the order of their `sources`.

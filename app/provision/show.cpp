@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "app/common/text_table.hpp"
 #include "base/file.hpp"
+#include "base/text_table.hpp"
 #include "net/identity/trust_anchor.hpp"
 #include "net/identity/x509.hpp"
 #include "net/provision/authority.hpp"

@@ -5,6 +5,7 @@
 
 #include "base/file.hpp"
 #include "base/format_version.hpp"
+#include "task/scoring/report.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -30,7 +31,7 @@ Result<Comparison> comparison_in(const nlohmann::json& value, const std::string&
 }
 
 Result<FactResults> fact_results_in(const nlohmann::json& value, const std::string& file) {
-  HIPPOCRYPT_TRY_VOID(check_version(file, value.at("version"), fact_results_version));
+  HIPPOCRYPT_TRY_VOID(check_version(file, value.at("version"), task::report_version));
   FactResults results{value.at("notes"), value.at("patients"), {}, value.value("threshold", 0.0)};
   for (const auto& model : value.at("models")) {
     const auto& strict = model.at("all").at("strict");
@@ -41,7 +42,7 @@ Result<FactResults> fact_results_in(const nlohmann::json& value, const std::stri
 }
 
 Result<LabelResults> label_results_in(const nlohmann::json& value, const std::string& file) {
-  HIPPOCRYPT_TRY_VOID(check_version(file, value.at("version"), label_results_version));
+  HIPPOCRYPT_TRY_VOID(check_version(file, value.at("version"), task::report_version));
   LabelResults results{value.at("notes"), value.at("patients"), {}};
   const auto add = [&results](const nlohmann::json& model) {
     const auto estimate = [&model](const char* key) -> std::optional<LabelEstimate> {
@@ -111,11 +112,11 @@ Result<std::optional<Comparison>> load_comparison(const std::filesystem::path& r
 }
 
 Result<std::optional<FactResults>> load_fact_results(const std::filesystem::path& run_folder) {
-  return load_if_there(run_folder / fact_results_file, fact_results_in);
+  return load_if_there(run_folder / "extraction.json", fact_results_in);
 }
 
 Result<std::optional<LabelResults>> load_label_results(const std::filesystem::path& run_folder) {
-  return load_if_there(run_folder / label_results_file, label_results_in);
+  return load_if_there(run_folder / "classification.json", label_results_in);
 }
 
 }  // namespace hippocrypt::app

@@ -36,10 +36,6 @@ struct Comparison {
   std::map<std::string, double> alone;  ///< by hospital
 };
 
-/// Of extraction.json, which `eval extraction --run` writes.
-inline constexpr std::uint64_t fact_results_version = 1;
-inline constexpr const char* fact_results_file = "extraction.json";
-
 /// F1 on held-out patients, from 0 to 1, with 95 % intervals.
 struct FactResult {
   std::string adapter;
@@ -52,10 +48,6 @@ struct FactResults {
   std::vector<FactResult> adapters;  ///< the base model first
   double threshold = 0;              ///< below which facts were left out
 };
-
-/// Of classification.json, which `eval classification --run` writes.
-inline constexpr std::uint64_t label_results_version = 1;
-inline constexpr const char* label_results_file = "classification.json";
 
 struct LabelEstimate {
   double value = 0, low = 0, high = 0;

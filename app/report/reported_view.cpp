@@ -8,7 +8,7 @@
 #include <map>
 
 #include "app/common/quantities.hpp"
-#include "app/common/text_table.hpp"
+#include "base/text_table.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -18,13 +18,6 @@ std::string as_sentence(std::string text) {
   return text + '.';
 }
 
-std::string task_description(const notes::Task& task) {
-  if (task.type == notes::TaskType::extraction)
-    return "information extraction of " + word_list(task.kinds, "and");
-  if (task.type != notes::TaskType::classification) return "language modelling on clinical notes";
-  return "classification as " + word_list(task.labels, task.multi_label ? "and" : "or");
-}
-
 ResultSection model_section(const SharedResult& result) {
   const federation::AdapterRecord& record = result.record;
   const std::string base = record.base_name.empty()
@@ -40,8 +33,8 @@ ResultSection model_section(const SharedResult& result) {
     return names.empty() ? "none on record" : fmt::format("{}", fmt::join(names, ", "));
   };
   return {.heading = "Model",
-          .items = {"Task: " + task_description(record.task), "LoRA adapter for: " + base,
-                    "Hospitals in training: " + listed(trained),
+          .items = {"Task: " + type_of(record.task).description(record.task),
+                    "LoRA adapter for: " + base, "Hospitals in training: " + listed(trained),
                     "Hospitals in evaluation: " + listed(evaluated)}};
 }
 
@@ -57,7 +50,7 @@ ResultSection measures_section(const federation::EvaluationResult& result) {
     std::vector<std::string> header{"score", "hospitals"};
     std::vector<std::string> row{result.time_of(round), std::to_string(round.scored_by)};
     if (result.history.rounds.size() > 2 && &round == result.after()) row.front() += " (kept)";
-    for (const federation::Estimate& estimate : estimates_of(result.counts_of(round))) {
+    for (const task::Estimate& estimate : estimates_of(result.counts_of(round))) {
       header.push_back(estimate.name);
       row.push_back(estimate_text(result.layout.kind, estimate));
     }
@@ -67,8 +60,8 @@ ResultSection measures_section(const federation::EvaluationResult& result) {
   return section;
 }
 
-ResultSection label_counts_section(const notes::Task& task, const federation::NoisyCounts& counts) {
-  const bool is_matrix = counts.layout.kind == federation::CountKind::confusion;
+ResultSection label_counts_section(const task::TaskConfig& task, const task::NoisyCounts& counts) {
+  const bool is_matrix = counts.layout.kind == task::CountKind::confusion;
   ResultSection section{
       is_matrix ? "Confusion matrix" : "Labels",
       {fmt::format("{}Each count has noise with a standard deviation of {:.1f}, so it can be "
@@ -82,7 +75,7 @@ ResultSection label_counts_section(const notes::Task& task, const federation::No
   section.table.push_back(std::move(header));
   const auto estimates = label_estimates(counts);
   for (std::size_t label = 0; label < estimates.size(); ++label) {
-    std::vector<std::string> row{notes::label_name(task, label),
+    std::vector<std::string> row{task::label_name(task, label),
                                  estimate_text(counts.layout.kind, estimates[label])};
     for (const double count : counts.sums.subspan(label * columns, columns))
       row.push_back(std::to_string(std::llround(count)));
@@ -124,7 +117,7 @@ ResultSection epsilon_section(const SharedResult& result) {
 
 std::vector<ResultSection> result_sections(const SharedResult& result) {
   const federation::EvaluationResult& evaluation = result.evaluation;
-  const notes::Task& task = result.record.task;
+  const task::TaskConfig& task = result.record.task;
   std::vector<ResultSection> sections{model_section(result), measures_section(evaluation)};
   const federation::EvaluatedRound* last = evaluation.after();
   if (last != nullptr && !task.labels.empty() && task.labels.size() == evaluation.layout.labels)

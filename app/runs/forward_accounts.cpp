@@ -6,8 +6,8 @@
 #include <limits>
 
 #include "app/common/quantities.hpp"
-#include "app/common/text_table.hpp"
 #include "base/file.hpp"
+#include "base/text_table.hpp"
 #include "privacy/ledger/ledger.hpp"
 
 namespace hippocrypt::app {

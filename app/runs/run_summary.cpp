@@ -9,10 +9,10 @@
 
 #include "app/common/privacy_claim.hpp"
 #include "app/common/quantities.hpp"
-#include "app/common/text_table.hpp"
 #include "app/config/suggest.hpp"
 #include "app/result/result_files.hpp"
 #include "base/file.hpp"
+#include "base/text_table.hpp"
 #include "privacy/ledger/guarantee.hpp"
 
 namespace hippocrypt::app {

@@ -17,12 +17,6 @@ std::string term(const char* heading, const std::string& text) {
   return wrap_text(without_controls(text), fmt::format("{:<13}", heading));
 }
 
-std::string task_words(const notes::Task& task) {
-  if (task.type == notes::TaskType::extraction) return "to extract " + word_list(task.kinds, "and");
-  if (task.type != notes::TaskType::classification) return "to write text like the notes";
-  return "to label notes as " + word_list(task.labels, "or");
-}
-
 /// Takes epsilon from the accountant, because a given noise_multiplier wins over privacy.epsilon.
 std::string spending_words(const federation::FederationConfig& config, const std::string& name) {
   if (!federation::is_private(config.privacy) && !config.evaluation.only)
@@ -79,7 +73,7 @@ std::string terms_text(const Proposal& proposal) {
   text += term("Purpose:",
                fmt::format("The run {} {} the base model \"{}\" {}.", config.run.name,
                            config.evaluation.only ? "tests an adapter that taught" : "teaches",
-                           proposal.offer.model(), task_words(config.task)));
+                           proposal.offer.model(), type_of(config.task).purpose(config.task)));
   if (proposal.party.role == net::Role::server) {
     return text + term("You provide:",
                        "This machine multiplies the hospitals' encrypted activations by the "

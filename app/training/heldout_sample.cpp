@@ -6,7 +6,7 @@
 #include "base/sha256.hpp"
 #include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/data/hospital_data.hpp"
-#include "notes/task_example.hpp"
+#include "task/task.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -18,10 +18,10 @@ constexpr std::size_t least_sample_notes = 30, most_sample_notes = 200;
 using SampleCandidates = std::map<std::pair<std::size_t, std::string>, notes::Note>;
 
 void add_sample_candidates(std::vector<notes::Note> heldout, const std::string& hospital,
-                           const notes::Task& task, SampleCandidates& candidates) {
+                           const task::TaskConfig& task, SampleCandidates& candidates) {
   std::map<std::string, std::size_t> notes_of_patient;
   for (notes::Note& note : heldout) {
-    if (!notes::has_answer(note, task)) continue;
+    if (!task::task_of(task).has_answer(note, task)) continue;
     // Two hospitals may give the same ID to different patients.
     note.patient_id = to_hex(Sha256{}.add_field(hospital).add_field(note.patient_id).finish());
     const SampleCandidates::key_type key{notes_of_patient[note.patient_id]++, note.patient_id};
@@ -48,7 +48,7 @@ Result<std::vector<notes::Note>> sample_heldout_notes(const federation::Federati
   std::size_t tokens = 0;
   for (auto& [key, note] : candidates) {
     if (tokens >= usual_sample_tokens && sample.size() >= least_sample_notes) break;
-    HIPPOCRYPT_TRY(const auto ids, tokenizer.encode(notes::document_of(note, config.task)));
+    HIPPOCRYPT_TRY(const auto ids, tokenizer.encode(task::document_of(note, config.task)));
     if (tokens + ids.size() > most_sample_tokens) continue;
     tokens += ids.size();
     sample.push_back(std::move(note));

@@ -6,11 +6,11 @@
 #include <optional>
 
 #include "app/api/without_exceptions.hpp"
-#include "app/inference/scoring/task_measure.hpp"
 #include "app/runs/verdict.hpp"
 #include "app/training/heldout_sample.hpp"
 #include "app/training/likely_cause.hpp"
 #include "model/files/hospital_part.hpp"
+#include "task/scoring/measure.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -76,9 +76,9 @@ std::optional<Finding> compare_losses(const FinishedRun& run) {
 
 /// Draws `sample` if it is empty. The backend is local: requests would show a blind server how
 /// long the notes and the answers are.
-Result<TaskMeasure> measure_locally(const FinishedRun& run, const std::filesystem::path& adapter,
-                                    const char* title, std::vector<notes::Note>& sample,
-                                    RunChannel& channel) {
+Result<task::TaskMeasure> measure_locally(const FinishedRun& run,
+                                          const std::filesystem::path& adapter, const char* title,
+                                          std::vector<notes::Note>& sample, RunChannel& channel) {
   const federation::FederationConfig& config = run.config;
   if (channel.stop()) return Error{Errc::cancelled, "stopped by the user"};
   channel.monitor().show("opening the model");
@@ -109,8 +109,8 @@ Result<Finding> compare_task_measures(const FinishedRun& run, RunChannel& channe
                   .after = after.value,
                   .notes = after.notes};
   // The interval of a difference is derived from the halves of both intervals that face each other.
-  const TaskMeasure& lower = after.value > before.value ? before : after;
-  const TaskMeasure& higher = after.value > before.value ? after : before;
+  const task::TaskMeasure& lower = after.value > before.value ? before : after;
+  const task::TaskMeasure& higher = after.value > before.value ? after : before;
   const double margin = std::hypot(lower.high - lower.value, higher.value - higher.low);
   if (after.patients >= least_judged_patients) {
     finding.outcome = outcome_of_gain(after.value - before.value, margin);
@@ -136,7 +136,7 @@ std::string keep_finding(const FinishedRun& run, Finding finding, const Finding&
     finding.likely_cause = likely_cause(run.config, run.result, loss.before, loss.after);
   }
   finding.sentence = opening + ": " + finding.sentence + ".";
-  if (task_measure_name(run.config.task)) finding.evaluation = to_string(run.config.task.type);
+  if (task_measure_name(run.config.task)) finding.evaluation = run.config.task.type;
   const Status saved = save_verdict(run.result.run_folder, finding);
   if (!saved) channel.warn(finding.sentence + " This was not saved: " + saved.error().detail);
   return finding.likely_cause;

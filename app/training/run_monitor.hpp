@@ -6,7 +6,7 @@
 #include <memory>
 #include <string_view>
 
-#include "app/common/progress_listener.hpp"
+#include "base/progress_listener.hpp"
 #include "federation/client/training/work_report.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/result.hpp"

@@ -7,10 +7,10 @@
 
 #include "actors/run_folder.hpp"
 #include "app/runs/invocation.hpp"
-#include "federation/client/data/token_memo.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/site_config.hpp"
 #include "hippocrypt/run_options.hpp"
+#include "task/sequences/token_memo.hpp"
 
 namespace hippocrypt::app {
 
@@ -22,7 +22,7 @@ struct RunRequest {
   /// Is saved in the run folder. A run has none if no file says all about it, or if it joins.
   std::optional<Invocation> invocation = {};
   std::optional<federation::SiteFile> site = {};  ///< of the hospital that joins
-  federation::TokenMemo* tokens = nullptr;        ///< shared by simulations of a model; may be null
+  task::TokenMemo* tokens = nullptr;              ///< shared by simulations of a model; may be null
 };
 
 /// Finds the run to resume, checks the privacy accounts, tells warnings and forecasts, chooses the

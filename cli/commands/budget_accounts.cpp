@@ -7,9 +7,9 @@
 #include <nlohmann/json.hpp>
 
 #include "app/common/quantities.hpp"
-#include "app/common/text_table.hpp"
 #include "app/runs/ledger_target.hpp"
 #include "base/file.hpp"
+#include "base/text_table.hpp"
 #include "cli/commands/budget.hpp"
 #include "cli/support/output.hpp"
 #include "federation/common/ledger_place.hpp"

@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "app/common/quantities.hpp"
-#include "app/common/text_table.hpp"
+#include "base/text_table.hpp"
 #include "cli/commands/budget.hpp"
 #include "cli/support/output.hpp"
 #include "privacy/accounting/amplification.hpp"

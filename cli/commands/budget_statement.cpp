@@ -10,9 +10,9 @@
 
 #include "app/common/privacy_claim.hpp"
 #include "app/common/quantities.hpp"
-#include "app/common/text_table.hpp"
 #include "base/bytes.hpp"
 #include "base/notice_texts.hpp"
+#include "base/text_table.hpp"
 #include "cli/commands/budget.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/version.hpp"

@@ -38,10 +38,8 @@ void add_demo(CLI::App& app, int& exit_code);
 void add_deidentify(CLI::App& app, int& exit_code);
 /// Measures a model on texts or questions.
 void add_eval(CLI::App& app, int& exit_code);
-/// The part of `eval` that measures how well a model labels notes.
-void add_eval_classification(CLI::App& eval, int& exit_code);
 /// The part of `eval` that measures precision, recall and F1 of a model's facts.
-void add_eval_extraction(CLI::App& eval, int& exit_code);
+void add_eval_tasks(CLI::App& eval, int& exit_code);
 /// Writes a table of the facts in notes.
 void add_extract(CLI::App& app, int& exit_code);
 /// Continues a prompt.

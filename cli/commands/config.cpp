@@ -6,11 +6,11 @@
 #include <memory>
 
 #include "app/common/shipped_files.hpp"
-#include "app/common/text_table.hpp"
 #include "app/common/text_wrap.hpp"
 #include "app/config/reference.hpp"
 #include "app/config/schema.hpp"
 #include "app/config/suggest.hpp"
+#include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 

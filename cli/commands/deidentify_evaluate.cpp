@@ -5,7 +5,7 @@
 #include <chrono>
 #include <iostream>
 
-#include "app/common/text_table.hpp"
+#include "base/text_table.hpp"
 #include "cli/commands/deidentify.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "app/common/interrupt.hpp"
-#include "app/common/text_table.hpp"
 #include "app/inference/model_session.hpp"
+#include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/commands/open_session.hpp"
@@ -248,8 +248,7 @@ void add_eval(CLI::App& app, int& exit_code) {
       app, "eval", "Evaluate a model: perplexity, multiple choice, extraction, classification");
   add_eval_perplexity(command, exit_code);
   add_eval_choice(command, exit_code);
-  add_eval_extraction(command, exit_code);
-  add_eval_classification(command, exit_code);
+  add_eval_tasks(command, exit_code);
 }
 
 }  // namespace hippocrypt::cli

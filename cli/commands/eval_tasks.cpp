@@ -1,4 +1,4 @@
-// hippocrypt eval extraction and eval classification: how well a model does its task.
+// hippocrypt eval TASK: how well a model does its task.
 
 #include <iostream>
 #include <memory>
@@ -6,11 +6,11 @@
 
 #include "app/inference/scoring/evaluation.hpp"
 #include "base/file.hpp"
-#include "cli/commands/classification_flags.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/commands/open_session.hpp"
 #include "cli/commands/read_input.hpp"
+#include "cli/commands/task_commands.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 
@@ -38,7 +38,8 @@ Status evaluate_task(const TaskEvalFlags& flags) {
   return write_file_atomically(plan.results_file, as_bytes(stored.str()));
 }
 
-/// Adds the flags that choose models and notes. The flags for reading notes are left to the caller.
+}  // namespace
+
 EvaluationOptions& add_task_eval_flags(CLI::App& command, int& exit_code) {
   const auto flags = std::make_shared<TaskEvalFlags>();
   EvaluationOptions& options = flags->options;
@@ -61,7 +62,7 @@ EvaluationOptions& add_task_eval_flags(CLI::App& command, int& exit_code) {
           "Table of predictions to score against --data, instead of a model; CSV or JSON Lines")
       ->type_name("FILE")
       ->excludes("--model", "--site", "--adapter", "--run", "--versus");
-  add_defaulted(command, "--batch", options.batch, "Maximum number of windows per batch")
+  add_defaulted(command, "--batch", options.request.batch, "Maximum number of windows per batch")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
   command.add_flag("--json", flags->json, "Print the result as JSON");
   command.callback([flags, &exit_code] {
@@ -75,45 +76,6 @@ EvaluationOptions& add_task_eval_flags(CLI::App& command, int& exit_code) {
     exit_code = conclude(evaluate_task(*flags));
   });
   return options;
-}
-
-}  // namespace
-
-void add_eval_extraction(CLI::App& eval, int& exit_code) {
-  CLI::App& command = *eval.add_subcommand(
-      "extraction", "Measure information extraction: precision, recall and F1");
-  EvaluationOptions& options = add_task_eval_flags(command, exit_code);
-  command
-      .add_option("--threshold", options.threshold,
-                  "Confidence below which a fact is left out; default: none")
-      ->type_name("FRACTION")
-      ->check(CLI::Range(0.0, 1.0));
-  command.add_flag("--free", options.is_free, "Allow values that are not spans of the note");
-  command
-      .add_option("--window", options.task.window,
-                  "Tokens of a note that the model sees at once; default: those of its task")
-      ->check(CLI::Range(std::uint32_t{1}, std::uint32_t{1} << 20));
-  add_note_flags(command, options.reading);
-  command.footer(
-      "Strict F1 counts exact matches; lenient F1 also counts overlapping ones.\n"
-      "Examples:\n"
-      "  hippocrypt eval extraction --run extraction\n"
-      "  hippocrypt eval extraction --adapter my/adapter --no-base --data notes.jsonl\n"
-      "  hippocrypt eval extraction --predictions facts.csv --data notes.jsonl");
-}
-
-void add_eval_classification(CLI::App& eval, int& exit_code) {
-  CLI::App& command = *eval.add_subcommand(
-      "classification", "Measure classification: accuracy, macro F1, AUROC and calibration");
-  EvaluationOptions& options = add_task_eval_flags(command, exit_code);
-  options.type = notes::TaskType::classification;
-  add_classification_flags(command, options.task);
-  add_note_flags(command, options.reading);
-  command.footer(
-      "Examples:\n"
-      "  hippocrypt eval classification --run reports\n"
-      "  hippocrypt eval classification --adapter my/adapter --no-base --data reports.csv\n"
-      "  hippocrypt eval classification --predictions labels.csv --data reports.csv");
 }
 
 }  // namespace hippocrypt::cli

@@ -8,7 +8,6 @@
 #include <optional>
 
 #include "app/config/load_config.hpp"
-#include "app/notes/task_survey.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
@@ -23,6 +22,7 @@
 #include "notes/note_file.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"
+#include "task/survey.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -43,7 +43,7 @@ constexpr Question patient_question{"--patient",
                                     "Which field holds the patient ID? (empty: take another file)"};
 /// Adds usable notes to `survey`. Errors: those of read_notes, invalid_config (no field names the
 /// patient), unsupported (a folder does not say whose the texts are).
-Status check_source(const NotesSource& source, TaskSurvey& survey) {
+Status check_source(const NotesSource& source, task::TaskSurvey& survey) {
   HIPPOCRYPT_TRY(const auto file, notes::read_notes(source.path, source.fields));
   if (file.report.has_patients || notes::is_switched_off(source.fields.patient)) {
     survey.add(file);
@@ -69,7 +69,7 @@ Status check_source(const NotesSource& source, TaskSurvey& survey) {
 /// The notes that the user names, with the fields that have to be asked for. Nothing: there are no
 /// more. Errors: those of ask.
 Result<std::optional<NotesSource>> ask_for_notes(const notes::ReadOptions& fields,
-                                                 TaskSurvey& survey) {
+                                                 task::TaskSurvey& survey) {
   for (;;) {
     HIPPOCRYPT_TRY(std::string path, ask(notes_question));
     if (path.empty()) return std::optional<NotesSource>{};
@@ -93,7 +93,7 @@ Result<std::optional<NotesSource>> ask_for_notes(const notes::ReadOptions& field
   }
 }
 
-Result<std::vector<NotesSource>> notes_of(const InitFlags& flags, TaskSurvey& survey) {
+Result<std::vector<NotesSource>> notes_of(const InitFlags& flags, task::TaskSurvey& survey) {
   std::vector<NotesSource> all;
   for (const std::string& path : flags.notes) {
     all.push_back({path, flags.fields});
@@ -133,10 +133,10 @@ void print_task_summary(const std::string& text) {
   std::cout << text << std::flush;
 }
 
-void report_task(const federation::FederationConfig& config, const TaskSurvey& survey,
+void report_task(const federation::FederationConfig& config, const task::TaskSurvey& survey,
                  const std::string& remark) {
   if (config.task.is_declared()) {
-    const TaskSummary summary = survey.summary(config.task);
+    const task::TaskSummary summary = survey.summary(config.task);
     print_task_summary(summary.text);
     if (!summary.warning.empty()) print_notice(Notice::warning("rare_values", summary.warning));
   }
@@ -161,10 +161,10 @@ Status init(InitFlags flags) {
   } else {
     HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
   }
-  TaskSurvey survey;
+  task::TaskSurvey survey;
   HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
-  const notes::Task given = flags.given_task(flags.task_type);
-  TaskProposal proposal;
+  const task::TaskConfig given = flags.given_task(flags.task_type);
+  task::TaskProposal proposal;
   if (flags.task_type != "none") {
     const bool names_labels = !flags.fields.label.empty() || !flags.fields.label_file.empty();
     HIPPOCRYPT_TRY(proposal, survey.propose(given, names_labels));
@@ -173,9 +173,9 @@ Status init(InitFlags flags) {
   HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(flags));
   auto config = write_study(flags, hospitals, names);
-  if (!config && flags.task.is_declared() && given == notes::Task{}) {
+  if (!config && flags.task.is_declared() && given == task::TaskConfig{}) {
     proposal.remark = "The file declares no task, because its other settings do not allow " +
-                      std::string{to_string(flags.task.type)} + ": " + config.error().detail;
+                      std::string{flags.task.type} + ": " + config.error().detail;
     flags.task = {};
     config = write_study(flags, hospitals, names);
   }

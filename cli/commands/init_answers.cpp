@@ -4,6 +4,7 @@
 
 #include "app/common/shipped_files.hpp"
 #include "model/files/open_weights.hpp"
+#include "task/config/task_type.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -46,8 +47,10 @@ void add_run_answer_flags(CLI::App& command, StudyAnswers& flags) {
 void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& type,
                            bool has_notes) {
   const std::string from_notes = has_notes ? "; default: as in the notes" : "";
+  std::vector<std::string> types = task::type_names();
+  types.emplace_back("none");
   command.add_option("--task", type, "What the model learns" + from_notes)
-      ->check(CLI::IsMember({"text", "extraction", "classification", "none"}));
+      ->check(CLI::IsMember(types));
   command
       .add_option("--kinds", flags.task.kinds,
                   "Kinds of facts to extract, which become public" + from_notes)

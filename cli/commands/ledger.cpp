@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "app/common/quantities.hpp"
-#include "app/common/text_table.hpp"
 #include "app/runs/ledger_target.hpp"
 #include "base/file.hpp"
+#include "base/text_table.hpp"
 #include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"

@@ -9,11 +9,11 @@
 #include <optional>
 
 #include "app/common/quantities.hpp"
-#include "app/common/text_table.hpp"
 #include "app/runs/run_budgets.hpp"
 #include "app/runs/run_summary.hpp"
 #include "app/runs/verdict.hpp"
 #include "base/file.hpp"
+#include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 #include "federation/client/backend/hidden_states.hpp"

@@ -7,10 +7,10 @@
 #include <string>
 
 #include "app/common/privacy_claim.hpp"
-#include "app/common/text_table.hpp"
 #include "app/compare/alone_comparison.hpp"
 #include "app/runs/run_result.hpp"
 #include "app/runs/run_summary.hpp"
+#include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/run_terminal.hpp"
 #include "cli/support/output.hpp"

@@ -18,9 +18,11 @@ namespace {
 Result<Json> task_model_of(const std::string& run, const Workplace& workplace) {
   HIPPOCRYPT_TRY(const auto adapter, workplace.adapter_of(run));
   const std::string task = task_of_run(adapter.parent_path());
-  if (task != "extraction" && task != "classification") {
-    return Error{Errc::invalid_config,
-                 run + " has learned neither extraction nor classification; choose another run"};
+  const task::TaskType* type = task::find_type(task);
+  if (type == nullptr || !type->has_answers) {
+    return Error{
+        Errc::invalid_config,
+        run + " has learned no task with answers, such as facts or labels; choose another run"};
   }
   return Json{{"run", run}, {"adapter", adapter.string()}, {"task", task}};
 }

@@ -14,6 +14,7 @@
 #include "cli/console/uploads.hpp"
 #include "cli/support/app_names.hpp"
 #include "federation/common/run_name.hpp"
+#include "task/config/task_type.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -42,7 +43,8 @@ Result<Json> create_step(const StudyStep& step) {
   std::vector<std::string> arguments{"study", "create"};
   for (const char* key : {"name", "aggregator", "server"})
     add_flag(arguments, "--" + std::string{key}, step.text(key));
-  const char* list = step.text("task") == "extraction" ? "--kinds" : "--labels";
+  const task::TaskType* type = task::find_type(step.text("task"));
+  const std::string list = std::string{"--"} + (type && type->list.key ? type->list.key : "labels");
   for (const std::string& value : texts_in(step.body, "values")) add_flag(arguments, list, value);
   return write_study_invitation(step, std::move(arguments));
 }

@@ -4,7 +4,6 @@
 
 #include <iostream>
 
-#include "app/common/text_table.hpp"
 #include "app/config/suggest.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "app/provision/show.hpp"
@@ -12,6 +11,7 @@
 #include "app/study/approve.hpp"
 #include "app/study/terms.hpp"
 #include "base/file.hpp"
+#include "base/text_table.hpp"
 #include "cli/commands/init_answers.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/notices.hpp"
@@ -37,21 +37,17 @@ struct CoordinatorFlags {
 };
 
 Status ask_for_task(NewStudy& study, std::string type) {
-  using notes::TaskType;
-  notes::Task given = study.given_task(type);
-  if (type.empty() && !given.kinds.empty()) type = "extraction";
-  if (type.empty() && !given.labels.empty()) type = "classification";
+  if (type.empty()) type = implied_type(study.given_task(type));
+  const std::string question = "What the model learns: " + word_list(task::type_names(), "or");
   while (type != "none" && !study.given_task(type).is_declared()) {
-    HIPPOCRYPT_TRY(type,
-                   ask({"--task", "What the model learns: extraction, classification or text"}));
+    HIPPOCRYPT_TRY(type, ask({"--task", question.c_str()}));
   }
-  given = study.given_task(type);
-  if (given.type == TaskType::extraction && given.kinds.empty()) {
-    HIPPOCRYPT_TRY_VOID(ask_if_open(study.task.kinds.emplace_back(), "--kinds",
-                                    "Kinds of facts to extract, with commas between them"));
-  } else if (given.type == TaskType::classification && given.labels.empty()) {
-    HIPPOCRYPT_TRY_VOID(ask_if_open(study.task.labels.emplace_back(), "--labels",
-                                    "Labels to learn, with commas between them"));
+  const task::TaskConfig given = study.given_task(type);
+  const task::ValueList& list = type_of(given).list;
+  if (list.key != nullptr && (given.*list.values).empty()) {
+    HIPPOCRYPT_TRY_VOID(
+        ask_if_open((study.task.*list.values).emplace_back(), fmt::format("--{}", list.key).c_str(),
+                    fmt::format("{}, with commas between them", list.title).c_str()));
   }
   study.task = study.given_task(type);
   return {};

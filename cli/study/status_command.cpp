@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "app/common/quantities.hpp"
-#include "app/common/text_table.hpp"
 #include "app/config/site_config.hpp"
 #include "app/provision/show.hpp"
 #include "app/study/invite.hpp"
@@ -11,6 +10,7 @@
 #include "app/study/status_request.hpp"
 #include "base/file.hpp"
 #include "base/notice_texts.hpp"
+#include "base/text_table.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/output.hpp"
 #include "federation/common/run_name.hpp"

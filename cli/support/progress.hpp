@@ -12,7 +12,7 @@
 #include <string_view>
 #include <thread>
 
-#include "app/common/progress_listener.hpp"
+#include "base/progress_listener.hpp"
 #include "cli/support/app_names.hpp"
 #include "cli/support/service.hpp"
 

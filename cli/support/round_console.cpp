@@ -6,7 +6,7 @@
 #include <cmath>
 
 #include "app/common/quantities.hpp"
-#include "app/common/text_table.hpp"
+#include "base/text_table.hpp"
 #include "cli/support/app_names.hpp"
 
 namespace hippocrypt::cli {

@@ -19,42 +19,42 @@ using AdapterRecordJson = nlohmann::ordered_json;
 constexpr std::uint64_t adapter_record_version = 1;
 constexpr std::size_t max_adapter_record_bytes = std::size_t{8} << 20;
 constexpr std::size_t max_adapter_record_depth = 8;
-constexpr std::size_t most_recorded_labels = 1000;
 constexpr std::uint64_t most_recorded_window = 1'000'000;
 
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
-AdapterRecordJson recorded_task_json(const notes::Task& task) {
+AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
   if (!task.is_declared()) return nullptr;
-  return {{"type", to_string(task.type)},    {"kinds", task.kinds},
-          {"labels", task.labels},           {"label_names", task.label_names},
-          {"multi_label", task.multi_label}, {"template", notes::template_of(task)},
-          {"window", task.window},           {"answer", to_string(task.answer)}};
+  return {{"type", task.type},
+          {"kinds", task.kinds},
+          {"labels", task.labels},
+          {"label_names", task.label_names},
+          {"multi_label", task.multi_label},
+          {"template", task::template_of(task)},
+          {"window", task.window},
+          {"answer", to_string(task.answer)}};
 }
 
 /// Returns nothing for a task that no configuration could declare.
-std::optional<notes::Task> recorded_task_in(const AdapterRecordJson& value) {
-  notes::Task task;
+std::optional<task::TaskConfig> recorded_task_in(const AdapterRecordJson& value) {
+  task::TaskConfig task;
   if (value.is_null()) return task;
-  for (const notes::TaskType type : notes::task_types) {
-    if (value.at("type") == to_string(type)) task.type = type;
-  }
+  value.at("type").get_to(task.type);
+  if (task::find_type(task.type) == nullptr) return std::nullopt;
   value.at("kinds").get_to(task.kinds);
   value.at("labels").get_to(task.labels);
   value.at("label_names").get_to(task.label_names);
   value.at("multi_label").get_to(task.multi_label);
   const auto prompt = value.at("template").get<std::string>();
-  if (prompt != notes::template_of(task)) task.prompt_template = prompt;
+  if (prompt != task::template_of(task)) task.prompt_template = prompt;
   const auto answer = value.value("answer", std::string{to_string(task.answer)});
-  if (answer == to_string(notes::AnswerFormat::lines)) task.answer = notes::AnswerFormat::lines;
+  if (answer == to_string(task::AnswerFormat::lines)) task.answer = task::AnswerFormat::lines;
   const auto window = value.at("window").get<double>();
-  const std::size_t place = prompt.find(notes::text_placeholder);
   const bool is_valid =
-      task.is_declared() && answer == to_string(task.answer) && window >= 1 &&
-      window <= most_recorded_window && place != prompt.npos &&
-      place == prompt.rfind(notes::text_placeholder) &&
-      std::max(task.kinds.size(), task.labels.size()) <= most_recorded_labels &&
+      answer == to_string(task.answer) && window >= 1 && window <= most_recorded_window &&
+      task::is_template(prompt) &&
+      std::max(task.kinds.size(), task.labels.size()) <= task::most_task_values &&
       (task.label_names.empty() || task.label_names.size() == task.labels.size()) &&
-      (task.type != notes::TaskType::classification || !task.labels.empty());
+      (!type_of(task).has_key("labels") || !task.labels.empty());
   if (!is_valid) return std::nullopt;
   task.window = static_cast<std::uint32_t>(window);
   return task;
@@ -97,7 +97,7 @@ Status save_adapter_record(const AdapterRecord& record, const std::filesystem::p
 
 }  // namespace
 
-AdapterRecord make_adapter_record(const notes::Task& task, const std::string& spec) {
+AdapterRecord make_adapter_record(const task::TaskConfig& task, const std::string& spec) {
   AdapterRecord record{.task = task, .base_sample = model::sample_model(spec)};
   if (model::ollama_name(spec) || (model::is_hub_name(spec) && !is_there(spec))) {
     record.base_name = spec;

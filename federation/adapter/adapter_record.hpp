@@ -9,21 +9,21 @@
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/files/model_sample.hpp"
-#include "notes/task.hpp"
+#include "task/config/task_config.hpp"
 
 namespace hippocrypt::federation {
 
 inline constexpr const char* adapter_record_file = "adapter_record.json";
 
 struct AdapterRecord {
-  notes::Task task = {};
+  task::TaskConfig task = {};
   std::string base_name = {};  ///< on the Hugging Face Hub or in Ollama; may be empty
   std::string base_path = {};  ///< absolute; may be empty if there is a name
   model::ModelSample base_sample = {};
 };
 
 /// Returns the record of an adapter for the model that `spec` names.
-AdapterRecord make_adapter_record(const notes::Task& task, const std::string& spec);
+AdapterRecord make_adapter_record(const task::TaskConfig& task, const std::string& spec);
 
 /// Writes the record into the folder of an adapter or a merged model. Without a record, it removes
 /// an earlier one. The path of a model that has a name is left out. Errors: io.

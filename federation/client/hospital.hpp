@@ -45,9 +45,9 @@ struct HospitalOptions {
   WorkListener on_work;
   /// The user's request to stop, which ends the waits of privacy.constant_time; may be null.
   const std::atomic<bool>* interrupt = nullptr;
-  std::size_t threads = 1;      ///< they change no result
-  TokenMemo* tokens = nullptr;  ///< of `model`; may be null
-  UnitScorer scorer;            ///< without one, updates lack the counts of [evaluation]
+  std::size_t threads = 1;            ///< they change no result
+  task::TokenMemo* tokens = nullptr;  ///< of `model`; may be null
+  UnitScorer scorer;                  ///< without one, updates lack the counts of [evaluation]
 };
 
 class Hospital {

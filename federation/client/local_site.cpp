@@ -64,7 +64,7 @@ privacy::ChargeHook charge_hook(const std::shared_ptr<privacy::HospitalAccount>&
 /// Returns about the tokens of two lines of facts. An empty answer has two tokens, whose mean loss
 /// would outweigh the facts of other patients after clipping, and teach the model to find nothing.
 std::size_t least_loss_divisor(const FederationConfig& config) {
-  const bool has_lines = config.task.answer == notes::AnswerFormat::lines;
+  const bool has_lines = config.task.answer == task::AnswerFormat::lines;
   return has_lines && is_private(config.privacy) ? 12 : 1;
 }
 

@@ -1,10 +1,8 @@
 #pragma once
-// The section [evaluation], and the counts that a hospital sends for each kind of task.
+// The section [evaluation].
 
 #include <cstddef>
 #include <cstdint>
-
-#include "notes/task.hpp"
 
 namespace hippocrypt::federation {
 
@@ -32,33 +30,6 @@ struct EvaluationConfig {
     if (!is_enabled()) return 0;
     if (rounds == 0) return 1;
     return 2 + (every > 0 ? (rounds - 1) / every : 0);
-  }
-};
-
-enum class CountKind : std::uint8_t {
-  loss,       ///< a unit's mean loss up to the clip, and what that leaves of the clip
-  facts,      ///< true, false and missed facts
-  confusion,  ///< notes by true label (row) and predicted label (column)
-  labels      ///< true, false and missed predictions of each label in turn
-};
-
-struct CountLayout {
-  /// Every cell gets noise, so a larger confusion matrix would drown the measure.
-  static constexpr std::size_t most_confusion_labels = 12;
-
-  CountKind kind = CountKind::loss;
-  std::size_t labels = 0;
-
-  static CountLayout of(const notes::Task& task) {
-    if (task.type == notes::TaskType::extraction) return {CountKind::facts};
-    if (task.type != notes::TaskType::classification) return {CountKind::loss};
-    const bool has_matrix = !task.multi_label && task.labels.size() <= most_confusion_labels;
-    return {has_matrix ? CountKind::confusion : CountKind::labels, task.labels.size()};
-  }
-  std::size_t size() const {
-    if (kind == CountKind::loss) return 2;
-    if (kind == CountKind::facts) return 3;
-    return labels * (kind == CountKind::confusion ? labels : 3);
   }
 };
 

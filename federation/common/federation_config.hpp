@@ -21,8 +21,8 @@
 #include "model/training/schedule.hpp"
 #include "model/transformer/transformer_options.hpp"
 #include "notes/read_options.hpp"
-#include "notes/task.hpp"
 #include "privacy/ledger/dp_sgd_choices.hpp"
+#include "task/config/task_type.hpp"
 
 namespace hippocrypt::notes {
 struct NoteFile;
@@ -283,7 +283,7 @@ struct DerivedSetting {
 struct FederationConfig {
   RunConfig run;
   ModelSource model;
-  notes::Task task;
+  task::TaskConfig task;
   AdapterConfig adapter;
   TrainingConfig training;
   PrivacyConfig privacy;
@@ -311,7 +311,7 @@ struct FederationConfig {
   /// Returns how many values end each update: the noisy counts in multiples of evaluation.clip, and
   /// then 1 if the hospital has scored the adapter.
   std::size_t evaluation_values() const {
-    return evaluation.is_enabled() ? CountLayout::of(task).size() + 1 : 0;
+    return evaluation.is_enabled() ? count_layout(task).size() + 1 : 0;
   }
   /// The hospital's own budget, or that of the federation.
   double budget_of(const HospitalConfig& hospital) const {

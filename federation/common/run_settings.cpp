@@ -98,7 +98,7 @@ const Setting& listed_or(const std::vector<Setting>& settings, const Setting& un
 std::optional<SettingDifference> task_difference(const std::vector<Setting>& first,
                                                  const std::vector<Setting>& second) {
   SettingList rows{Use::result_if_set};
-  rows.add("task", notes::Task{});
+  rows.add("task", task::TaskConfig{});
   for (const Setting& row : rows.found) {
     const Setting unlisted{row.key, absent};
     const Setting &one = listed_or(first, unlisted), &other = listed_or(second, unlisted);

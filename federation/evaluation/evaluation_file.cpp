@@ -33,7 +33,7 @@ void evaluation_setting_fields(const Field& field, Evaluation& result) {
   field("rounds_planned", result.rounds_planned);
 }
 
-EvaluationJson estimate_json(const Estimate& estimate) {
+EvaluationJson estimate_json(const task::Estimate& estimate) {
   return {{"value", estimate.value}, {"low", estimate.low}, {"high", estimate.high}};
 }
 
@@ -44,7 +44,7 @@ EvaluationResult evaluation_settings_in(const nlohmann::json& document) {
   if (document.at("split") == "all") result.settings.split = ScoredSplit::all;
   for (std::size_t i = 0; i < count_kind_names.size(); ++i) {
     if (document.at("layout") == count_kind_names[i])
-      result.layout.kind = static_cast<CountKind>(i);
+      result.layout.kind = static_cast<task::CountKind>(i);
   }
   return result;
 }
@@ -116,7 +116,7 @@ EvaluationJson evaluation_json(const EvaluationResult& result) {
   EvaluationJson& rounds = document["evaluations"] = EvaluationJson::array();
   for (const EvaluatedRound& evaluated : result.history.rounds) {
     EvaluationJson measures;
-    for (const Estimate& estimate : estimates_of(result.counts_of(evaluated)))
+    for (const task::Estimate& estimate : estimates_of(result.counts_of(evaluated)))
       measures[estimate.name] = estimate_json(estimate);
     rounds.push_back({{"round", evaluated.round},
                       {"hospitals", evaluated.hospitals},

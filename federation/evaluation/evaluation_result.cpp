@@ -14,9 +14,9 @@ std::string scoring_hospitals(const EvaluatedRound& evaluated) {
 
 std::string comparison_sentence(const EvaluationResult& result, const EvaluatedRound& first,
                                 const EvaluatedRound& last) {
-  const CountKind kind = result.layout.kind;
-  const Estimate before = result.measure_of(first), after = result.measure_of(last);
-  const auto& [lower, higher] = std::ranges::minmax(before, after, {}, &Estimate::value);
+  const task::CountKind kind = result.layout.kind;
+  const task::Estimate before = result.measure_of(first), after = result.measure_of(last);
+  const auto& [lower, higher] = std::ranges::minmax(before, after, {}, &task::Estimate::value);
   const double margin = std::hypot(lower.high - lower.value, higher.value - higher.low);
   const double gain = gain_of(kind, before, after);
   const bool are_alike = first.has_hospitals_of(last);
@@ -31,17 +31,17 @@ std::string comparison_sentence(const EvaluationResult& result, const EvaluatedR
 }  // namespace
 
 EvaluationResult EvaluationResult::of(const FederationConfig& config) {
-  return {config.evaluation, CountLayout::of(config.task), to_string(config.privacy.unit),
+  return {config.evaluation, count_layout(config.task), to_string(config.privacy.unit),
           config.privacy.delta, config.training_rounds()};
 }
 
-NoisyCounts EvaluationResult::counts_of(const EvaluatedRound& evaluated) const {
+task::NoisyCounts EvaluationResult::counts_of(const EvaluatedRound& evaluated) const {
   return {layout, evaluated.counts,
           settings.noise_multiplier * settings.clip * std::sqrt(evaluated.scored_by), settings.clip,
           std::max(settings.count(rounds_planned), 2U) - 1};
 }
 
-Estimate EvaluationResult::measure_of(const EvaluatedRound& evaluated) const {
+task::Estimate EvaluationResult::measure_of(const EvaluatedRound& evaluated) const {
   return estimates_of(counts_of(evaluated)).front();
 }
 
@@ -69,8 +69,8 @@ std::string EvaluationResult::verdict() const {
           ? comparison_sentence(*this, *first, *last)
           : fmt::format("The adapter's {} is {} at {}.", measure_name(layout.kind),
                         estimate_text(layout.kind, measure_of(*last)), scoring_hospitals(*last));
-  const Estimate score = measure_of(*last);
-  if (score.high - score.low > (layout.kind == CountKind::loss ? settings.clip : 1) / 2)
+  const task::Estimate score = measure_of(*last);
+  if (score.high - score.low > (layout.kind == task::CountKind::loss ? settings.clip : 1) / 2)
     text += " The noise hides this score, because too few patients were scored.";
   if (has_stopped_early()) {
     text += fmt::format(" The run stopped early, after {} of {} rounds.", history.rounds_trained,

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "federation/common/federation_config.hpp"
-#include "federation/evaluation/estimate.hpp"
+#include "task/config/estimate.hpp"
 
 namespace hippocrypt::federation {
 
@@ -31,7 +31,7 @@ struct EvaluationHistory {
 
 struct EvaluationResult {
   EvaluationConfig settings;
-  CountLayout layout;
+  task::CountLayout layout;
   std::string unit;
   double delta = 0;
   std::uint32_t rounds_planned = 0;
@@ -41,8 +41,8 @@ struct EvaluationResult {
   static EvaluationResult of(const FederationConfig& config);
 
   /// The result points into `evaluated`.
-  NoisyCounts counts_of(const EvaluatedRound& evaluated) const;
-  Estimate measure_of(const EvaluatedRound& evaluated) const;
+  task::NoisyCounts counts_of(const EvaluatedRound& evaluated) const;
+  task::Estimate measure_of(const EvaluatedRound& evaluated) const;
   /// Returns null if no hospital has scored that round's adapter.
   const EvaluatedRound* find(std::uint32_t round) const;
   const EvaluatedRound* before() const { return settings.only ? nullptr : find(0); }

@@ -45,7 +45,8 @@ Status check_batch(const Batch& batch, const ModelConfig& config) {
     return Error{Errc::mismatch, fmt::format("the batch has {} tokens and {} loss weights",
                                              batch.tokens.size(), batch.loss_weight.size())};
   }
-  for (const std::uint32_t token : batch.tokens) {
+  for (std::size_t t = 0; t < batch.tokens.size(); ++t) {
+    const std::uint32_t token = std::max(batch.tokens[t], batch.target(t));
     if (token >= config->vocab) {
       return Error{Errc::out_of_range, fmt::format("token {} is outside the vocabulary of {}; is "
                                                    "this the tokenizer of the model?",

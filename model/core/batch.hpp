@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <vector>
 
+#include <algorithm>
 #include "base/matrix.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/core/config.hpp"
@@ -25,8 +26,8 @@ struct SequenceSpan {
 struct Batch {
   std::vector<std::uint32_t> tokens;
   std::vector<SequenceSpan> sequences;  ///< in order, disjoint; positions restart at 0 in each
-  /// loss_weight[t] is the weight of predicting tokens[t + 1] at position t: 0 at the last token of
-  /// a sequence and at dummies.
+  /// loss_weight[t] is the weight of predicting target(t) at position t: 0 at the last token of a
+  /// sequence and at dummies.
   std::vector<float> loss_weight;
   /// (hidden, tokens): what stands in for the tokens' embeddings, such as these with noise on them;
   /// empty: the embeddings. The tokens are still what is predicted.
@@ -36,6 +37,12 @@ struct Batch {
   /// The head also works on tokens of weight 0, so that its time does not show how many are
   /// learned. It changes no result.
   bool head_takes_all = false;
+  /// Holds what the first positions predict. All later ones predict their next token.
+  std::vector<std::uint32_t> targets = {};
+
+  std::uint32_t target(std::size_t t) const {
+    return t < targets.size() ? targets[t] : tokens[std::min(t + 1, tokens.size() - 1)];
+  }
 };
 
 /// Errors: out_of_range (a token outside the vocabulary, a sequence that is empty, out of order or

@@ -30,6 +30,7 @@ LoraValues lora_values(const LoraAdapter* adapter, Trainable trainable) {
 
 WeightedTokens weighted_tokens(const Batch& batch, const SequenceSpan& span) {
   const auto tokens = std::span{batch.tokens}.subspan(span.begin, span.count);
+  HIPPOCRYPT_CHECK(batch.targets.empty(), "a gradient engine predicts only next tokens");
   const auto weights = std::span{batch.loss_weight}.subspan(span.begin, span.count);
   return {{tokens.begin(), tokens.end()}, {weights.begin(), weights.end()}};
 }

@@ -129,7 +129,7 @@ class HeadBlock {
         nll_(columns.size()) {
     for (const std::size_t column : columns) {
       // A token of weight 0 may have no next one, and its target does not matter.
-      targets_.push_back(batch.tokens[std::min(column + 1, batch.tokens.size() - 1)]);
+      targets_.push_back(batch.target(column));
       weights_.push_back(from_float<T>(batch.loss_weight[column]));
       HIPPOCRYPT_CHECK(targets_.back() < head.table().rows());
     }

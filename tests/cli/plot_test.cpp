@@ -4,9 +4,9 @@
 #include <limits>
 #include <sstream>
 
-#include "app/common/text_table.hpp"
 #include "app/report/plot/cairo_plot.hpp"
 #include "app/report/plot/terminal_plot.hpp"
+#include "base/text_table.hpp"
 #include "cli/support/app_names.hpp"
 #include "tests/cli/program_runner.hpp"
 

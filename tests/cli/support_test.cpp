@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "app/common/interrupt.hpp"
-#include "app/common/text_table.hpp"
+#include "base/text_table.hpp"
 #include "cli/support/exit_codes.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/version.hpp"

@@ -1,4 +1,4 @@
-#include "federation/client/data/chat_sequence.hpp"
+#include "task/sequences/chat_sequence.hpp"
 
 #include <gtest/gtest.h>
 

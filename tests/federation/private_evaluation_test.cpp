@@ -13,14 +13,14 @@ namespace hippocrypt::federation::private_evaluation_test {
 
 struct Case {
   const char* name;
-  CountLayout layout;
+  task::CountLayout layout;
   double clip;
   std::vector<float> counts;  ///< of each of three hospitals
   double truth;
   double widest;  ///< that the mean interval may be
 };
 
-EvaluationResult planned(CountLayout layout, double clip, std::uint32_t rounds) {
+EvaluationResult planned(task::CountLayout layout, double clip, std::uint32_t rounds) {
   return {{.epsilon = 4, .clip = clip, .noise_multiplier = 1.5}, layout, "patient", 1e-5, rounds};
 }
 
@@ -50,14 +50,15 @@ Contributions noisy_sum(const Case& given, privacy::PrivateRound& round) {
 std::vector<Case> cases() {
   std::vector<float> rare_labels(90);
   rare_labels.front() = 100;
-  return {{"loss", {CountKind::loss}, 10, {250, 750}, 2.5, 0.4},
-          {"facts", {CountKind::facts}, 8, {200, 100, 150}, 400.0 / 650, 0.06},
-          {"no_true_fact", {CountKind::facts}, 8, {0, 20, 350}, 0, 0.12},
-          {"five_patients", {CountKind::facts}, 8, {10, 5, 5}, 2.0 / 3, 0.9},
-          {"two_labels", {CountKind::confusion, 2}, 1, {40, 10, 10, 40}, 0.8, 0.06},
-          {"one_answer", {CountKind::confusion, 3}, 1, {60, 0, 0, 30, 0, 0, 10, 0, 0}, 0.25, 0.2},
-          {"perfect", {CountKind::confusion, 3}, 1, {9, 0, 0, 0, 9, 0, 0, 0, 9}, 1, 0.25},
-          {"rare_labels", {CountKind::labels, 30}, 2, rare_labels, 1.0 / 30, 1}};
+  return {
+      {"loss", {task::CountKind::loss}, 10, {250, 750}, 2.5, 0.4},
+      {"facts", {task::CountKind::facts}, 8, {200, 100, 150}, 400.0 / 650, 0.06},
+      {"no_true_fact", {task::CountKind::facts}, 8, {0, 20, 350}, 0, 0.12},
+      {"five_patients", {task::CountKind::facts}, 8, {10, 5, 5}, 2.0 / 3, 0.9},
+      {"two_labels", {task::CountKind::confusion, 2}, 1, {40, 10, 10, 40}, 0.8, 0.06},
+      {"one_answer", {task::CountKind::confusion, 3}, 1, {60, 0, 0, 30, 0, 0, 10, 0, 0}, 0.25, 0.2},
+      {"perfect", {task::CountKind::confusion, 3}, 1, {9, 0, 0, 0, 9, 0, 0, 0, 9}, 1, 0.25},
+      {"rare_labels", {task::CountKind::labels, 30}, 2, rare_labels, 1.0 / 30, 1}};
 }
 
 TEST(PrivateEvaluationTest, TheIntervalHoldsTheTrueMeasureIn95PercentOfTries) {
@@ -78,7 +79,7 @@ TEST(PrivateEvaluationTest, TheIntervalHoldsTheTrueMeasureIn95PercentOfTries) {
       EvaluationTracker tracker{plan};
       Contributions sum = noisy_sum(given, round);
       tracker.take_counts(sum, {});
-      const Estimate measure = plan.measure_of(tracker.result().history.rounds.at(0));
+      const task::Estimate measure = plan.measure_of(tracker.result().history.rounds.at(0));
       covered += measure.low <= given.truth && given.truth <= measure.high ? 1 : 0;
       width += (measure.high - measure.low) / tries;
     }

@@ -77,7 +77,7 @@ double dot(const std::vector<float>& a, const std::vector<float>& b) {
 TEST(TorchGradientsTest, EqualOursAndDependOnNoOtherPatientOrRank) {
   if (!is_there(python)) GTEST_SKIP() << "PyTorch is not there; run scripts/setup-torch";
   HIPPOCRYPT_NEED_REAL_MODEL();
-  app::ProgressListener silent;
+  ProgressListener silent;
   succeeded(app::download_model(smollm, silent, std::atomic<bool>{false}));
   const auto patients = five_patients();
   const model::LoraAdapter adapter = random_adapter();

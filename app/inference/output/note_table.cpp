@@ -8,9 +8,9 @@
 #include <chrono>
 #include <cstdlib>
 
-#include "app/common/text_table.hpp"
 #include "app/inference/output/resumable_file.hpp"
 #include "base/sha256.hpp"
+#include "base/text_table.hpp"
 #include "hippocrypt/check.hpp"
 #include "model/core/model_fingerprint.hpp"
 
@@ -28,7 +28,7 @@ std::string csv_table_cell(const nlohmann::ordered_json& cell) {
 /// Prints rows in the table's format.
 class TableLines {
  public:
-  TableLines(const TableOptions& options, const TableWork& work)
+  TableLines(const TableOptions& options, const task::TableWork& work)
       : is_csv_{options.format == "csv"},
         has_note_{work.has_note_column},
         kept_{options.reading.kept_fields.size()} {
@@ -42,15 +42,15 @@ class TableLines {
 
   std::string header() const { return is_csv_ ? line({columns_.begin(), columns_.end()}) : ""; }
 
-  std::string print(TableRow row) const {
+  std::string print(task::TableRow row) const {
     std::vector<nlohmann::ordered_json> cells;
     cells.emplace_back(row.note->patient_id);
     if (has_note_) cells.emplace_back(row.note->note_id);
     for (nlohmann::ordered_json& cell : row.cells) {
-      if (cell.is_number_float()) cell = as_in_table(cell.get<double>());
+      if (cell.is_number_float()) cell = task::as_in_table(cell.get<double>());
       if (cell.is_structured()) {
         for (auto& part : cell) {
-          if (part.is_number_float()) part = as_in_table(part.get<double>());
+          if (part.is_number_float()) part = task::as_in_table(part.get<double>());
         }
       }
       cells.push_back(std::move(cell));
@@ -129,13 +129,14 @@ Result<std::string> digest_of_table_model(ModelSession& session) {
 
 Result<std::unique_ptr<ResumableFile>> open_table_file(const TableOptions& options,
                                                        const notes::NoteFile& file,
-                                                       ModelSession& session, const TableWork& work,
+                                                       ModelSession& session,
+                                                       const task::TableWork& work,
                                                        const TableLines& lines) {
-  const notes::Task& task = work.task;
+  const task::TaskConfig& task = work.task;
   const std::string settings =
-      fmt::format("{} {} {} {} {} {} {} {} {} {}", work.title, work.settings, options.format,
-                  lines.columns(), task.kinds, task.labels, task.label_names, task.multi_label,
-                  task.window, notes::template_of(task));
+      fmt::format("{} {} {} {} {} {} {} {} {} {}", type_of(work.task).command, work.settings,
+                  options.format, lines.columns(), task.kinds, task.labels, task.label_names,
+                  task.multi_label, task.window, task::template_of(task));
   HIPPOCRYPT_TRY(const std::string model, digest_of_table_model(session));
   return ResumableFile::open({options.out,
                               {{"other notes or kept columns", digest_of_table_notes(file.notes)},
@@ -155,38 +156,36 @@ std::size_t next_piece_items(std::size_t items, double seconds, std::size_t batc
 }
 
 /// Returns false if the reader has had enough.
-using WritePiece = std::function<Result<bool>(const std::string& text, const TableCounts& counts)>;
+using WritePiece =
+    std::function<Result<bool>(const std::string& text, const task::TableCounts& counts)>;
 
-Result<TableCounts> write_table_pieces(const TableWork& work, const TableLines& lines,
-                                       std::size_t batch, TableCounts counts,
-                                       const WritePiece& write, const std::atomic<bool>& stop) {
+Result<task::TableCounts> write_table_pieces(const task::TableWork& work, const TableLines& lines,
+                                             std::size_t batch, task::TableCounts counts,
+                                             const WritePiece& write,
+                                             const std::atomic<bool>& stop) {
   std::size_t items = std::min<std::size_t>(batch, 4);
   for (std::size_t begin = counts["items"]; begin < work.items; begin = counts["items"]) {
     if (stop) return Error{Errc::cancelled, "interrupted"};
     const auto start = std::chrono::steady_clock::now();
     const std::size_t end = std::min(begin + items, work.items);
-    HIPPOCRYPT_TRY(std::vector<TableRow> rows, work.rows(begin, end, counts));
+    HIPPOCRYPT_TRY(std::vector<task::TableRow> rows, work.rows(begin, end, counts));
     const std::chrono::duration<double> time = std::chrono::steady_clock::now() - start;
     items = next_piece_items(end - begin, time.count(), batch);
     std::string text = begin == 0 ? lines.header() : "";
-    for (TableRow& row : rows) text += lines.print(std::move(row));
+    for (task::TableRow& row : rows) text += lines.print(std::move(row));
     counts["items"] = end;
     HIPPOCRYPT_TRY(const bool is_read, write(text, counts));
-    if (!is_read) return TableCounts{};
+    if (!is_read) return task::TableCounts{};
   }
   return counts;
 }
 
 }  // namespace
 
-double as_in_table(double fraction) {
-  return std::strtod(fmt::format("{:.6g}", fraction).c_str(), nullptr);
-}
-
-Result<TableCounts> write_note_table(const TableOptions& options, const notes::NoteFile& file,
-                                     ModelSession& session, const TableWork& work,
-                                     const PrintTable& print, ProgressListener& progress,
-                                     const std::atomic<bool>& stop) {
+Result<task::TableCounts> write_note_table(const TableOptions& options, const notes::NoteFile& file,
+                                           ModelSession& session, const task::TableWork& work,
+                                           const PrintTable& print, ProgressListener& progress,
+                                           const std::atomic<bool>& stop) {
   HIPPOCRYPT_CHECK(work.items > 0, "a table about nothing");
   const TableLines lines{options, work};
   const char* const unit = work.has_note_column ? "notes" : "patients";
@@ -202,15 +201,16 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
     return fmt::format("{} holds {} of {} {}", out->partial_path().string(), done(), work.items,
                        unit);
   };
-  const auto write = [&](const std::string& text, const TableCounts& counts) -> Result<bool> {
+  const auto write = [&](const std::string& text, const task::TableCounts& counts) -> Result<bool> {
     if (!out) return print(text);
     HIPPOCRYPT_TRY_VOID(out->append(text, counts));
     return true;
   };
+  for (const Notice& warning : work.warnings) progress.note(warning);
   if (done() > 0) progress.note(Notice::info("resumed", "continuing: " + kept()));
-  progress.begin(work.title, std::max<std::size_t>(work.items - done(), 1));
-  Result<TableCounts> counts = write_table_pieces(work, lines, options.batch,
-                                                  out ? out->counts() : TableCounts{}, write, stop);
+  progress.begin(type_of(work.task).command, std::max<std::size_t>(work.items - done(), 1));
+  Result<task::TableCounts> counts = write_table_pieces(
+      work, lines, options.batch, out ? out->counts() : task::TableCounts{}, write, stop);
   if (!counts && done() > 0) {
     return Error{counts.error().code, fmt::format("{}; {}, and the same command continues it",
                                                   counts.error().detail, kept())};
@@ -221,12 +221,6 @@ Result<TableCounts> write_note_table(const TableOptions& options, const notes::N
   (*counts)["without_patient"] =
       static_cast<std::uint64_t>(std::ranges::count(file.notes, "", &notes::Note::patient_id));
   return counts;
-}
-
-std::string table_summary(const TableCounts& counts) {
-  const auto found = counts.find("without_patient");
-  if (found == counts.end() || found->second == 0) return {};
-  return fmt::format("; {} notes without a patient", found->second);
 }
 
 }  // namespace hippocrypt::app

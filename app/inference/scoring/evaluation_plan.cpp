@@ -4,7 +4,6 @@
 
 #include "app/inference/adapter_source.hpp"
 #include "app/inference/scoring/evaluation.hpp"
-#include "app/report/report_data.hpp"
 #include "app/runs/invocation.hpp"
 #include "app/runs/trained_notes.hpp"
 #include "base/file.hpp"
@@ -52,8 +51,7 @@ Status add_evaluated_run(const EvaluationOptions& options, ModelOptions& base,
     if (reading.attributes.empty()) reading.attributes = hospital.note_fields.attributes;
   }
   if (!options.data.empty()) return {};
-  const bool has_facts = options.type == notes::TaskType::extraction;
-  plan.results_file = folder / (has_facts ? fact_results_file : label_results_file);
+  plan.results_file = folder / (options.request.flags.type + ".json");
   return add_notes_of_run(folder, config, options.reading, plan);
 }
 
@@ -63,14 +61,20 @@ Status settle_evaluated_models(const EvaluationOptions& options, EvaluationPlan&
   for (EvaluatedModel& model : plan.models) {
     model.options.model = base.model;
     HIPPOCRYPT_TRY(model.task, recorded_task(model.options));
-    if (model.task.type == notes::TaskType::text) model.task = {};
-    if (model.task.is_declared() && model.task.type != options.type) {
+    if (!type_of(model.task).has_answers) model.task = {};
+    if (!model.task.is_declared()) continue;
+    if (model.task.type != options.request.flags.type) {
       return Error{Errc::invalid_config,
                    fmt::format("{0} was trained for {1}; score it with `eval {1}`",
                                model.options.adapter.empty() ? base.model : model.options.adapter,
-                               to_string(model.task.type))};
+                               model.task.type)};
     }
     if (!plan.task.is_declared()) plan.task = model.task;
+    if (model.task.labels != plan.task.labels || model.task.multi_label != plan.task.multi_label) {
+      return Error{Errc::mismatch, fmt::format("'{}' has other labels than the first adapter; "
+                                               "score the two one after the other",
+                                               model.name)};
+    }
   }
   if (base.adapter.empty() || options.skips_base) return {};
   base.adapter.clear();

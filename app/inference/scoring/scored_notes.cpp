@@ -12,7 +12,7 @@ namespace hippocrypt::app {
 namespace {
 
 void add_scored_file(notes::NoteFile file, const std::string& path, ScoredPart part,
-                     ScoredNotes& scored) {
+                     task::ScoredNotes& scored) {
   const bool is_whole = part == ScoredPart::heldout_or_all && !file.report.has_split;
   const std::size_t others = std::erase_if(file.notes, [is_whole](const notes::Note& note) {
     return !is_whole && note.split != notes::Split::heldout;
@@ -51,8 +51,9 @@ std::vector<NoteFileSpec> note_sources(const federation::FederationConfig& confi
   return sources;
 }
 
-Result<ScoredNotes> read_scored_notes(const std::vector<NoteFileSpec>& sources, ScoredPart part) {
-  ScoredNotes scored;
+Result<task::ScoredNotes> read_scored_notes(const std::vector<NoteFileSpec>& sources,
+                                            ScoredPart part) {
+  task::ScoredNotes scored;
   for (const auto& [path, fields] : sources) {
     HIPPOCRYPT_TRY(notes::NoteFile file, notes::read_notes(path, fields));
     for (std::string& warning : notes::warnings_of(file.report, path)) {

@@ -5,8 +5,7 @@
 #include <map>
 
 #include "app/api/without_exceptions.hpp"
-#include "app/inference/classification/classifier.hpp"
-#include "app/inference/extraction/known_facts.hpp"
+#include "app/inference/model_session.hpp"
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "model/files/hospital_part.hpp"
@@ -14,102 +13,41 @@
 namespace hippocrypt::app {
 namespace {
 
-using federation::CountKind;
+/// Returns the sequences that one step would take of the unit.
+Result<task::Sequences> drawn_sequences(const federation::FederationConfig& config,
+                                        const ModelSession& session,
+                                        const std::vector<notes::Note>& unit) {
+  federation::TextCodec codec = federation::text_codec(session.bundle());
+  codec.task = config.task;
+  notes::NoteFile file;
+  file.notes = unit;
+  HIPPOCRYPT_TRY(const auto tokens,
+                 federation::heldout_units(std::move(file), codec, config.training,
+                                           config.privacy.unit, session.config()->max_context));
+  if (tokens.empty()) return task::Sequences{};
+  return federation::draw_windows(tokens.front(), 0, 0).sequences;
+}
 
-class UnitCounter {
- public:
-  UnitCounter(const federation::FederationConfig& config, const std::atomic<bool>& stop)
-      : config_{config}, layout_{federation::CountLayout::of(config.task)}, stop_{stop} {}
-
-  Status open(model::LoraAdapter adapter) {
-    HIPPOCRYPT_TRY_VOID(check_can_score(config_));
-    HIPPOCRYPT_TRY(session_, ModelSession::of_run(config_, "", stop_));
-    session_->use_adapter(std::move(adapter), config_.task);
-    if (layout_.kind == CountKind::facts) {
-      HIPPOCRYPT_TRY(finder_, FactFinder::create(*session_, {config_.task}));
-    } else if (layout_.kind != CountKind::loss) {
-      HIPPOCRYPT_TRY(classifier_, Classifier::create(*session_, {config_.task}));
-    }
-    return {};
+Result<std::vector<double>> count_unit(const federation::FederationConfig& config,
+                                       const ModelSession& session, task::Predictor& predictor,
+                                       const std::vector<notes::Note>& unit,
+                                       const std::atomic<bool>& stop) {
+  const task::Task& task = task::task_of(config.task);
+  std::vector<double> counts(count_layout(config.task).size());
+  task::Documents documents = documents_to_score(config, session.bundle().tokenizer, unit);
+  task::Sequences sequences;
+  if (!task.type().has_answers) {
+    HIPPOCRYPT_TRY(sequences, drawn_sequences(config, session, unit));
+    if (sequences.empty()) return counts;
+    documents.front().sequences = sequences;
   }
-
-  /// A unit that cannot be scored counts as absent, since a failure would show that it is there.
-  std::vector<float> count(const std::vector<notes::Note>& unit) {
-    auto counts = without_exceptions([&] {
-      if (layout_.kind == CountKind::loss) return count_loss(unit);
-      const auto scored = notes_to_score(config_, session_->bundle().tokenizer, unit);
-      return finder_ ? count_facts(scored) : count_labels(scored);
-    });
-    return counts ? std::move(*counts) : std::vector<float>(layout_.size());
+  ProgressListener silent;
+  HIPPOCRYPT_TRY(const auto predictions, predictor.predict(documents, silent, stop));
+  for (std::size_t i = 0; i < documents.size(); ++i) {
+    task.count(scoring_request(config), documents[i], predictions[i], counts);
   }
-
-  /// A worker that has failed on one unit cannot score the others either.
-  Status verdict() { return session_->oracle().hospital_oracle().verdict(); }
-
- private:
-  Result<std::vector<float>> count_loss(const std::vector<notes::Note>& unit) {
-    federation::TextCodec codec = federation::text_codec(session_->bundle());
-    codec.task = config_.task;
-    notes::NoteFile file;
-    file.notes = unit;
-    HIPPOCRYPT_TRY(const auto tokens, federation::heldout_units(
-                                          std::move(file), codec, config_.training,
-                                          config_.privacy.unit, session_->config()->max_context));
-    if (tokens.empty()) return std::vector<float>(layout_.size());
-    model::Batch batch;
-    federation::append_sequences(batch, federation::draw_windows(tokens.front(), 0, 0).sequences,
-                                 1);
-    const auto losses = session_->transformer().evaluate(batch, session_->adapter());
-    const double clip = config_.evaluation.clip;
-    // fmin takes the clip for a loss that is not a number.
-    const double loss = losses ? std::fmin(losses->weighted_nll / losses->weight, clip) : clip;
-    return std::vector{static_cast<float>(loss), static_cast<float>(clip - loss)};
-  }
-
-  Result<std::vector<float>> count_facts(const std::vector<notes::Note>& scored) {
-    HIPPOCRYPT_TRY(const auto answers, finder_->find(documents_of(scored), silent_, stop_));
-    notes::FactCounts all;
-    for (std::size_t i = 0; i < scored.size(); ++i) {
-      std::vector<notes::Fact> found;
-      for (const FoundFact& one : answers[i].facts) found.push_back(one.fact);
-      const auto known = notes::facts_of(scored[i], config_.task).value_or(notes::NoteFacts{});
-      all += notes::sum_of(
-          notes::compare_facts(notes::document_of(scored[i], config_.task), known.facts, found));
-    }
-    return std::vector{static_cast<float>(all.strict), static_cast<float>(all.found - all.strict),
-                       static_cast<float>(all.there - all.strict)};
-  }
-
-  Result<std::vector<float>> count_labels(const std::vector<notes::Note>& scored) {
-    HIPPOCRYPT_TRY(const auto answers, classifier_->classify(documents_of(scored), silent_, stop_));
-    std::vector<float> counts(layout_.size());
-    for (std::size_t i = 0; i < scored.size(); ++i) {
-      if (answers[i].probabilities.empty()) continue;
-      add_label_counts(
-          layout_,
-          {.truth = notes::labels_of(scored[i], config_.task).known,
-           .chosen = chosen_labels(answers[i].probabilities, config_.task.multi_label)},
-          counts);
-    }
-    return counts;
-  }
-
-  std::vector<std::string_view> documents_of(const std::vector<notes::Note>& scored) const {
-    std::vector<std::string_view> documents;
-    documents.reserve(scored.size());
-    for (const notes::Note& note : scored)
-      documents.push_back(notes::document_of(note, config_.task));
-    return documents;
-  }
-
-  const federation::FederationConfig& config_;
-  federation::CountLayout layout_;
-  const std::atomic<bool>& stop_;
-  ProgressListener silent_;
-  std::unique_ptr<ModelSession> session_;
-  std::unique_ptr<FactFinder> finder_;
-  std::unique_ptr<Classifier> classifier_;
-};
+  return counts;
+}
 
 }  // namespace
 
@@ -125,49 +63,45 @@ Result<federation::UnitCounts> score_units(const federation::FederationConfig& c
                                            const federation::ScoredUnits& units,
                                            const std::atomic<bool>& stop,
                                            const std::function<void(std::size_t done)>& on_unit) {
-  UnitCounter counter{config, stop};
-  HIPPOCRYPT_TRY_VOID(counter.open(std::move(adapter)));
+  HIPPOCRYPT_TRY_VOID(check_can_score(config));
+  HIPPOCRYPT_TRY(const auto session, ModelSession::of_run(config, "", stop));
+  session->use_adapter(std::move(adapter), config.task);
+  HIPPOCRYPT_TRY(const auto predictor,
+                 task::task_of(config.task).predictor(*session, scoring_request(config)));
   federation::UnitCounts counts;
   for (const auto& unit : units) {
-    counts.push_back(counter.count(unit));
-    HIPPOCRYPT_TRY_VOID(counter.verdict());
+    // A unit that cannot be scored counts as absent, since a failure would show that it is there.
+    const auto own =
+        without_exceptions([&] { return count_unit(config, *session, *predictor, unit, stop); });
+    counts.emplace_back(count_layout(config.task).size());
+    if (own) counts.back().assign(own->begin(), own->end());
+    // A worker that has failed on one unit cannot score the others either.
+    HIPPOCRYPT_TRY_VOID(session->oracle().hospital_oracle().verdict());
     on_unit(counts.size());
     if (stop) return Error{Errc::cancelled, "stopped during an evaluation"};
   }
   return counts;
 }
 
-std::vector<notes::Note> notes_to_score(const federation::FederationConfig& config,
-                                        const model::Tokenizer& tokenizer,
-                                        std::span<const notes::Note> unit) {
+task::Documents documents_to_score(const federation::FederationConfig& config,
+                                   const model::Tokenizer& tokenizer,
+                                   std::span<const notes::Note> unit) {
+  if (!type_of(config.task).has_answers) return task::Documents(1);
   std::multimap<Hash256, const notes::Note*> answered;
   for (const notes::Note& note : unit) {
-    if (notes::has_answer(note, config.task))
-      answered.emplace(sha256(as_bytes(notes::document_of(note, config.task))), &note);
+    if (task::task_of(config.task).has_answer(note, config.task))
+      answered.emplace(sha256(as_bytes(task::document_of(note, config.task))), &note);
   }
-  std::vector<notes::Note> scored;
+  task::Documents scored;
   std::size_t tokens = 0;
   for (const auto& [hash, note] : answered) {
     if (tokens >= config.training.max_patient_tokens) break;
-    const auto ids = tokenizer.encode(notes::document_of(*note, config.task));
+    const auto ids = tokenizer.encode(task::document_of(*note, config.task));
     if (!ids) continue;
     tokens += ids->size();
-    scored.push_back(*note);
+    scored.push_back({note, task::document_of(*note, config.task)});
   }
   return scored;
-}
-
-void add_label_counts(const federation::CountLayout& layout, const LabelCase& note,
-                      std::span<float> counts) {
-  if (layout.kind == CountKind::confusion) {
-    counts[note.truth.front() * layout.labels + note.chosen.front()] += 1;
-    return;
-  }
-  for (const std::size_t label : note.chosen)
-    counts[3 * label + (std::ranges::binary_search(note.truth, label) ? 0 : 1)] += 1;
-  for (const std::size_t label : note.truth) {
-    if (!std::ranges::binary_search(note.chosen, label)) counts[3 * label + 2] += 1;
-  }
 }
 
 }  // namespace hippocrypt::app

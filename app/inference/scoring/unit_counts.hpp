@@ -4,9 +4,9 @@
 #include <span>
 #include <vector>
 
-#include "app/inference/scoring/label_scores.hpp"
 #include "federation/client/evaluation/scored_units.hpp"
 #include "model/tokenizer/tokenizer.hpp"
+#include "task/task.hpp"
 
 namespace hippocrypt::app {
 
@@ -22,14 +22,15 @@ Result<federation::UnitCounts> score_units(const federation::FederationConfig& c
                                            const std::atomic<bool>& stop,
                                            const std::function<void(std::size_t done)>& on_unit);
 
-/// Returns the notes of a unit that extraction or classification scores: of those with an answer,
-/// in the order of their hashes, as many as reach training.max_patient_tokens.
-std::vector<notes::Note> notes_to_score(const federation::FederationConfig& config,
-                                        const model::Tokenizer& tokenizer,
-                                        std::span<const notes::Note> unit);
+/// Returns the notes of a unit that are scored: of those with an answer, in the order of their
+/// hashes, as many as reach training.max_patient_tokens. For a task without answers, one empty
+/// document stands for the whole unit.
+task::Documents documents_to_score(const federation::FederationConfig& config,
+                                   const model::Tokenizer& tokenizer,
+                                   std::span<const notes::Note> unit);
 
-/// Adds one note's true and chosen labels to the counts.
-void add_label_counts(const federation::CountLayout& layout, const LabelCase& note,
-                      std::span<float> counts);
+inline task::Request scoring_request(const federation::FederationConfig& config) {
+  return {.task = config.task, .loss_clip = config.evaluation.clip};
+}
 
 }  // namespace hippocrypt::app

@@ -6,7 +6,7 @@
 
 #include "app/common/json_output.hpp"
 #include "app/common/quantities.hpp"
-#include "app/common/text_table.hpp"
+#include "base/text_table.hpp"
 
 namespace hippocrypt::app {
 namespace {

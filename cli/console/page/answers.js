@@ -2,11 +2,11 @@
 
 import { action, duration, element, hint, link, named, newTab, number, pageOf, paragraph, percent, row } from "./elements.js";
 import { download, post, runPath } from "./server.js";
+import { hasTask } from "./tasks.js";
 
 const heading = (text) => element("h2", {}, text);
 const figure = (text, css = "") => element("p", { class: `figure ${css}` }, text);
 
-export const hasTask = ({ task }) => task === "extraction" || task === "classification";
 export const resultOf = (run) => run.study_result ?? run.result;
 export const accountText = ({ epsilon, budget }) => `${number(epsilon ?? "unlimited")} of ${budget ?? "unlimited"}`;
 

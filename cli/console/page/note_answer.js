@@ -3,6 +3,7 @@
 import { action, busy, element, field, fill, fold, hint, percent, problem, row, table, warning } from "./elements.js";
 import { shares } from "./note_source.js";
 import { post, runPath } from "./server.js";
+import { tasks } from "./tasks.js";
 
 /** Cuts the text wherever a fact begins or ends, so that facts may overlap. Offsets count code points. */
 function markedText(text, facts, kinds) {
@@ -38,7 +39,7 @@ export function noteView({ run, task }) {
   const answer = async (text, base, title) => {
     const { columns, rows, warnings, ...names } = await post(runPath(run, "/answer"), { text, base });
     const found = rows.map((cells) => Object.fromEntries(cells.map((cell, i) => [columns[i], cell])));
-    return [task === "extraction" ? factsView(text, found, names.kinds, title) : labelsView(found[0], names), warnings.map(warning)];
+    return [names.kinds.length > 0 ? factsView(text, found, names.kinds, title) : labelsView(found[0], names), warnings.map(warning)];
   };
   const ask = async () => {
     const text = box.value;
@@ -49,5 +50,5 @@ export function noteView({ run, task }) {
     for (const { title, base, place } of models.reverse()) fill(place, await answer(text, base, title).catch(problem));
   };
   return [field("Paste a note", box, "It is not stored."),
-    row(action(task === "extraction" ? "Find the facts" : "Classify", ask, failures, { class: "main" })), failures, sides];
+    row(action(tasks[task].action, ask, failures, { class: "main" })), failures, sides];
 }

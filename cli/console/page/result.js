@@ -5,11 +5,9 @@ import { scoresView } from "./evaluation.js";
 import { isActive, jobProgress } from "./jobs.js";
 import { ResultTable } from "./result_table.js";
 import { get, jobPath, remove } from "./server.js";
+import { tasks } from "./tasks.js";
 
-export function resultTitle({ work, task }) {
-  if (work === "evaluation") return "Evaluation";
-  return task === "extraction" ? "Table of facts" : "Table of labels";
-}
+export const resultTitle = ({ work, task }) => (work === "evaluation" ? "Evaluation" : tasks[task]?.table);
 
 async function deleteResult(name) {
   if (!await confirmed("Delete this result?", "The notes and the model stay.", "delete")) return;

@@ -5,7 +5,7 @@ import { isActive } from "./jobs.js";
 import { modelChoice } from "./model_choice.js";
 import { settingsForm } from "./settings.js";
 import { afterComparing, fileLink, fingerprint, heading, processView, step, studyFile } from "./study_parts.js";
-import { tasks } from "./wizard.js";
+import { tasks } from "./tasks.js";
 import { privacyFields } from "./wizard_privacy.js";
 
 const assignments = (settings) => Object.entries(settings).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`);
@@ -20,7 +20,8 @@ function required(values) {
 export function creationForm(created) {
   const [answers, settings, failures] = [{ model: "", effort: "standard" }, {}, element("div")];
   const [name, hospitals, aggregator, server, values] = ["study", "hospitals", "aggregator", "server", "values"].map((key) => textBox(key));
-  const task = select("task", Object.entries(tasks), "extraction", (chosen) => (values.disabled = chosen === "text"));
+  const task = select("task", Object.entries(tasks).map(([name, { title }]) => [name, title]), Object.keys(tasks)[0],
+    (chosen) => (values.disabled = !tasks[chosen].list));
   const create = action("Create the study", async () => {
     required({ "the name": name.value, "the hospitals": hospitals.value, "the aggregator's address": aggregator.value,
       "the kinds or labels": values.disabled ? "none" : values.value, epsilon: answers.epsilon, "the number of patients": answers.patients });

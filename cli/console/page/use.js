@@ -1,11 +1,11 @@
 // Applies a run's model to one note or to a whole file, or evaluates it, and lists the results so far.
 
-import { hasTask } from "./answers.js";
 import { action, badge, card, checkbox, choice, element, field, fill, hint, link, moment, named, pageOf, paragraph, part, polling, row, select, table } from "./elements.js";
 import { noteView } from "./note_answer.js";
 import { singleSource } from "./note_source.js";
 import { resultTitle } from "./result.js";
 import { get, post } from "./server.js";
+import { hasTask } from "./tasks.js";
 
 async function startJob(request) {
   location.hash = pageOf("result", (await post("/api/jobs", request)).job);

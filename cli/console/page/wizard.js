@@ -5,22 +5,19 @@ import { button, choice, element, fill, hint, paragraph, part, problem, row } fr
 import { modelChoice } from "./model_choice.js";
 import { isInvented, NoteSource, practiceNotes, sourcePicker } from "./note_source.js";
 import { get } from "./server.js";
+import { tasks } from "./tasks.js";
 import { costStep } from "./wizard_cost.js";
 import { privacyStep } from "./wizard_privacy.js";
 
-export const tasks = { extraction: "Extract facts, such as drugs and diagnoses", classification: "Give each note a label", text: "Write text like the notes" };
-const needs = { extraction: " (needs annotated notes)", classification: " (needs a column of labels)" };
-
 /** An empty `answers.task` leaves the task to the program, which recognises the same one as is shown here. */
 function taskQuestion(answers, summaries) {
-  const isPossible = (task) => task === "text" ||
-    summaries.some((found) => found.task === task || found[task === "extraction" ? "kinds" : "labels"].distinct > 0);
-  const recognised = summaries[0].task in tasks ? summaries[0].task : "text";
+  const isPossible = (task) => !tasks[task].list || summaries.some((found) => found.task === task || found[tasks[task].list].distinct > 0);
+  const recognised = summaries[0].task;
   if (answers.task && !isPossible(answers.task)) answers.task = "";
   if (summaries.some((found) => found.task !== summaries[0].task)) answers.task ||= recognised;
-  return element("fieldset", {}, element("legend", {}, "What should the model learn?"), Object.entries(tasks).map(([task, text]) => choice(
+  return element("fieldset", {}, element("legend", {}, "What should the model learn?"), Object.entries(tasks).map(([task, { title, needs }]) => choice(
     element("input", { type: "radio", name: "task", value: task, checked: task === (answers.task || recognised), disabled: !isPossible(task),
-      onchange: () => (answers.task = task) }), text, !isPossible(task) && element("span", { class: "soft" }, needs[task]))));
+      onchange: () => (answers.task = task) }), title, !isPossible(task) && element("span", { class: "soft" }, ` (needs ${needs})`))));
 }
 
 function notesStep(answers, allow, { accounts }) {

@@ -2,32 +2,17 @@
 
 #include "app/common/interrupt.hpp"
 #include "app/inference/adapter_source.hpp"
-#include "app/inference/classification/label_table.hpp"
-#include "app/inference/extraction/fact_table.hpp"
+#include "app/inference/output/note_table.hpp"
 #include "base/text.hpp"
 #include "cli/console/worker/works.hpp"
 #include "cli/support/app_names.hpp"
 #include "notes/report_warnings.hpp"
+#include "task/task.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
 constexpr std::size_t most_pasted_bytes = 20'000;
-
-/// Hands the task's rows to `table.write`, and returns their summary.
-Result<std::string> write_task_table(const LabelTable& table, const notes::NoteFile& file,
-                                     std::size_t kept_columns, ModelSession& session,
-                                     ProgressListener& progress) {
-  const notes::Task& task = table.classifier.task;
-  if (task.type == notes::TaskType::classification) {
-    return write_label_table(table, file, session, progress, interrupt_flag());
-  }
-  const FactTableOptions options{{task, TableOptions{}.batch, false}, 0, kept_columns};
-  HIPPOCRYPT_TRY(const TableWork work,
-                 fact_table_work(file, session, options, progress, interrupt_flag()));
-  HIPPOCRYPT_TRY(const TableCounts counts, table.write(work));
-  return fact_table_summary(counts);
-}
 
 }  // namespace
 
@@ -42,25 +27,22 @@ Result<Json> answer_work(const Json& request) {
   }
   Json answer{{"rows", Json::array()}, {"warnings", Json::array()}};
   HIPPOCRYPT_TRY(ModelOptions model, with_base_model({.adapter = text_in(request, "adapter")}));
-  HIPPOCRYPT_TRY(const notes::Task task, recorded_task(model));
+  HIPPOCRYPT_TRY(const task::TaskConfig task, recorded_task(model));
   if (is_set(request, "base")) model.adapter.clear();
   model.on_notice = [&answer](const std::string& line) {
     if (line.starts_with("warning: "))
       answer["warnings"].push_back(line.substr(line.find(' ') + 1));
   };
   HIPPOCRYPT_TRY(const auto session, ModelSession::open(model, interrupt_flag()));
-  const auto collect = [&answer](const TableWork& work) -> Result<TableCounts> {
-    TableCounts counts;
-    HIPPOCRYPT_TRY(const auto rows, work.rows(0, 1, counts));
-    answer["columns"] = work.columns;
-    for (const TableRow& row : rows) answer["rows"].push_back(row.cells);
-    if (counts["cut_short"] > 0)
-      answer["warnings"].push_back("the answer was cut short, so facts may be missing");
-    return counts;
-  };
   ProgressListener silent;
-  HIPPOCRYPT_TRY_VOID(
-      write_task_table({"note", {task, TableOptions{}.batch}, collect}, file, 0, *session, silent));
+  HIPPOCRYPT_TRY(const auto work,
+                 task_of(task).table(*session, {task}, {file, silent, interrupt_flag()}));
+  task::TableCounts counts;
+  HIPPOCRYPT_TRY(const auto rows, work.rows(0, 1, counts));
+  answer["columns"] = work.columns;
+  for (const task::TableRow& row : rows) answer["rows"].push_back(row.cells);
+  if (counts["cut_short"] > 0)
+    answer["warnings"].push_back("the answer was cut short, so facts may be missing");
   answer.update(
       {{"kinds", task.kinds}, {"labels", task.labels}, {"label_names", task.label_names}});
   return answer;
@@ -78,18 +60,14 @@ Result<Json> table_work(const Json& request, const Job& job, JobProgress& progre
   HIPPOCRYPT_TRY(ModelOptions model, with_base_model({.adapter = text_in(request, "adapter")}));
   model.on_notice = [&progress](const std::string& line) { progress.note(line); };
   HIPPOCRYPT_TRY(const auto session, ModelSession::open(model, interrupt_flag()));
-  if (session->task().type == notes::TaskType::extraction) {
-    for (const std::string& warning : offset_warnings(file.report))
-      progress.note("warning: " + warning);
-  }
   progress.expect(file.notes.size());
-  const auto write = [&](const TableWork& work) {
-    return write_note_table(options, file, *session, work, {}, progress, interrupt_flag());
-  };
-  HIPPOCRYPT_TRY(const std::string summary,
-                 write_task_table({"note", {session->task(), options.batch}, write}, file,
-                                  options.reading.kept_fields.size(), *session, progress));
-  return Json{{"summary", summary}};
+  const task::TableInput input{file, progress, interrupt_flag(),
+                               options.reading.kept_fields.size()};
+  HIPPOCRYPT_TRY(const auto work,
+                 task_of(session->task()).table(*session, {session->task()}, input));
+  HIPPOCRYPT_TRY(const auto counts,
+                 write_note_table(options, file, *session, work, {}, progress, interrupt_flag()));
+  return Json{{"summary", work.summary(counts)}};
 }
 
 }  // namespace hippocrypt::cli

@@ -1,14 +1,14 @@
 // Shows the first rows of a source of notes, and what a choice of columns gives.
 
 #include <algorithm>
-#include "app/common/text_table.hpp"
-#include "app/notes/task_survey.hpp"
 #include "app/report/chart.hpp"
 #include "base/text.hpp"
+#include "base/text_table.hpp"
 #include "base/utf8.hpp"
 #include "cli/console/worker/works.hpp"
 #include "notes/note_file.hpp"
-#include "notes/task_example.hpp"
+#include "task/example.hpp"
+#include "task/survey.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -33,7 +33,7 @@ Json first_rows(const notes::NoteFile& file, std::size_t columns) {
   for (const notes::Note& note :
        std::span{file.notes}.first(std::min(preview_rows, file.notes.size()))) {
     std::vector<std::string> cells{note.patient_id, note.note_id,
-                                   std::string{notes::document_of(note, {})}};
+                                   std::string{task::document_of(note, {})}};
     if (note.kept && columns > 0) {
       cells = *note.kept;
       cells.resize(columns);
@@ -52,7 +52,7 @@ Json length_histogram(const notes::NoteFile& file) {
   std::vector<std::size_t> lengths;
   lengths.reserve(file.notes.size());
   for (const notes::Note& note : file.notes)
-    lengths.push_back(app::display_width(notes::document_of(note, {})));
+    lengths.push_back(display_width(task::document_of(note, {})));
   std::sort(lengths.begin(), lengths.end());
   const std::size_t usual = lengths[(lengths.size() - 1) * 99 / 100];
   const auto step = static_cast<std::size_t>(
@@ -79,18 +79,18 @@ Json tally_json(const std::map<std::string, std::size_t>& tally) {
 Json annotation_summary(const notes::NoteFile& file, const notes::ReadOptions& options) {
   std::map<std::string, std::size_t> labels, kinds;
   for (const notes::Note& note : file.notes) {
-    if (const auto found = notes::facts_of(note, {})) {
+    if (const auto found = task::facts_of(note, {})) {
       for (const notes::Fact& fact : found->facts) ++kinds[fact.kind];
     }
     if (!note.annotations) continue;
     for (const std::string& label : note.annotations->labels) ++labels[label];
   }
-  app::TaskSurvey survey;
+  task::TaskSurvey survey;
   survey.add(file);
   const auto proposal = survey.propose({}, !options.label.empty() || !options.label_file.empty());
   return {{"labels", tally_json(labels)},
           {"kinds", tally_json(kinds)},
-          {"task", proposal ? to_string(proposal->task.type) : "text"}};
+          {"task", type_of(proposal ? proposal->task : task::TaskConfig{}).name}};
 }
 
 }  // namespace

@@ -3,15 +3,15 @@
 
 #include <chrono>
 #include <mutex>
-#include "app/common/progress_listener.hpp"
 #include "app/inference/scoring/scored_notes.hpp"
+#include "base/progress_listener.hpp"
 #include "cli/console/jobs.hpp"
 #include "federation/common/federation_config.hpp"
 
 namespace hippocrypt::cli {
 
 /// Keeps {title, done, total, detail, seconds_left} in a job's folder. Any thread may call it.
-class JobProgress final : public app::ProgressListener {
+class JobProgress final : public ProgressListener {
  public:
   explicit JobProgress(const Job& job) : file_{job.progress_file()} {}
 

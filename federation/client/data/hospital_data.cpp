@@ -4,10 +4,9 @@
 #include <optional>
 #include <utility>
 
-#include "federation/client/data/chat_sequence.hpp"
-#include "federation/client/data/task_windows.hpp"
 #include "notes/note_spans.hpp"
 #include "privacy/deidentify/driver.hpp"
+#include "task/task.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -38,90 +37,6 @@ Result<std::size_t> mask_identifiers(std::vector<notes::Note>& notes) {
   return static_cast<std::size_t>(counts.sum());
 }
 
-struct Cutter {
-  const TextCodec& codec;
-  LossTokens loss;
-  std::size_t max_tokens;
-  DataReport& report;
-
-  /// The note's sequence, cut to max_tokens; empty when nothing can be predicted. Errors: the
-  /// tokenizer's, unsupported.
-  Result<TokenSequence> operator()(const notes::Note& note) const {
-    HIPPOCRYPT_TRY(TokenSequence sequence, with_identity(note));
-    if (sequence.predicted() > 0) return sequence;
-    ++report.empty_notes;
-    return TokenSequence{};
-  }
-
-  /// The same, whatever can be predicted.
-  Result<TokenSequence> with_identity(const notes::Note& note) const {
-    ++report.notes;
-    HIPPOCRYPT_TRY(TokenSequence sequence, whole(note));
-    report.longest_note = std::max(report.longest_note, sequence.size());
-    report.tokens += sequence.size();
-    if (sequence.size() > max_tokens) {
-      ++report.truncated_notes;
-      report.truncated_answers += note.prompt.empty() ? 0U : 1U;
-      report.lost_tokens += sequence.size() - max_tokens;
-      sequence.tokens.resize(max_tokens);
-      sequence.learned.resize(max_tokens);
-    }
-    sequence.tokens.shrink_to_fit();
-    sequence.learned.shrink_to_fit();
-    sequence.identity = identity_of(note, sequence.tokens);
-    return sequence;
-  }
-
- private:
-  static Hash256 identity_of(const notes::Note& note, const std::vector<std::uint32_t>& tokens) {
-    Sha256 hash;
-    hash.add_field(note.patient_id).add_field(note.note_id);
-    for (const std::uint32_t token : tokens) hash.add_u64(token);
-    return hash.finish();
-  }
-  /// Messages reach reports and logs, so they name no id.
-  static std::string place_of(const notes::Note& note) {
-    return note.line > 0 ? "the note in line " + std::to_string(note.line) : "a note";
-  }
-  Result<TokenSequence> conversation(const notes::Note& note) const {
-    const std::string place = place_of(note);
-    if (!codec.chat) {
-      return Error{Errc::unsupported, place +
-                                          " is a conversation, but this model has no known chat "
-                                          "format; use prompts with completions, or texts"};
-    }
-    auto sequence = chat_sequence(codec.tokenizer, *codec.chat, note.turns, loss, max_tokens);
-    if (!sequence) {
-      return Error{sequence.error().code, place + ": " + sequence.error().detail};
-    }
-    return sequence;
-  }
-  Result<TokenSequence> whole(const notes::Note& note) const {
-    if (!note.turns.empty()) return conversation(note);
-    TokenSequence sequence;
-    for (const model::TokenId id : codec.beginning()) add_special(sequence, id, false);
-    HIPPOCRYPT_TRY_VOID(add_text(sequence, note.prompt, loss == LossTokens::all));
-    const std::size_t before = sequence.size();
-    HIPPOCRYPT_TRY_VOID(add_text(sequence, note.text, true));
-    if (sequence.size() == before) return TokenSequence{};  // not even a token of text
-    add_special(sequence, codec.special.eos, true);
-    sequence.learned.front() = false;
-    return sequence;
-  }
-  static void add_special(TokenSequence& sequence, std::optional<std::uint64_t> id, bool learned) {
-    if (!id) return;
-    sequence.tokens.push_back(static_cast<std::uint32_t>(*id));
-    sequence.learned.push_back(learned);
-  }
-  Status add_text(TokenSequence& sequence, const std::string& text, bool learned) const {
-    HIPPOCRYPT_TRY(const auto ids, codec.memo != nullptr ? codec.memo->encode(codec.tokenizer, text)
-                                                         : codec.tokenizer.encode(text));
-    sequence.tokens.insert(sequence.tokens.end(), ids.begin(), ids.end());
-    sequence.learned.resize(sequence.tokens.size(), learned);
-    return {};
-  }
-};
-
 /// Sequences that fit together, and how many did not.
 struct Fitting {
   std::size_t limit_tokens;
@@ -139,17 +54,9 @@ struct Fitting {
 };
 
 /// Returns the note's sequences, and frees the note. Only a task's documents give more than one.
-Result<std::vector<TokenSequence>> consume(notes::Note& note, const Cutter& cut) {
+Result<std::vector<TokenSequence>> consume(notes::Note& note, const task::SequenceBuilder& cut) {
   const notes::Note taken = std::move(note);
-  const notes::Task& task = cut.codec.task;
-  const bool is_plain = taken.prompt.empty() && taken.turns.empty();
-  if (task.is_declared() && (task.type != notes::TaskType::text || is_plain)) {
-    return task_windows(taken, cut.codec, cut.loss, cut.max_tokens, cut.report);
-  }
-  HIPPOCRYPT_TRY(auto sequence, cut(taken));
-  std::vector<TokenSequence> sequences;
-  if (sequence.size() > 0) sequences.push_back(std::move(sequence));
-  return sequences;
+  return task::task_of(cut.codec.task).sequences(taken, cut);
 }
 
 using Positions = std::vector<std::vector<std::uint32_t>>;
@@ -157,8 +64,8 @@ using Positions = std::vector<std::vector<std::uint32_t>>;
 /// Returns the `patients` as they are sampled: whole, or note by note. Their notes are consumed in
 /// the order of the file, so that tokens reuse the memory of neighbouring texts.
 Result<std::vector<DataUnit>> units_of(std::vector<notes::Note>& notes, const Positions& patients,
-                                       const Cutter& cut, std::size_t limit_tokens,
-                                       PrivacyUnit unit) {
+                                       const task::SequenceBuilder& cut, std::size_t limit_tokens,
+                                       PrivacyUnit unit, DataReport& report) {
   std::vector<std::optional<std::uint32_t>> patient_at(notes.size());
   for (std::uint32_t patient = 0; patient < patients.size(); ++patient) {
     for (const std::uint32_t at : patients[patient]) patient_at[at] = patient;
@@ -166,7 +73,7 @@ Result<std::vector<DataUnit>> units_of(std::vector<notes::Note>& notes, const Po
   // With a task nothing is left out here: each step draws up to the limit.
   const bool draws = cut.codec.task.is_declared();
   std::vector<Fitting> fittings(patients.size(),
-                                Fitting{draws ? SIZE_MAX : limit_tokens, cut.report.dropped_notes});
+                                Fitting{draws ? SIZE_MAX : limit_tokens, report.dropped_notes});
   std::vector<std::vector<DataUnit>> of_patient(patients.size());
   for (std::size_t at = 0; at < notes.size(); ++at) {
     const std::optional<std::uint32_t> patient = patient_at[at];
@@ -190,17 +97,15 @@ Result<std::vector<DataUnit>> units_of(std::vector<notes::Note>& notes, const Po
 }
 
 /// Returns the error for a split that has nothing to learn from.
-Error no_usable_note(const std::string& name, notes::Split split, const Cutter& cut) {
-  const DataReport& report = cut.report;
-  const bool is_extraction = cut.codec.task.type == notes::TaskType::extraction;
+Error no_usable_note(const std::string& name, notes::Split split,
+                     const task::SequenceBuilder& cut) {
+  const task::SequenceReport& report = cut.report;
   std::string cause;
   if (report.unfit_windows > 0) {
     cause = ": the task's template and answer do not fit training.max_note_tokens (" +
             std::to_string(cut.max_tokens) + "); raise it";
   } else if (report.unannotated_notes > 0) {
-    cause = is_extraction ? ": extraction needs annotations, or completions that are facts in JSON"
-                          : ": no note has exactly one of task.labels; correct the list, or name "
-                            "the column with notes = {path = \"...\", label = \"NAME\"}";
+    cause = std::string{": "} + type_of(cut.codec.task).no_answers;
   } else if (report.truncated_notes > 0 && split == notes::Split::train) {
     cause = ": within training.max_note_tokens (" + std::to_string(cut.max_tokens) +
             ") there is nothing to learn; raise it, as the longest note has " +
@@ -211,35 +116,6 @@ Error no_usable_note(const std::string& name, notes::Split split, const Cutter& 
 }
 
 }  // namespace
-
-std::vector<model::TokenId> TextCodec::beginning() const {
-  const auto& prefix = tokenizer.parts().prefix;
-  // Our own vocabularies say nothing of their <|bos|>, but the models were pretrained with it.
-  const bool is_own = prefix.empty() && tokenizer.special("<|bos|>");
-  if (!begins_as_config && !is_own) return prefix;
-  if (!special.bos) return {};
-  return {static_cast<model::TokenId>(*special.bos)};
-}
-
-std::size_t TokenSequence::predicted() const {
-  return static_cast<std::size_t>(std::count(learned.begin(), learned.end(), true));
-}
-
-std::vector<model::SequenceSpan> append_sequences(model::Batch& batch,
-                                                  const std::vector<TokenSequence>& sequences,
-                                                  float weight) {
-  const std::size_t first = batch.sequences.size();
-  for (const auto& sequence : sequences) {
-    model::append_sequence(batch, sequence.tokens, sequence.learned, weight);
-  }
-  return {batch.sequences.begin() + static_cast<std::ptrdiff_t>(first), batch.sequences.end()};
-}
-
-std::size_t predicted_tokens(const std::vector<TokenSequence>& sequences) {
-  std::size_t count = 0;
-  for (const auto& sequence : sequences) count += sequence.predicted();
-  return count;
-}
 
 std::size_t DataUnit::token_count() const {
   std::size_t count = 0;
@@ -311,11 +187,13 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
   if (codec.deidentify) {
     HIPPOCRYPT_TRY(data.report.identifiers_masked, mask_identifiers(file.notes));
   }
-  const Cutter cut{codec, training.loss,
-                   std::min<std::size_t>(training.max_note_tokens, max_context), data.report};
+  const task::SequenceBuilder cut{codec, training.loss == LossTokens::all,
+                                  std::min<std::size_t>(training.max_note_tokens, max_context),
+                                  data.report};
   const Positions train = notes::positions_by_patient(file.notes, notes::Split::train);
   const Positions heldout = notes::positions_by_patient(file.notes, notes::Split::heldout);
-  HIPPOCRYPT_TRY(data.train, units_of(file.notes, train, cut, training.max_patient_tokens, unit));
+  HIPPOCRYPT_TRY(data.train,
+                 units_of(file.notes, train, cut, training.max_patient_tokens, unit, data.report));
   Fitting evaluation{eval_capacity_tokens, data.report.heldout_notes_unused};
   for (const auto& patient : heldout) {
     for (const std::uint32_t at : patient) {
@@ -335,10 +213,11 @@ Result<std::vector<DataUnit>> heldout_units(notes::NoteFile file, TextCodec code
   if (codec.deidentify) {
     HIPPOCRYPT_TRY(report.identifiers_masked, mask_identifiers(file.notes));
   }
-  const Cutter cut{codec, training.loss,
-                   std::min<std::size_t>(training.max_note_tokens, max_context), report};
+  const task::SequenceBuilder cut{codec, training.loss == LossTokens::all,
+                                  std::min<std::size_t>(training.max_note_tokens, max_context),
+                                  report};
   return units_of(file.notes, notes::positions_by_patient(file.notes, notes::Split::heldout), cut,
-                  training.max_patient_tokens, unit);
+                  training.max_patient_tokens, unit, report);
 }
 
 Result<std::vector<notes::Note>> heldout_notes(notes::NoteFile file, bool deidentify) {
@@ -355,10 +234,10 @@ Result<NoteSequences> load_note_sequences(const std::filesystem::path& notes, Te
   HIPPOCRYPT_TRY(notes::NoteFile file, notes::read_notes(notes, options));
   NoteSequences out;
   DataReport report;
-  const Cutter cut{codec, LossTokens::all, max_tokens, report};
+  const task::SequenceBuilder cut{codec, true, max_tokens, report};
   std::erase_if(file.notes, [split](const notes::Note& note) { return note.split != split; });
   for (notes::Note& note : file.notes) {
-    HIPPOCRYPT_TRY(auto sequence, cut.with_identity(note));
+    HIPPOCRYPT_TRY(auto sequence, cut.whole(note));
     out.sequences.push_back(std::move(sequence));
     note.split = notes::Split::train;  // which the fingerprint is taken over
   }

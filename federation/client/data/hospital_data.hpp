@@ -8,36 +8,17 @@
 #include <vector>
 
 #include "base/sha256.hpp"
-#include "federation/client/data/token_memo.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/result.hpp"
-#include "model/core/batch.hpp"
-#include "model/files/hf_model.hpp"
-#include "model/tokenizer/chat.hpp"
-#include "model/tokenizer/tokenizer.hpp"
 #include "notes/note_file.hpp"
+#include "task/sequences/note_sequences.hpp"
 
 namespace hippocrypt::federation {
 
-/// One note as tokens.
-struct TokenSequence {
-  std::vector<std::uint32_t> tokens;
-  /// As long: whether the loss counts how well the token is predicted. Never set at the first.
-  std::vector<bool> learned;
-  /// Over patient, note and tokens: tells the sequence from all others, equal texts included.
-  Hash256 identity = {};
-
-  std::size_t size() const { return tokens.size(); }
-  /// Tokens that are learned.
-  std::size_t predicted() const;
-};
-
-/// Appends them to `batch` with `weight` on every learned token; says where they lie.
-std::vector<model::SequenceSpan> append_sequences(model::Batch& batch,
-                                                  const std::vector<TokenSequence>& sequences,
-                                                  float weight);
-/// Total learned tokens in `sequences`.
-std::size_t predicted_tokens(const std::vector<TokenSequence>& sequences);
+using task::append_sequences;
+using task::predicted_tokens;
+using task::TextCodec;
+using task::TokenSequence;
 
 /// What is sampled and clipped together: all notes of a patient, or one note.
 struct DataUnit {
@@ -51,28 +32,15 @@ struct DataUnit {
 std::vector<std::uint32_t> token_counts(const std::vector<DataUnit>& units);
 
 /// What had to be changed on the way; shown to the hospital, never sent.
-struct DataReport {
+struct DataReport : task::SequenceReport {
   std::vector<std::string> reading;   ///< how the file was read: notes::describe
   std::vector<std::string> warnings;  ///< what makes a training worse than it need be
-  std::size_t notes = 0;
-  std::size_t tokens = 0;             ///< of all notes, before any was cut
-  std::size_t lost_tokens = 0;        ///< cut off
   std::size_t patients_beyond = 0;    ///< left out, because privacy.patients is lower
   std::size_t outside_share = 0;      ///< patients left out by the hospital's share
-  std::size_t truncated_notes = 0;    ///< longer than max_note_tokens
-  std::size_t truncated_answers = 0;  ///< those of them that are a prompt with its completion
-  std::size_t longest_note = 0;       ///< in tokens, before it was cut
   std::size_t dropped_notes = 0;      ///< beyond max_patient_tokens of their unit
-  std::size_t empty_notes = 0;  ///< nothing to predict, as where a prompt fills max_note_tokens
   std::size_t invalid_utf8_lines = 0;
   std::size_t identifiers_masked = 0;
   std::size_t heldout_notes_unused = 0;  ///< beyond the evaluation's capacity
-  // With a task:
-  std::size_t windows = 0;
-  std::size_t unannotated_notes = 0;  ///< without facts in JSON, or without a usable label
-  std::size_t outside_values = 0;     ///< kinds of facts, or labels, that the task does not list
-  std::size_t unplaced_facts = 0;     ///< that lie in no window of their note
-  std::size_t unfit_windows = 0;      ///< too long with their answer, however they were cut
 };
 
 /// What the data had to lose, in one line: "421 training units, 500 notes, ...".
@@ -92,27 +60,11 @@ struct HospitalData {
   }
 };
 
-/// How text becomes ids.
-struct TextCodec {
-  const model::Tokenizer& tokenizer;
-  model::SpecialTokenIds special;
-  std::optional<model::ChatStyle> chat = {};  ///< of conversations; nothing: unknown
-  bool deidentify = false;                    ///< what identifies patients is masked first
-  /// Texts begin with special.bos, whatever the tokenizer puts before them (text_beginning.hpp).
-  bool begins_as_config = false;
-  TokenMemo* memo = nullptr;  ///< null: every text is tokenised
-  /// If it is declared, documents become windows with their answers, and a unit keeps them all.
-  notes::Task task = {};
-
-  /// The tokens before every text.
-  std::vector<model::TokenId> beginning() const;
-};
-
 /// Reads, tokenises and cuts. A text has before it what the tokenizer puts there, and EOS behind
 /// it; a prompt and its completion are tokenised apart, then joined; a conversation is in the
 /// model's chat format. A sequence has at most max_note_tokens and `max_context` tokens, a unit at
 /// most max_patient_tokens. With training.loss = completion only completions and the assistant's
-/// turns are learned, and texts whole. With codec.task, see task_windows.hpp instead. Held-out
+/// turns are learned, and texts whole. With codec.task, see Task::sequences instead. Held-out
 /// sequences stop at `eval_capacity_tokens`. Errors: those of read_notes and render_chat;
 /// unsupported (a conversation without a chat format); out_of_range (an empty split);
 /// invalid_config (patients as units of notes that name none).

@@ -162,14 +162,11 @@ std::vector<std::string> training_warnings(const FederationConfig& config, const
         report.truncated_answers, report.notes, report.longest_note));
   }
   if (10 * report.unannotated_notes > report.notes) {
-    warnings.push_back(fmt::format(
-        "{} of {} notes are left out, because they have {}", report.unannotated_notes, report.notes,
-        config.task.type == notes::TaskType::extraction
-            ? "neither annotations nor a completion that holds facts in JSON; annotate them, or "
-              "check the fields with `hippocrypt notes check`"
-            : "no label of task.labels, or several; complete the list, or set task.multi_label"));
+    warnings.push_back(fmt::format("{} of {} notes are left out, because they have {}",
+                                   report.unannotated_notes, report.notes,
+                                   type_of(config.task).missing_answer));
   }
-  if (report.outside_values > report.notes && config.task.type == notes::TaskType::extraction) {
+  if (report.outside_values > report.notes && !config.task.kinds.empty()) {
     warnings.push_back(fmt::format(
         "{} facts are left out, because task.kinds does not list their kinds; if that is not "
         "intended, add the kinds, or rename them with the notes' option `kinds`",

@@ -93,7 +93,7 @@ Result<std::vector<float>> PrivateEvaluator::release(const RoundStart& start,
   site.random().seek("private evaluation", start.round, 0, 0);
   HIPPOCRYPT_TRY_VOID(round.next_lot());
   reach("evaluation charged", start.round);
-  std::vector<float> values(CountLayout::of(site.config().task).size());
+  std::vector<float> values(count_layout(site.config().task).size());
   auto sum = round.accumulator(values.size());
   for (const std::vector<float>& counts : units) sum.add(counts);
   round.privatize(std::move(sum), values);

@@ -14,7 +14,7 @@ namespace hippocrypt::federation {
 
 /// Holds the notes of each patient, or each note by itself, as privacy.unit says.
 using ScoredUnits = std::vector<std::vector<notes::Note>>;
-/// Holds CountLayout::size() exact counts for each unit.
+/// Holds task::CountLayout::size() exact counts for each unit.
 using UnitCounts = std::vector<std::vector<float>>;
 
 /// Scores an adapter. Whatever the adapter is, a unit's counts must depend on no other unit, and no

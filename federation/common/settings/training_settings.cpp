@@ -51,9 +51,11 @@ SettingRows settings_of(ModelSource& config) {
   };
 }
 
-SettingRows settings_of(notes::Task& config) {
-  Field type = choice(config.type, notes::task_types);
-  if (!config.is_declared()) std::get<Choice>(type).now = notes::task_types.size();
+SettingRows settings_of(task::TaskConfig& config) {
+  const std::vector<std::string> names = task::type_names();
+  const Choice type{names,
+                    static_cast<std::size_t>(std::ranges::find(names, config.type) - names.begin()),
+                    [&config, names](std::size_t index) { config.type = names[index]; }};
   return {
       {"type", type, Use::result_if_set,
        "what the model learns: to continue `text`, to quote facts (`extraction`), or to label "
@@ -80,7 +82,7 @@ SettingRows settings_of(notes::Task& config) {
        "tokens of a document that the model sees at once; longer documents are divided at the "
        "ends of sentences",
        "96 for extraction, 224 for classification, `max_note_tokens` - 2 for text"},
-      {"answer", choice(config.answer, notes::answer_formats), Use::result_if_set,
+      {"answer", choice(config.answer, task::answer_formats), Use::result_if_set,
        "`extraction` only: the model writes its facts as a `json` object, or as `lines` such as "
        "`drug: aspirin`, which it [learns faster](explanation/recipe.md). The notes and the output "
        "of `extract` are the same for both"},

@@ -81,7 +81,7 @@ TEST(RunSettingsTest, LeavesOutWhatDoesNotChangeTheResult) {
 
 TEST(RunSettingsTest, NamesTheTaskBeforeWhatIsDerivedFromIt) {
   const auto cause = complaint([](auto& config) {
-    config.task.type = notes::TaskType::text;
+    config.task.type = "text";
     config.training.max_note_tokens = 200;
   });
   EXPECT_EQ(cause.rfind("task.type is text, but was not set", 0), 0U) << cause;
@@ -89,7 +89,7 @@ TEST(RunSettingsTest, NamesTheTaskBeforeWhatIsDerivedFromIt) {
 
 TEST(RunSettingsTest, PartiesCompareAListThatIsLongerThanAMessagesText) {
   FederationConfig config = sample();
-  config.task.type = notes::TaskType::classification;
+  config.task.type = "classification";
   for (int i = 0; i < 500; ++i) config.task.labels.push_back("label " + std::to_string(i));
   const Welcome welcome{"run", federation_settings(config), {}};
   for (const Setting& setting : welcome.settings) EXPECT_LE(setting.value.size(), max_text_bytes);

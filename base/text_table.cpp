@@ -1,0 +1,82 @@
+#include "base/text_table.hpp"
+
+#include <algorithm>
+
+#include "hippocrypt/check.hpp"
+
+namespace hippocrypt {
+namespace {
+
+std::string padded(const std::string& cell, std::size_t width, Align align) {
+  const std::string blanks(width - display_width(cell), ' ');
+  return align == Align::left ? cell + blanks : blanks + cell;
+}
+
+}  // namespace
+
+std::size_t display_width(std::string_view text) {
+  return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), [](char c) {
+    return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U;  // not a continuation byte
+  }));
+}
+
+void TextTable::add_row(std::vector<std::string> cells) {
+  HIPPOCRYPT_CHECK(cells.size() == columns_.size());
+  rows_.push_back(std::move(cells));
+}
+
+std::string TextTable::str() const {
+  std::vector<std::size_t> widths;
+  std::vector<std::string> header, rule;
+  for (std::size_t c = 0; c < columns_.size(); ++c) {
+    std::size_t width = display_width(columns_[c].header);
+    for (const auto& row : rows_) width = std::max(width, display_width(row[c]));
+    widths.push_back(width);
+    header.push_back(columns_[c].header);
+    rule.emplace_back(width, '-');
+  }
+
+  const auto line_with = [&](const std::vector<std::string>& cells) {
+    std::string line;
+    for (std::size_t c = 0; c < columns_.size(); ++c)
+      line.append(c == 0 ? "" : "  ").append(padded(cells[c], widths[c], columns_[c].align));
+    return line.erase(line.find_last_not_of(' ') + 1) + '\n';
+  };
+  std::string text = line_with(header) + line_with(rule);
+  for (const auto& row : rows_) text += line_with(row);
+  return text;
+}
+
+std::string csv_cell(std::string_view text) {
+  if (text.find_first_of(",\"\r\n") == std::string_view::npos) return std::string{text};
+  std::string out = "\"";
+  for (const char c : text) {
+    if (c == '"') out += '"';
+    out += c;
+  }
+  return out + '"';
+}
+
+std::string csv_text_cell(std::string_view text) {
+  const bool is_formula = text.find_first_of("=+-@\t\r\n") == 0;
+  return csv_cell(is_formula ? "'" + std::string{text} : std::string{text});
+}
+
+std::string without_controls(std::string_view text) {
+  std::string out{text};
+  for (char& c : out) {
+    if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) c = '?';
+  }
+  return out;
+}
+
+std::string word_list(std::span<const std::string> words, std::string_view last) {
+  std::string text;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (i > 0) text.append(i + 1 == words.size() ? " " + std::string{last} + " " : ", ");
+    text.append(words[i]);
+  }
+  return text;
+}
+
+}  // namespace hippocrypt

@@ -1,0 +1,49 @@
+#pragma once
+// Tables as text: aligned columns for a terminal, and cells of CSV files.
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hippocrypt {
+
+enum class Align { left, right };
+
+class TextTable {
+ public:
+  struct Column {
+    std::string header;
+    Align align = Align::left;
+  };
+
+  explicit TextTable(std::vector<Column> columns) : columns_{std::move(columns)} {}
+
+  /// As many cells as columns.
+  void add_row(std::vector<std::string> cells);
+  /// Header, a rule, one line a row; two spaces between columns and no trailing blanks.
+  std::string str() const;
+
+ private:
+  std::vector<Column> columns_;
+  std::vector<std::vector<std::string>> rows_;
+};
+
+/// How many columns `text` (UTF-8) takes in a terminal, with every character one column wide.
+std::size_t display_width(std::string_view text);
+
+/// With quotes where the text needs them.
+std::string csv_cell(std::string_view text);
+
+/// Text that somebody else has written: an apostrophe goes before one that a spreadsheet would take
+/// for a formula (it begins with =, +, -, @, a tab or a line break).
+std::string csv_text_cell(std::string_view text);
+
+/// Control characters become question marks: what peers say must not move a terminal's cursor or
+/// forge another line.
+std::string without_controls(std::string_view text);
+
+/// "a, b or c"; `last` is "and" or "or".
+std::string word_list(std::span<const std::string> words, std::string_view last);
+
+}  // namespace hippocrypt

@@ -1,0 +1,118 @@
+// hippocrypt extract, classify and their two evaluations: the flags and the help of each task.
+
+#include "cli/commands/task_commands.hpp"
+
+#include "cli/commands/commands.hpp"
+#include "cli/commands/model_flags.hpp"
+#include "cli/support/note_flags.hpp"
+
+namespace hippocrypt::cli {
+namespace {
+
+void add_classification_flags(CLI::App& command, task::TaskConfig& flags) {
+  add_repeatable(command, "--labels", flags.labels,
+                 "Labels to choose from, separated by commas; default: the adapter's")
+      ->delimiter(',')
+      ->type_name("LIST");
+  add_repeatable(command, "--label-names", flags.label_names,
+                 "Words that the model is asked for, one for each of --labels")
+      ->delimiter(',')
+      ->type_name("LIST");
+  command.add_flag("--multi-label", flags.multi_label,
+                   "A note may have any number of --labels, or none");
+  command.add_option("--template", flags.prompt_template,
+                     "Prompt that --labels continue; default: '{text}\\nLabel:'");
+  command.add_option("--window", flags.window, "Tokens read at once; default: the adapter's")
+      ->check(CLI::PositiveNumber);
+}
+
+void add_eval_extraction(CLI::App& eval, int& exit_code) {
+  CLI::App& command = *eval.add_subcommand(
+      "extraction", "Measure information extraction: precision, recall and F1");
+  EvaluationOptions& options = add_task_eval_flags(command, exit_code);
+  options.request.flags.type = command.get_name();
+  command
+      .add_option("--threshold", options.request.threshold,
+                  "Confidence below which a fact is left out; default: none")
+      ->type_name("FRACTION")
+      ->check(CLI::Range(0.0, 1.0));
+  command.add_flag("--free", options.request.is_free,
+                   "Allow values that are not spans of the note");
+  command
+      .add_option("--window", options.request.flags.window,
+                  "Tokens of a note that the model sees at once; default: those of its task")
+      ->check(CLI::Range(std::uint32_t{1}, std::uint32_t{1} << 20));
+  add_note_flags(command, options.reading);
+  command.footer(
+      "Strict F1 counts exact matches; lenient F1 also counts overlapping ones.\n"
+      "Examples:\n"
+      "  hippocrypt eval extraction --run extraction\n"
+      "  hippocrypt eval extraction --adapter my/adapter --no-base --data notes.jsonl\n"
+      "  hippocrypt eval extraction --predictions facts.csv --data notes.jsonl");
+}
+
+void add_eval_classification(CLI::App& eval, int& exit_code) {
+  CLI::App& command = *eval.add_subcommand(
+      "classification", "Measure classification: accuracy, macro F1, AUROC and calibration");
+  EvaluationOptions& options = add_task_eval_flags(command, exit_code);
+  options.request.flags.type = command.get_name();
+  add_classification_flags(command, options.request.flags);
+  add_note_flags(command, options.reading);
+  command.footer(
+      "Examples:\n"
+      "  hippocrypt eval classification --run reports\n"
+      "  hippocrypt eval classification --adapter my/adapter --no-base --data reports.csv\n"
+      "  hippocrypt eval classification --predictions labels.csv --data reports.csv");
+}
+
+}  // namespace
+
+void add_eval_tasks(CLI::App& eval, int& exit_code) {
+  add_eval_extraction(eval, exit_code);
+  add_eval_classification(eval, exit_code);
+}
+
+void add_extract(CLI::App& app, int& exit_code) {
+  CLI::App& command = *app.add_subcommand(
+      "extract", "Information extraction: drugs, diagnoses and more from notes as a table");
+  auto& flags = set_work<TableFlags>(command, write_task_table, exit_code);
+  flags.request.flags.type = task::extraction_type().name;
+  add_model_flags(command, flags.model);
+  command.add_option("--kind", flags.request.flags.kinds,
+                     "Kind of fact to extract; repeatable; default: the adapter's, or else those "
+                     "of `synth --task extraction`");
+  add_defaulted(command, "--threshold", flags.request.threshold,
+                "Lowest confidence of a fact to write")
+      ->check(CLI::Range(0.0, 1.0));
+  command.add_flag("--free", flags.request.is_free, "Allow values that are not spans of the note");
+  command
+      .add_option("--window", flags.request.flags.window,
+                  "Tokens of a note per prompt; default: the adapter's")
+      ->check(CLI::PositiveNumber);
+  add_table_flags(command, flags.table);
+  command.footer(
+      "Each row is one mention; begin and end count characters of the note from 0. In CSV, a text\n"
+      "that a spreadsheet would take for a formula begins with an apostrophe. After an\n"
+      "interruption, the same command continues its output file.\n"
+      "Example:\n"
+      "  hippocrypt extract notes.csv --run extraction --keep ward -o facts.csv");
+}
+
+void add_classify(CLI::App& app, int& exit_code) {
+  CLI::App& command = *app.add_subcommand(
+      "classify", "Classification: labels and probabilities of notes or patients as a table");
+  auto& flags = set_work<TableFlags>(command, write_task_table, exit_code);
+  flags.request.flags.type = task::classification_type().name;
+  add_model_flags(command, flags.model);
+  add_choice(command, "--per", flags.per, "What a row stands for", {"note", "patient", "window"});
+  add_classification_flags(command, flags.request.flags);
+  add_table_flags(command, flags.table);
+  command.footer(
+      "The column p_LABEL holds the probability of LABEL. After an interruption, the same command "
+      "continues a file.\n"
+      "Examples:\n"
+      "  hippocrypt classify reports.csv --run pathology -o labels.csv\n"
+      "  hippocrypt classify reports.csv --model data/model --labels benign,malignant");
+}
+
+}  // namespace hippocrypt::cli

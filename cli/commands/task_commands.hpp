@@ -1,0 +1,27 @@
+#pragma once
+// What the commands of all tasks share.
+
+#include "app/inference/output/note_table.hpp"
+#include "app/inference/scoring/evaluation.hpp"
+#include "cli/support/flags.hpp"
+
+namespace hippocrypt::cli {
+
+struct TableFlags {
+  ModelOptions model;
+  TableOptions table;
+  task::Request request;  ///< flags.type names the task
+  std::string per = "note";
+};
+
+/// Adds the notes, --output, --format, --keep, --batch, --restart and the flags for reading notes.
+/// Call it after the command's own flags, as add_note_flags.
+void add_table_flags(CLI::App& command, TableOptions& options);
+
+/// Writes or continues the table of a task's predictions, and prints its summary.
+Status write_task_table(const TableFlags& flags);
+
+/// Adds the flags that choose models and notes. The flags for reading notes are left to the caller.
+EvaluationOptions& add_task_eval_flags(CLI::App& command, int& exit_code);
+
+}  // namespace hippocrypt::cli

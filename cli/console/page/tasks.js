@@ -1,0 +1,9 @@
+// The words that the pages use for each task. `list` names the values that its notes must have.
+
+export const tasks = {
+  extraction: { title: "Extract facts, such as drugs and diagnoses", list: "kinds", needs: "annotated notes", action: "Find the facts", table: "Table of facts" },
+  classification: { title: "Give each note a label", list: "labels", needs: "a column of labels", action: "Classify", table: "Table of labels" },
+  text: { title: "Write text like the notes" },
+};
+
+export const hasTask = ({ task }) => Boolean(tasks[task]?.table);

@@ -1,0 +1,43 @@
+#include "task/config/task_config.hpp"
+
+#include "base/text.hpp"
+#include "base/trim.hpp"
+#include "base/utf8.hpp"
+#include "task/config/task_type.hpp"
+
+namespace hippocrypt::task {
+
+std::string label_key(std::string_view label) {
+  label = without_outer_spaces(label);
+  if (label.size() > 2 && label.ends_with(".0")) {
+    const std::string_view whole = label.substr(0, label.size() - 2);
+    const std::string_view digits = whole.substr(whole.starts_with('-') ? 1 : 0);
+    if (std::all_of(digits.begin(), digits.end(), is_digit)) label = whole;
+  }
+  return lower(label);
+}
+
+bool is_task_value(std::string_view value) {
+  const auto is_control = [](unsigned char c) { return c < 0x20 || c == 0x7F; };
+  return !after_spaces(value).empty() && value.size() <= most_task_value_bytes &&
+         valid_utf8_prefix(value) == value.size() &&
+         std::none_of(value.begin(), value.end(), is_control);
+}
+
+std::string_view template_of(const TaskConfig& task) {
+  return task.prompt_template.empty() ? type_of(task).default_template : task.prompt_template;
+}
+
+bool is_template(std::string_view form) {
+  const std::size_t place = form.find(text_placeholder);
+  return place != form.npos && place == form.rfind(text_placeholder);
+}
+
+std::string typed_template(std::string form) {
+  for (auto at = form.find("\\n"); at != form.npos; at = form.find("\\n", at)) {
+    form.replace(at, 2, "\n");
+  }
+  return form;
+}
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,68 @@
+#pragma once
+// The section [task]. It is public: all parties share it, and the adapter records it.
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hippocrypt::task {
+
+/// How a model writes the facts that it extracts: as print_facts or as print_fact_lines does.
+enum class AnswerFormat : std::uint8_t { json, lines };
+inline constexpr std::array answer_formats{AnswerFormat::json, AnswerFormat::lines};
+
+inline const char* to_string(AnswerFormat format) {
+  return format == AnswerFormat::json ? "json" : "lines";
+}
+
+/// Marks the place of the document in a template.
+inline constexpr std::string_view text_placeholder = "{text}";
+
+struct TaskConfig {
+  std::string type = {};                 ///< names a TaskType; empty: no task is declared
+  std::vector<std::string> kinds = {};   ///< of extraction
+  std::vector<std::string> labels = {};  ///< of classification, as the notes write them
+  /// The words that the model learns for each label; empty: the labels themselves.
+  std::vector<std::string> label_names = {};
+  bool multi_label = false;          ///< a document may have several labels, or none
+  std::string prompt_template = {};  ///< holds text_placeholder once; empty: the type's default
+  std::uint32_t window = 0;          ///< tokens of a document that the model sees at once
+  AnswerFormat answer = AnswerFormat::json;  ///< of extraction
+
+  bool is_declared() const { return !type.empty(); }
+  bool operator==(const TaskConfig&) const = default;
+};
+
+/// Returns the task's template, or the default of its type.
+std::string_view template_of(const TaskConfig& task);
+
+/// Returns whether `form` holds text_placeholder exactly once.
+bool is_template(std::string_view form);
+
+/// Returns a template from a command line, where a backslash and an n stand for a line break.
+std::string typed_template(std::string form);
+
+/// Returns the prompt for one window of a document.
+inline std::string prompt_of(const TaskConfig& task, std::string_view window) {
+  std::string prompt{template_of(task)};
+  return prompt.replace(prompt.find(text_placeholder), text_placeholder.size(), window);
+}
+
+inline const std::string& label_name(const TaskConfig& task, std::size_t label) {
+  return task.label_names.empty() ? task.labels[label] : task.label_names[label];
+}
+
+inline constexpr std::size_t most_task_values = 1000;  ///< kinds or labels
+inline constexpr std::size_t most_task_value_bytes = 200;
+inline constexpr std::size_t most_template_bytes = 8192;
+
+/// Returns whether `value` can be a kind, a label or a label's name: a short line of UTF-8.
+bool is_task_value(std::string_view value);
+
+/// Returns the form in which labels are compared: case, outer spaces and the ".0" that
+/// spreadsheets put behind a whole number do not count.
+std::string label_key(std::string_view label);
+
+}  // namespace hippocrypt::task

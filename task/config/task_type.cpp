@@ -1,0 +1,109 @@
+#include "task/config/task_type.hpp"
+
+#include <algorithm>
+#include "base/text_table.hpp"
+#include "hippocrypt/check.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+CountLayout label_layout(const TaskConfig& task) {
+  // Every cell gets noise, so a larger confusion matrix would drown the measure.
+  const bool has_matrix = !task.multi_label && task.labels.size() <= 12;
+  return {has_matrix ? CountKind::confusion : CountKind::labels, task.labels.size()};
+}
+
+}  // namespace
+
+const TaskType& text_type() {
+  static const TaskType type{
+      .name = "text",
+      .purpose = [](auto&) { return std::string{"to write text like the notes"}; },
+      .description = [](auto&) { return std::string{"language modelling on clinical notes"}; },
+      .counts = [](auto&) { return CountLayout{CountKind::loss}; },
+      .has_answers = false};
+  return type;
+}
+
+const TaskType& extraction_type() {
+  static const TaskType type{
+      .name = "extraction",
+      .purpose = [](auto& task) { return "to extract " + word_list(task.kinds, "and"); },
+      .description =
+          [](auto& task) { return "information extraction of " + word_list(task.kinds, "and"); },
+      .counts = [](auto&) { return CountLayout{CountKind::facts}; },
+      .default_template = "{text}\nFacts:",
+      .keys = {"kinds", "answer"},
+      .list = {"kinds", &TaskConfig::kinds, "Kinds of facts to extract",
+               R"(the kinds of facts, for example ["diagnosis", "drug"])"},
+      // The bundled model misses facts in longer windows, and invents some in shorter ones.
+      .lengths = {.window = 96, .copies = 2, .answer = 20},
+      .recipe = {.clip = 0.5,
+                 .clip_reason = "wrong answers all weigh the same, and nearly right ones less",
+                 .gains_from_more_steps = true},
+      .command = "extract",
+      .no_answers = "extraction needs annotations, or completions that are facts in JSON",
+      .missing_answer =
+          "neither annotations nor a completion that holds facts in JSON; annotate them, or check "
+          "the fields with `hippocrypt notes check`"};
+  return type;
+}
+
+const TaskType& classification_type() {
+  static const TaskType type{
+      .name = "classification",
+      .purpose = [](auto& task) { return "to label notes as " + word_list(task.labels, "or"); },
+      .description =
+          [](auto& task) {
+            return "classification as " + word_list(task.labels, task.multi_label ? "and" : "or");
+          },
+      .counts = label_layout,
+      .default_template = "{text}\nLabel:",
+      .keys = {"labels", "label_names", "multi_label"},
+      .list = {"labels", &TaskConfig::labels, "Labels to learn",
+               R"(the labels, for example ["benign", "malignant"])"},
+      .lengths = {.window = 224},
+      // A label is one decision, which larger steps make overconfident.
+      .recipe = {.step_share = 0.6},
+      .command = "classify",
+      .no_answers =
+          "no note has exactly one of task.labels; correct the list, or name the column with notes "
+          "= {path = \"...\", label = \"NAME\"}",
+      .missing_answer =
+          "no label of task.labels, or several; complete the list, or set task.multi_label"};
+  return type;
+}
+
+bool TaskType::has_key(std::string_view key) const { return std::ranges::count(keys, key) > 0; }
+
+std::vector<const TaskType*>& task_types() {
+  static std::vector types{&text_type(), &extraction_type(), &classification_type()};
+  return types;
+}
+
+std::vector<std::string> type_names() {
+  std::vector<std::string> names;
+  for (const TaskType* type : task_types()) names.push_back(type->name);
+  return names;
+}
+
+const TaskType* find_type(std::string_view name) {
+  const auto found = std::ranges::find(task_types(), name, &TaskType::name);
+  return found == task_types().end() ? nullptr : *found;
+}
+
+const TaskType& type_of(const TaskConfig& task) {
+  const TaskType* type = task.is_declared() ? find_type(task.type) : &text_type();
+  HIPPOCRYPT_CHECK(type != nullptr, "a task of an unknown type");
+  return *type;
+}
+
+std::string implied_type(const TaskConfig& task) {
+  if (task.is_declared()) return task.type;
+  for (const TaskType* type : task_types()) {
+    if (type->list.key != nullptr && !(task.*type->list.values).empty()) return type->name;
+  }
+  return {};
+}
+
+}  // namespace hippocrypt::task

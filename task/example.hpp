@@ -1,0 +1,55 @@
+#pragma once
+// A note as an example of a task: its document, and the answer that annotators gave.
+
+#include <cstddef>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "hippocrypt/result.hpp"
+#include "notes/fact_place.hpp"
+#include "notes/facts.hpp"
+#include "notes/note.hpp"
+#include "task/config/task_config.hpp"
+
+namespace hippocrypt::task {
+
+/// Returns the part of `note` that the task is about: a plain note's text, or else its prompt or
+/// the last message of the user. From these two, the words of the task's template or of a default
+/// one are removed if they are there. The view points into the note.
+std::string_view document_of(const notes::Note& note, const TaskConfig& task);
+
+inline std::string_view text_at(std::string_view document, notes::TextPlace place) {
+  return document.substr(place.begin, place.end - place.begin);
+}
+
+inline bool is_blank_at(std::string_view document, notes::TextPlace place) {
+  return text_at(document, place).find_first_not_of(" \t\r\n") == std::string_view::npos;
+}
+
+/// Returns the note's completion or the assistant's last message; empty for a plain note.
+std::string_view completion_of(const notes::Note& note);
+
+struct NoteLabels {
+  std::vector<std::size_t> known;  ///< places in task.labels, ascending and each once
+  std::size_t outside = 0;         ///< values that are not in the list
+
+  /// Returns whether the note can be learned from or scored: it has exactly one label of the list,
+  /// or the task allows any number.
+  bool is_usable(const TaskConfig& task) const { return task.multi_label || known.size() == 1; }
+};
+
+/// Returns the note's labels. Without any, its completion is taken as its label.
+NoteLabels labels_of(const notes::Note& note, const TaskConfig& task);
+
+struct NoteFacts {
+  std::vector<notes::Fact> facts;  ///< of the task's kinds; all, if it lists none
+  /// The marked mentions of these kinds, in bytes of document_of(); empty if there are only facts.
+  std::vector<notes::Span> spans;
+  std::size_t outside = 0;  ///< facts of other kinds
+};
+
+/// Returns nothing for a note whose completion is not a JSON object of facts.
+std::optional<NoteFacts> facts_of(const notes::Note& note, const TaskConfig& task);
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,157 @@
+#include "task/facts/fact_task.hpp"
+
+#include <fmt/ranges.h>
+#include "base/utf8.hpp"
+#include "task/facts/known_facts.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+std::vector<notes::Fact> facts_in(const Prediction& prediction) {
+  std::vector<notes::Fact> facts;
+  facts.reserve(prediction.facts.size());
+  for (const FoundFact& one : prediction.facts) facts.push_back(one.fact);
+  return facts;
+}
+
+std::vector<notes::Fact> facts_in(const Document& document, const TaskConfig& config) {
+  return facts_of(*document.note, config).value_or(NoteFacts{}).facts;
+}
+
+/// Adds each fact of `these` that `others` lack, as strict F1 compares them.
+void add_facts_beyond(const char* error, const std::vector<notes::Fact>& these,
+                      const std::vector<notes::Fact>& others, std::vector<Mistake>& mistakes) {
+  std::set<std::pair<std::string, std::string>> seen;
+  for (const notes::Fact& fact : others) seen.emplace(fact.kind, notes::same_value_key(fact.value));
+  for (const notes::Fact& fact : these) {
+    if (!seen.emplace(fact.kind, notes::same_value_key(fact.value)).second) continue;
+    mistakes.push_back({{error, fact.kind, fact.value}, fact.value});
+  }
+}
+
+}  // namespace
+
+void FactTask::count(const Request& request, const Document& document, const Prediction& prediction,
+                     std::span<double> counts) const {
+  const notes::FactCounts all = notes::sum_of(
+      notes::compare_facts(document.text, facts_in(document, request.task), facts_in(prediction)));
+  counts[0] += static_cast<double>(all.strict);
+  counts[1] += static_cast<double>(all.found - all.strict);
+  counts[2] += static_cast<double>(all.there - all.strict);
+}
+
+void FactTask::assume_counts(const Request& request, const Document& document, bool,
+                             std::span<double> counts) const {
+  const double half = static_cast<double>(facts_in(document, request.task).size()) / 2;
+  for (double& cell : counts) cell += half;
+}
+
+bool FactTask::has_answer(const notes::Note& note, const TaskConfig& config) const {
+  return facts_of(note, config).has_value();
+}
+
+Result<Documents> FactTask::known_documents(std::span<const notes::Note> notes,
+                                            const TaskConfig& config) const {
+  HIPPOCRYPT_TRY(const KnownFacts known, known_facts(notes, config));
+  Documents documents;
+  for (const KnownNote& one : known.notes) documents.push_back({&notes[one.note], one.document});
+  return documents;
+}
+
+Result<TaskConfig> FactTask::settle(const TaskModel& model, std::vector<std::string> kinds,
+                                    std::uint32_t window) const {
+  TaskConfig task = model.task();
+  if (!type_of(task).has_answers) task = {type().name};
+  if (task.type != type().name) {
+    return Error{
+        Errc::invalid_config,
+        fmt::format(
+            "the adapter was trained for {0}; use `hippocrypt {1}` or `hippocrypt eval {0}`",
+            task.type, type_of(task).command)};
+  }
+  for (const std::string& kind : kinds) {
+    if (task.kinds.empty() || std::ranges::find(task.kinds, kind) != task.kinds.end()) continue;
+    return Error{
+        Errc::invalid_config,
+        fmt::format("the adapter was not trained on the kind '{}'; choose among {}", shown(kind),
+                    shown(fmt::format("{}", fmt::join(task.kinds, ", ")), 400))};
+  }
+  if (!kinds.empty()) task.kinds = std::move(kinds);
+  if (task.kinds.empty()) task.kinds.assign(notes::fact_kinds.begin(), notes::fact_kinds.end());
+  HIPPOCRYPT_TRY(const std::size_t longest, longest_window(model, task));
+  if (window > longest) {
+    return Error{Errc::invalid_config,
+                 fmt::format("a window of {} tokens leaves the model no room for its answer; give "
+                             "--window {} or less",
+                             window, longest)};
+  }
+  if (window > 0) task.window = window;
+  if (task.window == 0) {
+    task.window = static_cast<std::uint32_t>(std::min(type().lengths.window, longest));
+  }
+  return task;
+}
+
+Result<ScoredModel> FactTask::question(const TaskModel& model, const TaskConfig& own,
+                                       std::span<const notes::Note> notes,
+                                       const Request& request) const {
+  HIPPOCRYPT_TRY(ScoredModel asked, Task::question(model, own, notes, request));
+  TaskConfig& task = asked.request.task = own;
+  const std::uint32_t window = request.flags.window;
+  if (own.window > 0) {
+    if (window == 0) return asked;
+    HIPPOCRYPT_TRY_VOID(settle(model, own.kinds, window));
+    task.window = window;
+    return asked;
+  }
+  // A model without a record is asked for the notes' kinds, and with the notes' own prompts.
+  std::set<std::string> kinds;
+  for (Document& document : asked.documents) {
+    for (const notes::Fact& fact : facts_in(document, request.task)) kinds.insert(fact.kind);
+    const std::string& prompt = document.note->prompt;
+    if (!prompt.ends_with(notes::facts_question)) document.own_prompt = prompt;
+  }
+  HIPPOCRYPT_TRY(task, settle(model, {kinds.begin(), kinds.end()}, window));
+  return asked;
+}
+
+Result<Report> FactTask::report(const ReportInput& input) const {
+  const double threshold = input.request.threshold;
+  HIPPOCRYPT_TRY(KnownFacts known, known_facts(input.scored.notes, input.request.task));
+  // Predictions of kinds that were removed from the notes are no mistakes.
+  if (input.has_filtered_kinds) known.scored_kinds = known.kinds;
+  std::vector<FactOutcome> outcomes;
+  if (const auto& table = input.table) {
+    HIPPOCRYPT_TRY(const auto answers, facts_in_table(*table, known, input.progress));
+    outcomes.emplace_back(score_facts(known, answers, threshold)).name = table->path;
+    if (!table->places.contains("begin") && !table->rows.empty()) outcomes.back().mentions.clear();
+  }
+  for (const ScoredModel& model : input.models) {
+    outcomes.emplace_back(score_facts(known, model.predictions, threshold)).name = model.name;
+  }
+  Report out{outcomes_json(outcomes, known.notes.size()), outcomes_text(outcomes, input.detailed)};
+  out.text += input.scope(known.notes.size(), known.patients) + "; F1 in percent";
+  if (threshold > 0) out.text += fmt::format(", at threshold {}", threshold);
+  out.text += '\n';
+  out.json["threshold"] = threshold;
+  out.json["notes_without_facts"] = known.unusable;
+  out.json["facts_of_other_kinds"] = known.outside;
+  out.remark(known.unusable, "notes are left out, as they have no annotations or JSON of facts");
+  out.remark(known.outside, "facts of the notes are left out, as the task lacks their kinds");
+  const FactOutcome& shown = outcomes[input.detailed];
+  out.remark(shown.outside, "predicted facts are left out, as their kinds are not scored");
+  out.remark(shown.unanswered, "of the notes have prompts that are too long for the model");
+  out.remark(shown.cut_short, "notes may lack facts, as an answer reached its token limit");
+  return out;
+}
+
+std::vector<Mistake> FactTask::mistakes(const TaskConfig& config, const Document& document,
+                                        const Prediction& prediction) const {
+  const auto known = facts_in(document, config), found = facts_in(prediction);
+  std::vector<Mistake> all;
+  add_facts_beyond("missed", known, found, all);
+  add_facts_beyond("wrong", found, known, all);
+  return all;
+}
+
+}  // namespace hippocrypt::task

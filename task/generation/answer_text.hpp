@@ -1,0 +1,25 @@
+#pragma once
+// The words of answers, which training teaches and inference expects.
+
+#include "notes/facts.hpp"
+#include "task/config/task_config.hpp"
+
+namespace hippocrypt::task {
+
+inline std::string print_answer(const std::vector<notes::Fact>& facts, AnswerFormat format) {
+  return format == AnswerFormat::lines ? print_fact_lines(facts) : print_facts(facts);
+}
+
+/// Returns what follows the prompt of a document with one label, before the end-of-text token.
+inline std::string label_answer(const TaskConfig& task, std::size_t label) {
+  return " " + label_name(task, label);
+}
+
+/// With multi_label, the prompt is followed by each label's question and its answer in turn. Every
+/// one of these texts is tokenised on its own, and only the answers are learned.
+inline std::string label_question(const TaskConfig& task, std::size_t label) {
+  return "\n" + label_name(task, label) + ":";
+}
+inline constexpr std::string_view yes_answer = " yes", no_answer = " no";
+
+}  // namespace hippocrypt::task

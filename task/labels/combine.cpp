@@ -1,0 +1,43 @@
+// Derives a document's probabilities from those of its windows, and its labels from these.
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+
+#include "task/labels/label_task.hpp"
+
+namespace hippocrypt::task {
+
+std::vector<double> combine(std::span<const WindowLabels> windows, bool multi_label) {
+  if (windows.empty()) return {};
+  std::vector<double> combined(windows.front().probabilities.size(), 0.0);
+  double tokens = 0.0, sum = 0.0;
+  for (const WindowLabels& window : windows) {
+    const auto weight = static_cast<double>(window.tokens);
+    tokens += weight;
+    for (std::size_t i = 0; i < combined.size(); ++i) {
+      const double own = std::max(window.probabilities[i], std::numeric_limits<double>::min());
+      combined[i] = multi_label ? std::max(combined[i], own) : combined[i] + weight * std::log(own);
+    }
+  }
+  if (multi_label) return combined;
+  for (double& value : combined) {
+    value = std::exp(value / tokens);
+    sum += value;
+  }
+  for (double& value : combined) value /= sum;
+  return combined;
+}
+
+std::vector<std::size_t> chosen_labels(std::span<const double> probabilities, bool multi_label) {
+  const auto likeliest = std::ranges::max_element(probabilities) - probabilities.begin();
+  std::vector<std::size_t> chosen;
+  for (std::size_t i = 0; i < probabilities.size(); ++i) {
+    if (multi_label ? probabilities[i] > 0.5 : i == static_cast<std::size_t>(likeliest)) {
+      chosen.push_back(i);
+    }
+  }
+  return chosen;
+}
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,195 @@
+#include "task/labels/label_scores.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "task/labels/label_task.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+bool has_label(const std::vector<std::size_t>& labels, std::size_t label) {
+  return std::binary_search(labels.begin(), labels.end(), label);
+}
+
+double share_or_zero(double part, double whole) { return whole > 0 ? part / whole : 0; }
+
+/// Computes the figures of cases whose patients each count a given number of times.
+class LabelTally {
+ public:
+  LabelTally(const std::vector<LabelCase>& cases, const TaskConfig& task)
+      : cases_{cases}, labels_{task.labels.size()}, is_multi_{task.multi_label} {
+    for (const LabelCase& one : cases) patients_ = std::max(patients_, one.patient + 1);
+    if (cases.front().probabilities.empty()) return;
+    losses_.resize(patients_);
+    ranked_.resize(labels_);
+    for (const LabelCase& one : cases) add_probabilities(one);
+    for (auto& ranked : ranked_) std::ranges::sort(ranked, {}, &Forecast::probability);
+  }
+
+  std::size_t patients() const { return patients_; }
+
+  LabelFigures figures(const std::vector<double>& weights) const {
+    LabelFigures out{.labels = std::vector<OneLabelFigures>(labels_)};
+    double total = 0;
+    for (const LabelCase& one : cases_) {
+      const double weight = weights[one.patient];
+      total += weight;
+      if (one.truth == one.chosen) out.accuracy += weight;
+      for (const std::size_t label : one.truth) out.labels[label].support += weight;
+      for (const std::size_t label : one.chosen) {
+        out.labels[label].predicted += weight;
+        if (has_label(one.truth, label)) out.labels[label].correct += weight;
+      }
+    }
+    out.accuracy /= total;
+    add_f1(total, out);
+    if (ranked_.empty()) return out;
+    add_auroc(weights, out);
+    add_calibration(weights, total, out);
+    return out;
+  }
+
+ private:
+  struct Forecast {
+    double probability = 0;
+    std::size_t patient = 0;
+    bool is_true = false;
+  };
+  /// Holds the sums over one patient's cases.
+  struct Losses {
+    double brier = 0, log_loss = 0;
+    decltype(LabelFigures::bins) bins = {};
+
+    void add_to_bin(double confidence, bool is_correct) {
+      std::size_t bin = 0;
+      while (bin + 1 < bins.size() && confidence > 0.1 * static_cast<double>(bin + 1)) ++bin;
+      bins[bin].count += 1;
+      bins[bin].confidence += confidence;
+      bins[bin].correct += is_correct ? 1 : 0;
+    }
+  };
+
+  void add_probabilities(const LabelCase& one) {
+    constexpr double least = std::numeric_limits<double>::epsilon();
+    Losses& losses = losses_[one.patient];
+    const double share = is_multi_ || labels_ == 2 ? 1 / static_cast<double>(labels_) : 1;
+    for (std::size_t label = 0; label < labels_; ++label) {
+      const double p = one.probabilities[label];
+      const bool is_true = has_label(one.truth, label);
+      const double of_truth = is_true ? p : 1 - p;
+      const double surprise = -std::log(std::clamp(of_truth, least, 1 - least));
+      ranked_[label].push_back({p, one.patient, is_true});
+      losses.brier += share * (1 - of_truth) * (1 - of_truth);
+      if (is_multi_ || is_true) losses.log_loss += is_multi_ ? share * surprise : surprise;
+      if (is_multi_ || has_label(one.chosen, label)) losses.add_to_bin(p, is_true);
+    }
+  }
+
+  void add_f1(double total, LabelFigures& out) const {
+    double averaged = 0, correct = 0, named = 0;
+    for (OneLabelFigures& label : out.labels) {
+      label.precision = share_or_zero(label.correct, label.predicted);
+      label.recall = share_or_zero(label.correct, label.support);
+      label.f1 = share_or_zero(2 * label.correct, label.predicted + label.support);
+      out.macro_f1 += label.f1;
+      if (is_multi_ || label.predicted + label.support > 0) ++averaged;
+      correct += label.correct;
+      named += label.predicted + label.support;
+    }
+    out.macro_f1 /= averaged;
+    out.micro_f1 = share_or_zero(2 * correct, named);
+    out.hamming_loss = (named - 2 * correct) / (total * static_cast<double>(labels_));
+  }
+
+  /// Returns the share of pairs of a true and a false case that are in order; a tie counts half.
+  static double area_of(const std::vector<Forecast>& ranked, const std::vector<double>& weights) {
+    double positives = 0, negatives = 0, pairs = 0;
+    for (std::size_t i = 0; i < ranked.size();) {
+      double tied_positives = 0, tied_negatives = 0;
+      for (const double p = ranked[i].probability;
+           i < ranked.size() && !(ranked[i].probability > p); ++i) {
+        (ranked[i].is_true ? tied_positives : tied_negatives) += weights[ranked[i].patient];
+      }
+      pairs += tied_positives * (negatives + tied_negatives / 2);
+      positives += tied_positives;
+      negatives += tied_negatives;
+    }
+    return positives * negatives > 0 ? pairs / (positives * negatives) : undefined_figure;
+  }
+
+  void add_auroc(const std::vector<double>& weights, LabelFigures& out) const {
+    double sum = 0, defined = 0;
+    for (std::size_t label = 0; label < labels_; ++label) {
+      const double area = out.labels[label].auroc = area_of(ranked_[label], weights);
+      if (std::isnan(area)) continue;
+      sum += area;
+      ++defined;
+    }
+    if (defined > 0) out.auroc = sum / defined;
+  }
+
+  void add_calibration(const std::vector<double>& weights, double total, LabelFigures& out) const {
+    out.brier = out.log_loss = 0;
+    for (std::size_t patient = 0; patient < patients_; ++patient) {
+      const Losses& losses = losses_[patient];
+      const double weight = weights[patient];
+      out.brier += weight * losses.brier / total;
+      out.log_loss += weight * losses.log_loss / total;
+      for (std::size_t bin = 0; bin < out.bins.size(); ++bin) {
+        out.bins[bin].count += weight * losses.bins[bin].count;
+        out.bins[bin].confidence += weight * losses.bins[bin].confidence;
+        out.bins[bin].correct += weight * losses.bins[bin].correct;
+      }
+    }
+    double gaps = 0, count = 0;
+    for (const CalibrationBin& bin : out.bins) {
+      gaps += std::abs(bin.confidence - bin.correct);
+      count += bin.count;
+    }
+    out.calibration_error = gaps / count;
+  }
+
+  const std::vector<LabelCase>& cases_;
+  std::size_t labels_, patients_ = 0;
+  bool is_multi_;
+  std::vector<Losses> losses_;                 // by patient
+  std::vector<std::vector<Forecast>> ranked_;  // by label, ascending
+};
+
+}  // namespace
+
+notes::ScoreInterval LabelScores::interval(
+    const std::function<double(const LabelFigures&)>& figure) const {
+  std::vector<double> figures;
+  figures.reserve(draws.size());
+  for (const LabelFigures& draw : draws) figures.push_back(figure(draw));
+  return notes::interval_of(std::move(figures));
+}
+
+LabelScores score_labels(const std::vector<LabelCase>& cases, const TaskConfig& task) {
+  const LabelTally scorer{cases, task};
+  LabelScores scores{scorer.figures(std::vector<double>(scorer.patients(), 1))};
+  notes::for_each_draw(scorer.patients(), [&](const std::vector<std::size_t>& drawn) {
+    std::vector<double> weights(drawn.size());
+    for (const std::size_t patient : drawn) ++weights[patient];
+    scores.draws.push_back(scorer.figures(weights));
+  });
+  return scores;
+}
+
+std::vector<LabelCase> majority_cases(std::vector<LabelCase> cases, const TaskConfig& task) {
+  std::vector<double> shares(task.labels.size());
+  for (const LabelCase& one : cases) {
+    for (const std::size_t label : one.truth) ++shares[label];
+  }
+  for (double& share : shares) share /= static_cast<double>(cases.size());
+  for (LabelCase& one : cases) {
+    one.probabilities = shares;
+    one.chosen = chosen_labels(shares, task.multi_label);
+  }
+  return cases;
+}
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,56 @@
+#pragma once
+// The measures of classification, as scikit-learn defines them (docs/reference/measures.md).
+
+#include <array>
+#include <cmath>
+#include <cstddef>
+#include <functional>
+#include <limits>
+#include <vector>
+
+#include "notes/bootstrap.hpp"
+#include "task/config/task_config.hpp"
+
+namespace hippocrypt::task {
+
+/// A note, or all notes of a patient, with the true and the predicted labels.
+struct LabelCase {
+  std::size_t note = 0, patient = 0;
+  std::vector<std::size_t> truth = {}, chosen = {};  ///< places in task.labels, ascending
+  std::vector<double> probabilities = {};            ///< empty for all cases or for none
+};
+
+inline constexpr double undefined_figure = std::numeric_limits<double>::quiet_NaN();
+
+struct OneLabelFigures {
+  double support = 0, predicted = 0, correct = 0;
+  double precision = 0, recall = 0, f1 = 0, auroc = undefined_figure;
+};
+
+/// Holds sums over the predictions whose confidence is in one tenth of the range.
+struct CalibrationBin {
+  double count = 0, confidence = 0, correct = 0;
+};
+
+struct LabelFigures {
+  double accuracy = 0, macro_f1 = 0, micro_f1 = 0, hamming_loss = 0;
+  double auroc = undefined_figure, calibration_error = undefined_figure, brier = undefined_figure,
+         log_loss = undefined_figure;
+  std::vector<OneLabelFigures> labels = {};
+  std::array<CalibrationBin, 10> bins = {};
+};
+
+struct LabelScores {
+  LabelFigures all;
+  std::vector<LabelFigures> draws = {};  ///< of notes::for_each_draw
+
+  notes::ScoreInterval interval(const std::function<double(const LabelFigures&)>& figure) const;
+};
+
+/// `cases` must not be empty, and their patients must be numbered from 0 without gaps.
+LabelScores score_labels(const std::vector<LabelCase>& cases, const TaskConfig& task);
+
+/// Returns the cases as a model answers them that knows only how frequent each label is in them.
+std::vector<LabelCase> majority_cases(std::vector<LabelCase> cases, const TaskConfig& task);
+
+}  // namespace hippocrypt::task

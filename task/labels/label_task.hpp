@@ -1,0 +1,41 @@
+#pragma once
+// Asks for the labels of a document. A subclass says how a model learns and chooses them.
+
+#include "task/task.hpp"
+
+namespace hippocrypt::task {
+
+class LabelTask : public Task {
+ public:
+  const TaskType& type() const override { return classification_type(); }
+  void count(const Request& request, const Document& document, const Prediction& prediction,
+             std::span<double> counts) const override;
+  bool has_answer(const notes::Note& note, const TaskConfig& config) const override;
+  Result<Documents> known_documents(std::span<const notes::Note> notes,
+                                    const TaskConfig& config) const override;
+  Result<ScoredModel> question(const TaskModel& model, const TaskConfig& own,
+                               std::span<const notes::Note> notes,
+                               const Request& request) const override;
+  void assume_counts(const Request& request, const Document& document, bool is_wrong,
+                     std::span<double> counts) const override;
+  Result<Report> report(const ReportInput& input) const override;
+  std::vector<std::string> mistake_columns() const override { return {"expected", "predicted"}; }
+  std::vector<Mistake> mistakes(const TaskConfig& config, const Document& document,
+                                const Prediction& prediction) const override;
+  Result<TableWork> table(TaskModel& model, const Request& request,
+                          const TableInput& input) const override;
+};
+
+/// Returns the probabilities of a document or a patient from those of the windows; none without
+/// windows.
+std::vector<double> combine(std::span<const WindowLabels> windows, bool multi_label);
+
+/// Returns the places of the chosen labels, ascending: the likeliest (of equals the first), or with
+/// multi_label all above one half. Returns none for no probabilities.
+std::vector<std::size_t> chosen_labels(std::span<const double> probabilities, bool multi_label);
+
+/// Returns the task that the session's adapter records, or else the one that the flags describe.
+/// Errors: invalid_config (an adapter of another task, unusable flags, flags against the record).
+Result<TaskConfig> classification_task(const TaskModel& session, const TaskConfig& flags);
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,76 @@
+#pragma once
+// What a model is asked about a document, and what it answers, whichever way it computes that.
+
+#include <atomic>
+#include <optional>
+#include <span>
+#include "base/progress_listener.hpp"
+#include "task/example.hpp"
+#include "task/sequences/token_sequence.hpp"
+
+namespace hippocrypt::task {
+
+struct Request {
+  TaskConfig task = {};    ///< if it is undeclared, the model's record and `flags` decide
+  TaskConfig flags = {};   ///< from a command line; an empty or zero member says nothing
+  std::size_t batch = 32;  ///< windows side by side, at most
+  bool is_free = false;    ///< values need not be spans of the document
+  double threshold = 0;    ///< tables and reports leave out facts of lower confidence
+  double loss_clip = 0;    ///< the most that a loss counts
+};
+
+/// Points into a note, which must outlive it.
+struct Document {
+  const notes::Note* note = nullptr;
+  std::string_view text = {};
+  /// Unless it is empty, this contains `text` and is asked as it is, without template or windows.
+  std::string_view own_prompt = {};
+  bool needs_answer = false;  ///< a model guesses even if it finds nothing to read
+  /// A task without answers is scored on these, instead of a note and its text.
+  std::span<const TokenSequence> sequences = {};
+};
+using Documents = std::vector<Document>;
+
+/// One mention of a fact. The value is the text at its place, with one space for each run of white
+/// space.
+struct FoundFact {
+  notes::Fact fact;
+  /// Bytes of the document as it was given. Only Request::is_free gives facts without a place.
+  std::optional<notes::TextPlace> place;
+  double confidence = 0.0;  ///< from 0 to 1
+};
+
+struct WindowLabels {
+  notes::TextPlace place;  ///< bytes of the document
+  std::size_t tokens = 0;  ///< of the window, without the template's; at least 1
+  std::vector<double> probabilities = {};
+};
+
+/// Each task fills the members that it asks for.
+struct Prediction {
+  /// In the order of the document; those without a place come last. No kind is twice at one place.
+  std::vector<FoundFact> facts = {};
+  /// Windows that were asked about; 0 for a blank document, or a prompt that is too long.
+  std::size_t windows = 0;
+  bool is_cut_short = false;  ///< an answer reached its token limit, so facts may be missing
+  /// In the order of task.labels; none for a blank document. They sum to 1, except with
+  /// multi_label.
+  std::vector<double> probabilities = {};
+  std::vector<WindowLabels> by_window = {};
+  double loss = 0;  ///< the mean of the learned tokens; NaN if it could not be computed
+};
+using Predictions = std::vector<Prediction>;
+
+class Predictor {
+ public:
+  virtual ~Predictor() = default;
+
+  /// Returns one prediction for each document, which does not depend on the others, and advances
+  /// `progress` by one for each. Errors: cancelled (by `stop`); those of the tokenizer and the
+  /// model.
+  virtual Result<Predictions> predict(std::span<const Document> documents,
+                                      ProgressListener& progress,
+                                      const std::atomic<bool>& stop) = 0;
+};
+
+}  // namespace hippocrypt::task

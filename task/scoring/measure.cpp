@@ -1,0 +1,53 @@
+#include "task/scoring/measure.hpp"
+
+#include "notes/bootstrap.hpp"
+
+namespace hippocrypt::task {
+
+Status answer(const Task& task, TaskModel& model, ScoredModel& question, ProgressListener& progress,
+              const std::atomic<bool>& stop) {
+  HIPPOCRYPT_TRY(const auto predictor, task.predictor(model, question.request));
+  HIPPOCRYPT_TRY(question.predictions, predictor->predict(question.documents, progress, stop));
+  return {};
+}
+
+TaskMeasure measure_of(const Task& task, const ScoredModel& answered) {
+  const TaskConfig& config = answered.request.task;
+  const CountLayout layout = task.type().counts(config);
+  std::map<std::string_view, std::vector<double>> patients;
+  for (std::size_t i = 0; i < answered.documents.size(); ++i) {
+    const Document& document = answered.documents[i];
+    auto& counts = patients.try_emplace(document.note->patient_id, layout.size()).first->second;
+    task.count(answered.request, document, answered.predictions[i], counts);
+  }
+  const auto weighted = [&](const std::vector<double>& weights) {
+    std::vector<double> sums(layout.size());
+    auto weight = weights.begin();
+    for (const auto& [patient, counts] : patients) {
+      for (std::size_t i = 0; i < sums.size(); ++i) sums[i] += *weight * counts[i];
+      ++weight;
+    }
+    return task.measure(config, sums);
+  };
+  std::vector<double> draws;
+  notes::for_each_draw(patients.size(), [&](const std::vector<std::size_t>& drawn) {
+    std::vector<double> weights(drawn.size());
+    for (const std::size_t patient : drawn) ++weights[patient];
+    draws.push_back(weighted(weights));
+  });
+  const auto [low, high] = notes::interval_of(std::move(draws));
+  const double value = weighted(std::vector<double>(patients.size(), 1));
+  return {
+      {measure_name(layout.kind), value, low, high}, answered.documents.size(), patients.size()};
+}
+
+Result<TaskMeasure> task_measure(TaskModel& model, const TaskConfig& config,
+                                 std::span<const notes::Note> notes, ProgressListener& progress,
+                                 const std::atomic<bool>& stop) {
+  const Task& task = task_of(config);
+  HIPPOCRYPT_TRY(ScoredModel question, task.question(model, config, notes, {config}));
+  HIPPOCRYPT_TRY_VOID(answer(task, model, question, progress, stop));
+  return measure_of(task, question);
+}
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,159 @@
+#include "task/scoring/prediction_table.hpp"
+
+#include <fmt/format.h>
+
+#include <charconv>
+#include <nlohmann/json.hpp>
+
+#include "base/csv_reader.hpp"
+#include "base/trim.hpp"
+#include "notes/reading/text_file.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+Result<std::size_t> prediction_column(PredictionTable& table, const std::string& name) {
+  const auto [place, is_new] = table.places.emplace(name, table.columns.size());
+  if (is_new) table.columns.push_back(name);
+  if (table.columns.size() <= notes::max_columns) return place->second;
+  return Error{Errc::limit_exceeded, fmt::format("more than {} columns", notes::max_columns)};
+}
+
+std::string json_cell_text(const nlohmann::ordered_json& value) {
+  const auto text_of = [](const nlohmann::ordered_json& one) {
+    if (one.is_string()) return one.get<std::string>();
+    return one.is_null() || one.is_structured() ? std::string{} : one.dump();
+  };
+  if (!value.is_array()) return text_of(value);
+  std::string text;
+  for (const auto& one : value)
+    text.append(text.empty() ? "" : list_separator).append(text_of(one));
+  return text;
+}
+
+Status read_json_predictions(notes::LineReader& lines, PredictionTable& table) {
+  // Deeper values are dropped while they are parsed, since copying them would recurse.
+  const auto is_shallow = [](int depth, auto /*event*/, auto& /*value*/) { return depth <= 2; };
+  for (;;) {
+    HIPPOCRYPT_TRY(const bool has_line, lines.next());
+    if (!has_line) return {};
+    if (after_spaces(lines.line()).empty()) continue;
+    const auto object = nlohmann::ordered_json::parse(lines.line(), is_shallow, false);
+    if (!object.is_object()) {
+      return Error{Errc::malformed, fmt::format("line {} is not a JSON object", lines.number())};
+    }
+    PredictionRow row{lines.number(), {}};
+    for (const auto& [name, value] : object.items()) {
+      HIPPOCRYPT_TRY(const std::size_t place, prediction_column(table, name));
+      if (place >= row.cells.size()) row.cells.resize(place + 1);
+      row.cells[place] = json_cell_text(value);
+    }
+    table.rows.push_back(std::move(row));
+  }
+}
+
+Status read_csv_predictions(notes::LineReader& lines, std::string_view start,
+                            PredictionTable& table) {
+  const std::size_t mark = start.find_first_of(",;\t\n");
+  const char separator = mark == std::string_view::npos || start[mark] == '\n' ? ',' : start[mark];
+  const auto read_line = [&lines](std::string_view& line) {
+    Result<bool> has_line = lines.next();
+    line = lines.line();
+    return has_line;
+  };
+  CsvReader csv{read_line, {separator, notes::max_note_line_bytes, notes::max_columns}};
+  for (;;) {
+    HIPPOCRYPT_TRY(const bool has_row, csv.next());
+    if (!has_row) return {};
+    if (csv.is_blank()) continue;
+    for (std::string& cell : csv.cells()) {
+      // csv_text_cell has put an apostrophe before what a spreadsheet would take for a formula.
+      if (cell.starts_with('\'') && cell.find_first_of("=+-@\t\r\n") == 1) cell.erase(0, 1);
+    }
+    if (table.columns.empty()) {
+      table.columns = csv.cells();
+      for (const std::string& name : table.columns) table.places.emplace(name, table.places.size());
+      if (table.places.size() == table.columns.size()) continue;
+      return Error{Errc::malformed, "two columns have the same name"};
+    }
+    if (csv.cells().size() != table.columns.size()) {
+      return Error{Errc::malformed,
+                   fmt::format("line {} has {} cells, but there are {} columns", csv.line(),
+                               csv.cells().size(), table.columns.size())};
+    }
+    table.rows.push_back({csv.line(), csv.cells()});
+  }
+}
+
+Status join_predictions(const ScoredNotes& scored, PredictionTable& table) {
+  const auto has = [&table](const std::string& name) { return table.places.contains(name); };
+  const std::string patient = has("patient") ? "patient" : "patient_id";
+  const std::string note = has("note") ? "note" : "note_id";
+  if (table.rows.empty()) return {};
+  if (!has(patient) && !has(note)) {
+    return Error{Errc::malformed, "no column is called patient or note, so rows cannot be joined"};
+  }
+  table.is_by_patient = !has(note);
+  std::map<NoteKey, std::vector<std::size_t>> named;
+  for (std::size_t i = 0; i < scored.keys.size(); ++i) {
+    const NoteKey& key = scored.keys[i];
+    auto& same = named[{has(patient) ? key.first : "", has(note) ? key.second : ""}];
+    same.push_back(i);
+    if (same.size() > 1 && (has(note) || key.first.empty())) {
+      return Error{
+          Errc::mismatch,
+          "two scored notes have the same IDs in the table's columns; give each note its own "
+          "ID, give the table the columns patient and note, and name one file with --data"};
+    }
+  }
+  for (PredictionRow& row : table.rows) {
+    const auto found = named.find(NoteKey{table.cell(row, patient), table.cell(row, note)});
+    if (found != named.end()) row.notes = found->second;
+  }
+  table.other_rows =
+      std::erase_if(table.rows, [](const PredictionRow& row) { return row.notes.empty(); });
+  if (!table.rows.empty()) return {};
+  return Error{Errc::mismatch,
+               "no row has the patient and the note ID of a scored note; read the notes with the "
+               "flags that the table was written with"};
+}
+
+}  // namespace
+
+Result<PredictionTable> PredictionTable::read(const std::string& path, const ScoredNotes& scored) {
+  HIPPOCRYPT_TRY(auto input, notes::InputFile::from_path(path));
+  HIPPOCRYPT_TRY(auto file, notes::TextFile::open(std::move(input)));
+  notes::LineReader lines{file};
+  PredictionTable table{path};
+  const std::string start{after_spaces(file.start())};
+  Status status = start.starts_with('{') ? read_json_predictions(lines, table)
+                                         : read_csv_predictions(lines, start, table);
+  if (status) status = join_predictions(scored, table);
+  if (!status) return Error{status.error().code, path + ": " + status.error().detail};
+  return table;
+}
+
+std::string_view PredictionTable::cell(const PredictionRow& row, const std::string& column) const {
+  const auto place = places.find(column);
+  if (place == places.end() || place->second >= row.cells.size()) return {};
+  return row.cells[place->second];
+}
+
+Result<std::optional<double>> PredictionTable::number(const PredictionRow& row,
+                                                      const std::string& column,
+                                                      double most) const {
+  const std::string_view text = without_outer_spaces(cell(row, column));
+  if (text.empty()) return std::optional<double>{};
+  double value = -1;
+  const char* const end = text.data() + text.size();
+  if (std::from_chars(text.data(), end, value).ptr == end && value >= 0 && value <= most) {
+    return std::optional{value};
+  }
+  return error_at(row, fmt::format("{} must be a number from 0 to {}", column, most));
+}
+
+Error PredictionTable::error_at(const PredictionRow& row, const std::string& sentence) const {
+  return {Errc::malformed, fmt::format("{}:{}: {}", path, row.line, sentence)};
+}
+
+}  // namespace hippocrypt::task

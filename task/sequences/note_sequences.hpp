@@ -1,0 +1,54 @@
+#pragma once
+// Turns a note into training sequences, whole or window by window.
+
+#include <functional>
+#include "notes/note.hpp"
+#include "task/sequences/text_codec.hpp"
+#include "task/sequences/token_sequence.hpp"
+
+namespace hippocrypt::task {
+
+/// Counts what the notes gave, and what they lost.
+struct SequenceReport {
+  std::size_t notes = 0;
+  std::size_t tokens = 0;             ///< of all notes, before any was cut
+  std::size_t lost_tokens = 0;        ///< cut off
+  std::size_t truncated_notes = 0;    ///< longer than max_note_tokens
+  std::size_t truncated_answers = 0;  ///< those of them that are a prompt with its completion
+  std::size_t longest_note = 0;       ///< in tokens, before it was cut
+  std::size_t empty_notes = 0;  ///< nothing to predict, as where a prompt fills max_note_tokens
+  std::size_t windows = 0;
+  std::size_t unannotated_notes = 0;  ///< without facts in JSON, or without a usable label
+  std::size_t outside_values = 0;     ///< kinds of facts, or labels, that the task does not list
+  std::size_t unplaced_facts = 0;     ///< that lie in no window of their note
+  std::size_t unfit_windows = 0;      ///< too long with their answer, however they were cut
+};
+
+using Sequences = std::vector<TokenSequence>;
+
+struct SequenceBuilder {
+  /// Appends the answer for a window to the sequence that holds its prompt.
+  using WriteAnswer = std::function<Status(notes::TextPlace window, TokenSequence& sequence)>;
+
+  const TextCodec& codec;
+  bool learns_prompts = false;
+  std::size_t max_tokens = 0;
+  SequenceReport& report;
+
+  /// Returns the note as one sequence, cut to max_tokens. Errors: the tokenizer's, those of
+  /// render_chat, unsupported (a conversation without a chat format).
+  Result<TokenSequence> whole(const notes::Note& note) const;
+
+  /// Returns a sequence for each window of the note's document. A window that does not fit with its
+  /// answer is cut again, at half the limit. Errors: the tokenizer's, and those of `answer`.
+  Result<Sequences> windows(const notes::Note& note, const WriteAnswer& answer) const;
+
+  /// Counts a note that lacks the task's annotations, and returns no sequence.
+  Sequences unannotated() const;
+
+  Status add_text(TokenSequence& sequence, std::string_view text, bool is_learned) const;
+  /// Appends the end-of-text token, if the model has one.
+  void add_end(TokenSequence& sequence) const;
+};
+
+}  // namespace hippocrypt::task

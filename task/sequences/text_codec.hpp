@@ -1,0 +1,38 @@
+#pragma once
+// Turns texts and prompts into tokens, alike for training and inference.
+
+#include <optional>
+#include "model/files/hf_model.hpp"
+#include "model/tokenizer/chat.hpp"
+#include "notes/fact_place.hpp"
+#include "task/config/task_config.hpp"
+#include "task/sequences/token_memo.hpp"
+
+namespace hippocrypt::task {
+
+using TokenIds = std::vector<std::uint32_t>;
+
+/// All errors are the tokenizer's.
+struct TextCodec {
+  const model::Tokenizer& tokenizer;
+  model::SpecialTokenIds special;
+  std::optional<model::ChatStyle> chat = {};  ///< of conversations; nothing: unknown
+  bool deidentify = false;                    ///< what identifies patients is masked first
+  /// Texts begin with special.bos, whatever the tokenizer puts before them (text_beginning.hpp).
+  bool begins_as_config = false;
+  TokenMemo* memo = nullptr;  ///< null: every text is tokenised
+  /// If it is declared, documents become windows with their answers, and a unit keeps them all.
+  TaskConfig task = {};
+
+  /// The tokens before every text.
+  TokenIds beginning() const;
+  Result<TokenIds> encode(std::string_view text) const;
+  /// Returns the beginning, followed by `text`.
+  Result<TokenIds> start_with(std::string_view text) const;
+  /// Returns all tokens before the answer for one window of a document.
+  Result<TokenIds> prompt(std::string_view window) const;
+  /// Cuts a document into windows of at most `limit` tokens.
+  Result<std::vector<notes::TextPlace>> windows(std::string_view document, std::size_t limit) const;
+};
+
+}  // namespace hippocrypt::task

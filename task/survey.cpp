@@ -1,0 +1,277 @@
+#include "task/survey.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include <nlohmann/json.hpp>
+#include "base/text.hpp"
+#include "base/text_table.hpp"
+#include "base/trim.hpp"
+#include "base/utf8.hpp"
+#include "notes/fact_place.hpp"
+#include "task/config/task_type.hpp"
+#include "task/example.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+/// A column or JSON object with more distinct values holds IDs or free text, not a task's list.
+constexpr std::size_t most_found_values = 200;
+/// A value of fewer patients is pointed out, and a template is taken from no fewer.
+constexpr std::size_t few_patients = 5;
+
+/// Orders whole numbers by their value, before all words.
+bool is_listed_before(const std::string& a, const std::string& b) {
+  const auto rank = [](const std::string& value) {
+    std::string key = label_key(value);
+    const std::size_t digits =
+        std::all_of(key.begin(), key.end(), is_digit) ? key.size() : SIZE_MAX;
+    return std::pair{digits, std::move(key)};
+  };
+  return rank(a) < rank(b);
+}
+
+NoteLabels labels_in(const std::vector<std::string>& cell, const TaskConfig& task) {
+  notes::Note note;
+  note.annotations = std::make_shared<const notes::Annotations>(notes::Annotations{{}, cell});
+  return labels_of(note, task);
+}
+
+bool is_rare(const ValueTally& tally) {
+  return tally.notes > 0 && tally.patients.size() < few_patients;
+}
+
+std::string tally_table(const char* noun, const TaskConfig& task,
+                        const std::vector<std::string>& values,
+                        const std::vector<ValueTally>& tallies) {
+  TextTable table{{{noun}, {"notes", Align::right}, {"patients", Align::right}}};
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    std::string name = shown(values[i], most_task_value_bytes);
+    if (!task.label_names.empty()) name += " (" + shown(task.label_names[i], 60) + ')';
+    table.add_row(
+        {std::move(name), std::to_string(tallies[i].notes),
+         std::to_string(tallies[i].patients.size()) + (is_rare(tallies[i]) ? " (rare)" : "")});
+  }
+  return table.str();
+}
+
+std::string rare_values_warning(const char* noun, const std::vector<std::string>& values,
+                                const std::vector<ValueTally>& tallies) {
+  std::vector<std::string> rare;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (is_rare(tallies[i])) rare.push_back('\'' + shown(values[i]) + '\'');
+  }
+  if (rare.empty()) return {};
+  return fmt::format(
+      "fewer than {0} patients have {1}, and a rare {2} in the shared list can identify a patient; "
+      "remove it from task.{2}s, unless the list was agreed on without looking at the notes",
+      few_patients, word_list(rare, "or"), noun);
+}
+
+}  // namespace
+
+void ValueTally::add(const ValueTally& other) {
+  notes += other.notes;
+  patients.insert(other.patients.begin(), other.patients.end());
+}
+
+void TaskSurvey::add(const notes::NoteFile& file) {
+  for (const notes::Split split : {notes::Split::train, notes::Split::heldout}) {
+    for (const auto& positions : notes::positions_by_patient(file.notes, split)) {
+      for (const std::uint32_t at : positions) add_note(file.notes[at], patients_);
+      ++patients_;
+    }
+  }
+  has_categories_ |= lower(file.report.fields.label) == "category";
+  for (const std::string& column : file.report.ignored) {
+    if (lower(column).find("label") != std::string::npos) label_column_ = column;
+  }
+}
+
+void TaskSurvey::add_note(const notes::Note& note, std::size_t patient) {
+  const ValueTally once{1, {patient}};
+  const std::string_view completion = without_outer_spaces(completion_of(note));
+  ++notes_;
+  if (!completion.empty()) add_prompt(note);
+  if (note.annotations && !note.annotations->labels.empty()) {
+    ++labelled_notes_;
+    labels_[note.annotations->labels].add(once);
+  }
+  const auto found = facts_of(note, {});
+  if (!found) {
+    if (is_task_value(completion)) answers_[{std::string{completion}}].add(once);
+    return;
+  }
+  ++fact_notes_;
+  const std::string_view document = document_of(note, {});
+  std::set<std::string> kinds;
+  for (const notes::Fact& fact : found->facts) {
+    ++facts_;
+    quoted_facts_ += !found->spans.empty() || notes::find_value(document, fact.value) ? 1U : 0U;
+    if (is_task_value(fact.kind)) kinds.insert(fact.kind);
+  }
+  for (const std::string& kind : kinds) kinds_[kind].add(once);
+}
+
+void TaskSurvey::add_prompt(const notes::Note& note) {
+  std::string_view prompt = document_of(note, {});
+  if (prompt.size() < note.prompt.size()) prompt = {};  // It has a default template.
+  if (!beginning_ || !ending_) beginning_ = ending_ = std::string{prompt};
+  std::string &first = *beginning_, &last = *ending_;
+  first.erase(std::mismatch(first.begin(), first.end(), prompt.begin(), prompt.end()).first,
+              first.end());
+  last.erase(
+      last.begin(),
+      std::mismatch(last.rbegin(), last.rend(), prompt.rbegin(), prompt.rend()).first.base());
+}
+
+/// Returns the instruction that all prompts have around their documents, in whole lines or up to a
+/// colon; empty if there is none. Without it, only a document's first window would have it.
+std::string TaskSurvey::shared_template() const {
+  if (!beginning_ || !ending_ || beginning_ == ending_ || patients_ < few_patients) return {};
+  std::size_t size = beginning_->rfind('\n') + 1;  // 0 without a line break
+  const std::size_t colon = beginning_->rfind(": ");
+  if (colon != std::string::npos) size = std::max(size, colon + 2);
+  const std::string before = beginning_->substr(0, size);
+  const std::string after = ending_->substr(std::min(ending_->find('\n'), ending_->size()));
+  const std::string both = before + after;
+  const bool is_usable = !after_spaces(both).empty() && both.size() < most_template_bytes / 2 &&
+                         both.find(text_placeholder) == std::string::npos;
+  return is_usable ? before + std::string{text_placeholder} + after : std::string{};
+}
+
+Status TaskSurvey::list_labels(TaskConfig& task) const {
+  std::map<std::string, std::string> by_key;
+  std::size_t labelled = 0;
+  for (const auto& [cell, tally] : cells()) {
+    labelled += tally.notes;
+    task.multi_label |=
+        (task.labels.empty() ? cell.size() : labels_in(cell, task).known.size()) > 1;
+    for (const std::string& value : cell) {
+      if (is_task_value(value)) by_key.emplace(label_key(value), without_outer_spaces(value));
+    }
+  }
+  if (!task.labels.empty()) return {};
+  if (by_key.empty()) {
+    return Error{Errc::invalid_config,
+                 "the notes have no labels; name their column with --label NAME, and add "
+                 "--label-file FILE if it is in a table of its own"};
+  }
+  const std::size_t count = by_key.size();
+  const bool are_unique = count > 20 && 2 * count > labelled;
+  if (count > most_found_values || are_unique || count < (task.multi_label ? 1U : 2U)) {
+    return Error{Errc::invalid_config,
+                 fmt::format("{} notes have {} distinct label{}, which is too {} for a list of "
+                             "labels; name another column with --label NAME, or list the labels to "
+                             "learn with --labels",
+                             labelled, count, count == 1 ? "" : "s", count == 1 ? "few" : "many")};
+  }
+  for (const auto& [key, label] : by_key) task.labels.push_back(label);
+  std::sort(task.labels.begin(), task.labels.end(), is_listed_before);
+  return {};
+}
+
+TaskProposal TaskSurvey::recognise(TaskConfig task, bool prefers_labels) const {
+  const bool has_facts = 2 * fact_notes_ > notes_;
+  const bool has_quotes = has_facts && !kinds_.empty() && kinds_.size() <= most_found_values &&
+                          2 * quoted_facts_ > facts_;
+  std::string remark;
+  const bool has_labels = !has_categories_ && 2 * labelled_notes_ > notes_;
+  if (prefers_labels ? labelled_notes_ > 0 : has_labels && !has_quotes) {
+    TaskConfig labelled = task;
+    labelled.type = classification_type().name;
+    const Status listed = list_labels(labelled);
+    if (listed) return {std::move(labelled)};
+    remark = "The labels are not used: " + listed.error().detail + '.';
+  } else if (labelled_notes_ > 0) {
+    remark = fmt::format("{} of the {} notes have labels; --task classification learns those.",
+                         labelled_notes_, notes_);
+  } else if (fact_notes_ > 0 && !has_quotes) {
+    remark = fmt::format(
+        "{} of the {} notes have an answer in JSON, with {} kinds, and {} of its {} values are "
+        "quoted from their note; --task extraction learns to quote them.",
+        fact_notes_, notes_, kinds_.size(), quoted_facts_, facts_);
+  } else if (!label_column_.empty() && !has_quotes) {
+    remark = fmt::format("The column '{0}' is not used; --label {0} learns it as a label.",
+                         shown(label_column_));
+  }
+  task.type = has_quotes ? extraction_type().name : text_type().name;
+  return {std::move(task), std::move(remark)};
+}
+
+Result<TaskProposal> TaskSurvey::propose(TaskConfig given, bool prefers_labels) const {
+  given.type = implied_type(given);
+  if (!given.is_declared() && (!given.label_names.empty() || given.multi_label)) {
+    given.type = classification_type().name;
+  }
+  if (given.type == classification_type().name) HIPPOCRYPT_TRY_VOID(list_labels(given));
+  TaskProposal proposal =
+      given.is_declared() ? TaskProposal{given} : recognise(given, prefers_labels);
+  TaskConfig& task = proposal.task;
+  if (task.type == extraction_type().name && task.kinds.empty()) {
+    if (kinds_.empty()) {
+      return Error{Errc::invalid_config,
+                   "the notes have no facts; extraction needs annotations, or completions such as "
+                   R"({"drug":["aspirin"]} (docs/reference/notes.md))"};
+    }
+    for (const auto& [kind, tally] : kinds_) task.kinds.push_back(kind);
+  }
+  if (task.type != text_type().name && task.prompt_template.empty()) {
+    task.prompt_template = shared_template();
+  }
+  return proposal;
+}
+
+TaskSummary TaskSurvey::summary(const TaskConfig& task) const {
+  if (type_of(task).list.key == nullptr) return {"task: " + task.type + '\n'};
+  const bool is_extraction = task.type == extraction_type().name;
+  const char* const noun = is_extraction ? "kind" : "label";
+  const std::vector<std::string>& values = is_extraction ? task.kinds : task.labels;
+  std::vector<ValueTally> tallies(values.size());
+  std::size_t unused = notes_, outside = 0;
+  if (is_extraction) {
+    unused -= fact_notes_;
+    for (const auto& [kind, tally] : kinds_) {
+      const auto place = std::find(values.begin(), values.end(), kind);
+      if (place == values.end()) outside += tally.notes;
+      if (place != values.end()) tallies[static_cast<std::size_t>(place - values.begin())] = tally;
+    }
+  } else {
+    for (const auto& [cell, tally] : cells()) {
+      const NoteLabels labels = labels_in(cell, task);
+      outside += labels.outside * tally.notes;
+      if (!labels.is_usable(task)) continue;
+      unused -= tally.notes;
+      for (const std::size_t label : labels.known) tallies[label].add(tally);
+    }
+    if (task.multi_label) unused = 0;
+  }
+  std::string text = fmt::format("task: {}{}\n", task.type,
+                                 task.multi_label ? ", with any number of labels for a note" : "");
+  text += tally_table(noun, task, values, tallies);
+  if (outside > 0) {
+    text += fmt::format("{} times, a note has a {} outside this list, which is left out.\n",
+                        outside, noun);
+  }
+  if (unused > 0) {
+    text += fmt::format("{} of the {} notes are left out, as they do not have {}.\n", unused,
+                        notes_, is_extraction ? "annotations" : "exactly one of these labels");
+  }
+  if (!task.prompt_template.empty()) {
+    const std::string quoted = nlohmann::json(task.prompt_template).dump();
+    text += "template: " + shown(quoted, most_template_bytes) + '\n';
+  }
+  const bool has_numbers = !is_extraction && is_digit(label_name(task, 0).front());
+  text += fmt::format(
+      "The {0}s{1} are public settings, and epsilon does not cover them.\n"
+      "They will be shared with every party and with whoever gets the adapter; the counts stay "
+      "here.\n--{0}s gives another list{2}.\n",
+      noun, task.prompt_template.empty() ? "" : " and the template",
+      has_numbers ? ", and --label-names gives words that the model learns more easily" : "");
+  return {std::move(text), rare_values_warning(noun, values, tallies)};
+}
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,72 @@
+#pragma once
+// Finds the task that notes are annotated for, with its kinds or labels, for `hippocrypt init`.
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "hippocrypt/result.hpp"
+#include "notes/note_file.hpp"
+#include "task/config/task_config.hpp"
+
+namespace hippocrypt::task {
+
+/// Counts where a value occurs.
+struct ValueTally {
+  std::size_t notes = 0;
+  std::set<std::size_t> patients = {};  ///< numbered across all files
+
+  void add(const ValueTally& other);
+};
+
+struct TaskProposal {
+  TaskConfig task;
+  std::string remark = {};  ///< a sentence on annotations that the task does not use
+};
+
+struct TaskSummary {
+  std::string text;          ///< the task, its values with their counts, and what is left out
+  std::string warning = {};  ///< of values that few patients have
+};
+
+class TaskSurvey {
+ public:
+  /// Counts the annotations of one hospital's notes.
+  void add(const notes::NoteFile& file);
+
+  /// Completes what the user has `given`: type, kinds, labels, multi_label and template.
+  /// `prefers_labels` says that the user has named the labels' column. Lists are sorted, so their
+  /// order tells nothing about the notes. Errors: invalid_config (the notes give no list for a type
+  /// that the user has asked for).
+  Result<TaskProposal> propose(TaskConfig given, bool prefers_labels) const;
+
+  /// Describes what the notes hold of a declared task.
+  TaskSummary summary(const TaskConfig& task) const;
+
+ private:
+  /// The labels of a note, as its file gives them.
+  using Cells = std::map<std::vector<std::string>, ValueTally>;
+
+  void add_note(const notes::Note& note, std::size_t patient);
+  void add_prompt(const notes::Note& note);
+  const Cells& cells() const { return labels_.empty() ? answers_ : labels_; }
+  TaskProposal recognise(TaskConfig task, bool prefers_labels) const;
+  Status list_labels(TaskConfig& task) const;
+  std::string shared_template() const;
+
+  std::size_t notes_ = 0, patients_ = 0, labelled_notes_ = 0;
+  std::size_t fact_notes_ = 0, facts_ = 0, quoted_facts_ = 0;
+  std::map<std::string, ValueTally> kinds_;
+  Cells labels_, answers_;
+  /// What all prompts begin and end with; nothing before the first prompt.
+  std::optional<std::string> beginning_, ending_;
+  /// Exports name the type of a note in a column "category", which is no reason to classify.
+  bool has_categories_ = false;
+  std::string label_column_;  ///< an ignored column whose name suggests labels
+};
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,77 @@
+#pragma once
+// The interface through which training, inference and scoring reach a task (README.md). A task has
+// no state: its settings come with each call.
+
+#include <memory>
+#include "task/config/task_type.hpp"
+#include "task/scoring/report.hpp"
+#include "task/sequences/note_sequences.hpp"
+#include "task/table.hpp"
+#include "task/task_model.hpp"
+
+namespace hippocrypt::task {
+
+class Task {
+ public:
+  virtual ~Task() = default;
+
+  virtual const TaskType& type() const = 0;
+
+  // These are the four duties. The first two say how the task is answered, the others what is
+  // asked.
+
+  /// Returns the sequences that a note teaches. They must depend on no other note.
+  virtual Result<Sequences> sequences(const notes::Note& note,
+                                      const SequenceBuilder& builder) const = 0;
+
+  /// Returns what turns documents into predictions for request.task. `model` must outlive it.
+  virtual Result<std::unique_ptr<Predictor>> predictor(TaskModel& model,
+                                                       const Request& request) const = 0;
+
+  /// Compares a prediction with the document's answer, and adds that to counts of type().counts.
+  virtual void count(const Request& request, const Document& document, const Prediction& prediction,
+                     std::span<double> counts) const = 0;
+
+  /// Returns the measure of summed counts. A task chooses it by the shape of its counts.
+  double measure(const TaskConfig& config, std::span<const double> counts) const;
+
+  // The functions below have defaults, which a task may refine.
+
+  /// Returns whether a prediction for the note can be counted.
+  virtual bool has_answer(const notes::Note&, const TaskConfig&) const { return true; }
+
+  /// Returns the documents that can be scored. Errors: invalid_config (there are none).
+  virtual Result<Documents> known_documents(std::span<const notes::Note> notes,
+                                            const TaskConfig& config) const;
+
+  /// Returns what a model that has learned `own` is asked, so that it is scored on request.task.
+  /// Errors: those of known_documents; invalid_config (the flags do not fit the model).
+  virtual Result<ScoredModel> question(const TaskModel& model, const TaskConfig& own,
+                                       std::span<const notes::Note> notes,
+                                       const Request& request) const;
+
+  /// Adds the counts that a forecast assumes. `is_wrong` is set for every second patient.
+  virtual void assume_counts(const Request& request, const Document& document, bool is_wrong,
+                             std::span<double> counts) const;
+
+  /// Returns the scores of models or of a table. The default gives each model's measure.
+  virtual Result<Report> report(const ReportInput& input) const;
+
+  virtual std::vector<std::string> mistake_columns() const { return {}; }
+  virtual std::vector<Mistake> mistakes(const TaskConfig&, const Document&,
+                                        const Prediction&) const {
+    return {};
+  }
+
+  /// Prepares the table of predictions. Errors: invalid_config, unsupported (the task has none).
+  virtual Result<TableWork> table(TaskModel& model, const Request& request,
+                                  const TableInput& input) const;
+};
+
+/// Returns the text task if none is declared.
+const Task& task_of(const TaskConfig& config);
+
+/// Makes a task known to this process, before any thread uses tasks. It must never be destroyed.
+void add_task(const Task& task);
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,31 @@
+#pragma once
+// What a task needs of an open model.
+
+#include "model/source/open_model.hpp"
+#include "model/transformer/decoder.hpp"
+#include "task/sequences/text_codec.hpp"
+
+namespace hippocrypt::task {
+
+class TaskModel {
+ public:
+  virtual ~TaskModel() = default;
+
+  virtual const model::ModelBundle& bundle() const = 0;
+  /// Returns the task that the adapter or the merged model records; without one it is undeclared.
+  virtual const TaskConfig& task() const = 0;
+  /// Returns whether a blind server sees the number and the sizes of the products.
+  virtual bool has_server() const = 0;
+  /// Returns a view for sequences of up to `positions` tokens, which must not outlive the model.
+  virtual model::Decoder decoder(std::size_t positions) = 0;
+  /// Returns the tokens that end a text or a message of a conversation.
+  virtual TokenIds stop_tokens() const = 0;
+  virtual Result<model::LossReport> losses(const model::Batch& batch) = 0;
+
+  const model::ModelConfig& config() const { return bundle().model.config; }
+  TextCodec codec(const TaskConfig& asked) const {
+    return {.tokenizer = bundle().tokenizer, .special = bundle().special, .task = asked};
+  }
+};
+
+}  // namespace hippocrypt::task
