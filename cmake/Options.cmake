@@ -63,6 +63,12 @@ endif()
 set(HIPPOCRYPT_VECTORIZED_OPTIONS $<$<NOT:$<CONFIG:Debug>>:-O3>)
 set(HIPPOCRYPT_COLD_OPTIONS $<$<CONFIG:Release>:-O1> -ffinite-loops
     "$<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow;-Wno-stringop-overread>")
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_EXPORT_COMPILE_COMMANDS)  # Clang's tools reject these options.
+  # These passes take a fifth of the time, and gain little in code that mostly calls other code. Small functions are
+  # still inlined, so the inline functions that the linker takes from here stay fast; with -Og they would not.
+  list(APPEND HIPPOCRYPT_COLD_OPTIONS -fno-inline-functions-called-once -fno-tree-pta -fno-ipa-modref -fno-dse
+    -fno-tree-dse -fno-tree-dominator-opts -fno-forward-propagate -fira-region=one)
+endif()
 # From GCC 13 on, -O2 implies these, and a precompiled header is ignored where they differ.
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU"
    AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
