@@ -3,23 +3,22 @@
 #include <limits>
 #include <nlohmann/json.hpp>
 
-#include "base/file.hpp"
-#include "base/format_version.hpp"
+#include "federation/common/versioned_json.hpp"
 #include "task/scoring/report.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-constexpr std::size_t most_bytes = 16U << 20;
+constexpr federation::JsonFormat scores_format(std::uint64_t version,
+                                               bool may_lack_version = false) {
+  return {version, 16U << 20, 16, " is damaged; delete the file", may_lack_version};
+}
 
 double loss_from(const nlohmann::json& value) {
   return value.is_null() ? std::numeric_limits<double>::quiet_NaN() : value.get<double>();
 }
 
-Result<Comparison> comparison_in(const nlohmann::json& value, const std::string& file) {
-  // The first releases wrote none.
-  HIPPOCRYPT_TRY_VOID(
-      check_version(file, value.value("version", std::uint64_t{1}), comparison_version));
+Comparison comparison_in(const nlohmann::json& value) {
   Comparison comparison;
   comparison.pooled_tokens = value.at("pooled_tokens").get<std::uint64_t>();
   comparison.start = loss_from(value.at("start"));
@@ -30,8 +29,7 @@ Result<Comparison> comparison_in(const nlohmann::json& value, const std::string&
   return comparison;
 }
 
-Result<FactResults> fact_results_in(const nlohmann::json& value, const std::string& file) {
-  HIPPOCRYPT_TRY_VOID(check_version(file, value.at("version"), task::report_version));
+FactResults fact_results_in(const nlohmann::json& value) {
   FactResults results{value.at("notes"), value.at("patients"), {}, value.value("threshold", 0.0)};
   for (const auto& model : value.at("models")) {
     const auto& strict = model.at("all").at("strict");
@@ -41,8 +39,7 @@ Result<FactResults> fact_results_in(const nlohmann::json& value, const std::stri
   return results;
 }
 
-Result<LabelResults> label_results_in(const nlohmann::json& value, const std::string& file) {
-  HIPPOCRYPT_TRY_VOID(check_version(file, value.at("version"), task::report_version));
+LabelResults label_results_in(const nlohmann::json& value) {
   LabelResults results{value.at("notes"), value.at("patients"), {}};
   const auto add = [&results](const nlohmann::json& model) {
     const auto estimate = [&model](const char* key) -> std::optional<LabelEstimate> {
@@ -56,22 +53,6 @@ Result<LabelResults> label_results_in(const nlohmann::json& value, const std::st
   add(value.at("majority"));
   for (const auto& model : value.at("models")) add(model);
   return results;
-}
-
-/// Nothing where there is no such file; `read` may throw what the JSON library throws.
-template <class Value>
-Result<std::optional<Value>> load_if_there(const std::filesystem::path& file,
-                                           Result<Value> (*read)(const nlohmann::json&,
-                                                                 const std::string&)) {
-  const auto text = read_text_file(file, most_bytes);
-  if (!text && text.error().code == Errc::not_found) return std::optional<Value>{};
-  if (!text) return text.error();
-  try {
-    HIPPOCRYPT_TRY(Value value, read(nlohmann::json::parse(*text), file.string()));
-    return std::optional{std::move(value)};
-  } catch (const nlohmann::json::exception& error) {
-    return Error{Errc::malformed, file.string() + ": " + error.what()};
-  }
 }
 
 }  // namespace
@@ -108,15 +89,18 @@ void use_titles(ReportData& data) {
 }
 
 Result<std::optional<Comparison>> load_comparison(const std::filesystem::path& run_folder) {
-  return load_if_there(run_folder / "alone.json", comparison_in);
+  return load_json(run_folder / "alone.json", scores_format(comparison_version, true),
+                   comparison_in);
 }
 
 Result<std::optional<FactResults>> load_fact_results(const std::filesystem::path& run_folder) {
-  return load_if_there(run_folder / "extraction.json", fact_results_in);
+  return load_json(run_folder / "extraction.json", scores_format(task::report_version),
+                   fact_results_in);
 }
 
 Result<std::optional<LabelResults>> load_label_results(const std::filesystem::path& run_folder) {
-  return load_if_there(run_folder / "classification.json", label_results_in);
+  return load_json(run_folder / "classification.json", scores_format(task::report_version),
+                   label_results_in);
 }
 
 }  // namespace hippocrypt::app

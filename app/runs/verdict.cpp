@@ -1,13 +1,12 @@
 #include "app/runs/verdict.hpp"
 
 #include "base/file.hpp"
-#include "base/format_version.hpp"
+#include "federation/common/versioned_json.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-constexpr std::uint64_t verdict_version = 1;
-constexpr std::size_t most_verdict_bytes = 16U << 10;
+constexpr federation::JsonFormat verdict_format{1, 16U << 10, 16, " is damaged; delete the file"};
 
 }  // namespace
 
@@ -23,25 +22,18 @@ nlohmann::ordered_json verdict_json(const Verdict& verdict) {
 }
 
 Status save_verdict(const std::filesystem::path& run_folder, const Verdict& verdict) {
-  nlohmann::ordered_json json{{"version", verdict_version}};
+  nlohmann::ordered_json json{{"version", verdict_format.version}};
   json.update(verdict_json(verdict));
   const auto text = json.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
   return write_file_atomically(run_folder / verdict_file, as_bytes(text), Readers::owner);
 }
 
 Result<std::optional<Verdict>> load_verdict(const std::filesystem::path& run_folder) {
-  const auto file = run_folder / verdict_file;
-  if (!is_there(file)) return std::optional<Verdict>{};
-  HIPPOCRYPT_TRY(const auto text, read_text_file(file, most_verdict_bytes));
-  try {
-    const auto json = nlohmann::json::parse(text);
-    HIPPOCRYPT_TRY_VOID(check_version(file.string(), json.at("version"), verdict_version));
-    return std::optional{Verdict{json.at("outcome"), json.at("measure"), json.at("before"),
-                                 json.at("after"), json.at("notes"), json.at("sentence"),
-                                 json.at("likely_cause"), json.at("evaluation")}};
-  } catch (const nlohmann::json::exception& error) {
-    return Error{Errc::malformed, file.string() + ": " + error.what() + "; delete the file"};
-  }
+  return load_json(run_folder / verdict_file, verdict_format, [](const nlohmann::json& json) {
+    return Verdict{json.at("outcome"),      json.at("measure"),   json.at("before"),
+                   json.at("after"),        json.at("notes"),     json.at("sentence"),
+                   json.at("likely_cause"), json.at("evaluation")};
+  });
 }
 
 std::string verdict_sentence(const std::filesystem::path& run_folder) {

@@ -8,9 +8,8 @@
 
 #include "app/config/config_text.hpp"
 #include "base/file.hpp"
-#include "base/format_version.hpp"
-#include "base/json_nesting.hpp"
 #include "base/utf8.hpp"
+#include "federation/common/versioned_json.hpp"
 #include "net/identity/signature.hpp"
 
 namespace hippocrypt::app {
@@ -22,17 +21,13 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StudyAnswer, authority, revoked, certificate)
 
 namespace {
 
-constexpr std::size_t max_study_file_bytes = std::size_t{1} << 20;
-constexpr std::uint64_t study_file_version = 1;
+constexpr federation::JsonFormat study_file_format{
+    1, 1U << 20, 4,
+    " is damaged, or is not an invitation, request or answer of a study; ask its sender for it "
+    "again"};
 /// Names the alternatives of StudyFile in their order.
 constexpr std::array study_formats{"hippocrypt invitation", "hippocrypt request",
                                    "hippocrypt answer"};
-
-Error no_study_file(const std::filesystem::path& path) {
-  return {Errc::malformed, path.string() +
-                               " is damaged, or is not an invitation, request or answer of a "
-                               "study; ask its sender for it again"};
-}
 
 Result<net::KeyPointer> signer_of(const StudyFile& file) {
   if (const auto* request = std::get_if<StudyRequest>(&file)) {
@@ -43,12 +38,10 @@ Result<net::KeyPointer> signer_of(const StudyFile& file) {
                     file);
 }
 
-/// Throws where a field is missing or has another type.
-Result<StudyFile> verified_file(const std::filesystem::path& path, nlohmann::json json) {
+/// Returns nothing if the signature does not hold.
+std::optional<StudyFile> verified_file(nlohmann::json json) {
   const auto format = json.at("format").get<std::string>();
-  if (std::ranges::count(study_formats, format) == 0) return no_study_file(path);
-  const auto version = json.at("version").get_ref<const nlohmann::json::number_unsigned_t&>();
-  HIPPOCRYPT_TRY_VOID(check_version(path.string(), version, study_file_version));
+  federation::require_json(std::ranges::count(study_formats, format) > 0);
   StudyFile file;
   if (format == study_formats[1]) file = StudyRequest{};
   if (format == study_formats[2]) file = StudyAnswer{};
@@ -58,8 +51,7 @@ Result<StudyFile> verified_file(const std::filesystem::path& path, nlohmann::jso
   const auto key = signer_of(file);
   if (key && signature && net::verify_message(**key, as_bytes(json.dump()), *signature))
     return file;
-  return Error{Errc::tampered,
-               path.string() + " was changed after it was signed; ask its sender for it again"};
+  return std::nullopt;
 }
 
 }  // namespace
@@ -69,7 +61,7 @@ Status write_study_file(const std::filesystem::path& path, const StudyFile& file
   nlohmann::json json;
   std::visit([&json](const auto& each) { json = each; }, file);
   json["format"] = study_formats.at(file.index());
-  json["version"] = study_file_version;
+  json["version"] = study_file_format.version;
   HIPPOCRYPT_TRY(const auto signer, net::KeyPair::load(key));
   constexpr auto replace = nlohmann::json::error_handler_t::replace;
   HIPPOCRYPT_TRY(const Bytes signature,
@@ -79,13 +71,11 @@ Status write_study_file(const std::filesystem::path& path, const StudyFile& file
 }
 
 Result<StudyFile> read_study_file(const std::filesystem::path& path) {
-  HIPPOCRYPT_TRY(const std::string text, read_config_text(path, max_study_file_bytes));
-  if (is_nested_deeper(text, 4)) return no_study_file(path);
-  try {
-    return verified_file(path, nlohmann::json::parse(text));
-  } catch (const nlohmann::json::exception&) {
-    return no_study_file(path);
-  }
+  HIPPOCRYPT_TRY(const std::string text, read_config_text(path, study_file_format.max_bytes));
+  HIPPOCRYPT_TRY(auto file, decode_json(text, path.string(), study_file_format, verified_file));
+  if (file) return std::move(*file);
+  return Error{Errc::tampered,
+               path.string() + " was changed after it was signed; ask its sender for it again"};
 }
 
 Error wrong_study_file(const std::filesystem::path& path, const StudyFile& file) {

@@ -6,8 +6,7 @@
 
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
-#include "base/format_version.hpp"
-#include "base/json_nesting.hpp"
+#include "federation/common/versioned_json.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/ollama_store.hpp"
 
@@ -16,9 +15,8 @@ namespace {
 
 using AdapterRecordJson = nlohmann::ordered_json;
 
-constexpr std::uint64_t adapter_record_version = 1;
-constexpr std::size_t max_adapter_record_bytes = std::size_t{8} << 20;
-constexpr std::size_t max_adapter_record_depth = 8;
+constexpr JsonFormat adapter_record_format{
+    1, 8U << 20, 8, ": this record of the task and the base model is damaged; copy it again"};
 constexpr std::uint64_t most_recorded_window = 1'000'000;
 
 /// Spells the template out, so that a later default cannot change what this adapter is asked.
@@ -34,12 +32,12 @@ AdapterRecordJson recorded_task_json(const task::TaskConfig& task) {
           {"answer", to_string(task.answer)}};
 }
 
-/// Returns nothing for a task that no configuration could declare.
-std::optional<task::TaskConfig> recorded_task_in(const AdapterRecordJson& value) {
+/// Refuses a task that no configuration could declare.
+task::TaskConfig recorded_task_in(const nlohmann::json& value) {
   task::TaskConfig task;
   if (value.is_null()) return task;
   value.at("type").get_to(task.type);
-  if (task::find_type(task.type) == nullptr) return std::nullopt;
+  require_json(task::find_type(task.type) != nullptr);
   value.at("kinds").get_to(task.kinds);
   value.at("labels").get_to(task.labels);
   value.at("label_names").get_to(task.label_names);
@@ -55,21 +53,19 @@ std::optional<task::TaskConfig> recorded_task_in(const AdapterRecordJson& value)
       std::max(task.kinds.size(), task.labels.size()) <= task::most_task_values &&
       (task.label_names.empty() || task.label_names.size() == task.labels.size()) &&
       (!type_of(task).has_key("labels") || !task.labels.empty());
-  if (!is_valid) return std::nullopt;
+  require_json(is_valid);
   task.window = static_cast<std::uint32_t>(window);
   return task;
 }
 
-std::optional<AdapterRecord> adapter_record_in(const AdapterRecordJson& value) {
-  const auto task = recorded_task_in(value.at("task"));
-  if (!task) return std::nullopt;
-  const AdapterRecordJson& base = value.at("base_model");
-  AdapterRecord record{*task, base.at("name").get<std::string>(),
+AdapterRecord adapter_record_in(const nlohmann::json& value) {
+  const nlohmann::json& base = value.at("base_model");
+  AdapterRecord record{recorded_task_in(value.at("task")), base.at("name").get<std::string>(),
                        base.at("path").get<std::string>()};
   base.at("fingerprint").at("vocabulary").get_to(record.base_sample.vocabulary);
   for (const auto& item : base.at("fingerprint").at("weights").items()) {
     const auto bytes = from_hex(item.value().at("bfloat16").get<std::string>());
-    if (!bytes || bytes->empty() || bytes->size() % 2 != 0) return std::nullopt;
+    require_json(bytes && !bytes->empty() && bytes->size() % 2 == 0);
     model::ModelSample::Values& values = record.base_sample.weights[item.key()];
     values.bfloat16.resize(bytes->size() / 2);
     std::memcpy(values.bfloat16.data(), bytes->data(), bytes->size());
@@ -85,7 +81,7 @@ Status save_adapter_record(const AdapterRecord& record, const std::filesystem::p
                     {"quantised", values.is_quantised}};
   }
   const AdapterRecordJson value{
-      {"version", adapter_record_version},
+      {"version", adapter_record_format.version},
       {"task", recorded_task_json(record.task)},
       {"base_model",
        {{"name", record.base_name},
@@ -129,22 +125,7 @@ Status keep_adapter_record(const FederationConfig& config,
 }
 
 Result<std::optional<AdapterRecord>> read_adapter_record(const std::filesystem::path& folder) {
-  const auto file = folder / adapter_record_file;
-  if (!is_there(file)) return std::optional<AdapterRecord>{};
-  HIPPOCRYPT_TRY(const std::string text, read_text_file(file, max_adapter_record_bytes));
-  Error damaged{
-      Errc::malformed,
-      file.string() + ": this record of the task and the base model is damaged; copy it again"};
-  if (is_nested_deeper(text, max_adapter_record_depth)) return damaged;
-  try {
-    const auto value = AdapterRecordJson::parse(text);
-    HIPPOCRYPT_TRY_VOID(check_version(file.string(), value.at("version").get<std::uint64_t>(),
-                                      adapter_record_version));
-    if (auto record = adapter_record_in(value)) return record;
-    return damaged;
-  } catch (const AdapterRecordJson::exception&) {
-    return damaged;
-  }
+  return load_json(folder / adapter_record_file, adapter_record_format, adapter_record_in);
 }
 
 }  // namespace hippocrypt::federation

@@ -4,10 +4,9 @@
 #include <nlohmann/json.hpp>
 
 #include "base/file.hpp"
-#include "base/format_version.hpp"
-#include "base/json_nesting.hpp"
 #include "base/sha256.hpp"
 #include "federation/adapter/statement_summary.hpp"
+#include "federation/common/versioned_json.hpp"
 #include "model/files/adapter_lora.hpp"
 
 namespace hippocrypt::federation {
@@ -15,9 +14,8 @@ namespace {
 
 using StatementJson = nlohmann::ordered_json;
 
-constexpr std::uint64_t adapter_statement_version = 1;
-constexpr std::size_t max_statement_bytes = std::size_t{64} << 20;
-constexpr std::size_t max_statement_depth = 8;
+constexpr JsonFormat statement_format{1, 64U << 20, 8,
+                                      ": this privacy statement is damaged; copy it again"};
 constexpr const char* origin_file = "origin.json";
 constexpr const char* stated_weights_file = "adapter_model.safetensors";
 
@@ -45,32 +43,6 @@ void stated_run_fields(const Field& field, Run& run) {
   field("planned_epsilon", run.planned_epsilon);
 }
 
-struct StatementWriter {
-  StatementJson& object;
-
-  template <class T>
-  void operator()(const char* key, const T& value) const {
-    object[key] = value;
-  }
-  template <class T>
-  void operator()(const char* key, const std::optional<T>& value) const {
-    object[key] = value ? StatementJson(*value) : StatementJson(nullptr);
-  }
-};
-
-struct StatementReader {
-  const StatementJson& object;
-
-  template <class T>
-  void operator()(const char* key, T& value) const {
-    value = object.at(key).get<T>();
-  }
-  template <class T>
-  void operator()(const char* key, std::optional<T>& value) const {
-    if (!object.at(key).is_null()) value = object.at(key).get<T>();
-  }
-};
-
 /// Returns the SHA-256 of the adapter's weights; it is empty if the folder holds no adapter.
 Result<std::string> hash_of_adapter(const std::filesystem::path& folder) {
   if (!is_there(folder / stated_weights_file)) return std::string{};
@@ -90,14 +62,14 @@ const char* stated_relation(const AdapterStatement& statement) {
 }
 
 /// The summary in the file is for people; it is derived again from the runs.
-AdapterStatement statement_in(const StatementJson& value) {
+AdapterStatement statement_in(const nlohmann::json& value) {
   AdapterStatement statement{{}, value.at("unknown_origin").get<bool>()};
   statement.public_runs = value.value("public_runs", statement.public_runs);
-  for (const StatementJson& entry : value.at("runs")) {
+  for (const nlohmann::json& entry : value.at("runs")) {
     StatedRun& run = statement.runs.emplace_back();
-    stated_run_fields(StatementReader{entry}, run);
-    for (const StatementJson& hospital : entry.at("hospitals")) {
-      stated_hospital_fields(StatementReader{hospital}, run.hospitals.emplace_back());
+    stated_run_fields(JsonFieldReader{entry}, run);
+    for (const nlohmann::json& hospital : entry.at("hospitals")) {
+      stated_hospital_fields(JsonFieldReader{hospital}, run.hospitals.emplace_back());
     }
   }
   return statement;
@@ -105,21 +77,12 @@ AdapterStatement statement_in(const StatementJson& value) {
 
 Result<AdapterStatement> read_statement_file(const std::filesystem::path& file,
                                              const std::string& weights_hash) {
-  AdapterStatement unknown{{}, true};
-  if (!is_there(file)) return unknown;
-  HIPPOCRYPT_TRY(const std::string text, read_text_file(file, max_statement_bytes));
-  Error damaged{Errc::malformed,
-                file.string() + ": this privacy statement is damaged; copy it again"};
-  if (is_nested_deeper(text, max_statement_depth)) return damaged;
-  try {
-    const StatementJson value = StatementJson::parse(text);
-    HIPPOCRYPT_TRY_VOID(check_version(file.string(), value.at("version").get<std::uint64_t>(),
-                                      adapter_statement_version));
-    if (value.value("adapter_sha256", std::string{}) != weights_hash) return unknown;
-    return statement_in(value);
-  } catch (const StatementJson::exception&) {
-    return damaged;
-  }
+  const AdapterStatement unknown{{}, true};
+  const auto read = [&](const nlohmann::json& value) {
+    return value.value("adapter_sha256", "") == weights_hash ? statement_in(value) : unknown;
+  };
+  HIPPOCRYPT_TRY(const auto statement, load_json(file, statement_format, read));
+  return statement.value_or(unknown);
 }
 
 }  // namespace
@@ -139,8 +102,8 @@ void AdapterStatement::append(const AdapterStatement& later) {
 std::string statement_file_text(const AdapterStatement& statement,
                                 const std::string& weights_hash) {
   const StatementSummary summary = summarize(statement);
-  StatementJson value{{"version", adapter_statement_version}, {"status", summary.status}};
-  const StatementWriter write{value};
+  StatementJson value{{"version", statement_format.version}, {"status", summary.status}};
+  const JsonFieldWriter write{value};
   write("epsilon", summary.epsilon);
   write("delta", summary.delta);
   write("unit", summary.unit);
@@ -148,7 +111,7 @@ std::string statement_file_text(const AdapterStatement& statement,
   write("warnings", summary.warnings);
   write("hospitals", StatementJson::array());
   for (const StatedTotal& total : summary.hospitals) {
-    const StatementWriter write_total{value["hospitals"].emplace_back()};
+    const JsonFieldWriter write_total{value["hospitals"].emplace_back()};
     write_total("name", total.hospital);
     write_total("epsilon", total.epsilon);
     write_total("delta", total.delta);
@@ -158,10 +121,10 @@ std::string statement_file_text(const AdapterStatement& statement,
   write("runs", StatementJson::array());
   for (const StatedRun& run : statement.runs) {
     StatementJson& entry = value["runs"].emplace_back();
-    stated_run_fields(StatementWriter{entry}, run);
+    stated_run_fields(JsonFieldWriter{entry}, run);
     entry["hospitals"] = StatementJson::array();
     for (const StatedHospital& hospital : run.hospitals) {
-      stated_hospital_fields(StatementWriter{entry["hospitals"].emplace_back()}, hospital);
+      stated_hospital_fields(JsonFieldWriter{entry["hospitals"].emplace_back()}, hospital);
     }
   }
   if (!weights_hash.empty()) write("adapter_sha256", weights_hash);

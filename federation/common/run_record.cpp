@@ -6,25 +6,21 @@
 #include <thread>
 
 #include "base/file.hpp"
-#include "base/format_version.hpp"
 #include "base/utf8.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/common/run_name.hpp"
+#include "federation/common/versioned_json.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
 using nlohmann::json;
 
-constexpr std::uint64_t record_version = 1;
-constexpr std::size_t record_limit_bytes = 16U << 20;
+constexpr JsonFormat run_record_format{1, 16U << 20, 16, " is damaged; restore it from a backup"};
 constexpr const char* claim_file = "lock";
 
 constexpr double null_as_unknown = std::numeric_limits<double>::quiet_NaN();
 constexpr double null_as_infinite = std::numeric_limits<double>::infinity();
-
-// Each record names its plain fields once, for FieldWriter and FieldReader. A number that is not
-// finite is written as null, and a third argument says what it is read as.
 
 template <class Field, class Hospital>
 void hospital_fields(const Field& field, Hospital& hospital) {
@@ -53,7 +49,6 @@ void forward_fields(const Field& field, Forward& forward) {
 template <class Field, class Record>
 void run_fields(const Field& field, Record& record) {
   field("run", record.run);
-  field("status", record.status);
   field("oracle", record.oracle);
   field("delta", record.delta);
   field("rounds", record.rounds);
@@ -74,42 +69,18 @@ RunStatus status_from(const std::string& name) {
   return RunStatus::failed;
 }
 
-struct FieldWriter {
-  json& object;
-
-  template <class T>
-  void operator()(const char* key, const T& value, double /*if_null*/ = 0) const {
-    object[key] = value;
-  }
-  void operator()(const char* key, RunStatus status) const { object[key] = to_string(status); }
-};
-
-struct FieldReader {
-  const json& object;
-
-  template <class T>
-  void operator()(const char* key, T& value) const {
-    value = object.at(key).get<T>();
-  }
-  void operator()(const char* key, double& value, double if_null) const {
-    value = object.at(key).is_null() ? if_null : object.at(key).get<double>();
-  }
-  void operator()(const char* key, RunStatus& status) const {
-    status = status_from(object.at(key).get<std::string>());
-  }
-};
-
 RunRecord record_from(const json& value) {
   RunRecord record;
-  run_fields(FieldReader{value}, record);
+  run_fields(JsonFieldReader{value}, record);
+  record.status = status_from(value.at("status"));
   // Runs of earlier versions have no such key.
   if (const auto forward = value.find("dp_forward");
       forward != value.end() && !forward->is_null()) {
-    forward_fields(FieldReader{*forward}, record.dp_forward.emplace());
+    forward_fields(JsonFieldReader{*forward}, record.dp_forward.emplace());
   }
   for (const json& entry : value.at("hospitals")) {
     HospitalRecord& hospital = record.hospitals.emplace_back();
-    hospital_fields(FieldReader{entry}, hospital);
+    hospital_fields(JsonFieldReader{entry}, hospital);
     hospital.title = entry.value("title", std::string{});
   }
   return record;
@@ -140,13 +111,16 @@ Status check_recordable(const std::string& path) {
 
 Status save_run_record(const std::filesystem::path& run_folder, const RunRecord& record) {
   HIPPOCRYPT_TRY_VOID(check_recordable(run_folder));  // the adapter's path will begin with it
-  json value{{"version", record_version}, {"dp_forward", nullptr}, {"hospitals", json::array()}};
-  run_fields(FieldWriter{value}, record);
-  if (record.dp_forward) forward_fields(FieldWriter{value["dp_forward"]}, *record.dp_forward);
+  json value{{"version", run_record_format.version},
+             {"dp_forward", nullptr},
+             {"hospitals", json::array()}};
+  run_fields(JsonFieldWriter{value}, record);
+  value["status"] = to_string(record.status);
+  if (record.dp_forward) forward_fields(JsonFieldWriter{value["dp_forward"]}, *record.dp_forward);
   for (const HospitalRecord& hospital : record.hospitals) {
     HIPPOCRYPT_TRY_VOID(check_recordable(hospital.ledger));
     json& entry = value["hospitals"].emplace_back();
-    hospital_fields(FieldWriter{entry}, hospital);
+    hospital_fields(JsonFieldWriter{entry}, hospital);
     if (!hospital.title.empty()) entry["title"] = hospital.title;
   }
   // A hospital's failure may name any file.
@@ -156,18 +130,11 @@ Status save_run_record(const std::filesystem::path& run_folder, const RunRecord&
 
 Result<RunRecord> load_run_record(const std::filesystem::path& run_folder) {
   const auto path = run_folder / "run.json";
-  HIPPOCRYPT_TRY(const auto text, read_text_file(path, record_limit_bytes));
-  try {
-    const json value = json::parse(text);
-    HIPPOCRYPT_TRY_VOID(
-        check_version(path.string(), value.at("version").get<std::uint64_t>(), record_version));
-    RunRecord record = record_from(value);
-    const bool runs = record.status == RunStatus::running && is_claimed(run_folder);
-    if (record.status == RunStatus::running && !runs) record.status = RunStatus::interrupted;
-    return record;
-  } catch (const json::exception& error) {
-    return Error{Errc::malformed, path.string() + ": " + error.what()};
-  }
+  HIPPOCRYPT_TRY(const auto text, read_text_file(path, run_record_format.max_bytes));
+  HIPPOCRYPT_TRY(auto record, decode_json(text, path.string(), run_record_format, record_from));
+  const bool has_died = record.status == RunStatus::running && !is_claimed(run_folder);
+  if (has_died) record.status = RunStatus::interrupted;
+  return record;
 }
 
 Result<std::filesystem::path> find_run_folder(const std::string& run) {

@@ -4,19 +4,16 @@
 #include <array>
 #include <cmath>
 
-#include "base/file.hpp"
-#include "base/format_version.hpp"
-#include "base/json_nesting.hpp"
 #include "base/plain_name.hpp"
+#include "federation/common/versioned_json.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
 using EvaluationJson = nlohmann::ordered_json;
 
-constexpr std::uint64_t evaluation_version = 1;
-constexpr std::size_t max_evaluation_bytes = std::size_t{16} << 20;
-constexpr std::size_t max_evaluation_depth = 6;
+constexpr JsonFormat evaluation_format{1, 16U << 20, 6,
+                                       " is damaged; ask the study's coordinator for a copy"};
 constexpr std::array count_kind_names{"loss", "facts", "confusion", "labels"};
 
 template <class Field, class Evaluation>
@@ -39,8 +36,7 @@ EvaluationJson estimate_json(const task::Estimate& estimate) {
 
 EvaluationResult evaluation_settings_in(const nlohmann::json& document) {
   EvaluationResult result;
-  evaluation_setting_fields([&](const char* key, auto& value) { document.at(key).get_to(value); },
-                            result);
+  evaluation_setting_fields(JsonFieldReader{document}, result);
   if (document.at("split") == "all") result.settings.split = ScoredSplit::all;
   for (std::size_t i = 0; i < count_kind_names.size(); ++i) {
     if (document.at("layout") == count_kind_names[i])
@@ -76,23 +72,10 @@ bool is_consistent(const EvaluationResult& result) {
          std::ranges::all_of(history.rounds, fits);
 }
 
-Result<EvaluationResult> decode_evaluation(const std::string& name, ByteView encoded,
-                                           std::optional<EvaluationResult> own) {
-  Error damaged{Errc::malformed, name + " is damaged; ask the study's coordinator for a copy"};
-  if (encoded.size() > max_evaluation_bytes) return damaged;
-  const std::string text{encoded.begin(), encoded.end()};
-  if (is_nested_deeper(text, max_evaluation_depth)) return damaged;
-  try {
-    const auto document = nlohmann::json::parse(text);
-    HIPPOCRYPT_TRY_VOID(
-        check_version(name, document.at("version").get<std::uint64_t>(), evaluation_version));
-    EvaluationResult result = own ? std::move(*own) : evaluation_settings_in(document);
-    result.history = evaluation_history_in(document);
-    if (!is_consistent(result)) return damaged;
-    return result;
-  } catch (const nlohmann::json::exception&) {
-    return damaged;
-  }
+EvaluationResult with_history_in(const nlohmann::json& document, EvaluationResult result) {
+  result.history = evaluation_history_in(document);
+  require_json(is_consistent(result));
+  return result;
 }
 
 }  // namespace
@@ -102,7 +85,7 @@ EvaluationJson evaluation_json(const EvaluationResult& result) {
     return evaluated == nullptr ? EvaluationJson{} : estimate_json(result.measure_of(*evaluated));
   };
   EvaluationJson document{
-      {"version", evaluation_version},
+      {"version", evaluation_format.version},
       {"sentence", result.verdict()},
       {"measure", measure_name(result.layout.kind)},
       {"before", measure(result.before())},
@@ -111,8 +94,7 @@ EvaluationJson evaluation_json(const EvaluationResult& result) {
       {"rounds_trained", result.history.rounds_trained},
       {"split", to_string(result.settings.split)},
       {"layout", count_kind_names.at(static_cast<std::size_t>(result.layout.kind))}};
-  evaluation_setting_fields([&](const char* key, const auto& value) { document[key] = value; },
-                            result);
+  evaluation_setting_fields(JsonFieldWriter{document}, result);
   EvaluationJson& rounds = document["evaluations"] = EvaluationJson::array();
   for (const EvaluatedRound& evaluated : result.history.rounds) {
     EvaluationJson measures;
@@ -133,15 +115,15 @@ Bytes encode_evaluation(const EvaluationResult& result) {
 }
 
 Result<EvaluationResult> with_history(EvaluationResult own, ByteView encoded) {
-  return decode_evaluation("the aggregator's evaluation", encoded, std::move(own));
+  return decode_json(
+      std::string{encoded.begin(), encoded.end()}, "the aggregator's evaluation", evaluation_format,
+      [&own](const nlohmann::json& document) { return with_history_in(document, std::move(own)); });
 }
 
 Result<std::optional<EvaluationResult>> load_evaluation(const std::filesystem::path& adapter) {
-  const auto file = adapter / evaluation_file;
-  if (!is_there(file)) return std::optional<EvaluationResult>{};
-  HIPPOCRYPT_TRY(const Bytes encoded, read_file(file, max_evaluation_bytes));
-  HIPPOCRYPT_TRY(auto result, decode_evaluation(file.string(), encoded, std::nullopt));
-  return std::optional{std::move(result)};
+  return load_json(adapter / evaluation_file, evaluation_format, [](const nlohmann::json& json) {
+    return with_history_in(json, evaluation_settings_in(json));
+  });
 }
 
 }  // namespace hippocrypt::federation

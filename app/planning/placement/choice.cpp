@@ -7,9 +7,9 @@
 #include "app/planning/placement/machine_speeds.hpp"
 #include "app/planning/placement/server_probe.hpp"
 #include "base/file.hpp"
-#include "base/format_version.hpp"
 #include "base/machine_limits.hpp"
 #include "federation/client/training/lot_packing.hpp"
+#include "federation/common/versioned_json.hpp"
 #include "federation/plan/memory_forecast.hpp"
 #include "model/files/home_blocks.hpp"
 #include "model/files/hospital_part.hpp"
@@ -24,7 +24,8 @@ using federation::FederationConfig;
 using federation::OracleKind;
 
 constexpr const char* placement_name = "placement.json";
-constexpr std::uint64_t placement_version = 1;
+constexpr federation::JsonFormat placement_format{
+    1, 4096, 4, " is damaged: server_blocks must be a number of layers; delete the file"};
 
 /// Whether this is a whole model that fits the memory only packed. With a server it would be opened
 /// in float32.
@@ -98,23 +99,20 @@ Status keep_placement(const federation::EncryptionConfig& encryption,
                       const std::filesystem::path& run_folder) {
   if (!encryption.is_automatic()) return {};
   const std::string text = model::json_text(
-      {{"version", placement_version}, {"server_blocks", encryption.server_blocks}});
+      {{"version", placement_format.version}, {"server_blocks", encryption.server_blocks}});
   return write_file_atomically(run_folder / placement_name, as_bytes(text));
 }
 
 Status restore_placement(federation::EncryptionConfig& encryption,
                          const std::filesystem::path& run_folder) {
   if (!encryption.is_undecided()) return {};
-  const std::string path = (run_folder / placement_name).string();
-  const auto text = read_text_file(path, 4096);
-  if (!text) return text.error().code == Errc::not_found ? Status{} : text.error();
-  HIPPOCRYPT_TRY(const model::Json json, model::parse_json(*text, path));
-  HIPPOCRYPT_TRY(const auto kept, model::JsonObject::of(json, path));
-  HIPPOCRYPT_TRY(const std::uint64_t version, kept.unsigned_value("version"));
-  HIPPOCRYPT_TRY_VOID(check_version(path, version, placement_version));
-  HIPPOCRYPT_TRY(const std::uint64_t blocks, kept.unsigned_value("server_blocks"));
-  if (blocks >= federation::left_open) return kept.wrong("server_blocks", "a number of layers");
-  encryption.server_blocks = static_cast<std::uint32_t>(blocks);
+  const auto read = [](const nlohmann::json& json) {
+    const nlohmann::json& blocks = json.at("server_blocks");
+    federation::require_json(blocks.is_number_unsigned() && blocks < federation::left_open);
+    return blocks.get<std::uint32_t>();
+  };
+  HIPPOCRYPT_TRY(const auto kept, load_json(run_folder / placement_name, placement_format, read));
+  if (kept) encryption.server_blocks = *kept;
   return {};
 }
 
