@@ -8,6 +8,7 @@
 
 #include "app/config/config_text.hpp"
 #include "app/config/suggest.hpp"
+#include "base/utf8.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -52,11 +53,8 @@ bool is_same_or_below(std::string_view key, std::string_view ancestor) {
 // The table that holds `text` as the value of "v"; nothing if it is no TOML.
 std::optional<toml::table> parse_toml_value(std::string_view text) {
   if (text.find_first_of("\r\n") != std::string_view::npos) return std::nullopt;
-  try {
-    return toml::parse(std::string{"v = "}.append(text));
-  } catch (const toml::parse_error&) {
-    return std::nullopt;
-  }
+  auto parsed = parse_toml(std::string{"v = "}.append(text));
+  return parsed ? std::optional{std::move(*parsed)} : std::nullopt;
 }
 
 // A value that is no TOML is a plain string: a wrong type is reported where the key is read.
@@ -123,30 +121,25 @@ Result<Document> Document::load(const std::filesystem::path& path,
 
 Result<Document> Document::parse(std::string_view text, const std::filesystem::path& path,
                                  std::span<const std::string> overrides) {
-  std::optional<Document> document;
-  try {
-    document = Document{path, toml::parse(text, path.string())};
-  } catch (const toml::parse_error& error) {
-    const auto line = error.source().begin.line;
-    return invalid(path.string() + ":" + std::to_string(line) +
-                   ": not valid TOML: " + explain_toml_error(text, line, error.description()));
-  }
-  const toml::node* const prose = document->find("task.template");
-  if (const auto line = line_of_escape(document->root_, prose); line > 0) {
+  auto parsed = parse_toml(text, path.string());
+  if (!parsed) return invalid(parsed.error().detail);
+  Document document{path, std::move(*parsed)};
+  const toml::node* const prose = document.find("task.template");
+  if (const auto line = line_of_escape(document.root_, prose); line > 0) {
     return invalid(path.string() + ":" + std::to_string(line) + ": " + backslash_advice);
   }
-  toml::table* const encryption = document->root_["encryption"].as_table();
+  toml::table* const encryption = document.root_["encryption"].as_table();
   if (encryption != nullptr && encryption->contains("backend")) {
     if (encryption->contains("oracle")) {
-      return document->problem("encryption.backend",
-                               "is an alias of encryption.oracle; set only one of them");
+      return document.problem("encryption.backend",
+                              "is an alias of encryption.oracle; set only one of them");
     }
     encryption->insert("oracle", std::move(*encryption->get("backend")));
     encryption->erase("backend");
   }
   for (const std::string& override_text : overrides)
-    HIPPOCRYPT_TRY_VOID(document->apply(override_text));
-  return std::move(*document);
+    HIPPOCRYPT_TRY_VOID(document.apply(override_text));
+  return document;
 }
 
 bool Document::remove(std::string_view key) { return remove_below(root_, split(key)); }
@@ -210,6 +203,8 @@ Error Document::problem_at_first(const std::vector<std::string>& keys,
 Result<std::vector<std::string>> Document::resolve(const std::string& text,
                                                    std::string_view key) const {
   std::vector<std::string> parts = split(key);
+  if (parts.size() > max_toml_depth)
+    return invalid("--set " + shown(key) + ": the key has too many parts; write it as section.key");
   if (std::any_of(parts.begin(), parts.end(), [](const std::string& p) { return p.empty(); }))
     return invalid("--set " + text + ": write it as key=value, for example privacy.delta=1e-6");
   if (key == "encryption.backend") parts.back() = "oracle";  // an alias

@@ -4,19 +4,15 @@
 //
 // Paths are dotted: "privacy.delta", "hospital.0.budget" (hospitals are counted from 0).
 
-#include <toml++/toml.h>
 #include <filesystem>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "hippocrypt/result.hpp"
+#include "app/config/toml_parser.hpp"
 
 namespace hippocrypt::app {
-
-/// The largest configuration file that is read.
-inline constexpr std::size_t max_config_bytes = std::size_t{1} << 20;
 
 class Document {
  public:

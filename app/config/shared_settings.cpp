@@ -18,8 +18,6 @@ namespace {
 constexpr std::array own_path_keys{std::pair{"privacy", "ledger_home"},
                                    std::pair{"training", "cache"},
                                    std::pair{"server", "hint_cache"}};
-/// Each point in a key nests a table, and the parser recurses through them.
-constexpr std::ptrdiff_t most_points = 4096;
 
 std::string toml_key(std::string_view key) {
   const bool is_bare = is_plain_name(key) && key.find('.') == std::string_view::npos;
@@ -139,18 +137,17 @@ toml::table shared_settings(toml::table file) {
 
 Result<toml::table> parse_shared_settings(std::string_view text) {
   const std::string remedy = "; ask the study's coordinator to correct them";
-  if (text.size() > max_config_bytes || std::ranges::count(text, '.') > most_points) {
-    return Error{Errc::limit_exceeded, "the study's settings are too long" + remedy};
+  auto file = parse_toml(text);
+  if (!file) {
+    const Errc code = file.error().code;
+    const char* fault =
+        code == Errc::malformed ? "not valid TOML" : "too long or nested too deeply";
+    return Error{code, fmt::format("the study's settings are {}{}", fault, remedy)};
   }
-  try {
-    toml::table file = toml::parse(text);
-    const auto paths = changed_settings(file, shared_settings(file));
-    if (paths.empty()) return file;
-    return Error{Errc::malformed, "the study's settings give a path for " + paths.front().key +
-                                      ", which each party chooses for itself" + remedy};
-  } catch (const toml::parse_error&) {
-    return Error{Errc::malformed, "the study's settings are not valid TOML" + remedy};
-  }
+  const auto paths = changed_settings(*file, shared_settings(*file));
+  if (paths.empty()) return file;
+  return Error{Errc::malformed, "the study's settings give a path for " + paths.front().key +
+                                    ", which each party chooses for itself" + remedy};
 }
 
 void keep_own_paths(const toml::table& own, toml::table& shared) {

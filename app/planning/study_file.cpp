@@ -1,10 +1,8 @@
 #include "app/planning/study_file.hpp"
 
 #include <fmt/format.h>
-#include <toml++/toml.h>
 
 #include <algorithm>
-#include <sstream>
 
 #include "app/config/document.hpp"
 #include "app/config/recipe.hpp"
@@ -23,7 +21,7 @@ namespace {
 
 /// Numbers as they are, so that what is wrong with one is said; other answers as text.
 std::string toml_number(const std::string& answer) {
-  return answer.find_first_of("+-0123456789") == 0 ? answer : toml_text(answer);
+  return answer.find_first_of("+-0123456789") == 0 ? answer : toml_string(answer);
 }
 
 /// A path as the file in `folder` has to name it.
@@ -41,8 +39,8 @@ std::string model_from_folder(const std::string& spec, const std::filesystem::pa
 
 std::string hospital_lines(const HospitalName& hospital, const NotesSource& notes,
                            const std::filesystem::path& folder) {
-  std::string text = fmt::format("\n[[hospital]]\nname = {}\n", toml_text(hospital.name));
-  if (!hospital.title.empty()) text += fmt::format("title = {}\n", toml_text(hospital.title));
+  std::string text = fmt::format("\n[[hospital]]\nname = {}\n", toml_string(hospital.name));
+  if (!hospital.title.empty()) text += fmt::format("title = {}\n", toml_string(hospital.title));
   if (notes.path.empty()) return text;  // They are at the hospital.
   NotesSource moved{from_folder(notes.path, folder), notes.fields};
   std::string& label_file = moved.fields.label_file;
@@ -57,11 +55,7 @@ void add_setting(std::string& text, const std::string& setting) {
   const std::string header = fmt::format("\n[{}]\n", setting.substr(0, point));
   const std::string key = setting.substr(std::min(point + 1, equals), equals - point - 1);
   std::string value = setting.substr(std::min(equals + 1, setting.size()));
-  try {
-    (void)toml::parse("x = " + value);
-  } catch (const toml::parse_error&) {
-    value = toml_text(value);
-  }
+  if (!parse_toml("x = " + value)) value = toml_string(value);
   std::size_t at = text.find(header);
   if (at == std::string::npos) {
     at = text.size();
@@ -100,7 +94,7 @@ std::string task_section(const StudyAnswers& answers) {
     if (!answers.setting(std::string{"task."} + row.key).empty()) continue;
     const bool is_list = std::holds_alternative<rows::Values>(row.field);
     const bool is_bare = is_list || std::holds_alternative<rows::Flag>(row.field);
-    text += fmt::format("{} = {}{}\n", row.key, is_bare ? value : rows::toml_string(value),
+    text += fmt::format("{} = {}{}\n", row.key, is_bare ? value : toml_string(value),
                         is_list ? "  # public: every party and the adapter get this list" : "");
   }
   const bool is_open = answers.setting("task.answer").empty() && answers.start.empty();
@@ -123,7 +117,8 @@ std::string recipe_section(const StudyAnswers& answers) {
                         newest_recipe);
   }
   if (answers.setting("training.recipe") != "0" && answers.setting("training.effort").empty()) {
-    text += fmt::format("effort = {}  # quick, standard or thorough\n", toml_text(answers.effort));
+    text +=
+        fmt::format("effort = {}  # quick, standard or thorough\n", toml_string(answers.effort));
   }
   return text;
 }
@@ -131,7 +126,7 @@ std::string recipe_section(const StudyAnswers& answers) {
 /// Replaces `list` by the TOML list `setting`. Without one, it divides a lone entry at its commas.
 void complete_list(std::vector<std::string>& list, const std::string& setting) {
   if (setting.starts_with('[') && is_toml_value(setting)) {
-    const toml::table parsed = toml::parse("x = " + setting);
+    const toml::table parsed = parse_toml("x = " + setting).value();
     list.clear();
     for (const toml::node& entry : *parsed["x"].as_array()) {
       list.push_back(entry.value_or(value_text(entry)));
@@ -152,11 +147,8 @@ std::string StudyAnswers::setting(const std::string& key) const {
   for (const std::string& one : settings) {
     if (one.starts_with(key + '=')) value = one.substr(key.size() + 1);
   }
-  try {
-    return toml::parse("x = " + value)["x"].value_or(value);
-  } catch (const toml::parse_error&) {
-    return value;
-  }
+  const auto parsed = parse_toml("x = " + value);
+  return parsed ? (*parsed)["x"].value_or(value) : value;
 }
 
 bool StudyAnswers::is_without_noise() const {
@@ -195,8 +187,8 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
       "[privacy]\n"
       "{3}\n"
       "patients = {4}  # public upper bound on the patients per hospital\n",
-      output.filename().string(), toml_text(plain_name_of(output.stem().string())),
-      toml_text(model_from_folder(answers.model, folder)), epsilon_line(answers),
+      output.filename().string(), toml_string(plain_name_of(output.stem().string())),
+      toml_string(model_from_folder(answers.model, folder)), epsilon_line(answers),
       toml_number(answers.patients), rounds,
       weight_scale_line(answers) + task_section(answers) + recipe_section(answers));
   const auto lacks_patients = [](const NotesSource& source) {
@@ -214,7 +206,7 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
         "\n"
         "[encryption]\n"
         "oracle = {}  # the compute backend\n",
-        toml_text(answers.oracle));
+        toml_string(answers.oracle));
   }
   if (sources.size() == 2) {
     text +=
@@ -227,34 +219,28 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
     text += hospital_lines(names[i], sources[i], folder);
   }
   if (!answers.start.empty()) {
-    add_setting(text, "adapter.start=" + toml_text(from_folder(answers.start, folder)));
+    add_setting(text, "adapter.start=" + toml_string(from_folder(answers.start, folder)));
   }
   for (const std::string& setting : answers.settings) add_setting(text, setting);
   return text;
 }
 
 std::string notes_value(const NotesSource& notes) {
-  const std::string path = toml_text(notes.path);
+  const std::string path = toml_string(notes.path);
   std::string fields;
   for (const notes::OptionRow& row : notes::option_rows()) {
     std::string value;
     if (row.list != nullptr) {
       for (const std::string& word : notes.fields.*row.list) {
-        value += (value.empty() ? "[" : ", ") + toml_text(word);
+        value += (value.empty() ? "[" : ", ") + toml_string(word);
       }
       if (!value.empty()) value += ']';
     } else if (!(notes.fields.*row.word).empty()) {
-      value = toml_text(notes.fields.*row.word);
+      value = toml_string(notes.fields.*row.word);
     }
     if (!value.empty()) fields += fmt::format(", {} = {}", row.key, value);
   }
   return fields.empty() ? path : fmt::format("{{path = {}{}}}", path, fields);
-}
-
-std::string toml_text(const std::string& text) {
-  std::ostringstream out;
-  out << toml::value<std::string>{text};
-  return out.str();
 }
 
 std::string plain_name_of(const std::string& text) {

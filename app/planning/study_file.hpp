@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "app/config/setting_keys.hpp"
 #include "notes/read_options.hpp"
 #include "task/config/task_config.hpp"
 
@@ -46,7 +47,7 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
                        const std::vector<HospitalName>& names);
 
 /// Returns `text` as it stands in a TOML file, quotes included.
-std::string toml_text(const std::string& text);
+inline std::string toml_text(const std::string& text) { return toml_string(text); }
 
 /// Returns the value of a `notes` key: the path, or a table where there are reading options.
 std::string notes_value(const NotesSource& notes);

@@ -21,7 +21,7 @@ std::string common_part(const PartyFlags& flags, const std::string& output) {
   if (flags.role == "aggregator") {
     of_aggregator = fmt::format(
         "certificates = \"hospitals\"  # the folder with the hospitals' certificates\nruns = {}\n",
-        toml_text(state_folder(output) + "runs"));
+        toml_string(state_folder(output) + "runs"));
   }
   return fmt::format(
       "# This party's own settings. `hippocrypt preflight {0}` checks it, and\n"
@@ -37,19 +37,19 @@ std::string common_part(const PartyFlags& flags, const std::string& output) {
       "certificate = \"{2}.crt\"\n"
       "key = \"{2}.key\"  # 'hippocrypt provision request' makes it\n",
       std::filesystem::path{output}.filename().string(), flags.role, flags.name,
-      toml_text(flags.federation), of_aggregator);
+      toml_string(flags.federation), of_aggregator);
 }
 
 Result<std::string> peer_section(const char* header, const std::string& text) {
   HIPPOCRYPT_TRY(const net::Place place, read_place(text));
-  return fmt::format("\n{}\nhost = {}\nport = {}\n", header, toml_text(place.host), place.port);
+  return fmt::format("\n{}\nhost = {}\nport = {}\n", header, toml_string(place.host), place.port);
 }
 
 Result<std::string> hospital_part(const PartyFlags& flags, const std::string& output,
                                   const NotesSource& notes) {
   std::string text = fmt::format(
       "\n[hospital]\nnotes = {}\nfolder = {}  # runs, hints and journals\n", notes_value(notes),
-      toml_text(state_folder(output) + federation::hospital_runs_folder));
+      toml_string(state_folder(output) + federation::hospital_runs_folder));
   HIPPOCRYPT_TRY(const std::string aggregator, peer_section("[aggregator]", flags.aggregator));
   text += aggregator;
   for (const std::string& each : flags.servers) {
@@ -62,7 +62,8 @@ Result<std::string> hospital_part(const PartyFlags& flags, const std::string& ou
 std::string listening_part(const PartyFlags& flags, const std::string& model) {
   std::string text = fmt::format("\n[listen]\nport = {}  # most proxies allow 443\n", flags.port);
   if (flags.role == "aggregator") return text;
-  return text + fmt::format("\n[[model]]\npath = {}\n", toml_text(model.empty() ? "model" : model));
+  return text +
+         fmt::format("\n[[model]]\npath = {}\n", toml_string(model.empty() ? "model" : model));
 }
 
 }  // namespace

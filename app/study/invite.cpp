@@ -90,7 +90,7 @@ Result<Document> first_settings(const CoordinatorFolder& folder, NewStudy study)
   study.model = absolute_model(study.model);
   if (!study.start.empty()) study.start = std::filesystem::absolute(study.start);
   std::vector<std::string> overrides;
-  if (study.setting("run.name").empty()) overrides.push_back("run.name=" + toml_text(study.name));
+  if (study.setting("run.name").empty()) overrides.push_back("run.name=" + toml_string(study.name));
   HIPPOCRYPT_TRY(Document document,
                  Document::parse(study_text(study, std::vector<NotesSource>(names.size()), names),
                                  folder.aggregator() / federation_file_name, overrides));

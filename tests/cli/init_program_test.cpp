@@ -21,7 +21,7 @@ TEST_F(InitProgramTest, FlagsWriteAFileThatTrains) {
   const Outcome written = succeeded(run("init --epsilon 8 --patients 100 -o a.toml --model" +
                                         word(model()) + " --notes" + word("Köln 1.csv")));
   EXPECT_THAT(written.out, HasSubstr("hippocrypt train a.toml"));
-  EXPECT_THAT(read("a.toml"), HasSubstr("title = 'Köln 1'"));
+  EXPECT_THAT(read("a.toml"), HasSubstr("title = \"Köln 1\""));
   const Outcome trained = succeeded(
       run("train a.toml --oracle plain-int8 --set run.rounds=1 --set privacy.ledger=run"));
   EXPECT_THAT(trained.out, HasSubstr("budget 8"));
@@ -59,8 +59,8 @@ TEST_F(InitProgramTest, ARoleGetsAFileOfItsOwn) {
       succeeded(run("init --role hospital --name cologne --aggregator [::1]:8443 --notes" +
                     word("Köln 1.csv") + " --server products.example.org"));
   EXPECT_THAT(hospital.out, HasSubstr("--role hospital --name cologne ."));
-  EXPECT_THAT(read("site.toml"), HasSubstr("host = '::1'\nport = 8443\n"));
-  EXPECT_THAT(read("site.toml"), HasSubstr("host = 'products.example.org'\nport = 443\n"));
+  EXPECT_THAT(read("site.toml"), HasSubstr("host = \"::1\"\nport = 8443\n"));
+  EXPECT_THAT(read("site.toml"), HasSubstr("host = \"products.example.org\"\nport = 443\n"));
   ASSERT_EQ(run("init --role aggregator --name sums").exit_code, 0);
   ASSERT_EQ(run("init --role server --name products --model" + word(model())).exit_code, 0);
   issue("hospital", "cologne");
@@ -106,7 +106,7 @@ TEST_F(InitProgramTest, AsksForFieldsThatTheirNamesDoNotTell) {
   const Outcome written = succeeded(run("init -o a.toml --model" + word(model()) + " < answers"));
   EXPECT_THAT(written.err, HasSubstr("nothing.csv"));
   EXPECT_THAT(read("a.toml"),
-              HasSubstr("notes = {path = 'Briefe.csv', text = 'Anamnese', patient = 'Nr'}"));
+              HasSubstr("notes = {path = \"Briefe.csv\", text = \"Anamnese\", patient = \"Nr\"}"));
   succeeded(run("plan a.toml --no-calibration"));
   expect_failure(
       run("init -o b.toml --notes Briefe.csv --text Anamnese --epsilon 8 --patients 100 --model" +

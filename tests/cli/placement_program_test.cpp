@@ -143,7 +143,7 @@ TEST_F(PlacementProgramTest, AStepHasHardlyMoreRoomThanItsLargestLot) {
     succeeded(run({"init", "--model=model", "--notes=oncology.jsonl", "--epsilon=8", "--patients",
                    std::to_string(patients), "--set=privacy.sampling_rate=1.0",
                    "--set=privacy.ledger=run", "-o", file}));
-    EXPECT_THAT(read_bytes(tiny_.folder() / file), HasSubstr("oracle = 'auto'"));
+    EXPECT_THAT(read_bytes(tiny_.folder() / file), HasSubstr("oracle = \"auto\""));
     const int tokens = printed_json(run({"plan", file, "--oracle=encrypted", "--no-calibration",
                                          "--json"}))["network"]["step_tokens"];
     EXPECT_GE(tokens, (patients + 2) * 256);
