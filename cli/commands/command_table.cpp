@@ -10,6 +10,7 @@
 #include "cli/commands/model_flags.hpp"
 #include "cli/console/worker/worker.hpp"
 #include "cli/support/exit_codes.hpp"
+#include "cli/support/help.hpp"
 #include "cli/support/program.hpp"
 #include "cli/support/version.hpp"
 
@@ -88,6 +89,16 @@ void accept_shipped(CLI::App& app) {
   for (CLI::App* command : app.get_subcommands({})) accept_shipped(*command);
 }
 
+/// Leaves the flags of `init` that a first run does not need to --help-all.
+void shorten_init_help(CLI::App& init) {
+  constexpr std::array first_run{"--output",   "--notes",    "--hospital", "--model", "--epsilon",
+                                 "--patients", "--practice", "--task",     "--help"};
+  for (CLI::Option* option : init.get_options()) {
+    if (option->get_group().empty() || option->get_group() == note_flags_heading) continue;
+    if (std::ranges::count(first_run, option->get_name()) == 0) option->group(more_flags_heading);
+  }
+}
+
 }  // namespace
 
 int run_command(int argc, const char* const* argv) {
@@ -107,6 +118,7 @@ int run_command(int argc, const char* const* argv) {
   }
   app.footer(program_footer);  // last, because a new command inherits its parent's footer
   accept_shipped(app);
+  shorten_init_help(*app.get_subcommand("init"));
   return run_program(app, argc, argv, exit_code, implied_model_inputs);
 }
 

@@ -23,6 +23,7 @@ void add_words(const CLI::App& command, std::string& words) {
   }
   const CLI::App& parent = command.get_name() == "help" ? *command.get_parent() : command;
   for (const CLI::App* part : subcommands_of(parent)) words += ' ' + part->get_name();
+  if (&parent != &command) words.append(" ").append(reading_topic);
 }
 
 /// A line `[command]="words"` for the command and each one below it.

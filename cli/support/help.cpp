@@ -87,6 +87,12 @@ std::string footer_text(const CLI::App& command) {
   return text.empty() ? text : (borrows ? "\nExamples:\n" : "\n") + text;
 }
 
+/// Returns whether --help lists `option`, and does not leave it to --help-all.
+bool is_in_short_help(const CLI::Option& option) {
+  if (option.get_group() != note_flags_heading) return option.get_group() != more_flags_heading;
+  return option.get_name().ends_with("-text") || option.get_name().ends_with("-patient");
+}
+
 }  // namespace
 
 std::string full_name(const CLI::App& command) {
@@ -113,21 +119,34 @@ std::vector<const CLI::Option*> all_options_of(const CLI::App& command) {
   return options;
 }
 
-std::string help_text(const CLI::App& command) {
+std::string flag_list(const CLI::App& command, const std::string& heading, bool shows_all) {
+  std::string list;
+  for (const CLI::Option* option : all_options_of(command)) {
+    if (option->get_group() != heading || !(shows_all || is_in_short_help(*option))) continue;
+    list += help_entry(option_term(command, *option), option_description(*option), option_column);
+  }
+  return list.empty() ? list : fmt::format("\n{}:\n{}", heading, list);
+}
+
+std::string help_text(const CLI::App& command, bool shows_all) {
   std::string usage = "Usage: " + full_name(command);
   usage += subcommands_of(command).empty() ? " [OPTIONS]" : " COMMAND [OPTIONS]";
-  std::string arguments, flags, reading;
+  std::string arguments, flags;
   for (const CLI::Option* option : all_options_of(command)) {
-    if (option->get_group().empty()) continue;  // CLI11 hides such an option
+    const std::string& group = option->get_group();  // CLI11 hides an option without one
+    if (group.empty() || group == note_flags_heading || group == more_flags_heading) continue;
     const std::string term = option_term(command, *option);
     const std::string entry = help_entry(term, option_description(*option), option_column);
-    std::string& list = option->get_group() == note_flags_heading ? reading : flags;
-    (option->nonpositional() ? list : arguments) += entry;
+    (option->nonpositional() ? flags : arguments) += entry;
     if (!option->get_positional()) continue;
     const std::string value = term.substr(term.rfind(' ') + 1);  // it may be a flag too
     usage += option->get_required() ? ' ' + value : " [" + value + ']';
   }
-  if (!reading.empty()) flags += fmt::format("\n{}:\n{}", note_flags_heading, reading);
+  const std::string reading = flag_list(command, note_flags_heading, shows_all);
+  flags += flag_list(command, more_flags_heading, shows_all) + reading;
+  if (!reading.empty() && !shows_all) {
+    flags += fmt::format("  For the other flags, see `hippocrypt help {}`.\n", reading_topic);
+  }
   return fmt::format("{}\n{}\n{}{}{}\nOptions:\n{}{}", wrap_text(command.get_description()), usage,
                      command_lists(command), arguments.empty() ? "" : "\nArguments:\n", arguments,
                      flags, choice_rules(command) + footer_text(command));

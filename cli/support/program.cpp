@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
@@ -63,6 +64,14 @@ Error unforeseen(const std::exception& exception) {
   return {Errc::io, (path.empty() ? "a path" : path) + ": " + refused->code().message()};
 }
 
+/// Lets every command accept --help-all, and lists it where nothing else leads to some flags.
+void add_help_all(CLI::App& command) {
+  if (command.get_name().empty()) return;  // It is a group of options.
+  CLI::Option* flag = command.set_help_all_flag("--help-all", "Print the help with all options");
+  if (std::ranges::count(command.get_groups(), more_flags_heading) == 0) flag->group("");
+  for (CLI::App* part : command.get_subcommands({})) add_help_all(*part);
+}
+
 }  // namespace
 
 void prepare_process() {
@@ -79,6 +88,7 @@ int run_program(CLI::App& app, int argc, const char* const* argv, int& exit_code
     std::cout << help_text(app) << std::flush;
     return exit_usage;
   }
+  add_help_all(app);
   app.parse_complete_callback([&app, implied] {  // It runs before the command does.
     if (const auto cause = overwritten_input(app, implied)) throw CLI::ValidationError{*cause};
   });
@@ -89,7 +99,9 @@ int run_program(CLI::App& app, int argc, const char* const* argv, int& exit_code
     const CLI::App* command = &app;
     while (!command->get_subcommands().empty()) command = command->get_subcommands().front();
     const bool wants_version = error.get_name() == "CallForVersion";
-    std::cout << (wants_version ? std::string{error.what()} + '\n' : help_text(*command));
+    const bool wants_all = error.get_name() == "CallForAllHelp";
+    std::cout << (wants_version ? std::string{error.what()} + '\n'
+                                : help_text(*command, wants_all));
   } catch (const std::bad_alloc&) {
     return report_error(std::cerr, {Errc::limit_exceeded, no_memory_text()});
   } catch (const std::exception& exception) {

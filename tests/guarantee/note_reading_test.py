@@ -38,7 +38,7 @@ class OptionsTest(ReadingTest):
         for command in ("notes check", "notes convert", "init", "extract", "eval perplexity", "eval extraction",
                         "embed", "pretrain", "train-tokenizer", "cipher keygen", "cipher encode", "model smooth",
                         "attack token-cipher", "deidentify"):
-            flags = self.succeed(*command.split(), "--help").partition("Reading notes:")[2]
+            flags = self.succeed(*command.split(), "--help-all").partition("Reading notes:")[2]
             for key in keys:
                 flag = {"kinds": "kind", "attributes": "attribute"}.get(key, key).replace("_", "-")
                 self.assertRegex(flags, f"--(notes-)?{flag} ", command)

@@ -37,10 +37,10 @@ def commands() -> list[str]:
     return re.findall(r'^  \["hippocrypt ([^"]*)"\]', output_of(PROGRAM, "completion", "bash"), re.M)
 
 
-def helps() -> dict[str, str]:
-    return ({"hippocrypt": output_of(PROGRAM, "--help")}
-            | {command: output_of(PROGRAM, *command.split(), "--help") for command in commands()}
-            | {program.name: output_of(program, "--help") for program in OTHER_PROGRAMS})
+def helps(flag: str = "--help-all") -> dict[str, str]:
+    return ({"hippocrypt": output_of(PROGRAM, flag)}
+            | {command: output_of(PROGRAM, *command.split(), flag) for command in commands()}
+            | {program.name: output_of(program, flag) for program in OTHER_PROGRAMS})
 
 
 def flag_lists(text: str) -> list[list[str]]:
@@ -70,7 +70,8 @@ class HelpTest(ProgramTest):
         self.assertGreater(len(listed), 32)
 
     def test_every_help_is_readable(self) -> None:
-        for command, text in helps().items():
+        topic = ("reading", output_of(PROGRAM, "help", "reading"))
+        for command, text in [*helps().items(), *helps("--help").items(), topic]:
             with self.subTest(command):
                 self.assertEqual([line for line in text.splitlines() if len(line) > 100], [])
                 self.assertNotRegex(text, r"\b(TEXT|U?INT|FLOAT|POSITIVE|REQUIRED)\b|Excludes:|Needs:")
@@ -100,8 +101,33 @@ class HelpTest(ProgramTest):
 
     def test_help_is_also_a_command(self) -> None:
         self.assertEqual(self.succeed("help"), helps()["hippocrypt"])
-        for command in ("simulate", "eval", "eval choice", "help"):
-            self.assertEqual(self.succeed("help", *command.split()), helps()[command])
+        for command in ("simulate", "eval", "eval choice", "help", "init"):
+            self.assertEqual(self.succeed("help", *command.split()), helps("--help")[command])
+
+    def test_commands_leave_most_reading_flags_to_one_topic(self) -> None:
+        def reading_flags(text: str) -> list[str]:
+            return [names[0].replace("--notes-", "--") for names in flag_lists(text.partition("Reading notes:")[2])]
+
+        topic = reading_flags(self.succeed("help", "reading"))
+        self.assertIn("--similar-ids", topic)
+        for command, whole in helps().items():
+            short = helps("--help")[command]
+            if reading_flags(whole):
+                self.assertEqual(reading_flags(whole), topic, command)
+                self.assertEqual(reading_flags(short), ["--text", "--patient"], command)
+                self.assertIn("hippocrypt help reading", short)
+            else:
+                self.assertEqual(short, whole)
+
+    def test_init_shows_the_flags_of_a_first_run(self) -> None:
+        self.assertCountEqual([names[-1] for names in flag_lists(helps("--help")["init"])],
+                              ["--out", "--notes", "--hospital", "--model", "--epsilon", "--patients", "--practice",
+                               "--task", "--text", "--patient", "--help", "--help-all"])
+
+    def test_the_completion_knows_what_the_short_help_leaves_out(self) -> None:
+        words = dict(re.findall(r'"hippocrypt ([^"]*)"\]="(.*)"', output_of(PROGRAM, "completion", "bash")))
+        self.assertLessEqual({"--role", "--sheet", "--help-all"}, set(words["init"].split()))
+        self.assertIn("reading", words["help"].split())
 
     def test_a_subcommand_shows_its_own_examples(self) -> None:
         self.assertIn("  hippocrypt ledger verify three_hospitals\n", helps()["ledger verify"])
