@@ -1,7 +1,8 @@
 #include "base/format_version.hpp"
 
-#include <charconv>
 #include <string>
+
+#include "base/parse.hpp"
 
 namespace hippocrypt {
 
@@ -19,11 +20,7 @@ Status check_version(std::string_view what, std::uint64_t found, KnownVersions k
 
 std::optional<std::uint64_t> version_in_line(std::string_view line, std::string_view start) {
   if (!line.starts_with(start)) return std::nullopt;
-  line.remove_prefix(start.size());
-  std::uint64_t version = 0;
-  const auto [end, failure] = std::from_chars(line.data(), line.data() + line.size(), version);
-  if (failure != std::errc{} || end != line.data() + line.size()) return std::nullopt;
-  return version;
+  return parse_number<std::uint64_t>(line.substr(start.size()));
 }
 
 }  // namespace hippocrypt

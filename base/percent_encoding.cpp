@@ -1,25 +1,19 @@
 #include "base/percent_encoding.hpp"
 
-#include <charconv>
+#include "base/parse.hpp"
 
 namespace hippocrypt {
 
-Result<std::string> percent_decoded(std::string_view text) {
+Result<std::string> percent_decoded(std::string_view text, StrayPercent stray) {
   std::string out;
-  out.reserve(text.size());
   for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      out += text[i];
-      continue;
-    }
-    unsigned char byte = 0;
-    const char* const digits = text.data() + i + 1;
-    const bool fits = text.size() - i > 2;
-    if (!fits || std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2 || byte == 0) {
+    const bool may_escape = text[i] == '%' && text.size() - i > 2;
+    const auto byte = parse_number<std::uint8_t>(text.substr(i + 1, may_escape ? 2 : 0), 16);
+    if (text[i] == '%' && byte.value_or(0) == 0 && stray == StrayPercent::refuse) {
       return Error{Errc::malformed, "the address has a percent sign that does not name a byte"};
     }
-    out += static_cast<char>(byte);
-    i += 2;
+    out += byte ? static_cast<char>(*byte) : text[i];
+    if (byte) i += 2;
   }
   return out;
 }

@@ -8,7 +8,11 @@
 
 namespace hippocrypt {
 
-/// %41 becomes "A". Errors: malformed (a percent sign without two hexadecimal digits, a zero byte).
-Result<std::string> percent_decoded(std::string_view text);
+enum class StrayPercent : bool { refuse, keep };
+
+/// %41 becomes "A". Errors, only with `refuse`: malformed (a percent sign without two hexadecimal
+/// digits, a zero byte).
+Result<std::string> percent_decoded(std::string_view text,
+                                    StrayPercent stray = StrayPercent::refuse);
 
 }  // namespace hippocrypt

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/characters.hpp"
 #include "hippocrypt/check.hpp"
 
 namespace hippocrypt {
@@ -14,11 +15,7 @@ std::string padded(const std::string& cell, std::size_t width, Align align) {
 
 }  // namespace
 
-std::size_t display_width(std::string_view text) {
-  return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), [](char c) {
-    return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U;  // not a continuation byte
-  }));
-}
+std::size_t display_width(std::string_view text) { return count_characters(text); }
 
 void TextTable::add_row(std::vector<std::string> cells) {
   HIPPOCRYPT_CHECK(cells.size() == columns_.size());

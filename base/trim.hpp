@@ -7,10 +7,10 @@
 
 namespace hippocrypt {
 
-constexpr std::string_view without_outer_spaces(std::string_view text) {
-  text = after_spaces(text);
-  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
-  return text;
+constexpr std::string_view without_outer_spaces(std::string_view text,
+                                                std::string_view spaces = " \t\r\n") {
+  text.remove_prefix(std::min(text.find_first_not_of(spaces), text.size()));
+  return text.substr(0, text.find_last_not_of(spaces) + 1);
 }
 
 }  // namespace hippocrypt

@@ -7,13 +7,10 @@
 #include <string_view>
 #include <utility>
 
+#include "base/characters.hpp"
 #include "base/text.hpp"
 
 namespace hippocrypt {
-
-constexpr bool is_utf8_continuation(char c) {
-  return (static_cast<unsigned char>(c) & 0xC0U) == 0x80U;
-}
 
 /// Returns the first character of `text`, which is UTF-8 and not empty.
 constexpr char32_t first_code_point(std::string_view text) {

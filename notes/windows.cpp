@@ -4,6 +4,7 @@
 #include <array>
 #include <span>
 
+#include "base/replace_all.hpp"
 #include "base/trim.hpp"
 
 namespace hippocrypt::notes {
@@ -152,12 +153,7 @@ void add_groups(std::span<const WindowPiece> pieces, std::size_t breaks, std::si
 }  // namespace
 
 std::string with_line_feeds(std::string_view text) {
-  std::string plain;
-  plain.reserve(text.size());
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    if (text.substr(at, 2) != "\r\n") plain.push_back(text[at] == '\r' ? '\n' : text[at]);
-  }
-  return plain;
+  return replace_all(replace_all(text, "\r\n", "\n"), "\r", "\n");
 }
 
 std::vector<TextPlace> find_sentences(std::string_view text) {

@@ -1,17 +1,10 @@
 #include "app/common/run_lookup.hpp"
 
+#include "base/folder_entries.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_record.hpp"
 
 namespace hippocrypt::app {
-namespace {
-
-bool has_file(const std::filesystem::path& folder, const char* name) {
-  std::error_code ignored;
-  return std::filesystem::is_regular_file(folder / name, ignored);
-}
-
-}  // namespace
 
 Result<std::filesystem::path> find_run_in(const std::filesystem::path& runs,
                                           const std::string& name) {

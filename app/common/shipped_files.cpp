@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/file.hpp"
+#include "base/replace_all.hpp"
 
 namespace hippocrypt::app {
 namespace fs = std::filesystem;
@@ -100,13 +101,7 @@ Result<std::string> text_of_example(const std::string& name) {
                  "no example is called '" + name + "'; 'hippocrypt config example' lists them"};
   }
   HIPPOCRYPT_TRY(std::string text, read_text_file(example_path(name), most_bytes));
-  constexpr std::string_view relative = "\"../";
-  const std::string absolute = '"' + shipped_folder().string() + '/';
-  for (auto at = text.find(relative); at != std::string::npos;
-       at = text.find(relative, at + absolute.size())) {
-    text.replace(at, relative.size(), absolute);
-  }
-  return text;
+  return replace_all(text, "\"../", '"' + shipped_folder().string() + '/');
 }
 
 }  // namespace hippocrypt::app

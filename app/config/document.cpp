@@ -8,7 +8,9 @@
 
 #include "app/config/config_text.hpp"
 #include "app/config/suggest.hpp"
+#include "base/parse.hpp"
 #include "base/utf8.hpp"
+#include "model/files/json.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -16,13 +18,6 @@ namespace {
 constexpr std::size_t longest_shown_value = 60;
 
 Error invalid(std::string detail) { return Error{Errc::invalid_config, std::move(detail)}; }
-
-std::optional<std::size_t> parse_index(std::string_view text) {
-  std::size_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
 
 std::vector<std::string> split(std::string_view key) {
   std::vector<std::string> parts;
@@ -39,7 +34,7 @@ const toml::node* child_of(const toml::node* node, std::string_view part) {
   if (node == nullptr) return nullptr;
   if (const toml::table* table = node->as_table()) return table->get(part);
   if (const toml::array* array = node->as_array()) {
-    const std::optional<std::size_t> index = parse_index(part);
+    const std::optional<std::size_t> index = parse_number<std::size_t>(part);
     return index && *index < array->size() ? array->get(*index) : nullptr;
   }
   return nullptr;
@@ -223,7 +218,7 @@ Result<std::vector<std::string>> Document::resolve(const std::string& text,
   }
   if (names.empty())
     return invalid("--set " + text + ": the file has no [[" + kind + "]] section to change");
-  if (!position) position = parse_index(selector);
+  if (!position) position = parse_number<std::size_t>(selector);
   if (!position || *position >= names.size())
     return invalid("--set " + text + ": there is no " + kind + " '" + selector +
                    "'; give a position, counted from 0, or a name: " + word_list(names, "or"));
@@ -250,7 +245,7 @@ Status Document::apply(const std::string& text) {
     if (i > 0) key.push_back('.');
     key.append(parts[i]);
     if (toml::array* array = node->as_array()) {
-      const std::optional<std::size_t> index = parse_index(parts[i]);
+      const std::optional<std::size_t> index = parse_number<std::size_t>(parts[i]);
       node = index && *index < array->size() ? array->get(*index) : nullptr;
     } else {
       toml::table* table = node->as_table();
@@ -284,10 +279,7 @@ std::string value_text(const toml::node& node) {
     stream << toml::node_view<const toml::node>{node};
     text = stream.str();
   }
-  if (text.size() <= longest_shown_value) return text;
-  std::size_t size = longest_shown_value;
-  while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xC0U) == 0x80U) --size;  // UTF-8
-  return text.substr(0, size) + "...";
+  return model::shortened(text, longest_shown_value);
 }
 
 std::string kind_text(const toml::node& node) {

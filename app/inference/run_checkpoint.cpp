@@ -11,6 +11,7 @@
 #include "app/runs/invocation.hpp"
 #include "app/runs/run_budgets.hpp"
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "base/text.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_record.hpp"
@@ -116,10 +117,8 @@ std::filesystem::path run_of_checkpoint(const std::filesystem::path& file) {
 std::string kept_checkpoints_advice(const std::filesystem::path& run_folder) {
   std::vector<std::filesystem::path> files;
   for (const char* name : {"checkpoints", "global"}) {
-    std::error_code failure;
-    for (std::filesystem::directory_iterator entry{run_folder / name, failure}, end;
-         !failure && entry != end; entry.increment(failure)) {
-      if (is_run_checkpoint(entry->path())) files.push_back(entry->path());
+    for (const auto& entry : folder_entries(run_folder / name)) {
+      if (is_run_checkpoint(entry)) files.push_back(entry);
     }
   }
   if (files.empty()) return "; the run has kept no checkpoint";

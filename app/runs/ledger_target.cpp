@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/common/run_record.hpp"
 #include "privacy/registry/hospital_account.hpp"
@@ -19,17 +20,6 @@ bool is_database(const fs::path& path) {
   std::string head(15, '\0');
   file.read(head.data(), static_cast<std::streamsize>(head.size()));
   return head == "SQLite format 3" || path.extension() == ".sqlite";
-}
-
-std::vector<fs::path> children(const fs::path& folder) {
-  std::vector<fs::path> paths;
-  std::error_code failure;
-  for (fs::directory_iterator entry{folder, failure}, end; !failure && entry != end;
-       entry.increment(failure)) {
-    paths.push_back(entry->path());
-  }
-  std::sort(paths.begin(), paths.end());
-  return paths;
 }
 
 Status add_account_of(const fs::path& notes, const fs::path& configured,
@@ -57,10 +47,10 @@ Status add_run(const fs::path& folder, std::vector<fs::path>& found) {
 Status add_folder(const fs::path& folder, const fs::path& configured,
                   std::vector<fs::path>& found) {
   if (is_there(folder / "run.json")) return add_run(folder, found);
-  for (const fs::path& hospital : children(folder / "hospitals")) {
+  for (const fs::path& hospital : folder_entries(folder / "hospitals")) {
     if (is_there(hospital / "ledger.sqlite")) found.push_back(hospital / "ledger.sqlite");
   }
-  for (const fs::path& path : children(folder)) {
+  for (const fs::path& path : folder_entries(folder)) {
     if (path.extension() == ".account") {
       HIPPOCRYPT_TRY_VOID(add_account_of(fs::path{path}.replace_extension(), configured, found));
     } else if (path.string().ends_with(".ledger.sqlite")) {

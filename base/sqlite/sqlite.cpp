@@ -2,10 +2,9 @@
 
 #include <sqlite3.h>
 
-#include <algorithm>
-
 #include <fmt/core.h>
 
+#include "base/parse.hpp"
 #include "base/sqlite/database_copy.hpp"
 #include "hippocrypt/check.hpp"
 
@@ -101,11 +100,7 @@ std::optional<Bytes> SqliteStatement::blob(int column) const {
 }
 
 std::optional<Hash256> SqliteStatement::hash(int column) const {
-  const auto bytes = blob(column);
-  Hash256 hash{};
-  if (!bytes || bytes->size() != hash.size()) return std::nullopt;
-  std::copy(bytes->begin(), bytes->end(), hash.begin());
-  return hash;
+  return exact_bytes<Hash256>(blob(column));
 }
 
 void SqliteDatabase::Close::operator()(sqlite3* database) const { sqlite3_close_v2(database); }

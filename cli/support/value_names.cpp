@@ -1,9 +1,9 @@
 // Names the values of flags and arguments in help.
 
 #include <algorithm>
-#include <cctype>
 #include <string_view>
 
+#include "base/text.hpp"
 #include "cli/support/help.hpp"
 
 namespace hippocrypt::cli {
@@ -77,9 +77,7 @@ std::string value_name(const CLI::App& command, const CLI::Option& option) {
     if (std::string name = listed_name(key); !name.empty()) return name;
   }
   if (own != "TEXT") return is_whole ? "N" : "NUMBER";
-  std::string name = option.get_single_name();
-  for (char& c : name) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  return name;
+  return upper(option.get_single_name());
 }
 
 }  // namespace hippocrypt::cli

@@ -2,6 +2,8 @@
 
 #include <cstdlib>
 
+#include "base/folder_entries.hpp"
+
 namespace hippocrypt::federation {
 namespace {
 
@@ -54,10 +56,8 @@ std::filesystem::path ledger_head_of(const std::filesystem::path& run_folder,
 std::vector<std::filesystem::path> ledger_heads_in(const std::filesystem::path& runs,
                                                    const std::string& hospital) {
   std::vector<std::filesystem::path> heads;
-  std::error_code failure;
-  for (std::filesystem::directory_iterator run{runs, failure}, end; !failure && run != end;
-       run.increment(failure)) {
-    auto head = ledger_head_of(run->path(), hospital);
+  for (const auto& run : folder_entries(runs)) {
+    auto head = ledger_head_of(run, hospital);
     std::error_code ignored;
     if (std::filesystem::exists(head, ignored)) heads.push_back(std::move(head));
   }

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <ctime>
 
+#include "base/folder_entries.hpp"
 #include "base/plain_name.hpp"
 
 namespace hippocrypt::federation {
@@ -39,14 +40,9 @@ bool is_run_of(const std::string& run, const std::string& name) {
 std::optional<std::filesystem::path> newest_run_of(const std::filesystem::path& runs,
                                                    const std::string& name) {
   std::optional<std::filesystem::path> newest;
-  std::error_code failure;
-  for (std::filesystem::directory_iterator run{runs, failure}, end; !failure && run != end;
-       run.increment(failure)) {
-    std::error_code ignored;
-    const bool is_run = std::filesystem::is_regular_file(run->path() / "run.json", ignored) &&
-                        is_run_of(run->path().filename().string(), name);
+  for (const auto& run : folder_entries(runs)) {
     // The stamps sort by time.
-    if (is_run && (!newest || run->path().filename() > newest->filename())) newest = run->path();
+    if (has_file(run, "run.json") && is_run_of(run.filename().string(), name)) newest = run;
   }
   return newest;
 }
@@ -54,13 +50,11 @@ std::optional<std::filesystem::path> newest_run_of(const std::filesystem::path& 
 std::optional<std::filesystem::path> last_written_run(const std::filesystem::path& runs) {
   std::optional<std::filesystem::path> newest;
   std::filesystem::file_time_type when{};
-  std::error_code failure;
-  for (std::filesystem::directory_iterator run{runs, failure}, end; !failure && run != end;
-       run.increment(failure)) {
+  for (const auto& run : folder_entries(runs)) {
     std::error_code missing;
-    const auto written = std::filesystem::last_write_time(run->path() / "run.json", missing);
+    const auto written = std::filesystem::last_write_time(run / "run.json", missing);
     if (missing || (newest && written <= when)) continue;
-    newest = run->path();
+    newest = run;
     when = written;
   }
   return newest;

@@ -2,24 +2,17 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <optional>
 #include <string_view>
+
+#include "base/parse.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
 constexpr std::array kinds{FailureKind::crash, FailureKind::offline, FailureKind::slow,
                            FailureKind::corrupt};
-
-template <class Number>
-std::optional<Number> parse_number(std::string_view text) {
-  Number value{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
 
 Error wrong(const std::string& word, const std::string& why) {
   return {Errc::invalid_config,

@@ -1,10 +1,10 @@
 #include "model/files/hospital_part.hpp"
 
-#include <algorithm>
 #include <array>
 
 #include "base/file.hpp"
 #include "base/format_version.hpp"
+#include "base/parse.hpp"
 #include "model/files/hf_config.hpp"
 #include "model/files/json.hpp"
 #include "model/files/safetensors.hpp"
@@ -49,11 +49,8 @@ Status for_each_client_tensor(const ModelConfig& config, Client& client, const V
 
 Result<Hash256> hash_value(const JsonObject& facts, const char* key) {
   HIPPOCRYPT_TRY(const std::string text, facts.text(key));
-  const auto bytes = from_hex(text);
-  Hash256 hash{};
-  if (!bytes || bytes->size() != hash.size()) return facts.wrong(key, "64 hexadecimal digits");
-  std::copy(bytes->begin(), bytes->end(), hash.begin());
-  return hash;
+  if (const auto hash = exact_bytes<Hash256>(from_hex(text))) return *hash;
+  return facts.wrong(key, "64 hexadecimal digits");
 }
 
 /// All but the residuals.

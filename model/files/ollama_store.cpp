@@ -8,7 +8,9 @@
 #include <vector>
 
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "base/text.hpp"
+#include "base/trim.hpp"
 #include "model/files/json.hpp"
 
 namespace hippocrypt::model {
@@ -115,14 +117,9 @@ Error forbidden(const fs::path& store, const fs::path& path) {
 /// Names of what is right in `folder`, in order; none when it cannot be read.
 std::vector<std::string> names_in(const fs::path& folder) {
   std::vector<std::string> out;
-  std::error_code failure;
-  fs::directory_iterator entries{folder, failure};
-  for (; !failure && entries != fs::directory_iterator{}; entries.increment(failure)) {
-    if (std::string name = entries->path().filename().string(); is_ollama_host(name)) {
-      out.push_back(std::move(name));
-    }
+  for (const fs::path& entry : folder_entries(folder)) {
+    if (is_ollama_host(entry.filename().string())) out.push_back(entry.filename().string());
   }
-  std::sort(out.begin(), out.end());
   return out;
 }
 
@@ -290,10 +287,7 @@ Result<fs::path> check_blob(const Blob& blob, const fs::path& store) {
 
 /// Without the spaces and quotes that Ollama ignores round the value of a variable.
 std::string_view unquoted(std::string_view value) {
-  constexpr std::string_view ignored = " \t\r\n\"'";
-  const std::size_t first = value.find_first_not_of(ignored);
-  if (first == value.npos) return {};
-  return value.substr(first, value.find_last_not_of(ignored) - first + 1);
+  return without_outer_spaces(value, " \t\r\n\"'");
 }
 
 /// The text of one layer; empty where the model has none.

@@ -1,5 +1,6 @@
 #include "model/files/safetensors.hpp"
 
+#include <fmt/format.h>
 #include <algorithm>
 #include <array>
 #include <cstring>
@@ -63,12 +64,7 @@ std::size_t value_bytes(TensorDtype dtype) {
 }
 
 std::string shape_text(std::span<const std::uint64_t> shape) {
-  std::string text = "(";
-  for (std::size_t i = 0; i < shape.size(); ++i) {
-    if (i > 0) text += ", ";
-    text += std::to_string(shape[i]);
-  }
-  return text + ")";
+  return fmt::format("({})", fmt::join(shape, ", "));
 }
 
 Result<SafetensorsFile> SafetensorsFile::open(const std::filesystem::path& path,

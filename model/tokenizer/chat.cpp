@@ -5,6 +5,8 @@
 #include <utility>
 #include <variant>
 
+#include "base/trim.hpp"
+
 namespace hippocrypt::model {
 namespace {
 
@@ -19,9 +21,7 @@ constexpr std::string_view llama3_dates =
     "Cutting Knowledge Date: December 2023\nToday Date: 26 Jul 2024\n\n";
 
 std::string_view trimmed(std::string_view text, std::string_view white_space = " \t\n\v\f\r") {
-  const std::size_t first = text.find_first_not_of(white_space);
-  if (first == text.npos) return {};
-  return text.substr(first, text.find_last_not_of(white_space) - first + 1);
+  return without_outer_spaces(text, white_space);
 }
 
 /// Text that grows, with the places of what came from outside.
@@ -216,16 +216,6 @@ Result<RenderedChat> render_in_frame(const ChatStyle& style, std::span<const Cha
 }  // namespace
 
 const char* to_string(ChatFormat format) { return row_of(format).name; }
-
-Result<ChatFormat> chat_format_named(std::string_view name) {
-  std::string known;
-  for (std::size_t i = 0; i < chat_formats.size(); ++i) {
-    if (name == chat_formats[i].name) return static_cast<ChatFormat>(i);
-    known += (known.empty() ? "" : ", ") + std::string{chat_formats[i].name};
-  }
-  return Error{Errc::not_found,
-               "there is no chat format " + std::string{name} + "; choose one of " + known};
-}
 
 Result<RenderedChat> render_chat(const ChatStyle& style, std::span<const ChatMessage> messages,
                                  bool add_generation_prompt, std::optional<bool> thinking) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/replace_all.hpp"
 #include "model/tokenizer/jinja/render.hpp"
 #include "model/tokenizer/jinja/values.hpp"
 
@@ -68,14 +69,14 @@ Result<std::vector<ChatSample>> rendered_samples(std::string_view chat_template)
 }
 
 std::string text_in_format(const ChatSample& sample, ChatFormat format) {
-  return jinja::replaced(sample.text, sample_eos, end_of_turn(format));
+  return replace_all(sample.text, sample_eos, end_of_turn(format));
 }
 
 /// Returns the thinking tags and line breaks with which a prompt ends.
 std::string thinking_tags_of(const ChatSample& sample) {
   const std::string end =
       sample.text.substr(std::min(sample.text.rfind("<think>"), sample.text.size()));
-  const std::string tags = jinja::replaced(end, "\n", "");
+  const std::string tags = replace_all(end, "\n", "");
   return tags == "<think>" || tags == "<think></think>" ? end : "";
 }
 

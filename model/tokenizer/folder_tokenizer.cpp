@@ -1,10 +1,10 @@
 #include "model/tokenizer/folder_tokenizer.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "base/file.hpp"
+#include "base/parse.hpp"
 #include "model/files/mistaken_file.hpp"
 #include "model/tokenizer/sentencepiece_file.hpp"
 #include "model/tokenizer/tokenizer_components.hpp"
@@ -50,14 +50,11 @@ Status add_missing_tokens(const JsonObject& config, TokenizerParts& parts) {
   HIPPOCRYPT_TRY(const JsonObject tokens, config.object("added_tokens_decoder"));
   const std::size_t count = parts.tokens.size();
   for (const auto& [key, value] : tokens.json().items()) {
-    TokenId id = 0;
-    const auto [end, error] = std::from_chars(key.data(), key.data() + key.size(), id);
-    if (error != std::errc{} || end != key.data() + key.size()) {
-      return tokens.wrong(key, "a token's id");
-    }
-    if (id < count) continue;
+    const auto id = parse_number<TokenId>(key);
+    if (!id) return tokens.wrong(key, "a token's id");
+    if (*id < count) continue;
     HIPPOCRYPT_TRY(const JsonObject token, JsonObject::of(value, tokens.source() + ": " + key));
-    HIPPOCRYPT_TRY_VOID(add_token_entry(token, id, parts));
+    HIPPOCRYPT_TRY_VOID(add_token_entry(token, *id, parts));
   }
   place_added_tokens(count, parts);
   return {};

@@ -1,21 +1,9 @@
 #include "model/tokenizer/piece_spelling.hpp"
 
-#include <charconv>
+#include "base/parse.hpp"
+#include "base/replace_all.hpp"
 
 namespace hippocrypt::model {
-namespace {
-
-std::string replace_all(std::string_view text, std::string_view from, std::string_view to) {
-  std::string out;
-  for (std::size_t at = 0; at < text.size();) {
-    const bool is_here = text.substr(at).starts_with(from);
-    out += is_here ? to : text.substr(at, 1);
-    at += is_here ? from.size() : 1;
-  }
-  return out;
-}
-
-}  // namespace
 
 std::string unspell_spaces(std::string_view piece) {
   return replace_all(piece, visible_space, " ");
@@ -30,10 +18,7 @@ bool is_spaces(std::string_view piece) {
 
 std::optional<std::uint8_t> byte_of_piece(std::string_view piece) {
   if (piece.size() != 6 || !piece.starts_with("<0x") || piece[5] != '>') return {};
-  std::uint8_t byte = 0;
-  const auto [end, error] = std::from_chars(piece.data() + 3, piece.data() + 5, byte, 16);
-  if (error != std::errc{} || end != piece.data() + 5) return {};
-  return byte;
+  return parse_number<std::uint8_t>(piece.substr(3, 2), 16);
 }
 
 std::string spell_byte(std::uint8_t byte) {

@@ -3,6 +3,7 @@
 #include <array>
 #include <utility>
 
+#include "base/replace_all.hpp"
 #include "model/tokenizer/chat.hpp"
 #include "model/tokenizer/piece_spelling.hpp"
 
@@ -91,12 +92,7 @@ std::string usual_spelling(std::string regex) {
       {"'(?:[sdmt]|ll|ve|re)", "'s|'t|'re|'ve|'m|'ll|'d"},
       {R"(|\s*[\r\n]|)", R"(|\s*[\r\n]+|)"},
   }};
-  for (const auto& [other, usual] : spellings) {
-    for (std::size_t at = regex.find(other); at != regex.npos;
-         at = regex.find(other, at + usual.size())) {
-      regex.replace(at, other.size(), usual);
-    }
-  }
+  for (const auto& [other, usual] : spellings) regex = replace_all(regex, other, usual);
   return regex;
 }
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "base/bytes.hpp"
+#include "base/parse.hpp"
 #include "base/plain_name.hpp"
 
 namespace hippocrypt::net {
@@ -25,13 +26,10 @@ std::string text_of(const ASN1_STRING& string) {
 }
 
 Status read_signing_key(std::string_view hex, SubjectNames& names) {
-  const auto bytes = from_hex(hex);
-  if (!bytes || bytes->size() != 32) {
-    return malformed("the signing key in the certificate is not 64 hex digits");
-  }
+  const auto key = exact_bytes<std::array<std::uint8_t, 32>>(from_hex(hex));
+  if (!key) return malformed("the signing key in the certificate is not 64 hex digits");
   if (names.signing_key) return malformed("the certificate holds more than one signing key");
-  names.signing_key.emplace();
-  std::copy(bytes->begin(), bytes->end(), names.signing_key->begin());
+  names.signing_key = key;
   return {};
 }
 

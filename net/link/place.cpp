@@ -1,6 +1,6 @@
 #include "net/link/place.hpp"
 
-#include <charconv>
+#include "base/parse.hpp"
 
 namespace hippocrypt::net {
 
@@ -17,9 +17,7 @@ Place split_place(const std::string& text) {
   if (host.size() > 2 && host.front() == '[' && host.back() == ']') {
     host = host.substr(1, host.size() - 2);
   }
-  const char* const end = text.data() + text.size();
-  const auto [rest, error] = std::from_chars(text.data() + colon + 1, end, place.port);
-  if (error != std::errc{} || rest != end) place.port = 0;
+  place.port = parse_number<std::uint16_t>(text.substr(colon + 1)).value_or(0);
   return place;
 }
 

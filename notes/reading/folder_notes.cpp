@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/replace_all.hpp"
 #include "base/utf8.hpp"
 #include "notes/note_line.hpp"
 #include "notes/reading/brat.hpp"
@@ -17,11 +18,7 @@ namespace {
 
 /// Line breaks become '\n'; those at the end are the file's and not the note's.
 void clean_line_ends(std::string& text) {
-  std::size_t kept = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '\r' || i + 1 == text.size() || text[i + 1] != '\n') text[kept++] = text[i];
-  }
-  text.resize(kept);
+  text = replace_all(text, "\r\n", "\n");
   text.erase(std::min(text.find_last_not_of("\r\n") + 1, text.size()));
 }
 

@@ -1,8 +1,7 @@
 #include "privacy/registry/account_list.hpp"
 
-#include <algorithm>
-
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "privacy/ledger/budget_report.hpp"
 #include "privacy/registry/hospital_account.hpp"
 
@@ -10,13 +9,10 @@ namespace hippocrypt::privacy {
 
 std::vector<std::string> account_names(const std::filesystem::path& home) {
   std::vector<std::string> names;
-  std::error_code failure;
-  for (std::filesystem::directory_iterator entry{home / "hospitals", failure}, end;
-       !failure && entry != end; entry.increment(failure)) {
-    std::string name = entry->path().filename().string();
+  for (const auto& entry : folder_entries(home / "hospitals")) {
+    std::string name = entry.filename().string();
     if (is_there(HospitalAccount::ledger_file(home, name))) names.push_back(std::move(name));
   }
-  std::sort(names.begin(), names.end());
   return names;
 }
 

@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "privacy/registry/account_list.hpp"
 #include "privacy/registry/hospital_account.hpp"
 
@@ -16,10 +17,8 @@ namespace {
 std::set<std::string> all_accounts(const std::filesystem::path& home) {
   const std::vector<std::string> with_ledger = account_names(home);
   std::set<std::string> names{with_ledger.begin(), with_ledger.end()};
-  std::error_code failure;
-  for (std::filesystem::directory_iterator entry{home / "notes", failure}, end;
-       !failure && entry != end; entry.increment(failure)) {
-    if (entry->path().extension() == ".tags") names.insert(entry->path().stem().string());
+  for (const auto& entry : folder_entries(home / "notes")) {
+    if (entry.extension() == ".tags") names.insert(entry.stem().string());
   }
   return names;
 }

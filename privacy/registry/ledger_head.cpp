@@ -3,13 +3,13 @@
 #include <fcntl.h>
 
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 
 #include <fmt/core.h>
 
 #include "base/descriptor.hpp"
 #include "base/file.hpp"
+#include "base/parse.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -23,22 +23,6 @@ std::optional<std::string> take_line(std::string_view& text, std::string_view wo
   const std::string value{text.substr(word.size(), end - word.size())};
   text.remove_prefix(end + 1);
   return value;
-}
-
-std::optional<Hash256> hash_from(const std::string& text) {
-  const auto bytes = from_hex(text);
-  Hash256 hash{};
-  if (!bytes || bytes->size() != hash.size()) return std::nullopt;
-  std::copy(bytes->begin(), bytes->end(), hash.begin());
-  return hash;
-}
-
-std::optional<std::uint64_t> number_from(const std::string& text) {
-  std::uint64_t number = 0;
-  const char* end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, number);
-  if (parsed.ec != std::errc{} || parsed.ptr != end) return std::nullopt;
-  return number;
 }
 
 }  // namespace
@@ -55,8 +39,8 @@ std::optional<LedgerHead> read_head(const std::filesystem::path& path) {
   if (!version || !version->empty() || !registry || !hospital || !rows || !hash) {
     return std::nullopt;
   }
-  const auto count = number_from(*rows);
-  const auto last = hash_from(*hash);
+  const auto count = parse_number<std::uint64_t>(*rows);
+  const auto last = exact_bytes<Hash256>(from_hex(*hash));
   if (!count || !last) return std::nullopt;
   return LedgerHead{*registry, *hospital, *count, *last};
 }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string_view>
 
+#include "base/parse.hpp"
 #include "federation/common/settings/tables.hpp"
 
 namespace hippocrypt::federation {
@@ -32,18 +33,11 @@ std::optional<std::uint64_t> parse_bytes(std::string_view text) {
 
 /// "0-15", or one number.
 std::optional<protocol::BlockRange> parse_blocks(std::string_view text) {
-  protocol::BlockRange range;
-  const char* const last = text.data() + text.size();
-  auto [end, error] = std::from_chars(text.data(), last, range.first);
-  if (error != std::errc{}) return std::nullopt;
-  range.last = range.first;
-  if (end != last) {
-    if (*end != '-') return std::nullopt;
-    const auto second = std::from_chars(end + 1, last, range.last);
-    if (second.ec != std::errc{} || second.ptr != last) return std::nullopt;
-  }
-  if (range.last < range.first) return std::nullopt;
-  return range;
+  const std::size_t dash = text.find('-');
+  const auto first = parse_number<std::uint32_t>(text.substr(0, dash));
+  const auto last = dash == text.npos ? first : parse_number<std::uint32_t>(text.substr(dash + 1));
+  if (!first || !last || *last < *first) return std::nullopt;
+  return protocol::BlockRange{*first, *last};
 }
 
 Formed size_in_bytes(std::uint64_t& value) {

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include "base/percent_encoding.hpp"
 #include "model/files/json.hpp"
 
 namespace hippocrypt::model::schemas {
@@ -12,20 +13,6 @@ namespace {
 constexpr int max_combination_depth = 64;
 constexpr std::size_t max_shapes = 50'000;
 constexpr std::size_t visit_work = 16;  ///< of looking up the keywords of one schema
-
-/// Returns a URI fragment without its percent escapes.
-std::string percent_decoded(std::string_view text) {
-  std::string decoded;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    unsigned byte = 0;
-    const char* digits = text.data() + i + 1;
-    const bool is_escape = text[i] == '%' && i + 2 < text.size() &&
-                           std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-    decoded += is_escape ? static_cast<char>(byte) : text[i];
-    if (is_escape) i += 2;
-  }
-  return decoded;
-}
 
 /// Returns the list of schemas for the first items, in the spelling of draft 2020 or of draft 7.
 const Value* prefix_of(const Value& part) {
@@ -108,7 +95,7 @@ void ShapeReader::branch(std::vector<Shape>& shapes, const Value& branches, bool
 }
 
 const Value* ShapeReader::resolve(const std::string& reference) {
-  const std::string pointer = percent_decoded(reference);
+  const std::string pointer = percent_decoded(reference, StrayPercent::keep).value();
   const Value* target = pointer == "#" || pointer.starts_with("#/") ? &root_ : nullptr;
   for (std::size_t slash = 1; target != nullptr && slash < pointer.size();) {
     const std::size_t next = std::min(pointer.find('/', slash + 1), pointer.size());

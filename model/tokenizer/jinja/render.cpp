@@ -1,9 +1,9 @@
 #include "model/tokenizer/jinja/render.hpp"
 
-#include <charconv>
 #include <map>
 #include <utility>
 
+#include "base/parse.hpp"
 #include "model/tokenizer/jinja/lexer.hpp"
 #include "model/tokenizer/jinja/values.hpp"
 
@@ -38,11 +38,8 @@ Json loop_variable(const Json& items, std::size_t i) {
 }
 
 Json whole_number(const std::string& digits) {
-  std::int64_t number = 0;
-  const char* const end = digits.data() + digits.size();
-  const auto [rest, error] = std::from_chars(digits.data(), end, number);
-  if (error != std::errc{} || rest != end) throw Failure{"a number cannot be read"};
-  return number;
+  if (const auto number = parse_number<std::int64_t>(digits)) return *number;
+  throw Failure{"a number cannot be read"};
 }
 
 class Interpreter {

@@ -239,15 +239,6 @@ bool is_true(const Json& value) {
   return !value.is_discarded() && !value.empty();
 }
 
-std::string replaced(std::string_view text, std::string_view from, std::string_view to) {
-  std::string out;
-  for (std::size_t at = text.find(from); at != text.npos; at = text.find(from)) {
-    out.append(text.substr(0, at)).append(to);
-    text.remove_prefix(at + from.size());
-  }
-  return out.append(text);
-}
-
 std::string printed(const Json& value) {
   if (value.is_discarded()) return {};
   if (value.is_null()) return "None";

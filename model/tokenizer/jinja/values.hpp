@@ -14,8 +14,6 @@ inline constexpr std::size_t max_value_bytes = std::size_t{64} << 10;
 
 inline Json undefined() { return Json::value_t::discarded; }
 bool is_true(const Json& value);
-/// Returns `text` with every `from`, which must not be empty, replaced.
-std::string replaced(std::string_view text, std::string_view from, std::string_view to);
 
 // These throw Failure for what is not supported, and Json::exception for a wrong type.
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/text.hpp"
+#include "base/trim.hpp"
 #include "notes/reading/readers.hpp"
 #include "notes/reading/sources.hpp"
 
@@ -18,19 +19,13 @@ namespace {
 
 using ConllCells = std::vector<std::string_view>;
 
-std::string_view conll_trimmed(std::string_view text) {
-  text = after_spaces(text);
-  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
-  return text;
-}
-
 /// Tabs divide the cells of a line that has some, and otherwise spaces do.
 ConllCells conll_cells(std::string_view line) {
-  line = conll_trimmed(line);
+  line = without_outer_spaces(line);
   const char separator = line.find('\t') == std::string_view::npos ? ' ' : '\t';
   ConllCells cells;
   while (!line.empty() && cells.size() < max_columns) {
-    const std::string_view cell = conll_trimmed(cut_at(line, separator));
+    const std::string_view cell = without_outer_spaces(cut_at(line, separator));
     if (!cell.empty()) cells.push_back(cell);
   }
   return cells;
@@ -137,10 +132,11 @@ Status ConllDocuments::begin_document() {
 
 /// Reads "newdoc id = 7" and "patient_id = 12"; other comments say nothing to us.
 Status ConllDocuments::add_comment(std::string_view comment) {
-  const std::string key{conll_trimmed(comment.substr(0, comment.find_first_of("=:")))};
+  const std::string key{without_outer_spaces(comment.substr(0, comment.find_first_of("=:")))};
   if (key == "newdoc" || key.starts_with("newdoc ")) return begin_document();
   if (source_->catalogue.finder().role_of(key) != FieldRole::patient) return {};
-  const std::string_view patient = conll_trimmed(comment.substr(comment.find_first_of("=:") + 1));
+  const std::string_view patient =
+      without_outer_spaces(comment.substr(comment.find_first_of("=:") + 1));
   if (patient != patient_) HIPPOCRYPT_TRY_VOID(flush());
   source_->name_fields({.patient = key});
   patient_ = patient;
@@ -185,7 +181,7 @@ Status ConllDocuments::add_line(std::string_view line, std::size_t number) {
   const bool has_key = line.find_first_of("=:") != std::string_view::npos;
   if (cells[0].starts_with('#') && (!is_token || (has_key && !is_in_sentence_))) {
     const std::string_view comment = after_spaces(line).substr(1);
-    return has_key || conll_trimmed(comment) == "newdoc" ? add_comment(comment) : Status{};
+    return has_key || without_outer_spaces(comment) == "newdoc" ? add_comment(comment) : Status{};
   }
   if (is_token) return add_token(cells[layout_.token], cells[layout_.tag], number);
   const bool lacks_token =

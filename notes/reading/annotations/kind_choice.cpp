@@ -5,16 +5,13 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "base/trim.hpp"
 #include "base/utf8.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-std::string kind_name(std::string_view text) {
-  text = after_spaces(text);
-  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
-  return lower(text);
-}
+std::string kind_name(std::string_view text) { return lower(without_outer_spaces(text)); }
 
 }  // namespace
 

@@ -4,11 +4,11 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <span>
 #include <utility>
 
+#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "notes/note_line.hpp"
@@ -37,11 +37,7 @@ const JsonField* first_field(std::span<const JsonField> fields,
 
 std::optional<std::size_t> offset_of(const JsonField* field) {
   if (field == nullptr || field->is_nested()) return {};
-  const std::string digits = plain_id(field->value);
-  std::size_t offset = 0;
-  const auto [end, failure] = std::from_chars(digits.data(), digits.data() + digits.size(), offset);
-  if (failure != std::errc{} || end != digits.data() + digits.size()) return {};
-  return offset;
+  return parse_number<std::size_t>(plain_id(field->value));
 }
 
 /// Returns the entries of a list, or the value itself.

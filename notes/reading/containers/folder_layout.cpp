@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 
+#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/note_line.hpp"
@@ -43,9 +43,7 @@ std::string_view stem_of_file(std::string_view name) {
 std::size_t level_of_option(std::string_view option) {
   constexpr std::string_view word = "folder";
   if (!option.starts_with(word)) return 0;
-  std::size_t level = 0;
-  const char* const end = option.data() + option.size();
-  return std::from_chars(option.data() + word.size(), end, level).ptr == end ? level : 0;
+  return parse_number<std::size_t>(option.substr(word.size())).value_or(0);
 }
 
 /// "train_017" may be a patient of the training set, unlike "train_data" and "training_20180910".

@@ -3,10 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <span>
 #include <tuple>
 
+#include "base/characters.hpp"
+#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "notes/reading/markup.hpp"
 #include "notes/reading/option_help.hpp"
@@ -22,11 +23,6 @@ constexpr Finding row_gap_finding{"line_gaps", "joined notes whose line numbers 
 /// A longer row is a piece of a paragraph, and no line of text.
 constexpr std::size_t longest_text_line = 249;
 
-std::size_t characters_of_row(std::string_view text) {
-  return static_cast<std::size_t>(std::ranges::count_if(
-      text, [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }));
-}
-
 /// Returns whether a database column may have this width: 255, 1950, 4000, 4096.
 bool is_column_width(std::size_t length) {
   return length > longest_text_line &&
@@ -37,17 +33,17 @@ bool is_column_width(std::size_t length) {
 /// Returns whether all rows but the last have one length, which three rows or more can show.
 bool have_one_width(std::span<const std::string_view> rows) {
   constexpr std::size_t narrowest = 20;
-  const std::size_t width = characters_of_row(rows.front());
-  return rows.size() > 2 && width >= narrowest && characters_of_row(rows.back()) <= width &&
+  const std::size_t width = count_characters(rows.front());
+  return rows.size() > 2 && width >= narrowest && count_characters(rows.back()) <= width &&
          std::all_of(rows.begin(), rows.end() - 1,
-                     [width](std::string_view row) { return characters_of_row(row) == width; });
+                     [width](std::string_view row) { return count_characters(row) == width; });
 }
 
 /// Returns what the export has dropped between two rows of plain text.
 std::string_view between_rows(std::string_view before, std::string_view after) {
   if (before.empty() || after.empty()) return "\n";
   if (is_space(before.back()) || is_space(after.front())) return "";
-  if (is_column_width(before.size()) || is_column_width(characters_of_row(before))) return "";
+  if (is_column_width(before.size()) || is_column_width(count_characters(before))) return "";
   if (std::string_view{".,;:)"}.find(after.front()) != std::string_view::npos) return "";
   return is_lower(after.front()) || before.size() > longest_text_line ? " " : "\n";
 }
@@ -197,11 +193,7 @@ Status RowJoiner::join_note(std::span<const std::uint32_t> rows) {
 }  // namespace
 
 std::uint32_t read_row_number(std::string_view value) {
-  const std::string digits = plain_id(without_outer_spaces(value));
-  const char* const end = digits.data() + digits.size();
-  std::uint32_t number = 0;
-  const auto [stop, failure] = std::from_chars(digits.data(), end, number);
-  return failure == std::errc{} && stop == end ? number : no_number;
+  return parse_number<std::uint32_t>(plain_id(without_outer_spaces(value))).value_or(no_number);
 }
 
 Status join_rows(GatheredNotes& gathered, NoteFileReport& report) {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <array>
-#include <charconv>
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
@@ -129,18 +128,6 @@ std::optional<std::string> decode_base64(std::string_view text) {
   }
   if (count == 6) return std::nullopt;
   bytes.resize(static_cast<std::size_t>(out - bytes.data()));
-  return bytes;
-}
-
-std::optional<std::string> decode_hex_pairs(std::string_view text) {
-  if (text.size() % 2 != 0) return std::nullopt;
-  std::string bytes;
-  for (std::size_t at = 0; at < text.size(); at += 2) {
-    const char* const pair = text.data() + at;
-    unsigned value = 0;
-    if (std::from_chars(pair, pair + 2, value, 16).ptr != pair + 2) return std::nullopt;
-    bytes.push_back(static_cast<char>(value));
-  }
   return bytes;
 }
 

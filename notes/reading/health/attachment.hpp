@@ -25,8 +25,6 @@ struct Attachment {
 
 /// Decodes base64 of either alphabet, with any white space and padding. Empty if it is none.
 std::optional<std::string> decode_base64(std::string_view text);
-/// Decodes pairs of hexadecimal digits. Empty if they are none.
-std::optional<std::string> decode_hex_pairs(std::string_view text);
 
 /// Returns whether content of this media type may be text. An unknown or empty type may.
 bool may_hold_text(std::string_view media_type);

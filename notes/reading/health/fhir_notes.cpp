@@ -2,8 +2,8 @@
 // lists of them, and Bundles.
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/reading/charset.hpp"
@@ -26,11 +26,8 @@ bool is_fhir_xml(std::string_view start) {
 }
 
 std::int64_t version_of_resource(const FhirResource& resource) {
-  const std::string& text = resource.version;
-  std::int64_t number = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (number > 0 && read.ptr == text.data() + text.size()) return number;
-  return version_of_time(resource.last_updated);
+  const std::int64_t number = parse_number<std::int64_t>(resource.version).value_or(0);
+  return number > 0 ? number : version_of_time(resource.last_updated);
 }
 
 DocumentStage stage_of_resource(const FhirResource& resource) {

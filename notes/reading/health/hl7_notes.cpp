@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/text.hpp"
+#include "base/trim.hpp"
 #include "base/utf8.hpp"
 #include "notes/reading/charset.hpp"
 #include "notes/reading/health/health_export.hpp"
@@ -21,24 +22,19 @@ bool is_hl7_xml(std::string_view start) {
   return !xml_root_name(start).empty() && start.find("<MSH.1>") != start.npos;
 }
 
-std::string_view trimmed_hl7(std::string_view text) {
-  text = after_spaces(text);
-  return text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
-}
-
 /// Returns the identifiers in a field such as PID-3.
 std::vector<PatientIdentifier> read_hl7_identifiers(std::string_view field,
                                                     const Hl7Syntax& syntax) {
   std::vector<PatientIdentifier> identifiers;
   while (!field.empty()) {
     const std::string_view one = cut_at(field, syntax.repetition);
-    const std::string_view value = trimmed_hl7(hl7_part(one, syntax.component, 0));
+    const std::string_view value = without_outer_spaces(hl7_part(one, syntax.component, 0));
     if (value.empty()) continue;
     const std::string_view assigner = hl7_part(one, syntax.component, 3);
-    std::string authority = upper(trimmed_hl7(hl7_part(assigner, syntax.subcomponent, 0)));
+    std::string authority = upper(without_outer_spaces(hl7_part(assigner, syntax.subcomponent, 0)));
     if (authority.empty()) authority = hl7_part(assigner, syntax.subcomponent, 1);
     const IdentifierKind kind =
-        kind_of_identifier(trimmed_hl7(hl7_part(one, syntax.component, 4)), authority);
+        kind_of_identifier(without_outer_spaces(hl7_part(one, syntax.component, 4)), authority);
     identifiers.push_back({kind, std::move(authority), hl7_text(value, syntax)});
   }
   return identifiers;
@@ -74,7 +70,7 @@ class Hl7Reader {
  private:
   const Hl7Syntax& syntax() const { return segments_.syntax(); }
   std::string_view field(std::size_t number) const {
-    return trimmed_hl7(hl7_part(segment_, syntax().field, number));
+    return without_outer_spaces(hl7_part(segment_, syntax().field, number));
   }
   std::string_view component(std::size_t number, std::size_t part = 0) const {
     return hl7_part(field(number), syntax().component, part);

@@ -1,5 +1,6 @@
 #include "notes/reading/health/hl7_report.hpp"
 
+#include "base/bytes.hpp"
 #include "base/text.hpp"
 #include "notes/note_line.hpp"
 #include "notes/reading/sources.hpp"
@@ -62,9 +63,13 @@ void Hl7ReportText::end_data() {
   if (encoding_ == "base64") {
     return add_attachment(read_base64_attachment(media_type_, data, source_));
   }
-  std::optional<std::string> bytes = encoding_ == "hex" ? decode_hex_pairs(data) : std::move(data);
-  if (!bytes) return add_attachment({Attachment::Kind::unreadable, "the data is not hexadecimal"});
-  add_attachment(read_attachment(media_type_, *std::move(bytes), source_));
+  if (encoding_ == "hex") {
+    const std::optional<Bytes> bytes = from_hex(data);
+    if (!bytes)
+      return add_attachment({Attachment::Kind::unreadable, "the data is not hexadecimal"});
+    data.assign(bytes->begin(), bytes->end());
+  }
+  add_attachment(read_attachment(media_type_, std::move(data), source_));
 }
 
 void Hl7ReportText::add_data(std::string_view value, const Hl7Syntax& syntax) {

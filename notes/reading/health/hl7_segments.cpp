@@ -6,6 +6,7 @@
 #include <charconv>
 #include <optional>
 
+#include "base/bytes.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/reading/charset.hpp"
@@ -49,9 +50,10 @@ std::optional<std::string> hl7_escape(std::string_view code, const Hl7Syntax& sy
   if (code == "H" || code == "N") return "";
   if (code.starts_with('.')) return hl7_formatting(code);
   if (code.size() < 3) return std::nullopt;
-  std::optional<std::string> bytes = decode_hex_pairs(code.substr(1));
+  const std::optional<Bytes> bytes = from_hex(code.substr(1));
   if (bytes && (code.front() == 'C' || code.front() == 'M' || code.front() == 'Z')) return "";
-  return code.front() == 'X' ? bytes : std::nullopt;
+  if (!bytes || code.front() != 'X') return std::nullopt;
+  return std::string{bytes->begin(), bytes->end()};
 }
 
 /// Appends the bytes of hexadecimal escapes in a row, which may be one character together.

@@ -4,19 +4,13 @@
 
 #include <charconv>
 
+#include "base/characters.hpp"
 #include "base/text.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-void append_json_code_point(unsigned code, std::string& text) {
-  if (code < 0x80) return text.push_back(static_cast<char>(code));
-  const unsigned following = code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  text.push_back(static_cast<char>(0xFF80U >> following | code >> 6 * following));
-  for (unsigned i = following; i-- > 0;) {
-    text.push_back(static_cast<char>(0x80 | (code >> 6 * i & 0x3F)));
-  }
-}
+void append_json_code_point(unsigned code, std::string& text) { text += utf8_of(code); }
 
 }  // namespace
 

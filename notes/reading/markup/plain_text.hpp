@@ -5,10 +5,9 @@
 #include <string>
 #include <string_view>
 
-namespace hippocrypt::notes {
+#include "base/characters.hpp"
 
-/// Returns a code point as UTF-8, or U+FFFD if it is none.
-std::string utf8_of(char32_t code);
+namespace hippocrypt::notes {
 
 /// Separators wait until text follows them, so that none stands at the beginning or the end.
 class PlainText {

@@ -3,10 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <optional>
 
+#include "base/characters.hpp"
+#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "notes/reading/patient_id.hpp"
 
@@ -18,18 +19,7 @@ constexpr std::size_t cell_escape_size = 7;  // _x000D_
 /// Returns the UTF-16 unit of the escape with which `text` begins.
 std::optional<std::uint32_t> cell_escape_at(std::string_view text) {
   if (text.size() < cell_escape_size || !text.starts_with("_x") || text[6] != '_') return {};
-  std::uint32_t unit = 0;
-  if (std::from_chars(&text[2], &text[6], unit, 16).ptr != &text[6]) return {};
-  return unit;
-}
-
-void append_cell_character(std::uint32_t code, std::string& text) {
-  const int tail = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  constexpr std::uint32_t leads[] = {0, 0xC0, 0xE0, 0xF0};
-  text.push_back(static_cast<char>(leads[tail] | code >> (6 * tail)));
-  for (int i = tail - 1; i >= 0; --i) {
-    text.push_back(static_cast<char>(0x80 | (code >> (6 * i) & 0x3F)));
-  }
+  return parse_number<std::uint32_t>(text.substr(2, 4), 16);
 }
 
 constexpr char format_digit = '\1', format_optional_digit = '\2';  // XML holds neither
@@ -85,10 +75,8 @@ void decode_cell_escapes(std::string& text) {
     if ((code & 0xFC00) == 0xD800 && (low & 0xFC00) == 0xDC00) {
       code = 0x10000 + ((code & 0x3FF) << 10) + (low & 0x3FF);
       rest.remove_prefix(cell_escape_size);
-    } else if ((code & 0xF800) == 0xD800) {
-      code = 0xFFFD;
     }
-    append_cell_character(code, decoded);
+    decoded += utf8_of(code);
   }
   text.swap(decoded);
 }
@@ -116,10 +104,8 @@ std::string number_cell_text(std::string_view stored, std::string_view format) {
   std::string text = plain_id(stored);
   if (!is_whole(text)) {
     // Excel stores 17 digits and shows 15: 4711.1000000000004 is 4711.1.
-    double value = 0;
-    const char* const end = stored.data() + stored.size();
-    const auto read = std::from_chars(stored.data(), end, value);
-    if (read.ec == std::errc{} && read.ptr == end) text = plain_id(fmt::format("{:.15g}", value));
+    const auto value = parse_number<double>(stored);
+    if (value) text = plain_id(fmt::format("{:.15g}", *value));
   }
   const auto places = id_format_places(format);
   return places && is_whole(text) ? fill_id_format(text, *places) : text;

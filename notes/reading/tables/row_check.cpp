@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/text.hpp"
+#include "base/trim.hpp"
 #include "notes/note_line.hpp"
 #include "notes/reading/option_help.hpp"
 #include "notes/reading/patient_id.hpp"
@@ -19,12 +20,6 @@ constexpr Finding quotes_kept_as_text{"quotes_as_text", "rows whose quotes were 
                                       false, true};
 
 bool cell_has_digit(std::string_view cell) { return std::ranges::any_of(cell, is_digit); }
-
-std::string_view cell_core(std::string_view cell) {
-  cell = after_spaces(cell);
-  while (!cell.empty() && is_space(cell.back())) cell.remove_suffix(1);
-  return cell;
-}
 
 /// Returns an ID with one 'a' for each run of letters and without digits and spaces: "a-" of
 /// "PT-17".
@@ -68,7 +63,7 @@ bool repeats_numbers(std::string_view line, std::span<const std::string> row, ch
   };
   for (const std::string& own : row) {
     if (own.find('\n') != std::string::npos) break;
-    const std::string_view cell = cell_core(cut_at(line, separator));
+    const std::string_view cell = without_outer_spaces(cut_at(line, separator));
     if (is_number(own) && !have_one_id_form(cell, own) && !says_no_patient(cell)) return false;
   }
   return true;
@@ -83,10 +78,10 @@ std::string_view id_of_line(std::string_view line, std::span<const std::string> 
   if (static_cast<std::size_t>(std::ranges::count(line, dialect.separator)) + 1 < width) {
     return {};
   }
-  const std::string_view id = cell_core(row[key]);
+  const std::string_view id = without_outer_spaces(row[key]);
   std::string_view rest = line;
   for (std::size_t i = 0; i < key; ++i) cut_at(rest, dialect.separator);
-  const std::string_view cell = cell_core(cut_at(rest, dialect.separator));
+  const std::string_view cell = without_outer_spaces(cut_at(rest, dialect.separator));
   if (!have_one_id_form(cell, id) || !repeats_numbers(line, row, dialect.separator)) return {};
   if (is_rare_in_text(dialect.separator) || rest.empty()) return cell;
   // Prose has commas too: "2019, appendectomy", "10,000 units".
@@ -134,7 +129,7 @@ Status RowCheck::doubt(std::size_t line, const std::string& sentence) {
 bool RowCheck::holds_rows(const TextRows& rows) const {
   const auto key = key_column(choice_, dialect_.columns);
   if (!key || *key >= rows.cells().size()) return false;
-  const std::size_t id_size = cell_core(rows.cells()[*key]).size();
+  const std::size_t id_size = without_outer_spaces(rows.cells()[*key]).size();
   std::size_t lines = 0, like_rows = 0, same_size_rows = 0;
   for (std::string_view rest = rows.written(); !rest.empty();) {
     const std::string_view line = cut_at(rest, '\n');
@@ -218,7 +213,7 @@ Status RowCheck::doubt_continuation(std::size_t line, bool is_escaped) {
 Status RowCheck::check_continuation(const TextRows& rows, std::size_t patient) {
   const std::vector<std::string>& cells = rows.cells();
   const bool is_short = cells.size() < dialect_.columns;
-  const std::string_view id = patient < cells.size() ? cell_core(cells[patient]) : "";
+  const std::string_view id = patient < cells.size() ? without_outer_spaces(cells[patient]) : "";
   const bool is_named = !says_no_patient(id);
   if (previous_.ends_in_backslash && (is_short || id.ends_with('\\'))) {
     return doubt_continuation(rows.line(), true);

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/parse.hpp"
+#include "base/replace_all.hpp"
 #include "base/text.hpp"
 #include "notes/limits.hpp"
 #include "notes/note_line.hpp"
@@ -31,12 +33,7 @@ std::optional<std::size_t> take_sheet_column(std::string_view& reference) {
 
 /// Makes line breaks what they are in the cells of a text table.
 void drop_cell_carriage_returns(std::string& text) {
-  std::size_t kept = text.find('\r');
-  if (kept == std::string::npos) return;
-  for (std::size_t i = kept; i < text.size(); ++i) {
-    if (text[i] != '\r' || text[i + 1] != '\n') text[kept++] = text[i];
-  }
-  text.resize(kept);
+  if (text.find('\r') != text.npos) text = replace_all(text, "\r\n", "\n");
 }
 
 class SheetRowHandler final : public PartHandler {
@@ -85,7 +82,8 @@ class SheetRowHandler final : public PartHandler {
 };
 
 Status SheetRowHandler::begin_row(const XmlAttributes& attributes) {
-  const std::size_t number = workbook_index(attributes.get("r")).value_or(row_.number + 1);
+  const std::size_t number =
+      parse_number<std::size_t>(attributes.get("r")).value_or(row_.number + 1);
   if (number <= row_.number) return damaged_sheet("the rows are not in order");
   if (number > max_notes) return damaged_sheet("a row lies beyond the end of the sheet");
   const std::string_view hidden = attributes.get("hidden");
@@ -103,7 +101,7 @@ Status SheetRowHandler::begin_cell(const XmlAttributes& attributes) {
   if (column_ < next_column_) return damaged_sheet("the cells are not in order");
   next_column_ = column_ + 1;
   type_ = attributes.get("t");
-  style_ = workbook_index(attributes.get("s")).value_or(0);
+  style_ = parse_number<std::size_t>(attributes.get("s")).value_or(0);
   has_formula_ = false;
   value_.clear();
   return {};
@@ -128,7 +126,8 @@ Status SheetRowHandler::make_value_text() {
     value_ = number_cell_text(plain, book_.id_format(style_));
   } else {
     if (type_ == "s") {
-      const auto shared = book_.shared_string(workbook_index(value_).value_or(max_shared_strings));
+      const auto shared =
+          book_.shared_string(parse_number<std::size_t>(value_).value_or(max_shared_strings));
       if (!shared) return damaged_sheet("a cell refers to a text that the workbook lacks");
       value_ = *shared;
     }
@@ -173,7 +172,7 @@ struct SheetMergeHandler final : PartHandler {
     std::string_view first = cut_at(last, ':');
     const auto column = take_sheet_column(first);
     take_sheet_column(last);
-    const auto top = workbook_index(first), bottom = workbook_index(last);
+    const auto top = parse_number<std::size_t>(first), bottom = parse_number<std::size_t>(last);
     if (!column || !top || !bottom || std::ranges::count(columns, *column) == 0) return {};
     constexpr std::size_t most = std::size_t{1} << 21;
     if (merged.size() == most) return damaged_sheet("more cells are merged than a sheet can hold");

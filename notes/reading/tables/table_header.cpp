@@ -3,16 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/trim.hpp"
 #include "notes/reading/patient_id.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-void trim_cell(std::string& cell) {
-  constexpr const char* space = " \t\r\n";
-  cell.erase(std::min(cell.find_last_not_of(space) + 1, cell.size()));
-  cell.erase(0, std::min(cell.find_first_not_of(space), cell.size()));
-}
+void trim_cell(std::string& cell) { cell = without_outer_spaces(cell); }
 
 /// Names are short and no numbers.
 bool may_be_column_name(const std::string& cell) {

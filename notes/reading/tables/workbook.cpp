@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
 #include <unordered_map>
 #include <utility>
 
+#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "notes/limits.hpp"
 #include "notes/reading/tables/cell_text.hpp"
@@ -108,7 +108,7 @@ struct WorkbookStyles final : PartHandler {
     if (by_id.size() + by_style.size() == max_cell_formats) {
       return workbook_above(max_cell_formats, "cell formats");
     }
-    const std::size_t id = workbook_index(attributes.get("numFmtId")).value_or(0);
+    const std::size_t id = parse_number<std::size_t>(attributes.get("numFmtId")).value_or(0);
     if (name == "numFmt" && is_id_format(attributes.get("formatCode"))) {
       by_id.emplace(id, attributes.get("formatCode"));
     } else if (name == "xf" && is_in_cell_formats) {
@@ -130,14 +130,6 @@ struct WorkbookStyles final : PartHandler {
 };
 
 }  // namespace
-
-std::optional<std::size_t> workbook_index(std::string_view text) {
-  std::size_t index = 0;
-  const char* const end = text.data() + text.size();
-  const auto read = std::from_chars(text.data(), end, index);
-  if (read.ec != std::errc{} || read.ptr != end) return {};
-  return index;
-}
 
 void RichText::begin(std::string_view name) {
   is_phonetic_ |= name == "rPh";

@@ -75,9 +75,6 @@ struct Workbook {
   std::vector<std::string> id_formats = {};  ///< by style
 };
 
-/// Returns nothing unless the text is a number without a sign.
-std::optional<std::size_t> workbook_index(std::string_view text);
-
 /// Does what read_workbook_notes does, for parts that need not be in a zip file.
 Status read_workbook_parts(OpenWorkbookPart open_part, NoteSource& source);
 

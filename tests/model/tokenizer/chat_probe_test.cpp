@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/replace_all.hpp"
 #include "model/tokenizer/bpe_trainer.hpp"
 #include "model/tokenizer/chat.hpp"
 #include "model/tokenizer/jinja/values.hpp"
@@ -12,7 +13,7 @@ namespace hippocrypt::model::chat_probe_test {
 const std::vector<ChatMessage> dose{{"user", "Dose?"}};
 
 ChatStyle style_with(ChatFormat format, std::string_view from, std::string_view to) {
-  return detect_chat_style(jinja::replaced(jinja_template(format), from, to)).value();
+  return detect_chat_style(replace_all(jinja_template(format), from, to)).value();
 }
 
 TEST(ChatProbe, EveryFormatGivesWhatTransformersRendersWithAPublishedTemplate) {

@@ -1,0 +1,29 @@
+#pragma once
+// Lists a folder without exceptions.
+
+#include <algorithm>
+#include <cstdint>
+#include <filesystem>
+#include <vector>
+
+namespace hippocrypt {
+
+/// Returns up to `most` entries, sorted. A folder that cannot be read has none.
+inline std::vector<std::filesystem::path> folder_entries(const std::filesystem::path& folder,
+                                                         std::size_t most = SIZE_MAX) {
+  std::vector<std::filesystem::path> paths;
+  std::error_code failure;
+  for (std::filesystem::directory_iterator entry{folder, failure}, end;
+       !failure && entry != end && paths.size() < most; entry.increment(failure)) {
+    paths.push_back(entry->path());
+  }
+  std::sort(paths.begin(), paths.end());
+  return paths;
+}
+
+inline bool has_file(const std::filesystem::path& folder, const char* name) {
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(folder / name, ignored);
+}
+
+}  // namespace hippocrypt
