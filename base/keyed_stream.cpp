@@ -9,33 +9,32 @@
 
 namespace hippocrypt {
 
-struct KeyedStream::State {
-  EVP_CIPHER_CTX* context = EVP_CIPHER_CTX_new();
-  State() = default;
-  State(const State&) = delete;
-  State& operator=(const State&) = delete;
-  ~State() { EVP_CIPHER_CTX_free(context); }  // which wipes it
-};
-
-KeyedStream::KeyedStream(const SecretBytes& key) : state_{std::make_unique<State>()} {
-  HIPPOCRYPT_CHECK(key.size() == 32 && state_->context != nullptr);
-  const std::array<std::uint8_t, 16> start{};  // the key is used for one stream only
-  HIPPOCRYPT_CHECK(EVP_EncryptInit_ex(state_->context, EVP_chacha20(), nullptr, key.reveal().data(),
-                                      start.data()) == 1);
+CipherStream::CipherStream(std::span<const std::uint8_t> key, Cipher cipher)
+    : context_{EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free} {
+  HIPPOCRYPT_CHECK(key.size() == key_bytes && context_ != nullptr);
+  const EVP_CIPHER* kind = cipher == Cipher::chacha20 ? EVP_chacha20() : EVP_aes_256_ctr();
+  const std::array<std::uint8_t, block_bytes> zero{};
+  HIPPOCRYPT_CHECK(EVP_EncryptInit_ex(context_.get(), kind, nullptr, key.data(), zero.data()) == 1);
 }
 
-KeyedStream::~KeyedStream() = default;
+void CipherStream::seek(std::uint64_t block) {
+  std::array<std::uint8_t, block_bytes> counter{};  // big-endian, as CTR mode counts
+  for (std::size_t i = counter.size(); block != 0; block >>= 8) {
+    counter[--i] = static_cast<std::uint8_t>(block);
+  }
+  HIPPOCRYPT_CHECK(EVP_EncryptInit_ex(context_.get(), nullptr, nullptr, nullptr, counter.data()) ==
+                   1);
+}
 
-void KeyedStream::fill(std::span<std::uint8_t> out) {
-  constexpr std::size_t most = std::size_t{1} << 20;
+void CipherStream::fill(std::span<std::uint8_t> out) {
+  static constexpr std::array<std::uint8_t, 4096> zeros{};  // stays in the first-level cache
   while (!out.empty()) {
-    const auto piece = out.first(std::min(most, out.size()));
-    std::fill(piece.begin(), piece.end(), std::uint8_t{0});
-    int made = 0;
-    HIPPOCRYPT_CHECK(EVP_EncryptUpdate(state_->context, piece.data(), &made, piece.data(),
-                                       static_cast<int>(piece.size())) == 1);
-    HIPPOCRYPT_CHECK(static_cast<std::size_t>(made) == piece.size());
-    out = out.subspan(piece.size());
+    const std::size_t size = std::min(out.size(), zeros.size());
+    int written = 0;
+    HIPPOCRYPT_CHECK(EVP_EncryptUpdate(context_.get(), out.data(), &written, zeros.data(),
+                                       static_cast<int>(size)) == 1);
+    HIPPOCRYPT_CHECK(static_cast<std::size_t>(written) == size);
+    out = out.subspan(size);
   }
 }
 

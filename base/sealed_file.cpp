@@ -4,46 +4,25 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
-#include <algorithm>
 #include <array>
 #include <cstring>
 
+#include "base/aead.hpp"
 #include "base/random.hpp"
 
 namespace hippocrypt {
 namespace {
 
-using RecordTag = std::array<std::uint8_t, SealedFile::tag_bytes>;
 using FileSalt = std::array<std::uint8_t, SealedFile::first_record>;
-enum class Way : std::uint8_t { open = 0, seal = 1 };
 
 std::span<std::uint8_t> octets(std::span<std::byte> bytes) {
   return {reinterpret_cast<std::uint8_t*>(bytes.data()), bytes.size()};
 }
 
-/// Works in place. Returns false if the tag of a record to be opened is wrong.
-bool apply_gcm(Way way, ByteView key, std::uint64_t place, std::span<std::uint8_t> content,
-               RecordTag& tag) {
-  const std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)> owner{EVP_CIPHER_CTX_new(),
-                                                                              &EVP_CIPHER_CTX_free};
-  EVP_CIPHER_CTX* const cipher = owner.get();
+std::array<std::uint8_t, 12> nonce_at(std::uint64_t place) {
   std::array<std::uint8_t, 12> nonce{};
   std::memcpy(nonce.data(), &place, sizeof place);
-  HIPPOCRYPT_CHECK(cipher != nullptr);
-  HIPPOCRYPT_CHECK(EVP_CipherInit_ex(cipher, EVP_aes_256_gcm(), nullptr, key.data(), nonce.data(),
-                                     static_cast<int>(way)) == 1);
-  int length = 0;
-  constexpr std::size_t piece = std::size_t{1} << 30;
-  for (std::size_t at = 0; at < content.size(); at += piece) {
-    const auto size = static_cast<int>(std::min(piece, content.size() - at));
-    HIPPOCRYPT_CHECK(EVP_CipherUpdate(cipher, &content[at], &length, &content[at], size) == 1);
-  }
-  const auto pass_tag = [&](int command) {
-    return EVP_CIPHER_CTX_ctrl(cipher, command, SealedFile::tag_bytes, tag.data()) == 1;
-  };
-  const auto finish = [&] { return EVP_CipherFinal_ex(cipher, tag.data(), &length) == 1; };
-  if (way == Way::seal) return finish() && pass_tag(EVP_CTRL_AEAD_GET_TAG);
-  return pass_tag(EVP_CTRL_AEAD_SET_TAG) && finish();
+  return nonce;
 }
 
 /// Returns false with errno set.
@@ -114,19 +93,20 @@ Result<std::unique_ptr<SealedFile>> SealedFile::open(const std::filesystem::path
 
 Result<std::uint64_t> SealedFile::append(std::span<std::byte> content) {
   const std::uint64_t place = std::exchange(end_, end_ + content.size() + tag_bytes);
-  RecordTag tag{};
-  HIPPOCRYPT_CHECK(apply_gcm(Way::seal, key_.reveal(), place, octets(content), tag));
+  const Aead::Tag tag =
+      Aead{Aead::Cipher::aes_256_gcm, key_.reveal(), nonce_at(place)}.seal(octets(content));
   if (write_all(file_.get(), octets(content)) && write_all(file_.get(), tag)) return place;
   return failure("write to");
 }
 
 Status SealedFile::read(std::uint64_t place, std::span<std::byte> content) const {
-  RecordTag tag{};
+  Aead::Tag tag{};
   if (!read_at(file_.get(), place, octets(content)) ||
       !read_at(file_.get(), place + content.size(), tag)) {
     return failure("read");
   }
-  if (apply_gcm(Way::open, key_.reveal(), place, octets(content), tag)) return {};
+  if (Aead{Aead::Cipher::aes_256_gcm, key_.reveal(), nonce_at(place)}.open(octets(content), tag))
+    return {};
   return Error{Errc::io, where_.string() + " no longer holds what was written; check the disk"};
 }
 

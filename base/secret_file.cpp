@@ -64,4 +64,9 @@ Result<bool> is_open_to_others(const std::filesystem::path& path) {
   return (information.st_mode & (S_IRWXG | S_IRWXO) & ~allowed) != 0;
 }
 
+Status check_private(const std::filesystem::path& path, Errc code, const char* sentence) {
+  HIPPOCRYPT_TRY(const bool is_open, is_open_to_others(path));
+  return is_open ? Error{code, path.string() + sentence} : Status{};
+}
+
 }  // namespace hippocrypt

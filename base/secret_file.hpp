@@ -19,5 +19,11 @@ Status destroy_secret_file(const std::filesystem::path& path);
 /// Whether others than its owner may read, write or run the file. What root gives to a service, its
 /// group may read. Errors: io.
 Result<bool> is_open_to_others(const std::filesystem::path& path);
+/// Refuses such a file with `code`, and with its path followed by `sentence`. Errors: also io.
+Status check_private(
+    const std::filesystem::path& path, Errc code = Errc::tampered,
+    const char* sentence =
+        " can be read by users other than its owner; make a new key, because somebody may have "
+        "read this one, or chmod 600 it if nobody else uses the machine");
 
 }  // namespace hippocrypt

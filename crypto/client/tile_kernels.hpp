@@ -75,42 +75,13 @@ void add_multiples(const std::uint32_t* values, std::size_t tokens, const std::i
                    std::size_t count, std::uint32_t* sums);
 
 namespace tile_kernels {
-void portable_pads(const PadRows& job);
-void portable_encrypt(const EncryptRows& job);
-void portable_decrypt(const DecryptRows& job);
-void portable_squares(const float* x, std::size_t x_stride, std::size_t features,
-                      std::size_t tokens, double* sums);
-void portable_projections(const std::uint32_t* rows, const float* weights, std::size_t tokens,
-                          float* sums, std::size_t sum_stride);
-void portable_multiples(const std::uint32_t* values, std::size_t tokens,
-                        const std::int32_t* factors, std::size_t count, std::uint32_t* sums);
-void avx2_pads(const PadRows& job);
-void avx2_encrypt(const EncryptRows& job);
-void avx2_decrypt(const DecryptRows& job);
-void avx2_squares(const float* x, std::size_t x_stride, std::size_t features, std::size_t tokens,
-                  double* sums);
-void avx2_projections(const std::uint32_t* rows, const float* weights, std::size_t tokens,
-                      float* sums, std::size_t sum_stride);
-void avx2_multiples(const std::uint32_t* values, std::size_t tokens, const std::int32_t* factors,
-                    std::size_t count, std::uint32_t* sums);
-void avx512_pads(const PadRows& job);
-void avx512_encrypt(const EncryptRows& job);
-void avx512_decrypt(const DecryptRows& job);
-void avx512_squares(const float* x, std::size_t x_stride, std::size_t features, std::size_t tokens,
-                    double* sums);
-void avx512_projections(const std::uint32_t* rows, const float* weights, std::size_t tokens,
-                        float* sums, std::size_t sum_stride);
-void avx512_multiples(const std::uint32_t* values, std::size_t tokens, const std::int32_t* factors,
-                      std::size_t count, std::uint32_t* sums);
-void neon_pads(const PadRows& job);
-void neon_encrypt(const EncryptRows& job);
-void neon_decrypt(const DecryptRows& job);
-void neon_squares(const float* x, std::size_t x_stride, std::size_t features, std::size_t tokens,
-                  double* sums);
-void neon_projections(const std::uint32_t* rows, const float* weights, std::size_t tokens,
-                      float* sums, std::size_t sum_stride);
-void neon_multiples(const std::uint32_t* values, std::size_t tokens, const std::int32_t* factors,
-                    std::size_t count, std::uint32_t* sums);
+decltype(make_pad_rows) portable_pads, avx2_pads, avx512_pads, neon_pads;
+decltype(encrypt_rows) portable_encrypt, avx2_encrypt, avx512_encrypt, neon_encrypt;
+decltype(decrypt_rows) portable_decrypt, avx2_decrypt, avx512_decrypt, neon_decrypt;
+decltype(add_squares) portable_squares, avx2_squares, avx512_squares, neon_squares;
+decltype(add_projections) portable_projections, avx2_projections, avx512_projections,
+    neon_projections;
+decltype(add_multiples) portable_multiples, avx2_multiples, avx512_multiples, neon_multiples;
 }  // namespace tile_kernels
 
 }  // namespace hippocrypt::crypto

@@ -3,34 +3,18 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <memory>
 #include <span>
 
-#include "base/random.hpp"
-
-struct evp_cipher_ctx_st;  // NOLINT(readability-identifier-naming): OpenSSL's EVP_CIPHER_CTX
+#include "base/keyed_stream.hpp"
 
 namespace hippocrypt::crypto {
-
-/// The key stream of AES-256 in counter mode, from block 0 on.
-class AesStream {
- public:
-  static constexpr std::size_t key_bytes = 32, block_bytes = 16;
-
-  explicit AesStream(std::span<const std::uint8_t, key_bytes> key);
-  void seek(std::uint64_t block);
-  void fill(std::span<std::uint8_t> out);
-
- private:
-  std::unique_ptr<evp_cipher_ctx_st, void (*)(evp_cipher_ctx_st*)> context_;
-};
 
 /// AES-256 in counter mode under a key of 32 bytes that `source` gives. Make one for each secret or
 /// encryption and drop it: a stream that lived on through a fork or a restored snapshot would
 /// repeat. The key schedule is wiped by OpenSSL when it dies.
 class StreamRandom final : public RandomSource {
  public:
-  static constexpr std::size_t key_bytes = AesStream::key_bytes;
+  static constexpr std::size_t key_bytes = CipherStream::key_bytes;
 
   explicit StreamRandom(RandomSource& source);
   /// `key` must be fresh: the counter starts at zero.
@@ -41,7 +25,7 @@ class StreamRandom final : public RandomSource {
   void fill(std::span<std::uint8_t> out) override { stream_.fill(out); }
 
  private:
-  AesStream stream_;
+  CipherStream stream_;
 };
 
 }  // namespace hippocrypt::crypto

@@ -101,12 +101,8 @@ Result<std::string> login_for(const ProxyAddress& proxy, const std::filesystem::
                  "proxy_password needs a user: write proxy = \"http://USER@HOST:PORT\""};
   }
   HIPPOCRYPT_TRY(std::string secret, read_text_file(password, most_password_bytes));
-  HIPPOCRYPT_TRY(const bool is_open, is_open_to_others(password));
-  if (is_open) {
-    return Error{Errc::tampered, password.string() +
-                                     ": other users can read this password; run "
-                                     "chmod 600 on the file"};
-  }
+  HIPPOCRYPT_TRY_VOID(check_private(
+      password, Errc::tampered, ": other users can read this password; run chmod 600 on the file"));
   secret.erase(std::min(secret.find_first_of("\r\n"), secret.size()));
   return proxy.user + ":" + secret;
 }

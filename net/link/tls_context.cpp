@@ -36,13 +36,10 @@ std::shared_ptr<SSL_CTX> make_context() {
 
 /// Errors as of TlsContext::load.
 Status use_key(SSL_CTX* context, const std::filesystem::path& path) {
-  HIPPOCRYPT_TRY(const bool is_open, is_open_to_others(path));
-  if (is_open) {
-    return Error{Errc::tampered,
-                 path.string() +
-                     ": this key can be read by users other than its owner; run chmod 600 on it, "
-                     "and ask for a new certificate if somebody may have read it"};
-  }
+  HIPPOCRYPT_TRY_VOID(
+      check_private(path, Errc::tampered,
+                    ": this key can be read by users other than its owner; run chmod 600 on it, "
+                    "and ask for a new certificate if somebody may have read it"));
   if (SSL_CTX_use_PrivateKey_file(context, path.c_str(), SSL_FILETYPE_PEM) == 1 &&
       SSL_CTX_check_private_key(context) == 1) {
     return {};

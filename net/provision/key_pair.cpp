@@ -35,13 +35,7 @@ Result<KeyPair> KeyPair::load(const std::filesystem::path& path) {
     return Error{Errc::malformed,
                  path.string() + ": this is not a private key in PEM without a password"};
   }
-  HIPPOCRYPT_TRY(const bool is_open, is_open_to_others(path));
-  if (is_open) {
-    return Error{Errc::tampered,
-                 path.string() +
-                     " can be read by users other than its owner; make a new key, because somebody "
-                     "may have read this one, or chmod 600 it if nobody else uses the machine"};
-  }
+  HIPPOCRYPT_TRY_VOID(check_private(path));
   return KeyPair{std::move(key)};
 }
 

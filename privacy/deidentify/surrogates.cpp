@@ -39,11 +39,8 @@ Result<SecretBytes> read_or_create_surrogate_key(const std::string& path, Random
   secure_wipe(made.data(), made.size());
   if (!is_new) return is_new.error();
   if (*is_new) return fresh;
-  HIPPOCRYPT_TRY(const bool is_open, is_open_to_others(path));
-  if (is_open) {
-    return Error{Errc::out_of_range,
-                 path + ": the key can be read by others; chmod 600 it, or use a new one"};
-  }
+  HIPPOCRYPT_TRY_VOID(check_private(
+      path, Errc::out_of_range, ": the key can be read by others; chmod 600 it, or use a new one"));
   HIPPOCRYPT_TRY(const std::string text, read_text_file(path, 4096));
   const std::size_t end = text.find_last_not_of(" \r\n");
   const auto bytes = from_hex(text.substr(0, end == std::string::npos ? 0 : end + 1));

@@ -26,14 +26,10 @@ SecretBytes keyed_hash(const SecretBytes& seed, std::string_view domain, ByteVie
 
 /// Errors: io, unsupported, malformed.
 Result<SecretBytes> load(const std::filesystem::path& path) {
-  HIPPOCRYPT_TRY(const bool is_open, is_open_to_others(path));
-  if (is_open) {
-    return Error{
-        Errc::unsupported,
-        path.string() +
-            ": the noise seed can be read by users other than its owner, and with it the noise can "
-            "be removed from what was released; if nobody has read it, chmod 600 it"};
-  }
+  HIPPOCRYPT_TRY_VOID(check_private(
+      path, Errc::unsupported,
+      ": the noise seed can be read by users other than its owner, and with it the noise can be "
+      "removed from what was released; if nobody has read it, chmod 600 it"));
   auto bytes = read_key_file(path, kind, seed_bytes);
   if (bytes || bytes.error().code != Errc::malformed) return bytes;
   return Error{Errc::malformed, bytes.error().detail +

@@ -1,12 +1,10 @@
 #include "privacy/registry/ledger_witness.hpp"
 
-#include <openssl/evp.h>
-
 #include <algorithm>
-#include <memory>
 
 #include <fmt/core.h>
 
+#include "base/aead.hpp"
 #include "base/byte_reader.hpp"
 #include "base/random.hpp"
 #include "hippocrypt/check.hpp"
@@ -22,22 +20,8 @@ constexpr int tag_bytes = 16;
 constexpr std::size_t plain_bytes = witness_bytes - nonce_bytes - tag_bytes;
 constexpr std::size_t registry_bytes = 16;
 
-using Context = std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)>;
-
-/// ChaCha20-Poly1305 (RFC 8439) for this hospital's witnesses.
-Context prepare(const HomeKey& key, const std::string& hospital, ByteView nonce, bool is_sealing) {
-  const SecretBytes secret = key.derive("ledger witness 1");
-  Context context{EVP_CIPHER_CTX_new(), &EVP_CIPHER_CTX_free};
-  HIPPOCRYPT_CHECK(context != nullptr);
-  HIPPOCRYPT_CHECK(EVP_CipherInit_ex(context.get(), EVP_chacha20_poly1305(), nullptr,
-                                     secret.reveal().data(), nonce.data(),
-                                     is_sealing ? 1 : 0) == 1);
-  const ByteView name = as_bytes(hospital);
-  int length = 0;
-  HIPPOCRYPT_CHECK(EVP_CipherUpdate(context.get(), nullptr, &length, name.data(),
-                                    static_cast<int>(name.size())) == 1);
-  return context;
-}
+constexpr auto witness_cipher = Aead::Cipher::chacha20_poly1305;
+constexpr std::string_view witness_key_use = "ledger witness 1";
 
 Bytes bytes_of(const LedgerHead& head) {
   const auto registry = from_hex(head.registry);
@@ -72,15 +56,10 @@ Result<LedgerHead> unseal(const RegistryFile& file, const std::string& hospital,
           "HIPPOCRYPT_HOME or privacy.ledger_home to that home, or restore it from a backup",
           hospital)};
   if (witness.size() != witness_bytes) return foreign;
-  const Context context = prepare(file.key, hospital, witness.first(nonce_bytes), false);
-  Bytes plain(plain_bytes), tag(witness.end() - tag_bytes, witness.end());
-  int length = 0, rest = 0;
-  HIPPOCRYPT_CHECK(EVP_CipherUpdate(context.get(), plain.data(), &length,
-                                    witness.data() + nonce_bytes,
-                                    static_cast<int>(plain_bytes)) == 1);
-  HIPPOCRYPT_CHECK(
-      EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_AEAD_SET_TAG, tag_bytes, tag.data()) == 1);
-  if (EVP_CipherFinal_ex(context.get(), plain.data() + length, &rest) != 1) return foreign;
+  const SecretBytes key = file.key.derive(witness_key_use);
+  const Aead aead{witness_cipher, key.reveal(), witness.first(nonce_bytes), as_bytes(hospital)};
+  Bytes plain(witness.begin() + nonce_bytes, witness.end() - tag_bytes);
+  if (!aead.open(plain, witness.last(tag_bytes))) return foreign;
   return head_from(plain, hospital);
 }
 
@@ -89,18 +68,14 @@ Result<LedgerHead> unseal(const RegistryFile& file, const std::string& hospital,
 Result<LedgerWitness> make_witness(const std::filesystem::path& home, const std::string& hospital) {
   HIPPOCRYPT_TRY(auto file, RegistryFile::open(home));
   HIPPOCRYPT_TRY(const auto noted, file.head_of(hospital));
-  const Bytes plain = bytes_of(noted ? *noted : LedgerHead{file.id, hospital, 0, {}});
+  Bytes content = bytes_of(noted ? *noted : LedgerHead{file.id, hospital, 0, {}});
   LedgerWitness witness{};
   const std::span<std::uint8_t> nonce = std::span{witness}.first(nonce_bytes);
   SystemRandom{}.fill(nonce);
-  const Context context = prepare(file.key, hospital, nonce, true);
-  int length = 0, rest = 0;
-  HIPPOCRYPT_CHECK(EVP_CipherUpdate(context.get(), witness.data() + nonce_bytes, &length,
-                                    plain.data(), static_cast<int>(plain.size())) == 1);
-  HIPPOCRYPT_CHECK(
-      EVP_CipherFinal_ex(context.get(), witness.data() + nonce_bytes + length, &rest) == 1);
-  HIPPOCRYPT_CHECK(EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_AEAD_GET_TAG, tag_bytes,
-                                       witness.data() + nonce_bytes + plain_bytes) == 1);
+  const SecretBytes key = file.key.derive(witness_key_use);
+  const auto tag = Aead{witness_cipher, key.reveal(), nonce, as_bytes(hospital)}.seal(content);
+  std::ranges::copy(content, witness.begin() + nonce_bytes);
+  std::ranges::copy(tag, witness.end() - tag_bytes);
   return witness;
 }
 

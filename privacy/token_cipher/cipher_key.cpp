@@ -11,6 +11,7 @@
 #include "base/file.hpp"
 #include "base/format_version.hpp"
 #include "base/secret_file.hpp"
+#include "base/text.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -44,23 +45,16 @@ std::optional<std::vector<std::uint32_t>> numbers_of(std::string_view line, std:
   return list;
 }
 
-std::string_view take_line(std::string_view& text) {
-  const std::size_t end = std::min(text.find('\n'), text.size());
-  const std::string_view line = text.substr(0, end);
-  text.remove_prefix(std::min(end + 1, text.size()));
-  return line;
-}
-
 Result<CipherKey> parse(const std::filesystem::path& path, std::string_view text) {
   const auto refuse = [&](int line, std::string_view expected) {
     return Error{Errc::malformed, fmt::format("{}:{}: not a token cipher's key file (expected {})",
                                               path.string(), line, expected)};
   };
-  const auto version = version_in_line(take_line(text), line_start);
+  const auto version = version_in_line(cut_at(text, '\n'), line_start);
   if (!version) return refuse(1, first_line());
   HIPPOCRYPT_TRY_VOID(check_version(path.string(), *version, file_version));
   CipherKey key;
-  std::string_view line = take_line(text);
+  std::string_view line = cut_at(text, '\n');
   if (line.substr(0, 4) != "key ") return refuse(2, "'key' and 64 hexadecimal digits");
   auto secret = from_hex(line.substr(4));
   if (!secret || secret->size() != cipher_key_bytes) {
@@ -69,9 +63,9 @@ Result<CipherKey> parse(const std::filesystem::path& path, std::string_view text
   key.key = SecretBytes{cipher_key_bytes};
   std::copy(secret->begin(), secret->end(), key.key.reveal().begin());
   secure_wipe(secret->data(), secret->size());
-  auto fixed = numbers_of(take_line(text), "fixed");
+  auto fixed = numbers_of(cut_at(text, '\n'), "fixed");
   if (!fixed) return refuse(3, "'fixed' and ids");
-  auto homophones = numbers_of(take_line(text), "homophones");
+  auto homophones = numbers_of(cut_at(text, '\n'), "homophones");
   if (!homophones || !text.empty()) return refuse(4, "'homophones' and counts, and then the end");
   key.plan = {std::move(*fixed), std::move(*homophones)};
   HIPPOCRYPT_TRY_VOID(key.plan.check());
@@ -104,13 +98,9 @@ Status save_cipher_key(const std::filesystem::path& path, const CipherKey& key) 
 
 Result<CipherKey> load_cipher_key(const std::filesystem::path& path) {
   HIPPOCRYPT_TRY(auto text, read_text_file(path, max_key_file_bytes));
-  HIPPOCRYPT_TRY(const bool is_open, is_open_to_others(path));
-  if (is_open) {
-    return Error{
-        Errc::invalid_config,
-        fmt::format("{}: this key file can be read by users other than its owner; chmod 600 it",
-                    path.string())};
-  }
+  HIPPOCRYPT_TRY_VOID(
+      check_private(path, Errc::invalid_config,
+                    ": this key file can be read by users other than its owner; chmod 600 it"));
   auto key = parse(path, text);
   secure_wipe(text.data(), text.size());
   return key;

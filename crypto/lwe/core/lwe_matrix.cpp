@@ -12,7 +12,8 @@ LweMatrix::LweMatrix(const LweSeed& seed, std::size_t inputs)
 void LweMatrix::rows(std::size_t token, std::size_t first, std::span<std::uint32_t> words) {
   HIPPOCRYPT_CHECK(words.size() % lwe_dimension == 0);
   HIPPOCRYPT_CHECK(first + words.size() / lwe_dimension <= inputs_);
-  constexpr std::size_t row_blocks = lwe_dimension * sizeof(std::uint32_t) / AesStream::block_bytes;
+  constexpr std::size_t row_blocks =
+      lwe_dimension * sizeof(std::uint32_t) / CipherStream::block_bytes;
   stream_.seek(std::uint64_t{token * inputs_ + first} * row_blocks);
   stream_.fill({reinterpret_cast<std::uint8_t*>(words.data()), words.size_bytes()});
 }

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <span>
 
-#include "crypto/core/prng.hpp"
+#include "base/keyed_stream.hpp"
 #include "crypto/lwe/core/lwe_params.hpp"
 
 namespace hippocrypt::crypto {
@@ -27,7 +27,7 @@ class LweMatrix {
   void rows(std::size_t token, std::size_t first, std::span<std::uint32_t> words);
 
  private:
-  AesStream stream_;
+  CipherStream stream_;
   std::size_t inputs_;
 };
 

@@ -38,13 +38,7 @@ Result<IdentityKey> IdentityKey::load(const std::filesystem::path& path) {
                                       "; move it away, and give the new key to the federation"};
   }
   if (!private_part) return std::move(private_part).error();
-  HIPPOCRYPT_TRY(const bool is_open, is_open_to_others(path));
-  if (is_open) {
-    return Error{Errc::tampered,
-                 path.string() +
-                     " can be read by users other than its owner; make a new key, because somebody "
-                     "may have read this one, or chmod 600 it if nobody else uses the machine"};
-  }
+  HIPPOCRYPT_TRY_VOID(check_private(path));
   return IdentityKey{*private_part};
 }
 

@@ -23,9 +23,6 @@ struct Mask {
 /// Words of one range; ranges start at its multiples. AES makes 4 words a block.
 inline constexpr std::size_t mask_range_words = 32768;
 
-/// words[i] ± mask word first_word + i. `first_word` is a multiple of 4.
-void apply_mask(std::span<std::uint32_t> words, const Mask& mask, std::uint64_t first_word);
-
 /// Every mask on the whole vector, range by range on up to `threads` threads.
 void apply_masks(std::span<std::uint32_t> words, std::span<const Mask> masks, std::size_t threads);
 

@@ -8,6 +8,7 @@
 #include "base/file.hpp"
 #include "base/sha256.hpp"
 
+#include "base/keyed_stream.hpp"
 #include "federation/secagg/client/identity_key.hpp"
 #include "federation/secagg/common/hkdf.hpp"
 #include "federation/secagg/common/key_agreement.hpp"
@@ -134,9 +135,11 @@ TEST(IdentityKeyTest, RefusesWhatIsNoSecretKeyFile) {
 }
 
 std::string keystream(const SecretBytes& key, std::uint64_t first_word) {
-  std::vector<std::uint32_t> words(4, 0);
-  apply_mask(words, {secret_of(key.reveal()), MaskSign::add}, first_word);
-  return to_hex({reinterpret_cast<const std::uint8_t*>(words.data()), words.size() * 4});
+  Bytes block(16);
+  CipherStream stream{key.reveal()};
+  stream.seek(first_word / 4);
+  stream.fill(block);
+  return to_hex(block);
 }
 
 TEST(MaskTest, BlocksAreAesOfTheirCounters) {
@@ -155,9 +158,9 @@ TEST(MaskTest, SubtractingTakesOffWhatAddingPutOn) {
   std::vector<std::uint32_t> words(1000);
   std::iota(words.begin(), words.end(), 7U);
   const auto before = words;
-  apply_mask(words, {SecretBytes(32), MaskSign::add}, 0);
+  apply_masks(words, std::array{Mask{SecretBytes(32), MaskSign::add}}, 1);
   EXPECT_NE(words, before);
-  apply_mask(words, {SecretBytes(32), MaskSign::subtract}, 0);
+  apply_masks(words, std::array{Mask{SecretBytes(32), MaskSign::subtract}}, 1);
   EXPECT_EQ(words, before);
 }
 
@@ -170,7 +173,12 @@ TEST(MaskTest, ThreadsAndRangesChangeNothing) {
     masks.push_back({std::move(key), i % 2 == 0 ? MaskSign::add : MaskSign::subtract});
   }
   std::vector<std::uint32_t> whole(count, 3), one(count, 3), four(count, 3);
-  for (const Mask& mask : masks) apply_mask(whole, mask, 0);
+  for (const Mask& mask : masks) {
+    std::vector<std::uint32_t> pad(count);
+    CipherStream{mask.key.reveal()}.fill({reinterpret_cast<std::uint8_t*>(pad.data()), 4 * count});
+    for (std::size_t i = 0; i < count; ++i)
+      whole[i] += mask.sign == MaskSign::add ? pad[i] : -pad[i];
+  }
   apply_masks(one, masks, 1);
   apply_masks(four, masks, 4);
   EXPECT_EQ(one, whole);

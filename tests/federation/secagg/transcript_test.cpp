@@ -153,16 +153,17 @@ MaskWords masks_of(const Setting& setting) {
   }
   for (const MemberIndex member : setting.everybody) {
     Words own(count, 0);
-    apply_mask(own, self_mask(*session, keys.at(member).self_mask_seed(), MaskSign::add), 0);
+    apply_masks(
+        own, std::array{self_mask(*session, keys.at(member).self_mask_seed(), MaskSign::add)}, 1);
     masks.self[member] = std::move(own);
     for (const MemberIndex other : setting.everybody) {
       if (other <= member) continue;
       Words shared(count, 0);
-      apply_mask(shared,
-                 pair_mask(*session, member, keys.at(member).mask(), other,
-                           keys.at(other).mask().public_key())
-                     .value(),
-                 0);
+      apply_masks(shared,
+                  std::array{pair_mask(*session, member, keys.at(member).mask(), other,
+                                       keys.at(other).mask().public_key())
+                                 .value()},
+                  1);
       masks.pair[{member, other}] = std::move(shared);
     }
   }
