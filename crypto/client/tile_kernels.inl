@@ -177,7 +177,7 @@ inline void decrypt_16(const DecryptConstants& c, const std::uint32_t* pads,
                        const std::uint8_t* answer, const double* inverse_scale, float* y,
                        PlainRow plain) {
   for (std::size_t v = 0; v < block_tokens; v += vec_width) {
-    // round(B·q/2^16) for q = 2^30 - 2^18 + 1 (switch_from_download in modulus.hpp).
+    // round(B·q/2^16) for q = 2^30 - 2^18 + 1.
     const Vec b = load_unsigned<2>(answer + 2 * v);
     const Vec product = add(sub(shift_left<14>(b), shift_left<2>(b)), shift_right<15>(b));
     // The value is in (-q - bias, q], so at most one of the corrections applies.

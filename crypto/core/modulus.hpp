@@ -63,10 +63,5 @@ constexpr std::uint32_t switch_to_upload(std::uint32_t x, unsigned bits = upload
   const std::uint64_t twice = (std::uint64_t{x} << (bits + 1)) + modulus_q;
   return static_cast<std::uint32_t>(twice / (2ULL * modulus_q)) & ((1U << bits) - 1);
 }
-/// round(x·q/2^bits) for x < 2^bits ≤ 2^16, in [0, q]. Ties (x = 2^(bits-1) only) go up.
-constexpr std::uint32_t switch_from_download(std::uint32_t x, unsigned bits = download_bits) {
-  // q = 2^30 - 2^18 + 1, so x·q/2^bits = x·2^(30-bits) - x·2^(18-bits) + x/2^bits.
-  return (x << (30 - bits)) - (x << (18 - bits)) + (x >> (bits - 1));
-}
 
 }  // namespace hippocrypt::crypto

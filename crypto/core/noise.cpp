@@ -55,11 +55,6 @@ double expected_noise(unsigned log_bound, double row_l2, WireFormat wire) {
                    output_noise_variance(wire));
 }
 
-double expected_noise_to_signal(unsigned log_bound, double row_l2, double max_l2, double in,
-                                WireFormat wire) {
-  return expected_noise(log_bound, row_l2, wire) * std::sqrt(in) * max_l2 / (row_l2 * q / 2);
-}
-
 double message_room(unsigned log_bound, double max_l1, WireFormat wire) {
   return (q - 1) / 2 - worst_noise(log_bound, max_l1, wire) - rounding_slack;
 }

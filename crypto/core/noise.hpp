@@ -48,11 +48,6 @@ double input_noise_variance(unsigned log_bound, WireFormat wire = {});
 double output_noise_variance(WireFormat wire = {});
 /// Standard deviation of the noise of one output: sqrt(‖W_i‖₂²·input + output variance).
 double expected_noise(unsigned log_bound, double row_l2, WireFormat wire = {});
-/// Noise over signal of a typical output: a row of norm `row_l2` of a matrix whose largest is
-/// `max_l2`, in inputs, whose direction is random with respect to x, under the guaranteed scale
-/// without margin: expected_noise / ((q/2)·(row_l2/max_l2)/√in).
-double expected_noise_to_signal(unsigned log_bound, double row_l2, double max_l2, double in,
-                                WireFormat wire = {});
 
 /// What |D_t·W_i·x_t| may use: (q-1)/2 less the worst noise and `rounding_slack`.
 /// Negative when there is no room.

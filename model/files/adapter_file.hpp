@@ -81,12 +81,6 @@ Status write_adapter_folder(const AdapterFolder& adapter, const std::filesystem:
 Result<AdapterFolder> read_adapter_folder(const std::filesystem::path& folder,
                                           std::uint64_t limit_bytes = default_adapter_limit_bytes);
 
-/// The tensors of a file of that layout, which must all have rank `rank`. Errors: as
-/// read_adapter_folder, except for those of the config.
-Result<std::vector<AdapterTensor>> read_adapter_tensors(
-    const std::filesystem::path& file, std::size_t rank,
-    std::uint64_t limit_bytes = default_adapter_limit_bytes);
-
 /// Whether every tensor of a projection fits this model. Errors: mismatch (names the tensor).
 Status check_adapter_fits(const AdapterFolder& adapter, const ModelConfig& config);
 

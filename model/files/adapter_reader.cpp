@@ -256,18 +256,6 @@ Result<SafetensorsFile> open_tensors(const std::filesystem::path& folder,
 
 }  // namespace
 
-Result<std::vector<AdapterTensor>> read_adapter_tensors(const std::filesystem::path& path,
-                                                        std::size_t rank,
-                                                        std::uint64_t limit_bytes) {
-  HIPPOCRYPT_TRY(SafetensorsFile file, SafetensorsFile::open(path, limit_bytes));
-  HIPPOCRYPT_TRY(const FileContents contents, list_contents(file));
-  AdapterFolder out;
-  out.config.rank = rank;
-  out.config.alpha = 1.0;
-  HIPPOCRYPT_TRY_VOID(read_adapted(file, contents, out));
-  return std::move(out.tensors);
-}
-
 Result<AdapterFolder> read_adapter_folder(const std::filesystem::path& folder,
                                           std::uint64_t limit_bytes) {
   HIPPOCRYPT_TRY_VOID(check_adapter_place(folder));

@@ -35,8 +35,6 @@ enum class ChatFormat {
 
 /// "chatml", "llama3", …
 const char* to_string(ChatFormat format);
-/// The format of that name. Errors: not_found (which lists the names).
-Result<ChatFormat> chat_format_named(std::string_view name);
 
 inline constexpr std::size_t chat_format_count = static_cast<std::size_t>(ChatFormat::qwen3) + 1;
 inline constexpr std::string_view empty_thinking = "<think>\n\n</think>\n\n";

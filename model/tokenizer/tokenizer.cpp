@@ -108,14 +108,4 @@ std::vector<TokenPair> Tokenizer::merges_in_order() const {
   return out;
 }
 
-std::vector<std::uint8_t> Tokenizer::missing_bytes() const {
-  std::vector<std::uint8_t> out;
-  for (std::size_t byte = 0; byte < tables_->id_of_byte.size(); ++byte) {
-    if (tables_->id_of_byte[byte] == Tables::no_token) {
-      out.push_back(static_cast<std::uint8_t>(byte));
-    }
-  }
-  return out;
-}
-
 }  // namespace hippocrypt::model

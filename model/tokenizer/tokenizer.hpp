@@ -45,7 +45,7 @@ class Tokenizer {
   /// tokens, or not finite), limit_exceeded (max_vocab_size, max_merges, max_token_bytes).
   static Result<Tokenizer> create(TokenizerParts parts);
 
-  /// The ids of any bytes. decode(encode(text)) is text, except that bytes of missing_bytes() are
+  /// The ids of any bytes. decode(encode(text)) is text, except that bytes without a token are
   /// lost; that text comes back in NFC where parts().normalize_nfc; that SentencePiece vocabularies
   /// take U+2581 for a space, and keep the space that they put before a stretch of text after a
   /// special token, or lose one at the start where they put none (DummyPrefix). Errors:
@@ -59,9 +59,6 @@ class Tokenizer {
   /// The id of the special token of that name, if there is one.
   std::optional<TokenId> special(std::string_view content) const;
   bool is_special(TokenId id) const;
-  /// Byte values that no token has; published vocabularies lack some that their training texts did
-  /// not have. They are left out of what is encoded, as the programs that made them do.
-  std::vector<std::uint8_t> missing_bytes() const;
   std::optional<TokenId> bos() const { return parts().bos; }
   std::optional<TokenId> eos() const { return parts().eos; }
   const TokenizerParts& parts() const;

@@ -26,8 +26,6 @@ class TextFile {
   /// unsupported (a PDF or the like, see foreign_formats.hpp).
   static Result<TextFile> open(InputFile input, std::size_t limit_bytes = max_note_file_bytes);
 
-  /// Gives the bytes as they are, for formats that name their own character set.
-  const InputFile& input() const { return input_; }
   Encoding encoding() const { return encoding_; }
   /// The first characters as UTF-8, without a byte order mark.
   const std::string& start() const { return start_; }

@@ -71,11 +71,6 @@ const std::vector<double>& opacus_orders() {
   return orders;
 }
 
-const std::vector<double>& dp_accounting_orders() {
-  static const std::vector<double> orders = order_grid(11, {128, 256, 512, 1024});
-  return orders;
-}
-
 const std::vector<double>& default_orders() {
   static const std::vector<double> orders = [] {
     std::vector<double> others{64, 80, 96, 128, 160, 192, 256, 512, 1024};

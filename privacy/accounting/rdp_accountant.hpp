@@ -37,9 +37,7 @@ struct EpsilonAtOrder {
 
 /// 1.1, 1.2 ... 10.9, then 12 ... 63 (151 orders).
 const std::vector<double>& opacus_orders();
-/// 1.1 ... 10.9, 11 ... 63, 128, 256, 512, 1024 (156 orders).
-const std::vector<double>& dp_accounting_orders();
-/// Both of them and 1.01 ... 1.09, 64, 80, 96, 160, 192: the tightest of the three.
+/// Those, 1.01 ... 1.09, 11, and nine orders from 64 to 1024: the tighter grid.
 const std::vector<double>& default_orders();
 /// The grid of every figure that is shown, charged or refused: opacus_orders().
 const std::vector<double>& shown_orders();

@@ -25,13 +25,4 @@ inline double bonferroni(double significance, std::size_t checks) {
   return checks == 0 ? significance : significance / static_cast<double>(checks);
 }
 
-/// Whether every check passes at `significance` for all of them together.
-inline bool all_pass(std::span<const CheckResult> results, double significance) {
-  const double each = bonferroni(significance, results.size());
-  for (const CheckResult& result : results) {
-    if (!result.passes(each)) return false;
-  }
-  return true;
-}
-
 }  // namespace hippocrypt::privacy::audit

@@ -88,16 +88,6 @@ double one_run_epsilon_gaussian(const Guesses& guesses, double delta, double sig
       delta);
 }
 
-Guesses guess_above(std::span<const Scored> canaries, double threshold) {
-  Guesses guesses{canaries.size(), 0, 0};
-  for (const Scored& canary : canaries) {
-    if (!(canary.score >= threshold)) continue;
-    ++guesses.made;
-    if (canary.was_in) ++guesses.right;
-  }
-  return guesses;
-}
-
 Guesses guess_extremes(std::span<const Scored> canaries, std::uint64_t made) {
   HIPPOCRYPT_CHECK(made <= canaries.size());
   std::vector<Scored> sorted{canaries.begin(), canaries.end()};

@@ -34,8 +34,6 @@ struct Scored {
   bool was_in = false;
 };
 
-/// Guesses "in" for scores of at least `threshold`, which must not come from these scores' labels.
-Guesses guess_above(std::span<const Scored> canaries, double threshold);
 /// Guesses "in" for the made/2 highest scores and "out" for the made/2 lowest.
 Guesses guess_extremes(std::span<const Scored> canaries, std::uint64_t made);
 

@@ -2,7 +2,6 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <cmath>
 #include <limits>
 #include <string>
@@ -113,38 +112,6 @@ Result<CheckResult> check_sensitivity(const NoiselessStep& step, const Claim& cl
                      fmt::format("one unit moves the sum by at most {:.6g} where {:.6g} is "
                                  "claimed; {} pairs of batches, worst: a gradient {}",
                                  largest, claim.clip, cases.size(), worst)};
-}
-
-Result<CheckResult> check_any_pair(const ClippedValues& clipped, double claimed, std::size_t size,
-                                   SeededSequence& sequence) {
-  std::vector<Gradient> records;
-  for (const double norm : {0.0, 1e-3, 1.0, 1e6}) {
-    records.push_back(direction(size, norm * claimed, sequence));
-    records.push_back(negated(records.back()));
-  }
-  records.emplace_back(size, std::numeric_limits<float>::max());
-  records.emplace_back(size, -std::numeric_limits<float>::max());
-  records.emplace_back(size, std::nanf(""));
-  records.emplace_back(size, std::numeric_limits<float>::infinity());
-  std::vector<std::vector<double>> released;
-  for (const Gradient& record : records) {
-    HIPPOCRYPT_TRY(auto values, clipped(record));
-    released.push_back(std::move(values));
-  }
-  double largest = 0;
-  for (const auto& one : released) {
-    for (const auto& other : released) {
-      double square = 0;
-      for (std::size_t i = 0; i < one.size(); ++i)
-        square += (one[i] - other[i]) * (one[i] - other[i]);
-      largest = std::isfinite(square) ? std::max(largest, std::sqrt(square))
-                                      : std::numeric_limits<double>::infinity();
-    }
-  }
-  return CheckResult{"any-pair sensitivity", largest <= claimed * (1 + 1e-6) ? 1.0 : 0.0,
-                     fmt::format("two records are at most {:.6g} apart where {:.6g} is claimed; {} "
-                                 "records",
-                                 largest, claimed, records.size())};
 }
 
 }  // namespace hippocrypt::privacy::audit

@@ -15,14 +15,4 @@ namespace hippocrypt::privacy::audit {
 Result<CheckResult> check_sensitivity(const NoiselessStep& step, const Claim& claim,
                                       SeededSequence& sequence);
 
-/// What a mechanism releases before noise, for one record's values (size) as they are.
-using ClippedValues = std::function<Result<std::vector<double>>(std::span<const float> values)>;
-
-/// For mechanisms whose neighbours are any two records (local privacy, replace-one): the largest
-/// distance of what two records give, opposite, huge and not finite ones too. "any-pair
-/// sensitivity": at most `claimed` (1 + 1e-6); clipping at C alone gives 2C. Errors: those of
-/// `clipped`.
-Result<CheckResult> check_any_pair(const ClippedValues& clipped, double claimed, std::size_t size,
-                                   SeededSequence& sequence);
-
 }  // namespace hippocrypt::privacy::audit

@@ -81,14 +81,6 @@ bool is_ssn(std::string_view text) {
          d.substr(3, 2) != "00" && d.substr(5) != "0000";
 }
 
-bool is_itin(std::string_view text) {
-  const std::string digits = only_digits(text);
-  if (digits.size() != 9 || digits[0] != '9') return false;
-  const int middle = number_of(std::string_view{digits}.substr(3, 2));
-  return (middle >= 50 && middle <= 65) || (middle >= 70 && middle <= 88) ||
-         (middle >= 90 && middle <= 92) || (middle >= 94 && middle <= 99);
-}
-
 bool is_npi(std::string_view text) {
   const std::string digits = only_digits(text);
   return digits.size() == 10 && (digits[0] == '1' || digits[0] == '2') && is_luhn("80840" + digits);
@@ -167,13 +159,6 @@ bool is_nhs(std::string_view text) {
   for (int i = 0; i < 9; ++i) sum += (10 - i) * value(d[static_cast<std::size_t>(i)]);
   const int check = (11 - sum % 11) % 11;
   return check != 10 && check == value(d[9]);
-}
-
-bool is_nanp(std::string_view text) {
-  std::string d = only_digits(text);
-  if (d.size() == 11 && d[0] == '1') d.erase(0, 1);
-  return d.size() == 10 && d[0] >= '2' && d[3] >= '2' && d.compare(1, 2, "11") != 0 &&
-         d.compare(4, 2, "11") != 0;
 }
 
 bool is_ipv4(std::string_view text) {

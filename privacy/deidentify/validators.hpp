@@ -19,8 +19,6 @@ bool is_luhn(std::string_view text);
 bool is_card(std::string_view text);
 /// Area not 000, 666 or 9xx, group not 00, serial not 0000.
 bool is_ssn(std::string_view text);
-/// 9xx with 4th and 5th digit 50-65, 70-88, 90-92 or 94-99.
-bool is_itin(std::string_view text);
 /// 10 digits from 1 or 2, Luhn with 80840 before.
 bool is_npi(std::string_view text);
 /// Two letters (or a letter and 9) and 7 digits: (d1+d3+d5) + 2 (d2+d4+d6) ends in d7.
@@ -37,8 +35,6 @@ bool is_mbi(std::string_view text);
 bool is_gtin(std::string_view text);
 /// NHS number: 10 digits, weights 10 to 2, mod 11.
 bool is_nhs(std::string_view text);
-/// North American: area and exchange from 2, neither N11.
-bool is_nanp(std::string_view text);
 /// Four octets to 255.
 bool is_ipv4(std::string_view text);
 /// Some day of a calendar: day/month, month/day, with or without a year, or year first.

@@ -12,6 +12,7 @@
 #include "crypto/core/noise.hpp"
 #include "crypto/core/ntt.hpp"
 #include "tests/crypto/fixtures.hpp"
+#include "tests/support/crypto_formulas.hpp"
 
 namespace hippocrypt::crypto {
 namespace blind_product_test {

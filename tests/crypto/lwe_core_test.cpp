@@ -8,6 +8,7 @@
 #include "crypto/lwe/core/lwe_matrix.hpp"
 #include "crypto/lwe/core/lwe_noise.hpp"
 #include "crypto/lwe/core/lwe_params.hpp"
+#include "tests/support/crypto_formulas.hpp"
 
 namespace hippocrypt::crypto {
 namespace {

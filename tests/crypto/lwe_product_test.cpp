@@ -14,6 +14,7 @@
 #include "crypto/lwe/core/lwe_noise.hpp"
 #include "crypto/lwe/core/lwe_params.hpp"
 #include "tests/crypto/fixtures.hpp"
+#include "tests/support/crypto_formulas.hpp"
 
 namespace hippocrypt::crypto {
 namespace lwe_product_test {

@@ -4,6 +4,8 @@
 
 #include <cmath>
 
+#include "tests/support/crypto_formulas.hpp"
+
 namespace hippocrypt::crypto {
 namespace {
 

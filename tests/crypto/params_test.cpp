@@ -8,6 +8,7 @@
 
 #include "base/bytes.hpp"
 #include "crypto/core/modulus.hpp"
+#include "tests/support/crypto_formulas.hpp"
 #include "tests/support/values.hpp"
 
 namespace hippocrypt::crypto {

@@ -10,6 +10,7 @@
 #include "crypto/core/modulus.hpp"
 #include "crypto/core/sampler.hpp"
 #include "crypto/core/wire_format.hpp"
+#include "tests/support/crypto_formulas.hpp"
 
 namespace hippocrypt::crypto {
 namespace tile_kernels_test {

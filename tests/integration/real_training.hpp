@@ -13,12 +13,13 @@
 #include "model/lora/unit_gradient.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "tests/integration/real_model.hpp"
+#include "tests/support/adapter_tensors.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::test_support {
 
 inline std::vector<model::AdapterTensor> reference_tensors(const char* name) {
-  return model::read_adapter_tensors(models_folder / "reference" / name, 8).value();
+  return read_adapter_tensors(models_folder / "reference" / name, 8).value();
 }
 
 /// The start of the reference: rank 8, alpha 16, all seven matrices, B not zero.

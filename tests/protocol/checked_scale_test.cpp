@@ -6,6 +6,7 @@
 #include "model/linear/plain_oracle.hpp"
 #include "model/linear/split_oracle.hpp"
 #include "tests/protocol/small_world.hpp"
+#include "tests/support/crypto_formulas.hpp"
 
 namespace hippocrypt::protocol {
 namespace {

@@ -21,10 +21,6 @@ inline constexpr double lwe_rounding_slack = 2;
 
 /// ‖W_i‖₁·(1/2 + lwe_error_bound).
 inline double lwe_worst_noise(double row_l1) { return row_l1 * (0.5 + lwe_error_bound); }
-/// Standard deviation of the noise of one output: ‖W_i‖₂·sqrt(σ² + 1/6), 137.2 a unit of norm.
-inline double lwe_expected_noise(double row_l2) {
-  return row_l2 * std::sqrt(lwe_error_std * lwe_error_std + 1.0 / 6);
-}
 /// What |D_t·W_i·x_t| may use. Negative when there is no room.
 inline double lwe_message_room(double max_l1) {
   return 0x1.0p31 - 1 - lwe_worst_noise(max_l1) - lwe_rounding_slack;

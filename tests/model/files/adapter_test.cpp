@@ -11,6 +11,7 @@
 #include "model/files/json.hpp"
 #include "tests/model/files/file_fixture.hpp"
 #include "tests/model/files/model_fixture.hpp"
+#include "tests/support/adapter_tensors.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -337,7 +338,7 @@ TEST(AdapterReference, HasTheNamesAndShapesThatWeWrite) {
   literal.ffn = 1536;
   literal.max_context = 2048;
   const ModelConfig model = *ModelConfig::create(literal);
-  auto tensors = read_adapter_tensors(path, 8);
+  auto tensors = test_support::read_adapter_tensors(path, 8);
   ASSERT_TRUE(tensors.has_value()) << to_string(tensors.error());
   ASSERT_EQ(tensors->size(), 210u);
   AdapterFolder folder{

@@ -189,11 +189,10 @@ TEST(ChatTest, NamesItsFormats) {
        {ChatFormat::chatml, ChatFormat::llama3, ChatFormat::llama3_dated, ChatFormat::llama2,
         ChatFormat::zephyr, ChatFormat::mistral, ChatFormat::mistral_v1, ChatFormat::mistral_v3,
         ChatFormat::phi3, ChatFormat::phi4, ChatFormat::gemma}) {
-    EXPECT_EQ(*chat_format_named(to_string(format)), format);
     const bool ends_with_eos = end_of_turn(format) == "</s>";
     EXPECT_NE(is_turn_marker(end_of_turn(format)), ends_with_eos);
   }
-  expect_error(chat_format_named("alpaca"), Errc::not_found, "choose one of chatml, llama3");
+  EXPECT_STREQ(to_string(ChatFormat::llama3), "llama3");
   EXPECT_EQ(end_of_turn(ChatFormat::chatml), "<|im_end|>");
   EXPECT_EQ(end_of_turn(ChatFormat::llama3_dated), "<|eot_id|>");
   EXPECT_EQ(end_of_turn(ChatFormat::mistral), "</s>");

@@ -42,7 +42,11 @@ TEST(ReferenceVectorsTest, SmolLm2SplitsDigitsOffFirst) {
 TEST(ReferenceVectorsTest, SmolLm2LosesOnlyTheBytesThatItLacks) {
   HIPPOCRYPT_NEED_REFERENCE(smollm2_path());
   const auto tokenizer = read_gguf_tokenizer(smollm2_path());
-  const auto missing = tokenizer->missing_bytes();
+  std::vector<int> missing;
+  for (int byte = 0; byte < 256; ++byte) {
+    if (tokenizer->encode(std::string(1, static_cast<char>(byte)))->empty())
+      missing.push_back(byte);
+  }
   EXPECT_EQ(missing.size(), 21u);
   SeededSequence random{5, "smollm2 bytes"};
   for (int round = 0; round < 200; ++round) {

@@ -119,7 +119,9 @@ TEST(SpecialTokensTest, BytesThatTheVocabularyLacksAreLeftOut) {
   parts.tokens[4] = "aa";
   const auto tokenizer = Tokenizer::create(std::move(parts));
   ASSERT_TRUE(tokenizer.has_value()) << to_string(tokenizer.error());
-  EXPECT_EQ(tokenizer->missing_bytes(), std::vector<std::uint8_t>{4});
+  for (int byte = 0; byte < 256; ++byte) {
+    EXPECT_EQ(tokenizer->encode(std::string(1, static_cast<char>(byte)))->empty(), byte == 4);
+  }
   EXPECT_EQ(*tokenizer->decode(*tokenizer->encode("a\x04z")), "az");
 }
 

@@ -14,6 +14,15 @@
 namespace hippocrypt::privacy::audit {
 namespace {
 
+/// Whether every check passes at `significance` for all of them together.
+bool all_pass(std::span<const CheckResult> results, double significance) {
+  const double each = bonferroni(significance, results.size());
+  for (const CheckResult& result : results) {
+    if (!result.passes(each)) return false;
+  }
+  return true;
+}
+
 constexpr Claim claim{0.02, 0.7, 1.0, 12};
 constexpr int seeds = 200;
 constexpr double significance = 0.05;

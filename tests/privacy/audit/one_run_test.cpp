@@ -11,6 +11,16 @@
 namespace hippocrypt::privacy::audit {
 namespace {
 
+Guesses guess_above(std::span<const Scored> canaries, double threshold) {
+  Guesses guesses{canaries.size(), 0, 0};
+  for (const Scored& canary : canaries) {
+    if (!(canary.score >= threshold)) continue;
+    ++guesses.made;
+    if (canary.was_in) ++guesses.right;
+  }
+  return guesses;
+}
+
 std::uint64_t count(const GoldenRow& row, const std::string& column) {
   return static_cast<std::uint64_t>(number(row, column));
 }

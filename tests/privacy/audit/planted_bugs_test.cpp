@@ -3,6 +3,7 @@
 // are in engine_audit_test.cpp.
 
 #include <gtest/gtest.h>
+#include <limits>
 
 #include "privacy/audit/canaries.hpp"
 #include "privacy/audit/noise_checks.hpp"
@@ -163,16 +164,30 @@ TEST(PlantedBugTest, UnitsThatAreAlwaysInAreCaught) {
 TEST(PlantedBugTest, SensitivityCInsteadOf2CIsCaught) {
   MatrixGaussianParams params;
   params.clip = claim.clip;
-  const auto clipped = [&](std::span<const float> values) {
-    MatrixT<double> matrix{1, values.size()};
-    std::copy(values.begin(), values.end(), matrix.values().begin());
-    clip_frobenius(matrix.view(), params.clip);
-    return Result{std::vector<double>{matrix.values().begin(), matrix.values().end()}};
-  };
+  using Limits = std::numeric_limits<float>;
   SeededSequence sequence{seed, "pairs"};
-  expect_caught({check_any_pair(clipped, params.clip, 64, sequence).value()},
-                "any-pair sensitivity");
-  expect_pass({check_any_pair(clipped, params.sensitivity(), 64, sequence).value()});
+  std::vector<MatrixT<double>> records;
+  for (const float size :
+       {0.0F, 1e-4F, 0.125F, 1e6F, Limits::max(), Limits::quiet_NaN(), Limits::infinity()}) {
+    MatrixT<double> record{1, 64};
+    for (double& x : record.values())
+      x = static_cast<double>(size) * params.clip * sequence.normal();
+    records.push_back(record);
+    for (double& x : record.values()) x = -x;
+    records.push_back(record);
+  }
+  for (auto& record : records) clip_frobenius(record.view(), params.clip);
+  double largest = 0;
+  for (const auto& one : records) {
+    for (const auto& other : records) {
+      double square = 0;
+      for (std::size_t i = 0; i < 64; ++i)
+        square += std::pow(one.values()[i] - other.values()[i], 2);
+      EXPECT_LE(std::sqrt(square), params.sensitivity() * (1 + 1e-6));
+      largest = std::max(largest, std::sqrt(square));
+    }
+  }
+  EXPECT_GT(largest, 1.99 * params.clip);
 }
 
 }  // namespace planted_bugs_test

@@ -36,15 +36,9 @@ TEST(ValidatorsTest, KnowsWhichSocialSecurityNumbersAreIssued) {
        {"000-12-3456", "666-12-3456", "923-12-3456", "123-00-4567", "123-45-0000", "123-45-678"}) {
     EXPECT_FALSE(is_ssn(never)) << never;
   }
-  EXPECT_TRUE(is_itin("912-70-1234"));
-  EXPECT_FALSE(is_itin("912-93-1234"));
 }
 
-TEST(ValidatorsTest, KnowsTelephoneNumbersAndAddresses) {
-  EXPECT_TRUE(is_nanp("(555) 234-5678"));
-  EXPECT_TRUE(is_nanp("1-555-234-5678"));
-  EXPECT_FALSE(is_nanp("155-234-5678"));
-  EXPECT_FALSE(is_nanp("211-234-5678"));
+TEST(ValidatorsTest, KnowsAddresses) {
   EXPECT_TRUE(is_ipv4("192.168.0.255"));
   EXPECT_FALSE(is_ipv4("192.168.0.256"));
   EXPECT_FALSE(is_ipv4("192.168.0"));
