@@ -13,6 +13,7 @@
 #include <new>
 
 #include "base/allocation.hpp"
+#include "base/notice_stream.hpp"
 #include "cli/support/help.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/overwrite_guard.hpp"
@@ -48,8 +49,10 @@ void use_bundled_character_sets() {
   } catch (const std::bad_alloc&) {
     // Printing could need memory, too.
     std::fprintf(stderr, "error: %s\n", no_memory_text());
+    send_error(Errc::limit_exceeded, no_memory_text());
   } catch (const std::exception& error) {
     std::fprintf(stderr, "error: %s\n", error.what());
+    send_error(Errc::io, error.what());
   } catch (...) {
     std::abort();
   }

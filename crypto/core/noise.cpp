@@ -1,7 +1,5 @@
 #include "crypto/core/noise.hpp"
 
-#include <cmath>
-
 #include "crypto/core/params.hpp"
 #include "crypto/core/sampler.hpp"
 
@@ -48,11 +46,6 @@ double input_noise_variance(unsigned log_bound, WireFormat wire) {
 
 double output_noise_variance(WireFormat wire) {
   return answer_rounding(wire).variance + lift_rounding().variance;
-}
-
-double expected_noise(unsigned log_bound, double row_l2, WireFormat wire) {
-  return std::sqrt(row_l2 * row_l2 * input_noise_variance(log_bound, wire) +
-                   output_noise_variance(wire));
 }
 
 double message_room(unsigned log_bound, double max_l1, WireFormat wire) {

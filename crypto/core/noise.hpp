@@ -46,8 +46,6 @@ double worst_noise(unsigned log_bound, double row_l1, WireFormat wire = {});
 double input_noise_variance(unsigned log_bound, WireFormat wire = {});
 /// Variance of (q/2^d)·ε + η.
 double output_noise_variance(WireFormat wire = {});
-/// Standard deviation of the noise of one output: sqrt(‖W_i‖₂²·input + output variance).
-double expected_noise(unsigned log_bound, double row_l2, WireFormat wire = {});
 
 /// What |D_t·W_i·x_t| may use: (q-1)/2 less the worst noise and `rounding_slack`.
 /// Negative when there is no room.

@@ -76,7 +76,6 @@ enum class RunFailure : std::uint8_t {
   too_few_left,      ///< fewer hospitals than the quorum can take part at all
   budgets_exhausted  ///< so many sit out that the quorum cannot be met, however often it is tried
 };
-const char* to_string(RunFailure cause);
 
 /// Tell these hospitals that the run stops here. What is committed stays; the run can be resumed.
 struct RunFailed {

@@ -18,18 +18,6 @@ void add_note(RoundSummary& summary, const std::string& note) {
 
 }  // namespace
 
-const char* to_string(RunFailure cause) {
-  switch (cause) {
-    case RunFailure::quorum_missed:
-      return "quorum_missed";
-    case RunFailure::too_few_left:
-      return "too_few_left";
-    case RunFailure::budgets_exhausted:
-      return "budgets_exhausted";
-  }
-  return "unknown";
-}
-
 bool RoundCoordinator::advance(double now, Effects& effects) {
   if (state_ == State::gathering) return advance_gathering(now, effects);
   if (state_ == State::open) return advance_open(now, effects);

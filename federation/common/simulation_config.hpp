@@ -43,7 +43,6 @@ struct SiteConfig {
   double link_ms = 0;    ///< one way
   std::vector<Failure> failures;
 
-  bool is_plain() const { return speed == 1 && link_mbit == 0 && link_ms == 0 && failures.empty(); }
   /// How many times as long a round's work takes.
   double slowness(std::uint32_t round) const;
   /// Whether `kind` is to happen in the round.

@@ -186,8 +186,7 @@ Status Authority::revoke(const std::vector<std::string>& serials, Time now) cons
   HIPPOCRYPT_TRY(auto list, read_revocations(revoked_path(), *certificate_));
   for (const auto& serial : serials) {
     const auto bytes = from_hex(serial);
-    std::error_code ignored;
-    if (!bytes || !std::filesystem::exists(issued_path(serial), ignored)) {
+    if (!bytes || !is_there(issued_path(serial))) {
       return Error{Errc::not_found,
                    "the authority has issued no certificate with the serial "
                    "number " +

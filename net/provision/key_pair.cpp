@@ -40,8 +40,7 @@ Result<KeyPair> KeyPair::load(const std::filesystem::path& path) {
 }
 
 Result<KeyPair> KeyPair::load_or_create(const std::filesystem::path& path, RandomSource& random) {
-  std::error_code ignored;
-  if (!std::filesystem::exists(path, ignored)) {
+  if (!is_there(path)) {
     HIPPOCRYPT_TRY_VOID(create(random).save(path));
   }
   return load(path);

@@ -1,6 +1,7 @@
 #include "privacy/audit/statistics.hpp"
 
 #include <algorithm>
+#include <boost/math/distributions/students_t.hpp>
 #include <boost/math/special_functions/beta.hpp>
 #include <boost/math/special_functions/gamma.hpp>
 #include <cmath>
@@ -125,6 +126,12 @@ std::vector<double> ranks(std::span<const double> values) {
     begin = end;
   }
   return ranks;
+}
+
+double student_t_cdf(double freedom, double t) { return cdf(boost::math::students_t{freedom}, t); }
+
+double student_t_quantile(double freedom, double p) {
+  return quantile(boost::math::students_t{freedom}, p);
 }
 
 }  // namespace hippocrypt::privacy::audit

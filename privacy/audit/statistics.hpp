@@ -36,4 +36,8 @@ double correlation(std::span<const double> x, std::span<const double> y);
 /// Ranks from 1, tied values share their mean rank.
 std::vector<double> ranks(std::span<const double> values);
 
+/// Return the distribution function of Student's t, and its inverse.
+double student_t_cdf(double freedom, double t);
+double student_t_quantile(double freedom, double p);
+
 }  // namespace hippocrypt::privacy::audit

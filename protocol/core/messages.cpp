@@ -84,10 +84,6 @@ Status check_bounds(const SiteBounds& bounds, std::size_t row_length) {
 
 }  // namespace
 
-const char* to_string(Direction direction) {
-  return direction == Direction::forward ? "forward" : "backward";
-}
-
 std::size_t ProductRequest::body_bytes() const {
   return scheme == Scheme::scalar ? crypto::lwe_body_bytes(features, tokens)
                                   : features * crypto::row_bytes(bits, tokens);

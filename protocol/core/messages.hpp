@@ -14,8 +14,6 @@ namespace hippocrypt::protocol {
 /// Which product: W·x or Wᵀ·x.
 enum class Direction : std::uint8_t { forward = 0, backward = 1 };
 
-const char* to_string(Direction direction);
-
 /// How values are encrypted: a polynomial a feature (crypto/client), or a ciphertext a value
 /// (crypto/lwe), which is there for comparison.
 enum class Scheme : std::uint8_t { packed = 0, scalar = 1 };

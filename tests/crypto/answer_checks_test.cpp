@@ -15,6 +15,7 @@
 #include "crypto/core/modulus.hpp"
 #include "crypto/core/noise.hpp"
 #include "crypto/server/product.hpp"
+#include "tests/support/crypto_formulas.hpp"
 #include "tests/support/seeded_random.hpp"
 
 namespace hippocrypt::crypto {

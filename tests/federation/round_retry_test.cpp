@@ -112,9 +112,6 @@ TEST_F(RoundRetryTest, WithFewerThanTheQuorumLeftTheRunStopsAtOnce) {
   EXPECT_FALSE(core_->failed());
   const auto effects = core_->on_withdrawn("b", "y", 1);
   EXPECT_EQ(find<RunFailed>(effects)->cause, RunFailure::too_few_left);
-  EXPECT_STREQ(to_string(RunFailure::quorum_missed), "quorum_missed");
-  EXPECT_STREQ(to_string(RunFailure::too_few_left), "too_few_left");
-  EXPECT_STREQ(to_string(RunFailure::budgets_exhausted), "budgets_exhausted");
 }
 
 TEST_F(RoundRetryTest, TooFewAnswersInTheSetupAreTriedAgain) {

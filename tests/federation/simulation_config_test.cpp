@@ -40,10 +40,8 @@ TEST(ParseFailureTest, SaysWhatIsWrong) {
 
 TEST(SiteConfigTest, SpeedAndSlowRoundsMultiply) {
   SiteConfig site;
-  EXPECT_TRUE(site.is_plain());
   site.speed = 0.5;
   site.failures = {{FailureKind::slow, 2, 3, false, 4}, {FailureKind::offline, 3, 3, false, 1}};
-  EXPECT_FALSE(site.is_plain());
   EXPECT_EQ(site.slowness(1), 2);
   EXPECT_EQ(site.slowness(2), 8);
   EXPECT_FALSE(site.fails(FailureKind::offline, 2));

@@ -9,12 +9,19 @@
 
 namespace hippocrypt::crypto {
 
+/// Standard deviation of the noise of one output: sqrt(‖W_i‖₂²·input + output variance).
+inline double expected_noise(unsigned log_bound, double row_l2, WireFormat wire = {}) {
+  return std::sqrt(row_l2 * row_l2 * input_noise_variance(log_bound, wire) +
+                   output_noise_variance(wire));
+}
+
 /// Noise over signal of a typical output: a row of norm `row_l2` of a matrix whose largest is
 /// `max_l2`, in inputs, whose direction is random with respect to x, under the guaranteed scale
 /// without margin: expected_noise / ((q/2)·(row_l2/max_l2)/√in).
 inline double expected_noise_to_signal(unsigned log_bound, double row_l2, double max_l2, double in,
                                        WireFormat wire = {}) {
-  return expected_noise(log_bound, row_l2, wire) * std::sqrt(in) * max_l2 / (row_l2 * q / 2);
+  return expected_noise(log_bound, row_l2, wire) * std::sqrt(in) * max_l2 /
+         (row_l2 * modulus_q / 2);
 }
 
 /// Standard deviation of the noise of one output: ‖W_i‖₂·sqrt(σ² + 1/6), 137.2 a unit of norm.

@@ -8,11 +8,6 @@
 #include "base/text.hpp"
 
 namespace hippocrypt::notes {
-namespace {
-
-void append_json_code_point(unsigned code, std::string& text) { text += utf8_of(code); }
-
-}  // namespace
 
 void JsonCursor::fail(Error error) {
   if (!error_) error_ = std::move(error);
@@ -93,13 +88,12 @@ void JsonCursor::read_escape(std::string& text, unsigned& high_surrogate) {
   if (letter != 'u' || std::from_chars(digits, digits + 4, code, 16).ptr != digits + 4) {
     return fail_syntax();
   }
-  if (code < 0xD800 || code > 0xDFFF) return append_json_code_point(code, text);
-  if (code >= 0xDC00 && high != 0 && text.ends_with(lost)) {
+  if ((code & 0xFC00) == 0xDC00 && high != 0 && text.ends_with(lost)) {
     text.resize(text.size() - lost.size());
-    return append_json_code_point(0x10000 + ((high - 0xD800) << 10) + (code - 0xDC00), text);
+    code = 0x10000 + ((high - 0xD800) << 10) + (code - 0xDC00);
   }
-  if (code < 0xDC00) high_surrogate = code;
-  text.append(lost);  // until its second half follows
+  if (code >= 0xD800 && code < 0xDC00) high_surrogate = code;
+  text += utf8_of(code);  // A first half is `lost` until the second follows.
 }
 
 bool JsonCursor::read_string(std::string& text, std::size_t most) {

@@ -3,12 +3,21 @@
 #include <cmath>
 
 #include <gtest/gtest.h>
+#include <algorithm>
 
 #include "privacy/accounting/infinity.hpp"
 #include "tests/privacy/accounting/golden_events.hpp"
 
 namespace hippocrypt::privacy {
 namespace rdp_accountant_test {
+
+/// Returns the grid of the dp_accounting library.
+static std::vector<double> dp_accounting_orders() {
+  std::vector<double> orders = opacus_orders();
+  orders.insert(orders.end(), {11, 128, 256, 512, 1024});
+  std::ranges::sort(orders);
+  return orders;
+}
 
 TEST(RdpOrders, AreTheGridsOfTheReferences) {
   EXPECT_EQ(opacus_orders().size(), 151U);
