@@ -68,6 +68,12 @@ TEST_F(LiveRunTest, AWarningStaysWhateverFollowsAndIsShownOnce) {
   EXPECT_EQ(look().at("warnings"), Json::array({"st-anna: no noise"}));
 }
 
+TEST_F(LiveRunTest, LeavesOutChecksByTheirCode) {
+  write(metrics::Note{"riverside", 0, "in other words", "check_connected"});
+  write(metrics::Note{"riverside", 0, "connected for a check", "connected"});
+  EXPECT_EQ(look().at("notes"), Json::array({"riverside: connected for a check"}));
+}
+
 TEST_F(LiveRunTest, FollowsRoundsAndHospitals) {
   EXPECT_EQ(look().at("rounds"), 0);
   begin();

@@ -4,6 +4,7 @@
 import json
 import shutil
 import unittest
+from pathlib import Path
 
 from front_end import FrontEndTest
 from program import MODEL, SOURCE
@@ -37,6 +38,24 @@ class WarningsTest(FrontEndTest):
                                                    "--events", f"{command}.jsonl"))
                 self.assert_stores_warnings(f"{command}.jsonl")
                 self.assert_stores_warnings(f"{command}/federation/metrics.jsonl")
+
+    def test_json_and_events_have_codes(self) -> None:
+        self.write_federation('oracle = "plain-int8"')
+        for command in (("plan", "--no-calibration"), ("train",), ("simulate", "--events", "events.jsonl")):
+            with self.subTest(command[0]):
+                notices = json.loads(self.succeed(*command, "federation.toml", "--json"))["notices"]
+                self.assertTrue(all(notice["code"] for notice in notices), notices)
+                (found,) = (notice for notice in notices if notice["code"] == "no_noise")
+                self.assertIn(NO_NOISE, f"{found['level']}: {found['text']}")
+        events = map(json.loads, (self.folder / "events.jsonl").read_text().splitlines())
+        self.assertIn("no_noise", [event.get("code") for event in events])
+
+    def test_a_closed_notice_descriptor_is_never_written_to(self) -> None:
+        self.write_federation('oracle = "plain-int8"')
+        for number in ("3", "4", "x"):
+            self.succeed("train", "federation.toml", "--events", f"{number}.jsonl", HIPPOCRYPT_NOTICE_FD=number)
+        for file in filter(Path.is_file, self.folder.rglob("*")):
+            self.assertNotIn(b'"level"', file.read_bytes(), file)
 
     def test_sound_settings_get_no_such_warning(self) -> None:
         self.write_federation('oracle = "plain-int8"\nparams = "rlwe1024"', 'epsilon = 8\nledger = "run"')

@@ -11,7 +11,9 @@ add_test(NAME House.LinksInDocumentation
          COMMAND Python3::Interpreter ${scripts}/check_docs.py links)
 add_test(NAME House.BrokenDocumentationIsFound
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/check_docs_test.py)
-set_tests_properties(House.LinksInDocumentation House.BrokenDocumentationIsFound
+add_test(NAME House.NoticeCodes
+         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/notice_codes_test.py)
+set_tests_properties(House.NoticeCodes House.LinksInDocumentation House.BrokenDocumentationIsFound
   PROPERTIES LABELS unit TIMEOUT 60)
 if(TARGET hippocrypt)
   hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator actors_test)
