@@ -15,6 +15,7 @@ using Reasons = std::vector<std::string>;
 /// A model_type and the values that transformers gives to absent keys.
 struct Family {
   std::string_view model_type;
+  std::string_view architecture;  ///< without "ForCausalLM"
   ModelFamily kind;
   std::uint64_t kv_heads;  ///< 0: as many as heads
   std::uint64_t head_dim;  ///< 0: hidden / heads
@@ -25,18 +26,17 @@ struct Family {
 };
 
 constexpr std::array<Family, 6> families{{
-    {"llama", ModelFamily::llama, 0, 0, 2048, false, 0, nullptr},
-    {"mistral", ModelFamily::llama, 8, 0, 131072, true, 4096, nullptr},
-    {"qwen2", ModelFamily::qwen2, 32, 0, 32768, true, 4096, "use_sliding_window"},
-    {"qwen3", ModelFamily::qwen3, 32, 128, 32768, true, 4096, "use_sliding_window"},
-    {"gemma3_text", ModelFamily::gemma3, 4, 256, 131072, false, 0, nullptr},
-    {"gaussian_llama", ModelFamily::gaussian_llama, 0, 0, 2048, false, 0, nullptr},
+    {"llama", "Llama", ModelFamily::llama, 0, 0, 2048, false, 0, nullptr},
+    {"mistral", "Mistral", ModelFamily::llama, 8, 0, 131072, true, 4096, nullptr},
+    {"qwen2", "Qwen2", ModelFamily::qwen2, 32, 0, 32768, true, 4096, "use_sliding_window"},
+    {"qwen3", "Qwen3", ModelFamily::qwen3, 32, 128, 32768, true, 4096, "use_sliding_window"},
+    {"gemma3_text", "Gemma3", ModelFamily::gemma3, 4, 256, 131072, false, 0, nullptr},
+    // Under Llama's name, other programs would run it with a softmax and not say so.
+    {"gaussian_llama", "GaussianLlama", ModelFamily::gaussian_llama, 0, 0, 2048, false, 0, nullptr},
 }};
 
 const Family* find_family(std::string_view model_type) {
-  const auto found = std::find_if(families.begin(), families.end(), [&](const Family& family) {
-    return family.model_type == model_type;
-  });
+  const auto found = std::ranges::find(families, model_type, &Family::model_type);
   return found == families.end() ? nullptr : &*found;
 }
 
@@ -90,8 +90,7 @@ Result<JsonObject> language_config(const JsonObject& whole) {
   return JsonObject::parse(json_text(config, JsonLayout::compact), part.source());
 }
 
-Status list_unsupported(const JsonObject& config, Reasons& unsupported) {
-  HIPPOCRYPT_TRY(const std::string type, config.text("model_type"));
+Status list_unsupported(const JsonObject& config, const std::string& type, Reasons& unsupported) {
   const Family* const family = find_family(type);
   if (family == nullptr) {
     unsupported.push_back("model_type " + shortened(type) +
@@ -234,7 +233,7 @@ Result<HfConfig> parse_hf_config(std::string_view text, const std::string& sourc
     out.literal.qkv_bias = family->kind == ModelFamily::qwen2;
     if (family->kind == ModelFamily::gemma3) out.literal.rope_theta = 1e6;
   }
-  HIPPOCRYPT_TRY_VOID(list_unsupported(config, out.unsupported));
+  HIPPOCRYPT_TRY_VOID(list_unsupported(config, type, out.unsupported));
   HIPPOCRYPT_TRY_VOID(read_hf_rope(config, out.literal, out.unsupported));
   if (out.unsupported.size() == 1 && config.find("quantization_config") != nullptr) {
     return Error{Errc::unsupported, source + ": " + out.unsupported.front() +
@@ -258,8 +257,9 @@ Result<std::vector<std::uint64_t>> parse_end_tokens(std::string_view text,
 
 std::string render_hf_config(const ModelConfig& config, const SpecialTokenIds& tokens,
                              TensorDtype dtype) {
+  const Family& family = *std::ranges::find(families, family_of(config), &Family::kind);
   Json out{
-      {"architectures", Json::array({"LlamaForCausalLM"})},
+      {"architectures", Json::array({std::string{family.architecture} + "ForCausalLM"})},
       {"attention_dropout", 0.0},
       {"bos_token_id", id_or_null(tokens.bos)},
       {"eos_token_id", tokens.ends.size() > 1 ? Json(tokens.ends) : id_or_null(tokens.eos)},
@@ -268,7 +268,7 @@ std::string render_hf_config(const ModelConfig& config, const SpecialTokenIds& t
       {"hidden_size", config->hidden},
       {"intermediate_size", config->ffn},
       {"max_position_embeddings", config->max_context},
-      {"model_type", "llama"},
+      {"model_type", family.model_type},
       {"num_attention_heads", config->heads},
       {"num_hidden_layers", config->blocks},
       {"num_key_value_heads", config->kv_heads},
@@ -280,33 +280,10 @@ std::string render_hf_config(const ModelConfig& config, const SpecialTokenIds& t
       {"use_cache", true},
       {"vocab_size", config->vocab},
   };
-  const auto name = [&out](const char* architecture, const char* model_type) {
-    out["architectures"] = Json::array({architecture});
-    out["model_type"] = model_type;
-  };
-  const ModelFamily family = family_of(config);
-  if (family != ModelFamily::qwen2) out["attention_bias"] = false;
-  switch (family) {
-    case ModelFamily::llama:
-      out["mlp_bias"] = false;
-      break;
-    case ModelFamily::gaussian_llama:
-      // Under Llama's name, other programs would run it with a softmax and not say so.
-      name("GaussianLlamaForCausalLM", "gaussian_llama");
-      break;
-    case ModelFamily::qwen2:
-      name("Qwen2ForCausalLM", "qwen2");
-      out["use_sliding_window"] = false;
-      break;
-    case ModelFamily::qwen3:
-      name("Qwen3ForCausalLM", "qwen3");
-      out["use_sliding_window"] = false;
-      break;
-    case ModelFamily::gemma3:
-      name("Gemma3ForCausalLM", "gemma3_text");
-      render_hf_gemma(config, out);
-      break;
-  }
+  if (family.kind != ModelFamily::qwen2) out["attention_bias"] = false;
+  if (family.kind == ModelFamily::llama) out["mlp_bias"] = false;
+  if (family.window_switch != nullptr) out[family.window_switch] = false;
+  if (family.kind == ModelFamily::gemma3) render_hf_gemma(config, out);
   return json_text(out);
 }
 

@@ -118,9 +118,7 @@ Status HfShards::read_index(const std::filesystem::path& folder, std::uint64_t l
     return Error{Errc::limit_exceeded,
                  path.string() + ": names more than " + std::to_string(max_shards) + " files"};
   }
-  std::map<std::string, std::size_t> index_of_file;
   for (const std::string& name : names) {
-    index_of_file[name] = files_.size();
     const Status added = add_shard(folder / name, limit_bytes);
     if (!added && added.error().code == Errc::not_found) {
       return Error{
@@ -132,7 +130,7 @@ Status HfShards::read_index(const std::filesystem::path& folder, std::uint64_t l
   for (const auto& [tensor, file] : map.json().items()) {
     const auto found = file_of_tensor_.find(tensor);
     const auto& named = file.get_ref<const std::string&>();
-    if (found == file_of_tensor_.end() || found->second != index_of_file[named]) {
+    if (found == file_of_tensor_.end() || files_[found->second].source() != folder / named) {
       return Error{Errc::malformed, path.string() + ": tensor " + shortened(tensor) +
                                         " is not in " + shortened(named)};
     }

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "base/format_version.hpp"
 #include "base/parse.hpp"
 #include "model/files/hf_config.hpp"
@@ -16,9 +17,6 @@ namespace {
 constexpr const char* facts_name = "hospital_part.json";
 constexpr const char* tensors_name = "hospital_part.safetensors";
 constexpr std::size_t max_facts_bytes = std::size_t{64} << 10;
-constexpr std::array groups{LinearGroup::qkv, LinearGroup::attention_out, LinearGroup::gate_up,
-                            LinearGroup::down};
-static_assert(groups.size() == linear_group_count);
 
 std::string block_name(std::size_t block, const std::string& what) {
   return "blocks." + std::to_string(block) + '.' + what;
@@ -99,16 +97,6 @@ Result<ChannelResidual> read_residual(SafetensorsFile& file, const ModelConfig& 
   return residual;
 }
 
-Result<ChannelResiduals> read_residuals(SafetensorsFile& file, const ModelConfig& config) {
-  ChannelResiduals residuals(config->blocks);
-  for (std::size_t block = 0; block < residuals.size(); ++block) {
-    for (std::size_t g = 0; g < groups.size(); ++g) {
-      HIPPOCRYPT_TRY(residuals[block][g], read_residual(file, config, block, groups[g]));
-    }
-  }
-  return residuals;
-}
-
 /// Each table is checked through a mapping of its own, so that its pages do not stay resident.
 Status check_mapped_table(const SafetensorsFile& file, const std::filesystem::path& path,
                           const std::string& name) {
@@ -140,10 +128,7 @@ Result<ClientWeights> read_part_client(SafetensorsFile& file, const ModelConfig&
 
 }  // namespace
 
-bool is_hospital_part(const std::filesystem::path& folder) {
-  std::error_code failure;
-  return std::filesystem::is_regular_file(folder / facts_name, failure);
-}
+bool is_hospital_part(const std::filesystem::path& folder) { return has_file(folder, facts_name); }
 
 Status save_hospital_part(const ModelConfig& config, const ClientWeights& client,
                           const HospitalPart& part, const SpecialTokenIds& tokens,
@@ -168,18 +153,16 @@ Status save_hospital_part(const ModelConfig& config, const ClientWeights& client
         return Ok{};
       }));
   std::vector<std::vector<float>> numbers;
-  numbers.reserve(part.residuals.size() * groups.size());  // tensors look into them
-  for (std::size_t block = 0; block < part.residuals.size(); ++block) {
-    for (std::size_t g = 0; g < groups.size(); ++g) {
-      const ChannelResidual& residual = part.residuals[block][g];
-      const std::uint64_t count = residual.channels.size();
-      if (count == 0) continue;
-      numbers.emplace_back(residual.channels.begin(), residual.channels.end());
-      tensors.push_back({residual_name(block, groups[g], "channels"), {1, count}, numbers.back()});
-      tensors.push_back({residual_name(block, groups[g], "residual"),
-                         {residual.values.rows(), count},
-                         residual.values.values()});
-    }
+  numbers.reserve(part.residuals.size() * linear_group_count);  // tensors look into them
+  for (const auto [block, group] : linear_sites(0, part.residuals.size())) {
+    const ChannelResidual& residual = part.residuals[block][static_cast<std::size_t>(group)];
+    const std::uint64_t count = residual.channels.size();
+    if (count == 0) continue;
+    numbers.emplace_back(residual.channels.begin(), residual.channels.end());
+    tensors.push_back({residual_name(block, group, "channels"), {1, count}, numbers.back()});
+    tensors.push_back({residual_name(block, group, "residual"),
+                       {residual.values.rows(), count},
+                       residual.values.values()});
   }
   HIPPOCRYPT_TRY_VOID(write_safetensors(folder / tensors_name, std::move(tensors)));
   const std::string text = render_hf_config(config, tokens, TensorDtype::f32);
@@ -204,7 +187,11 @@ Result<HospitalModel> load_hospital_part(const std::filesystem::path& folder) {
       }));
   HIPPOCRYPT_TRY(ClientWeights client, read_part_client(file, config, folder / tensors_name));
   if (part.exact_channels > 0) {
-    HIPPOCRYPT_TRY(part.residuals, read_residuals(file, config));
+    part.residuals.resize(config->blocks);
+    for (const auto [block, group] : linear_sites(0, config->blocks)) {
+      HIPPOCRYPT_TRY(part.residuals[block][static_cast<std::size_t>(group)],
+                     read_residual(file, config, block, group));
+    }
   }
   return HospitalModel{{config, {}, std::move(client)}, std::move(part)};
 }

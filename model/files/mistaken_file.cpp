@@ -5,24 +5,18 @@
 #include <fstream>
 
 #include "base/file.hpp"
+#include "base/text.hpp"
 
 namespace hippocrypt::model {
 namespace {
 
 namespace fs = std::filesystem;
 
-/// Whether `text` begins with `begin`, whose letters are small, in any case.
-bool begins_with(std::string_view text, std::string_view begin) {
-  const auto same = [](char a, char b) { return (a >= 'A' && a <= 'Z' ? a - 'A' + 'a' : a) == b; };
-  return text.size() >= begin.size() && std::equal(begin.begin(), begin.end(), text.begin(),
-                                                   [&](char b, char t) { return same(t, b); });
-}
-
 bool is_web_page(std::string_view begin) {
   const std::size_t text = begin.find_first_not_of(" \t\r\n\xEF\xBB\xBF");
   if (text == begin.npos) return false;
-  begin.remove_prefix(text);
-  return begins_with(begin, "<!doctype html") || begins_with(begin, "<html");
+  const std::string tag = lower(begin.substr(text, mistaken_file_bytes));
+  return tag.starts_with("<!doctype html") || tag.starts_with("<html");
 }
 
 /// What Hugging Face answers in place of a file.
@@ -30,8 +24,8 @@ bool is_server_error(std::string_view begin) {
   constexpr std::array<std::string_view, 5> answers{"entry not found", "repository not found",
                                                     "invalid username or password",
                                                     "access to model", "invalid credentials"};
-  return std::any_of(answers.begin(), answers.end(),
-                     [begin](std::string_view answer) { return begins_with(begin, answer); });
+  const std::string text = lower(begin.substr(0, mistaken_file_bytes));
+  return std::ranges::any_of(answers, [&](auto answer) { return text.starts_with(answer); });
 }
 
 /// A relative path and nothing else: what a symbolic link becomes where there are none.

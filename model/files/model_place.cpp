@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/folder_entries.hpp"
 #include "model/files/gguf/gguf_file.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/mistaken_file.hpp"
@@ -18,23 +19,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool has_file(const fs::path& folder, const char* name) {
-  std::error_code ignored;
-  return fs::is_regular_file(folder / name, ignored);
-}
-
 /// What is in the folder, in order; only some of very much.
 std::vector<fs::path> entries_of(const fs::path& folder) {
   constexpr std::size_t most = 1000;
-  std::vector<fs::path> out;
-  std::error_code failure;
-  fs::directory_iterator entries{folder, failure};
-  for (; !failure && entries != fs::directory_iterator{} && out.size() < most;
-       entries.increment(failure)) {
-    out.push_back(entries->path());
-  }
-  std::sort(out.begin(), out.end());
-  return out;
+  return folder_entries(folder, most);
 }
 
 /// The first entry whose name ends in one of `ends`; empty without one.

@@ -40,8 +40,7 @@ std::vector<SampledTensor> sampled_tensors(const ModelConfig& config) {
   for (const auto& matrix : config->foreign.matrices)
     tensors.push_back({matrix.name, stem + matrix.name + ".weight", "", ""});
   if (!config->foreign.empty()) return tensors;
-  for (std::size_t i = 0; i < lora_target_count; ++i) {
-    const auto target = static_cast<LoraTarget>(i);
+  for (const LoraTarget target : all_lora_targets({})) {
     tensors.push_back({to_string(target), module_path(last, to_string(target)) + ".weight", "",
                        gguf_block_tensor(last, gguf_module(target)) + ".weight"});
   }
@@ -65,8 +64,7 @@ Result<ModelSample::Values> sample_row(const SafetensorsFile& file, const Tensor
   for (std::size_t i = 0; i < std::min<std::size_t>(sampled_values, tensor.shape.back()); ++i) {
     float value = 0;
     if (tensor.dtype == TensorDtype::f32) {
-      HIPPOCRYPT_TRY(const auto bits, reader.read<std::uint32_t>());
-      value = std::bit_cast<float>(bits);
+      HIPPOCRYPT_TRY(value, reader.read<float>());
     } else {
       HIPPOCRYPT_TRY(const auto bits, reader.read<std::uint16_t>());
       value = tensor.dtype == TensorDtype::f16 ? half_to_float(bits) : bfloat16_to_float(bits);

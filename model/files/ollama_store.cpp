@@ -1,5 +1,6 @@
 #include "model/files/ollama_store.hpp"
 
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -142,13 +143,9 @@ std::vector<std::string> names_of_models(const fs::path& manifests, std::size_t 
 
 /// All of them for a sentence; only some of very many.
 std::string list_models(const fs::path& manifests) {
-  const auto names = names_of_models(manifests, max_listed + 1);
-  std::string out;
-  for (std::size_t i = 0; i < std::min(names.size(), max_listed); ++i) {
-    out += (i > 0 ? ", " : "") + names[i];
-  }
-  if (names.size() > max_listed) out += ", ...";
-  return out.empty() ? "no model" : out;
+  auto names = names_of_models(manifests, max_listed + 1);
+  if (names.size() > max_listed) names.back() = "...";
+  return names.empty() ? "no model" : fmt::format("{}", fmt::join(names, ", "));
 }
 
 struct Blob {

@@ -26,8 +26,9 @@ Result<std::filesystem::path> locate_model(const std::string& spec) {
 Result<Model> open_weights(const std::string& spec, const BlockSink& sink) {
   HIPPOCRYPT_TRY(const std::filesystem::path path, locate_model(spec));
   HIPPOCRYPT_TRY_VOID(check_model_place(path));
-  if (is_gguf_file(path)) return load_gguf_model(path, default_gguf_limit_bytes, 2, sink);
-  return load_model_folder(path, default_safetensors_limit_bytes, sink);
+  if (!is_gguf_file(path)) return load_model_folder(path, default_safetensors_limit_bytes, sink);
+  HIPPOCRYPT_TRY(const GgufFile file, GgufFile::open(path));
+  return load_gguf_model(file, 2, sink);
 }
 
 namespace {

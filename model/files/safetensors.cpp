@@ -88,10 +88,8 @@ Result<SafetensorsFile> SafetensorsFile::open(const std::filesystem::path& path,
     return Error{Errc::io, out.source_ + ": cannot read"};
   }
   out.data_begin_ = sizeof(std::uint64_t) + header_bytes;
-  HIPPOCRYPT_TRY(SafetensorsHeader header,
+  HIPPOCRYPT_TRY(out.tensors_,
                  parse_safetensors_header(text, file_bytes - out.data_begin_, out.source_));
-  out.tensors_ = std::move(header.tensors);
-  out.metadata_ = std::move(header.metadata);
   return out;
 }
 

@@ -53,7 +53,6 @@ class SafetensorsFile {
                                       std::uint64_t limit_bytes = default_safetensors_limit_bytes);
 
   const std::map<std::string, TensorInfo>& tensors() const { return tensors_; }
-  const std::map<std::string, std::string>& metadata() const { return metadata_; }
   const std::string& source() const { return source_; }
   bool contains(const std::string& name) const { return tensors_.count(name) != 0; }
 
@@ -77,7 +76,6 @@ class SafetensorsFile {
   std::string source_;
   std::uint64_t data_begin_ = 0;
   std::map<std::string, TensorInfo> tensors_;
-  std::map<std::string, std::string> metadata_;
 };
 
 /// A tensor to write; the values must outlive the call.

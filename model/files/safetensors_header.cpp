@@ -65,9 +65,7 @@ Result<std::uint64_t> tensor_bytes(std::span<const std::uint64_t> shape, std::ui
 Result<TensorInfo> parse_tensor(const JsonObject& entry) {
   TensorInfo tensor;
   HIPPOCRYPT_TRY(tensor.dtype_name, entry.text("dtype"));
-  const auto size = std::find_if(dtype_sizes.begin(), dtype_sizes.end(), [&](const auto& known) {
-    return known.name == tensor.dtype_name;
-  });
+  const auto size = std::ranges::find(dtype_sizes, tensor.dtype_name, &DtypeSize::name);
   if (size == dtype_sizes.end()) {
     return Error{Errc::unsupported,
                  entry.source() + ": dtype " + shortened(tensor.dtype_name) + " is not known"};
@@ -116,27 +114,25 @@ Status check_cover(const std::map<std::string, TensorInfo>& tensors, std::uint64
   return {};
 }
 
-Result<std::map<std::string, std::string>> parse_metadata(const Json& value,
-                                                          const std::string& source) {
+Status check_header_metadata(const Json& value, const std::string& source) {
   HIPPOCRYPT_TRY(const JsonObject object, JsonObject::of(value, source + ": " + metadata_key));
-  std::map<std::string, std::string> out;
   for (const auto& [key, item] : object.json().items()) {
     if (!item.is_string()) return object.wrong(key, "text");
-    out.emplace(key, item.get<std::string>());
   }
-  return out;
+  return {};
 }
 
 }  // namespace
 
-Result<SafetensorsHeader> parse_safetensors_header(std::string_view text, std::uint64_t data_bytes,
-                                                   const std::string& source) {
+Result<std::map<std::string, TensorInfo>> parse_safetensors_header(std::string_view text,
+                                                                   std::uint64_t data_bytes,
+                                                                   const std::string& source) {
   HIPPOCRYPT_TRY(const Json json, parse_json(text, source));
   HIPPOCRYPT_TRY(const JsonObject object, JsonObject::of(json, source + ": the header"));
-  SafetensorsHeader header;
+  std::map<std::string, TensorInfo> tensors;
   for (const auto& [name, value] : object.json().items()) {
     if (name == metadata_key) {
-      HIPPOCRYPT_TRY(header.metadata, parse_metadata(value, source));
+      HIPPOCRYPT_TRY_VOID(check_header_metadata(value, source));
       continue;
     }
     if (name.size() > max_tensor_name_bytes) {
@@ -146,17 +142,14 @@ Result<SafetensorsHeader> parse_safetensors_header(std::string_view text, std::u
                                              std::to_string(max_tensor_name_bytes)};
     }
     HIPPOCRYPT_TRY(const JsonObject entry, JsonObject::of(value, source + ": tensor " + name));
-    HIPPOCRYPT_TRY(TensorInfo tensor, parse_tensor(entry));
-    header.tensors.emplace(name, std::move(tensor));
+    HIPPOCRYPT_TRY(tensors[name], parse_tensor(entry));
   }
-  HIPPOCRYPT_TRY_VOID(check_cover(header.tensors, data_bytes, source));
-  return header;
+  HIPPOCRYPT_TRY_VOID(check_cover(tensors, data_bytes, source));
+  return tensors;
 }
 
 std::string render_safetensors_header(std::span<const NamedTensor> tensors, TensorDtype dtype) {
-  const auto known = std::find_if(dtype_sizes.begin(), dtype_sizes.end(),
-                                  [dtype](const auto& size) { return size.dtype == dtype; });
-  const std::string dtype_name{known->name};
+  const std::string dtype_name{std::ranges::find(dtype_sizes, dtype, &DtypeSize::dtype)->name};
   Json header = Json::object();
   header[metadata_key] = {{"format", "pt"}};
   std::uint64_t at = 0;

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <optional>
 #include <utility>
 #include <vector>
 
+#include "base/text.hpp"
 #include "model/tokenizer/chat.hpp"
 
 namespace hippocrypt::model {
@@ -18,9 +18,7 @@ Result<bool> is_mistral(const GgufMetadata& metadata, std::uint64_t window) {
   HIPPOCRYPT_TRY(const std::string architecture, metadata.text("general.architecture"));
   HIPPOCRYPT_TRY(std::string name, metadata.text_or("general.name", ""));
   HIPPOCRYPT_TRY(const std::string base, metadata.text_or("general.basename", ""));
-  name += " " + base;
-  std::transform(name.begin(), name.end(), name.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  name = lower(name + " " + base);
   return architecture == "mistral3" || window > 0 || name.find("mistral") != std::string::npos;
 }
 

@@ -11,6 +11,7 @@
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
+#include "base/folder_entries.hpp"
 #include "base/parallel.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/linear/model_packer.hpp"
@@ -64,10 +65,8 @@ std::string source_of(const std::filesystem::path& file) {
 /// Removes the packed forms of models that are gone, and what killed processes left. The caller
 /// holds the lock of the folder.
 void remove_leftovers(const std::filesystem::path& folder) {
-  std::error_code error, ignored;
-  for (std::filesystem::directory_iterator entry{folder, error};
-       !error && entry != std::filesystem::directory_iterator{}; entry.increment(error)) {
-    const std::filesystem::path& file = entry->path();
+  std::error_code ignored;
+  for (const std::filesystem::path& file : folder_entries(folder)) {
     const bool is_unfinished = file.filename().string().find(".packed.tmp.") != std::string::npos;
     if (is_unfinished || (file.extension() == ".packed" && !is_there(source_of(file)))) {
       std::filesystem::remove(file, ignored);

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "model/files/gguf/gguf_file.hpp"
 #include "model/files/json.hpp"
 #include "model/files/ollama_store.hpp"
@@ -37,18 +38,12 @@ Result<Source> open_source(const ModelBundle& bundle) {
   return Source{std::move(path), std::move(file)};
 }
 
-bool same_folder(const std::filesystem::path& a, const std::filesystem::path& b) {
-  std::error_code failure;
-  return std::filesystem::equivalent(a, b, failure) && !failure;
-}
-
 /// The names of the files that were there to copy.
 Result<std::vector<std::string>> copy_text_files(const std::filesystem::path& from,
                                                  const std::filesystem::path& to) {
   std::vector<std::string> copied;
   for (const char* name : text_files) {
-    std::error_code failure;
-    if (!std::filesystem::is_regular_file(from / name, failure)) continue;
+    if (!has_file(from, name)) continue;
     HIPPOCRYPT_TRY(const Bytes bytes, read_file(from / name, max_tokenizer_json_bytes));
     HIPPOCRYPT_TRY_VOID(write_file_atomically(to / name, bytes));
     copied.emplace_back(name);
@@ -125,7 +120,8 @@ Status complete_config(const Source& source, const std::filesystem::path& out) {
 Result<std::vector<std::string>> write_model(const ModelBundle& bundle,
                                              const std::filesystem::path& out,
                                              SaveModelOptions options) {
-  if (same_folder(bundle.name, out)) {
+  std::error_code ignored;
+  if (std::filesystem::equivalent(bundle.name, out, ignored)) {
     return Error{Errc::invalid_config,
                  out.string() + ": is the folder that the model comes from; write to another"};
   }

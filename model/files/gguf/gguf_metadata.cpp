@@ -69,32 +69,14 @@ bool is_integer(GgufType type) {
          type != GgufType::boolean;
 }
 
-/// A value of an integer type other than u64, which an int64 may not hold.
-std::int64_t load_integer(GgufType type, const std::uint8_t* at) {
-  switch (type) {
-    case GgufType::u8:
-      return load<std::uint8_t>(at);
-    case GgufType::i8:
-      return load<std::int8_t>(at);
-    case GgufType::u16:
-      return load<std::uint16_t>(at);
-    case GgufType::i16:
-      return load<std::int16_t>(at);
-    case GgufType::u32:
-      return load<std::uint32_t>(at);
-    case GgufType::i32:
-      return load<std::int32_t>(at);
-    case GgufType::i64:
-      return load<std::int64_t>(at);
-    case GgufType::u64:
-    case GgufType::f32:
-    case GgufType::f64:
-    case GgufType::boolean:
-    case GgufType::text:
-    case GgufType::list:
-      break;
-  }
-  check_failed(__FILE__, __LINE__, "integer type");
+/// Returns a value of any integer type; no type of 64 bits holds them all.
+__int128 load_integer(GgufType type, const std::uint8_t* at) {
+  const std::size_t size = fixed_size(type);
+  __int128 bits = 0;
+  std::memcpy(&bits, at, size);
+  const bool is_signed = type == GgufType::i8 || type == GgufType::i16 || type == GgufType::i32 ||
+                         type == GgufType::i64;
+  return is_signed && at[size - 1] >= 0x80 ? bits - (__int128{1} << (8 * size)) : bits;
 }
 
 double shortest_decimal(float value) {
@@ -179,10 +161,8 @@ Result<const GgufValue*> GgufMetadata::require_list(std::string_view key, std::s
 
 Result<std::uint64_t> GgufMetadata::unsigned_value(std::string_view key) const {
   HIPPOCRYPT_TRY(const GgufValue* value, require(key));
-  const auto* at = value->bytes.data();
-  if (value->type == GgufType::u64) return load<std::uint64_t>(at);
   if (is_integer(value->type)) {
-    const std::int64_t number = load_integer(value->type, at);
+    const auto number = load_integer(value->type, value->bytes.data());
     if (number >= 0) return static_cast<std::uint64_t>(number);
   }
   return wrong(key, "a whole number, not negative");
@@ -193,7 +173,6 @@ Result<double> GgufMetadata::number(std::string_view key) const {
   const auto* at = value->bytes.data();
   if (value->type == GgufType::f32) return shortest_decimal(load<float>(at));
   if (value->type == GgufType::f64) return load<double>(at);
-  if (value->type == GgufType::u64) return static_cast<double>(load<std::uint64_t>(at));
   if (is_integer(value->type)) {
     return static_cast<double>(load_integer(value->type, at));
   }
@@ -244,17 +223,13 @@ Result<std::vector<std::string_view>> GgufMetadata::texts(std::string_view key,
 Result<std::vector<float>> GgufMetadata::floats(std::string_view key, std::size_t limit) const {
   HIPPOCRYPT_TRY(const GgufValue* value, require_list(key, limit));
   if (value->element != GgufType::f32) return wrong(key, "a list of floats");
-  std::vector<float> out(static_cast<std::size_t>(value->count));
-  if (!out.empty()) std::memcpy(out.data(), value->bytes.data(), value->bytes.size());
-  return out;
+  return ByteReader{value->bytes}.read_list<float>(value->count);
 }
 
 Result<std::vector<bool>> GgufMetadata::flags(std::string_view key, std::size_t limit) const {
   HIPPOCRYPT_TRY(const GgufValue* value, require_list(key, limit));
   if (value->element != GgufType::boolean) return wrong(key, "a list of true and false");
-  std::vector<bool> out;
-  for (const std::uint8_t flag : value->bytes) out.push_back(flag != 0);
-  return out;
+  return std::vector<bool>(value->bytes.begin(), value->bytes.end());
 }
 
 Result<std::vector<std::int64_t>> GgufMetadata::integers(std::string_view key,
@@ -265,13 +240,8 @@ Result<std::vector<std::int64_t>> GgufMetadata::integers(std::string_view key,
   std::vector<std::int64_t> out;
   out.reserve(static_cast<std::size_t>(value->count));
   for (std::size_t at = 0; at < value->bytes.size(); at += size) {
-    const auto* raw = value->bytes.data() + at;
-    if (value->element != GgufType::u64) {
-      out.push_back(load_integer(value->element, raw));
-      continue;
-    }
-    const auto number = load<std::uint64_t>(raw);
-    if (number > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max())) {
+    const auto number = load_integer(value->element, value->bytes.data() + at);
+    if (number > std::numeric_limits<std::int64_t>::max()) {
       return wrong(key, "a list of whole numbers below 2^63");
     }
     out.push_back(static_cast<std::int64_t>(number));

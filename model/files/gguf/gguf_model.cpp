@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <mutex>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -133,18 +131,11 @@ Status read_tensors(const GgufFile& file, const std::vector<Slot>& slots, bool i
           {&tensor, out, slot.is_rotated && is_interleaved, begin, std::min(width, rows - begin)});
     }
   }
-  std::mutex mutex;
-  std::optional<Error> failure;
-  std::size_t failed = pieces.size();
+  std::vector<Status> results(pieces.size());
   run_pieces(pieces.size(), threads, [&](std::size_t index, std::size_t) {
-    auto read = read_piece(file, model.config->head_dim, pieces[index]);
-    if (read.has_value()) return;
-    const std::scoped_lock lock{mutex};
-    if (index >= failed) return;
-    failed = index;
-    failure = std::move(read).error();
+    results[index] = read_piece(file, model.config->head_dim, pieces[index]);
   });
-  if (failure.has_value()) return *std::move(failure);
+  for (Status& result : results) HIPPOCRYPT_TRY_VOID(std::move(result));
   return {};
 }
 
@@ -169,12 +160,6 @@ Result<Model> load_gguf_model(const GgufFile& file, std::size_t threads, const B
     if (sink) HIPPOCRYPT_TRY_VOID(sink(model, block));
   }
   return model;
-}
-
-Result<Model> load_gguf_model(const std::filesystem::path& path, std::uint64_t limit_bytes,
-                              std::size_t threads, const BlockSink& sink) {
-  HIPPOCRYPT_TRY(const GgufFile file, GgufFile::open(path, limit_bytes));
-  return load_gguf_model(file, threads, sink);
 }
 
 Result<ModelConfig> load_gguf_config(const std::filesystem::path& path) {

@@ -22,11 +22,6 @@ namespace hippocrypt::model {
 Result<Model> load_gguf_model(const GgufFile& file, std::size_t threads = 2,
                               const BlockSink& sink = {});
 
-/// Opens the file first. Errors: also those of GgufFile::open.
-Result<Model> load_gguf_model(const std::filesystem::path& path,
-                              std::uint64_t limit_bytes = default_gguf_limit_bytes,
-                              std::size_t threads = 2, const BlockSink& sink = {});
-
 /// The shape alone, without a look at the weights. Errors: those of GgufFile::open, malformed,
 /// unsupported, out_of_range.
 Result<ModelConfig> load_gguf_config(const std::filesystem::path& path);

@@ -2,8 +2,6 @@
 
 #include <array>
 
-#include "hippocrypt/check.hpp"
-
 namespace hippocrypt::model {
 
 const char* gguf_module(LoraTarget target) {
@@ -13,23 +11,11 @@ const char* gguf_module(LoraTarget target) {
 }
 
 std::string_view gguf_norm(BlockVector norm) {
-  switch (norm) {
-    case BlockVector::attention_norm:
-      return "attn_norm.weight";
-    case BlockVector::ffn_norm:
-      return "ffn_norm.weight";
-    case BlockVector::q_norm:
-      return "attn_q_norm.weight";
-    case BlockVector::k_norm:
-      return "attn_k_norm.weight";
-    case BlockVector::post_attention_norm:
-      return "post_attention_norm.weight";
-    case BlockVector::post_ffn_norm:
-      return "post_ffw_norm.weight";
-    case BlockVector::qkv_bias:
-      return {};
-  }
-  check_failed(__FILE__, __LINE__, "block vector");
+  constexpr std::array<std::string_view, block_vectors.size()> by_vector{
+      "attn_norm.weight",    "ffn_norm.weight",    "",
+      "attn_q_norm.weight",  "attn_k_norm.weight", "post_attention_norm.weight",
+      "post_ffw_norm.weight"};
+  return by_vector.at(static_cast<std::size_t>(norm));
 }
 
 std::string gguf_block_tensor(std::size_t block, std::string_view rest) {

@@ -8,6 +8,7 @@
 #include <limits>
 
 #include "base/byte_reader.hpp"
+#include "base/file.hpp"
 #include "base/random.hpp"
 #include "model/files/half.hpp"
 #include "tests/model/files/file_fixture.hpp"
@@ -51,7 +52,8 @@ TEST_F(SafetensorsTest, ReadsBackWhatItWrites) {
   small_file();
   auto file = SafetensorsFile::open(path());
   ASSERT_TRUE(file.has_value()) << to_string(file.error());
-  EXPECT_EQ(file->metadata().at("format"), "pt");
+  EXPECT_NE(read_text_file(path(), 1U << 20)->find(R"("__metadata__":{"format":"pt"})"),
+            std::string::npos);
   ASSERT_EQ(file->tensors().size(), 2u);
   EXPECT_TRUE(file->contains("layer.a"));
   EXPECT_TRUE(file->expect("layer.a", std::vector<std::uint64_t>{2, 3}).has_value());

@@ -361,8 +361,8 @@ TEST(GgufModel, OpensAFile) {
   const Model model = tiny_model(config_of(literal_of(Head::untied, false)));
   ASSERT_TRUE(
       write_file_atomically(folder / "m.gguf", file_of(model, "llama").build()).has_value());
-  expect_loaded(load_gguf_model(folder / "m.gguf"), model);
-  expect_error(load_gguf_model(folder / "none.gguf"), Errc::not_found, "none.gguf");
+  expect_loaded(load_gguf_model(*GgufFile::open(folder / "m.gguf")), model);
+  expect_error(GgufFile::open(folder / "none.gguf"), Errc::not_found, "none.gguf");
 }
 
 }  // namespace gguf_model_test
