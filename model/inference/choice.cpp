@@ -32,9 +32,7 @@ struct Encoded {
 };
 
 std::size_t common_prefix(const Tokens& a, const Tokens& b) {
-  const std::size_t size = std::min(a.size(), b.size());
-  const auto end = a.begin() + static_cast<std::ptrdiff_t>(size);
-  return static_cast<std::size_t>(std::mismatch(a.begin(), end, b.begin()).first - a.begin());
+  return static_cast<std::size_t>(std::ranges::mismatch(a, b).in1 - a.begin());
 }
 
 /// Drops tokens at the start until everything fits; the last token of the prompt must stay, as the
@@ -177,11 +175,7 @@ std::size_t chosen_option(std::span<const OptionScore> scores, ChoiceBy by) {
   const auto value = [&](const OptionScore& score) {
     return by == ChoiceBy::sum ? score.sum : score.mean();
   };
-  std::size_t best = 0;
-  for (std::size_t i = 1; i < scores.size(); ++i) {
-    if (value(scores[i]) > value(scores[best])) best = i;
-  }
-  return best;
+  return static_cast<std::size_t>(std::ranges::max_element(scores, {}, value) - scores.begin());
 }
 
 Result<std::vector<ScoredQuestion>> score_questions(

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <numeric>
 
 #include "model/core/transpose.hpp"
 #include "model/inference/sequence_writer.hpp"
@@ -41,60 +42,18 @@ Result<std::vector<KvCache>> fork(const KvCache& prompt, const ModelConfig& conf
   return forks;
 }
 
-/// All copies of one prompt.
-class Run {
- public:
-  Run(const Decoder& decoder, const GenerationOptions& options, const TokenSink& sink)
-      : decoder_{decoder}, options_{options}, sink_{sink} {
-    writers_.reserve(options.copies);
+/// Writes the next token of each active copy, and returns false if the sink ends everything.
+/// Column i of the logits belongs to copy active[i]; a single column belongs to all.
+Result<bool> write_active_copies(const Matrix& logits, const std::vector<std::size_t>& active,
+                                 std::vector<SequenceWriter>& writers, const TokenSink& sink) {
+  const Matrix rows = transposed<float>(logits);
+  for (std::size_t i = 0; i < active.size(); ++i) {
+    HIPPOCRYPT_TRY(const std::uint32_t token,
+                   writers[active[i]].write(rows.row(rows.rows() == 1 ? 0 : i)));
+    if (!sink(active[i], token)) return false;
   }
-
-  void add(KvCache& cache) { writers_.emplace_back(cache, options_, writers_.size()); }
-
-  /// Column i of the logits belongs to copy of[i]; one column to all. false: everything has ended.
-  Result<bool> choose(const Matrix& logits, const std::vector<std::size_t>& of) {
-    const Matrix rows = transposed<float>(logits);
-    for (std::size_t i = 0; i < of.size(); ++i) {
-      HIPPOCRYPT_TRY(const std::uint32_t token,
-                     writers_[of[i]].write(rows.row(rows.rows() == 1 ? 0 : i)));
-      if (!sink_(of[i], token)) return false;
-    }
-    return true;
-  }
-
-  Status steps() {
-    for (;;) {
-      std::vector<std::size_t> active;
-      std::vector<Continuation> next;
-      for (std::size_t i = 0; i < writers_.size(); ++i) {
-        if (writers_[i].done()) continue;
-        active.push_back(i);
-        next.push_back(writers_[i].next());
-      }
-      if (active.empty()) return {};
-      const auto begin = Clock::now();
-      HIPPOCRYPT_TRY(const Matrix logits, decoder_.advance(next));
-      HIPPOCRYPT_TRY(const bool going_on, choose(logits, active));
-      report_.step_time += Clock::now() - begin;
-      ++report_.steps;
-      report_.stepped_tokens += active.size();
-      if (!going_on) return {};
-    }
-  }
-
-  void set_prompt_time(std::chrono::duration<double> time) { report_.prompt_time = time; }
-  GenerationReport take() {
-    for (SequenceWriter& writer : writers_) report_.sequences.push_back(writer.take());
-    return std::move(report_);
-  }
-
- private:
-  const Decoder& decoder_;
-  const GenerationOptions& options_;
-  const TokenSink& sink_;
-  std::vector<SequenceWriter> writers_;
-  GenerationReport report_;
-};
+  return true;
+}
 
 }  // namespace
 
@@ -112,15 +71,31 @@ Result<GenerationReport> generate(const Decoder& decoder, const ModelConfig& con
   const Continuation first{&cache, prompt};
   HIPPOCRYPT_TRY(const Matrix logits, decoder.advance({&first, 1}));
   HIPPOCRYPT_TRY(auto forks, fork(cache, config, options, cache_limit_bytes));
-  Run run{decoder, options, sink};
-  run.add(cache);
-  for (KvCache& copy : forks) run.add(copy);
-  std::vector<std::size_t> all(options.copies);
-  for (std::size_t i = 0; i < all.size(); ++i) all[i] = i;
-  HIPPOCRYPT_TRY(const bool going_on, run.choose(logits, all));
-  run.set_prompt_time(Clock::now() - begin);
-  if (going_on) HIPPOCRYPT_TRY_VOID(run.steps());
-  return run.take();
+  std::vector<SequenceWriter> writers;
+  writers.reserve(options.copies);
+  writers.emplace_back(cache, options, writers.size());
+  for (KvCache& copy : forks) writers.emplace_back(copy, options, writers.size());
+  std::vector<std::size_t> active(options.copies);
+  std::iota(active.begin(), active.end(), std::size_t{0});
+  HIPPOCRYPT_TRY(bool going_on, write_active_copies(logits, active, writers, sink));
+
+  GenerationReport report;
+  report.prompt_time = Clock::now() - begin;
+  while (going_on) {
+    std::erase_if(active, [&](std::size_t copy) { return writers[copy].done(); });
+    if (active.empty()) break;
+    std::vector<Continuation> next;
+    next.reserve(active.size());
+    for (const std::size_t copy : active) next.push_back(writers[copy].next());
+    const auto step_begin = Clock::now();
+    HIPPOCRYPT_TRY(const Matrix step_logits, decoder.advance(next));
+    HIPPOCRYPT_TRY(going_on, write_active_copies(step_logits, active, writers, sink));
+    report.step_time += Clock::now() - step_begin;
+    ++report.steps;
+    report.stepped_tokens += active.size();
+  }
+  for (SequenceWriter& writer : writers) report.sequences.push_back(writer.take());
+  return report;
 }
 
 }  // namespace hippocrypt::model

@@ -2,7 +2,9 @@
 
 #include <cstddef>
 
+#include "base/characters.hpp"
 #include "base/utf8.hpp"
+#include "base/word_boundary.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -49,13 +51,7 @@ std::string spell_bytes(std::string_view bytes) {
   std::string out;
   out.reserve(2 * bytes.size());
   for (const char c : bytes) {
-    const unsigned code_point = alphabet.code_point_of_byte[static_cast<std::uint8_t>(c)];
-    if (code_point < 0x80) {
-      out.push_back(static_cast<char>(code_point));
-    } else {
-      out.push_back(static_cast<char>(0xC0u | (code_point >> 6)));
-      out.push_back(static_cast<char>(0x80u | (code_point & 0x3Fu)));
-    }
+    out += utf8_of(alphabet.code_point_of_byte[static_cast<std::uint8_t>(c)]);
   }
   return out;
 }
@@ -66,11 +62,7 @@ std::optional<std::string> unspell_bytes(std::string_view spelling) {
   while (!spelling.empty()) {
     const std::size_t size = utf8_sequence_size(spelling);
     if (size == 0 || size > 2) return {};
-    std::size_t code_point = static_cast<std::uint8_t>(spelling[0]);
-    if (size == 2) {
-      const std::size_t low = static_cast<std::uint8_t>(spelling[1]) & 0x3Fu;
-      code_point = ((code_point & 0x1Fu) << 6) | low;
-    }
+    const std::size_t code_point = first_code_point(spelling);
     if (code_point >= code_point_limit) return {};
     const std::int16_t byte = alphabet.byte_of_code_point[code_point];
     if (byte < 0) return {};

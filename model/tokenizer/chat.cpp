@@ -87,7 +87,9 @@ RenderedChat render_roles(const RoleFrame& frame, ChatFormat format,
     if (is_answer && has_thinking(format)) {
       write_thinking_answer(format, messages.subspan(i), out);
     } else {
-      out.content(frame.trims ? trimmed(message.content) : message.content);
+      // The blank line after the dates stays when there is no system message.
+      const bool has_dates = format == ChatFormat::llama3_dated && i == 0;
+      out.content(frame.trims && !has_dates ? trimmed(message.content) : message.content);
     }
     out.fixed(frame.after_content);
     if (is_answer) out.end_answer(begin);
@@ -99,24 +101,6 @@ RenderedChat render_roles(const RoleFrame& frame, ChatFormat format,
 constexpr RoleFrame chatml_frame{"<|im_start|>", "\n", "<|im_end|>\n", "<|im_start|>assistant\n"};
 constexpr RoleFrame llama3_frame{"<|start_header_id|>", "<|end_header_id|>\n\n", "<|eot_id|>",
                                  "<|start_header_id|>assistant<|end_header_id|>\n\n", true};
-
-RenderedChat render_llama3_dated(std::span<const ChatMessage> messages,
-                                 bool add_generation_prompt) {
-  std::vector<ChatMessage> all{messages.begin(), messages.end()};
-  if (all.front().role != "system") all.insert(all.begin(), {"system", ""});
-  all.front().content = std::string{llama3_dates} + std::string{trimmed(all.front().content)};
-  Writer out;
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    out.fixed(llama3_frame.before_role).fixed(all[i].role).fixed(llama3_frame.after_role);
-    const std::size_t begin = out.size();
-    // The blank line after the dates stays when there is no system message.
-    out.content(i == 0 ? std::string_view{all[i].content} : trimmed(all[i].content));
-    out.fixed(llama3_frame.after_content);
-    if (all[i].role == "assistant") out.end_answer(begin);
-  }
-  if (add_generation_prompt) out.fixed(llama3_frame.generation_prompt);
-  return std::move(out).take();
-}
 
 /// The formats in which a user's message and its answer are one turn.
 struct TurnFrame {
@@ -203,9 +187,6 @@ const KnownChatFormat& row_of(ChatFormat format) {
 
 Result<RenderedChat> render_in_frame(const ChatStyle& style, std::span<const ChatMessage> messages,
                                      bool add_generation_prompt) {
-  if (style.format == ChatFormat::llama3_dated) {
-    return render_llama3_dated(messages, add_generation_prompt);
-  }
   const auto& frame = row_of(style.format).frame;
   if (const auto* turn_frame = std::get_if<TurnFrame>(&frame)) {
     return render_turns(*turn_frame, style, messages, add_generation_prompt);
@@ -232,9 +213,11 @@ Result<RenderedChat> render_chat(const ChatStyle& style, std::span<const ChatMes
     }
   }
   std::vector<ChatMessage> all{messages.begin(), messages.end()};
-  if (!style.default_system.empty() && all.front().role != "system") {
+  const bool is_dated = style.format == ChatFormat::llama3_dated;
+  if ((is_dated || !style.default_system.empty()) && all.front().role != "system") {
     all.insert(all.begin(), {"system", style.default_system});
   }
+  if (is_dated) all[0].content = std::string{llama3_dates}.append(trimmed(all[0].content));
   HIPPOCRYPT_TRY(RenderedChat chat, render_in_frame(style, all, add_generation_prompt));
   chat.needs_eos = end_of_turn(style.format) == "</s>";
   if (add_generation_prompt && has_thinking(style.format)) {

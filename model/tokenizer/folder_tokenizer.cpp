@@ -80,19 +80,15 @@ Result<TokenizerParts> read_parts(const fs::path& folder, const JsonObject& conf
   return parts;
 }
 
-std::optional<TokenId> special_named(const TokenizerParts& parts, std::string_view name) {
-  const auto found = std::find_if(parts.specials.begin(), parts.specials.end(),
-                                  [name](const auto& special) { return special.content == name; });
-  return found == parts.specials.end() ? std::nullopt : std::optional{found->id};
-}
-
 /// The token that tokenizer_config.json calls BOS: a text, or an object with it.
 std::optional<TokenId> bos_of(const JsonObject& config, const TokenizerParts& parts) {
   const Json* token = config.find("bos_token");
   if (token == nullptr) return parts.bos;
   const Json content = token->is_object() ? token->value("content", Json{}) : *token;
-  return content.is_string() ? special_named(parts, content.get_ref<const std::string&>())
-                             : std::nullopt;
+  for (const auto& special : parts.specials) {
+    if (content == special.content) return special.id;
+  }
+  return std::nullopt;
 }
 
 /// Puts BOS before texts, or takes it away, as tokenizer_config.json says.

@@ -105,7 +105,6 @@ struct Pretokenizer::Words::Match {
 
 Pretokenizer::Words::Words(const Pretokenizer& pretokenizer, std::string_view text)
     : pretokenizer_{&pretokenizer}, text_{text}, valid_end_{valid_utf8_prefix(text)} {}
-Pretokenizer::Words::Words(Words&&) noexcept = default;
 Pretokenizer::Words::~Words() = default;
 
 std::optional<std::string_view> Pretokenizer::Words::match_pattern() {

@@ -41,7 +41,6 @@ class Pretokenizer {
   class Words {
    public:
     Words(const Pretokenizer& pretokenizer, std::string_view text);
-    Words(Words&&) noexcept;
     ~Words();
     /// A view of the text, joining up to the last; nothing at the end, or at an error. Bytes that
     /// are not UTF-8 form words of their own, and the text on either side is divided as if it ended

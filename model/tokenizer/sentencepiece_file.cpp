@@ -1,5 +1,6 @@
 #include "model/tokenizer/sentencepiece_file.hpp"
 
+#include <bit>
 #include <cstring>
 #include <optional>
 
@@ -87,10 +88,7 @@ bool read_piece(std::string_view bytes, GgufVocabulary& out) {
   ProtoMessage message{bytes};
   while (const auto field = message.next()) {
     if (field->number == 1) piece = field->bytes;
-    if (field->number == 2) {
-      const auto bits = static_cast<std::uint32_t>(field->whole);
-      std::memcpy(&score, &bits, sizeof(score));
-    }
+    if (field->number == 2) score = std::bit_cast<float>(static_cast<std::uint32_t>(field->whole));
     if (field->number == 3) type = static_cast<std::int32_t>(field->whole);
   }
   out.tokens.emplace_back(piece);

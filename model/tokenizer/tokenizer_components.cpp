@@ -39,17 +39,14 @@ Error unsupported_step(const JsonObject& root, const std::string& key, const Jso
   return unsupported_tokenizer(root.source(), "the " + key + " " + type_of(step));
 }
 
-/// The text that a "pattern" is, or nothing where it is a regular expression.
-std::optional<std::string> plain_pattern(const JsonObject& component) {
+/// Returns whether the "pattern" is this plain text, and no regular expression.
+bool has_plain_pattern(const JsonObject& component, std::string_view text) {
   const Json* pattern = component.find("pattern");
-  if (pattern == nullptr || !pattern->is_object()) return {};
-  const auto text = pattern->find("String");
-  if (text == pattern->end() || !text->is_string()) return {};
-  return text->get<std::string>();
+  return pattern != nullptr && pattern->contains("String") && pattern->at("String") == Json(text);
 }
 
 bool is_replacement(const JsonObject& component, std::string_view from, std::string_view to) {
-  return type_of(component) == "Replace" && plain_pattern(component) == from &&
+  return type_of(component) == "Replace" && has_plain_pattern(component, from) &&
          component.text_or("content", "?").has_value() &&
          component.text_or("content", "?").value() == to;
 }
@@ -211,7 +208,7 @@ Result<DummyPrefix> read_dummy_prefix(const JsonObject& root) {
     return unsupported_tokenizer(root.source(), "byte_fallback without Metaspace or a normalizer");
   }
   // Gemma's file also splits at spaces, of which the normalizer leaves none.
-  if (!splits.empty() && (type_of(splits[0]) != "Split" || plain_pattern(splits[0]) != " ")) {
+  if (!splits.empty() && (type_of(splits[0]) != "Split" || !has_plain_pattern(splits[0], " "))) {
     return unsupported_step(root, "pre_tokenizer", splits[0]);
   }
   bool prepends = false, replaces = false;

@@ -5,6 +5,7 @@
 #include <numeric>
 #include <unordered_set>
 
+#include "base/characters.hpp"
 #include "base/utf8.hpp"
 #include "model/tokenizer/byte_alphabet.hpp"
 #include "model/tokenizer/piece_spelling.hpp"
@@ -39,8 +40,6 @@ Status check_name(const TokenizerParts::Special& token, std::size_t vocab_size) 
   }
   return {};
 }
-
-bool begins_character(char c) { return (static_cast<std::uint8_t>(c) & 0xC0) != 0x80; }
 
 }  // namespace
 
@@ -288,7 +287,7 @@ auto Tokenizer::Tables::merges_by_score() const -> Result<std::vector<ScoredMerg
     const std::string_view token = tokens[id];
     if (token.empty() || find(token) != id) continue;
     for (std::size_t cut = 1; cut < token.size(); ++cut) {
-      if (!begins_character(token[cut])) continue;
+      if (is_utf8_continuation(token[cut])) continue;
       const auto left = find(token.substr(0, cut));
       const auto right = left ? find(token.substr(cut)) : std::nullopt;
       if (!right) continue;
