@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cmath>
 #include <cstdint>
@@ -30,22 +31,10 @@ Status check_range(const char* field, std::size_t value, std::size_t limit) {
 /// `scaling` with what its kind does not use set to the defaults, so that equal models compare
 /// equal.
 RopeScaling used_parts(RopeScaling scaling) {
-  RopeScaling out;
-  out.kind = scaling.kind;
-  switch (scaling.kind) {
-    case RopeScalingKind::none:
-      break;
-    case RopeScalingKind::linear:
-      out.factor = scaling.factor;
-      break;
-    case RopeScalingKind::llama3:
-      out = std::move(scaling);
-      out.divisors.clear();
-      break;
-    case RopeScalingKind::factors:
-      out.divisors = std::move(scaling.divisors);
-      break;
-  }
+  if (scaling.kind != RopeScalingKind::factors) scaling.divisors.clear();
+  if (scaling.kind == RopeScalingKind::llama3) return scaling;
+  RopeScaling out{.kind = scaling.kind, .divisors = std::move(scaling.divisors)};
+  if (out.kind == RopeScalingKind::linear) out.factor = scaling.factor;
   return out;
 }
 
@@ -92,10 +81,7 @@ Status check_rope(const ModelLiteral& literal) {
       return Error{Errc::not_finite, "rope_theta and every value of rope_scaling must be numbers"};
     }
   }
-  if (literal.rope_theta <= 0.0) {
-    return Error{Errc::out_of_range,
-                 fmt::format("rope_theta is {}; it must be above 0", literal.rope_theta)};
-  }
+  HIPPOCRYPT_TRY_VOID(check_positive("rope_theta", literal.rope_theta));
   if (scaling.kind == RopeScalingKind::factors) {
     return check_divisors(scaling.divisors, literal.head_dim / 2);
   }
@@ -135,23 +121,9 @@ void add_other_parts(const ModelLiteral& literal, Sha256& hash) {
 }  // namespace
 
 const char* to_string(LinearGroup group) {
-  switch (group) {
-    case LinearGroup::qkv:
-      return "qkv";
-    case LinearGroup::attention_out:
-      return "attention_out";
-    case LinearGroup::gate_up:
-      return "gate_up";
-    case LinearGroup::down:
-      return "down";
-    case LinearGroup::head:
-      return "head";
-    case LinearGroup::out_gate_up:
-      return "out_gate_up";
-    case LinearGroup::down_qkv:
-      return "down_qkv";
-  }
-  check_failed(__FILE__, __LINE__, "linear group");
+  constexpr std::array names{"qkv",  "attention_out", "gate_up", "down",
+                             "head", "out_gate_up",   "down_qkv"};
+  return names.at(static_cast<std::size_t>(group));
 }
 
 std::vector<LinearSite> linear_sites(std::size_t first_block, std::size_t blocks,

@@ -6,9 +6,7 @@ namespace hippocrypt::model {
 namespace {
 
 void add_matrix(Sha256& hash, const Matrix& weights) {
-  const ByteView bytes{reinterpret_cast<const std::uint8_t*>(weights.data()),
-                       weights.size() * sizeof(float)};
-  hash.add_u64(weights.rows()).add_u64(weights.cols()).add_field(bytes);
+  hash.add_u64(weights.rows()).add_u64(weights.cols()).add_field(raw_bytes(weights.values()));
 }
 
 Hash256 fingerprint_of(const ModelConfig& config, const BaseWeights& base, const Matrix& head) {

@@ -2,6 +2,7 @@
 // Scalar helpers that let one template serve float (fast), double (reference) and complex<double>
 // (complex-step gradient checks: f must be analytic, so comparisons look at the real part only).
 
+#include <algorithm>
 #include <bit>
 #include <cmath>
 #include <complex>
@@ -45,6 +46,13 @@ T from_double(double value) {
 template <class T>
 T from_float(float value) {
   return static_cast<T>(static_cast<double>(value));
+}
+
+template <class T>
+MatrixT<T> convert_matrix(const Matrix& from) {
+  MatrixT<T> to{from.rows(), from.cols()};
+  std::ranges::transform(from.values(), to.data(), [](float x) { return from_float<T>(x); });
+  return to;
 }
 
 /// e^x; float has its own, in exponential.hpp.

@@ -13,25 +13,27 @@
 namespace hippocrypt::model {
 namespace {
 
-template <class T>
-MatrixT<T> convert_matrix(const Matrix& from) {
-  MatrixT<T> to{from.rows(), from.cols()};
-  std::transform(from.values().begin(), from.values().end(), to.values().begin(),
-                 [](float value) { return from_float<T>(value); });
-  return to;
-}
+struct BlockVectorKind {
+  const char* name;
+  bool ModelLiteral::*needs;        ///< null: every model has it
+  std::size_t ModelLiteral::*size;  ///< null: one value for each output of qkv
+};
+
+/// The rows are in the order of BlockVector.
+constexpr std::array<BlockVectorKind, block_vectors.size()> block_vector_kinds{{
+    {"attention_norm", nullptr, &ModelLiteral::hidden},
+    {"ffn_norm", nullptr, &ModelLiteral::hidden},
+    {"qkv_bias", &ModelLiteral::qkv_bias, nullptr},
+    {"q_norm", &ModelLiteral::qk_norm, &ModelLiteral::head_dim},
+    {"k_norm", &ModelLiteral::qk_norm, &ModelLiteral::head_dim},
+    {"post_attention_norm", &ModelLiteral::post_norms, &ModelLiteral::hidden},
+    {"post_ffn_norm", &ModelLiteral::post_norms, &ModelLiteral::hidden},
+}};
 
 template <class T>
 std::vector<T> convert_vector(const std::vector<float>& from) {
   std::vector<T> to;
   for (const float value : from) to.push_back(from_float<T>(value));
-  return to;
-}
-
-template <class T>
-std::vector<std::vector<T>> convert_vectors(const std::vector<std::vector<float>>& from) {
-  std::vector<std::vector<T>> to;
-  for (const auto& values : from) to.push_back(convert_vector<T>(values));
   return to;
 }
 
@@ -60,57 +62,18 @@ Status check_vector(const char* name, const std::vector<float>& values, std::siz
 }  // namespace
 
 const char* to_string(BlockVector vector) {
-  switch (vector) {
-    case BlockVector::attention_norm:
-      return "attention_norm";
-    case BlockVector::ffn_norm:
-      return "ffn_norm";
-    case BlockVector::qkv_bias:
-      return "qkv_bias";
-    case BlockVector::q_norm:
-      return "q_norm";
-    case BlockVector::k_norm:
-      return "k_norm";
-    case BlockVector::post_attention_norm:
-      return "post_attention_norm";
-    case BlockVector::post_ffn_norm:
-      return "post_ffn_norm";
-  }
-  check_failed(__FILE__, __LINE__, "block vector");
+  return block_vector_kinds.at(static_cast<std::size_t>(vector)).name;
 }
 
 bool has_vector(BlockVector vector, const ModelLiteral& model) {
-  switch (vector) {
-    case BlockVector::attention_norm:
-    case BlockVector::ffn_norm:
-      return true;
-    case BlockVector::qkv_bias:
-      return model.qkv_bias;
-    case BlockVector::q_norm:
-    case BlockVector::k_norm:
-      return model.qk_norm;
-    case BlockVector::post_attention_norm:
-    case BlockVector::post_ffn_norm:
-      return model.post_norms;
-  }
-  check_failed(__FILE__, __LINE__, "block vector");
+  const auto needs = block_vector_kinds.at(static_cast<std::size_t>(vector)).needs;
+  return needs == nullptr || model.*needs;
 }
 
 std::size_t size_of(BlockVector vector, const ModelConfig& config) {
   if (!has_vector(vector, config.literal())) return 0;
-  switch (vector) {
-    case BlockVector::qkv_bias:
-      return config.out_features(LinearGroup::qkv);
-    case BlockVector::q_norm:
-    case BlockVector::k_norm:
-      return config->head_dim;
-    case BlockVector::attention_norm:
-    case BlockVector::ffn_norm:
-    case BlockVector::post_attention_norm:
-    case BlockVector::post_ffn_norm:
-      return config->hidden;
-  }
-  check_failed(__FILE__, __LINE__, "block vector");
+  const auto size = block_vector_kinds.at(static_cast<std::size_t>(vector)).size;
+  return size == nullptr ? config.out_features(LinearGroup::qkv) : config.literal().*size;
 }
 
 ParameterCounts parameter_counts(const ModelConfig& config) {
@@ -197,7 +160,7 @@ ClientWeightsT<T> convert_client(const ClientWeights& weights) {
   out.head = convert_matrix<T>(weights.head);
   out.final_norm = convert_vector<T>(weights.final_norm);
   for (const BlockVector vector : block_vectors) {
-    out.of(vector) = convert_vectors<T>(weights.of(vector));
+    for (const auto& block : weights.of(vector)) out.of(vector).push_back(convert_vector<T>(block));
   }
   return out;
 }

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "base/gemm/packed_matrix.hpp"
@@ -31,12 +32,7 @@ struct BaseWeightsT {
       return composed.at(site.block)[site.group == LinearGroup::down_qkv];
     return blocks.at(site.block)[static_cast<std::size_t>(site.group)];
   }
-  MatrixT<T>& at(LinearSite site) {
-    if (site.group == LinearGroup::head) return head;
-    if (is_composed(site.group))
-      return composed.at(site.block)[site.group == LinearGroup::down_qkv];
-    return blocks.at(site.block)[static_cast<std::size_t>(site.group)];
-  }
+  MatrixT<T>& at(LinearSite site) { return const_cast<MatrixT<T>&>(std::as_const(*this).at(site)); }
 };
 using BaseWeights = BaseWeightsT<float>;
 
@@ -111,23 +107,13 @@ struct ClientWeightsT {
 
  private:
   static std::vector<std::vector<T>> ClientWeightsT::*member(BlockVector vector) {
-    switch (vector) {
-      case BlockVector::attention_norm:
-        return &ClientWeightsT::attention_norm;
-      case BlockVector::ffn_norm:
-        return &ClientWeightsT::ffn_norm;
-      case BlockVector::qkv_bias:
-        return &ClientWeightsT::qkv_bias;
-      case BlockVector::q_norm:
-        return &ClientWeightsT::q_norm;
-      case BlockVector::k_norm:
-        return &ClientWeightsT::k_norm;
-      case BlockVector::post_attention_norm:
-        return &ClientWeightsT::post_attention_norm;
-      case BlockVector::post_ffn_norm:
-        return &ClientWeightsT::post_ffn_norm;
-    }
-    check_failed(__FILE__, __LINE__, "block vector");
+    constexpr std::array by_vector{
+        &ClientWeightsT::attention_norm, &ClientWeightsT::ffn_norm,
+        &ClientWeightsT::qkv_bias,       &ClientWeightsT::q_norm,
+        &ClientWeightsT::k_norm,         &ClientWeightsT::post_attention_norm,
+        &ClientWeightsT::post_ffn_norm};
+    static_assert(by_vector.size() == block_vectors.size());
+    return by_vector.at(static_cast<std::size_t>(vector));
   }
 };
 using ClientWeights = ClientWeightsT<float>;

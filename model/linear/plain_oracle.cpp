@@ -132,22 +132,6 @@ Result<PlainInt8Oracle> PlainInt8Oracle::create(const BaseWeights& weights, std:
   return PlainInt8Oracle{std::move(quantized), threads};
 }
 
-Result<PlainInt8Oracle> PlainInt8Oracle::create(Blocks blocks, std::size_t threads) {
-  for (const auto& block : blocks) {
-    for (const QuantizedMatrix& matrix : block) {
-      if (matrix.values.size() != matrix.rows * matrix.cols ||
-          matrix.row_scale.size() != matrix.rows) {
-        return Error{
-            Errc::mismatch,
-            fmt::format("a quantized matrix claims to be {} x {} but holds {} values and {} scales",
-                        matrix.rows, matrix.cols, matrix.values.size(), matrix.row_scale.size())};
-      }
-    }
-  }
-  return PlainInt8Oracle{std::make_shared<const Int8Weights>(Int8Weights{std::move(blocks), {}}),
-                         threads};
-}
-
 const QuantizedMatrix& PlainInt8Oracle::at(LinearSite site) const {
   if (site.group == LinearGroup::head) return weights_->head;
   return weights_->blocks.at(site.block)[static_cast<std::size_t>(site.group)];

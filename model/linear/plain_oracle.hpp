@@ -54,15 +54,10 @@ Result<std::shared_ptr<const Int8Weights>> quantize_base(const BaseWeights& weig
 /// of the forward. Errors: as above.
 class PlainInt8Oracle final : public LinearOracle {
  public:
-  using Blocks = Int8Weights::Blocks;
-
   /// threads ≥ 1, here and below.
   explicit PlainInt8Oracle(std::shared_ptr<const Int8Weights> weights, std::size_t threads = 1);
   /// Of quantize_base(). Errors: its.
   static Result<PlainInt8Oracle> create(const BaseWeights& weights, std::size_t threads = 1);
-  /// From matrices that are quantized already, without a head. Errors: mismatch (sizes that
-  /// contradict each other).
-  static Result<PlainInt8Oracle> create(Blocks blocks, std::size_t threads = 1);
 
   Result<Matrix> forward(LinearSite site, ConstMatrixView x) override;
   Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override;

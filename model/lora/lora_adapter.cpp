@@ -7,6 +7,7 @@
 #include "base/gemm/gemm.hpp"
 #include "base/random.hpp"
 #include "model/core/numeric.hpp"
+#include "model/core/transpose.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -54,9 +55,7 @@ void draw_uniform(SeededSequence& random, Matrix& out) {
 void draw_basis(SeededSequence& random, Matrix& out) {
   Matrix rows{out.cols(), out.rows()};
   draw_orthonormal(random, rows);
-  for (std::size_t r = 0; r < out.rows(); ++r) {
-    for (std::size_t c = 0; c < out.cols(); ++c) out(r, c) = rows(c, r);
-  }
+  transpose_into<float>(rows, out.view());
 }
 
 /// Returns as many orthonormal rows as `second` has, from the rows of `first` and then its own.
@@ -100,23 +99,22 @@ void take_over_factors(const LoraAdapter::Factors& from, double scale, LoraAdapt
   }
 }
 
-/// B = basis·core.
-template <class T>
-void follow_core(typename LoraAdapterT<T>::Factors& factors) {
-  gemm<T>(Transpose::no, factors.basis, Transpose::no, factors.core, factors.b.view());
+/// Calls body(factors) for every adapted matrix in flat order.
+template <class Adapter, class Body>
+void for_each_adapted(Adapter& adapter, const Body& body) {
+  for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
+    for (std::size_t i = 0; i < adapter.shapes().size(); ++i) body(adapter.at(block, i));
+  }
 }
 
 /// Calls body(matrix) for every trained matrix in flat order.
 template <class Adapter, class Body>
 void for_each_trained(Adapter& adapter, Trainable trainable, const Body& body) {
-  for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
-    for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
-      auto& factors = adapter.at(block, i);
-      if (trains_a(trainable)) body(factors.a);
-      if (trains_b(trainable)) body(factors.b);
-      if (trains_core(trainable)) body(factors.core);
-    }
-  }
+  for_each_adapted(adapter, [&](auto& factors) {
+    if (trains_a(trainable)) body(factors.a);
+    if (trains_b(trainable)) body(factors.b);
+    if (trains_core(trainable)) body(factors.core);
+  });
 }
 
 }  // namespace
@@ -137,30 +135,16 @@ LoraAdapter initial_adapter(const ModelConfig& model, const LoraConfig& lora, Lo
                             std::uint64_t seed) {
   LoraAdapter adapter{model, lora};
   SeededSequence random{seed, "lora initial A"};
-  for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
-    for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
-      switch (init) {
-        case LoraInit::orthonormal:
-        case LoraInit::orthonormal_core:
-          draw_orthonormal(random, adapter.at(block, i).a);
-          break;
-        case LoraInit::kaiming_uniform:
-          draw_uniform(random, adapter.at(block, i).a);
-          break;
-      }
-    }
-  }
+  const auto draw = init == LoraInit::kaiming_uniform ? draw_uniform : draw_orthonormal;
+  for_each_adapted(adapter, [&](LoraAdapter::Factors& factors) { draw(random, factors.a); });
   if (init != LoraInit::orthonormal_core) return adapter;
   SeededSequence basis{seed, "lora basis"};
-  for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
-    for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
-      auto& factors = adapter.at(block, i);
-      HIPPOCRYPT_CHECK(lora.rank() <= factors.b.rows());
-      factors.basis = Matrix{factors.b.rows(), lora.rank()};
-      factors.core = Matrix{lora.rank(), lora.rank()};
-      draw_basis(basis, factors.basis);
-    }
-  }
+  for_each_adapted(adapter, [&](LoraAdapter::Factors& factors) {
+    HIPPOCRYPT_CHECK(lora.rank() <= factors.b.rows());
+    factors.basis = Matrix{factors.b.rows(), lora.rank()};
+    factors.core = Matrix{lora.rank(), lora.rank()};
+    draw_basis(basis, factors.basis);
+  });
   return adapter;
 }
 
@@ -182,17 +166,11 @@ void take_over_update(const LoraAdapter& from, LoraAdapter& to) {
 template <class T>
 LoraAdapterT<T> convert_adapter(const ModelConfig& model, const LoraAdapter& adapter) {
   LoraAdapterT<T> out{model, adapter.config()};
-  const auto convert = [](const Matrix& from, MatrixT<T>& to) {
-    to = MatrixT<T>{from.rows(), from.cols()};
-    std::transform(from.values().begin(), from.values().end(), to.values().begin(),
-                   [](float value) { return from_float<T>(value); });
-  };
   for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
     for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
-      convert(adapter.at(block, i).a, out.at(block, i).a);
-      convert(adapter.at(block, i).b, out.at(block, i).b);
-      convert(adapter.at(block, i).basis, out.at(block, i).basis);
-      convert(adapter.at(block, i).core, out.at(block, i).core);
+      const auto& [a, b, basis, core] = adapter.at(block, i);
+      out.at(block, i) = {convert_matrix<T>(a), convert_matrix<T>(b), convert_matrix<T>(basis),
+                          convert_matrix<T>(core)};
     }
   }
   return out;
@@ -230,11 +208,9 @@ void scatter(std::span<const T> flat, Trainable trainable, LoraAdapterT<T>& adap
   });
   HIPPOCRYPT_CHECK(at == flat.size());
   if (!trains_core(trainable)) return;
-  for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
-    for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
-      follow_core<T>(adapter.at(block, i));
-    }
-  }
+  for_each_adapted(adapter, [](auto& factors) {  // B = basis·core.
+    gemm<T>(Transpose::no, factors.basis, Transpose::no, factors.core, factors.b.view());
+  });
 }
 
 #define HIPPOCRYPT_INSTANTIATE(T)                                                      \

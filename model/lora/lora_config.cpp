@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cmath>
 #include <string>
@@ -11,23 +12,9 @@
 namespace hippocrypt::model {
 
 const char* to_string(LoraTarget target) {
-  switch (target) {
-    case LoraTarget::q:
-      return "q_proj";
-    case LoraTarget::k:
-      return "k_proj";
-    case LoraTarget::v:
-      return "v_proj";
-    case LoraTarget::o:
-      return "o_proj";
-    case LoraTarget::gate:
-      return "gate_proj";
-    case LoraTarget::up:
-      return "up_proj";
-    case LoraTarget::down:
-      return "down_proj";
-  }
-  check_failed(__FILE__, __LINE__, "LoRA target");
+  constexpr std::array<const char*, lora_target_count> names{
+      "q_proj", "k_proj", "v_proj", "o_proj", "gate_proj", "up_proj", "down_proj"};
+  return names.at(static_cast<std::size_t>(target));
 }
 
 std::vector<LoraTarget> all_lora_targets(const ForeignLayout& layout) {

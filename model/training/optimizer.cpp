@@ -31,11 +31,6 @@ Status check_options(const AdamWOptions& options) {
   return check_decay(options.weight_decay);
 }
 
-Status check_options(const SgdOptions& options) {
-  HIPPOCRYPT_TRY_VOID(check_fraction("momentum", options.momentum));
-  return check_decay(options.weight_decay);
-}
-
 Status check_moments(const std::vector<float>& values) {
   if (all_finite(ConstMatrixView{values.data(), 1, values.size()})) return {};
   return Error{Errc::not_finite, "the optimizer's saved state holds NaN or infinity"};
@@ -47,8 +42,7 @@ AdamW::AdamW(AdamWOptions options, AdamWState state)
     : options_{options}, state_{std::move(state)} {}
 
 Result<AdamW> AdamW::create(AdamWOptions options, std::size_t size) {
-  HIPPOCRYPT_TRY_VOID(check_options(options));
-  return AdamW{options, {0, std::vector<float>(size), std::vector<float>(size)}};
+  return restore(options, {0, std::vector<float>(size), std::vector<float>(size)});
 }
 
 Result<AdamW> AdamW::restore(AdamWOptions options, AdamWState state) {
@@ -87,12 +81,12 @@ void AdamW::step(std::span<float> values, std::span<const float> gradient, doubl
 Sgd::Sgd(SgdOptions options, SgdState state) : options_{options}, state_{std::move(state)} {}
 
 Result<Sgd> Sgd::create(SgdOptions options, std::size_t size) {
-  HIPPOCRYPT_TRY_VOID(check_options(options));
-  return Sgd{options, {std::vector<float>(size)}};
+  return restore(options, {std::vector<float>(size)});
 }
 
 Result<Sgd> Sgd::restore(SgdOptions options, SgdState state) {
-  HIPPOCRYPT_TRY_VOID(check_options(options));
+  HIPPOCRYPT_TRY_VOID(check_fraction("momentum", options.momentum));
+  HIPPOCRYPT_TRY_VOID(check_decay(options.weight_decay));
   HIPPOCRYPT_TRY_VOID(check_moments(state.velocity));
   return Sgd{options, std::move(state)};
 }

@@ -3,15 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
 #include <cmath>
 #include <memory>
 #include <span>
 #include <string_view>
-#include <thread>
 #include <utility>
 
+#include "base/parallel.hpp"
 #include "base/random.hpp"
 #include "model/linear/trainable_oracle.hpp"
 #include "model/training/copying_heads.hpp"
@@ -203,7 +202,8 @@ class Trainer {
 
   /// Fills loss and gradient_norm of `progress`.
   Status step(const std::vector<Batch>& batches, PretrainProgress& progress) {
-    run_shards(batches);
+    run_pieces(shards_.size(), options_.threads,
+               [&](std::size_t i, std::size_t) { shards_[i]->run(batches[i]); });
     progress.loss = 0.0;
     for (const auto& shard : shards_) {
       if (!shard->report.has_value()) return shard->report.error();
@@ -227,18 +227,6 @@ class Trainer {
   Model take() { return std::move(model_); }
 
  private:
-  void run_shards(const std::vector<Batch>& batches) {
-    std::atomic<std::size_t> next{0};
-    const auto work = [&] {
-      for (std::size_t i = next++; i < shards_.size(); i = next++) shards_[i]->run(batches[i]);
-    };
-    std::vector<std::thread> helpers;
-    const std::size_t count = std::min(options_.threads, shards_.size());
-    for (std::size_t i = 1; i < count; ++i) helpers.emplace_back(work);
-    work();
-    for (std::thread& helper : helpers) helper.join();
-  }
-
   /// Adds the gradients of the other shards to the first one's; returns the squared norm.
   double add_gradients() {
     double squared = 0.0;
@@ -282,13 +270,10 @@ void add_to_batch(Batch& batch, const PretrainSequence& sequence, float weight) 
 Model initial_model(const ModelConfig& config, std::uint64_t seed, double std) {
   Model model{config, zero_base_weights<float>(config), zero_client_weights<float>(config)};
   const double residual_std = std / std::sqrt(2.0 * static_cast<double>(config->blocks));
-  for (std::size_t b = 0; b < config->blocks; ++b) {
-    for (std::size_t g = 0; g < linear_group_count; ++g) {
-      const auto group = static_cast<LinearGroup>(g);
-      const bool residual = group == LinearGroup::attention_out || group == LinearGroup::down;
-      fill_normal(seed, fmt::format("initial block {} {}", b, to_string(group)),
-                  residual ? residual_std : std, model.base.blocks[b][g]);
-    }
+  for (const auto [block, group] : linear_sites(0, config->blocks)) {
+    const bool residual = group == LinearGroup::attention_out || group == LinearGroup::down;
+    fill_normal(seed, fmt::format("initial block {} {}", block, to_string(group)),
+                residual ? residual_std : std, model.base.at({block, group}));
   }
   for (const BlockVector vector : block_vectors) {
     if (vector == BlockVector::qkv_bias) continue;

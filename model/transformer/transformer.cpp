@@ -25,11 +25,7 @@ std::size_t longest(const Batch& batch) {
 template <class T>
 MatrixT<T> embeddings_of(const Batch& batch, ConstMatrixViewT<T> embedding) {
   if (batch.inputs.size() == 0) return embed<T>(embedding, batch.tokens);
-  MatrixT<T> x{batch.inputs.rows(), batch.inputs.cols()};
-  const auto given = batch.inputs.values();
-  std::transform(given.begin(), given.end(), x.values().begin(),
-                 [](float value) { return static_cast<T>(value); });
-  return x;
+  return convert_matrix<T>(batch.inputs);
 }
 
 }  // namespace

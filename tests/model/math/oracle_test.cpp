@@ -92,16 +92,5 @@ TEST(PlainOracles, RefuseNaN) {
   EXPECT_EQ(PlainInt8Oracle::create(model.base).error().code, Errc::not_finite);
 }
 
-TEST(PlainInt8Oracle, RefusesContradictingSizes) {
-  PlainInt8Oracle::Blocks blocks(1);
-  for (auto& matrix : blocks[0]) matrix = {2, 2, std::vector<std::int8_t>(4), {1.0F, 1.0F}};
-  EXPECT_TRUE(PlainInt8Oracle::create(blocks).has_value());
-  PlainInt8Oracle::Blocks short_values = blocks;
-  short_values[0][1].values.pop_back();
-  EXPECT_EQ(PlainInt8Oracle::create(short_values).error().code, Errc::mismatch);
-  blocks[0][2].row_scale.pop_back();
-  EXPECT_EQ(PlainInt8Oracle::create(blocks).error().code, Errc::mismatch);
-}
-
 }  // namespace oracle_test
 }  // namespace hippocrypt::model
