@@ -106,8 +106,9 @@ Result<std::shared_ptr<AggregatorSpec>> make_aggregator_spec(const AggregatorPar
   if (config.evaluation.only && !spec->saved && parts.continues.empty() &&
       config.adapter.start.empty()) {
     tell_note(parts.observer, "aggregator",
-              "warning: this run scores the base model; to score an adapter, start a run of "
-              "another name with --from-adapter");
+              Notice::warning("no_adapter",
+                              "this run scores the base model; to score an adapter, start a run of "
+                              "another name with --from-adapter"));
   }
   spec->observer = parts.observer;
   spec->hospitals_return = parts.hospitals_return;
@@ -115,14 +116,16 @@ Result<std::shared_ptr<AggregatorSpec>> make_aggregator_spec(const AggregatorPar
   return spec;
 }
 
-std::string describe(const SecureTerms* secure) {
+Notice describe(const SecureTerms* secure) {
   if (secure == nullptr) {
-    return "no secure aggregation: the aggregator sees every hospital's update";
+    return Notice::info("no_secure_aggregation",
+                        "no secure aggregation: the aggregator sees every hospital's update");
   }
   std::string text = "secure aggregation: the aggregator sees only sums of at least " +
                      std::to_string(secure->smallest_sum()) + " hospitals' updates";
-  if (secure->groups.size() == 1) return text;
-  return text + ", one for each of " + std::to_string(secure->groups.size()) + " groups";
+  if (secure->groups.size() > 1)
+    text += ", one for each of " + std::to_string(secure->groups.size()) + " groups";
+  return Notice::info("secure_aggregation", std::move(text));
 }
 
 }  // namespace hippocrypt::actors

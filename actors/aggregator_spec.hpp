@@ -6,6 +6,7 @@
 #include "actors/secure_terms.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/run_settings.hpp"
+#include "hippocrypt/notice.hpp"
 #include "model/lora/lora_adapter.hpp"
 
 namespace hippocrypt::actors {
@@ -28,6 +29,6 @@ struct AggregatorParts {
 Result<std::shared_ptr<AggregatorSpec>> make_aggregator_spec(const AggregatorParts& parts);
 
 /// One line for people: what the aggregator can see.
-std::string describe(const SecureTerms* secure);
+Notice describe(const SecureTerms* secure);
 
 }  // namespace hippocrypt::actors

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/observer.hpp"
+#include "base/resident_memory.hpp"
 #include "federation/common/sender.hpp"
 #include "federation/report/round_event.hpp"
 
@@ -17,8 +18,8 @@ using Self = AggregatorActor::stateful_pointer<AggregatorState>;
 
 constexpr std::size_t max_frame_bytes = protocol::max_body_bytes + protocol::mebibyte;
 
-void note(Self self, std::string text) {
-  tell_note(self->state.observer, "aggregator", std::move(text));
+void note_refusal(Self self, std::string text) {
+  tell_note(self->state.observer, "aggregator", Notice::info("message_refused", std::move(text)));
 }
 
 void report_failure(Self self, std::string why) {
@@ -68,6 +69,7 @@ void tell_round(Self self, const federation::RoundClosed& closed) {
   auto& state = self->state;
   auto round = federation::metrics::round_of(closed.summary);
   round.aggregation_error = closed.aggregation_error;
+  round.resident_bytes = resident_bytes();
   round.bytes_up = std::exchange(state.bytes_up, 0);
   round.bytes_down = std::exchange(state.bytes_down, 0);
   tell(state.observer, federation::metrics::Event{std::move(round)});
@@ -100,11 +102,11 @@ class EffectVisitor {
   }
   bool operator()(const federation::RoundClosed& effect) const {
     const auto& summary = effect.summary;
-    const bool over = summary.outcome != federation::RoundOutcome::retried;
-    const auto kind = over ? federation::ProgressKind::round : federation::ProgressKind::note;
-    tell(self_->state.observer,
-         federation::Progress{kind, "aggregator", summary.round, 0, 0,
-                              (over ? "" : "will be retried: ") + describe(summary)});
+    if (summary.outcome == federation::RoundOutcome::retried) {
+      tell_note(self_->state.observer, "aggregator",
+                Notice::info("round_retried", "will be retried: " + describe(summary)),
+                summary.round);
+    }
     tell_round(self_, effect);
     return true;
   }
@@ -144,7 +146,7 @@ class EffectVisitor {
   }
   bool operator()(const federation::Refused& effect) const {
     if (effect.error.code != Errc::stale) {
-      note(self_, "refused: " + to_string(effect.error));
+      note_refusal(self_, "refused: " + to_string(effect.error));
     }
     return true;
   }
@@ -190,14 +192,16 @@ bool is_over(Self self) {
 /// It cannot take part, unless it joins again.
 void withdraw(Self self, const std::string& hospital, const std::string& cause) {
   self->state.gone[hospital] = cause;
-  if (!is_over(self)) note(self, hospital + " cannot take part: " + cause);
+  if (!is_over(self))
+    tell_note(self->state.observer, "aggregator",
+              Notice::info("hospital_failed", hospital + " cannot take part: " + cause));
   run_effects(self, self->state.coordinator->on_withdrawn(hospital, cause, now_of(self)));
   if (is_over(self)) report_gone(self);
 }
 
 void on_join(Self self, const HospitalActor& hospital, const Frame& frame) {
   const auto join = federation::decode<federation::Join>(*frame.bytes);
-  if (!join) return note(self, to_string(join.error()));
+  if (!join) return note_refusal(self, to_string(join.error()));
   auto& state = self->state;
   if (join->adapter_fingerprint != state.adapter_fingerprint) {
     return withdraw(self, join->hospital, "it starts from a different adapter than the aggregator");
@@ -218,7 +222,7 @@ void on_update(Self self, federation::Update update) {
 void on_message(Self self, ByteView frame) {
   auto message = federation::decode_one_of<federation::Heartbeat, federation::Update,
                                            federation::RoundMessage>(frame);
-  if (!message) return note(self, to_string(message.error()));
+  if (!message) return note_refusal(self, to_string(message.error()));
   if (const auto* heartbeat = std::get_if<federation::Heartbeat>(&*message)) {
     return run_effects(self, self->state.coordinator->on_heartbeat(*heartbeat, now_of(self)));
   }
@@ -240,12 +244,13 @@ void on_frame(Self self, const Frame& frame) {
   auto& assembler =
       state.assemblers.try_emplace(chunk->sender, chunk->sender, max_frame_bytes).first->second;
   const auto whole = assembler.add(*chunk);
-  if (!whole) return note(self, to_string(whole.error()));
+  if (!whole) return note_refusal(self, to_string(whole.error()));
   if (!*whole) return;
   // Who carried the pieces knows whose they are, not what is in them.
   const auto sender = federation::sender_of(**whole);
   if (sender && *sender != chunk->sender) {
-    return note(self, "refused: " + chunk->sender + " sent a message in the name of " + *sender);
+    return note_refusal(self,
+                        "refused: " + chunk->sender + " sent a message in the name of " + *sender);
   }
   on_message(self, **whole);
 }

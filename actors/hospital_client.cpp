@@ -19,8 +19,8 @@ const std::string& name_of(ClientSelf self) {
   return options.config->hospitals[options.index].name;
 }
 
-void note(ClientSelf self, std::uint32_t round, std::string text) {
-  tell_note(self->state.spec.observer, name_of(self), std::move(text), round);
+void note(ClientSelf self, std::uint32_t round, Notice notice) {
+  tell_note(self->state.spec.observer, name_of(self), std::move(notice), round);
 }
 
 void send_up(ClientSelf self, const Frame& frame) {
@@ -40,7 +40,7 @@ void report_failure(ClientSelf self, const std::string& why) {
 
 /// The hospital cannot take part; the aggregator hears only that.
 void give_up(ClientSelf self, const Error& error) {
-  note(self, 0, to_string(error));
+  note(self, 0, Notice::info("hospital_failed", to_string(error)));
   report_failure(self, to_string(error));
   tell(self->state.spec.observer, Error{error.code, name_of(self) + ": " + error.detail});
   const federation::Update none{name_of(self), 0, 0, federation::UpdateStatus::failed, {}, {}};
@@ -71,12 +71,12 @@ class ActionVisitor {
   void operator()(const federation::LeaveRun& action) const {
     auto& state = self_->state;
     note(self_, state.session->heartbeat().round,
-         "the run stopped before its last round: " + action.reason);
+         Notice::info("run_stopped", "the run stopped before its last round: " + action.reason));
     state.signals->stop = true;
     self_->send(state.worker, finish_atom::value);
   }
   void operator()(const federation::TellHospital& action) const {
-    note(self_, action.round, action.text);
+    note(self_, action.round, action.notice);
   }
 
  private:
@@ -123,7 +123,7 @@ void on_frame(ClientSelf self, const Frame& frame) {
   const auto chunk = federation::decode<federation::Chunk>(*frame.bytes);
   if (!chunk) return on_whole(self, *frame.bytes);
   const auto whole = state.assembler->add(*chunk);
-  if (!whole) return note(self, 0, to_string(whole.error()));
+  if (!whole) return note(self, 0, Notice::info("message_refused", to_string(whole.error())));
   if (*whole) on_whole(self, **whole);
 }
 
@@ -136,14 +136,9 @@ void on_tick(ClientSelf self) {
 
 void start_worker(ClientSelf self) {
   auto& state = self->state;
-  auto work = std::make_shared<HospitalWorkerSpec>();
-  work->options = state.spec.options;
-  work->server = state.spec.server;
-  work->directory = state.spec.directory;
+  const HospitalWorkerSpec& common = state.spec;
+  auto work = std::make_shared<HospitalWorkerSpec>(common);
   work->client = caf::actor_cast<HospitalClientActor>(self);
-  work->observer = state.spec.observer;
-  work->deadline = state.spec.deadline;
-  work->stop = state.spec.stop;
   work->signals = state.signals;
   if (state.spec.make_worker) {
     state.worker = state.spec.make_worker(self->system(), std::move(work));

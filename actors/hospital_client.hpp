@@ -11,19 +11,15 @@
 
 namespace hippocrypt::actors {
 
-struct HospitalSpec {
-  federation::HospitalOptions options;
+/// The actor sets `client` and `signals` in its worker's copy.
+struct HospitalSpec : HospitalWorkerSpec {
   std::shared_ptr<const federation::SecureRun> secure;  ///< null: updates travel in the clear
   /// Secrets of secure aggregation; null without it.
   std::shared_ptr<StepRandom> secure_random;
-  BlindServerActor server;                           ///< empty handle with a plain oracle
-  std::shared_ptr<const ServerDirectory> directory;  ///< of servers in other processes
   AggregatorActor aggregator;
-  caf::actor observer;  ///< hears Progress and Report
-  /// It hears the aggregator's summaries and the end of the run too, for it hears no aggregator.
+  /// The observer hears the aggregator's summaries and the end of the run too, for it hears no
+  /// aggregator.
   bool observer_hears_aggregator = false;
-  std::chrono::seconds deadline{600};
-  const std::atomic<bool>* stop = nullptr;  ///< outlives the actor
   /// Who trains; empty: hospital_worker. For measuring what is not training.
   std::function<HospitalWorkerActor(caf::actor_system&, std::shared_ptr<HospitalWorkerSpec>)>
       make_worker;

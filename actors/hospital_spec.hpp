@@ -3,6 +3,7 @@
 // of its own.
 
 #include "actors/hospital_client.hpp"
+#include "actors/run_setup.hpp"
 #include "actors/secure_terms.hpp"
 
 namespace hippocrypt::actors {
@@ -16,7 +17,7 @@ struct SecurePart {
 /// The hospital `index` with its randomness and its places in a run folder: ledger, secrets and
 /// rounds. Peers and what hospitals of one process share are the caller's to add.
 std::shared_ptr<HospitalSpec> make_hospital_spec(
-    std::shared_ptr<const federation::FederationConfig> config, std::size_t index,
-    const std::filesystem::path& run_folder, const RandomFactory& random, const SecurePart& secure);
+    const std::shared_ptr<const federation::FederationConfig>& config, std::size_t index,
+    const std::filesystem::path& run_folder, const RunSetup& run, const SecurePart& secure);
 
 }  // namespace hippocrypt::actors

@@ -28,12 +28,12 @@ std::string describe(const federation::Hospital& hospital) {
   return text;
 }
 
-void note(WorkerSelf self, std::string text) {
-  tell_note(self->state.spec.observer, name_of(self), std::move(text));
+void note(WorkerSelf self, const Notice& notice) {
+  tell_note(self->state.spec.observer, name_of(self), notice);
 }
 
 void note_warnings(WorkerSelf self) {
-  for (std::string& warning : self->state.hospital->take_warnings()) note(self, std::move(warning));
+  for (const Notice& warning : self->state.hospital->take_warnings()) note(self, warning);
 }
 
 /// Says why the blind server is no longer believed. A container engine would otherwise start the
@@ -61,19 +61,17 @@ Status set_up(WorkerSelf self, HospitalReady& ready) {
                                        *state.spec.stop, state.spec.directory);
   }
   const federation::Watcher watcher{
-      [self](const std::string& text) { note(self, text); },
+      [self](const Notice& notice) { note(self, notice); },
       [&state] { return *state.spec.stop || state.spec.signals->stop; }};
   HIPPOCRYPT_TRY(state.hospital,
                  federation::Hospital::create(options, state.transport.get(), watcher));
   HIPPOCRYPT_TRY(ready.journal,
                  federation::HospitalJournal::open(options.folder, state.hospital->identity()));
   if (state.spec.signals->stop) return Error{Errc::cancelled, "the run is over already"};
-  note(self, describe(*state.hospital));
-  for (const std::string& warning : state.hospital->site().data_report().warnings) {
-    note(self, "warning: " + warning);
-  }
+  note(self, Notice::info("notes_read", describe(*state.hospital)));
+  for (const Notice& warning : state.hospital->site().data_report().warnings) note(self, warning);
   const std::string unchecked = federation::unchecked_server_warning(*options.config);
-  if (!unchecked.empty()) note(self, "warning: " + unchecked);
+  if (!unchecked.empty()) note(self, Notice::warning("unchecked_server", unchecked));
   HIPPOCRYPT_TRY_VOID(state.hospital->measure_start(watcher));
   note_warnings(self);
   const auto& heldout = state.hospital->site().heldout();
@@ -105,30 +103,9 @@ double heldout_loss(WorkerSelf self, const federation::RoundStart& start) {
   const auto loss = state.hospital->measure(start);
   if (loss) return *loss;
   note(self,
-       "no held-out loss in round " + std::to_string(start.round) + ": " + to_string(loss.error()));
+       Notice::info("not_measured", "no held-out loss in round " + std::to_string(start.round) +
+                                        ": " + to_string(loss.error())));
   return unknown;
-}
-
-/// What the observer of a simulation hears of a round.
-void tell_round(WorkerSelf self, const federation::Update& update, double heldout_loss,
-                std::chrono::steady_clock::time_point began,
-                const federation::Hospital::Costs& before) {
-  const auto& options = self->state.spec.options;
-  const auto after = self->state.hospital->costs();
-  federation::metrics::Hospital part;
-  part.hospital = name_of(self);
-  part.round = update.round;
-  part.status = status_text(update.status);
-  part.detail = update.reason;
-  part.heldout_loss = heldout_loss;
-  part.seconds = seconds_since(began);
-  part.epsilon = after.epsilon;
-  part.delta = after.delta;
-  part.budget = options.config->budget_of(options.config->hospitals[options.index]);
-  part.steps = after.steps;
-  part.bytes_up = after.bytes_up - before.bytes_up;
-  part.bytes_down = after.bytes_down - before.bytes_down;
-  tell(self->state.spec.observer, federation::metrics::Event{std::move(part)});
 }
 
 /// A hospital that has caught its blind server, or whose engine has failed, leaves the run before
@@ -140,7 +117,7 @@ bool withdraws(WorkerSelf self) {
   if (!self->state.spec.options.config->encryption.engine.is_external()) {
     const Status kept =
         write_file_atomically(caught_file(self), as_bytes(verdict.error().detail + "\n"));
-    if (!kept) note(self, to_string(kept.error()));
+    if (!kept) note(self, Notice::info("not_saved", to_string(kept.error())));
   }
   self->send(self->state.spec.client, ready_atom::value,
              std::make_shared<HospitalReady>(HospitalReady{verdict.error(), {}}));
@@ -150,22 +127,22 @@ bool withdraws(WorkerSelf self) {
 void train(WorkerSelf self, const federation::RoundStart& start) {
   auto& spec = self->state.spec;
   const auto on_step = [&](const federation::StepReport& report) {
-    tell(spec.observer, federation::Progress{federation::ProgressKind::step,
-                                             name_of(self),
-                                             start.round,
-                                             static_cast<std::uint32_t>(report.step),
-                                             report.loss,
-                                             {}});
+    tell(spec.observer, Event{events::Step{name_of(self), start.round,
+                                           static_cast<std::uint32_t>(report.step), report.loss}});
   };
   const double before_it = heldout_loss(self, start);
   if (withdraws(self)) return;
   const auto began = std::chrono::steady_clock::now();
-  const auto before = self->state.hospital->costs();
+  const auto before = self->state.hospital->traffic();
   auto update = self->state.hospital->train(start, spec.signals->stop, on_step);
-  const std::string wraps = wrap_warning(self->state.hospital->oracle());
-  if (!wraps.empty()) note(self, wraps);
+  if (const auto wraps = wrap_warning(self->state.hospital->oracle())) note(self, *wraps);
   note_warnings(self);
-  tell_round(self, update, before_it, began, before);
+  events::Hospital part = self->state.hospital->round_event(update.round, before);
+  part.status = status_text(update.status);
+  part.detail = update.reason;
+  part.heldout_loss = before_it;
+  part.seconds = seconds_since(began);
+  tell(spec.observer, Event{std::move(part)});
   if (!withdraws(self)) self->send(spec.client, trained_atom::value, std::move(update));
 }
 

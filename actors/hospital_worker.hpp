@@ -64,7 +64,7 @@ struct HospitalWorkerSpec {
   BlindServerActor server;                           ///< empty handle with a plain oracle
   std::shared_ptr<const ServerDirectory> directory;  ///< of servers in other processes
   HospitalClientActor client;
-  caf::actor observer;  ///< hears Progress and Report
+  caf::actor observer;  ///< hears events and Report
   std::chrono::seconds deadline{600};
   const std::atomic<bool>* stop = nullptr;  ///< of the whole run; outlives the actor
   std::shared_ptr<WorkerSignals> signals;

@@ -20,10 +20,10 @@
 namespace hippocrypt::actors {
 
 /// An Error is why a hospital cannot take part (any longer), or why the run has stopped.
-using Heard = std::variant<federation::Progress, federation::Report, federation::metrics::Event,
-                           federation::RoundSummary, federation::FinalAdapter, federation::RunEnded,
-                           federation::Welcome, federation::BudgetStatement,
-                           federation::FinalEvaluation, HeldoutSize, Error>;
+using Heard =
+    std::variant<federation::Report, federation::metrics::Event, federation::RoundSummary,
+                 federation::FinalAdapter, federation::RunEnded, federation::Welcome,
+                 federation::BudgetStatement, federation::FinalEvaluation, HeldoutSize, Error>;
 using HeardPointer = std::shared_ptr<const Heard>;
 
 inline void tell(const caf::actor& observer, Heard heard) {
@@ -31,10 +31,9 @@ inline void tell(const caf::actor& observer, Heard heard) {
 }
 
 /// A line for people, from whoever `source` is.
-inline void tell_note(const caf::actor& observer, const std::string& source, std::string text,
+inline void tell_note(const caf::actor& observer, const std::string& source, Notice notice,
                       std::uint32_t round = 0) {
-  tell(observer,
-       federation::Progress{federation::ProgressKind::note, source, round, 0, 0, std::move(text)});
+  tell(observer, federation::metrics::event_of(std::move(notice), source, round));
 }
 
 }  // namespace hippocrypt::actors

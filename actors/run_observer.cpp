@@ -16,26 +16,28 @@ namespace metrics = federation::metrics;
 namespace {
 
 /// The round that only scores the final adapter is not one of the run's rounds for users.
-metrics::Note final_evaluation_note(const metrics::Round& round) {
+Event final_evaluation_note(const metrics::Round& round) {
   std::string text = round.is_closed()
                          ? round.note
                          : "the final evaluation is " + round.outcome + ": " + round.note;
   for (const auto& [name, absence] : round.absent)
     text += "; " + name + " absent: " + absence.cause;
-  return {"aggregator", 0, std::move(text)};
+  return metrics::event_of(Notice::info("evaluation", std::move(text)), "aggregator");
 }
 
 }  // namespace
 
 RunObserver::RunObserver(const std::filesystem::path& run_folder, federation::RunRecord& record,
-                         Listeners listeners)
+                         OnEvent on_event)
     : run_folder_{run_folder},
       record_{record},
-      listeners_{std::move(listeners)},
+      on_event_{std::move(on_event)},
       metrics_{run_folder / "metrics.jsonl", record.run} {}
 
-double RunObserver::Losses::mean() const {
-  return count > 0 ? sum / static_cast<double>(count) : metrics::unknown;
+void MeanLoss::add(double loss) {
+  if (!std::isfinite(loss)) return;
+  sum += loss;
+  ++count;
 }
 
 void RunObserver::begin(const metrics::RunStart& start) { tell(start); }
@@ -60,16 +62,21 @@ Status RunObserver::keep_adapter(const federation::FederationConfig& config,
   return {};
 }
 
-Status RunObserver::end(const Status& outcome) {
-  metrics::RunEnd end;
-  end.status = to_string(record_.status);
+events::RunEnd run_end(const federation::RunRecord& record, const Status& outcome) {
+  events::RunEnd end;
+  end.status = to_string(record.status);
   if (!outcome) end.cause = outcome.error().detail;
+  end.adapter = record.adapter;
+  end.rounds = record.rounds;
+  end.seconds = record.seconds;
+  return end;
+}
+
+Status RunObserver::end(const Status& outcome) {
+  events::RunEnd end = run_end(record_, outcome);
   for (const auto& hospital : record_.hospitals) {
     if (!hospital.failure.empty()) end.failing[hospital.name] = hospital.failure;
   }
-  end.adapter = record_.adapter;
-  end.rounds = record_.rounds;
-  end.seconds = record_.seconds;
   tell(end);
   HIPPOCRYPT_TRY_VOID(federation::save_run_record(run_folder_, record_));
   return outcome;
@@ -77,39 +84,17 @@ Status RunObserver::end(const Status& outcome) {
 
 void RunObserver::tell(const metrics::Event& event) {
   metrics_.write(event);
-  if (listeners_.on_event) listeners_.on_event(event);
+  if (on_event_) on_event_(event);
 }
 
-void RunObserver::hear(const Heard& heard) {
-  std::visit([this](const auto& message) { take(message); }, heard);
-}
-
-void RunObserver::take(const federation::Progress& progress) {
-  switch (progress.kind) {
-    case federation::ProgressKind::step: {
-      tell(metrics::Step{progress.source, progress.round, progress.step, progress.loss});
-      Losses& losses = losses_[progress.source];
-      if (std::isfinite(progress.loss)) {
-        losses.sum += progress.loss;
-        ++losses.count;
-      }
-      break;
-    }
-    case federation::ProgressKind::round:  // its event says more
-      record_.rounds = std::min(progress.round, record_.rounds_planned);
-      break;
-    case federation::ProgressKind::note:
-      tell(metrics::note_or_warning(progress.source, progress.round, progress.text));
-      break;
-  }
-  if (listeners_.on_progress) listeners_.on_progress(progress);
-}
-
-void RunObserver::take(metrics::Event event) {
-  if (auto* hospital = std::get_if<metrics::Hospital>(&event)) {
+void RunObserver::take(Event event) {
+  if (const auto* step = std::get_if<metrics::Step>(&event)) {
+    losses_[step->hospital].add(step->loss);
+  } else if (auto* hospital = std::get_if<metrics::Hospital>(&event)) {
     if (hospital->round > record_.rounds_planned) {
       if (!hospital->detail.empty())
-        tell(metrics::Warning{hospital->hospital, 0, hospital->detail});
+        tell(metrics::event_of(Notice::warning("evaluation_skipped", hospital->detail),
+                               hospital->hospital));
       return;
     }
     hospital->loss = losses_[hospital->hospital].mean();
@@ -117,23 +102,23 @@ void RunObserver::take(metrics::Event event) {
       heldout_[hospital->hospital] = {hospital->round, hospital->heldout_loss};
     }
   } else if (auto* round = std::get_if<metrics::Round>(&event)) {
+    if (round->outcome != to_string(federation::RoundOutcome::retried))
+      record_.rounds = std::min(std::max(record_.rounds, round->round), record_.rounds_planned);
     if (round->round > record_.rounds_planned) return tell(final_evaluation_note(*round));
     round->loss = take_mean_loss();
     round->heldout_loss = mean_heldout_loss(round->round);
-    round->resident_bytes = resident_bytes();
   }
   tell(event);
 }
 
 void RunObserver::take(const federation::RoundSummary& summary) {
-  const bool is_over = summary.outcome != federation::RoundOutcome::retried;
-  if (is_over)
-    record_.rounds = std::min(std::max(record_.rounds, summary.round), record_.rounds_planned);
-  take(metrics::Event{metrics::round_of(summary)});
+  auto round = metrics::round_of(summary);
+  round.resident_bytes = resident_bytes();
+  take(std::move(round));
 }
 
 double RunObserver::take_mean_loss() {
-  Losses all;
+  MeanLoss all;
   for (const auto& [hospital, losses] : losses_) {
     all.sum += losses.sum;
     all.count += losses.count;
@@ -144,11 +129,9 @@ double RunObserver::take_mean_loss() {
 
 /// Of a round; a hospital that answers late does not count in the next one.
 double RunObserver::mean_heldout_loss(std::uint32_t round) const {
-  Losses all;
+  MeanLoss all;
   for (const auto& [hospital, heldout] : heldout_) {
-    if (heldout.round != round) continue;
-    all.sum += heldout.loss;
-    ++all.count;
+    if (heldout.round == round) all.add(heldout.loss);
   }
   return all.mean();
 }

@@ -9,28 +9,47 @@
 #include <set>
 #include <vector>
 
-#include "actors/observer.hpp"
+#include "actors/heldout_size.hpp"
 #include "federation/adapter/adapter_statement.hpp"
+#include "federation/common/messages.hpp"
+#include "federation/common/round_messages.hpp"
 #include "federation/common/run_record.hpp"
+#include "federation/common/site_messages.hpp"
 #include "federation/report/metrics_writer.hpp"
 #include "model/lora/lora_adapter.hpp"
 
 namespace hippocrypt::actors {
 
-/// Where what is heard goes on to.
-struct Listeners {
-  std::function<void(const federation::Progress&)> on_progress;
-  std::function<void(const federation::metrics::Event&)> on_event;
+using OnEvent = std::function<void(const Event&)>;
+
+/// Averages the losses that are finite.
+struct MeanLoss {
+  double sum = 0;
+  std::size_t count = 0;
+
+  void add(double loss);
+  double mean() const { return count > 0 ? sum / static_cast<double>(count) : events::unknown; }
 };
+
+/// Returns the last event of a run, without its failing hospitals.
+events::RunEnd run_end(const federation::RunRecord& record, const Status& outcome);
 
 class RunObserver {
  public:
   RunObserver(const std::filesystem::path& run_folder, federation::RunRecord& record,
-              Listeners listeners);
+              OnEvent on_event);
 
   /// The run begins, or goes on.
   void begin(const federation::metrics::RunStart& start);
-  void hear(const Heard& heard);
+  /// Takes whatever a Heard holds.
+  template <class... Messages>
+  void hear(const std::variant<Messages...>& heard) {
+    std::visit([this](const auto& message) { take(message); }, heard);
+  }
+  /// Completes an event with the mean losses of its round, writes it and passes it on.
+  void take(Event event);
+  /// Errors: io (some event could not be written).
+  Status status() const { return metrics_.status(); }
   /// Puts into the record how many rounds the finished run has trained, and keeps its evaluation
   /// beside the adapter. Errors: io, those of federation::with_history.
   Status keep_evaluation(const federation::FederationConfig& config);
@@ -53,20 +72,13 @@ class RunObserver {
   const std::string& aggregator_failure() const { return aggregator_failure_; }
 
  private:
-  struct Losses {
-    double sum = 0;
-    std::size_t count = 0;
-    double mean() const;
-  };
   struct Heldout {
     std::uint32_t round = 0;
     double loss = 0;
   };
-  void take(const federation::Progress& progress);
   void take(const federation::Report& report);
   /// Where the aggregator's actor is in another process, this is all that is heard of a round.
   void take(const federation::RoundSummary& summary);
-  void take(federation::metrics::Event event);
   void take(const federation::FinalAdapter& final) { final_ = final.values; }
   void take(const federation::FinalEvaluation& final) { evaluation_ = final.document; }
   void take(const HeldoutSize& size) { heldout_sizes_[size.hospital] = size; }
@@ -82,9 +94,9 @@ class RunObserver {
 
   std::filesystem::path run_folder_;
   federation::RunRecord& record_;
-  Listeners listeners_;
+  OnEvent on_event_;
   federation::metrics::MetricsWriter metrics_;
-  std::map<std::string, Losses> losses_;    ///< of the round's steps, by hospital
+  std::map<std::string, MeanLoss> losses_;  ///< of the round's steps, by hospital
   std::map<std::string, Heldout> heldout_;  ///< the last look, by hospital
   HeldoutSizes heldout_sizes_;
   std::set<std::string> reported_;

@@ -55,23 +55,18 @@ SpecOf hospital_specs(const FederationParts& parts, const BlindServerActor& serv
                       const AggregatorActor& aggregator, const std::vector<SecurePart>& secure) {
   return [options = parts.options,
           config = std::make_shared<const FederationConfig>(parts.options.config),
-          folder = parts.run_folder, model = parts.start.model, notes = parts.start.notes,
-          slots = parts.start.slots, workspace = std::make_shared<privacy::PldWorkspace>(),
-          observer = parts.observer, server, aggregator, secure](std::size_t i) {
-    auto spec = make_hospital_spec(config, i, folder, options.random, secure[i]);
+          folder = parts.run_folder, model = parts.start.shared.model, slots = parts.start.slots,
+          workspace = std::make_shared<privacy::PldWorkspace>(), observer = parts.observer, server,
+          aggregator, secure](std::size_t i) {
+    auto spec = make_hospital_spec(config, i, folder, options, secure[i]);
     spec->options.model = model;
-    spec->options.notes = notes[i];
-    spec->options.tokens = options.tokens;
     spec->options.slots = slots;
     if (!config->encryption.uses_server()) spec->options.threads = machine_threads();
-    spec->options.on_work = options.on_work;
-    spec->options.scorer = options.scorer;
     spec->options.workspace = workspace;
     spec->options.on_point = hook_of(options, config->hospitals[i].name);
     spec->server = server;
     spec->aggregator = aggregator;
     spec->observer = observer;
-    spec->stop = options.stop;
     return spec;
   };
 }
@@ -152,17 +147,17 @@ Result<std::unique_ptr<SimulatedFederation>> SimulatedFederation::create(
   const auto& config = options.config;
   HIPPOCRYPT_TRY(const auto secure, secure_parts(parts));
   const SecureTerms* const terms = secure.empty() ? nullptr : secure.front().terms.get();
-  tell_note(options, "aggregator", describe(terms));
+  options.note(describe(terms), "aggregator");
   HIPPOCRYPT_TRY(auto spec, make_aggregator_spec(
-                                {config, parts.start.model_config, parts.start.adapter,
+                                {config, parts.start.shared.model->config, parts.start.adapter,
                                  parts.journal, terms, parts.observer, options.restart_hospitals,
                                  hook_of(options, "aggregator"), options.continues}));
   std::unique_ptr<SimulatedFederation> all{new SimulatedFederation};
   const bool needs_all = spec->coordinator.rules.quorum == config.hospitals.size();
   spec->lost_links_return = needs_all;
   all->aggregator_ = system.spawn(fedavg_aggregator, std::move(spec));
-  if (parts.start.service != nullptr) {
-    all->server_ = system.spawn<caf::detached>(blind_server, parts.start.service);
+  if (parts.start.shared.service != nullptr) {
+    all->server_ = system.spawn<caf::detached>(blind_server, parts.start.shared.service);
   }
   all->hospitals_ = std::make_shared<HospitalSpawner>(
       system, parts, hospital_specs(parts, all->server_, all->aggregator_, secure), needs_all);

@@ -6,10 +6,20 @@
 #include <caf/actor_system.hpp>
 #include <memory>
 
+#include "actors/in_process_model.hpp"
 #include "actors/interfaces.hpp"
-#include "actors/simulation_start.hpp"
+#include "actors/simulation.hpp"
+#include "federation/client/training/work_slots.hpp"
 
 namespace hippocrypt::actors {
+
+/// Holds what everybody starts from.
+struct SharedStart {
+  model::LoraAdapter adapter;
+  Hash256 weights{};  ///< names the frozen weights
+  InProcessModel shared = {};
+  std::shared_ptr<federation::WorkSlots> slots = {};  ///< null: all hospitals work at once
+};
 
 /// What a run is made of, besides what everybody starts from.
 struct FederationParts {

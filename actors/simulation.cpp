@@ -9,11 +9,17 @@
 #include <utility>
 
 #include "actors/actor_threads.hpp"
+#include "actors/observer.hpp"
 #include "actors/run_observer.hpp"
 #include "actors/simulated_federation.hpp"
+#include "base/allocation.hpp"
+#include "base/parallel.hpp"
 #include "base/phase_timer.hpp"
+#include "federation/adapter/adapter_factory.hpp"
+#include "federation/client/backend/run_model.hpp"
 #include "federation/client/data/forward_inputs.hpp"
 #include "federation/client/state/ledger_statement.hpp"
+#include "federation/client/training/simulation_workers.hpp"
 #include "federation/common/run_settings.hpp"
 #include "federation/report/run_start.hpp"
 
@@ -21,6 +27,28 @@ namespace hippocrypt::actors {
 namespace {
 
 using federation::FederationConfig;
+
+/// Prepares what no hospital could start without, so that a failure leaves no run behind.
+Result<SharedStart> make_start(const SimulationOptions& options) {
+  const FederationConfig& config = options.config;
+  const federation::Watcher watcher{[&](const Notice& notice) { options.note(notice, "model"); },
+                                    [&] { return options.stop->load(); }};
+  HIPPOCRYPT_TRY(auto bundle, open_model_for(config.encryption, config.model.path.string(), watcher,
+                                             options.resources.engine));
+  HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(config, bundle.model.config));
+  for (const std::size_t i : config.all_hospitals()) {
+    if (!config.hospitals[i].deal.pool.empty()) HIPPOCRYPT_TRY_VOID(options.resources.notes->of(i));
+  }
+  const std::size_t workers = simulation_workers(config, machine_threads());
+  limit_heaps(workers);
+  SharedStart start{std::move(adapter), model::model_fingerprint(bundle)};
+  if (workers < config.hospitals.size())
+    start.slots = std::make_shared<federation::WorkSlots>(workers);
+  HIPPOCRYPT_TRY(start.shared, InProcessModel::create(config, std::move(bundle), options.random));
+  if (start.shared.service)
+    options.note(Notice::info("backend", start.shared.server_note), "blind server");
+  return start;
+}
 
 /// Listens until the run is over; false when the user stopped it. Errors: invalid_config (a
 /// hospital that no round could have, found before the first).
@@ -124,9 +152,9 @@ Result<bool> hold_run(const SimulationOptions& options, const SharedStart& start
 
 Result<SimulationResult> simulate(const SimulationOptions& options) {
   const auto began = std::chrono::steady_clock::now();
-  static const std::atomic<bool> never{false};
   SimulationOptions own = options;
-  if (own.stop == nullptr) own.stop = &never;
+  if (!own.resources.notes)
+    own.resources.notes = std::make_shared<federation::RunNotes>(own.config);
   HIPPOCRYPT_TRY(const auto start, make_start(own));
   HIPPOCRYPT_TRY(OpenRun run,
                  open_run(own.config, settings_of(own.config, start), own.runs, own.resume));
@@ -134,10 +162,10 @@ Result<SimulationResult> simulate(const SimulationOptions& options) {
   SimulationResult& result = run.result;
   auto& record = result.record;
   HIPPOCRYPT_TRY(record.dp_forward,
-                 federation::forward_record(own.config, start.model_config->hidden));
+                 federation::forward_record(own.config, start.shared.model->config->hidden));
   HIPPOCRYPT_TRY_VOID(federation::save_run_record(result.run_folder, record));
   if (own.on_run_folder) HIPPOCRYPT_TRY_VOID(own.on_run_folder(result.run_folder));
-  RunObserver observer{result.run_folder, record, {own.on_progress, own.on_event}};
+  RunObserver observer{result.run_folder, record, own.on_event};
   observer.begin(federation::metrics::run_start(own.config, record.rounds + 1, own.is_capped));
   const auto completed = hold_run(own, start, run, observer);
   record.seconds += seconds_since(began);

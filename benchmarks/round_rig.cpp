@@ -89,8 +89,8 @@ std::vector<double> listen(caf::scoped_actor& observer) {
   while (!is_over) {
     observer->receive(
         [&](deliver_atom, const actors::HeardPointer& heard) {
-          const auto* progress = std::get_if<federation::Progress>(heard.get());
-          if (progress != nullptr && progress->kind == federation::ProgressKind::round) {
+          const auto* round = std::get_if<events::Round>(std::get_if<Event>(heard.get()));
+          if (round != nullptr && round->is_closed()) {
             ends.push_back(seconds_since(begin));
           }
           is_over |= std::holds_alternative<federation::FinalAdapter>(*heard);

@@ -22,7 +22,7 @@ struct AggregatorGatewayState {
   std::string last_refusal;      ///< told already
   Reminder<std::chrono::steady_clock> reminder;
 
-  void note(std::string text) const { tell_note(spec.observer, spec.hospital, std::move(text)); }
+  void note(const Notice& notice) const { tell_note(spec.observer, spec.hospital, notice); }
 };
 
 using GatewaySelf = AggregatorGatewayActor::stateful_pointer<AggregatorGatewayState>;
@@ -62,7 +62,7 @@ void on_inbound(GatewaySelf self, const LinkEvent& message) {
       return on_witness(self, *witness);
     }
     if (const auto notice = federation::decode<federation::SiteNotice>(*frame.bytes)) {
-      return tell_note(state.spec.observer, "aggregator", notice->text);
+      return tell_note(state.spec.observer, "aggregator", Notice::info("waiting", notice->text));
     }
     if (!state.hospital) {
       // It is not ready yet, but may be told to leave.
@@ -88,19 +88,20 @@ void on_refused(AggregatorGatewayState& state, const LinkEvent& event) {
   std::string text =
       "the aggregator at " + event.address + " cannot be reached: " + to_string(event.reason);
   if (text == state.last_refusal) {  // it may take hours
-    if (state.reminder.is_due(now)) state.note("still waiting: " + text);
+    if (state.reminder.is_due(now)) state.note(Notice::info("waiting", "still waiting: " + text));
     return;
   }
   state.reminder.begin(now);
   state.last_refusal = text;
-  state.note(std::move(text));
+  state.note(Notice::info("unreachable", std::move(text)));
 }
 
 void on_event(GatewaySelf self, const LinkEvent& event) {
   auto& state = self->state;
   switch (event.kind) {
     case LinkEvent::Kind::up:
-      state.note("connected to the aggregator at " + event.link->peer().address);
+      state.note(Notice::info("connected",
+                              "connected to the aggregator at " + event.link->peer().address));
       *state.spec.is_up = true;
       state.link = event.link;
       state.is_welcome = state.keeps_witnesses = false;
@@ -108,14 +109,16 @@ void on_event(GatewaySelf self, const LinkEvent& event) {
     case LinkEvent::Kind::message:
       return on_inbound(self, event);
     case LinkEvent::Kind::down:
-      state.note("disconnected from the aggregator: " + event.reason.detail);
+      state.note(
+          Notice::info("disconnected", "disconnected from the aggregator: " + event.reason.detail));
       *state.spec.is_up = false;
       if (state.link == event.link) state.link = nullptr;
       return;
     case LinkEvent::Kind::cut:
-      return state.note("connection to the aggregator lost: " + event.reason.detail);
+      return state.note(Notice::info("connection_lost",
+                                     "connection to the aggregator lost: " + event.reason.detail));
     case LinkEvent::Kind::resumed:
-      return state.note("reconnected to the aggregator");
+      return state.note(Notice::info("reconnected", "reconnected to the aggregator"));
     case LinkEvent::Kind::replaced:
       *state.spec.is_shut_out = true;
       return tell(state.spec.observer,

@@ -31,7 +31,8 @@ const std::string& name_of(const net::LinkPointer& link) {
 
 /// The hospital breaks the rules: its session ends.
 void refuse(const Peer& peer, const std::string& what) {
-  tell_note(peer.parts.observer, "aggregator", "refused " + name_of(peer.link) + ": " + what);
+  tell_note(peer.parts.observer, "aggregator",
+            Notice::info("message_refused", "refused " + name_of(peer.link) + ": " + what));
   peer.link->close(what);
 }
 
@@ -65,7 +66,8 @@ std::optional<Frame> kept_witness(const Peer& peer) {
   auto sealed = peer.parts.witnesses->of(net::to_uri(identity));
   if (sealed) return frame_of(federation::LedgerWitness{identity.name, std::move(*sealed)});
   tell_note(peer.parts.observer, identity.name,
-            "its ledger witness cannot be read: " + to_string(sealed.error()));
+            Notice::info("ledger_witness",
+                         "its ledger witness cannot be read: " + to_string(sealed.error())));
   return std::nullopt;
 }
 
@@ -76,7 +78,8 @@ void keep_witness(const Peer& peer, const Frame& frame) {
   const Status kept = peer.parts.witnesses->keep(net::to_uri(identity), witness->sealed);
   if (kept) return;
   tell_note(peer.parts.observer, identity.name,
-            "its ledger witness could not be saved: " + to_string(kept.error()));
+            Notice::info("ledger_witness",
+                         "its ledger witness could not be saved: " + to_string(kept.error())));
 }
 
 /// A message that has come; its credit goes with the copy that waits for the answer.
@@ -138,8 +141,8 @@ HospitalIngress::~HospitalIngress() {
   }
 }
 
-void HospitalIngress::tell(const net::LinkPointer& link, const std::string& text) const {
-  tell_note(parts_.observer, name_of(link), text);
+void HospitalIngress::tell(const net::LinkPointer& link, const Notice& notice) const {
+  tell_note(parts_.observer, name_of(link), notice);
 }
 
 HospitalGatewayActor HospitalIngress::gateway_of(const net::LinkPointer& link) const {
@@ -150,7 +153,8 @@ HospitalGatewayActor HospitalIngress::gateway_of(const net::LinkPointer& link) c
 
 void HospitalIngress::on_up(const net::LinkPointer& link) {
   if (link->peer().is_beside) {
-    tell(link, "connected for a check from " + link->peer().address);
+    tell(link,
+         Notice::info("check_connected", "connected for a check from " + link->peer().address));
     // With it the hospital sees whether its settings are the run's.
     const auto message = link_message(LinkMessageType::welcome, parts_.welcome);
     return static_cast<void>(link->send(net::Lane::data, message).has_value());
@@ -160,7 +164,7 @@ void HospitalIngress::on_up(const net::LinkPointer& link) {
     gateways_[link] = parts_.system.spawn(hospital_gateway, Peer{link, parts_, done_});
     done_->erase(name_of(link));
   }
-  tell(link, "connected from " + link->peer().address);
+  tell(link, Notice::info("connected", "connected from " + link->peer().address));
 }
 
 void HospitalIngress::on_message(const net::LinkPointer& link, net::Inbound message) {
@@ -190,18 +194,19 @@ void HospitalIngress::on_down(const net::LinkPointer& link, const Error& reason)
     gateways_.erase(link);
     cut_.erase(link);
   }
-  tell(link, "disconnected: " + reason.detail);
+  tell(link, Notice::info("disconnected", "disconnected: " + reason.detail));
   if (gateway) caf::anon_send(gateway, LinkEvent{LinkEvent::Kind::down, 0, link, {}, reason});
 }
 
 void HospitalIngress::on_cut(const net::LinkPointer& link, const Error& reason) {
-  tell(link, "connection lost, waiting for it to come back: " + reason.detail);
+  tell(link, Notice::info("connection_lost",
+                          "connection lost, waiting for it to come back: " + reason.detail));
   const std::lock_guard lock{mutex_};
   if (gateways_.contains(link)) cut_.insert(link);
 }
 
 void HospitalIngress::on_resumed(const net::LinkPointer& link) {
-  tell(link, "reconnected from " + link->peer().address);
+  tell(link, Notice::info("reconnected", "reconnected from " + link->peer().address));
   const std::lock_guard lock{mutex_};
   cut_.erase(link);
 }
@@ -215,7 +220,7 @@ void HospitalIngress::on_refused(const std::string& address, const Error& reason
   }
   if (!untold) return;
   if (*untold > 0) text += " (and " + std::to_string(*untold) + " before it)";
-  tell_note(parts_.observer, "aggregator", std::move(text));
+  tell_note(parts_.observer, "aggregator", Notice::info("connection_refused", std::move(text)));
 }
 
 void HospitalIngress::stop(const std::string& reason) {

@@ -15,6 +15,7 @@
 #include "actors/gateways/sparse_log.hpp"
 #include "actors/interfaces.hpp"
 #include "federation/aggregator/ledger_witnesses.hpp"
+#include "hippocrypt/notice.hpp"
 
 namespace hippocrypt::actors {
 
@@ -80,7 +81,7 @@ class HospitalIngress final : public net::LinkEvents {
  private:
   HospitalGatewayActor gateway_of(const net::LinkPointer& link) const;
   void answer_status(const net::LinkPointer& link) const;
-  void tell(const net::LinkPointer& link, const std::string& text) const;
+  void tell(const net::LinkPointer& link, const Notice& notice) const;
 
   Parts parts_;
   mutable std::mutex mutex_;

@@ -42,7 +42,8 @@ inline void send_or_close(net::Link& link, net::Lane lane, LinkMessageType type,
   if (!sent && sent.error().code != Errc::unavailable) link.close(sent.error().detail);
 }
 
-/// The reason with which a hospital that has all it needs closes its session.
+/// The reason with which a hospital that has all it needs closes its session. It is part of the
+/// wire format, so it must not be reworded.
 inline constexpr const char* hospital_is_done = "the hospital has the final adapter";
 
 /// One call of net::LinkEvents.

@@ -31,8 +31,8 @@ struct IngressState {
   SparseLog turned_away{std::chrono::seconds{5}};
   std::vector<caf::typed_response_promise<stop_atom>> stopped;
 
-  void log(const std::string& line) const {
-    if (options.log) options.log(line);
+  void log(const Notice& notice) const {
+    if (options.log) options.log(notice);
   }
 };
 
@@ -163,7 +163,7 @@ void lose(Self self, const net::LinkPointer& link, const Error& reason) {
   state.options.counters->peers = state.links.size();
   state.options.counters->dropped += state.queue.drop(link);
   state.options.counters->queued = state.queue.size();
-  state.log(name_of(link) + " disconnected: " + reason.detail);
+  state.log(Notice::info("disconnected", name_of(link) + " disconnected: " + reason.detail));
   conclude_stop(self);
 }
 
@@ -171,7 +171,7 @@ void welcome(Self self, const net::LinkPointer& link) {
   auto& state = self->state;
   state.links.push_back(link);
   state.options.counters->peers = state.links.size();
-  state.log(name_of(link) + " connected, with " + link->peer().software);
+  state.log(Notice::info("connected", name_of(link) + " connected, with " + link->peer().software));
   if (state.is_stopping) link->close(stop_reason);
 }
 
@@ -179,8 +179,10 @@ void log_refusal(Self self, const LinkEvent& event) {
   auto& state = self->state;
   const auto others = state.turned_away.next();
   if (!others) return;
-  state.log(event.address + " was turned away: " + event.reason.detail +
-            (*others == 0 ? "" : " (and " + std::to_string(*others) + " others before it)"));
+  state.log(Notice::info(
+      "connection_refused",
+      event.address + " was turned away: " + event.reason.detail +
+          (*others == 0 ? "" : " (and " + std::to_string(*others) + " others before it)")));
 }
 
 void hear(Self self, const LinkEvent& event) {
@@ -192,9 +194,10 @@ void hear(Self self, const LinkEvent& event) {
     case LinkEvent::Kind::down:
       return lose(self, event.link, event.reason);
     case LinkEvent::Kind::cut:
-      return self->state.log(name_of(event.link) + " lost its connection: " + event.reason.detail);
+      return self->state.log(Notice::info(
+          "connection_lost", name_of(event.link) + " lost its connection: " + event.reason.detail));
     case LinkEvent::Kind::resumed:
-      return self->state.log(name_of(event.link) + " reconnected");
+      return self->state.log(Notice::info("reconnected", name_of(event.link) + " reconnected"));
     case LinkEvent::Kind::replaced:  // only connectors are
       return;
     case LinkEvent::Kind::refused:

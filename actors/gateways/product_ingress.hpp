@@ -9,6 +9,7 @@
 #include "actors/gateways/ingress_counters.hpp"
 #include "actors/gateways/link_messages.hpp"
 #include "actors/interfaces.hpp"
+#include "hippocrypt/notice.hpp"
 #include "protocol/core/frame_service.hpp"
 
 namespace hippocrypt::actors {
@@ -26,8 +27,8 @@ struct IngressOptions {
   /// With the blind server at once: what it works on and what gathers meanwhile. The others wait
   /// here, where every peer has its turn.
   std::size_t at_once = 32;
-  std::shared_ptr<IngressCounters> counters = {};    ///< or null
-  std::function<void(const std::string&)> log = {};  ///< a line for every peer that comes or goes
+  std::shared_ptr<IngressCounters> counters = {};  ///< or null
+  OnNotice log = {};                               ///< a line for every peer that comes or goes
 };
 
 /// A blind server and the ingress before it; both end when this dies.

@@ -185,8 +185,9 @@ void ServerRoutes::lose(Line& line, const Error& reason) {
   line.reason = reason.detail;
   if (line.is_lost) return;
   line.is_lost = true;
-  tell(line,
-       (line.was_up ? " is no longer reachable: " : " cannot be reached yet: ") + reason.detail);
+  tell(line, Notice::info("unreachable",
+                          (line.was_up ? " is no longer reachable: " : " cannot be reached yet: ") +
+                              reason.detail));
 }
 
 void ServerRoutes::find(Line& line) {
@@ -194,7 +195,7 @@ void ServerRoutes::find(Line& line) {
   line.was_up = true;
   if (!line.is_lost) return;
   line.is_lost = false;
-  tell(line, " is connected");
+  tell(line, Notice::info("connected", " is connected"));
 }
 
 /// Somebody waits for it, and may wonder why nothing happens.
@@ -206,15 +207,16 @@ void ServerRoutes::remind(Line& line, Clock::time_point now) {
     line.reminder.begin(now);
   } else if (line.reminder.is_due(now)) {
     const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(now - *line.lost_since);
-    tell(line,
-         " has not been reachable for " + std::to_string(seconds.count()) + " s: " + line.reason);
+    tell(line, Notice::info("waiting", " has not been reachable for " +
+                                           std::to_string(seconds.count()) + " s: " + line.reason));
   }
 }
 
-void ServerRoutes::tell(const Line& line, const std::string& text) const {
+void ServerRoutes::tell(const Line& line, Notice notice) const {
   if (!options_.note) return;
-  options_.note(name_of(line.server) + text +
-                "; requests waiting for it: " + std::to_string(line.pending.size()));
+  notice.text = name_of(line.server) + notice.text +
+                "; requests waiting for it: " + std::to_string(line.pending.size());
+  options_.note(notice);
 }
 
 }  // namespace hippocrypt::actors

@@ -11,6 +11,7 @@
 
 #include "actors/gateways/sparse_log.hpp"
 #include "actors/server_directory.hpp"
+#include "hippocrypt/notice.hpp"
 #include "net/link/link.hpp"
 #include "protocol/core/block_range.hpp"
 
@@ -30,8 +31,8 @@ class ServerRoutes {
     /// After which a request is answered with an error.
     std::chrono::milliseconds deadline{595'000};
     std::size_t in_flight = 8;
-    std::function<void(const std::string&)> note;  ///< hears of servers lost and found
-    std::function<void()> on_connection = {};      ///< before anything is sent over it
+    OnNotice note;                             ///< hears of servers lost and found
+    std::function<void()> on_connection = {};  ///< before anything is sent over it
   };
 
   explicit ServerRoutes(Options options);
@@ -82,7 +83,7 @@ class ServerRoutes {
   void lose(Line& line, const Error& reason);
   void find(Line& line);
   void remind(Line& line, Clock::time_point now);
-  void tell(const Line& line, const std::string& text) const;
+  void tell(const Line& line, Notice notice) const;
 
   const Options options_;
   std::vector<Line> lines_;

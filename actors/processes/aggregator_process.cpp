@@ -9,6 +9,7 @@
 
 #include "actors/actor_threads.hpp"
 #include "actors/gateways/hospital_gateway.hpp"
+#include "actors/observer.hpp"
 #include "actors/processes/allow_list.hpp"
 #include "actors/processes/members.hpp"
 #include "actors/processes/roll_call.hpp"
@@ -118,8 +119,9 @@ class Aggregation {
       status = members ? allowed_->replace(std::move(members).value()) : members.error();
     }
     caf::anon_send(aggregator_, tick_atom::value);
-    tell(status ? "certificates and revocation list reloaded"
-                : "kept the old certificates: " + to_string(status.error()));
+    tell(status ? Notice::info("certificates_reloaded", "certificates and revocation list reloaded")
+                : Notice::info("certificates_kept",
+                               "kept the old certificates: " + to_string(status.error())));
   }
 
   bool has_new_certificates(const AggregatorProcessOptions& options) const {
@@ -137,15 +139,18 @@ class Aggregation {
   }
 
   void tell_shut_out(const Members& members) {
-    for (const std::string& sentence : members.shut_out_sentences()) tell(sentence);
+    for (const std::string& sentence : members.shut_out_sentences())
+      tell(Notice::info("connection_refused", sentence));
   }
-  void tell(std::string text) { tell_note(observer_, "aggregator", std::move(text)); }
+  void tell(const Notice& notice) { tell_note(observer_, "aggregator", notice); }
 
  private:
   void publish_status() {
     ingress_->publish_status(encode_study_status(status_->status()));
     const Status saved = status_->save();
-    if (!saved) tell("the study's status could not be saved: " + saved.error().detail);
+    if (!saved)
+      tell(Notice::info("not_saved",
+                        "the study's status could not be saved: " + saved.error().detail));
   }
 
   caf::actor_system& system_;
@@ -231,7 +236,7 @@ class Watch {
       const auto missing = roll_call_.look(
           aggregation_.with_shut_out(aggregation_.ingress().present()), WallClock::now());
       if (missing) {
-        aggregation_.tell(*missing);
+        aggregation_.tell(Notice::info("waiting", *missing));
         aggregation_.ingress().tell_hospitals(*missing);
       }
       hear();
@@ -278,7 +283,8 @@ class Watch {
     if (options_.on_statement) options_.on_statement(*statement);
     const auto kept = budgets_.keep(*statement);
     if (!kept && has_lost_.insert(statement->hospital).second) {
-      aggregation_.tell("a reported budget could not be saved: " + to_string(kept.error()));
+      aggregation_.tell(Notice::info(
+          "not_saved", "a reported budget could not be saved: " + to_string(kept.error())));
     }
   }
   bool everybody_is_done() const {
@@ -378,17 +384,12 @@ Result<RunResult> run_aggregator(const AggregatorProcessOptions& options) {
   RunResult& result = run.result;
   auto& record = result.record;
   if (own.on_run_folder) HIPPOCRYPT_TRY_VOID(own.on_run_folder(result.run_folder));
-  RunObserver observer{result.run_folder, record, {own.on_progress, own.on_event}};
+  RunObserver observer{result.run_folder, record, own.on_event};
   observer.begin(federation::metrics::run_start(own.config, record.rounds + 1));
   const auto ending = hold_run(own, start, run, observer);
   record.seconds += seconds_since(began);
-  Status outcome;
-  if (ending) {
-    outcome = conclude(own, start, *ending, observer, result);
-  } else {
-    record.status = federation::RunStatus::failed;
-    outcome = ending.error();
-  }
+  if (!ending) record.status = federation::RunStatus::failed;
+  const Status outcome = ending ? conclude(own, start, *ending, observer, result) : ending.error();
   HIPPOCRYPT_TRY_VOID(observer.end(outcome));
   return std::move(result);
 }

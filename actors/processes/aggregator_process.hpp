@@ -34,7 +34,6 @@ struct AggregatorProcessOptions {
   /// How long hospitals that are away may take, after the last round, to fetch the final adapter.
   std::chrono::seconds farewell{300};
   /// All of these are called on the caller's thread.
-  std::function<void(const federation::Progress&)> on_progress;
   std::function<void(const federation::metrics::Event&)> on_event;  ///< lines of metrics.jsonl
   /// What a hospital reports of its budget, its signature checked.
   std::function<void(const federation::BudgetStatement&)> on_statement;

@@ -135,8 +135,8 @@ Result<Welcome> wait_for_welcome(const Own& own, Participation& participation) {
   while (!welcome) {
     if (*own.options.stop) return Error{Errc::cancelled, "stopped before the run began"};
     participation.receive([&](const Heard& heard) {
-      if (const auto* progress = std::get_if<federation::Progress>(&heard)) {
-        if (own.options.on_progress) own.options.on_progress(*progress);
+      if (const auto* event = std::get_if<Event>(&heard)) {
+        own.options.on_event(*event);
       } else if (const auto* ended = std::get_if<federation::RunEnded>(&heard)) {
         welcome = stopped(*ended);
       } else if (const auto* error = std::get_if<Error>(&heard)) {
@@ -237,19 +237,19 @@ federation::BudgetStatement statement_of(const Own& own, const std::string& run,
 
 /// Whom the run's observer tells: the user, and the aggregator of every round's budget where the
 /// hospital wants that. The parts outlive it.
-Listeners listeners(const Own& own, const std::string& run, Participation& participation) {
+OnEvent listeners(const Own& own, const std::string& run, Participation& participation) {
   const auto& options = own.options;
-  return {options.on_progress, [&](const federation::metrics::Event& event) {
-            if (options.on_event) options.on_event(event);
-            const auto* part = std::get_if<federation::metrics::Hospital>(&event);
-            if (part == nullptr) return;
-            participation.leave_witness();
-            // The last round's figure counts as final, so it waits for the last evaluation.
-            const bool is_early =
-                options.config.evaluation.is_enabled() && part->round == options.config.run.rounds;
-            if (options.report_budget && !is_early)
-              participation.report_budget(statement_of(own, run, *part));
-          }};
+  return [&](const federation::metrics::Event& event) {
+    options.on_event(event);
+    const auto* part = std::get_if<federation::metrics::Hospital>(&event);
+    if (part == nullptr) return;
+    participation.leave_witness();
+    // The last round's figure counts as final, so it waits for the last evaluation.
+    const bool is_early =
+        options.config.evaluation.is_enabled() && part->round == options.config.run.rounds;
+    if (options.report_budget && !is_early)
+      participation.report_budget(statement_of(own, run, *part));
+  };
 }
 
 /// Of this hospital only: it knows nothing of the others.
@@ -313,10 +313,7 @@ Result<FileLock> claim_hospital(const HospitalProcessOptions& options) {
 
 Result<RunResult> join_federation(const HospitalProcessOptions& options) {
   HIPPOCRYPT_TRY(const auto claim, claim_hospital(options));
-  static const std::atomic<bool> never{false};
-  HospitalProcessOptions own_options = options;
-  if (own_options.stop == nullptr) own_options.stop = &never;
-  HIPPOCRYPT_TRY(const auto own, make_own(own_options));
+  HIPPOCRYPT_TRY(const auto own, make_own(options));
   ActorThreads threads;
   Participation participation{threads.system, own};
   return take_part(own, participation);

@@ -3,25 +3,19 @@
 // on after its own process, the connection or the aggregator was gone.
 
 #include <atomic>
-#include <functional>
-#include <optional>
 
 #include "actors/gateways/server_connections.hpp"
 #include "actors/run_folder.hpp"
-#include "base/random.hpp"
+#include "actors/run_setup.hpp"
 #include "federation/client/local_site.hpp"
-#include "federation/client/training/work_report.hpp"
 #include "federation/common/crash_point.hpp"
-#include "federation/common/messages.hpp"
-#include "federation/report/metrics_event.hpp"
 #include "net/link/endpoints.hpp"
 #include "protocol/client/server_setup.hpp"
 
 namespace hippocrypt::actors {
 
-struct HospitalProcessOptions {
-  federation::FederationConfig config;  ///< with this hospital's notes and budget
-  std::size_t index = 0;                ///< which of config.hospitals
+struct HospitalProcessOptions : RunSetup {
+  std::size_t index = 0;  ///< which of config.hospitals
   net::ConnectorOptions aggregator;
   std::vector<ServerConnections::Server> servers;  ///< needed with an encrypted oracle only
   /// Where hints come from and go to; needed with an encrypted oracle.
@@ -29,24 +23,15 @@ struct HospitalProcessOptions {
   std::filesystem::path folder;       ///< of the hospital's state; each run has a folder in it
   std::filesystem::path signing_key;  ///< the one whose public part is in its certificate
   bool report_budget = false;         ///< to the aggregator, signed, after every round
-  std::optional<bool> is_capped;      ///< whether privacy.patients leaves anybody out
   /// The user names the run to take part in; empty: the one that this hospital is in, or the
   /// aggregator's if it is in none.
   std::string run;
-  const std::atomic<bool>* stop = nullptr;  ///< set it to end cleanly; outlives the call
-  std::atomic<bool>* reload = nullptr;      ///< set it to read certificate and key again
+  std::atomic<bool>* reload = nullptr;  ///< set it to read certificate and key again
   /// Lots must be drawn so that nobody can predict them; only tests say otherwise.
   federation::LotSource lots = federation::LotSource::secret;
-  RandomFactory random;  ///< keys, noise and lots; empty: the operating system's
   /// True while there is a session with the aggregator.
   std::shared_ptr<std::atomic<bool>> connected = std::make_shared<std::atomic<bool>>(false);
-  /// All of these are called on the caller's thread.
-  std::function<void(const federation::Progress&)> on_progress;
-  std::function<void(const federation::metrics::Event&)> on_event;  ///< lines of metrics.jsonl
-  std::function<Status(const std::filesystem::path&)> on_run_folder;
   federation::CrashHook on_point;
-  federation::WorkListener on_work;  ///< unlike those above, called on the thread that trains
-  federation::UnitScorer scorer;     ///< needed with [evaluation]
 };
 
 /// Takes part until the run is over. The folder of the run, folder/RUN, is laid out as a

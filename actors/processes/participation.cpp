@@ -10,12 +10,14 @@
 namespace hippocrypt::actors {
 namespace {
 
-std::string lost_account_warning(const std::string& hospital) {
-  return "warning: --first-use begins a new privacy account, but the aggregator remembers an "
-         "earlier account of " +
-         hospital +
-         "; if these patients were trained on before, the new account leaves that out of its "
-         "epsilon, so stop now and restore the ledger home";
+Notice lost_account_warning(const std::string& hospital) {
+  return Notice::warning(
+      "account_lost",
+      "--first-use begins a new privacy account, but the aggregator remembers an "
+      "earlier account of " +
+          hospital +
+          "; if these patients were trained on before, the new account leaves that out of its "
+          "epsilon, so stop now and restore the ledger home");
 }
 
 }  // namespace
@@ -52,16 +54,14 @@ Status Participation::start_hospital(const RunResult& result, const SecurePart& 
   const std::string& name = own_.hospital.name;
   auto spec =
       make_hospital_spec(std::make_shared<const federation::FederationConfig>(options.config),
-                         options.index, result.run_folder, options.random, secure);
+                         options.index, result.run_folder, options, secure);
   spec->options.threads = machine_threads();
   spec->options.lots = options.lots;
   spec->options.on_point = options.on_point;
-  spec->options.on_work = options.on_work;
-  spec->options.scorer = options.scorer;
   if (options.config.encryption.uses_server()) {
     ServerRoutes::Options routes;
-    routes.note = [observer = observer_, name](const std::string& text) {
-      tell_note(observer, name, text);
+    routes.note = [observer = observer_, name](const Notice& notice) {
+      tell_note(observer, name, notice);
     };
     HIPPOCRYPT_TRY(servers_, ServerConnections::start(system_, options.servers, routes));
     spec->server = servers_->actor();
@@ -71,7 +71,6 @@ Status Participation::start_hospital(const RunResult& result, const SecurePart& 
   spec->aggregator = caf::actor_cast<AggregatorActor>(gateway_);
   spec->observer = observer_;
   spec->observer_hears_aggregator = true;
-  spec->stop = options.stop;
   hospital_ = system_.spawn(hospital_client, std::move(spec));
   self_->monitor(hospital_);
   return {};
@@ -92,8 +91,10 @@ void Participation::leave_witness() {
   const std::string& name = own_.hospital.name;
   const auto sealed = federation::ledger_witness(own_.options.config, own_.options.index);
   if (!sealed) {
-    tell_note(observer_, name,
-              "the aggregator cannot be told where the ledger ends: " + to_string(sealed.error()));
+    tell_note(
+        observer_, name,
+        Notice::info("ledger_witness", "the aggregator cannot be told where the ledger ends: " +
+                                           to_string(sealed.error())));
   } else if (*sealed) {
     *expects_witness_ = true;
     caf::anon_send(gateway_, witness_atom::value,
@@ -112,8 +113,10 @@ void Participation::reload() {
   auto status = connector_->reload();
   if (status && servers_) status = servers_->reload();
   tell_note(observer_, own_.hospital.name,
-            status ? "certificate and revocation list reloaded"
-                   : "kept the old certificate: " + to_string(status.error()));
+            status
+                ? Notice::info("certificates_reloaded", "certificate and revocation list reloaded")
+                : Notice::info("certificates_kept",
+                               "kept the old certificate: " + to_string(status.error())));
 }
 
 }  // namespace hippocrypt::actors

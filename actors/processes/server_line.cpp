@@ -16,12 +16,12 @@ constexpr std::chrono::seconds deadline{600};
 class ServerLine final : public protocol::ProductTransport {
  public:
   ~ServerLine() override { *is_over_ = true; }
-  Status open(const std::vector<ServerConnections::Server>& servers,
-              std::function<void(const std::string&)> note, const std::atomic<bool>& stop) {
+  Status open(const std::vector<ServerConnections::Server>& servers, OnNotice note,
+              const std::atomic<bool>& stop) {
     ServerRoutes::Options routes;
     // That the line ends with the program is no news.
-    routes.note = [note = std::move(note), is_over = is_over_](const std::string& text) {
-      if (!*is_over) note(text);
+    routes.note = [note = std::move(note), is_over = is_over_](const Notice& notice) {
+      if (!*is_over) note(notice);
     };
     HIPPOCRYPT_TRY(connections_, ServerConnections::start(threads_.system, servers, routes));
     transport_ = std::make_unique<CafTransport>(threads_.system, connections_->actor(), deadline,
@@ -47,7 +47,7 @@ class ServerLine final : public protocol::ProductTransport {
 
 Result<std::unique_ptr<protocol::ProductTransport>> ask_servers(
     const std::vector<ServerConnections::Server>& servers, const std::atomic<bool>& stop,
-    std::function<void(const std::string&)> note) {
+    OnNotice note) {
   auto line = std::make_unique<ServerLine>();
   HIPPOCRYPT_TRY_VOID(line->open(servers, std::move(note), stop));
   return std::unique_ptr<protocol::ProductTransport>{std::move(line)};

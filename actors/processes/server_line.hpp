@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/gateways/server_connections.hpp"
+#include "hippocrypt/notice.hpp"
 #include "protocol/core/transport.hpp"
 
 namespace hippocrypt::actors {
@@ -16,6 +17,6 @@ namespace hippocrypt::actors {
 /// found. Errors: those of ServerConnections::start.
 Result<std::unique_ptr<protocol::ProductTransport>> ask_servers(
     const std::vector<ServerConnections::Server>& servers, const std::atomic<bool>& stop,
-    std::function<void(const std::string&)> note);
+    OnNotice note);
 
 }  // namespace hippocrypt::actors

@@ -64,8 +64,10 @@ void reload(const ServerProcessOptions& options, net::Listener& listener, AllowL
   Status status = allowed.reload();
   if (status) status = listener.reload();  // whom the list refuses now ends
   if (!options.log) return;
-  options.log(status ? "certificates and revocation list reloaded"
-                     : "kept the old certificates: " + to_string(status.error()));
+  options.log(
+      status ? Notice::info("certificates_reloaded", "certificates and revocation list reloaded")
+             : Notice::info("certificates_kept",
+                            "kept the old certificates: " + to_string(status.error())));
 }
 
 }  // namespace
@@ -90,7 +92,8 @@ Status run_server(const ServerProcessOptions& options) {
     }
     std::this_thread::sleep_for(look_every);
   }
-  if (options.log) options.log("finishing the work in progress, then stopping");
+  if (options.log)
+    options.log(Notice::info("run_stopped", "finishing the work in progress, then stopping"));
   // Until all is sent and every session is over, but for so long at most.
   self->request(actors.ingress, options.patience, stop_atom::value)
       .receive([](stop_atom) {}, [](const caf::error&) {});

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/gateways/ingress_counters.hpp"
+#include "hippocrypt/notice.hpp"
 #include "net/link/endpoints.hpp"
 #include "protocol/core/frame_service.hpp"
 
@@ -28,7 +29,7 @@ struct ServerProcessOptions {
   std::atomic<bool>* reload = nullptr;        ///< set it to read certificates and lists again
   /// How long what is being computed, and its way to the hospitals, may take at the end.
   std::chrono::seconds patience{30};
-  std::function<void(const std::string&)> log;  ///< lines for people; called on several threads
+  OnNotice log;  ///< lines for people; called on several threads
   std::function<void(std::uint16_t port)> on_listening;
 };
 

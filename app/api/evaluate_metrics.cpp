@@ -7,8 +7,6 @@
 
 #include "app/inference/model_flags.hpp"
 #include "base/guarded_call.hpp"
-#include "federation/client/data/dealt_notes.hpp"
-#include "federation/client/data/hospital_data.hpp"
 #include "hippocrypt/model.hpp"
 
 namespace hippocrypt::app {
@@ -26,10 +24,10 @@ Result<std::string> name_of_metric(const Metric& metric) {
   return guarded_call("a metric's name()", [&] { return Result<std::string>{metric.name()}; });
 }
 
-Result<MetricInputs> metric_inputs(const federation::FederationConfig& config, std::size_t hospital,
+Result<MetricInputs> metric_inputs(const federation::FederationConfig& config,
+                                   federation::RunNotes& notes, std::size_t hospital,
                                    const std::filesystem::path& adapter) {
-  HIPPOCRYPT_TRY(auto file, federation::notes_of(config, hospital));
-  HIPPOCRYPT_TRY(auto held, federation::heldout_notes(std::move(file), config.privacy.deidentify));
+  HIPPOCRYPT_TRY(auto held, notes.heldout(hospital));
   std::vector<hippocrypt::Note> heldout;
   for (notes::Note& note : held) {
     std::string text = note.turns.empty() ? std::move(note.text) : notes::whole_text(note);
@@ -69,11 +67,11 @@ Status check_metrics(std::span<const std::shared_ptr<Metric>> metrics) {
 
 std::vector<MetricOutcome> evaluate_metrics(std::span<const std::shared_ptr<Metric>> metrics,
                                             const federation::FederationConfig& config,
-                                            std::size_t hospital,
+                                            federation::RunNotes& notes, std::size_t hospital,
                                             const std::filesystem::path& adapter) {
   std::vector<MetricOutcome> outcomes;
   if (metrics.empty()) return outcomes;
-  auto inputs = metric_inputs(config, hospital, adapter);
+  auto inputs = metric_inputs(config, notes, hospital, adapter);
   for (const auto& metric : metrics) {
     MetricOutcome& outcome = outcomes.emplace_back();
     if (const auto name = name_of_metric(*metric))

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "federation/common/federation_config.hpp"
+#include "federation/client/data/run_notes.hpp"
 #include "hippocrypt/metric.hpp"
 
 namespace hippocrypt::app {
@@ -28,7 +28,7 @@ Status check_metrics(std::span<const std::shared_ptr<Metric>> metrics);
 /// fails. Call it only after the run has ended, so that no other party can see its duration.
 std::vector<MetricOutcome> evaluate_metrics(std::span<const std::shared_ptr<Metric>> metrics,
                                             const federation::FederationConfig& config,
-                                            std::size_t hospital,
+                                            federation::RunNotes& notes, std::size_t hospital,
                                             const std::filesystem::path& adapter);
 
 }  // namespace hippocrypt::app

@@ -11,6 +11,7 @@
 #include "app/config/load_config.hpp"
 #include "app/config/site_config.hpp"
 #include "app/planning/run_plan.hpp"
+#include "base/notice_texts.hpp"
 #include "federation/common/config_warnings.hpp"
 
 namespace hippocrypt {
@@ -36,14 +37,11 @@ Result<app::PlanInputs> plan_inputs(const Config& config, const PlanOptions& opt
   }
   app::PlanInputs inputs;
   HIPPOCRYPT_TRY(const bool is_site, app::is_site_file(config.file()));
-  if (is_site) {
-    HIPPOCRYPT_TRY(const auto resolved, app::resolve_site(config, options.note_sources));
-    inputs.config = resolved.config;
-    inputs.site =
-        app::PlannedSite{app::hospital_index(resolved.config, resolved.site), resolved.site};
-  } else {
-    HIPPOCRYPT_TRY(inputs.config, app::resolve_config(config, options.note_sources));
-  }
+  HIPPOCRYPT_TRY(auto run, is_site ? app::resolve_site(config, options.note_sources)
+                                   : app::resolve_config(config, options.note_sources));
+  if (run.site) inputs.site = {app::hospital_index(run.config, *run.site), *run.site};
+  inputs.config = std::move(run.config);
+  inputs.notes = std::move(run.notes);
   if (inputs.config.training.recipe > 0) {
     HIPPOCRYPT_TRY(inputs.efforts, is_site ? each_effort(inputs.site->file.federation, {})
                                            : each_effort(config.file(), config.overrides()));
@@ -58,14 +56,14 @@ Plan public_plan(const app::RunPlan& forecast) {
   Plan out;
   for (const app::HospitalPlan& hospital : forecast.hospitals) {
     const federation::BudgetForecast& budget = hospital.budget;
-    auto warnings = hospital.warnings;
+    auto warnings = texts_of(hospital.warnings);
     if (hospital.account && !hospital.account->refusal.empty()) {
       warnings.push_back("the run will be refused: " + hospital.account->refusal);
     }
     out.hospitals.push_back({hospital.name, budget.before.epsilon, budget.after.epsilon,
                              budget.budget, budget.rounds, std::move(warnings)});
   }
-  out.warnings = federation::config_warnings(forecast.config);
+  out.warnings = texts_of(federation::setting_warnings(forecast.config));
   out.peak_memory_bytes = forecast.peak_bytes();
   if (forecast.calibration) out.seconds = forecast.run_seconds();
   out.text = app::plan_text(forecast);

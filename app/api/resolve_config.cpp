@@ -41,18 +41,18 @@ Status check_note_sources(const NoteSources& sources, const std::vector<std::str
   return {};
 }
 
-Status attach_note_sources(const NoteSources& sources, federation::FederationConfig& config) {
-  for (federation::HospitalConfig& hospital : config.hospitals) {
+Result<ResolvedRun> with_note_sources(ResolvedRun run, const NoteSources& sources) {
+  for (federation::HospitalConfig& hospital : run.config.hospitals) {
     const auto found = sources.find(hospital.name);
     if (found == sources.end()) continue;
     hospital.notes.clear();
     hospital.note_fields = {};
     const std::string name = hospital.notes_name();
     HIPPOCRYPT_TRY(auto supplied, guarded_call(name, [&] { return found->second->read(); }));
-    HIPPOCRYPT_TRY(auto file, notes::read_supplied_notes(std::move(supplied), name));
-    hospital.supplied_notes = std::make_shared<const notes::NoteFile>(std::move(file));
+    HIPPOCRYPT_TRY(run.notes.by_hospital[hospital.name],
+                   notes::read_supplied_notes(std::move(supplied), name));
   }
-  return {};
+  return run;
 }
 
 }  // namespace
@@ -64,31 +64,27 @@ std::vector<std::string> hospitals_of(const NoteSources& sources) {
   return names;
 }
 
-Result<federation::FederationConfig> resolve_config(const Config& config,
-                                                    const NoteSources& sources) {
+Result<ResolvedRun> resolve_config(const Config& config, const NoteSources& sources) {
   HIPPOCRYPT_TRY(const Document document, Document::load(config.file(), config.overrides()));
   if (!sources.empty()) {
     // A mistyped name is reported as such, and not as the notes that its hospital then lacks.
-    HIPPOCRYPT_TRY(const auto lenient, read_config(document, {.all_notes = true}));
+    HIPPOCRYPT_TRY(const auto named, read_config(document, {.all_notes = true}));
     std::vector<std::string> local;
-    for (const auto& hospital : lenient.hospitals) {
+    for (const auto& hospital : named.hospitals) {
       if (hospital.deal.pool.empty()) local.push_back(hospital.name);
     }
-    HIPPOCRYPT_TRY_VOID(check_note_sources(sources, local, lenient.privacy));
+    HIPPOCRYPT_TRY_VOID(check_note_sources(sources, local, named.privacy));
   }
   HIPPOCRYPT_TRY(auto resolved, read_config(document, {.notes_of = hospitals_of(sources)}));
-  HIPPOCRYPT_TRY_VOID(attach_note_sources(sources, resolved));
-  return resolved;
+  return with_note_sources({std::move(resolved), {}, {}}, sources);
 }
 
-Result<ResolvedSite> resolve_site(const Config& config, const NoteSources& sources) {
-  ResolvedSite resolved;
-  HIPPOCRYPT_TRY(resolved.site, load_site_of(federation::PartyRole::hospital, config.file(),
-                                             config.overrides(), hospitals_of(sources)));
-  HIPPOCRYPT_TRY(resolved.config, load_federation_of(resolved.site));
-  HIPPOCRYPT_TRY_VOID(check_note_sources(sources, {resolved.site.name}, resolved.config.privacy));
-  HIPPOCRYPT_TRY_VOID(attach_note_sources(sources, resolved.config));
-  return resolved;
+Result<ResolvedRun> resolve_site(const Config& config, const NoteSources& sources) {
+  HIPPOCRYPT_TRY(auto site, load_site_of(federation::PartyRole::hospital, config.file(),
+                                         config.overrides(), hospitals_of(sources)));
+  HIPPOCRYPT_TRY(auto resolved, load_federation_of(site));
+  HIPPOCRYPT_TRY_VOID(check_note_sources(sources, {site.name}, resolved.privacy));
+  return with_note_sources({std::move(resolved), {}, std::move(site)}, sources);
 }
 
 }  // namespace hippocrypt::app

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "federation/common/federation_config.hpp"
+#include "federation/client/data/run_notes.hpp"
 #include "federation/common/site_config.hpp"
 #include "hippocrypt/config.hpp"
 #include "hippocrypt/note_source.hpp"
@@ -19,21 +19,19 @@ using NoteSources = std::map<std::string, std::shared_ptr<hippocrypt::NoteSource
 /// Returns the names of the hospitals that have a source.
 std::vector<std::string> hospitals_of(const NoteSources& sources);
 
-/// Loads and checks a run's file, then reads every source once and attaches its notes as
-/// HospitalConfig::supplied_notes, where notes_of() finds them. Errors: those of load_config, of
+struct ResolvedRun {
+  federation::FederationConfig config;
+  federation::NoteSupply notes;              ///< of the note sources
+  std::optional<federation::SiteFile> site;  ///< of a hospital of a real federation
+};
+
+/// Loads and checks a run's file, then reads every source once. Errors: those of load_config, of
 /// the sources and of read_notes; invalid_config (a source for no hospital of the file; a ledger
 /// home that is not named).
-Result<federation::FederationConfig> resolve_config(const Config& config,
-                                                    const NoteSources& sources = {});
-
-/// A hospital of a real federation.
-struct ResolvedSite {
-  federation::SiteFile site;
-  federation::FederationConfig config;
-};
+Result<ResolvedRun> resolve_config(const Config& config, const NoteSources& sources = {});
 
 /// Does the same for a hospital's site file. Errors also: those of load_site_of and
 /// load_federation_of.
-Result<ResolvedSite> resolve_site(const Config& config, const NoteSources& sources = {});
+Result<ResolvedRun> resolve_site(const Config& config, const NoteSources& sources = {});
 
 }  // namespace hippocrypt::app

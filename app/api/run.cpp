@@ -16,14 +16,10 @@ namespace {
 
 Result<app::RunRequest> request_of(app::RunKind kind, const Config& config,
                                    const app::NoteSources& sources) {
-  app::RunRequest request;
-  request.kind = kind;
-  if (kind == app::RunKind::join) {
-    HIPPOCRYPT_TRY(auto resolved, app::resolve_site(config, sources));
-    request.config = std::move(resolved.config);
-    request.site = std::move(resolved.site);
-  } else {
-    HIPPOCRYPT_TRY(request.config, app::resolve_config(config, sources));
+  HIPPOCRYPT_TRY(auto run, kind == app::RunKind::join ? app::resolve_site(config, sources)
+                                                      : app::resolve_config(config, sources));
+  app::RunRequest request{kind, std::move(run.config), std::move(run.notes), std::move(run.site)};
+  if (!request.site) {
     request.invocation =
         app::Invocation{config.file(), config.overrides(), app::hospitals_of(sources)};
   }

@@ -1,6 +1,6 @@
 #include "app/audit/local_steps.hpp"
 
-#include "base/parallel.hpp"
+#include "actors/in_process_model.hpp"
 #include "federation/client/backend/run_model.hpp"
 
 namespace hippocrypt::app {
@@ -18,10 +18,8 @@ Result<LocalSteps> open_local_steps(const SiteAuditOptions& options) {
   HIPPOCRYPT_TRY(auto bundle,
                  federation::open_model_for(encryption, config.model.path.string(),
                                             {.is_stopped = [&] { return !stopped(options); }}));
-  HIPPOCRYPT_TRY(auto residuals, federation::residuals_for(encryption, bundle, machine_threads()));
-  HIPPOCRYPT_TRY(auto model, federation::SharedModel::create(encryption, std::move(bundle),
-                                                             std::move(residuals), nullptr));
-  return LocalSteps{std::move(config), std::move(model)};
+  HIPPOCRYPT_TRY(auto local, actors::InProcessModel::create(config, std::move(bundle)));
+  return LocalSteps{std::move(config), std::move(local.model)};
 }
 
 }  // namespace hippocrypt::app

@@ -171,7 +171,7 @@ class RunAudit {
       report_.skipped.push_back("membership inference: " + warnings.error().detail);
       return {};
     }
-    for (const std::string& warning : *warnings) progress_.note("warning: " + warning);
+    for (const Notice& warning : *warnings) progress_.note(warning);
     for (const auto& hospital : record_.hospitals) {
       const auto index = index_of(hospital.name);
       if (!is_chosen(hospital.name) || !index || hospital.steps == 0) continue;

@@ -4,16 +4,13 @@
 #include <limits>
 #include <mutex>
 
+#include "actors/in_process_model.hpp"
 #include "base/parallel.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/backend/oracle_factory.hpp"
 #include "federation/client/backend/run_engine.hpp"
-#include "federation/client/backend/shared_model.hpp"
-#include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/local_site.hpp"
-#include "federation/server/product_server.hpp"
 #include "model/files/adapter_lora.hpp"
-#include "protocol/in_process_transport.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -56,10 +53,12 @@ class CountingTransport final : public protocol::ProductTransport {
 };
 
 /// A site whose ledger charges for nobody.
-Result<std::unique_ptr<federation::LocalSite>> scratch_site(
-    const SiteAuditOptions& options, const model::ModelConfig& config, model::ClientWeights weights,
-    federation::LocalPlan plan, model::LinearOracle& oracle, std::size_t threads,
-    SentTiles tiles = SentTiles::constant) {
+Result<std::unique_ptr<federation::LocalSite>> scratch_site(const SiteAuditOptions& options,
+                                                            const federation::SharedModel& shared,
+                                                            federation::LocalPlan plan,
+                                                            model::LinearOracle& oracle,
+                                                            std::size_t threads,
+                                                            SentTiles tiles = SentTiles::constant) {
   plan.params.budget = std::numeric_limits<double>::infinity();
   federation::LocalSiteOptions site;
   site.config =
@@ -70,9 +69,8 @@ Result<std::unique_ptr<federation::LocalSite>> scratch_site(
   site.lots = federation::LotSource::secret;
   site.threads = threads;
   site.fill_passes = tiles == SentTiles::constant;
-  return federation::LocalSite::create(
-      std::move(site), config, std::make_shared<const model::ClientWeights>(std::move(weights)),
-      std::move(plan), oracle);
+  return federation::LocalSite::create(std::move(site), shared.config, shared.weights,
+                                       std::move(plan), oracle);
 }
 
 struct Opened {
@@ -80,14 +78,14 @@ struct Opened {
   federation::LocalPlan plan;
 };
 
-Result<Opened> open(const SiteAuditOptions& options) {
+Result<Opened> open(const SiteAuditOptions& options, federation::RunNotes* notes = nullptr) {
   const federation::EngineConfig& engine = options.config.encryption.engine;
   const std::string spec = options.config.model.path.string();
   HIPPOCRYPT_TRY(auto bundle, engine.is_external() ? open_model_in_engine(engine, spec, {})
                                                    : model::open_model(spec));
-  HIPPOCRYPT_TRY(auto plan,
-                 federation::make_local_plan(options.config, options.hospital,
-                                             federation::text_codec(bundle), bundle.model.config));
+  HIPPOCRYPT_TRY(auto plan, federation::make_local_plan(options.config, options.hospital,
+                                                        federation::text_codec(bundle),
+                                                        bundle.model.config, notes));
   return Opened{std::move(bundle), std::move(plan)};
 }
 
@@ -115,16 +113,17 @@ federation::FederationConfig without_account(federation::FederationConfig config
 
 Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
                                            const std::filesystem::path& adapter, std::size_t most) {
-  HIPPOCRYPT_TRY(auto opened, open(options));
+  federation::RunNotes notes{options.config};
+  HIPPOCRYPT_TRY(auto opened, open(options, &notes));
   const auto& config = options.config;
   const model::ModelConfig model_config = opened.bundle.model.config;
   auto codec = federation::text_codec(opened.bundle);
   codec.deidentify = config.privacy.deidentify;
   codec.task = config.task;
-  HIPPOCRYPT_TRY(auto notes, federation::notes_of(config, options.hospital));
+  HIPPOCRYPT_TRY(const auto* own, notes.of(options.hospital));
   HIPPOCRYPT_TRY(auto others,
-                 federation::heldout_units(std::move(notes), codec, config.training,
-                                           config.privacy.unit, model_config->max_context));
+                 federation::heldout_units(own->file, codec, config.training, config.privacy.unit,
+                                           model_config->max_context));
   const auto members = thinned(opened.plan.data.train, most);
   others = thinned(std::move(others), most);
   if (members.size() < 2 || others.size() < 2) {
@@ -136,17 +135,15 @@ Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
   const auto after =
       federation::values_of_file(tuned, opened.plan.adapter, config.adapter.mode, model_config);
   if (!after) return Error{after.error().code, adapter.string() + ": " + after.error().detail};
-  federation::EncryptionConfig plain = config.encryption;
-  plain.oracle = federation::OracleKind::plain_fp32;
-  plain.blind_head = false;
-  HIPPOCRYPT_TRY(const auto parts,
-                 federation::take_oracle_parts(plain, opened.bundle, {}, nullptr));
-  const auto oracle = federation::HospitalOracle::create(plain, parts, nullptr, machine_threads());
   SiteAuditOptions local = options;
-  local.config.encryption = plain;
-  HIPPOCRYPT_TRY(const auto site,
-                 scratch_site(local, model_config, std::move(opened.bundle.model.client),
-                              std::move(opened.plan), oracle->get(), machine_threads()));
+  local.config.encryption.oracle = federation::OracleKind::plain_fp32;
+  local.config.encryption.blind_head = false;
+  HIPPOCRYPT_TRY(const auto plain,
+                 actors::InProcessModel::create(local.config, std::move(opened.bundle)));
+  const auto oracle = federation::HospitalOracle::create(
+      local.config.encryption, plain.model->oracle, nullptr, machine_threads());
+  HIPPOCRYPT_TRY(const auto site, scratch_site(local, *plain.model, std::move(opened.plan),
+                                               oracle->get(), machine_threads()));
   const auto score = [&](const std::vector<DataUnit>& units,
                          std::vector<double>& scores) -> Status {
     for (const DataUnit& unit : units) {
@@ -172,20 +169,13 @@ Result<std::vector<ObservedStep>> observe_steps(const SiteAuditOptions& options,
     return Error{Errc::unsupported, "a local backend sends nothing to a server"};
   }
   HIPPOCRYPT_TRY(auto opened, open(options));
-  model::Model& model = opened.bundle.model;
-  if (config.encryption.blind_head) model::offer_head(model);
-  HIPPOCRYPT_TRY(auto residuals, federation::residuals_for(config.encryption, model, 1));
-  HIPPOCRYPT_TRY(auto key, federation::check_key_for(config.encryption, model.base));
-  HIPPOCRYPT_TRY(auto server, federation::start_product_server(
-                                  config.encryption, config.server, config.model.path.string(),
-                                  model.config, weights_for_server(config.encryption, model.base)));
-  protocol::InProcessTransport in_process{std::move(server.service)};
-  CountingTransport recorder{in_process};
-  HIPPOCRYPT_TRY(const auto oracle, federation::HospitalOracle::create(
-                                        config.encryption, model.config, std::move(model.base),
-                                        &recorder, 1, std::move(residuals), std::move(key)));
-  HIPPOCRYPT_TRY(const auto site, scratch_site(options, model.config, std::move(model.client),
-                                               std::move(opened.plan), oracle->get(), 1, tiles));
+  HIPPOCRYPT_TRY(const auto local,
+                 actors::InProcessModel::create(config, std::move(opened.bundle)));
+  CountingTransport recorder{*local.server};
+  const auto oracle =
+      federation::HospitalOracle::create(config.encryption, local.model->oracle, &recorder, 1);
+  HIPPOCRYPT_TRY(const auto site, scratch_site(options, *local.model, std::move(opened.plan),
+                                               oracle->get(), 1, tiles));
   HIPPOCRYPT_TRY_VOID(site->prepare(*oracle, {.is_stopped = [&] { return !stopped(options); }}));
   const bool is_constant = tiles == SentTiles::constant;
   oracle->set_capacity(

@@ -12,7 +12,6 @@
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "federation/client/backend/hidden_states.hpp"
-#include "federation/client/data/dealt_notes.hpp"
 #include "model/files/adapter_lora.hpp"
 
 namespace hippocrypt::app::compare {
@@ -26,10 +25,10 @@ Error alone_stopped() {
 
 /// Returns each hospital's adapter; a path is empty where the budget covers no round.
 Result<AdapterFolders> train_each_alone(const federation::FederationConfig& config,
+                                        const federation::ExportReader& read,
                                         const std::filesystem::path& run_folder,
                                         const RunOptions& options, ProgressListener& progress) {
-  RunRequest request;
-  request.config = config;
+  RunRequest request{.config = config, .notes = {.read = read}};
   request.config.encryption.oracle = federation::OracleKind::plain_int8;
   request.config.encryption.blind_head = false;
   if (config.training.cache.empty()) {
@@ -43,12 +42,12 @@ Result<AdapterFolders> train_each_alone(const federation::FederationConfig& conf
   each.runs = run_folder / "alone";
   each.stop = options.stop;
   each.on_event = [&warnings](const Event& event) { warnings.hear(event); };
-  HIPPOCRYPT_TRY(const DealtNotes dealt, federation::deal_notes(config));
+  federation::RunNotes notes{config, request.notes};
   AdapterFolders adapters(config.hospitals.size());
   progress.begin("alone", adapters.size());
   for (std::size_t i = 0; i < adapters.size(); ++i) {
     const std::string& name = config.hospitals[i].name;
-    const auto run = train_alone(request, i, dealt, each);
+    const auto run = train_alone(request, i, notes, each);
     if (run) {
       adapters[i] = run->run_folder / "adapter";
     } else if (run.error().code == Errc::cancelled) {
@@ -63,13 +62,14 @@ Result<AdapterFolders> train_each_alone(const federation::FederationConfig& conf
 }
 
 Result<AloneComparison> evaluate_adapters(const federation::FederationConfig& config,
+                                          const federation::ExportReader& read,
                                           const std::filesystem::path& federated,
                                           const AdapterFolders& alone,
                                           const std::atomic<bool>& stop) {
   ModelOptions base = local_options(config, "");
   if (base.engine == "builtin") base.backend = "plain-int8";
   HIPPOCRYPT_TRY(const auto session, ModelSession::open(base, stop));
-  HIPPOCRYPT_TRY(const auto batches, heldout_batches(config, session->bundle()));
+  HIPPOCRYPT_TRY(const auto batches, heldout_batches(config, session->bundle(), read));
   HIPPOCRYPT_TRY(const PooledLoss start, pooled_loss(*session, batches, nullptr));
   const auto loss_with = [&](const std::filesystem::path& folder) -> Result<double> {
     if (stop) return alone_stopped();
@@ -103,11 +103,13 @@ Result<AloneComparison> compare_with_alone(const federation::FederationConfig& c
                                            const std::filesystem::path& run_folder,
                                            const RunOptions& options, ProgressListener& progress) {
   HIPPOCRYPT_TRY_VOID(check_may_train_alone(config));
-  HIPPOCRYPT_TRY(const auto adapters, train_each_alone(config, run_folder, options, progress));
+  const auto read = caching_reader();
+  HIPPOCRYPT_TRY(const auto adapters,
+                 train_each_alone(config, read, run_folder, options, progress));
   std::atomic<bool> stop{false};
   const std::stop_callback on_stop{options.stop, [&stop] { stop = true; }};
   HIPPOCRYPT_TRY(auto comparison,
-                 evaluate_adapters(config, run_folder / "adapter", adapters, stop));
+                 evaluate_adapters(config, read, run_folder / "adapter", adapters, stop));
   HIPPOCRYPT_TRY_VOID(write_file_atomically(run_folder / "alone.json",
                                             as_bytes(alone_json(comparison).dump(2) + "\n")));
   return comparison;

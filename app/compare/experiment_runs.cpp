@@ -6,15 +6,13 @@
 
 #include "app/config/recipe.hpp"
 #include "app/runs/run_result.hpp"
-#include "federation/client/data/dealt_notes.hpp"
-#include "federation/client/data/participants.hpp"
 #include "federation/plan/budget_forecast.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
 
-/// Changes the configuration of a run that has to be trained.
-using Regrouping = std::function<Status(federation::FederationConfig&)>;
+/// Changes the request for a run that has to be trained.
+using Regrouping = std::function<Status(RunRequest&)>;
 
 Result<actors::RunResult> finished_run(RunRequest request, const std::string& name,
                                        const RunOptions& options, const Regrouping& regroup) {
@@ -32,7 +30,7 @@ Result<actors::RunResult> finished_run(RunRequest request, const std::string& na
   if (!record && record.error().code == Errc::unsupported) return record.error();
   std::filesystem::remove_all(folder, ignored);
   request.config.run.name = name;
-  if (regroup) HIPPOCRYPT_TRY_VOID(regroup(request.config));
+  if (regroup) HIPPOCRYPT_TRY_VOID(regroup(request));
   fit_learning_rate(request.config, request.config.hospitals.size());
   return start_run(std::move(request), options);
 }
@@ -45,20 +43,21 @@ void keep_only(federation::FederationConfig& config, federation::HospitalConfig 
 }
 
 /// A federation of one would fail in the first round that its hospital cannot pay for.
-Status shorten_to_budget(federation::FederationConfig& config) {
+Status shorten_to_budget(federation::FederationConfig& config,
+                         const federation::NoteSupply& supply) {
   if (std::isinf(config.budget_of(config.hospitals.front()))) return {};
-  HIPPOCRYPT_TRY(const auto forecast, federation::forecast_account(config, 0));
+  federation::RunNotes notes{config, supply};
+  HIPPOCRYPT_TRY(const auto forecast, federation::forecast_account(notes, 0));
   if (forecast.rounds > 0) config.run.rounds = forecast.rounds;
   return {};
 }
 
-Status pool_hospitals(federation::FederationConfig& config, const DealtNotes& dealt,
+Status pool_hospitals(federation::FederationConfig& config, federation::RunNotes& notes,
                       const std::filesystem::path& file) {
   const std::size_t count = config.hospitals.size();
   std::vector<notes::Note> all;
   for (std::size_t i = 0; i < count; ++i) {
-    HIPPOCRYPT_TRY(notes::NoteFile own,
-                   dealt[i] ? Result<notes::NoteFile>{*dealt[i]} : federation::notes_of(config, i));
+    HIPPOCRYPT_TRY(notes::NoteFile own, notes.read(i));
     federation::keep_share(own, config.hospitals[i].share);
     for (notes::Note& note : own.notes) {
       // Different hospitals may number their patients alike.
@@ -79,30 +78,47 @@ Status pool_hospitals(federation::FederationConfig& config, const DealtNotes& de
 
 }  // namespace
 
+federation::ExportReader caching_reader() {
+  using Export = std::tuple<std::filesystem::path, notes::ReadOptions, notes::NoteFile>;
+  const auto kept = std::make_shared<std::vector<Export>>();
+  return [kept](const std::filesystem::path& path,
+                const notes::ReadOptions& options) -> Result<notes::NoteFile> {
+    for (auto& [its_path, its_options, file] : *kept) {
+      // This option only turns a doubt into an error.
+      if (file.report.doubts.empty()) its_options.needs_patients = options.needs_patients;
+      if (its_path == path && its_options == options) return file;
+    }
+    HIPPOCRYPT_TRY(auto file, notes::read_notes(path, options));
+    kept->emplace_back(path, options, file);
+    return file;
+  };
+}
+
 Result<actors::RunResult> train_federated(RunRequest request, const RunOptions& options) {
   return finished_run(std::move(request), "federated", options, {});
 }
 
 Result<actors::RunResult> train_alone(RunRequest request, std::size_t hospital,
-                                      const DealtNotes& dealt, const RunOptions& options) {
+                                      federation::RunNotes& notes, const RunOptions& options) {
   federation::HospitalConfig own = request.config.hospitals[hospital];
   own.weight = 1;
   own.site = {};
-  own.deal = {};
-  if (dealt[hospital]) own.supplied_notes = dealt[hospital];
-  return finished_run(std::move(request), own.name, options,
-                      [&own](federation::FederationConfig& config) {
-                        keep_only(config, own);
-                        return shorten_to_budget(config);
-                      });
+  if (!std::exchange(own.deal, {}).pool.empty()) {
+    HIPPOCRYPT_TRY(request.notes.by_hospital[own.name], notes.read(hospital));
+  }
+  return finished_run(std::move(request), own.name, options, [&own](RunRequest& alone) {
+    keep_only(alone.config, own);
+    return shorten_to_budget(alone.config, alone.notes);
+  });
 }
 
-Result<actors::RunResult> train_pooled(RunRequest request, const DealtNotes& dealt,
+Result<actors::RunResult> train_pooled(RunRequest request, federation::RunNotes& notes,
                                        const RunOptions& options) {
   const auto file = options.runs / ".notes.jsonl";
-  auto result = finished_run(
-      std::move(request), "pooled", options,
-      [&](federation::FederationConfig& config) { return pool_hospitals(config, dealt, file); });
+  request.notes = {};  // No other run reads this file.
+  auto result = finished_run(std::move(request), "pooled", options, [&](RunRequest& pooled) {
+    return pool_hospitals(pooled.config, notes, file);
+  });
   std::error_code ignored;
   std::filesystem::remove(file, ignored);
   return result;

@@ -7,18 +7,15 @@
 
 #include <cstddef>
 #include <functional>
-#include <memory>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "app/training/start_run.hpp"
-#include "notes/note_file.hpp"
 
 namespace hippocrypt::app::compare {
 
-/// Holds what federation::deal_notes returns.
-using DealtNotes = std::vector<std::shared_ptr<const notes::NoteFile>>;
+/// Returns a reader that keeps what it has read, so that many runs parse an export once.
+federation::ExportReader caching_reader();
 
 /// Trains the federation, in the folder "federated". Errors: those of start_run.
 Result<actors::RunResult> train_federated(RunRequest request, const RunOptions& options);
@@ -26,11 +23,11 @@ Result<actors::RunResult> train_federated(RunRequest request, const RunOptions& 
 /// Trains one hospital on its own notes, in a folder of its name, for the rounds that its budget
 /// covers. Errors: budget_exhausted (it covers none), those of start_run.
 Result<actors::RunResult> train_alone(RunRequest request, std::size_t hospital,
-                                      const DealtNotes& dealt, const RunOptions& options);
+                                      federation::RunNotes& notes, const RunOptions& options);
 
 /// Trains one hospital that has the notes and the batches of all, in the folder "pooled". Errors:
 /// those of reading and writing notes, and of start_run.
-Result<actors::RunResult> train_pooled(RunRequest request, const DealtNotes& dealt,
+Result<actors::RunResult> train_pooled(RunRequest request, federation::RunNotes& notes,
                                        const RunOptions& options);
 
 /// Passes on the warnings among the events of many runs, each text once.

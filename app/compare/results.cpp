@@ -13,9 +13,9 @@
 #include "app/compare/yardstick.hpp"
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/backend/run_model.hpp"
-#include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/config_warnings.hpp"
+#include "federation/report/metrics_event.hpp"
 #include "privacy/ledger/guarantee.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "task/sequences/token_memo.hpp"
@@ -27,10 +27,9 @@ using Runs = std::vector<actors::RunResult>;
 
 /// Returns one finished run under options.runs, or one for each hospital that trains alone.
 Result<Runs> run_arm(const Arm& arm, std::uint64_t seed, const std::filesystem::path& shared,
-                     task::TokenMemo& tokens, const RunOptions& options) {
-  RunRequest request;
-  request.tokens = &tokens;
-  request.config = arm.config;
+                     task::TokenMemo& tokens, const federation::ExportReader& read,
+                     const RunOptions& options) {
+  RunRequest request{.config = arm.config, .notes = {.read = read}, .tokens = &tokens};
   request.config.run.seed = seed;
   if (arm.config.server.hint_cache.empty()) request.config.server.hint_cache = shared / "hints";
   auto& training = request.config.training;
@@ -44,26 +43,25 @@ Result<Runs> run_arm(const Arm& arm, std::uint64_t seed, const std::filesystem::
     HIPPOCRYPT_TRY(runs.emplace_back(), train_federated(request, options));
     return runs;
   }
-  HIPPOCRYPT_TRY(const DealtNotes dealt, federation::deal_notes(request.config));
+  federation::RunNotes notes{request.config, request.notes};
   if (arm.hospitals == Hospitals::pooled) {
-    HIPPOCRYPT_TRY(runs.emplace_back(), train_pooled(request, dealt, options));
+    HIPPOCRYPT_TRY(runs.emplace_back(), train_pooled(request, notes, options));
     return runs;
   }
-  for (std::size_t i = 0; i < dealt.size(); ++i) {
-    HIPPOCRYPT_TRY(runs.emplace_back(), train_alone(request, i, dealt, options));
+  for (const std::size_t i : arm.config.all_hospitals()) {
+    HIPPOCRYPT_TRY(runs.emplace_back(), train_alone(request, i, notes, options));
   }
   return runs;
 }
 
 /// Tells what the settings alone warn of, so that the user need not wait for each arm's first run.
 void warn_of_settings(const Arm& arm, DistinctWarnings& warnings) {
-  auto texts = federation::config_warnings(arm.config);
-  for (std::size_t i = 0; i < arm.config.hospitals.size(); ++i) {
-    texts.push_back(federation::bypassed_account_warning(arm.config, i));
+  auto all = federation::setting_warnings(arm.config);
+  for (const std::size_t i : arm.config.all_hospitals()) {
+    const std::string bypassed = federation::bypassed_account_warning(arm.config, i);
+    if (!bypassed.empty()) all.push_back(Notice::warning("account_bypassed", bypassed));
   }
-  for (std::string& text : texts) {
-    if (!text.empty()) warnings.hear(events::Warning{{}, 0, std::move(text)});
-  }
+  for (const Notice& warning : all) warnings.hear(federation::metrics::event_of(warning));
 }
 
 /// Bytes and seconds add up. Epsilon is that of the hospital that has spent the most.
@@ -106,9 +104,10 @@ bool has_replace_one(const Runs& runs) {
 
 class Runner {
  public:
-  Runner(const Comparison& comparison, Yardstick yardstick, std::filesystem::path folder,
-         const RunOptions& options)
+  Runner(const Comparison& comparison, Yardstick yardstick, federation::ExportReader read,
+         std::filesystem::path folder, const RunOptions& options)
       : yardstick_{std::move(yardstick)},
+        read_{std::move(read)},
         folder_{std::move(folder)},
         warnings_{options.on_event},
         token_{options.stop},
@@ -126,7 +125,7 @@ class Runner {
       HIPPOCRYPT_TRY(const auto bundle, federation::open_model_for(arm.config.encryption, model));
       models_[model] = to_hex(model_identity(bundle)).substr(0, 16);
     }
-    HIPPOCRYPT_TRY(const Hash256 of_notes, notes_identity(arm.config));
+    HIPPOCRYPT_TRY(const Hash256 of_notes, notes_identity(arm.config, read_));
     // The name counts, so that two arms with the same settings do not share their noise.
     Sha256 hash;
     hash.add_field(arm.name).add_field(to_string(arm.hospitals)).add_field(arm.settings);
@@ -148,16 +147,19 @@ class Runner {
     options.stop = token_;
     options.on_event = [this](const Event& event) { warnings_.hear(event); };
     HIPPOCRYPT_TRY(const Runs runs,
-                   run_arm(arm, seed, folder_, tokens_[arm.config.model.path], options));
+                   run_arm(arm, seed, folder_, tokens_[arm.config.model.path], read_, options));
     for (auto& [measure, before, values] : results_.measures) {
       HIPPOCRYPT_TRY(values[index].emplace_back(), value_of(measure, arm, runs));
     }
-    if (const std::string cause = shortfall(arm, runs); !cause.empty()) warn(arm, cause);
+    if (const std::string cause = shortfall(arm, runs); !cause.empty())
+      warn(arm, Notice::warning("arm_incomplete", cause));
     if (has_replace_one(runs)) {
       results_.relation = privacy::NeighbouringRelation::replace_one;
       warn(arm,
-           "a hospital has more patients than privacy.patients, so its steps cost the larger "
-           "epsilon of replace_one");
+           Notice::warning(
+               "patients_capped",
+               "a hospital has more patients than privacy.patients, so its steps cost the larger "
+               "epsilon of replace_one"));
     }
     return {};
   }
@@ -165,11 +167,11 @@ class Runner {
   const Results& results() const { return results_; }
 
  private:
-  void warn(const Arm& arm, const std::string& cause) {
-    const std::string warning = fmt::format("in the arm '{}', {}", arm.name, cause);
+  void warn(const Arm& arm, Notice warning) {
+    warning.text = fmt::format("in the arm '{}', {}", arm.name, warning.text);
     auto& warnings = results_.warnings;
-    if (std::count(warnings.begin(), warnings.end(), warning) == 0) warnings.push_back(warning);
-    warnings_.hear(events::Warning{{}, 0, warning});
+    if (std::ranges::count(warnings, warning.text) == 0) warnings.push_back(warning.text);
+    warnings_.hear(federation::metrics::event_of(std::move(warning)));
   }
 
   Result<double> value_of(const Measure& measure, const Arm& arm, const Runs& runs) {
@@ -185,6 +187,7 @@ class Runner {
   }
 
   Yardstick yardstick_;
+  federation::ExportReader read_;
   std::map<std::filesystem::path, task::TokenMemo> tokens_;  ///< by model
   std::filesystem::path folder_;
   DistinctWarnings warnings_;
@@ -200,8 +203,9 @@ class Runner {
 Result<Results> run_comparison(const Comparison& comparison, const Arms& arms,
                                const std::filesystem::path& folder, ProgressListener& progress,
                                const RunOptions& options) {
-  HIPPOCRYPT_TRY(Yardstick yardstick, Yardstick::create(comparison, arms.base));
-  Runner runner{comparison, std::move(yardstick), folder, options};
+  const auto read = caching_reader();
+  HIPPOCRYPT_TRY(Yardstick yardstick, Yardstick::create(comparison, arms.base, read));
+  Runner runner{comparison, std::move(yardstick), read, folder, options};
   for (const Arm& arm : arms.all) runner.announce(arm);
   for (const Arm& arm : arms.all) HIPPOCRYPT_TRY_VOID(runner.add(arm));
   const std::size_t total = arms.all.size() * comparison.seeds;

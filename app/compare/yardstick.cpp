@@ -6,7 +6,6 @@
 #include <cmath>
 
 #include "base/file.hpp"
-#include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/common/run_settings.hpp"
 #include "model/inference/choice.hpp"
@@ -36,16 +35,15 @@ std::optional<double> kept_value(const std::filesystem::path& file) {
 }  // namespace
 
 Result<std::vector<model::Batch>> heldout_batches(const federation::FederationConfig& config,
-                                                  const model::ModelBundle& bundle) {
-  federation::TextCodec codec{bundle.tokenizer, bundle.special,
-                              model::detect_chat_style(bundle.chat_template),
-                              config.privacy.deidentify};
+                                                  const model::ModelBundle& bundle,
+                                                  const federation::ExportReader& read) {
+  federation::TextCodec codec = federation::text_codec(bundle);
+  codec.deidentify = config.privacy.deidentify;
   codec.task = config.task;
-  HIPPOCRYPT_TRY(const auto dealt, federation::deal_notes(config));
-  std::vector<model::Batch> batches(dealt.size());
-  for (std::size_t i = 0; i < dealt.size(); ++i) {
-    HIPPOCRYPT_TRY(auto file,
-                   dealt[i] ? Result<notes::NoteFile>{*dealt[i]} : federation::notes_of(config, i));
+  federation::RunNotes run_notes{config, {.read = read}};
+  std::vector<model::Batch> batches(config.hospitals.size());
+  for (const std::size_t i : config.all_hospitals()) {
+    HIPPOCRYPT_TRY(auto file, run_notes.read(i));
     HIPPOCRYPT_TRY(const auto data,
                    federation::make_hospital_data(std::move(file), config.hospitals[i].notes_name(),
                                                   codec, config.training, config.privacy.unit,
@@ -67,10 +65,11 @@ Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<model::B
   return PooledLoss{sum / tokens, tokens};
 }
 
-Result<Hash256> notes_identity(const federation::FederationConfig& config) {
+Result<Hash256> notes_identity(const federation::FederationConfig& config,
+                               const federation::ExportReader& read) {
   Sha256 hash;
   for (const auto& [path, fields] : note_sources(config)) {
-    HIPPOCRYPT_TRY(const notes::NoteFile file, notes::read_notes(path, fields));
+    HIPPOCRYPT_TRY(const notes::NoteFile file, read(path, fields));
     hash.add_u64(file.notes.size());
     for (const notes::Note& note : file.notes) {
       hash.add_field(note.patient_id).add_field(note.speciality).add_field(to_string(note.split));
@@ -80,8 +79,8 @@ Result<Hash256> notes_identity(const federation::FederationConfig& config) {
   return hash.finish();
 }
 
-Result<Yardstick> Yardstick::create(const Comparison& comparison,
-                                    federation::FederationConfig base) {
+Result<Yardstick> Yardstick::create(const Comparison& comparison, federation::FederationConfig base,
+                                    const federation::ExportReader& read) {
   Yardstick out;
   for (const Measure& measure : comparison.measures) {
     if (measure.kind == MeasureKind::f1) {
@@ -99,12 +98,13 @@ Result<Yardstick> Yardstick::create(const Comparison& comparison,
     HIPPOCRYPT_TRY(out.questions_,
                    model::read_questions(comparison.questions, model::QuestionFormat::detect));
   }
-  HIPPOCRYPT_TRY(const Hash256 of_notes, notes_identity(base));
+  HIPPOCRYPT_TRY(const Hash256 of_notes, notes_identity(base, read));
   Sha256 hash;
   hash.add(of_notes).add_u64(federation::eval_capacity(base.encryption));
   for (const auto& setting : federation::federation_settings(base)) hash.add_field(setting.value);
   out.notes_hash_ = to_hex(hash.finish());
   out.questions_hash_ = to_hex(questions_identity(out.questions_));
+  out.read_ = read;
   out.base_ = std::move(base);
   return out;
 }
@@ -134,7 +134,7 @@ Result<double> Yardstick::take(const Measure& measure, const std::string& model,
 Result<double> Yardstick::loss(ModelSession& session, const std::string& model) {
   auto& batches = heldout_[model];
   if (batches.empty()) {
-    HIPPOCRYPT_TRY(batches, heldout_batches(base_, session.bundle()));
+    HIPPOCRYPT_TRY(batches, heldout_batches(base_, session.bundle(), read_));
   }
   HIPPOCRYPT_TRY(const PooledLoss pooled, pooled_loss(session, batches, session.adapter()));
   return pooled.loss;

@@ -9,6 +9,7 @@
 #include "app/inference/model_session.hpp"
 #include "app/inference/scoring/scored_notes.hpp"
 #include "base/sha256.hpp"
+#include "federation/client/data/run_notes.hpp"
 #include "model/core/batch.hpp"
 #include "model/inference/question.hpp"
 
@@ -16,7 +17,8 @@ namespace hippocrypt::app::compare {
 
 /// Returns one batch of held-out notes for each hospital. Errors: those of reading the notes.
 Result<std::vector<model::Batch>> heldout_batches(const federation::FederationConfig& config,
-                                                  const model::ModelBundle& bundle);
+                                                  const model::ModelBundle& bundle,
+                                                  const federation::ExportReader& read);
 
 struct PooledLoss {
   double loss = 0;    ///< mean negative log-likelihood per token
@@ -28,12 +30,14 @@ Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<model::B
                                const model::LoraAdapter* adapter);
 
 /// A hash of the notes that the hospitals have. Errors: those of read_notes.
-Result<Hash256> notes_identity(const federation::FederationConfig& config);
+Result<Hash256> notes_identity(const federation::FederationConfig& config,
+                               const federation::ExportReader& read);
 
 class Yardstick {
  public:
   /// Errors: those of reading notes and questions; invalid_config (accuracy without questions).
-  static Result<Yardstick> create(const Comparison& comparison, federation::FederationConfig base);
+  static Result<Yardstick> create(const Comparison& comparison, federation::FederationConfig base,
+                                  const federation::ExportReader& read);
 
   /// Takes a measure of quality, or reads it from `folder`, where it is kept. Errors: io,
   /// cancelled, not_finite, those of ModelSession::open.
@@ -46,6 +50,7 @@ class Yardstick {
   Result<double> accuracy(ModelSession& session, const std::atomic<bool>& stop) const;
 
   federation::FederationConfig base_;
+  federation::ExportReader read_;
   task::ScoredNotes scored_;
   std::vector<model::Question> questions_;
   std::string notes_hash_, questions_hash_;

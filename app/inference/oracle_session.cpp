@@ -46,7 +46,6 @@ Result<std::unique_ptr<OracleSession>> OracleSession::create(const Options& opti
     HIPPOCRYPT_TRY(auto server, federation::start_product_server(
                                     options.encryption, options.server, options.spec, config,
                                     weights_for_server(options.encryption, base)));
-    session->server_note_ = std::move(server.note);
     session->transport_ = std::make_unique<protocol::InProcessTransport>(std::move(server.service));
   }
   protocol::ProductTransport* transport = session->transport_.get();
@@ -58,18 +57,6 @@ Result<std::unique_ptr<OracleSession>> OracleSession::create(const Options& opti
                                        options.encryption, config, std::move(base), transport,
                                        options.client_threads, options.residuals, std::move(key)));
   return session;
-}
-
-Result<std::unique_ptr<OracleSession>> OracleSession::of_run(
-    const federation::FederationConfig& config, model::ModelBundle& bundle, std::size_t threads) {
-  if (bundle.engine) return over(nullptr, {}, {.engine = bundle.engine}, threads);
-  if (bundle.packed) return of_packed(bundle, threads);
-  model::Model& model = bundle.model;
-  HIPPOCRYPT_TRY(auto residuals, federation::residuals_for(config.encryption, model, threads));
-  if (config.encryption.blind_head) model::offer_head(model);
-  return create(
-      {config.encryption, config.server, threads, config.model.path.string(), std::move(residuals)},
-      model.config, std::move(model.base));
 }
 
 std::unique_ptr<OracleSession> OracleSession::of_packed(const model::ModelBundle& bundle,

@@ -29,11 +29,6 @@ class OracleSession {
   static Result<std::unique_ptr<OracleSession>> create(const Options& options,
                                                        const model::ModelConfig& config,
                                                        model::BaseWeights base);
-  /// As a run has it; takes the frozen weights out of `bundle`. Errors also: those of
-  /// residuals_for.
-  static Result<std::unique_ptr<OracleSession>> of_run(const federation::FederationConfig& config,
-                                                       model::ModelBundle& bundle,
-                                                       std::size_t threads);
   /// Over the weights of a packed model.
   static std::unique_ptr<OracleSession> of_packed(const model::ModelBundle& bundle,
                                                   std::size_t threads);
@@ -55,8 +50,6 @@ class OracleSession {
   std::uint64_t bytes_up() const { return sum_of(&federation::HospitalOracle::bytes_up); }
   std::uint64_t bytes_down() const { return sum_of(&federation::HospitalOracle::bytes_down); }
   bool has_server() const { return transport_ != nullptr; }
-  /// One line on the blind server, for people; empty without one.
-  const std::string& server_note() const { return server_note_; }
 
  private:
   OracleSession() = default;
@@ -67,7 +60,6 @@ class OracleSession {
   std::unique_ptr<protocol::ProductTransport> recorder_;
   std::unique_ptr<federation::HospitalOracle> oracle_;  // after the transport that it uses
   std::array<std::unique_ptr<federation::HospitalOracle>, 2> helpers_;
-  std::string server_note_;
 };
 
 }  // namespace hippocrypt::app

@@ -11,7 +11,7 @@
 #include <memory>
 #include <vector>
 
-#include "app/inference/oracle_session.hpp"
+#include "actors/in_process_model.hpp"
 #include "app/planning/step_time.hpp"
 #include "base/phase_timer.hpp"
 #include "base/resident_memory.hpp"
@@ -88,44 +88,44 @@ class Bench {
     HIPPOCRYPT_TRY_VOID(check_size(shape));
     HIPPOCRYPT_TRY(auto bundle, federation::open_unhashed_model_for(config.encryption,
                                                                     config.model.path.string()));
-    HIPPOCRYPT_TRY(session_, OracleSession::of_run(config, bundle, options_.threads));
-    weights_ = std::make_shared<const model::ClientWeights>(std::move(bundle.model.client));
+    HIPPOCRYPT_TRY(local_, actors::InProcessModel::create(config, std::move(bundle)));
+    oracle_ = federation::HospitalOracle::create(config.encryption, local_.model->oracle,
+                                                 local_.server.get(), options_.threads);
     out_.base_bytes = resident_bytes();
     out_.set_up_seconds = all.seconds();
-    HIPPOCRYPT_TRY_VOID(config.encryption.uses_server() ? time_padded_steps(bundle)
-                                                        : time_local_steps(bundle));
+    HIPPOCRYPT_TRY_VOID(config.encryption.uses_server() ? time_padded_steps() : time_local_steps());
     return out_;
   }
 
  private:
   /// A step with a blind server is padded, so its time is derived from its tiles.
-  Status time_padded_steps(const model::ModelBundle& bundle) {
+  Status time_padded_steps() {
     const Stopwatch all;
     const FederationConfig& config = options_.config;
     const FederationConfig small = with_small_steps(config);
     const double share =
         static_cast<double>(step_tokens(small)) / static_cast<double>(step_tokens(config));
     const double products =
-        2 * frozen_values(bundle.model.config) * static_cast<double>(step_tokens(config));
+        2 * frozen_values(local_.model->config) * static_cast<double>(step_tokens(config));
     if (share < 1 && products >= surely_short) {
-      HIPPOCRYPT_TRY_VOID(measure(small, bundle));
+      HIPPOCRYPT_TRY_VOID(measure(small));
       if (out_.step_seconds / share >= options_.seconds - all.seconds()) {
         out_.share = share;
         scale();
         return {};
       }
     }
-    return measure(config, bundle);
+    return measure(config);
   }
 
   /// A local step takes as long as its batch has tokens, which varies from step to step. So fixed
   /// batches are timed, of one unit and of as many as there is time for, and the time of the
   /// expected batch is derived from both.
-  Status time_local_steps(const model::ModelBundle& bundle) {
-    HIPPOCRYPT_TRY(const TimedStep small, time_one_unit(bundle));
+  Status time_local_steps() {
+    HIPPOCRYPT_TRY(const TimedStep small, time_one_unit());
     const double affordable = options_.seconds / small.seconds;
     fixed_units_ = static_cast<std::size_t>(std::clamp(affordable, least_timed_units, 1e9));
-    HIPPOCRYPT_TRY_VOID(measure(options_.config, bundle));
+    HIPPOCRYPT_TRY_VOID(measure(options_.config));
     const TimedStep large{timed_tokens_, out_.step_seconds};
     out_.step_seconds = step_seconds_for(options_.batch_tokens, small, large);
     out_.step_processor_seconds *= out_.step_seconds / large.seconds;
@@ -134,10 +134,10 @@ class Bench {
   }
 
   /// Returns the second of two steps, because the first one also fills the caches.
-  Result<TimedStep> time_one_unit(const model::ModelBundle& bundle) {
+  Result<TimedStep> time_one_unit() {
     fixed_units_ = 1;
-    HIPPOCRYPT_TRY(const auto hospital, make_site(options_.config, bundle, 1));
-    HIPPOCRYPT_TRY_VOID(hospital->prepare(session_->hospital_oracle()));
+    HIPPOCRYPT_TRY(const auto hospital, make_site(options_.config, 1));
+    HIPPOCRYPT_TRY_VOID(hospital->prepare(*oracle_));
     std::vector<float> values = hospital->start_values();
     HIPPOCRYPT_TRY_VOID(take_step(*hospital, 0, values));
     const Stopwatch watch;
@@ -164,28 +164,23 @@ class Bench {
   }
 
   /// Steps, as many as there is time for, and an evaluation.
-  Status measure(const FederationConfig& config, const model::ModelBundle& bundle) {
+  Status measure(const FederationConfig& config) {
     const Stopwatch set_up;
-    HIPPOCRYPT_TRY(const auto hospital, make_site(config, bundle));
-    HIPPOCRYPT_TRY_VOID(hospital->prepare_scale(session_->hospital_oracle()));
+    HIPPOCRYPT_TRY(const auto hospital, make_site(config));
+    HIPPOCRYPT_TRY_VOID(hospital->prepare_scale(*oracle_));
     out_.site_seconds = set_up.seconds();
     const Stopwatch preparation;
-    HIPPOCRYPT_TRY_VOID(hospital->prepare_states(session_->hospital_oracle(), {}));
+    HIPPOCRYPT_TRY_VOID(hospital->prepare_states(*oracle_, {}));
     out_.site_seconds += preparation.seconds() / prepared_share_;
     HIPPOCRYPT_TRY_VOID(take_steps(config, *hospital));
     HIPPOCRYPT_TRY_VOID(evaluate(config, *hospital));
     out_.hospital_bytes = peak_resident_bytes() - std::min(peak_resident_bytes(), out_.base_bytes);
-    return measure_idle(config, bundle);
+    return measure_idle(config);
   }
 
   Result<std::unique_ptr<federation::LocalSite>> make_site(const FederationConfig& config,
-                                                           const model::ModelBundle& bundle,
                                                            std::size_t most_heldout = SIZE_MAX) {
-    // The real settings: lots may be too large for the few tiles that are measured.
-    HIPPOCRYPT_TRY(auto plan,
-                   federation::make_local_plan(options_.config, options_.hospital,
-                                               federation::text_codec(bundle), bundle.model.config,
-                                               options_.notes.get()));
+    federation::LocalPlan plan = options_.plan;
     plan.data.heldout.resize(std::min(most_heldout, plan.data.heldout.size()));
     plan.params.budget = std::numeric_limits<double>::infinity();
     plan.params.overflow_probability = 1;  // nothing is claimed
@@ -193,7 +188,7 @@ class Bench {
     FederationConfig apart = config;
     apart.privacy.ledger = federation::LedgerPlace::run;
     apart.training.hidden_states = federation::StateKeeping::recompute;
-    if (skipped_blocks(options_.config, bundle.model.config) > 0) {
+    if (skipped_blocks(options_.config, local_.model->config) > 0) {
       keep_states_of_one_lot(apart, plan);
     } else if (fixed_units_ != SIZE_MAX) {
       keep_one_lot(plan);
@@ -204,8 +199,8 @@ class Bench {
     site.run = "plan";
     site.lots = federation::LotSource::secret;
     site.threads = options_.threads;
-    return federation::LocalSite::create(std::move(site), bundle.model.config, weights_,
-                                         std::move(plan), session_->oracle());
+    return federation::LocalSite::create(std::move(site), local_.model->config,
+                                         local_.model->weights, std::move(plan), oracle_->get());
   }
 
   /// Lets every step take the same units: a batch of the expected size, or fixed_units_ if that is
@@ -237,13 +232,13 @@ class Bench {
   }
 
   /// Where many hospitals are in one process, most of them wait.
-  Status measure_idle(const FederationConfig& config, const model::ModelBundle& bundle) {
+  Status measure_idle(const FederationConfig& config) {
     if (config.hospitals.size() < many_sites) return {};
     fixed_units_ = SIZE_MAX;  // A hospital that waits holds all of its notes.
     std::vector<std::unique_ptr<federation::LocalSite>> idle;
     const std::uint64_t before = resident_bytes();
     for (std::size_t i = 0; i < sample_sites; ++i) {
-      HIPPOCRYPT_TRY(idle.emplace_back(), make_site(config, bundle));
+      HIPPOCRYPT_TRY(idle.emplace_back(), make_site(config));
     }
     const std::uint64_t after = std::max(before, resident_bytes());
     out_.idle_bytes = (after - before) / sample_sites + actor_bytes;
@@ -251,7 +246,7 @@ class Bench {
   }
 
   Status take_steps(const FederationConfig& config, federation::LocalSite& hospital) {
-    session_->set_capacity(federation::step_room(config.training, config.encryption).pass_tokens);
+    oracle_->set_capacity(federation::step_room(config.training, config.encryption).pass_tokens);
     std::vector<float> values = hospital.start_values();
     const Stopwatch all;
     std::size_t all_tokens = 0;
@@ -270,7 +265,7 @@ class Bench {
   }
 
   Status evaluate(const FederationConfig& config, federation::LocalSite& hospital) {
-    session_->set_capacity(federation::eval_capacity(config.encryption));
+    oracle_->set_capacity(federation::eval_capacity(config.encryption));
     const Stopwatch watch;
     HIPPOCRYPT_TRY_VOID(
         heldout_loss_of(hospital, hospital.start_values(), federation::WorkKind::loss_before, {}));
@@ -289,8 +284,8 @@ class Bench {
 
   const CalibrationOptions& options_;
   Calibration out_;
-  std::unique_ptr<OracleSession> session_;
-  std::shared_ptr<const model::ClientWeights> weights_;
+  actors::InProcessModel local_;
+  std::unique_ptr<federation::HospitalOracle> oracle_;
   double prepared_share_ = 1;           ///< of the hidden states
   double timed_tokens_ = 0;             ///< of a step that was timed, on average
   std::size_t fixed_units_ = SIZE_MAX;  ///< the most of a batch; SIZE_MAX: sampled as in a run

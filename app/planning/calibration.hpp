@@ -4,24 +4,22 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <memory>
 #include <string>
 
+#include "federation/client/training/local_plan.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/result.hpp"
-#include "notes/note_file.hpp"
 
 namespace hippocrypt::app {
 
 struct CalibrationOptions {
   federation::FederationConfig config;
-  std::size_t hospital = 0;  ///< which of config.hospitals
-  /// Its notes, where they were read already; null: read as a run does.
-  std::shared_ptr<const notes::NoteFile> notes;
-  std::size_t threads = 1;        ///< of the hospital's own work, as the run will have
-  double seconds = 8;             ///< no step is begun that would end later, after the set-up
-  std::filesystem::path scratch;  ///< for ledgers that charge for nobody
-  double batch_tokens = 0;        ///< of the step whose time is wanted, where compute is local
+  std::size_t hospital = 0;           ///< which of config.hospitals
+  const federation::LocalPlan& plan;  ///< of that hospital
+  std::size_t threads = 1;            ///< of the hospital's own work, as the run will have
+  double seconds = 8;                 ///< no step is begun that would end later, after the set-up
+  std::filesystem::path scratch;      ///< for ledgers that charge for nobody
+  double batch_tokens = 0;            ///< of the step whose time is wanted, where compute is local
 };
 
 /// Of one hospital that has the machine to itself.

@@ -10,7 +10,9 @@
 #include "app/planning/effort_table.hpp"
 #include "app/planning/gpu_forecast.hpp"
 #include "app/planning/run_plan.hpp"
+#include "base/notice_texts.hpp"
 #include "base/text_table.hpp"
+#include "federation/common/config_warnings.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -227,14 +229,7 @@ std::string plan_task_text(const task::TaskConfig& task) {
 
 std::string warnings_text(const RunPlan& plan) {
   std::string text;
-  for (const auto& hospital : plan.hospitals) {
-    for (const auto& warning : hospital.warnings) {
-      text += "warning: " + hospital.name + ": " + warning + '\n';
-    }
-    if (hospital.account && !hospital.account->refusal.empty()) {
-      text += "warning: the run will be refused: " + hospital.account->refusal + '\n';
-    }
-  }
+  for (const Notice& warning : hospital_warnings(plan)) text += warning.line() + '\n';
   return text.empty() ? text : text + '\n';
 }
 
@@ -358,7 +353,7 @@ ordered_json plan_json(const RunPlan& plan) {
          {"aggregator_run", to_json(plan.aggregator_total(hospital))},
          {"privacy", to_json(hospital.budget)},
          {"account", to_json(hospital.account)},
-         {"warnings", hospital.warnings}});
+         {"warnings", texts_of(hospital.warnings)}});
   }
   return {{"run", plan.config.run.name},
           {"command", to_string(plan.command)},
@@ -388,7 +383,8 @@ ordered_json plan_json(const RunPlan& plan) {
           {"hospitals", std::move(hospitals)},
           {"memory", memory_json(plan)},
           {"gpu", gpu_json(plan)},
-          {"time", time_json(plan)}};
+          {"time", time_json(plan)},
+          {"notices", notices_json(hospital_warnings(plan, setting_warnings(plan.config)))}};
 }
 
 }  // namespace hippocrypt::app

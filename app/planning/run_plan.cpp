@@ -3,15 +3,14 @@
 #include <algorithm>
 #include <array>
 #include <map>
-#include <numeric>
 #include <optional>
 #include <tuple>
 
 #include "base/parallel.hpp"
+#include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/client/backend/run_engine.hpp"
-#include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
@@ -47,19 +46,14 @@ PlannedFor command_of(const PlanInputs& options) {
 }
 
 std::vector<std::size_t> planned(const PlanInputs& options) {
-  if (options.site) return {options.site->hospital};
-  std::vector<std::size_t> all(options.config.hospitals.size());
-  std::iota(all.begin(), all.end(), std::size_t{0});
-  return all;
+  return options.site ? std::vector{options.site->hospital} : options.config.all_hospitals();
 }
 
 /// What follows from shapes, notes and ledgers, without a step taken.
 class Outlook {
  public:
-  using Notes = std::vector<std::shared_ptr<const notes::NoteFile>>;
-
-  Outlook(const PlanInputs& options, const Notes& notes, RunPlan& out)
-      : options_{options}, notes_{notes}, out_{out} {}
+  Outlook(PlanInputs& options, RunPlan& out)
+      : options_{options}, notes_{options.config, std::move(options.notes)}, out_{out} {}
 
   Status look() {
     const auto& config = options_.config;
@@ -76,20 +70,30 @@ class Outlook {
     out_.work.layers = static_cast<double>(shape->blocks);
     out_.work.tokens = batch_tokens();
     out_.memory = federation::forecast_memory(config, shape, largest_pass_);
-    HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(config, planned(options_)));
+    HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(notes_, planned(options_)));
     for (std::size_t i = 0; i < accounts.size(); ++i) out_.hospitals[i].account = accounts[i];
     return {};
   }
 
+  /// Times the first hospital. Call it after look().
+  Result<Calibration> time_steps() const {
+    HIPPOCRYPT_TRY(auto timed,
+                   calibrate({options_.config, planned(options_).front(), *first_plan_,
+                              out_.hospital_threads(), 8, options_.scratch, batch_tokens()}));
+    timed.site_seconds += first_plan_seconds_;
+    return timed;
+  }
+
+ private:
   /// Returns the expected tokens of a batch, as the mean over the hospitals.
   double batch_tokens() const { return batch_tokens_ / static_cast<double>(out_.hospitals.size()); }
 
- private:
   Status look_at(std::size_t hospital, const federation::TextCodec& codec,
                  const model::ModelConfig& shape) {
     const auto& config = options_.config;
-    HIPPOCRYPT_TRY(const auto plan, federation::make_local_plan(config, hospital, codec, shape,
-                                                                notes_[hospital].get()));
+    const auto began = std::chrono::steady_clock::now();
+    HIPPOCRYPT_TRY(auto plan, federation::make_local_plan(config, hospital, codec, shape, &notes_));
+    if (!first_plan_) first_plan_seconds_ = seconds_since(began);
     out_.values = model::trainable_count(shape, plan.adapter.config(),
                                          federation::trainable_of(config.adapter.mode));
     largest_pass_ = std::max(largest_pass_, pass_tokens(config, plan));
@@ -102,12 +106,14 @@ class Outlook {
     HIPPOCRYPT_TRY(found.budget, budget_of(hospital, plan.params));
     if (out_.evaluation) out_.evaluation->add_hospital(config, codec.tokenizer, plan.scored);
     if (!found.budget.covers_evaluations())
-      found.warnings.push_back(skipped_evaluations_sentence(found.name, found.budget));
+      found.warnings.push_back(Notice::warning(
+          "evaluation_skipped", skipped_evaluations_sentence(found.name, found.budget)));
     if (!out_.is_alone()) {
       HIPPOCRYPT_TRY(found.aggregator,
                      federation::aggregator_traffic(config, hospital, out_.values));
     }
     out_.hospitals.push_back(std::move(found));
+    if (!first_plan_) first_plan_ = std::make_unique<federation::LocalPlan>(std::move(plan));
     return {};
   }
 
@@ -135,8 +141,10 @@ class Outlook {
   }
 
   const PlanInputs& options_;
-  const Notes& notes_;
+  federation::RunNotes notes_;
   RunPlan& out_;
+  std::unique_ptr<federation::LocalPlan> first_plan_;
+  double first_plan_seconds_ = 0;
   std::size_t largest_pass_ = 0;
   double batch_tokens_ = 0;
   std::map<std::tuple<double, double, privacy::NeighbouringRelation>, federation::BudgetForecast>
@@ -246,6 +254,18 @@ bool RunPlan::budgets_suffice() const {
   });
 }
 
+std::vector<Notice> hospital_warnings(const RunPlan& plan, std::vector<Notice> warnings) {
+  for (const auto& hospital : plan.hospitals) {
+    for (const Notice& warning : hospital.warnings) {
+      warnings.emplace_back(warning).text.insert(0, hospital.name + ": ");
+    }
+    if (!hospital.account || hospital.account->refusal.empty()) continue;
+    warnings.push_back(
+        Notice::warning("run_refused", "the run will be refused: " + hospital.account->refusal));
+  }
+  return warnings;
+}
+
 Result<RunPlan> plan_run(PlanInputs options) {
   const auto& config = options.config;
   RunPlan out;
@@ -259,8 +279,7 @@ Result<RunPlan> plan_run(PlanInputs options) {
   }
   if (config.evaluation.is_enabled()) out.evaluation.emplace(config);
   out.processors = machine_threads();
-  HIPPOCRYPT_TRY(const auto notes, federation::deal_notes(config));
-  Outlook outlook{options, notes, out};
+  Outlook outlook{options, out};
   HIPPOCRYPT_TRY_VOID(outlook.look());
   if (!options.calibrate || (options.site && !config.encryption.engine.is_external())) {
     out.calibration_missing = options.site ? "it depends on the network and the blind server; "
@@ -268,9 +287,7 @@ Result<RunPlan> plan_run(PlanInputs options) {
                                            : "--no-calibration";
     return out;
   }
-  const std::size_t timed = planned(options).front();
-  auto calibration = calibrate({config, timed, notes[timed], out.hospital_threads(), 8,
-                                options.scratch, outlook.batch_tokens()});
+  auto calibration = outlook.time_steps();
   if (calibration) {
     // The measured hospital works unseen in what the opened model has freed, and the others cannot.
     if (!out.is_alone()) {

@@ -34,7 +34,7 @@ const char* to_string(PlannedFor command);
 
 struct HospitalPlan {
   std::string name;
-  std::vector<std::string> warnings;
+  std::vector<Notice> warnings;
   federation::AggregatorTraffic aggregator;  ///< zeros where one hospital trains alone
   federation::BudgetForecast budget;
   std::optional<federation::AccountCheck> account = {};  ///< none with a ledger of the run
@@ -100,6 +100,7 @@ struct PlannedSite {
 
 struct PlanInputs {
   federation::FederationConfig config;
+  federation::NoteSupply notes;
   /// The same file with each training.effort that it allows; none without a recipe.
   std::vector<federation::FederationConfig> efforts;
   std::optional<PlannedSite> site;  ///< that joins over the network; none: all run in one process
@@ -114,6 +115,8 @@ struct PlanInputs {
 /// for limit_exceeded, which leaves the calibration out.
 Result<RunPlan> plan_run(PlanInputs options);
 
+/// Appends the warnings of every hospital to `warnings`.
+std::vector<Notice> hospital_warnings(const RunPlan& plan, std::vector<Notice> warnings = {});
 /// Tables and sentences.
 std::string plan_text(const RunPlan& plan);
 /// Bytes, seconds and epsilons as numbers; what is not known or has no bound is null.

@@ -5,8 +5,7 @@
 #include <algorithm>
 
 #include "base/file.hpp"
-#include "federation/client/data/dealt_notes.hpp"
-#include "federation/client/data/participants.hpp"
+#include "federation/client/data/run_notes.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
 #include "federation/journal/journal_file.hpp"
 #include "notes/report_warnings.hpp"
@@ -54,23 +53,23 @@ std::optional<NotesChange> notes_change(const std::filesystem::path& run_folder,
                      true};
 }
 
-Result<std::vector<std::string>> check_evaluated_notes(const std::filesystem::path& run_folder,
-                                                       const federation::FederationConfig& config) {
-  federation::FederationConfig lenient = config;
-  lenient.privacy.unit = federation::PrivacyUnit::note;   // A doubt must not hide a change.
-  lenient.privacy.ledger = federation::LedgerPlace::run;  // No tags are needed.
-  const auto dealt = federation::deal_notes(lenient);
-  std::vector<std::string> warnings;
-  for (std::size_t i = 0; dealt && i < dealt->size(); ++i) {
-    auto file =
-        (*dealt)[i] ? Result<notes::NoteFile>{*(*dealt)[i]} : federation::notes_of(lenient, i);
-    if (!file || !federation::choose_participants(lenient, i, *file)) continue;
+Result<std::vector<Notice>> check_evaluated_notes(const std::filesystem::path& run_folder,
+                                                  const federation::FederationConfig& config) {
+  const auto read = [](const std::filesystem::path& path, notes::ReadOptions options) {
+    options.needs_patients = false;  // A doubt must not hide a change.
+    return notes::read_notes(path, options);
+  };
+  federation::RunNotes run_notes{config, {.read = read}};
+  std::vector<Notice> warnings;
+  for (const std::size_t i : config.all_hospitals()) {
+    auto file = run_notes.read(i);
+    if (!file || !federation::choose_participants(config, i, *file)) continue;
     const auto change = notes_change(run_folder, config.hospitals[i], *file);
     if (!change) continue;
     std::string text = fmt::format("run {} may have trained on patients that are now held out: {}",
                                    run_name_of(run_folder), change->sentence);
     if (change->is_of_reading) return Error{Errc::mismatch, std::move(text)};
-    warnings.push_back(std::move(text));
+    warnings.push_back(Notice::warning("notes_changed", std::move(text)));
   }
   return warnings;
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "federation/common/federation_config.hpp"
+#include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "notes/note_file.hpp"
 
@@ -33,8 +34,8 @@ std::optional<NotesChange> notes_change(const std::filesystem::path& run_folder,
 /// Checks that an evaluation will not take patients that the run has trained on for held-out ones.
 /// Returns a warning for each hospital whose file has changed; notes that cannot be read are left
 /// to the evaluation. Errors: mismatch (the notes are now read differently).
-Result<std::vector<std::string>> check_evaluated_notes(const std::filesystem::path& run_folder,
-                                                       const federation::FederationConfig& config);
+Result<std::vector<Notice>> check_evaluated_notes(const std::filesystem::path& run_folder,
+                                                  const federation::FederationConfig& config);
 
 /// Returns the name of the run in a folder.
 std::string run_name_of(const std::filesystem::path& run_folder);

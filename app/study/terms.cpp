@@ -22,8 +22,9 @@ std::string spending_words(const federation::FederationConfig& config, const std
   if (!federation::is_private(config.privacy) && !config.evaluation.only)
     return "All privacy: the run adds no noise.";
   const auto own = std::ranges::find(config.hospitals, name, &federation::HospitalConfig::name);
-  const auto forecast = federation::forecast_account(
-      config, static_cast<std::size_t>(own - config.hospitals.begin()));
+  federation::RunNotes notes{config};
+  const auto forecast =
+      federation::forecast_account(notes, static_cast<std::size_t>(own - config.hospitals.begin()));
   if (!forecast) return "This cannot be computed: " + forecast.error().detail;
   const bool has_account = config.privacy.ledger == federation::LedgerPlace::dataset;
   return fmt::format(

@@ -8,29 +8,25 @@
 #include <vector>
 
 #include "app/training/run_channel.hpp"
-#include "federation/client/data/participants.hpp"
-#include "federation/common/federation_config.hpp"
+#include "federation/client/data/run_notes.hpp"
 #include "hippocrypt/result.hpp"
 
 namespace hippocrypt::app {
 
 struct IntendedRun {
   const federation::FederationConfig& config;
+  federation::RunNotes& notes;
   std::vector<std::size_t> hospitals;            ///< that this process trains for
   std::optional<std::filesystem::path> resumed;  ///< the folder of the run that continues
-  /// Says for each of `hospitals` whether privacy.patients leaves patients out; nothing where the
-  /// notes cannot be read.
-  std::vector<std::optional<bool>> is_capped = {};
-  bool keeps_notes = false;  ///< the engine takes the only hospital's `notes`, to read them once
-  std::optional<federation::ChosenNotes> notes = {};
+  bool is_training = false;  ///< `train` prints the whole report, and needs its one hospital
 };
 
 /// Reads each hospital's notes, and says who the patients of a real account are. Refuses a doubt
 /// about the patient, a resumed run whose notes are now read differently, and a new account whose
 /// notes overlap those of another, unless config.privacy.is_first_use allows that. Other notes or
 /// ledgers that cannot be read are left to the run, where they fail only their own hospital.
-/// Errors: invalid_config, mismatch; with keeps_notes, those of notes_of.
-Status check_notes(IntendedRun& run, RunChannel& channel);
+/// Errors: invalid_config, mismatch; with is_training, those of RunNotes::of.
+Status check_notes(const IntendedRun& run, RunChannel& channel);
 
 /// Tells the configuration's warnings and what the run leaves of each budget. A new run that would
 /// spend it on a toy model must be confirmed. Errors: cancelled.

@@ -4,8 +4,6 @@
 #include <utility>
 
 #include "base/sha256.hpp"
-#include "federation/client/data/dealt_notes.hpp"
-#include "federation/client/data/hospital_data.hpp"
 #include "task/task.hpp"
 
 namespace hippocrypt::app {
@@ -32,16 +30,13 @@ void add_sample_candidates(std::vector<notes::Note> heldout, const std::string& 
 
 }  // namespace
 
-Result<std::vector<notes::Note>> sample_heldout_notes(const federation::FederationConfig& config,
+Result<std::vector<notes::Note>> sample_heldout_notes(federation::RunNotes& notes,
                                                       std::span<const std::size_t> hospitals,
                                                       const model::Tokenizer& tokenizer) {
-  HIPPOCRYPT_TRY(const auto dealt, federation::deal_notes(config));
+  const federation::FederationConfig& config = notes.config();
   SampleCandidates candidates;
   for (const std::size_t at : hospitals) {
-    HIPPOCRYPT_TRY(auto file, dealt[at] ? Result<notes::NoteFile>{*dealt[at]}
-                                        : federation::notes_of(config, at));
-    HIPPOCRYPT_TRY(auto held,
-                   federation::heldout_notes(std::move(file), config.privacy.deidentify));
+    HIPPOCRYPT_TRY(auto held, notes.heldout(at));
     add_sample_candidates(std::move(held), config.hospitals[at].name, config.task, candidates);
   }
   std::vector<notes::Note> sample;

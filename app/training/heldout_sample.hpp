@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "federation/common/federation_config.hpp"
+#include "federation/client/data/run_notes.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 #include "notes/note.hpp"
 
@@ -13,9 +13,9 @@ namespace hippocrypt::app {
 
 /// Returns held-out notes of these hospitals that have an answer to config.task: about 8,000 tokens
 /// of documents, and up to 24,000 where that takes 30 notes. Every patient gives one note before
-/// any gives a second, in an order that depends only on the IDs. Errors: those of notes_of,
-/// heldout_notes and the tokenizer.
-Result<std::vector<notes::Note>> sample_heldout_notes(const federation::FederationConfig& config,
+/// any gives a second, in an order that depends only on the IDs. Errors: those of
+/// RunNotes::heldout and the tokenizer.
+Result<std::vector<notes::Note>> sample_heldout_notes(federation::RunNotes& notes,
                                                       std::span<const std::size_t> hospitals,
                                                       const model::Tokenizer& tokenizer);
 

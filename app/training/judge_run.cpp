@@ -82,10 +82,11 @@ Result<task::TaskMeasure> measure_locally(const FinishedRun& run,
   const federation::FederationConfig& config = run.config;
   if (channel.stop()) return Error{Errc::cancelled, "stopped by the user"};
   channel.monitor().show("opening the model");
-  HIPPOCRYPT_TRY(const auto session, ModelSession::of_run(config, adapter, channel.stop()));
+  HIPPOCRYPT_TRY(const auto session,
+                 ModelSession::of_run(config, adapter, channel.stop(), run.resources.engine));
   if (sample.empty()) {
-    HIPPOCRYPT_TRY(sample,
-                   sample_heldout_notes(config, run.hospitals, session->bundle().tokenizer));
+    HIPPOCRYPT_TRY(sample, sample_heldout_notes(*run.resources.notes, run.hospitals,
+                                                session->bundle().tokenizer));
   }
   if (sample.empty()) {
     return Error{Errc::out_of_range, "no held-out note has an answer and is short enough"};
@@ -138,7 +139,9 @@ std::string keep_finding(const FinishedRun& run, Finding finding, const Finding&
   finding.sentence = opening + ": " + finding.sentence + ".";
   if (task_measure_name(run.config.task)) finding.evaluation = run.config.task.type;
   const Status saved = save_verdict(run.result.run_folder, finding);
-  if (!saved) channel.warn(finding.sentence + " This was not saved: " + saved.error().detail);
+  if (!saved)
+    channel.note(Notice::warning(
+        "not_saved", finding.sentence + " This was not saved: " + saved.error().detail));
   return finding.likely_cause;
 }
 
@@ -154,7 +157,9 @@ Finding judge_task(const FinishedRun& run, const Finding& loss, RunChannel& chan
   keep_finding(run, by_loss, loss, channel);  // This one remains if the process is killed.
   auto found = without_exceptions([&] { return compare_task_measures(run, channel); });
   if (!found) {
-    if (!channel.stop()) channel.warn(measure + " could not be measured: " + found.error().detail);
+    if (!channel.stop())
+      channel.note(Notice::warning("not_measured",
+                                   measure + " could not be measured: " + found.error().detail));
     return by_loss;
   }
   // A model that could not do the task at the start shows its damage only in the loss.
@@ -170,14 +175,17 @@ void judge_run(const FinishedRun& run, RunChannel& channel) {
   if (run.result.heldout.empty()) return;
   const std::optional<Finding> loss = compare_losses(run);
   if (!loss) {
-    return channel.warn("the run has no finite held-out loss to compare; " +
-                        likely_cause(run.config, run.result, events::unknown, events::unknown));
+    return channel.note(Notice::warning(
+        "not_measured",
+        "the run has no finite held-out loss to compare; " +
+            likely_cause(run.config, run.result, events::unknown, events::unknown)));
   }
   const Finding finding =
       task_measure_name(run.config.task) ? judge_task(run, *loss, channel) : *loss;
   const std::string cause = keep_finding(run, finding, *loss, channel);
   if (cause.empty()) return;
-  channel.warn("the result is worse than the start: " + finding.sentence + "; " + cause);
+  channel.note(Notice::warning(
+      "result_worse", "the result is worse than the start: " + finding.sentence + "; " + cause));
 }
 
 }  // namespace hippocrypt::app

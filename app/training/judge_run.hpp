@@ -7,12 +7,13 @@
 
 #include "actors/run_folder.hpp"
 #include "app/training/run_channel.hpp"
-#include "federation/common/federation_config.hpp"
+#include "federation/client/hospital_resources.hpp"
 
 namespace hippocrypt::app {
 
 struct FinishedRun {
   const federation::FederationConfig& config;
+  const federation::HospitalResources& resources;
   const actors::RunResult& result;
   std::span<const std::size_t> hospitals;  ///< those of `config` whose notes this process has
   std::filesystem::path first_adapter;     ///< empty: it is compared with the base model

@@ -18,11 +18,11 @@ std::optional<std::filesystem::path> unfinished_run_of(const std::filesystem::pa
 }
 
 Result<federation::BudgetForecast> forecast_rest(
-    const federation::FederationConfig& config, std::size_t hospital,
-    const std::optional<std::filesystem::path>& resumed, std::optional<bool> is_capped) {
-  if (!resumed) return federation::forecast_account(config, hospital, 0, is_capped);
+    federation::RunNotes& notes, std::size_t hospital,
+    const std::optional<std::filesystem::path>& resumed) {
+  if (!resumed) return federation::forecast_account(notes, hospital);
   const std::string run = run_name_of(*resumed);
-  HIPPOCRYPT_TRY(const auto rows, federation::rows_before(config, hospital));
+  HIPPOCRYPT_TRY(const auto rows, federation::rows_before(notes.config(), hospital));
   std::uint64_t round = 1, steps = 0;  // the last round that was charged, and its steps
   const privacy::LedgerEntry* last = nullptr;
   for (const privacy::LedgerRow& row : rows) {
@@ -31,9 +31,9 @@ Result<federation::BudgetForecast> forecast_rest(
     steps = row.entry.steps + (row.entry.round == round ? steps : 0);
     round = std::max<std::uint64_t>(row.entry.round, 1);
   }
-  const std::uint64_t each = config.run.steps_per_round;
-  return federation::forecast_account(config, hospital, (round - 1) * each + std::min(steps, each),
-                                      is_capped, last);
+  const std::uint64_t each = notes.config().run.steps_per_round;
+  return federation::forecast_account(notes, hospital,
+                                      {(round - 1) * each + std::min(steps, each), last});
 }
 
 }  // namespace hippocrypt::app

@@ -19,8 +19,7 @@ std::optional<std::filesystem::path> unfinished_run_of(const std::filesystem::pa
 /// Returns the forecast for the steps that the hospital's account has not paid for yet: all of a
 /// new run, or the rest of the run in `resumed`. Errors: those of forecast_account.
 Result<federation::BudgetForecast> forecast_rest(
-    const federation::FederationConfig& config, std::size_t hospital,
-    const std::optional<std::filesystem::path>& resumed,
-    std::optional<bool> is_capped = std::nullopt);
+    federation::RunNotes& notes, std::size_t hospital,
+    const std::optional<std::filesystem::path>& resumed);
 
 }  // namespace hippocrypt::app

@@ -12,6 +12,7 @@
 
 #include "app/common/stop_request.hpp"
 #include "app/training/run_monitor.hpp"
+#include "federation/report/metrics_event.hpp"
 #include "hippocrypt/run_options.hpp"
 
 namespace hippocrypt::app {
@@ -27,8 +28,7 @@ class RunChannel {
 
   /// Passes an event on to the caller. Any thread may call it.
   void tell(const Event& event);
-  void note(std::string text) { tell(events::Note{{}, 0, std::move(text)}); }
-  void warn(std::string text) { tell(events::Warning{{}, 0, std::move(text)}); }
+  void note(const Notice& notice) { tell(federation::metrics::event_of(notice)); }
   /// Returns whether the caller agrees, as one who cannot be asked does.
   bool confirm(const std::string& question) const;
   RunMonitor& monitor() { return options_.monitor != nullptr ? *options_.monitor : silent_; }
@@ -38,8 +38,6 @@ class RunChannel {
 
   /// Names the run's folder, which this process has claimed.
   void attach(const std::filesystem::path& folder);
-  /// Returns whether the engine is between its RunStart and its RunEnd.
-  bool is_running() const { return is_running_; }
   /// Writes the events that still wait, if the run has a folder. Errors: io; cancelled (the event
   /// callback has thrown).
   Status close();
@@ -50,12 +48,12 @@ class RunChannel {
   const RunOptions& options_;
   RunMonitor silent_;
   std::atomic<bool> stop_{false};
-  std::atomic<bool> is_running_{false};
   std::stop_callback<std::function<void()>> on_token_;
   std::optional<StopRequests> stop_requests_;
   std::mutex mutex_;  // guards all below, and the event callback
   std::filesystem::path folder_;
   std::vector<Event> waiting_;
+  bool is_running_ = false;  // the engine is between its RunStart and its RunEnd
   Status written_;
   std::optional<Error> callback_failure_;
 };

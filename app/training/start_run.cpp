@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <numeric>
 
 #include "actors/processes/hospital_process.hpp"
 #include "actors/simulation.hpp"
@@ -23,6 +22,7 @@
 #include "app/training/before_charging.hpp"
 #include "app/training/judge_run.hpp"
 #include "app/training/remaining_run.hpp"
+#include "app/training/train_checkpoints.hpp"
 #include "app/training/train_run.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/adapter_statement.hpp"
@@ -64,22 +64,25 @@ class RunStarter {
   RunStarter(RunRequest request, const RunOptions& options)
       : request_{std::move(request)}, options_{options}, channel_{options} {
     request_.config.privacy.is_first_use = options.first_use;
-    if (options.engine)
-      request_.config.encryption.engine = federation::supplied_engine(options.engine);
+    if (!options.engine) return;
+    request_.config.encryption.engine = {.type = federation::EngineKind::supplied};
+    resources_.engine = federation::guarded_engine(options.engine);
   }
 
   Result<actors::RunResult> run() {
     HIPPOCRYPT_TRY_VOID(check_run_options(request_.kind, options_));
     auto result = prepare_and_train();
     const Status shared = result ? write_result_files(result->run_folder) : Status{};
-    if (!shared) channel_.warn("the result's page was not written: " + shared.error().detail);
+    if (!shared)
+      channel_.note(Notice::warning("not_saved",
+                                    "the result's page was not written: " + shared.error().detail));
     // The runs of a comparison have neither, and are measured by the comparison.
     if (result && !config().evaluation.only && (request_.invocation || request_.site)) {
-      judge_run({config(), *result, intended_.hospitals, first_adapter_of(*result)}, channel_);
+      judge_run({config(), resources_, *result, hospitals_, first_adapter_of(*result)}, channel_);
     }
-    request_.config.encryption.engine.running.reset();  // Metrics open a model of their own.
+    resources_.engine.reset();  // Metrics open a model of their own.
     if (result) tell_metrics(*result);
-    if (!result && intended_.resumed) repeat_verdict(*intended_.resumed);
+    if (!result && resumed_) repeat_verdict(*resumed_);
     const Status closed = channel_.close();
     // The run's own error says more than a failure to write its events, but less than the exception
     // that has stopped it.
@@ -96,14 +99,14 @@ class RunStarter {
     }
     HIPPOCRYPT_TRY_VOID(federation::check_ledger_place(config().privacy));
     HIPPOCRYPT_TRY_VOID(federation::check_engine(config()));
-    if (request_.kind == RunKind::train) HIPPOCRYPT_TRY_VOID(leave_out_evaluation());
     HIPPOCRYPT_TRY_VOID(find_earlier_runs());
+    if (request_.kind == RunKind::train) HIPPOCRYPT_TRY_VOID(check_training_evaluation());
     HIPPOCRYPT_TRY_VOID(choose_hospitals());
     HIPPOCRYPT_TRY_VOID(channel_.monitor().prepare(config()));
-    intended_.keeps_notes = request_.kind == RunKind::train;
-    HIPPOCRYPT_TRY_VOID(check_notes(intended_, channel_));
+    resources_.notes = std::make_shared<federation::RunNotes>(config(), std::move(request_.notes));
+    HIPPOCRYPT_TRY_VOID(check_notes(intended(), channel_));
     if (request_.kind == RunKind::join) HIPPOCRYPT_TRY_VOID(check_joining_account());
-    HIPPOCRYPT_TRY_VOID(announce_run(intended_, channel_));
+    HIPPOCRYPT_TRY_VOID(announce_run(intended(), channel_));
     HIPPOCRYPT_TRY_VOID(config().encryption.engine.is_external() ? start_engine()
                                                                  : choose_backend());
     channel_.monitor().show(preparing_activity);
@@ -112,6 +115,9 @@ class RunStarter {
   }
 
   const federation::FederationConfig& config() const { return request_.config; }
+  IntendedRun intended() const {
+    return {config(), *resources_.notes, hospitals_, resumed_, request_.kind == RunKind::train};
+  }
 
   /// Returns the folder of the adapter that the run began with; it is empty for a new one.
   std::filesystem::path first_adapter_of(const actors::RunResult& result) const {
@@ -119,26 +125,27 @@ class RunStarter {
     return result.run_folder / federation::start_folder;
   }
 
-  /// A hospital by itself has the exact figures, and nobody to send noisy ones to.
-  Status leave_out_evaluation() {
-    const auto evaluation = std::exchange(request_.config.evaluation, {});
-    if (evaluation.only) {
+  Status check_training_evaluation() {
+    if (config().evaluation.only) {
       return Error{Errc::invalid_config,
                    "`train` cannot run with evaluation.only; use `simulate` for a private result, "
                    "or `eval` for an exact one"};
     }
-    if (evaluation.is_enabled())
-      channel_.warn("`train` leaves out [evaluation]; `simulate` runs it, also for one hospital");
+    // Earlier releases left the section out, and their runs must resume as they began.
+    if (config().evaluation.is_enabled() && resumed_ && began_without_evaluation(*resumed_)) {
+      request_.config.evaluation = {};
+      channel_.note(Notice::warning("evaluation_skipped",
+                                    "this run began without [evaluation], and resumes without it"));
+    }
     return {};
   }
 
   Status find_earlier_runs() {
     if (request_.site) {
-      intended_.resumed =
-          unfinished_run_of(request_.site->hospital.folder,
-                            options_.resume.empty() ? config().run.name : options_.resume);
+      resumed_ = unfinished_run_of(request_.site->hospital.folder,
+                                   options_.resume.empty() ? config().run.name : options_.resume);
     } else if (!options_.resume.empty()) {
-      HIPPOCRYPT_TRY(intended_.resumed, find_run_in(options_.runs, options_.resume));
+      HIPPOCRYPT_TRY(resumed_, find_run_in(options_.runs, options_.resume));
     } else if (!options_.from_adapter.empty()) {
       HIPPOCRYPT_TRY(first_adapter_, find_adapter(options_.runs, options_.from_adapter));
     }
@@ -146,14 +153,12 @@ class RunStarter {
   }
 
   Status choose_hospitals() {
-    auto& hospitals = intended_.hospitals;
     if (request_.kind == RunKind::simulate) {
-      hospitals.resize(config().hospitals.size());
-      std::iota(hospitals.begin(), hospitals.end(), std::size_t{0});
+      hospitals_ = config().all_hospitals();
     } else if (request_.site) {
-      hospitals = {hospital_index(config(), *request_.site)};
+      hospitals_ = {hospital_index(config(), *request_.site)};
     } else {
-      HIPPOCRYPT_TRY(hospitals.emplace_back(), hospital_to_train());
+      HIPPOCRYPT_TRY(hospitals_.emplace_back(), hospital_to_train());
       fit_learning_rate(request_.config, 1);
     }
     return {};
@@ -164,8 +169,8 @@ class RunStarter {
     const std::vector<std::string> names = config().hospital_names();
     std::string name = options_.hospital;
     if (name.empty() && names.size() == 1) return std::size_t{0};
-    if (name.empty() && intended_.resumed) {
-      HIPPOCRYPT_TRY(const auto record, federation::load_run_record(*intended_.resumed));
+    if (name.empty() && resumed_) {
+      HIPPOCRYPT_TRY(const auto record, federation::load_run_record(*resumed_));
       if (record.hospitals.size() == 1) name = record.hospitals.front().name;
     }
     const auto found = std::find(names.begin(), names.end(), name);
@@ -182,31 +187,34 @@ class RunStarter {
 
   /// A hospital whose account is lost looks like a new one, so the user must say which it is.
   Status check_joining_account() {
-    const std::size_t hospital = intended_.hospitals.front();
+    const std::size_t hospital = hospitals_.front();
     HIPPOCRYPT_TRY(const bool is_new, federation::begins_account(config(), hospital));
     if (!is_new && options_.first_use &&
         config().privacy.ledger == federation::LedgerPlace::dataset) {
-      channel_.note("--first-use is no longer needed: " + config().hospitals[hospital].name +
-                    " has a privacy account; leave it out, so that a lost account is noticed");
+      channel_.note(Notice::info(
+          "first_use_needless",
+          "--first-use is no longer needed: " + config().hospitals[hospital].name +
+              " has a privacy account; leave it out, so that a lost account is noticed"));
     }
     return {};
   }
 
   Status start_engine() {
     channel_.monitor().show("loading the model into the engine");
-    federation::EngineConfig& engine = request_.config.encryption.engine;
-    const federation::Watcher watcher{[this](const std::string& text) { channel_.note(text); },
+    if (resources_.engine) return {};
+    const federation::Watcher watcher{[this](const Notice& notice) { channel_.note(notice); },
                                       [this] { return channel_.stop().load(); }};
-    HIPPOCRYPT_TRY(engine.running, federation::start_engine(engine, config().model.path, watcher));
+    HIPPOCRYPT_TRY(resources_.engine, federation::start_engine(config().encryption.engine,
+                                                               config().model.path, watcher));
     return {};
   }
 
   Status choose_backend() {
     channel_.monitor().show("measuring this machine");
     HIPPOCRYPT_TRY(std::string choice,
-                   place_blocks(request_.config, intended_.resumed,
+                   place_blocks(request_.config, resumed_,
                                 request_.site ? &*request_.site : nullptr, &channel_.stop()));
-    if (!choice.empty()) channel_.note(std::move(choice));
+    if (!choice.empty()) channel_.note(Notice::info("backend", std::move(choice)));
     return {};
   }
 
@@ -218,7 +226,7 @@ class RunStarter {
     std::error_code ignored;  // A run that trains again replaces its verdict.
     std::filesystem::remove(folder / verdict_file, ignored);
     // A simulation resumes with its saved overrides, so those of one resumption must not stay.
-    const bool is_saved = request_.kind == RunKind::simulate && intended_.resumed;
+    const bool is_saved = request_.kind == RunKind::simulate && resumed_;
     if (!request_.invocation || is_saved) return {};
     return save_invocation(folder, *request_.invocation);
   }
@@ -228,13 +236,17 @@ class RunStarter {
   EngineOptions engine_options() {
     EngineOptions engine;
     engine.config = config();
+    engine.resources = resources_;
+    engine.is_capped = is_any_capped(intended());
     engine.stop = &channel_.stop();
     engine.on_event = [this](const Event& event) { channel_.tell(event); };
     engine.on_run_folder = [this](const std::filesystem::path& folder) {
       return take_folder(folder);
     };
     if (RunMonitor* monitor = options_.monitor) {
-      engine.on_work = [monitor](const federation::WorkReport& report) { monitor->hear(report); };
+      engine.resources.on_work = [monitor](const federation::WorkReport& report) {
+        monitor->hear(report);
+      };
     }
     return engine;
   }
@@ -242,28 +254,24 @@ class RunStarter {
   Result<actors::RunResult> run_simulation() {
     auto engine = engine_options<actors::SimulationOptions>();
     engine.runs = options_.runs;
-    engine.resume = intended_.resumed;
+    engine.resume = resumed_;
     engine.continues = first_adapter_;
-    engine.tokens = request_.tokens;
-    engine.is_capped = is_any_capped(intended_);
-    engine.scorer = score_units;
     return actors::simulate(engine);
   }
 
   Result<actors::RunResult> run_training() {
     auto engine = engine_options<TrainOptions>();
-    engine.hospital = intended_.hospitals.front();
+    engine.hospital = hospitals_.front();
     engine.runs = options_.runs;
-    engine.resume = intended_.resumed;
+    engine.resume = resumed_;
     engine.resume_command = train_resume_command(*request_.invocation, options_.hospital);
-    if (intended_.notes) engine.notes = &*intended_.notes;
     return train_hospital(engine);
   }
 
   Result<actors::RunResult> run_participation() {
     const federation::SiteFile& site = *request_.site;
     auto engine = engine_options<actors::HospitalProcessOptions>();
-    engine.index = intended_.hospitals.front();
+    engine.index = hospitals_.front();
     engine.aggregator =
         connector_options(site.tls, site.hospital.aggregator, net::Role::aggregator);
     engine.servers = server_peers(site);
@@ -272,19 +280,14 @@ class RunStarter {
     engine.signing_key = site.hospital.signing_key;
     engine.report_budget = site.hospital.report_budget;
     engine.run = options_.resume;
-    engine.is_capped = is_any_capped(intended_);
-    engine.scorer = score_units;
     engine.reload = channel_.monitor().reload;
     engine.connected = channel_.monitor().connected;
     engine.on_run_folder = [this](const std::filesystem::path& folder) -> Status {
       HIPPOCRYPT_TRY_VOID(take_folder(folder));
       channel_.monitor().show(preparing_activity);
-      channel_.note("joined; this hospital keeps the run in " + folder.string());
+      channel_.note(
+          Notice::info("run_folder", "joined; this hospital keeps the run in " + folder.string()));
       return {};
-    };
-    engine.on_progress = [this](const federation::Progress& line) {
-      if (channel_.is_running()) return;  // From then on the engine makes events of them.
-      channel_.tell(federation::metrics::note_or_warning(line.source, 0, line.text));
     };
     channel_.monitor().show("waiting for the aggregator");
     return actors::join_federation(engine);
@@ -293,7 +296,7 @@ class RunStarter {
   /// Tells whoever tries to resume a finished run how it ended.
   void repeat_verdict(const std::filesystem::path& folder) {
     std::string sentence = verdict_sentence(folder);
-    if (!sentence.empty()) channel_.note(std::move(sentence));
+    if (!sentence.empty()) channel_.note(Notice::info("verdict", std::move(sentence)));
   }
 
   /// Runs after the engine has closed its links, so that no other party sees how long it takes.
@@ -305,7 +308,7 @@ class RunStarter {
     const auto origin = federation::read_origin(result.run_folder);
     const auto first = first_adapter_of(result);
     const bool knows_start = !first.empty() || (origin && origin->runs.empty());
-    for (const std::size_t hospital : intended_.hospitals) {
+    for (const std::size_t hospital : hospitals_) {
       if (knows_start) tell_metrics_of(hospital, 0, first);
       tell_metrics_of(hospital, result.record.rounds, result.run_folder / "adapter");
     }
@@ -316,11 +319,12 @@ class RunStarter {
     if (channel_.stop()) return;
     const std::string& name = config().hospitals[hospital].name;
     for (const MetricOutcome& outcome :
-         evaluate_metrics(options_.metrics, config(), hospital, adapter)) {
+         evaluate_metrics(options_.metrics, config(), *resources_.notes, hospital, adapter)) {
       if (outcome.warning.empty()) {
         channel_.tell(events::MetricValue{name, round, outcome.name, outcome.value});
       } else {
-        channel_.tell(events::Warning{name, round, outcome.warning});
+        channel_.tell(federation::metrics::event_of(
+            Notice::warning("not_measured", outcome.warning), name, round));
       }
     }
   }
@@ -328,7 +332,9 @@ class RunStarter {
   RunRequest request_;
   const RunOptions& options_;
   RunChannel channel_;
-  IntendedRun intended_{request_.config, {}, {}};
+  federation::HospitalResources resources_{.tokens = request_.tokens, .scorer = score_units};
+  std::vector<std::size_t> hospitals_;  ///< that this process trains for
+  std::optional<std::filesystem::path> resumed_;
   std::filesystem::path first_adapter_;  ///< that RunOptions::from_adapter names
 };
 

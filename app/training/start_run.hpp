@@ -7,6 +7,7 @@
 
 #include "actors/run_folder.hpp"
 #include "app/runs/invocation.hpp"
+#include "federation/client/data/run_notes.hpp"
 #include "federation/common/federation_config.hpp"
 #include "federation/common/site_config.hpp"
 #include "hippocrypt/run_options.hpp"
@@ -18,11 +19,12 @@ enum class RunKind : std::uint8_t { simulate, train, join };
 
 struct RunRequest {
   RunKind kind = RunKind::simulate;
-  federation::FederationConfig config;  ///< with the notes of RunOptions::note_sources attached
+  federation::FederationConfig config;
+  federation::NoteSupply notes = {};
+  std::optional<federation::SiteFile> site = {};  ///< of the hospital that joins
   /// Is saved in the run folder. A run has none if no file says all about it, or if it joins.
   std::optional<Invocation> invocation = {};
-  std::optional<federation::SiteFile> site = {};  ///< of the hospital that joins
-  task::TokenMemo* tokens = nullptr;              ///< shared by simulations of a model; may be null
+  task::TokenMemo* tokens = nullptr;  ///< shared by simulations of a model; may be null
 };
 
 /// Finds the run to resume, checks the privacy accounts, tells warnings and forecasts, chooses the

@@ -20,6 +20,7 @@ bool is_copy_of(const std::filesystem::path& file, const std::filesystem::path& 
   std::error_code failure;
   const auto size = std::filesystem::file_size(shipped, failure);
   if (failure || std::filesystem::file_size(file, failure) != size) return false;
+  if (std::filesystem::equivalent(file, shipped, failure)) return true;
   const auto own = read_file(file, size);
   const auto original = read_file(shipped, size);
   return own && original && *own == *original;
@@ -55,9 +56,8 @@ std::string toy_model_warning(const federation::FederationConfig& config, std::s
   if (config.privacy.ledger == federation::LedgerPlace::run) return {};
   const federation::HospitalConfig& own = config.hospitals[hospital];
   const auto files = own.deal.pool.empty() ? std::vector{own.notes} : own.deal.pool;
-  const bool has_shipped_notes =
-      !own.supplied_notes && std::all_of(files.begin(), files.end(), is_shipped_note_file);
-  if (has_shipped_notes || !is_shipped_model(config.model.path)) return {};
+  if (!is_shipped_model(config.model.path) || std::ranges::all_of(files, is_shipped_note_file))
+    return {};
   return config.model.path.string() +
          " is a toy model that ships with the program: its adapter is of no use, but training it "
          "spends the real privacy budget of these patients; set model.path to a real model, or "

@@ -6,189 +6,123 @@
 #include <chrono>
 #include <memory>
 
-#include "app/inference/oracle_session.hpp"
-#include "app/runs/run_summary.hpp"
-#include "app/training/train_events.hpp"
-#include "app/training/train_settings.hpp"
-#include "base/allocation.hpp"
-#include "base/file.hpp"
+#include "actors/in_process_model.hpp"
+#include "actors/run_observer.hpp"
+#include "app/training/train_checkpoints.hpp"
+#include "app/training/train_evaluation.hpp"
 #include "base/parallel.hpp"
+#include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_output.hpp"
-#include "federation/client/data/text_beginning.hpp"
-#include "federation/client/local_site.hpp"
-#include "federation/client/state/checkpoint_store.hpp"
 #include "federation/client/state/durable_steps.hpp"
 #include "federation/client/state/ledger_statement.hpp"
-#include "federation/client/training/heldout_loss.hpp"
-#include "federation/client/training/solo_trainer.hpp"
-#include "model/source/open_model.hpp"
+#include "federation/report/run_start.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-using federation::Checkpoint;
-using federation::FederationConfig;
-
 /// Without noise no delta depends on it, but whoever trains should know.
-void note_full_lots(TrainEvents& events, const privacy::DpSgdParams& params) {
+void note_full_lots(const TrainOptions& options, const privacy::DpSgdParams& params) {
   if (federation::is_private(params) || params.overflow_probability < 0.01) return;
-  events.note(fmt::format(
-      "warning: with probability {:.2g} a batch has more tokens than a step can hold, so patients "
-      "or notes are dropped from it at random; raise encryption.train_tiles or "
-      "training.accumulate, or lower privacy.sampling_rate",
-      params.overflow_probability));
+  options.note(Notice::warning(
+      "batch_size",
+      fmt::format("with probability {:.2g} a batch has more tokens than a step can hold, so "
+                  "patients or notes are dropped from it at random; raise encryption.train_tiles "
+                  "or training.accumulate, or lower privacy.sampling_rate",
+                  params.overflow_probability)));
 }
 
-/// Whether the run can go on with `settings` and has something left to do. Errors: mismatch.
-Status check_checkpoint(const TrainOptions& options, const Checkpoint& checkpoint,
-                        const std::vector<federation::Setting>& settings) {
-  const bool has_adapter = is_there(*options.resume / "adapter");
-  const std::string going_on =
-      "; to continue from its adapter, give the new run --set " +
-      shell_word("adapter.start=" + std::filesystem::absolute(*options.resume).string());
-  if (const Status same = federation::check_same_settings(checkpoint.settings, settings); !same) {
-    return Error{same.error().code, same.error().detail + (has_adapter ? going_on : "")};
+void note_training_data(const TrainOptions& options, const federation::LocalSite& site) {
+  const federation::DataReport& report = site.data_report();
+  for (const auto& sentence : report.reading) options.note(Notice::info("notes_read", sentence));
+  options.note(Notice::info("notes_read", describe(report, site.train_units())));
+  for (const Notice& warning : report.warnings) options.note(warning);
+  if (!site.account_note().empty()) options.note(Notice::info("account", site.account_note()));
+}
+
+/// Sums the steps between two lines of the log.
+struct LoggedSteps {
+  events::LogInterval event;
+  actors::MeanLoss loss;
+  std::size_t tokens = 0;
+  std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
+
+  void add(const federation::StepReport& report) {
+    event.step = report.step;
+    event.learning_rate = report.learning_rate;
+    event.clip = report.clip;
+    event.clipped_units += report.clipped;
+    event.rejected_units += report.rejected;
+    tokens += report.tokens;
+    loss.add(report.loss);
   }
-  const auto& run = options.config.run;
-  const bool has_steps_left =
-      checkpoint.steps_done < std::uint64_t{run.rounds} * run.steps_per_round;
-  // It may have been killed between its last checkpoint and its adapter.
-  if (has_steps_left || !has_adapter) return {};
-  return Error{Errc::mismatch, options.resume->string() + " has taken all of its " +
-                                   std::to_string(checkpoint.steps_done) +
-                                   " steps; start a new run without --resume" + going_on};
-}
+  /// Returns their event, and starts anew.
+  events::LogInterval take(double epsilon) {
+    event.loss = loss.mean();
+    event.epsilon = epsilon;
+    event.tokens_per_second = static_cast<double>(tokens) / seconds_since(began);
+    return std::exchange(*this, {}).event;
+  }
+};
 
-/// What a run is made of while it goes on.
+/// Keeps the checkpoints, events and record of a hospital that trains by itself.
 class SoloRun {
  public:
-  SoloRun(const TrainOptions& options, TrainEvents& events, std::filesystem::path folder,
-          Checkpoint state)
+  SoloRun(const TrainOptions& options, federation::Hospital& hospital, std::filesystem::path folder,
+          federation::Checkpoint state)
       : options_{options},
+        hospital_{hospital},
         folder_{std::move(folder)},
-        state_{std::move(state)},
-        record_{federation::start_record(
-            options.config, {&options.config.hospitals[options.hospital], 1}, folder_)},
-        store_{folder_ / "checkpoints", options.config.training.checkpoints_kept},
-        events_{events},
-        base_bytes_up_{state_.bytes_up},
-        base_bytes_down_{state_.bytes_down},
-        base_seconds_{state_.seconds} {}
-  SoloRun(const SoloRun&) = delete;
-  SoloRun& operator=(const SoloRun&) = delete;
+        state_{std::move(state)} {}
 
-  Status set_up(const model::ModelConfig& config,
-                std::shared_ptr<const model::ClientWeights> weights, federation::LocalPlan plan,
-                std::unique_ptr<OracleSession> session) {
-    session_ = std::move(session);
-    federation::LocalSiteOptions site;
-    site.config = std::make_shared<const FederationConfig>(options_.config);
-    site.index = options_.hospital;
-    site.ledger = folder_ / entry().ledger;  // an absolute path stays
-    site.run_folder = folder_;
-    site.ledger_mode =
-        options_.resume ? privacy::LedgerMode::must_exist : privacy::LedgerMode::create_if_missing;
-    site.run = record_.run;
-    site.noise_seed = federation::noise_seed_file(folder_, entry().name);
-    HIPPOCRYPT_TRY(record_.dp_forward, federation::forward_record(options_.config, config->hidden));
-    const bool is_private = federation::is_private(options_.config.privacy);
-    site.lots = is_private ? federation::LotSource::secret : federation::LotSource::seeded_by_step;
-    site.threads = machine_threads();
-    HIPPOCRYPT_TRY(site_, federation::LocalSite::create(std::move(site), config, std::move(weights),
-                                                        std::move(plan), session_->oracle()));
-    for (const auto& sentence : site_->data_report().reading) events_.note(sentence);
-    events_.note(federation::describe(site_->data_report(), site_->train_units()));
-    for (const auto& warning : site_->data_report().warnings) {
-      events_.note("warning: " + warning);
-    }
-    if (!site_->account_note().empty()) events_.note(site_->account_note());
-    site_->engine().watch(options_.on_stage);
+  Status set_up() {
+    HIPPOCRYPT_TRY(record_.dp_forward, forward_record(config_, site_.model_config()->hidden));
+    note_training_data(options_, site_);
+    site_.engine().watch(options_.on_stage);
     HIPPOCRYPT_TRY_VOID(prepare());
     HIPPOCRYPT_TRY_VOID(options_.resume ? restore() : measure_start());
-    return is_private ? open_journal() : Status{};
+    entry().loss_before = state_.loss_before;
+    if (hospital_.evaluator() != nullptr) {
+      evaluation_ = std::make_unique<TrainEvaluation>(
+          hospital_, folder_ / "checkpoints" / "evaluations.state", note_);
+      HIPPOCRYPT_TRY_VOID(evaluation_->restore());
+    }
+    return is_private(config_.privacy) ? open_journal() : Status{};
   }
 
   Result<actors::RunResult> run() {
     HIPPOCRYPT_TRY_VOID(federation::save_run_record(folder_, record_));
-    keep_memory_between_steps();
-    events_.begin(folder_, record_.run, site_->trainer().steps_done(),
-                  site_->engine().params().relation);
-    if (!options_.resume) events_.tell(events::Evaluation{0, state_.loss_before});
-    const auto& config = options_.config;
-    use_step_capacity();
-    const federation::SoloPlan plan{config.run.rounds, config.run.steps_per_round,
-                                    config.training.checkpoint_every};
-    report_work(nullptr);
-    const Status trained = federation::train_solo(
-        site_->trainer(), plan, state_.values, *options_.stop,
-        [this](const auto& report) { on_step(report); }, [this] { return keep(); },
-        [this](std::uint32_t round) { return evaluate_before(round); });
-    const std::string wraps = wrap_warning(session_->hospital_oracle());
-    if (!wraps.empty()) events_.note(wraps);
+    begin();
+    const Status trained = train();
+    if (const auto wraps = wrap_warning(hospital_.oracle())) note_(*wraps);
     const Status ended = end(trained);
     HIPPOCRYPT_TRY_VOID(federation::save_run_record(folder_, record_));
     if (!trained) return explained(trained.error());
     HIPPOCRYPT_TRY_VOID(ended);
-    HIPPOCRYPT_TRY_VOID(events_.status());
-    const actors::HeldoutSize size{entry().name, site_->heldout().size(),
-                                   federation::predicted_tokens(site_->heldout())};
+    HIPPOCRYPT_TRY_VOID(observer_->status());
+    const actors::HeldoutSize size{entry().name, site_.heldout().size(),
+                                   federation::predicted_tokens(site_.heldout())};
     return actors::RunResult{folder_, record_, {{size.hospital, size}}};
   }
 
  private:
   federation::HospitalRecord& entry() { return record_.hospitals.front(); }
   std::uint64_t total_steps() const {
-    return std::uint64_t{options_.config.run.rounds} * options_.config.run.steps_per_round;
+    return std::uint64_t{config_.run.rounds} * config_.run.steps_per_round;
   }
-  double epsilon() { return site_->engine().spent().epsilon; }
-  void use_step_capacity() {
-    const auto& config = options_.config;
-    session_->set_capacity(federation::step_room(config.training, config.encryption).pass_tokens);
+  std::uint32_t rounds_in(std::uint64_t steps) const {
+    return static_cast<std::uint32_t>(steps / config_.run.steps_per_round);
   }
-  /// The display goes on showing the training during an evaluation between rounds.
-  Result<double> heldout_loss(federation::WorkKind kind) {
-    session_->set_capacity(federation::eval_capacity(options_.config.encryption));
-    auto loss = federation::heldout_loss_of(
-        *site_, state_.values, kind,
-        kind == federation::WorkKind::training ? nullptr : options_.on_work);
-    note_warnings();
+  void tell(const Event& event) { observer_ ? observer_->take(event) : options_.on_event(event); }
+
+  Result<double> heldout_loss(federation::WorkKind kind, std::uint32_t round = 0) {
+    auto loss = hospital_.loss_of(state_.values, kind, round);
+    std::ranges::for_each(hospital_.take_warnings(), note_);
     return loss;
-  }
-
-  /// Only public settings decide when it evaluates, and a blind server gets one padded batch.
-  Status evaluate_before(std::uint32_t round) {
-    if (!options_.config.simulation.evaluates_before(round)) return {};
-    double loss = state_.loss_before;
-    if (round > 1) {
-      HIPPOCRYPT_TRY(loss, heldout_loss(federation::WorkKind::training));
-      use_step_capacity();
-      events_.tell(events::Evaluation{site_->trainer().steps_done(), loss});
-    }
-    events_.set_heldout_loss(loss);
-    return {};
-  }
-
-  void note_warnings() {
-    for (const std::string& warning : site_->trainer().take_warnings()) events_.note(warning);
-  }
-
-  /// Reports a step, which counts through the whole run, as one of its round. A report without
-  /// `report` says that training begins.
-  void report_work(const federation::StepReport* report) {
-    if (!options_.on_work) return;
-    const std::uint64_t steps = options_.config.run.steps_per_round;
-    const std::uint64_t before = report ? report->step - 1 : site_->trainer().steps_done();
-    if (before >= total_steps()) return;
-    options_.on_work({federation::WorkKind::training, options_.hospital,
-                      static_cast<std::uint32_t>(before / steps + 1),
-                      report ? before % steps + 1 : 0, steps, report ? report->tokens : 0});
   }
 
   /// This can take minutes, so a new run that ends here says how it ended.
   Status prepare() {
-    const federation::Watcher watcher{[this](const std::string& line) { events_.note(line); },
-                                      [this] { return options_.stop->load(); }};
-    Status prepared = site_->prepare(session_->hospital_oracle(), watcher);
+    Status prepared = hospital_.prepare({note_, [this] { return options_.stop->load(); }});
     if (prepared || options_.resume) return prepared;
     record_.status = federation::RunStatus::failed;
     entry().failure = prepared.error().detail;
@@ -197,38 +131,39 @@ class SoloRun {
   }
 
   Status measure_start() {
-    state_.values = site_->start_values();
+    state_.values = site_.start_values();
     HIPPOCRYPT_TRY(state_.loss_before, heldout_loss(federation::WorkKind::loss_before));
-    entry().loss_before = state_.loss_before;
     return {};
   }
 
   Status restore() {
-    if (state_.values.size() != site_->start_values().size()) {
+    if (state_.values.size() != site_.start_values().size()) {
       return Error{Errc::mismatch, "the checkpoint's adapter has a different size"};
     }
-    HIPPOCRYPT_TRY_VOID(site_->trainer().restore(std::move(state_.optimizer), state_.steps_done));
-    entry().loss_before = state_.loss_before;
-    site_->engine().restore_clip(state_.clip);
-    events_.note(fmt::format("continues after step {} of {}", state_.steps_done, total_steps()));
+    HIPPOCRYPT_TRY_VOID(site_.trainer().restore(std::move(state_.optimizer), state_.steps_done));
+    site_.engine().restore_clip(state_.clip);
+    note_(Notice::info(
+        "resumed", fmt::format("continues after step {} of {}", state_.steps_done, total_steps())));
     return {};
   }
 
   /// Applies what an earlier process had released after its last checkpoint, and keeps it; a new
   /// run keeps its start, so that its first steps can be applied again, too.
   Status open_journal() {
-    HIPPOCRYPT_TRY(
-        steps_, federation::DurableSteps::open(
-                    *site_,
-                    {folder_ / "checkpoints" / "steps.journal", hash_of_settings(state_.settings),
-                     site_->trainer().steps_done(), total_steps(), options_.on_stage},
-                    state_.values));
+    Sha256 settings;
+    for (const auto& [key, value] : state_.settings) settings.add_field(key).add_field(value);
+    HIPPOCRYPT_TRY(steps_, federation::DurableSteps::open(
+                               site_,
+                               {folder_ / "checkpoints" / "steps.journal", settings.finish(),
+                                site_.trainer().steps_done(), total_steps(), options_.on_stage},
+                               state_.values));
     const std::uint64_t replayed = steps_->taken_again();
     if (options_.resume && replayed == 0) return {};
     if (replayed > 0) {
-      events_.note(
+      note_(Notice::info(
+          "resumed",
           fmt::format("{} step{} after it {} in the journal: applied again, not charged again",
-                      replayed, replayed == 1 ? "" : "s", replayed == 1 ? "was" : "were"));
+                      replayed, replayed == 1 ? "" : "s", replayed == 1 ? "was" : "were")));
     }
     return keep();
   }
@@ -237,41 +172,86 @@ class SoloRun {
     if (options_.on_stage) options_.on_stage(stage);
   }
 
-  void on_step(const federation::StepReport& report) {
-    reach(privacy::LotStage::applied);
-    events_.add(report);
-    report_work(&report);
-    if (events_.ends_round(report.step)) end_round(report.step);
-    const bool due = report.step % options_.config.training.log_every == 0;
-    if (due || report.step == total_steps()) events_.end_interval(epsilon());
+  void begin() {
+    observer_ = std::make_unique<actors::RunObserver>(folder_, record_, options_.on_event);
+    round_began_ = logged_.began = std::chrono::steady_clock::now();
+    auto start = federation::metrics::run_start(
+        config_, rounds_in(site_.trainer().steps_done()) + 1, options_.is_capped);
+    start.budgets = {{entry().name, entry().budget}};
+    // Nobody else takes part.
+    std::erase_if(start.settings, [](const auto& setting) {
+      const std::string section = setting.first.substr(0, setting.first.find('.'));
+      return section == "rounds" || section == "secagg" || section == "aggregation";
+    });
+    tell(start);
+    if (!options_.resume) tell(events::Evaluation{0, state_.loss_before});
   }
 
-  void end_round(std::uint64_t steps) {
-    federation::metrics::Hospital so_far;
-    so_far.epsilon = epsilon();
-    so_far.delta = site_->engine().delta_total();
-    so_far.steps = steps;
-    so_far.bytes_up = session_->bytes_up();
-    so_far.bytes_down = session_->bytes_down();
-    events_.end_round(so_far);
-    note_warnings();
+  Status train() {
+    HIPPOCRYPT_TRY_VOID(hospital_.train_alone(
+        state_.values, [this](const auto& report) { on_step(report); }, [this] { return keep(); },
+        [this](std::uint32_t round) { return before_round(round); }));
+    if (!evaluation_) return {};
+    HIPPOCRYPT_TRY(state_.values,
+                   evaluation_->finish(state_.values, folder_ / "adapter", *options_.stop));
+    return {};
+  }
+
+  /// Only public settings decide when it evaluates, and a blind server gets one padded batch.
+  Result<bool> before_round(std::uint32_t round) {
+    if (evaluation_) {
+      HIPPOCRYPT_TRY(const bool continues,
+                     evaluation_->end_round(round - 1, state_.values, *options_.stop));
+      if (!continues) return false;
+    }
+    if (!config_.simulation.evaluates_before(round)) return true;
+    round_loss_ = state_.loss_before;
+    if (round == 1) return true;
+    HIPPOCRYPT_TRY(round_loss_, heldout_loss(federation::WorkKind::training, round));
+    tell(events::Evaluation{site_.trainer().steps_done(), round_loss_});
+    return true;
+  }
+
+  void on_step(const federation::StepReport& report) {
+    reach(privacy::LotStage::applied);
+    const std::uint32_t round = rounds_in(report.step - 1) + 1, steps = config_.run.steps_per_round;
+    const auto step = static_cast<std::uint32_t>((report.step - 1) % steps + 1);
+    tell(events::Step{entry().name, round, step, report.loss});
+    logged_.add(report);
+    if (step == steps) end_round(round);
+    if (report.step % config_.training.log_every == 0 || report.step == total_steps())
+      tell(logged_.take(site_.engine().spent().epsilon));
+  }
+
+  void end_round(std::uint32_t number) {
+    auto part = hospital_.round_event(number, std::exchange(round_traffic_, hospital_.traffic()));
+    part.status = "contributed";
+    part.seconds = seconds_since(std::exchange(round_began_, std::chrono::steady_clock::now()));
+    part.heldout_loss = std::exchange(round_loss_, events::unknown);
+    tell(part);
+    events::Round round;
+    round.round = number;
+    round.outcome = "closed";
+    round.contributed = {entry().name};
+    round.seconds = part.seconds;
+    tell(round);
+    std::ranges::for_each(hospital_.take_warnings(), note_);
   }
 
   Status keep() {
     update_costs();
-    state_.optimizer = site_->trainer().optimizer_state();
-    state_.clip = site_->engine().clip();
+    state_.optimizer = site_.trainer().optimizer_state();
+    state_.clip = site_.engine().clip();
     HIPPOCRYPT_TRY_VOID(store_.save(state_));
     reach(privacy::LotStage::checkpointed);
     return steps_ ? steps_->forget(state_.steps_done) : Status{};
   }
 
   void update_costs() {
-    state_.steps_done = site_->trainer().steps_done();
-    state_.bytes_up = base_bytes_up_ + session_->bytes_up();
-    state_.bytes_down = base_bytes_down_ + session_->bytes_down();
-    const std::chrono::duration<double> seconds = std::chrono::steady_clock::now() - began_;
-    state_.seconds = base_seconds_ + seconds.count();
+    state_.steps_done = site_.trainer().steps_done();
+    state_.bytes_up = earlier_traffic_.up + hospital_.traffic().up;
+    state_.bytes_down = earlier_traffic_.down + hospital_.traffic().down;
+    state_.seconds = earlier_seconds_ + seconds_since(began_);
   }
 
   /// The adapter, its loss and the record, however the training ended. Errors: those of evaluate
@@ -285,36 +265,35 @@ class SoloRun {
     if (diverged && steps_) HIPPOCRYPT_TRY_VOID(steps_->forget(state_.steps_done));
     Status outcome;
     const bool no_budget = !trained && trained.error().code == Errc::budget_exhausted;
-    if (trained || (no_budget && site_->trainer().steps_done() > 0)) outcome = finish();
+    if (trained || (no_budget && site_.trainer().steps_done() > 0)) outcome = finish();
     update_costs();
-    record_.rounds =
-        static_cast<std::uint32_t>(state_.steps_done / options_.config.run.steps_per_round);
+    record_.rounds = rounds_in(state_.steps_done);
     record_.seconds = state_.seconds;
     record_.bytes_up = state_.bytes_up;
     record_.bytes_down = state_.bytes_down;
-    const auto status = site_->engine().status(options_.config.run.steps_per_round);
+    const auto status = site_.engine().status(config_.run.steps_per_round);
     entry().epsilon = status.spent.epsilon;
     entry().delta_overflow = status.delta_total - status.delta;
     entry().steps = state_.steps_done;
     if (trained && outcome) record_.status = federation::RunStatus::finished;
-    events_.end(record_);
+    tell(actors::run_end(record_, trained));
     return outcome;
   }
 
   Status finish() {
     HIPPOCRYPT_TRY(entry().loss_after, heldout_loss(federation::WorkKind::loss_after));
-    events_.tell(events::Evaluation{site_->trainer().steps_done(), entry().loss_after});
+    tell(events::Evaluation{site_.trainer().steps_done(), entry().loss_after});
     const auto folder = folder_ / "adapter";
     HIPPOCRYPT_TRY(auto statement, federation::read_start_statement(folder_));
-    if (options_.config.privacy.is_public) {
+    if (config_.privacy.is_public) {
       statement.public_runs.push_back(record_.run);
     } else {
-      statement.runs.push_back(federation::run_in_ledgers(options_.config, record_, folder_));
+      statement.runs.push_back(federation::run_in_ledgers(config_, record_, folder_));
       std::erase_if(statement.runs.back().hospitals,
                     [this](const auto& other) { return other.name != entry().name; });
     }
     HIPPOCRYPT_TRY_VOID(federation::write_adapter(
-        options_.config, site_->trainer().adapter_of(state_.values), statement, folder));
+        config_, site_.trainer().adapter_of(state_.values), statement, folder));
     record_.adapter = folder.string();
     return {};
   }
@@ -333,64 +312,71 @@ class SoloRun {
   }
 
   const TrainOptions& options_;
+  federation::Hospital& hospital_;
   std::filesystem::path folder_;
-  Checkpoint state_;
-  federation::RunRecord record_;
-  federation::CheckpointStore store_;
-  TrainEvents& events_;
-  std::uint64_t base_bytes_up_, base_bytes_down_;  // of the run before it was resumed
-  double base_seconds_;
-  std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
-  std::unique_ptr<OracleSession> session_;
-  std::unique_ptr<federation::LocalSite> site_;      // after the session that it uses
-  std::unique_ptr<federation::DurableSteps> steps_;  // after the site; null without noise
+  federation::Checkpoint state_;
+  const federation::FederationConfig& config_ = options_.config;
+  federation::LocalSite& site_ = hospital_.site();
+  federation::RunRecord record_ = start_record(config_, {&site_.hospital(), 1}, folder_);
+  federation::CheckpointStore store_{folder_ / "checkpoints", config_.training.checkpoints_kept};
+  OnNotice note_ = [this](const Notice& notice) { tell(federation::metrics::event_of(notice)); };
+  // These two are of the run before it was resumed.
+  federation::DurableRounds::Traffic earlier_traffic_{state_.bytes_up, state_.bytes_down};
+  double earlier_seconds_ = state_.seconds;
+  std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now(), round_began_;
+  federation::DurableRounds::Traffic round_traffic_;  // when the round began
+  double round_loss_ = events::unknown;               // held-out, when the round began
+  LoggedSteps logged_;
+  std::unique_ptr<actors::RunObserver> observer_;    // null before the RunStart
+  std::unique_ptr<federation::DurableSteps> steps_;  // null without noise
+  std::unique_ptr<TrainEvaluation> evaluation_;      // null without [evaluation]
 };
+
+federation::HospitalOptions solo_options(const TrainOptions& options,
+                                         const std::filesystem::path& folder) {
+  auto own = federation::HospitalOptions::in_run(
+      std::make_shared<const federation::FederationConfig>(options.config), options.hospital,
+      folder);
+  own.resources = options.resources;
+  own.random = make_random(options.random, options.config.hospitals[options.hospital].name);
+  if (is_private(options.config.privacy)) own.lots = federation::LotSource::secret;
+  own.interrupt = options.stop;
+  own.threads = machine_threads();
+  if (options.resume) own.ledger_mode = privacy::LedgerMode::must_exist;
+  return own;
+}
 
 }  // namespace
 
 Result<actors::RunResult> train_hospital(const TrainOptions& options) {
-  static const std::atomic<bool> never{false};
-  TrainOptions own = options;
-  if (own.stop == nullptr) own.stop = &never;
-  TrainEvents events{own};
-  const auto note = [&events](const std::string& line) { events.note(line); };
-  const FederationConfig& config = own.config;
-  HIPPOCRYPT_TRY(auto bundle,
-                 federation::open_model_for(config.encryption, config.model.path.string(),
-                                            {note, [&own] { return own.stop->load(); }}));
-  model::Model& model = bundle.model;
-  Checkpoint state;
-  std::optional<FileLock> claim;
-  federation::TextCodec codec = federation::text_codec(bundle);
-  if (own.resume) {
-    HIPPOCRYPT_TRY(claim, federation::claim_run(*own.resume));
-    const federation::CheckpointStore store{*own.resume / "checkpoints", 1};
-    HIPPOCRYPT_TRY(state, store.load_latest());
-    federation::keep_text_beginning(state.settings, codec);
-  }
-  HIPPOCRYPT_TRY(auto plan,
-                 own.notes != nullptr
-                     ? federation::make_local_plan(config, own.hospital, codec, model.config,
-                                                   std::move(*own.notes))
-                     : federation::make_local_plan(config, own.hospital, codec, model.config));
-  note_full_lots(events, plan.params);
-  auto settings = train_settings(own, bundle, plan, codec);
-  if (own.resume) HIPPOCRYPT_TRY_VOID(check_checkpoint(own, state, settings));
-  state.settings = std::move(settings);
-  HIPPOCRYPT_TRY(auto session, OracleSession::of_run(config, bundle, machine_threads()));
-  if (!session->server_note().empty()) note("blind server: " + session->server_note());
+  const federation::FederationConfig& config = options.config;
+  const federation::Watcher watcher{[&](const Notice& notice) { options.note(notice); },
+                                    [&] { return options.stop->load(); }};
+  HIPPOCRYPT_TRY(auto bundle, open_model_for(config.encryption, config.model.path.string(), watcher,
+                                             options.resources.engine));
   std::filesystem::path folder;
-  if (own.resume) {
-    folder = own.resume->has_filename() ? *own.resume : own.resume->parent_path();
-  } else {
-    HIPPOCRYPT_TRY(folder, federation::create_run_folder(own.runs, config.run.name));
+  std::optional<FileLock> claim;
+  if (options.resume) {
+    folder = options.resume->has_filename() ? *options.resume : options.resume->parent_path();
     HIPPOCRYPT_TRY(claim, federation::claim_run(folder));
   }
-  if (own.on_run_folder) HIPPOCRYPT_TRY_VOID(own.on_run_folder(folder));
-  SoloRun run{own, events, std::move(folder), std::move(state)};
-  HIPPOCRYPT_TRY_VOID(run.set_up(
-      model.config, std::make_shared<const model::ClientWeights>(std::move(model.client)),
-      std::move(plan), std::move(session)));
+  HIPPOCRYPT_TRY(auto start, training_start(options, bundle));
+  note_full_lots(options, start.plan.params);
+  HIPPOCRYPT_TRY(auto local,
+                 actors::InProcessModel::create(config, std::move(bundle), options.random));
+  if (local.server) options.note(Notice::info("backend", "blind server: " + local.server_note));
+  if (!options.resume) {
+    HIPPOCRYPT_TRY(folder, federation::create_run_folder(options.runs, config.run.name));
+    HIPPOCRYPT_TRY(claim, federation::claim_run(folder));
+  }
+  if (options.on_run_folder) HIPPOCRYPT_TRY_VOID(options.on_run_folder(folder));
+  federation::HospitalOptions own = solo_options(options, folder);
+  own.model = std::move(local.model);
+  HIPPOCRYPT_TRY(
+      const auto hospital,
+      federation::Hospital::create(std::move(own), std::move(start.plan), local.server.get()));
+  SoloRun run{options, *hospital, std::move(folder), std::move(start.state)};
+  HIPPOCRYPT_TRY_VOID(run.set_up());
   return run.run();
 }
 

@@ -35,11 +35,12 @@ class TrainTerminal final : public RunTerminal {
  private:
   void print(const Event& event) override {
     if (const auto* interval = std::get_if<events::LogInterval>(&event)) {
-      progress().note(interval_line(*interval));
+      progress().note(Notice::info("progress", interval_line(*interval)));
     } else if (const auto* evaluation = std::get_if<events::Evaluation>(&event)) {
       if (evaluation->step == 0 || evaluation->step == steps_) return;  // The result has these.
-      progress().note(fmt::format("step {}/{}: held-out loss {}", evaluation->step, steps_,
-                                  figure_text(evaluation->heldout_loss, 4)));
+      progress().note(
+          Notice::info("progress", fmt::format("step {}/{}: held-out loss {}", evaluation->step,
+                                               steps_, figure_text(evaluation->heldout_loss, 4))));
     } else if (std::holds_alternative<events::Note>(event) ||
                std::holds_alternative<events::Warning>(event)) {
       RunTerminal::print(event);
@@ -90,7 +91,7 @@ Status run_train(const TrainFlags& flags) {
   HIPPOCRYPT_TRY(const Run run, hippocrypt::train(config, options));
   terminal.finish();
   HIPPOCRYPT_TRY(const StoredResult result, read_result(run.folder()));
-  flags.run.json ? print_json(std::cout, result_json(result)) : print_training(result);
+  flags.run.json ? print_result(result_json(result)) : print_training(result);
   return {};
 }
 

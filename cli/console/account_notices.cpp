@@ -20,22 +20,17 @@ Status refuse_bypassed_accounts(const federation::FederationConfig& config) {
   return {};
 }
 
-Result<Json> account_notices(federation::FederationConfig config) {
+Result<Json> account_notices(federation::FederationConfig loaded) {
+  federation::RunNotes notes{std::move(loaded)};
+  const federation::FederationConfig& config = notes.config();
   Json overlap = nullptr;
-  auto accounts = federation::check_accounts(config);
-  if (!accounts && !config.privacy.is_first_use) {
-    // A refusal that remains after a statement of first use is no overlap.
-    overlap = accounts.error().detail;
-    config.privacy.is_first_use = true;
-    accounts = federation::check_accounts(config);
-  }
-  if (!accounts) return accounts.error();
+  HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(notes));
   std::vector<Notice> warnings = federation::setting_warnings(config);
   Json hospitals = Json::array();
-  for (std::size_t i = 0; i < accounts->size(); ++i) {
-    const federation::AccountCheck& account = (*accounts)[i];
-    HIPPOCRYPT_TRY(const auto forecast,
-                   federation::forecast_account(config, i, 0, account.is_capped));
+  for (std::size_t i = 0; i < accounts.size(); ++i) {
+    const federation::AccountCheck& account = accounts[i];
+    if (overlap.is_null() && !account.refusal.empty()) overlap = account.refusal;
+    HIPPOCRYPT_TRY(const auto forecast, federation::forecast_account(notes, i));
     hospitals.push_back({{"name", account.hospital},
                          {"is_new", account.is_new},
                          {"others", account.others},

@@ -12,7 +12,9 @@
 #include "federation/client/data/task_windows.hpp"
 #include "federation/client/data/text_beginning.hpp"
 #include "federation/client/training/heldout_loss.hpp"
+#include "federation/common/ledger_place.hpp"
 #include "federation/common/round_vector.hpp"
+#include "federation/common/run_record.hpp"
 #include "model/source/open_model.hpp"
 
 namespace hippocrypt::federation {
@@ -31,86 +33,91 @@ struct Opened {
   std::vector<Setting> text_beginning;  ///< to be kept with the run
 };
 
-/// Texts begin as an earlier process of the hospital had them. Errors: those of load_round_state.
-Status keep_beginning(const std::filesystem::path& folder, TextCodec& codec) {
-  if (!DurableRounds::is_begun(folder) || text_beginning(codec).empty()) return {};
-  HIPPOCRYPT_TRY(const auto state, load_round_state(DurableRounds::state_file(folder)));
-  if (state) keep_text_beginning(state->training.settings, codec);
-  return {};
+/// Texts begin as an earlier process of the hospital had them. Errors: those of load_round_state
+/// and make_local_plan.
+Result<Opened> open_notes(const HospitalOptions& options, TextCodec codec,
+                          const model::ModelConfig& shape) {
+  codec.memo = options.resources.tokens;
+  if (DurableRounds::is_begun(options.folder) && !text_beginning(codec).empty()) {
+    HIPPOCRYPT_TRY(const auto state, load_round_state(DurableRounds::state_file(options.folder)));
+    if (state) keep_text_beginning(state->training.settings, codec);
+  }
+  HIPPOCRYPT_TRY(auto plan, make_local_plan(*options.config, options.index, codec, shape,
+                                            options.resources.notes.get()));
+  return Opened{options.model, std::move(plan), text_beginning(codec)};
 }
 
 /// The plan comes first where there is a choice: what is wrong with the notes shows at once.
 Result<Opened> open(const HospitalOptions& options, protocol::ProductTransport* server,
                     const Watcher& watcher) {
+  if (options.model) return open_notes(options, options.model->codec(), options.model->config);
   const FederationConfig& config = *options.config;
-  if (options.model) {
-    TextCodec codec = options.model->codec();
-    codec.memo = options.tokens;
-    HIPPOCRYPT_TRY_VOID(keep_beginning(options.folder, codec));
-    HIPPOCRYPT_TRY(auto plan, make_local_plan(config, options.index, codec, options.model->config,
-                                              options.notes.get()));
-    return Opened{options.model, std::move(plan), text_beginning(codec)};
-  }
   const std::string spec = config.model.path.string();
   const bool takes_part = model::is_hospital_part(spec) &&
                           (config.encryption.uses_server() || config.encryption.is_automatic());
-  HIPPOCRYPT_TRY(auto bundle, takes_part
-                                  ? model::open_hospital_model(spec)
-                                  : open_unhashed_model_for(config.encryption, spec, watcher));
-  TextCodec codec = text_codec(bundle);
-  HIPPOCRYPT_TRY_VOID(keep_beginning(options.folder, codec));
-  HIPPOCRYPT_TRY(auto plan, make_local_plan(config, options.index, codec, bundle.model.config,
-                                            options.notes.get()));
-  std::vector<Setting> beginning = text_beginning(codec);
+  HIPPOCRYPT_TRY(auto bundle, takes_part ? model::open_hospital_model(spec)
+                                         : open_unhashed_model_for(config.encryption, spec, watcher,
+                                                                   options.resources.engine));
+  HIPPOCRYPT_TRY(auto opened, open_notes(options, text_codec(bundle), bundle.model.config));
   if (config.encryption.blind_head) model::offer_head(bundle.model);
   HIPPOCRYPT_TRY(auto residuals, residuals_for(config.encryption, bundle, options.threads));
-  HIPPOCRYPT_TRY(auto model, SharedModel::create(config.encryption, std::move(bundle),
-                                                 std::move(residuals), server, options.hints));
-  return Opened{std::move(model), std::move(plan), std::move(beginning)};
+  HIPPOCRYPT_TRY(opened.model, SharedModel::create(config.encryption, std::move(bundle),
+                                                   std::move(residuals), server, options.hints));
+  return opened;
 }
 
 }  // namespace
 
+HospitalOptions HospitalOptions::in_run(std::shared_ptr<const FederationConfig> config,
+                                        std::size_t index,
+                                        const std::filesystem::path& run_folder) {
+  const std::string& name = config->hospitals[index].name;
+  HospitalOptions options;
+  options.index = index;
+  options.run = run_folder.filename().string();
+  options.ledger = run_folder / ledger_of(config->privacy, name);  // An absolute path stays.
+  options.run_folder = run_folder;
+  options.noise_seed = noise_seed_file(run_folder, name);
+  options.folder = run_folder / "hospitals" / name;
+  options.config = std::move(config);
+  return options;
+}
+
 Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options,
                                                    protocol::ProductTransport* server,
                                                    const Watcher& watcher) {
-  const FederationConfig& config = *options.config;
   const auto slot = WorkSlots::acquire(options.slots.get());
   HIPPOCRYPT_TRY(auto opened, open(options, server, watcher));
-  const SharedModel& model = *opened.model;
+  options.model = std::move(opened.model);
+  HIPPOCRYPT_TRY(auto hospital, create(std::move(options), std::move(opened.plan), server));
+  if (!hospital->is_measured_) hospital->rounds_->note_settings(std::move(opened.text_beginning));
+  return hospital;
+}
+
+Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options, LocalPlan plan,
+                                                   protocol::ProductTransport* server) {
+  const FederationConfig& config = *options.config;
+  const SharedModel& model = *options.model;
   std::unique_ptr<Hospital> hospital{new Hospital};
   hospital->slots_ = options.slots;
   static const std::atomic<bool> never{false};
   hospital->interrupt_ = options.interrupt != nullptr ? options.interrupt : &never;
-  hospital->on_work_ = std::move(options.on_work);
+  hospital->on_work_ = options.resources.on_work;
   hospital->oracle_ = HospitalOracle::create(config.encryption, model.oracle, server,
                                              options.threads, options.random);
-  LocalSiteOptions site;
-  site.config = std::move(options.config);
-  site.index = options.index;
-  site.ledger = std::move(options.ledger);
-  site.run_folder = std::move(options.run_folder);
-  site.run = std::move(options.run);
-  site.noise_seed = std::move(options.noise_seed);
-  site.workspace = std::move(options.workspace);
-  site.threads = options.threads;
-  site.lots = options.lots;
-  site.random = std::move(options.random);
+  LocalSiteOptions& site = options;
   const bool goes_on = DurableRounds::is_begun(options.folder);
   if (goes_on) site.ledger_mode = privacy::LedgerMode::must_exist;
-  ScoredUnits scored = std::move(opened.plan.scored);
-  HIPPOCRYPT_TRY(hospital->site_,
-                 LocalSite::create(std::move(site), model.config, model.weights,
-                                   std::move(opened.plan), hospital->oracle_->get()));
+  ScoredUnits scored = std::move(plan.scored);
+  HIPPOCRYPT_TRY(hospital->site_, LocalSite::create(site, model.config, model.weights,
+                                                    std::move(plan), hospital->oracle_->get()));
   hospital->report_.hospital = hospital->site_->name();
-  if (config.evaluation.is_enabled() && options.scorer) {
-    hospital->evaluator_ = std::make_unique<PrivateEvaluator>(
-        PrivateEvaluator::Parts{*hospital->site_, std::move(scored), options.scorer, options.folder,
-                                options.on_point, hospital->on_work_});
+  if (config.evaluation.is_enabled() && options.resources.scorer) {
+    hospital->evaluator_ = std::make_unique<PrivateEvaluator>(PrivateEvaluator::Parts{
+        *hospital->site_, std::move(scored), options.resources, options.folder, options.on_point});
   }
   HIPPOCRYPT_TRY(hospital->rounds_, DurableRounds::open(*hospital->site_, std::move(options.folder),
                                                         std::move(options.on_point)));
-  if (!goes_on) hospital->rounds_->note_settings(std::move(opened.text_beginning));
   hospital->report_.loss_before = hospital->rounds_->state().training.loss_before;
   hospital->is_measured_ = goes_on;
   return hospital;
@@ -126,46 +133,67 @@ std::vector<Setting> Hospital::identity() const {
   return settings;
 }
 
-Hospital::Costs Hospital::costs() const {
-  auto& engine = site_->engine();
-  return {engine.spent().epsilon, engine.delta_total(), oracle_->bytes_up(), oracle_->bytes_down(),
-          site_->trainer().steps_done()};
+events::Hospital Hospital::round_event(std::uint32_t round, DurableRounds::Traffic before) const {
+  events::Hospital event;
+  event.hospital = site_->name();
+  event.round = round;
+  event.epsilon = site_->engine().spent().epsilon;
+  event.delta = site_->engine().delta_total();
+  event.budget = site_->config().budget_of(site_->hospital());
+  event.steps = site_->trainer().steps_done();
+  event.bytes_up = traffic().up - before.up;
+  event.bytes_down = traffic().down - before.down;
+  return event;
 }
 
-Status Hospital::measure_start(const Watcher& watcher) {
-  const WorkTurn turn{slots_.get()};
+void Hospital::use_step_capacity() {
+  oracle_->set_capacity(
+      step_room(site_->config().training, site_->config().encryption).pass_tokens);
+}
+
+void Hospital::report_step(std::uint64_t round, std::uint64_t step, std::uint64_t tokens) const {
+  if (!on_work_) return;
+  on_work_({WorkKind::training, site_->index(), static_cast<std::uint32_t>(round), step,
+            site_->config().run.steps_per_round, tokens});
+}
+
+Status Hospital::prepare(const Watcher& watcher) {
   HIPPOCRYPT_TRY_VOID(site_->prepare(*oracle_, watcher));
-  if (site_->config().privacy.constant_time) HIPPOCRYPT_TRY_VOID(start_constant_time(watcher));
-  if (is_measured_) return {};
-  HIPPOCRYPT_TRY(report_.loss_before,
-                 loss_of(site_->start_values(), "evaluation before", 0, WorkKind::loss_before));
-  return rounds_->keep_start(report_.loss_before);
-}
-
-Status Hospital::start_constant_time(const Watcher& watcher) {
-  const FederationConfig& config = site_->config();
-  oracle_->set_capacity(step_room(config.training, config.encryption).pass_tokens);
+  if (!site_->config().privacy.constant_time) return {};
+  use_step_capacity();
   site_->random().seek("constant time", 0, 0, 0);
   HIPPOCRYPT_TRY(const Seconds full_batch, site_->trainer().time_full_batch(watcher));
-  const ConstantTime time{full_batch, *interrupt_};
-  site_->trainer().use_constant_time(time);
-  const double step = time.step_time().count(), round = step * config.run.steps_per_round;
-  watcher.note(fmt::format("with privacy.constant_time every step takes {:.3g} s", step));
-  if (round > config.rounds.deadline_s) {
-    watcher.note(fmt::format(
-        "warning: a round then takes {:.3g} s, which is more than federation.deadline_s = {:g}; "
-        "raise the deadline or lower run.steps_per_round",
-        round, config.rounds.deadline_s));
-  }
+  site_->trainer().use_constant_time({full_batch, *interrupt_});
+  watcher.note(Notice::info(
+      "constant_time",
+      fmt::format("with privacy.constant_time every step takes {:.3g} s", step_time().count())));
   return {};
 }
 
-Result<double> Hospital::loss_of(const std::vector<float>& values, const std::string& what,
-                                 std::uint32_t round, WorkKind kind) {
+Status Hospital::measure_start(const Watcher& watcher) {
+  const FederationConfig& config = site_->config();
+  const WorkTurn turn{slots_.get()};
+  HIPPOCRYPT_TRY_VOID(prepare(watcher));
+  const double round = step_time().count() * config.run.steps_per_round;
+  if (round > config.rounds.deadline_s) {
+    watcher.note(Notice::warning(
+        "deadline_too_short",
+        fmt::format("a round then takes {:.3g} s, which is more than federation.deadline_s = {:g}; "
+                    "raise the deadline or lower run.steps_per_round",
+                    round, config.rounds.deadline_s)));
+  }
+  if (is_measured_) return {};
+  HIPPOCRYPT_TRY(report_.loss_before, loss_of(site_->start_values(), WorkKind::loss_before));
+  return rounds_->keep_start(report_.loss_before);
+}
+
+Result<double> Hospital::loss_of(const std::vector<float>& values, WorkKind kind,
+                                 std::uint32_t round) {
   const FederationConfig& config = site_->config();
   const std::size_t tokens = eval_capacity(config.encryption);
   oracle_->set_capacity(tokens);
-  site_->random().seek(what, round, 0, 0);
+  const char* outside = kind == WorkKind::loss_before ? "evaluation before" : "evaluation after";
+  site_->random().seek(kind == WorkKind::training ? "evaluation" : outside, round, 0, 0);
   const auto began = std::chrono::steady_clock::now();
   auto loss =
       heldout_loss_of(*site_, values, kind, kind == WorkKind::training ? nullptr : on_work_);
@@ -190,17 +218,17 @@ Status Hospital::check_global(const std::vector<float>& global) const {
   return check_incoming_adapter(std::span{global}.first(adapter_size()));
 }
 
-Result<double> Hospital::loss_of_global(const std::vector<float>& global, const std::string& what,
-                                        std::uint32_t round, WorkKind kind) {
+Result<double> Hospital::loss_of_global(const std::vector<float>& global, WorkKind kind,
+                                        std::uint32_t round) {
   HIPPOCRYPT_TRY_VOID(check_global(global));
-  return loss_of(adapter_part(site_->config().aggregation.strategy, global), what, round, kind);
+  return loss_of(adapter_part(site_->config().aggregation.strategy, global), kind, round);
 }
 
 Result<double> Hospital::measure(const RoundStart& start) {
   HIPPOCRYPT_TRY_VOID(check_incoming_round(start.round, site_->config().run.rounds));
   if (start.round == 1) return report_.loss_before;  // the same adapter
   const WorkTurn turn{slots_.get()};
-  return loss_of_global(start.values, "evaluation", start.round, WorkKind::training);
+  return loss_of_global(start.values, WorkKind::training, start.round);
 }
 
 Result<Update> Hospital::train_checked(const RoundStart& start, const std::atomic<bool>& stop,
@@ -211,17 +239,12 @@ Result<Update> Hospital::train_checked(const RoundStart& start, const std::atomi
   std::optional<WorkTurn> turn{slots_.get()};
   const auto began = std::chrono::steady_clock::now();
   if (!slots_ || !config.encryption.uses_server()) keep_memory_between_steps();
-  oracle_->set_capacity(step_room(config.training, config.encryption).pass_tokens);
-  const auto report_work = [&](std::uint64_t step, std::uint64_t tokens) {
-    if (!on_work_) return;
-    on_work_({WorkKind::training, site_->index(), start.round, step, config.run.steps_per_round,
-              tokens});
-  };
+  use_step_capacity();
   const auto after_step = [&](const StepReport& report) {
     on_step(report);
-    report_work(report.step, report.tokens);
+    report_step(start.round, report.step, report.tokens);
   };
-  report_work(0, 0);
+  report_step(start.round, 0, 0);
   auto answer = rounds_->train(start, stop, after_step, [this] { return traffic(); });
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
   turn.reset();
@@ -250,13 +273,33 @@ Result<Update> Hospital::train_and_evaluate(const RoundStart& start, const std::
   return update;
 }
 
+Status Hospital::train_alone(std::vector<float>& values, const StepCallback& on_step,
+                             const std::function<Status()>& keep, const BeforeRound& before_round) {
+  const FederationConfig& config = site_->config();
+  const std::uint64_t steps = config.run.steps_per_round, done = site_->trainer().steps_done();
+  const SoloPlan plan{config.run.rounds, steps, config.training.checkpoint_every};
+  keep_memory_between_steps();
+  use_step_capacity();
+  if (done < plan.total_steps()) report_step(done / steps + 1, 0, 0);
+  const auto after_step = [&](const StepReport& report) {
+    report_step((report.step - 1) / steps + 1, (report.step - 1) % steps + 1, report.tokens);
+    on_step(report);
+  };
+  const auto begin_round = [&](std::uint32_t round) {
+    auto continues = before_round(round);
+    use_step_capacity();  // A held-out loss has another capacity.
+    return continues;
+  };
+  return train_solo(site_->trainer(), plan, values, *interrupt_, after_step, keep, begin_round);
+}
+
 Status Hospital::verdict() const {
   HIPPOCRYPT_TRY_VOID(oracle_->verdict());
   return site_->trainer().engine_status();
 }
 
-std::vector<std::string> Hospital::take_warnings() {
-  std::vector<std::string> warnings = site_->trainer().take_warnings();
+std::vector<Notice> Hospital::take_warnings() {
+  std::vector<Notice> warnings = site_->trainer().take_warnings();
   if (evaluator_) std::ranges::move(evaluator_->take_warnings(), std::back_inserter(warnings));
   return warnings;
 }
@@ -301,7 +344,7 @@ Report Hospital::leave() {
 
 Report Hospital::finish(const FinalAdapter& final) {
   const WorkTurn turn{slots_.get()};
-  const auto loss = loss_of_global(final.values, "evaluation after", 0, WorkKind::loss_after);
+  const auto loss = loss_of_global(final.values, WorkKind::loss_after, 0);
   Report report = account();
   if (loss) {
     report.loss_after = *loss;

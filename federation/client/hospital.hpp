@@ -1,6 +1,6 @@
 #pragma once
 // A hospital without its actor: data, keys, adapter, ledger and training behind three calls. The
-// shell round it (actors/hospital_client) only carries frames.
+// shell round it (actors/hospital_client) only carries frames, and `train` only keeps checkpoints.
 
 #include <atomic>
 #include <filesystem>
@@ -11,43 +11,36 @@
 #include "federation/client/evaluation/private_evaluator.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/state/durable_rounds.hpp"
-#include "federation/client/training/local_trainer.hpp"
-#include "federation/client/training/work_report.hpp"
+#include "federation/client/training/solo_trainer.hpp"
 #include "federation/client/training/work_slots.hpp"
 #include "federation/common/crash_point.hpp"
 #include "federation/common/messages.hpp"
 #include "federation/common/run_settings.hpp"
+#include "hippocrypt/events.hpp"
 #include "protocol/core/transport.hpp"
 
 namespace hippocrypt::federation {
 
-struct HospitalOptions {
-  std::shared_ptr<const FederationConfig> config;  ///< of all; needed
-  std::size_t index = 0;                           ///< which of config.hospitals
-  std::filesystem::path ledger;
-  std::filesystem::path run_folder;  ///< see LocalSiteOptions
-  std::string run;                   ///< name stamped into the ledger
-  std::filesystem::path noise_seed;  ///< see LocalSiteOptions
+/// The site's `random` also encrypts.
+struct HospitalOptions : LocalSiteOptions {
+  HospitalOptions() { lots = LotSource::seeded_by_step; }
+
   /// Of config.model and config.encryption; null: the hospital opens the model itself, of which
   /// with an encrypted oracle its own part is enough (model::open_hospital_model).
   std::shared_ptr<const SharedModel> model;
   /// Where such a hospital gets hints; null: they come whole, in one message.
   std::shared_ptr<protocol::HintKeeper> hints;
-  /// What the hospital has; null: notes_of(config, index).
-  std::shared_ptr<const notes::NoteFile> notes;
-  std::shared_ptr<WorkSlots> slots;                  ///< for whatever takes time; null: no limit
-  std::shared_ptr<privacy::PldWorkspace> workspace;  ///< see LocalSiteOptions
-  /// Everything secret that it draws; null: the operating system's.
-  std::shared_ptr<StepRandom> random;
-  LotSource lots = LotSource::seeded_by_step;
+  HospitalResources resources;
+  std::shared_ptr<WorkSlots> slots;  ///< for whatever takes time; null: no limit
   std::filesystem::path folder;  ///< where its rounds are kept, to go on from after a crash; needed
   CrashHook on_point;
-  WorkListener on_work;
   /// The user's request to stop, which ends the waits of privacy.constant_time; may be null.
   const std::atomic<bool>* interrupt = nullptr;
-  std::size_t threads = 1;            ///< they change no result
-  task::TokenMemo* tokens = nullptr;  ///< of `model`; may be null
-  UnitScorer scorer;                  ///< without one, updates lack the counts of [evaluation]
+
+  /// Returns the options of a hospital whose ledger, secrets and rounds are those of a run's
+  /// folder.
+  static HospitalOptions in_run(std::shared_ptr<const FederationConfig> config, std::size_t index,
+                                const std::filesystem::path& run_folder);
 };
 
 class Hospital {
@@ -58,8 +51,12 @@ class Hospital {
                                                   protocol::ProductTransport* server,
                                                   const Watcher& watcher = {});
 
+  /// Does the same with a plan that was made for options.model.
+  static Result<std::unique_ptr<Hospital>> create(HospitalOptions options, LocalPlan plan,
+                                                  protocol::ProductTransport* server);
+
   Join join() const { return {site_->name(), site_->adapter_hash(), {}}; }
-  const LocalSite& site() const { return *site_; }
+  LocalSite& site() const { return *site_; }
   HospitalOracle& oracle() const { return *oracle_; }
   DurableRounds& rounds() const { return *rounds_; }
   /// Values of the adapter that travel.
@@ -69,25 +66,31 @@ class Hospital {
   /// hold and the adapter that it starts from.
   std::vector<Setting> identity() const;
 
-  /// What it has cost until now.
-  struct Costs {
-    double epsilon = 0;                          ///< with all that is on record for the data set
-    double delta = 0;                            ///< of that epsilon, all parts together
-    std::uint64_t bytes_up = 0, bytes_down = 0;  ///< to and from the blind server
-    std::uint64_t steps = 0;                     ///< of the run
-  };
-  Costs costs() const;
+  /// Returns the event of a round with what the hospital has cost: epsilon and steps until now, and
+  /// the bytes of the blind server since `before`.
+  events::Hospital round_event(std::uint32_t round, DurableRounds::Traffic before) const;
+  DurableRounds::Traffic traffic() const { return {oracle_->bytes_up(), oracle_->bytes_down()}; }
 
-  /// LocalSite::prepare(), the measurement for privacy.constant_time, then the held-out loss of the
-  /// adapter as it starts, unless an earlier process has measured it. Errors: those of the oracle,
-  /// io.
+  /// Calls LocalSite::prepare(), and measures a step for privacy.constant_time. Errors: those of
+  /// the oracle, io.
+  Status prepare(const Watcher& watcher);
+  /// Calls prepare(), then keeps the held-out loss of the adapter as it starts, unless an earlier
+  /// process has measured it. Errors: as above.
   Status measure_start(const Watcher& watcher = {});
+  /// Returns the held-out loss of adapter values; `round` is 0 before and after training, and only
+  /// then is progress reported. Errors: those of the oracle.
+  Result<double> loss_of(const std::vector<float>& values, WorkKind kind, std::uint32_t round = 0);
   /// Held-out loss of what the round begins with. Errors: those of the oracle, mismatch (size),
   /// out_of_range (an adapter that is refused).
   Result<double> measure(const RoundStart& start);
   /// Never fails: what went wrong is the update's status and reason. The session fills in hospital
   /// and attempt.
   Update train(const RoundStart& start, const std::atomic<bool>& stop, const StepCallback& on_step);
+  /// Takes the rest of the run's steps without an aggregator, as train_solo does.
+  Status train_alone(std::vector<float>& values, const StepCallback& on_step,
+                     const std::function<Status()>& keep, const BeforeRound& before_round);
+  /// Returns null without [evaluation].
+  PrivateEvaluator* evaluator() const { return evaluator_.get(); }
   /// Held-out loss of the final adapter and what the run has cost.
   Report finish(const FinalAdapter& final);
   /// The same of a run that ended before its last round: there is no final adapter to measure.
@@ -98,27 +101,23 @@ class Hospital {
     return time != nullptr ? time->step_time() : Seconds{};
   }
   /// Returns the trainer's and the evaluator's warnings since the last call.
-  std::vector<std::string> take_warnings();
+  std::vector<Notice> take_warnings();
   /// Returns the error after which its backend or engine must not be used again, if any.
   Status verdict() const;
 
  private:
   Hospital() = default;
-  /// Held-out loss of adapter values, or of a whole global vector; `what` tells its randomness from
-  /// that of other looks. Only the first and the last evaluation report their progress.
-  Result<double> loss_of(const std::vector<float>& values, const std::string& what,
-                         std::uint32_t round, WorkKind kind);
-  Result<double> loss_of_global(const std::vector<float>& global, const std::string& what,
-                                std::uint32_t round, WorkKind kind);
+  Result<double> loss_of_global(const std::vector<float>& global, WorkKind kind,
+                                std::uint32_t round);
   /// Errors: mismatch (size), those of check_incoming_adapter.
   Status check_global(const std::vector<float>& global) const;
   Result<Update> train_checked(const RoundStart& start, const std::atomic<bool>& stop,
                                const StepCallback& on_step);
   Result<Update> train_and_evaluate(const RoundStart& start, const std::atomic<bool>& stop,
                                     const StepCallback& on_step);
-  Status start_constant_time(const Watcher& watcher);
+  void use_step_capacity();
+  void report_step(std::uint64_t round, std::uint64_t step, std::uint64_t tokens) const;
   Report account() const;
-  DurableRounds::Traffic traffic() const { return {oracle_->bytes_up(), oracle_->bytes_down()}; }
 
   std::unique_ptr<HospitalOracle> oracle_;
   std::unique_ptr<LocalSite> site_;  // after the oracle that it uses

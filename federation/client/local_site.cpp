@@ -143,7 +143,10 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
   HIPPOCRYPT_TRY(const Hash256 fingerprint, dataset_in(opened, options, plan.data.fingerprint));
   std::unique_ptr<LocalSite> site{new LocalSite{
       std::move(options), model_config, std::move(weights), plan, std::move(opened.ledger)}};
-  if (opened.account) site->account_note_ = opened.account->explanation(site->ledger_);
+  if (opened.account) {
+    site->account_note_ = opened.account->explanation(site->ledger_);
+    std::ranges::copy(opened.account->warnings(), std::back_inserter(site->data_report_.warnings));
+  }
   const auto& config = site->config();
   site->dataset_ = {fingerprint, config.privacy.unit, 0, charge_hook(opened.account)};
   HIPPOCRYPT_TRY(site->engine_, site->make_engine(plan.params, plan.data.train.size()));

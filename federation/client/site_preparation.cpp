@@ -100,8 +100,9 @@ Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher)
   HIPPOCRYPT_TRY_VOID(adopt_unpacked_states(*this, model_config_, *weights_, source));
 
   Result<HiddenStates> states = HiddenStates::open(source);
-  watcher.note(fmt::format("{} the hidden states below layer {} in {}",
-                           states ? "found" : "computing", block, source.file.string()));
+  watcher.note(Notice::info(
+      "hidden_states", fmt::format("{} the hidden states below layer {} in {}",
+                                   states ? "found" : "computing", block, source.file.string())));
   if (!states) states = compute_states(source, oracle, watcher);
   if (!states) return states.error();
   trainer_->use_states(std::move(*states),
@@ -129,7 +130,8 @@ Result<HiddenStates> LocalSite::compute_states(const HiddenStates::Source& sourc
       told = now;
       const std::size_t percent = work.constant_passes > 0 ? 100 * passes / work.constant_passes
                                                            : 100 * notes / source.sequences.size();
-      watcher.note(fmt::format("{} % of the hidden states are computed", percent));
+      watcher.note(
+          Notice::info("progress", fmt::format("{} % of the hidden states are computed", percent)));
     }
     ++passes;
     notes += sequences.size();

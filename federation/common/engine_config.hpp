@@ -3,12 +3,7 @@
 
 #include <array>
 #include <cstdint>
-#include <memory>
 #include <string>
-
-namespace hippocrypt {
-class GradientEngine;
-}
 
 namespace hippocrypt::federation {
 
@@ -31,8 +26,6 @@ struct EngineConfig {
   Precision precision = Precision::fp32;
   double timeout_s = 600;
   std::uint32_t threads = 0;  ///< of the worker; 0: PyTorch decides
-  /// Set once a run has started its engine, so that training and evaluation share one model.
-  std::shared_ptr<GradientEngine> running = {};
 
   bool is_external() const { return type != EngineKind::builtin; }
 };

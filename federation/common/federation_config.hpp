@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <limits>
-#include <memory>
+#include <numeric>
 #include <optional>
 #include <string>
 #include <vector>
@@ -23,10 +23,6 @@
 #include "notes/read_options.hpp"
 #include "privacy/ledger/dp_sgd_choices.hpp"
 #include "task/config/task_type.hpp"
-
-namespace hippocrypt::notes {
-struct NoteFile;
-}  // namespace hippocrypt::notes
 
 namespace hippocrypt::federation {
 
@@ -251,7 +247,7 @@ struct ServerConfig {
 
 struct HospitalConfig {
   std::string name;
-  std::filesystem::path notes;
+  std::filesystem::path notes;  ///< empty where they are dealt, or come from a note source
   double budget = std::numeric_limits<double>::quiet_NaN();  ///< NaN: privacy.budget
   std::uint32_t weight = 1;  ///< in the mean; public, so never a count of patients
   SiteConfig site = {};      ///< in a simulation
@@ -259,8 +255,6 @@ struct HospitalConfig {
   hippocrypt::notes::ReadOptions note_fields = {};  ///< that the user names
   std::string title = {};  ///< its name in reports, in any script; empty: `name`
   double share = 1;        ///< a patient takes part if the hash of the id, in [0, 1), is below it
-  /// What a program's note source has supplied; `notes` is then empty.
-  std::shared_ptr<const hippocrypt::notes::NoteFile> supplied_notes = {};
 
   /// Returns what messages call the notes.
   std::string notes_name() const {
@@ -303,6 +297,12 @@ struct FederationConfig {
     std::vector<std::string> names;
     for (const auto& hospital : hospitals) names.push_back(hospital.name);
     return names;
+  }
+  /// Returns the index of every hospital.
+  std::vector<std::size_t> all_hospitals() const {
+    std::vector<std::size_t> all(hospitals.size());
+    std::iota(all.begin(), all.end(), std::size_t{0});
+    return all;
   }
   /// Whether the aggregator sees sums only. A hospital that trains by itself has nobody to hide its
   /// update among, and nobody to hide it from.

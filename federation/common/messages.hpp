@@ -97,8 +97,7 @@ struct FinalEvaluation {
 
 enum class ProgressKind : std::uint8_t { step = 0, round = 1, note = 2 };
 
-/// hospital or aggregator → observer of a simulation. Losses stay at the hospital in a real
-/// federation.
+/// No party sends this message. It is defined because this version of the protocol lists its type.
 struct Progress {
   static constexpr MessageType message_type = MessageType::progress;
   ProgressKind kind = ProgressKind::step;

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "federation/client/data/dealt_notes.hpp"
-#include "federation/client/data/participants.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "privacy/dp_sgd/dp_account.hpp"
 #include "privacy/ledger/ledger.hpp"
@@ -131,32 +129,20 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
   return out;
 }
 
-Result<bool> exceeds_patient_cap(const FederationConfig& config, std::size_t hospital,
-                                 const notes::NoteFile* dealt) {
-  if (config.privacy.patients == 0) return false;
-  HIPPOCRYPT_TRY(auto file,
-                 dealt != nullptr ? Result<notes::NoteFile>{*dealt} : notes_of(config, hospital));
-  keep_share(file, config.hospitals[hospital].share);
-  return keep_patients(file, config.privacy.patients) > 0;
-}
-
-Result<BudgetForecast> forecast_account(const FederationConfig& config, std::size_t hospital,
-                                        std::uint64_t steps_done, std::optional<bool> is_capped,
-                                        const privacy::LedgerEntry* last_entry) {
-  if (!is_capped) {
-    HIPPOCRYPT_TRY(is_capped, exceeds_patient_cap(config, hospital));
-  }
+Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospital,
+                                        const RunProgress& progress) {
+  const FederationConfig& config = run_notes.config();
   HIPPOCRYPT_TRY(const auto before, rows_before(config, hospital));
-  privacy::DpSgdParams params = configured_params(config, hospital, *is_capped);
-  params.split = privacy::PatientSplit::of_run;
-  const bool has_evaluations =
-      config.evaluation.is_enabled() ||
+  const bool needs_split =
+      (config.evaluation.is_enabled() && !before.empty()) ||
       std::ranges::any_of(before, privacy::is_evaluation, &privacy::LedgerRow::entry);
-  if (has_evaluations && !before.empty()) {
-    HIPPOCRYPT_TRY(const auto file, notes_of(config, hospital));
-    params.split = patient_split_of(file.report);
+  const HospitalNotes* own = nullptr;
+  if (needs_split || config.privacy.patients > 0) {
+    HIPPOCRYPT_TRY(own, run_notes.of(hospital));
   }
-  return forecast_budget(config.run, config.privacy.unit, params, before, {steps_done, last_entry},
+  auto params = configured_params(config, hospital, own != nullptr && own->is_capped());
+  params.split = needs_split ? patient_split_of(own->file.report) : privacy::PatientSplit::of_run;
+  return forecast_budget(config.run, config.privacy.unit, params, before, progress,
                          config.evaluation);
 }
 

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
-#include <optional>
 #include <span>
 #include <string>
 
@@ -60,18 +59,11 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
                                        const RunProgress& progress = {},
                                        const EvaluationConfig& evaluation = {});
 
-/// Returns whether privacy.patients leaves out some of the hospital's patients. It reads the notes
-/// only if that limit is set and they were not `dealt`. Errors: those of notes_of.
-Result<bool> exceeds_patient_cap(const FederationConfig& config, std::size_t hospital,
-                                 const notes::NoteFile* dealt = nullptr);
-
 /// Returns the forecast for the hospital's own account. It needs no model, so `delta_total` leaves
-/// out this run's overflow. Unless `is_capped` is given, it asks exceeds_patient_cap. Errors: those
-/// of the three above.
-Result<BudgetForecast> forecast_account(const FederationConfig& config, std::size_t hospital,
-                                        std::uint64_t steps_done = 0,
-                                        std::optional<bool> is_capped = std::nullopt,
-                                        const privacy::LedgerEntry* last_entry = nullptr);
+/// out this run's overflow. It asks for the notes only if they can change the result. Errors: those
+/// of the two above, and of RunNotes::of.
+Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospital,
+                                        const RunProgress& progress = {});
 
 /// Returns one sentence: what the run spends of the budget, what it leaves, and that this is final.
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast);

@@ -24,7 +24,9 @@ SessionActions HospitalSession::on_frame(ByteView frame) {
   auto message = decode_one_of<RoundStart, RoundMessage, RoundSummary, FinalEvaluation,
                                FinalAdapter, RunEnded>(frame);
   if (!message) {
-    out.emplace_back(TellHospital{0, "received an invalid message: " + to_string(message.error())});
+    out.emplace_back(TellHospital{
+        0, Notice::info("message_refused",
+                        "received an invalid message: " + to_string(message.error()))});
     return out;
   }
   const Handle handle{
@@ -48,7 +50,9 @@ SessionActions HospitalSession::on_frame(ByteView frame) {
 void HospitalSession::on_start(RoundStart start, SessionActions& out) {
   const AttemptId id{start.round, start.attempt};
   if (round_ && id < round_->id) {
-    out.emplace_back(TellHospital{id.round, "received the start of an attempt that is over"});
+    out.emplace_back(TellHospital{
+        id.round,
+        Notice::info("message_refused", "received the start of an attempt that is over")});
     return;
   }
   const Hash256 hash = start_hash(start.values);
@@ -104,7 +108,7 @@ SessionActions HospitalSession::on_trained(Update update) {
   update.hospital = parts_.hospital;
   update.attempt = round_->id.attempt;
   if (update.status != UpdateStatus::contributed) {
-    out.emplace_back(TellHospital{update.round, update.reason});
+    out.emplace_back(TellHospital{update.round, Notice::info("round_skipped", update.reason)});
     send_status(update.status, out);
   } else if (round_->secure) {
     round_->update = std::move(update);
@@ -128,8 +132,10 @@ void HospitalSession::send_masked(SessionActions& out) {
   round_->update.reset();
   if (masked->clamped > 0) {
     out.emplace_back(TellHospital{
-        round_->id.round, std::to_string(masked->clamped) +
-                              " values of the update are beyond secagg.range and were clamped"});
+        round_->id.round,
+        Notice::info("update_clamped",
+                     std::to_string(masked->clamped) +
+                         " values of the update are beyond secagg.range and were clamped")});
   }
   out.emplace_back(SendFrame{std::move(masked->frame)});
 }
@@ -154,8 +160,9 @@ void HospitalSession::give_up_attempt(const Error& error, SessionActions& out) {
   round_->is_broken = true;
   round_->update.reset();
   out.emplace_back(TellHospital{
-      round_->id.round,
-      "takes no part in attempt " + std::to_string(round_->id.attempt) + ": " + to_string(error)});
+      round_->id.round, Notice::info("round_skipped", "takes no part in attempt " +
+                                                          std::to_string(round_->id.attempt) +
+                                                          ": " + to_string(error))});
   send_status(UpdateStatus::failed, out);
 }
 
@@ -171,7 +178,8 @@ void HospitalSession::on_summary(const RoundSummary& summary, SessionActions& ou
 void HospitalSession::end_attempt(SessionActions& out) {
   if (!round_ || !round_->secure) return;
   if (const auto ended = round_->secure->end(); !ended) {
-    out.emplace_back(TellHospital{round_->id.round, to_string(ended.error())});
+    out.emplace_back(
+        TellHospital{round_->id.round, Notice::info("not_saved", to_string(ended.error()))});
   }
   round_->secure.reset();
   round_->update.reset();

@@ -13,6 +13,7 @@
 #include "federation/common/messages.hpp"
 #include "federation/common/round_messages.hpp"
 #include "federation/session/secure_attempt.hpp"
+#include "hippocrypt/notice.hpp"
 
 namespace hippocrypt::federation {
 
@@ -44,7 +45,7 @@ struct LeaveRun {
 /// For the hospital's own eyes.
 struct TellHospital {
   std::uint32_t round = 0;
-  std::string text;
+  Notice notice;
 };
 using SessionAction = std::variant<SendFrame, TrainRound, StopTraining, SettleRound, FinishRun,
                                    LeaveRun, TellHospital>;

@@ -8,6 +8,7 @@
 
 #include "actors/simulation.hpp"
 #include "base/file.hpp"
+#include "tests/support/event_line.hpp"
 #include "tests/support/tiny_federation.hpp"
 
 namespace hippocrypt::actors {
@@ -45,8 +46,9 @@ Outcome run(const TinyFederation& tiny, const federation::FederationConfig& conf
   SimulationOptions options;
   options.config = config;
   options.runs = tiny.folder() / "runs";
-  options.on_progress = [&out](const federation::Progress& event) {
-    if (event.kind == federation::ProgressKind::round) out.rounds[event.round] = event.text;
+  options.on_event = [&out](const Event& event) {
+    if (const auto* round = std::get_if<events::Round>(&event))
+      out.rounds[round->round] = test_support::event_line(event);
   };
   auto result = simulate(options);
   EXPECT_TRUE(result) << to_string(result.error());

@@ -43,8 +43,9 @@ inline std::string said(const SharedBytes& reply) {
 class Lines {
  public:
   /// It must not be called after the lines are gone.
-  std::function<void(const std::string&)> writer() {
-    return [this](const std::string& line) {
+  OnNotice writer() {
+    return [this](const Notice& notice) {
+      const std::string line = notice.line();
       const std::scoped_lock lock{mutex_};
       lines_.push_back(line);
     };

@@ -13,6 +13,7 @@
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "tests/support/event_line.hpp"
 #include "tests/support/tiny_federation.hpp"
 
 namespace hippocrypt::actors {
@@ -38,15 +39,12 @@ SimulationOptions options_of(const TinyFederation& tiny) {
 SimulationRun run(const TinyFederation& tiny) {
   SimulationRun out{Error{Errc::unavailable, ""}, {}, {}, {}};
   SimulationOptions options = options_of(tiny);
-  options.on_progress = [&out](const federation::Progress& event) {
-    if (event.kind == federation::ProgressKind::step) {
-      out.step_losses[event.source + ' ' + std::to_string(event.round) + ' ' +
-                      std::to_string(event.step)] = event.loss;
-    } else {
-      out.notes.push_back(event.source + ": " + event.text);
+  options.on_event = [&out](const Event& event) {
+    if (const auto* step = std::get_if<events::Step>(&event)) {
+      out.step_losses[step->hospital + ' ' + std::to_string(step->round) + ' ' +
+                      std::to_string(step->step)] = step->loss;
     }
-  };
-  options.on_event = [&out](const federation::metrics::Event& event) {
+    if (auto line = test_support::event_line(event); !line.empty()) out.notes.push_back(line);
     if (const auto* round = std::get_if<federation::metrics::Round>(&event)) {
       out.rounds.push_back(*round);
     }
@@ -338,8 +336,9 @@ TEST_F(SimulationTest, StoppingKeepsWhatWasCommitted) {
   std::atomic<bool> stop{false};
   SimulationOptions options = options_of(tiny);
   options.stop = &stop;
-  options.on_progress = [&stop](const federation::Progress& event) {
-    if (event.kind == federation::ProgressKind::round && event.round == 2) stop = true;
+  options.on_event = [&stop](const Event& event) {
+    const auto* round = std::get_if<events::Round>(&event);
+    if (round != nullptr && round->round == 2) stop = true;
   };
   const auto result = simulate(options);
   ASSERT_FALSE(result);

@@ -14,7 +14,7 @@ class AloneTraining : public StudyTest {
     const Words comparable{"privacy.noise_multiplier=0", "training.optimizer=sgd",
                            "training.learning_rate=0.5"};
     run_ = succeeded(hippocrypt::simulate(study(1, comparable), options_)).folder();
-    config_ = succeeded(resolve_config(study(3, comparable)));
+    config_ = succeeded(resolve_config(study(3, comparable))).config;
   }
   Result<compare::AloneComparison> compared() const {
     ProgressListener quiet;

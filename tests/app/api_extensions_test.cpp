@@ -12,6 +12,7 @@
 #include "hippocrypt/strategy.hpp"
 #include "net/provision/authority.hpp"
 #include "tests/app/api_fixture.hpp"
+#include "tests/support/open_counter.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -91,6 +92,30 @@ class ApiExtensionsTest : public ApiRunTest {
                                   : "role = 'aggregator'\ncertificates = 'hospitals'\n"
                                     "[listen]\naddress = '127.0.0.1'\nport = 0\n"));
     }
+  }
+  /// Runs both sites with a metric, and returns the hospital's run and the aggregator's.
+  std::pair<hippocrypt::Run, hippocrypt::Run> federate(const NoteSources& sources,
+                                                       const Words& overrides) const {
+    std::promise<std::uint16_t> port;
+    std::stop_source stop;
+    const AggregateOptions serving{
+        .on_listening = [&](std::uint16_t open) { port.set_value(open); },
+        .stop = stop.get_token()};
+    const Config aggregator = succeeded(Config::load(folder() / "sums.toml"));
+    Config site = succeeded(Config::load(folder() / "a.toml", overrides));
+    auto served = std::async(std::launch::async, [&] { return aggregate(aggregator, serving); });
+    auto listening = port.get_future();
+    if (listening.wait_for(std::chrono::seconds{60}) != std::future_status::ready)
+      throw std::runtime_error{refusal(served.get())};
+    EXPECT_TRUE(site.set("aggregator.port", listening.get()));
+    RunOptions own;
+    own.first_use = true;
+    own.note_sources = sources;
+    own.metrics = {std::make_shared<LambdaMetric>(
+        "own-count", [](Model&, auto) -> Result<double> { return 42.0; })};
+    const auto joined = hippocrypt::join(site, own);
+    if (!joined) stop.request_stop();
+    return {succeeded(joined), succeeded(served.get())};
   }
   void choose_in_file(const std::string& strategy) const {
     write("federation.toml",
@@ -182,7 +207,7 @@ TEST_F(ApiExtensionsTest, SuppliedNotesAreCheckedLikeAFile) {
   auto& supplied = ward("a").notes;
   supplied[5].text += '\xff';
   supplied[6].text = " ";
-  const auto report = succeeded(resolved()).hospitals[0].supplied_notes->report;
+  const auto report = succeeded(resolved()).notes.by_hospital.at("a").report;
   EXPECT_EQ(report.replaced_sequences, 1U);
   EXPECT_EQ(report.without_text, 1U);
   EXPECT_EQ(report.heldout_patients, 4U);
@@ -251,31 +276,23 @@ TEST_F(ApiExtensionsTest, OnlyTheAggregatorNeedsToKnowTheStrategy) {
   expect_error(aggregate(succeeded(Config::load(folder() / "sums.toml"))), {"elsewhere", "fedavg"});
 }
 
+TEST_F(ApiExtensionsTest, AHospitalThatJoinsOpensItsExportOnce) {
+  config_of({"a"}, "patients = 6\n");
+  write_sites();
+  const auto& file = tiny_.config.hospitals[0].notes;
+  const test_support::OpenCounter opens{file};
+  const auto [joined, served] = federate({}, {"hospital.notes=" + file.string()});
+  EXPECT_EQ(stored<events::MetricValue>(joined).size(), 2U);
+  EXPECT_EQ(opens.take(), 1);
+}
+
 TEST_F(ApiExtensionsTest, AllThreeWorkInARealFederation) {
   ASSERT_TRUE(register_counting("networked", false, [](const Contributions&, int) {}));
   config_of({"a"});
   choose_in_file("networked");
   write_sites();
-  std::promise<std::uint16_t> port;
-  std::stop_source stop;
-  const AggregateOptions serving{.on_listening = [&](std::uint16_t open) { port.set_value(open); },
-                                 .stop = stop.get_token()};
-  const Config aggregator = succeeded(Config::load(folder() / "sums.toml"));
-  Config site = succeeded(Config::load(folder() / "a.toml"));
-  auto served = std::async(std::launch::async, [&] { return aggregate(aggregator, serving); });
-  auto listening = port.get_future();
-  ASSERT_EQ(listening.wait_for(std::chrono::seconds{60}), std::future_status::ready)
-      << refusal(served.get());
-  EXPECT_TRUE(site.set("aggregator.port", listening.get()));
-  RunOptions own;
-  own.first_use = true;
-  own.note_sources = options_.note_sources;
-  own.metrics = {std::make_shared<LambdaMetric>(
-      "own-count", [](Model&, auto) -> Result<double> { return 42.0; })};
-  const auto joined = hippocrypt::join(site, own);
-  if (!joined) stop.request_stop();
-  EXPECT_EQ(stored<events::MetricValue>(succeeded(joined)).size(), 2U);
-  const hippocrypt::Run run = succeeded(served.get());
+  const auto [joined, run] = federate(options_.note_sources, {});
+  EXPECT_EQ(stored<events::MetricValue>(joined).size(), 2U);
   EXPECT_THAT(stored<events::Round>(run).back().note, HasSubstr("counted 2"));
   EXPECT_THAT(read_bytes(run.folder() / "metrics.jsonl"), Not(HasSubstr("own-count")));
 }

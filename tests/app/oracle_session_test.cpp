@@ -32,7 +32,7 @@ class OracleSessionTest : public testing::Test {
     session->set_capacity(0);
     Matrix y = session->oracle().forward({0, model::LinearGroup::qkv}, x).value();
     EXPECT_EQ(session->bytes_up() > 0, kind >= OracleKind::encrypted);
-    EXPECT_EQ(session->server_note().empty(), kind < OracleKind::encrypted);
+    EXPECT_EQ(!session->has_server(), kind < OracleKind::encrypted);
     return y;
   }
 };

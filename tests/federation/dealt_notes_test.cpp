@@ -4,11 +4,18 @@
 
 #include <set>
 
+#include "federation/client/data/run_notes.hpp"
 #include "tests/federation/training_fixture.hpp"
 #include "tests/support/errors.hpp"
 
 namespace hippocrypt::federation {
 namespace {
+
+Result<DealtNotes> dealt_of(const FederationConfig& config) {
+  return deal_notes(config, [](const auto& path, const auto& options) {
+    return notes::read_notes(path, options);
+  });
+}
 
 /// 3 times 18 patients to train on, and 6 held out.
 using DealtNotesTest = TrainingTest;
@@ -36,16 +43,16 @@ std::set<std::string> patients_of(const notes::NoteFile& file) {
 TEST_F(DealtNotesTest, EverybodyGetsPatientsOfTheirOwn) {
   auto config = shared(tiny_, 10);
   for (auto& hospital : config.hospitals) hospital.deal.patients = 5;
-  const auto dealt = deal_notes(config);
+  const auto dealt = dealt_of(config);
   ASSERT_TRUE(dealt) << to_string(dealt.error());
   std::set<std::string> seen;
   for (const auto& file : *dealt) {
-    ASSERT_NE(file, nullptr);
+    ASSERT_NE(file, std::nullopt);
     EXPECT_EQ(file->patients(notes::Split::train).size(), 5U);
     EXPECT_GE(file->patients(notes::Split::heldout).size(), 1U);
     for (const auto& id : patients_of(*file)) EXPECT_TRUE(seen.insert(id).second) << id;
   }
-  const auto again = notes_of(config, 3);
+  const auto again = RunNotes{config}.read(3);
   ASSERT_TRUE(again);
   EXPECT_EQ(again->notes, (*dealt)[3]->notes);
 }
@@ -57,12 +64,12 @@ TEST_F(DealtNotesTest, SharesAndWhatOthersLeave) {
   };
   const std::size_t all = [&] {
     auto one = shared(tiny_, 1);
-    const auto dealt = deal_notes(one).value();
+    const auto dealt = dealt_of(one).value();
     return train(dealt, 0);
   }();
   config.hospitals[0].deal.share = 0.25;
   config.hospitals[1].deal.patients = 3;
-  const auto dealt = deal_notes(config).value();
+  const auto dealt = dealt_of(config).value();
   EXPECT_EQ(train(dealt, 0), all / 4);
   EXPECT_EQ(train(dealt, 1), 3U);
   EXPECT_EQ(train(dealt, 2), (all - all / 4 - 3) / 2);
@@ -71,25 +78,25 @@ TEST_F(DealtNotesTest, SharesAndWhatOthersLeave) {
 
 TEST_F(DealtNotesTest, ADifferentSeedDealsOthers) {
   auto config = shared(tiny_, 4);
-  const auto first = deal_notes(config).value();
+  const auto first = dealt_of(config).value();
   config.run.seed = 2;
-  EXPECT_NE(patients_of(*first[0]), patients_of(*deal_notes(config).value()[0]));
+  EXPECT_NE(patients_of(*first[0]), patients_of(*dealt_of(config).value()[0]));
 }
 
 TEST_F(DealtNotesTest, HospitalsWithNotesOfTheirOwnAreLeftAlone) {
-  const auto dealt = deal_notes(tiny_.config).value();
+  const auto dealt = dealt_of(tiny_.config).value();
   ASSERT_EQ(dealt.size(), 3U);
-  EXPECT_EQ(dealt[0], nullptr);
-  EXPECT_FALSE(notes_of(tiny_.config, 1)->notes.empty());
+  EXPECT_EQ(dealt[0], std::nullopt);
+  EXPECT_FALSE(RunNotes{tiny_.config}.read(1)->notes.empty());
 }
 
 TEST_F(DealtNotesTest, TooFewPatientsNameGroupAndNumbers) {
   auto config = shared(tiny_, 4);
   for (auto& hospital : config.hospitals) hospital.deal.patients = 30;
-  const auto train = deal_notes(config);
+  const auto train = dealt_of(config);
   ASSERT_TRUE(fails_with(train, Errc::out_of_range, "group small: 4 hospitals share"));
   EXPECT_NE(train.error().detail.find("120"), std::string::npos) << train.error().detail;
-  const auto heldout = deal_notes(shared(tiny_, 40));
+  const auto heldout = dealt_of(shared(tiny_, 40));
   ASSERT_FALSE(heldout);
   EXPECT_NE(heldout.error().detail.find("held-out patients and need one each"), std::string::npos)
       << heldout.error().detail;
@@ -100,13 +107,13 @@ TEST_F(DealtNotesTest, APatientInTwoFilesIsRefused) {
   auto config = shared(tiny_, 2);
   for (auto& hospital : config.hospitals)
     hospital.deal.pool.push_back(tiny_.folder() / "copy.jsonl");
-  EXPECT_TRUE(fails_with(deal_notes(config), Errc::mismatch));
+  EXPECT_TRUE(fails_with(dealt_of(config), Errc::mismatch));
 }
 
 TEST_F(DealtNotesTest, AMissingFileIsNamed) {
   auto config = shared(tiny_, 2);
   config.hospitals[0].deal.pool.front() = tiny_.folder() / "none.jsonl";
-  EXPECT_TRUE(fails_with(deal_notes(config), Errc::not_found));
+  EXPECT_TRUE(fails_with(dealt_of(config), Errc::not_found));
 }
 
 }  // namespace

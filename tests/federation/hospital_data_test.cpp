@@ -15,7 +15,9 @@ class HospitalDataTest : public TrainingTest {
  protected:
   Result<HospitalData> load(PrivacyUnit unit = PrivacyUnit::patient,
                             std::size_t eval_tokens = 4096) {
-    return load_hospital_data(tiny_.config.hospitals[0].notes, {tokenizer_, special_},
+    const auto& path = tiny_.config.hospitals[0].notes;
+    HIPPOCRYPT_TRY(auto file, notes::read_notes(path));
+    return make_hospital_data(std::move(file), path.string(), {tokenizer_, special_},
                               tiny_.config.training, unit, 96, eval_tokens);
   }
   void write(const std::string& text) {
@@ -141,8 +143,9 @@ TEST_F(HospitalDataTest, AConversationNeedsAChatFormat) {
         line("b", "heldout", "fever"));
   EXPECT_TRUE(fails_with(load(), Errc::unsupported, "the note in line 1 is"));
   const TextCodec codec{tokenizer_, special_, model::ChatStyle{model::ChatFormat::chatml, {}}};
-  const auto chat = load_hospital_data(tiny_.config.hospitals[0].notes, codec,
-                                       tiny_.config.training, PrivacyUnit::patient, 96, 4096);
+  const auto chat =
+      make_hospital_data(notes::read_notes(tiny_.config.hospitals[0].notes).value(), "notes", codec,
+                         tiny_.config.training, PrivacyUnit::patient, 96, 4096);
   ASSERT_TRUE(chat.has_value()) << chat.error().detail;
   EXPECT_EQ(tokenizer_.decode(chat->train[0].sequences[0].tokens).value(),
             "<|im_start|>assistant\na<|im_end|>\n");
@@ -175,9 +178,10 @@ TEST_F(HospitalDataTest, NamesInRtfAndHtmlAreMaskedWhole) {
         line("d", "heldout", "four"));
   TextCodec codec{tokenizer_, special_};
   codec.deidentify = true;
-  const auto data = load_hospital_data(tiny_.config.hospitals[0].notes, codec,
-                                       tiny_.config.training, PrivacyUnit::patient, 96, 4096)
-                        .value();
+  const auto data =
+      make_hospital_data(notes::read_notes(tiny_.config.hospitals[0].notes).value(), "notes", codec,
+                         tiny_.config.training, PrivacyUnit::patient, 96, 4096)
+          .value();
   ASSERT_EQ(data.train.size(), 3U);
   for (const auto& unit : data.train)
     EXPECT_EQ(unit.sequences[0].tokens, data.train[0].sequences[0].tokens);
@@ -188,10 +192,10 @@ TEST_F(HospitalDataTest, MasksIdentifiersBeforeTokensAndKeepsTheFingerprint) {
         line("p1", "train", "Patient: Elin Qorvath, 3/4/2021") +
         line("p2", "heldout", "no names here"));
   const HospitalData plain = load().value();
-  const auto masked =
-      load_hospital_data(tiny_.config.hospitals[0].notes, {tokenizer_, special_, {}, true},
-                         tiny_.config.training, PrivacyUnit::patient, 96, 4096)
-          .value();
+  const auto masked = make_hospital_data(notes::read_notes(tiny_.config.hospitals[0].notes).value(),
+                                         "notes", {tokenizer_, special_, {}, true},
+                                         tiny_.config.training, PrivacyUnit::patient, 96, 4096)
+                          .value();
   EXPECT_EQ(plain.report.identifiers_masked, 0U);
   EXPECT_EQ(masked.report.identifiers_masked, 3U);
   EXPECT_EQ(masked.fingerprint, plain.fingerprint);

@@ -5,6 +5,7 @@
 
 #include <cmath>
 
+#include "base/notice_texts.hpp"
 #include "tests/federation/training_fixture.hpp"
 #include "tests/support/errors.hpp"
 
@@ -19,7 +20,7 @@ class HostileRoundTest : public TrainingTest {
     tiny_.config.encryption.oracle = OracleKind::plain_int8;
     auto options = hospital_options(tiny_, 0, "hospital", "run");
     options.interrupt = &interrupt_;
-    options.on_work = [this](const WorkReport&) { ++work_reports_; };
+    options.resources.on_work = [this](const WorkReport&) { ++work_reports_; };
     auto hospital = Hospital::create(options, nullptr).value();
     EXPECT_TRUE(hospital->measure_start());
     work_reports_ = 0;
@@ -73,7 +74,8 @@ TEST_F(HostileRoundTest, AFinalAdapterThatOverflowsIsNoFailure) {
   const Report report = hospital->finish({std::vector<float>(hospital->adapter_size(), 1e6F)});
   EXPECT_EQ(report.failure, "");
   EXPECT_TRUE(std::isnan(report.loss_after));
-  EXPECT_THAT(hospital->take_warnings(), testing::ElementsAre(HasSubstr("held-out notes")));
+  EXPECT_THAT(texts_of(hospital->take_warnings()),
+              testing::ElementsAre(HasSubstr("held-out notes")));
 }
 
 TEST_F(HostileRoundTest, OnlyTheUserEndsTheWaitOfAStep) {

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include <set>
+#include "base/notice_texts.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -53,11 +54,11 @@ TEST(ParticipantsTest, WarnsOfLotsThatDoNotFit) {
   FederationConfig config;
   config.privacy.sampling_rate = 0.02;
   config.privacy.expected_lot = 12;
-  EXPECT_THAT(training_warnings(config, {}, 600, 512), IsEmpty());
-  EXPECT_THAT(training_warnings(config, {}, 34, 512),
+  EXPECT_THAT(texts_of(training_warnings(config, {}, 600, 512)), IsEmpty());
+  EXPECT_THAT(texts_of(training_warnings(config, {}, 34, 512)),
               ElementsAre(HasSubstr("batches of 0.68 patients on average")));
   config.privacy.expected_lot = 60;
-  EXPECT_THAT(training_warnings(config, {}, 600, 512),
+  EXPECT_THAT(texts_of(training_warnings(config, {}, 600, 512)),
               ElementsAre(HasSubstr("privacy.expected_lot (the expected batch size) is 60")));
 }
 
@@ -66,7 +67,7 @@ TEST(ParticipantsTest, WarnsOfADeltaThatGivesPatientsAway) {
   config.privacy.sampling_rate = 0.5;
   config.privacy.expected_lot = 17;
   config.privacy.delta = 0.1;
-  EXPECT_THAT(training_warnings(config, {}, 34, 512),
+  EXPECT_THAT(texts_of(training_warnings(config, {}, 34, 512)),
               ElementsAre(HasSubstr("delta 0.1 is more than 1 / 34")));
 }
 
@@ -77,10 +78,10 @@ TEST(ParticipantsTest, WarnsOfTextThatIsCutOff) {
   report.tokens = 1000;
   report.lost_tokens = 900;
   report.longest_note = 2310;
-  EXPECT_THAT(training_warnings(config, report, 100, 4096),
+  EXPECT_THAT(texts_of(training_warnings(config, report, 100, 4096)),
               ElementsAre(testing::AllOf(HasSubstr("90 %"), HasSubstr("training.max_note_tokens"),
                                          HasSubstr("2310"))));
-  EXPECT_THAT(training_warnings(config, report, 100, 64),
+  EXPECT_THAT(texts_of(training_warnings(config, report, 100, 64)),
               ElementsAre(HasSubstr("the model reads only 64 tokens")));
 }
 

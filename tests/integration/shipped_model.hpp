@@ -23,10 +23,11 @@ inline model::Batch first_patients(const model::ModelConfig& config) {
   const auto folder = data_folder / "model";
   const auto tokenizer = model::read_tokenizer_json(folder / "tokenizer.json").value();
   const auto special = model::load_special_token_ids(folder).value();
-  const auto data = federation::load_hospital_data(
-                        data_folder / "hospitals" / "northgate.jsonl", {tokenizer, special}, {},
-                        federation::PrivacyUnit::patient, config->max_context, 4096)
-                        .value();
+  const auto data =
+      federation::make_hospital_data(
+          notes::read_notes(data_folder / "hospitals" / "northgate.jsonl").value(), "northgate",
+          {tokenizer, special}, {}, federation::PrivacyUnit::patient, config->max_context, 4096)
+          .value();
   model::Batch batch;
   for (std::size_t i = 0; i < 16; ++i) {
     federation::append_sequences(batch, data.train[i].sequences, 1);

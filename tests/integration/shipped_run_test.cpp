@@ -25,10 +25,11 @@ Shipped run(std::vector<std::string> overrides) {
   options.config =
       app::load_config(HIPPOCRYPT_SOURCE_DIR "/configs/three_hospitals.toml", overrides).value();
   options.runs = folder.path() / "runs";
-  options.on_progress = [&losses](const federation::Progress& event) {
-    if (event.kind != federation::ProgressKind::step) return;
-    losses[event.source + ' ' + std::to_string(event.round) + ' ' + std::to_string(event.step)] =
-        event.loss;
+  options.on_event = [&losses](const Event& event) {
+    if (const auto* step = std::get_if<events::Step>(&event)) {
+      losses[step->hospital + ' ' + std::to_string(step->round) + ' ' +
+             std::to_string(step->step)] = step->loss;
+    }
   };
   auto result = actors::simulate(options).value();
   return {std::move(result), std::move(losses)};

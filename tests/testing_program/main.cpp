@@ -21,6 +21,7 @@
 #include "app/network/site_endpoints.hpp"
 #include "federation/server/served_models.hpp"
 #include "protocol/core/messages.hpp"
+#include "tests/support/event_line.hpp"
 #include "tests/testing_program/kill_switch.hpp"
 #include "tests/testing_program/step_prf.hpp"
 
@@ -45,8 +46,8 @@ void say(const std::string& text) {
   std::fflush(stdout);
 }
 
-void tell(const federation::Progress& event) {
-  if (event.kind != federation::ProgressKind::step) say(event.source + ": " + event.text);
+void tell(const Event& event) {
+  if (const auto line = test_support::event_line(event); !line.empty()) say(line);
 }
 
 /// What the programs' flags of the same names say; empty where it is not there.
@@ -67,7 +68,7 @@ Status aggregate(const std::string& file, const std::vector<std::string>& words)
   options.run = value_of(words, "--run");
   options.stop = &app::install_interrupt_handler();
   options.reload = &app::install_reload_handler();
-  options.on_progress = tell;
+  options.on_event = tell;
   options.on_listening = [](std::uint16_t port) { say("listening at " + std::to_string(port)); };
   options.on_point = kill_hook("aggregator");
   const auto result = actors::run_aggregator(options);
@@ -94,8 +95,8 @@ Status join(const std::string& file, const std::vector<std::string>& words) {
   options.reload = &app::install_reload_handler();
   options.lots = federation::LotSource::seeded_by_step;  // as a simulation's
   options.random = prf_factory(options.config.run.seed);
-  options.scorer = app::score_units;
-  options.on_progress = tell;
+  options.resources.scorer = app::score_units;
+  options.on_event = tell;
   options.on_point = kill_hook(site.name);
   const auto result = actors::join_federation(options);
   return result ? Status{} : Status{result.error()};
@@ -136,7 +137,7 @@ Status serve(const std::string& file, bool lies) {
   options.hospitals = config.hospital_names();
   options.stop = &app::install_interrupt_handler();
   options.reload = &app::install_reload_handler();
-  options.log = say;
+  options.log = [](const Notice& notice) { say(notice.line()); };
   return actors::run_server(options);
 }
 
@@ -178,7 +179,7 @@ int main(int count, char** arguments) {
     options.runs = words[1];
   }
   options.random = testing_program::prf_factory(options.config.run.seed);
-  options.scorer = app::score_units;
+  options.resources.scorer = app::score_units;
   const char* kill = std::getenv("HIPPOCRYPT_KILL");
   const bool actor = std::getenv("HIPPOCRYPT_KILL_ACTOR") != nullptr;
   if (kill != nullptr) {

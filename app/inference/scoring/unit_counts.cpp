@@ -62,9 +62,10 @@ Result<federation::UnitCounts> score_units(const federation::FederationConfig& c
                                            model::LoraAdapter adapter,
                                            const federation::ScoredUnits& units,
                                            const std::atomic<bool>& stop,
-                                           const std::function<void(std::size_t done)>& on_unit) {
+                                           const std::function<void(std::size_t done)>& on_unit,
+                                           const std::shared_ptr<GradientEngine>& engine) {
   HIPPOCRYPT_TRY_VOID(check_can_score(config));
-  HIPPOCRYPT_TRY(const auto session, ModelSession::of_run(config, "", stop));
+  HIPPOCRYPT_TRY(const auto session, ModelSession::of_run(config, "", stop, engine));
   session->use_adapter(std::move(adapter), config.task);
   HIPPOCRYPT_TRY(const auto predictor,
                  task::task_of(config.task).predictor(*session, scoring_request(config)));

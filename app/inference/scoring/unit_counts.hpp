@@ -20,7 +20,8 @@ Result<federation::UnitCounts> score_units(const federation::FederationConfig& c
                                            model::LoraAdapter adapter,
                                            const federation::ScoredUnits& units,
                                            const std::atomic<bool>& stop,
-                                           const std::function<void(std::size_t done)>& on_unit);
+                                           const std::function<void(std::size_t done)>& on_unit,
+                                           const std::shared_ptr<GradientEngine>& engine);
 
 /// Returns the notes of a unit that are scored: of those with an answer, in the order of their
 /// hashes, as many as reach training.max_patient_tokens. For a task without answers, one empty

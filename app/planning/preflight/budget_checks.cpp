@@ -11,10 +11,11 @@
 namespace hippocrypt::app {
 namespace {
 
-Check judge_budget(const federation::FederationConfig& config, std::size_t hospital,
+Check judge_budget(federation::RunNotes& notes, std::size_t hospital,
                    const std::filesystem::path& folder) {
+  const federation::FederationConfig& config = notes.config();
   constexpr const char* name = "privacy budget";
-  const auto forecast = forecast_rest(config, hospital, unfinished_run_of(folder, config.run.name));
+  const auto forecast = forecast_rest(notes, hospital, unfinished_run_of(folder, config.run.name));
   if (!forecast) return failed(name, forecast.error().detail);
   if (forecast->covers_run() && !forecast->covers_evaluations()) {
     const auto text = skipped_evaluations_sentence(config.hospitals[hospital].name, *forecast);
@@ -41,12 +42,13 @@ Check judge_budget(const federation::FederationConfig& config, std::size_t hospi
 
 }  // namespace
 
-std::vector<Check> check_spending(const federation::FederationConfig& config, std::size_t hospital,
+std::vector<Check> check_spending(federation::RunNotes& notes, std::size_t hospital,
                                   const std::filesystem::path& folder) {
-  std::vector<Check> checks{judge_budget(config, hospital, folder)};
-  const auto accounts = federation::check_accounts(config, {&hospital, 1});
-  if (!accounts && accounts.error().code == Errc::mismatch) {
-    checks.push_back(warning("other accounts", accounts.error().detail));
+  const federation::FederationConfig& config = notes.config();
+  std::vector<Check> checks{judge_budget(notes, hospital, folder)};
+  const auto accounts = federation::inspect_accounts(notes, {&hospital, 1});
+  if (accounts && !accounts->empty() && !accounts->front().refusal.empty()) {
+    checks.push_back(warning("other accounts", accounts->front().refusal));
   }
   if (config.evaluation.is_enabled()) {
     const Status can_score = check_can_score(config);

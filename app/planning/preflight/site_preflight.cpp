@@ -17,6 +17,7 @@
 #include "app/planning/preflight/model_checks.hpp"
 #include "base/file_lock.hpp"
 #include "base/machine_limits.hpp"
+#include "base/notice_texts.hpp"
 #include "base/shared_bytes.hpp"
 #include "federation/client/backend/own_check_key.hpp"
 #include "federation/client/backend/run_engine.hpp"
@@ -59,23 +60,23 @@ OwnFiles own_files(const federation::SiteFile& site) {
 /// A ledger grows by some hundred bytes a step.
 constexpr std::uint64_t ledger_bytes = 1'000'000;
 
-Result<federation::HospitalData> read_data(const federation::FederationConfig& config,
-                                           std::size_t index) {
+Result<federation::HospitalData> read_data(federation::RunNotes& notes, std::size_t index) {
+  const federation::FederationConfig& config = notes.config();
   const std::string path = config.model.path.string();
   HIPPOCRYPT_TRY(const auto text, model::open_model_text(path));
   HIPPOCRYPT_TRY(const auto shape, model::open_config(path));
-  HIPPOCRYPT_TRY(auto plan,
-                 federation::make_local_plan(config, index, federation::text_codec(text), shape));
+  HIPPOCRYPT_TRY(auto plan, federation::make_local_plan(config, index, federation::text_codec(text),
+                                                        shape, &notes));
   return std::move(plan.data);
 }
 
 /// The notes of the hospital `index`, tokenised and cut, and the privacy constants that follow.
-std::vector<Check> check_notes(const federation::FederationConfig& config, std::size_t index) {
+std::vector<Check> check_notes(federation::RunNotes& notes, std::size_t index) {
   constexpr const char* name = "notes";
-  const auto data = read_data(config, index);
+  const auto data = read_data(notes, index);
   if (!data) return {failed(name, data.error().detail)};
   std::vector<Check> checks{passed(name, federation::describe(data->report, data->train.size()))};
-  for (const std::string& text : data->report.warnings) checks.push_back(warning(name, text));
+  for (const Notice& one : data->report.warnings) checks.push_back(warning(name, one.text));
   return checks;
 }
 
@@ -126,7 +127,7 @@ std::vector<Check> check_gradient_engine(const federation::FederationConfig& con
   std::string found;
   const auto engine =
       federation::start_engine(config.encryption.engine, config.model.path,
-                               {[&found](const std::string& text) { found = text; }});
+                               {[&found](const Notice& notice) { found = notice.text; }});
   return {engine ? passed(name, found) : failed(name, engine.error().detail)};
 }
 
@@ -149,7 +150,7 @@ class Preflight {
 
   std::vector<Check> run(WallTime now) {
     add(check_certificate(own_files(options_.site), now));
-    for (const auto& text : federation::config_warnings(options_.config)) {
+    for (const auto& text : texts_of(federation::setting_warnings(options_.config))) {
       add({warning("protection", text)});
     }
     const auto shape = check_model();
@@ -292,11 +293,12 @@ class Preflight {
 std::vector<Check> check_hospital_data(const federation::SiteFile& site,
                                        const federation::FederationConfig& config) {
   const std::size_t index = hospital_index(config, site);
-  auto checks = check_notes(config, index);
+  federation::RunNotes notes{config};
+  auto checks = check_notes(notes, index);
   checks.push_back(check_account(config, index));
   const auto spending =
       all_passed(checks)
-          ? check_spending(config, index, site.hospital.folder)
+          ? check_spending(notes, index, site.hospital.folder)
           : std::vector{skipped("privacy budget", "it needs the notes and the account")};
   checks.insert(checks.end(), spending.begin(), spending.end());
   return checks;

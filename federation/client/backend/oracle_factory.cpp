@@ -315,12 +315,14 @@ Status identify_unpacked(const EncryptionConfig& encryption, const std::string& 
   return {};
 }
 
-std::string wrap_warning(const HospitalOracle& oracle) {
+std::optional<Notice> wrap_warning(const HospitalOracle& oracle) {
   const protocol::WrapCounts counts = oracle.wraps();
   if (counts.dropped * 10'000 <= counts.tokens) return {};
-  return "warning: " + std::to_string(counts.dropped) + " of " + std::to_string(counts.tokens) +
-         " products of a token wrapped around and could not be sent again; encryption.scale = "
-         "\"guaranteed\" suits this model and these notes better";
+  return Notice::warning(
+      "products_wrapped",
+      std::to_string(counts.dropped) + " of " + std::to_string(counts.tokens) +
+          " products of a token wrapped around and could not be sent again; encryption.scale = "
+          "\"guaranteed\" suits this model and these notes better");
 }
 
 }  // namespace hippocrypt::federation

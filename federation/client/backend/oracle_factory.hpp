@@ -6,6 +6,7 @@
 #include "base/random.hpp"
 #include "federation/client/backend/own_check_key.hpp"
 #include "federation/common/federation_config.hpp"
+#include "hippocrypt/notice.hpp"
 #include "model/core/weights.hpp"
 #include "model/linear/channel_residuals.hpp"
 #include "model/linear/plain_oracle.hpp"
@@ -96,7 +97,7 @@ class HospitalOracle {
 /// reads the model one layer at a time. Errors: those of open_weights.
 Status identify_unpacked(const EncryptionConfig& encryption, const std::string& spec, Sha256& hash);
 
-/// A sentence if the checked scale has dropped enough products to matter, or else nothing.
-std::string wrap_warning(const HospitalOracle& oracle);
+/// Returns a warning if the checked scale has dropped enough products to matter.
+std::optional<Notice> wrap_warning(const HospitalOracle& oracle);
 
 }  // namespace hippocrypt::federation

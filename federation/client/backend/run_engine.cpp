@@ -47,7 +47,6 @@ Status check_engine(const FederationConfig& config) {
 Result<std::shared_ptr<GradientEngine>> start_engine(const EngineConfig& engine,
                                                      const std::string& spec,
                                                      const Watcher& watcher) {
-  if (engine.running) return engine.running;
   HIPPOCRYPT_CHECK(engine.type == EngineKind::torch);
   HIPPOCRYPT_TRY(
       std::shared_ptr<GradientEngine> started,
@@ -72,9 +71,8 @@ Result<model::ModelBundle> open_model_in_engine(const EngineConfig& engine, cons
   return bundle;
 }
 
-EngineConfig supplied_engine(std::shared_ptr<GradientEngine> engine) {
-  return {.type = EngineKind::supplied,
-          .running = std::make_shared<GuardedEngine>(std::move(engine))};
+std::shared_ptr<GradientEngine> guarded_engine(std::shared_ptr<GradientEngine> engine) {
+  return std::make_shared<GuardedEngine>(std::move(engine));
 }
 
 }  // namespace hippocrypt::federation

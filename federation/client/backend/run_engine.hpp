@@ -9,7 +9,7 @@ namespace hippocrypt::federation {
 /// Errors: unsupported (a model or a setting that the chosen engine cannot compute).
 Status check_engine(const FederationConfig& config);
 
-/// Returns the running engine, or else starts the PyTorch worker. Errors: start_torch_engine's.
+/// Starts the PyTorch worker. Errors: start_torch_engine's.
 Result<std::shared_ptr<GradientEngine>> start_engine(const EngineConfig& engine,
                                                      const std::string& spec,
                                                      const Watcher& watcher = {});
@@ -21,6 +21,6 @@ Result<model::ModelBundle> open_model_in_engine(
     const std::shared_ptr<GradientEngine>& running = {});
 
 /// Wraps a user's engine, so that it gets one call at a time and its exceptions become errors.
-EngineConfig supplied_engine(std::shared_ptr<GradientEngine> engine);
+std::shared_ptr<GradientEngine> guarded_engine(std::shared_ptr<GradientEngine> engine);
 
 }  // namespace hippocrypt::federation

@@ -25,12 +25,6 @@ struct Pools {
   notes::NoteFileReport report;  // holds what is said about all files together
 };
 
-notes::ReadOptions reading_of(const FederationConfig& config, const HospitalConfig& hospital) {
-  notes::ReadOptions options = hospital.note_fields;
-  options.needs_patients = config.privacy.unit == PrivacyUnit::patient;
-  return options;
-}
-
 void add_report(notes::NoteFileReport& all, const notes::NoteFileReport& one) {
   all.has_patients &= one.has_patients;
   all.rounded_ids += one.rounded_ids;
@@ -41,10 +35,9 @@ void add_report(notes::NoteFileReport& all, const notes::NoteFileReport& one) {
   all.doubts.insert(all.doubts.end(), one.doubts.begin(), one.doubts.end());
 }
 
-/// Reads the last of pools.files. Errors: those of read_notes; mismatch.
-Status read_last_pool(Pools& pools) {
+/// Adds the patients of the last of pools.files. Errors: mismatch.
+Status add_last_pool(Pools& pools, NoteFile read) {
   const std::size_t file = pools.files.size() - 1;
-  HIPPOCRYPT_TRY(NoteFile read, notes::read_notes(pools.files[file], pools.options[file]));
   add_report(pools.report, read.report);
   for (const Split split : {Split::train, Split::heldout}) {
     for (const auto& positions : notes::positions_by_patient(read.notes, split)) {
@@ -64,18 +57,19 @@ Status read_last_pool(Pools& pools) {
   return {};
 }
 
-/// Errors: those of read_last_pool; invalid_config.
-Result<Pools> read_pools(const FederationConfig& config) {
+/// Errors: those of `read` and add_last_pool; invalid_config.
+Result<Pools> read_pools(const FederationConfig& config, const ExportReader& read) {
   Pools pools;
   for (const HospitalConfig& hospital : config.hospitals) {
-    const notes::ReadOptions options = reading_of(config, hospital);
+    const notes::ReadOptions& options = hospital.note_fields;
     for (const auto& path : hospital.deal.pool) {
       const auto file =
           static_cast<std::size_t>(std::ranges::find(pools.files, path) - pools.files.begin());
       if (file == pools.files.size()) {
         pools.files.push_back(path);
         pools.options.push_back(options);
-        HIPPOCRYPT_TRY_VOID(read_last_pool(pools));
+        HIPPOCRYPT_TRY(NoteFile pool, read(path, options));
+        HIPPOCRYPT_TRY_VOID(add_last_pool(pools, std::move(pool)));
       } else if (pools.options[file] != options) {
         return Error{Errc::invalid_config,
                      fmt::format("group {} reads {} with other options than an earlier group; "
@@ -159,27 +153,27 @@ Status size_hands(const FederationConfig& config, const Table& table,
   return {};
 }
 
-std::shared_ptr<const NoteFile> pick_up(const notes::Hand& hand, Pools& pools) {
-  auto file = std::make_shared<NoteFile>();
+NoteFile pick_up(const notes::Hand& hand, Pools& pools) {
+  NoteFile file;
   for (const auto* positions : {&hand.train, &hand.heldout}) {
     for (const std::size_t position : *positions) {
       auto own = std::move(pools.patients[position]);
-      file->notes.insert(file->notes.end(), std::make_move_iterator(own.begin()),
-                         std::make_move_iterator(own.end()));
+      file.notes.insert(file.notes.end(), std::make_move_iterator(own.begin()),
+                        std::make_move_iterator(own.end()));
     }
   }
-  file->report = pools.report;
-  file->report.lines = file->report.notes = file->notes.size();
-  file->report.train_patients = hand.train.size();
-  file->report.heldout_patients = hand.heldout.size();
+  file.report = pools.report;
+  file.report.lines = file.report.notes = file.notes.size();
+  file.report.train_patients = hand.train.size();
+  file.report.heldout_patients = hand.heldout.size();
   return file;
 }
 
 }  // namespace
 
-Result<std::vector<std::shared_ptr<const NoteFile>>> deal_notes(const FederationConfig& config) {
-  std::vector<std::shared_ptr<const NoteFile>> out(config.hospitals.size());
-  HIPPOCRYPT_TRY(Pools pools, read_pools(config));
+Result<DealtNotes> deal_notes(const FederationConfig& config, const ExportReader& read) {
+  DealtNotes out(config.hospitals.size());
+  HIPPOCRYPT_TRY(Pools pools, read_pools(config, read));
   if (pools.files.empty()) return out;
   std::vector<notes::HandRequest> requests(config.hospitals.size());
   for (std::size_t i = 0; i < requests.size(); ++i) {
@@ -195,16 +189,6 @@ Result<std::vector<std::shared_ptr<const NoteFile>>> deal_notes(const Federation
     if (!config.hospitals[i].deal.pool.empty()) out[i] = pick_up(hands[i], pools);
   }
   return out;
-}
-
-Result<NoteFile> notes_of(const FederationConfig& config, std::size_t index) {
-  const HospitalConfig& hospital = config.hospitals[index];
-  if (hospital.supplied_notes) return *hospital.supplied_notes;
-  if (hospital.deal.pool.empty()) {
-    return notes::read_notes(hospital.notes, reading_of(config, hospital));
-  }
-  HIPPOCRYPT_TRY(const auto dealt, deal_notes(config));
-  return *dealt[index];
 }
 
 }  // namespace hippocrypt::federation

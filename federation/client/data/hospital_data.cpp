@@ -156,14 +156,6 @@ std::vector<std::uint32_t> token_counts(const std::vector<DataUnit>& units) {
   return counts;
 }
 
-Result<HospitalData> load_hospital_data(const std::filesystem::path& notes, TextCodec codec,
-                                        const TrainingConfig& training, PrivacyUnit unit,
-                                        std::size_t max_context, std::size_t eval_capacity_tokens) {
-  HIPPOCRYPT_TRY(notes::NoteFile file, notes::read_notes(notes));
-  return make_hospital_data(std::move(file), notes.string(), codec, training, unit, max_context,
-                            eval_capacity_tokens);
-}
-
 Status check_privacy_unit(const notes::NoteFileReport& report, const std::string& name,
                           PrivacyUnit unit) {
   if (unit != PrivacyUnit::patient || report.has_patients) return {};

@@ -9,6 +9,7 @@
 
 #include "base/sha256.hpp"
 #include "federation/common/federation_config.hpp"
+#include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "notes/note_file.hpp"
 #include "task/sequences/note_sequences.hpp"
@@ -33,11 +34,11 @@ std::vector<std::uint32_t> token_counts(const std::vector<DataUnit>& units);
 
 /// What had to be changed on the way; shown to the hospital, never sent.
 struct DataReport : task::SequenceReport {
-  std::vector<std::string> reading;   ///< how the file was read: notes::describe
-  std::vector<std::string> warnings;  ///< what makes a training worse than it need be
-  std::size_t patients_beyond = 0;    ///< left out, because privacy.patients is lower
-  std::size_t outside_share = 0;      ///< patients left out by the hospital's share
-  std::size_t dropped_notes = 0;      ///< beyond max_patient_tokens of their unit
+  std::vector<std::string> reading;  ///< how the file was read: notes::describe
+  std::vector<Notice> warnings;      ///< what makes a training worse than it need be
+  std::size_t patients_beyond = 0;   ///< left out, because privacy.patients is lower
+  std::size_t outside_share = 0;     ///< patients left out by the hospital's share
+  std::size_t dropped_notes = 0;     ///< beyond max_patient_tokens of their unit
   std::size_t invalid_utf8_lines = 0;
   std::size_t identifiers_masked = 0;
   std::size_t heldout_notes_unused = 0;  ///< beyond the evaluation's capacity
@@ -60,28 +61,23 @@ struct HospitalData {
   }
 };
 
-/// Reads, tokenises and cuts. A text has before it what the tokenizer puts there, and EOS behind
+/// Tokenises and cuts the notes that errors call `name`, and frees each text as it becomes tokens.
+/// A text has before it what the tokenizer puts there, and EOS behind
 /// it; a prompt and its completion are tokenised apart, then joined; a conversation is in the
 /// model's chat format. A sequence has at most max_note_tokens and `max_context` tokens, a unit at
 /// most max_patient_tokens. With training.loss = completion only completions and the assistant's
 /// turns are learned, and texts whole. With codec.task, see Task::sequences instead. Held-out
-/// sequences stop at `eval_capacity_tokens`. Errors: those of read_notes and render_chat;
+/// sequences stop at `eval_capacity_tokens`. Errors: those of render_chat;
 /// unsupported (a conversation without a chat format); out_of_range (an empty split);
 /// invalid_config (patients as units of notes that name none).
-Result<HospitalData> load_hospital_data(const std::filesystem::path& notes, TextCodec codec,
-                                        const TrainingConfig& training, PrivacyUnit unit,
-                                        std::size_t max_context, std::size_t eval_capacity_tokens);
-
-/// Errors: invalid_config (patients as units of the notes `name`, which name none).
-Status check_privacy_unit(const notes::NoteFileReport& report, const std::string& name,
-                          PrivacyUnit unit);
-
-/// Does the same as load_hospital_data with notes that were read already, and frees each text as
-/// it becomes tokens; `name` is what errors call them.
 Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string& name,
                                         TextCodec codec, const TrainingConfig& training,
                                         PrivacyUnit unit, std::size_t max_context,
                                         std::size_t eval_capacity_tokens);
+
+/// Errors: invalid_config (patients as units of the notes `name`, which name none).
+Status check_privacy_unit(const notes::NoteFileReport& report, const std::string& name,
+                          PrivacyUnit unit);
 
 /// The held-out patients as units, cut as those that are trained on: what an audit compares them
 /// with. Errors: those of make_hospital_data.

@@ -48,28 +48,31 @@ std::string cap_advice(const FederationConfig& config, const HospitalConfig& hos
 
 const char* noun(PrivacyUnit unit) { return unit == PrivacyUnit::patient ? "patients" : "notes"; }
 
-void add_lot_warnings(std::vector<std::string>& warnings, const PrivacyConfig& privacy,
+void add_lot_warnings(std::vector<Notice>& warnings, const PrivacyConfig& privacy,
                       std::size_t units) {
   const char* people = noun(privacy.unit);
   const double mean = privacy.sampling_rate * static_cast<double>(units);
   if (mean < 1) {
-    warnings.push_back(
+    warnings.push_back(Notice::warning(
+        "batch_size",
         fmt::format("{} {} at privacy.sampling_rate {:g} give batches of {:.2g} {} on average, so "
                     "most steps add only noise; raise the rate",
-                    units, people, privacy.sampling_rate, mean, people));
+                    units, people, privacy.sampling_rate, mean, people)));
   } else if (privacy.expected_lot > 3 * mean || mean > 3 * privacy.expected_lot) {
-    warnings.push_back(
+    warnings.push_back(Notice::warning(
+        "batch_size",
         fmt::format("batches have {:.2g} {} on average, but privacy.expected_lot (the expected "
                     "batch size) is {:g}, so gradients are {:.2g} times as large as they should "
                     "be; set it to about sampling_rate × {}",
-                    mean, people, privacy.expected_lot, mean / privacy.expected_lot, people));
+                    mean, people, privacy.expected_lot, mean / privacy.expected_lot, people)));
   }
   const double largest = 1 / static_cast<double>(units);
   if (is_private(privacy) && privacy.delta > largest) {
-    warnings.push_back(
+    warnings.push_back(Notice::warning(
+        "large_delta",
         fmt::format("privacy.delta {:g} is more than 1 / {} {}, so the privacy guarantee would "
                     "allow one of them to be revealed completely; choose it well below {:.2g}",
-                    privacy.delta, units, people, largest));
+                    privacy.delta, units, people, largest)));
   }
 }
 
@@ -141,42 +144,51 @@ Result<Participants> choose_participants(const FederationConfig& config, std::si
   return chosen;
 }
 
-std::vector<std::string> training_warnings(const FederationConfig& config, const DataReport& report,
-                                           std::size_t units, std::size_t max_context) {
-  std::vector<std::string> warnings;
+std::vector<Notice> training_warnings(const FederationConfig& config, const DataReport& report,
+                                      std::size_t units, std::size_t max_context) {
+  std::vector<Notice> warnings;
   add_lot_warnings(warnings, config.privacy, units);
   const double lost = static_cast<double>(report.lost_tokens) /
                       static_cast<double>(std::max<std::size_t>(report.tokens, 1));
   if (lost >= 0.25) {
     const bool by_model = max_context <= config.training.max_note_tokens;
-    warnings.push_back(fmt::format(
-        "{:.0f} % of the notes' text is cut off, because {} {} tokens of each; {}", 100 * lost,
-        by_model ? "the model reads only" : "training.max_note_tokens keeps only",
-        by_model ? max_context : config.training.max_note_tokens,
-        by_model ? "choose a model with a longer context, or split the notes"
-                 : fmt::format("raise it (the longest note has {})", report.longest_note)));
+    warnings.push_back(Notice::warning(
+        "notes_cut",
+        fmt::format(
+            "{:.0f} % of the notes' text is cut off, because {} {} tokens of each; {}", 100 * lost,
+            by_model ? "the model reads only" : "training.max_note_tokens keeps only",
+            by_model ? max_context : config.training.max_note_tokens,
+            by_model ? "choose a model with a longer context, or split the notes"
+                     : fmt::format("raise it (the longest note has {})", report.longest_note))));
   } else if (20 * report.truncated_answers > report.notes) {
-    warnings.push_back(fmt::format(
-        "{} of {} completions are cut off, so the model does not learn how they end; raise "
-        "training.max_note_tokens (the longest note has {})",
-        report.truncated_answers, report.notes, report.longest_note));
+    warnings.push_back(Notice::warning(
+        "notes_cut",
+        fmt::format(
+            "{} of {} completions are cut off, so the model does not learn how they end; raise "
+            "training.max_note_tokens (the longest note has {})",
+            report.truncated_answers, report.notes, report.longest_note)));
   }
   if (10 * report.unannotated_notes > report.notes) {
-    warnings.push_back(fmt::format("{} of {} notes are left out, because they have {}",
-                                   report.unannotated_notes, report.notes,
-                                   type_of(config.task).missing_answer));
+    warnings.push_back(Notice::warning(
+        "notes_left_out",
+        fmt::format("{} of {} notes are left out, because they have {}", report.unannotated_notes,
+                    report.notes, type_of(config.task).missing_answer)));
   }
   if (report.outside_values > report.notes && !config.task.kinds.empty()) {
-    warnings.push_back(fmt::format(
-        "{} facts are left out, because task.kinds does not list their kinds; if that is not "
-        "intended, add the kinds, or rename them with the notes' option `kinds`",
-        report.outside_values));
+    warnings.push_back(Notice::warning(
+        "facts_left_out",
+        fmt::format(
+            "{} facts are left out, because task.kinds does not list their kinds; if that is not "
+            "intended, add the kinds, or rename them with the notes' option `kinds`",
+            report.outside_values)));
   }
   if (10 * report.unplaced_facts > report.windows) {
-    warnings.push_back(fmt::format(
-        "{} facts are left out, because no window of their note holds their words; copy values "
-        "from the notes, or raise task.window so that a note is one window",
-        report.unplaced_facts));
+    warnings.push_back(Notice::warning(
+        "facts_left_out",
+        fmt::format(
+            "{} facts are left out, because no window of their note holds their words; copy values "
+            "from the notes, or raise task.window so that a note is one window",
+            report.unplaced_facts)));
   }
   return warnings;
 }

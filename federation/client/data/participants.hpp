@@ -46,15 +46,9 @@ struct Participants {
 Result<Participants> choose_participants(const FederationConfig& config, std::size_t index,
                                          notes::NoteFile& file);
 
-/// A hospital's notes after choose_participants.
-struct ChosenNotes {
-  notes::NoteFile file;
-  Participants participants;
-};
-
 /// What makes a training worse than it need be, a sentence with its way out for each. They speak of
 /// private counts, so they are for the hospital's eyes.
-std::vector<std::string> training_warnings(const FederationConfig& config, const DataReport& report,
-                                           std::size_t units, std::size_t max_context);
+std::vector<Notice> training_warnings(const FederationConfig& config, const DataReport& report,
+                                      std::size_t units, std::size_t max_context);
 
 }  // namespace hippocrypt::federation

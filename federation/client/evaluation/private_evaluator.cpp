@@ -71,7 +71,8 @@ Result<std::vector<float>> PrivateEvaluator::answer(const RoundStart& start,
   } else if (config.evaluation.only || released.error().code == Errc::cancelled) {
     return released;
   } else {
-    warnings_.push_back("warning: this hospital skips an evaluation: " + released.error().detail);
+    warnings_.push_back(Notice::warning(
+        "evaluation_skipped", "this hospital skips an evaluation: " + released.error().detail));
   }
   HIPPOCRYPT_TRY_VOID(save_counts(file, next));
   reach("evaluation kept", start.round);
@@ -106,19 +107,21 @@ Result<UnitCounts> PrivateEvaluator::score(const RoundStart& start, const std::a
   const auto began = std::chrono::steady_clock::now();
   const auto values = adapter_part(config.aggregation.strategy, start.values);
   const auto report = [this](std::size_t done) {
-    if (parts_.on_work)
-      parts_.on_work({WorkKind::scoring, parts_.site.index(), 0, done, parts_.units.size()});
+    if (parts_.resources.on_work)
+      parts_.resources.on_work(
+          {WorkKind::scoring, parts_.site.index(), 0, done, parts_.units.size()});
   };
-  auto units =
-      parts_.score(config, parts_.site.trainer().adapter_of(values), parts_.units, stop, report);
+  auto units = parts_.resources.scorer(config, parts_.site.trainer().adapter_of(values),
+                                       parts_.units, stop, report, parts_.resources.engine);
   if (!units || !config.privacy.constant_time) return units;
   // The length of an answer has no useful bound, so the time is a public part of the deadline.
   const double allowed = config.rounds.deadline_s / 4, used = seconds_since(began);
   if (used > allowed) {
-    warnings_.push_back(fmt::format(
-        "warning: an evaluation took longer than the {:g} s that privacy.constant_time allows, "
-        "which other parties can see; raise federation.deadline_s",
-        allowed));
+    warnings_.push_back(Notice::warning(
+        "time_exceeded",
+        fmt::format("an evaluation took longer than the {:g} s that privacy.constant_time allows, "
+                    "which other parties can see; raise federation.deadline_s",
+                    allowed)));
   }
   wait_out(Seconds{allowed - std::fmod(used, allowed)}, stop);
   if (stop) return Error{Errc::cancelled, "stopped during an evaluation"};

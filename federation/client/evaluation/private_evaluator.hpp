@@ -5,9 +5,8 @@
 #include <filesystem>
 #include <optional>
 
-#include "federation/client/evaluation/scored_units.hpp"
+#include "federation/client/hospital_resources.hpp"
 #include "federation/client/local_site.hpp"
-#include "federation/client/training/work_report.hpp"
 #include "federation/common/crash_point.hpp"
 #include "federation/common/messages.hpp"
 
@@ -18,10 +17,9 @@ class PrivateEvaluator {
   struct Parts {
     LocalSite& site;  ///< must outlive the evaluator
     ScoredUnits units;
-    UnitScorer score;
+    HospitalResources resources;
     std::filesystem::path folder;
     CrashHook on_point;
-    WorkListener on_work;
   };
   explicit PrivateEvaluator(Parts parts) : parts_{std::move(parts)} {}
 
@@ -31,7 +29,7 @@ class PrivateEvaluator {
   Result<std::vector<float>> answer(const RoundStart& start, const std::atomic<bool>& stop);
 
   /// Returns the warnings since the last call.
-  std::vector<std::string> take_warnings() { return std::exchange(warnings_, {}); }
+  std::vector<Notice> take_warnings() { return std::exchange(warnings_, {}); }
 
  private:
   Result<std::vector<float>> release(const RoundStart& start, const std::atomic<bool>& stop);
@@ -42,7 +40,7 @@ class PrivateEvaluator {
   }
 
   Parts parts_;
-  std::vector<std::string> warnings_;
+  std::vector<Notice> warnings_;
 };
 
 }  // namespace hippocrypt::federation

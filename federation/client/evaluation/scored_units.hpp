@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "federation/common/federation_config.hpp"
+#include "hippocrypt/gradient_engine.hpp"
 #include "model/lora/lora_adapter.hpp"
 #include "notes/note_file.hpp"
 #include "privacy/dp_sgd/dp_sgd_params.hpp"
@@ -18,10 +19,11 @@ using ScoredUnits = std::vector<std::vector<notes::Note>>;
 using UnitCounts = std::vector<std::vector<float>>;
 
 /// Scores an adapter. Whatever the adapter is, a unit's counts must depend on no other unit, and no
-/// unit may cause an error.
+/// unit may cause an error. `engine` is the run's external engine, or null.
 using UnitScorer = std::function<Result<UnitCounts>(
     const FederationConfig& config, model::LoraAdapter adapter, const ScoredUnits& units,
-    const std::atomic<bool>& stop, const std::function<void(std::size_t done)>& on_unit)>;
+    const std::atomic<bool>& stop, const std::function<void(std::size_t done)>& on_unit,
+    const std::shared_ptr<GradientEngine>& engine)>;
 
 /// Takes the hospital's notes as they were read. Whether a unit is scored depends on that unit
 /// alone. Errors: those of heldout_notes.

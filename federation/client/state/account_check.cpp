@@ -3,9 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <numeric>
 
-#include "federation/client/data/dealt_notes.hpp"
 #include "federation/client/data/note_tagging.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "notes/report_warnings.hpp"
@@ -17,31 +15,28 @@ struct InspectedAccount {
   std::string hospital;
   std::vector<privacy::NoteTags> tags;  // for each reading
   privacy::AccountStanding standing;
-  bool is_capped = false;
   std::string patients;
 };
 
 /// Returns what the notes are recognised by under notes::with_other_markup.
 std::optional<privacy::NotesIdentity> other_reading(const FederationConfig& config,
-                                                    const AccountNotes& read) {
+                                                    const HospitalNotes& read) {
   const HospitalConfig& hospital = config.hospitals[read.index];
-  const auto options = notes::with_other_markup(hospital.note_fields, read.report);
+  const auto options = notes::with_other_markup(hospital.note_fields, read.file.report);
   if (hospital.notes.empty() || !options) return std::nullopt;
   const auto file = notes::read_notes(hospital.notes, *options);
   if (!file) return std::nullopt;  // Nobody has trained on what cannot be read.
   return privacy::NotesIdentity{tags_of(file->notes), {notes::dataset_fingerprint(file->notes)}};
 }
 
-Result<InspectedAccount> inspect_account(const FederationConfig& config, AccountNotes read) {
+Result<InspectedAccount> inspect_account(const FederationConfig& config,
+                                         const HospitalNotes& read) {
   HIPPOCRYPT_TRY(auto place, account_place(config, read.index));
   HIPPOCRYPT_TRY_VOID(privacy::HospitalAccount::preview(place));
-  place.identity = std::move(read.participants.identity);
+  place.identity = read.participants.identity;
   HIPPOCRYPT_TRY(auto standing, privacy::HospitalAccount::standing(place));
-  InspectedAccount account{place.hospital,
-                           {},
-                           std::move(standing),
-                           read.participants.beyond_cap > 0,
-                           notes::describe_patients(read.report)};
+  InspectedAccount account{
+      place.hospital, {}, std::move(standing), notes::describe_patients(read.file.report)};
   account.tags.push_back(std::move(place.identity.tags));
   const bool has_others = !account.standing.others.empty() || config.hospitals.size() > 1;
   auto other = account.standing.is_new && has_others ? other_reading(config, read) : std::nullopt;
@@ -69,53 +64,45 @@ std::vector<std::string> overlapping_accounts(const InspectedAccount& own,
 
 }  // namespace
 
-Result<std::vector<AccountCheck>> inspect_accounts(const FederationConfig& config,
-                                                   std::vector<AccountNotes> hospitals) {
-  std::vector<InspectedAccount> all;
-  for (AccountNotes& read : hospitals) {
-    HIPPOCRYPT_TRY(auto account, inspect_account(config, std::move(read)));
-    all.push_back(std::move(account));
-  }
+Result<std::vector<AccountCheck>> inspect_accounts(RunNotes& run_notes,
+                                                   std::span<const std::size_t> hospitals) {
+  const FederationConfig& config = run_notes.config();
   std::vector<AccountCheck> checks;
+  if (config.privacy.ledger == LedgerPlace::run) return checks;
+  std::vector<InspectedAccount> all;
+  for (const std::size_t index : hospitals) {
+    HIPPOCRYPT_TRY(const HospitalNotes* read, run_notes.of(index));
+    HIPPOCRYPT_TRY(all.emplace_back(), inspect_account(config, *read));
+  }
   for (const InspectedAccount& own : all) {
     checks.push_back(
-        {own.hospital, own.standing.is_new, own.standing.others, {}, own.is_capped, own.patients});
-    if (!own.standing.is_new || config.privacy.is_first_use) continue;
+        {own.hospital, own.standing.is_new, own.standing.others, {}, {}, own.patients});
+    if (!own.standing.is_new) continue;
     const auto names = overlapping_accounts(own, all);
     if (!names.empty())
-      checks.back().refusal = privacy::overlap_refusal(own.hospital, names).detail;
+      checks.back().overlap = privacy::overlap_refusal(own.hospital, names).detail;
+    if (!config.privacy.is_first_use) checks.back().refusal = checks.back().overlap;
   }
   return checks;
 }
 
-Result<std::vector<AccountCheck>> inspect_accounts(const FederationConfig& config,
-                                                   std::span<const std::size_t> hospitals) {
-  if (config.privacy.ledger == LedgerPlace::run) return std::vector<AccountCheck>{};
-  std::vector<AccountNotes> read;
-  for (const std::size_t index : hospitals) {
-    HIPPOCRYPT_TRY(auto file, notes_of(config, index));
-    HIPPOCRYPT_TRY(auto chosen, choose_participants(config, index, file));
-    read.push_back({index, std::move(file.report), std::move(chosen)});
-  }
-  return inspect_accounts(config, std::move(read));
+Result<std::vector<AccountCheck>> inspect_accounts(RunNotes& run_notes) {
+  if (run_notes.config().privacy.ledger == LedgerPlace::run) return std::vector<AccountCheck>{};
+  const auto all = run_notes.config().all_hospitals();
+  for (const std::size_t index : all) HIPPOCRYPT_TRY_VOID(run_notes.take(index));
+  return inspect_accounts(run_notes, all);
 }
 
-Result<std::vector<AccountCheck>> check_accounts(const FederationConfig& config,
-                                                 std::span<const std::size_t> hospitals) {
-  HIPPOCRYPT_TRY(auto checks, inspect_accounts(config, hospitals));
+Result<std::vector<AccountCheck>> check_accounts(const FederationConfig& config) {
+  RunNotes run_notes{config};
+  HIPPOCRYPT_TRY(auto checks, inspect_accounts(run_notes));
   for (const AccountCheck& check : checks) {
     if (!check.refusal.empty()) return Error{Errc::mismatch, check.refusal};
   }
   return checks;
 }
 
-Result<std::vector<AccountCheck>> check_accounts(const FederationConfig& config) {
-  std::vector<std::size_t> all(config.hospitals.size());
-  std::iota(all.begin(), all.end(), std::size_t{0});
-  return check_accounts(config, all);
-}
-
-Status check_has_no_account(const FederationConfig& config, const AccountNotes& read) {
+Status check_has_no_account(const FederationConfig& config, const HospitalNotes& read) {
   HIPPOCRYPT_TRY(auto place, account_place(config, read.index));
   place.hospital.clear();  // Every account counts as another one, whatever its name.
   std::vector<privacy::NotesIdentity> readings{read.participants.identity};

@@ -31,7 +31,7 @@ std::string ConstantTime::take_warning() {
   const std::uint64_t overruns = std::exchange(overruns_, 0);
   if (overruns == 0) return {};
   return fmt::format(
-      "warning: {} of this hospital's steps and evaluations took longer than privacy.constant_time "
+      "{} of this hospital's steps and evaluations took longer than privacy.constant_time "
       "allows ({:.3g} s a step), which other parties can see; stop other work on this machine, or "
       "restart the hospital to measure again",
       overruns, step_time_.count());

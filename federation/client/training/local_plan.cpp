@@ -5,8 +5,6 @@
 #include <algorithm>
 
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/client/data/dealt_notes.hpp"
-#include "federation/client/data/participants.hpp"
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/training/capped_noise.hpp"
@@ -49,6 +47,27 @@ Result<privacy::DpSgdParams> dp_params(const FederationConfig& config, std::size
   return params;
 }
 
+void add_hospital_warnings(const FederationConfig& config, const HospitalNotes& own,
+                           std::vector<Notice>& warnings) {
+  if (own.is_capped())
+    warnings.push_back(Notice::warning("patients_capped", own.participants.advice));
+  const std::string bypassed = bypassed_account_warning(config, own.index);
+  if (!bypassed.empty()) warnings.push_back(Notice::warning("account_bypassed", bypassed));
+  if (config.privacy.deidentify && config.hospitals[own.index].note_fields.markup == "keep") {
+    warnings.push_back(Notice::warning(
+        "markup_kept",
+        "with markup = \"keep\", privacy.deidentify misses names that RTF or HTML escapes; leave "
+        "the option out for a new run"));
+  }
+  if (config.evaluation.only) warnings.clear();  // They are about training.
+  if (config.evaluation.is_enabled() && own.scored.size() < 2) {
+    warnings.push_back(Notice::warning(
+        "few_scored_patients",
+        "fewer than two held-out patients can be scored, so this hospital adds little but noise to "
+        "the evaluation; give its notes a split column"));
+  }
+}
+
 }  // namespace
 
 privacy::DpSgdParams configured_params(const FederationConfig& config, std::size_t index,
@@ -88,29 +107,9 @@ std::size_t eval_capacity(const EncryptionConfig& encryption) {
 
 Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t index,
                                   TextCodec codec, const model::ModelConfig& model_config,
-                                  const notes::NoteFile* dealt) {
-  HIPPOCRYPT_TRY(auto notes,
-                 dealt != nullptr ? Result<notes::NoteFile>{*dealt} : notes_of(config, index));
-  ScoredUnits scored;
-  if (config.evaluation.is_enabled()) {
-    HIPPOCRYPT_TRY(scored, scored_units(config, index, notes));
-  }
-  HIPPOCRYPT_TRY(auto chosen, choose_participants(config, index, notes));
-  HIPPOCRYPT_TRY(LocalPlan plan, make_local_plan(config, index, std::move(codec), model_config,
-                                                 ChosenNotes{std::move(notes), std::move(chosen)}));
-  if (config.evaluation.only) plan.data.report.warnings.clear();  // They are about training.
-  if (config.evaluation.is_enabled() && scored.size() < 2) {
-    plan.data.report.warnings.emplace_back(
-        "fewer than two held-out patients can be scored, so this hospital adds little but noise to "
-        "the evaluation; give its notes a split column");
-  }
-  plan.scored = std::move(scored);
-  return plan;
-}
-
-Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t index,
-                                  TextCodec codec, const model::ModelConfig& model_config,
-                                  ChosenNotes notes) {
+                                  RunNotes* run_notes) {
+  HIPPOCRYPT_TRY(HospitalNotes notes,
+                 run_notes != nullptr ? run_notes->take(index) : RunNotes{config}.take(index));
   codec.deidentify = config.privacy.deidentify;
   codec.task = config.task;
   const privacy::PatientSplit split = patient_split_of(notes.file.report);
@@ -127,18 +126,12 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   data.report.outside_share = chosen.outside_share;
   data.report.warnings =
       training_warnings(config, data.report, data.train.size(), model_config->max_context);
-  for (const std::string& warning : {chosen.advice, bypassed_account_warning(config, index)}) {
-    if (!warning.empty()) data.report.warnings.push_back(warning);
-  }
-  if (codec.deidentify && config.hospitals[index].note_fields.markup == "keep") {
-    data.report.warnings.emplace_back(
-        "with markup = \"keep\", privacy.deidentify misses names that RTF or HTML escapes; leave "
-        "the option out for a new run");
-  }
-  HIPPOCRYPT_TRY(auto params, dp_params(config, index, data.train, chosen.beyond_cap > 0));
+  add_hospital_warnings(config, notes, data.report.warnings);
+  HIPPOCRYPT_TRY(auto params, dp_params(config, index, data.train, notes.is_capped()));
   params.split = split;
   HIPPOCRYPT_TRY(auto adapter, make_initial_adapter(config, model_config));
-  return LocalPlan{std::move(data), params, std::move(adapter), std::move(chosen.identity)};
+  return LocalPlan{std::move(data), params, std::move(adapter), std::move(chosen.identity),
+                   std::move(notes.scored)};
 }
 
 }  // namespace hippocrypt::federation

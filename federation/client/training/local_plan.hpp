@@ -4,8 +4,7 @@
 
 #include <cstddef>
 
-#include "federation/client/data/hospital_data.hpp"
-#include "federation/client/evaluation/scored_units.hpp"
+#include "federation/client/data/run_notes.hpp"
 #include "federation/common/federation_config.hpp"
 #include "model/lora/lora_adapter.hpp"
 #include "model/source/open_model.hpp"
@@ -13,8 +12,6 @@
 #include "privacy/registry/account_overlap.hpp"
 
 namespace hippocrypt::federation {
-
-struct ChosenNotes;
 
 struct LocalPlan {
   HospitalData data;
@@ -36,15 +33,11 @@ privacy::DpSgdParams configured_params(const FederationConfig& config, std::size
 /// Tokens of one evaluation.
 std::size_t eval_capacity(const EncryptionConfig& encryption);
 
-/// For the hospital `index` of config.hospitals, with the notes `dealt`; null: notes_of(config,
-/// index). Errors: those of notes_of, make_hospital_data and make_initial_adapter; invalid_config
+/// Takes the notes of config.hospitals[index] from `run_notes`, or reads them if that is null.
+/// Errors: those of RunNotes::take, make_hospital_data and make_initial_adapter; invalid_config
 /// (lots would lose units often enough to matter for delta).
 Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t index,
                                   TextCodec codec, const model::ModelConfig& model_config,
-                                  const notes::NoteFile* dealt = nullptr);
-/// Does the same with notes whose participants are chosen already, but leaves `scored` empty.
-Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t index,
-                                  TextCodec codec, const model::ModelConfig& model_config,
-                                  ChosenNotes notes);
+                                  RunNotes* run_notes = nullptr);
 
 }  // namespace hippocrypt::federation

@@ -153,19 +153,20 @@ Result<std::vector<float>> LocalTrainer::begin_round(std::uint32_t round,
   return values;
 }
 
-std::vector<std::string> LocalTrainer::take_warnings() {
-  std::vector<std::string> warnings;
+std::vector<Notice> LocalTrainer::take_warnings() {
+  std::vector<Notice> warnings;
   const auto add = [&warnings](std::uint64_t count, const char* what, const char* effect) {
     if (count == 0) return;
-    warnings.push_back(fmt::format(
-        "warning: NaN or infinity arose in {} of the {}, which {}; if training has diverged, "
-        "lower training.learning_rate",
-        count, what, effect));
+    warnings.push_back(Notice::warning(
+        "not_finite",
+        fmt::format("NaN or infinity arose in {} of the {}, which {}; if training has diverged, "
+                    "lower training.learning_rate",
+                    count, what, effect)));
   };
   add(std::exchange(rejected_units_, 0), "patients' gradients", "counted as zero");
   add(std::exchange(rejected_heldout_, 0), "held-out notes", "the loss leaves out");
   std::string late = constant_time_ ? constant_time_->take_warning() : "";
-  if (!late.empty()) warnings.push_back(std::move(late));
+  if (!late.empty()) warnings.push_back(Notice::warning("time_exceeded", std::move(late)));
   return warnings;
 }
 

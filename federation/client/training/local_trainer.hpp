@@ -136,7 +136,7 @@ class LocalTrainer {
 
   /// Returns warnings for the hospital's own eyes about the work since the last call: values that
   /// were not finite, and steps that exceeded their constant time.
-  std::vector<std::string> take_warnings();
+  std::vector<Notice> take_warnings();
 
   /// Measures one step's work on the costliest batch of dummies. It charges nothing and changes no
   /// result. Errors: cancelled, those of the oracle, io.

@@ -21,13 +21,14 @@ Stretch next_stretch(const SoloPlan& plan, std::uint64_t steps_done) {
 
 Status train_solo(LocalTrainer& trainer, const SoloPlan& plan, std::vector<float>& values,
                   const std::atomic<bool>& stop, const StepCallback& on_step,
-                  const std::function<Status()>& keep,
-                  const std::function<Status(std::uint32_t round)>& before_round) {
+                  const std::function<Status()>& keep, const BeforeRound& before_round) {
   while (trainer.steps_done() < plan.total_steps()) {
     const Stretch stretch = next_stretch(plan, trainer.steps_done());
     Status taken;
     if (before_round && !stop && stretch.first_step % plan.steps_per_round == 0) {
-      taken = before_round(static_cast<std::uint32_t>(stretch.round));
+      const auto continues = before_round(static_cast<std::uint32_t>(stretch.round));
+      if (continues && !*continues) return keep();
+      if (!continues) taken = continues.error();
     }
     if (taken) {
       taken = trainer.take_steps(stretch, values, stop, [&](StepReport report) {

@@ -21,14 +21,16 @@ struct SoloPlan {
 /// than all). Each is charged by itself.
 Stretch next_stretch(const SoloPlan& plan, std::uint64_t steps_done);
 
+/// Gets each round that is about to take its first step, and returns whether training continues.
+using BeforeRound = std::function<Result<bool>(std::uint32_t round)>;
+
 /// Takes every step of the plan that `trainer` has not done, from `values` on. `keep` is called
 /// at the end of every stretch that reaches a multiple of checkpoint_every or the end, and before
 /// an error is returned, unless that is not_finite. `on_step` gets steps of the whole training,
-/// from 1. `before_round` gets each round that is about to take its first step. Errors: those of
-/// LocalTrainer::take_steps, `keep` and `before_round`; not_finite (training diverged).
+/// from 1. Errors: those of LocalTrainer::take_steps, `keep` and `before_round`; not_finite
+/// (training diverged).
 Status train_solo(LocalTrainer& trainer, const SoloPlan& plan, std::vector<float>& values,
                   const std::atomic<bool>& stop, const StepCallback& on_step,
-                  const std::function<Status()>& keep,
-                  const std::function<Status(std::uint32_t round)>& before_round = {});
+                  const std::function<Status()>& keep, const BeforeRound& before_round = {});
 
 }  // namespace hippocrypt::federation

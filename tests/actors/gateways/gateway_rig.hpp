@@ -16,6 +16,7 @@
 #include "actors/gateways/hospital_gateway.hpp"
 #include "actors/observer.hpp"
 #include "benchmarks/stand_ins.hpp"
+#include "tests/support/event_line.hpp"
 #include "tests/support/fake_link.hpp"
 #include "tests/support/temporary_folder.hpp"
 
@@ -89,9 +90,8 @@ struct Log {
   std::optional<std::vector<float>> final;
 
   void hear(const Heard& heard) {
-    if (const auto* progress = std::get_if<federation::Progress>(&heard)) {
-      notes.push_back(progress->source + ": " + progress->text);
-    } else if (const auto* event = std::get_if<federation::metrics::Event>(&heard)) {
+    if (const auto* event = std::get_if<federation::metrics::Event>(&heard)) {
+      if (auto line = test_support::event_line(*event); !line.empty()) notes.push_back(line);
       if (const auto* round = std::get_if<federation::metrics::Round>(event)) {
         rounds.push_back(*round);
       }

@@ -84,7 +84,7 @@ class HospitalSessionTest : public ::testing::Test {
         ++trainings_;
         if (trains_) act(i, sessions_[i]->on_trained(trained(train->start.round, i)));
       }
-      if (const auto* tell = std::get_if<TellHospital>(&action)) told_.push_back(tell->text);
+      if (const auto* tell = std::get_if<TellHospital>(&action)) told_.push_back(tell->notice.text);
     }
   }
   /// Hands what was sent to the collector; frames of masked updates are remembered.

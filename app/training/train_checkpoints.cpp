@@ -1,0 +1,72 @@
+#include "app/training/train_checkpoints.hpp"
+
+#include <algorithm>
+
+#include "app/runs/run_summary.hpp"
+#include "base/file.hpp"
+#include "federation/client/data/task_windows.hpp"
+#include "federation/client/data/text_beginning.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+bool is_of_evaluation(const federation::Setting& setting) {
+  return setting.key.starts_with("evaluation.");
+}
+
+Result<federation::Checkpoint> newest_checkpoint(const std::filesystem::path& folder) {
+  return federation::CheckpointStore{folder / "checkpoints", 1}.load_latest();
+}
+
+/// Whether the run can go on with `settings` and has something left to do. Errors: mismatch.
+Status check_checkpoint(const TrainOptions& options, const federation::Checkpoint& checkpoint,
+                        const std::vector<federation::Setting>& settings) {
+  const bool has_adapter = is_there(*options.resume / "adapter" / "adapter_model.safetensors");
+  const std::string going_on =
+      "; to continue from its adapter, give the new run --set " +
+      shell_word("adapter.start=" + std::filesystem::absolute(*options.resume).string());
+  if (const Status same = federation::check_same_settings(checkpoint.settings, settings); !same) {
+    return Error{same.error().code, same.error().detail + (has_adapter ? going_on : "")};
+  }
+  const auto& run = options.config.run;
+  const bool has_steps_left =
+      checkpoint.steps_done < std::uint64_t{run.rounds} * run.steps_per_round;
+  // It may have been killed between its last checkpoint and its adapter.
+  if (has_steps_left || !has_adapter) return {};
+  return Error{Errc::mismatch, options.resume->string() + " has taken all of its " +
+                                   std::to_string(checkpoint.steps_done) +
+                                   " steps; start a new run without --resume" + going_on};
+}
+
+}  // namespace
+
+Result<TrainingStart> training_start(const TrainOptions& options,
+                                     const model::ModelBundle& bundle) {
+  const federation::FederationConfig& config = options.config;
+  federation::Checkpoint state;
+  federation::TextCodec codec = federation::text_codec(bundle);
+  if (options.resume) {
+    HIPPOCRYPT_TRY(state, newest_checkpoint(*options.resume));
+    federation::keep_text_beginning(state.settings, codec);
+  }
+  HIPPOCRYPT_TRY(auto plan, make_local_plan(config, options.hospital, codec, bundle.model.config,
+                                            options.resources.notes.get()));
+  auto settings = federation::run_settings(config, options.hospital);
+  settings.push_back({"model.path (its weights)", to_hex(model_identity(bundle))});
+  settings.push_back({federation::notes_content_key, to_hex(plan.data.fingerprint)});
+  if (config.task.is_declared()) settings.push_back(federation::windows_setting(plan.data.train));
+  std::ranges::copy(federation::text_beginning(codec), std::back_inserter(settings));
+  if (config.evaluation.is_enabled())
+    std::ranges::copy_if(federation_settings(config), std::back_inserter(settings),
+                         is_of_evaluation);
+  if (options.resume) HIPPOCRYPT_TRY_VOID(check_checkpoint(options, state, settings));
+  state.settings = std::move(settings);
+  return TrainingStart{std::move(state), std::move(plan)};
+}
+
+bool began_without_evaluation(const std::filesystem::path& folder) {
+  const auto checkpoint = newest_checkpoint(folder);
+  return checkpoint && std::ranges::none_of(checkpoint->settings, is_of_evaluation);
+}
+
+}  // namespace hippocrypt::app

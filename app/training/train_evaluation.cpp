@@ -1,0 +1,72 @@
+#include "app/training/train_evaluation.hpp"
+
+#include <algorithm>
+
+#include "base/byte_reader.hpp"
+#include "base/file.hpp"
+#include "federation/client/state/checkpoint_store.hpp"
+#include "federation/common/round_vector.hpp"
+#include "federation/evaluation/evaluation_file.hpp"
+
+namespace hippocrypt::app {
+
+TrainEvaluation::TrainEvaluation(federation::Hospital& hospital, std::filesystem::path file,
+                                 OnNotice note)
+    : hospital_{hospital},
+      file_{std::move(file)},
+      note_{std::move(note)},
+      tracker_{federation::EvaluationResult::of(hospital.site().config())},
+      round_start_{hospital.site().start_values()} {}
+
+Status TrainEvaluation::restore() {
+  if (!is_there(file_)) return {};
+  HIPPOCRYPT_TRY(const Bytes bytes, read_file(file_, federation::max_checkpoint_bytes));
+  const ByteView hash = ByteView{bytes}.last(std::min(bytes.size(), sizeof(Hash256)));
+  const ByteView saved = ByteView{bytes}.first(bytes.size() - hash.size());
+  const Error damaged{Errc::tampered,
+                      file_.string() + " is damaged; restore it, or start a new run"};
+  if (!std::ranges::equal(sha256(saved), hash)) return damaged;
+  HIPPOCRYPT_TRY(const Bytes values, tracker_.restore(saved));
+  HIPPOCRYPT_TRY(round_start_, ByteReader{values}.read_list<float>(round_start_.size()));
+  const std::size_t kept = tracker_.result().history.kept_round > 0 ? round_start_.size() : 0;
+  return tracker_.kept_adapter().size() == kept ? Status{} : damaged;
+}
+
+Status TrainEvaluation::score(std::uint32_t round, const std::atomic<bool>& stop) {
+  const federation::LocalSite& site = hospital_.site();
+  const federation::RoundStart start{
+      round, 1, round_vector(site.config().aggregation.strategy, round_start_)};
+  HIPPOCRYPT_TRY(auto counts, hospital_.evaluator()->answer(start, stop));
+  for (const Notice& warning : hospital_.take_warnings()) note_(warning);
+  Contributions own{round, {site.name()}, false, {std::move(counts)}, {1}};
+  const std::string measure = tracker_.take_counts(own, round_start_);
+  if (!measure.empty()) note_(Notice::info("evaluation", measure));
+  tracker_.end_round(round, round_start_);
+  return {};
+}
+
+Result<bool> TrainEvaluation::end_round(std::uint32_t round, const std::vector<float>& values,
+                                        const std::atomic<bool>& stop) {
+  const std::uint32_t scored = tracker_.result().history.rounds_trained;
+  if (round > scored && !tracker_.is_out_of_patience()) {
+    HIPPOCRYPT_TRY_VOID(score(round, stop));
+    round_start_ = values;
+    Bytes saved = tracker_.save(raw_bytes(round_start_));
+    std::ranges::copy(sha256(saved), std::back_inserter(saved));
+    HIPPOCRYPT_TRY_VOID(write_file_atomically(file_, saved));
+  }
+  return round < scored || !tracker_.is_out_of_patience();
+}
+
+Result<std::vector<float>> TrainEvaluation::finish(const std::vector<float>& values,
+                                                   const std::filesystem::path& adapter,
+                                                   const std::atomic<bool>& stop) {
+  const std::uint32_t last = tracker_.result().rounds_planned;
+  HIPPOCRYPT_TRY(const bool has_patience, end_round(last, values, stop));
+  if (has_patience) HIPPOCRYPT_TRY_VOID(score(last + 1, stop));
+  HIPPOCRYPT_TRY_VOID(write_file_atomically(adapter / federation::evaluation_file,
+                                            encode_evaluation(tracker_.result())));
+  return tracker_.kept_adapter();
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,66 @@
+#include "federation/client/data/run_notes.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace hippocrypt::federation {
+namespace {
+
+notes::NoteFile heldout_part(const notes::NoteFile& file) {
+  notes::NoteFile part{{}, file.report};
+  std::ranges::copy_if(file.notes, std::back_inserter(part.notes),
+                       [](const notes::Note& note) { return note.split != notes::Split::train; });
+  return part;
+}
+
+}  // namespace
+
+Result<notes::NoteFile> RunNotes::read(std::size_t hospital) {
+  const HospitalConfig& own = config_.hospitals[hospital];
+  if (supply_.by_hospital.contains(own.name)) return std::move(supply_.by_hospital[own.name]);
+  const auto read_export = [this](const std::filesystem::path& path, notes::ReadOptions options) {
+    options.needs_patients = config_.privacy.unit == PrivacyUnit::patient;
+    return supply_.read ? supply_.read(path, options) : notes::read_notes(path, options);
+  };
+  if (own.deal.pool.empty()) return read_export(own.notes, own.note_fields);
+  Result<DealtNotes>& dealt = dealt_ ? *dealt_ : dealt_.emplace(deal_notes(config_, read_export));
+  if (!dealt) return dealt.error();
+  return std::move((*dealt)[hospital]).value_or(notes::NoteFile{});
+}
+
+Result<HospitalNotes> RunNotes::load(std::size_t hospital) {
+  HospitalNotes own{hospital, {}};
+  HIPPOCRYPT_TRY(own.file, read(hospital));
+  HIPPOCRYPT_TRY_VOID(check_privacy_unit(own.file.report, config_.hospitals[hospital].notes_name(),
+                                         config_.privacy.unit));
+  if (config_.evaluation.is_enabled()) {
+    HIPPOCRYPT_TRY(own.scored, scored_units(config_, hospital, own.file));
+  }
+  HIPPOCRYPT_TRY(own.participants, choose_participants(config_, hospital, own.file));
+  return own;
+}
+
+Result<const HospitalNotes*> RunNotes::of(std::size_t hospital) {
+  if (!loaded_.contains(hospital)) loaded_.emplace(hospital, Loaded{load(hospital)});
+  const Result<HospitalNotes>& own = loaded_.at(hospital).notes;
+  if (!own) return own.error();
+  return &*own;
+}
+
+Result<HospitalNotes> RunNotes::take(std::size_t hospital) {
+  const std::lock_guard lock{mutex_};
+  HIPPOCRYPT_TRY(const HospitalNotes* own, of(hospital));
+  const HospitalConfig& source = config_.hospitals[hospital];
+  if (!source.deal.pool.empty() || supply_.by_hospital.contains(source.name)) return *own;
+  Loaded& loaded = loaded_.at(hospital);
+  if (std::exchange(loaded.is_taken, true)) return load(hospital);
+  return std::exchange(*loaded.notes, {hospital, heldout_part(own->file), own->participants});
+}
+
+Result<std::vector<notes::Note>> RunNotes::heldout(std::size_t hospital) {
+  HIPPOCRYPT_TRY(const HospitalNotes* own, of(hospital));
+  return heldout_notes(heldout_part(own->file), config_.privacy.deidentify);
+}
+
+}  // namespace hippocrypt::federation

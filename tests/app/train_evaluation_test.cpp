@@ -1,0 +1,116 @@
+// What `train` shares with the hospitals of a federation: [evaluation] and privacy.constant_time.
+
+#include "app/api/resolve_config.hpp"
+#include "app/training/train_run.hpp"
+#include "federation/evaluation/evaluation_file.hpp"
+#include "privacy/ledger/ledger.hpp"
+#include "tests/app/study_fixture.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+class TrainEvaluationTest : public StudyTest {
+ protected:
+  /// Returns each charge as "s" for a step or "e" for an evaluation, with its round.
+  static std::string charges(const std::filesystem::path& run) {
+    const auto ledger =
+        succeeded(privacy::Ledger::open_to_read(run / "hospitals/cardiology/ledger.sqlite"));
+    std::string text;
+    for (const auto& row : ledger.rows())
+      text += fmt::format("{}{} ", is_evaluation(row.entry) ? 'e' : 's', row.entry.round);
+    return text;
+  }
+  static federation::EvaluationHistory history(const std::filesystem::path& run) {
+    return succeeded(federation::load_evaluation(run / "adapter"))
+        .value_or(federation::EvaluationResult{})
+        .history;
+  }
+  static std::string weights(const std::filesystem::path& run) {
+    return read_bytes(run / "adapter/adapter_model.safetensors");
+  }
+
+  /// Trains until the step of `round`, and makes the next run resume from there.
+  void stop_in(std::uint32_t round, const Config& config) {
+    std::stop_source stop;
+    RunOptions stopping = options_;
+    stopping.stop = stop.get_token();
+    stopping.on_event = [&](const Event& event) {
+      const auto* step = std::get_if<events::Step>(&event);
+      if (step != nullptr && step->round == round) stop.request_stop();
+    };
+    EXPECT_THAT(train(config, stopping).error().detail, HasSubstr("a checkpoint is kept"));
+    options_.resume = "study";
+  }
+
+  const Words scored_{"run.rounds=3", "evaluation.epsilon=2", "evaluation.every=1"};
+  const std::string all_charges_ = "s1 e1 s2 e2 s3 e3 e4 ";
+};
+
+TEST_F(TrainEvaluationTest, IsChargedLikeAFederationOfOne) {
+  const auto trained = succeeded(train(study(1, scored_), options_));
+  const auto simulated = succeeded(hippocrypt::simulate(study(1, scored_), options_));
+  EXPECT_EQ(charges(trained.folder()), all_charges_);
+  EXPECT_EQ(charges(simulated.folder()), all_charges_);
+  EXPECT_EQ(history(trained.folder()).rounds.size(), 4U);
+  EXPECT_EQ(succeeded(trained.hospitals())[0].epsilon, succeeded(simulated.hospitals())[0].epsilon);
+}
+
+TEST_F(TrainEvaluationTest, ResumesWithoutASecondCharge) {
+  for (const std::uint32_t round : {1U, 2U, 3U}) stop_in(round, study(1, scored_));
+  EXPECT_THAT(train(study(1, {"run.rounds=3"}), options_).error().detail,
+              HasSubstr("evaluation.epsilon"));
+  const std::string file = "runs/study/checkpoints/evaluations.state", state = read(file);
+  write(file, state.substr(1));
+  EXPECT_THAT(train(study(1, scored_), options_).error().detail, HasSubstr("is damaged"));
+  write(file, state);
+  const auto run = succeeded(train(study(1, scored_), options_)).folder();
+  EXPECT_EQ(charges(run), all_charges_);
+  EXPECT_EQ(history(run).rounds.size(), 4U);
+
+  // A process that is killed before it writes the adapter has paid for the last evaluation.
+  std::filesystem::remove(run / "adapter/adapter_model.safetensors");
+  succeeded(train(study(1, scored_), options_));
+  EXPECT_EQ(charges(run), all_charges_);
+}
+
+TEST_F(TrainEvaluationTest, ARunThatBeganWithoutItResumesWithoutIt) {
+  stop_in(1, study(1, {"run.rounds=3"}));
+  EXPECT_EQ(charges(succeeded(train(study(1, scored_), options_)).folder()), "s1 s2 s3 ");
+  EXPECT_THAT(all_of<events::Warning>(heard_),
+              testing::Contains(testing::Field(&events::Warning::code, "evaluation_skipped")));
+}
+
+TEST_F(TrainEvaluationTest, StopsWithoutPatienceAndKeepsTheBestAdapter) {
+  TrainOptions options;
+  options.runs = options_.runs;
+  options.config = succeeded(resolve_config(study(1, {"run.rounds=8", "privacy.noise_multiplier=0",
+                                                      "evaluation.epsilon=2", "evaluation.every=1",
+                                                      "evaluation.patience=1"})))
+                       .config;
+  float rounds = 0;
+  options.resources.scorer = [&rounds](auto&&...) {
+    const float loss = 1 + std::abs(rounds++ - 2);  // It is lowest after round 2.
+    return federation::UnitCounts(20, {loss, 10 - loss});
+  };
+  options.config.evaluation.noise_multiplier = 0.05;
+  const auto run = succeeded(train_hospital(options));
+  EXPECT_EQ(run.record.status, federation::RunStatus::finished);
+  EXPECT_EQ(run.record.rounds, 4U);
+  EXPECT_EQ(history(run.run_folder).kept_round, 2U);
+  const auto two_rounds = succeeded(train(study(1, {"privacy.noise_multiplier=0"}), options_));
+  EXPECT_EQ(weights(run.run_folder), weights(two_rounds.folder()));
+}
+
+TEST_F(TrainEvaluationTest, ConstantTimeDelaysStepsAndChangesNoResult) {
+  Words settings{"run.rounds=1", "run.steps_per_round=6", "privacy.noise_multiplier=0"};
+  const auto plain = succeeded(train(study(1, settings), options_));
+  settings.emplace_back("privacy.constant_time=true");
+  const auto timed = succeeded(train(study(1, settings), options_));
+  EXPECT_EQ(weights(timed.folder()), weights(plain.folder()));
+  EXPECT_THAT(all_of<events::Note>(heard_),
+              testing::Contains(testing::Field(&events::Note::code, "constant_time")));
+  EXPECT_GE(all_of<events::Round>(heard_).back().seconds, 5 * 0.02) << "a step gets at least 20 ms";
+}
+
+}  // namespace
+}  // namespace hippocrypt::app
