@@ -5,37 +5,31 @@
 #include <nlohmann/json.hpp>
 
 #include "base/file.hpp"
-#include "base/format_version.hpp"
-#include "base/json_nesting.hpp"
 #include "base/plain_name.hpp"
+#include "federation/common/versioned_json.hpp"
 
 namespace hippocrypt::actors {
 namespace {
 
-constexpr std::uint64_t study_status_version = 1;
+constexpr federation::JsonFormat study_status_format{1, max_study_status_bytes, 8,
+                                                     " is damaged; restart the aggregator"};
 constexpr std::array member_states{"awaited", "connected", "done", "revoked", "expired"};
-
-Error damaged_status() {
-  return {Errc::malformed, "the aggregator's status is damaged; restart the aggregator"};
-}
 
 /// Throws for any other kind of number, which a cast could not represent.
 std::uint64_t count_at(const nlohmann::json& object, const char* key) {
   return object.at(key).get_ref<const nlohmann::json::number_unsigned_t&>();
 }
 
-Result<StudyStatus> status_of(const nlohmann::json& json) {
-  HIPPOCRYPT_TRY_VOID(
-      check_version("the aggregator's status", count_at(json, "version"), study_status_version));
+StudyStatus status_of(const nlohmann::json& json) {
   StudyStatus status{json.at("run").get<std::string>(),
                      static_cast<std::uint32_t>(count_at(json, "rounds")),
                      static_cast<std::uint32_t>(count_at(json, "rounds_planned"))};
-  if (!is_plain_name(status.run)) return damaged_status();
+  federation::require_json(is_plain_name(status.run));
   json.at("settings").get_to(status.settings);
   for (const auto& entry : json.at("hospitals")) {
     const auto name = entry.at("name").get<std::string>();
     const auto* state = std::ranges::find(member_states, entry.at("state").get<std::string>());
-    if (state == member_states.end() || !is_plain_name(name)) return damaged_status();
+    federation::require_json(state != member_states.end() && is_plain_name(name));
     status.hospitals.push_back({name, static_cast<MemberState>(state - member_states.begin()),
                                 static_cast<std::int64_t>(count_at(entry, "since"))});
   }
@@ -54,20 +48,17 @@ std::string encode_study_status(const StudyStatus& status) {
     hospitals.push_back(
         {{"name", each.name}, {"state", to_string(each.state)}, {"since", each.since}});
   }
-  const nlohmann::json json{
-      {"version", study_status_version}, {"run", status.run},
-      {"rounds", status.rounds},         {"rounds_planned", status.rounds_planned},
-      {"hospitals", hospitals},          {"settings", status.settings}};
+  const nlohmann::json json{{"version", study_status_format.version},
+                            {"run", status.run},
+                            {"rounds", status.rounds},
+                            {"rounds_planned", status.rounds_planned},
+                            {"hospitals", hospitals},
+                            {"settings", status.settings}};
   return json.dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n';
 }
 
 Result<StudyStatus> decode_study_status(std::string_view text) {
-  if (text.size() > max_study_status_bytes || is_nested_deeper(text, 8)) return damaged_status();
-  try {
-    return status_of(nlohmann::json::parse(text));
-  } catch (const nlohmann::json::exception&) {
-    return damaged_status();
-  }
+  return decode_json(text, "the aggregator's status", study_status_format, status_of);
 }
 
 Result<StudyStatus> load_study_status(const std::filesystem::path& run_folder) {

@@ -1,11 +1,11 @@
 #include "app/compare/statistics.hpp"
 
 #include <algorithm>
-#include <boost/math/distributions/students_t.hpp>
 #include <cmath>
 #include <numeric>
 
 #include "hippocrypt/check.hpp"
+#include "privacy/audit/statistics.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
@@ -17,10 +17,11 @@ PairedTest paired_test(const std::vector<double>& first, std::vector<double> oth
   const auto count = static_cast<double>(other.size());
   const double error = test.difference.spread / std::sqrt(count);
   const double size = std::abs(test.difference.mean);
-  const boost::math::students_t t{count - 1};
   if (error > 1e-9 * size) {
-    test.p = 2 * cdf(t, -size / error);
-    test.detectable = (quantile(t, 1 - significance / 2 / tests) + quantile(t, 0.9)) * error;
+    test.p = 2 * privacy::audit::student_t_cdf(count - 1, -size / error);
+    test.detectable = (privacy::audit::student_t_quantile(count - 1, 1 - significance / 2 / tests) +
+                       privacy::audit::student_t_quantile(count - 1, 0.9)) *
+                      error;
   } else if (size > 0) {
     // Equal differences, as counts of answers can have by chance, leave only their signs to test.
     test.p = std::exp2(1 - count);
@@ -38,7 +39,7 @@ Estimate estimate(std::span<const double> values) {
   double squares = 0;
   for (const double value : values) squares += (value - mean) * (value - mean);
   const double spread = std::sqrt(squares / (count - 1));
-  const double t = quantile(boost::math::students_t{count - 1}, 1 - significance / 2);
+  const double t = privacy::audit::student_t_quantile(count - 1, 1 - significance / 2);
   return {mean, spread, t * spread / std::sqrt(count)};
 }
 

@@ -46,9 +46,6 @@ struct StudyAnswers {
 std::string study_text(const StudyAnswers& answers, const std::vector<NotesSource>& sources,
                        const std::vector<HospitalName>& names);
 
-/// Returns `text` as it stands in a TOML file, quotes included.
-inline std::string toml_text(const std::string& text) { return toml_string(text); }
-
 /// Returns the value of a `notes` key: the path, or a table where there are reading options.
 std::string notes_value(const NotesSource& notes);
 

@@ -65,7 +65,7 @@ Result<Document> site_for(const StudyOffer& offer, const PartyChoices& choices) 
     HIPPOCRYPT_TRY_VOID(site.apply("hospital.notes=" + notes_value(absolute_notes(choices.notes))));
   }
   if (!choices.model.empty() && identity["role"] == "server") {
-    HIPPOCRYPT_TRY_VOID(site.apply("model.0.path=" + toml_text(absolute_model(choices.model))));
+    HIPPOCRYPT_TRY_VOID(site.apply("model.0.path=" + toml_string(absolute_model(choices.model))));
   }
   return site;
 }

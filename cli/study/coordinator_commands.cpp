@@ -31,7 +31,7 @@ struct CoordinatorFlags {
   std::vector<std::string> settings() const {
     std::vector<std::string> all = study.settings;
     if (!budget.empty()) all.push_back("privacy.budget=" + budget);
-    if (!run.empty()) all.push_back("run.name=" + toml_text(run));
+    if (!run.empty()) all.push_back("run.name=" + toml_string(run));
     return all;
   }
 };

@@ -11,7 +11,8 @@
 
 #include "base/descriptor.hpp"
 #include "base/file.hpp"
-#include "base/format_version.hpp"
+#include "base/text.hpp"
+#include "federation/common/versioned_json.hpp"
 #include "federation/report/metrics_writer.hpp"
 
 namespace hippocrypt::federation {
@@ -19,8 +20,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::uint64_t file_version = 1;
-constexpr std::size_t most_bytes = std::size_t{1} << 30;
+constexpr JsonFormat reported_format{1, 1U << 30, 4, " has a damaged line"};
 constexpr const char* infinite = "infinite";
 
 std::filesystem::path file_of(const std::filesystem::path& run_folder) {
@@ -37,7 +37,7 @@ double number_from(const json& value) {
 }
 
 std::string line_of(const BudgetStatement& statement, const secagg::PublicIdentity& key) {
-  const nlohmann::ordered_json line{{"version", file_version},
+  const nlohmann::ordered_json line{{"version", reported_format.version},
                                     {"time", metrics::utc_text(std::chrono::system_clock::now())},
                                     {"hospital", statement.hospital},
                                     {"run", statement.run},
@@ -130,24 +130,21 @@ Status keep_reported_budget(const std::filesystem::path& run_folder,
 Result<ReportedBudgets> read_reported_budgets(const std::filesystem::path& run_folder,
                                               const std::string& run) {
   const auto path = file_of(run_folder);
-  auto text = read_text_file(path, most_bytes);
+  auto text = read_text_file(path, reported_format.max_bytes);
   if (!text && text.error().code == Errc::not_found) return ReportedBudgets{};
   if (!text) return std::move(text).error();
   ReportedBudgets out;
   Collected collected{run};
-  for (std::size_t at = 0; at < text->size();) {
-    const std::size_t end = std::min(text->find('\n', at), text->size());
-    const auto line = json::parse(text->begin() + static_cast<std::ptrdiff_t>(at),
-                                  text->begin() + static_cast<std::ptrdiff_t>(end), nullptr, false);
-    const bool is_empty = at == end;
-    at = end + 1;
-    if (is_empty) continue;
-    try {
-      HIPPOCRYPT_TRY_VOID(
-          check_version(path.string(), line.at("version").get<std::uint64_t>(), file_version));
-      collected.add(reported_from(line));
-    } catch (const json::exception&) {
+  for (std::string_view rest = *text; !rest.empty();) {
+    const std::string_view line = cut_at(rest, '\n');
+    if (line.empty()) continue;
+    auto reported = decode_json(line, path.string(), reported_format, reported_from);
+    if (reported) {
+      collected.add(std::move(*reported));
+    } else if (reported.error().code == Errc::malformed) {
       ++out.damaged;
+    } else {
+      return reported.error();
     }
   }
   out.statements = std::move(collected).take();

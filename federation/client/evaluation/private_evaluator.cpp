@@ -6,16 +6,16 @@
 #include <nlohmann/json.hpp>
 
 #include "base/file.hpp"
-#include "base/format_version.hpp"
 #include "base/phase_timer.hpp"
 #include "federation/client/training/work_slots.hpp"
 #include "federation/common/round_vector.hpp"
+#include "federation/common/versioned_json.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
-constexpr std::uint64_t stored_counts_version = 1;
-constexpr std::size_t max_stored_counts_bytes = std::size_t{1} << 20;
+constexpr JsonFormat stored_counts_format{
+    1, 1U << 20, 4, " is damaged; delete it, and the evaluation is charged again"};
 
 struct StoredCounts {
   std::uint32_t round = 0;
@@ -24,25 +24,15 @@ struct StoredCounts {
 };
 
 Result<StoredCounts> load_counts(const std::filesystem::path& file) {
-  StoredCounts stored;
-  if (!is_there(file)) return stored;
-  HIPPOCRYPT_TRY(const std::string text, read_text_file(file, max_stored_counts_bytes));
-  try {
-    const auto document = nlohmann::json::parse(text);
-    HIPPOCRYPT_TRY_VOID(check_version(file.string(), document.at("version").get<std::uint64_t>(),
-                                      stored_counts_version));
-    document.at("round").get_to(stored.round);
-    document.at("start").get_to(stored.start);
-    document.at("values").get_to(stored.values);
-    return stored;
-  } catch (const nlohmann::json::exception&) {
-    return Error{Errc::malformed,
-                 file.string() + " is damaged; delete it, and the evaluation is charged again"};
-  }
+  const auto read = [](const nlohmann::json& json) {
+    return StoredCounts{json.at("round"), json.at("start"), json.at("values")};
+  };
+  HIPPOCRYPT_TRY(const auto stored, load_json(file, stored_counts_format, read));
+  return stored.value_or(StoredCounts{});
 }
 
 Status save_counts(const std::filesystem::path& file, const StoredCounts& stored) {
-  const nlohmann::json document{{"version", stored_counts_version},
+  const nlohmann::json document{{"version", stored_counts_format.version},
                                 {"round", stored.round},
                                 {"start", stored.start},
                                 {"values", stored.values}};

@@ -11,7 +11,6 @@
 #include <string_view>
 #include <vector>
 
-#include "base/parse.hpp"
 #include "notes/reading/input_file.hpp"
 #include "notes/reading/sources.hpp"
 #include "notes/reading/xml_reader.hpp"
@@ -78,7 +77,5 @@ struct Workbook {
 
 /// Does what read_workbook_notes does, for parts that need not be in a zip file.
 Status read_workbook_parts(OpenWorkbookPart open_part, NoteSource& source);
-
-inline auto workbook_index(std::string_view text) { return parse_number<std::size_t>(text); }
 
 }  // namespace hippocrypt::notes

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/reading/archive.hpp"
@@ -81,7 +82,7 @@ Result<std::size_t> find_named_sheet(const Workbook& book, const NoteSource& sou
     if (lower(book.sheets[i].name) == lower(wanted)) return i;
     all.push_back(i);
   }
-  const std::size_t number = workbook_index(wanted).value_or(0);
+  const std::size_t number = parse_number<std::size_t>(wanted).value_or(0);
   if (number >= 1 && number <= all.size()) return number - 1;
   return source.at(0, {Errc::invalid_config,
                        fmt::format("there is no sheet '{}'; the sheets are {}", shown(wanted),
