@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "base/notice_texts.hpp"
+#include "hippocrypt/notice.hpp"
 #include "notes/note_report.hpp"
 #include "notes/read_options.hpp"
 
@@ -22,9 +22,6 @@ inline std::vector<Notice> reading_warnings(const NoteFileReport& report, const 
   for (const auto& loss : losses)
     warnings.push_back(Notice::warning("notes_left_out", prefix + loss));
   return warnings;
-}
-inline std::vector<std::string> warnings_of(const NoteFileReport& report, const std::string& name) {
-  return texts_of(reading_warnings(report, name));
 }
 
 /// Returns the findings that releases up to 0.1 read differently; empty if there are none.

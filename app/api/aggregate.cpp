@@ -34,8 +34,8 @@ Result<Run> aggregate(const Config& site, const AggregateOptions& options) {
     stop_requests.emplace(folder, [&stop] { stop = true; });
     return Status{};
   };
-  for (const std::string& text : federation::config_warnings(process.config)) {
-    process.on_event(events::Warning{{}, 0, text});
+  for (const Notice& notice : federation::setting_warnings(process.config)) {
+    process.on_event(events::Warning{{}, 0, notice.text, notice.code});
   }
   const auto result = actors::run_aggregator(process);
   HIPPOCRYPT_TRY_VOID(callbacks);

@@ -135,8 +135,8 @@ Status review_hospital(Proposal& proposal) {
   proposal.reports_budget = site.hospital.report_budget;
   auto& checks = proposal.checks;
   std::ranges::move(check_hospital_data(site, proposal.config), std::back_inserter(checks));
-  for (const auto& text : federation::config_warnings(proposal.config))
-    checks.push_back(warning("protection", text));
+  for (const Notice& notice : federation::setting_warnings(proposal.config))
+    checks.push_back(warning("protection", notice.text));
   const auto unfinished = federation::unfinished_run(site.hospital.folder, site.name);
   if (unfinished && !proposal.changes.empty()) {
     checks.push_back(warning(

@@ -9,9 +9,9 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/commands/open_session.hpp"
-#include "cli/commands/read_input.hpp"
 #include "cli/commands/task_commands.hpp"
 #include "cli/support/note_flags.hpp"
+#include "cli/support/notices.hpp"
 #include "cli/support/output.hpp"
 
 namespace hippocrypt::cli {
@@ -25,7 +25,7 @@ struct TaskEvalFlags {
 Status evaluate_task(const TaskEvalFlags& flags) {
   const std::atomic<bool>& stop = install_interrupt_handler();
   HIPPOCRYPT_TRY(const EvaluationPlan plan, plan_evaluation(flags.options));
-  print_warnings(plan.scored.warnings);
+  print_notices(plan.scored.warnings);
   Progress progress{std::cerr, Progress::for_stderr()};
   const auto open = [&progress](const ModelOptions& model) {
     return open_session(model, progress);

@@ -1,16 +1,10 @@
 #include "cli/commands/read_input.hpp"
 
-#include <iostream>
-
 #include "cli/support/note_flags.hpp"
 #include "cli/support/notices.hpp"
 #include "notes/report_warnings.hpp"
 
 namespace hippocrypt::cli {
-
-void print_warnings(const std::vector<std::string>& warnings) {
-  for (const std::string& warning : warnings) std::cerr << "warning: " << warning << '\n';
-}
 
 Result<notes::NoteFile> read_input_notes(const std::string& path, notes::ReadOptions options) {
   options.needs_patients = false;

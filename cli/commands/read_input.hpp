@@ -9,8 +9,6 @@
 
 namespace hippocrypt::cli {
 
-void print_warnings(const std::vector<std::string>& warnings);
-
 /// Errors: those of read_notes.
 Result<notes::NoteFile> read_input_notes(const std::string& path, notes::ReadOptions options);
 /// Reads what a command's own --text names. Errors: those of read_texts.

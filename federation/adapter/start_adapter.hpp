@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "base/notice_texts.hpp"
 #include "federation/common/federation_config.hpp"
+#include "hippocrypt/notice.hpp"
 #include "model/lora/lora_adapter.hpp"
 
 namespace hippocrypt::federation {
@@ -28,9 +28,5 @@ Status keep_start(const FederationConfig& config, const std::filesystem::path& r
 /// Returns what a user should know before budget is spent on this start: another base model, or
 /// weights that no epsilon covers. Errors: those of read_statement and read_adapter_record.
 Result<std::vector<Notice>> start_adapter_warnings(const FederationConfig& config);
-inline Result<std::vector<std::string>> start_warnings(const FederationConfig& config) {
-  HIPPOCRYPT_TRY(const auto all, start_adapter_warnings(config));
-  return texts_of(all);
-}
 
 }  // namespace hippocrypt::federation

@@ -35,7 +35,4 @@ Event event_of(Notice notice, std::string source = {}, std::uint32_t round = 0);
 /// Returns what a Warning or a Note says, behind its source; nothing for other events.
 std::optional<Notice> notice_of(const Event& event);
 
-/// Turns a line of the engine's log into a Warning if it begins with "warning: ", else a Note.
-Event note_or_warning(std::string source, std::uint32_t round, std::string text);
-
 }  // namespace hippocrypt::federation::metrics

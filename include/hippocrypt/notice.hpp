@@ -24,16 +24,6 @@ struct Notice {
   /// Returns the line that a terminal shows.
   std::string line() const { return is_warning ? "warning: " + text : text; }
   bool operator==(const Notice&) const = default;
-
-  // These conversions serve the callers that still pass plain lines.
-  Notice() = default;
-  Notice(std::string its_code, std::string its_text, bool warns)
-      : code{std::move(its_code)}, text{std::move(its_text)}, is_warning{warns} {}
-  Notice(const std::string& plain) : is_warning{plain.starts_with("warning: ")} {
-    text = plain.substr(is_warning ? 9 : 0);
-  }
-  Notice(const char* plain) : Notice{std::string{plain}} {}
-  operator std::string() const { return line(); }
 };
 
 using OnNotice = std::function<void(const Notice&)>;

@@ -33,18 +33,23 @@ TaskPrompt prompt_for_task(const TaskModel& session, std::string_view prompt) {
   }
   if (has_beginning) document = after_spaces(document.substr(before.size()));
   TaskPrompt result{prompt_of(task, document)};
-  result.messages.push_back(fmt::format(
-      "the prompt was put into the template of the task, {}; --raw-prompt leaves it as it is",
-      task.type));
+  result.messages.push_back(Notice::info(
+      "prompt_in_template",
+      fmt::format(
+          "the prompt was put into the template of the task, {}; --raw-prompt leaves it as it is",
+          task.type)));
   const auto tokens = session.bundle().tokenizer.encode(document);
   if (task.multi_label) {
-    result.messages.emplace_back(
-        "warning: this model answers one question for each label; `hippocrypt classify` asks them");
+    result.messages.push_back(Notice::warning(
+        "several_labels",
+        "this model answers one question for each label; `hippocrypt classify` asks them"));
   } else if (tokens && tokens->size() > task.window) {
-    result.messages.push_back(fmt::format(
-        "warning: the text has {} tokens, but the model was trained on windows of {}; `hippocrypt "
-        "{}` divides long documents",
-        tokens->size(), task.window, type_of(task).command));
+    result.messages.push_back(Notice::warning(
+        "long_prompt",
+        fmt::format(
+            "the text has {} tokens, but the model was trained on windows of {}; `hippocrypt "
+            "{}` divides long documents",
+            tokens->size(), task.window, type_of(task).command)));
   }
   return result;
 }

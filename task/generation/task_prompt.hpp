@@ -5,13 +5,14 @@
 #include <string_view>
 #include <vector>
 
+#include "hippocrypt/notice.hpp"
 #include "task/task_model.hpp"
 
 namespace hippocrypt::task {
 
 struct TaskPrompt {
   std::string text;
-  std::vector<std::string> messages = {};  ///< what the user should know about it
+  std::vector<Notice> messages = {};  ///< what the user should know about it
 };
 
 /// Returns `prompt` as it is if it is blank, has the template's words, or the task has no answers.

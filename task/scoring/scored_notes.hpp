@@ -18,7 +18,7 @@ struct ScoredNotes {
   bool are_heldout = true;      ///< false: some file is scored whole
   std::size_t passed_over = 0;  ///< notes of the training split
   std::string remarks;          ///< lines that say which part of each file is scored
-  std::vector<std::string> warnings;
+  std::vector<Notice> warnings;
 };
 
 /// Sets the member `patient` of each item to the rank of its `note`'s patient among theirs, and

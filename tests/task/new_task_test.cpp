@@ -116,7 +116,7 @@ TEST_F(NewTask, IsTrainedAndScoredThroughTheInterfaceAlone) {
   EXPECT_GT(verdict["after"], 0.9);
 
   const auto scored_privately =
-      nlohmann::json::parse(std::ifstream{run->folder() / "evaluation.json"});
+      nlohmann::json::parse(std::ifstream{run->folder() / "adapter/evaluation.json"});
   EXPECT_THAT(scored_privately.dump(), testing::HasSubstr("Training helped: macro F1"));
 
   app::EvaluationOptions options;

@@ -56,7 +56,7 @@ Result<task::ScoredNotes> read_scored_notes(const std::vector<NoteFileSpec>& sou
   task::ScoredNotes scored;
   for (const auto& [path, fields] : sources) {
     HIPPOCRYPT_TRY(notes::NoteFile file, notes::read_notes(path, fields));
-    for (std::string& warning : notes::warnings_of(file.report, path)) {
+    for (Notice& warning : notes::reading_warnings(file.report, path)) {
       scored.warnings.push_back(std::move(warning));
     }
     add_scored_file(std::move(file), path, part, scored);

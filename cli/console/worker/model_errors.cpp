@@ -86,14 +86,14 @@ Result<Json> evaluation_work(const Json& request, const Job& job, JobProgress& p
   EvaluationOptions options;
   options.request.flags.type = text_in(request, "task");
   options.model.adapter = text_in(request, "adapter");
-  options.model.on_notice = [&progress](const std::string& line) { progress.note(line); };
+  options.model.on_notice = [&progress](const Notice& notice) { progress.note(notice); };
   options.reading = reading_in(source);
   if (!source.is_null()) options.data = {text_in(source, "path")};
   HIPPOCRYPT_TRY(EvaluationPlan plan, plan_evaluation(options));
   if (source.is_null()) {
     HIPPOCRYPT_TRY(plan.scored, heldout_notes_of(options.model.adapter));
   }
-  for (const std::string& warning : plan.scored.warnings) progress.note("warning: " + warning);
+  for (const Notice& warning : plan.scored.warnings) progress.note(warning);
   plan.models.back().name = "fine-tuned";
   const auto open = [](const ModelOptions& model) {
     return ModelSession::open(model, interrupt_flag());

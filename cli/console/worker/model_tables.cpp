@@ -29,9 +29,8 @@ Result<Json> answer_work(const Json& request) {
   HIPPOCRYPT_TRY(ModelOptions model, with_base_model({.adapter = text_in(request, "adapter")}));
   HIPPOCRYPT_TRY(const task::TaskConfig task, recorded_task(model));
   if (is_set(request, "base")) model.adapter.clear();
-  model.on_notice = [&answer](const std::string& line) {
-    if (line.starts_with("warning: "))
-      answer["warnings"].push_back(line.substr(line.find(' ') + 1));
+  model.on_notice = [&answer](const Notice& notice) {
+    if (notice.is_warning) answer["warnings"].push_back(notice.text);
   };
   HIPPOCRYPT_TRY(const auto session, ModelSession::open(model, interrupt_flag()));
   ProgressListener silent;
@@ -55,10 +54,10 @@ Result<Json> table_work(const Json& request, const Job& job, JobProgress& progre
   options.reading.needs_patients = false;
   options.reading.is_verbatim = true;
   HIPPOCRYPT_TRY(const auto file, notes::read_notes(options.input, options.reading));
-  for (const std::string& warning : notes::warnings_of(file.report, options.input))
-    progress.note("warning: " + warning);
+  for (const Notice& warning : notes::reading_warnings(file.report, options.input))
+    progress.note(warning);
   HIPPOCRYPT_TRY(ModelOptions model, with_base_model({.adapter = text_in(request, "adapter")}));
-  model.on_notice = [&progress](const std::string& line) { progress.note(line); };
+  model.on_notice = [&progress](const Notice& notice) { progress.note(notice); };
   HIPPOCRYPT_TRY(const auto session, ModelSession::open(model, interrupt_flag()));
   progress.expect(file.notes.size());
   const task::TableInput input{file, progress, interrupt_flag(),
