@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "notes/reading/json_fields.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -28,17 +29,6 @@ std::map<std::string_view, std::vector<std::string_view>> values_by_kind(
   return by_kind;
 }
 
-/// Returns `value` with one space for each run of white space inside it.
-std::string on_one_line(std::string_view value) {
-  std::string line;
-  for (const char c : value) {
-    const bool is_blank = is_space(c);
-    if (!is_blank || !(line.empty() || line.back() == ' ')) line += is_blank ? ' ' : c;
-  }
-  if (line.ends_with(' ')) line.pop_back();
-  return line;
-}
-
 }  // namespace
 
 std::string print_facts(const std::vector<Fact>& facts) {
@@ -50,7 +40,7 @@ std::string print_facts(const std::vector<Fact>& facts) {
 std::string print_fact_lines(const std::vector<Fact>& facts) {
   std::vector<Fact> single_lines;
   for (const Fact& fact : facts) {
-    std::string value = on_one_line(fact.value);
+    std::string value = single_spaced(fact.value);
     if (!value.empty()) single_lines.push_back({fact.kind, std::move(value)});
   }
   std::string text = "\n";

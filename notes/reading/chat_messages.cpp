@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "notes/reading/json_fields.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -69,10 +70,6 @@ Result<Turn> read_message(const JsonField& entry) {
                            speaker ? "content" : "role")};
 }
 
-bool is_among(const std::string& word, std::initializer_list<std::string_view> words) {
-  return std::ranges::find(words, word) != words.end();
-}
-
 }  // namespace
 
 bool begins_with_message(std::string_view json) {
@@ -109,15 +106,16 @@ Result<std::optional<std::string>> read_text_parts(std::string_view json) {
     const auto type = std::ranges::find(fields, "type", &JsonField::name);
     const auto text = std::ranges::find(fields, "text", &JsonField::name);
     if (type == fields.end()) return std::optional<std::string>{};
-    if (is_among(type->value, {"image", "image_url", "input_image", "audio", "input_audio", "video",
-                               "file", "input_file", "tool_use", "tool_result"})) {
+    if (is_among({"image", "image_url", "input_image", "audio", "input_audio", "video", "file",
+                  "input_file", "tool_use", "tool_result"},
+                 type->value)) {
       return Error{
           Errc::malformed,
           fmt::format("a message has a part of the type '{}'; only text can be learned, so "
                       "remove the part or the record",
                       type->value)};
     }
-    if (!is_among(type->value, {"text", "input_text", "output_text"}) || text == fields.end() ||
+    if (!is_among({"text", "input_text", "output_text"}, type->value) || text == fields.end() ||
         text->type != JsonType::string) {
       return std::optional<std::string>{};
     }

@@ -10,112 +10,54 @@
 #include "base/utf8.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/option_help.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
-
-struct FieldAlias {
-  std::string_view name;  // as simplified() leaves it
-  FieldRole role;
-};
 
 /// This name and the later ones of its role are the note's ID only beside a line number.
 constexpr std::string_view first_id_of_rows = "notecsnid";
 
 /// Of a role that occurs more than once, the field whose name stands first here is taken; only for
 /// texts that would be a guess. The patient's names are in field_names.cpp.
-constexpr FieldAlias field_aliases[] = {
-    {"noteid", FieldRole::note},
-    {"reportid", FieldRole::note},
-    {"documentid", FieldRole::note},
-    {"docid", FieldRole::note},
-    {"rowid", FieldRole::note},
-    {first_id_of_rows, FieldRole::note},
-    {"notekey", FieldRole::note},
-    {"clinicalnotekey", FieldRole::note},
-    {"orderprocid", FieldRole::note},
-    {"orderid", FieldRole::note},
-    {"messageid", FieldRole::note},
-    {"line", FieldRole::line},
-    {"lineno", FieldRole::line},
-    {"linenr", FieldRole::line},
-    {"linenum", FieldRole::line},
-    {"linenbr", FieldRole::line},
-    {"linenumber", FieldRole::line},
-    {"lineid", FieldRole::line},
-    {"noteline", FieldRole::line},
-    {"notelineno", FieldRole::line},
-    {"notelinenum", FieldRole::line},
-    {"notelinenumber", FieldRole::line},
-    {"textline", FieldRole::line},
-    {"lineseq", FieldRole::line},
-    {"textseq", FieldRole::line},
-    {"seq", FieldRole::line},
-    {"seqno", FieldRole::line},
-    {"seqnr", FieldRole::line},
-    {"seqnum", FieldRole::line},
-    {"sequence", FieldRole::line},
-    {"sequenceno", FieldRole::line},
-    {"sequencenumber", FieldRole::line},
-    {"chunk", FieldRole::line},
-    {"chunkno", FieldRole::line},
-    {"chunkindex", FieldRole::line},
-    {"part", FieldRole::line},
-    {"partno", FieldRole::line},
-    {"zeile", FieldRole::line},
-    {"zeilennr", FieldRole::line},
-    {"label", FieldRole::label},
-    {"labels", FieldRole::label},
-    {"system", FieldRole::system},
-    {"systemprompt", FieldRole::system},
+/// All names are as simplified() leaves them.
+constexpr std::pair<std::string_view, FieldRole> field_aliases[] = {
+    {"noteid reportid documentid docid rowid notecsnid notekey clinicalnotekey orderprocid orderid "
+     "messageid",
+     FieldRole::note},
+    {"line lineno linenr linenum linenbr linenumber lineid noteline notelineno notelinenum "
+     "notelinenumber textline lineseq textseq seq seqno seqnr seqnum sequence sequenceno "
+     "sequencenumber chunk chunkno chunkindex part partno zeile zeilennr",
+     FieldRole::line},
+    {"label labels", FieldRole::label},
+    {"system systemprompt", FieldRole::system},
     {"history", FieldRole::history},
-    {"speciality", FieldRole::speciality},
-    {"specialty", FieldRole::speciality},
-    {"medicalspecialty", FieldRole::speciality},
+    {"speciality specialty medicalspecialty", FieldRole::speciality},
     {"split", FieldRole::split},
-    {"text", FieldRole::text},
-    {"note", FieldRole::text},
-    {"notetext", FieldRole::text},
-    {"notes", FieldRole::text},
-    {"clinicalnote", FieldRole::text},
-    {"clinicalnotes", FieldRole::text},
-    {"clinicaltext", FieldRole::text},
-    {"fulltext", FieldRole::text},
-    {"freetext", FieldRole::text},
-    {"report", FieldRole::text},
-    {"reporttext", FieldRole::text},
-    {"content", FieldRole::text},
-    {"body", FieldRole::text},
-    {"document", FieldRole::text},
-    {"documenttext", FieldRole::text},
-    {"narrative", FieldRole::text},
-    {"transcription", FieldRole::text},
-    {"brieftext", FieldRole::text},
-    {"befundtext", FieldRole::text},
-    {"berichtstext", FieldRole::text},
-    {"texte", FieldRole::text},
-    {"texto", FieldRole::text},
-    {"testo", FieldRole::text},
-    {"tekst", FieldRole::text},
+    {"text note notetext notes clinicalnote clinicalnotes clinicaltext fulltext freetext report "
+     "reporttext content body document documenttext narrative transcription brieftext befundtext "
+     "berichtstext texte texto testo tekst",
+     FieldRole::text},
     {"prompt", FieldRole::prompt},
     {"completion", FieldRole::completion},
     {"instruction", FieldRole::instruction},
     {"input", FieldRole::input},
     {"output", FieldRole::output},
-    {"messages", FieldRole::messages},
-    {"conversations", FieldRole::messages},
-    {"conversation", FieldRole::messages},
+    {"messages conversations conversation", FieldRole::messages},
 };
 
-std::size_t alias_index(const std::string& name) {
-  const auto found = std::find_if(std::begin(field_aliases), std::end(field_aliases),
-                                  [&name](const FieldAlias& alias) { return alias.name == name; });
-  return static_cast<std::size_t>(found - std::begin(field_aliases));
+/// Orders the names of one role.
+std::size_t alias_rank(std::string_view name) {
+  const std::string simple = simplified(name);
+  for (const auto& [names, role] : field_aliases) {
+    if (const std::size_t at = find_word(names, simple); at != names.npos) return at;
+  }
+  return std::string_view::npos;
 }
 
 FieldRole alias_role(std::string_view name) {
-  const std::size_t index = alias_index(simplified(name));
-  if (index < std::size(field_aliases)) return field_aliases[index].role;
+  const FieldRole role = look_up_word<field_aliases>(simplified(name));
+  if (role != FieldRole::other) return role;
   return rank_id_name(name).names_patient() ? FieldRole::patient : FieldRole::other;
 }
 
@@ -138,8 +80,7 @@ std::string name_it(std::string_view field) {
 /// In a table without a header, or an object with a key for each patient, the "names" are ids.
 bool may_be_an_id(const std::string& name) {
   constexpr std::ptrdiff_t fewest_digits = 3;
-  return std::count_if(name.begin(), name.end(), [](char c) { return c >= '0' && c <= '9'; }) >=
-         fewest_digits;
+  return std::ranges::count_if(name, is_digit) >= fewest_digits;
 }
 
 Error no_text(std::span<const std::string> found, const ReadOptions& given) {
@@ -251,9 +192,7 @@ bool FieldFinder::is_better(FieldRole role, const std::string& name,
            });
   };
   if (is_given(name) || is_given(other)) return !is_given(other);
-  if (role != FieldRole::patient) {
-    return alias_index(simplified(name)) < alias_index(simplified(other));
-  }
+  if (role != FieldRole::patient) return alias_rank(name) < alias_rank(other);
   // The alphabet breaks ties, so that the order of the fields does not matter.
   return std::pair{rank_id_name(name), simplified(name)} <
          std::pair{rank_id_name(other), simplified(other)};
@@ -272,8 +211,7 @@ Status FieldFinder::keep_rows_with_note(FieldChoice& choice,
                      : "only the rows of plain texts can be joined; leave out the setting 'line'"};
   }
   choice.set(FieldRole::line, {});
-  if (note && names_.note.empty() &&
-      alias_index(simplified(names[*note])) >= alias_index(std::string{first_id_of_rows})) {
+  if (note && names_.note.empty() && alias_rank(names[*note]) >= alias_rank(first_id_of_rows)) {
     choice.set(FieldRole::note, {});
   }
   return {};

@@ -3,22 +3,10 @@
 #include "base/text.hpp"
 #include "hippocrypt/check.hpp"
 #include "notes/synth/sources.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
-
-std::string squeeze(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    if (!is_space(c)) {
-      out.push_back(c);
-    } else if (!out.empty() && out.back() != ' ') {
-      out.push_back(' ');
-    }
-  }
-  if (!out.empty() && out.back() == ' ') out.pop_back();
-  return out;
-}
 
 Group make_group(const GroupSource& source) {
   return Group{.sexes = std::string{source.sexes},
@@ -50,7 +38,7 @@ Speciality make_speciality(const SpecialitySource& source) {
 std::vector<std::string> split_entries(std::string_view text) {
   std::vector<std::string> entries;
   while (!text.empty()) {
-    std::string entry = squeeze(cut_at(text, ';'));
+    std::string entry = single_spaced(cut_at(text, ';'));
     if (!entry.empty()) entries.push_back(std::move(entry));
   }
   return entries;

@@ -7,6 +7,7 @@
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/reading/option_help.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -78,15 +79,6 @@ constexpr std::string_view neutral_names =
     "permanence contextualaspect statusemploy typeliving abbreviation cui code section ";
 
 constexpr std::string_view true_values = " true yes y 1 ", false_values = " false no n 0 ";
-
-bool has_word(std::string_view list, std::string_view word) {
-  if (word.empty()) return false;
-  for (std::size_t at = list.find(word); at != std::string_view::npos;
-       at = list.find(word, at + 1)) {
-    if (list[at - 1] == ' ' && list[at + word.size()] == ' ') return true;
-  }
-  return false;
-}
 
 /// Returns the text in small letters, without spaces, '_' and '-' between words.
 std::string attribute_word(std::string_view text) {
@@ -165,7 +157,7 @@ std::string_view released_prefix(std::span<const MentionAttribute> attributes) {
   std::string_view prefix;
   for (const MentionAttribute& attribute : attributes) {
     const std::string word = lower(attribute.value.empty() ? attribute.name : attribute.value);
-    if (attribute.is_of_event || word.find(' ') != std::string::npos) continue;
+    if (attribute.is_of_event) continue;
     if (has_word(released_absent_words, word)) prefix = "absent_";
     if (has_word(released_past_words, word)) prefix = "past_";
   }

@@ -6,6 +6,7 @@
 #include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/annotations/label_studio.hpp"
 #include "notes/reading/sources.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -17,11 +18,6 @@ constexpr std::string_view further_fields[] = {"answer", "relations", "completio
 constexpr Finding unused_predictions{"predictions",
                                      "tasks with a model's predictions, which are not used"};
 
-template <class Names>
-bool is_listed(const Names& names, std::string_view name) {
-  return std::ranges::find(names, name) != std::end(names);
-}
-
 /// Returns the value of a field, and an empty text if there is none.
 std::string_view value_named(const std::vector<JsonField>& fields, std::string_view name) {
   const auto found = std::ranges::find(fields, name, &JsonField::name);
@@ -32,8 +28,8 @@ std::string_view value_named(const std::vector<JsonField>& fields, std::string_v
 }  // namespace
 
 bool is_annotation_field(std::string_view name) {
-  return is_listed(span_fields, name) || is_listed(class_fields, name) ||
-         is_listed(further_fields, name);
+  return is_among(span_fields, name) || is_among(class_fields, name) ||
+         is_among(further_fields, name);
 }
 
 bool may_be_flat_task(std::string_view json) {
@@ -54,10 +50,10 @@ Result<bool> RecordMarks::read_field(const JsonField& field, bool may_hold_spans
     return true;
   }
   if (!source_->options().label.empty()) return false;
-  if (is_listed(class_fields, field.name)) {
+  if (is_among(class_fields, field.name)) {
     read_labels(field.value, marks, source_->report);
   } else {
-    const bool is_for_spans = is_listed(span_fields, field.name);
+    const bool is_for_spans = is_among(span_fields, field.name);
     if (is_for_spans && field.value == "[]") return true;
     if (!is_for_spans && !may_hold_spans) return false;
     HIPPOCRYPT_TRY(const bool has_spans,

@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/reading/sources.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -31,11 +32,6 @@ constexpr std::string_view category_words =
     "note nursing operative other outpatient part physician pos positive progress referral report "
     "reports shard site station summaries summary surgery true unit unknown unsup visit visits "
     "ward wards xray year yes ";
-
-bool is_in_word_list(std::string_view list, std::string_view word) {
-  return word.find(' ') == std::string_view::npos &&
-         list.find(fmt::format(" {} ", word)) != std::string_view::npos;
-}
 
 /// "MTS-TrainingSet2" has the words "mts", "training", "set" and "2".
 std::vector<std::string> words_of_path_part(std::string_view name) {
@@ -74,7 +70,7 @@ bool is_category_word(std::string_view word) {
   for (const std::string_view ending : {"ology", "ologie", "iatry", "iatrie", "iatrics"}) {
     if (word.ends_with(ending)) return true;
   }
-  return is_in_word_list(category_words, word) || is_in_word_list(generic_folder_words, word);
+  return has_word(category_words, word) || has_word(generic_folder_words, word);
 }
 
 }  // namespace
@@ -84,10 +80,9 @@ bool is_auxiliary_file(std::string_view file_name) {
   const std::string_view view = name;
   const std::size_t dot = view.rfind('.');
   return view.starts_with("~$") ||  // Excel's and Word's lock files
-         view.starts_with("readme") || is_in_word_list(auxiliary_names, view) ||
-         is_in_word_list(auxiliary_stems, view.substr(0, view.find('.'))) ||
-         (dot != std::string_view::npos &&
-          is_in_word_list(auxiliary_endings, view.substr(dot + 1)));
+         view.starts_with("readme") || has_word(auxiliary_names, view) ||
+         has_word(auxiliary_stems, view.substr(0, view.find('.'))) ||
+         (dot != std::string_view::npos && has_word(auxiliary_endings, view.substr(dot + 1)));
 }
 
 NamedSplit split_in_name(std::string_view name) {
@@ -105,7 +100,7 @@ NamedSplit split_in_name(std::string_view name) {
 }
 
 bool is_generic_folder_name(std::string_view name) {
-  return is_in_word_list(generic_folder_words, lower(name));
+  return has_word(generic_folder_words, lower(name));
 }
 
 bool is_category_name(std::string_view name) {

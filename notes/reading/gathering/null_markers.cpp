@@ -5,6 +5,7 @@
 #include "base/text.hpp"
 #include "notes/reading/fields.hpp"
 #include "notes/reading/gathering/gathered_notes.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -28,13 +29,11 @@ bool is_null_marker(std::string_view value, ValueKind kind) {
   constexpr std::size_t longest = 9;
   value = without_outer_spaces(value);
   if (value.empty() || value.size() > longest || is_digit(value.back())) return false;
-  const auto is_in = [](const auto& markers, std::string_view word) {
-    return std::ranges::find(markers, word) != std::end(markers);
-  };
-  if (is_in(markers_of_parts, value)) return true;
+  if (is_among(markers_of_parts, value)) return true;
   if (kind == ValueKind::part || value == "Na" || value == "Nan") return false;  // two given names
   const std::string word = lower(value);
-  return is_in(markers_of_texts, word) || (kind == ValueKind::id && is_in(markers_of_ids, word));
+  return is_among(markers_of_texts, word) ||
+         (kind == ValueKind::id && is_among(markers_of_ids, word));
 }
 
 void NullMarkers::clear(std::string& value, ValueKind kind) {

@@ -1,9 +1,9 @@
 #include "notes/reading/markup/html_tags.hpp"
 
 #include <algorithm>
-#include <unordered_map>
 
 #include "base/text.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -13,12 +13,7 @@ struct HtmlElement {
   bool is_certain = false;  // no plain note has this word in brackets
 };
 
-struct HtmlElements {
-  std::string_view names;  // separated by spaces
-  HtmlElement element;
-};
-
-constexpr HtmlElements html_element_rows[] = {
+constexpr std::pair<std::string_view, HtmlElement> html_element_rows[] = {
     {"b i u em strong span font sup sub tt ins del strike nobr abbr tbody thead tfoot colgroup",
      {HtmlKind::inline_text, true}},
     {"a big small", {HtmlKind::inline_text, false}},
@@ -39,25 +34,6 @@ constexpr HtmlElements html_element_rows[] = {
     {"tr", {HtmlKind::row, true}},
     {"td th", {HtmlKind::cell, true}},
 };
-
-HtmlElement html_element_named(std::string_view name) {
-  static const auto elements = [] {
-    std::unordered_map<std::string_view, HtmlElement> all;
-    for (const HtmlElements& row : html_element_rows) {
-      for (std::string_view rest = row.names; !rest.empty();) all[cut_at(rest, ' ')] = row.element;
-    }
-    return all;
-  }();
-  const auto found = elements.find(name);
-  return found == elements.end() ? HtmlElement{} : found->second;
-}
-
-bool is_html_word_of(std::string_view words, std::string_view word) {
-  while (!words.empty()) {
-    if (cut_at(words, ' ') == word) return true;
-  }
-  return false;
-}
 
 std::string_view take_html_name(std::string_view& rest) {
   const auto is_ascii_letter = [](char c) { return is_lower(c) || is_upper(c); };
@@ -106,9 +82,9 @@ bool take_html_attributes(std::string_view& rest) {
   const HtmlAttribute first = take_html_attribute(rest);
   if (first.name.empty()) return true;
   if (!first.value &&
-      !is_html_word_of("nowrap noshade hidden checked selected disabled readonly "
-                       "compact border open async defer contenteditable",
-                       lower(first.name)) &&
+      !has_word("nowrap noshade hidden checked selected disabled readonly "
+                "compact border open async defer contenteditable",
+                lower(first.name)) &&
       !first.name.starts_with("data-")) {
     return false;
   }
@@ -125,7 +101,7 @@ bool has_usual_attribute(const HtmlTag& tag) {
   std::string_view rest = tag.attributes;
   const HtmlAttribute first = take_html_attribute(rest);
   return first.value &&
-         is_html_word_of(
+         has_word(
              "style class id href src alt face size color align valign lang dir border width "
              "height colspan rowspan cellpadding cellspacing xmlns charset http-equiv",
              lower(first.name));
@@ -137,11 +113,12 @@ bool shows_html(const HtmlTag& tag, std::string_view written, bool is_first) {
   if (has_usual_attribute(tag) || tag.kind == HtmlKind::line_break || tag.name == "html")
     return true;
   // Prompts put their parts between tags such as <summary> and <table>.
-  const bool is_certain = html_element_named(tag.name).is_certain && tag.kind != HtmlKind::table;
-  if (tag.is_end) return is_certain || is_html_word_of("a style script", tag.name);
+  const bool is_certain =
+      look_up_word<html_element_rows>(tag.name).is_certain && tag.kind != HtmlKind::table;
+  if (tag.is_end) return is_certain || has_word("a style script", tag.name);
   if (tag.is_self_closed) return is_certain;
   // Some notes head their plan with <P>.
-  return is_html_word_of("<p> <div> <li> <td>", written) || (is_first && written == "<P>");
+  return has_word("<p> <div> <li> <td>", written) || (is_first && written == "<P>");
 }
 
 }  // namespace
@@ -165,7 +142,7 @@ std::optional<HtmlTag> read_html_tag(std::string_view text) {
   const std::string_view inside = rest;
   if (!take_html_attributes(rest)) return {};
   tag.attributes = after_spaces(inside.substr(0, inside.size() - rest.size()));
-  const HtmlElement element = html_element_named(tag.name);
+  const HtmlElement element = look_up_word<html_element_rows>(tag.name);
   tag.kind = element.kind;
   tag.is_end = is_end;
   tag.is_self_closed = rest.starts_with("/>");

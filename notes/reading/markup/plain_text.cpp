@@ -5,14 +5,10 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
-
-template <std::size_t count>
-bool is_character_of(const std::string_view (&characters)[count], std::string_view character) {
-  return std::find(characters, characters + count, character) != characters + count;
-}
 
 /// Returns what stands for a character in plain text.
 std::string_view plain_character(std::string_view character) {
@@ -25,8 +21,8 @@ std::string_view plain_character(std::string_view character) {
                                                 "\u2007", "\u2009", "\u202F"};
   static constexpr std::string_view invisible[] = {"\u00AD", "\u200B", "\u200E",
                                                    "\u200F", "\u2060", "\uFEFF"};
-  if (is_character_of(spaces, character)) return " ";
-  if (is_character_of(invisible, character)) return "";
+  if (is_among(spaces, character)) return " ";
+  if (is_among(invisible, character)) return "";
   if (character == "\u2011") return "-";
   return character == "\u2028" || character == "\u2029" ? "\n" : character;
 }

@@ -1,21 +1,13 @@
 #include "notes/reading/markup/rtf_words.hpp"
 
-#include <unordered_map>
 #include <utility>
 
-#include "base/text.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-using RtfMeanings = std::unordered_map<std::string_view, RtfMeaning>;
-
-struct RtfWords {
-  std::string_view words;  // separated by spaces
-  RtfMeaning meaning;
-};
-
-constexpr RtfWords rtf_word_rows[] = {
+constexpr std::pair<std::string_view, RtfMeaning> rtf_word_rows[] = {
     {"par line sect page column", {RtfAction::character, "\n"}},
     {"tab", {RtfAction::character, "\t"}},
     {"~ emspace enspace qmspace", {RtfAction::character, " "}},
@@ -68,17 +60,7 @@ constexpr std::pair<std::int32_t, std::int32_t> rtf_charset_pages[] = {
 
 }  // namespace
 
-RtfMeaning meaning_of_rtf_word(std::string_view word) {
-  static const RtfMeanings meanings = [] {
-    RtfMeanings all;
-    for (const RtfWords& row : rtf_word_rows) {
-      for (std::string_view rest = row.words; !rest.empty();) all[cut_at(rest, ' ')] = row.meaning;
-    }
-    return all;
-  }();
-  const auto found = meanings.find(word);
-  return found == meanings.end() ? RtfMeaning{} : found->second;
-}
+RtfMeaning meaning_of_rtf_word(std::string_view word) { return look_up_word<rtf_word_rows>(word); }
 
 std::int32_t code_page_of_rtf_charset(std::int32_t charset) {
   for (const auto& [known, code_page] : rtf_charset_pages) {
