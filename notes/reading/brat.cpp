@@ -204,7 +204,7 @@ Status take_brat_document(BratDocument document, NoteSource& source) {
   HIPPOCRYPT_TRY_VOID(file.read(document.annotations));
   HIPPOCRYPT_TRY(Marks marks, file.marks());
   HIPPOCRYPT_TRY(const bool is_kept, source.annotations.convert(document.note, std::move(marks)));
-  return is_kept ? source.add_note(std::move(document.note), document.split_word) : Status{};
+  return is_kept ? source.add_note(std::move(document.note)) : Status{};
 }
 
 }  // namespace hippocrypt::notes

@@ -16,7 +16,6 @@ struct BratDocument {
   /// with its original line ends, because offsets count them.
   Note note;
   std::string_view annotations = {};  ///< the .ann file as UTF-8
-  std::string_view split_word = {};   ///< as for NoteSource::add_note
 };
 
 /// Adds the document to `source` as a prompt with its facts and spans, or counts it as left out.

@@ -80,10 +80,7 @@ std::vector<Turn> with_context(ChatContext context, std::vector<Turn> turns) {
 
 Result<bool> compose_chat(const FieldChoice& choice, Record& record, Note& note,
                           NoteSource& source) {
-  const auto take = [&](FieldRole role) {
-    const auto place = choice[role];
-    return place ? std::move(record.values[*place]) : std::string{};
-  };
+  const auto take = [&](FieldRole role) { return record.take(choice, role); };
   HIPPOCRYPT_TRY(ChatContext context,
                  read_context(take(FieldRole::system), take(FieldRole::history), source.report));
   const bool is_alpaca = choice[FieldRole::instruction].has_value();

@@ -1,6 +1,7 @@
 #include "notes/reading/sources.hpp"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 
@@ -9,8 +10,8 @@
 #include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/chat_record.hpp"
 #include "notes/reading/gathering/note_rows.hpp"
-#include "notes/reading/gathering/source_state.hpp"
 #include "notes/reading/gathering/splits.hpp"
+#include "notes/reading/health/health_export.hpp"
 #include "notes/reading/markup.hpp"
 #include "notes/reading/patient_id.hpp"
 
@@ -64,19 +65,9 @@ bool is_split_word(std::string_view word) {
   return read_split(word).value_or(GivenSplit::none) != GivenSplit::none;
 }
 
-NoteSource::State::State(NoteSource& owner)
-    : source{owner}, option_status{check_source_options(owner.options())} {
-  if (owner.options().patient_pattern.empty()) return;
-  const RE2& compiled = pattern.emplace(owner.options().patient_pattern, RE2::Quiet);
-  if (compiled.ok()) return;
-  option_status = Error{Errc::invalid_config,
-                        "the setting 'patient_pattern' is no regular expression in RE2's syntax: " +
-                            shown(compiled.error(), 100)};
-}
-
-Status NoteSource::State::apply_pattern(std::string& patient) const {
-  if (!pattern || patient.empty()) return {};
-  const auto id = id_by_pattern(*pattern, patient);
+Status NoteSource::apply_pattern(std::string& patient) const {
+  if (!pattern_ || patient.empty()) return {};
+  const auto id = id_by_pattern(*pattern_, patient);
   if (!id) {
     return Error{Errc::invalid_config,
                  "the setting 'patient_pattern' finds no ID in this note's patient; correct the "
@@ -86,29 +77,28 @@ Status NoteSource::State::apply_pattern(std::string& patient) const {
   return {};
 }
 
-Result<bool> NoteSource::State::finish_text(Note& note) {
+Result<bool> NoteSource::finish_text(Note& note) {
   if (!note.annotations || note.annotations->spans.empty()) {
-    if (source.options().markup != "keep") {
-      HIPPOCRYPT_TRY_VOID(convert_note_markup(note, source.report));
+    if (options().markup != "keep") {
+      HIPPOCRYPT_TRY_VOID(convert_note_markup(note, report));
     }
-    if (note.prompt.empty()) null_markers.clear(note.text, ValueKind::text);
+    if (note.prompt.empty()) null_markers_.clear(note.text, ValueKind::text);
   }
   const bool is_empty = note.turns.empty() ? is_blank(note.text) : !has_answer(note.turns);
-  if (is_empty && !source.options().is_verbatim) {
-    ++source.report.without_text;
+  if (is_empty && !options().is_verbatim) {
+    ++report.without_text;
     return false;
   }
   note.text.shrink_to_fit();  // as it has grown cell by cell
   return true;
 }
 
-Result<bool> NoteSource::State::prepare(Note& note, std::string split_word, NoteOrigin& origin) {
-  HIPPOCRYPT_TRY_VOID(option_status);
-  const ReadOptions& options = source.options();
-  null_markers.clear(split_word, ValueKind::id);
-  if (is_blank(split_word)) split_word = is_switched_off(options.split) ? "" : file.split;
+Result<bool> NoteSource::prepare(Note& note, std::string split_word, NoteOrigin& origin) {
+  HIPPOCRYPT_TRY_VOID(option_status_);
+  null_markers_.clear(split_word, ValueKind::id);
+  if (is_blank(split_word)) split_word = is_switched_off(options().split) ? "" : file_.split;
   const auto split = read_split(split_word);
-  if (!split && !options.is_verbatim) {
+  if (!split && !options().is_verbatim) {
     return Error{Errc::malformed, "the split must be 'train' or 'heldout', or 'dev' or 'test'"};
   }
   origin.split = split.value_or(GivenSplit::none);
@@ -117,18 +107,18 @@ Result<bool> NoteSource::State::prepare(Note& note, std::string split_word, Note
     if (!has_text) return false;
   }
   if (is_blank(note.patient_id)) {
-    note.patient_id = is_switched_off(options.patient) ? "" : file.patient;
+    note.patient_id = is_switched_off(options().patient) ? "" : file_.patient;
   }
-  null_markers.clear(note.patient_id, ValueKind::id);
-  null_markers.clear(note.note_id, ValueKind::text);
-  null_markers.clear(note.speciality, ValueKind::part);
+  null_markers_.clear(note.patient_id, ValueKind::id);
+  null_markers_.clear(note.note_id, ValueKind::text);
+  null_markers_.clear(note.speciality, ValueKind::part);
   if (note.speciality.empty()) note.speciality = "any";
   HIPPOCRYPT_TRY_VOID(apply_pattern(note.patient_id));
   return true;
 }
 
-void NoteSource::State::add_side_values(SideValues side, const FieldChoice& choice, Note& note,
-                                        NoteOrigin& origin) {
+void NoteSource::add_side_values(SideValues side, const FieldChoice& choice, Note& note,
+                                 NoteOrigin& origin) {
   if (!side.kept.empty()) {
     note.kept = std::make_shared<const std::vector<std::string>>(std::move(side.kept));
   }
@@ -136,34 +126,34 @@ void NoteSource::State::add_side_values(SideValues side, const FieldChoice& choi
     note.note_id = std::move(side.id);
     if (!check_names(note)) note.note_id.clear();
     origin.has_plain_id = true;
-    if (side_names.note.empty()) side_names.note = side.id_field;
+    if (side_names_.note.empty()) side_names_.note = side.id_field;
   }
   // Beside a prompt, such a field describes the question; the completion is the answer.
   if (side.label.empty() || choice[FieldRole::label] || !choice[FieldRole::text]) return;
   if (note.annotations || !note.prompt.empty()) return;
-  Annotations annotations{.labels = labels_in_cell(side.label, source.report)};
-  if (annotations.labels.empty()) return;
-  note.annotations = std::make_shared<const Annotations>(std::move(annotations));
+  Annotations labelled{.labels = labels_in_cell(side.label, report)};
+  if (labelled.labels.empty()) return;
+  note.annotations = std::make_shared<const Annotations>(std::move(labelled));
   origin.has_side_labels = true;
-  if (side_names.label.empty()) side_names.label = side.label_field;
+  if (side_names_.label.empty()) side_names_.label = side.label_field;
 }
 
-Status NoteSource::State::keep(Note note, NoteOrigin origin) {
+Status NoteSource::keep(Note note, NoteOrigin origin) {
   HIPPOCRYPT_TRY_VOID(check_names(note));
-  if (gathered.origins.size() == max_notes) {
+  if (gathered_.origins.size() == max_notes) {
     return Error{Errc::limit_exceeded,
                  fmt::format("more than {} notes; split the file", max_notes)};
   }
-  if (!std::exchange(is_file_listed, true)) {
-    gathered.files.push_back((file.name.empty() ? source.path : file.name).string());
-    if (source.options().is_verbatim) gathered.paths.push_back(file.path);
+  if (!std::exchange(is_file_listed_, true)) {
+    gathered_.files.push_back((file_.name.empty() ? path : file_.name).string());
+    if (options().is_verbatim) gathered_.paths.push_back(file_.path);
   }
-  origin.file = static_cast<std::uint32_t>(gathered.files.size() - 1);
-  const bool is_whole_file = source.report.format == NoteFormat::folder && !file.name.empty();
+  origin.file = static_cast<std::uint32_t>(gathered_.files.size() - 1);
+  const bool is_whole_file = report.format == NoteFormat::folder && !file_.name.empty();
   origin.line = is_whole_file ? 0 : static_cast<std::uint32_t>(note.line);
-  origin.row = static_cast<std::uint32_t>(source.row);
-  origin.record = static_cast<std::uint32_t>(gathered.origins.size());
-  gathered.add(std::move(note), origin);
+  origin.row = static_cast<std::uint32_t>(row);
+  origin.record = static_cast<std::uint32_t>(gathered_.origins.size());
+  gathered_.add(std::move(note), origin);
   return {};
 }
 
@@ -173,20 +163,26 @@ NoteSource::NoteSource(std::filesystem::path place, const ReadOptions& options, 
       side_fields{catalogue.finder()},
       label_rows{labels},
       annotations{options, report},
-      state_{std::make_unique<State>(*this)} {}
+      option_status_{check_source_options(options)} {
+  if (options.patient_pattern.empty()) return;
+  pattern_ = std::make_unique<RE2>(options.patient_pattern, RE2::Quiet);
+  if (pattern_->ok()) return;
+  option_status_ =
+      Error{Errc::invalid_config,
+            "the setting 'patient_pattern' is no regular expression in RE2's syntax: " +
+                shown(pattern_->error(), 100)};
+}
 
 NoteSource::~NoteSource() = default;
 
 void NoteSource::begin_file(FileContext file) {
-  state_->file = std::move(file);
-  state_->is_file_listed = false;
+  file_ = std::move(file);
+  is_file_listed_ = false;
   row = 0;
 }
 
-const FileContext& NoteSource::file() const { return state_->file; }
-
 Error NoteSource::at(std::size_t line, const Error& error) const {
-  const std::filesystem::path& name = state_->file.name.empty() ? path : state_->file.name;
+  const std::filesystem::path& name = file_.name.empty() ? path : file_.name;
   return Error{error.code, file_and_line(name.string(), line) + ": " + error.detail};
 }
 
@@ -195,10 +191,8 @@ void NoteSource::add(const Repairs& repairs) {
   report.replaced_sequences += repairs.lost_characters;
 }
 
-void NoteSource::unify_ids() { state_->are_ids_numbers = true; }
-
 void NoteSource::name_fields(const FieldNames& names) {
-  FieldNames& named = state_->named_fields;
+  FieldNames& named = named_fields_;
   if (named.text.empty()) named.text = names.text;
   for (const NamedRole& role : named_roles) {
     if ((named.*role.used).empty()) named.*role.used = names.*role.used;
@@ -206,7 +200,6 @@ void NoteSource::name_fields(const FieldNames& names) {
 }
 
 Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t line) {
-  State& state = *state_;
   NoteOrigin origin;
   origin.is_cell = report.format == NoteFormat::table || report.format == NoteFormat::workbook;
   // JSON has a null of its own, so there a part that reads "NULL" is meant.
@@ -214,51 +207,45 @@ Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t l
        {FieldRole::text, FieldRole::prompt, FieldRole::completion, FieldRole::instruction,
         FieldRole::input, FieldRole::output, FieldRole::system, FieldRole::history}) {
     const auto place = choice[role];
-    if (place && origin.is_cell) state.null_markers.clear(record.values[*place], ValueKind::part);
+    if (place && origin.is_cell) null_markers_.clear(record.values[*place], ValueKind::part);
   }
   // A missing label leaves the note as it was, so it is not counted.
   if (const auto label = choice[FieldRole::label];
       label && is_null_marker(record.values[*label], ValueKind::part)) {
     record.values[*label].clear();
   }
-  const auto value = [&](FieldRole role) {
-    const auto place = choice[role];
-    return place ? std::move(record.values[*place]) : std::string{};
-  };
   if (options().is_verbatim) keep_own_text(choice, record);
   Note note;
   note.line = line;
   HIPPOCRYPT_TRY(const bool is_composed, compose_chat(choice, record, note, *this));
   if (!is_composed) return {};
-  note.patient_id = value(FieldRole::patient);
-  note.note_id = value(FieldRole::note);
-  note.speciality = value(FieldRole::speciality);
+  note.patient_id = record.take(choice, FieldRole::patient);
+  note.note_id = record.take(choice, FieldRole::note);
+  note.speciality = record.take(choice, FieldRole::speciality);
   origin.is_row = choice[FieldRole::line] && note.prompt.empty() && note.turns.empty();
   if (origin.is_row) {
-    origin.number = read_row_number(value(FieldRole::line));
+    origin.number = read_row_number(record.take(choice, FieldRole::line));
     note.text.shrink_to_fit();
   }
-  HIPPOCRYPT_TRY(const bool has_text, state.prepare(note, value(FieldRole::split), origin));
+  HIPPOCRYPT_TRY(const bool has_text, prepare(note, record.take(choice, FieldRole::split), origin));
   if (!has_text) return {};
-  state.add_side_values(std::move(record.side), choice, note, origin);
-  state.evidence.add(record.names.empty() ? catalogue.last_names() : record.names, record.values,
-                     choice, note.patient_id,
-                     static_cast<std::uint32_t>(state.gathered.origins.size()), catalogue);
-  if (const Status fits = check_names(note); !fits && state.evidence.has_weak_name()) {
-    if (!state.unfit_patient) state.unfit_patient = at(line, fits.error());
+  add_side_values(std::move(record.side), choice, note, origin);
+  evidence_.add(record.names.empty() ? catalogue.last_names() : record.names, record.values, choice,
+                note.patient_id, static_cast<std::uint32_t>(gathered_.origins.size()), catalogue);
+  if (const Status fits = check_names(note); !fits && evidence_.has_weak_name()) {
+    if (!unfit_patient_) unfit_patient_ = at(line, fits.error());
     note.patient_id.clear();
   }
-  return state.keep(std::move(note), origin);
+  return keep(std::move(note), origin);
 }
 
-Status NoteSource::add_note(Note note, std::string_view split_word) {
+Status NoteSource::add_note(Note note) {
   if (is_switched_off(options().patient)) note.patient_id.clear();
   if (is_switched_off(options().note)) note.note_id.clear();
-  if (is_switched_off(options().split)) split_word = {};
   NoteOrigin origin;
-  state_->add_side_values(side_fields.read({}, {}, file().path), {}, note, origin);
-  HIPPOCRYPT_TRY(const bool has_text, state_->prepare(note, std::string{split_word}, origin));
-  return has_text ? state_->keep(std::move(note), origin) : Status{};
+  add_side_values(side_fields.read({}, {}, file().path), {}, note, origin);
+  HIPPOCRYPT_TRY(const bool has_text, prepare(note, {}, origin));
+  return has_text ? keep(std::move(note), origin) : Status{};
 }
 
 }  // namespace hippocrypt::notes

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -14,6 +15,9 @@
 #include "notes/reading/annotations/converter.hpp"
 #include "notes/reading/annotations/marks.hpp"
 #include "notes/reading/field_catalogue.hpp"
+#include "notes/reading/gathering/gathered_notes.hpp"
+#include "notes/reading/gathering/null_markers.hpp"
+#include "notes/reading/gathering/patient_doubts.hpp"
 #include "notes/reading/label_file.hpp"
 #include "notes/reading/side_fields.hpp"
 #include "notes/reading/tables/column_guess.hpp"
@@ -28,6 +32,12 @@ struct Record {
   std::vector<Turn> turns;          ///< of the field of messages
   Marks marks = {};                 ///< what annotators said about it
   SideValues side = {};
+
+  /// Moves the value out, or returns an empty one if no field has the role.
+  std::string take(const FieldChoice& choice, FieldRole role) {
+    const auto place = choice[role];
+    return place ? std::move(values[*place]) : std::string{};
+  }
 };
 
 /// One file of a folder or an archive.
@@ -38,15 +48,7 @@ struct FileContext {
   std::string path = {};            ///< within the folder; it may name a patient
 };
 
-class NoteSource;
-
-/// Notes that a reader holds back until all files have been read.
-class HeldNotes {
- public:
-  virtual ~HeldNotes() = default;
-  /// Adds the notes to `source`. Its errors name their file.
-  virtual Status hand_over(NoteSource& source) = 0;
-};
+class HealthExport;
 
 /// A file or folder while it is read: gathers its notes, and completes what it leaves out once all
 /// are there.
@@ -62,21 +64,20 @@ class NoteSource {
 
   /// The notes that follow come from this file.
   void begin_file(FileContext file);
-  const FileContext& file() const;
+  const FileContext& file() const { return file_; }
   /// Takes what `choice` names out of `record` as a note, unless there is nothing to learn: no
   /// text, or no word of the assistant. The error lacks file and line, which `at` adds. Errors:
   /// those of add_note and compose_chat.
   Status take(const FieldChoice& choice, Record& record, std::size_t line);
-  /// Takes a note of a format that has no fields to choose. The caller sets `note.line`;
-  /// `split_word` is the split as the file spells it, and empty if it gives none. Errors: malformed
-  /// (an id that is too long or has control characters, an unknown split), limit_exceeded
+  /// Takes a note of a format that has no fields to choose. The caller sets `note.line`. Errors:
+  /// malformed (an id that is too long or has control characters, an unknown split), limit_exceeded
   /// (max_notes), invalid_config (a wrong option, an id that patient_pattern does not match).
-  Status add_note(Note note, std::string_view split_word = {});
+  Status add_note(Note note);
   /// Says for the summary where the parts of such notes come from; the first name of each stays.
   void name_fields(const FieldNames& names);
   void add(const Repairs& repairs);
   /// Numbers were among the patients' ids, so "1.0" means 1.
-  void unify_ids();
+  void unify_ids() { are_ids_numbers_ = true; }
   /// Returns the error with the current file and the line before it; line 0 is left out.
   Error at(std::size_t line, const Error& error) const;
 
@@ -95,11 +96,41 @@ class NoteSource {
   std::size_t row = 0;  ///< of the record within its file, from 1; its reader counts
   NoteFileReport report;
   AnnotationConverter annotations;
-  std::unique_ptr<HeldNotes> held_notes;  ///< finish() takes them first
+  std::unique_ptr<HealthExport> held_notes;  ///< wait for all files; finish() takes them first
 
  private:
-  struct State;
-  std::unique_ptr<State> state_;
+  /// Settles the note's IDs and split. Returns false if it has nothing to learn, and counts that.
+  Result<bool> prepare(Note& note, std::string split_word, NoteOrigin& origin);
+  Status keep(Note note, NoteOrigin origin);
+  void add_side_values(SideValues side, const FieldChoice& choice, Note& note, NoteOrigin& origin);
+  Status apply_pattern(std::string& patient) const;
+  /// Converts the markup of a whole note. Returns false if it has nothing to learn, and counts
+  /// that.
+  Result<bool> finish_text(Note& note);
+
+  // These are the steps of finish(), in gathering/finish.cpp.
+  Status name_used_fields();
+  Status settle_ids();
+  Status finish_rows();
+  Status settle_patients();
+  Status doubt_patients(const NumberedPatients& patients);
+  Status group();
+  Status group_verbatim();
+  Error no_notes() const;
+  bool keeps_case() const { return report.format == NoteFormat::fhir; }
+
+  Status option_status_;
+  std::unique_ptr<re2::RE2> pattern_;
+  FileContext file_;
+  bool is_file_listed_ = false;  // in gathered_.files
+  GatheredNotes gathered_;
+  PatientEvidence evidence_;
+  NullMarkers null_markers_;
+  FieldNames named_fields_;
+  FieldNames side_names_;  // of the first plain ID and the first label that SideFields gave
+  /// The error of a value that is no ID, which stands unless its field turns out to hold prose.
+  std::optional<Error> unfit_patient_;
+  bool are_ids_numbers_ = false;
 };
 
 /// The error with the name of its file before it.

@@ -7,9 +7,10 @@
 
 #include "base/utf8.hpp"
 #include "notes/reading/gathering/note_rows.hpp"
-#include "notes/reading/gathering/source_state.hpp"
 #include "notes/reading/gathering/splits.hpp"
+#include "notes/reading/health/health_export.hpp"
 #include "notes/reading/option_help.hpp"
+#include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -116,16 +117,18 @@ void count_notes_of_patients(std::vector<std::uint32_t> counts, NoteFileReport& 
 
 }  // namespace
 
-Error NoteSource::State::no_notes() const {
-  NoteFileReport report = source.report;
-  null_markers.add_to(report);
-  std::vector<std::string> reasons = describe_losses(report);
+Error NoteSource::no_notes() const {
+  NoteFileReport counted = report;
+  null_markers_.add_to(counted);
+  std::vector<std::string> reasons = describe_losses(counted);
   if (!report.ignored_files.empty()) {
     reasons.push_back(fmt::format("files without notes: {}", report.ignored_files.size()));
   }
-  if (!reasons.empty()) reasons.insert(reasons.end(), report.remarks.begin(), report.remarks.end());
+  if (!reasons.empty()) {
+    reasons.insert(reasons.end(), counted.remarks.begin(), counted.remarks.end());
+  }
   if (reasons.empty()) {
-    if (!source.catalogue.used().text.empty()) {
+    if (!catalogue.used().text.empty()) {
       reasons.emplace_back("there is a header, but no row below it");
     } else if (report.format == NoteFormat::folder) {
       reasons.emplace_back("it holds no files, or only hidden ones");
@@ -134,23 +137,20 @@ Error NoteSource::State::no_notes() const {
                                                               : "no record in it is a note");
     }
   }
-  return in_file(source.path,
-                 {Errc::malformed, fmt::format("no notes; {}", fmt::join(reasons, "; "))});
+  return in_file(path, {Errc::malformed, fmt::format("no notes; {}", fmt::join(reasons, "; "))});
 }
 
-Status NoteSource::State::name_used_fields() {
-  NoteFileReport& report = source.report;
-  FieldCatalogue& fields = source.catalogue;
-  source.name_fields(fields.used());
-  source.name_fields(report.fields);
-  source.name_fields(side_names);
-  report.fields = named_fields;
-  if (fields.used().text.empty()) return {};  // no reader had fields to choose
-  if (const Status given = fields.check_given(report.fields); !given) {
-    return in_file(source.path, given.error());
+Status NoteSource::name_used_fields() {
+  name_fields(catalogue.used());
+  name_fields(report.fields);
+  name_fields(side_names_);
+  report.fields = named_fields_;
+  if (catalogue.used().text.empty()) return {};  // no reader had fields to choose
+  if (const Status given = catalogue.check_given(report.fields); !given) {
+    return in_file(path, given.error());
   }
-  for (std::string& name : fields.ignored()) {
-    if (report.fields.note.empty() && fields.role_of(name) == FieldRole::line) {
+  for (std::string& name : catalogue.ignored()) {
+    if (report.fields.note.empty() && catalogue.role_of(name) == FieldRole::line) {
       report.remarks.push_back(
           fmt::format("each row is a note; if '{}' numbers the rows of longer notes, name the "
                       "field with their ID with {}",
@@ -162,147 +162,140 @@ Status NoteSource::State::name_used_fields() {
   return {};
 }
 
-Status NoteSource::State::settle_ids() {
-  if (evidence.holds_prose()) {
-    for (Note& note : gathered.notes) std::string{}.swap(note.patient_id);
+Status NoteSource::settle_ids() {
+  if (evidence_.holds_prose()) {
+    for (Note& note : gathered_.notes) std::string{}.swap(note.patient_id);
     return {};
   }
-  if (unfit_patient) return *unfit_patient;
-  const bool are_same = source.options().similar_ids == "same";
-  for (Note& note : gathered.notes) {
-    if (are_ids_numbers) note.patient_id = plain_id(note.patient_id);
+  if (unfit_patient_) return *unfit_patient_;
+  const bool are_same = options().similar_ids == "same";
+  for (Note& note : gathered_.notes) {
+    if (are_ids_numbers_) note.patient_id = plain_id(note.patient_id);
     if (!are_same) continue;
     std::string id = canonical_id(note.patient_id, keeps_case());
-    if (id != note.patient_id) source.report.count(respelled_id_finding);
+    if (id != note.patient_id) report.count(respelled_id_finding);
     note.patient_id = std::move(id);
   }
   return {};
 }
 
-Status NoteSource::State::finish_rows() {
-  HIPPOCRYPT_TRY_VOID(join_rows(gathered, source.report));
-  std::vector<bool> has_text(gathered.notes.size(), true);
-  for (std::size_t i = 0; i < gathered.notes.size(); ++i) {
-    if (!gathered.origins[i].is_row) continue;
-    std::string& text = gathered.notes[i].text;
+Status NoteSource::finish_rows() {
+  HIPPOCRYPT_TRY_VOID(join_rows(gathered_, report));
+  std::vector<bool> has_text(gathered_.notes.size(), true);
+  for (std::size_t i = 0; i < gathered_.notes.size(); ++i) {
+    if (!gathered_.origins[i].is_row) continue;
+    std::string& text = gathered_.notes[i].text;
     const std::string_view trimmed = without_outer_spaces(text);
-    const bool is_trimmed = gathered.origins[i].is_cell && !source.options().is_verbatim;
+    const bool is_trimmed = gathered_.origins[i].is_cell && !options().is_verbatim;
     if (is_trimmed && trimmed.size() < text.size()) text = std::string{trimmed};
-    const Result<bool> is_note = finish_text(gathered.notes[i]);
-    if (!is_note) return gathered.at(i, is_note.error());
+    const Result<bool> is_note = finish_text(gathered_.notes[i]);
+    if (!is_note) return gathered_.at(i, is_note.error());
     has_text[i] = is_note.value();
     if (text.size() <= max_note_line_bytes) continue;
-    return gathered.at(i, {Errc::limit_exceeded,
-                           fmt::format("the rows of this note have more than {} MiB; check that "
-                                       "its ID belongs to one note only",
-                                       max_note_line_bytes >> 20)});
+    return gathered_.at(i, {Errc::limit_exceeded,
+                            fmt::format("the rows of this note have more than {} MiB; check that "
+                                        "its ID belongs to one note only",
+                                        max_note_line_bytes >> 20)});
   }
-  gathered.filter([&](std::size_t i) { return has_text[i]; });
+  gathered_.filter([&](std::size_t i) { return has_text[i]; });
   return {};
 }
 
-Status NoteSource::State::settle_patients() {
-  NoteFileReport& report = source.report;
+Status NoteSource::settle_patients() {
   const auto has_patient = [](const Note& note) { return !note.patient_id.empty(); };
-  report.has_patients = std::ranges::any_of(gathered.notes, has_patient);
-  const bool is_verbatim = source.options().is_verbatim;
+  report.has_patients = std::ranges::any_of(gathered_.notes, has_patient);
+  const bool is_verbatim = options().is_verbatim;
   if (report.has_patients) {
-    report.without_patient += gathered.filter(
-        [&](std::size_t i) { return is_verbatim || has_patient(gathered.notes[i]); });
+    report.without_patient += gathered_.filter(
+        [&](std::size_t i) { return is_verbatim || has_patient(gathered_.notes[i]); });
     if (report.fields.patient.empty()) report.fields.patient = "folder";
     return {};
   }
-  evidence.explain_absence(gathered, source.options(), report);
-  if (!source.catalogue.used().patient.empty()) report.ignored.push_back(report.fields.patient);
+  evidence_.explain_absence(gathered_, options(), report);
+  if (!catalogue.used().patient.empty()) report.ignored.push_back(report.fields.patient);
   report.fields.patient.clear();
-  if (pattern) {
-    return in_file(source.path, {Errc::invalid_config,
-                                 "the setting 'patient_pattern' needs the patient's field; name it "
-                                 "with " +
-                                     how_to_set("patient", "NAME")});
+  if (pattern_) {
+    return in_file(path, {Errc::invalid_config,
+                          "the setting 'patient_pattern' needs the patient's field; name it "
+                          "with " +
+                              how_to_set("patient", "NAME")});
   }
-  if (!is_verbatim) make_up_patients(gathered, report);
+  if (!is_verbatim) make_up_patients(gathered_, report);
   return {};
 }
 
-Status NoteSource::State::doubt_patients(const NumberedPatients& patients) {
-  NoteFileReport& report = source.report;
-  const ReadOptions& options = source.options();
+Status NoteSource::doubt_patients(const NumberedPatients& patients) {
   if (report.has_patients) {
-    evidence.doubt(gathered, patients, options, report);
-    if (options.similar_ids.empty()) doubt_similar_ids(gathered, patients, keeps_case(), report);
+    evidence_.doubt(gathered_, patients, options(), report);
+    if (options().similar_ids.empty()) doubt_similar_ids(gathered_, patients, keeps_case(), report);
   }
-  if (options.needs_patients && !report.doubts.empty()) {
-    return in_file(source.path, {Errc::invalid_config, report.doubts.front()});
+  if (options().needs_patients && !report.doubts.empty()) {
+    return in_file(path, {Errc::invalid_config, report.doubts.front()});
   }
   return {};
 }
 
-Status NoteSource::State::group() {
-  NoteFileReport& report = source.report;
-  NumberedPatients patients{gathered.notes};
+Status NoteSource::group() {
+  NumberedPatients patients{gathered_.notes};
   HIPPOCRYPT_TRY_VOID(doubt_patients(patients));
-  HIPPOCRYPT_TRY_VOID(assign_splits(gathered, patients, report));
-  number_notes(gathered.notes, patients,
+  HIPPOCRYPT_TRY_VOID(assign_splits(gathered_, patients, report));
+  number_notes(gathered_.notes, patients,
                !report.fields.note.empty() && report.format != NoteFormat::folder);
-  HIPPOCRYPT_TRY_VOID(drop_repeated(gathered, patients, report));
+  HIPPOCRYPT_TRY_VOID(drop_repeated(gathered_, patients, report));
   count_notes_of_patients(std::move(patients.note_count), report);
   return {};
 }
 
-Status NoteSource::State::group_verbatim() {
-  NoteFileReport& report = source.report;
-  std::vector<Note>& notes = gathered.notes;
+Status NoteSource::group_verbatim() {
+  std::vector<Note>& notes = gathered_.notes;
   NumberedPatients patients{notes};
   if (std::ranges::find(notes, "", &Note::patient_id) == notes.end()) {
     HIPPOCRYPT_TRY_VOID(doubt_patients(patients));
   }
   // No guarantee rests on the splits here, so a patient may be in both.
-  if (!assign_splits(gathered, patients, report)) {
+  if (!assign_splits(gathered_, patients, report)) {
     for (std::size_t i = 0; i < notes.size(); ++i) {
       notes[i].split =
-          gathered.origins[i].split > GivenSplit::train ? Split::heldout : Split::train;
+          gathered_.origins[i].split > GivenSplit::train ? Split::heldout : Split::train;
     }
   }
-  if (!side_names.note.empty() && count_shared_ids(notes, patients) > 0) {
+  if (!side_names_.note.empty() && count_shared_ids(notes, patients) > 0) {
     // A column whose values repeat is no ID of notes after all.
     for (std::size_t i = 0; i < notes.size(); ++i) {
-      if (gathered.origins[i].has_plain_id) notes[i].note_id.clear();
+      if (gathered_.origins[i].has_plain_id) notes[i].note_id.clear();
     }
-    if (report.fields.note == side_names.note) {
+    if (report.fields.note == side_names_.note) {
       report.ignored.push_back(std::exchange(report.fields.note, {}));
     }
   }
   report.count(shared_id_finding, count_shared_ids(notes, patients));
-  name_notes_by_place(gathered, !report.fields.note.empty());
+  name_notes_by_place(gathered_, !report.fields.note.empty());
   count_notes_of_patients(std::move(patients.note_count), report);
   return {};
 }
 
 Result<NoteFile> NoteSource::finish() {
-  State& state = *state_;
-  GatheredNotes& gathered = state.gathered;
-  if (!state.option_status) return in_file(path, state.option_status.error());
+  if (!option_status_) return in_file(path, option_status_.error());
   if (held_notes) HIPPOCRYPT_TRY_VOID(held_notes->hand_over(*this));
   held_notes.reset();
-  gathered.close();
-  HIPPOCRYPT_TRY_VOID(state.settle_ids());
-  HIPPOCRYPT_TRY_VOID(state.finish_rows());
-  gathered.filter([&](std::size_t i) {
-    return annotations.settle(gathered.notes[i], gathered.origins[i].has_side_labels);
+  gathered_.close();
+  HIPPOCRYPT_TRY_VOID(settle_ids());
+  HIPPOCRYPT_TRY_VOID(finish_rows());
+  gathered_.filter([&](std::size_t i) {
+    return annotations.settle(gathered_.notes[i], gathered_.origins[i].has_side_labels);
   });
   if (const Status settled = annotations.finish(); !settled) return in_file(path, settled.error());
-  if (gathered.notes.empty()) return state.no_notes();
-  HIPPOCRYPT_TRY_VOID(state.name_used_fields());
-  if (const Status chosen = choose_heldout(gathered, options().heldout, report); !chosen) {
+  if (gathered_.notes.empty()) return no_notes();
+  HIPPOCRYPT_TRY_VOID(name_used_fields());
+  if (const Status chosen = choose_heldout(gathered_, options().heldout, report); !chosen) {
     return in_file(path, chosen.error());
   }
-  state.null_markers.add_to(report);
-  HIPPOCRYPT_TRY_VOID(state.settle_patients());
-  HIPPOCRYPT_TRY_VOID(options().is_verbatim ? state.group_verbatim() : state.group());
+  null_markers_.add_to(report);
+  HIPPOCRYPT_TRY_VOID(settle_patients());
+  HIPPOCRYPT_TRY_VOID(options().is_verbatim ? group_verbatim() : group());
   if (const Status kept = side_fields.check_kept(report); !kept) return in_file(path, kept.error());
-  report.notes = gathered.notes.size();
-  return NoteFile{std::move(gathered.notes), std::move(report)};
+  report.notes = gathered_.notes.size();
+  return NoteFile{std::move(gathered_.notes), std::move(report)};
 }
 
 }  // namespace hippocrypt::notes

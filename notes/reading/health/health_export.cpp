@@ -50,9 +50,8 @@ std::string patient_doubt_words(const PatientDoubt& doubt, const ReadOptions& op
 
 HealthExport& HealthExport::begin_file(NoteSource& source) {
   if (!source.held_notes) source.held_notes = std::make_unique<HealthExport>();
-  auto& held = dynamic_cast<HealthExport&>(*source.held_notes);
-  held.files_.push_back(source.file());
-  return held;
+  source.held_notes->files_.push_back(source.file());
+  return *source.held_notes;
 }
 
 Status HealthExport::add(HealthDocument document) {

@@ -13,7 +13,7 @@
 
 namespace hippocrypt::notes {
 
-class HealthExport final : public HeldNotes {
+class HealthExport {
  public:
   /// Returns the export of a source and tells it that the current file begins.
   static HealthExport& begin_file(NoteSource& source);
@@ -24,7 +24,7 @@ class HealthExport final : public HeldNotes {
   Status add(HealthDocument document, FhirRenderings renderings);
 
   /// Errors: invalid_config (a doubt about the patient), limit_exceeded, those of add_note.
-  Status hand_over(NoteSource& source) override;
+  Status hand_over(NoteSource& source);
 
   PatientIndex patients;
   FhirBinaries binaries;
