@@ -15,19 +15,17 @@
 namespace hippocrypt::notes {
 namespace {
 
-/// How the notes lie in a text whose first character is '{' or '['.
-enum class JsonLayout { lines, list, objects };
-
-JsonLayout json_layout(std::string_view start) {
+/// Returns whether a text whose first character is '{' or '[' has one object a line.
+bool has_json_lines(std::string_view start) {
   start = after_spaces(start);
-  if (start.starts_with('[')) return JsonLayout::list;
+  if (start.starts_with('[')) return false;
   JsonDepth depth;
   for (const char c : start) {
-    if (c == '\n') return depth.is_in_string() ? JsonLayout::lines : JsonLayout::objects;
+    if (c == '\n') return depth.is_in_string();
     depth.add(c);
     if (depth.depth() == 0) break;
   }
-  return JsonLayout::lines;
+  return true;
 }
 
 /// The objects of a JSON list, or of a file where each takes several lines, one after another.
@@ -40,11 +38,10 @@ class JsonObjects {
   /// object without end), limit_exceeded (an object larger than max_note_line_bytes), io,
   /// unsupported.
   Result<bool> next();
-  /// Valid until next().
-  std::string_view object() const { return object_; }
-  /// Where it begins, from 1.
-  std::size_t line() const { return line_; }
-  std::size_t lines() const { return lines_; }
+  /// Returns the object, which is valid until next().
+  std::string_view line() const { return object_; }
+  /// Returns the line where it begins, from 1, or the last line once there is no object left.
+  std::size_t number() const { return line_; }
   const Repairs& repairs() const { return repairer_.repairs(); }
 
  private:
@@ -123,9 +120,10 @@ Result<bool> JsonObjects::next() {
   return true;
 }
 
-Status read_json_lines(TextFile& file, NoteSource& source) {
-  LineReader lines{file};
-  JsonRecordReader records{source};
+/// Reads what a LineReader or JsonObjects hands out.
+template <class Lines>
+Status read_json_records(Lines lines, NoteSource& source) {
+  RecordMarks marks{source};
   while (true) {
     const auto is_line = lines.next();
     if (!is_line) return source.at(lines.number(), is_line.error());
@@ -134,26 +132,11 @@ Status read_json_lines(TextFile& file, NoteSource& source) {
       ++source.report.blank_lines;
       continue;
     }
-    const Status status = records.take(lines.line(), lines.number());
+    const Status status = take_json_record(lines.line(), lines.number(), marks, source);
     if (!status) return source.at(lines.number(), status.error());
   }
   source.report.lines += lines.number();
   source.add(lines.repairs());
-  return {};
-}
-
-Status read_json_objects(TextFile& file, NoteSource& source) {
-  JsonObjects objects{file};
-  JsonRecordReader records{source};
-  while (true) {
-    const auto is_object = objects.next();
-    if (!is_object) return source.at(objects.line(), is_object.error());
-    if (!is_object.value()) break;
-    const Status status = records.take(objects.object(), objects.line());
-    if (!status) return source.at(objects.line(), status.error());
-  }
-  source.report.lines += objects.lines();
-  source.add(objects.repairs());
   return {};
 }
 
@@ -162,7 +145,7 @@ Status read_json_objects(TextFile& file, NoteSource& source) {
 bool has_own_fields(const TextFile& file) {
   std::string_view start = after_spaces(file.start());
   if (start.empty()) return true;
-  if (start.front() != '{' || json_layout(start) != JsonLayout::lines) return false;
+  if (start.front() != '{' || !has_json_lines(start)) return false;
   const auto fields = split_json(cut_at(start, '\n'), [](const std::string& name) {
     return name == "text" || name == "prompt" || name == "completion" || name == "messages";
   });
@@ -188,8 +171,8 @@ bool holds_many_notes(TextFile& file, std::string_view text) {
 }
 
 Status read_json_notes(TextFile& file, NoteSource& source) {
-  if (json_layout(file.start()) == JsonLayout::lines) return read_json_lines(file, source);
-  return read_json_objects(file, source);
+  return has_json_lines(file.start()) ? read_json_records(LineReader{file}, source)
+                                      : read_json_records(JsonObjects{file}, source);
 }
 
 }  // namespace hippocrypt::notes

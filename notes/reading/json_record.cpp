@@ -317,30 +317,31 @@ Status RecordBuilder::take(std::size_t line) {
 
 }  // namespace
 
-Status JsonRecordReader::take(std::string_view json, std::size_t line) {
+Status take_json_record(std::string_view json, std::size_t line, RecordMarks& record_marks,
+                        NoteSource& source) {
   if (after_spaces(json).starts_with('[')) {
     return Error{Errc::malformed, "an array, not a JSON object"};
   }
-  if (source_->label_rows != nullptr) return take_label_object(json, *source_);
-  ++source_->row;
-  FieldCatalogue& catalogue = source_->catalogue;
+  if (source.label_rows != nullptr) return take_label_object(json, source);
+  ++source.row;
+  FieldCatalogue& catalogue = source.catalogue;
   // The catalogue lists all names that it meets as ignored, so it meets these only if they are.
   const bool wants_all = may_be_flat_task(json);
   const auto is_wanted = [&](const std::string& name) {
     return wants_all || is_metadata_field(name) || is_annotation_field(name) ||
            is_abstract_name(name) || catalogue.role_of(name) != FieldRole::other ||
-           catalogue.is_watched(name) || source_->side_fields.wants(name);
+           catalogue.is_watched(name) || source.side_fields.wants(name);
   };
   HIPPOCRYPT_TRY(std::vector<JsonField> fields, split_json(json, is_wanted));
-  HIPPOCRYPT_TRY(SideValues side, read_side_fields(fields, *source_));
-  HIPPOCRYPT_TRY(const bool is_task, lift_data(fields, *source_));
+  HIPPOCRYPT_TRY(SideValues side, read_side_fields(fields, source));
+  HIPPOCRYPT_TRY(const bool is_task, lift_data(fields, source));
   if (is_task) side.label.clear();  // the annotators have corrected it
-  lift_abstract(fields, *source_);
-  HIPPOCRYPT_TRY_VOID(lift_metadata(fields, *source_));
+  lift_abstract(fields, source);
+  HIPPOCRYPT_TRY_VOID(lift_metadata(fields, source));
   Marks marks;
-  HIPPOCRYPT_TRY(const bool is_kept, marks_.read(fields, is_task, marks));
+  HIPPOCRYPT_TRY(const bool is_kept, record_marks.read(fields, is_task, marks));
   if (!is_kept) return {};
-  RecordBuilder builder{*source_, std::move(marks), std::move(side)};
+  RecordBuilder builder{source, std::move(marks), std::move(side)};
   for (JsonField& field : fields) HIPPOCRYPT_TRY_VOID(builder.add(std::move(field)));
   return builder.take(line);
 }

@@ -86,13 +86,8 @@ class FhirReader {
     FhirResource resource;
     std::string full_url;
     json_.members([&](std::string_view key) {
-      if (key == "resource") {
-        resource = read_resource(scope);
-      } else if (key == "fullUrl") {
-        json_.read(full_url);
-      } else {
-        json_.skip();
-      }
+      if (key == "resource") resource = read_resource(scope);
+      if (key == "fullUrl") json_.read(full_url);
     });
     take(resource, {full_url, scope});
   }
@@ -195,7 +190,6 @@ bool begins_fhir(std::string_view start) {
       is_flat = is_flat || (first == '"' && (key == "text" || key.find('_', 1) != key.npos));
       has_content = has_content || (first == '[' &&
                                     (key == "content" || key == "entry" || key == "presentedForm"));
-      json.skip();
     });
     // The type may follow a value that is longer than the start of the file.
     if (json.error() && !is_flat) {

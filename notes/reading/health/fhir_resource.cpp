@@ -10,8 +10,7 @@ template <class Read>
 void read_fhir_child(JsonCursor& json, std::string_view name, const Read& read) {
   json.elements([&] {
     json.members([&](std::string_view key) {
-      if (key != name) return json.skip();
-      read();
+      if (key == name) read();
     });
   });
 }
@@ -39,8 +38,6 @@ PatientIdentifier read_fhir_identifier(JsonCursor& json) {
           if (kind_of_identifier(code, "") != IdentifierKind::other) type = code;
         });
       });
-    } else {
-      json.skip();
     }
   });
   identifier.authority = authority_of_system(system);
@@ -55,15 +52,9 @@ FhirReference read_fhir_reference(JsonCursor& json) {
     return reference;
   }
   json.members([&](std::string_view key) {
-    if (key == "reference") {
-      json.read(reference.url);
-    } else if (key == "type") {
-      json.read(reference.type);
-    } else if (key == "identifier") {
-      reference.identifier = read_fhir_identifier(json);
-    } else {
-      json.skip();
-    }
+    if (key == "reference") json.read(reference.url);
+    if (key == "type") json.read(reference.type);
+    if (key == "identifier") reference.identifier = read_fhir_identifier(json);
   });
   return reference;
 }
@@ -79,8 +70,6 @@ void read_fhir_attachment_member(JsonCursor& json, std::string_view key,
     const bool is_whole = json.read(attachment.data, is_needed ? max_attachment_bytes : 0);
     attachment.has_data = !is_whole || !attachment.data.empty();
     attachment.is_too_large = is_needed && !is_whole;
-  } else {
-    json.skip();
   }
 }
 
@@ -94,21 +83,16 @@ void read_fhir_relation(JsonCursor& json, FhirResource& resource) {
   std::string code;
   FhirReference target;
   json.members([&](std::string_view key) {
-    if (key == "code") {
-      json.read(code);
-    } else if (key == "target") {
-      target = read_fhir_reference(json);
-    } else {
-      json.skip();
-    }
+    if (key == "code") json.read(code);
+    if (key == "target") target = read_fhir_reference(json);
   });
   if (code == "replaces") append_fhir_element(json, resource.related, std::move(target));
 }
 
 void read_fhir_meta(JsonCursor& json, FhirResource& resource) {
   json.members([&](std::string_view key) {
-    if (key != "versionId" && key != "lastUpdated") return json.skip();
-    json.read(key == "versionId" ? resource.version : resource.last_updated);
+    if (key == "versionId") json.read(resource.version);
+    if (key == "lastUpdated") json.read(resource.last_updated);
   });
 }
 
@@ -119,8 +103,8 @@ void read_fhir_contained(JsonCursor& json, FhirResource& resource) {
   append_fhir_element(json, resource.contained, std::move(inner));
 }
 
-/// Takes a member that is an object or a list. Returns false if notes do not need it.
-bool read_fhir_structure(JsonCursor& json, std::string_view key, FhirResource& resource) {
+/// Takes a member that is an object or a list, if notes need it.
+void read_fhir_structure(JsonCursor& json, std::string_view key, FhirResource& resource) {
   if (key == "subject") {
     resource.subject = read_fhir_reference(json);
   } else if (key == "meta") {
@@ -142,10 +126,7 @@ bool read_fhir_structure(JsonCursor& json, std::string_view key, FhirResource& r
     read_fhir_child(json, "other", [&] {
       append_fhir_element(json, resource.related, read_fhir_reference(json));
     });
-  } else {
-    return false;
   }
-  return true;
 }
 
 }  // namespace
@@ -169,8 +150,8 @@ void read_fhir_member(JsonCursor& json, std::string_view key, FhirResource& reso
     json.fail({Errc::limit_exceeded, "the conclusion of the report is longer than 128 MiB"});
   } else if (is_needed && (key == "contentType" || key == "data")) {
     read_fhir_attachment_member(json, key, resource.binary);
-  } else if (!is_needed || !read_fhir_structure(json, key, resource)) {
-    json.skip();
+  } else if (is_needed) {
+    read_fhir_structure(json, key, resource);
   }
 }
 

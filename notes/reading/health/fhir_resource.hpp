@@ -35,7 +35,7 @@ struct FhirResource {
   bool is_document() const { return type == "DocumentReference" || type == "DiagnosticReport"; }
 };
 
-/// Takes the value of the member `key` into the resource, or skips it. Members come in any order.
+/// Takes the value of the member `key` into the resource, if needed. Members come in any order.
 void read_fhir_member(JsonCursor& json, std::string_view key, FhirResource& resource);
 
 /// Returns an identifier's system as CDA and HL7 v2 would spell it.

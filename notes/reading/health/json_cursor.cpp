@@ -46,6 +46,7 @@ char JsonCursor::peek() {
 }
 
 bool JsonCursor::enter(char close) {
+  is_value_taken_ = true;
   ++at_;
   if (peek() == close) {
     ++at_;
@@ -136,6 +137,7 @@ void JsonCursor::read_literal(std::string& text) {
 }
 
 bool JsonCursor::read(std::string& text, std::size_t most) {
+  is_value_taken_ = true;
   const char c = peek();
   if (c == '"') return read_string(text, most);
   if (c == '{' || c == '[') {
@@ -149,7 +151,7 @@ bool JsonCursor::read(std::string& text, std::size_t most) {
 
 void JsonCursor::skip() {
   const char c = peek();
-  if (c == '{') return members([this](std::string_view) { skip(); });
+  if (c == '{') return members([](std::string_view) {});
   if (c == '[') return elements([this] { skip(); });
   read(skipped_, 0);
 }

@@ -28,13 +28,16 @@ class JsonCursor {
   char peek();
   bool is_at_end() { return peek() == '\0' && at_ == piece_.size(); }
 
-  /// Calls `read(key)` for each member of an object; it must take the value.
+  /// Calls `read(key)` for each member of an object, and skips the values that it leaves.
   template <class Read>
   void members(const Read& read) {
     if (peek() != '{') return skip();
     std::string key;
     for (bool is_more = enter('}'); is_more; is_more = advance('}')) {
-      if (read_key(key)) read(std::string_view{key});
+      if (!read_key(key)) return;
+      is_value_taken_ = false;
+      read(std::string_view{key});
+      if (!is_value_taken_) skip();
     }
   }
 
@@ -67,7 +70,7 @@ class JsonCursor {
   std::function<Result<bool>(std::string&)> read_piece_;
   std::string piece_, skipped_;
   std::size_t at_ = 0, line_ = 1, depth_ = 0;
-  bool has_ended_ = false;
+  bool has_ended_ = false, is_value_taken_ = false;
   std::optional<Error> error_;
 };
 
