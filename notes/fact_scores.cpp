@@ -34,37 +34,27 @@ bool overlap(const Placed& a, const Placed& b) {
 }
 
 /// The most pairs of overlapping facts in which each has one partner at most (Kuhn's algorithm).
-class Pairing {
- public:
-  Pairing(const std::vector<Placed>& there, const std::vector<Placed>& found)
-      : there_{there}, found_{found}, partner_(there.size()) {}
-
-  std::size_t most_pairs() {
-    std::size_t pairs = 0;
-    for (std::size_t i = 0; i < found_.size(); ++i) {
-      std::vector<bool> asked(there_.size());
-      if (find_partner(i, asked)) ++pairs;
-    }
-    return pairs;
-  }
-
- private:
-  bool find_partner(std::size_t found, std::vector<bool>& asked) {
-    for (std::size_t i = 0; i < there_.size(); ++i) {
-      if (asked[i] || !overlap(there_[i], found_[found])) continue;
+std::size_t most_pairs(const std::vector<Placed>& there, const std::vector<Placed>& found) {
+  std::vector<const Placed*> partner(there.size());
+  std::vector<bool> asked;
+  const std::function<bool(const Placed&)> find_partner = [&](const Placed& fact) {
+    for (std::size_t i = 0; i < there.size(); ++i) {
+      if (asked[i] || !overlap(there[i], fact)) continue;
       asked[i] = true;
-      if (!partner_[i] || find_partner(*partner_[i], asked)) {
-        partner_[i] = found;
+      if (partner[i] == nullptr || find_partner(*partner[i])) {
+        partner[i] = &fact;
         return true;
       }
     }
     return false;
+  };
+  std::size_t pairs = 0;
+  for (const Placed& fact : found) {
+    asked.assign(there.size(), false);
+    if (find_partner(fact)) ++pairs;
   }
-
-  const std::vector<Placed>& there_;
-  const std::vector<Placed>& found_;
-  std::vector<std::optional<std::size_t>> partner_;
-};
+  return pairs;
+}
 
 /// The middle 95 % of a figure of the patients that are drawn.
 ScoreInterval resample(std::size_t patients,
@@ -114,7 +104,7 @@ CountsByKind compare_facts(std::string_view text, const std::vector<Fact>& there
       const auto is_same = [&](const Placed& other) { return other.key == fact.key; };
       if (std::any_of(known->second.begin(), known->second.end(), is_same)) ++count.strict;
     }
-    count.lenient = Pairing{known->second, facts}.most_pairs();
+    count.lenient = most_pairs(known->second, facts);
   }
   return counts;
 }

@@ -19,15 +19,8 @@ std::string_view whole_text_in(const Note& note, std::string& buffer) {
 std::string_view to_string(Split split) { return split == Split::train ? "train" : "heldout"; }
 
 std::string_view to_string(Role role) {
-  switch (role) {
-    case Role::system:
-      return "system";
-    case Role::user:
-      return "user";
-    case Role::assistant:
-      return "assistant";
-  }
-  return "unknown";
+  constexpr std::string_view names[] = {"system", "user", "assistant"};
+  return names[static_cast<std::size_t>(role)];
 }
 
 bool Note::operator==(const Note& other) const {

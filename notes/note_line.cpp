@@ -17,11 +17,6 @@ using Json = nlohmann::ordered_json;
 
 Error malformed(std::string detail) { return Error{Errc::malformed, std::move(detail)}; }
 
-bool has_control(std::string_view text) {
-  return std::any_of(text.begin(), text.end(),
-                     [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; });
-}
-
 Status check_conversation(const Note& note) {
   if (!note.text.empty() || !note.prompt.empty()) {
     return malformed("a note has messages or a text, not both");
@@ -91,12 +86,17 @@ bool has_answer(const std::vector<Turn>& turns) {
   });
 }
 
+bool is_fit_name(std::string_view name) {
+  const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; };
+  return name.size() <= max_name_bytes && std::ranges::none_of(name, is_control);
+}
+
 Status check_names(const Note& note) {
   const std::pair<std::string_view, std::string_view> names[] = {{"patient's id", note.patient_id},
                                                                  {"note's id", note.note_id},
                                                                  {"speciality", note.speciality}};
   for (const auto& [what, value] : names) {
-    if (value.size() > max_name_bytes || has_control(value)) {
+    if (!is_fit_name(value)) {
       return malformed(
           fmt::format("the {} must have at most {} bytes and no line breaks or "
                       "other control characters",

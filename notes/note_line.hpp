@@ -12,6 +12,8 @@ namespace hippocrypt::notes {
 
 inline constexpr std::size_t max_name_bytes = 128;  ///< patient_id, note_id, speciality
 
+/// Returns whether a name is short enough and has no control characters.
+bool is_fit_name(std::string_view name);
 /// The ids and the speciality of a note. Errors: malformed (too long, or with control characters).
 Status check_names(const Note& note);
 

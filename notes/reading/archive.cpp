@@ -59,8 +59,6 @@ ArchiveEntry::Type archive_entry_type(archive_entry* entry) {
   switch (archive_entry_filetype(entry)) {
     case AE_IFREG:
       return Type::file;
-    case AE_IFDIR:
-      return Type::folder;
     case AE_IFLNK:
       return Type::symbolic_link;
     default:

@@ -15,7 +15,7 @@ enum class ArchiveKind : std::uint8_t { none, zip, tar };
 ArchiveKind find_archive_kind(std::string_view first_piece);
 
 struct ArchiveEntry {
-  enum class Type : std::uint8_t { file, folder, hard_link, symbolic_link, other };
+  enum class Type : std::uint8_t { file, hard_link, symbolic_link, other };
 
   Type type = Type::other;
   std::string name;        ///< as stored: any bytes, also "/" or ".." at the start

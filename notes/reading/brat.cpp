@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "notes/note_line.hpp"
 #include "notes/reading/sources.hpp"
@@ -37,22 +37,17 @@ std::vector<std::string_view> brat_words(std::string_view text) {
   return words;
 }
 
-bool read_brat_offset(std::string_view word, std::size_t& offset) {
-  const auto [end, failure] = std::from_chars(word.data(), word.data() + word.size(), offset);
-  return failure == std::errc{} && end == word.data() + word.size();
-}
-
 /// Reads "Drug 10 17\taspirin"; the places of a text in several pieces are divided by ';'.
 std::optional<Mention> read_brat_mention(std::string_view rest) {
   std::string_view places = cut_at(rest, '\t');
   Mention mention{.kind = std::string{cut_at(places, ' ')}, .quote = std::string{rest}};
   while (!places.empty() && mention.pieces.size() < max_mention_parts) {
     const auto words = brat_words(cut_at(places, ';'));
-    Stretch& piece = mention.pieces.emplace_back();
-    if (words.size() != 2 || !read_brat_offset(words[0], piece.begin) ||
-        !read_brat_offset(words[1], piece.end)) {
-      return {};
-    }
+    if (words.size() != 2) return {};
+    const auto begin = parse_number<std::size_t>(words[0]);
+    const auto end = parse_number<std::size_t>(words[1]);
+    if (!begin || !end) return {};
+    mention.pieces.push_back({*begin, *end});
   }
   if (mention.kind.empty() || mention.pieces.empty() || !places.empty() || rest.empty()) return {};
   return mention;

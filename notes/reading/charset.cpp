@@ -11,6 +11,7 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "notes/reading/encoding.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -80,20 +81,15 @@ constexpr ByteOrderMark byte_order_marks[] = {{"\xEF\xBB\xBF", "UTF-8"},
                                               {"\xFF\xFE", "UTF-16LE"},
                                               {"\xFE\xFF", "UTF-16BE"}};
 
-struct IconvCloser {
-  void operator()(void* state) const { ::iconv_close(state); }
-};
-
 /// Returns null for an unknown charset. Converters stay open, because opening one loads a module.
 void* converter_from(const std::string& charset) {
   constexpr std::size_t most_open = 64;
-  thread_local std::map<std::string, std::unique_ptr<void, IconvCloser>> open;
+  thread_local std::map<std::string, Iconv> open;
   if (const auto found = open.find(charset); found != open.end()) return found->second.get();
-  void* const state = ::iconv_open("UTF-8", charset.c_str());
-  if (reinterpret_cast<std::intptr_t>(state) == -1) return nullptr;
+  Iconv state = open_iconv(charset.c_str());
+  if (!state) return nullptr;
   if (open.size() == most_open) open.clear();
-  open[charset].reset(state);
-  return state;
+  return open.emplace(charset, std::move(state)).first->second.get();
 }
 
 /// Skips `unit` bytes wherever nothing can be read.

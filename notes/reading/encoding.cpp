@@ -31,22 +31,11 @@ bool is_odd_symbol(std::uint8_t byte) {
   return odd.find(static_cast<char>(byte)) != std::string_view::npos;
 }
 
-/// What iconv_open returns where it fails.
-bool is_no_iconv(void* state) { return reinterpret_cast<std::intptr_t>(state) == -1; }
-
 }  // namespace
 
 std::string_view to_string(Encoding encoding) {
-  switch (encoding) {
-    case Encoding::utf8:
-      return "UTF-8";
-    case Encoding::utf16_le:
-    case Encoding::utf16_be:
-      return "UTF-16";
-    case Encoding::windows_1252:
-      return "Windows-1252";
-  }
-  return "unknown";
+  constexpr std::string_view names[] = {"UTF-8", "UTF-16", "UTF-16", "Windows-1252"};
+  return names[static_cast<std::size_t>(encoding)];
 }
 
 Encoding encoding_of_start(std::string_view bytes) {
@@ -109,26 +98,20 @@ Encoding EncodingGuess::result() {
   return is_plain ? Encoding::windows_1252 : Encoding::utf8;
 }
 
+Iconv open_iconv(const char* charset) {
+  void* const state = ::iconv_open("UTF-8", charset);
+  return {reinterpret_cast<std::intptr_t>(state) == -1 ? nullptr : state, ::iconv_close};
+}
+
 Result<Decoder> Decoder::create(Encoding from) {
-  const char* const name = from == Encoding::utf16_le       ? "UTF-16LE"
-                           : from == Encoding::utf16_be     ? "UTF-16BE"
-                           : from == Encoding::windows_1252 ? "CP1252"
-                                                            : "UTF-8";
-  void* const state = ::iconv_open("UTF-8", name);
-  if (is_no_iconv(state)) {
+  constexpr const char* names[] = {"UTF-8", "UTF-16LE", "UTF-16BE", "CP1252"};
+  const char* const name = names[static_cast<std::size_t>(from)];
+  Iconv state = open_iconv(name);
+  if (!state) {
     return Error{Errc::unsupported, std::string{"this system cannot read "} + name +
                                         ", as its C library has no module for it; save as UTF-8"};
   }
-  return Decoder{state, from == Encoding::windows_1252 ? 1U : 2U};
-}
-
-Decoder::Decoder(Decoder&& other) noexcept
-    : state_{std::exchange(other.state_, nullptr)},
-      unit_{other.unit_},
-      waiting_{std::move(other.waiting_)} {}
-
-Decoder::~Decoder() {
-  if (state_ != nullptr) ::iconv_close(state_);
+  return Decoder{std::move(state), from == Encoding::windows_1252 ? 1U : 2U};
 }
 
 void Decoder::add(std::string_view bytes, std::string& out) {
@@ -139,7 +122,7 @@ void Decoder::add(std::string_view bytes, std::string& out) {
     char piece[4096];
     char* to = piece;
     std::size_t room = sizeof piece;
-    const std::size_t done = ::iconv(state_, &from, &left, &to, &room);
+    const std::size_t done = ::iconv(state_.get(), &from, &left, &to, &room);
     const int problem = done == static_cast<std::size_t>(-1) ? errno : 0;
     out.append(piece, sizeof piece - room);
     if (problem == EINVAL) break;  // a character that the next bytes complete

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -41,15 +42,16 @@ class EncodingGuess {
   bool has_undefined_ = false;  // a byte that means nothing in Windows-1252
 };
 
+using Iconv = std::unique_ptr<void, int (*)(void*)>;
+/// Returns a converter to UTF-8, or null if the C library lacks the charset.
+Iconv open_iconv(const char* charset);
+
 /// Turns text into UTF-8, with iconv. Bytes without a meaning become 0xFF, which
 /// replace_invalid_utf8 replaces and counts.
 class Decoder {
  public:
   /// Errors: unsupported (the C library lacks the encoding).
   static Result<Decoder> create(Encoding from);
-  Decoder(Decoder&& other) noexcept;
-  Decoder& operator=(Decoder&&) = delete;
-  ~Decoder();
 
   /// Appends the text of `bytes` to `out`; the start of a character waits for the next call.
   void add(std::string_view bytes, std::string& out);
@@ -57,8 +59,8 @@ class Decoder {
   void finish(std::string& out);
 
  private:
-  Decoder(void* state, std::size_t unit) : state_{state}, unit_{unit} {}
-  void* state_;       // iconv_t
+  Decoder(Iconv state, std::size_t unit) : state_{std::move(state)}, unit_{unit} {}
+  Iconv state_;
   std::size_t unit_;  // bytes that are skipped where nothing can be read
   std::string waiting_;
 };

@@ -68,15 +68,11 @@ void FieldCatalogue::remember_used(const std::vector<std::string>& names) {
 }
 
 std::vector<std::string> FieldCatalogue::ignored() const {
-  std::vector<const std::pair<const std::string, Seen>*> others;
-  for (const auto& entry : seen_) {
-    if (!entry.second.is_used && !entry.first.empty()) others.push_back(&entry);
+  std::vector<std::string> names(seen_.size());
+  for (const auto& [name, seen] : seen_) {
+    if (!seen.is_used) names[seen.order] = name;
   }
-  std::sort(others.begin(), others.end(),
-            [](const auto* a, const auto* b) { return a->second.order < b->second.order; });
-  std::vector<std::string> names;
-  names.reserve(others.size());
-  for (const auto* entry : others) names.push_back(entry->first);
+  std::erase(names, "");
   return names;
 }
 

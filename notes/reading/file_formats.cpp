@@ -47,12 +47,6 @@ bool begins_json_records(std::string_view start) {
   return start.starts_with('{') && after_spaces(start.substr(1)).starts_with('"');
 }
 
-FileSurvey survey_of_text(TextFile& head, std::string_view text, bool is_whole, NoteFormat format) {
-  const bool has_notes =
-      (!is_whole && begins_json_records(after_spaces(text))) || holds_many_notes(head, text);
-  return {has_notes ? FileSurvey::Kind::notes : FileSurvey::Kind::text, format};
-}
-
 Result<std::string> read_all_pieces(TextFile& file) {
   std::string text;
   for (bool is_more = true; is_more;) {
@@ -106,11 +100,11 @@ Result<FileSurvey> survey_file(const InputFile& input) {
   Utf8Repairer repairer{file.encoding()};
   HIPPOCRYPT_TRY(const std::string_view text, repairer.repair(raw));
   if (raw.size() > piece_bytes) {  // a table's header is sought only at the start
-    HIPPOCRYPT_TRY(TextFile head,
-                   TextFile::open(InputFile::from_bytes(input.name(), file.start())));
-    return survey_of_text(head, text, is_whole, row.format);
+    HIPPOCRYPT_TRY(file, TextFile::open(InputFile::from_bytes(input.name(), file.start())));
   }
-  return survey_of_text(file, text, is_whole, row.format);
+  const bool has_notes =
+      (!is_whole && begins_json_records(after_spaces(text))) || holds_many_notes(file, text);
+  return FileSurvey{has_notes ? Kind::notes : Kind::text, row.format};
 }
 
 Result<std::string> read_single_text(const InputFile& input, std::size_t limit_bytes,

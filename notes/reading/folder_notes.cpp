@@ -22,66 +22,52 @@ void clean_line_ends(std::string& text) {
   text.erase(std::min(text.find_last_not_of("\r\n") + 1, text.size()));
 }
 
-/// A file of the tree that holds notes.
-struct FolderItem {
-  const TreeFile& file;
-  std::size_t number = 0;  // in messages
-  FilePlace place;
-};
-
-Note note_of_folder_item(const FolderItem& item, std::string text) {
-  Note note;
-  note.patient_id = item.place.patient;
-  note.note_id = item.place.note_id;
-  note.text = std::move(text);
-  note.line = item.number;
-  return note;
-}
-
-Status take_folder_text(const Unwrapped& input, const FolderItem& item, NoteSource& source) {
-  HIPPOCRYPT_TRY(std::string text,
-                 read_single_text(input.file, max_note_line_bytes,
-                                  source.options().markup != "keep", source.report));
+Status take_folder_text(const Unwrapped& input, Note note, NoteSource& source) {
+  HIPPOCRYPT_TRY(note.text, read_single_text(input.file, max_note_line_bytes,
+                                             source.options().markup != "keep", source.report));
   if (!source.options().is_verbatim) {
-    clean_line_ends(text);
-  } else if (!is_blank(text) && find_markup(text) == Markup::none) {
+    clean_line_ends(note.text);
+  } else if (!is_blank(note.text) && find_markup(note.text) == Markup::none) {
     constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";  // which offsets count
     HIPPOCRYPT_TRY(const std::string start, input.file.read_start(byte_order_mark.size()));
-    if (start.starts_with(byte_order_mark)) text.insert(0, byte_order_mark);
+    if (start.starts_with(byte_order_mark)) note.text.insert(0, byte_order_mark);
   }
-  const Status added = source.add_note(note_of_folder_item(item, std::move(text)));
+  const Status added = source.add_note(std::move(note));
   if (!added) return in_file(input.file.name(), added.error());
   return {};
 }
 
-Status take_annotated_text(const InputFile& file, const FolderItem& item, const FileTree& tree,
-                           NoteSource& source) {
-  const TreeFile& beside = *tree.find(annotations_path(item.file.path));
+Status take_annotated_text(const InputFile& file, std::string_view path, Note note,
+                           const FileTree& tree, NoteSource& source) {
+  const TreeFile& beside = *tree.find(annotations_path(path));
   HIPPOCRYPT_TRY(const InputFile annotations,
-                 tree.open(beside, name_in_messages(source, beside.path, item.number)));
-  HIPPOCRYPT_TRY(std::string text,
-                 read_single_text(file, max_note_line_bytes, false, source.report));
+                 tree.open(beside, name_in_messages(source, beside.path, note.line)));
+  HIPPOCRYPT_TRY(note.text, read_single_text(file, max_note_line_bytes, false, source.report));
   HIPPOCRYPT_TRY(const std::string lines,
                  read_single_text(annotations, max_note_line_bytes, false, source.report));
-  const Status taken =
-      take_brat_document({note_of_folder_item(item, std::move(text)), lines}, source);
+  const Status taken = take_brat_document({std::move(note), lines}, source);
   if (!taken) return in_file(annotations.name(), taken.error());
   return {};
 }
 
-Status take_folder_item(const FolderItem& item, FolderContents::Kind kind, const FileTree& tree,
-                        NoteSource& source) {
-  const std::filesystem::path name = name_in_messages(source, item.file.path, item.number);
-  source.begin_file({name, item.place.split, item.place.patient, escape_non_utf8(item.file.path)});
-  HIPPOCRYPT_TRY(const InputFile file, tree.open(item.file, name));
+/// `number` stands for the file in messages.
+Status take_folder_item(const TreeFile& item, std::size_t number, const FilePlace& place,
+                        FolderContents::Kind kind, const FileTree& tree, NoteSource& source) {
+  const std::filesystem::path name = name_in_messages(source, item.path, number);
+  source.begin_file({name, place.split, place.patient, escape_non_utf8(item.path)});
+  HIPPOCRYPT_TRY(const InputFile file, tree.open(item, name));
+  Note note;
+  note.patient_id = place.patient;
+  note.note_id = place.note_id;
+  note.line = number;
   if (kind == FolderContents::Kind::annotated_texts) {
     ++source.report.lines;
-    return take_annotated_text(file, item, tree, source);
+    return take_annotated_text(file, item.path, std::move(note), tree, source);
   }
   HIPPOCRYPT_TRY(const Unwrapped input, unwrap(file));
   if (kind == FolderContents::Kind::exports) return read_export(input, source);
   ++source.report.lines;
-  return take_folder_text(input, item, source);
+  return take_folder_text(input, std::move(note), source);
 }
 
 }  // namespace
@@ -101,8 +87,8 @@ Status read_folder_notes(FileTree tree, NoteSource& source) {
   for (std::size_t i = 0; i < paths.size(); ++i) {
     const std::size_t index = contents.files[i];
     const std::size_t number = (contents.kind == Kind::annotated_texts ? i : index) + 1;
-    const FolderItem item{tree.files()[index], number, layout.place_of(paths[i])};
-    HIPPOCRYPT_TRY_VOID(take_folder_item(item, contents.kind, tree, source));
+    HIPPOCRYPT_TRY_VOID(take_folder_item(tree.files()[index], number, layout.place_of(paths[i]),
+                                         contents.kind, tree, source));
     tree.release(index);
   }
   source.begin_file({});

@@ -39,16 +39,13 @@ MarkupForm form_of_markup(std::string_view text) {
 
 /// Undoes the escapes with which MySQL and PostgreSQL export a text.
 std::string without_database_escapes(std::string_view text) {
+  constexpr std::string_view letters = "nrt0", meanings{"\n\r\t\0", 4};
   std::string plain;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const bool is_escape = text[i] == '\\' && i + 1 < text.size();
     const char c = text[is_escape ? ++i : i];
-    plain.push_back(!is_escape ? c
-                    : c == 'n' ? '\n'
-                    : c == 'r' ? '\r'
-                    : c == 't' ? '\t'
-                    : c == '0' ? '\0'
-                               : c);
+    const std::size_t letter = is_escape ? letters.find(c) : letters.npos;
+    plain.push_back(letter == letters.npos ? c : meanings[letter]);
   }
   return plain;
 }

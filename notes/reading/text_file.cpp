@@ -55,8 +55,7 @@ Status TextFile::rewind() {
   in_.reset();
   decoder_.reset();
   if (encoding_ == Encoding::utf16_le || encoding_ == Encoding::utf16_be) {
-    HIPPOCRYPT_TRY(Decoder decoder, Decoder::create(encoding_));
-    decoder_.emplace(std::move(decoder));
+    HIPPOCRYPT_TRY(decoder_, Decoder::create(encoding_));
   }
   return {};
 }
@@ -89,8 +88,7 @@ Result<std::string_view> Utf8Repairer::repair(std::string_view line) {
   repaired_.clear();
   if (encoding_ == Encoding::windows_1252) {
     if (!windows_) {
-      HIPPOCRYPT_TRY(Decoder decoder, Decoder::create(Encoding::windows_1252));
-      windows_.emplace(std::move(decoder));
+      HIPPOCRYPT_TRY(windows_, Decoder::create(Encoding::windows_1252));
     }
     windows_->add(line, repaired_);
     ++repairs_.lines;

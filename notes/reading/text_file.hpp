@@ -27,6 +27,8 @@ class TextFile {
   static Result<TextFile> open(InputFile input, std::size_t limit_bytes = max_note_file_bytes);
 
   Encoding encoding() const { return encoding_; }
+  /// Returns whether the file is UTF-16, which read_piece turns into UTF-8.
+  bool is_decoded() const { return decoder_.has_value(); }
   /// The first characters as UTF-8, without a byte order mark.
   const std::string& start() const { return start_; }
   /// Reading begins again with the first character.

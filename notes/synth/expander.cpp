@@ -47,15 +47,19 @@ std::string print_decimal(std::size_t digits, std::size_t decimals) {
   return text;
 }
 
-/// The index of the bracket that closes the one at `open`.
-std::size_t closing_bracket(std::string_view text, std::size_t open) {
+/// Returns the alternatives in the bracket at `at`, and moves `at` to the bracket that closes it.
+std::vector<std::string_view> take_alternatives(std::string_view text, std::size_t& at) {
+  std::vector<std::string_view> choices;
   int depth = 0;
-  for (std::size_t i = open; i < text.size(); ++i) {
-    if (text[i] == '[') ++depth;
-    if (text[i] == ']' && --depth == 0) return i;
+  for (std::size_t start = at + 1;; ++at) {
+    HIPPOCRYPT_CHECK(at < text.size(), "no closing bracket: " + std::string{text});
+    if (depth == 1 && (text[at] == '|' || text[at] == ']')) {
+      choices.push_back(text.substr(start, at - start));
+      start = at + 1;
+    }
+    if (text[at] == '[') ++depth;
+    if (text[at] == ']' && --depth == 0) return choices;
   }
-  HIPPOCRYPT_CHECK(false, "no closing bracket: " + std::string{text});
-  return 0;
 }
 
 /// Alternatives that are empty leave spaces too many: "a  b" becomes "a b" and "a ." "a.".
@@ -126,9 +130,8 @@ std::string Expander::expand(std::string_view text, int depth) {
       out += expand_slot(text.substr(i + 1, close - i - 1), depth + 1);
       i = close;
     } else if (text[i] == '[') {
-      const std::size_t close = closing_bracket(text, i);
-      out += expand(choose_alternative(text.substr(i + 1, close - i - 1)), depth + 1);
-      i = close;
+      const std::vector<std::string_view> choices = take_alternatives(text, i);
+      out += expand(choices[random_.below(choices.size())], depth + 1);
     } else {
       out.push_back(text[i]);
     }
@@ -159,37 +162,14 @@ std::string Expander::expand_number(std::string_view range) {
   return print_decimal(low + step * draw_central(random_, 0, (high - low) / step), decimals);
 }
 
-std::string_view Expander::choose_alternative(std::string_view alternatives) {
-  std::vector<std::string_view> choices;
-  int depth = 0;
-  std::size_t start = 0;
-  for (std::size_t i = 0; i < alternatives.size(); ++i) {
-    if (alternatives[i] == '[') ++depth;
-    if (alternatives[i] == ']') --depth;
-    if (alternatives[i] == '|' && depth == 0) {
-      choices.push_back(alternatives.substr(start, i - start));
-      start = i + 1;
-    }
-  }
-  choices.push_back(alternatives.substr(start));
-  return choices[random_.below(choices.size())];
-}
-
 const std::string& Expander::draw_entry(std::string_view list) {
-  const std::vector<std::string>* entries = nullptr;
-  bool is_skewed = true;
-  for (const Lists* lists : skewed_) {
-    const auto found = lists->find(list);
-    if (found == lists->end()) continue;
-    entries = &found->second;
-    break;
-  }
-  if (entries == nullptr) {
-    is_skewed = false;
-    const auto found = shared_.find(list);
-    HIPPOCRYPT_CHECK(found != shared_.end(), "no list called " + std::string{list});
-    entries = &found->second;
-  }
+  const auto own =
+      std::ranges::find_if(skewed_, [list](const Lists* lists) { return lists->contains(list); });
+  const bool is_skewed = own != skewed_.end();
+  const Lists& lists = is_skewed ? **own : shared_;
+  const auto found = lists.find(list);
+  HIPPOCRYPT_CHECK(found != lists.end(), "no list called " + std::string{list});
+  const std::vector<std::string>* entries = &found->second;
   HIPPOCRYPT_CHECK(!entries->empty(), "an empty list: " + std::string{list});
   const std::string* entry = nullptr;
   for (int draw = 0; draw <= redraws; ++draw) {

@@ -46,7 +46,6 @@ class Expander {
   std::string expand(std::string_view text, int depth);
   std::string expand_slot(std::string_view slot, int depth);
   std::string expand_number(std::string_view range);
-  std::string_view choose_alternative(std::string_view alternatives);
   const std::string& draw_entry(std::string_view list);
 
   SeededSequence& random_;

@@ -296,17 +296,16 @@ void FolderLayout::add_hints(NoteSource& source) const {
 FilePlace FolderLayout::place_of(std::string_view path) const {
   Parts parts = parts_of(path);
   std::string_view patient;
-  Note note;
-  note.note_id = parts.path;
+  std::string id{parts.path};
   if (is_file_patient_) patient = stem_of_file(parts.file);
   if (patient_level_ > 0 && parts.levels.size() >= patient_level_) {
     patient = parts.levels[patient_level_ - 1];
     const auto at = static_cast<std::size_t>(patient.data() - parts.path.data());
-    if (!merges_patients_) note.note_id.erase(at, patient.size() + 1);
+    if (!merges_patients_) id.erase(at, patient.size() + 1);
   }
-  note.note_id = escape_non_utf8(note.note_id);
-  if (!check_names(note)) note.note_id.clear();  // the note is then numbered
-  return {std::move(parts.split), escape_non_utf8(patient), std::move(note.note_id)};
+  id = escape_non_utf8(id);
+  if (!is_fit_name(id)) id.clear();  // the note is then numbered
+  return {std::move(parts.split), escape_non_utf8(patient), std::move(id)};
 }
 
 }  // namespace hippocrypt::notes

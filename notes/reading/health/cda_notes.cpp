@@ -14,9 +14,7 @@ namespace {
 
 Result<std::string> read_cda_bytes(TextFile& file) {
   // A byte order mark overrides the declaration of a document that has been decoded.
-  const bool is_decoded =
-      file.encoding() == Encoding::utf16_le || file.encoding() == Encoding::utf16_be;
-  std::string bytes = is_decoded ? "\xEF\xBB\xBF" : "";
+  std::string bytes = file.is_decoded() ? "\xEF\xBB\xBF" : "";
   for (bool is_more = true; is_more;) {
     HIPPOCRYPT_TRY(is_more, file.read_piece(bytes));
     if (bytes.size() > max_attachment_bytes) break;

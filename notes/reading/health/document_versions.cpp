@@ -8,6 +8,7 @@
 #include <unordered_set>
 
 #include "base/text.hpp"
+#include "base/trim.hpp"
 #include "notes/note_line.hpp"
 
 namespace hippocrypt::notes {
@@ -75,16 +76,13 @@ void leave_out_replaced(std::span<HealthDocument* const> documents, NoteFileRepo
 void leave_out_copies(std::span<HealthDocument* const> documents, NoteFileReport& report) {
   if (std::ranges::none_of(documents, &HealthDocument::may_be_copy)) return;
   std::unordered_set<std::string_view> texts;
-  const auto trimmed_text = [](const HealthDocument& document) {
-    const std::string_view text = after_spaces(document.text);
-    return text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
-  };
   for (const HealthDocument* document : documents) {
-    if (!document->is_left_out && !document->may_be_copy) texts.insert(trimmed_text(*document));
+    if (!document->is_left_out && !document->may_be_copy)
+      texts.insert(without_outer_spaces(document->text));
   }
   for (HealthDocument* document : documents) {
     if (document->is_left_out || !document->may_be_copy) continue;
-    document->is_left_out = texts.contains(trimmed_text(*document));
+    document->is_left_out = texts.contains(without_outer_spaces(document->text));
     if (document->is_left_out) report.count(repeated_reports);
   }
 }

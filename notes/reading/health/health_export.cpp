@@ -26,11 +26,7 @@ constexpr Finding overlong_documents{"overlong_documents",
 
 /// Returns an ID that check_names accepts: itself, or else its hash.
 std::string storable_id(std::string id) {
-  const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; };
-  if (id.size() <= max_name_bytes && std::ranges::none_of(id, is_control) &&
-      valid_utf8_prefix(id) == id.size()) {
-    return id;
-  }
+  if (is_fit_name(id) && valid_utf8_prefix(id) == id.size()) return id;
   Sha256 hash;
   const Hash256 digest = hash.add_field(id).finish();
   return "id-" + to_hex(ByteView{digest}.first(16));

@@ -152,9 +152,8 @@ void Hl7Segments::read_syntax() {
   const std::string_view names = hl7_part(segment_, syntax_.field, 17);
   const std::string name = upper(names.substr(names.starts_with(syntax_.repetition) ? 1 : 0));
   syntax_.charset = hl7_part(name, syntax_.repetition, 0);
-  const bool is_decoded =
-      file_.encoding() == Encoding::utf16_le || file_.encoding() == Encoding::utf16_be;
-  if (is_decoded || name == "UNICODE" || name.ends_with("UTF-16") || name.ends_with("UTF-32")) {
+  if (file_.is_decoded() || name == "UNICODE" || name.ends_with("UTF-16") ||
+      name.ends_with("UTF-32")) {
     syntax_.charset.clear();
   }
 }

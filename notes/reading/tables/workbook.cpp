@@ -150,9 +150,11 @@ Status RichText::add(std::string_view piece, std::string& text) const {
   return {};
 }
 
-Status Workbook::read_part(const std::string& part, PartHandler& handler) const {
+Status Workbook::read_part(const std::string& part, PartHandler& handler, bool is_optional) const {
+  if (is_optional && part.empty()) return {};
   auto stream = open_part(part);
   if (!stream && stream.error().code == Errc::not_found) {
+    if (is_optional) return {};
     return source->at(0, {Errc::malformed, "a part of the workbook is missing; save it again"});
   }
   if (!stream) return stream.error();
@@ -174,16 +176,10 @@ Result<Workbook> Workbook::open(OpenWorkbookPart open_part, const NoteSource& so
   WorkbookSheetList sheets{relations, book.sheets};
   HIPPOCRYPT_TRY_VOID(book.read_part("xl/workbook.xml", sheets));
   // Some programs link to these parts without writing them.
-  const auto read_if_there = [&book](const std::string& part, PartHandler& handler) -> Status {
-    if (part.empty()) return {};
-    const auto stream = book.open_part(part);
-    if (!stream && stream.error().code == Errc::not_found) return {};
-    return book.read_part(part, handler);
-  };
   WorkbookStrings strings{book};
-  HIPPOCRYPT_TRY_VOID(read_if_there(relations.strings, strings));
+  HIPPOCRYPT_TRY_VOID(book.read_part(relations.strings, strings, true));
   WorkbookStyles styles{book.id_formats};
-  HIPPOCRYPT_TRY_VOID(read_if_there(relations.styles, styles));
+  HIPPOCRYPT_TRY_VOID(book.read_part(relations.styles, styles, true));
   return book;
 }
 

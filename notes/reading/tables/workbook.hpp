@@ -61,7 +61,7 @@ struct Workbook {
   static Result<Workbook> open(OpenWorkbookPart open_part, const NoteSource& source);
 
   /// Errors: the same.
-  Status read_part(const std::string& part, PartHandler& handler) const;
+  Status read_part(const std::string& part, PartHandler& handler, bool is_optional = false) const;
   /// Returns the string with its escapes, or nothing if there is none at this index.
   std::optional<std::string_view> shared_string(std::size_t index) const;
   /// Returns the number format of a style if is_id_format accepts it, and otherwise "".
