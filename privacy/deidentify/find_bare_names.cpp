@@ -271,9 +271,10 @@ class BareNameFinder final : NameWords {
 
   /// Initials and surnames beside what was found: "Maria G. Lopez", "Lopez Brown".
   void extend() {
+    std::vector<bool> names = name_tokens();
     for (std::size_t i = 1; i < tokens_.size(); ++i) {
       document_.work.token_steps += 2;
-      if (!is_name_token(i - 1) || document_.taken[i]) continue;
+      if (!names[i - 1] || document_.taken[i]) continue;
       if (!adjoins(i) || tokens_[i].starts_sentence) continue;
       const bool initial = is_initial(i) && tokens_[i].breaks_before == 0;
       const bool listed = is_capital(tokens_[i]) && tokens_[i].is(any_name) && !caps_ &&
@@ -281,26 +282,22 @@ class BareNameFinder final : NameWords {
                           tokens_[i].breaks_before == 0;
       if (initial || listed || ends_a_name(i)) {
         document_.add_tokens(i, i, Category::name, 0.6, "beside a name");
-        names_[i] = true;
+        names[i] = true;
       }
     }
   }
 
-  bool is_name_token(std::size_t i) {
-    if (names_.empty()) {
-      names_.resize(tokens_.size());
-      for (const Span& span : document_.found) {
-        if (span.category != Category::name) continue;
-        for (std::size_t t = document_.token_at(span.begin);
-             t < tokens_.size() && tokens_[t].begin < span.end; ++t) {
-          names_[t] = tokens_[t].is_word() && tokens_[t].size() > 1;
-        }
+  std::vector<bool> name_tokens() const {
+    std::vector<bool> names(tokens_.size());
+    for (const Span& span : document_.found) {
+      if (span.category != Category::name) continue;
+      for (std::size_t t = document_.token_at(span.begin);
+           t < tokens_.size() && tokens_[t].begin < span.end; ++t) {
+        names[t] = tokens_[t].is_word() && tokens_[t].size() > 1;
       }
     }
-    return names_[i];
+    return names;
   }
-
-  std::vector<bool> names_;
 };
 
 }  // namespace

@@ -58,60 +58,41 @@ bool is_value(std::string_view cell, Category category) {
   return has(is_digit);
 }
 
-class TableFinder {
- public:
-  explicit TableFinder(Document& document) : document_{document} {}
+/// Holds the categories of the table under way, and is empty outside a table.
+using TableColumns = std::vector<std::optional<Category>>;
 
-  void line(std::size_t begin, std::size_t end) {
-    const std::string_view text = document_.text.substr(begin, end - begin);
-    document_.work.token_steps += 1 + text.size() / 8;
-    const auto count = [text](char c) { return std::count(text.begin(), text.end(), c); };
-    const char mark = count('|') >= 1 ? '|' : count('\t') >= 1 ? '\t' : '\0';
-    if (mark == '\0') {
-      columns_.clear();
-      return;
-    }
-    if (text.find_first_not_of("|-: +=\t") == std::string_view::npos) return;  // a rule
-    const auto cells = cells_of(document_.text, begin, end, mark);
-    if (columns_.empty() || cells.size() != columns_.size()) {
-      open(cells, count('0') + count('1') + count('2') > 0);
-    } else {
-      row(cells);
+void take_table_line(Document& document, std::size_t begin, std::size_t end,
+                     TableColumns& columns) {
+  const std::string_view text = document.text.substr(begin, end - begin);
+  document.work.token_steps += 1 + text.size() / 8;
+  const char mark = text.find('|') != text.npos ? '|' : '\t';
+  if (text.find(mark) == text.npos) return columns.clear();
+  if (text.find_first_not_of("|-: +=\t") == std::string_view::npos) return;  // a rule
+  const auto cells = cells_of(document.text, begin, end, mark);
+  if (cells.size() != columns.size()) {
+    columns.clear();
+    for (const Cell& cell : cells) columns.push_back(column_category(document, cell));
+    const auto is_known = [](std::optional<Category> column) { return column.has_value(); };
+    const bool has_digits = text.find_first_of("012") != text.npos;
+    if (std::ranges::count_if(columns, is_known) < 2 || has_digits) columns.clear();
+    return;
+  }
+  for (std::size_t i = 0; i < cells.size(); ++i) {
+    const auto [from, to] = cells[i];
+    const std::optional<Category> category = columns[i];
+    if (category && is_value(document.text.substr(from, to - from), *category)) {
+      document.add({from, to, *category, 0.85, "cell of a table"});
     }
   }
-
- private:
-  void open(const std::vector<Cell>& cells, bool has_digits) {
-    columns_.clear();
-    std::size_t known = 0;
-    for (const Cell& cell : cells) {
-      columns_.push_back(column_category(document_, cell));
-      known += columns_.back() ? 1U : 0U;
-    }
-    if (known < 2 || has_digits) columns_.clear();
-  }
-
-  void row(const std::vector<Cell>& cells) {
-    for (std::size_t i = 0; i < cells.size(); ++i) {
-      const std::string_view cell =
-          document_.text.substr(cells[i].begin, cells[i].end - cells[i].begin);
-      if (columns_[i] && is_value(cell, *columns_[i])) {
-        document_.add({cells[i].begin, cells[i].end, *columns_[i], 0.85, "cell of a table"});
-      }
-    }
-  }
-
-  Document& document_;
-  std::vector<std::optional<Category>> columns_;  ///< of the table under way; empty: none
-};
+}
 
 }  // namespace
 
 void find_in_tables(Document& document) {
-  TableFinder tables{document};
+  TableColumns columns;
   for (std::size_t at = 0; at < document.text.size();) {
     const std::size_t end = std::min(document.text.find('\n', at), document.text.size());
-    tables.line(at, end);
+    take_table_line(document, at, end, columns);
     at = end + 1;
   }
 }

@@ -52,9 +52,8 @@ class PlaceFinder final : TokenFinder {
     }
     const std::size_t last = of_somewhere(at);
     // "Emergency Department" has no name; "Memorial Hospital" does.
-    if (first == at && last == at) return;
     // Words of the ward before the name, "Cardiology Clinic", say nothing about where.
-    if (!named && last == at && all_common(first, at)) return;
+    if (!named && last == at) return;
     document_.add_tokens(first, last, Category::location, 0.75, "institution");
   }
 
@@ -79,13 +78,6 @@ class PlaceFinder final : TokenFinder {
         "university", "children's", "veterans",  "mount",  "north",    "south",    "east",
         "west",       "central",    "valley",    "lake",   "river"};
     return token.is(word_first_name | word_last_name | word_city) || is_one_of(words, token.word);
-  }
-
-  bool all_common(std::size_t first, std::size_t end) const {
-    for (std::size_t i = first; i < end; ++i) {
-      if (names_a_place(tokens_[i]) || !tokens_[i].is(word_safe)) return false;
-    }
-    return true;
   }
 
   /// The last token of " of Springfield" after the institution at `at`.

@@ -106,10 +106,6 @@ const Lexicon& Lexicon::instance() {
   return lexicon;
 }
 
-void Lexicon::add(std::string_view words, std::uint32_t bits) {
-  for_each_word(words, [&](std::string_view word) { words_[word] |= bits; });
-}
-
 void Lexicon::add_census(std::string_view words, std::uint32_t bits) {
   constexpr std::uint32_t common = known_as_other | word_english | word_particle;
   for_each_word(words, [&](std::string_view word) {
@@ -139,7 +135,9 @@ Lexicon::Lexicon() {
                         {conditions, word_condition},
                         {units, word_unit},
                         {acts, word_act}};
-  for (const List& list : lists) add(list.words, list.bits);
+  for (const List& list : lists) {
+    for_each_word(list.words, [&](std::string_view word) { words_[word] |= list.bits; });
+  }
   for_each_word(embedded_file("first_names"),
                 [this](std::string_view word) { first_names_.emplace_back(word); });
   for_each_word(embedded_file("last_names"),

@@ -62,7 +62,6 @@ class Lexicon {
 
  private:
   Lexicon();
-  void add(std::string_view words, std::uint32_t bits);
   /// Names of the census; one that is also a common word gets word_name_too in place of `bits`.
   void add_census(std::string_view words, std::uint32_t bits);
   std::uint32_t find(std::string_view word) const;

@@ -6,6 +6,7 @@
 #include <limits>
 #include <utility>
 
+#include "base/characters.hpp"
 #include "hippocrypt/check.hpp"
 
 namespace hippocrypt::privacy {
@@ -59,11 +60,7 @@ void append_code_point(NormalizedText& out, std::int32_t code, std::size_t at) {
     default:
       break;
   }
-  std::array<utf8proc_uint8_t, 4> bytes{};
-  const auto size = utf8proc_encode_char(code, bytes.data());
-  for (utf8proc_ssize_t i = 0; i < size; ++i) {
-    append(out, static_cast<char>(bytes[static_cast<std::size_t>(i)]), at);
-  }
+  for (const char c : utf8_of(static_cast<char32_t>(code))) append(out, c, at);
 }
 
 }  // namespace

@@ -44,30 +44,17 @@ int month_of(std::string_view word) {
   return 0;
 }
 
-/// A stretch of digits or letters of the text.
-struct Part {
-  std::size_t begin = 0, end = 0;
-  bool number = false;
-};
-
-std::vector<Part> parts_of(std::string_view text) {
-  std::vector<Part> parts;
+/// Returns the stretches of digits and those of letters, as views into the text.
+std::vector<std::string_view> parts_of(std::string_view text) {
+  std::vector<std::string_view> parts;
   for (std::size_t at = 0; at < text.size();) {
-    std::size_t end = at + 1;
-    if (is_digit(text[at])) {
-      while (end < text.size() && is_digit(text[end])) ++end;
-      parts.push_back({at, end, true});
-    } else if (is_ascii_letter(text[at])) {
-      while (end < text.size() && is_ascii_letter(text[end])) ++end;
-      parts.push_back({at, end, false});
-    }
-    at = end;
+    const auto belongs = is_digit(text[at]) ? is_digit : is_ascii_letter;
+    std::size_t end = at;
+    while (end < text.size() && belongs(text[end])) ++end;
+    if (end > at) parts.push_back(text.substr(at, end - at));
+    at = std::max(end, at + 1);
   }
   return parts;
-}
-
-std::string_view text_of(std::string_view text, const Part& part) {
-  return text.substr(part.begin, part.end - part.begin);
 }
 
 /// Which parts are the year, the month and the day; -1: none.
@@ -88,18 +75,15 @@ std::string number_like(std::string_view like, int value) {
   return std::to_string(value);
 }
 
-Roles roles_of(std::string_view text, const std::vector<Part>& parts, bool day_first) {
+Roles roles_of(std::string_view text, const std::vector<std::string_view>& parts, bool day_first) {
   Roles roles;
   std::vector<int> numbers;
-  const auto value = [&](int i) {
-    return number_of(text_of(text, parts[static_cast<std::size_t>(i)]));
-  };
+  const auto value = [&](int i) { return number_of(parts[static_cast<std::size_t>(i)]); };
   for (int i = 0; i < static_cast<int>(parts.size()); ++i) {
-    const Part& part = parts[static_cast<std::size_t>(i)];
-    const std::string_view word = text_of(text, part);
+    const std::string_view word = parts[static_cast<std::size_t>(i)];
     // What follows a time's colon is no date.
-    if (part.number && part.end < text.size() && text[part.end] == ':') break;
-    if (!part.number) {
+    if (is_digit(word.front()) && std::string_view{word.end(), text.end()}.starts_with(':')) break;
+    if (!is_digit(word.front())) {
       if (roles.month < 0 && month_of(word) > 0) roles.month = i;
     } else if (word.size() == 4 && roles.year < 0) {
       roles.year = i;
@@ -132,7 +116,7 @@ Roles roles_of(std::string_view text, const std::vector<Part>& parts, bool day_f
 
 std::string shift_date(std::string_view date, int days, bool day_first) {
   const auto parts = parts_of(date);
-  if (parts.size() == 1 && parts[0].number && date.size() == 8) {  // 20210304
+  if (parts.size() == 1 && is_digit(parts[0].front()) && date.size() == 8) {  // 20210304
     const int value = days_of(number_of(date.substr(0, 4)), number_of(date.substr(4, 2)),
                               number_of(date.substr(6, 2)));
     const auto [y, m, d] = date_of(value + days);
@@ -140,8 +124,8 @@ std::string shift_date(std::string_view date, int days, bool day_first) {
   }
   const Roles roles = roles_of(date, parts, day_first);
   if (roles.month < 0) return {};
-  const auto part = [&](int i) { return text_of(date, parts[static_cast<std::size_t>(i)]); };
-  const bool named = !parts[static_cast<std::size_t>(roles.month)].number;
+  const auto part = [&](int i) { return parts[static_cast<std::size_t>(i)]; };
+  const bool named = !is_digit(part(roles.month).front());
   const int month = named ? month_of(part(roles.month)) : number_of(part(roles.month));
   const int day = roles.day < 0 ? 15 : number_of(part(roles.day));
   int year = roles.year < 0 ? year_of_dates_without : number_of(part(roles.year));
@@ -150,12 +134,11 @@ std::string shift_date(std::string_view date, int days, bool day_first) {
   if (month < 1 || month > 12 || day < 1 || day > 31) return {};
   const auto [y, m, d] = date_of(days_of(year, month, day) + days);
   std::string out;
-  std::size_t at = 0;
+  auto copied = date.begin();
   for (int i = 0; i < static_cast<int>(parts.size()); ++i) {
-    const Part& p = parts[static_cast<std::size_t>(i)];
-    out += date.substr(at, p.begin - at);
-    at = p.end;
-    const std::string_view old = text_of(date, p);
+    const std::string_view old = part(i);
+    out.append(copied, old.begin());
+    copied = old.end();
     if (i == roles.month) {
       out += named ? month_like(old, m) : number_like(old, m);
     } else if (i == roles.day) {
@@ -169,7 +152,7 @@ std::string shift_date(std::string_view date, int days, bool day_first) {
       out += old;
     }
   }
-  out += date.substr(at);
+  out.append(copied, date.end());
   return out;
 }
 

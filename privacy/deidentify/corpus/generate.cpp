@@ -133,21 +133,6 @@ std::string invent_mbi(SeededSequence& random) {
   return mbi;
 }
 
-/// Numbers with right check digits: npi, dea, vin, card, iban, mbi, udi. Empty: no such kind.
-std::string invent_checked(std::string_view kind, SeededSequence& random) {
-  if (kind == "npi") return until_valid("1#########", is_npi, random);
-  if (kind == "dea") return until_valid("B&#######", is_dea, random);
-  if (kind == "vin") return invent_vin(random);
-  if (kind == "card") return until_valid("4### #### #### ####", is_card, random);
-  if (kind == "iban") return invent_iban(random);
-  if (kind == "mbi") return invent_mbi(random);
-  if (kind == "udi") {
-    return "(01)" + until_valid("0#############", is_gtin, random) +
-           fill_shape("(17)2^0#1#(10)&####", random);
-  }
-  return {};
-}
-
 struct Person {
   std::string first, last;
   char middle = 'A';
@@ -248,12 +233,20 @@ class Filler {
   }
 
   Result<Filling> number(std::string_view slot) {
-    static constexpr std::pair<std::string_view, Category> checked[] = {
-        {"npi", Category::license},  {"dea", Category::license},  {"vin", Category::vehicle},
-        {"card", Category::account}, {"iban", Category::account}, {"mbi", Category::health_plan},
-        {"udi", Category::device}};
-    for (const auto& [kind, category] : checked) {
-      if (slot == kind) return Filling{invent_checked(kind, random_), category};
+    // These have right check digits.
+    if (slot == "npi")
+      return Filling{until_valid("1#########", is_npi, random_), Category::license};
+    if (slot == "dea") return Filling{until_valid("B&#######", is_dea, random_), Category::license};
+    if (slot == "vin") return Filling{invent_vin(random_), Category::vehicle};
+    if (slot == "iban") return Filling{invent_iban(random_), Category::account};
+    if (slot == "mbi") return Filling{invent_mbi(random_), Category::health_plan};
+    if (slot == "card") {
+      return Filling{until_valid("4### #### #### ####", is_card, random_), Category::account};
+    }
+    if (slot == "udi") {
+      return Filling{"(01)" + until_valid("0#############", is_gtin, random_) +
+                         fill_shape("(17)2^0#1#(10)&####"),
+                     Category::device};
     }
     const auto category = category_of(slot);
     if (!category) return unknown(slot);

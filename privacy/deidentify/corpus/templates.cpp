@@ -19,13 +19,10 @@ struct Section {
 };
 
 Result<Section> open_section(PhiTemplates& templates, std::string_view title) {
-  if (title == "note") {
-    templates.notes.emplace_back();
-    return Section{&templates.notes, false, true};
-  }
-  if (title == "adversarial") {
-    templates.adversarial.emplace_back();
-    return Section{&templates.adversarial, false, true};
+  if (title == "note" || title == "adversarial") {
+    auto& texts = title == "note" ? templates.notes : templates.adversarial;
+    texts.emplace_back();
+    return Section{&texts, false, true};
   }
   if (title.starts_with("list ")) {
     return Section{&templates.lists[std::string{title.substr(5)}], true, false};
