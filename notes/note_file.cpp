@@ -79,8 +79,7 @@ Result<NoteFile> gather_notes(const std::filesystem::path& name, const ReadOptio
   HIPPOCRYPT_TRY_VOID(read_records(source));
   HIPPOCRYPT_TRY(NoteFile file, source.finish());
   if (labels) {
-    const Status applied = labels->apply(file);
-    if (!applied) return in_file(options.label_file, applied.error());
+    HIPPOCRYPT_TRY_VOID(in_file(options.label_file, labels->apply(file)));
   }
   for (const Note& note : file.notes) {
     if (note.annotations && !note.annotations->labels.empty()) file.report.count(labelled_notes);
@@ -105,8 +104,7 @@ Result<std::vector<std::string>> read_one_document(const InputFile& file,
   HIPPOCRYPT_TRY(std::string text,
                  read_single_text(file, max_text_file_bytes, converts_markup, report));
   if (converts_markup && report.findings.empty()) {
-    const Status converted = convert_markup(text, report);
-    if (!converted) return in_file(file.name(), converted.error());
+    HIPPOCRYPT_TRY_VOID(in_file(file.name(), convert_markup(text, report)));
   }
   if (text.empty()) return in_file(file.name(), {Errc::malformed, "no text"});
   std::vector<std::string> texts;

@@ -116,8 +116,7 @@ Result<std::string> read_single_text(const InputFile& input, std::size_t limit_b
     return text;
   }
   if (converts_markup && find_markup(text) != Markup::none) {
-    const Status converted = convert_markup(text, report);
-    if (!converted) return in_file(input.name(), converted.error());
+    HIPPOCRYPT_TRY_VOID(in_file(input.name(), convert_markup(text, report)));
     return text;
   }
   if (file.encoding() != Encoding::utf8) report.encoding = file.encoding();

@@ -32,9 +32,7 @@ Status take_folder_text(const Unwrapped& input, Note note, NoteSource& source) {
     HIPPOCRYPT_TRY(const std::string start, input.file.read_start(byte_order_mark.size()));
     if (start.starts_with(byte_order_mark)) note.text.insert(0, byte_order_mark);
   }
-  const Status added = source.add_note(std::move(note));
-  if (!added) return in_file(input.file.name(), added.error());
-  return {};
+  return in_file(input.file.name(), source.add_note(std::move(note)));
 }
 
 Status take_annotated_text(const InputFile& file, std::string_view path, Note note,
@@ -45,9 +43,7 @@ Status take_annotated_text(const InputFile& file, std::string_view path, Note no
   HIPPOCRYPT_TRY(note.text, read_single_text(file, max_note_line_bytes, false, source.report));
   HIPPOCRYPT_TRY(const std::string lines,
                  read_single_text(annotations, max_note_line_bytes, false, source.report));
-  const Status taken = take_brat_document({std::move(note), lines}, source);
-  if (!taken) return in_file(annotations.name(), taken.error());
-  return {};
+  return in_file(annotations.name(), take_brat_document({std::move(note), lines}, source));
 }
 
 /// `number` stands for the file in messages.

@@ -132,8 +132,8 @@ Status read_json_records(Lines lines, NoteSource& source) {
       ++source.report.blank_lines;
       continue;
     }
-    const Status status = take_json_record(lines.line(), lines.number(), marks, source);
-    if (!status) return source.at(lines.number(), status.error());
+    HIPPOCRYPT_TRY_VOID(
+        source.at(lines.number(), take_json_record(lines.line(), lines.number(), marks, source)));
   }
   source.report.lines += lines.number();
   source.add(lines.repairs());

@@ -80,6 +80,9 @@ class NoteSource {
   void unify_ids() { are_ids_numbers_ = true; }
   /// Returns the error with the current file and the line before it; line 0 is left out.
   Error at(std::size_t line, const Error& error) const;
+  Status at(std::size_t line, const Status& status) const {
+    return status ? status : at(line, status.error());
+  }
 
   /// Joins the rows of a note, makes up patients, ids and splits where there are none, and leaves
   /// out notes without a patient in a file that has patients, and notes that occur twice. The last
@@ -135,6 +138,9 @@ class NoteSource {
 
 /// The error with the name of its file before it.
 Error in_file(const std::filesystem::path& path, const Error& error);
+inline Status in_file(const std::filesystem::path& path, const Status& status) {
+  return status ? status : in_file(path, status.error());
+}
 
 /// Returns whether a word, such as the name of a folder, names a split: "train", "dev", "Test".
 bool is_split_word(std::string_view word);

@@ -101,8 +101,8 @@ Status take_text_rows(TextFile& file, const TextTable& table, const FieldChoice&
     ++source.row;
     if (!rows.is_blank()) HIPPOCRYPT_TRY_VOID(check.add(rows));
     rows.cells().resize(table.dialect.columns);
-    const Status status = take_table_row(rows.cells(), rows.line(), choice, source);
-    if (!status) return source.at(rows.line(), status.error());
+    HIPPOCRYPT_TRY_VOID(
+        source.at(rows.line(), take_table_row(rows.cells(), rows.line(), choice, source)));
   }
   source.report.lines += rows.lines().number();
   source.add(rows.lines().repairs());

@@ -146,9 +146,7 @@ Status NoteSource::name_used_fields() {
   name_fields(side_names_);
   report.fields = named_fields_;
   if (catalogue.used().text.empty()) return {};  // no reader had fields to choose
-  if (const Status given = catalogue.check_given(report.fields); !given) {
-    return in_file(path, given.error());
-  }
+  HIPPOCRYPT_TRY_VOID(in_file(path, catalogue.check_given(report.fields)));
   for (std::string& name : catalogue.ignored()) {
     if (report.fields.note.empty() && catalogue.role_of(name) == FieldRole::line) {
       report.remarks.push_back(
@@ -284,16 +282,14 @@ Result<NoteFile> NoteSource::finish() {
   gathered_.filter([&](std::size_t i) {
     return annotations.settle(gathered_.notes[i], gathered_.origins[i].has_side_labels);
   });
-  if (const Status settled = annotations.finish(); !settled) return in_file(path, settled.error());
+  HIPPOCRYPT_TRY_VOID(in_file(path, annotations.finish()));
   if (gathered_.notes.empty()) return no_notes();
   HIPPOCRYPT_TRY_VOID(name_used_fields());
-  if (const Status chosen = choose_heldout(gathered_, options().heldout, report); !chosen) {
-    return in_file(path, chosen.error());
-  }
+  HIPPOCRYPT_TRY_VOID(in_file(path, choose_heldout(gathered_, options().heldout, report)));
   null_markers_.add_to(report);
   HIPPOCRYPT_TRY_VOID(settle_patients());
   HIPPOCRYPT_TRY_VOID(options().is_verbatim ? group_verbatim() : group());
-  if (const Status kept = side_fields.check_kept(report); !kept) return in_file(path, kept.error());
+  HIPPOCRYPT_TRY_VOID(in_file(path, side_fields.check_kept(report)));
   report.notes = gathered_.notes.size();
   return NoteFile{std::move(gathered_.notes), std::move(report)};
 }

@@ -89,9 +89,7 @@ Status read_cda_notes(TextFile& file, NoteSource& source) {
     return source.at(line,
                      {error.code == Errc::mismatch ? Errc::unsupported : error.code, error.detail});
   }
-  const Status status = take_cda(*document, source);
-  if (!status) return source.at(0, status.error());
-  return {};
+  return source.at(0, take_cda(*document, source));
 }
 
 }  // namespace hippocrypt::notes

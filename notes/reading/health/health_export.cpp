@@ -70,8 +70,7 @@ Status HealthExport::add(HealthDocument document, FhirRenderings renderings) {
 Status HealthExport::resolve_links(NoteSource& source) {
   for (; !linked_.empty(); linked_.pop_front()) {
     auto& [position, renderings] = linked_.front();
-    const Status status = binaries.resolve(renderings);
-    if (!status) return in_file(source.path, status.error());
+    HIPPOCRYPT_TRY_VOID(in_file(source.path, binaries.resolve(renderings)));
     documents_[position].text = choose_rendering(std::move(renderings), source);
   }
   binaries = {};
@@ -130,9 +129,7 @@ Status HealthExport::hand_over(HealthDocument& document, NoteSource& source) con
   note.text = std::move(document.text);
   note.line = document.line;
   source.report.count(health_documents);
-  const Status status = source.add_note(std::move(note));
-  if (!status) return source.at(document.line, status.error());
-  return {};
+  return source.at(document.line, source.add_note(std::move(note)));
 }
 
 Status HealthExport::hand_over(NoteSource& source) {
