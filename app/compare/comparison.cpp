@@ -1,7 +1,6 @@
 #include "app/compare/comparison.hpp"
 
 #include <algorithm>
-#include <sstream>
 
 #include "app/common/shipped_files.hpp"
 #include "app/config/section_reader.hpp"
@@ -57,9 +56,7 @@ void flatten(const Document& document, const std::string& key, toml::node& node,
       flatten(document, prefix + std::string{part.str()}, child, overrides);
     return;
   }
-  std::ostringstream stream;
-  stream << toml::node_view{node};
-  std::string value = node.is_floating_point() ? value_text(node) : stream.str();
+  std::string value = node.is_floating_point() ? value_text(node) : printed_toml(node);
   std::replace(value.begin(), value.end(), '\n', ' ');  // long lists are printed in lines
   overrides.push_back(key + '=' + value);
 }

@@ -1,16 +1,15 @@
 #include "app/config/config_text.hpp"
 
 #include "base/file.hpp"
+#include "base/text.hpp"
 #include "notes/reading/encoding.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
 std::string_view line_of(std::string_view text, std::size_t number) {
-  for (; number > 1 && text.find('\n') != std::string_view::npos; --number) {
-    text.remove_prefix(text.find('\n') + 1);
-  }
-  return text.substr(0, text.find('\n'));
+  for (; number > 1 && text.find('\n') != std::string_view::npos; --number) cut_at(text, '\n');
+  return cut_at(text, '\n');
 }
 
 /// Whether a backslash stands between double quotes.
@@ -20,17 +19,14 @@ bool escapes_in_quotes(std::string_view line) {
          line.find('\\', quote) != std::string_view::npos;
 }
 
-bool is_digit_at(std::string_view line, std::size_t at) {
-  return at < line.size() && line[at] >= '0' && line[at] <= '9';
-}
-
 /// Whether the value is a number like 0,3.
 bool has_decimal_comma(std::string_view line) {
-  const std::size_t value = line.find_first_not_of(" \t", line.find('=') + 1);
-  const std::size_t comma = line.find(',');
-  return line.find('=') != std::string_view::npos && is_digit_at(line, value) &&
-         comma != std::string_view::npos && is_digit_at(line, comma - 1) &&
-         is_digit_at(line, comma + 1);
+  const auto is_digit_at = [line](std::size_t at) {
+    return at < line.size() && is_digit(line[at]);
+  };
+  const std::size_t equals = line.find('='), comma = line.find(',');
+  return equals != line.npos && is_digit_at(line.find_first_not_of(" \t", equals + 1)) &&
+         is_digit_at(comma - 1) && is_digit_at(comma + 1);
 }
 
 /// Whether the line holds one of the quotation marks of word processors.

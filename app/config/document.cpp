@@ -30,10 +30,11 @@ std::vector<std::string> split(std::string_view key) {
   }
 }
 
-const toml::node* child_of(const toml::node* node, std::string_view part) {
+template <class Node>
+Node* child_of(Node* node, std::string_view part) {
   if (node == nullptr) return nullptr;
-  if (const toml::table* table = node->as_table()) return table->get(part);
-  if (const toml::array* array = node->as_array()) {
+  if (auto* table = node->as_table()) return table->get(part);
+  if (auto* array = node->as_array()) {
     const std::optional<std::size_t> index = parse_number<std::size_t>(part);
     return index && *index < array->size() ? array->get(*index) : nullptr;
   }
@@ -50,12 +51,6 @@ std::optional<toml::table> parse_toml_value(std::string_view text) {
   if (text.find_first_of("\r\n") != std::string_view::npos) return std::nullopt;
   auto parsed = parse_toml(std::string{"v = "}.append(text));
   return parsed ? std::optional{std::move(*parsed)} : std::nullopt;
-}
-
-// A value that is no TOML is a plain string: a wrong type is reported where the key is read.
-toml::table parse_value(const std::string& text) {
-  if (auto parsed = parse_toml_value(text)) return std::move(*parsed);
-  return toml::table{{"v", text}};
 }
 
 // The shortest text that reads back as the same number: 1e-05, not 1.0000000000000001e-05.
@@ -244,14 +239,9 @@ Status Document::apply(const std::string& text) {
   for (std::size_t i = 0; i + 1 < parts.size(); ++i) {
     if (i > 0) key.push_back('.');
     key.append(parts[i]);
-    if (toml::array* array = node->as_array()) {
-      const std::optional<std::size_t> index = parse_number<std::size_t>(parts[i]);
-      node = index && *index < array->size() ? array->get(*index) : nullptr;
-    } else {
-      toml::table* table = node->as_table();
-      node = table->get(parts[i]);
-      if (node == nullptr) node = &table->insert(parts[i], toml::table{}).first->second;
-    }
+    if (toml::table* table = node->as_table())
+      table->insert(parts[i], toml::table{});  // if missing
+    node = child_of(node, parts[i]);
     if (node == nullptr || (!node->is_table() && !node->is_array()))
       return invalid(std::string{"--set "}.append(text).append(": ").append(key).append(
           " holds no keys of its own"));
@@ -262,7 +252,9 @@ Status Document::apply(const std::string& text) {
                    " is a list; name one entry, for example hospital.0.budget=4");
   if (!key.empty()) key.push_back('.');
   key.append(parts.back());
-  toml::table value = parse_value(text.substr(equals + 1));
+  // A value that is no TOML is a plain string: a wrong type is reported where the key is read.
+  const std::string written = text.substr(equals + 1);
+  toml::table value = parse_toml_value(written).value_or(toml::table{{"v", written}});
   table->insert_or_assign(parts.back(), std::move(*value.get("v")));
   overrides_.push_back({text, key});
   return {};
@@ -270,16 +262,14 @@ Status Document::apply(const std::string& text) {
 
 bool is_toml_value(std::string_view text) { return parse_toml_value(text).has_value(); }
 
+std::string printed_toml(const toml::node& node) {
+  return (std::ostringstream{} << toml::node_view{node}).str();
+}
+
 std::string value_text(const toml::node& node) {
-  std::string text;
-  if (const auto* real = node.as_floating_point()) {
-    text = real_text(real->get());
-  } else {
-    std::ostringstream stream;
-    stream << toml::node_view<const toml::node>{node};
-    text = stream.str();
-  }
-  return model::shortened(text, longest_shown_value);
+  const auto* real = node.as_floating_point();
+  return model::shortened(real != nullptr ? real_text(real->get()) : printed_toml(node),
+                          longest_shown_value);
 }
 
 std::string kind_text(const toml::node& node) {

@@ -65,6 +65,8 @@ class Document {
 /// Whether an override reads `text` as TOML, and not as a plain string.
 bool is_toml_value(std::string_view text);
 
+/// Returns a value as TOML prints it.
+std::string printed_toml(const toml::node& node);
 /// A value as it stands in a message: a string in quotes, at most about 60 characters.
 std::string value_text(const toml::node& node);
 /// "the number 3", "the string "x"", "a table": for messages about a wrong type.

@@ -67,10 +67,6 @@ SectionReader::SectionReader(const Document& document, std::string prefix)
   }
 }
 
-const toml::node* SectionReader::node_of(const char* key) const {
-  return table_ == nullptr ? nullptr : table_->get(key);
-}
-
 bool SectionReader::has(const char* key) const {
   return table_ != nullptr && table_->contains(key);
 }
@@ -83,167 +79,143 @@ void SectionReader::require(const char* key, std::string_view meaning) {
   if (!has(key)) complain(key, "missing: give " + std::string{meaning});
 }
 
-std::optional<std::string> SectionReader::text_of(const char* key) {
-  const toml::node* node = node_of(key);
-  if (node == nullptr) return std::nullopt;
-  if (node->is_string()) return node->as_string()->get();
-  complain(key, "must be a string in quotes, not " + kind_text(*node));
-  return std::nullopt;
-}
+/// Reads the value that a row's key has into the row's field.
+struct SectionReader::ValueReader {
+  SectionReader& reader;
+  const settings::Row& row;
+  const toml::node& node;
 
-std::optional<std::vector<std::string>> SectionReader::words_of(const char* key) {
-  const toml::node* node = node_of(key);
-  if (node == nullptr) return std::nullopt;
-  const toml::array* array = node->as_array();
-  if (array == nullptr) {
-    complain(key, "must be a list of strings, not " + kind_text(*node));
-    return std::nullopt;
+  void complain(std::string_view sentence) const { reader.complain(row.key, sentence); }
+  void wrong_type(const std::string& allowed) const {
+    complain(allowed + ", not " + kind_text(node));
   }
-  std::vector<std::string> words;
-  for (const toml::node& entry : *array) {
-    if (!entry.is_string()) {
-      complain(key, "must be a list of strings; one entry is " + kind_text(entry));
-      return std::nullopt;
+
+  std::filesystem::path resolved(const std::string& path) const {
+    return (reader.document_.path().parent_path() / path).lexically_normal();
+  }
+
+  void operator()(const settings::Whole& field) const {
+    const std::string allowed =
+        fmt::format("must be a whole number from {} to {}", field.rule.low, field.rule.high);
+    if (!node.is_integer()) return wrong_type(allowed);
+    const std::int64_t value = node.as_integer()->get();
+    if (value < field.rule.low || value > field.rule.high) return complain(allowed);
+    field.set(static_cast<std::uint64_t>(value));
+  }
+
+  void operator()(const settings::Real& field) const {
+    const std::string allowed = std::string{"must be a number "} + field.rule.allowed;
+    if (!node.is_number()) return wrong_type(allowed);
+    const double value = *node.value<double>();
+    if (!field.rule.accepts(value)) return complain(allowed);
+    *field.value = value;
+  }
+
+  void operator()(const settings::Flag& field) const {
+    if (!node.is_boolean()) return wrong_type("must be true or false");
+    *field.value = node.as_boolean()->get();
+  }
+
+  void operator()(const settings::Notes& field) const {
+    const settings::Path path{field.path, field.exists};
+    if (!node.is_table()) return (*this)(path);
+    take_notes_table(path, *field.fields);
+  }
+
+  void operator()(const settings::Paths& field) const {
+    if (node.is_table() && field.fields != nullptr) {
+      return take_notes_table(settings::Paths{field.value}, *field.fields);
     }
-    words.push_back(entry.as_string()->get());
+    field.value->clear();
+    for (const std::string& text :
+         node.is_string() ? std::vector{node.as_string()->get()} : words()) {
+      if (text.empty()) return complain("must be a path or a list of paths, none of them empty");
+      field.value->push_back(resolved(text));
+    }
   }
-  return words;
-}
 
-std::filesystem::path SectionReader::resolved(const std::string& path) const {
-  return (document_.path().parent_path() / path).lexically_normal();
-}
+  void operator()(const settings::Words& field) const { *field.value = words(); }
+
+  void operator()(const settings::Values& field) const {
+    const std::string allowed = "must be a list of strings or numbers";
+    if (!node.is_array()) return wrong_type(allowed);
+    for (const toml::node& entry : *node.as_array()) {
+      if (!entry.is_string() && !entry.is_number() && !entry.is_boolean())
+        return complain(allowed + "; one entry is " + kind_text(entry));
+      field.value->push_back(entry.is_string() ? entry.as_string()->get() : value_text(entry));
+    }
+  }
+
+  void operator()(const settings::FormedList& field) const {
+    for (const std::string& text : words()) {
+      if (const Status status = field.add(text); !status) complain(status.error().detail);
+    }
+  }
+
+  /// All other fields are written as one string.
+  void operator()(const auto& field) const {
+    if (!node.is_string()) return wrong_type("must be a string in quotes");
+    take(field, node.as_string()->get());
+  }
+
+  void take(const settings::Choice& field, const std::string& text) const {
+    const auto found = std::find(field.words.begin(), field.words.end(), text);
+    if (found == field.words.end()) return complain("must be " + word_list(field.words, "or"));
+    field.set(static_cast<std::size_t>(found - field.words.begin()));
+  }
+
+  void take(const settings::Text& field, const std::string& text) const { *field.value = text; }
+
+  void take(const settings::Name& field, const std::string& text) const {
+    if (!is_plain_name(text)) return complain(plain_name_rule);
+    *field.value = text;
+  }
+
+  void take(const settings::Path& field, const std::string& text) const {
+    if (text.empty()) return complain("must be a path, not an empty string");
+    *field.value = resolved(text);
+    if (const char* const kind = missing_kind(*field.value, field.exists)) {
+      complain(fmt::format("there is no {} {}; give {}", kind, field.value->string(), row.meaning));
+    }
+  }
+
+  void take(const settings::Formed& field, const std::string& text) const {
+    if (const Status status = field.set(text); !status) complain(status.error().detail);
+  }
+
+  void take_notes_table(const settings::Field& path, notes::ReadOptions& options) const {
+    SectionReader inner{reader.document_, reader.name(row.key)};
+    const char* meaning = row.meaning == nullptr ? "the notes' file or folder" : row.meaning;
+    inner.read({{"path", path, row.use, row.help, settings::required, meaning}});
+    inner.read(reading_rows(options));
+    if (!options.label_file.empty()) options.label_file = resolved(options.label_file).string();
+    const Status status = inner.finish();
+    if (!status && !reader.problem_) reader.problem_ = status.error();
+  }
+
+  /// Returns an empty list after a complaint.
+  std::vector<std::string> words() const {
+    if (!node.is_array()) {
+      wrong_type("must be a list of strings");
+      return {};
+    }
+    std::vector<std::string> texts;
+    for (const toml::node& entry : *node.as_array()) {
+      if (!entry.is_string()) {
+        complain("must be a list of strings; one entry is " + kind_text(entry));
+        return {};
+      }
+      texts.push_back(entry.as_string()->get());
+    }
+    return texts;
+  }
+};
 
 void SectionReader::read(const federation::SettingRows& rows) {
-  for (const Row& row : rows) {
+  for (const settings::Row& row : rows) {
     known_.emplace_back(row.key);
     if (row.is_required() && row.meaning != nullptr) require(row.key, row.meaning);
-    std::visit([&](const auto& field) { take(row, field); }, row.field);
-  }
-}
-
-void SectionReader::take(const Row& row, const settings::Whole& field) {
-  const toml::node* node = node_of(row.key);
-  if (node == nullptr) return;
-  const std::string allowed = "must be a whole number from " + std::to_string(field.rule.low) +
-                              " to " + std::to_string(field.rule.high);
-  const toml::value<std::int64_t>* integer = node->as_integer();
-  if (integer == nullptr) return complain(row.key, allowed + ", not " + kind_text(*node));
-  const std::int64_t value = integer->get();
-  if (value < field.rule.low || value > field.rule.high) return complain(row.key, allowed);
-  field.set(static_cast<std::uint64_t>(value));
-}
-
-void SectionReader::take(const Row& row, const settings::Real& field) {
-  const toml::node* node = node_of(row.key);
-  if (node == nullptr) return;
-  const std::string allowed = std::string{"must be a number "} + field.rule.allowed;
-  if (!node->is_number()) return complain(row.key, allowed + ", not " + kind_text(*node));
-  const double value = *node->value<double>();
-  if (!field.rule.accepts(value)) return complain(row.key, allowed);
-  *field.value = value;
-}
-
-void SectionReader::take(const Row& row, const settings::Flag& field) {
-  const toml::node* node = node_of(row.key);
-  if (node == nullptr) return;
-  if (!node->is_boolean())
-    return complain(row.key, "must be true or false, not " + kind_text(*node));
-  *field.value = node->as_boolean()->get();
-}
-
-void SectionReader::take(const Row& row, const settings::Choice& field) {
-  const std::optional<std::string> text = text_of(row.key);
-  if (!text) return;
-  const auto found = std::find(field.words.begin(), field.words.end(), *text);
-  if (found == field.words.end())
-    return complain(row.key, "must be " + word_list(field.words, "or"));
-  field.set(static_cast<std::size_t>(found - field.words.begin()));
-}
-
-void SectionReader::take(const Row& row, const settings::Text& field) {
-  if (auto text = text_of(row.key)) *field.value = std::move(*text);
-}
-
-void SectionReader::take(const Row& row, const settings::Name& field) {
-  std::optional<std::string> text = text_of(row.key);
-  if (!text) return;
-  if (!is_plain_name(*text)) return complain(row.key, plain_name_rule);
-  *field.value = std::move(*text);
-}
-
-void SectionReader::take(const Row& row, const settings::Path& field) {
-  const std::optional<std::string> text = text_of(row.key);
-  if (!text) return;
-  if (text->empty()) return complain(row.key, "must be a path, not an empty string");
-  *field.value = resolved(*text);
-  if (const char* const kind = missing_kind(*field.value, field.exists)) {
-    complain(row.key,
-             fmt::format("there is no {} {}; give {}", kind, field.value->string(), row.meaning));
-  }
-}
-
-void SectionReader::take(const Row& row, const settings::Notes& field) {
-  const settings::Path path{field.path, field.exists};
-  const toml::node* node = node_of(row.key);
-  if (node == nullptr || !node->is_table()) return take(row, path);
-  take_notes_table(row, path, *field.fields);
-}
-
-void SectionReader::take_notes_table(const Row& row, const settings::Field& path,
-                                     notes::ReadOptions& options) {
-  SectionReader inner{document_, name(row.key)};
-  const char* meaning = row.meaning == nullptr ? "the notes' file or folder" : row.meaning;
-  inner.read({{"path", path, row.use, row.help, settings::required, meaning}});
-  inner.read(reading_rows(options));
-  if (!options.label_file.empty()) options.label_file = resolved(options.label_file).string();
-  if (const Status status = inner.finish(); !status && !problem_) problem_ = status.error();
-}
-
-void SectionReader::take(const Row& row, const settings::Paths& field) {
-  const toml::node* node = node_of(row.key);
-  if (node != nullptr && node->is_table() && field.fields != nullptr) {
-    return take_notes_table(row, settings::Paths{field.value}, *field.fields);
-  }
-  const bool is_one = node != nullptr && node->is_string();
-  const auto texts =
-      is_one ? std::optional{std::vector{node->as_string()->get()}} : words_of(row.key);
-  if (!texts) return;
-  field.value->clear();
-  for (const std::string& text : *texts) {
-    if (text.empty())
-      return complain(row.key, "must be a path or a list of paths, none of them empty");
-    field.value->push_back(resolved(text));
-  }
-}
-
-void SectionReader::take(const Row& row, const settings::Words& field) {
-  if (auto words = words_of(row.key)) *field.value = std::move(*words);
-}
-
-void SectionReader::take(const Row& row, const settings::Values& field) {
-  const toml::node* node = node_of(row.key);
-  if (node == nullptr) return;
-  const std::string allowed = "must be a list of strings or numbers";
-  if (!node->is_array()) return complain(row.key, allowed + ", not " + kind_text(*node));
-  for (const toml::node& entry : *node->as_array()) {
-    if (!entry.is_string() && !entry.is_number() && !entry.is_boolean())
-      return complain(row.key, allowed + "; one entry is " + kind_text(entry));
-    field.value->push_back(entry.is_string() ? entry.as_string()->get() : value_text(entry));
-  }
-}
-
-void SectionReader::take(const Row& row, const settings::Formed& field) {
-  const std::optional<std::string> text = text_of(row.key);
-  if (!text) return;
-  if (const Status status = field.set(*text); !status) complain(row.key, status.error().detail);
-}
-
-void SectionReader::take(const Row& row, const settings::FormedList& field) {
-  const auto texts = words_of(row.key);
-  if (!texts) return;
-  for (const std::string& text : *texts) {
-    if (const Status status = field.add(text); !status) complain(row.key, status.error().detail);
+    if (has(row.key)) std::visit(ValueReader{*this, row, *table_->get(row.key)}, row.field);
   }
 }
 

@@ -47,27 +47,7 @@ class SectionReader {
   Status finish();
 
  private:
-  using Row = federation::settings::Row;
-  void take(const Row& row, const federation::settings::Whole& field);
-  void take(const Row& row, const federation::settings::Real& field);
-  void take(const Row& row, const federation::settings::Flag& field);
-  void take(const Row& row, const federation::settings::Choice& field);
-  void take(const Row& row, const federation::settings::Text& field);
-  void take(const Row& row, const federation::settings::Name& field);
-  void take(const Row& row, const federation::settings::Path& field);
-  void take(const Row& row, const federation::settings::Notes& field);
-  void take(const Row& row, const federation::settings::Paths& field);
-  void take(const Row& row, const federation::settings::Words& field);
-  void take(const Row& row, const federation::settings::Values& field);
-  void take(const Row& row, const federation::settings::Formed& field);
-  void take(const Row& row, const federation::settings::FormedList& field);
-  void take_notes_table(const Row& row, const federation::settings::Field& path,
-                        notes::ReadOptions& options);
-
-  const toml::node* node_of(const char* key) const;
-  std::optional<std::string> text_of(const char* key);
-  std::optional<std::vector<std::string>> words_of(const char* key);
-  std::filesystem::path resolved(const std::string& path) const;
+  struct ValueReader;
 
   const Document& document_;  // outlives the reader, which lives for one function call
   std::string prefix_;

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <sstream>
 
 #include "app/config/load_config.hpp"
 #include "app/config/reference.hpp"
@@ -122,9 +121,7 @@ std::string value_among(const federation::SettingRows& rows, const KeyPlace& pla
 std::string written_value(const toml::node& node) {
   if (node.is_string()) return node.as_string()->get();
   if (node.is_floating_point()) return fmt::format("{}", node.as_floating_point()->get());
-  std::ostringstream text;
-  text << toml::node_view<const toml::node>{node};
-  return text.str();
+  return printed_toml(node);
 }
 
 }  // namespace

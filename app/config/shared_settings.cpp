@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <map>
-#include <sstream>
 
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
@@ -41,9 +40,7 @@ std::string inline_toml(const toml::node& node) {
     }
     return fmt::format("{{{}}}", fmt::join(parts, ", "));
   }
-  std::ostringstream text;
-  text << toml::node_view<const toml::node>{node};
-  return text.str();
+  return printed_toml(node);
 }
 
 std::string toml_section(const std::string& header, const toml::table& section) {

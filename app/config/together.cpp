@@ -11,14 +11,12 @@ namespace {
 Status check_noise(const Document& document, const federation::FederationConfig& config) {
   if (federation::is_private(config.privacy)) return {};
   std::vector<std::string> keys{"privacy.noise_multiplier"};
-  bool finite = std::isfinite(config.privacy.budget);
-  if (finite) keys.emplace_back("privacy.budget");
+  if (std::isfinite(config.privacy.budget)) keys.emplace_back("privacy.budget");
   for (std::size_t i = 0; i < config.hospitals.size(); ++i) {
     if (!std::isfinite(config.hospitals[i].budget)) continue;  // NaN: privacy.budget
-    finite = true;
     keys.push_back(hospital_section(document, config, i) + ".budget");
   }
-  if (!finite) return {};
+  if (keys.size() == 1) return {};
   return document.problem_at_first(
       keys,
       "without noise the privacy loss is infinite, so no finite budget (here " + keys.back() +
@@ -26,30 +24,15 @@ Status check_noise(const Document& document, const federation::FederationConfig&
           "inf");
 }
 
-Status check_train_tiles(const Document& document, const federation::FederationConfig& config) {
-  const std::uint64_t room =
-      std::uint64_t{config.encryption.train_tiles} * std::uint64_t{config.encryption.tile_tokens};
-  if (room >= config.training.max_patient_tokens) return {};
+/// Checks that so many `tiles` of [encryption] hold so many `tokens` of [training].
+Status check_tiles(const Document& document, std::uint64_t tile_tokens,
+                   const std::string& tiles_key, std::uint64_t tiles, const std::string& tokens_key,
+                   std::uint64_t tokens, const char* otherwise) {
+  if (tiles * tile_tokens >= tokens) return {};
   return document.problem_at_first(
-      {"encryption.train_tiles", "encryption.tile_tokens", "training.max_patient_tokens"},
-      "train_tiles (" + std::to_string(config.encryption.train_tiles) + ") times tile_tokens (" +
-          std::to_string(config.encryption.tile_tokens) +
-          ") must be at least training.max_patient_tokens (" +
-          std::to_string(config.training.max_patient_tokens) +
-          "), or a patient would not fit into a step");
-}
-
-Status check_eval_tiles(const Document& document, const federation::FederationConfig& config) {
-  const std::uint64_t room =
-      std::uint64_t{config.encryption.eval_tiles} * std::uint64_t{config.encryption.tile_tokens};
-  if (room >= config.training.max_note_tokens) return {};
-  return document.problem_at_first(
-      {"encryption.eval_tiles", "encryption.tile_tokens", "training.max_note_tokens"},
-      "eval_tiles (" + std::to_string(config.encryption.eval_tiles) + ") times tile_tokens (" +
-          std::to_string(config.encryption.tile_tokens) +
-          ") must be at least training.max_note_tokens (" +
-          std::to_string(config.training.max_note_tokens) +
-          "), or a held-out note would not fit into an evaluation");
+      {"encryption." + tiles_key, "encryption.tile_tokens", "training." + tokens_key},
+      fmt::format("{} ({}) times tile_tokens ({}) must be at least training.{} ({}), or {}",
+                  tiles_key, tiles, tile_tokens, tokens_key, tokens, otherwise));
 }
 
 Status check_warmup(const Document& document, const federation::FederationConfig& config) {
@@ -113,8 +96,13 @@ Status check_together(const Document& document, const federation::FederationConf
   HIPPOCRYPT_TRY_VOID(check_blocks(document, config));
   HIPPOCRYPT_TRY_VOID(check_dp_forward(document, config));
   HIPPOCRYPT_TRY_VOID(check_aggregation(document, config));
-  HIPPOCRYPT_TRY_VOID(check_train_tiles(document, config));
-  HIPPOCRYPT_TRY_VOID(check_eval_tiles(document, config));
+  const std::uint64_t tile = config.encryption.tile_tokens;
+  HIPPOCRYPT_TRY_VOID(check_tiles(document, tile, "train_tiles", config.encryption.train_tiles,
+                                  "max_patient_tokens", config.training.max_patient_tokens,
+                                  "a patient would not fit into a step"));
+  HIPPOCRYPT_TRY_VOID(check_tiles(document, tile, "eval_tiles", config.encryption.eval_tiles,
+                                  "max_note_tokens", config.training.max_note_tokens,
+                                  "a held-out note would not fit into an evaluation"));
   return check_secagg(document, config);
 }
 
