@@ -70,7 +70,8 @@ struct GridChart {
   std::string x_label;
   std::uint32_t columns = 0;  ///< numbered from 1
   struct Cell {
-    char kind = ' ';     ///< '+' contributed, or the letter of a cause; ' ' nothing known
+    char kind = ' ';  ///< '+' contributed, or the letter of a cause; ' ' nothing known
+    const char* css = "";
     std::string detail;  ///< shown when pointed at
   };
   struct Row {

@@ -41,21 +41,6 @@ std::vector<CellGroup> groups_of(const GridChart::Row& row, std::uint32_t column
   return groups;
 }
 
-const char* css_of(char kind) {
-  switch (kind) {
-    case '+':
-      return "in";
-    case ' ':
-      return "unknown";
-    case 'B':
-      return "sat";
-    case 'L':
-      return "late";
-    default:
-      return "out";
-  }
-}
-
 class Grid {
  public:
   explicit Grid(const GridChart& chart)
@@ -109,7 +94,7 @@ class Grid {
         markup_text(name), rounds,
         first.cell.detail.empty() ? "contributed" : markup_text(first.cell.detail),
         coordinate(x(begin)), coordinate(y + 0.5), coordinate(x(end) - x(begin) - gap),
-        coordinate(row_ - 1), css_of(first.cell.kind)));
+        coordinate(row_ - 1), first.cell.css));
     if (first.cell.kind != '+' && cell_ >= 10) {
       frame_.text(x(begin) + (cell_ - gap) / 2, y + row_ / 2 + 4, "mark middle",
                   std::string(1, first.cell.kind));

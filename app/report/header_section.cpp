@@ -20,16 +20,8 @@ constexpr const char* internal_notice =
     "<code>hippocrypt report RUN --shareable</code> writes a page that may be shared.</p>\n";
 
 const char* css_of(RunStatus status) {
-  switch (status) {
-    case RunStatus::finished:
-      return "good";
-    case RunStatus::failed:
-      return "bad";
-    case RunStatus::running:
-    case RunStatus::interrupted:
-      return "warn";
-  }
-  return "warn";
+  if (status == RunStatus::finished) return "good";
+  return status == RunStatus::failed ? "bad" : "warn";
 }
 
 /// 2026-01-31T12:00:00.000Z as people write it.
@@ -53,9 +45,7 @@ std::string worst_reported(const ReportedView& view) {
 
 std::string worst_privacy(const ReportData& data) {
   if (data.reported) return worst_reported(*data.reported);
-  const auto worst =
-      std::max_element(data.privacy.begin(), data.privacy.end(),
-                       [](const auto& a, const auto& b) { return a.epsilon < b.epsilon; });
+  const auto worst = std::ranges::max_element(data.privacy, {}, &PrivacyRow::epsilon);
   if (worst == data.privacy.end()) return html_paragraph("Nothing is on record.");
   std::string text =
       "This is the largest privacy loss (" + worst->hospital + "), over all runs on its ledger.";
@@ -146,11 +136,14 @@ std::string comparison_section(const ReportData& data) {
   if (!data.comparison) return {};
   const Comparison& comparison = *data.comparison;
   const auto change = [&](double loss) { return change_text(comparison.start, loss); };
+  const auto row_of = [&](const std::string& name, double loss) -> std::vector<std::string> {
+    return {name, figure_text(loss), change(loss),
+            comparison.federated < loss ? "worse" : "better"};
+  };
   std::vector<std::vector<std::string>> rows;
   std::vector<double> losses;
   for (const auto& [name, loss] : comparison.alone) {
-    const bool better = comparison.federated < loss;
-    rows.push_back({name + " alone", figure_text(loss), change(loss), better ? "worse" : "better"});
+    rows.push_back(row_of(name + " alone", loss));
     if (std::isfinite(loss)) losses.push_back(loss);
   }
   std::sort(losses.begin(), losses.end());
@@ -160,13 +153,9 @@ std::string comparison_section(const ReportData& data) {
       {"before training", figure_text(comparison.start), "", ""},
       {"federated", figure_text(comparison.federated), change(comparison.federated), ""}};
   if (rows.size() > 12 && !losses.empty()) {
-    const std::pair<const char*, double> marks[] = {{"best hospital alone", losses.front()},
-                                                    {"median", losses[losses.size() / 2]},
-                                                    {"worst hospital alone", losses.back()}};
-    for (const auto& [name, loss] : marks) {
-      top.push_back({name, figure_text(loss), change(loss),
-                     comparison.federated < loss ? "worse" : "better"});
-    }
+    top.push_back(row_of("best hospital alone", losses.front()));
+    top.push_back(row_of("median", losses[losses.size() / 2]));
+    top.push_back(row_of("worst hospital alone", losses.back()));
   } else {
     top.insert(top.end(), rows.begin(), rows.end());
     rows.clear();

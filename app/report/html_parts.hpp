@@ -20,7 +20,7 @@ std::vector<federation::metrics::Round> rounds_of(const ReportData& data);
 /// From so many hospitals on a chart shows some of them, and all when asked for.
 inline constexpr std::size_t many_hospitals = 60;
 
-/// Names in the record's order, then those that only the metrics know.
+/// Returns the names that the metrics know: those of the record in its order, then the others.
 std::vector<std::string> hospitals_of(const ReportData& data);
 
 std::string header_section(const ReportData& data);

@@ -22,7 +22,9 @@ std::vector<federation::metrics::Round> rounds_of(const ReportData& data) {
 
 std::vector<std::string> hospitals_of(const ReportData& data) {
   std::vector<std::string> names;
-  for (const auto& hospital : data.record.hospitals) names.push_back(hospital.name);
+  for (const auto& hospital : data.record.hospitals) {
+    if (data.history.hospitals.contains(hospital.name)) names.push_back(hospital.name);
+  }
   for (const auto& [name, parts] : data.history.hospitals) {
     if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
   }

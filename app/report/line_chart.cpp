@@ -18,16 +18,11 @@ constexpr std::size_t most_points_with_dots = 40;
 
 bool finite(const Point& point) { return std::isfinite(point.x) && std::isfinite(point.y); }
 
-bool has_points(const ChartSeries& series) {
-  return std::any_of(series.points.begin(), series.points.end(), finite);
-}
-
 bool equal(const ChartSeries& a, const ChartSeries& b) {
   const auto same = [](const Point& p, const Point& q) {
     return p.x == q.x && (p.y == q.y || (!std::isfinite(p.y) && !std::isfinite(q.y)));
   };
-  return a.points.size() == b.points.size() &&
-         std::equal(a.points.begin(), a.points.end(), b.points.begin(), same);
+  return std::ranges::equal(a.points, b.points, same);
 }
 
 /// Series that lie on each other are one line with all their names.
@@ -35,7 +30,7 @@ std::vector<ChartSeries> merge_equal(const std::vector<ChartSeries>& all) {
   std::vector<ChartSeries> merged;
   std::vector<std::size_t> counts;
   for (const auto& series : all) {
-    if (!has_points(series)) continue;
+    if (std::ranges::none_of(series.points, finite)) continue;
     const auto twin = std::find_if(merged.begin(), merged.end(),
                                    [&](const auto& each) { return equal(each, series); });
     if (twin == merged.end()) {

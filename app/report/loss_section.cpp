@@ -18,9 +18,7 @@ LineChart training_loss(const ReportData& data) {
       "Mean training loss by round, for each hospital", "round", "loss (nats per token)", {}};
   const auto rounds = rounds_of(data);
   for (const auto& name : hospitals_of(data)) {
-    const auto found = data.history.hospitals.find(name);
-    if (found == data.history.hospitals.end()) continue;
-    const auto& parts = found->second;
+    const auto& parts = data.history.hospitals.at(name);
     ChartSeries series{name, {}};
     for (const auto& round : rounds) {
       const auto part = parts.find(round.round);
@@ -86,7 +84,7 @@ std::string before_and_after(const ReportData& data) {
                     change_text(hospital.loss_before, hospital.loss_after),
                     std::to_string(hospital.steps), std::to_string(hospital.rounds_sat_out)});
   }
-  return (chart.rows.size() < many_hospitals ? change_chart(chart) : long_change_chart(chart)) +
+  return long_change_chart(chart) +
          html_details("Table of held-out losses", html_table({{"hospital", "name"},
                                                               {"before", "number"},
                                                               {"after", "number"},

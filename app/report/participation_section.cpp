@@ -29,11 +29,11 @@ constexpr Cause causes[] = {
     {"refused", 'R', "out", "refused: what it sent could not be used"},
     {"never joined", 'N', "out", "had not joined yet"}};
 
-char letter_of(const std::string& status) {
+Cause cause_named(const std::string& status) {
   for (const Cause& cause : causes) {
-    if (status == cause.name) return cause.letter;
+    if (status == cause.name) return cause;
   }
-  return status.empty() ? ' ' : '?';
+  return {"", status.empty() ? ' ' : '?', "out", ""};
 }
 
 std::string cause_text(const Hospital& part) {
@@ -61,30 +61,22 @@ std::vector<std::vector<std::string>> absences(
     const ReportData& data, const std::vector<federation::metrics::Round>& rounds) {
   std::vector<std::vector<std::string>> rows;
   for (const auto& name : hospitals_of(data)) {
-    const auto found = data.history.hospitals.find(name);
-    if (found == data.history.hospitals.end()) continue;
-    const auto& parts = found->second;
-    std::uint32_t first = 0, last = 0;
-    std::string cause;
-    const auto flush = [&] {
-      if (first == 0) return;
-      rows.push_back({name,
-                      first == last ? std::to_string(first) : fmt::format("{} to {}", first, last),
-                      cause});
-      first = 0;
-    };
+    const auto& parts = data.history.hospitals.at(name);
+    std::uint32_t first = 0;
+    std::string cause;  // in the round before; empty: it was not absent
     for (const auto& round : rounds) {
       const auto part = parts.find(round.round);
       const bool absent = part != parts.end() && part->second.status != "contributed" &&
                           !part->second.status.empty();
       const std::string why = absent ? cause_text(part->second) : std::string{};
-      if (first != 0 && (!absent || why != cause)) flush();
-      if (!absent) continue;
-      if (first == 0) first = round.round;
-      last = round.round;
+      if (absent && why == cause) {
+        rows.back()[1] = fmt::format("{} to {}", first, round.round);
+      } else if (absent) {
+        first = round.round;
+        rows.push_back({name, std::to_string(first), why});
+      }
       cause = why;
     }
-    flush();
   }
   return rows;
 }
@@ -120,12 +112,11 @@ std::string participation_section(const ReportData& data) {
   for (const auto& round : rounds) chart.columns = std::max(chart.columns, round.round);
   for (const auto& name : hospitals_of(data)) {
     GridChart::Row row{name, std::vector<GridChart::Cell>(chart.columns)};
-    const auto found = data.history.hospitals.find(name);
-    if (found == data.history.hospitals.end()) continue;
-    for (const auto& [number, part] : found->second) {
+    for (const auto& [number, part] : data.history.hospitals.at(name)) {
       if (number < 1 || number > chart.columns) continue;
-      const char letter = letter_of(part.status);
-      row.cells[number - 1] = {letter, letter == '+' ? std::string{} : cause_text(part)};
+      const Cause cause = cause_named(part.status);
+      row.cells[number - 1] = {cause.letter, cause.css,
+                               cause.letter == '+' ? "" : cause_text(part)};
     }
     chart.rows.push_back(std::move(row));
   }

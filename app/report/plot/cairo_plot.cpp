@@ -7,6 +7,7 @@
 #include <cmath>
 #include <memory>
 #include <numbers>
+#include <set>
 
 #include <fmt/core.h>
 
@@ -123,26 +124,19 @@ class Picture {
     cairo_restore(cairo_);
   }
   void draw_boundaries() {
-    for (std::size_t i = 0; i < plot_.curves.size(); ++i) {
-      for (const RunBoundary& boundary : plot_.curves[i].boundaries) {
+    std::set<std::pair<std::size_t, std::string>> named;
+    for (const EpsilonCurve& curve : plot_.curves) {
+      for (const RunBoundary& boundary : curve.boundaries) {
         const double x = x_of(static_cast<double>(boundary.rounds_before));
         colour(ink, 0.45);
         dashes(2.0, 5.0);
         line(x, top, x, bottom_, 1.5);
         dashes(0.0, 0.0);
         // Hospitals' runs often begin together: one name is enough.
-        const bool is_first = std::none_of(
-            plot_.curves.begin(), plot_.curves.begin() + static_cast<std::ptrdiff_t>(i),
-            [&](const EpsilonCurve& earlier) { return has(earlier, boundary); });
+        const bool is_first = named.emplace(boundary.rounds_before, boundary.run).second;
         if (is_first) text(x + 6.0, bottom_ - 12.0, 16.0, Anchor::start, boundary.run);
       }
     }
-  }
-  static bool has(const EpsilonCurve& curve, const RunBoundary& wanted) {
-    return std::any_of(
-        curve.boundaries.begin(), curve.boundaries.end(), [&](const RunBoundary& boundary) {
-          return boundary.rounds_before == wanted.rounds_before && boundary.run == wanted.run;
-        });
   }
   void draw_budgets() {
     for (const double budget : budgets_of(plot_)) {

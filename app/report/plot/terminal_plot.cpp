@@ -25,18 +25,6 @@ struct Marks {
 constexpr Marks unicode_marks{"│", "┤", "└", "─", "╌", "┊"};
 constexpr Marks ascii_marks{"|", "+", "+", "-", "-", ":"};
 
-/// A grid of one-column characters; row 0 is the top.
-class Canvas {
- public:
-  Canvas(std::size_t columns, std::size_t rows)
-      : columns_{columns}, cells_(columns * rows, std::string{" "}) {}
-  std::string& at(std::size_t column, std::size_t row) { return cells_[row * columns_ + column]; }
-
- private:
-  std::size_t columns_;
-  std::vector<std::string> cells_;
-};
-
 class Drawing {
  public:
   Drawing(const EpsilonPlot& plot, const TerminalPlotOptions& options)
@@ -47,7 +35,7 @@ class Drawing {
         width_{columns_ + label_columns},
         scale_{epsilon_scale(plot, ticks)},
         rounds_{static_cast<double>(longest(plot))},
-        canvas_{columns_, rows_} {}
+        canvas_(rows_, std::vector<std::string>(columns_, " ")) {}
 
   std::string text() {
     draw_budgets();
@@ -95,7 +83,7 @@ class Drawing {
       if (budget > scale_.top) continue;
       const auto row = static_cast<std::size_t>(row_of(budget));
       for (std::size_t x = 0; x < columns_; ++x) {
-        if (marks_.budget[0] != '-' || x % 2 == 0) canvas_.at(x, row) = marks_.budget;
+        if (marks_.budget[0] != '-' || x % 2 == 0) canvas_[row][x] = marks_.budget;
       }
     }
   }
@@ -103,7 +91,7 @@ class Drawing {
     for (const EpsilonCurve& curve : plot_.curves) {
       for (const RunBoundary& boundary : curve.boundaries) {
         const std::size_t x = column_of(static_cast<double>(boundary.rounds_before));
-        for (std::size_t y = 0; y < rows_; ++y) canvas_.at(x, y) = marks_.boundary;
+        for (std::size_t y = 0; y < rows_; ++y) canvas_[y][x] = marks_.boundary;
       }
     }
   }
@@ -113,7 +101,7 @@ class Drawing {
       const double rounds = rounds_ * static_cast<double>(x) / static_cast<double>(columns_ - 1);
       const double epsilon = value_at(plot_.curves[index].epsilon, rounds);
       if (!std::isfinite(epsilon) || epsilon > scale_.top) continue;
-      std::string& cell = canvas_.at(x, static_cast<std::size_t>(row_of(epsilon)));
+      std::string& cell = canvas_[static_cast<std::size_t>(row_of(epsilon))][x];
       const bool is_taken = cell.size() == 1 && (std::isalpha(cell[0]) != 0 || cell == "*");
       cell = is_taken && cell != mark ? "*" : mark;
     }
@@ -128,7 +116,7 @@ class Drawing {
     for (std::size_t y = 0; y < rows_; ++y) {
       text += fmt::format("{:>6} ", labels[y]) + (labels[y].empty() ? marks_.axis : marks_.tick);
       std::string line;
-      for (std::size_t x = 0; x < columns_; ++x) line += canvas_.at(x, y);
+      for (std::size_t x = 0; x < columns_; ++x) line += canvas_[y][x];
       line.erase(line.find_last_not_of(' ') + 1);
       text += line + '\n';
     }
@@ -173,7 +161,7 @@ class Drawing {
   std::size_t width_;
   AxisScale scale_;
   double rounds_;
-  Canvas canvas_;
+  std::vector<std::vector<std::string>> canvas_;  ///< one-column characters; row 0 is the top
 };
 
 }  // namespace
