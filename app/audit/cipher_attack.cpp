@@ -71,10 +71,8 @@ Result<AttackTexts> read_attack_texts(const CipherAttackOptions& request) {
   // Disjoint: what is attacked may not stand in the reference.
   std::set<std::string> secret;
   for (const auto& note : texts.attacked) secret.insert(notes::whole_text(note));
-  texts.reference.erase(
-      std::remove_if(texts.reference.begin(), texts.reference.end(),
-                     [&](const auto& note) { return secret.count(notes::whole_text(note)) > 0; }),
-      texts.reference.end());
+  std::erase_if(texts.reference,
+                [&](const auto& note) { return secret.contains(notes::whole_text(note)); });
   return texts;
 }
 

@@ -88,20 +88,17 @@ void append(std::vector<audit::CheckResult>& all, std::vector<audit::CheckResult
 
 Result<std::vector<audit::CheckResult>> check_group(const Group& group, const Sizes& sizes,
                                                     const MechanismAuditOptions& options) {
-  const auto stage = [&](const char* what) {
-    if (options.on_stage) options.on_stage(what);
-  };
   const audit::EngineSubject engine{group.params};
   const auto claim = engine.claim();
-  stage("noise");
+  options.on_stage("noise");
   HIPPOCRYPT_TRY(const Matrix noise,
                  audit::noise_of(engine.mechanism(), claim, sizes.noise_values, sizes.noise_steps));
   auto results = audit::check_noise(noise, claim.noise_multiplier * claim.clip);
-  stage("sampler");
+  options.on_stage("sampler");
   HIPPOCRYPT_TRY(const auto lots, engine.lots()(auditor_units, sizes.lots));
   auto sampler = audit::check_sampler(lots, auditor_units, claim.sampling_rate);
   std::move(sampler.begin(), sampler.end(), std::back_inserter(results));
-  stage("sensitivity");
+  options.on_stage("sensitivity");
   SeededSequence sequence{1, "audit of sensitivity"};
   HIPPOCRYPT_TRY(const auto step, engine.noiseless());
   HIPPOCRYPT_TRY(auto sensitivity, audit::check_sensitivity(step, claim, sequence));
@@ -155,7 +152,7 @@ Result<MechanismAudit> audit_mechanism(const MechanismAuditOptions& options) {
   result.claimed_rdp = privacy::rdp_epsilon(events, options.delta).epsilon;
   if (const auto pld = privacy::pld_epsilon(events, options.delta)) result.claimed_pld = *pld;
   result.canaries = sizes.canaries;
-  if (options.on_stage) options.on_stage("canaries");
+  options.on_stage("canaries");
   HIPPOCRYPT_TRY(const auto scores, canary_scores(groups, sizes.canaries, true));
   HIPPOCRYPT_TRY(const auto bare, canary_scores(groups, sizes.canaries, false));
   result.results.push_back(audit::check_canary_weight(scores, claims));

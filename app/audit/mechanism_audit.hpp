@@ -18,7 +18,7 @@ struct MechanismAuditOptions {
   double expected_lot = 1;               ///< divisor of the run's sums
   double delta = 0;
   bool quick = false;
-  std::function<void(const std::string& what)> on_stage = {};
+  std::function<void(const std::string& what)> on_stage = [](const std::string&) {};
 };
 
 struct MechanismAudit {

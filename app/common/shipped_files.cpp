@@ -10,6 +10,7 @@
 
 #include "base/file.hpp"
 #include "base/replace_all.hpp"
+#include "base/text.hpp"
 
 namespace hippocrypt::app {
 namespace fs = std::filesystem;
@@ -26,14 +27,9 @@ fs::path example_path(const std::string& name) {
 std::string first_sentence(std::string_view text) {
   std::string sentence;
   while (!text.empty() && text.front() == '#') {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    sentence += line.substr(1);
-    if (const auto stop = sentence.find('.'); stop != std::string::npos) {
-      sentence.resize(stop);
-      break;
-    }
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    sentence += cut_at(text, '\n').substr(1);
   }
+  sentence = sentence.substr(0, sentence.find('.'));
   return sentence.empty() ? sentence : sentence.substr(1);
 }
 
@@ -90,8 +86,7 @@ Result<std::vector<Example>> list_examples() {
     examples.push_back({entry.path().stem().string(), first_sentence(text)});
   }
   if (examples.empty()) return no_examples();
-  std::sort(examples.begin(), examples.end(),
-            [](const Example& a, const Example& b) { return a.name < b.name; });
+  std::ranges::sort(examples, {}, &Example::name);
   return examples;
 }
 

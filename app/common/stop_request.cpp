@@ -3,7 +3,9 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <condition_variable>
 #include <csignal>
+#include <mutex>
 #include <utility>
 
 #include "base/file.hpp"
@@ -35,25 +37,18 @@ StopRequests::StopRequests(const std::filesystem::path& run_folder,
   const auto file = file_in(run_folder);
   std::error_code ignored;
   std::filesystem::remove(file, ignored);  // meant for an earlier process
-  thread_ = std::thread{[this, file, on_request = std::move(on_request)] {
-    std::unique_lock lock{mutex_};
+  thread_ = std::jthread{[file, on_request = std::move(on_request)](const std::stop_token& end) {
+    std::mutex mutex;
+    std::unique_lock lock{mutex};
+    std::condition_variable_any ended;  // a run that is over need not wait for the next look
     std::error_code error;
-    while (!changed_.wait_for(lock, pause, [this] { return ends_; })) {
+    while (!ended.wait_for(lock, end, pause, [&end] { return end.stop_requested(); })) {
       if (std::filesystem::remove(file, error)) {
         on_request();
         return;
       }
     }
   }};
-}
-
-StopRequests::~StopRequests() {
-  {
-    const std::lock_guard lock{mutex_};
-    ends_ = true;
-  }
-  changed_.notify_one();  // a run that is over need not wait for the next look
-  thread_.join();
 }
 
 }  // namespace hippocrypt::app

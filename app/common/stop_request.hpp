@@ -1,10 +1,8 @@
 #pragma once
 // Stops a run from another process, and from another container: by a file in the run's folder.
 
-#include <condition_variable>
 #include <filesystem>
 #include <functional>
-#include <mutex>
 #include <thread>
 
 #include "hippocrypt/result.hpp"
@@ -22,15 +20,9 @@ class StopRequests {
   StopRequests(const std::filesystem::path& run_folder, std::function<void()> on_request);
   /// Sends this process the signal of Ctrl-C instead, for a program that holds only this run.
   explicit StopRequests(const std::filesystem::path& run_folder);
-  ~StopRequests();
-  StopRequests(const StopRequests&) = delete;
-  StopRequests& operator=(const StopRequests&) = delete;
 
  private:
-  std::mutex mutex_;  // guards the flag
-  std::condition_variable changed_;
-  bool ends_ = false;
-  std::thread thread_;
+  std::jthread thread_;
 };
 
 }  // namespace hippocrypt::app

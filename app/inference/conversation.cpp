@@ -24,13 +24,6 @@ Result<model::ChatStyle> style_of(const model::ModelBundle& bundle) {
                                       "with the text that the model expects"};
 }
 
-std::size_t common_prefix(const std::vector<std::uint32_t>& a,
-                          const std::vector<std::uint32_t>& b) {
-  std::size_t size = 0;
-  while (size < std::min(a.size(), b.size()) && a[size] == b[size]) ++size;
-  return size;
-}
-
 }  // namespace
 
 Result<std::vector<ChatOptions::Message>> read_messages(std::string_view json,
@@ -84,8 +77,9 @@ Result<model::GenerationReport> Conversation::answer(const std::string& message,
                  "the conversation has grown to " + std::to_string(prompt.size()) +
                      " tokens; there is room for " + std::to_string(cache_.capacity_tokens())};
   }
+  const auto common = std::ranges::mismatch(prompt, cached_).in1 - prompt.begin();
   // The last token is computed again, as its logits are not kept.
-  const std::size_t known = std::min(common_prefix(prompt, cached_), prompt.size() - 1);
+  const std::size_t known = std::min(static_cast<std::size_t>(common), prompt.size() - 1);
   cache_.truncate(known);
   cached_.resize(known);
   HIPPOCRYPT_TRY(model::GenerationReport report,

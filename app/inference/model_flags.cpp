@@ -11,15 +11,6 @@ namespace {
 
 using federation::OracleKind;
 
-Result<OracleKind> oracle_kind(const std::string& name) {
-  for (const OracleKind kind : federation::oracle_kinds) {
-    if (name == federation::to_string(kind)) return kind;
-  }
-  return Error{
-      Errc::invalid_config,
-      "the backend must be auto, plain-fp32, plain-int8, encrypted or encrypted-lwe, not " + name};
-}
-
 template <class Enum, std::size_t count>
 bool take_named(const std::string& name, const std::array<Enum, count>& values, Enum& found) {
   for (const Enum value : values) {
@@ -68,7 +59,12 @@ ModelOptions local_options(const federation::FederationConfig& config, const std
 
 Result<OracleSession::Options> oracle_options(const ModelOptions& flags) {
   OracleSession::Options options;
-  HIPPOCRYPT_TRY(options.encryption.oracle, oracle_kind(flags.backend));
+  if (!take_named(flags.backend, federation::oracle_kinds, options.encryption.oracle)) {
+    return Error{
+        Errc::invalid_config,
+        "the backend must be auto, plain-fp32, plain-int8, encrypted or encrypted-lwe, not " +
+            flags.backend};
+  }
   if (options.encryption.oracle == OracleKind::automatic) {
     const auto shape = model::open_config(flags.model);  // Opening the model reports any error.
     const bool gains = shape && model::gains_by_packing(*shape) && !flags.blind_head;

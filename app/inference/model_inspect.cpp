@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <cstdint>
 #include <optional>
@@ -13,6 +14,7 @@
 #include "crypto/core/params.hpp"
 #include "model/core/config.hpp"
 #include "model/core/weights.hpp"
+#include "model/files/home_blocks.hpp"
 #include "model/files/model_family.hpp"
 #include "model/tokenizer/chat.hpp"
 #include "protocol/core/limits.hpp"
@@ -27,90 +29,47 @@ constexpr std::size_t ring_dims[] = {2048, 1024};
 
 /// Ciphertext bytes of one token of a full tile, at the usual 24 bits up and 16 down.
 struct TokenTraffic {
-  std::uint64_t forward_up = 0, forward_down = 0;
-  std::uint64_t backward_up = 0, backward_down = 0;  ///< without the first block's qkv
-  std::uint64_t forward() const { return forward_up + forward_down; }
-  std::uint64_t step() const { return forward() + backward_up + backward_down; }
+  std::uint64_t forward = 0;
+  std::uint64_t backward = 0;  ///< without the first block's qkv
+  std::uint64_t step() const { return forward + backward; }
 };
-
-/// Calls body(out, in, first block's qkv) for every stacked matrix.
-template <class Body>
-void for_each_site(const model::ModelConfig& config, const Body& body) {
-  for (std::size_t block = 0; block < config->blocks; ++block) {
-    for (std::size_t g = 0; g < model::linear_group_count; ++g) {
-      const auto group = static_cast<model::LinearGroup>(g);
-      const bool first = block == 0 && group == model::LinearGroup::qkv;
-      body(config.out_features(group), config.in_features(group), first);
-    }
-  }
-}
-
-/// int8 values and a float scale a row, once (the server packs them for both directions).
-std::uint64_t int8_bytes(const model::ModelConfig& config) {
-  std::uint64_t bytes = 0;
-  for_each_site(config, [&](std::size_t rows, std::size_t cols, bool) {
-    bytes += std::uint64_t{rows} * cols + rows * sizeof(float);
-  });
-  return bytes;
-}
 
 /// The setup's body: hints of both directions and row scales, for rings of `ring_dim`. Nothing for
 /// a model beyond the protocol's limits.
 std::optional<std::uint64_t> hint_bytes(const model::ModelConfig& config, std::size_t ring_dim) {
   std::vector<protocol::SiteEntry> sites;
-  bool within_limits = config->blocks * model::linear_group_count <= protocol::max_sites;
-  for_each_site(config, [&](std::size_t rows, std::size_t cols, bool) {
-    within_limits =
-        within_limits && rows <= protocol::max_features && cols <= protocol::max_features;
-    protocol::SiteEntry site;
+  if (config->blocks * model::linear_group_count > protocol::max_sites) return {};
+  for (const auto& [block, group] : model::linear_sites(0, config->blocks)) {
+    const std::size_t rows = config.out_features(group), cols = config.in_features(group);
+    if (std::max(rows, cols) > protocol::max_features) return {};
+    protocol::SiteEntry& site = sites.emplace_back();
     site.out = static_cast<std::uint32_t>(rows);
     site.in = static_cast<std::uint32_t>(cols);
-    sites.push_back(site);
-  });
-  if (!within_limits) return {};
+  }
   return protocol::lay_out_setup(sites, ring_dim).body_bytes;
 }
 
 TokenTraffic token_traffic(const model::ModelConfig& config) {
+  constexpr auto up = crypto::upload_bytes_per_value, down = crypto::download_bytes_per_value;
   TokenTraffic out;
-  for_each_site(config, [&](std::size_t rows, std::size_t cols, bool first) {
-    out.forward_up += cols * crypto::upload_bytes_per_value;
-    out.forward_down += rows * crypto::download_bytes_per_value;
-    if (first) return;  // only the embedding's gradient would need it
-    out.backward_up += rows * crypto::upload_bytes_per_value;
-    out.backward_down += cols * crypto::download_bytes_per_value;
-  });
+  for (const auto& [block, group] : model::linear_sites(0, config->blocks)) {
+    const std::size_t rows = config.out_features(group), cols = config.in_features(group);
+    out.forward += cols * up + rows * down;
+    // Only the embedding's gradient would need the first qkv backward.
+    if (block > 0 || group != model::LinearGroup::qkv) out.backward += rows * up + cols * down;
+  }
   return out;
 }
 
 const char* family(const model::ModelConfig& config) {
-  switch (model::family_of(config)) {
-    case model::ModelFamily::llama:
-      return "Llama";
-    case model::ModelFamily::qwen2:
-      return "Qwen2 (biases on queries, keys and values)";
-    case model::ModelFamily::qwen3:
-      return "Qwen3 (norms of queries and keys)";
-    case model::ModelFamily::gemma3:
-      return "Gemma 3";
-    case model::ModelFamily::gaussian_llama:
-      return "Llama with Gaussian kernel attention";
-  }
-  check_failed(__FILE__, __LINE__, "model family");
+  constexpr std::array names{"Llama", "Qwen2 (biases on queries, keys and values)",
+                             "Qwen3 (norms of queries and keys)", "Gemma 3",
+                             "Llama with Gaussian kernel attention"};
+  return names.at(static_cast<std::size_t>(model::family_of(config)));
 }
 
 const char* kind_name(model::RopeScalingKind kind) {
-  switch (kind) {
-    case model::RopeScalingKind::none:
-      return "none";
-    case model::RopeScalingKind::linear:
-      return "linear";
-    case model::RopeScalingKind::llama3:
-      return "llama3";
-    case model::RopeScalingKind::factors:
-      return "factors";
-  }
-  check_failed(__FILE__, __LINE__, "rope scaling kind");
+  return std::array{"none", "linear", "llama3", "factors"}.at(static_cast<std::size_t>(kind));
 }
 
 std::string rope_text(const model::ModelConfig& config) {
@@ -154,13 +113,9 @@ std::string end_text(const model::SpecialTokenIds& special) {
 }
 
 /// The reports of one group.
-std::vector<MatrixReport> of_group(const std::vector<MatrixReport>& reports,
-                                   model::LinearGroup group) {
-  std::vector<MatrixReport> out;
-  for (const MatrixReport& report : reports) {
-    if (report.site.group == group) out.push_back(report);
-  }
-  return out;
+std::vector<MatrixReport> of_group(std::vector<MatrixReport> reports, model::LinearGroup group) {
+  std::erase_if(reports, [group](const auto& report) { return report.site.group != group; });
+  return reports;
 }
 
 std::string facts_text(const model::ModelBundle& bundle) {
@@ -188,14 +143,14 @@ std::string facts_text(const model::ModelBundle& bundle) {
                              static_cast<double>(counts.total()) / 1e6,
                              static_cast<double>(counts.frozen) / 1e6,
                              static_cast<double>(counts.total() - counts.frozen) / 1e6)});
-  table.add_row({"int8 weights", file_size_text(int8_bytes(config))});
+  table.add_row({"int8 weights", file_size_text(config->blocks * model::int8_block_bytes(config))});
   for (const std::size_t ring_dim : ring_dims) {
     const auto bytes = hint_bytes(config, ring_dim);
     table.add_row({fmt::format("hints at N = {}", ring_dim),
                    bytes ? file_size_text(*bytes) : "more than the protocol's limits"});
   }
   table.add_row({"traffic per token",
-                 fmt::format("{} forward, {} in a training step", file_size_text(traffic.forward()),
+                 fmt::format("{} forward, {} in a training step", file_size_text(traffic.forward),
                              file_size_text(traffic.step()))});
   table.add_row({"a step of 2048 tokens", file_size_text(2048 * traffic.step())});
   return table.str();
@@ -278,15 +233,11 @@ Json shape_json(const model::ModelConfig& config) {
 
 Result<std::vector<MatrixReport>> report_matrices(const model::Model& model) {
   std::vector<MatrixReport> out;
-  for (std::size_t block = 0; block < model.config->blocks; ++block) {
-    for (std::size_t g = 0; g < model::linear_group_count; ++g) {
-      const model::LinearSite site{static_cast<std::uint32_t>(block),
-                                   static_cast<model::LinearGroup>(g)};
-      const ConstMatrixView weights = model.base.at(site).view();
-      HIPPOCRYPT_TRY(const auto error, model::quantization_error(weights));
-      out.push_back({site, weights.rows(), weights.cols(), error,
-                     model::outlier_channels(model::column_maxima(weights))});
-    }
+  for (const model::LinearSite site : model::linear_sites(0, model.config->blocks)) {
+    const ConstMatrixView weights = model.base.at(site).view();
+    HIPPOCRYPT_TRY(const auto error, model::quantization_error(weights));
+    out.push_back({site, weights.rows(), weights.cols(), error,
+                   model::outlier_channels(model::column_maxima(weights))});
   }
   return out;
 }
@@ -362,9 +313,9 @@ nlohmann::ordered_json inspection_json(const model::ModelBundle& bundle,
             {"frozen", counts.frozen},
             {"embedding", counts.embedding},
             {"head", counts.head}}},
-          {"int8_bytes", int8_bytes(config)},
+          {"int8_bytes", config->blocks * model::int8_block_bytes(config)},
           {"hint_bytes", std::move(hints)},
-          {"token_bytes", {{"forward", traffic.forward()}, {"step", traffic.step()}}},
+          {"token_bytes", {{"forward", traffic.forward}, {"step", traffic.step()}}},
           {"notices", notices_json(outlier_warnings(reports))},
           {"int8_error",
            {{"all", summary_json(summarise(reports))},

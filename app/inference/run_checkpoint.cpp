@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <optional>
 
@@ -12,6 +11,7 @@
 #include "app/runs/run_budgets.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
+#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_record.hpp"
@@ -27,19 +27,11 @@
 namespace hippocrypt::app {
 namespace {
 
-template <class Number>
-bool read_stored_number(std::string_view text, Number& number) {
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return failure == std::errc{} && end == text.data() + text.size();
-}
-
 std::optional<std::uint32_t> round_in_name(const std::filesystem::path& file) {
   constexpr std::string_view prefix = "round_";
   const std::string stem = file.stem().string();
-  std::uint32_t round = 0;
-  const bool is_round = file.extension() == ".bin" && stem.starts_with(prefix) &&
-                        read_stored_number(std::string_view{stem}.substr(prefix.size()), round);
-  return is_round ? std::optional{round} : std::nullopt;
+  if (file.extension() != ".bin" || !stem.starts_with(prefix)) return std::nullopt;
+  return parse_number<std::uint32_t>(stem.substr(prefix.size()));
 }
 
 /// Reads the trained values and the settings of either kind of file.
@@ -79,11 +71,14 @@ std::optional<federation::FederationConfig> initial_adapter_config(
   if (stored["aggregation.strategy"] == to_string(federation::StrategyKind::scaffold)) {
     config.aggregation.strategy = federation::StrategyKind::scaffold;
   }
-  const bool is_whole = stored["adapter.mode"] == to_string(adapter.mode) &&
-                        read_stored_number(stored["run.seed"], config.run.seed) &&
-                        read_stored_number(stored["adapter.rank"], adapter.rank) &&
-                        read_stored_number(stored["adapter.alpha"], adapter.alpha);
-  return is_whole ? std::optional{std::move(config)} : std::nullopt;
+  const auto seed = parse_number<std::uint64_t>(stored["run.seed"]);
+  const auto rank = parse_number<std::uint32_t>(stored["adapter.rank"]);
+  const auto alpha = parse_number<double>(stored["adapter.alpha"]);
+  if (stored["adapter.mode"] != to_string(adapter.mode) || !seed || !rank || !alpha) return {};
+  config.run.seed = *seed;
+  adapter.rank = *rank;
+  adapter.alpha = *alpha;
+  return config;
 }
 
 /// Adds what only the run's configuration tells, if that is still to be had.

@@ -24,12 +24,6 @@
 namespace hippocrypt::app {
 namespace {
 
-std::int64_t release_time() {
-  return std::chrono::duration_cast<std::chrono::seconds>(
-             std::chrono::system_clock::now().time_since_epoch())
-      .count();
-}
-
 /// Errors: invalid_config, which names the flag.
 Result<privacy::MatrixGaussianParams> mechanism_of(const EmbedOptions& flags,
                                                    std::size_t features) {
@@ -117,15 +111,11 @@ Result<privacy::EmbeddingRelease> pay_for_release(const EmbedOptions& flags,
   terms.hospital =
       flags.hospital.empty() ? std::filesystem::path{flags.notes}.stem().string() : flags.hospital;
   terms.software_version = HIPPOCRYPT_VERSION;
-  terms.unix_clock = release_time;
+  terms.unix_clock = [] {
+    return std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
+  };
   return privacy::EmbeddingRelease::pay(params, std::move(source), std::move(seed), terms, ledger);
 }
-
-struct ReleaseTarget {
-  std::filesystem::path folder;  ///< which exists
-  double delta = 0;
-  double budget = 0;
-};
 
 constexpr std::size_t most_file_bytes = std::size_t{256} << 20;
 constexpr std::size_t most_file_tensors = 4096;
@@ -149,8 +139,8 @@ std::vector<float> tokens_first(const Matrix& matrix) {
 }
 
 /// Epsilon of this release alone.
-double own_epsilon(const ReleaseTarget& target, const privacy::EmbeddingRelease& release) {
-  const auto epsilon = privacy::gaussian_epsilon(release.params().noise_multiplier, target.delta);
+double own_epsilon(const EmbedOptions& flags, const privacy::EmbeddingRelease& release) {
+  const auto epsilon = privacy::gaussian_epsilon(release.params().noise_multiplier, flags.delta);
   return epsilon.has_value() ? *epsilon : std::numeric_limits<double>::infinity();
 }
 
@@ -158,7 +148,7 @@ double own_epsilon(const ReleaseTarget& target, const privacy::EmbeddingRelease&
 /// "sequence_000000" and on in the order given; nothing in them says whose they are. Returns their
 /// names. Errors: those of write_safetensors.
 Result<std::vector<std::string>> write_release(
-    const ReleaseTarget& target, const privacy::EmbeddingRelease& release,
+    const EmbedOptions& flags, const privacy::EmbeddingRelease& release,
     const std::vector<federation::TokenSequence>& sequences, const Matrix& embedding) {
   const auto& params = release.params();
   const std::size_t each = sequences_in_a_file(params);
@@ -176,13 +166,14 @@ Result<std::vector<std::string>> write_release(
     }
     for (std::size_t i = 0; i < tensors.size(); ++i) tensors[i].values = values[i];
     names.push_back(fmt::format("embeddings-{:05}-of-{:05}.safetensors", f + 1, files));
-    HIPPOCRYPT_TRY_VOID(model::write_safetensors(target.folder / names.back(), std::move(tensors)));
+    HIPPOCRYPT_TRY_VOID(model::write_safetensors(std::filesystem::path{flags.out} / names.back(),
+                                                 std::move(tensors)));
   }
   return names;
 }
 
 /// For metadata.json and --json: only what is public once the release is.
-nlohmann::ordered_json release_json(const ReleaseTarget& target,
+nlohmann::ordered_json release_json(const EmbedOptions& flags,
                                     const privacy::EmbeddingRelease& release,
                                     const std::vector<std::string>& files) {
   const auto& params = release.params();
@@ -191,10 +182,10 @@ nlohmann::ordered_json release_json(const ReleaseTarget& target,
           {"claim", release_claim},
           {"unit", "sequence"},
           {"relation", "any_pair"},
-          {"epsilon_of_this_release", own_epsilon(target, release)},
+          {"epsilon_of_this_release", own_epsilon(flags, release)},
           {"epsilon", release.epsilon()},
-          {"delta", target.delta},
-          {"budget", target.budget},
+          {"delta", flags.delta},
+          {"budget", flags.budget},
           {"sequences", release.sequences()},
           {"tokens", params.tokens},
           {"features", params.features},
@@ -212,7 +203,7 @@ nlohmann::ordered_json release_json(const ReleaseTarget& target,
 }
 
 /// For people.
-std::string release_text(const ReleaseTarget& target, const privacy::EmbeddingRelease& release,
+std::string release_text(const EmbedOptions& flags, const privacy::EmbeddingRelease& release,
                          const std::vector<std::string>& files) {
   const std::string charged =
       release.charged_now()
@@ -224,9 +215,9 @@ std::string release_text(const ReleaseTarget& target, const privacy::EmbeddingRe
       "releases of these notes on record; budget {}; {}\n"
       "{}\n"
       "This holds by sequence (note), not by patient, and says nothing of models trained on it.\n",
-      release.sequences(), target.folder.string(), files.size(),
-      files.size() == 1 ? "file" : "files", own_epsilon(target, release), target.delta,
-      release.epsilon(), budget_text(target.budget), charged, noise_sentence(release.params()));
+      release.sequences(), flags.out, files.size(), files.size() == 1 ? "file" : "files",
+      own_epsilon(flags, release), flags.delta, release.epsilon(), budget_text(flags.budget),
+      charged, noise_sentence(release.params()));
 }
 
 }  // namespace
@@ -249,12 +240,11 @@ Result<EmbeddingFiles> release_embeddings(const EmbedOptions& flags, const OnNot
     std::filesystem::remove(flags.out, ignored);  // it is empty
     return release.error();
   }
-  const ReleaseTarget target{flags.out, flags.delta, flags.budget};
-  HIPPOCRYPT_TRY(const auto files, write_release(target, *release, notes.sequences, embedding));
-  const auto document = release_json(target, *release, files);
-  HIPPOCRYPT_TRY_VOID(
-      write_file_atomically(target.folder / "metadata.json", as_bytes(document.dump(2) + "\n")));
-  return EmbeddingFiles{document, release_text(target, *release, files), notes.truncated};
+  HIPPOCRYPT_TRY(const auto files, write_release(flags, *release, notes.sequences, embedding));
+  const auto document = release_json(flags, *release, files);
+  HIPPOCRYPT_TRY_VOID(write_file_atomically(std::filesystem::path{flags.out} / "metadata.json",
+                                            as_bytes(document.dump(2) + "\n")));
+  return EmbeddingFiles{document, release_text(flags, *release, files), notes.truncated};
 }
 
 }  // namespace hippocrypt::app

@@ -1,12 +1,12 @@
 #include "app/planning/calibration.hpp"
 
 #include <fmt/format.h>
-#include <sys/resource.h>
 
 #include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cmath>
+#include <ctime>
 #include <limits>
 #include <memory>
 #include <vector>
@@ -39,14 +39,7 @@ constexpr std::size_t many_sites = 20, sample_sites = 16;
 constexpr std::uint64_t actor_bytes = 760'000;
 
 /// Processor time of all threads so far, user and system.
-double processor_seconds() {
-  rusage usage{};
-  if (::getrusage(RUSAGE_SELF, &usage) != 0) return 0;
-  const auto seconds = [](const timeval& time) {
-    return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) * 1e-6;
-  };
-  return seconds(usage.ru_utime) + seconds(usage.ru_stime);
-}
+double processor_seconds() { return static_cast<double>(std::clock()) / CLOCKS_PER_SEC; }
 
 /// Wall and processor time since it was made.
 class Stopwatch {
@@ -61,11 +54,6 @@ class Stopwatch {
 
 double frozen_values(const model::ModelConfig& config) {
   return static_cast<double>(model::parameter_counts(config).frozen);
-}
-
-std::size_t step_tokens(const FederationConfig& config) {
-  const auto room = federation::step_room(config.training, config.encryption);
-  return room.passes * room.pass_tokens;
 }
 
 /// The same with as few tiles as hold a patient.
@@ -293,6 +281,11 @@ class Bench {
 };
 
 }  // namespace
+
+std::size_t step_tokens(const FederationConfig& config) {
+  const auto room = federation::step_room(config.training, config.encryption);
+  return room.passes * room.pass_tokens;
+}
 
 Result<Calibration> calibrate(const CalibrationOptions& options) { return Bench{options}.run(); }
 

@@ -12,6 +12,9 @@
 
 namespace hippocrypt::app {
 
+/// Returns the tokens that every step sends to a blind server, whatever its batch holds.
+std::size_t step_tokens(const federation::FederationConfig& config);
+
 struct CalibrationOptions {
   federation::FederationConfig config;
   std::size_t hospital = 0;           ///< which of config.hospitals

@@ -26,8 +26,7 @@ std::optional<double> effort_seconds(const RunPlan& plan, const FederationConfig
   if (!plan.calibration) return std::nullopt;
   const auto work = [&plan](const FederationConfig& config) {
     if (!plan.config.encryption.uses_server()) return epochs_of(config);
-    const auto room = federation::step_room(config.training, config.encryption);
-    return static_cast<double>(all_steps(config) * room.passes * room.pass_tokens);
+    return static_cast<double>(all_steps(config) * step_tokens(config));
   };
   return plan.seconds_beside_rounds() +
          plan.config.run.rounds * plan.round_seconds() * work(other) / work(plan.config);

@@ -126,12 +126,12 @@ std::string network_text(const RunPlan& plan) {
   std::string text = "network:  ";
   const Traffic step = plan.server.step;
   if (plan.config.encryption.uses_server()) {
-    const auto tokens = static_cast<double>(plan.step_tokens());
+    const auto tokens = static_cast<double>(step_tokens(plan.config));
     text += fmt::format(
         "each token of a step takes {:.2f} kB to the blind server and {:.2f} kB back; a step of {} "
         "tokens takes {} and {}\n          ",
         static_cast<double>(step.up) / tokens / 1e3, static_cast<double>(step.down) / tokens / 1e3,
-        plan.step_tokens(), planned_bytes_text(step.up), planned_bytes_text(step.down));
+        step_tokens(plan.config), planned_bytes_text(step.up), planned_bytes_text(step.down));
     if (plan.server.step_hints.down > 0) {
       text +=
           fmt::format("{} of that are hints beyond the {} that the hint_cache keeps\n          ",
@@ -296,7 +296,7 @@ ordered_json secagg_json(const RunPlan& plan) {
 ordered_json network_json(const RunPlan& plan) {
   if (plan.is_alone() && !plan.config.encryption.uses_server()) return nullptr;
   const Traffic round = plan.network_round(plan.hospitals.front());
-  ordered_json out{{"step_tokens", plan.step_tokens()}, {"round", to_json(round)}};
+  ordered_json out{{"step_tokens", step_tokens(plan.config)}, {"round", to_json(round)}};
   out["round_seconds_at_100_mbit"] =
       federation::seconds_on_link(round, {usual_megabits, usual_megabits});
   return out;

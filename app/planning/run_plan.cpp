@@ -189,11 +189,6 @@ Traffic RunPlan::network_round(const HospitalPlan& hospital) const {
          federation::on_link(aggregator.round, aggregator.round_frames);
 }
 
-std::size_t RunPlan::step_tokens() const {
-  const auto room = federation::step_room(config.training, config.encryption);
-  return room.passes * room.pass_tokens;
-}
-
 std::size_t RunPlan::at_work() const {
   return std::min(hospitals.size(), simulation_workers(config, processors));
 }

@@ -69,8 +69,6 @@ struct RunPlan {
   federation::Traffic aggregator_total(const HospitalPlan& hospital) const;
   /// Of one round, with what links between processes add; without heartbeats.
   federation::Traffic network_round(const HospitalPlan& hospital) const;
-  /// That every step sends, whatever its lot holds.
-  std::size_t step_tokens() const;
 
   /// Hospitals of one process that work at a time, as `simulate` lets them.
   std::size_t at_work() const;

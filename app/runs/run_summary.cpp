@@ -12,6 +12,7 @@
 #include "app/config/suggest.hpp"
 #include "app/result/result_files.hpp"
 #include "base/file.hpp"
+#include "base/replace_all.hpp"
 #include "base/text_table.hpp"
 #include "privacy/ledger/guarantee.hpp"
 
@@ -85,9 +86,7 @@ std::string end_summary(const federation::RunRecord& record,
   const auto share = [](const HospitalBudget& budget) {
     return budget_share(budget.report.spent.epsilon, budget.report.budget);
   };
-  const auto worst =
-      std::max_element(budgets.begin(), budgets.end(),
-                       [&](const auto& a, const auto& b) { return share(a) < share(b); });
+  const auto worst = std::ranges::max_element(budgets, {}, share);
   if (worst == budgets.end()) return text;
   const auto& report = worst->report;
   const bool endless = !std::isfinite(report.budget);
@@ -142,9 +141,7 @@ std::string shell_word(const std::string& word) {
            std::string_view{"-_./=:,+"}.find(c) != std::string_view::npos;
   };
   if (!word.empty() && std::all_of(word.begin(), word.end(), plain)) return word;
-  std::string out = "'";
-  for (const char c : word) out += c == '\'' ? "'\\''" : std::string(1, c);
-  return out + "'";
+  return "'" + replace_all(word, "'", "'\\''") + "'";
 }
 
 }  // namespace hippocrypt::app

@@ -67,14 +67,9 @@ LineChecks check_line(const net::ConnectorOptions& peer, const RoundNeeds& round
   net::ConnectorOptions beside = peer;
   beside.is_beside = true;  // a run may be under way
   const auto connector = net::Connector::start(beside, probe);
-  if (!connector) return {judge_line(where, connector.error(), round)};
-  const auto measured = probe->measure();
-  LineChecks all{judge_line(where, measured, round)};
-  if (measured) {
-    all.answer = measured->answer;
-    all.greeting = measured->greeting;
-  }
-  return all;
+  const auto measured = connector ? probe->measure() : connector.error();
+  if (!measured) return {judge_line(where, measured, round)};
+  return {judge_line(where, measured, round), measured->answer, measured->greeting};
 }
 
 std::vector<Check> judge_line(const std::string& where, const Result<net::LineReport>& measured,

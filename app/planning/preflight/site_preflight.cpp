@@ -34,18 +34,6 @@ namespace {
 
 using federation::PartyRole;
 
-net::Role role_of(PartyRole role) {
-  switch (role) {
-    case PartyRole::hospital:
-      return net::Role::hospital;
-    case PartyRole::server:
-      return net::Role::server;
-    case PartyRole::aggregator:
-      break;
-  }
-  return net::Role::aggregator;
-}
-
 OwnFiles own_files(const federation::SiteFile& site) {
   const auto& tls = site.tls;
   return {.authority = tls.authority,
@@ -53,7 +41,7 @@ OwnFiles own_files(const federation::SiteFile& site) {
           .key = tls.key,
           .revoked = tls.revoked,
           .signing_key = site.hospital.signing_key,
-          .role = role_of(site.role),
+          .role = net::parse_role(to_string(site.role)).value(),
           .name = site.name};
 }
 
@@ -153,12 +141,7 @@ class Preflight {
     for (const auto& text : texts_of(federation::setting_warnings(options_.config))) {
       add({warning("protection", text)});
     }
-    const auto shape = check_model();
-    if (shape && options_.site.role == PartyRole::hospital) {
-      add(check_hospital_data(options_.site, options_.config));
-      add(check_gradient_engine(options_.config));
-    }
-    if (shape) check_needs(*shape);
+    check_with_model();
     check_members();
     check_listening();
     return std::move(checks_);
@@ -169,18 +152,23 @@ class Preflight {
     for (auto& check : checks) checks_.push_back(std::move(check));
   }
 
-  std::optional<model::ModelConfig> check_model() {
+  /// Checks the model, and then all that needs its shape.
+  void check_with_model() {
     const std::string path = options_.config.model.path.string();
-    auto shape = model::open_config(path);
+    const auto shape = model::open_config(path);
     if (!shape) {
-      add({failed("model", shape.error().detail + "; correct model.path in the federation's file, "
+      return add(
+          {failed("model", shape.error().detail + "; correct model.path in the federation's file, "
                                                   "or the copy on this machine")});
-      return std::nullopt;
     }
     const auto& config = *shape;
     add({passed("model",
                 fmt::format("{}: {} layers of width {}", path, config->blocks, config->hidden))});
-    return std::move(shape).value();
+    if (options_.site.role == PartyRole::hospital) {
+      add(check_hospital_data(options_.site, options_.config));
+      add(check_gradient_engine(options_.config));
+    }
+    check_needs(config);
   }
 
   /// The hospitals' certificates, as the aggregator takes them.
@@ -211,7 +199,7 @@ class Preflight {
     }
     add({is_running() ? skipped("memory", "'join' is running and has its share")
                       : check_memory(forecast->memory_bytes, available_memory())});
-    check_folder(*forecast);
+    add({check_folder(forecast->disk_bytes)});
     if (options_.site.role != PartyRole::hospital) return;
     add(check_server_key(options_.config));
     const auto& hospital = options_.site.hospital;
@@ -245,22 +233,14 @@ class Preflight {
     add({judge_model(net::place_text(server.peer.host, server.peer.port), answer, own)});
   }
 
-  void check_folder(const SiteForecast& forecast) {
-    switch (options_.site.role) {
-      case PartyRole::hospital:
-        add({check_disk(options_.site.hospital.folder, forecast.disk_bytes, "hints and state")});
-        return;
-      case PartyRole::server:
-        if (options_.config.server.hint_cache.empty()) {
-          add({skipped("disk", "no server.hint_cache: nothing is kept")});
-        } else {
-          add({check_disk(options_.config.server.hint_cache, forecast.disk_bytes, "hints")});
-        }
-        return;
-      case PartyRole::aggregator:
-        add({check_disk(options_.site.aggregator.runs, forecast.disk_bytes, "runs")});
-        return;
-    }
+  Check check_folder(std::uint64_t bytes) const {
+    const auto& site = options_.site;
+    if (site.role == PartyRole::hospital)
+      return check_disk(site.hospital.folder, bytes, "hints and state");
+    if (site.role == PartyRole::aggregator) return check_disk(site.aggregator.runs, bytes, "runs");
+    const auto& cache = options_.config.server.hint_cache;
+    if (cache.empty()) return skipped("disk", "no server.hint_cache: nothing is kept");
+    return check_disk(cache, bytes, "hints");
   }
 
   /// What the peer has said; its checks are added.
