@@ -8,6 +8,7 @@
 #include "app/report/html_parts.hpp"
 #include "base/random.hpp"
 #include "base/sha256.hpp"
+#include "base/text.hpp"
 #include "cli/console/assets.hpp"
 
 namespace hippocrypt::cli {
@@ -30,8 +31,7 @@ bool equals(std::string_view given, std::string_view wanted) {
 std::string_view cookie_of(const net::HttpExchange& exchange, std::string_view name) {
   std::string_view rest = exchange.header("Cookie");
   while (!rest.empty()) {
-    std::string_view pair = rest.substr(0, rest.find(';'));
-    rest.remove_prefix(std::min(pair.size() + 1, rest.size()));
+    std::string_view pair = cut_at(rest, ';');
     pair.remove_prefix(std::min(pair.find_first_not_of(' '), pair.size()));
     if (pair.starts_with(name) && pair.substr(name.size()).starts_with('=')) {
       return pair.substr(name.size() + 1);
@@ -99,7 +99,8 @@ bool Access::admit(net::HttpExchange& exchange) {
 /// leads here, nor with the user's cookie.
 bool Access::is_from_here(const net::HttpExchange& exchange) const {
   const std::string_view host = exchange.header("Host");
-  if (options_.only_this_machine && !net::is_this_machine(host)) return false;
+  // A password is asked for by name, so a foreign name that leads here opens nothing.
+  if (!options_.password && !net::is_this_machine(host)) return false;
   const std::string_view origin = exchange.header("Origin");
   if (origin.empty()) return true;
   // A proxy may change the scheme and the host. The browser's own verdict passes through it.
@@ -149,13 +150,9 @@ void Access::log_in(net::HttpExchange& exchange) {
     return exchange.answer(access_page(401, "expired"));
   }
   net::HttpAnswer welcome = access_page(200, "welcome");
-  welcome.headers["Set-Cookie"] = cookie(exchange);
+  welcome.headers["Set-Cookie"] = name_ + '=' + session_ + "; Path=/; HttpOnly; SameSite=Strict" +
+                                  (is_secure(exchange) ? "; Secure" : "");
   exchange.answer(welcome);
-}
-
-std::string Access::cookie(const net::HttpExchange& exchange) const {
-  return name_ + '=' + session_ + "; Path=/; HttpOnly; SameSite=Strict" +
-         (is_secure(exchange) ? "; Secure" : "");
 }
 
 }  // namespace hippocrypt::cli

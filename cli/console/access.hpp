@@ -14,7 +14,6 @@ class Access {
  public:
   struct Options {
     std::optional<std::string> password;  ///< asked for in place of the link's token
-    bool only_this_machine = true;        ///< other names in the Host header are refused
     bool is_encrypted = false;            ///< by TLS
   };
   explicit Access(Options options);
@@ -31,7 +30,6 @@ class Access {
   bool admit_bearer(net::HttpExchange& exchange, std::string_view given);
   bool accept_password(net::HttpExchange& exchange, std::string_view given);
   void log_in(net::HttpExchange& exchange);
-  std::string cookie(const net::HttpExchange& exchange) const;
 
   Options options_;
   PasswordCheck password_check_;

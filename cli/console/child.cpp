@@ -15,6 +15,7 @@
 #include <utility>
 
 #include <sys/file.h>
+#include "base/descriptor.hpp"
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
 #include "base/notice_stream.hpp"
@@ -32,58 +33,46 @@ Error refused(const char* what, int error) {
                         std::strerror(error)};
 }
 
-/// The standard files of a process that is to be started.
-class Actions {
- public:
-  Actions(int input, int output, int errors, int notices) {
-    ::posix_spawn_file_actions_init(&files_);
-    ::posix_spawn_file_actions_adddup2(&files_, input, STDIN_FILENO);
-    ::posix_spawn_file_actions_adddup2(&files_, output, STDOUT_FILENO);
-    ::posix_spawn_file_actions_adddup2(&files_, errors, STDERR_FILENO);
-    ::posix_spawn_file_actions_adddup2(&files_, notices, notices_number);
-    // A training must not keep the console's port.
-    ::posix_spawn_file_actions_addclosefrom_np(&files_, notices_number + 1);
-    ::posix_spawnattr_init(&attributes_);
-    sigset_t usual;
-    sigemptyset(&usual);
-    sigaddset(&usual, SIGPIPE);
-    ::posix_spawnattr_setsigdefault(&attributes_, &usual);
-    sigset_t none;
-    sigemptyset(&none);
-    ::posix_spawnattr_setsigmask(&attributes_, &none);
-    // A terminal's Ctrl-C is for the console, which holds it back.
-    constexpr int flags = POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK;
-    ::posix_spawnattr_setflags(&attributes_, flags);
-  }
-  ~Actions() {
-    ::posix_spawn_file_actions_destroy(&files_);
-    ::posix_spawnattr_destroy(&attributes_);
-  }
-  Actions(const Actions&) = delete;
-  Actions& operator=(const Actions&) = delete;
+/// Starts `command` with `files` as its standard input, output and error, and its notice stream.
+Result<pid_t> spawn_with(std::vector<std::string> command,
+                         const std::vector<std::string>& arguments,
+                         const std::array<int, notices_number + 1>& files) {
+  command.insert(command.end(), arguments.begin(), arguments.end());
+  std::vector<char*> words;
+  words.reserve(command.size() + 1);
+  for (std::string& word : command) words.push_back(word.data());
+  words.push_back(nullptr);
+  std::string stream = std::string{notice_stream_variable} + '=' + std::to_string(notices_number);
+  std::vector<char*> variables{stream.data()};
+  for (char** own = environ; *own != nullptr; ++own) variables.push_back(*own);
+  variables.push_back(nullptr);
 
-  Result<pid_t> spawn(const std::vector<std::string>& arguments,
-                      std::vector<std::string> command = own_command()) const {
-    command.insert(command.end(), arguments.begin(), arguments.end());
-    std::vector<char*> words;
-    words.reserve(command.size() + 1);
-    for (std::string& word : command) words.push_back(word.data());
-    words.push_back(nullptr);
-    std::string stream = std::string{notice_stream_variable} + '=' + std::to_string(notices_number);
-    std::vector<char*> variables{stream.data()};
-    for (char** own = environ; *own != nullptr; ++own) variables.push_back(*own);
-    variables.push_back(nullptr);
-    pid_t process = 0;
-    const int error = ::posix_spawn(&process, words.front(), &files_, &attributes_, words.data(),
-                                    variables.data());
-    if (error != 0) return refused(words.front(), error);
-    return process;
-  }
+  posix_spawn_file_actions_t actions{};
+  ::posix_spawn_file_actions_init(&actions);
+  int number = STDIN_FILENO;
+  for (const int file : files) ::posix_spawn_file_actions_adddup2(&actions, file, number++);
+  // A training must not keep the console's port.
+  ::posix_spawn_file_actions_addclosefrom_np(&actions, number);
 
- private:
-  posix_spawn_file_actions_t files_{};
-  posix_spawnattr_t attributes_{};
-};
+  posix_spawnattr_t attributes{};
+  ::posix_spawnattr_init(&attributes);
+  sigset_t signals;
+  sigemptyset(&signals);
+  ::posix_spawnattr_setsigmask(&attributes, &signals);
+  sigaddset(&signals, SIGPIPE);
+  ::posix_spawnattr_setsigdefault(&attributes, &signals);
+  // A terminal's Ctrl-C is for the console, which holds it back.
+  constexpr int flags = POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK;
+  ::posix_spawnattr_setflags(&attributes, flags);
+
+  pid_t process = 0;
+  const int error =
+      ::posix_spawn(&process, words.front(), &actions, &attributes, words.data(), variables.data());
+  ::posix_spawn_file_actions_destroy(&actions);
+  ::posix_spawnattr_destroy(&attributes);
+  if (error != 0) return refused(words.front(), error);
+  return process;
+}
 
 /// 0 to 255, or 128 and the signal that killed it, as shells have it.
 int exit_code_of(int status) {
@@ -97,11 +86,26 @@ int wait_for(pid_t process) {
   return exit_code_of(status);
 }
 
-std::string all_of(int file) {
+/// Kills a process that nobody has waited for. It only reads, so nothing is lost.
+struct ProcessGuard {
+  pid_t process = 0;
+
+  ~ProcessGuard() {
+    if (process == 0) return;
+    ::kill(process, SIGKILL);
+    wait_for(process);
+  }
+};
+
+Json notices_in(int file) {
   std::string text(most_said_bytes, '\0');
   const ssize_t size = ::pread(file, text.data(), text.size(), 0);
   text.resize(static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
-  return text;
+  Json found = Json::array();
+  for (std::string_view rest = text; !rest.empty();) {
+    found.push_back(Json::parse(cut_at(rest, '\n'), nullptr, false));
+  }
+  return found;
 }
 
 Errc code_of(int exit_code) {
@@ -120,18 +124,23 @@ Errc code_of(int exit_code) {
   }
 }
 
+Status outcome_of(int exit_code, const Json& notices) {
+  if (exit_code == exit_ok) return {};
+  for (const Json& line : notices) {
+    if (text_in(line, "level") != "error") continue;
+    // One exit code stands for both a wrong input and a failing machine.
+    const bool is_io = text_in(line, "code") == to_string(Errc::io);
+    return Error{is_io ? Errc::io : code_of(exit_code), text_in(line, "text")};
+  }
+  return Error{Errc::io, silent_failure(exit_code)};
+}
+
 }  // namespace
 
 std::vector<std::string> own_command() {
   std::ifstream file{"/proc/self/cmdline", std::ios::binary};  // its size is said to be 0
-  const auto line = read_rest(file, std::size_t{1} << 21);
   std::vector<std::string> words;
-  if (line) {
-    for (std::size_t begin = 0; begin < line->size() && words.size() < 4;) {
-      words.emplace_back(line->c_str() + begin);
-      begin += words.back().size() + 1;
-    }
-  }
+  for (std::string word; words.size() < 4 && std::getline(file, word, '\0');) words.push_back(word);
   const bool has_loader = words.size() == 4 && words[1] == "--library-path";
   // The link leads to this very program, even if an upgrade has replaced its file.
   return has_loader ? words : std::vector<std::string>{"/proc/self/exe"};
@@ -145,64 +154,39 @@ std::vector<std::string> sibling_command(const std::string& program) {
   return words;
 }
 
-Result<OwnProcess> OwnProcess::start(const std::vector<std::string>& arguments,
-                                     const std::string& input) {
+Status stream_of(const std::vector<std::string>& arguments, const net::HttpExchange& exchange,
+                 const std::string& input, const std::function<Status(std::string_view)>& take,
+                 Json* notices) {
   const Descriptor given{::memfd_create("input", MFD_CLOEXEC)};
   const bool is_given = given.get() >= 0 && write_all(given.get(), as_bytes(input)) &&
                         ::lseek(given.get(), 0, SEEK_SET) == 0;
-  auto notices = std::make_unique<Descriptor>(::memfd_create("notices", MFD_CLOEXEC));
-  if (!is_given || notices->get() < 0) return refused("memfd_create", errno);
+  const Descriptor sent{::memfd_create("notices", MFD_CLOEXEC)};
+  if (!is_given || sent.get() < 0) return refused("memfd_create", errno);
   std::array<int, 2> pipe{-1, -1};
   if (::pipe2(pipe.data(), O_CLOEXEC) != 0) return refused("pipe", errno);
-  auto output = std::make_unique<Descriptor>(pipe[0]);
-  const Descriptor end{pipe[1]};
-  const Descriptor nothing{::open("/dev/null", O_WRONLY | O_CLOEXEC)};
-  const Actions actions{given.get(), end.get(), nothing.get(), notices->get()};
-  HIPPOCRYPT_TRY(const pid_t process, actions.spawn(arguments));
-  return OwnProcess{process, std::move(output), std::move(notices)};
-}
-
-OwnProcess::OwnProcess(OwnProcess&& other) noexcept
-    : process_{std::exchange(other.process_, 0)},
-      output_{std::move(other.output_)},
-      notices_{std::move(other.notices_)} {}
-
-OwnProcess::~OwnProcess() {
-  if (process_ == 0) return;
-  // It only reads, so nothing is lost.
-  ::kill(process_, SIGKILL);
-  wait_for(process_);
-}
-
-std::optional<std::string> OwnProcess::read() {
+  const Descriptor output{pipe[0]};
+  ProcessGuard child;
+  {  // The output ends only if this process has closed its own end of the pipe.
+    const Descriptor end{pipe[1]};
+    const Descriptor nothing{::open("/dev/null", O_WRONLY | O_CLOEXEC)};
+    const std::array files{given.get(), end.get(), nothing.get(), sent.get()};
+    HIPPOCRYPT_TRY(child.process, spawn_with(own_command(), arguments, files));
+  }
   constexpr int moment_ms = 200;
-  pollfd file{output_->get(), POLLIN, 0};
-  if (::poll(&file, 1, moment_ms) <= 0) return std::nullopt;
   std::string piece(65536, '\0');
-  const ssize_t size = ::read(output_->get(), piece.data(), piece.size());
-  piece.resize(static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
-  return piece;
-}
-
-Status OwnProcess::finish() {
-  const int exit_code = wait_for(std::exchange(process_, 0));
-  if (exit_code == exit_ok) return {};
-  for (const Json& line : notices()) {
-    if (text_in(line, "level") != "error") continue;
-    // One exit code stands for both a wrong input and a failing machine.
-    const bool is_io = text_in(line, "code") == to_string(Errc::io);
-    return Error{is_io ? Errc::io : code_of(exit_code), text_in(line, "text")};
+  while (exchange.is_open()) {
+    pollfd file{output.get(), POLLIN, 0};
+    if (::poll(&file, 1, moment_ms) <= 0) continue;
+    const ssize_t size = ::read(output.get(), piece.data(), piece.size());
+    if (size <= 0) {
+      const int exit_code = wait_for(std::exchange(child.process, 0));
+      const Json lines = notices_in(sent.get());
+      if (notices != nullptr) *notices = lines;
+      return outcome_of(exit_code, lines);
+    }
+    HIPPOCRYPT_TRY_VOID(take({piece.data(), static_cast<std::size_t>(size)}));
   }
-  return Error{Errc::io, silent_failure(exit_code)};
-}
-
-Json OwnProcess::notices() const {
-  const std::string sent = all_of(notices_->get());
-  Json found = Json::array();
-  for (std::string_view rest = sent; !rest.empty();) {
-    found.push_back(Json::parse(cut_at(rest, '\n'), nullptr, false));
-  }
-  return found;
+  return Error{Errc::cancelled, "the console has ended"};
 }
 
 Result<pid_t> start_apart(const std::vector<std::string>& arguments,
@@ -222,7 +206,7 @@ Result<pid_t> start_apart(const std::vector<std::string>& arguments,
   const auto beside = notices_file(log);
   const Descriptor notices{::open(beside.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)};
   if (notices.get() < 0) return refused(beside.c_str(), errno);
-  return Actions{nothing.get(), file.get(), file.get(), notices.get()}.spawn(arguments, program);
+  return spawn_with(program, arguments, {nothing.get(), file.get(), file.get(), notices.get()});
 }
 
 std::optional<int> ended(pid_t process) {

@@ -4,14 +4,14 @@
 #include <sys/types.h>
 
 #include <filesystem>
-#include <memory>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "base/descriptor.hpp"
 #include "cli/console/json_fields.hpp"
 #include "hippocrypt/result.hpp"
+#include "net/http/exchange.hpp"
 
 namespace hippocrypt::cli {
 
@@ -21,31 +21,12 @@ std::vector<std::string> own_command();
 /// Returns the same for another program that is installed beside this one.
 std::vector<std::string> sibling_command(const std::string& program);
 
-/// A command whose output is read. It is killed with this object.
-class OwnProcess {
- public:
-  /// Errors: io.
-  static Result<OwnProcess> start(const std::vector<std::string>& arguments,
-                                  const std::string& input);
-  OwnProcess(OwnProcess&& other) noexcept;
-  OwnProcess& operator=(OwnProcess&&) = delete;
-  ~OwnProcess();
-
-  /// What it has printed since the last call; empty once there will be nothing more. Nothing where
-  /// a moment has passed without a byte, so that the caller may look whether it is still wanted.
-  std::optional<std::string> read();
-  /// Waits for its end. Errors: the one that it has sent.
-  Status finish();
-  /// Returns the list of {code, level, text} that it has sent.
-  Json notices() const;
-
- private:
-  OwnProcess(pid_t process, std::unique_ptr<Descriptor> output, std::unique_ptr<Descriptor> notices)
-      : process_{process}, output_{std::move(output)}, notices_{std::move(notices)} {}
-
-  pid_t process_;  ///< 0: it has ended and was waited for
-  std::unique_ptr<Descriptor> output_, notices_;
-};
+/// Calls the program with these arguments and standard input, and hands on what it prints as it
+/// comes. Errors: its own; cancelled (the console ends); those of `take`, which kill it.
+/// `notices` receives the list of {code, level, text} that it has sent.
+Status stream_of(const std::vector<std::string>& arguments, const net::HttpExchange& exchange,
+                 const std::string& input, const std::function<Status(std::string_view)>& take,
+                 Json* notices = nullptr);
 
 /// Starts a command that outlives this process and writes all that it says to `log`, which it
 /// keeps locked until it ends. Errors: io, unavailable (the log is locked).

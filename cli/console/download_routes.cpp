@@ -86,7 +86,7 @@ Status send_adapter(net::HttpCall& call, const Workplace& workplace) {
 void add_download_routes(net::HttpRouter& router, Workplace& workplace) {
   using PageOfRun = Result<std::string> (*)(const net::HttpCall&, const std::filesystem::path&);
   const auto add_page = [&](const char* pattern, PageOfRun make) {
-    add_file(router, pattern, [&workplace, make](net::HttpCall& call) -> Status {
+    add_route(router, "GET", pattern, [&workplace, make](net::HttpCall& call) -> Status {
       HIPPOCRYPT_TRY(const auto folder, workplace.folder_of(call.names.front()));
       HIPPOCRYPT_TRY(std::string page, make(call, folder));
       answer_page(call.exchange, std::move(page));
@@ -105,8 +105,8 @@ void add_download_routes(net::HttpRouter& router, Workplace& workplace) {
                             json_of({"budget", folder.string(), "--statement"}, call.exchange));
              return statement_page(statement, call.names.back());
            });
-  add_file(router, "/api/runs/*/adapter/*",
-           [&](auto& call) { return send_adapter(call, workplace); });
+  add_route(router, "GET", "/api/runs/*/adapter/*",
+            [&](auto& call) { return send_adapter(call, workplace); });
 }
 
 }  // namespace hippocrypt::cli

@@ -1,21 +1,9 @@
 #include "cli/console/files.hpp"
 
-#include <algorithm>
 #include "base/file.hpp"
 #include "base/json_nesting.hpp"
 
 namespace hippocrypt::cli {
-
-std::vector<std::filesystem::path> entries_of(const std::filesystem::path& folder) {
-  std::vector<std::filesystem::path> paths;
-  std::error_code failure;
-  for (std::filesystem::directory_iterator entry{folder, failure}, end; !failure && entry != end;
-       entry.increment(failure)) {
-    paths.push_back(entry->path());
-  }
-  std::sort(paths.begin(), paths.end());
-  return paths;
-}
 
 Status delete_path(const std::filesystem::path& path) {
   std::error_code failure;

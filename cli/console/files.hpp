@@ -1,5 +1,5 @@
 #pragma once
-// Internal to cli/console: lists, reads and deletes the files that pages show.
+// Internal to cli/console: reads, writes and deletes the files that pages show.
 
 #include <filesystem>
 #include <functional>
@@ -7,9 +7,6 @@
 #include "cli/console/json_fields.hpp"
 
 namespace hippocrypt::cli {
-
-/// Returns the sorted paths in a folder, or none if it cannot be read.
-std::vector<std::filesystem::path> entries_of(const std::filesystem::path& folder);
 
 /// Deletes a file or a whole folder, which need not exist. Errors: io.
 Status delete_path(const std::filesystem::path& path);

@@ -112,7 +112,7 @@ void add_job_routes(net::HttpRouter& router, Workplace& workplace) {
   add_job_route(router, "POST", "/api/jobs/*/resume",
                 [](const Job& job, const auto&) { return done(job.start()); });
   add_job_route(router, "GET", "/api/jobs/*/rows", job_rows);
-  add_file(router, "/api/jobs/*/table", send_job_table);
+  add_route(router, "GET", "/api/jobs/*/table", send_job_table);
 }
 
 }  // namespace hippocrypt::cli

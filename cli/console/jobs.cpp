@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ctime>
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "base/plain_name.hpp"
 #include "cli/console/files.hpp"
 #include "cli/console/worker/worker.hpp"
@@ -37,7 +38,7 @@ Result<Job> Job::find(const std::string& name) {
 
 std::vector<Job> Job::all() {
   std::vector<Job> jobs;
-  for (const auto& folder : entries_of(jobs_folder)) {
+  for (const auto& folder : folder_entries(jobs_folder)) {
     if (auto job = find(folder.filename().string())) jobs.push_back(std::move(*job));
   }
   return jobs;

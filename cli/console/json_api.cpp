@@ -22,6 +22,8 @@ int status_of(Errc code) {
   return code == Errc::io || code == Errc::tampered ? 500 : 400;
 }
 
+}  // namespace
+
 Result<Json> body_of(net::HttpExchange& exchange) {
   std::string text;
   HIPPOCRYPT_TRY_VOID(exchange.read_body(most_body_bytes, [&text](std::string_view piece) {
@@ -34,41 +36,28 @@ Result<Json> body_of(net::HttpExchange& exchange) {
   return body;
 }
 
-}  // namespace
-
 void answer_json(net::HttpExchange& exchange, int status, const Json& value) {
   net::HttpAnswer answer{status, "application/json", json_line(value) + '\n'};
   answer.headers["X-Content-Type-Options"] = "nosniff";
   exchange.answer(answer);
 }
 
-void answer_error(net::HttpExchange& exchange, const Error& error) {
-  answer_json(exchange, status_of(error.code), {{"error", error.detail}});
+void add_route(net::HttpRouter& router, const char* method, const char* pattern,
+               std::function<Status(net::HttpCall&)> function) {
+  router.add(method, pattern, [function = std::move(function)](net::HttpCall& call) {
+    if (const Status sent = function(call); !sent) {
+      answer_json(call.exchange, status_of(sent.error().code), {{"error", sent.error().detail}});
+    }
+  });
 }
 
 void add_json(net::HttpRouter& router, const char* method, const char* pattern,
               JsonFunction function) {
-  router.add(method, pattern, [function = std::move(function)](net::HttpCall& call) {
-    const auto body = body_of(call.exchange);
-    if (!body) return answer_error(call.exchange, body.error());
-    const auto value = function(call, *body);
-    if (!value) return answer_error(call.exchange, value.error());
-    answer_json(call.exchange, 200, *value);
-  });
-}
-
-void add_json_stream(net::HttpRouter& router, const char* method, const char* pattern,
-                     std::function<void(net::HttpExchange&, const Json&)> function) {
-  router.add(method, pattern, [function = std::move(function)](net::HttpCall& call) {
-    const auto body = body_of(call.exchange);
-    body ? function(call.exchange, *body) : answer_error(call.exchange, body.error());
-  });
-}
-
-void add_file(net::HttpRouter& router, const char* pattern,
-              std::function<Status(net::HttpCall&)> function) {
-  router.add("GET", pattern, [function = std::move(function)](net::HttpCall& call) {
-    if (const Status sent = function(call); !sent) answer_error(call.exchange, sent.error());
+  add_route(router, method, pattern, [function = std::move(function)](auto& call) -> Status {
+    HIPPOCRYPT_TRY(const Json body, body_of(call.exchange));
+    HIPPOCRYPT_TRY(const Json value, function(call, body));
+    answer_json(call.exchange, 200, value);
+    return {};
   });
 }
 
@@ -88,20 +77,6 @@ void answer_page(net::HttpExchange& exchange, std::string page) {
   answer.headers["Content-Security-Policy"] =
       "default-src 'none'; style-src 'unsafe-inline'; img-src 'self'; frame-ancestors 'none'";
   exchange.answer(answer);
-}
-
-Status stream_of(const std::vector<std::string>& arguments, const net::HttpExchange& exchange,
-                 const std::string& input, const std::function<Status(std::string_view)>& take,
-                 Json* notices) {
-  HIPPOCRYPT_TRY(OwnProcess child, OwnProcess::start(arguments, input));
-  while (exchange.is_open()) {
-    const auto piece = child.read();
-    if (!piece) continue;
-    if (piece->empty() && notices != nullptr) *notices = child.notices();
-    if (piece->empty()) return child.finish();
-    HIPPOCRYPT_TRY_VOID(take(*piece));
-  }
-  return Error{Errc::cancelled, "the console has ended"};
 }
 
 Result<std::string> output_of(const std::vector<std::string>& arguments,

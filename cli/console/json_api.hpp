@@ -18,27 +18,19 @@ using JsonFunction = std::function<Result<Json>(const net::HttpCall& call, const
 void add_json(net::HttpRouter& router, const char* method, const char* pattern,
               JsonFunction function);
 
-/// The same for a function that answers itself.
-void add_json_stream(net::HttpRouter& router, const char* method, const char* pattern,
-                     std::function<void(net::HttpExchange& exchange, const Json& body)> function);
-
-/// Adds a GET whose function answers itself, unless it fails.
-void add_file(net::HttpRouter& router, const char* pattern,
-              std::function<Status(net::HttpCall& call)> function);
+/// The same for a function that answers itself, unless it fails.
+void add_route(net::HttpRouter& router, const char* method, const char* pattern,
+               std::function<Status(net::HttpCall& call)> function);
+/// Returns the object that a request has sent. Errors: malformed, those of read_body.
+Result<Json> body_of(net::HttpExchange& exchange);
 /// Returns the head of an answer that a browser saves as a file.
 net::HttpAnswer attachment(const char* type, std::string file_name);
 /// Sends a whole page, which may run no script and load nothing.
 void answer_page(net::HttpExchange& exchange, std::string page);
 
 void answer_json(net::HttpExchange& exchange, int status, const Json& value);
-void answer_error(net::HttpExchange& exchange, const Error& error);
 
-/// Calls the program with these arguments and standard input, and hands on what it prints as it
-/// comes. Errors: its own; cancelled (the console ends); those of `take`, which kill it.
-Status stream_of(const std::vector<std::string>& arguments, const net::HttpExchange& exchange,
-                 const std::string& input, const std::function<Status(std::string_view)>& take,
-                 Json* notices = nullptr);
-/// The same at once.
+/// Returns all that stream_of hands on. Errors: also limit_exceeded.
 Result<std::string> output_of(const std::vector<std::string>& arguments,
                               const net::HttpExchange& exchange, const std::string& input = {});
 /// The same with --json.

@@ -57,10 +57,10 @@ Result<Json> allowed_notes(const Json& body, const AllowedPaths& paths) {
 
 void add_note_routes(net::HttpRouter& router, Workplace& workplace) {
   const AllowedPaths& paths = workplace.paths();
-  router.add("POST", "/api/notes", [](net::HttpCall& call) {
-    const auto path = store_upload(call.parameter("name"), call.exchange);
-    if (!path) return answer_error(call.exchange, path.error());
-    answer_json(call.exchange, 200, {{"path", path->string()}});
+  add_route(router, "POST", "/api/notes", [](net::HttpCall& call) -> Status {
+    HIPPOCRYPT_TRY(const auto path, store_upload(call.parameter("name"), call.exchange));
+    answer_json(call.exchange, 200, {{"path", path.string()}});
+    return {};
   });
   add_json(router, "GET", "/api/notes", [](const auto&, const Json&) { return uploads_json(); });
   add_json(router, "DELETE", "/api/notes/*",

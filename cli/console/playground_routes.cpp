@@ -9,7 +9,8 @@
 #include "app/inference/adapter_source.hpp"
 #include "app/report/chart.hpp"
 #include "base/file.hpp"
-#include "cli/console/files.hpp"
+#include "base/folder_entries.hpp"
+#include "cli/console/child.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/console/run_outcome.hpp"
@@ -38,7 +39,7 @@ std::set<std::string> models_in_folders(const AllowedPaths& paths) {
   }
   std::set<std::string> found;
   for (const auto& folder : folders) {
-    for (const auto& entry : entries_of(folder)) {
+    for (const auto& entry : folder_entries(folder)) {
       if (entry.extension() != ".gguf" && !is_there(entry / "config.json")) continue;
       const std::string name = entry.lexically_normal().string();
       if (paths.check(name, AllowedPaths::Purpose::model) && is_builtin_model(name))
@@ -116,17 +117,20 @@ std::string input_of(const Json& body) {
 }
 
 /// The text as it comes.
-void generate(net::HttpExchange& exchange, const Json& body) {
+Status generate(net::HttpExchange& exchange, const AllowedPaths& paths) {
+  HIPPOCRYPT_TRY(const Json body, body_of(exchange));
+  HIPPOCRYPT_TRY_VOID(check_tried_paths(body, paths));
   bool has_begun = false;
-  const Status ended =
+  Status ended =
       stream_of(generate_command(body), exchange, input_of(body), [&](auto piece) -> Status {
         if (!has_begun) exchange.begin({200, "text/plain; charset=utf-8", ""});
         has_begun = true;
         if (exchange.send(piece)) return {};
         return Error{Errc::cancelled, "the browser closed the connection"};
       });
-  if (has_begun) return;
-  ended ? exchange.answer({200, "text/plain", ""}) : answer_error(exchange, ended.error());
+  if (has_begun) return {};
+  if (ended) exchange.answer({200, "text/plain", ""});
+  return ended;
 }
 
 /// How often each value of a byte occurs, beside what chance gives.
@@ -197,10 +201,8 @@ void add_playground_routes(net::HttpRouter& router, Workplace& workplace) {
     HIPPOCRYPT_TRY_VOID(check_tried_paths(body, workplace.paths()));
     return check_model(text_in(body, "model"));
   });
-  add_json_stream(router, "POST", "/api/generate", [&](auto& exchange, const Json& body) {
-    const Status allowed = check_tried_paths(body, workplace.paths());
-    allowed ? generate(exchange, body) : answer_error(exchange, allowed.error());
-  });
+  add_route(router, "POST", "/api/generate",
+            [&](auto& call) { return generate(call.exchange, workplace.paths()); });
   add_json(router, "POST", "/api/sent-bytes",
            [&](const auto& call, const Json& body) -> Result<Json> {
              HIPPOCRYPT_TRY_VOID(check_tried_paths(body, workplace.paths()));

@@ -2,11 +2,11 @@
 
 #include <re2/re2.h>
 #include <algorithm>
-#include <charconv>
 #include <fstream>
 #include <optional>
 #include <set>
 #include "base/csv_reader.hpp"
+#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 
@@ -18,12 +18,6 @@ constexpr std::size_t most_row_bytes = std::size_t{16} << 20, most_table_columns
 
 using Cells = std::vector<std::string>;
 
-template <class Number>
-bool parse_whole(const std::string& text, Number& number) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc{} && end == text.data() + text.size();
-}
-
 class RowFilter {
  public:
   /// Errors: invalid_config.
@@ -33,14 +27,16 @@ class RowFilter {
         static_cast<std::size_t>(std::ranges::find(columns, name) - columns.begin());
     bool is_valid = column < columns.size();
     if (key == "offset") {
-      is_valid = parse_whole(value, offset_);
+      offset_ = parse_number<std::size_t>(value);
+      is_valid = offset_.has_value();
     } else if (key == "search") {
       RE2::Options options{RE2::Quiet};
       options.set_literal(true);
       options.set_case_sensitive(false);
       is_valid = search_.emplace(value, options).ok();
     } else if (key == "confidence") {
-      is_valid = is_valid && parse_whole(value, lowest_[column]);
+      lowest_[column] = parse_number<double>(value);
+      is_valid = is_valid && lowest_[column];
     } else {
       exact_[column] = value;
     }
@@ -54,20 +50,21 @@ class RowFilter {
       if (cells[column] != value) return false;
     }
     for (const auto& [column, lowest] : lowest_) {
-      if (double value = 0; !parse_whole(cells[column], value) || value < lowest) return false;
+      const auto value = parse_number<double>(cells[column]);
+      if (!value || value < lowest) return false;
     }
     return !search_ || std::ranges::any_of(cells, [this](const std::string& cell) {
       return RE2::PartialMatch(cell, *search_);
     });
   }
 
-  std::size_t offset() const { return offset_; }
+  std::size_t offset() const { return offset_.value_or(0); }
 
  private:
-  std::size_t offset_ = 0;
+  std::optional<std::size_t> offset_;
   std::optional<RE2> search_;
   std::map<std::size_t, std::string> exact_;
-  std::map<std::size_t, double> lowest_;
+  std::map<std::size_t, std::optional<double>> lowest_;
 };
 
 /// Removes the apostrophes that keep a spreadsheet from taking a text for a formula.

@@ -23,24 +23,22 @@ bool rest(const net::HttpExchange& exchange) {
 }
 
 /// The run's state whenever it has changed, as server-sent events.
-void follow(net::HttpCall& call, Workplace& workplace) {
+Status follow(net::HttpCall& call, Workplace& workplace) {
   const std::string& run = call.names.front();
-  if (const auto first = workplace.look(run); !first) {
-    return answer_error(call.exchange, first.error());
-  }
+  HIPPOCRYPT_TRY_VOID(workplace.look(run));
   call.exchange.begin({200, "text/event-stream", ""});
   std::string last;
   int unchanged = 0;
   do {
     const auto state = workplace.look(run);
-    const std::string text = (state ? *state : Json{{"error", state.error().detail}})
-                                 .dump(-1, ' ', false, Json::error_handler_t::replace);
+    const std::string text = json_line(state ? *state : Json{{"error", state.error().detail}});
     // A word now and then finds out whether anybody is there.
     const bool is_due = text != last || ++unchanged % looks_between_signs == 0;
     const std::string message = text == last ? ": \n\n" : "data: " + text + "\n\n";
-    if (is_due && !call.exchange.send(message)) return;
+    if (is_due && !call.exchange.send(message)) break;
     last = text;
   } while (rest(call.exchange));
+  return {};
 }
 
 Result<Json> list(const net::HttpCall& call, const Workplace& workplace) {
@@ -109,7 +107,7 @@ void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
            [&](const auto& call, const Json&) { return list(call, workplace); });
   add_json(router, "GET", "/api/runs/*",
            [&](const auto& call, const Json&) { return workplace.look(call.names.front()); });
-  router.add("GET", "/api/runs/*/live", [&](auto& call) { follow(call, workplace); });
+  add_route(router, "GET", "/api/runs/*/live", [&](auto& call) { return follow(call, workplace); });
   add_json(router, "DELETE", "/api/runs/*", [&](const auto& call, const Json&) {
     return done(workplace.delete_run(call.names.front()));
   });
@@ -127,12 +125,11 @@ void add_run_routes(net::HttpRouter& router, Workplace& workplace) {
     HIPPOCRYPT_TRY(const auto folder, workplace.folder_of(call.names.front()));
     return done(app::request_stop(folder));
   });
-  add_json(
-      router, "POST", "/api/runs/*/resume", [&](const auto& call, const Json&) -> Result<Json> {
-        HIPPOCRYPT_TRY_VOID(workplace.folder_of(call.names.front()));
-        HIPPOCRYPT_TRY_VOID(workplace.trainings().resume(call.names.front(), workplace.paths()));
-        return Json::object();
-      });
+  add_json(router, "POST", "/api/runs/*/resume",
+           [&](const auto& call, const Json&) -> Result<Json> {
+             HIPPOCRYPT_TRY_VOID(workplace.folder_of(call.names.front()));
+             return done(workplace.trainings().resume(call.names.front(), workplace.paths()));
+           });
 }
 
 }  // namespace hippocrypt::cli

@@ -196,7 +196,7 @@ void add_study_routes(net::HttpRouter& router, Workplace& workplace) {
   add_json(router, "GET", "/api/study/status", [](const auto& call, const Json&) {
     return json_of({"study", "status"}, call.exchange);
   });
-  add_file(router, "/api/study/files/*", send_study_file);
+  add_route(router, "GET", "/api/study/files/*", send_study_file);
   const auto mutex = std::make_shared<std::mutex>();  // lets one step at a time change the files
   for (const StudyRoute& route : study_routes) {
     add_json(router, "POST", route.path, [&, mutex](const auto& call, const Json& body) {

@@ -8,13 +8,6 @@
 #include "federation/common/run_record.hpp"
 
 namespace hippocrypt::cli {
-namespace {
-
-void add_overrides(std::vector<std::string>& arguments, const std::vector<std::string>& overrides) {
-  for (const std::string& text : overrides) arguments.push_back("--set=" + text);
-}
-
-}  // namespace
 
 Result<std::string> Trainings::start(const std::filesystem::path& config,
                                      const federation::FederationConfig& loaded) {
@@ -27,7 +20,7 @@ Result<std::string> Trainings::start(const std::filesystem::path& config,
   const char* command = loaded.hospitals.size() == 1 ? "train" : "simulate";
   std::vector<std::string> arguments{command, config.string(), "--runs=" + runs_.string()};
   if (loaded.privacy.is_first_use) arguments.emplace_back("--first-use");
-  if (run != wanted) add_overrides(arguments, {"run.name=" + run});
+  if (run != wanted) arguments.push_back("--set=run.name=" + run);
   HIPPOCRYPT_TRY_VOID(launch(run, arguments));
   return run;
 }
@@ -46,7 +39,7 @@ Status Trainings::resume(const std::string& run, const AllowedPaths& paths) {
   }
   std::vector<std::string> arguments{"train", invocation.config.string(),
                                      "--resume=" + folder.string()};
-  add_overrides(arguments, invocation.overrides);
+  for (const std::string& text : invocation.overrides) arguments.push_back("--set=" + text);
   return launch(run, arguments);
 }
 

@@ -9,6 +9,7 @@
 #include <set>
 #include "app/config/document.hpp"
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "base/random.hpp"
 #include "cli/console/allowed_paths.hpp"
 #include "cli/console/files.hpp"
@@ -20,17 +21,9 @@ namespace fs = std::filesystem;
 
 constexpr std::uint64_t most_upload_bytes = std::uint64_t{4} << 30;
 
-struct UploadNames {
-  std::mutex mutex;  // guards the set and the names in the folder
-  /// Holds the names of deleted configurations. A process may be about to read one that was
-  /// checked.
-  std::set<fs::path> retired;
-};
-
-UploadNames& upload_names() {
-  static UploadNames names;
-  return names;
-}
+std::mutex upload_mutex;  // guards the set and the names in the folder
+/// Holds the names of deleted configurations. A process may be about to read one that was checked.
+std::set<fs::path> retired_uploads;
 
 bool is_uploaded_file(const fs::path& path) {
   std::error_code ignored;
@@ -48,12 +41,12 @@ bool is_copy_of(const fs::path& file, const fs::path& received) {
 
 /// Moves the received file to the first name that is free or has the same content.
 Result<fs::path> name_upload(const fs::path& received, const fs::path& name) {
-  const std::lock_guard lock{upload_names().mutex};
+  const std::lock_guard lock{upload_mutex};
   const fs::path folder = received.parent_path();
   fs::path path = folder / name;
   std::error_code failure;
   const auto is_taken = [&] {
-    return upload_names().retired.contains(path) ||
+    return retired_uploads.contains(path) ||
            (fs::exists(fs::symlink_status(path, failure)) && !is_copy_of(path, received));
   };
   for (int i = 2; is_taken(); ++i) {
@@ -101,18 +94,18 @@ Result<fs::path> store_upload(const std::string& name, net::HttpExchange& exchan
 }
 
 std::vector<fs::path> list_uploads() {
-  std::vector<fs::path> files = entries_of(upload_folder);
+  std::vector<fs::path> files = folder_entries(upload_folder);
   std::erase_if(files, [](const fs::path& path) { return !is_uploaded_file(path); });
   return files;
 }
 
 Status delete_upload(const std::string& name) {
   const fs::path path = fs::path{upload_folder} / name;
-  const std::lock_guard lock{upload_names().mutex};
+  const std::lock_guard lock{upload_mutex};
   if (path.filename() != name || !is_uploaded_file(path)) {
     return Error{Errc::not_found, "there is no upload '" + name + "'; reload the page"};
   }
-  if (app::Document::load(path, {})) upload_names().retired.insert(path);
+  if (app::Document::load(path, {})) retired_uploads.insert(path);
   HIPPOCRYPT_TRY_VOID(delete_path(path));
   return delete_path(path.string() + ".account");
 }

@@ -1,6 +1,7 @@
 // Finds, follows and deletes the runs of the console's folder.
 
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "base/plain_name.hpp"
 #include "cli/console/files.hpp"
 #include "cli/console/routes.hpp"
@@ -29,7 +30,8 @@ std::vector<std::filesystem::path> Workplace::run_places() const {
 std::map<std::string, std::filesystem::path> Workplace::all_runs() const {
   std::map<std::string, std::filesystem::path> runs;
   for (const auto& place : run_places()) {
-    for (const auto& folder : entries_of(place)) runs.emplace(folder.filename().string(), folder);
+    for (const auto& folder : folder_entries(place))
+      runs.emplace(folder.filename().string(), folder);
   }
   return runs;
 }
