@@ -143,7 +143,7 @@ Status show_view(const RunView& view, const BudgetFlags& flags) {
     auto document = flags.statement ? statement_json(view.record, view.budgets)
                                     : to_json(view.record.delta, view.budgets);
     if (!flags.statement) document["dp_forward"] = forward_json(view.forward);
-    if (asks) document["what_if"] = to_json(flags.what_if, answers);
+    if (asks) document["what_if"] = answers.json;
     print_result(document);
     return {};
   }
@@ -152,7 +152,7 @@ Status show_view(const RunView& view, const BudgetFlags& flags) {
   } else if (!asks) {
     std::cout << view_text(view, flags);
   }
-  if (asks) std::cout << to_text(flags.what_if, view.record, answers);
+  std::cout << answers.text;
   return {};
 }
 

@@ -31,11 +31,10 @@ struct AccountRun {
 
 struct Account {
   std::string hospital;
-  privacy::PrivacyUnit unit = privacy::PrivacyUnit::patient;
   privacy::BudgetReport report;
-  std::vector<AccountRun> runs;  ///< in the order of their first charges
 };
 
+/// Returns the runs in the order of their first charges.
 std::vector<AccountRun> runs_of(const privacy::BudgetReport& report) {
   std::vector<AccountRun> runs;
   for (const auto& row : report.rows) {
@@ -50,32 +49,24 @@ std::vector<AccountRun> runs_of(const privacy::BudgetReport& report) {
   return runs;
 }
 
-Result<Account> read_account(const std::filesystem::path& file, double delta) {
-  Account account;
-  account.hospital = file.parent_path().filename().string();
-  HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(file));
-  const auto rows = ledger.rows();
-  for (const auto& row : rows) account.unit = row.entry.unit;
-  HIPPOCRYPT_TRY(account.report, privacy::budget_report(rows, account.unit, delta,
-                                                        std::numeric_limits<double>::infinity()));
-  account.runs = runs_of(account.report);
-  return account;
-}
-
 Result<std::vector<Account>> read_accounts(const std::filesystem::path& home, double delta) {
   std::vector<Account> accounts;
   if (!is_there(home / "hospitals")) return accounts;
   HIPPOCRYPT_TRY(const auto files, ledgers_of(home.string(), home));
   for (const auto& file : files) {
-    HIPPOCRYPT_TRY(Account account, read_account(file, delta));
-    accounts.push_back(std::move(account));
+    HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(file));
+    const auto rows = ledger.rows();
+    const auto unit = rows.empty() ? privacy::PrivacyUnit::patient : rows.back().entry.unit;
+    constexpr double no_budget = std::numeric_limits<double>::infinity();
+    HIPPOCRYPT_TRY(auto report, privacy::budget_report(rows, unit, delta, no_budget));
+    accounts.push_back({file.parent_path().filename().string(), std::move(report)});
   }
   return accounts;
 }
 
 ordered_json account_json(const Account& account) {
   ordered_json runs = ordered_json::array();
-  for (const AccountRun& run : account.runs) {
+  for (const AccountRun& run : runs_of(account.report)) {
     runs.push_back({{"run", run.run},
                     {"rounds", run.rounds},
                     {"steps", run.steps},
@@ -83,7 +74,7 @@ ordered_json account_json(const Account& account) {
                     {"last_charge", utc_text(run.last_charge)}});
   }
   return {{"hospital", account.hospital},
-          {"unit", to_string(account.unit)},
+          {"unit", to_string(account.report.unit)},
           {"epsilon", account.report.spent.epsilon},
           {"delta_total", account.report.delta_total},
           {"steps", account.report.steps},
@@ -106,7 +97,7 @@ std::string accounts_text(const std::filesystem::path& home, const std::vector<A
       evaluations += fmt::format("{}: epsilon is {:.4f} in all; {}\n", account.hospital,
                                  account.report.spent.epsilon, account.report.evaluation_remark());
     }
-    for (const AccountRun& run : account.runs) {
+    for (const AccountRun& run : runs_of(account.report)) {
       table.add_row({account.hospital, run.run, std::to_string(run.rounds),
                      std::to_string(run.steps), fmt::format("{:.4f}", run.epsilon),
                      utc_text(run.last_charge)});

@@ -58,66 +58,48 @@ Status check(const PlanQuestion& question) {
   return {};
 }
 
-struct Plan {
-  SampledGaussian event;
-  double delta;
-  privacy::SpentEpsilon spent;
-  privacy::EpsilonAtOrder refined;
-  privacy::EpsilonAtOrder classic;
-  double unamplified;
-};
-
-Plan plan_of(const SampledGaussian& event, double delta) {
-  privacy::BudgetAccountant account;
-  account.add(event);
-  const auto unamplified = privacy::epsilon_without_amplification({&event, 1}, delta);
-  return {event,
-          delta,
-          account.spent(delta),
-          privacy::rdp_epsilon_refined({&event, 1}, delta),
-          privacy::rdp_epsilon_classic({&event, 1}, delta),
-          unamplified.has_value() ? *unamplified : std::numeric_limits<double>::infinity()};
-}
-
 std::string figure(double value) { return figure_text(value, 6, "infinite"); }
 
-std::string to_text(const Plan& plan) {
-  std::string text =
-      fmt::format("q {:g}, sigma {:.9g}, {} steps, delta {:g}\n", plan.event.sampling_rate,
-                  plan.event.noise_multiplier, plan.event.steps, plan.delta);
+/// Returns the table of every accountant's epsilon, and adds the same figures to `document`.
+std::string describe_plan(const SampledGaussian& event, double delta, ordered_json& document) {
+  privacy::BudgetAccountant account;
+  account.add(event);
+  const privacy::SpentEpsilon spent = account.spent(delta);
+  const auto refined = privacy::rdp_epsilon_refined({&event, 1}, delta);
+  const auto classic = privacy::rdp_epsilon_classic({&event, 1}, delta);
+  const auto bound = privacy::epsilon_without_amplification({&event, 1}, delta);
+  const double unamplified = bound ? *bound : std::numeric_limits<double>::infinity();
+  const auto remarks = privacy::remarks(spent, event.steps, delta);
+  document.update({{"q", event.sampling_rate},
+                   {"sigma", event.noise_multiplier},
+                   {"steps", event.steps},
+                   {"delta", delta},
+                   {"epsilon", spent.epsilon},
+                   {"epsilon_rdp", spent.rdp.epsilon},
+                   {"rdp_order", spent.rdp.order},
+                   {"epsilon_rdp_any_order", refined.epsilon},
+                   {"epsilon_rdp_classic", classic.epsilon},
+                   {"epsilon_pld", or_null(spent.pld)},
+                   {"epsilon_without_amplification", unamplified},
+                   {"remarks", remarks}});
+
+  std::string text = fmt::format("q {:g}, sigma {:.9g}, {} steps, delta {:g}\n",
+                                 event.sampling_rate, event.noise_multiplier, event.steps, delta);
   TextTable table{{{"accountant"}, {"epsilon", Align::right}, {"how"}}};
-  const auto& spent = plan.spent;
   table.add_row({"PLD", spent.pld.has_value() ? figure(*spent.pld) : std::string{"-"},
                  "tight; connect-the-dots, both directions composed, an upper bound"});
   table.add_row(
       {"RDP", figure(spent.rdp.epsilon),
        fmt::format("on Opacus' orders, best {:g}; improved conversion", spent.rdp.order)});
-  table.add_row({"RDP, any order", figure(plan.refined.epsilon),
-                 fmt::format("best {:.3f}", plan.refined.order)});
-  table.add_row({"RDP, classic", figure(plan.classic.epsilon),
-                 "the conversion of older papers, for comparison"});
-  table.add_row({"not amplified", figure(plan.unamplified),
+  table.add_row(
+      {"RDP, any order", figure(refined.epsilon), fmt::format("best {:.3f}", refined.order)});
+  table.add_row(
+      {"RDP, classic", figure(classic.epsilon), "the conversion of older papers, for comparison"});
+  table.add_row({"not amplified", figure(unamplified),
                  "each unit used once in 1/q steps, as in shuffled epochs"});
   text += table.str();
-  for (const auto& remark : privacy::remarks(spent, plan.event.steps, plan.delta)) {
-    text += remark + '\n';
-  }
+  for (const auto& remark : remarks) text += remark + '\n';
   return text;
-}
-
-ordered_json to_json(const Plan& plan) {
-  return {{"q", plan.event.sampling_rate},
-          {"sigma", plan.event.noise_multiplier},
-          {"steps", plan.event.steps},
-          {"delta", plan.delta},
-          {"epsilon", plan.spent.epsilon},
-          {"epsilon_rdp", plan.spent.rdp.epsilon},
-          {"rdp_order", plan.spent.rdp.order},
-          {"epsilon_rdp_any_order", plan.refined.epsilon},
-          {"epsilon_rdp_classic", plan.classic.epsilon},
-          {"epsilon_pld", or_null(plan.spent.pld)},
-          {"epsilon_without_amplification", plan.unamplified},
-          {"remarks", privacy::remarks(plan.spent, plan.event.steps, plan.delta)}};
 }
 
 }  // namespace
@@ -129,9 +111,7 @@ Status show_plan(const PlanQuestion& question, bool as_json) {
   if (question.noise_multiplier.has_value()) {
     const SampledGaussian event{*question.sampling_rate, *question.noise_multiplier,
                                 *question.steps};
-    const Plan plan = plan_of(event, question.delta);
-    document = to_json(plan);
-    text = to_text(plan);
+    text = describe_plan(event, question.delta, document);
     if (question.target_epsilon.has_value()) {
       const std::uint64_t fit = privacy::steps_for(event, *question.target_epsilon, question.delta);
       document["steps_that_fit"] = fit;
@@ -146,9 +126,7 @@ Status show_plan(const PlanQuestion& question, bool as_json) {
     document["target_epsilon"] = target.epsilon;
     document["sigma_needed"] = sigma;
     if (!question.noise_multiplier.has_value()) {
-      const Plan plan = plan_of({target.sampling_rate, sigma, target.steps}, target.delta);
-      document.update(to_json(plan));
-      text += to_text(plan);
+      text = describe_plan({target.sampling_rate, sigma, target.steps}, target.delta, document);
     }
     text += fmt::format("{} steps need sigma {:.6g} for epsilon {:g}\n", target.steps, sigma,
                         target.epsilon);
