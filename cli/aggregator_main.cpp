@@ -104,12 +104,8 @@ Status run_aggregator_program(const AggregatorFlags& flags) {
                                               net::place_text(options.listen.address, port),
                                               options.config.hospitals.size())));
   };
-  HIPPOCRYPT_TRY(const auto server, serve_metrics(flags.metrics_port,
-                                                  [&page] { return page.text(resident_bytes()); }));
-  if (server) {
-    progress.note(Notice::info(
-        "listening", fmt::format("metrics: http://127.0.0.1:{}/metrics", server->port())));
-  }
+  const auto text = [&page] { return page.text(resident_bytes()); };
+  HIPPOCRYPT_TRY(const auto server, serve_metrics(flags.metrics_port, text, progress));
   HIPPOCRYPT_TRY(const auto result, actors::run_aggregator(options));
   HIPPOCRYPT_TRY_VOID(write_result_files(result.run_folder));
   return print(result, flags.json);

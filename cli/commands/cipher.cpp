@@ -8,6 +8,7 @@
 #include "app/common/shipped_files.hpp"
 #include "app/inference/note_tokens.hpp"
 #include "base/file.hpp"
+#include "base/text.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/read_input.hpp"
 #include "cli/support/note_flags.hpp"
@@ -151,10 +152,8 @@ Status decode(const CipherFlags& flags) {
   HIPPOCRYPT_TRY(const std::string lines, read_text_file(flags.in, max_cipher_file_bytes));
   std::vector<notes::Note> notes;
   std::size_t number = 0;
-  for (std::size_t at = 0; at < lines.size();) {
-    const std::size_t end = std::min(lines.find('\n', at), lines.size());
-    const std::string_view line = std::string_view{lines}.substr(at, end - at);
-    at = end + 1;
+  for (std::string_view rest = lines; !rest.empty();) {
+    const std::string_view line = cut_at(rest, '\n');
     ++number;
     if (line.empty()) continue;
     HIPPOCRYPT_TRY(auto note, decoded(opened, line, fmt::format("{}:{}", flags.in, number)));

@@ -2,8 +2,6 @@
 
 #include "cli/commands/deidentify.hpp"
 
-#include <memory>
-
 #include "cli/commands/commands.hpp"
 #include "cli/support/flags.hpp"
 #include "cli/support/note_flags.hpp"
@@ -11,8 +9,8 @@
 namespace hippocrypt::cli {
 namespace {
 
-Status run(const DeidentifyFlags& flags, const EvaluateFlags& evaluate) {
-  if (evaluate.wanted || !evaluate.i2b2.empty()) return evaluate_deidentify(evaluate);
+Status run_deidentify(const DeidentifyFlags& flags) {
+  if (flags.evaluate || !flags.i2b2.empty()) return evaluate_deidentify(flags);
   if (flags.input.empty()) {
     return Error{Errc::invalid_config,
                  "name a note file or - for standard input, or give --evaluate or --i2b2 FOLDER"};
@@ -32,64 +30,51 @@ const char* const deidentify_limits =
     "This assists Safe Harbor (45 CFR 164.514(b)(2)); it does not make text compliant.";
 
 void add_deidentify(CLI::App& app, int& exit_code) {
-  CLI::App* command =
-      app.add_subcommand("deidentify", "Mask names, dates and other patient identifiers in notes");
-  const auto flags = std::make_shared<DeidentifyFlags>();
-  const auto evaluate = std::make_shared<EvaluateFlags>();
-  command->add_option("input", flags->input,
-                      "Notes in any format that 'notes check' reads, or - for standard input");
+  CLI::App& command =
+      *app.add_subcommand("deidentify", "Mask names, dates and other patient identifiers in notes");
+  auto& flags = set_work<DeidentifyFlags>(command, run_deidentify, exit_code);
+  command.add_option("input", flags.input,
+                     "Notes in any format that 'notes check' reads, or - for standard input");
+  add_defaulted(command, "-o,--output,--out", flags.out,
+                "JSON Lines file to write; -: standard output");
+  add_choice(command, "--mode", flags.mode,
+             "Replacement for an identifier. tag: [NAME], [DATE 2021]; surrogate: invented "
+             "values and shifted dates, consistent within a patient; mask: ***",
+             {"tag", "surrogate", "mask"});
+  command.add_option("--key", flags.key,
+                     "Secret key file for --mode surrogate; created (mode 0600) if it is missing");
+  command.add_option("--report", flags.report,
+                     "JSON Lines file to write with the position and category of each identifier, "
+                     "without its text");
   command
-      ->add_option("-o,--output,--out", flags->out, "JSON Lines file to write; -: standard output")
-      ->capture_default_str();
-  command
-      ->add_option("--mode", flags->mode,
-                   "Replacement for an identifier. tag: [NAME], [DATE 2021]; surrogate: invented "
-                   "values and shifted dates, consistent within a patient; mask: ***")
-      ->capture_default_str()
-      ->check(CLI::IsMember({"tag", "surrogate", "mask"}));
-  command->add_option("--key", flags->key,
-                      "Secret key file for --mode surrogate; created (mode 0600) if it is missing");
-  command->add_option("--report", flags->report,
-                      "JSON Lines file to write with the position and category of each identifier, "
-                      "without its text");
-  command
-      ->add_option("--fields", flags->fields,
-                   "Other fields of JSON Lines to search, such as author,ward; separated by commas")
+      .add_option("--fields", flags.fields,
+                  "Other fields of JSON Lines to search, such as author,ward; separated by commas")
       ->delimiter(',')
       ->type_name("NAME,...");
-  command->add_flag("--strict", flags->strict,
-                    "Also mask runs of five digits and @ that no rule explains");
-  command->add_flag("--day-first", flags->day_first, "Read dates day first: 3/4 is 3 April");
-  command->add_flag("--json", flags->json, "Print the summary (or the evaluation) as JSON");
-  command->add_flag("--evaluate", evaluate->wanted,
-                    "Measure recall and precision on the synthetic corpus");
-  command->add_option("--i2b2", evaluate->i2b2,
-                      "Evaluate on this folder of i2b2 2014 XML files, which need a licence");
-  command
-      ->add_option("--seed", evaluate->seed, "Random seed of the synthetic corpus for --evaluate")
-      ->capture_default_str();
-  command->add_option("--notes", evaluate->notes, "Number of synthetic notes for --evaluate")
+  command.add_flag("--strict", flags.strict,
+                   "Also mask runs of five digits and @ that no rule explains");
+  command.add_flag("--day-first", flags.day_first, "Read dates day first: 3/4 is 3 April");
+  command.add_flag("--json", flags.json, "Print the summary (or the evaluation) as JSON");
+  command.add_flag("--evaluate", flags.evaluate,
+                   "Measure recall and precision on the synthetic corpus");
+  command.add_option("--i2b2", flags.i2b2,
+                     "Evaluate on this folder of i2b2 2014 XML files, which need a licence");
+  add_defaulted(command, "--seed", flags.seed,
+                "Random seed of the synthetic corpus for --evaluate");
+  add_defaulted(command, "--notes", flags.note_count, "Number of synthetic notes for --evaluate")
       ->type_name("N")
-      ->capture_default_str()
       ->check(CLI::Range(std::size_t{1}, std::size_t{1000000}));
-  command
-      ->add_option("--part", evaluate->part,
-                   "Set of templates from which --evaluate makes its notes")
-      ->capture_default_str()
-      ->check(CLI::IsMember({"heldout", "development"}));
-  command->add_flag("--misses", evaluate->misses,
-                    "Print the errors of --evaluate; needs --part development");
-  add_note_flags(*command, flags->reading);
-  command->footer(
+  add_choice(command, "--part", flags.part,
+             "Set of templates from which --evaluate makes its notes", {"heldout", "development"});
+  command.add_flag("--misses", flags.misses,
+                   "Print the errors of --evaluate; needs --part development");
+  add_note_flags(command, flags.reading);
+  command.footer(
       std::string{deidentify_limits} +
       "\n\nExamples:\n"
       "  hippocrypt deidentify notes.jsonl -o clean.jsonl --report spans.jsonl\n"
       "  hippocrypt deidentify notes.jsonl --mode surrogate --key secret.key -o s.jsonl\n"
       "  hippocrypt deidentify --evaluate --seed 1");
-  command->callback([flags, evaluate, &exit_code] {
-    evaluate->json = flags->json;
-    exit_code = conclude(run(*flags, *evaluate));
-  });
 }
 
 }  // namespace hippocrypt::cli

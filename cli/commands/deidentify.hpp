@@ -21,25 +21,22 @@ struct DeidentifyFlags {
   bool strict = false;
   bool day_first = false;
   bool json = false;
+
+  bool evaluate = false;  ///< The fields below are for the evaluation.
+  std::uint64_t seed = 1;
+  std::size_t note_count = 2000;
+  std::string part = "heldout";
+  std::string i2b2;  ///< a folder of i2b2 2014 XML files instead of the synthetic corpus
+  bool misses = false;
 };
 
 /// Replaces the identifiers of a note file, which leaves as JSON Lines. Errors: invalid_config, io,
 /// and those of deidentify_file.
 Status deidentify_notes(const DeidentifyFlags& flags);
 
-struct EvaluateFlags {
-  std::uint64_t seed = 1;
-  std::size_t notes = 2000;
-  std::string part = "heldout";
-  std::string i2b2;  ///< a folder of i2b2 2014 XML files instead of the synthetic corpus
-  bool wanted = false;
-  bool misses = false;
-  bool json = false;
-};
-
 /// Searches a corpus with known identifiers and prints recall and precision a category. Errors:
 /// those of the corpus; cancelled.
-Status evaluate_deidentify(const EvaluateFlags& flags);
+Status evaluate_deidentify(const DeidentifyFlags& flags);
 
 /// What the command does not promise; printed by --help and beside every figure.
 extern const char* const deidentify_limits;

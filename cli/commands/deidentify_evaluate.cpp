@@ -40,16 +40,8 @@ nlohmann::ordered_json score_json(const CategoryScore& score) {
           {"precision", share_json(score.precision)}};
 }
 
-struct Measured {
-  EvaluationReport report;
-  double seconds = 0;
-  double megabytes_per_second() const {
-    return static_cast<double>(report.work.bytes) / 1e6 / seconds;
-  }
-};
-
-void print_report(const EvaluateFlags& flags, const Measured& measured) {
-  const EvaluationReport& report = measured.report;
+void print_report(const DeidentifyFlags& flags, const EvaluationReport& report, double seconds) {
+  const double megabytes = static_cast<double>(report.work.bytes) / 1e6;
   if (flags.json) {
     nlohmann::ordered_json categories;
     for (const auto& row : privacy::category_table()) {
@@ -64,7 +56,7 @@ void print_report(const EvaluateFlags& flags, const Measured& measured) {
                   {"f2", report.f2()},
                   {"clean_notes", share_json(report.clean_notes)},
                   {"masked_characters", share_json(report.characters)},
-                  {"megabytes_per_second", measured.megabytes_per_second()},
+                  {"megabytes_per_second", megabytes / seconds},
                   {"limits", deidentify_limits}});
     return;
   }
@@ -90,16 +82,15 @@ void print_report(const EvaluateFlags& flags, const Measured& measured) {
             << fmt::format(
                    "\n{} notes, {:.2f} MB; F2 {:.4f}; notes without any leak {}; masked characters "
                    "that had to be masked {}\n{:.1f} MB/s on one core\n\n{}\n",
-                   report.notes, static_cast<double>(report.work.bytes) / 1e6, report.f2(),
-                   share_text(report.clean_notes), share_text(report.characters),
-                   measured.megabytes_per_second(), deidentify_limits);
+                   report.notes, megabytes, report.f2(), share_text(report.clean_notes),
+                   share_text(report.characters), megabytes / seconds, deidentify_limits);
 }
 
-Result<std::vector<privacy::GoldNote>> corpus_of(const EvaluateFlags& flags) {
+Result<std::vector<privacy::GoldNote>> corpus_of(const DeidentifyFlags& flags) {
   if (!flags.i2b2.empty()) return privacy::read_i2b2(flags.i2b2);
   const auto part =
       flags.part == "development" ? privacy::PhiPart::development : privacy::PhiPart::heldout;
-  return privacy::generate_phi(privacy::shipped_templates(part), {flags.seed, flags.notes});
+  return privacy::generate_phi(privacy::shipped_templates(part), {flags.seed, flags.note_count});
 }
 
 void print_misses(const std::vector<privacy::Miss>& misses) {
@@ -113,7 +104,7 @@ void print_misses(const std::vector<privacy::Miss>& misses) {
 
 }  // namespace
 
-Status evaluate_deidentify(const EvaluateFlags& flags) {
+Status evaluate_deidentify(const DeidentifyFlags& flags) {
   if (flags.misses && (flags.part != "development" || !flags.i2b2.empty())) {
     return Error{Errc::invalid_config,
                  "--misses shows the development part only: figures of the held-out part would "
@@ -131,7 +122,7 @@ Status evaluate_deidentify(const EvaluateFlags& flags) {
                      notes, [&progress] { progress.advance(); }, flags.misses ? &misses : nullptr));
   const std::chrono::duration<double> seconds = std::chrono::steady_clock::now() - start;
   progress.end(fmt::format("{} notes", notes.size()));
-  print_report(flags, {report, seconds.count()});
+  print_report(flags, report, seconds.count());
   print_misses(misses);
   return {};
 }

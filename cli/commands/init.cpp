@@ -6,6 +6,7 @@
 #include <iostream>
 #include <memory>
 #include <optional>
+#include <tuple>
 
 #include "app/config/load_config.hpp"
 #include "app/planning/learning_advice.hpp"
@@ -66,31 +67,21 @@ Status check_source(const NotesSource& source, task::TaskSurvey& survey) {
                   others.empty() ? "" : "; the fields are " + notes::list_names(others), alone)};
 }
 
-/// The notes that the user names, with the fields that have to be asked for. Nothing: there are no
-/// more. Errors: those of ask.
-Result<std::optional<NotesSource>> ask_for_notes(const notes::ReadOptions& fields,
-                                                 task::TaskSurvey& survey) {
-  for (;;) {
-    HIPPOCRYPT_TRY(std::string path, ask(notes_question));
-    if (path.empty()) return std::optional<NotesSource>{};
-    NotesSource source{std::move(path), fields};
-    Status checked = check_source(source, survey);
-    const auto retry = [&](const Question& question, std::string& field) -> Result<bool> {
-      std::cerr << checked.error().detail << '\n';
-      HIPPOCRYPT_TRY(field, ask(question));
-      if (!field.empty()) checked = check_source(source, survey);
-      return !field.empty();
-    };
-    bool goes_on = true;
-    if (!checked && checked.error().code == Errc::malformed) {
-      HIPPOCRYPT_TRY(goes_on, retry(text_question, source.fields.text));
-    }
-    if (goes_on && !checked && checked.error().code == Errc::invalid_config) {
-      HIPPOCRYPT_TRY(goes_on, retry(patient_question, source.fields.patient));
-    }
-    if (checked) return std::optional{std::move(source)};
-    if (goes_on) std::cerr << checked.error().detail << '\n';
+/// Asks for the fields without which `source` cannot be read, and returns whether it is usable.
+/// Errors: those of ask.
+Result<bool> ask_for_fields(NotesSource& source, task::TaskSurvey& survey) {
+  Status checked = check_source(source, survey);
+  for (const auto& [cause, question, field] :
+       {std::tuple{Errc::malformed, text_question, &source.fields.text},
+        std::tuple{Errc::invalid_config, patient_question, &source.fields.patient}}) {
+    if (checked || checked.error().code != cause) continue;
+    std::cerr << checked.error().detail << '\n';
+    HIPPOCRYPT_TRY(*field, ask(question));
+    if (field->empty()) return false;
+    checked = check_source(source, survey);
   }
+  if (!checked) std::cerr << checked.error().detail << '\n';
+  return checked.has_value();
 }
 
 Result<std::vector<NotesSource>> notes_of(const InitFlags& flags, task::TaskSurvey& survey) {
@@ -100,9 +91,11 @@ Result<std::vector<NotesSource>> notes_of(const InitFlags& flags, task::TaskSurv
     HIPPOCRYPT_TRY_VOID(check_source(all.back(), survey));
   }
   while (flags.notes.empty()) {
-    HIPPOCRYPT_TRY(auto source, ask_for_notes(flags.fields, survey));
-    if (!source) break;
-    all.push_back(std::move(*source));
+    HIPPOCRYPT_TRY(std::string path, ask(notes_question));
+    if (path.empty()) break;
+    NotesSource source{std::move(path), flags.fields};
+    HIPPOCRYPT_TRY(const bool is_usable, ask_for_fields(source, survey));
+    if (is_usable) all.push_back(std::move(source));
   }
   return all;
 }
@@ -151,8 +144,7 @@ void report_task(const federation::FederationConfig& config, const task::TaskSur
 
 /// Errors: invalid_config, and then no file is left.
 Status init(InitFlags flags) {
-  std::error_code error;
-  if (std::filesystem::exists(flags.output, error)) {
+  if (is_there(flags.output)) {
     return Error{Errc::invalid_config,
                  flags.output + " exists already; remove it, or choose another name with --output"};
   }

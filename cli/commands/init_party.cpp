@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <iostream>
 
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
+#include "base/trim.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -55,12 +55,7 @@ Status init_party(PartyFlags flags, std::string output, NotesSource notes,
 Result<std::string> ask(const Question& question) {
   std::cerr << question.text << "\n> " << std::flush;
   std::string answer;
-  if (std::getline(std::cin, answer)) {
-    const auto blank = [](char c) { return c == ' ' || c == '\t' || c == '\r'; };
-    answer.erase(std::find_if_not(answer.rbegin(), answer.rend(), blank).base(), answer.end());
-    answer.erase(answer.begin(), std::find_if_not(answer.begin(), answer.end(), blank));
-    return answer;
-  }
+  if (std::getline(std::cin, answer)) return std::string{without_outer_spaces(answer)};
   std::cerr << '\n';
   return Error{Errc::invalid_config,
                fmt::format("there is no answer to read; give {}", question.flag)};

@@ -192,38 +192,31 @@ Status export_rows(const LedgerFlags& flags) {
   return {};
 }
 
-using LedgerAction = Status (*)(const LedgerFlags&);
-
-CLI::App* add_action(CLI::App& app, const char* name, const char* help, LedgerAction action,
-                     const std::shared_ptr<LedgerFlags>& flags, int& exit_code) {
-  CLI::App* command = app.add_subcommand(name, help);
-  add_required(*command, "target", flags->target,
-               "A ledger file, a run (name or folder), notes that were trained on, or a folder of "
-               "privacy accounts");
-  command->add_option("--home", flags->home,
-                      "Folder of the privacy accounts; default: $HIPPOCRYPT_HOME, or hippocrypt in "
-                      "the user's data folder");
-  command->callback([flags, action, &exit_code] { exit_code = conclude(action(*flags)); });
-  return command;
-}
-
 }  // namespace
 
 void add_ledger(CLI::App& app, int& exit_code) {
   CLI::App& command =
       add_group(app, "ledger", "Verify, show or export a ledger: the record of privacy spending");
   const auto flags = std::make_shared<LedgerFlags>();
+  const auto add = [&](const char* name, const char* help, Status (*action)(const LedgerFlags&)) {
+    CLI::App* part = command.add_subcommand(name, help);
+    add_required(
+        *part, "target", flags->target,
+        "A ledger file, a run (name or folder), notes that were trained on, or a folder of "
+        "privacy accounts");
+    part->add_option("--home", flags->home,
+                     "Folder of the privacy accounts; default: $HIPPOCRYPT_HOME, or hippocrypt in "
+                     "the user's data folder");
+    part->callback([flags, action, &exit_code] { exit_code = conclude(action(*flags)); });
+    return part;
+  };
   CLI::App* check =
-      add_action(command, "verify", "Check the ledger's hash chain for altered or missing rows",
-                 verify, flags, exit_code);
+      add("verify", "Check the ledger's hash chain for altered or missing rows", verify);
   check->add_flag("--json", flags->json, "Print JSON");
-  CLI::App* table =
-      add_action(command, "show", "Print the ledger, with the batches of a round on one line", show,
-                 flags, exit_code);
+  CLI::App* table = add("show", "Print the ledger, with the batches of a round on one line", show);
   table->add_flag("--all", flags->all, "Print one line per batch instead of one per round");
   table->add_flag("--json", flags->json, "Print JSON, one object per row");
-  CLI::App* rows = add_action(command, "export", "Write every row with its hashes as CSV or JSON",
-                              export_rows, flags, exit_code);
+  CLI::App* rows = add("export", "Write every row with its hashes as CSV or JSON", export_rows);
   add_choice(*rows, "--format", flags->format, "Output format", {"csv", "json"});
   rows->add_option("-o,--output,--out", flags->out,
                    "Write to this file instead of standard output");

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <iostream>
-#include <memory>
 
 #include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
@@ -79,6 +78,7 @@ nlohmann::ordered_json summary_json(const NotesFlags& flags, const notes::NoteFi
 }
 
 void print_notes_summary(const NotesFlags& flags, const notes::NoteFile& file) {
+  if (flags.json) return print_result(summary_json(flags, file));
   const notes::NoteFileReport& report = file.report;
   std::cout << fmt::format("{}: {} notes of {} patients, {} of them held out\n", flags.input,
                            report.notes, report.train_patients + report.heldout_patients,
@@ -114,10 +114,6 @@ Status check_note_files(const NotesFlags& flags) {
   }
   HIPPOCRYPT_TRY(const notes::NoteFile file,
                  notes::read_notes(flags.input, flags.fields, notes::FileNames::shown));
-  if (flags.json) {
-    print_result(summary_json(flags, file));
-    return {};
-  }
   print_notes_summary(flags, file);
   if (flags.examples) print_examples(file);
   return {};
@@ -131,47 +127,36 @@ Status convert_notes(const NotesFlags& flags) {
     for (notes::Note& note : file.notes) note.patient_id.clear();
   }
   HIPPOCRYPT_TRY_VOID(notes::write_notes(flags.out, file.notes));
-  if (flags.json) {
-    print_result(summary_json(flags, file));
-    return {};
-  }
   print_notes_summary(flags, file);
-  std::cout << "written: " << flags.out << '\n';
+  if (!flags.json) std::cout << "written: " << flags.out << '\n';
   return {};
 }
 
-using NotesWork = Status (*)(const NotesFlags& flags);
-
-CLI::App* add_notes_part(CLI::App& parent, const char* name, const char* help, NotesWork work,
-                         int& exit_code) {
-  CLI::App* part = parent.add_subcommand(name, help);
-  const auto flags = std::make_shared<NotesFlags>();
-  part->add_option("input", flags->input,
-                   "Notes: a table (CSV, TSV, Excel), JSON, FHIR, HL7 v2, C-CDA, annotations, or a "
-                   "folder or archive of such files or of texts")
-      ->required();
-  part->add_flag("--json", flags->json, "Print the summary as JSON");
-  if (work == check_note_files) {
-    part->add_flag("--examples", flags->examples, "Show the first notes, on a terminal only");
-  } else {
-    part->add_option("-o,--output,--out", flags->out, "JSON Lines file to write")->required();
-  }
-  add_note_flags(*part, flags->fields);
-  part->callback([flags, work, &exit_code] { exit_code = conclude(work(*flags)); });
-  return part;
+/// As set_work, and adds the flags that both parts begin with.
+NotesFlags& set_notes_work(CLI::App& part, Status (*work)(const NotesFlags&), int& exit_code) {
+  auto& flags = set_work(part, work, exit_code);
+  add_required(part, "input", flags.input,
+               "Notes: a table (CSV, TSV, Excel), JSON, FHIR, HL7 v2, C-CDA, annotations, or a "
+               "folder or archive of such files or of texts");
+  part.add_flag("--json", flags.json, "Print the summary as JSON");
+  return flags;
 }
 
 }  // namespace
 
 void add_notes(CLI::App& app, int& exit_code) {
-  CLI::App* command =
-      app.add_subcommand("notes", "Check a file of notes, or convert it to JSON Lines");
-  command->require_subcommand(1);
-  add_notes_part(*command, "check", "Show how a note file is read, and what is repaired or skipped",
-                 check_note_files, exit_code);
-  add_notes_part(*command, "convert", "Convert notes of any supported format to JSON Lines",
-                 convert_notes, exit_code);
-  command->footer(
+  CLI::App& command = add_group(app, "notes", "Check a file of notes, or convert it to JSON Lines");
+  CLI::App& check = *command.add_subcommand(
+      "check", "Show how a note file is read, and what is repaired or skipped");
+  auto& of_check = set_notes_work(check, check_note_files, exit_code);
+  check.add_flag("--examples", of_check.examples, "Show the first notes, on a terminal only");
+  add_note_flags(check, of_check.fields);
+  CLI::App& convert =
+      *command.add_subcommand("convert", "Convert notes of any supported format to JSON Lines");
+  auto& of_convert = set_notes_work(convert, convert_notes, exit_code);
+  add_required(convert, "-o,--output,--out", of_convert.out, "JSON Lines file to write");
+  add_note_flags(convert, of_convert.fields);
+  command.footer(
       "Examples:\n"
       "  hippocrypt notes check export.csv --examples\n"
       "  hippocrypt notes convert export.csv --text BEFUND --patient PATNR -o notes.jsonl");

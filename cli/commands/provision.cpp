@@ -27,8 +27,6 @@ struct ProvisionFlags {
   bool json = false;
 };
 
-WallTime wall_time() { return std::chrono::system_clock::now(); }
-
 /// Errors about what was typed are usage errors.
 Error as_usage(const Error& error) {
   const bool is_usage = error.code == Errc::out_of_range;
@@ -37,7 +35,7 @@ Error as_usage(const Error& error) {
 
 Status init(const ProvisionFlags& flags) {
   SystemRandom random;
-  const auto now = wall_time();
+  const auto now = WallTime::clock::now();
   const auto made = net::Authority::create(flags.out, flags.federation, flags.days, now, random);
   if (!made) return as_usage(made.error());
   const auto& facts = made->facts();
@@ -68,16 +66,12 @@ Status request(const ProvisionFlags& flags) {
   HIPPOCRYPT_TRY(
       const auto made,
       make_site_request({{flags.federation, *role, flags.name}, flags.hosts, flags.out}, random));
-  if (flags.json) {
-    ordered_json json{{"request", made.request.string()},
-                      {"key", made.key.string()},
-                      {"fingerprint", made.fingerprint},
-                      {"is_new", made.is_new}};
-    if (!made.signing_key.empty()) json["signing_key"] = made.signing_key.string();
-    print_result(json);
-    return {};
-  }
-  std::cout << fmt::format(
+  ordered_json json{{"request", made.request.string()},
+                    {"key", made.key.string()},
+                    {"fingerprint", made.fingerprint},
+                    {"is_new", made.is_new}};
+  if (!made.signing_key.empty()) json["signing_key"] = made.signing_key.string();
+  const std::string text = fmt::format(
       "request of {}{}\n"
       "  fingerprint {}\n"
       "send {} to the authority, which compares the fingerprint by phone\n"
@@ -86,17 +80,8 @@ Status request(const ProvisionFlags& flags) {
       made.fingerprint, made.request.string(), made.key.string(),
       made.signing_key.empty() ? "" : " and " + made.signing_key.string(),
       made.signing_key.empty() ? "s" : "");
+  print_either(flags.json, json, text);
   return {};
-}
-
-/// Certificates of this identity that are still good.
-std::vector<net::IssuedRecord> still_good(const std::vector<net::IssuedRecord>& issued,
-                                          const net::Identity& identity, WallTime now) {
-  std::vector<net::IssuedRecord> good;
-  std::copy_if(issued.begin(), issued.end(), std::back_inserter(good), [&](const auto& record) {
-    return record.facts.identity == identity && !record.is_revoked && record.facts.not_after > now;
-  });
-  return good;
 }
 
 Status sign(const ProvisionFlags& flags) {
@@ -115,33 +100,31 @@ Status sign(const ProvisionFlags& flags) {
   }
   HIPPOCRYPT_TRY(const auto before, net::Authority::issued(flags.authority));
   SystemRandom random;
-  const auto now = wall_time();
+  const auto now = WallTime::clock::now();
   const auto days = flags.days == 0 ? std::nullopt : std::optional{flags.days};
   const auto issued = authority.sign(*asked, days, now, random);
   if (!issued) return as_usage(issued.error());
   HIPPOCRYPT_TRY_VOID(write_file_atomically(out, as_bytes(issued->pem)));
-  for (const auto& record : still_good(before, identity, now)) {
+  for (const auto& [facts, is_revoked] : before) {
+    if (facts.identity != identity || is_revoked || facts.not_after <= now) continue;
     print_notice(Notice::warning(
         "second_certificate",
         fmt::format(
             "{} has another certificate that is still valid, serial {}; revoke it unless this one "
             "renews it",
-            party_text(identity), record.facts.serial)));
+            party_text(identity), facts.serial)));
   }
-  if (flags.json) {
-    ordered_json json = certificate_json(issued->facts);
-    json["path"] = out.string();
-    json["fingerprint"] = asked->fingerprint;
-    print_result(json);
-  } else {
-    std::cout << fmt::format(
-        "{}\n"
-        "  fingerprint {} of the request; compare it with the site's by phone\n"
-        "  valid until {}\n"
-        "{}\n",
-        member_text(identity), asked->fingerprint, expiry_text(issued->facts.not_after, now),
-        out.string());
-  }
+  ordered_json json = certificate_json(issued->facts);
+  json["path"] = out.string();
+  json["fingerprint"] = asked->fingerprint;
+  const std::string text = fmt::format(
+      "{}\n"
+      "  fingerprint {} of the request; compare it with the site's by phone\n"
+      "  valid until {}\n"
+      "{}\n",
+      member_text(identity), asked->fingerprint, expiry_text(issued->facts.not_after, now),
+      out.string());
+  print_either(flags.json, json, text);
   return {};
 }
 
@@ -183,7 +166,7 @@ Status revoke(const ProvisionFlags& flags) {
     HIPPOCRYPT_TRY(const auto some, serials_of(who, issued));
     serials.insert(serials.end(), some.begin(), some.end());
   }
-  HIPPOCRYPT_TRY_VOID(authority.revoke(serials, wall_time()));
+  HIPPOCRYPT_TRY_VOID(authority.revoke(serials, WallTime::clock::now()));
   const std::string list = authority.revoked_path().string();
   if (flags.json) {
     print_result({{"revoked", serials}, {"list", list}});
@@ -201,7 +184,7 @@ Status revoke(const ProvisionFlags& flags) {
 }
 
 Status show(const ProvisionFlags& flags) {
-  HIPPOCRYPT_TRY(const Shown shown, show_provisioned(flags.target, wall_time()));
+  HIPPOCRYPT_TRY(const Shown shown, show_provisioned(flags.target, WallTime::clock::now()));
   print_notices(shown.warnings);
   print_either(flags.json, shown.json, shown.text);
   return {};

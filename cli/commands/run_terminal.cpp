@@ -61,10 +61,8 @@ Status RunTerminal::prepare(const federation::FederationConfig& config) {
                    config.training_rounds());
   page_.emplace(config.run.name);
   if (flags_.events) events_.emplace(*flags_.events, config.run.name);
-  HIPPOCRYPT_TRY(server_, serve_metrics(flags_.metrics_port, [this] { return metrics_page(); }));
-  if (server_)
-    progress_.note(Notice::info(
-        "listening", fmt::format("metrics: http://127.0.0.1:{}/metrics", server_->port())));
+  const auto text = [this] { return metrics_page(); };
+  HIPPOCRYPT_TRY(server_, serve_metrics(flags_.metrics_port, text, progress_));
   return {};
 }
 

@@ -31,28 +31,22 @@ struct RunsFlags {
   bool json = false;
 };
 
-/// The account that is nearest to its budget.
-struct WorstAccount {
-  std::string hospital;
-  double epsilon = 0, budget = 0;
-};
-
 struct RunSummary {
   std::string name;
   std::string damage;  ///< why there is no more to say, or empty
   federation::RunRecord record;
   std::string started;  ///< UTC; empty where the metrics do not say
-  std::optional<WorstAccount> worst;
   std::string verdict;  ///< empty: none
 };
 
-std::optional<WorstAccount> worst_of(const federation::RunRecord& record) {
-  std::optional<WorstAccount> worst;
+/// Returns the account that is nearest to its budget, or null.
+const federation::HospitalRecord* worst_of(const federation::RunRecord& record) {
+  const federation::HospitalRecord* worst = nullptr;
   for (const auto& hospital : record.hospitals) {
     if (hospital.ledger.empty()) continue;  // an aggregator's record: the account is elsewhere
     const double share = budget_share(hospital.epsilon, hospital.budget);
     if (worst && share <= budget_share(worst->epsilon, worst->budget)) continue;
-    worst = {hospital.name, hospital.epsilon, hospital.budget};
+    worst = &hospital;
   }
   return worst;
 }
@@ -120,11 +114,8 @@ RunSummary read_run(const std::filesystem::path& folder) {
   const bool has_ended =
       status == federation::RunStatus::finished || status == federation::RunStatus::failed;
   if (!has_ended) follow(run, metrics);
-  run.worst = worst_of(run.record);
-  if (!has_ended && run.worst && run.worst->epsilon == 0) {
-    follow_ledgers(run, folder);
-    run.worst = worst_of(run.record);
-  }
+  const auto* worst = worst_of(run.record);
+  if (!has_ended && worst && worst->epsilon == 0) follow_ledgers(run, folder);
   return run;
 }
 
@@ -157,10 +148,8 @@ ordered_json to_json(const RunSummary& run) {
   }
   const auto& record = run.record;
   ordered_json worst = nullptr;
-  if (run.worst) {
-    worst = {{"hospital", run.worst->hospital},
-             {"epsilon", run.worst->epsilon},
-             {"budget", run.worst->budget}};
+  if (const auto* found = worst_of(record)) {
+    worst = {{"hospital", found->name}, {"epsilon", found->epsilon}, {"budget", found->budget}};
   }
   return {{"run", run.name},
           {"status", to_string(record.status)},
@@ -190,13 +179,14 @@ std::string table_of(const std::vector<RunSummary>& runs) {
       continue;
     }
     const auto& record = run.record;
+    const auto* worst = worst_of(record);
     std::string started = run.started.substr(0, 16);
     std::replace(started.begin(), started.end(), 'T', ' ');
     table.add_row({run.name, to_string(record.status),
                    fmt::format("{}/{}", record.rounds, record.rounds_planned),
                    std::to_string(record.hospitals.size()), record.oracle,
-                   run.worst ? fmt::format("{:.4f}", run.worst->epsilon) : std::string{"-"},
-                   run.worst ? budget_text(run.worst->budget) : std::string{"-"},
+                   worst ? fmt::format("{:.4f}", worst->epsilon) : std::string{"-"},
+                   worst ? budget_text(worst->budget) : std::string{"-"},
                    started.empty() ? "-" : started,
                    record.seconds > 0 ? duration_text(record.seconds) : std::string{"-"}});
   }

@@ -17,7 +17,7 @@
 namespace hippocrypt::cli::demo {
 namespace {
 
-Result<Round> round_of(Tour& tour) {
+Result<StoredResult> round_of(Tour& tour) {
   if (tour.round) return *tour.round;
   HIPPOCRYPT_TRY(const auto scratch, ScratchFolder::create("demo"));
   const std::vector<std::string> shorter{"run.rounds=1", "encryption.eval_tiles=1",
@@ -37,14 +37,14 @@ Result<Round> round_of(Tour& tour) {
     }
   };
   HIPPOCRYPT_TRY(const auto run, hippocrypt::simulate(config, options));
-  HIPPOCRYPT_TRY(auto result, read_result(run.folder()));
-  return tour.round.emplace(Round{std::move(result.record), std::move(result.budgets)});
+  HIPPOCRYPT_TRY(tour.round, read_result(run.folder()));
+  return *tour.round;
 }
 
 }  // namespace
 
 Result<Shown> show_round(Tour& tour) {
-  HIPPOCRYPT_TRY(const Round held, round_of(tour));
+  HIPPOCRYPT_TRY(const StoredResult held, round_of(tour));
   const federation::RunRecord& record = held.record;
   Shown shown{
       fmt::format(
@@ -68,7 +68,7 @@ Result<Shown> show_round(Tour& tour) {
 }
 
 Result<Shown> show_budget(Tour& tour) {
-  HIPPOCRYPT_TRY(const Round held, round_of(tour));
+  HIPPOCRYPT_TRY(const StoredResult held, round_of(tour));
   Shown shown{
       "Epsilon limits what the result can reveal about one patient; lower is more private.\n"
       "A hospital writes each step into its ledger first, and stops at its budget.\n",

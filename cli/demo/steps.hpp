@@ -6,20 +6,15 @@
 #include <optional>
 #include <string>
 
-#include "app/runs/run_budgets.hpp"
+#include "app/runs/run_result.hpp"
 #include "cli/support/app_names.hpp"
 
 namespace hippocrypt::cli::demo {
 
-struct Round {
-  federation::RunRecord record;
-  std::vector<HospitalBudget> budgets;
-};
-
 struct Tour {
   std::string text;
   const std::atomic<bool>& stop;
-  std::optional<Round> round = {};  ///< once a step has held it
+  std::optional<StoredResult> round = {};  ///< once a step has held it
 };
 
 struct Shown {

@@ -76,12 +76,8 @@ Status serve(const ServerFlags& flags) {
       {.format = flags.log.format() == LogFormat::json ? LogFormat::json : LogFormat::timed}};
   auto options = process_options(config, site, log);
   ServerPage page{options.counters, ServerPage::Clock::now()};
-  HIPPOCRYPT_TRY(const auto metrics, serve_metrics(flags.metrics_port, [&page] {
-                   return page.text(ServerPage::Clock::now(), resident_bytes());
-                 }));
-  if (metrics)
-    log.note(Notice::info("listening",
-                          fmt::format("metrics at http://127.0.0.1:{}/metrics", metrics->port())));
+  const auto text = [&page] { return page.text(ServerPage::Clock::now(), resident_bytes()); };
+  HIPPOCRYPT_TRY(const auto metrics, serve_metrics(flags.metrics_port, text, log, "metrics at"));
   HIPPOCRYPT_TRY(auto served, open_models(config, site, log));
   for (const auto& warning : federation::setting_warnings(config)) log.note(warning);
   options.service = std::move(served.service);

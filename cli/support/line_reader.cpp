@@ -16,8 +16,7 @@ constexpr int look_at_stop_every_ms = 100;
 }  // namespace
 
 std::optional<std::string> LineReader::next() {
-  for (;;) {
-    if (stop_.load()) return std::nullopt;
+  while (!stop_.load()) {
     const std::size_t end = buffer_.find('\n');
     if (end != std::string::npos) {
       std::string line = buffer_.substr(0, end);
@@ -30,24 +29,20 @@ std::optional<std::string> LineReader::next() {
       return std::exchange(buffer_, {});
     }
   }
+  return std::nullopt;
 }
 
-/// false at the end, on an error or when told to stop.
+/// Waits a moment for more bytes. Returns false at the end and on an error.
 bool LineReader::read_more() {
   if (file_ < 0) return false;  // poll would wait for ever
-  while (!stop_.load()) {
-    pollfd waiting{file_, POLLIN, 0};
-    const int ready = ::poll(&waiting, 1, look_at_stop_every_ms);
-    if (ready == 0 || (ready < 0 && errno == EINTR)) continue;
-    if (ready < 0) return false;
-    std::array<char, 4096> chunk{};
-    const ssize_t size = ::read(file_, chunk.data(), chunk.size());
-    if (size < 0 && errno == EINTR) continue;
-    if (size <= 0) return false;
-    buffer_.append(chunk.data(), static_cast<std::size_t>(size));
-    return true;
-  }
-  return false;
+  pollfd waiting{file_, POLLIN, 0};
+  const int ready = ::poll(&waiting, 1, look_at_stop_every_ms);
+  if (ready <= 0) return ready == 0 || errno == EINTR;
+  std::array<char, 4096> chunk{};
+  const ssize_t size = ::read(file_, chunk.data(), chunk.size());
+  if (size < 0) return errno == EINTR;
+  buffer_.append(chunk.data(), static_cast<std::size_t>(size));
+  return size > 0;
 }
 
 }  // namespace hippocrypt::cli

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <condition_variable>
 #include <ostream>
 
 #include "app/common/quantities.hpp"
@@ -65,27 +66,18 @@ Progress::Options Progress::for_stderr(LogFormat format) {
 }
 
 Progress::Progress(std::ostream& out, Options options) : out_{out}, options_{options} {
-  if (options_.has_clock && options_.style == ProgressStyle::bar) {
-    clock_ = std::thread{[this] { redraw_until_destroyed(); }};
-  }
+  if (!options_.has_clock || options_.style != ProgressStyle::bar) return;
+  clock_ = std::jthread{[this](const std::stop_token& stop) {
+    const auto has_ended = [&stop] { return stop.stop_requested(); };
+    std::condition_variable_any timer;
+    std::unique_lock lock{mutex_};
+    while (!timer.wait_for(lock, stop, std::chrono::milliseconds{250}, has_ended)) draw();
+  }};
 }
 
 Progress::~Progress() {
-  {
-    const std::lock_guard lock{mutex_};
-    is_destroyed_ = true;
-  }
-  destruction_.notify_all();
-  if (clock_.joinable()) clock_.join();
+  clock_ = {};  // This stops and joins the thread.
   clear();
-}
-
-void Progress::redraw_until_destroyed() {
-  std::unique_lock lock{mutex_};
-  while (!destruction_.wait_for(lock, std::chrono::milliseconds{250},
-                                [this] { return is_destroyed_; })) {
-    draw();
-  }
 }
 
 void Progress::begin(std::string title, std::uint64_t total) {

@@ -3,7 +3,6 @@
 // standard error, so that --json on standard output stays clean.
 
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
 #include <iosfwd>
 #include <mutex>
@@ -86,7 +85,6 @@ class Progress final : public ProgressListener {
  private:
   using Clock = std::chrono::steady_clock;
   void advance_locked(std::uint64_t count);
-  void redraw_until_destroyed();
   void write(const Notice& notice);
   void write_progress(std::string line) { write(Notice::info("progress", std::move(line))); }
   std::string bar_line() const;
@@ -107,9 +105,7 @@ class Progress final : public ProgressListener {
   std::optional<State> shown_;
   const Clock::time_point created_ = Clock::now();
   Clock::time_point stage_began_ = created_, last_line_ = created_;
-  bool is_destroyed_ = false;
-  std::condition_variable destruction_;
-  std::thread clock_;
+  std::jthread clock_;
 };
 
 }  // namespace hippocrypt::cli

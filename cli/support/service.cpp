@@ -82,11 +82,15 @@ void say_ready() {
 }
 
 Result<std::unique_ptr<net::HttpServer>> serve_metrics(const std::optional<std::uint16_t>& port,
-                                                       std::function<std::string()> page) {
+                                                       std::function<std::string()> page,
+                                                       ProgressListener& log, const char* lead) {
   if (!port) return std::unique_ptr<net::HttpServer>{};
   net::MetricsPageOptions options;
   options.port = *port;
-  return net::serve_metrics_page(options, std::move(page));
+  HIPPOCRYPT_TRY(auto server, net::serve_metrics_page(options, std::move(page)));
+  log.note(Notice::info("listening",
+                        fmt::format("{} http://127.0.0.1:{}/metrics", lead, server->port())));
+  return server;
 }
 
 }  // namespace hippocrypt::cli

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "base/progress_listener.hpp"
 #include "cli/support/command_line.hpp"
 #include "cli/support/exit_codes.hpp"
 #include "hippocrypt/notice.hpp"
@@ -45,8 +46,10 @@ ExitCode log_error(LogFormat format, const Error& error);
 void say_ready();
 
 /// Serves `page` at the port (0: any free one) as long as the result lives; null where there is no
-/// port. Errors: unavailable (the port).
+/// port. `log` is told the address, after `lead`. Errors: unavailable (the port).
 Result<std::unique_ptr<net::HttpServer>> serve_metrics(const std::optional<std::uint16_t>& port,
-                                                       std::function<std::string()> page);
+                                                       std::function<std::string()> page,
+                                                       ProgressListener& log,
+                                                       const char* lead = "metrics:");
 
 }  // namespace hippocrypt::cli
