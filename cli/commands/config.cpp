@@ -124,7 +124,7 @@ Status explain(const ConfigFlags& flags) {
   if (flags.json) {
     ordered_json list = ordered_json::array();
     for (const FoundSetting& setting : settings) list.push_back(to_json(setting));
-    print_json(std::cout, {{"settings", std::move(list)}});
+    print_result({{"settings", std::move(list)}});
   } else if (settings.size() == 1 || settings.front().name() == flags.key) {
     for (const FoundSetting& setting : settings) std::cout << in_full(setting);
   } else {
@@ -143,8 +143,7 @@ Status print_reference(const ConfigFlags& flags) {
 
 Status print_schema(const ConfigFlags& flags) {
   const Reference reference;
-  print_json(std::cout,
-             schema_of(flags.site ? reference.site_file() : reference.federation_file()));
+  print_result(schema_of(flags.site ? reference.site_file() : reference.federation_file()));
   return {};
 }
 

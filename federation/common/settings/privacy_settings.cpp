@@ -67,7 +67,7 @@ SettingRows settings_of(PrivacyConfig& config) {
        "mask names, dates and other identifiers before notes are tokenized "
        "([deidentify.md](how-to/deidentify.md))"},
       {"constant_time", flag(config.constant_time), Use::other,
-       "in `join` and `simulate`, pad every step to the duration of a full batch, so that a "
+       "pad every step to the duration of a full batch, so that a "
        "round's duration does not reveal the batch sizes "
        "([privacy.md](explanation/privacy.md#time))"},
       {"clipping", choice(config.clipping, clippings), Use::result,
