@@ -1,4 +1,5 @@
 #include "federation/common/federation_config.hpp"
+#include <array>
 #include <charconv>
 
 namespace hippocrypt::federation {
@@ -8,75 +9,28 @@ const char* to_string(Effort effort) {
 }
 
 const char* to_string(OracleKind kind) {
-  switch (kind) {
-    case OracleKind::plain_fp32:
-      return "plain-fp32";
-    case OracleKind::plain_int8:
-      return "plain-int8";
-    case OracleKind::encrypted:
-      return "encrypted";
-    case OracleKind::encrypted_lwe:
-      return "encrypted-lwe";
-    case OracleKind::automatic:
-      return "auto";
-  }
-  return "unknown";
+  return std::array{"plain-fp32", "plain-int8", "encrypted", "encrypted-lwe", "auto"}.at(
+      static_cast<std::size_t>(kind));
 }
 
 const char* to_string(ServerDevice device) {
-  switch (device) {
-    case ServerDevice::cpu:
-      return "cpu";
-    case ServerDevice::gpu:
-      return "gpu";
-    case ServerDevice::automatic:
-      return "auto";
-  }
-  return "unknown";
+  return std::array{"cpu", "gpu", "auto"}.at(static_cast<std::size_t>(device));
 }
 
 const char* to_string(AdapterMode mode) {
-  switch (mode) {
-    case AdapterMode::ffa:
-      return "ffa";
-    case AdapterMode::lora:
-      return "lora";
-    case AdapterMode::rolora:
-      return "rolora";
-    case AdapterMode::fed_sb:
-      return "fed-sb";
-  }
-  return "unknown";
+  return std::array{"ffa", "lora", "rolora", "fed-sb"}.at(static_cast<std::size_t>(mode));
 }
 
 const char* to_string(OptimizerKind kind) {
-  switch (kind) {
-    case OptimizerKind::sgd:
-      return "sgd";
-    case OptimizerKind::adamw:
-      return "adamw";
-  }
-  return "unknown";
+  return std::array{"sgd", "adamw"}.at(static_cast<std::size_t>(kind));
 }
 
 const char* to_string(LossTokens tokens) {
-  switch (tokens) {
-    case LossTokens::all:
-      return "all";
-    case LossTokens::completion:
-      return "completion";
-  }
-  return "unknown";
+  return std::array{"all", "completion"}.at(static_cast<std::size_t>(tokens));
 }
 
 const char* to_string(LedgerPlace place) {
-  switch (place) {
-    case LedgerPlace::dataset:
-      return "dataset";
-    case LedgerPlace::run:
-      return "run";
-  }
-  return "unknown";
+  return std::array{"dataset", "run"}.at(static_cast<std::size_t>(place));
 }
 
 const char* to_string(ScaleKind kind) {

@@ -1,5 +1,6 @@
 #include "federation/common/run_record.hpp"
 
+#include <array>
 #include <chrono>
 #include <limits>
 #include <nlohmann/json.hpp>
@@ -89,17 +90,8 @@ RunRecord record_from(const json& value) {
 }  // namespace
 
 const char* to_string(RunStatus status) {
-  switch (status) {
-    case RunStatus::running:
-      return "running";
-    case RunStatus::finished:
-      return "finished";
-    case RunStatus::interrupted:
-      return "interrupted";
-    case RunStatus::failed:
-      return "failed";
-  }
-  return "unknown";
+  return std::array{"running", "finished", "interrupted", "failed"}.at(
+      static_cast<std::size_t>(status));
 }
 
 Status check_recordable(const std::string& path) {

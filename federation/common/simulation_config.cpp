@@ -35,17 +35,7 @@ bool parse_rounds(std::string_view text, Failure& failure) {
 }  // namespace
 
 const char* to_string(FailureKind kind) {
-  switch (kind) {
-    case FailureKind::crash:
-      return "crash";
-    case FailureKind::offline:
-      return "offline";
-    case FailureKind::slow:
-      return "slow";
-    case FailureKind::corrupt:
-      return "corrupt";
-  }
-  return "?";
+  return std::array{"crash", "offline", "slow", "corrupt"}.at(static_cast<std::size_t>(kind));
 }
 
 Result<Failure> parse_failure(const std::string& word) {

@@ -1,29 +1,15 @@
 #include "federation/common/site_config.hpp"
 
+#include <array>
+
 namespace hippocrypt::federation {
 
 const char* to_string(PartyRole role) {
-  switch (role) {
-    case PartyRole::hospital:
-      return "hospital";
-    case PartyRole::server:
-      return "server";
-    case PartyRole::aggregator:
-      return "aggregator";
-  }
-  return "unknown";
+  return std::array{"hospital", "server", "aggregator"}.at(static_cast<std::size_t>(role));
 }
 
 const char* to_string(HintSource source) {
-  switch (source) {
-    case HintSource::automatic:
-      return "auto";
-    case HintSource::download:
-      return "download";
-    case HintSource::compute:
-      return "compute";
-  }
-  return "unknown";
+  return std::array{"auto", "download", "compute"}.at(static_cast<std::size_t>(source));
 }
 
 }  // namespace hippocrypt::federation

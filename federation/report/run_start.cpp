@@ -3,39 +3,16 @@
 #include <fmt/format.h>
 
 #include "federation/common/run_settings.hpp"
+#include "federation/common/settings/tables.hpp"
 
 namespace hippocrypt::federation::metrics {
 namespace {
 
-using Settings = std::map<std::string, std::string>;
-
-template <class Value>
-std::string text_of(const Value& value) {
-  return fmt::format("{}", value);
-}
-
-void add_rounds(Settings& out, const RoundRules& rules) {
-  out["rounds.quorum"] = rules.quorum == 0 ? "derived" : text_of(rules.quorum);
-  out["rounds.deadline_s"] = text_of(rules.deadline_s);
-  out["rounds.grace_s"] = text_of(rules.grace_s);
-  out["rounds.retry_cap"] = text_of(rules.retry_cap);
-  out["rounds.chunk_kib"] = text_of(rules.chunk_kib);
-  out["rounds.heartbeat_s"] = text_of(rules.heartbeat_s);
-}
-
-void add_secagg(Settings& out, const SecAggConfig& secagg) {
-  out["secagg.enabled"] = text_of(secagg.enabled);
-  if (!secagg.enabled) return;
-  out["secagg.threshold"] = secagg.threshold == 0 ? "derived" : text_of(secagg.threshold);
-  out["secagg.colluders"] = text_of(secagg.colluders);
-  out["secagg.min_contributors"] = text_of(secagg.min_contributors);
-  out["secagg.value_bits"] = text_of(secagg.value_bits);
-  out["secagg.range"] = text_of(secagg.range);
-}
-
-void add_aggregation(Settings& out, const AggregationConfig& aggregation) {
-  out["aggregation.strategy"] = aggregation.strategy_name();
-  out["aggregation.learning_rate"] = text_of(aggregation.learning_rate);
+template <class Section>
+void add_section(RunStart& start, const std::string& name, Section section) {
+  for (const settings::Row& row : settings_of(section)) {
+    start.settings[name + "." + row.key] = value_text(row.field);
+  }
 }
 
 }  // namespace
@@ -59,9 +36,16 @@ RunStart run_start(const FederationConfig& config, std::uint32_t first_round,
       if (setting.key != "hospital.name") start.settings[setting.key] = setting.value;
     }
   }
-  add_rounds(start.settings, config.rounds);
-  add_secagg(start.settings, config.secagg);
-  add_aggregation(start.settings, config.aggregation);
+  add_section(start, "rounds", config.rounds);
+  if (config.rounds.quorum == 0) start.settings["rounds.quorum"] = "derived";
+  if (config.secagg.enabled) {
+    add_section(start, "secagg", config.secagg);
+    if (config.secagg.threshold == 0) start.settings["secagg.threshold"] = "derived";
+  } else {
+    start.settings["secagg.enabled"] = "false";
+  }
+  start.settings["aggregation.strategy"] = config.aggregation.strategy_name();
+  start.settings["aggregation.learning_rate"] = fmt::format("{}", config.aggregation.learning_rate);
   for (const Setting& setting : federation_settings(config)) {
     if (setting.key.starts_with("evaluation.")) start.settings[setting.key] = setting.value;
   }

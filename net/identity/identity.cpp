@@ -22,15 +22,7 @@ Error no_identity(std::string_view what) {
 }  // namespace
 
 const char* to_string(Role role) {
-  switch (role) {
-    case Role::hospital:
-      return "hospital";
-    case Role::server:
-      return "server";
-    case Role::aggregator:
-      return "aggregator";
-  }
-  return "unknown";
+  return std::array{"hospital", "server", "aggregator"}.at(static_cast<std::size_t>(role));
 }
 
 Result<Role> parse_role(std::string_view name) {
