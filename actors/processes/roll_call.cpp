@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 namespace hippocrypt::actors {
 namespace {
@@ -15,10 +16,8 @@ std::string clock_text(RollCall::Time time) {
 }
 
 std::string list_of(const std::vector<std::string>& names) {
-  std::string list;
-  for (std::size_t i = 0; i < std::min(names.size(), most_named); ++i) {
-    list += (i > 0 ? ", " : "") + names[i];
-  }
+  const auto named = std::span{names}.first(std::min(names.size(), most_named));
+  std::string list = fmt::format("{}", fmt::join(named, ", "));
   if (names.size() > most_named) list += fmt::format(" and {} more", names.size() - most_named);
   return list;
 }

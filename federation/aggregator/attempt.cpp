@@ -26,9 +26,7 @@ std::set<std::string> Attempt::open_answers() const {
 
 std::set<std::string> Attempt::waiting(const Membership& members, double now) const {
   auto names = open_answers();
-  for (auto name = names.begin(); name != names.end();) {
-    name = members.silent(*name, now) ? names.erase(name) : std::next(name);
-  }
+  std::erase_if(names, [&](const std::string& name) { return members.silent(name, now); });
   return names;
 }
 

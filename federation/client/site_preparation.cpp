@@ -6,6 +6,7 @@
 
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 #include "federation/client/backend/scale_calibration.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/training/spilled_pass.hpp"
@@ -38,10 +39,8 @@ std::filesystem::path states_file(const std::filesystem::path& folder, const Loc
 }
 
 bool has_any_states(const std::filesystem::path& folder, const LocalSite& site) {
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry{folder, error};
-       !error && entry != std::filesystem::directory_iterator{}; entry.increment(error)) {
-    const std::string file = entry->path().filename().string();
+  for (const auto& path : folder_entries(folder)) {
+    const std::string file = path.filename().string();
     if (file.starts_with(site.name() + "-") && file.ends_with(".states")) return true;
   }
   return false;

@@ -1,6 +1,7 @@
 #include "federation/common/federation_config.hpp"
 #include <array>
-#include <charconv>
+
+#include "base/parse.hpp"
 
 namespace hippocrypt::federation {
 
@@ -45,9 +46,7 @@ const char* to_string(StateKeeping keeping) {
 std::size_t AdapterConfig::last_blocks() const {
   constexpr std::string_view prefix = "last:";
   if (!blocks.starts_with(prefix)) return 0;
-  const char* const end = blocks.data() + blocks.size();
-  std::size_t count = 0;
-  return std::from_chars(blocks.data() + prefix.size(), end, count).ptr == end ? count : 0;
+  return parse_number<std::size_t>(blocks.substr(prefix.size())).value_or(0);
 }
 
 std::size_t AdapterConfig::first_block(std::size_t model_blocks) const {

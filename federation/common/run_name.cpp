@@ -1,9 +1,8 @@
 #include "federation/common/run_name.hpp"
 
+#include <fmt/chrono.h>
 #include <re2/re2.h>
-#include <array>
 #include <chrono>
-#include <ctime>
 
 #include "base/folder_entries.hpp"
 #include "base/plain_name.hpp"
@@ -21,11 +20,7 @@ std::string stem_of(const std::string& name) {
 
 std::string name_of_new_run(const std::string& name) {
   const auto now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
-  std::tm utc{};
-  ::gmtime_r(&now, &utc);
-  std::array<char, 24> stamp{};
-  const std::size_t size = std::strftime(stamp.data(), stamp.size(), "-%Y%m%dT%H%M%S", &utc);
-  return stem_of(name) + std::string{stamp.data(), size};
+  return fmt::format("{}-{:%Y%m%dT%H%M%S}", stem_of(name), fmt::gmtime(now));
 }
 
 bool is_run_of(const std::string& run, const std::string& name) {

@@ -47,12 +47,6 @@ std::map<MemberIndex, Entry> entries(std::size_t count, std::optional<std::size_
   return all;
 }
 
-secagg::Survivors everybody(std::size_t count) {
-  secagg::Survivors all;
-  for (std::size_t i = 0; i < count; ++i) all.members.insert(static_cast<MemberIndex>(i));
-  return all;
-}
-
 /// Of one attempt in which everybody takes part (federation/secagg says who sends what).
 Traffic secagg_traffic(const secagg::Session& session, std::size_t index, std::size_t values) {
   const std::size_t count = session.roster().size();
@@ -63,14 +57,15 @@ Traffic secagg_traffic(const secagg::Session& session, std::size_t index, std::s
   };
   const std::vector<std::uint32_t> words(values);
   const secagg::SealedShares shares{entries<secagg::SealedShare>(count, index)};
+  const secagg::KeyBook book{entries<secagg::KeyAdvert>(count)};
   Traffic out;
   out.up = size(encode(session, secagg::KeyAdvert{})) + size(encode_bundle(session, shares)) +
            size(encode_masked_update(session, words)) +
            size(encode(session, secagg::SurvivorSignature{})) +
            size(encode(session, secagg::UnmaskShares{entries<secagg::UnmaskShare>(count)}));
   out.down =
-      size(encode(session, secagg::KeyBook{entries<secagg::KeyAdvert>(count)})) +
-      size(encode_share_book(session, shares)) + size(encode(session, everybody(count))) +
+      size(encode(session, book)) + size(encode_share_book(session, shares)) +
+      size(encode(session, secagg::Survivors{secagg::keys_of(book.adverts)})) +
       size(encode(session,
                   secagg::SignatureBook{entries<secagg::Signature>(session.params().threshold())}));
   return out;
@@ -78,9 +73,7 @@ Traffic secagg_traffic(const secagg::Session& session, std::size_t index, std::s
 
 RoundSummary full_summary(const FederationConfig& config) {
   RoundSummary summary;
-  for (const HospitalConfig& hospital : config.hospitals) {
-    summary.contributed.push_back(hospital.name);
-  }
+  summary.contributed = config.hospital_names();
   return summary;
 }
 

@@ -70,16 +70,13 @@ class HintTraffic {
       }
     }
     setup_.up = protocol::frame_bytes(protocol::SetupRequest{}, 0);
-    if (!cache) {
-      protocol::SetupReply whole;
-      whole.params_name = params.name();
-      whole.sites = sites;
-      setup_.down = protocol::frame_bytes(whole, layout.body_bytes);
-      return;
-    }
     protocol::SetupTable table;
     table.params_name = params.name();
     table.sites = sites;
+    if (!cache) {
+      setup_.down = protocol::frame_bytes(protocol::SetupReply{table}, layout.body_bytes);
+      return;
+    }
     setup_.down = protocol::frame_bytes(table, table.body_bytes());
     for (const Product& product : products_) {
       if (product.is_kept) setup_ += pieces_of(product).bytes;

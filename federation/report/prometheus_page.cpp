@@ -4,20 +4,14 @@
 
 #include <cmath>
 
+#include "base/replace_all.hpp"
+
 namespace hippocrypt::federation::metrics {
 namespace {
 
 std::string label(const std::string& text) {
-  std::string escaped;
-  for (const char c : text) {
-    if (c == '\\' || c == '"') escaped += '\\';
-    if (c == '\n') {
-      escaped += "\\n";
-    } else {
-      escaped += c;
-    }
-  }
-  return escaped;
+  const std::string doubled = replace_all(text, "\\", "\\\\");
+  return replace_all(replace_all(doubled, "\"", "\\\""), "\n", "\\n");
 }
 
 std::string number(double value) {

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "base/folder_entries.hpp"
 #include "base/key_file.hpp"
+#include "base/parse.hpp"
 #include "base/secret_file.hpp"
 
 namespace hippocrypt::federation {
@@ -31,13 +33,9 @@ Result<SecretBytes> load_or_make_root(const std::filesystem::path& path, StepRan
 
 /// What the journal has in place of a masked update. Errors: malformed.
 Result<Hash256> hash_of(const RoundMessage& kept) {
-  Hash256 hash;
-  if (kept.body.size() != hash.size()) {
-    return Error{Errc::malformed, "the journal's hash of a masked update has " +
-                                      std::to_string(kept.body.size()) + " bytes"};
-  }
-  std::copy(kept.body.begin(), kept.body.end(), hash.begin());
-  return hash;
+  if (const auto hash = exact_bytes<Hash256>(kept.body)) return *hash;
+  return Error{Errc::malformed, "the journal's hash of a masked update has " +
+                                    std::to_string(kept.body.size()) + " bytes"};
 }
 
 }  // namespace
@@ -78,8 +76,7 @@ Status SecureAttempt::go_on(const std::vector<RoundMessage>& kept) {
       HIPPOCRYPT_TRY_VOID(client_.restore_masked(hash));
       continue;
     }
-    HIPPOCRYPT_TRY(const auto answer, tell_client(message));
-    static_cast<void>(answer);
+    HIPPOCRYPT_TRY_VOID(tell_client(message));
   }
   return {};
 }
@@ -150,13 +147,10 @@ void SecureAttempt::forget_old_secrets(const std::filesystem::path& folder,
                                        const HospitalJournal& journal) {
   std::filesystem::path open;
   if (journal.newest() && !journal.newest_is_over()) open = root_file(folder, *journal.newest());
-  std::error_code failure;
-  std::vector<std::filesystem::path> old;
-  for (const auto& entry : std::filesystem::directory_iterator{folder, failure}) {
-    if (entry.path().extension() == root_suffix && entry.path() != open)
-      old.push_back(entry.path());
+  for (const auto& path : folder_entries(folder)) {
+    if (path.extension() == root_suffix && path != open)
+      static_cast<void>(destroy_secret_file(path));
   }
-  for (const auto& path : old) static_cast<void>(destroy_secret_file(path));
 }
 
 }  // namespace hippocrypt::federation

@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 #include "base/percent_encoding.hpp"
+#include "base/text.hpp"
 #include "net/http/exchange.hpp"
 
 namespace hippocrypt::net {
@@ -32,12 +33,9 @@ Result<HttpTarget> parse_target(std::string_view target) {
   if (mark == std::string_view::npos) return parts;
   std::string_view query = target.substr(mark + 1);
   while (!query.empty()) {
-    const std::string_view pair = query.substr(0, query.find('&'));
-    query.remove_prefix(std::min(pair.size() + 1, query.size()));
-    const std::size_t equals = std::min(pair.find('='), pair.size());
-    HIPPOCRYPT_TRY(const std::string name, decoded_query(std::string{pair.substr(0, equals)}));
-    HIPPOCRYPT_TRY(parts.query[name],
-                   decoded_query(std::string{pair.substr(std::min(equals + 1, pair.size()))}));
+    std::string_view pair = cut_at(query, '&');
+    HIPPOCRYPT_TRY(const std::string name, decoded_query(std::string{cut_at(pair, '=')}));
+    HIPPOCRYPT_TRY(parts.query[name], decoded_query(std::string{pair}));
   }
   return parts;
 }

@@ -10,6 +10,7 @@
 #include "base/file.hpp"
 #include "base/percent_encoding.hpp"
 #include "base/secret_file.hpp"
+#include "base/text.hpp"
 #include "net/identity/subject_names.hpp"
 
 namespace hippocrypt::net {
@@ -17,13 +18,6 @@ namespace {
 
 constexpr std::size_t most_answer_bytes = 8192;
 constexpr std::size_t most_password_bytes = 1024;
-
-Status read_login(std::string_view text, ProxyAddress& address) {
-  const std::size_t colon = std::min(text.find(':'), text.size());
-  HIPPOCRYPT_TRY(address.user, percent_decoded(text.substr(0, colon)));
-  HIPPOCRYPT_TRY(address.password, percent_decoded(text.substr(std::min(colon + 1, text.size()))));
-  return {};
-}
 
 std::string base64(const std::string& text) {
   std::string out(4 * ((text.size() + 2) / 3) + 1, '\0');
@@ -83,7 +77,9 @@ Result<ProxyAddress> parse_proxy(const std::string& text) {
   ProxyAddress address{split_place(place)};
   const bool is_place = address.port > 0 && (is_dns_name(address.host) || is_address(address.host));
   if (at != std::string::npos && is_place) {
-    HIPPOCRYPT_TRY_VOID(read_login(rest.substr(0, at), address));
+    std::string_view login = std::string_view{rest}.substr(0, at);  // USER or USER:PASSWORD
+    HIPPOCRYPT_TRY(address.user, percent_decoded(cut_at(login, ':')));
+    HIPPOCRYPT_TRY(address.password, percent_decoded(login));
   }
   if (is_place && (at == std::string::npos || !address.user.empty())) return address;
   return Error{Errc::out_of_range, "'" + (at == std::string::npos ? text : place) +

@@ -130,11 +130,7 @@ std::uint64_t LineProbe::expect_answer() {
 Result<LineProbe::Answer> LineProbe::wait_for(std::uint64_t id) {
   std::unique_lock lock{mutex_};
   changed_.wait_for(lock, options_.answer, [&] { return answers_.count(id) != 0 || over_; });
-  if (const auto found = answers_.find(id); found != answers_.end()) {
-    const Answer answer = found->second;
-    answers_.erase(found);
-    return answer;
-  }
+  if (auto found = answers_.extract(id)) return std::move(found.mapped());
   if (over_) return *over_;
   return Error{
       Errc::deadline,

@@ -93,18 +93,15 @@ FrameLayout frame_layout(std::size_t envelope_bytes, std::size_t body_bytes) {
 }
 
 Bytes start_frame(MessageType type, FrameLayout layout) {
-  const Bytes header = header_of(type, layout);
-  Bytes frame(layout.total_bytes());
-  std::copy(header.begin(), header.end(), frame.begin());
+  Bytes frame = header_of(type, layout);
+  frame.resize(layout.total_bytes());
   return frame;
 }
 
 Bytes encode_frame(MessageType type, ByteView envelope, ByteView body) {
   const FrameLayout layout = frame_layout(envelope.size(), body.size());
-  const Bytes header = header_of(type, layout);
-  Bytes frame;  // not of zero bytes first: bodies have megabytes
+  Bytes frame = header_of(type, layout);  // not of zero bytes first: bodies have megabytes
   frame.reserve(layout.total_bytes());
-  frame.insert(frame.end(), header.begin(), header.end());
   frame.insert(frame.end(), envelope.begin(), envelope.end());
   frame.resize(layout.body_offset);
   frame.insert(frame.end(), body.begin(), body.end());

@@ -5,6 +5,7 @@
 
 #include "base/file.hpp"
 #include "base/file_lock.hpp"
+#include "base/parse.hpp"
 
 namespace hippocrypt::protocol {
 namespace {
@@ -39,10 +40,9 @@ Result<bool> MaskBook::take(const crypto::MaskNonce& nonce, std::uint64_t tiles)
   if (nonce != page_.nonce) return false;
   if (tiles > left_) {
     Page page = page_;
-    std::unique_ptr<FileLock> file_lock;
+    std::optional<FileLock> file_lock;
     if (!file_.empty()) {
-      HIPPOCRYPT_TRY(FileLock held, FileLock::take(file_.string() + ".lock"));
-      file_lock = std::make_unique<FileLock>(std::move(held));
+      HIPPOCRYPT_TRY(file_lock, FileLock::take(file_.string() + ".lock"));
       page = read_page();
     }
     if (page.nonce != nonce || page.reserved >= limit_ || limit_ - page.reserved < tiles) {
@@ -93,12 +93,9 @@ MaskBook::Page MaskBook::read_page() {
       !is("nonce", &Json::is_string) || !is("tiles_reserved", &Json::is_number_unsigned)) {
     return fresh_page();
   }
-  Page page;
-  const std::optional<Bytes> nonce = from_hex(json["nonce"].get<std::string>());
-  if (!nonce || nonce->size() != page.nonce.size()) return fresh_page();
-  std::copy(nonce->begin(), nonce->end(), page.nonce.begin());
-  page.reserved = json["tiles_reserved"].get<std::uint64_t>();
-  return page;
+  const auto nonce = exact_bytes<crypto::MaskNonce>(from_hex(json["nonce"].get<std::string>()));
+  if (!nonce) return fresh_page();
+  return {*nonce, json["tiles_reserved"].get<std::uint64_t>()};
 }
 
 Status MaskBook::write_page(const Page& page) const {

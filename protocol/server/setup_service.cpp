@@ -9,15 +9,12 @@ namespace {
 
 /// The setup without its hints.
 SharedBytes table_frame(const SetupReply& reply, const SetupLayout& full, ByteView body) {
-  SetupTable table;
-  static_cast<SetupContents&>(table) = reply;
+  const SetupTable table{reply};
   const SetupLayout layout = lay_out_table(table.sites);
   FrameInPlace frame = encode_in_place(table, layout.body_bytes);
   for (std::size_t i = 0; i < layout.sites.size(); ++i) {
     const ByteView scales = full.sites[i].row_scales.of(body);
-    std::copy(
-        scales.begin(), scales.end(),
-        frame.body().begin() + static_cast<std::ptrdiff_t>(layout.sites[i].row_scales.offset));
+    std::ranges::copy(scales, frame.body().data() + layout.sites[i].row_scales.offset);
   }
   return SharedBytes{std::move(frame.bytes)};
 }
@@ -69,8 +66,7 @@ Result<SharedBytes> SetupService::answer_hints(const FrameView& frame) const {
                  "these hints have " + std::to_string(words) + " words; there is no piece of " +
                      std::to_string(request.words) + " from " + std::to_string(request.first_word)};
   }
-  HintReply reply;
-  static_cast<HintRange&>(reply) = request;
+  const HintReply reply{request};
   FrameInPlace out = encode_in_place(reply, reply.body_bytes());
   // Parts of a body start at multiples of body_alignment, so that they can be read as words.
   const auto* const all = reinterpret_cast<const std::uint32_t*>(range.of(body_).data());

@@ -36,7 +36,7 @@ TEST(WorkSlotsTest, ASlotIsGivenBackOnce) {
   {
     auto first = WorkSlots::acquire(&slots);
     auto moved = std::move(first);
-    moved.release();
+    moved.reset();
     const auto second = WorkSlots::acquire(&slots);  // would wait for ever otherwise
   }
   const auto third = WorkSlots::acquire(&slots);

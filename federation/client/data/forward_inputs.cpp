@@ -53,8 +53,6 @@ Matrix embedding_columns(ConstMatrixView embedding, const std::vector<std::uint3
 void ForwardInputs::fill(model::Batch& batch,
                          const std::vector<const TokenSequence*>& sequences) const {
   batch.inputs = Matrix{release_.params().features, batch.tokens.size()};
-  auto values = batch.inputs.values();
-  std::fill(values.begin(), values.end(), 0.0F);
   HIPPOCRYPT_CHECK(sequences.size() <= batch.sequences.size());
   for (std::size_t s = 0; s < sequences.size(); ++s) {
     const TokenSequence& sequence = *sequences[s];

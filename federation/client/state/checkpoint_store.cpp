@@ -2,9 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "base/file.hpp"
+#include "base/folder_entries.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -25,13 +24,8 @@ bool is_checkpoint(const std::string& name) {
 }  // namespace
 
 std::vector<std::filesystem::path> CheckpointStore::files() const {
-  std::vector<std::filesystem::path> found;
-  std::error_code failure;
-  for (std::filesystem::directory_iterator entry{folder_, failure}, end; !failure && entry != end;
-       entry.increment(failure)) {
-    if (is_checkpoint(entry->path().filename().string())) found.push_back(entry->path());
-  }
-  std::sort(found.begin(), found.end());
+  auto found = folder_entries(folder_);
+  std::erase_if(found, [](const auto& path) { return !is_checkpoint(path.filename().string()); });
   return found;
 }
 

@@ -123,8 +123,7 @@ Result<StepJournal> StepJournal::open(const std::filesystem::path& path, const H
                                       const std::function<Status(const JournalRecord&)>& replay,
                                       privacy::LotStageHook on_stage) {
   StepJournal journal{path, run, std::move(on_stage)};
-  std::error_code ignored;
-  if (!std::filesystem::exists(path, ignored)) {
+  if (!is_there(path)) {
     HIPPOCRYPT_TRY_VOID(journal.begin(steps_done));
     return journal;
   }

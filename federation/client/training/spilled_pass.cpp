@@ -99,9 +99,7 @@ Status SpilledGradients::add_to_lot() {
     return std::span<const float>{values};
   };
   lot_.add_units({units_.size(), sizes.size(), squares_, layer_of}, threads_);
-  for (const Status& outcome : outcomes) {
-    if (!outcome) return outcome.error();
-  }
+  for (const Status& outcome : outcomes) HIPPOCRYPT_TRY_VOID(outcome);
   return {};
 }
 

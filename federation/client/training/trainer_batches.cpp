@@ -93,9 +93,7 @@ Status LocalTrainer::for_each_micro_batch(std::size_t count,
   return oracle_.run_whole([&]() -> Status {
     std::vector<Status> outcomes(parallel);
     run_pieces(parallel, threads, [&](std::size_t i, std::size_t) { outcomes[i] = work(i); });
-    for (const Status& outcome : outcomes) {
-      if (!outcome) return outcome;
-    }
+    for (const Status& outcome : outcomes) HIPPOCRYPT_TRY_VOID(outcome);
     for (std::size_t i = parallel; i < count; ++i) HIPPOCRYPT_TRY_VOID(work(i));
     return {};
   });

@@ -7,8 +7,8 @@
 #include <condition_variable>
 #include <cstddef>
 #include <deque>
+#include <memory>
 #include <mutex>
-#include <utility>
 
 namespace hippocrypt::federation {
 
@@ -19,21 +19,11 @@ class WorkSlots {
   WorkSlots(const WorkSlots&) = delete;
   WorkSlots& operator=(const WorkSlots&) = delete;
 
-  /// Held while it lives.
-  class Slot {
-   public:
-    Slot() = default;  // of no limit
-    explicit Slot(WorkSlots* slots) : slots_{slots} {}
-    Slot(Slot&& other) noexcept : slots_{std::exchange(other.slots_, nullptr)} {}
-    Slot& operator=(Slot&& other) = delete;
-    ~Slot() { release(); }
-    void release() {
-      if (auto* const slots = std::exchange(slots_, nullptr)) slots->put_back();
-    }
-
-   private:
-    WorkSlots* slots_ = nullptr;
+  struct PutBack {
+    void operator()(WorkSlots* slots) const { slots->put_back(); }
   };
+  /// Held while it lives; null without a limit.
+  using Slot = std::unique_ptr<WorkSlots, PutBack>;
 
   /// Waits for a free slot. null: no limit.
   static Slot acquire(WorkSlots* slots);
