@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <caf/all.hpp>
 #include <cmath>
-#include <limits>
 #include <utility>
 
 #include "actors/observer.hpp"
+#include "base/phase_timer.hpp"
 #include "base/resident_memory.hpp"
 #include "federation/common/sender.hpp"
 #include "federation/report/round_event.hpp"
@@ -19,19 +19,13 @@ using Self = AggregatorActor::stateful_pointer<AggregatorState>;
 constexpr std::size_t max_frame_bytes = protocol::max_body_bytes + protocol::mebibyte;
 
 void note_refusal(Self self, std::string text) {
-  tell_note(self->state.observer, "aggregator", Notice::info("message_refused", std::move(text)));
-}
-
-void report_failure(Self self, std::string why) {
-  federation::Report report;
-  report.hospital = "aggregator";
-  report.failure = std::move(why);
-  tell(self->state.observer, std::move(report));
+  tell_note(self->state.spec.observer, "aggregator",
+            Notice::info("message_refused", std::move(text)));
 }
 
 /// Without its files the aggregator must not go on: nothing is announced that is not durable.
 void fail(Self self, const Error& error) {
-  report_failure(self, to_string(error));
+  tell_failure(self->state.spec.observer, "aggregator", to_string(error));
   self->quit(caf::exit_reason::user_shutdown);
 }
 
@@ -46,20 +40,13 @@ std::string describe(const federation::RoundSummary& summary) {
   return text;
 }
 
-double now_of(Self self) {
-  const auto passed = std::chrono::steady_clock::now() - self->state.began;
-  return std::chrono::duration<double>(passed).count();
-}
+double now_of(Self self) { return seconds_since(self->state.began); }
 
 /// The observer does not wait for the report of who has gone for good; where the hospital has
 /// reported itself, the observer keeps that.
 void report_gone(Self self) {
   for (const auto& [hospital, cause] : self->state.gone) {
-    federation::Report report;
-    report.hospital = hospital;
-    report.loss_before = report.loss_after = std::numeric_limits<double>::quiet_NaN();
-    report.failure = cause;
-    tell(self->state.observer, std::move(report));
+    tell_failure(self->state.spec.observer, hospital, cause);
   }
   self->state.gone.clear();
 }
@@ -72,7 +59,7 @@ void tell_round(Self self, const federation::RoundClosed& closed) {
   round.resident_bytes = resident_bytes();
   round.bytes_up = std::exchange(state.bytes_up, 0);
   round.bytes_down = std::exchange(state.bytes_down, 0);
-  tell(state.observer, federation::metrics::Event{std::move(round)});
+  tell(state.spec.observer, federation::metrics::Event{std::move(round)});
 }
 
 class EffectVisitor {
@@ -103,7 +90,7 @@ class EffectVisitor {
   bool operator()(const federation::RoundClosed& effect) const {
     const auto& summary = effect.summary;
     if (summary.outcome == federation::RoundOutcome::retried) {
-      tell_note(self_->state.observer, "aggregator",
+      tell_note(self_->state.spec.observer, "aggregator",
                 Notice::info("round_retried", "will be retried: " + describe(summary)),
                 summary.round);
     }
@@ -127,11 +114,11 @@ class EffectVisitor {
     if (!effect.evaluation.empty()) {
       const federation::FinalEvaluation evaluation{effect.evaluation};
       send_all(effect.to, frame_of(evaluation));
-      tell(self_->state.observer, evaluation);
+      tell(self_->state.spec.observer, evaluation);
     }
     federation::FinalAdapter final{effect.values};
     send_all(effect.to, frame_of(final));
-    tell(self_->state.observer, std::move(final));
+    tell(self_->state.spec.observer, std::move(final));
     reach("end sent", 0);
     return true;
   }
@@ -139,9 +126,9 @@ class EffectVisitor {
     report_gone(self_);
     send_all(effect.to, frame_of(federation::RunEnded{effect.detail}));
     const bool is_spent = effect.cause == federation::RunFailure::budgets_exhausted;
-    tell(self_->state.observer,
+    tell(self_->state.spec.observer,
          Error{is_spent ? Errc::budget_exhausted : Errc::unavailable, effect.detail});
-    report_failure(self_, effect.detail);
+    tell_failure(self_->state.spec.observer, "aggregator", effect.detail);
     return true;  // whoever joins yet is told, too
   }
   bool operator()(const federation::Refused& effect) const {
@@ -156,13 +143,13 @@ class EffectVisitor {
   template <class Effect>
   bool keep(const Effect& effect, const std::string& what, std::uint32_t round) const {
     reach("before " + what, round);
-    const auto status = self_->state.journal->keep(effect);
+    const auto status = self_->state.spec.journal->keep(effect);
     if (!status) fail(self_, status.error());
     reach(what + " kept", round);
     return status.has_value();
   }
   void reach(const std::string& point, std::uint32_t round) const {
-    if (self_->state.on_point) self_->state.on_point(point, round);
+    if (self_->state.spec.on_point) self_->state.spec.on_point(point, round);
   }
   void send_all(const std::vector<std::string>& names, const Frame& frame) const {
     const auto pieces = self_->state.splitter.split(frame);
@@ -193,7 +180,7 @@ bool is_over(Self self) {
 void withdraw(Self self, const std::string& hospital, const std::string& cause) {
   self->state.gone[hospital] = cause;
   if (!is_over(self))
-    tell_note(self->state.observer, "aggregator",
+    tell_note(self->state.spec.observer, "aggregator",
               Notice::info("hospital_failed", hospital + " cannot take part: " + cause));
   run_effects(self, self->state.coordinator->on_withdrawn(hospital, cause, now_of(self)));
   if (is_over(self)) report_gone(self);
@@ -203,7 +190,7 @@ void on_join(Self self, const HospitalActor& hospital, const Frame& frame) {
   const auto join = federation::decode<federation::Join>(*frame.bytes);
   if (!join) return note_refusal(self, to_string(join.error()));
   auto& state = self->state;
-  if (join->adapter_fingerprint != state.adapter_fingerprint) {
+  if (join->adapter_fingerprint != state.spec.adapter_fingerprint) {
     return withdraw(self, join->hospital, "it starts from a different adapter than the aggregator");
   }
   state.hospitals[join->hospital] = hospital;
@@ -265,7 +252,7 @@ void on_down(Self self, const caf::down_msg& down) {
   const bool is_cut = down.reason == caf::exit_reason::remote_link_unreachable;
   const std::string why = is_cut ? "its connection was lost" : "its actor ended";
   state.hospitals.erase(ended);
-  const bool returns = state.hospitals_return || (is_cut && state.lost_links_return);
+  const bool returns = state.spec.hospitals_return || (is_cut && state.spec.lost_links_return);
   if (!returns) return withdraw(self, name, why);
   const bool has_all = is_over(self) && (!down.reason || down.reason == caf::exit_reason::normal);
   if (has_all) return;
@@ -276,8 +263,8 @@ void on_down(Self self, const caf::down_msg& down) {
 
 void on_tick(Self self) {
   auto& state = self->state;
-  if (state.take_shut_out) {
-    for (const auto& [hospital, cause] : state.take_shut_out())
+  if (state.spec.take_shut_out) {
+    for (const auto& [hospital, cause] : state.spec.take_shut_out())
       withdraw(self, hospital, cause.detail);
   }
   run_effects(self, state.coordinator->on_tick(now_of(self)));
@@ -303,16 +290,10 @@ Status begin(Self self, AggregatorSpec& spec) {
 
 AggregatorActor::behavior_type fedavg_aggregator(Self self, std::shared_ptr<AggregatorSpec> spec) {
   auto& state = self->state;
-  state.journal = std::move(spec->journal);
-  state.on_point = std::move(spec->on_point);
-  state.take_shut_out = std::move(spec->take_shut_out);
-  state.hospitals_return = spec->hospitals_return;
-  state.lost_links_return = spec->lost_links_return;
-  state.splitter = FrameSplitter{"aggregator", spec->chunk_bytes};
-  state.adapter_fingerprint = spec->adapter_fingerprint;
-  state.observer = std::move(spec->observer);
+  state.spec = std::move(*spec);
+  state.splitter = FrameSplitter{"aggregator", state.spec.chunk_bytes};
   self->set_down_handler([self](const caf::down_msg& down) { on_down(self, down); });
-  if (const auto begun = begin(self, *spec); begun) {
+  if (const auto begun = begin(self, state.spec); begun) {
     run_effects(self, state.coordinator->start(now_of(self)));
   } else {
     fail(self, begun.error());

@@ -42,12 +42,7 @@ struct AggregatorSpec {
 struct AggregatorState {
   static constexpr const char* name = "fedavg_aggregator";
   std::unique_ptr<federation::RoundCoordinator> coordinator;
-  std::shared_ptr<federation::RunJournal> journal;
-  federation::CrashHook on_point;
-  TakeShutOut take_shut_out;  ///< may be empty
-  bool hospitals_return = false, lost_links_return = false;
-  Hash256 adapter_fingerprint{};
-  caf::actor observer;
+  AggregatorSpec spec;  ///< without what the coordinator has taken
   /// Bytes of all hospitals' messages since the last round was closed.
   std::uint64_t bytes_up = 0, bytes_down = 0;
   std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();

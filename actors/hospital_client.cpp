@@ -3,7 +3,6 @@
 #include <caf/all.hpp>
 #include <chrono>
 #include <cmath>
-#include <limits>
 
 #include "actors/observer.hpp"
 
@@ -29,19 +28,10 @@ void send_up(ClientSelf self, const Frame& frame) {
   }
 }
 
-/// The observer hears why the hospital ends early.
-void report_failure(ClientSelf self, const std::string& why) {
-  federation::Report report;
-  report.hospital = name_of(self);
-  report.loss_before = report.loss_after = std::numeric_limits<double>::quiet_NaN();
-  report.failure = why;
-  tell(self->state.spec.observer, std::move(report));
-}
-
 /// The hospital cannot take part; the aggregator hears only that.
 void give_up(ClientSelf self, const Error& error) {
   note(self, 0, Notice::info("hospital_failed", to_string(error)));
-  report_failure(self, to_string(error));
+  tell_failure(self->state.spec.observer, name_of(self), to_string(error));
   tell(self->state.spec.observer, Error{error.code, name_of(self) + ": " + error.detail});
   const federation::Update none{name_of(self), 0, 0, federation::UpdateStatus::failed, {}, {}};
   send_up(self, frame_of(none));

@@ -36,6 +36,14 @@ inline void tell_note(const caf::actor& observer, const std::string& source, Not
   tell(observer, federation::metrics::event_of(std::move(notice), source, round));
 }
 
+/// Tells the observer why a hospital or the aggregator ends early.
+inline void tell_failure(const caf::actor& observer, std::string who, std::string why) {
+  tell(observer, federation::Report{.hospital = std::move(who),
+                                    .loss_before = events::unknown,
+                                    .loss_after = events::unknown,
+                                    .failure = std::move(why)});
+}
+
 }  // namespace hippocrypt::actors
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(hippocrypt::actors::HeardPointer)

@@ -20,13 +20,12 @@ void hear(ServerRoutes& routes, const LinkEvent& event) {
     case LinkEvent::Kind::down:
       return routes.down(event.line, event.link, event.reason);
     case LinkEvent::Kind::cut:
+    case LinkEvent::Kind::refused:
       return routes.cut(event.line, event.reason);
     case LinkEvent::Kind::resumed:
       return routes.resumed(event.line);
     case LinkEvent::Kind::replaced:  // it has gone down or been refused before
       return;
-    case LinkEvent::Kind::refused:
-      return routes.refused(event.line, event.reason);
   }
 }
 

@@ -141,10 +141,6 @@ void ServerRoutes::cut(std::size_t server, const Error& reason) { lose(lines_.at
 
 void ServerRoutes::resumed(std::size_t server) { find(lines_.at(server)); }
 
-void ServerRoutes::refused(std::size_t server, const Error& reason) {
-  lose(lines_.at(server), reason);
-}
-
 std::size_t ServerRoutes::waiting() const {
   std::size_t sum = 0;
   for (const Line& line : lines_) sum += line.pending.size();

@@ -51,11 +51,9 @@ class ServerRoutes {
 
   void up(std::size_t server, const net::LinkPointer& link);
   void down(std::size_t server, const net::LinkPointer& link, const Error& reason);
-  /// The session waits for a connection; nothing need be sent again.
+  /// The connection is lost or could not be made; nothing need be sent again.
   void cut(std::size_t server, const Error& reason);
   void resumed(std::size_t server);
-  /// It could not be reached.
-  void refused(std::size_t server, const Error& reason);
 
   /// Requests without an answer.
   std::size_t waiting() const;

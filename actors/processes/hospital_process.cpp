@@ -204,35 +204,25 @@ Status conclude(const Own& own, const Participation& participation, RunObserver&
   return {};
 }
 
-federation::BudgetStatement sign(const Own& own, federation::BudgetStatement statement) {
-  statement.hospital = own.hospital.name;
-  statement.unit = to_string(own.options.config.privacy.unit);
+/// Returns a signed statement of what the hospital has spent after its part in a round.
+federation::BudgetStatement statement_of(const Own& own, const std::string& run,
+                                         const federation::metrics::Hospital& part) {
+  const std::string unit{to_string(own.options.config.privacy.unit)};
+  federation::BudgetStatement statement{own.hospital.name, run,        part.round, part.epsilon,
+                                        part.delta,        part.steps, unit};
   statement.signature = own.identity->sign(federation::statement_bytes(statement));
   return statement;
 }
 
-/// What it has spent by the end of its part in the run, signed.
+/// Returns the same for the end of its part in the run.
 federation::BudgetStatement statement_of(const Own& own, const federation::RunRecord& record) {
   const auto& spent = record.hospitals.front();
-  federation::BudgetStatement statement;
-  statement.run = record.run;
-  statement.round = record.rounds;
-  statement.epsilon = spent.epsilon;
-  statement.delta = record.delta + spent.delta_overflow;
-  statement.steps = spent.steps;
-  return sign(own, std::move(statement));
-}
-
-/// The same after its part in a round.
-federation::BudgetStatement statement_of(const Own& own, const std::string& run,
-                                         const federation::metrics::Hospital& part) {
-  federation::BudgetStatement statement;
-  statement.run = run;
-  statement.round = part.round;
-  statement.epsilon = part.epsilon;
-  statement.delta = part.delta;
-  statement.steps = part.steps;
-  return sign(own, std::move(statement));
+  federation::metrics::Hospital part;
+  part.round = record.rounds;
+  part.epsilon = spent.epsilon;
+  part.delta = record.delta + spent.delta_overflow;
+  part.steps = spent.steps;
+  return statement_of(own, record.run, part);
 }
 
 /// Whom the run's observer tells: the user, and the aggregator of every round's budget where the

@@ -22,10 +22,8 @@ void read_line(const std::string& text, Metrics& metrics) {
   }
   try {
     const json line = json::parse(text);
-    if (const auto version = line.find("version"); line.at("event") == "run_start") {
-      if (version != line.end()) {
-        metrics.version = std::max(metrics.version, version->get<std::uint64_t>());
-      }
+    if (line.at("event") == "run_start") {
+      metrics.version = std::max(metrics.version, line.value("version", metrics.version));
     }
     auto event = event_from(line);
     if (!event) {

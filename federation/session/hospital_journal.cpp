@@ -63,7 +63,7 @@ Status HospitalJournal::end(AttemptId id) {
   return {};
 }
 
-Status HospitalJournal::insert(const RoundMessage& message) {
+Status HospitalJournal::keep(const RoundMessage& message) {
   const AttemptId id{message.round, message.attempt};
   if (!newest_ || id != *newest_ || newest_over_) {
     return Error{Errc::stale, name_of(id) + " is not under way"};
@@ -71,8 +71,6 @@ Status HospitalJournal::insert(const RoundMessage& message) {
   return database_.run("INSERT OR REPLACE INTO message VALUES (?, ?)",
                        static_cast<std::uint64_t>(message.kind), ByteView{message.body});
 }
-
-Status HospitalJournal::keep(const RoundMessage& message) { return insert(message); }
 
 Status HospitalJournal::keep_unmasking(const RoundMessage& message) {
   return database_.in_transaction([&]() -> Status {
@@ -88,7 +86,7 @@ Status HospitalJournal::keep_unmasking(const RoundMessage& message) {
                        std::to_string(message.round) +
                        " was already unmasked, and a second unmasking would reveal the difference"};
     }
-    HIPPOCRYPT_TRY_VOID(insert(message));
+    HIPPOCRYPT_TRY_VOID(keep(message));
     return database_.run("UPDATE attempt SET unmasked = 1 WHERE round = ? AND attempt = ?",
                          std::uint64_t{message.round}, std::uint64_t{message.attempt});
   });

@@ -54,7 +54,6 @@ class HospitalJournal {
  private:
   explicit HospitalJournal(SqliteDatabase database) : database_{std::move(database)} {}
   Status read_newest();
-  Status insert(const RoundMessage& message);
 
   SqliteDatabase database_;
   std::optional<AttemptId> newest_;

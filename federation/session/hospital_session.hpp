@@ -74,8 +74,6 @@ class HospitalSession {
     AttemptId id;
     Hash256 start{};            ///< start_hash() of the first values that came for the round
     std::vector<float> values;  ///< that it starts from, until they are handed to training
-    bool is_asked = false;      ///< training was asked for
-    bool is_answered = false;   ///< trained, sat out or failed
     bool is_broken = false;     ///< nothing more is said in this attempt
     std::unique_ptr<SecureAttempt> secure;
     std::optional<Update> update;  ///< trained, waiting for masks

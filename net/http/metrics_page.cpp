@@ -37,7 +37,6 @@ Result<std::unique_ptr<HttpServer>> serve_metrics_page(const MetricsPageOptions&
   http.name = "the metrics page";
   http.port = options.port;
   http.max_connections = options.max_connections;
-  http.max_head_bytes = options.max_request_bytes;
   http.timeout = http.body_timeout = options.timeout;
   http.keeps_alive = false;
   return HttpServer::start(http, [page = std::move(page)](HttpExchange& exchange) {

@@ -8,7 +8,6 @@ namespace hippocrypt::net {
 struct MetricsPageOptions {
   std::uint16_t port = 0;                   ///< 0: any free one
   std::size_t max_connections = 16;         ///< one more closes the oldest
-  std::size_t max_request_bytes = 8192;     ///< of a request's head; a body is refused
   std::chrono::milliseconds timeout{5000};  ///< of a request, and of its answer
 };
 

@@ -12,6 +12,14 @@ Error malformed_hello(const char* what) {
   return Error{Errc::malformed, std::string{"the peer's hello "} + what};
 }
 
+BlockHeader hello_header(std::size_t bytes) {
+  return {.kind = BlockKind::hello,
+          .is_first = true,
+          .is_last = true,
+          .length = static_cast<std::uint32_t>(bytes),
+          .message_length = bytes};
+}
+
 bool is_printable(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) { return c >= ' ' && c <= '~'; });
 }
@@ -39,11 +47,8 @@ Bytes encode(const Hello& hello) {
   payload.write(hello.capacity.message_bytes);
   payload.append(as_bytes(hello.software));
   const Bytes body = std::move(payload).take();
-  BlockHeader header{.kind = BlockKind::hello, .is_first = true, .is_last = true};
-  header.length = static_cast<std::uint32_t>(body.size());
-  header.message_length = body.size();
   ByteWriter block;
-  block.append(encode(header));
+  block.append(encode(hello_header(body.size())));
   block.append(body);
   return std::move(block).take();
 }
@@ -52,13 +57,7 @@ Result<Hello> decode_hello(ByteView block) {
   HIPPOCRYPT_TRY(const BlockHeader header,
                  decode_block_header(block.first(std::min(block.size(), block_header_bytes))));
   ByteReader in{block.subspan(block_header_bytes)};
-  const BlockHeader expected{.kind = BlockKind::hello,
-                             .is_first = true,
-                             .is_last = true,
-                             .length = header.length,
-                             .message_length = header.length};
-  if (header != expected || header.length != in.left())
-    return malformed_hello("has an invalid header");
+  if (header != hello_header(in.left())) return malformed_hello("has an invalid header");
   Hello hello;
   HIPPOCRYPT_TRY(const ByteView session, in.take(hello.session.size()));
   std::copy(session.begin(), session.end(), hello.session.begin());

@@ -70,8 +70,6 @@ Status HintStore::provide(ServerSetup& setup, ProductTransport& transport) {
   std::vector<Entry> entries = wanted(setup), missing;
   remove_others(entries);
   std::erase_if(entries, [](const Entry& entry) { return !entry.is_needed; });
-  there_bytes_ = all_bytes_ = 0;
-  for (const Entry& entry : entries) all_bytes_ += entry.bytes();
   for (const Entry& entry : entries) {
     if (!adopt(setup, entry, Trust::checked)) missing.push_back(entry);
   }
@@ -93,8 +91,6 @@ Status HintStore::adopt(ServerSetup& setup, const Entry& entry, Trust trust) {
         check_hints(setup.product(entry.kind), {first, static_cast<std::size_t>(entry.words)}));
   }
   setup.set_hints(entry.kind, std::move(words));
-  there_bytes_ += entry.bytes();
-  if (options_.progress) options_.progress(there_bytes_, all_bytes_);
   return Ok{};
 }
 

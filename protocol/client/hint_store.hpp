@@ -23,8 +23,6 @@ class HintStore final : public HintKeeper {
   /// Gives a maker, which holds the frozen weights; asked when hints are missing, and dropped once
   /// they are there.
   using MakerSource = std::function<Result<Maker>()>;
-  /// Bytes of the hints to be kept that are there, and of all of them.
-  using Progress = std::function<void(std::uint64_t there, std::uint64_t all)>;
 
   struct Options {
     std::filesystem::path folder;  ///< hints in it that are not wanted any more are removed
@@ -32,7 +30,6 @@ class HintStore final : public HintKeeper {
     MakerSource make = {};     ///< empty: hints are downloaded
     bool may_download = true;  ///< where they cannot be made; false: that is an error
     std::size_t pieces_in_flight = 4;
-    Progress progress = {};  ///< empty: nobody is told
     /// Hints of other products are not fetched, but stay if they are there and fit. Empty: all are
     /// needed.
     std::function<bool(const model::ModelConfig&, const TileKind&)> is_needed = {};
@@ -53,7 +50,7 @@ class HintStore final : public HintKeeper {
   /// Whether a file's hash is looked at, or was as this process wrote it.
   enum class Trust : std::uint8_t { checked, as_written };
   std::vector<Entry> wanted(const ServerSetup& setup) const;
-  Status adopt(ServerSetup& setup, const Entry& entry, Trust trust);
+  static Status adopt(ServerSetup& setup, const Entry& entry, Trust trust);
   Status make_missing(ServerSetup& setup, std::vector<Entry>& missing);
   Status make_all(ServerSetup& setup, std::vector<Entry>& missing);
   Status download(ServerSetup& setup, ProductTransport& transport, std::vector<Entry>& missing);
@@ -61,7 +58,6 @@ class HintStore final : public HintKeeper {
 
   const Options options_;
   std::mutex mutex_;
-  std::uint64_t there_bytes_ = 0, all_bytes_ = 0;  ///< of provide() under way
 };
 
 }  // namespace hippocrypt::protocol

@@ -76,17 +76,13 @@ void expect_the_same_products(const SetupPointer& setup) {
 TEST(HintStoreTest, HintsAreDownloadedOnce) {
   const TemporaryFolder folder;
   RecordingTransport transport{world().service};
-  std::uint64_t there = 0, all = 0;
-  const auto progress = [&](std::uint64_t now, std::uint64_t of) {
-    EXPECT_GT(now, there);
-    there = now;
-    all = of;
-  };
-  const auto setup = fetch(transport, {.folder = folder.path() / "hints", .progress = progress});
+  const auto setup = fetch(transport, {.folder = folder.path() / "hints"});
   ASSERT_TRUE(setup) << to_string(setup.error());
   EXPECT_EQ(pieces_asked(transport), pieces);
+  std::uint64_t there = 0;
+  for (const auto& file : hint_files(folder.path() / "hints"))
+    there += std::filesystem::file_size(file);
   EXPECT_EQ(there, all_bytes());
-  EXPECT_EQ(all, all_bytes());
   EXPECT_EQ(hint_files(folder.path() / "hints").size(), products);
   expect_the_same_products(*setup);
 

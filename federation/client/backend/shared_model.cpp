@@ -11,27 +11,22 @@ namespace {
 
 /// What a blind server calls the weights that the model is of, with or without the output head
 /// among them; zero where that is not known.
-class WeightNames {
- public:
-  WeightNames(const EncryptionConfig& encryption, const model::ModelBundle& bundle) {
-    if (bundle.part) {
-      names_ = {bundle.part->weights, bundle.part->weights_with_head};
-    } else if (encryption.uses_server() && !bundle.model.base.blocks.empty()) {
-      names_[encryption.blind_head] =
-          model::model_fingerprint(bundle.model.config, bundle.model.base);
-    }
-  }
-  const Hash256& of(bool with_head) const { return names_[with_head]; }
+using WeightNames = std::array<Hash256, 2>;  // without and with the head
 
- private:
-  std::array<Hash256, 2> names_{};
-};
+WeightNames weight_names(const EncryptionConfig& encryption, const model::ModelBundle& bundle) {
+  if (bundle.part) return {bundle.part->weights, bundle.part->weights_with_head};
+  WeightNames names{};
+  if (encryption.uses_server() && !bundle.model.base.blocks.empty()) {
+    names[encryption.blind_head] = model::model_fingerprint(bundle.model.config, bundle.model.base);
+  }
+  return names;
+}
 
 /// Embedding, head and residuals of one model do not go with another's matrices.
 Status check_weights(const model::ModelBundle& bundle, const WeightNames& names,
                      const OracleParts& oracle) {
   if (!oracle.setup) return Ok{};
-  const Hash256& own = names.of(oracle.setup->contains(model::head_site));
+  const Hash256& own = names.at(oracle.setup->contains(model::head_site));
   if (own == Hash256{} || own == oracle.setup->model_fingerprint()) return Ok{};
   if (!bundle.part) {
     return Error{Errc::mismatch, bundle.name +
@@ -54,14 +49,14 @@ Result<OracleParts> take_oracle_parts(const EncryptionConfig& encryption,
                                       SharedCheckKey key) {
   if (bundle.engine) return OracleParts{.engine = bundle.engine};
   if (bundle.packed) return OracleParts{.packed = bundle.packed};
-  const WeightNames names{encryption, bundle};
+  const WeightNames names = weight_names(encryption, bundle);
   if (!key) {
     HIPPOCRYPT_TRY(key, check_key_for(encryption, bundle));
   }
   HIPPOCRYPT_TRY(auto oracle,
                  OracleParts::create(encryption, bundle.model.config, std::move(bundle.model.base),
                                      server, std::move(residuals), std::move(keeper),
-                                     names.of(encryption.blind_head)));
+                                     names.at(encryption.blind_head)));
   HIPPOCRYPT_TRY_VOID(check_weights(bundle, names, oracle));
   HIPPOCRYPT_TRY_VOID(oracle.check_with(std::move(key), server));
   const std::size_t blocks = bundle.model.config->blocks;

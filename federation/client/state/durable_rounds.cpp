@@ -31,6 +31,11 @@ Result<std::unique_ptr<DurableSteps>> open_steps(LocalSite& site, const DurableS
   return DurableSteps::open(site, terms, values);
 }
 
+/// Returns the answer that a state holds, and moves the values out of it.
+Update take_update(RoundState& state) {
+  return {{}, state.round, 0, state.status, state.reason, std::move(state.training.values)};
+}
+
 }  // namespace
 
 bool DurableRounds::is_begun(const std::filesystem::path& folder) {
@@ -72,12 +77,6 @@ void DurableRounds::settle(std::uint32_t round, bool counted) {
   site_.trainer().settle_round(counted);
 }
 
-Status DurableRounds::keep(RoundState next) {
-  HIPPOCRYPT_TRY_VOID(save_round_state(state_file(), next));
-  adopt(std::move(next));
-  return {};
-}
-
 void DurableRounds::adopt(RoundState kept) {
   forget_vectors(kept);
   settled_.reset();
@@ -90,7 +89,9 @@ Status DurableRounds::keep_start(double loss_before) {
   start.training.clip = site_.engine().clip();
   start.training.optimizer = site_.trainer().optimizer_state();
   start.local = site_.trainer().local_state();
-  return keep(std::move(start));
+  HIPPOCRYPT_TRY_VOID(save_round_state(state_file(), start));
+  adopt(std::move(start));
+  return {};
 }
 
 Result<std::vector<float>> DurableRounds::train_journalled(const RoundStart& start,
@@ -118,12 +119,7 @@ Result<std::vector<float>> DurableRounds::train_journalled(const RoundStart& sta
 Result<Update> DurableRounds::answer_again() const {
   HIPPOCRYPT_TRY(auto kept, load_round_state(state_file()));
   if (!kept) return Error{Errc::not_found, state_file().string() + " is gone"};
-  Update update;
-  update.round = kept->round;
-  update.status = kept->status;
-  update.reason = std::move(kept->reason);
-  update.values = std::move(kept->training.values);
-  return update;
+  return take_update(*kept);
 }
 
 Result<Update> DurableRounds::train(const RoundStart& start, const std::atomic<bool>& stop,
@@ -166,13 +162,9 @@ Result<Update> DurableRounds::train(const RoundStart& start, const std::atomic<b
   const Traffic moved = total(traffic());
   next.training.bytes_up = moved.up;
   next.training.bytes_down = moved.down;
-  Update update;
-  update.round = start.round;
-  update.status = next.status;
-  update.reason = next.reason;
   reach("round trained", start.round);
   HIPPOCRYPT_TRY_VOID(save_round_state(state_file(), next));
-  update.values = std::move(next.training.values);
+  Update update = take_update(next);
   adopt(std::move(next));
   reach("round kept", start.round);
   return update;

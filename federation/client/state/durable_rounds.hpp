@@ -62,7 +62,6 @@ class DurableRounds {
                                               const std::atomic<bool>& stop,
                                               const StepCallback& on_step);
   Result<Update> answer_again() const;
-  Status keep(RoundState next);
   void adopt(RoundState kept);
 
   LocalSite& site_;

@@ -177,12 +177,12 @@ TEST(ServerRoutesTest, ACutSessionGoesOnByItself) {
 
 TEST(ServerRoutesTest, ALostServerIsNamedOnceAndWhenItIsBack) {
   Rig rig;
-  rig.routes.refused(0, {Errc::unavailable, "refused"});
-  rig.routes.refused(0, {Errc::unavailable, "refused"});
+  rig.routes.cut(0, {Errc::unavailable, "refused"});
+  rig.routes.cut(0, {Errc::unavailable, "refused"});
   auto low = rig.up(0);
   rig.ask(request_for(1));
   rig.routes.cut(0, {Errc::unavailable, "no sign of life for 30 s"});
-  rig.routes.refused(0, {Errc::unavailable, "refused"});
+  rig.routes.cut(0, {Errc::unavailable, "refused"});
   rig.routes.down(0, low, {Errc::unavailable, "gone"});
   low = rig.up(0);
   EXPECT_THAT(
