@@ -16,8 +16,6 @@ namespace {
 
 using Self = AggregatorActor::stateful_pointer<AggregatorState>;
 
-constexpr std::size_t max_frame_bytes = protocol::max_body_bytes + protocol::mebibyte;
-
 void note_refusal(Self self, std::string text) {
   tell_note(self->state.spec.observer, "aggregator",
             Notice::info("message_refused", std::move(text)));

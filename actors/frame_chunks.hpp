@@ -10,6 +10,8 @@
 
 namespace hippocrypt::actors {
 
+inline constexpr std::size_t max_frame_bytes = protocol::max_body_bytes + protocol::mebibyte;
+
 /// Splits what one sender sends.
 class FrameSplitter {
  public:

@@ -11,8 +11,6 @@ namespace {
 
 using ClientSelf = HospitalClientActor::stateful_pointer<HospitalState>;
 
-constexpr std::size_t max_frame_bytes = protocol::max_body_bytes + protocol::mebibyte;
-
 const std::string& name_of(ClientSelf self) {
   const auto& options = self->state.spec.options;
   return options.config->hospitals[options.index].name;
