@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "app/api/without_exceptions.hpp"
+#include "app/inference/model_session.hpp"
 #include "app/runs/verdict.hpp"
 #include "app/training/heldout_sample.hpp"
 #include "app/training/likely_cause.hpp"

@@ -64,7 +64,12 @@ std::size_t value_bytes(TensorDtype dtype) {
 }
 
 std::string shape_text(std::span<const std::uint64_t> shape) {
-  return fmt::format("({})", fmt::join(shape, ", "));
+  std::string text = "(";
+  for (std::size_t i = 0; i < shape.size(); ++i) {
+    if (i > 0) text += ", ";
+    text += std::to_string(shape[i]);
+  }
+  return text + ")";
 }
 
 Result<SafetensorsFile> SafetensorsFile::open(const std::filesystem::path& path,

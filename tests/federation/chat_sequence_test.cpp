@@ -18,7 +18,8 @@ class ChatSequenceTest : public ::testing::Test {
     return model::train_bpe(texts, 280, specials).value();
   }
   Result<TokenSequence> sequence(LossTokens loss, std::size_t max_tokens = 10'000) const {
-    return chat_sequence(tokenizer_, {model::ChatFormat::chatml, {}}, turns_, loss, max_tokens);
+    return task::chat_sequence(tokenizer_, {model::ChatFormat::chatml, {}}, turns_,
+                               loss == LossTokens::all, max_tokens);
   }
   /// The text of the tokens that are learned, special tokens as {ID}.
   std::string learned(const TokenSequence& sequence) const {
@@ -53,7 +54,7 @@ TEST_F(ChatSequenceTest, LearnsWhatTheAssistantSaysAndWhereItEnds) {
 TEST_F(ChatSequenceTest, LearnsEveryAnswerWhereLaterTurnsChangeEarlierOnes) {
   turns_[2].text = "<think>\nIt was measured.\n</think>\n\n120/80";
   const auto some =
-      chat_sequence(tokenizer_, {model::ChatFormat::qwen3}, turns_, LossTokens::completion, 10'000);
+      task::chat_sequence(tokenizer_, {model::ChatFormat::qwen3}, turns_, false, 10'000);
   const std::string end = "{" + std::to_string(*tokenizer_.special("<|im_end|>")) + "}\n";
   EXPECT_EQ(learned(*some), "120/80" + end + "<think>\n\n</think>\n\nfever and cough" + end);
 }
@@ -68,9 +69,8 @@ TEST_F(ChatSequenceTest, ARunKeepsTheFormatThatItBeganWith) {
     EXPECT_EQ(text_beginning(codec), marks);
     keep_text_beginning({}, codec);
     EXPECT_TRUE(text_beginning(codec).empty());
-    EXPECT_EQ(
-        chat_sequence(tokenizer_, codec.chat.value(), turns_, LossTokens::all, 10'000)->tokens,
-        sequence(LossTokens::all)->tokens);
+    EXPECT_EQ(task::chat_sequence(tokenizer_, codec.chat.value(), turns_, true, 10'000)->tokens,
+              sequence(LossTokens::all)->tokens);
   }
 }
 
@@ -83,8 +83,8 @@ TEST_F(ChatSequenceTest, TurnsBeyondTheLimitNeedNoMarks) {
 }
 
 TEST_F(ChatSequenceTest, RefusesWhatTheFormatCannotSay) {
-  EXPECT_EQ(chat_sequence(tokenizer_, {model::ChatFormat::mistral, {}},
-                          {{Role::assistant, "a"}, {Role::assistant, "b"}}, LossTokens::all, 100)
+  EXPECT_EQ(task::chat_sequence(tokenizer_, {model::ChatFormat::mistral, {}},
+                                {{Role::assistant, "a"}, {Role::assistant, "b"}}, true, 100)
                 .error()
                 .code,
             Errc::malformed);

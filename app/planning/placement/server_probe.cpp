@@ -63,7 +63,7 @@ Status probe_server(const federation::SiteFile& site, const federation::Federati
   auto servers = server_peers(site);
   for (auto& each : servers) each.connector.is_beside = true;  // a run may be under way
   HIPPOCRYPT_TRY(const auto line, measure_line(servers.front().connector));
-  HIPPOCRYPT_TRY(const auto server, actors::ask_servers(servers, stop, [](const std::string&) {}));
+  HIPPOCRYPT_TRY(const auto server, actors::ask_servers(servers, stop, [](const Notice&) {}));
   HIPPOCRYPT_TRY(const auto params, params_of(config.encryption));
   HIPPOCRYPT_TRY(const Hash256 weights, own_fingerprint(config));
   HIPPOCRYPT_TRY(

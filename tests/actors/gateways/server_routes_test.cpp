@@ -59,7 +59,8 @@ class RecordingLink final : public net::Link {
 
 struct Rig {
   explicit Rig(std::vector<ServerRoutes::Server> servers = {{"low:1", {0, 4}}, {"high:2", {5, 9}}})
-      : routes{{std::move(servers), 10s, 2, [this](const auto& text) { notes.push_back(text); }}} {}
+      : routes{{std::move(servers), 10s, 2,
+                [this](const Notice& notice) { notes.push_back(notice.line()); }}} {}
   /// Keeps what is answered under `name`.
   void ask(SharedBytes request, const std::string& name = "it") {
     routes.ask(

@@ -56,7 +56,7 @@ class PackedCacheTest : public testing::Test {
   std::filesystem::path place = folder.path() / "model";
   std::vector<std::string> notes;
   PackingOptions options{folder.path() / "cache",
-                         [this](const std::string& text) { notes.push_back(text); }};
+                         [this](const Notice& notice) { notes.push_back(notice.line()); }};
 };
 
 TEST_F(PackedCacheTest, PacksOnceAndKeepsTheNamesOfTheFloatWeights) {
