@@ -22,7 +22,7 @@ struct SynthFlags {
 
 Status synth(const SynthFlags& flags) {
   notes::SynthOptions options = flags.options;
-  if (flags.task == "extraction") options.task = notes::SynthTask::extraction;
+  options.has_facts = flags.task == "extraction";
   Result<std::vector<notes::Note>> notes = notes::synthesize(options);
   // Whatever it refuses stems from the command line.
   if (!notes.has_value()) return Error{Errc::invalid_config, notes.error().detail};

@@ -102,7 +102,7 @@ struct Written {
 
 Written write(SeededSequence& random, const SynthOptions& options, const PatientCase& patient,
               std::size_t note_index, Split split) {
-  if (options.task == SynthTask::text) return {"", write_text(random, patient, note_index)};
+  if (!options.has_facts) return {"", write_text(random, patient, note_index)};
   const std::vector<FactForm>& all = fact_forms();
   const FactForm& form = options.forms.empty()
                              ? all[random.below(all.size())]

@@ -15,9 +15,6 @@ namespace hippocrypt::notes {
 
 inline constexpr std::size_t max_synthetic_patients = 999'999;  // ids have six digits
 
-/// What the notes are for: to be continued, or to have their facts found.
-enum class SynthTask : std::uint8_t { text, extraction };
-
 /// What to write.
 struct SynthOptions {
   std::uint64_t seed = 1;
@@ -26,12 +23,12 @@ struct SynthOptions {
   double heldout_share = 0.15;            ///< of the patients, in [0, 1)
   std::string id_prefix = "P";            ///< 1 to 16 letters, digits or '-'; "P-000001"
 
-  SynthTask task = SynthTask::text;
-  std::vector<std::string> forms = {};  ///< of extraction; each note has one; empty: any
-  double invented_share = 0.0;          ///< of the notes for extraction, with terms that nobody has
+  bool has_facts = false;               ///< each note is a prompt, with its facts as the completion
+  std::vector<std::string> forms = {};  ///< of such notes; each note has one; empty: any
+  double invented_share = 0.0;          ///< of the notes with facts, with terms that nobody has
 };
 
-/// The ways of writing notes for extraction, in alphabetical order.
+/// The ways of writing notes with facts, in alphabetical order.
 std::vector<std::string> form_names();
 
 /// The names of all specialities that can be asked for, in alphabetical order.

@@ -22,7 +22,7 @@ TEST(FactNote, EveryFactStandsInItsNote) {
   const auto notes = value_of(synthesize({.seed = 5,
                                           .patients = 400,
                                           .specialities = speciality_names(),
-                                          .task = SynthTask::extraction,
+                                          .has_facts = true,
                                           .invented_share = 0.3}));
   std::set<std::string> kinds;
   for (const Note& note : notes) {

@@ -51,7 +51,7 @@ TEST(HospitalData, NotesWithFactsAreReproducedByTheirCommandLine) {
                                              .specialities = {speciality},
                                              .heldout_share = 0.09091,
                                              .id_prefix = prefix,
-                                             .task = SynthTask::extraction,
+                                             .has_facts = true,
                                              .forms = {form}});
   };
   expect("st-anna.jsonl", 201, "cardiology", "headings", "SA");
