@@ -13,6 +13,10 @@ hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/console_asset.cpp cli/console/asset
   hippocrypt::cli console_asset ${console_page})
 hippocrypt_library(cli_console_page COLD ${CMAKE_CURRENT_BINARY_DIR}/console_asset.cpp LIBS base)
 hippocrypt_library(cli_console COLD console LIBS cli_console_page cli_common app_study PRIVATE PkgConfig::ARCHIVE PkgConfig::RE2)
+list(FILTER console_page INCLUDE REGEX "[.]js$")
+list(TRANSFORM console_page REPLACE ".*/(.*)[.]js$" "\\1")
+list(JOIN console_page " " console_scripts)
+target_compile_definitions(cli_console_cold PRIVATE HIPPOCRYPT_CONSOLE_SCRIPTS="${console_scripts}")
 hippocrypt_library(cli_hospital COLD . LIBS cli_console)
 
 # The commit; a tree without git or without commits has none, which is no error. It is looked up

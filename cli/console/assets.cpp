@@ -1,5 +1,6 @@
 #include "cli/console/assets.hpp"
 
+#include <sstream>
 #include "app/report/html_parts.hpp"
 #include "cli/support/app_names.hpp"
 
@@ -32,38 +33,9 @@ void add_assets(net::HttpRouter& router) {
   for (const char* path : {"/icon.svg", "/favicon.ico"}) {
     add(router, path, "image/svg+xml", console_asset("icon"));
   }
-  for (const char* name : {"main",
-                           "elements",
-                           "server",
-                           "runs",
-                           "run",
-                           "wizard",
-                           "budget",
-                           "playground",
-                           "sent_bytes",
-                           "picture",
-                           "settings",
-                           "accounts",
-                           "answers",
-                           "compare",
-                           "evaluation",
-                           "jobs",
-                           "model_choice",
-                           "note_answer",
-                           "note_source",
-                           "result",
-                           "result_table",
-                           "run_report",
-                           "study",
-                           "study_coordinator",
-                           "study_hospital",
-                           "study_parts",
-                           "use",
-                           "wizard_cost",
-                           "wizard_privacy",
-                           "tasks"}) {
-    add(router, std::string{"/"} + name + ".js", "text/javascript; charset=utf-8",
-        console_asset(name));
+  std::istringstream scripts{HIPPOCRYPT_CONSOLE_SCRIPTS};
+  for (std::string name; scripts >> name;) {
+    add(router, '/' + name + ".js", "text/javascript; charset=utf-8", console_asset(name));
   }
 }
 
