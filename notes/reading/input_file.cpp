@@ -1,10 +1,12 @@
 #include "notes/reading/input_file.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <fstream>
 
+#include "base/descriptor.hpp"
 #include "base/file.hpp"
 #include "notes/reading/containers/unpack_limits.hpp"
 
@@ -19,25 +21,29 @@ Error input_forbidden(const std::filesystem::path& name) {
   return Error{Errc::io, name.string() + ": cannot be opened; may you read it?"};
 }
 
+/// All streams of a file share its descriptor, so they read the same file even if it is replaced.
 class DiskStream final : public ByteStream {
  public:
-  DiskStream(std::ifstream in, std::filesystem::path name)
-      : in_{std::move(in)}, name_{std::move(name)} {}
+  DiskStream(std::shared_ptr<const Descriptor> file, std::filesystem::path name)
+      : file_{std::move(file)}, name_{std::move(name)} {}
 
   Result<std::size_t> read(std::span<char> buffer) override {
-    in_.read(buffer.data(), static_cast<std::streamsize>(buffer.size()));
-    if (in_.bad()) return input_unreadable(name_);
-    return static_cast<std::size_t>(in_.gcount());
+    const ssize_t count =
+        TEMP_FAILURE_RETRY(::pread(file_->get(), buffer.data(), buffer.size(), at_));
+    if (count < 0) return input_unreadable(name_);
+    at_ += count;
+    return static_cast<std::size_t>(count);
   }
 
   bool seek(std::uint64_t offset) override {
-    in_.clear();
-    return !in_.seekg(static_cast<std::streamoff>(offset)).fail();
+    at_ = static_cast<off_t>(offset);
+    return at_ >= 0;
   }
 
  private:
-  std::ifstream in_;
+  std::shared_ptr<const Descriptor> file_;
   std::filesystem::path name_;
+  off_t at_ = 0;
 };
 
 class MemoryStream final : public ByteStream {
@@ -97,10 +103,10 @@ Result<InputFile> InputFile::from_path(const std::filesystem::path& path,
   }
   const std::uint64_t size = std::filesystem::file_size(path, failure);
   if (failure) return Error{Errc::io, called.string() + ": cannot open: " + failure.message()};
-  const auto open = [path](const std::filesystem::path& as) -> Result<std::unique_ptr<ByteStream>> {
-    std::ifstream in{path, std::ios::binary};
-    if (!in) return input_forbidden(as);
-    return std::unique_ptr<ByteStream>{std::make_unique<DiskStream>(std::move(in), as)};
+  const auto file = std::make_shared<const Descriptor>(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  const auto open = [file](const std::filesystem::path& as) -> Result<std::unique_ptr<ByteStream>> {
+    if (file->get() < 0) return input_forbidden(as);
+    return std::unique_ptr<ByteStream>{std::make_unique<DiskStream>(file, as)};
   };
   return InputFile{called, size, open};
 }
