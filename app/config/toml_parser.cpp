@@ -46,9 +46,11 @@ Result<toml::table> parse_toml(std::string_view text, const std::string& name) {
                  fmt::format("{} has more than {} bytes; shorten it", name, max_config_bytes)};
   }
   if (const auto line = line_of_deep_toml(text); line > 0) {
-    return Error{Errc::limit_exceeded,
-                 fmt::format("{}:{}: nested deeper than {} levels; check the dots and brackets",
-                             name, line, max_toml_depth)};
+    return Error{
+        Errc::limit_exceeded,
+        fmt::format(
+            "{}:{}: not valid TOML: nested deeper than {} levels; check the dots and brackets",
+            name, line, max_toml_depth)};
   }
   try {
     return toml::parse(text, name);

@@ -20,8 +20,13 @@ Status visit_json(std::string_view text, const std::string& name, const JsonForm
     }
     read(json);
     return {};
-  } catch (const nlohmann::json::exception&) {
-    return Error{Errc::malformed, name + format.if_damaged};
+  } catch (const nlohmann::json::exception& failure) {
+    Error damaged{Errc::malformed, name + format.if_damaged};
+    // The library's other messages may quote the file.
+    constexpr int missing_key = 403;
+    const std::string what = failure.what();
+    if (failure.id == missing_key) damaged.detail += " (" + what.substr(what.find(' ') + 1) + ')';
+    return damaged;
   }
 }
 

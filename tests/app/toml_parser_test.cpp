@@ -24,7 +24,8 @@ TEST(TomlLimits, EveryKindOfDeepNestingIsRefusedWithItsLine) {
     const auto document = Document::parse("# it's deep\n" + text, "deep.toml", {});
     ASSERT_FALSE(document) << text.substr(0, 40);
     EXPECT_EQ(document.error().code, Errc::invalid_config);
-    EXPECT_THAT(document.error().detail, ::testing::StartsWith("deep.toml:2: nested deeper"));
+    EXPECT_THAT(document.error().detail,
+                ::testing::StartsWith("deep.toml:2: not valid TOML: nested deeper"));
     EXPECT_EQ(parse_shared_settings(text).error().code, Errc::limit_exceeded);
   }
 }

@@ -88,9 +88,9 @@ TEST_F(TrainEvaluationTest, StopsWithoutPatienceAndKeepsTheBestAdapter) {
                                                       "evaluation.patience=1"})))
                        .config;
   float rounds = 0;
-  options.resources.scorer = [&rounds](auto&&...) {
-    const float loss = 1 + std::abs(rounds++ - 2);  // It is lowest after round 2.
-    return federation::UnitCounts(20, {loss, 10 - loss});
+  options.resources.scorer = [&rounds](auto&&, auto&&, const auto& units, auto&&...) {
+    const float loss = 1 + 4 * std::abs(rounds++ - 2);  // It is lowest after round 2.
+    return federation::UnitCounts(units.size(), {loss, 10 - loss});
   };
   options.config.evaluation.noise_multiplier = 0.05;
   const auto run = succeeded(train_hospital(options));

@@ -224,7 +224,7 @@ TEST_F(ComparisonTest, DamageIsAnError) {
 TEST_F(ComparisonTest, FactsComeFromExtractionJsonIfThereIsOne) {
   EXPECT_FALSE(load_fact_results(folder()).value().has_value());
   // As the first version is written, less the parts that the report does not show.
-  write(fact_results_file,
+  write("extraction.json",
         R"({"version": 1, "notes": 512, "patients": 300, "models": [{"model": "base <model>", )"
         R"("all": {"strict": {"f1": 0.188, "f1_low": 0.17, "f1_high": 0.208}, )"
         R"("lenient": {"f1": 0.243}}}]})");
@@ -235,9 +235,9 @@ TEST_F(ComparisonTest, FactsComeFromExtractionJsonIfThereIsOne) {
   expect_well_formed(page);
   EXPECT_TRUE(contains_all(page, {"512 notes of 300 held-out patients", "base &lt;model&gt;",
                                   "18.8 %", "17.0 % to 20.8 %", "24.3 %"}));
-  write(fact_results_file, "{\"version\": 2}");
+  write("extraction.json", "{\"version\": 2}");
   EXPECT_EQ(load_fact_results(folder()).error().code, Errc::unsupported);
-  write(fact_results_file, "{\"version\": 1}");
+  write("extraction.json", "{\"version\": 1}");
   EXPECT_EQ(load_fact_results(folder()).error().code, Errc::malformed);
 }
 

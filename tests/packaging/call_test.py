@@ -106,7 +106,7 @@ class Call(ModuleScratch):
             call("generate", "--model", "data/model", "--backend", "encrypted", "--params", "rlwe1024",
                  "--prompt", "On", "--max-tokens", 1)
         self.assertEqual(caught.filename, __file__)
-        self.assertEqual(caught.warning.code, "weak_parameters")
+        self.assertEqual(vars(caught.warning)["code"], "weak_parameters")
 
     def test_an_error_has_a_code(self) -> None:
         with self.assertRaises(HippocryptError) as caught:

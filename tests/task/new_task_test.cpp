@@ -12,7 +12,7 @@ namespace {
 
 /// Returns the token that stands for a side: 0 is left, and 1 is right.
 std::uint32_t side_token(const TextCodec& codec, std::size_t side) {
-  return codec.encode(side == 0 ? "a" : "o").value().front();
+  return codec.encode(side == 0 ? "o" : "a").value().front();
 }
 
 /// The tokens are arbitrary, so only training can tell a model which is which.
