@@ -33,8 +33,8 @@ TEST_F(InitProgramTest, PracticeRoundsAndOracleStandInTheFile) {
           "--set run.seed=3 --set training.optimizer=sgd --set training.learning_rate=0.1 "
           "--model" +
           word(model()) + " --notes" + word("Köln 1.csv")));
-  EXPECT_THAT(read("a.toml"), HasSubstr("[run]\nseed = 3\nname = 'a'\n"));
-  EXPECT_THAT(read("a.toml"), HasSubstr("[training]\nlearning_rate = 0.1\noptimizer = 'sgd'\n"));
+  EXPECT_THAT(read("a.toml"), HasSubstr("[run]\nseed = 3\nname = \"a\"\n"));
+  EXPECT_THAT(read("a.toml"), HasSubstr("[training]\nlearning_rate = 0.1\noptimizer = \"sgd\"\n"));
   const Outcome trained = succeeded(run("train a.toml --json"));
   EXPECT_THAT(trained.out, HasSubstr(R"("oracle": "plain-int8")"));
   EXPECT_FALSE(std::filesystem::exists(folder() / "Köln 1.csv.account"));

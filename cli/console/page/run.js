@@ -23,10 +23,12 @@ function spent(hospital) {
 const connectionRow = (hospital) => [named(hospital.title || hospital.name), badge(hospital.connection ?? "unknown"),
   hospital.since ? moment(hospital.since) : "-", String(hospital.rounds), hospital.detail || "-"];
 
+/** The detail of a skipped round may begin with a label that repeats the status. */
+const cause = ({ status, detail }) => (detail ? element("span", { class: "soft" }, `: ${status === "sat out" ? detail.replace(/^[a-z ]+: /, "") : detail}`) : null);
+
 const hospitalRow = (hospital) => [
   named(hospital.title || hospital.name),
-  hospital.status === "sat out" ? element("span", {}, ["", hospital.status].includes(hospital.detail) ? "skipped the round" : hospital.detail)
-    : element("span", {}, hospital.status || "-", hospital.detail ? element("span", { class: "soft" }, `: ${hospital.detail}`) : null),
+  element("span", {}, (hospital.status === "sat out" ? "skipped the round" : hospital.status) || "-", cause(hospital)),
   number(hospital.loss ?? hospital.loss_after, 4), ...spent(hospital)];
 
 /** Those with something to say first, where there are too many. */
