@@ -23,8 +23,7 @@ Status TrainEvaluation::restore() {
   HIPPOCRYPT_TRY(const Bytes bytes, read_file(file_, federation::max_checkpoint_bytes));
   const ByteView hash = ByteView{bytes}.last(std::min(bytes.size(), sizeof(Hash256)));
   const ByteView saved = ByteView{bytes}.first(bytes.size() - hash.size());
-  const Error damaged{Errc::tampered,
-                      file_.string() + " is damaged; restore it, or start a new run"};
+  Error damaged{Errc::tampered, file_.string() + " is damaged; restore it, or start a new run"};
   if (!std::ranges::equal(sha256(saved), hash)) return damaged;
   HIPPOCRYPT_TRY(const Bytes values, tracker_.restore(saved));
   HIPPOCRYPT_TRY(round_start_, ByteReader{values}.read_list<float>(round_start_.size()));

@@ -11,10 +11,10 @@ namespace hippocrypt::federation {
 
 /// Describes one kind of document.
 struct JsonFormat {
-  std::uint64_t version;
-  std::size_t max_bytes;
-  std::size_t max_depth;
-  const char* if_damaged;         ///< follows the document's name: " is damaged; delete it"
+  std::uint64_t version = 0;
+  std::size_t max_bytes = 0;
+  std::size_t max_depth = 0;
+  const char* if_damaged = "";    ///< follows the document's name: " is damaged; delete it"
   bool may_lack_version = false;  ///< whether early releases wrote none
 };
 

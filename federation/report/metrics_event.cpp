@@ -6,7 +6,7 @@
 namespace hippocrypt::federation::metrics {
 
 Event event_of(Notice notice, std::string source, std::uint32_t round) {
-  auto& [code, text, is_warning] = notice;
+  auto [code, text, is_warning] = std::move(notice);
   if (is_warning) return Warning{std::move(source), round, std::move(text), std::move(code)};
   return Note{std::move(source), round, std::move(text), std::move(code)};
 }

@@ -48,7 +48,7 @@ Result<LedgerHead> head_from(ByteView plain, const std::string& hospital) {
 }
 
 Result<LedgerHead> unseal(const RegistryFile& file, const std::string& hospital, ByteView witness) {
-  const Error foreign{
+  Error foreign{
       Errc::tampered,
       fmt::format(
           "the aggregator keeps a mark of the privacy account of {} that was made in another "
