@@ -1,5 +1,5 @@
-# Arithmetic on public numbers, which every party links.
-hippocrypt_library(privacy_accounting HOT accounting LIBS base PRIVATE Eigen3::Eigen)
+# Arithmetic on public numbers and the statement of it, which every party links.
+hippocrypt_library(privacy_accounting HOT accounting COLD statement LIBS base PRIVATE Eigen3::Eigen)
 
 set(lists "")
 foreach(name abbreviations census_first_names census_last_names cities drugs english_words eponyms first_names last_names

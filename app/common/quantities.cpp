@@ -48,8 +48,8 @@ std::string budget_text(double budget) {
   return std::isfinite(budget) ? fmt::format("{:g}", budget) : std::string{"unlimited"};
 }
 
-std::string epsilon_text(double value) { return figure_text(value, 4, "infinite"); }
-
-std::string budget_figure(double value) { return figure_text(value, 4, "unlimited"); }
+std::string budget_figure(double value) {
+  return std::isfinite(value) ? epsilon_text(value) : "unlimited";
+}
 
 }  // namespace hippocrypt::app

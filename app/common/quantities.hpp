@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <string>
 
+#include "privacy/statement/figures.hpp"
+
 namespace hippocrypt::app {
 
 /// "950 B", "21.3 MB": three digits, powers of 1000.
@@ -20,9 +22,9 @@ std::string change_text(double before, double after);
 std::string figure_text(double value, int digits = 4, const char* otherwise = "-");
 /// "8", "0.5" or "unlimited".
 std::string budget_text(double budget);
-/// Four decimals, or "infinite".
-std::string epsilon_text(double value);
-/// Four decimals, or "unlimited".
+using privacy::delta_text;
+using privacy::epsilon_text;
+/// As epsilon_text, or "unlimited".
 std::string budget_figure(double value);
 
 }  // namespace hippocrypt::app
