@@ -37,6 +37,8 @@ struct TensorInfo {
   std::string dtype_name;
   std::vector<std::uint64_t> shape;
   std::uint64_t begin = 0, end = 0;
+  /// The distance between neighbours in each dimension, in values; empty if they are row-major.
+  std::vector<std::uint64_t> strides{};
 };
 
 /// "(8, 576)"

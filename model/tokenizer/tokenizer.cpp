@@ -45,6 +45,11 @@ class Tokenizer::Stretches {
   std::span<const ByteRange> plain_;  ///< those that are not behind us
 };
 
+const char* to_string(TokenizerKind kind) {
+  constexpr std::array names{"byte-level BPE", "SentencePiece BPE", "WordPiece", "Unigram"};
+  return names.at(static_cast<std::size_t>(kind));
+}
+
 Result<Tokenizer> Tokenizer::create(TokenizerParts parts) {
   HIPPOCRYPT_TRY(auto tables, Tables::create(std::move(parts)));
   return Tokenizer{std::move(tables)};

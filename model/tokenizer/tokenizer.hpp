@@ -1,6 +1,6 @@
 #pragma once
-// Byte-pair encoding (Sennrich et al. 2016) as published vocabularies want it: byte-level, or
-// SentencePiece with byte fallback. Any bytes in, the same bytes out, with the exceptions below.
+// Text to token ids and back, as published vocabularies want it. Byte-pair encoding (Sennrich et
+// al. 2016) gives back any bytes, with the exceptions below; WordPiece and Unigram normalise them.
 // Control tokens ("special") have no text: encode finds none unless told to, so that a note that
 // contains "<|eos|>" cannot end a sequence, and decode leaves them out unless told to.
 
@@ -24,6 +24,19 @@ struct ByteRange {
   std::size_t begin = 0, end = 0;
 };
 
+/// A token, and the bytes [begin, end) of the text as given that it stands for. The range holds
+/// whole characters, so the tokens of one character share it. It may be empty, may include the
+/// space before a word, and may leave out an accent that is written as a character of its own.
+struct LocatedToken {
+  static constexpr std::uint32_t no_word = UINT32_MAX;  ///< of the prefix and the suffix
+
+  TokenId id = 0;
+  std::uint32_t begin = 0, end = 0;
+  std::uint32_t word = no_word;  ///< counts the words that the tokenizer divides the text into
+
+  bool operator==(const LocatedToken&) const = default;
+};
+
 struct EncodeOptions {
   bool parse_special = false;  ///< the names of special tokens in the text are those tokens
   bool add_special = false;    ///< round the ids, what the file's template says: BOS, EOS
@@ -45,12 +58,14 @@ class Tokenizer {
   /// tokens, or not finite), limit_exceeded (max_vocab_size, max_merges, max_token_bytes).
   static Result<Tokenizer> create(TokenizerParts parts);
 
-  /// The ids of any bytes. decode(encode(text)) is text, except that bytes without a token are
-  /// lost; that text comes back in NFC where parts().normalize_nfc; that SentencePiece vocabularies
-  /// take U+2581 for a space, and keep the space that they put before a stretch of text after a
-  /// special token, or lose one at the start where they put none (DummyPrefix). Errors:
-  /// limit_exceeded (longer than max_text_bytes; PatternLimits).
+  /// The ids of any bytes. With BPE, decode(encode(text)) is text, except that bytes without a
+  /// token are lost; that text comes back in NFC where parts().normalize_nfc; that SentencePiece
+  /// vocabularies take U+2581 for a space, and keep the space that they put before a stretch of
+  /// text after a special token, or lose one at the start where they put none (DummyPrefix).
+  /// Errors: limit_exceeded (longer than max_text_bytes; PatternLimits).
   Result<std::vector<TokenId>> encode(std::string_view text, EncodeOptions options = {}) const;
+  /// Returns the tokens of encode with their places, in the order of the text. Errors: the same.
+  Result<std::vector<LocatedToken>> locate(std::string_view text, EncodeOptions options = {}) const;
   /// The bytes of the ids. Errors: out_of_range (an id outside the vocabulary).
   Result<std::string> decode(std::span<const TokenId> ids, DecodeOptions options = {}) const;
 

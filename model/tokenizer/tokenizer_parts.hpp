@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/tokenizer/merge_table.hpp"
+#include "model/tokenizer/pieces/piece_settings.hpp"
 #include "model/tokenizer/pretokenizer.hpp"
 
 namespace hippocrypt::model {
@@ -22,7 +23,19 @@ enum class TokenizerKind {
   byte_level,     ///< pairs of bytes are merged within words (Radford et al. 2019, section 2.2)
   sentencepiece,  ///< pairs of characters, spaces included (Kudo and Richardson 2018); what the
                   ///< vocabulary lacks becomes one token a byte
+  wordpiece,      ///< each word is cut into the longest tokens from the left, as for BERT
+  unigram,        ///< each word is cut into its most probable tokens, as for XLM-R
 };
+
+/// Returns "byte-level BPE", "WordPiece", …
+const char* to_string(TokenizerKind kind);
+
+constexpr bool is_bpe(TokenizerKind kind) {
+  return kind == TokenizerKind::byte_level || kind == TokenizerKind::sentencepiece;
+}
+
+/// Which spaces at the ends of a byte-level token are left out of its offsets.
+enum class OffsetTrim { none, all, all_but_first };
 
 /// Where a SentencePiece tokenizer puts a space before a stretch of text. The stretches of a text
 /// are divided by special tokens.
@@ -39,6 +52,7 @@ struct TokenizerParts {
     std::string content;  ///< its name in files, such as "<|eos|>"; UTF-8
     /// White space on that side of it belongs to it: "lstrip" and "rstrip" of tokenizer.json.
     bool strips_left = false, strips_right = false;
+    bool normalized = false;  ///< wordpiece, unigram: an added token is found after normalising
   };
 
   TokenizerKind kind = TokenizerKind::byte_level;
@@ -46,9 +60,12 @@ struct TokenizerParts {
   bool normalize_nfc = false;               ///< byte_level
   bool ignore_merges = false;               ///< byte_level: tokens stay whole as words
   DummyPrefix dummy_prefix = DummyPrefix::every_stretch;  ///< sentencepiece
+  bool adds_prefix_space = false;      ///< byte_level: before a stretch without one
+  OffsetTrim trim = OffsetTrim::none;  ///< byte_level
+  PieceSettings pieces;                ///< wordpiece, unigram
 
   /// The bytes of the token with each id (of a SentencePiece token with spaces in place of U+2581);
-  /// empty for special and unused ones.
+  /// empty for special and unused ones. WordPiece and Unigram tokens are spelled as in files.
   std::vector<std::string> tokens;
   /// Control tokens: without text, found in text only when that is asked for.
   std::vector<Special> specials;
