@@ -240,6 +240,7 @@ Result<NoteSequences> load_note_sequences(const std::filesystem::path& notes, Te
   out.fingerprint = notes::dataset_fingerprint(file.notes);
   out.truncated = report.truncated_notes;
   out.reading = std::move(file.report);
+  out.notes = std::move(file.notes);
   return out;
 }
 

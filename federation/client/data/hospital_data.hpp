@@ -96,6 +96,7 @@ struct NoteSequences {
   Hash256 fingerprint;        ///< of these patients and texts; that of the training data for train
   std::size_t truncated = 0;  ///< notes longer than max_tokens
   notes::NoteFileReport reading;
+  std::vector<notes::Note> notes;  ///< that the sequences were made of, all marked as train
 };
 
 /// For uses of notes that are no training. Errors: those of read_notes and render_chat; unsupported
