@@ -7,8 +7,9 @@
 namespace hippocrypt::model {
 
 enum class Activation : std::uint8_t {
-  silu,  ///< z = gate (SwiGLU, Shazeer 2020)
-  gelu,  ///< z = sqrt(8/π)·(gate + 0.044715·gate³), GELU's tanh approximation (GeGLU)
+  silu,        ///< z = gate (SwiGLU, Shazeer 2020)
+  gelu,        ///< z = sqrt(8/π)·(gate + 0.044715·gate³), GELU's tanh approximation (GeGLU)
+  exact_gelu,  ///< gate·Φ(gate), which has no z (gelu.hpp)
 };
 
 /// z.

@@ -10,6 +10,8 @@
 #include <tuple>
 #include <utility>
 
+#include "model/core/encoder_family.hpp"
+
 namespace hippocrypt::model {
 namespace {
 
@@ -99,10 +101,17 @@ Status check_rope(const ModelLiteral& literal) {
 
 /// Whether every field after qkv_bias has its default.
 bool has_only_llama_parts(const ModelLiteral& literal) {
-  return !literal.qk_norm && !literal.post_norms && literal.activation == Activation::silu &&
-         literal.embedding_scale == 1.0 &&
+  return !literal.is_encoder() && !literal.qk_norm && !literal.post_norms &&
+         literal.activation == Activation::silu && literal.embedding_scale == 1.0 &&
          literal.query_scalar == static_cast<double>(literal.head_dim) &&
          literal.sliding_window == SlidingWindow{} && literal.attention == Attention::softmax;
+}
+
+/// Returns the properties that are false for every decoder.
+std::array<bool, 7> encoder_properties(const ModelLiteral& literal) {
+  return {literal.norms_after,     literal.learned_positions, !literal.gated_ffn,
+          !literal.has_final_norm, literal.out_bias,          literal.ffn_bias,
+          literal.norm_bias};
 }
 
 /// The fields after qkv_bias.
@@ -116,6 +125,9 @@ void add_other_parts(const ModelLiteral& literal, Sha256& hash) {
   hash.add_u64(window.tokens);
   for (const bool is_windowed : window.blocks) hash.add_u64(is_windowed ? 1 : 0);
   if (literal.attention == Attention::gaussian) hash.add_field("gaussian attention");
+  if (!literal.is_encoder()) return;
+  hash.add_field("encoder").add_u64(static_cast<std::uint64_t>(literal.encoder));
+  for (const bool has : encoder_properties(literal)) hash.add_u64(has ? 1 : 0);
 }
 
 }  // namespace
@@ -168,7 +180,7 @@ Result<ModelConfig> ModelConfig::create(ModelLiteral literal) {
     literal.head_dim = literal.hidden / literal.heads;
   }
   HIPPOCRYPT_TRY_VOID(check_range("head_dim", literal.head_dim, max_head_dim));
-  if (literal.head_dim % 2 != 0) {
+  if (literal.head_dim % 2 != 0 && !literal.learned_positions) {
     return Error{
         Errc::out_of_range,
         fmt::format("head_dim is {}; rotary positions need an even one", literal.head_dim)};
@@ -193,6 +205,8 @@ Result<ModelConfig> ModelConfig::create(ModelLiteral literal) {
                  fmt::format("rms_epsilon is {}; it must lie between 0 and 1, both excluded",
                              literal.rms_epsilon)};
   }
+  HIPPOCRYPT_CHECK(literal.is_encoder() || encoder_properties(literal) == encoder_properties({}));
+  if (literal.is_encoder()) literal.encoder_modules.matrices = encoder_matrices(literal);
   return ModelConfig{std::move(literal)};
 }
 
@@ -206,7 +220,7 @@ std::size_t ModelConfig::out_features(LinearGroup group) const {
       return literal_.hidden;
     case LinearGroup::gate_up:
     case LinearGroup::out_gate_up:
-      return 2 * literal_.ffn;
+      return literal_.gated_ffn ? 2 * literal_.ffn : literal_.ffn;
     case LinearGroup::head:
       return literal_.vocab;
   }

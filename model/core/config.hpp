@@ -1,5 +1,5 @@
 #pragma once
-// The shape of a Llama-family model.
+// The shape of a model: a Llama-family decoder or a BERT-like encoder.
 
 #include <cstddef>
 #include <cstdint>
@@ -35,7 +35,7 @@ struct RopeScaling {
   std::vector<float> divisors = {};  ///< head_dim / 2
 };
 
-/// Some blocks in which a token sees only the last ones.
+/// Some blocks in which a token sees only the last ones, and in an encoder as many next ones.
 struct SlidingWindow {
   std::size_t tokens = 0;         ///< that it sees, itself included; 0: there are no such blocks
   std::vector<bool> blocks = {};  ///< which they are
@@ -46,11 +46,18 @@ struct SlidingWindow {
 /// How much a token takes from an earlier one; attention.hpp has the formulas.
 enum class Attention : std::uint8_t { softmax, gaussian };
 
-/// Describes a model whose architecture our transformer lacks by the matrices that each layer has.
+/// XLM-R and CamemBERT are RoBERTas. encoder_family.hpp has the properties of each.
+enum class EncoderFamily : std::uint8_t { none, bert, distilbert, roberta, modernbert };
+
+/// Lists the matrices that each layer has, for an encoder or for a model whose architecture our
+/// transformer lacks.
 struct ForeignLayout {
   struct Module {
     std::string name;  ///< within its layer, such as "attn.c_attn"
     std::size_t out = 0, in = 0;
+    /// An encoder's matrix lies in the stacked matrix of this group, from this row on.
+    LinearGroup group = {};
+    std::size_t row_begin = 0;
   };
   std::string layers = {};         ///< their path in transformers, such as "transformer.h"
   std::string stored_layers = {};  ///< the same in the model's files
@@ -84,6 +91,23 @@ struct ModelLiteral {
   Attention attention = Attention::softmax;
   /// Unless it is empty, only vocab, hidden, blocks and max_context are exact.
   ForeignLayout foreign = {};
+
+  /// An encoder attends to both sides, has LayerNorm for RMSNorm, normalises its embeddings and
+  /// predicts no tokens. Only an encoder may change the members below.
+  EncoderFamily encoder = EncoderFamily::none;
+  /// attention_norm and ffn_norm follow the residual sums. Otherwise they precede the branches, and
+  /// the norm of an encoder's embeddings stands in for its first attention_norm.
+  bool norms_after = false;
+  bool learned_positions = false;  ///< They replace the rotary ones.
+  bool gated_ffn = true;           ///< Without a gate, the group gate_up is one matrix of ffn rows.
+  bool has_final_norm = true;
+  bool out_bias = false, ffn_bias = false, norm_bias = false;
+  /// ModelConfig::create() lists the matrices. The paths are not part of the fingerprint.
+  ForeignLayout encoder_modules = {};
+
+  bool is_encoder() const { return encoder != EncoderFamily::none; }
+  /// Returns the layout that names LoRA targets. It is empty for our decoders.
+  const ForeignLayout& modules() const { return is_encoder() ? encoder_modules : foreign; }
 };
 
 /// Checked and immutable.

@@ -99,6 +99,9 @@ class LinearOracleT {
   virtual void set_units(std::span<const std::size_t> /*tokens*/) {}
   /// Unless it is null, this engine computes whole passes, and no product may be asked for.
   virtual GradientEngine* engine() const { return nullptr; }
+  /// Whether several threads may ask for products at once, with a result that does not depend on
+  /// how the columns are split among the calls.
+  virtual bool is_thread_safe() const { return false; }
 
  protected:
   /// Whether the run_whole() of this class is under way.

@@ -47,7 +47,11 @@ Hash256 model_identity(const Hash256& frozen, const ClientWeights& client) {
   for (const BlockVector vector : block_vectors) {
     for (const auto& values : client.of(vector)) hash.add_field(raw_bytes(values));
   }
-  hash.add_field(raw_bytes(client.final_norm));
+  for (const ModelVector vector : model_vectors) {
+    if (vector == ModelVector::final_norm || !client.of(vector).empty()) {
+      hash.add_field(raw_bytes(client.of(vector)));
+    }
+  }
   return hash.finish();
 }
 

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <complex>
 #include <cstdint>
+#include <numbers>
 #include <type_traits>
 
 #include "base/matrix.hpp"
@@ -58,6 +59,17 @@ MatrixT<T> convert_matrix(const Matrix& from) {
 /// e^x; float has its own, in exponential.hpp.
 inline double exponential(double x) { return std::exp(x); }
 inline std::complex<double> exponential(const std::complex<double>& x) { return std::exp(x); }
+
+/// The standard normal distribution; float has its own, in gelu.hpp.
+template <class T>
+T normal_density(const T& x) {
+  return std::exp(-0.5 * x * x) / std::sqrt(2 * std::numbers::pi);
+}
+inline double normal_cdf(double x) { return 0.5 * std::erfc(-x / std::numbers::sqrt2); }
+/// This is exact to first order in the imaginary part, which is all that a complex step has.
+inline std::complex<double> normal_cdf(const std::complex<double>& x) {
+  return {normal_cdf(x.real()), x.imag() * normal_density(x.real())};
+}
 
 /// Whether no entry is NaN or infinite.
 inline bool all_finite(ConstMatrixViewT<float> x) {

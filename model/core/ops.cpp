@@ -226,7 +226,7 @@ RopeTableT<T>::RopeTableT(const ModelLiteral& literal, std::size_t positions)
 template <class T>
 BlockRopesT<T>::BlockRopesT(const ModelConfig& config, std::size_t positions)
     : config_{config},
-      whole_{config.literal(), positions},
+      whole_{config.literal(), config->learned_positions ? 0 : positions},
       windowed_{windowed_rope(config.literal()),
                 config->sliding_window.tokens == 0 ? 0 : positions} {}
 
@@ -245,8 +245,15 @@ void rope_backward(const RopeTableT<T>& table, std::span<const SequenceSpan> seq
 template <class T>
 void gated_forward(Activation activation, ConstMatrixViewT<T> gate, ConstMatrixViewT<T> up,
                    MatrixViewT<T> out, std::size_t threads) {
-  HIPPOCRYPT_CHECK(gate.rows() == up.rows() && gate.cols() == up.cols());
   HIPPOCRYPT_CHECK(gate.rows() == out.rows() && gate.cols() == out.cols());
+  if (up.rows() == 0) {
+    const std::vector<T> ones(gate.cols(), T{1});
+    return for_each_stretch(
+        gate.rows(), gate.cols(), false, threads, [&](std::size_t r, std::size_t count) {
+          row_kernels::gated(activation, &gate(r, 0), ones.data(), &out(r, 0), count);
+        });
+  }
+  HIPPOCRYPT_CHECK(gate.rows() == up.rows() && gate.cols() == up.cols());
   for_each_stretch(gate.rows(), gate.cols(), are_dense(gate, up, out), threads,
                    [&](std::size_t r, std::size_t count) {
                      row_kernels::gated(activation, gate.row(r).data(), up.row(r).data(),
@@ -258,9 +265,18 @@ template <class T>
 void gated_backward(Activation activation, ConstMatrixViewT<T> gate, ConstMatrixViewT<T> up,
                     ConstMatrixViewT<T> dout, MatrixViewT<T> dgate, MatrixViewT<T> dup,
                     std::size_t threads) {
-  HIPPOCRYPT_CHECK(gate.rows() == up.rows() && gate.cols() == up.cols());
   HIPPOCRYPT_CHECK(gate.rows() == dout.rows() && gate.cols() == dout.cols());
   HIPPOCRYPT_CHECK(gate.rows() == dgate.rows() && gate.cols() == dgate.cols());
+  if (up.rows() == 0) {
+    const std::vector<T> ones(gate.cols(), T{1});
+    return for_each_stretch(
+        gate.rows(), gate.cols(), false, threads, [&](std::size_t r, std::size_t count) {
+          std::vector<T> unused(count);
+          row_kernels::gated_backward(activation, &gate(r, 0), ones.data(), &dout(r, 0),
+                                      &dgate(r, 0), unused.data(), count);
+        });
+  }
+  HIPPOCRYPT_CHECK(gate.rows() == up.rows() && gate.cols() == up.cols());
   HIPPOCRYPT_CHECK(gate.rows() == dup.rows() && gate.cols() == dup.cols());
   for_each_stretch(gate.rows(), gate.cols(), are_dense(gate, up, dout, dgate, dup), threads,
                    [&](std::size_t r, std::size_t count) {

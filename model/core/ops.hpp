@@ -85,11 +85,11 @@ template <class T>
 void rope_backward(const RopeTableT<T>& table, std::span<const SequenceSpan> sequences,
                    MatrixViewT<T> dx, std::size_t threads = 1);
 
-/// out = f(gate)·up, f being `activation`; all (ffn, tokens).
+/// out = f(gate)·up, f being `activation`; all (ffn, tokens). An `up` without rows stands for ones.
 template <class T>
 void gated_forward(Activation activation, ConstMatrixViewT<T> gate, ConstMatrixViewT<T> up,
                    MatrixViewT<T> out, std::size_t threads = 1);
-/// dgate and dup are overwritten.
+/// dgate and dup, which has the shape of up, are overwritten.
 template <class T>
 void gated_backward(Activation activation, ConstMatrixViewT<T> gate, ConstMatrixViewT<T> up,
                     ConstMatrixViewT<T> dout, MatrixViewT<T> dgate, MatrixViewT<T> dup,

@@ -51,6 +51,10 @@ void gated(const T* gate, const T* up, T* out, std::size_t n) {
 }
 template <class T>
 void gated(Activation activation, const T* gate, const T* up, T* out, std::size_t n) {
+  if (activation == Activation::exact_gelu) {
+    for (std::size_t i = 0; i < n; ++i) out[i] = gate[i] * normal_cdf(gate[i]) * up[i];
+    return;
+  }
   if (activation == Activation::gelu) return gated<Activation::gelu>(gate, up, out, n);
   gated<Activation::silu>(gate, up, out, n);
 }
@@ -77,6 +81,13 @@ void gated_backward(const T* gate, const T* up, const T* dout, T* dgate, T* dup,
 template <class T>
 void gated_backward(Activation activation, const T* gate, const T* up, const T* dout, T* dgate,
                     T* dup, std::size_t n) {
+  if (activation == Activation::exact_gelu) {
+    for (std::size_t i = 0; i < n; ++i) {
+      dgate[i] = dout[i] * up[i] * (normal_cdf(gate[i]) + gate[i] * normal_density(gate[i]));
+      dup[i] = dout[i] * gate[i] * normal_cdf(gate[i]);
+    }
+    return;
+  }
   if (activation == Activation::gelu) {
     return gated_backward<Activation::gelu>(gate, up, dout, dgate, dup, n);
   }

@@ -4,6 +4,7 @@
 
 #include "model/core/activation.hpp"
 #include "model/core/exponential.hpp"
+#include "model/core/gelu.hpp"
 
 #if defined(__clang__)
 #define HIPPOCRYPT_INDEPENDENT _Pragma("clang loop vectorize(assume_safety)")
@@ -51,15 +52,34 @@ void gated_row_backward(const float* gate, const float* up, const float* dout, f
   }
 }
 
+void exact_gelu_row(const float* gate, const float* up, float* out, std::size_t n) {
+  HIPPOCRYPT_INDEPENDENT
+  for (std::size_t i = 0; i < n; ++i) out[i] = gate[i] * normal_cdf(gate[i]) * up[i];
+}
+
+void exact_gelu_row_backward(const float* gate, const float* up, const float* dout, float* dgate,
+                             float* dup, std::size_t n) {
+  HIPPOCRYPT_INDEPENDENT
+  for (std::size_t i = 0; i < n; ++i) {
+    const float share = normal_cdf(gate[i]);
+    dgate[i] = dout[i] * up[i] * (share + gate[i] * normal_density(gate[i]));
+    dup[i] = dout[i] * (gate[i] * share);
+  }
+}
+
 }  // namespace
 
 void gated(Activation activation, const float* gate, const float* up, float* out, std::size_t n) {
+  if (activation == Activation::exact_gelu) return exact_gelu_row(gate, up, out, n);
   if (activation == Activation::gelu) return gated_row<Activation::gelu>(gate, up, out, n);
   gated_row<Activation::silu>(gate, up, out, n);
 }
 
 void gated_backward(Activation activation, const float* gate, const float* up, const float* dout,
                     float* dgate, float* dup, std::size_t n) {
+  if (activation == Activation::exact_gelu) {
+    return exact_gelu_row_backward(gate, up, dout, dgate, dup, n);
+  }
   if (activation == Activation::gelu) {
     return gated_row_backward<Activation::gelu>(gate, up, dout, dgate, dup, n);
   }

@@ -16,7 +16,8 @@ namespace {
 struct BlockVectorKind {
   const char* name;
   bool ModelLiteral::*needs;        ///< null: every model has it
-  std::size_t ModelLiteral::*size;  ///< null: one value for each output of qkv
+  std::size_t ModelLiteral::*size;  ///< null: one value for each output of `group`
+  LinearGroup group = LinearGroup::qkv;
 };
 
 /// The rows are in the order of BlockVector.
@@ -28,6 +29,11 @@ constexpr std::array<BlockVectorKind, block_vectors.size()> block_vector_kinds{{
     {"k_norm", &ModelLiteral::qk_norm, &ModelLiteral::head_dim},
     {"post_attention_norm", &ModelLiteral::post_norms, &ModelLiteral::hidden},
     {"post_ffn_norm", &ModelLiteral::post_norms, &ModelLiteral::hidden},
+    {"out_bias", &ModelLiteral::out_bias, &ModelLiteral::hidden},
+    {"gate_up_bias", &ModelLiteral::ffn_bias, nullptr, LinearGroup::gate_up},
+    {"down_bias", &ModelLiteral::ffn_bias, &ModelLiteral::hidden},
+    {"attention_norm_bias", &ModelLiteral::norm_bias, &ModelLiteral::hidden},
+    {"ffn_norm_bias", &ModelLiteral::norm_bias, &ModelLiteral::hidden},
 }};
 
 template <class T>
@@ -72,8 +78,21 @@ bool has_vector(BlockVector vector, const ModelLiteral& model) {
 
 std::size_t size_of(BlockVector vector, const ModelConfig& config) {
   if (!has_vector(vector, config.literal())) return 0;
-  const auto size = block_vector_kinds.at(static_cast<std::size_t>(vector)).size;
-  return size == nullptr ? config.out_features(LinearGroup::qkv) : config.literal().*size;
+  const BlockVectorKind& kind = block_vector_kinds.at(static_cast<std::size_t>(vector));
+  return kind.size == nullptr ? config.out_features(kind.group) : config.literal().*kind.size;
+}
+
+const char* to_string(ModelVector vector) {
+  constexpr std::array names{"final_norm", "final_norm_bias", "embedding_norm",
+                             "embedding_norm_bias", "positions"};
+  return names.at(static_cast<std::size_t>(vector));
+}
+
+std::size_t size_of(ModelVector vector, const ModelConfig& config) {
+  const std::array has{config->has_final_norm, config->has_final_norm && config->norm_bias,
+                       config->is_encoder(), config->norm_bias, config->learned_positions};
+  if (!has.at(static_cast<std::size_t>(vector))) return 0;
+  return config->hidden * (vector == ModelVector::positions ? config->max_context : 1);
 }
 
 ParameterCounts parameter_counts(const ModelConfig& config) {
@@ -87,7 +106,7 @@ ParameterCounts parameter_counts(const ModelConfig& config) {
   out.frozen *= config->blocks;
   out.embedding = std::uint64_t{config->vocab} * config->hidden;
   out.head = config->tied_head ? 0 : out.embedding;
-  out.rest = config->hidden;
+  for (const ModelVector vector : model_vectors) out.rest += size_of(vector, config);
   for (const BlockVector vector : block_vectors) {
     out.rest += config->blocks * size_of(vector, config);
   }
@@ -135,7 +154,7 @@ ClientWeightsT<T> zero_client_weights(const ModelConfig& config) {
     const std::size_t size = size_of(vector, config);
     if (size != 0) out.of(vector).assign(config->blocks, std::vector<T>(size));
   }
-  out.final_norm.resize(config->hidden);
+  for (const ModelVector vector : model_vectors) out.of(vector).resize(size_of(vector, config));
   if (!config->tied_head) out.head = MatrixT<T>{config->vocab, config->hidden};
   return out;
 }
@@ -158,7 +177,9 @@ ClientWeightsT<T> convert_client(const ClientWeights& weights) {
   ClientWeightsT<T> out;
   out.embedding = convert_matrix<T>(weights.embedding);
   out.head = convert_matrix<T>(weights.head);
-  out.final_norm = convert_vector<T>(weights.final_norm);
+  for (const ModelVector vector : model_vectors) {
+    out.of(vector) = convert_vector<T>(weights.of(vector));
+  }
   for (const BlockVector vector : block_vectors) {
     for (const auto& block : weights.of(vector)) out.of(vector).push_back(convert_vector<T>(block));
   }
@@ -197,7 +218,10 @@ Status check_weights(const Model& model) {
     HIPPOCRYPT_TRY_VOID(
         check_matrix("the offered head", model.base.head, config->vocab, config->hidden));
   }
-  HIPPOCRYPT_TRY_VOID(check_vector("final_norm", client.final_norm, config->hidden));
+  for (const ModelVector vector : model_vectors) {
+    HIPPOCRYPT_TRY_VOID(
+        check_vector(to_string(vector), client.of(vector), size_of(vector, config)));
+  }
   HIPPOCRYPT_TRY_VOID(check_matrix("embedding", client.embedding, config->vocab, config->hidden));
   const std::size_t head_rows = config->tied_head ? 0 : config->vocab;
   const std::size_t head_cols = config->tied_head ? 0 : config->hidden;

@@ -1,5 +1,5 @@
 #pragma once
-// Weights of a Llama-family model, split by who holds them: the frozen matrices of the blocks
+// Weights of a model, split by who holds them: the frozen matrices of the blocks
 // belong to the blind server (and to the plain oracles), the rest to every hospital.
 
 #include <array>
@@ -44,12 +44,25 @@ enum class BlockVector : std::uint8_t {
   q_norm,
   k_norm,
   post_attention_norm,
-  post_ffn_norm
+  post_ffn_norm,
+  out_bias,
+  gate_up_bias,
+  down_bias,
+  attention_norm_bias,
+  ffn_norm_bias
 };
-inline constexpr std::array block_vectors{
-    BlockVector::attention_norm, BlockVector::ffn_norm, BlockVector::qkv_bias,
-    BlockVector::q_norm,         BlockVector::k_norm,   BlockVector::post_attention_norm,
-    BlockVector::post_ffn_norm};
+inline constexpr std::array block_vectors{BlockVector::attention_norm,
+                                          BlockVector::ffn_norm,
+                                          BlockVector::qkv_bias,
+                                          BlockVector::q_norm,
+                                          BlockVector::k_norm,
+                                          BlockVector::post_attention_norm,
+                                          BlockVector::post_ffn_norm,
+                                          BlockVector::out_bias,
+                                          BlockVector::gate_up_bias,
+                                          BlockVector::down_bias,
+                                          BlockVector::attention_norm_bias,
+                                          BlockVector::ffn_norm_bias};
 /// The name of its member of ClientWeightsT.
 const char* to_string(BlockVector vector);
 /// Whether a model of this shape has it.
@@ -57,12 +70,28 @@ bool has_vector(BlockVector vector, const ModelLiteral& model);
 /// How many values a block of this shape has of it; 0: the model has none.
 std::size_t size_of(BlockVector vector, const ModelConfig& config);
 
+/// The vectors that a model has once, in the order of hashes and files.
+enum class ModelVector : std::uint8_t {
+  final_norm,
+  final_norm_bias,
+  embedding_norm,
+  embedding_norm_bias,
+  positions
+};
+inline constexpr std::array model_vectors{ModelVector::final_norm, ModelVector::final_norm_bias,
+                                          ModelVector::embedding_norm,
+                                          ModelVector::embedding_norm_bias, ModelVector::positions};
+/// Returns the name of its member of ClientWeightsT.
+const char* to_string(ModelVector vector);
+/// Returns how many values it has; 0 if the model lacks it.
+std::size_t size_of(ModelVector vector, const ModelConfig& config);
+
 /// How many values a model of some shape has.
 struct ParameterCounts {
   std::uint64_t frozen = 0;  ///< the blocks' matrices: the blind server's
   std::uint64_t embedding = 0;
   std::uint64_t head = 0;  ///< 0 when tied
-  std::uint64_t rest = 0;  ///< gains and biases
+  std::uint64_t rest = 0;  ///< gains, biases and learned positions
   std::uint64_t client() const { return embedding + head + rest; }
   std::uint64_t total() const { return frozen + client(); }
 };
@@ -85,6 +114,12 @@ struct ClientWeightsT {
   std::vector<std::vector<T>> q_norm, k_norm;
   /// Per block, hidden gains; no blocks without post_norms.
   std::vector<std::vector<T>> post_attention_norm, post_ffn_norm;
+  /// An encoder may have these, with one value for each output of the matrix or norm.
+  std::vector<std::vector<T>> out_bias, gate_up_bias, down_bias, attention_norm_bias, ffn_norm_bias;
+  std::vector<T> final_norm_bias, embedding_norm, embedding_norm_bias;
+  /// Row p of (max_context, hidden) is added to the embedding of a sequence's token p. It includes
+  /// the embedding of token type 0, and RoBERTa's rows for padding are left out.
+  std::vector<T> positions;
 
   /// A hospital's part and a packed model leave both tables in their file, and `embedding` and
   /// `head` are empty.
@@ -104,14 +139,35 @@ struct ClientWeightsT {
   /// Per block; no blocks when the model has none.
   std::vector<std::vector<T>>& of(BlockVector vector) { return this->*member(vector); }
   const std::vector<std::vector<T>>& of(BlockVector vector) const { return this->*member(vector); }
+  /// Returns the values of one block, which are empty if the model has none.
+  std::span<const T> of(BlockVector vector, std::size_t block) const {
+    return of(vector).empty() ? std::span<const T>{} : of(vector).at(block);
+  }
+  std::vector<T>& of(ModelVector vector) { return this->*member(vector); }
+  const std::vector<T>& of(ModelVector vector) const { return this->*member(vector); }
 
  private:
+  static std::vector<T> ClientWeightsT::*member(ModelVector vector) {
+    constexpr std::array by_vector{&ClientWeightsT::final_norm, &ClientWeightsT::final_norm_bias,
+                                   &ClientWeightsT::embedding_norm,
+                                   &ClientWeightsT::embedding_norm_bias,
+                                   &ClientWeightsT::positions};
+    static_assert(by_vector.size() == model_vectors.size());
+    return by_vector.at(static_cast<std::size_t>(vector));
+  }
   static std::vector<std::vector<T>> ClientWeightsT::*member(BlockVector vector) {
-    constexpr std::array by_vector{
-        &ClientWeightsT::attention_norm, &ClientWeightsT::ffn_norm,
-        &ClientWeightsT::qkv_bias,       &ClientWeightsT::q_norm,
-        &ClientWeightsT::k_norm,         &ClientWeightsT::post_attention_norm,
-        &ClientWeightsT::post_ffn_norm};
+    constexpr std::array by_vector{&ClientWeightsT::attention_norm,
+                                   &ClientWeightsT::ffn_norm,
+                                   &ClientWeightsT::qkv_bias,
+                                   &ClientWeightsT::q_norm,
+                                   &ClientWeightsT::k_norm,
+                                   &ClientWeightsT::post_attention_norm,
+                                   &ClientWeightsT::post_ffn_norm,
+                                   &ClientWeightsT::out_bias,
+                                   &ClientWeightsT::gate_up_bias,
+                                   &ClientWeightsT::down_bias,
+                                   &ClientWeightsT::attention_norm_bias,
+                                   &ClientWeightsT::ffn_norm_bias};
     static_assert(by_vector.size() == block_vectors.size());
     return by_vector.at(static_cast<std::size_t>(vector));
   }

@@ -37,7 +37,7 @@ Status write_adapter_folder(const AdapterFolder& adapter, const std::filesystem:
 
 Status check_adapter_fits(const AdapterFolder& adapter, const ModelConfig& config) {
   for (const AdapterTensor& tensor : adapter.tensors) {
-    HIPPOCRYPT_TRY(const LoraTarget target, lora_target_named(config->foreign, tensor.module));
+    HIPPOCRYPT_TRY(const LoraTarget target, lora_target_named(config->modules(), tensor.module));
     const LoraTargetShape shape = lora_target_shape(config, target);
     const std::string stem = tensor_stem(adapter.config.foreign, tensor);
     if (tensor.block >= config->blocks) {

@@ -33,7 +33,7 @@ AdapterFolder to_adapter_folder(const LoraAdapter& adapter, std::string base_mod
 Result<LoraAdapter> to_lora_adapter(const AdapterFolder& folder, const ModelConfig& model) {
   LoraLiteral literal{folder.config.rank, folder.config.alpha, {}};
   for (const std::string& module : folder.config.target_modules) {
-    HIPPOCRYPT_TRY(const LoraTarget target, lora_target_named(model->foreign, module));
+    HIPPOCRYPT_TRY(const LoraTarget target, lora_target_named(model->modules(), module));
     literal.targets.push_back(target);
   }
   const auto& only = folder.config.only_blocks;

@@ -51,6 +51,11 @@ Matrix compose(const Matrix& reader, std::span<const float> gain, const Matrix& 
 }  // namespace
 
 Status offer_composed(Model& model, std::size_t threads) {
+  if (model.config->is_encoder()) {
+    return Error{Errc::unsupported,
+                 "two round trips a layer speed up generation, which an encoder does not do; leave "
+                 "out encryption.two_trips and --two-trips"};
+  }
   if (model.config->post_norms) {
     return Error{Errc::unsupported,
                  "this model normalises the outputs of o and down, so a layer needs four round "

@@ -73,10 +73,30 @@ float logit_error(ConstMatrixView head, const Matrix& exact, Matrix rounded) {
   return deviations[deviations.size() / 2];
 }
 
+/// Returns the median over the tokens of the error of their hidden states. Each channel counts in
+/// units of its standard deviation, so that large and constant channels hide nothing.
+float hidden_error(const Matrix& exact, const Matrix& rounded) {
+  const auto tokens = static_cast<float>(exact.cols());
+  std::vector<float> squares(exact.cols());
+  for (std::size_t r = 0; r < exact.rows(); ++r) {
+    float mean = 0, variance = 0;
+    for (const float value : exact.row(r)) mean += value / tokens;
+    for (const float value : exact.row(r)) variance += (value - mean) * (value - mean) / tokens;
+    for (std::size_t t = 0; t < exact.cols() && std::isnormal(variance); ++t) {
+      const float error = rounded(r, t) - exact(r, t);
+      squares[t] += error * error / variance;
+    }
+  }
+  std::ranges::sort(squares);
+  return std::sqrt(squares[squares.size() / 2] / static_cast<float>(exact.rows()));
+}
+
 }  // namespace
 
-ModelPacker::ModelPacker(const ModelConfig& config, Writer write, std::size_t threads)
+ModelPacker::ModelPacker(const ModelConfig& config, Writer write, std::size_t threads,
+                         Batch public_text)
     : write_{std::move(write)},
+      text_{public_text.tokens.empty() ? stand_in_text(config) : std::move(public_text)},
       threads_{threads},
       layouts_{packed_layouts(config)},
       fingerprint_{config, config->blocks} {}
@@ -91,7 +111,7 @@ Result<SharedBytes> ModelPacker::add_matrix(ConstMatrixView weights, ConstMatrix
 
 Status ModelPacker::add_block(const Model& model, std::uint32_t block) {
   if (block == 0) {
-    exact_.emplace(model, stand_in_text(model.config), threads_);
+    exact_.emplace(model, text_, threads_);
     coarse_.emplace(*exact_);
   }
   const BlockWeights& weights = model.base.blocks[block];
@@ -111,7 +131,7 @@ Status ModelPacker::finish(const Model& model) {
   const ConstMatrixView head = client.head_table();
   HIPPOCRYPT_TRY(const Matrix inputs, exact_->head_input(model));
   HIPPOCRYPT_TRY(Matrix rounded, coarse_->head_input(model));
-  for (std::size_t row = 0; row < head.rows(); row += packed_head_rows) {
+  for (std::size_t row = 0; next_ < layouts_.size(); row += packed_head_rows) {
     HIPPOCRYPT_TRY_VOID(
         add_matrix(head.row_block(row, std::min(packed_head_rows, head.rows() - row)), inputs));
   }
@@ -120,11 +140,15 @@ Status ModelPacker::finish(const Model& model) {
   for (const BlockVector vector : block_vectors) {
     for (const auto& values : client.of(vector)) HIPPOCRYPT_TRY_VOID(write_(raw_bytes(values)));
   }
-  HIPPOCRYPT_TRY_VOID(write_(raw_bytes(client.final_norm)));
+  for (const ModelVector vector : model_vectors) {
+    HIPPOCRYPT_TRY_VOID(write_(raw_bytes(client.of(vector))));
+  }
   const Hash256 fingerprint = fingerprint_.finish({});
   HIPPOCRYPT_TRY_VOID(write_(fingerprint));
   HIPPOCRYPT_TRY_VOID(write_(model_identity(fingerprint, client)));
-  return write_(raw_bytes(std::array{logit_error(head, inputs, std::move(rounded))}));
+  const float error = model.config->is_encoder() ? hidden_error(inputs, rounded)
+                                                 : logit_error(head, inputs, std::move(rounded));
+  return write_(raw_bytes(std::array{error}));
 }
 
 std::pair<SharedBytes, std::span<std::uint8_t>> aligned_bytes(std::size_t size) {

@@ -18,7 +18,8 @@ class ModelPacker {
  public:
   /// Takes the next bytes of the packed form.
   using Writer = std::function<Status(ByteView bytes)>;
-  ModelPacker(const ModelConfig& config, Writer write, std::size_t threads);
+  /// `public_text` replaces the random tokens, unless it is empty. It must not come from patients.
+  ModelPacker(const ModelConfig& config, Writer write, std::size_t threads, Batch public_text = {});
 
   /// Packs the next layer, as a BlockSink gets it. Errors: not_finite, those of the writer.
   Status add_block(const Model& model, std::uint32_t block);
@@ -30,6 +31,7 @@ class ModelPacker {
   Result<SharedBytes> add_matrix(ConstMatrixView weights, ConstMatrixView samples);
 
   Writer write_;
+  Batch text_;
   std::size_t threads_, next_ = 0;
   std::vector<PackedLayout> layouts_;
   ModelFingerprint fingerprint_;

@@ -47,7 +47,10 @@ Status read_client(ByteReader& reader, const ModelConfig& config, const SharedBy
       HIPPOCRYPT_TRY(values, reader.read_list<float>(size_of(vector, config)));
     }
   }
-  HIPPOCRYPT_TRY(client.final_norm, reader.read_list<float>(config->hidden));
+  for (const ModelVector vector : model_vectors) {
+    if (size_of(vector, config) == 0) continue;
+    HIPPOCRYPT_TRY(client.of(vector), reader.read_list<float>(size_of(vector, config)));
+  }
   return {};
 }
 
@@ -63,6 +66,7 @@ std::vector<PackedLayout> packed_layouts(const ModelConfig& config) {
     layouts.emplace_back(config.out_features(site.group), config.in_features(site.group),
                          finest_precision(config, site.block));
   }
+  if (config->is_encoder()) return layouts;
   for (std::size_t row = 0; row < config->vocab; row += packed_head_rows) {
     layouts.emplace_back(std::min(packed_head_rows, config->vocab - row), config->hidden,
                          head_precision(row));

@@ -22,6 +22,7 @@ class PackedOracle final : public LinearOracle {
   Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override {
     return multiply(Transpose::yes, site, dy);
   }
+  bool is_thread_safe() const override { return true; }
 
  private:
   Result<Matrix> multiply(Transpose transpose, LinearSite site, ConstMatrixView x) const;

@@ -28,6 +28,7 @@ class PlainFp32OracleT final : public LinearOracleT<T> {
   explicit PlainFp32OracleT(const BaseWeightsT<T>& weights, std::size_t threads = 1);
   Result<MatrixT<T>> forward(LinearSite site, ConstMatrixViewT<T> x) override;
   Result<MatrixT<T>> backward(LinearSite site, ConstMatrixViewT<T> dy) override;
+  bool is_thread_safe() const override { return std::is_same_v<T, float>; }
 
  private:
   const BaseWeightsT<T>& weights_;
@@ -61,6 +62,7 @@ class PlainInt8Oracle final : public LinearOracle {
 
   Result<Matrix> forward(LinearSite site, ConstMatrixView x) override;
   Result<Matrix> backward(LinearSite site, ConstMatrixView dy) override;
+  bool is_thread_safe() const override { return true; }
 
  private:
   const QuantizedMatrix& at(LinearSite site) const;

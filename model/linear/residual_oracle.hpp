@@ -32,6 +32,7 @@ class ResidualOracle final : public LinearOracle {
     return rounded_.calibrate(work);
   }
   void set_units(std::span<const std::size_t> tokens) override { rounded_.set_units(tokens); }
+  bool is_thread_safe() const override { return rounded_.is_thread_safe(); }
 
  private:
   /// y += R·x_J.

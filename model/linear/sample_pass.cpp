@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/core/norm.hpp"
 #include "model/core/numeric.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "model/transformer/block.hpp"
@@ -36,9 +37,7 @@ SamplePass::SamplePass(const Model& model, Batch batch, std::size_t threads)
     : model_{model},
       threads_{threads},
       batch_{std::move(batch)},
-      stream_{embed<float>(model.client.embedding_table(), batch_.tokens)} {
-  scale_embeddings<float>(model.config, stream_);
-}
+      stream_{first_stream<float>(model.config, model.client, batch_, threads)} {}
 
 Result<BlockInputs> SamplePass::next_block() {
   PlainFp32Oracle plain{model_.base, threads_};
@@ -56,10 +55,10 @@ Result<BlockInputs> SamplePass::next_block(LinearOracle& oracle) {
 }
 
 Result<Matrix> SamplePass::head_input(const Model& model) const {
-  Matrix h{stream_.rows(), stream_.cols()};
-  std::vector<float> inverse_rms(h.cols());
-  rms_norm_forward<float>(stream_, model.client.final_norm, model.config->rms_epsilon, h.view(),
-                          inverse_rms);
+  const StreamNormT<float> norm{model.config, model.client.final_norm, model.client.final_norm_bias,
+                                threads_};
+  std::vector<float> unused;
+  Matrix h = norm.forward(stream_, unused);
   if (all_finite(std::as_const(h).view())) return h;
   return Error{Errc::not_finite, "the model's activations overflow; its weights may be damaged"};
 }

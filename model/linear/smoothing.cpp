@@ -94,6 +94,11 @@ std::vector<float> smoothing_scales(std::span<const float> column_maxima,
 }
 
 Status smooth_model(Model& model, double strength, const ChannelMagnitudes* magnitudes) {
+  if (model.config->is_encoder()) {
+    return Error{Errc::unsupported,
+                 "an encoder cannot be smoothed, because its norms also feed the residual stream; "
+                 "use the model as it is"};
+  }
   if (!(strength >= 0.0 && strength <= 1.0)) {
     return Error{Errc::out_of_range, "the strength of smoothing must be between 0 and 1"};
   }

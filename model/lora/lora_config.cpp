@@ -60,9 +60,9 @@ std::string lora_module_path(const ForeignLayout& layout, std::size_t block, Lor
 }
 
 LoraTargetShape lora_target_shape(const ModelConfig& config, LoraTarget target) {
-  if (!config->foreign.empty()) {
-    const auto& matrix = config->foreign.matrices.at(static_cast<std::size_t>(target));
-    return {target, {}, 0, matrix.out, matrix.in};
+  if (!config->modules().empty()) {
+    const auto& matrix = config->modules().matrices.at(static_cast<std::size_t>(target));
+    return {target, matrix.group, matrix.row_begin, matrix.out, matrix.in};
   }
   const std::size_t query = config.query_width();
   const std::size_t kv = config.kv_width();
@@ -99,11 +99,14 @@ Result<LoraConfig> LoraConfig::create(LoraLiteral literal, const ModelConfig& mo
     return Error{Errc::out_of_range, "a LoRA target is named twice"};
   }
   for (const LoraTarget target : literal.targets) {
+    if (target > all_lora_targets(model->modules()).back()) {
+      return Error{Errc::out_of_range, "a LoRA target is not a matrix of this model"};
+    }
     const std::size_t in = lora_target_shape(model, target).in;
     if (literal.rank == 0 || literal.rank > in) {
       return Error{Errc::out_of_range,
                    fmt::format("LoRA rank is {}; {} takes 1 to {}", literal.rank,
-                               lora_target_name(model->foreign, target), in)};
+                               lora_target_name(model->modules(), target), in)};
     }
   }
   if (!std::isfinite(literal.alpha)) {
@@ -113,7 +116,7 @@ Result<LoraConfig> LoraConfig::create(LoraLiteral literal, const ModelConfig& mo
     return Error{Errc::out_of_range,
                  fmt::format("LoRA alpha is {}; it must be above 0", literal.alpha)};
   }
-  return LoraConfig{std::move(literal), model->foreign};
+  return LoraConfig{std::move(literal), model->modules()};
 }
 
 Hash256 LoraConfig::fingerprint() const {

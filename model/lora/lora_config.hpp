@@ -13,7 +13,7 @@
 
 namespace hippocrypt::model {
 
-/// In a foreign model, a target is an index into ForeignLayout::matrices.
+/// In an encoder or a foreign model, a target is an index into ModelLiteral::modules().
 enum class LoraTarget : std::uint8_t { q = 0, k, v, o, gate, up, down };
 inline constexpr std::size_t lora_target_count = 7;
 
@@ -22,7 +22,7 @@ const char* to_string(LoraTarget target);
 /// Errors: out_of_range, naming the seven that exist.
 Result<LoraTarget> lora_target_from_string(std::string_view name);
 
-// These also serve foreign models; an empty layout stands for our own families.
+// These take ModelLiteral::modules(); an empty layout stands for our own decoders.
 std::vector<LoraTarget> all_lora_targets(const ForeignLayout& layout);
 std::string lora_target_name(const ForeignLayout& layout, LoraTarget target);
 /// Takes a lora_target_name(), whose "_proj" may be left out. Errors: out_of_range.

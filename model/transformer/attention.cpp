@@ -20,10 +20,16 @@ namespace {
 using attention::Tile;
 using attention::tile_queries;
 
-Tile make_tile(const SequenceSpan& span, std::size_t column, std::size_t reach) {
+Tile make_tile(const ModelConfig& config, std::size_t block, const SequenceSpan& span,
+               std::size_t column) {
+  const std::size_t reach = config.window_of(block);
   const std::size_t position = span.past + column;
   const std::size_t hidden = reach == 0 || position < reach ? 0 : position + 1 - reach;
-  return {column, hidden, position - hidden, std::min(tile_queries, span.count - column), reach};
+  const std::size_t count = std::min(tile_queries, span.count - column);
+  const std::size_t to_each_side = reach == 0 ? span.count : reach - 1;
+  const std::size_t ahead = config->is_encoder() ? to_each_side : 0;
+  const std::size_t after = std::min(ahead, span.count - column - count);
+  return {column, hidden, position - hidden, count, reach, ahead, after};
 }
 
 /// Row ranges of one head within qkv.
@@ -48,7 +54,7 @@ MatrixViewT<T> window(MatrixViewT<T> x, std::size_t row, std::size_t rows, std::
   return x.row_block(row, rows).columns(column, columns);
 }
 
-/// The same as causal_softmax, bit for bit, for a single query, which sees all keys: they lie side
+/// The same as masked_softmax, bit for bit, for a single query, which sees all keys: they lie side
 /// by side, so that the exponentials of many are taken at once.
 template <class T>
 void softmax_of_one(T scale, std::span<T> scores) {
@@ -69,7 +75,7 @@ void softmax_of_one(T scale, std::span<T> scores) {
 
 /// scores (keys, queries) → probabilities over the keys of every column, 0 where it sees none.
 template <class T>
-void causal_softmax(const Tile& tile, T scale, MatrixViewT<T> scores) {
+void masked_softmax(const Tile& tile, T scale, MatrixViewT<T> scores) {
   if (tile.count == 1) return softmax_of_one(scale, std::span{scores.row(0).data(), tile.keys()});
   std::array<T, tile_queries> largest{};
   std::array<T, tile_queries> sum{};
@@ -120,7 +126,7 @@ void for_tiles_of_group(const ModelConfig& config, const SequenceSpan& span, std
   const std::size_t group = config->heads / config->kv_heads;
   for (std::size_t head = kv_head * group; head < (kv_head + 1) * group; ++head) {
     for (std::size_t column = 0; column < span.count; column += tile_queries) {
-      body(head, make_tile(span, column, config.window_of(block)));
+      body(head, make_tile(config, block, span, column));
     }
   }
 }
@@ -186,7 +192,7 @@ void weigh_keys(const ModelConfig& config, const Tile& tile, const HeadTile<T>& 
   if (config->attention == Attention::gaussian) {
     attention::gaussian_kernel(tile, score_scale<T>(config), head.query, head.key, weights);
   } else {
-    causal_softmax(tile, score_scale<T>(config), weights);
+    masked_softmax(tile, score_scale<T>(config), weights);
   }
 }
 
@@ -275,7 +281,7 @@ void attention_extend(const ModelConfig& config, std::span<const SequenceSpan> s
         const auto key_rows = cache.keys(block, kv_head, span.past + span.count);
         const auto value_rows = cache.values(block, kv_head, span.past + span.count);
         if (span.count == 1 && config->attention == Attention::softmax) {
-          const Tile tile = make_tile(span, 0, config.window_of(block));
+          const Tile tile = make_tile(config, block, span, 0);
           return attend_with_one_token<T>(config,
                                           window(qkv, kv_head * width, width, span.begin, 1),
                                           key_rows.row_block(tile.hidden, tile.keys()),

@@ -1,5 +1,5 @@
 #pragma once
-// Causal grouped-query attention over packed sequences that cannot see each other. Scores are kept
+// Grouped-query attention over packed sequences that cannot see each other. Scores are kept
 // as (keys, queries), so that every inner loop runs along queries, one tile of queries at a time;
 // the backward recomputes probabilities instead of storing them.
 
@@ -19,6 +19,7 @@ namespace hippocrypt::model {
 /// k; v] after the rotary embedding, out (heads·head_dim, tokens), zero at dummies. Threads, here
 /// and below, share heads and sequences; the result does not depend on their number.
 /// Attention::gaussian has the weights of gaussian_kernel.hpp in place of the softmax.
+/// In an encoder, a token also sees the tokens u > t, as far as it sees back.
 template <class T>
 void attention_forward(const ModelConfig& config, std::span<const SequenceSpan> sequences,
                        std::size_t block, ConstMatrixViewT<T> qkv, MatrixViewT<T> out,

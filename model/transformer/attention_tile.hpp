@@ -16,9 +16,11 @@ struct Tile {
   std::size_t hidden;  ///< tokens of the sequence that no query of the tile sees any more
   std::size_t first, count;
   std::size_t reach;  ///< tokens that a query sees, itself included; 0: all before it
-  std::size_t keys() const { return first + count; }
+  std::size_t ahead;  ///< later tokens that a query may see; 0 in a decoder
+  std::size_t after;  ///< keys that follow the last query
+  std::size_t keys() const { return first + count + after; }
   /// The queries [begin, end) see `key`.
-  std::size_t begin(std::size_t key) const { return key > first ? key - first : 0; }
+  std::size_t begin(std::size_t key) const { return key - std::min(key, first + ahead); }
   std::size_t end(std::size_t key) const {
     return reach == 0 ? count : std::min(count, key + reach - std::min(key + reach, first));
   }

@@ -6,22 +6,12 @@
 #include <cstdint>
 #include <utility>
 
-#include "base/parallel.hpp"
 #include "model/core/numeric.hpp"
 #include "model/transformer/attention.hpp"
+#include "model/transformer/branch_norm.hpp"
 
 namespace hippocrypt::model {
 namespace {
-
-template <class T>
-void add(const MatrixT<T>& from, MatrixT<T>& to, std::size_t threads) {
-  HIPPOCRYPT_CHECK(from.rows() == to.rows() && from.cols() == to.cols());
-  run_ranges(to.size(), rows_a_piece(0), threads, [&](std::size_t begin, std::size_t count) {
-    const T* const in = from.data() + begin;
-    T* const out = to.data() + begin;
-    for (std::size_t i = 0; i < count; ++i) out[i] += in[i];
-  });
-}
 
 Status check_answer(LinearSite site, std::size_t rows, std::size_t cols, std::size_t want_rows,
                     std::size_t want_cols) {
@@ -82,15 +72,6 @@ class Products {
   std::size_t block_;
 };
 
-/// y[r] += bias[r] in every column: what the server, which has no biases, leaves out.
-template <class T>
-void add_bias(std::span<const T> bias, MatrixT<T>& y) {
-  HIPPOCRYPT_CHECK(bias.size() == y.rows());
-  for (std::size_t r = 0; r < y.rows(); ++r) {
-    for (T& value : y.row(r)) value += bias[r];
-  }
-}
-
 /// dbias += the sums of dy's rows.
 template <class T>
 void add_bias_gradient(const MatrixT<T>& dy, std::span<T> dbias) {
@@ -107,64 +88,35 @@ MatrixT<T>& slot(std::array<MatrixT<T>, linear_group_count>& matrices, LinearGro
   return matrices[static_cast<std::size_t>(group)];
 }
 
+/// Returns the input of down, from the output of gate_up.
 template <class T>
-std::span<T> gain_sink(const BlockSinksT<T>& sinks,
-                       std::vector<std::vector<T>> ClientWeightsT<T>::*gains, std::size_t block) {
-  if (sinks.gradient == nullptr) return {};
-  return (sinks.gradient->*gains).at(block);
+MatrixT<T> activate(const BlockContextT<T>& context, const MatrixT<T>& gate_up) {
+  const PhaseTimer::Span span{context.options.timer, "elementwise"};
+  const std::size_t ffn = context.config->ffn, up = gate_up.rows() - ffn;
+  MatrixT<T> act = MatrixT<T>::for_overwrite(ffn, gate_up.cols());
+  gated_forward<T>(context.config->activation, gate_up.view().row_block(0, ffn),
+                   gate_up.view().row_block(ffn, up), act.view(), context.options.threads);
+  return act;
 }
 
-/// The element-wise operations, timed.
 template <class T>
-struct Elementwise {
-  const TransformerOptions& options;
-  Activation activation;
-  explicit Elementwise(const BlockContextT<T>& context)
-      : options{context.options}, activation{context.config->activation} {}
+MatrixT<T> activate_backward(const BlockContextT<T>& context, const MatrixT<T>& gate_up,
+                             const MatrixT<T>& dact) {
+  const PhaseTimer::Span span{context.options.timer, "elementwise"};
+  const std::size_t ffn = context.config->ffn, up = gate_up.rows() - ffn;
+  MatrixT<T> d = MatrixT<T>::for_overwrite(gate_up.rows(), gate_up.cols());
+  gated_backward<T>(context.config->activation, gate_up.view().row_block(0, ffn),
+                    gate_up.view().row_block(ffn, up), dact, d.view().row_block(0, ffn),
+                    d.view().row_block(ffn, up), context.options.threads);
+  return d;
+}
 
-  PhaseTimer::Span span() const { return PhaseTimer::Span{options.timer, "elementwise"}; }
-
-  void norm(const MatrixT<T>& x, const std::vector<T>& gain, double epsilon, MatrixT<T>& h,
-            std::vector<T>& inverse_rms) const {
-    const auto timed = span();
-    rms_norm_forward<T>(x, gain, epsilon, h.view(), inverse_rms, options.threads);
-  }
-  MatrixT<T> normalised(const MatrixT<T>& x, const std::vector<T>& gain,
-                        const std::vector<T>& inverse_rms) const {
-    const auto timed = span();
-    MatrixT<T> h = MatrixT<T>::for_overwrite(x.rows(), x.cols());
-    rms_norm_apply<T>(x, gain, inverse_rms, h.view(), options.threads);
-    return h;
-  }
-  void norm_backward(const MatrixT<T>& x, const std::vector<T>& gain,
-                     const std::vector<T>& inverse_rms, const MatrixT<T>& dh, MatrixT<T>& d,
-                     std::span<T> dgain) const {
-    const auto timed = span();
-    rms_norm_backward<T>(x, gain, inverse_rms, dh, d.view(), dgain, options.threads);
-  }
-  /// gate_up (2·ffn, tokens).
-  MatrixT<T> gated(const MatrixT<T>& gate_up) const {
-    const auto timed = span();
-    const std::size_t ffn = gate_up.rows() / 2;
-    MatrixT<T> act = MatrixT<T>::for_overwrite(ffn, gate_up.cols());
-    gated_forward<T>(activation, gate_up.view().row_block(0, ffn),
-                     gate_up.view().row_block(ffn, ffn), act.view(), options.threads);
-    return act;
-  }
-  MatrixT<T> gated_backward(const MatrixT<T>& gate_up, const MatrixT<T>& dact) const {
-    const auto timed = span();
-    const std::size_t ffn = gate_up.rows() / 2;
-    MatrixT<T> d = MatrixT<T>::for_overwrite(gate_up.rows(), gate_up.cols());
-    model::gated_backward<T>(activation, gate_up.view().row_block(0, ffn),
-                             gate_up.view().row_block(ffn, ffn), dact, d.view().row_block(0, ffn),
-                             d.view().row_block(ffn, ffn), options.threads);
-    return d;
-  }
-  void add_to(const MatrixT<T>& from, MatrixT<T>& to) const {
-    const auto timed = span();
-    add<T>(from, to, options.threads);
-  }
-};
+/// Adds a bias of the block, which the server does not know, if the model has it.
+template <class T>
+void add_block_bias(const BlockContextT<T>& context, std::size_t block, BlockVector bias,
+                    MatrixT<T>& y) {
+  add_bias<T>(context.weights.of(bias, block), y.view(), context.options.threads);
+}
 
 /// Queries and keys are neighbours, so one call turns both.
 template <class T>
@@ -182,8 +134,8 @@ template <class T>
 Status ffn_backward(const BlockContextT<T>& context, std::size_t block, BlockCacheT<T>& cache,
                     const BlockSinksT<T>& sinks, MatrixT<T>& d) {
   const Products<T> products{context, block};
-  const Elementwise<T> elementwise{context};
-  const std::vector<T>& gain = context.weights.ffn_norm.at(block);
+  const BranchNormT<T> norm{context, block, BlockVector::ffn_norm, &cache};
+  norm.leave_backward(d);
   MatrixT<T> scratch;
   const MatrixT<T>& ddown =
       inner_norms(context, block)
@@ -191,19 +143,17 @@ Status ffn_backward(const BlockContextT<T>& context, std::size_t block, BlockCac
   HIPPOCRYPT_TRY(const MatrixT<T> dact, products.backward(LinearGroup::down, ddown, sinks));
   if (products.taped(LinearGroup::down, sinks)) slot(sinks.tape->dy, LinearGroup::down) = ddown;
   if (products.inputs_taped(LinearGroup::down, sinks)) {
-    slot(sinks.tape->x, LinearGroup::down) = elementwise.gated(cache.gate_up);
+    slot(sinks.tape->x, LinearGroup::down) = activate(context, cache.gate_up);
   }
-  MatrixT<T> dgate_up = elementwise.gated_backward(cache.gate_up, dact);
+  MatrixT<T> dgate_up = activate_backward(context, cache.gate_up, dact);
   HIPPOCRYPT_TRY(const MatrixT<T> dh, products.backward(LinearGroup::gate_up, dgate_up, sinks));
   if (products.taped(LinearGroup::gate_up, sinks)) {
     slot(sinks.tape->dy, LinearGroup::gate_up) = std::move(dgate_up);
   }
   if (products.inputs_taped(LinearGroup::gate_up, sinks)) {
-    slot(sinks.tape->x, LinearGroup::gate_up) =
-        elementwise.normalised(cache.x_mid, gain, cache.inverse_rms_ffn);
+    slot(sinks.tape->x, LinearGroup::gate_up) = norm.enter_again(cache.x_mid);
   }
-  elementwise.norm_backward(cache.x_mid, gain, cache.inverse_rms_ffn, dh, d,
-                            gain_sink(sinks, &ClientWeightsT<T>::ffn_norm, block));
+  norm.enter_backward(cache.x_mid, dh, d, sinks.gradient);
   return {};
 }
 
@@ -217,12 +167,14 @@ MatrixT<T> block_attention(const BlockContextT<T>& context, std::size_t block, M
   const std::size_t threads = context.options.threads;
   MatrixT<T> attended = MatrixT<T>::for_overwrite(config.query_width(), qkv.cols());
   const PhaseTimer::Span span{context.options.timer, "attention"};
-  if (config->qkv_bias) add_bias<T>(context.weights.qkv_bias.at(block), qkv);
+  add_block_bias(context, block, BlockVector::qkv_bias, qkv);
   const MatrixViewT<T> turned = queries_and_keys(config, qkv);
   inner.forward(BlockVector::q_norm, turned.row_block(0, config.query_width()), inner_caches);
   inner.forward(BlockVector::k_norm, turned.row_block(config.query_width(), config.kv_width()),
                 inner_caches);
-  rope_forward<T>(context.ropes.at(block), context.sequences, turned, threads);
+  if (!config->learned_positions) {
+    rope_forward<T>(context.ropes.at(block), context.sequences, turned, threads);
+  }
   if (context.kv_caches.empty()) {
     attention_forward<T>(config, context.sequences, block, qkv, attended.view(), threads);
   } else {
@@ -236,42 +188,38 @@ template <class T>
 Result<MatrixT<T>> block_forward(const BlockContextT<T>& context, std::size_t block, MatrixT<T> x,
                                  BlockCacheT<T>* cache) {
   HIPPOCRYPT_CHECK(cache == nullptr || context.kv_caches.empty());
-  const ModelConfig& config = context.config;
   const Products<T> products{context, block};
-  const Elementwise<T> elementwise{context};
   const InnerNormsT<T> inner = inner_norms(context, block);
   InnerNormCachesT<T>* const inner_caches = cache == nullptr ? nullptr : &cache->inner_norms;
-  const std::size_t tokens = x.cols();
-  const double epsilon = config->rms_epsilon;
   std::vector<MatrixT<T>>* ax = nullptr;
   if (cache != nullptr && context.adapter != nullptr) {
     cache->ax.resize(context.adapter->shapes().size());
     ax = &cache->ax;
   }
-  std::vector<T> inverse_rms(tokens);
-  MatrixT<T> h = MatrixT<T>::for_overwrite(config->hidden, tokens);
-  elementwise.norm(x, context.weights.attention_norm.at(block), epsilon, h, inverse_rms);
-  if (cache != nullptr) cache->inverse_rms_attention = inverse_rms;
-
-  HIPPOCRYPT_TRY(MatrixT<T> qkv, products.forward(LinearGroup::qkv, h, ax));
+  MatrixT<T> h;
+  const BranchNormT<T> first{context, block, BlockVector::attention_norm, cache};
+  HIPPOCRYPT_TRY(MatrixT<T> qkv, products.forward(LinearGroup::qkv, first.enter(x, h), ax));
   MatrixT<T> attended = block_attention<T>(context, block, qkv, inner_caches);
   HIPPOCRYPT_TRY(MatrixT<T> x_mid, products.forward(LinearGroup::attention_out, attended, ax));
+  add_block_bias(context, block, BlockVector::out_bias, x_mid);
   inner.forward(BlockVector::post_attention_norm, x_mid.view(), inner_caches);
-  elementwise.add_to(x, x_mid);
+  first.leave(x, x_mid);
 
-  elementwise.norm(x_mid, context.weights.ffn_norm.at(block), epsilon, h, inverse_rms);
-  HIPPOCRYPT_TRY(MatrixT<T> gate_up, products.forward(LinearGroup::gate_up, h, ax));
-  const MatrixT<T> act = elementwise.gated(gate_up);
+  const BranchNormT<T> second{context, block, BlockVector::ffn_norm, cache};
+  HIPPOCRYPT_TRY(MatrixT<T> gate_up,
+                 products.forward(LinearGroup::gate_up, second.enter(x_mid, h), ax));
+  add_block_bias(context, block, BlockVector::gate_up_bias, gate_up);
+  const MatrixT<T> act = activate(context, gate_up);
   HIPPOCRYPT_TRY(MatrixT<T> y, products.forward(LinearGroup::down, act, ax));
+  add_block_bias(context, block, BlockVector::down_bias, y);
   inner.forward(BlockVector::post_ffn_norm, y.view(), inner_caches);
-  elementwise.add_to(x_mid, y);
+  second.leave(x_mid, y);
   if (cache != nullptr) {
     cache->x = std::move(x);
     cache->qkv = std::move(qkv);
     cache->context = std::move(attended);
     cache->x_mid = std::move(x_mid);
     cache->gate_up = std::move(gate_up);
-    cache->inverse_rms_ffn = std::move(inverse_rms);
   }
   return y;
 }
@@ -283,7 +231,6 @@ Result<MatrixT<T>> block_backward(const BlockContextT<T>& context, std::size_t b
   HIPPOCRYPT_CHECK(sinks.tape == nullptr || context.adapter != nullptr);
   const ModelConfig& config = context.config;
   const Products<T> products{context, block};
-  const Elementwise<T> elementwise{context};
   const std::size_t threads = context.options.threads;
   if (sinks.tape != nullptr) {
     sinks.tape->ax = std::move(cache.ax);
@@ -292,6 +239,8 @@ Result<MatrixT<T>> block_backward(const BlockContextT<T>& context, std::size_t b
   MatrixT<T> d = std::move(dy);
   HIPPOCRYPT_TRY_VOID(ffn_backward(context, block, cache, sinks, d));
 
+  const BranchNormT<T> norm{context, block, BlockVector::attention_norm, &cache};
+  norm.leave_backward(d);
   const InnerNormsT<T> inner = inner_norms(context, block);
   MatrixT<T> scratch;
   const MatrixT<T>& dout = inner.backward(BlockVector::post_attention_norm, cache.inner_norms, d,
@@ -310,7 +259,9 @@ Result<MatrixT<T>> block_backward(const BlockContextT<T>& context, std::size_t b
     attention_backward<T>(config, context.sequences, block, cache.qkv, dattended, dqkv.view(),
                           threads);
     const MatrixViewT<T> dturned = queries_and_keys(config, dqkv);
-    rope_backward<T>(context.ropes.at(block), context.sequences, dturned, threads);
+    if (!config->learned_positions) {
+      rope_backward<T>(context.ropes.at(block), context.sequences, dturned, threads);
+    }
     inner.backward_in_place(BlockVector::q_norm, cache.inner_norms,
                             dturned.row_block(0, config.query_width()), sinks.gradient);
     inner.backward_in_place(BlockVector::k_norm, cache.inner_norms,
@@ -321,11 +272,9 @@ Result<MatrixT<T>> block_backward(const BlockContextT<T>& context, std::size_t b
     }
   }
 
-  const std::vector<T>& gain = context.weights.attention_norm.at(block);
   if (want_input_gradient) {
     HIPPOCRYPT_TRY(const MatrixT<T> dh, products.backward(LinearGroup::qkv, dqkv, sinks));
-    elementwise.norm_backward(cache.x, gain, cache.inverse_rms_attention, dh, d,
-                              gain_sink(sinks, &ClientWeightsT<T>::attention_norm, block));
+    norm.enter_backward(cache.x, dh, d, sinks.gradient);
   } else {
     products.adapter_backward(LinearGroup::qkv, dqkv, nullptr, sinks);
   }
@@ -333,8 +282,7 @@ Result<MatrixT<T>> block_backward(const BlockContextT<T>& context, std::size_t b
     slot(sinks.tape->dy, LinearGroup::qkv) = std::move(dqkv);
   }
   if (products.inputs_taped(LinearGroup::qkv, sinks)) {
-    slot(sinks.tape->x, LinearGroup::qkv) =
-        elementwise.normalised(cache.x, gain, cache.inverse_rms_attention);
+    slot(sinks.tape->x, LinearGroup::qkv) = norm.enter_again(cache.x);
   }
   return d;
 }
@@ -366,7 +314,7 @@ void block_top_gradient(const BlockContextT<T>& context, std::size_t block, cons
     if (group == LinearGroup::attention_out) {
       x = std::move(cache.context);
     } else if (group == LinearGroup::down) {
-      x = Elementwise<T>{context}.gated(cache.gate_up);
+      x = activate(context, cache.gate_up);
     } else {
       x = MatrixT<T>{config.in_features(group), d.cols()};  // its gradient is 0 whatever it is
     }

@@ -1,5 +1,5 @@
 #pragma once
-// One Llama block, forward and backward, over a LinearOracle. Internal to the transformer.
+// One block, forward and backward, over a LinearOracle. Internal to the transformer.
 
 #include <span>
 #include <vector>
@@ -38,11 +38,11 @@ struct BlockCacheT {
   MatrixT<T> x;        ///< input (hidden, tokens)
   MatrixT<T> qkv;      ///< after the rotary embedding
   MatrixT<T> context;  ///< output of the attention
-  MatrixT<T> x_mid;    ///< after the attention's residual
+  MatrixT<T> x_mid;    ///< after the attention's residual, and its norm if that follows
   MatrixT<T> gate_up;
   std::vector<T> inverse_rms_attention, inverse_rms_ffn;  ///< per token
-  InnerNormCachesT<T> inner_norms;
-  std::vector<MatrixT<T>> ax;  ///< per adapted matrix
+  InnerNormCachesT<T> inner_norms;  ///< It also keeps the inputs of norms that follow the sums.
+  std::vector<MatrixT<T>> ax;       ///< per adapted matrix
 };
 
 /// Where the backward of one block leaves what somebody asked for; null members are not wanted.

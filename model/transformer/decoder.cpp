@@ -42,6 +42,11 @@ DecoderT<T>::DecoderT(const ModelConfig& config, const ClientWeightsT<T>& weight
 
 template <class T>
 Result<Batch> DecoderT<T>::batch_of(std::span<const ContinuationT<T>> next) const {
+  if (config_->is_encoder()) {
+    return Error{Errc::unsupported,
+                 "this model is an encoder, which cannot continue a text; use it with extract or "
+                 "classify, or choose a decoder"};
+  }
   Batch batch;
   for (const ContinuationT<T>& part : next) {
     HIPPOCRYPT_TRY_VOID(check_tokens(part.tokens, config_));

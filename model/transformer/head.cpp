@@ -11,6 +11,7 @@
 #include "base/gemm/gemm.hpp"
 #include "base/gemm/gemm_int16.hpp"
 #include "base/parallel.hpp"
+#include "model/core/norm.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/weights.hpp"
 #include "model/transformer/chunked_softmax.hpp"
@@ -99,6 +100,27 @@ void scale_embeddings(const ModelConfig& config, MatrixT<T>& x) {
   if (config->embedding_scale == 1.0) return;
   const T scale = from_double<T>(config->embedding_scale);
   for (T& value : x.values()) value *= scale;
+}
+
+template <class T>
+MatrixT<T> first_stream(const ModelConfig& config, const ClientWeightsT<T>& weights,
+                        const Batch& batch, std::size_t threads) {
+  MatrixT<T> x = batch.inputs.size() == 0 ? embed<T>(weights.embedding_table(), batch.tokens)
+                                          : convert_matrix<T>(batch.inputs);
+  if (batch.first_block > 0) return x;
+  scale_embeddings<T>(config, x);
+  if (!config->is_encoder()) return x;
+  HIPPOCRYPT_CHECK(weights.positions.size() == size_of(ModelVector::positions, config));
+  for (std::size_t r = 0; r < x.rows() && config->learned_positions; ++r) {
+    for (const SequenceSpan& span : batch.sequences) {
+      for (std::size_t p = 0; p < span.count; ++p) {
+        x(r, span.begin + p) += weights.positions[p * x.rows() + r];
+      }
+    }
+  }
+  const StreamNormT<T> norm{config, weights.embedding_norm, weights.embedding_norm_bias, threads};
+  std::vector<T> unused;
+  return norm.forward(x, unused);
 }
 
 template <class T>
@@ -346,19 +368,21 @@ Result<MatrixT<T>> blind_head_logits(LinearOracleT<T>& oracle, std::size_t vocab
 }
 
 // NOLINTBEGIN(bugprone-macro-parentheses): a type cannot stand in parentheses
-#define HIPPOCRYPT_INSTANTIATE(T)                                                               \
-  template MatrixT<T> embed<T>(ConstMatrixViewT<T>, std::span<const std::uint32_t>);            \
-  template void scale_embeddings<T>(const ModelConfig&, MatrixT<T>&);                           \
-  template void embed_backward<T>(ConstMatrixViewT<T>, std::span<const std::uint32_t>,          \
-                                  MatrixT<T>&);                                                 \
-  template LossReportT<T> head_loss<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, const Batch&,  \
-                                       const HeadSinksT<T>&, std::size_t, const HeadProducts&); \
-  template MatrixT<T> head_logits<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, std::size_t,     \
-                                     const HeadProducts&);                                      \
-  template Result<LossReportT<T>> blind_head_loss<T>(LinearOracleT<T>&, ConstMatrixViewT<T>,    \
-                                                     ConstMatrixViewT<T>, const Batch&,         \
-                                                     const HeadSinksT<T>&, std::size_t);        \
-  template Result<MatrixT<T>> blind_head_logits<T>(LinearOracleT<T>&, std::size_t,              \
+#define HIPPOCRYPT_INSTANTIATE(T)                                                                 \
+  template MatrixT<T> embed<T>(ConstMatrixViewT<T>, std::span<const std::uint32_t>);              \
+  template void scale_embeddings<T>(const ModelConfig&, MatrixT<T>&);                             \
+  template MatrixT<T> first_stream<T>(const ModelConfig&, const ClientWeightsT<T>&, const Batch&, \
+                                      std::size_t);                                               \
+  template void embed_backward<T>(ConstMatrixViewT<T>, std::span<const std::uint32_t>,            \
+                                  MatrixT<T>&);                                                   \
+  template LossReportT<T> head_loss<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, const Batch&,    \
+                                       const HeadSinksT<T>&, std::size_t, const HeadProducts&);   \
+  template MatrixT<T> head_logits<T>(ConstMatrixViewT<T>, ConstMatrixViewT<T>, std::size_t,       \
+                                     const HeadProducts&);                                        \
+  template Result<LossReportT<T>> blind_head_loss<T>(LinearOracleT<T>&, ConstMatrixViewT<T>,      \
+                                                     ConstMatrixViewT<T>, const Batch&,           \
+                                                     const HeadSinksT<T>&, std::size_t);          \
+  template Result<MatrixT<T>> blind_head_logits<T>(LinearOracleT<T>&, std::size_t,                \
                                                    ConstMatrixViewT<T>);
 // NOLINTEND(bugprone-macro-parentheses)
 HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)

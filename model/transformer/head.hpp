@@ -8,6 +8,7 @@
 #include "base/matrix.hpp"
 #include "model/core/batch.hpp"
 #include "model/core/linear_oracle.hpp"
+#include "model/core/weights.hpp"
 
 namespace hippocrypt::model {
 
@@ -18,6 +19,11 @@ MatrixT<T> embed(ConstMatrixViewT<T> embedding, std::span<const std::uint32_t> t
 /// Embeddings as the first block takes them, in place; of their gradient the same.
 template <class T>
 void scale_embeddings(const ModelConfig& config, MatrixT<T>& x);
+
+/// Returns the residual stream (hidden, tokens) before the batch's first block.
+template <class T>
+MatrixT<T> first_stream(const ModelConfig& config, const ClientWeightsT<T>& weights,
+                        const Batch& batch, std::size_t threads);
 
 /// gradient (vocab, hidden) += the columns of dx at the rows of their tokens.
 template <class T>

@@ -5,11 +5,13 @@
 #include <utility>
 #include <vector>
 
+#include "model/core/norm.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/ops.hpp"
 #include "model/transformer/block.hpp"
 #include "model/transformer/external_engine.hpp"
 #include "model/transformer/head.hpp"
+#include "model/transformer/sequence_groups.hpp"
 #include "model/transformer/spilled_cache.hpp"
 
 namespace hippocrypt::model {
@@ -21,11 +23,11 @@ std::size_t longest(const Batch& batch) {
   return result;
 }
 
-/// The tokens' embeddings, or what stands in for them (hidden, tokens).
-template <class T>
-MatrixT<T> embeddings_of(const Batch& batch, ConstMatrixViewT<T> embedding) {
-  if (batch.inputs.size() == 0) return embed<T>(embedding, batch.tokens);
-  return convert_matrix<T>(batch.inputs);
+Status check_predicts_tokens(const ModelConfig& config) {
+  if (!config->is_encoder()) return {};
+  return Error{Errc::unsupported,
+               "this model is an encoder, which predicts no next token; use it with extract or "
+               "classify, or choose a decoder"};
 }
 
 }  // namespace
@@ -49,8 +51,7 @@ struct TransformerT<T>::Pass {
   /// The embedded tokens after the first `blocks` blocks.
   Result<MatrixT<T>> residual_stream(std::size_t blocks) {
     HIPPOCRYPT_CHECK(batch.first_block <= std::min(blocks, first_adapted()));
-    MatrixT<T> x = embeddings_of<T>(batch, context.weights.embedding_table());
-    if (batch.first_block == 0) scale_embeddings<T>(context.config, x);
+    MatrixT<T> x = first_stream<T>(context.config, context.weights, batch, context.options.threads);
     for (std::size_t b = batch.first_block; b < blocks; ++b) {
       const bool keeps = !caches.empty() && b >= first_adapted();
       HIPPOCRYPT_TRY(x, block_forward<T>(context, b, std::move(x), keeps ? &caches[b] : nullptr));
@@ -67,10 +68,7 @@ struct TransformerT<T>::Pass {
       spilled.resize(blocks);
     }
     HIPPOCRYPT_TRY(MatrixT<T> x, residual_stream(blocks));
-    inverse_rms.resize(x.cols());
-    MatrixT<T> h{x.rows(), x.cols()};
-    rms_norm_forward<T>(x, context.weights.final_norm, context.config->rms_epsilon, h.view(),
-                        inverse_rms, context.options.threads);
+    MatrixT<T> h = final_norm().forward(x, inverse_rms);
     if (keep == Keep::caches) last = std::move(x);
     return h;
   }
@@ -101,10 +99,15 @@ struct TransformerT<T>::Pass {
   /// dh (hidden, tokens) → the gradient of the last block's output.
   MatrixT<T> top_gradient(const MatrixT<T>& dh, ClientWeightsT<T>* gradient) const {
     MatrixT<T> d{dh.rows(), dh.cols()};
-    rms_norm_backward<T>(last, context.weights.final_norm, inverse_rms, dh, d.view(),
-                         gradient == nullptr ? std::span<T>{} : std::span<T>{gradient->final_norm},
-                         context.options.threads);
+    final_norm().backward(
+        last, inverse_rms, dh, d,
+        gradient == nullptr ? std::span<T>{} : std::span<T>{gradient->final_norm});
     return d;
+  }
+
+  StreamNormT<T> final_norm() const {
+    const ClientWeightsT<T>& weights = context.weights;
+    return {context.config, weights.final_norm, weights.final_norm_bias, context.options.threads};
   }
 
   bool has_file() const { return spill != nullptr && spill->file != nullptr; }
@@ -152,6 +155,7 @@ TransformerT<T>::TransformerT(const ModelConfig& config, const ClientWeightsT<T>
   HIPPOCRYPT_CHECK(weights.embedding_table().cols() == config->hidden);
   HIPPOCRYPT_CHECK(weights.mapped || config->tied_head == (weights.head.size() == 0));
   HIPPOCRYPT_CHECK(has_all_vectors(weights, config));
+  HIPPOCRYPT_CHECK(weights.final_norm.size() == size_of(ModelVector::final_norm, config));
 }
 
 template <class T>
@@ -166,6 +170,7 @@ void TransformerT<T>::check_adapter(const LoraAdapterT<T>& adapter) const {
 template <class T>
 Result<LossReportT<T>> TransformerT<T>::evaluate(const Batch& batch,
                                                  const LoraAdapterT<T>* adapter) const {
+  HIPPOCRYPT_TRY_VOID(check_predicts_tokens(config_));
   if (adapter != nullptr) check_adapter(*adapter);
   HIPPOCRYPT_TRY_VOID(check_batch(batch, config_));
   if constexpr (std::is_same_v<T, float>) {
@@ -181,26 +186,45 @@ Result<StepT<T>> TransformerT<T>::forward_backward(const Batch& batch,
                                                    const LoraAdapterT<T>& adapter,
                                                    Trainable trainable, Backprop backprop,
                                                    const SpillT<T>* spill) const {
+  HIPPOCRYPT_TRY_VOID(check_predicts_tokens(config_));
+  StepT<T> step;
+  const auto gradient = [&](const MatrixT<T>& h) -> Result<MatrixT<T>> {
+    MatrixT<T> dh;
+    HIPPOCRYPT_TRY(step.report, loss(h, batch, &dh, nullptr));
+    return dh;
+  };
+  HIPPOCRYPT_TRY(step.tape,
+                 backward_from_hidden(batch, adapter, trainable, gradient, backprop, spill));
+  return step;
+}
+
+template <class T>
+Result<LoraTapeT<T>> TransformerT<T>::backward_from_hidden(
+    const Batch& batch, const LoraAdapterT<T>& adapter, Trainable trainable,
+    const HiddenGradient& gradient, Backprop backprop, const SpillT<T>* spill) const {
+  if (backprop == Backprop::top_gradient && config_->norms_after) {
+    return Error{Errc::unsupported,
+                 "this model normalises its residual stream in every layer, so top_gradient does "
+                 "not apply; use the exact backward pass"};
+  }
   check_adapter(adapter);
   HIPPOCRYPT_TRY_VOID(check_batch(batch, config_));
   Pass pass{*this, batch, &adapter};
   pass.spill = spill;
   HIPPOCRYPT_TRY(const MatrixT<T> h, pass.forward(Pass::Keep::caches));
-  StepT<T> step;
-  step.tape.trainable = trainable;
-  step.tape.rank = adapter.config().rank();
-  step.tape.shapes = adapter.shapes();
-  step.tape.blocks.resize(spill == nullptr ? adapter.adapted_blocks() : 1);
-  MatrixT<T> dh;
-  HIPPOCRYPT_TRY(step.report, loss(h, batch, &dh, nullptr));
-  HIPPOCRYPT_TRY_VOID(pass.backward(dh, &step.tape, nullptr, backprop));
-  if (spill != nullptr) step.tape.blocks.clear();
-  return step;
+  HIPPOCRYPT_TRY(const MatrixT<T> dh, gradient(h));
+  HIPPOCRYPT_CHECK(dh.rows() == h.rows() && dh.cols() == h.cols());
+  LoraTapeT<T> tape{trainable, adapter.config().rank(), adapter.shapes(), {}};
+  tape.blocks.resize(spill == nullptr ? adapter.adapted_blocks() : 1);
+  HIPPOCRYPT_TRY_VOID(pass.backward(dh, &tape, nullptr, backprop));
+  if (spill != nullptr) tape.blocks.clear();
+  return tape;
 }
 
 template <class T>
 Result<LossReportT<T>> TransformerT<T>::forward_backward_weights(
     const Batch& batch, ClientWeightsT<T>& gradient) const {
+  HIPPOCRYPT_TRY_VOID(check_predicts_tokens(config_));
   HIPPOCRYPT_CHECK(batch.inputs.size() == 0);  // they are no function of the embedding's weights
   HIPPOCRYPT_TRY_VOID(check_batch(batch, config_));
   Pass pass{*this, batch, nullptr};
@@ -217,6 +241,7 @@ Result<LossReportT<T>> TransformerT<T>::forward_backward_weights(
 template <class T>
 Result<MatrixT<T>> TransformerT<T>::logits(const Batch& batch, const LoraAdapterT<T>* adapter,
                                            LogitPositions positions) const {
+  HIPPOCRYPT_TRY_VOID(check_predicts_tokens(config_));
   if (adapter != nullptr) check_adapter(*adapter);
   HIPPOCRYPT_TRY_VOID(check_batch(batch, config_));
   Pass pass{*this, batch, adapter};
@@ -243,9 +268,17 @@ Result<MatrixT<T>> TransformerT<T>::hidden(const Batch& batch, const LoraAdapter
   HIPPOCRYPT_CHECK(blocks <= config_->blocks);
   if (adapter != nullptr) check_adapter(*adapter);
   HIPPOCRYPT_TRY_VOID(check_batch(batch, config_));
-  Pass pass{*this, batch, adapter};
-  if (blocks == config_->blocks) return pass.forward(Pass::Keep::nothing);
-  return pass.residual_stream(blocks);
+  const auto compute = [&](const Batch& part) {
+    Pass pass{*this, part, adapter};
+    return blocks == config_->blocks ? pass.forward(Pass::Keep::nothing)
+                                     : pass.residual_stream(blocks);
+  };
+  if constexpr (std::is_same_v<T, float>) {
+    if (config_->is_encoder() && oracle_.is_thread_safe() && options_.timer == nullptr) {
+      return compute_in_groups(batch, config_->hidden, options_.threads, compute);
+    }
+  }
+  return compute(batch);
 }
 
 HIPPOCRYPT_INSTANTIATE_CLASS(TransformerT)

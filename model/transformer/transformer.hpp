@@ -1,7 +1,7 @@
 #pragma once
-// A Llama-family transformer (RMSNorm, RoPE, grouped-query attention, gated feed-forward) whose
-// products with the frozen matrices come from a LinearOracle. Embedding, norms, head and adapters
-// are local.
+// A Llama-family decoder or a BERT-like encoder whose products with the frozen matrices come from a
+// LinearOracle. Embedding, norms, biases, head and adapters are local. An encoder predicts no
+// tokens, so its losses and logits are refused as unsupported.
 
 #include <cstddef>
 #include <cstdint>
@@ -78,8 +78,18 @@ class TransformerT {
 
   /// The residual stream (hidden, tokens) after the first `blocks` blocks (0: the embedded tokens);
   /// after all of them it is taken behind the final norm, as the head sees it.
+  /// An encoder with a thread-safe backend gives each thread some sequences at a time, so it is
+  /// fastest with a few thousand tokens for each thread. No sequence's bits depend on the others.
   Result<MatrixT<T>> hidden(const Batch& batch, const LoraAdapterT<T>* adapter,
                             std::size_t blocks) const;
+
+  /// Takes hidden() of all blocks, and returns the gradient of a loss with respect to it.
+  using HiddenGradient = std::function<Result<MatrixT<T>>(const MatrixT<T>& hidden)>;
+  /// Does what forward_backward() does, for the caller's own loss. Errors: also the caller's.
+  Result<LoraTapeT<T>> backward_from_hidden(const Batch& batch, const LoraAdapterT<T>& adapter,
+                                            Trainable trainable, const HiddenGradient& gradient,
+                                            Backprop backprop = Backprop::exact,
+                                            const SpillT<T>* spill = nullptr) const;
 
  private:
   struct Pass;

@@ -1,0 +1,61 @@
+#include "model/core/encoder_family.hpp"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <utility>
+
+namespace hippocrypt::model {
+
+void make_encoder(EncoderFamily family, ModelLiteral& literal) {
+  HIPPOCRYPT_CHECK(family != EncoderFamily::none);
+  constexpr std::array paths{"", "bert.encoder.layer", "distilbert.transformer.layer",
+                             "roberta.encoder.layer", "model.layers"};
+  const bool is_modern = family == EncoderFamily::modernbert;
+  literal.encoder = family;
+  literal.encoder_modules.layers = paths.at(static_cast<std::size_t>(family));
+  literal.tied_head = true;
+  literal.activation = Activation::exact_gelu;
+  literal.gated_ffn = literal.has_final_norm = is_modern;
+  literal.norms_after = literal.learned_positions = !is_modern;
+  literal.qkv_bias = literal.out_bias = literal.ffn_bias = literal.norm_bias = !is_modern;
+}
+
+std::vector<ForeignLayout::Module> encoder_matrices(const ModelLiteral& literal) {
+  using enum LinearGroup;
+  const std::size_t hidden = literal.hidden, ffn = literal.ffn;
+  const std::size_t query = literal.heads * literal.head_dim;
+  const std::size_t kv = literal.kv_heads * literal.head_dim;
+  const std::size_t inner = literal.gated_ffn ? 2 * ffn : ffn;
+  if (literal.encoder == EncoderFamily::modernbert) {
+    return {{"attn.Wqkv", query + 2 * kv, hidden, qkv},
+            {"attn.Wo", hidden, query, attention_out},
+            {"mlp.Wi", inner, hidden, gate_up},
+            {"mlp.Wo", hidden, ffn, down}};
+  }
+  const auto name = [&](const char* in_bert, const char* in_distilbert) {
+    return literal.encoder == EncoderFamily::distilbert ? in_distilbert : in_bert;
+  };
+  return {{name("attention.self.query", "attention.q_lin"), query, hidden, qkv},
+          {name("attention.self.key", "attention.k_lin"), kv, hidden, qkv, query},
+          {name("attention.self.value", "attention.v_lin"), kv, hidden, qkv, query + kv},
+          {name("attention.output.dense", "attention.out_lin"), hidden, query, attention_out},
+          {name("intermediate.dense", "ffn.lin1"), inner, hidden, gate_up},
+          {name("output.dense", "ffn.lin2"), hidden, ffn, down}};
+}
+
+Result<ModelConfig> first_layers(const ModelConfig& encoder, std::size_t layers) {
+  HIPPOCRYPT_CHECK(encoder->is_encoder());
+  if (layers == 0 || layers > encoder->blocks) {
+    return Error{Errc::out_of_range,
+                 fmt::format("the model cannot stop after layer {}; choose 1 to {}", layers,
+                             encoder->blocks)};
+  }
+  ModelLiteral literal = encoder.literal();
+  if (layers < literal.blocks) literal.has_final_norm = false;
+  literal.blocks = layers;
+  literal.sliding_window.blocks.resize(layers);
+  return ModelConfig::create(std::move(literal));
+}
+
+}  // namespace hippocrypt::model
