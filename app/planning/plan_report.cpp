@@ -77,14 +77,15 @@ std::string budget_table(const RunPlan& plan) {
                    {"PLD", Align::right},
                    {"budget", Align::right},
                    {"rounds that it allows"},
-                   {"total delta", Align::right}}};
+                   {"total delta", Align::right},
+                   {"at most", Align::right}}};
   for (const auto& hospital : plan.hospitals) {
     const BudgetForecast& budget = hospital.budget;
     table.add_row({hospital.name, budget_figure(budget.before.epsilon),
                    budget_figure(budget.after.epsilon), budget_figure(budget.after.rdp.epsilon),
                    budget.after.pld ? budget_figure(*budget.after.pld) : std::string{"-"},
                    budget_figure(budget.budget), rounds_text(budget, plan.config.training_rounds()),
-                   fmt::format("{:.6g}", budget.delta_total)});
+                   fmt::format("{:.6g}", budget.delta_total), budget_figure(budget.at_most)});
   }
   return table.str();
 }
@@ -255,6 +256,7 @@ ordered_json to_json(const privacy::SpentEpsilon& spent) {
 ordered_json to_json(const BudgetForecast& budget) {
   return {{"now", to_json(budget.before)},
           {"end", to_json(budget.after)},
+          {"at_most", budget.at_most},
           {"delta", budget.delta},
           {"delta_total", budget.delta_total},
           {"budget", budget.budget},

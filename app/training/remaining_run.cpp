@@ -3,11 +3,37 @@
 #include <algorithm>
 
 #include "app/runs/trained_notes.hpp"
+#include "base/file.hpp"
+#include "federation/client/evaluation/private_evaluator.hpp"
+#include "federation/client/state/durable_rounds.hpp"
+#include "federation/client/state/step_allowance.hpp"
+#include "federation/client/state/step_journal.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_record.hpp"
-#include "privacy/ledger/budget_report.hpp"
 
 namespace hippocrypt::app {
+namespace {
+
+/// Asks the run's own files, since the ledger does not say which of its batches were wasted.
+Result<federation::RunProgress> progress_in(const std::filesystem::path& run,
+                                            const std::string& hospital) {
+  const auto own = run / "hospitals" / hospital;
+  const bool trains_alone = is_there(run / "checkpoints");
+  federation::RunProgress progress{federation::StepJournal::steps_kept(
+      (trains_alone ? run / "checkpoints" : own) / "steps.journal")};
+  HIPPOCRYPT_TRY(progress.scored_round, federation::PrivateEvaluator::last_round(own));
+  HIPPOCRYPT_TRY(const auto allowance, federation::StepAllowance::load(own));
+  if (allowance) {
+    progress.steps += allowance->forfeited_from(progress.steps);
+    const std::uint64_t lost = std::max(allowance->next_step(), progress.steps) - progress.steps;
+    progress.repeats = allowance->repeats_left() - lost;
+  } else if (trains_alone || federation::DurableRounds::is_begun(own)) {
+    progress.repeats.reset();
+  }
+  return progress;
+}
+
+}  // namespace
 
 std::optional<std::filesystem::path> unfinished_run_of(const std::filesystem::path& folder,
                                                        const std::string& name) {
@@ -23,17 +49,11 @@ Result<federation::BudgetForecast> forecast_rest(
   if (!resumed) return federation::forecast_account(notes, hospital);
   const std::string run = run_name_of(*resumed);
   HIPPOCRYPT_TRY(const auto rows, federation::rows_before(notes.config(), hospital));
-  std::uint64_t round = 1, steps = 0;  // the last round that was charged, and its steps
-  const privacy::LedgerEntry* last = nullptr;
+  HIPPOCRYPT_TRY(auto progress, progress_in(*resumed, notes.config().hospitals[hospital].name));
   for (const privacy::LedgerRow& row : rows) {
-    if (row.entry.run == run && privacy::spends_budget(row.entry)) last = &row.entry;
-    if (row.entry.run != run || !privacy::is_dp_sgd(row.entry)) continue;
-    steps = row.entry.steps + (row.entry.round == round ? steps : 0);
-    round = std::max<std::uint64_t>(row.entry.round, 1);
+    if (row.entry.run == run && privacy::spends_budget(row.entry)) progress.last_entry = &row.entry;
   }
-  const std::uint64_t each = notes.config().run.steps_per_round;
-  return federation::forecast_account(notes, hospital,
-                                      {(round - 1) * each + std::min(steps, each), last});
+  return federation::forecast_account(notes, hospital, progress);
 }
 
 }  // namespace hippocrypt::app

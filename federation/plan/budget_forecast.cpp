@@ -5,6 +5,7 @@
 #include "federation/client/state/own_account.hpp"
 #include "privacy/dp_sgd/dp_account.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "privacy/statement/figures.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -72,11 +73,10 @@ Status forecast_training(const RunConfig& run, std::uint64_t steps_done,
 
 /// Follows all training, which a hospital also puts first.
 Status forecast_evaluations(const EvaluationConfig& evaluation, std::uint32_t rounds,
-                            const privacy::LedgerEntry* last, privacy::DpAccount& account,
+                            std::uint32_t scored_round, privacy::DpAccount& account,
                             BudgetForecast& out) {
   // The adapter of `done` rounds is scored after the steps of the next round.
-  const std::uint64_t first = last == nullptr ? 0 : last->round - (is_evaluation(*last) ? 0 : 1);
-  for (auto done = static_cast<std::uint32_t>(first); done <= rounds; ++done) {
+  for (std::uint32_t done = scored_round; done <= rounds; ++done) {
     if (!evaluation.is_due(done, rounds)) continue;
     ++out.evaluations_wanted;
     auto permit = account.permit(done + 1, 0, 1, evaluation.clip);
@@ -86,6 +86,21 @@ Status forecast_evaluations(const EvaluationConfig& evaluation, std::uint32_t ro
     ++out.evaluations;
   }
   return {};
+}
+
+/// Takes the account after the forecast's charges.
+double worst_epsilon(const BudgetForecast& forecast, const privacy::DpAccount& account,
+                     std::optional<std::uint64_t> repeats) {
+  const double limit = std::max(forecast.budget, forecast.after.epsilon);
+  // What a short budget pays for depends on the rounds that the hospital takes part in.
+  if (!repeats || !forecast.covers_run() || !forecast.covers_evaluations()) return limit;
+  if (*repeats == 0 || forecast.steps == 0) return forecast.after.epsilon;
+  // An entry for all steps has the least noise of a schedule.
+  auto wasted = account.entry(0, 0, account.params().noise_schedule.steps, account.params().clip);
+  wasted.steps = *repeats;
+  privacy::LedgerAccountant worst = account.accountant();
+  worst.add(wasted);
+  return std::clamp(worst.spent(forecast.delta).epsilon, forecast.after.epsilon, limit);
 }
 
 }  // namespace
@@ -119,13 +134,14 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
     privacy::DpAccount scoring{evaluation_params(evaluation, params), ledger, dataset, entry,
                                [] { return 0; }};
     HIPPOCRYPT_TRY_VOID(forecast_evaluations(evaluation, evaluation.only ? 0 : run.rounds,
-                                             progress.last_entry, scoring, out));
+                                             progress.scored_round, scoring, out));
   }
   out.after = account.spent();
   out.delta = params.delta;
   out.delta_total = account.delta_total();
   out.budget = params.budget;
   out.steps = account.steps() - out.steps_before;
+  out.at_most = worst_epsilon(out, account, progress.repeats);
   return out;
 }
 
@@ -141,19 +157,23 @@ Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospita
     HIPPOCRYPT_TRY(own, run_notes.of(hospital));
   }
   auto params = configured_params(config, hospital, own != nullptr && own->is_capped());
+  if (!progress.repeats) keep_earlier_noise(config, params);
   params.split = needs_split ? patient_split_of(own->file.report) : privacy::PatientSplit::of_run;
   return forecast_budget(config.run, config.privacy.unit, params, before, progress,
                          config.evaluation);
 }
 
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast) {
-  std::string text = fmt::format("{}: this run takes its epsilon from {:.2f} to {:.2f}{}", hospital,
-                                 forecast.before.epsilon, forecast.after.epsilon,
-                                 forecast.is_replace_one ? " (replace_one)" : "");
+  const std::string worst = privacy::epsilon_text(forecast.at_most);
+  const std::string planned = privacy::epsilon_text(forecast.after.epsilon);
+  std::string text = fmt::format("{}: this run takes its epsilon from {} to {}", hospital,
+                                 privacy::epsilon_text(forecast.before.epsilon), worst);
+  if (worst != planned) text += fmt::format(" at most ({} if it goes as planned)", planned);
+  if (forecast.is_replace_one) text += ", charged as replace_one";
   text += std::isinf(forecast.budget)
               ? ", and it has no budget that limits this"
-              : fmt::format(", so {:.2f} of its budget of {:g} will be left", forecast.left(),
-                            forecast.budget);
+              : fmt::format(", so {:.2f} of its budget of {:g} will be left",
+                            std::floor(forecast.left() * 100) / 100, forecast.budget);
   return text + "; this is final, as spent privacy cannot be regained";
 }
 

@@ -6,12 +6,14 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 
 #include "base/sha256.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/common/federation_config.hpp"
+#include "federation/common/spare_steps.hpp"
 #include "hippocrypt/result.hpp"
 #include "privacy/accounting/budget_accountant.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
@@ -19,7 +21,8 @@
 namespace hippocrypt::federation {
 
 struct BudgetForecast {
-  privacy::SpentEpsilon before, after;
+  privacy::SpentEpsilon before, after;  ///< `after` assumes no further crash
+  double at_most = 0;  ///< the epsilon that no crash or missed round can take the account past
   double delta = 0;
   double delta_total = 0;        ///< with what the truncation of lots adds
   double budget = 0;             ///< epsilon; may be infinite
@@ -34,10 +37,8 @@ struct BudgetForecast {
   bool covers_first_round() const { return rounds > 0 || rounds_wanted == 0; }
   bool covers_evaluations() const { return evaluations == evaluations_wanted; }
   bool covers_run() const { return rounds == rounds_wanted; }
-  /// Returns the epsilon that is left after the run; infinite without a budget.
-  double left() const {
-    return std::isinf(budget) ? budget : std::max(0.0, budget - after.epsilon);
-  }
+  /// Returns the epsilon that is sure to be left after the run; infinite without a budget.
+  double left() const { return std::isinf(budget) ? budget : std::max(0.0, budget - at_most); }
 };
 
 /// Rows that count before the run: those of the hospital's account in the ledger home, none with a
@@ -47,8 +48,11 @@ Result<std::vector<privacy::LedgerRow>> rows_before(const FederationConfig& conf
 
 /// Says how far a resumed run has come.
 struct RunProgress {
-  std::uint64_t steps = 0;
+  std::uint64_t steps = 0;                           ///< that will not be charged, or not again
   const privacy::LedgerEntry* last_entry = nullptr;  ///< null: it has charged nothing
+  std::uint32_t scored_round = 0;                    ///< the last round with an evaluation
+  /// Counts the batches that further crashes may waste. An earlier release set no limit.
+  std::optional<std::uint64_t> repeats = spare_steps;
 };
 
 /// Plays the rest of the run, after `before`. Errors: mismatch (rows of another

@@ -82,6 +82,22 @@ const std::vector<double>& default_orders() {
 
 const std::vector<double>& shown_orders() { return opacus_orders(); }
 
+double rdp_epsilon_of_either(std::span<const EitherEvents> choices, double delta) {
+  const std::vector<double>& orders = shown_orders();
+  const auto curve_of = [&orders](const std::vector<SampledGaussian>& events) {
+    std::vector<double> curve(orders.size());
+    for (const SampledGaussian& event : events)
+      accumulate_rdp(curve, rho_curve(event, orders), static_cast<double>(event.steps));
+    return curve;
+  };
+  std::vector<double> total(orders.size());
+  for (const EitherEvents& choice : choices) {
+    const std::vector<double> one = curve_of(choice.first), other = curve_of(choice.second);
+    for (std::size_t i = 0; i < total.size(); ++i) total[i] += std::max(one[i], other[i]);
+  }
+  return best_epsilon(total, orders, delta).epsilon;
+}
+
 RdpAccountant::RdpAccountant(std::span<const double> orders)
     : orders_(orders.begin(), orders.end()) {
   HIPPOCRYPT_CHECK(!orders_.empty());

@@ -59,6 +59,11 @@ EpsilonAtOrder rdp_epsilon_refined(std::span<const SampledGaussian> events, doub
 EpsilonAtOrder rdp_epsilon_classic(std::span<const SampledGaussian> events, double delta,
                                    std::span<const double> orders = shown_orders());
 
+/// Holds two lists of events, of which only one takes place.
+using EitherEvents = std::pair<std::vector<SampledGaussian>, std::vector<SampledGaussian>>;
+/// Returns an epsilon that holds whichever side of each choice takes place.
+double rdp_epsilon_of_either(std::span<const EitherEvents> choices, double delta);
+
 /// More rounds than this are reported as this many.
 inline constexpr std::uint64_t max_counted_rounds = 1'000'000;
 

@@ -16,11 +16,12 @@ namespace {
 
 constexpr JsonFormat stored_counts_format{
     1, 1U << 20, 4, " is damaged; delete it, and the evaluation is charged again"};
+constexpr const char* stored_counts_file = "evaluation.state";
 
 struct StoredCounts {
   std::uint32_t round = 0;
-  std::string start;  ///< the hash of the adapter that was scored
-  std::vector<float> values;
+  std::string start;          ///< the hash of the adapter that was scored
+  std::vector<float> values;  ///< empty from just before the charge until they are stored
 };
 
 Result<StoredCounts> load_counts(const std::filesystem::path& file) {
@@ -41,15 +42,26 @@ Status save_counts(const std::filesystem::path& file, const StoredCounts& stored
 
 }  // namespace
 
+Result<std::uint32_t> PrivateEvaluator::last_round(const std::filesystem::path& folder) {
+  HIPPOCRYPT_TRY(const StoredCounts last, load_counts(folder / stored_counts_file));
+  return last.round;
+}
+
 Result<std::vector<float>> PrivateEvaluator::answer(const RoundStart& start,
                                                     const std::atomic<bool>& stop) {
   const FederationConfig& config = parts_.site.config();
   StoredCounts next{start.round, {}, std::vector<float>(config.evaluation_values())};
   if (!config.evaluation.is_due(start.round - 1, config.training_rounds())) return next.values;
   next.start = to_hex(start_hash(start.values));
-  const auto file = parts_.folder / "evaluation.state";
+  const auto file = parts_.folder / stored_counts_file;
   HIPPOCRYPT_TRY(StoredCounts last, load_counts(file));
-  if (last.round == next.round && last.start == next.start) return std::move(last.values);
+  if (last.round == next.round && last.start == next.start) {
+    if (!last.values.empty()) return std::move(last.values);
+    warnings_.push_back(Notice::warning("evaluation_skipped",
+                                        "this hospital skips an evaluation: a crash has wasted it, "
+                                        "and another would exceed evaluation.epsilon"));
+    return next.values;
+  }
   if (last.round >= next.round) {
     return Error{Errc::stale, fmt::format("an evaluation was requested in round {} after another "
                                           "adapter was scored in round {}",
@@ -82,6 +94,8 @@ Result<std::vector<float>> PrivateEvaluator::release(const RoundStart& start,
   HIPPOCRYPT_TRY(const UnitCounts units, score(start, stop));
   reach("evaluation scored", start.round);
   site.random().seek("private evaluation", start.round, 0, 0);
+  HIPPOCRYPT_TRY_VOID(save_counts(parts_.folder / stored_counts_file,
+                                  {start.round, to_hex(start_hash(start.values)), {}}));
   HIPPOCRYPT_TRY_VOID(round.next_lot());
   reach("evaluation charged", start.round);
   std::vector<float> values(count_layout(site.config().task).size());

@@ -28,6 +28,9 @@ class PrivateEvaluator {
   /// later round or another adapter was scored); with evaluation.only, also why it cannot.
   Result<std::vector<float>> answer(const RoundStart& start, const std::atomic<bool>& stop);
 
+  /// Returns the last round with an evaluation in a hospital's folder, or 0. Errors: io, malformed.
+  static Result<std::uint32_t> last_round(const std::filesystem::path& folder);
+
   /// Returns the warnings since the last call.
   std::vector<Notice> take_warnings() { return std::exchange(warnings_, {}); }
 

@@ -165,6 +165,18 @@ Result<StepJournal> StepJournal::open(const std::filesystem::path& path, const H
   return journal;
 }
 
+std::uint64_t StepJournal::steps_kept(const std::filesystem::path& path) {
+  const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  Bytes head(head_bytes + checksum_bytes);
+  const auto got = ::pread(file.get(), head.data(), head.size(), 0);
+  if (got != static_cast<ssize_t>(head.size()) || !is_head(head)) return 0;
+  std::uint64_t kept = 0;
+  std::memcpy(&kept, &head[head_bytes - 8], 8);
+  JournalReader reader{file.get(), sha256(ByteView{head}.first(head_bytes))};
+  while (const auto record = reader.next()) kept = record->step + 1;
+  return kept;
+}
+
 Status StepJournal::append(std::uint64_t step, std::span<const float> update, double clip) {
   ByteWriter writer;
   writer.write(step);

@@ -40,6 +40,10 @@ class StepJournal {
                                   const std::function<Status(const JournalRecord&)>& replay,
                                   privacy::LotStageHook on_stage = {});
 
+  /// Returns how many steps of the training are kept, in the journal or before it, and changes
+  /// nothing. It is 0 for a file that is missing or damaged.
+  static std::uint64_t steps_kept(const std::filesystem::path& path);
+
   /// Durable when it returns. After an error nothing of it is left. Errors: io.
   Status append(std::uint64_t step, std::span<const float> update, double clip);
   /// Forgets all records: a checkpoint holds the first `steps_done` steps. Errors: io.

@@ -6,8 +6,9 @@
 namespace hippocrypt::federation {
 
 /// Returns the hospital's noise multiplier. Noise that was derived from privacy.epsilon assumes
-/// add/remove, so it is raised until all steps fit as replace-one, into that epsilon or into a
-/// larger `budget`. Noise that the file sets is returned as it is.
-double capped_noise_multiplier(const FederationConfig& config, double budget);
+/// add/remove, so it is raised until all steps fit into that epsilon as replace-one. Noise that the
+/// file sets is returned as it is. Only a run that an earlier release began passes its `budget`,
+/// all of which it may use.
+double capped_noise_multiplier(const FederationConfig& config, double budget = 0);
 
 }  // namespace hippocrypt::federation

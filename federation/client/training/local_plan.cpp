@@ -89,8 +89,13 @@ privacy::DpSgdParams configured_params(const FederationConfig& config, std::size
                           privacy.schedule_stages};
   if (!is_capped) return params;
   params.relation = privacy::NeighbouringRelation::replace_one;
-  params.noise_multiplier = capped_noise_multiplier(config, params.budget);
+  params.noise_multiplier = capped_noise_multiplier(config);
   return params;
+}
+
+void keep_earlier_noise(const FederationConfig& config, privacy::DpSgdParams& params) {
+  if (params.relation == privacy::NeighbouringRelation::replace_one)
+    params.noise_multiplier = capped_noise_multiplier(config, params.budget);
 }
 
 TextCodec text_codec(const model::ModelBundle& bundle) {

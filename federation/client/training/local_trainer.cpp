@@ -77,6 +77,7 @@ Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_
                                       std::vector<float>& values) {
   HIPPOCRYPT_TRY_VOID(turn_to(index));
   if (options_.before_lot) options_.before_lot(index);
+  if (allowance_) HIPPOCRYPT_TRY_VOID(allowance_->take(index));
   HIPPOCRYPT_TRY(const auto lot, round.next_lot({unit_tokens_, options_.room.lot_capacity()}));
   model::scatter<float>(values, options_.trainable, adapter_);
   auto accumulator = round.accumulator(model::layer_sizes(adapter_, optimized_));
@@ -102,14 +103,30 @@ Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_
   return report;
 }
 
+Result<StepReport> LocalTrainer::forfeit(std::uint64_t index, std::vector<float>& values) {
+  const std::vector<float> zeros(size_of(adapter_, active_at(index)));
+  if (keep_update_) HIPPOCRYPT_TRY_VOID(keep_update_(index, zeros, engine_.clip()));
+  HIPPOCRYPT_TRY_VOID(replay(index, zeros, values));
+  ++forfeited_;
+  return StepReport{.loss = std::numeric_limits<double>::quiet_NaN(),
+                    .learning_rate = schedule_.at(index),
+                    .clip = engine_.clip()};
+}
+
 Status LocalTrainer::take_steps(const Stretch& stretch, std::vector<float>& values,
                                 const std::atomic<bool>& stop, const StepCallback& on_step) {
-  HIPPOCRYPT_TRY(auto permit,
-                 engine_.begin_round(stretch.round, stretch.count, stretch.first_step));
+  const std::uint64_t lost = allowance_ ? allowance_->forfeited_from(stretch.first_step) : 0;
+  std::optional<privacy::PrivateRound> permit;
+  if (lost < stretch.count) {
+    HIPPOCRYPT_TRY(permit, engine_.begin_round(stretch.round, stretch.count - lost,
+                                               stretch.first_step + lost));
+  }
   for (std::uint64_t k = 0; k < stretch.count; ++k) {
     if (stop) return Error{Errc::cancelled, "stopped by the user"};
     HIPPOCRYPT_TRY_VOID(check_converging(values));
-    HIPPOCRYPT_TRY(StepReport report, step(permit, stretch.first_step + k, values));
+    const std::uint64_t index = stretch.first_step + k;
+    HIPPOCRYPT_TRY(StepReport report,
+                   k < lost ? forfeit(index, values) : step(*permit, index, values));
     report.step = k + 1;
     on_step(report);
     if (constant_time_) HIPPOCRYPT_TRY_VOID(constant_time_->wait_after(report.work));
@@ -165,6 +182,12 @@ std::vector<Notice> LocalTrainer::take_warnings() {
   };
   add(std::exchange(rejected_units_, 0), "patients' gradients", "counted as zero");
   add(std::exchange(rejected_heldout_, 0), "held-out notes", "the loss leaves out");
+  if (forfeited_ > 0) {
+    warnings.push_back(Notice::warning(
+        "steps_left_out", fmt::format("crashes have wasted more than the {} batches that the run's "
+                                      "epsilon allows for, so it continues without {} of its steps",
+                                      spare_steps, std::exchange(forfeited_, 0))));
+  }
   std::string late = constant_time_ ? constant_time_->take_warning() : "";
   if (!late.empty()) warnings.push_back(Notice::warning("time_exceeded", std::move(late)));
   return warnings;

@@ -15,6 +15,7 @@
 #include "federation/client/backend/run_model.hpp"
 #include "federation/client/data/forward_inputs.hpp"
 #include "federation/client/data/hospital_data.hpp"
+#include "federation/client/state/step_allowance.hpp"
 #include "federation/client/training/constant_time.hpp"
 #include "federation/client/training/drift_correction.hpp"
 #include "federation/client/training/incoming_adapter.hpp"
@@ -135,7 +136,7 @@ class LocalTrainer {
                           const std::vector<TokenSequence>& sequences);
 
   /// Returns warnings for the hospital's own eyes about the work since the last call: values that
-  /// were not finite, and steps that exceeded their constant time.
+  /// were not finite, and steps that were left out or exceeded their constant time.
   std::vector<Notice> take_warnings();
 
   /// Measures one step's work on the costliest batch of dummies. It charges nothing and changes no
@@ -147,6 +148,8 @@ class LocalTrainer {
   Status try_engine();
   /// Returns the error of an external engine's last batch.
   const Status& engine_status() const { return engine_status_; }
+  /// Charges only the steps that `allowance` covers. The others get a zero gradient.
+  void keep_to(std::optional<StepAllowance> allowance) { allowance_ = std::move(allowance); }
   /// Every later step ends with the wait of `time`.
   void use_constant_time(ConstantTime time) { constant_time_ = time; }
   /// Null where steps do not wait.
@@ -232,6 +235,7 @@ class LocalTrainer {
                                    privacy::LotAccumulator& accumulator);
   Result<StepReport> step(privacy::PrivateRound& round, std::uint64_t index,
                           std::vector<float>& values);
+  Result<StepReport> forfeit(std::uint64_t index, std::vector<float>& values);
 
   LocalTrainerOptions options_;
   model::LinearOracle& oracle_;
@@ -250,7 +254,9 @@ class LocalTrainer {
   std::mutex shared_;  ///< guards the inputs and the sum, which parallel micro-batches share
   std::optional<HiddenStates> states_;
   std::optional<ConstantTime> constant_time_;
-  std::uint64_t rejected_units_ = 0, rejected_heldout_ = 0;  ///< since take_warnings()
+  std::optional<StepAllowance> allowance_;
+  std::uint64_t rejected_units_ = 0, rejected_heldout_ = 0,
+                forfeited_ = 0;  ///< since take_warnings()
 };
 
 }  // namespace hippocrypt::federation

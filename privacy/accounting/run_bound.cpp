@@ -1,0 +1,113 @@
+#include "privacy/accounting/run_bound.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <mutex>
+#include <tuple>
+
+#include "hippocrypt/check.hpp"
+#include "privacy/accounting/budget_accountant.hpp"
+#include "privacy/accounting/calibration.hpp"
+
+namespace hippocrypt::privacy {
+namespace {
+
+using Charges = std::vector<SampledGaussian>;
+
+/// Each open choice doubles the work of the tight bound, so more get the Renyi bound.
+constexpr std::size_t most_open_choices = 4;
+
+double epsilon_of_charges(const Charges& charges, double delta) {
+  BudgetAccountant account;
+  for (const SampledGaussian& event : charges) account.add(event);
+  return account.spent(delta).epsilon;
+}
+
+Charges training_charges(const RunBound& run, bool is_capped) {
+  const double least = is_capped ? capped_noise(run) : 0;
+  Charges charges;
+  for (const auto& [noise, steps] : run.training)
+    charges.push_back({run.sampling_rate, std::max(noise, least), steps, is_capped});
+  return charges;
+}
+
+Charges evaluation_charges(const RunBound& run) {
+  if (run.evaluations == 0) return {};
+  return {{1, run.evaluation_noise, run.evaluations}};
+}
+
+/// With the same noise, replacing a unit costs more than removing it. With more, either may.
+bool raises_noise(const RunBound& run) { return run.has_cap && run.capped_epsilon > 0; }
+
+double single_run_epsilon(const RunBound& run, double delta) {
+  double largest = epsilon_of_charges(evaluation_charges(run), delta);
+  const auto consider = [&](bool is_capped) {
+    largest = std::max(largest, epsilon_of_charges(training_charges(run, is_capped), delta));
+  };
+  consider(false);
+  if (raises_noise(run) && delta == run.delta) return std::max(largest, run.capped_epsilon);
+  if (run.has_cap) consider(true);
+  return largest;
+}
+
+Charges joined_charges(Charges first, const Charges& second) {
+  first.insert(first.end(), second.begin(), second.end());
+  return first;
+}
+
+double costliest_choice(const Charges& certain, std::span<const EitherEvents> open, double delta) {
+  if (open.empty()) return epsilon_of_charges(certain, delta);
+  return std::max(
+      costliest_choice(joined_charges(certain, open[0].first), open.subspan(1), delta),
+      costliest_choice(joined_charges(certain, open[0].second), open.subspan(1), delta));
+}
+
+}  // namespace
+
+bool RunBound::is_valid() const {
+  const auto is_charge = [](const std::pair<double, std::uint64_t>& charge) {
+    return charge.first >= 0 && charge.first <= 1e9 && charge.second <= std::uint64_t{1} << 41;
+  };
+  return sampling_rate > 0 && sampling_rate <= 1 && delta > 0 && delta < 1 && overflow_delta >= 0 &&
+         overflow_delta <= 1 && capped_epsilon >= 0 && std::isfinite(capped_epsilon) &&
+         training.size() <= max_pld_mechanisms && std::ranges::all_of(training, is_charge) &&
+         is_charge({evaluation_noise, evaluations});
+}
+
+double capped_noise(const RunBound& run) {
+  if (!raises_noise(run)) return 0;
+  NoiseTarget target{run.capped_epsilon, run.delta, run.sampling_rate, 0, true};
+  for (const auto& stretch : run.training) target.steps += stretch.second;
+  // The search is slow and all hospitals of a simulation ask the same, so answers are kept.
+  static std::mutex mutex;
+  static std::map<std::tuple<double, double, double, std::uint64_t>, double> known;
+  const std::lock_guard lock{mutex};
+  const auto [entry, is_new] =
+      known.try_emplace({target.epsilon, target.delta, target.sampling_rate, target.steps}, 0.0);
+  if (is_new) {
+    const auto sigma = noise_multiplier_for(target, Accountant::smaller);
+    if (sigma) entry->second = std::ceil(*sigma * 1e4) / 1e4;
+  }
+  return entry->second;
+}
+
+double bound_epsilon(std::span<const RunBound> runs, double delta) {
+  HIPPOCRYPT_CHECK(std::ranges::all_of(runs, &RunBound::is_valid));
+  if (runs.size() == 1) return single_run_epsilon(runs.front(), delta);
+  Charges certain;
+  std::vector<EitherEvents> open;
+  for (const RunBound& run : runs) {
+    certain = joined_charges(std::move(certain), evaluation_charges(run));
+    if (raises_noise(run)) {
+      open.emplace_back(training_charges(run, false), training_charges(run, true));
+    } else {
+      certain = joined_charges(std::move(certain), training_charges(run, run.has_cap));
+    }
+  }
+  if (open.size() <= most_open_choices) return costliest_choice(certain, open, delta);
+  open.emplace_back(std::move(certain), Charges{});
+  return rdp_epsilon_of_either(open, delta);
+}
+
+}  // namespace hippocrypt::privacy
