@@ -47,6 +47,7 @@ Result<app::PlanInputs> plan_inputs(const Config& config, const PlanOptions& opt
                                            : each_effort(config.file(), config.overrides()));
   }
   inputs.config.privacy.is_first_use = options.first_use;
+  inputs.config.privacy.allows_overlap = options.allow_overlap;
   inputs.calibrate = options.calibrate;
   inputs.assumed = {options.bandwidth_mbit, options.server_speed};
   return inputs;

@@ -7,12 +7,15 @@
 #include <string>
 
 #include "app/runs/trained_notes.hpp"
+#include "app/training/public_notes.hpp"
 #include "app/training/remaining_run.hpp"
 #include "app/training/toy_model.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/config_warnings.hpp"
+#include "federation/common/ledger_place.hpp"
 #include "notes/report_warnings.hpp"
+#include "privacy/registry/overlap_record.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -66,9 +69,27 @@ Status check_overlap(const IntendedRun& run, std::span<const std::size_t> hospit
     if (!account.refusal.empty()) return Error{Errc::mismatch, account.refusal};
     if (account.overlap.empty()) continue;
     channel.note(Notice::warning("accounts_overlap",
-                                 "--first-use overrides this refusal: " + account.overlap));
+                                 "--allow-overlap opens the account '" + account.hospital + "' although its notes overlap those of " + privacy::listed_accounts(account.overlapping) + "; later privacy statements of these accounts will warn of it"));
   }
   return {};
+}
+
+/// An account records overlaps when it opens, but sees none that only another reading shows.
+Status record_allowed_overlaps(const IntendedRun& run) {
+  if (!run.config.privacy.allows_overlap) return {};
+  const auto accounts = federation::inspect_accounts(run.notes, run.hospitals);
+  if (!accounts) return {};
+  for (const federation::AccountCheck& account : *accounts) {
+    HIPPOCRYPT_TRY(const auto home, federation::ledger_home(run.config.privacy.ledger_home));
+    HIPPOCRYPT_TRY_VOID(privacy::record_overlaps(home, account.hospital, {account.overlapping}));
+  }
+  return {};
+}
+
+void warn_of_moved_split(const IntendedRun& run, const federation::HospitalNotes& own, RunChannel& channel) {
+  if (charged_split(run.config, own) == federation::patient_split_of(own.file.report)) return;
+  channel.note(Notice::warning("split_moved",
+      fmt::format("the patient IDs of {} are read or written differently than in its earlier runs, so other patients may be held out, and all training and evaluations of its account will add up; to avoid that, keep the IDs and the options patient, patient_pattern and similar_ids as they were", run.config.hospitals[own.index].name)));
 }
 
 }  // namespace
@@ -85,7 +106,8 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
     const federation::HospitalConfig& hospital = run.config.hospitals[index];
     readable.push_back(index);
     HIPPOCRYPT_TRY_VOID(check_resumed_notes(run, own));
-    if (run.config.privacy.is_public) HIPPOCRYPT_TRY_VOID(check_has_no_account(run.config, own));
+    HIPPOCRYPT_TRY_VOID(check_public_notes(run, own));
+    warn_of_moved_split(run, own, channel);
     if (run.config.privacy.ledger != federation::LedgerPlace::run) {
       channel.note(
           Notice::info("notes_read", hospital.name + ": " + describe_patients(own.file.report)));
@@ -109,7 +131,7 @@ Status announce_run(const IntendedRun& run, RunChannel& channel) {
   if (!toy_model.empty()) channel.note(Notice::warning("toy_model", toy_model));
   const bool must_ask = !toy_model.empty() && !run.resumed;
   if (!channel.stop() && (!must_ask || channel.confirm("Spend the budget on the toy model?"))) {
-    return {};
+    return record_allowed_overlaps(run);
   }
   return Error{Errc::cancelled, "stopped before the run began; nothing was charged"};
 }

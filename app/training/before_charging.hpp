@@ -19,17 +19,19 @@ struct IntendedRun {
   std::vector<std::size_t> hospitals;            ///< that this process trains for
   std::optional<std::filesystem::path> resumed;  ///< the folder of the run that continues
   bool is_training = false;  ///< `train` prints the whole report, and needs its one hospital
+  bool is_joining = false;
+  std::filesystem::path first_adapter = {};  ///< that RunOptions::from_adapter names
 };
 
 /// Reads each hospital's notes, and says who the patients of a real account are. Refuses a doubt
 /// about the patient, a resumed run whose notes are now read differently, and a new account whose
-/// notes overlap those of another, unless config.privacy.is_first_use allows that. Other notes or
+/// notes overlap those of another, unless config.privacy.allows_overlap is set. Other notes or
 /// ledgers that cannot be read are left to the run, where they fail only their own hospital.
-/// Errors: invalid_config, mismatch; with is_training, those of RunNotes::of.
+/// Errors: invalid_config, mismatch, those of check_public_notes; with is_training, those of RunNotes::of.
 Status check_notes(const IntendedRun& run, RunChannel& channel);
 
 /// Tells the configuration's warnings and what the run leaves of each budget. A new run that would
-/// spend it on a toy model must be confirmed. Errors: cancelled.
+/// spend it on a toy model must be confirmed. An overridden overlap is then recorded. Errors: cancelled, io.
 Status announce_run(const IntendedRun& run, RunChannel& channel);
 
 /// Returns whether privacy.patients leaves out patients of any hospital. Notes that cannot be read

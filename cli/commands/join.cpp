@@ -91,10 +91,6 @@ void add_join(CLI::App& app, int& exit_code) {
   add_metrics_port(command, flags->run.metrics_port);
   flags->log.add_to(command);
   add_run_flags(command, flags->run);
-  command.get_option("--first-use")
-      ->description(
-          "State that these patients were never trained on: needed once, when the "
-          "hospital has no privacy account yet");
   command.footer(
       "Waits for the aggregator, takes part until the run is over and leaves the final adapter in\n"
       "the hospital's folder. After a crash or a stop, the same command resumes the run.\n"

@@ -61,6 +61,7 @@ void add_plan(CLI::App& app, int& exit_code) {
                    "Do not time real steps: estimates memory from the model's shape, and no time");
   command.add_flag("--first-use", flags.options.first_use,
                    "Plan a run that will open a new privacy account with --first-use");
+  command.add_flag("--allow-overlap", flags.options.allow_overlap, "Plan a run that will be started with --allow-overlap");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
       "No privacy budget is spent: the timed steps and their results are discarded.\n"

@@ -17,8 +17,8 @@ void add_run_flags(CLI::App& command, RunFlags& flags) {
   command.add_option("--events", flags.events,
                      "Also write the run's events to this file or pipe, as in metrics.jsonl");
   command.add_flag("--first-use", flags.first_use,
-                   "State that these patients were never trained on: opens a new privacy account "
-                   "even if the notes overlap those of another account");
+                   "State that these patients were never trained on: `join` needs it once, when the hospital has no privacy account yet");
+  command.add_flag("--allow-overlap", flags.allow_overlap, "Open a new privacy account although its notes overlap those of another; later statements of both accounts warn of it");
   command.add_flag(
       "--yes", flags.yes,
       "Do not ask before a privacy account is charged for training a shipped toy model");
@@ -43,6 +43,7 @@ RunOptions RunTerminal::options() {
   options.runs = flags_.runs;
   options.resume = flags_.resume;
   options.first_use = flags_.first_use;
+  options.allow_overlap = flags_.allow_overlap;
   options.stop = interrupt_.token();
   options.monitor = this;
   options.on_event = [this](const Event& event) {

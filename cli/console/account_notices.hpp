@@ -10,7 +10,7 @@ namespace hippocrypt::cli {
 Status refuse_bypassed_accounts(const federation::FederationConfig& config);
 
 /// Returns {overlap, warnings[], hospitals[{name, is_new, others[], before, after, budget, left,
-/// covers_run, sentence}]}. `overlap` is the refusal that only a statement of first use lifts, or
+/// covers_run, sentence}]}. `overlap` is the refusal that only allow_overlap lifts, or
 /// null. A run that charges no account has no hospitals here. Errors: those of check_accounts and
 /// forecast_account.
 Result<Json> account_notices(federation::FederationConfig config);

@@ -124,6 +124,7 @@ Result<Json> join_step(const StudyStep& step) {
   std::vector<std::string> arguments{"join", is_first ? answer : hospital_site_file};
   add_flag(arguments, "--run", step.text("run"));
   if (is_set(step.body, "first_use")) arguments.emplace_back("--first-use");
+  if (is_set(step.body, "allow_overlap")) arguments.emplace_back("--allow-overlap");
   return done(background_hospital().start(arguments));
 }
 

@@ -19,7 +19,7 @@ Result<std::string> Trainings::start(const std::filesystem::path& config,
   }
   const char* command = loaded.hospitals.size() == 1 ? "train" : "simulate";
   std::vector<std::string> arguments{command, config.string(), "--runs=" + runs_.string()};
-  if (loaded.privacy.is_first_use) arguments.emplace_back("--first-use");
+  if (loaded.privacy.allows_overlap) arguments.emplace_back("--allow-overlap");
   if (run != wanted) arguments.push_back("--set=run.name=" + run);
   HIPPOCRYPT_TRY_VOID(launch(run, arguments));
   return run;

@@ -144,6 +144,7 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
   std::unique_ptr<LocalSite> site{new LocalSite{
       std::move(options), model_config, std::move(weights), plan, std::move(opened.ledger)}};
   if (opened.account) {
+    if (opened.account->moves_split()) plan.params.split = privacy::PatientSplit::of_run;
     site->account_note_ = opened.account->explanation(site->ledger_);
     std::ranges::copy(opened.account->warnings(), std::back_inserter(site->data_report_.warnings));
   }

@@ -161,6 +161,8 @@ struct PrivacyConfig {
   /// Set by --first-use, never by a file: the user states that a new account's patients were never
   /// trained on.
   bool is_first_use = false;
+  /// Set by --allow-overlap, never by a file: a new account may have notes that were used before.
+  bool allows_overlap = false;
 };
 
 /// Returns whether a run trains with differential privacy. It takes the run's PrivacyConfig, or

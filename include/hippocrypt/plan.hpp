@@ -31,6 +31,8 @@ struct PlanOptions {
   std::map<std::string, std::shared_ptr<NoteSource>> note_sources = {};
   /// Ends the wait for a site's blind server, with Errc::cancelled.
   std::stop_token stop = {};
+  /// Plans a run that will be started with RunOptions::allow_overlap.
+  bool allow_overlap = false;
 };
 
 /// Describes the expected cost of a run.

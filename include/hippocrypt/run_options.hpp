@@ -33,8 +33,7 @@ struct RunOptions {
   std::string from_adapter = {};
   /// The hospital that train() trains, if the configuration names several.
   std::string hospital = {};
-  /// States that these patients were never trained on. It opens a new privacy account even if the
-  /// notes overlap those of another account. join() needs it once, to open the account.
+  /// States that these patients were never trained on. join() needs it once, to open the account.
   bool first_use = false;
 
   /// Receives every event, one at a time, and warnings also before the run has a folder. An
@@ -58,6 +57,10 @@ struct RunOptions {
   /// Computes the gradients and held-out losses of this process's hospitals, instead of the engine
   /// that the configuration names. Other measures use the built-in transformer.
   std::shared_ptr<GradientEngine> engine = {};
+
+  /// Opens a new privacy account even if its notes overlap those of another. The overlap is
+  /// recorded with both accounts, and their later privacy statements warn of it.
+  bool allow_overlap = false;
 };
 
 }  // namespace hippocrypt

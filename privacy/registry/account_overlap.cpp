@@ -60,18 +60,14 @@ AccountStanding standing_in(const std::filesystem::path& home, const std::string
 
 Status remember_notes(const std::filesystem::path& home, const std::string& hospital,
                       const NoteTags& keyed) {
-  const auto path = tags_file(home, hospital);
-  if (!is_there(path)) return write_tags(path, keyed);
-  HIPPOCRYPT_TRY(const NoteTags known, read_tags(path));
-  const NoteTags all = known.joined(keyed);
-  return all == known ? Status{} : write_tags(path, all);
+  return add_tags(tags_file(home, hospital), keyed);
 }
 
 Error overlap_refusal(const std::string& hospital, const std::vector<std::string>& overlapping) {
   return {Errc::mismatch,
           fmt::format("the account '{}' would be new, but its notes overlap those of {}, so the "
                       "same patients would get a second budget; use the name of the existing "
-                      "account, or pass --first-use if these patients were never trained on",
+                      "account, or have the overlap recorded in both accounts with --allow-overlap",
                       hospital, listed_accounts(overlapping))};
 }
 

@@ -4,19 +4,22 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "hippocrypt/result.hpp"
 #include "privacy/registry/note_tags.hpp"
+#include "privacy/registry/split_record.hpp"
 
 namespace hippocrypt::privacy {
 
-/// What the training notes of a run are recognised by; nothing in it is keyed yet.
+/// What the notes of a run are recognised by; nothing in it is keyed yet.
 struct NotesIdentity {
   NoteTags tags;
   /// The values that earlier releases, which kept no tags, would have put into a ledger's rows.
   std::vector<Hash256> fingerprints;
+  std::optional<SplitTags> split = {};  ///< nothing if the notes name their own split
 };
 
 struct AccountStanding {

@@ -9,6 +9,7 @@
 #include "base/file.hpp"
 #include "base/file_system.hpp"
 #include "base/hmac.hpp"
+#include "privacy/registry/tag_store.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -57,8 +58,10 @@ Status check_marker(const std::optional<NotesMarker>& marker, const std::string&
   return {};
 }
 
+SecretBytes tag_key(const HomeKey& key) { return key.derive("note tags"); }
+
 NotesIdentity keyed_identity(const NotesIdentity& identity, const HomeKey& key) {
-  return {identity.tags.keyed(key.derive("note tags")), identity.fingerprints};
+  return {identity.tags.keyed(tag_key(key)), identity.fingerprints};
 }
 
 /// Says only what the home knows: other homes, and other exports of the same patients, may exist.
@@ -92,14 +95,21 @@ Status HospitalAccount::leave_marker() {
 }
 
 Status HospitalAccount::enrol(bool is_marked) {
-  const NotesIdentity keyed = keyed_identity(place_.identity, file_.key);
+  NotesIdentity keyed = keyed_identity(place_.identity, file_.key);
+  if (place_.identity.split) keyed.split = place_.identity.split->keyed(tag_key(file_.key));
+  HIPPOCRYPT_TRY(const auto public_runs, TagStore::of_public_runs(place_.home).sharing(place_.identity.tags));
   place_.identity = {};
   return file_.database.in_transaction([&]() -> Status {
     standing_ = standing_in(place_.home, place_.hospital, keyed);
-    if (standing_.is_new && !standing_.overlapping.empty() && !place_.is_first_use) {
+    if (standing_.is_new && !standing_.overlapping.empty() && !place_.allows_overlap) {
       return overlap_refusal(place_.hospital, standing_.overlapping);
     }
     if (!is_marked) HIPPOCRYPT_TRY_VOID(leave_marker());
+    HIPPOCRYPT_TRY_VOID(record_overlaps(place_.home, place_.hospital, {standing_.overlapping, public_runs}));
+    if (keyed.split) {
+      HIPPOCRYPT_TRY(const bool is_kept, remember_split(place_.home, place_.hospital, *keyed.split));
+      moves_split_ = !is_kept;
+    }
     return remember_notes(place_.home, place_.hospital, keyed.tags);
   });
 }
@@ -110,8 +120,14 @@ Result<AccountStanding> HospitalAccount::standing(const AccountPlace& place) {
   return standing_in(place.home, place.hospital, keyed_identity(place.identity, file.key));
 }
 
+bool HospitalAccount::would_move_split(const AccountPlace& place, const SplitTags& split) {
+  if (!is_there(place.home / "registry.sqlite")) return false;
+  const auto file = RegistryFile::open(place.home);
+  return file && !keeps_split(place.home, place.hospital, split.keyed(tag_key(file->key)));
+}
+
 Hash256 HospitalAccount::dataset_in(const Ledger& ledger, const Hash256& fingerprint) const {
-  // DP-Forward counts by data set, so one that an earlier release has charged keeps its name.
+  // DP-Forward's noise depends on the name, so notes that an earlier release charged keep theirs.
   const bool is_named = std::ranges::any_of(ledger.rows(), [&](const LedgerRow& row) {
     return !is_dp_sgd(row.entry) && row.entry.dataset == fingerprint;
   });
@@ -221,12 +237,17 @@ std::vector<Notice> HospitalAccount::warnings() const {
                                           "could charge it at once: move it to a local disk",
                                           place_.home.string(), network)));
   }
-  if (!standing_.overlapping.empty()) {
+  const KnownOverlaps known = known_overlaps(place_.home, place_.hospital);
+  if (!known.public_runs.empty()) {
+    found.push_back(Notice::warning("notes_declared_public",
+        fmt::format("`train --public` has learned notes of this account without noise, in {}; do not share the weights of such a run", listed_accounts(known.public_runs))));
+  }
+  if (!known.accounts.empty()) {
     found.push_back(Notice::warning(
         "accounts_overlap",
-        fmt::format("these notes overlap those of {}, and for a patient on several accounts the "
+        fmt::format("this account's notes overlap those of {}, and for a patient on several accounts the "
                     "epsilons add up",
-                    listed_accounts(standing_.overlapping))));
+                    listed_accounts(known.accounts))));
   }
   return found;
 }

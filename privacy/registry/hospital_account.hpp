@@ -19,6 +19,7 @@
 #include "hippocrypt/result.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/registry/account_overlap.hpp"
+#include "privacy/registry/overlap_record.hpp"
 #include "privacy/registry/registry_file.hpp"
 
 namespace hippocrypt::privacy {
@@ -34,7 +35,7 @@ struct AccountPlace {
   std::filesystem::path head = {};  ///< kept up to date for later runs; empty: none is
   std::vector<std::filesystem::path> other_heads = {};  ///< that earlier runs have kept
   NotesIdentity identity = {};                          ///< of the notes
-  bool is_first_use = false;                            ///< a new account may overlap others
+  bool allows_overlap = false;                            ///< a new account may overlap others
 };
 
 class HospitalAccount {
@@ -43,7 +44,7 @@ class HospitalAccount {
   /// beside the notes. Errors: io, malformed, unsupported (a file of another version), unavailable,
   /// tampered (the registry or its key is missing or of another home although there are ledgers;
   /// the notes' marker names an account that this home does not hold), mismatch (the marker names
-  /// another hospital; the account is new and overlaps another, without is_first_use),
+  /// another hospital; the account is new and overlaps another, without allows_overlap),
   /// invalid_config (the marker cannot be left, and nothing says that the home will last), those of
   /// check_home.
   static Result<std::shared_ptr<HospitalAccount>> open(AccountPlace place);
@@ -53,6 +54,8 @@ class HospitalAccount {
   /// Returns how the account stands among the others, for a look ahead. Makes nothing. Errors:
   /// those of RegistryFile::open.
   static Result<AccountStanding> standing(const AccountPlace& place);
+  /// Returns what moves_split() will, for a look ahead. Makes nothing.
+  static bool would_move_split(const AccountPlace& place, const SplitTags& split);
   /// Whether anything is known of an account: in the home, or beside the notes.
   static bool is_known(const AccountPlace& place);
   /// Whether a home may begin there; one that is there already goes on, with a warning in
@@ -72,10 +75,12 @@ class HospitalAccount {
   Status note_head(std::uint64_t rows, const Hash256& hash);
   /// Returns the fingerprint under the key of the home, as the rows of `ledger` name those notes.
   Hash256 dataset_in(const Ledger& ledger, const Hash256& fingerprint) const;
+  /// Returns whether the hash of the ID may put a patient on another side than in earlier runs.
+  bool moves_split() const { return moves_split_; }
   /// One line for people: which earlier runs count, or that the account is new and which others
   /// there are, and what could not be written.
   std::string explanation(const Ledger& ledger) const;
-  /// Returns the warnings of a home on a network file system, and of overlapping accounts.
+  /// Returns the warnings of a home on a network file system, and of known_overlaps.
   std::vector<Notice> warnings() const;
 
  private:
@@ -87,7 +92,7 @@ class HospitalAccount {
   std::filesystem::path own_ledger() const { return ledger_file(place_.home, place_.hospital); }
   /// Without the marker another home would not know that these notes have an account.
   Status leave_marker();
-  /// Refuses an overlap, marks the notes and remembers them. Other processes wait meanwhile, so
+  /// Refuses or records an overlap, marks the notes and remembers them. Other processes wait meanwhile, so
   /// that two of them cannot both begin an account for the same notes.
   Status enrol(bool is_marked);
   /// What the registry and other runs saw of this ledger.
@@ -96,6 +101,7 @@ class HospitalAccount {
   RegistryFile file_;
   AccountPlace place_;
   AccountStanding standing_;
+  bool moves_split_ = false;
   std::string unmarked_;  ///< why there is no marker beside the notes, or empty
 };
 

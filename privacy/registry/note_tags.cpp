@@ -99,4 +99,11 @@ Status write_tags(const std::filesystem::path& path, const NoteTags& tags) {
   return write_file_atomically(path, std::move(writer).take());
 }
 
+Status add_tags(const std::filesystem::path& path, const NoteTags& tags) {
+  if (!is_there(path)) return write_tags(path, tags);
+  HIPPOCRYPT_TRY(const NoteTags known, read_tags(path));
+  const NoteTags all = known.joined(tags);
+  return all == known ? Status{} : write_tags(path, all);
+}
+
 }  // namespace hippocrypt::privacy

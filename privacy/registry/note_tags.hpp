@@ -38,5 +38,7 @@ std::size_t common_notes(const NoteTags& first, const NoteTags& second);
 Result<NoteTags> read_tags(const std::filesystem::path& path);
 /// Writes atomically. Errors: io.
 Status write_tags(const std::filesystem::path& path, const NoteTags& tags);
+/// Adds tags to those in a file, which need not exist. Errors: those of the two above.
+Status add_tags(const std::filesystem::path& path, const NoteTags& tags);
 
 }  // namespace hippocrypt::privacy

@@ -69,7 +69,7 @@ def simulate(config: str | Path | None = None, *, notes: HospitalNotes | None = 
              settings: Settings | None = None, resume: str | Path | Run | None = None,
              from_adapter: str | Path | Run | None = None, runs: str | Path = "runs",
              on_round: Callable[[Round], None] | None = print_round, first_use: bool = False,
-             read_options: ReadOptions | None = None) -> Run:
+             read_options: ReadOptions | None = None, allow_overlap: bool = False) -> Run:
     """Runs a whole federation on this machine, or resumes one that was stopped.
 
     `config` is a TOML file or the name of an example; `settings` replace those in it, as {"run.rounds": 2} does.
@@ -77,20 +77,21 @@ def simulate(config: str | Path | None = None, *, notes: HospitalNotes | None = 
     DataFrames and Parquet are copied to `runs`/.notes, readable only by you, to resume and audit the run.
     `read_options` say how `notes` are read, as {"patient": "PATNR", "similar_ids": "same"} does.
     `from_adapter` starts from the adapter of an earlier run.
-    `first_use` states that a new account's patients were never trained on, although its notes overlap another's.
+    `allow_overlap` opens a new account although its notes overlap another's, and records that with both.
+    `first_use` is accepted, but does not override an overlap.
     """
     flags = run_flags(config, settings, resume, runs)
     if from_adapter is not None:
         flags += ["--from-adapter", from_adapter.adapter if isinstance(from_adapter, Run) else from_adapter]
-    with NoteFiles(runs, first_use=first_use) as files:
+    with NoteFiles(runs, allow_overlap=allow_overlap) as files:
         flags += files.flags(notes, several=True, read_options=read_options)
-        return start(["simulate", *flags], files, on_round, first_use=first_use)
+        return start(["simulate", *flags], files, on_round, first_use=first_use, allow_overlap=allow_overlap)
 
 
 def train(config: str | Path | None = None, *, notes: HospitalNotes | None = None,  # noqa: PLR0913
           hospital: str | None = None, settings: Settings | None = None, resume: str | Path | Run | None = None,
           runs: str | Path = "runs", on_round: Callable[[Round], None] | None = print_round,
-          first_use: bool = False, read_options: ReadOptions | None = None) -> Run:
+          first_use: bool = False, read_options: ReadOptions | None = None, allow_overlap: bool = False) -> Run:
     """Fine-tunes an adapter at one hospital, without a federation, or resumes a run that was stopped.
 
     `notes` is a DataFrame or a path. `hospital` chooses one if `config` names several. The rest is as for simulate().
@@ -98,9 +99,9 @@ def train(config: str | Path | None = None, *, notes: HospitalNotes | None = Non
     flags = run_flags(config, settings, resume, runs)
     if hospital is not None:
         flags += ["--hospital", hospital]
-    with NoteFiles(runs, first_use=first_use) as files:
+    with NoteFiles(runs, allow_overlap=allow_overlap) as files:
         flags += files.flags(notes, hospital, read_options=read_options)
-        return start(["train", *flags], files, on_round, first_use=first_use)
+        return start(["train", *flags], files, on_round, first_use=first_use, allow_overlap=allow_overlap)
 
 
 def run_flags(config: str | Path | None, settings: Settings | None, resume: str | Path | Run | None,
@@ -113,7 +114,7 @@ def run_flags(config: str | Path | None, settings: Settings | None, resume: str 
 
 
 def start(arguments: list[object], files: NoteFiles, on_round: Callable[[Round], None] | None, *,
-          first_use: bool) -> Run:
+          first_use: bool, allow_overlap: bool) -> Run:
     """Runs simulate or train to its end."""
     reader = RoundReader()
 
@@ -125,7 +126,8 @@ def start(arguments: list[object], files: NoteFiles, on_round: Callable[[Round],
             on_round(found)
 
     try:
-        result = call(*arguments, *(["--first-use"] if first_use else []), on_event=hear)
+        result = call(*arguments, *(["--first-use"] if first_use else []),
+                      *(["--allow-overlap"] if allow_overlap else []), on_event=hear)
     except HippocryptError:
         raise
     except BaseException:

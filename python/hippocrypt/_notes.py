@@ -33,9 +33,9 @@ class NoteFiles:
     row with an earlier one inherits its mark. Names are random: a hash of the notes would reveal who is in them.
     """
 
-    def __init__(self, runs: str | Path, *, first_use: bool = False) -> None:
+    def __init__(self, runs: str | Path, *, allow_overlap: bool = False) -> None:
         self._folder = Path(runs).absolute() / ".notes"
-        self._first_use = first_use
+        self._allow_overlap = allow_overlap
         self._written: list[Path] = []
 
     def __enter__(self) -> NoteFiles:
@@ -93,7 +93,7 @@ class NoteFiles:
             file.unlink()
             return same
         marked = (other for other in earlier if mark_of(other).exists() and share_a_row(file, other))
-        if not self._first_use and (other := next(marked, None)):
+        if not self._allow_overlap and (other := next(marked, None)):
             shutil.copyfile(mark_of(other), mark_of(file))
         return file
 

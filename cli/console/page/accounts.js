@@ -30,15 +30,15 @@ const newAccount = ({ name, others }) => element("p", { class: "note user-text" 
 /** Leaves out what follows the semicolon, which in every message is the remedy for the command line. */
 const causeOf = (text) => text.split(";")[0];
 
-/** Shows the refusal of overlapping notes, and the statement that lifts it. */
-function firstUseQuestion(overlap, changed) {
-  const box = element("input", { type: "checkbox", name: "first-use", onchange: () => changed(box.checked) });
+/** Shows the refusal of overlapping notes, and the choice that lifts it. */
+function overlapQuestion(overlap, changed) {
+  const box = element("input", { type: "checkbox", name: "allow-overlap", onchange: () => changed(box.checked) });
   return [problem(`${causeOf(overlap)}. Go back and choose that account.`),
     element("label", { class: "choice" }, box,
-      "I state that these are other patients, who were never trained on. If that is wrong, their epsilon is larger than any account shows.")];
+      "Open a second account anyway. The overlap is recorded permanently, and later privacy statements of both accounts warn of it.")];
 }
 
-/** Shows what a configuration will spend. Sets `answer.firstUse`, and tells `decided` whether the training may start. */
+/** Shows what a configuration will spend. Sets `answer.allowsOverlap`, and tells `decided` whether the training may start. */
 export function spendingView(config, answer, decided) {
   const place = element("div", { "aria-live": "polite" }, element("p", { role: "status" }, "Reading the accounts ..."));
   const show = ({ overlap, notices, hospitals }) => {
@@ -48,7 +48,7 @@ export function spendingView(config, answer, decided) {
         element("p", {}, element("strong", {}, "This is final."), " Deleting the run or its adapter gives no budget back."),
         ...hospitals.map((one) => element("p", { class: "note user-text" }, `${one.name}: ${one.patients}.`)),
         ...hospitals.filter((one) => one.is_new).map(newAccount)];
-    const question = overlap ? firstUseQuestion(overlap, (isStated) => decided((answer.firstUse = isStated))) : [];
+    const question = overlap ? overlapQuestion(overlap, (isStated) => decided((answer.allowsOverlap = isStated))) : [];
     place.replaceChildren(element("h3", {}, "Privacy budget"), ...charged,
       ...notices.map(({ code, text }) => warning(`${code === "toy_model" ? causeOf(text) : text}.`)), ...question);
     decided(!overlap);

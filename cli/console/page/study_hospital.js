@@ -84,10 +84,12 @@ function joinButtons(role, send, failures) {
   if (isActive(role.process)) return row(action("Stop taking part", () => send("join/stop"), failures));
   if (role.run_status === "running") return hint("This hospital was started outside the console.");
   if (role.has_begun && role.run_status === "finished") return hint("The run has finished. For a later one, review the aggregator's settings.");
-  const [firstUse, leaves] = [checkbox(), checkbox()];
-  return [(!role.run || role.process.failure.includes("--first-use")) && choice(firstUse, "These patients were never trained on, so they have no privacy account yet."),
+  const [firstUse, overlaps, leaves] = [checkbox(), checkbox(), checkbox()];
+  return [(!role.run || /--first-use|--allow-overlap/.test(role.process.failure)) && choice(firstUse, "These patients were never trained on, so they have no privacy account yet."),
+    /--allow-overlap/.test(role.process?.failure) && choice(overlaps, "Join despite the overlap. It is recorded permanently, and later privacy statements warn of it."),
     role.run && !role.has_begun && role.run_status !== "finished" && choice(leaves, `Leave the unfinished run ${role.run}`),
-    row(action(`Join the run ${role.next_run}`, () => send("join", { first_use: firstUse.checked, run: leaves.checked ? role.next_run : "" }), failures, { class: "main" }))];
+    row(action(`Join the run ${role.next_run}`, () => send("join", { first_use: firstUse.checked, allow_overlap: overlaps.checked,
+      run: leaves.checked ? role.next_run : "" }), failures, { class: "main" }))];
 }
 
 /** Returns the view, and a function that brings it up to date without touching its forms. */

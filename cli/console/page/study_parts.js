@@ -6,6 +6,7 @@ import { post } from "./server.js";
 /** Remedies name flags and commands. Unlike the words around them, those never change. */
 const controls = [
   [/(`[^`]*)?--first-use`?/, "the tick box below"],
+  ["--allow-overlap", "the tick box for an overlap"],
   ["--practice", "the tick for practice notes"],
   [/--(model|run|authority|start)(?![\w-])/, "its box on this page"],
   ["`hippocrypt study accept`", "“Review the aggregator's settings”"]];

@@ -1,9 +1,12 @@
 #include "federation/client/data/note_tagging.hpp"
 
+#include <algorithm>
 #include <string_view>
 #include <unordered_map>
 #include <unordered_set>
 #include <vector>
+
+#include "notes/reading/patient_id.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -15,6 +18,8 @@ struct TaggedText {
   std::string_view patient;
   std::uint64_t text;
   bool is_short;
+  notes::Split split;
+  bool is_boilerplate = false;
 
   std::uint64_t with_patient() const {
     return privacy::tag_of(Sha256{}.add_field(patient).add_u64(text).finish());
@@ -25,26 +30,53 @@ TaggedText tagged(const notes::Note& note) {
   std::string text = notes::whole_text(note);
   std::erase_if(text, [](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); });
   return {note.patient_id, privacy::tag_of(sha256(as_bytes(text))),
-          text.size() < least_certain_bytes};
+          text.size() < least_certain_bytes, note.split};
 }
 
-}  // namespace
-
-privacy::NoteTags tags_of(std::span<const notes::Note> notes) {
+template <class Filter>
+std::vector<TaggedText> tagged_texts(std::span<const notes::Note> notes, const Filter& is_wanted) {
   std::vector<TaggedText> texts;
   std::unordered_map<std::uint64_t, std::string_view> first_patient;
   std::unordered_set<std::uint64_t> boilerplate;
   for (const notes::Note& note : notes) {
-    if (note.split != notes::Split::train) continue;
+    if (!is_wanted(note)) continue;
     const TaggedText& one = texts.emplace_back(tagged(note));
     if (first_patient.try_emplace(one.text, one.patient).first->second != one.patient) {
       boilerplate.insert(one.text);
     }
   }
+  for (TaggedText& one : texts) one.is_boilerplate = boilerplate.contains(one.text);
+  return texts;
+}
+
+void add_patient_tags(const TaggedText& one, std::string_view id_scope, privacy::NoteTags& tags) {
+  const std::string id = notes::canonical_id(one.patient, false);
+  tags.certain.push_back(privacy::tag_of(Sha256{}.add_field(id_scope).add_field(id).finish()));
+  if (one.is_boilerplate) return;
+  tags.likely.push_back(one.text);
+  if (!one.is_short) tags.certain.push_back(one.text);
+}
+
+/// Without patients the ID is derived from the text, and so from all that shapes the text.
+std::uint64_t id_rule_tag(const notes::NoteFileReport& report, const notes::ReadOptions& options) {
+  Sha256 hash;
+  hash.add_field(report.fields.patient).add_field(options.patient_pattern);
+  hash.add_u64(options.similar_ids == "same" ? 1 : 0);
+  if (!report.has_patients) {
+    hash.add_field(report.fields.text).add_field(report.fields.line);
+    hash.add_field(options.markup).add_field(options.quotes);
+  }
+  return privacy::tag_of(hash.finish());
+}
+
+}  // namespace
+
+privacy::NoteTags tags_of(std::span<const notes::Note> notes, notes::Split split) {
+  const auto texts = tagged_texts(notes, [split](const auto& note) { return note.split == split; });
   privacy::NoteTags tags;
   std::unordered_set<std::string_view> with_own_text;
   for (const TaggedText& one : texts) {
-    if (boilerplate.contains(one.text)) continue;
+    if (one.is_boilerplate) continue;
     with_own_text.insert(one.patient);
     tags.likely.push_back(one.text);
     if (!one.is_short) tags.certain.push_back(one.with_patient());
@@ -53,6 +85,36 @@ privacy::NoteTags tags_of(std::span<const notes::Note> notes) {
     if (!with_own_text.contains(one.patient)) tags.likely.push_back(one.with_patient());
   }
   tags.settle();
+  return tags;
+}
+
+privacy::NoteTags charged_tags(const FederationConfig& config, std::span<const notes::Note> notes) {
+  if (!config.evaluation.is_enabled() || config.privacy.is_public) return tags_of(notes);
+  return tags_of(notes).joined(tags_of(notes, notes::Split::heldout));
+}
+
+privacy::NoteTags patient_tags(std::span<const notes::Note> notes, std::string_view id_scope) {
+  privacy::NoteTags tags;
+  for (const TaggedText& one : tagged_texts(notes, [](const auto&) { return true; }))
+    add_patient_tags(one, id_scope, tags);
+  tags.settle();
+  return tags;
+}
+
+privacy::SplitTags split_tags(const notes::NoteFile& file, const notes::ReadOptions& options) {
+  privacy::SplitTags tags;
+  tags.id_rule.certain = {id_rule_tag(file.report, options)};
+  // A patient who is held out for want of others is neither trained on nor scored.
+  const auto is_used = [&file](const auto& note) { return note.patient_id != file.report.forced_heldout; };
+  for (const TaggedText& one : tagged_texts(file.notes, is_used))
+    add_patient_tags(one, {}, one.split == notes::Split::train ? tags.trained : tags.heldout);
+  tags.trained.settle();
+  tags.heldout.settle();
+  // With similar_ids = "different", two spellings of an ID may be on both sides.
+  std::vector<std::uint64_t> both;
+  std::ranges::set_intersection(tags.trained.certain, tags.heldout.certain, std::back_inserter(both));
+  for (auto* side : {&tags.trained, &tags.heldout})
+    std::erase_if(side->certain, [&both](auto tag) { return std::ranges::binary_search(both, tag); });
   return tags;
 }
 

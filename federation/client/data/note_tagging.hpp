@@ -1,17 +1,28 @@
 #pragma once
-// What a hospital's training notes are recognised by when they come again in another file.
+// What a hospital's notes are recognised by when they come again in another file.
 
 #include <span>
 
-#include "notes/note.hpp"
-#include "privacy/registry/note_tags.hpp"
+#include "federation/common/federation_config.hpp"
+#include "notes/note_file.hpp"
+#include "privacy/registry/split_record.hpp"
 
 namespace hippocrypt::federation {
 
-/// Returns the tags of the train split, not yet keyed. White space does not count. A text that
+/// Returns the tags of one split, not yet keyed. White space does not count. A text that
 /// several patients have is boilerplate and tells nothing. Any other gives a likely tag, which
 /// survives new ids, and with the patient's id a certain one, unless it is only a few words. A
 /// patient with nothing but boilerplate gives a likely tag of id and text.
-privacy::NoteTags tags_of(std::span<const notes::Note> notes);
+privacy::NoteTags tags_of(std::span<const notes::Note> notes, notes::Split split = notes::Split::train);
+
+/// Returns the tags of the notes that a run charges for, which include those that it scores.
+privacy::NoteTags charged_tags(const FederationConfig& config, std::span<const notes::Note> notes);
+
+/// Returns tags that outlast a change of either IDs or texts: one for each ID, however it is
+/// spelled, and one for each text that only one patient has. IDs match only within one `id_scope`.
+privacy::NoteTags patient_tags(std::span<const notes::Note> notes, std::string_view id_scope);
+
+/// Returns the same for each side of the split, without the tags that both sides have.
+privacy::SplitTags split_tags(const notes::NoteFile& file, const notes::ReadOptions& options);
 
 }  // namespace hippocrypt::federation

@@ -126,7 +126,8 @@ Result<Participants> choose_participants(const FederationConfig& config, std::si
   const bool has_account = config.privacy.ledger == LedgerPlace::dataset;
   Participants chosen;
   if (has_account || config.privacy.is_public)
-    chosen.identity = {tags_of(file.notes), {notes::dataset_fingerprint(file.notes)}};
+    chosen.identity = {charged_tags(config, file.notes), {notes::dataset_fingerprint(file.notes)}};
+  if (has_account && !file.report.has_split) chosen.identity.split = split_tags(file, hospital.note_fields);
   const std::set<Hash256> places = places_of(file);
   const auto in_share = static_cast<std::uint64_t>(std::ranges::count_if(
       places, [&](const Hash256& place) { return is_in_share(place, hospital.share); }));

@@ -26,7 +26,7 @@ std::optional<privacy::NotesIdentity> other_reading(const FederationConfig& conf
   if (hospital.notes.empty() || !options) return std::nullopt;
   const auto file = notes::read_notes(hospital.notes, *options);
   if (!file) return std::nullopt;  // Nobody has trained on what cannot be read.
-  return privacy::NotesIdentity{tags_of(file->notes), {notes::dataset_fingerprint(file->notes)}};
+  return privacy::NotesIdentity{charged_tags(config, file->notes), {notes::dataset_fingerprint(file->notes)}};
 }
 
 Result<InspectedAccount> inspect_account(const FederationConfig& config,
@@ -79,9 +79,10 @@ Result<std::vector<AccountCheck>> inspect_accounts(RunNotes& run_notes,
         {own.hospital, own.standing.is_new, own.standing.others, {}, {}, own.patients});
     if (!own.standing.is_new) continue;
     const auto names = overlapping_accounts(own, all);
+    checks.back().overlapping = names;
     if (!names.empty())
       checks.back().overlap = privacy::overlap_refusal(own.hospital, names).detail;
-    if (!config.privacy.is_first_use) checks.back().refusal = checks.back().overlap;
+    if (!config.privacy.allows_overlap) checks.back().refusal = checks.back().overlap;
   }
   return checks;
 }
@@ -100,6 +101,14 @@ Result<std::vector<AccountCheck>> check_accounts(const FederationConfig& config)
     if (!check.refusal.empty()) return Error{Errc::mismatch, check.refusal};
   }
   return checks;
+}
+
+privacy::PatientSplit charged_split(const FederationConfig& config, const HospitalNotes& read) {
+  const auto& split = read.participants.identity.split;
+  const auto place = account_place(config, read.index);
+  if (split && place && privacy::HospitalAccount::would_move_split(*place, *split))
+    return privacy::PatientSplit::of_run;
+  return patient_split_of(read.file.report);
 }
 
 Status check_has_no_account(const FederationConfig& config, const HospitalNotes& read) {

@@ -19,13 +19,14 @@ struct AccountCheck {
   bool is_new = false;
   std::vector<std::string> others;  ///< the names of the other accounts in the ledger home
   std::string refusal;              ///< why it may not begin; empty if it may
-  std::string overlap;              ///< the refusal, also where a first use overrides it
+  std::string overlap;              ///< the refusal, also where --allow-overlap overrides it
   std::string patients = {};        ///< notes::describe_patients, which is not private
+  std::vector<std::string> overlapping = {};  ///< the accounts that `overlap` names
 };
 
 /// Inspects the accounts of these hospitals; returns none with ledger = "run". A new account is
 /// refused if its notes overlap those of another account in the ledger home, or of another of these
-/// hospitals, unless privacy.is_first_use is set. Errors: those of RunNotes::of and
+/// hospitals, unless privacy.allows_overlap is set. Errors: those of RunNotes::of and
 /// HospitalAccount::preview.
 Result<std::vector<AccountCheck>> inspect_accounts(RunNotes& run_notes,
                                                    std::span<const std::size_t> hospitals);
@@ -34,6 +35,10 @@ Result<std::vector<AccountCheck>> inspect_accounts(RunNotes& run_notes,
 Result<std::vector<AccountCheck>> inspect_accounts(RunNotes& run_notes);
 /// Does the same for a configuration. Errors also: mismatch (a refusal).
 Result<std::vector<AccountCheck>> check_accounts(const FederationConfig& config);
+
+/// Returns the split that the run's ledger rows will name: id_hash only if every patient stays on
+/// the same side as in the account's earlier runs (privacy/registry/split_record.hpp).
+privacy::PatientSplit charged_split(const FederationConfig& config, const HospitalNotes& read);
 
 /// Refuses notes that are declared public although a privacy account knows them: by a mark beside
 /// them, or by their texts. Errors: mismatch, those of HospitalAccount::standing.

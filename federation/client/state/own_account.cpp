@@ -16,7 +16,7 @@ Result<privacy::AccountPlace> account_place(const FederationConfig& config, std:
   privacy::AccountPlace place;
   HIPPOCRYPT_TRY(place.home, ledger_home(configured));
   place.is_home_chosen = is_ledger_home_chosen(configured);
-  place.is_first_use = config.privacy.is_first_use;
+  place.allows_overlap = config.privacy.allows_overlap;
   place.hospital = hospital.name;
   if (!hospital.notes.empty()) place.notes = std::filesystem::absolute(hospital.notes);
   if (run_folder.empty()) return place;

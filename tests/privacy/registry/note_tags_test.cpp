@@ -20,7 +20,7 @@ TEST_F(AccountTest, ANewAccountOnKnownNotesIsRefusedAndLeavesNothing) {
   EXPECT_EQ(refused.error().code, Errc::mismatch);
   EXPECT_FALSE(HospitalAccount::is_known(second));
   EXPECT_TRUE(HospitalAccount::standing(second)->is_new);
-  second.is_first_use = true;
+  second.allows_overlap = true;
   EXPECT_TRUE(HospitalAccount::open(second));
 }
 

@@ -1,0 +1,139 @@
+#include "app/training/public_notes.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <set>
+
+#include "app/runs/trained_notes.hpp"
+#include "federation/adapter/adapter_statement.hpp"
+#include "federation/client/data/note_tagging.hpp"
+#include "federation/client/state/account_check.hpp"
+#include "federation/client/state/checkpoint_store.hpp"
+#include "federation/common/ledger_place.hpp"
+#include "privacy/registry/tag_store.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Names the runs that the initial weights descend from.
+struct Ancestors {
+  std::set<std::string> public_runs, private_runs;
+  std::vector<std::filesystem::path> folders;  ///< in which those runs may still be
+};
+
+/// A statement that cannot be read is left to the run, which reports it.
+Ancestors ancestors_of(const IntendedRun& run) {
+  Ancestors ancestors;
+  const auto add = [&ancestors](const auto& statement) {
+    if (!statement) return;
+    ancestors.public_runs.insert(statement->public_runs.begin(), statement->public_runs.end());
+    for (const auto& earlier : statement->runs) {
+      if (federation::is_private(earlier)) ancestors.private_runs.insert(earlier.run);
+    }
+  };
+  add(federation::read_model_statement(run.config.model.path));
+  for (const auto& adapter : {run.config.adapter.start, run.first_adapter}) {
+    if (adapter.empty()) continue;
+    add(federation::read_statement(adapter));
+    ancestors.folders.push_back(adapter / ".." / "..");
+  }
+  return ancestors;
+}
+
+/// Reads the checkpoint that a run of `train` keeps.
+bool has_trained_on(const std::filesystem::path& run_folder, const std::vector<Hash256>& fingerprints) {
+  const auto kept = federation::CheckpointStore{run_folder / "checkpoints", 1}.load_latest();
+  return kept && std::ranges::any_of(fingerprints, [&kept](const Hash256& fingerprint) {
+    const federation::Setting wanted{federation::notes_content_key, to_hex(fingerprint)};
+    return std::ranges::count(kept->settings, wanted) > 0;
+  });
+}
+
+/// Returns those of the runs whose folders show exactly these notes. This needs no ledger home.
+std::set<std::string> runs_on_same_notes(const std::set<std::string>& runs,
+                                         const Ancestors& ancestors,
+                                         const federation::HospitalNotes& own) {
+  std::set<std::string> found;
+  if (runs.empty()) return found;
+  std::vector<Hash256> fingerprints = own.participants.identity.fingerprints;
+  fingerprints.push_back(notes::dataset_fingerprint(own.file.notes));
+  for (const auto& folder : ancestors.folders) {
+    for (const std::string& name : runs) {
+      if (has_trained_on(folder / name, fingerprints)) found.insert(name);
+    }
+  }
+  return found;
+}
+
+/// Also looks in the default home, because a public run has no reason to name another.
+Result<std::set<std::string>> public_runs_on(const IntendedRun& run, const Ancestors& ancestors,
+                                             const federation::HospitalNotes& own) {
+  auto found = runs_on_same_notes(ancestors.public_runs, ancestors, own);
+  const privacy::NoteTags tags = federation::charged_tags(run.config, own.file.notes);
+  for (const auto& named : std::set{run.config.privacy.ledger_home, std::filesystem::path{}}) {
+    const auto home = federation::ledger_home(named);
+    if (!home) continue;
+    HIPPOCRYPT_TRY(const auto names, privacy::TagStore::of_public_runs(*home).sharing(tags));
+    found.insert(names.begin(), names.end());
+  }
+  return found;
+}
+
+Status check_declared_public(const IntendedRun& run, const federation::HospitalNotes& own) {
+  HIPPOCRYPT_TRY_VOID(check_has_no_account(run.config, own));
+  if (run.resumed) return {};
+  const Ancestors ancestors = ancestors_of(run);
+  const auto earlier = runs_on_same_notes(ancestors.private_runs, ancestors, own);
+  if (earlier.empty()) return {};
+  return Error{Errc::mismatch,
+               fmt::format("the start descends from run {}, which protected the notes in {}, so "
+                           "they are not public; train on them without --public",
+                           *earlier.begin(), run.config.hospitals[own.index].notes_name())};
+}
+
+Status store_public_tags(const IntendedRun& run, const std::string& name) {
+  HIPPOCRYPT_TRY(const auto home, federation::ledger_home(run.config.privacy.ledger_home));
+  HIPPOCRYPT_TRY(const auto* own, run.notes.of(run.hospitals.front()));
+  const auto store = privacy::TagStore::of_public_runs(home);
+  HIPPOCRYPT_TRY(const FileLock lock, store.lock());
+  return store.add(name, own->participants.identity.tags);
+}
+
+}  // namespace
+
+Status check_public_notes(const IntendedRun& run, const federation::HospitalNotes& own) {
+  if (run.config.privacy.is_public) return check_declared_public(run, own);
+  if (run.resumed || !is_private(run.config.privacy)) return {};
+  const Ancestors ancestors = ancestors_of(run);
+  const bool may_get_any_start = run.is_joining && !run.config.privacy.allows_overlap;
+  if (ancestors.public_runs.empty() && !may_get_any_start) return {};
+  HIPPOCRYPT_TRY(const auto found, public_runs_on(run, ancestors, own));
+  const auto refusal = [&](const std::string& name, const char* consequence) {
+    return Error{Errc::mismatch,
+                 fmt::format("run {} learned some of the notes in {} with --public, and {}", name,
+                             run.config.hospitals[own.index].notes_name(), consequence)};
+  };
+  const auto inherited = std::ranges::find_first_of(found, ancestors.public_runs);
+  if (inherited != found.end()) {
+    return refusal(*inherited,
+                   "this run would start from its weights, which no later noise protects; train a "
+                   "start on public or synthetic notes under a new run name, or use none");
+  }
+  if (found.empty() || !may_get_any_start) return {};
+  return refusal(*found.begin(),
+                 "the aggregator might start from its weights; if they never left this hospital, "
+                 "confirm that with --allow-overlap");
+}
+
+void remember_public_notes(const IntendedRun& run, const std::filesystem::path& run_folder,
+                           RunChannel& channel) {
+  if (!run.config.privacy.is_public) return;
+  const Status stored = store_public_tags(run, run_name_of(run_folder));
+  if (stored) return;
+  channel.note(Notice::warning(
+      "not_saved", "a later run may not notice that these notes were declared public: " +
+                       stored.error().detail));
+}
+
+}  // namespace hippocrypt::app

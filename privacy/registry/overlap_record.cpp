@@ -1,0 +1,56 @@
+#include "privacy/registry/overlap_record.hpp"
+
+#include "base/file.hpp"
+#include "base/folder_entries.hpp"
+#include "privacy/registry/account_list.hpp"
+#include "privacy/registry/account_overlap.hpp"
+
+namespace hippocrypt::privacy {
+namespace {
+
+std::filesystem::path overlap_folder(const std::filesystem::path& home, const std::string& hospital,
+                                     const char* kind) {
+  return home / "overlaps" / hospital / kind;
+}
+
+Status record_names(const std::filesystem::path& folder, const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    if (!is_there(folder / name)) HIPPOCRYPT_TRY_VOID(write_file_atomically(folder / name, {}));
+  }
+  return {};
+}
+
+}  // namespace
+
+Status record_overlaps(const std::filesystem::path& home, const std::string& hospital,
+                       const KnownOverlaps& overlaps) {
+  HIPPOCRYPT_TRY_VOID(record_names(overlap_folder(home, hospital, "accounts"), overlaps.accounts));
+  return record_names(overlap_folder(home, hospital, "public"), overlaps.public_runs);
+}
+
+KnownOverlaps known_overlaps(const std::filesystem::path& home, const std::string& hospital) {
+  const auto own = read_tags(tags_file(home, hospital));
+  const auto overlaps = [&](const std::string& other) {
+    if (is_there(overlap_folder(home, hospital, "accounts") / other)) return true;
+    if (is_there(overlap_folder(home, other, "accounts") / hospital)) return true;
+    const auto tags = read_tags(tags_file(home, other));
+    return own && tags && common_notes(*own, *tags) > 0;
+  };
+  KnownOverlaps known;
+  for (const std::string& other : account_names(home)) {
+    if (other != hospital && overlaps(other)) known.accounts.push_back(other);
+  }
+  for (const auto& file : folder_entries(overlap_folder(home, hospital, "public")))
+    known.public_runs.push_back(file.filename().string());
+  return known;
+}
+
+KnownOverlaps known_overlaps_of_ledger(const std::filesystem::path& ledger_file) {
+  std::error_code ignored;
+  const auto account = std::filesystem::weakly_canonical(ledger_file, ignored).parent_path();
+  const auto home = account.parent_path().parent_path();
+  if (!is_there(home / "registry.sqlite")) return {};
+  return known_overlaps(home, account.filename().string());
+}
+
+}  // namespace hippocrypt::privacy

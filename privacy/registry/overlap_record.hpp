@@ -1,0 +1,32 @@
+#pragma once
+// The uses of an account's notes that its ledger does not count. Each is an empty file in the
+// ledger home, overlaps/NAME/accounts/OTHER or overlaps/NAME/public/RUN, which is never removed.
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "hippocrypt/result.hpp"
+
+namespace hippocrypt::privacy {
+
+struct KnownOverlaps {
+  std::vector<std::string> accounts = {};     ///< that have some of the same notes
+  std::vector<std::string> public_runs = {};  ///< that learned some of them without noise
+
+  bool empty() const { return accounts.empty() && public_runs.empty(); }
+};
+
+/// Adds to the account's record, durably. One file serves both accounts, so that a crash cannot
+/// leave one of them unaware. Errors: io.
+Status record_overlaps(const std::filesystem::path& home, const std::string& hospital,
+                       const KnownOverlaps& overlaps);
+
+/// Returns what was recorded by either side, and the accounts whose stored tags overlap, as
+/// earlier releases kept no record. Both lists are sorted. It changes nothing in the home.
+KnownOverlaps known_overlaps(const std::filesystem::path& home, const std::string& hospital);
+
+/// Returns the same for the account that a ledger belongs to; a run's own ledger has none.
+KnownOverlaps known_overlaps_of_ledger(const std::filesystem::path& ledger_file);
+
+}  // namespace hippocrypt::privacy
