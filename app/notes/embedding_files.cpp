@@ -8,12 +8,15 @@
 #include <vector>
 
 #include "app/common/quantities.hpp"
+#include "app/notes/release_history.hpp"
 #include "app/runs/forward_accounts.hpp"
 #include "base/file.hpp"
 #include "base/matrix.hpp"
 #include "federation/client/data/forward_inputs.hpp"
 #include "federation/client/data/hospital_data.hpp"
+#include "federation/client/data/note_tagging.hpp"
 #include "federation/client/training/local_plan.hpp"
+#include "federation/common/ledger_place.hpp"
 #include "model/files/safetensors.hpp"
 #include "model/source/open_model.hpp"
 #include "notes/report_warnings.hpp"
@@ -63,45 +66,54 @@ notes::Split released_split(const EmbedOptions& flags) {
   return flags.split == "train" ? notes::Split::train : notes::Split::heldout;
 }
 
-/// Returns what the ledger calls the notes. If it knows them with their markup handled the other
-/// way, the release is charged under that name, so that they get no second budget.
-Hash256 released_dataset(const EmbedOptions& flags, const federation::NoteSequences& read,
-                         const privacy::Ledger& ledger, const OnNotice& tell) {
-  const auto is_charged = [&ledger](const Hash256& dataset) {
-    return std::ranges::any_of(ledger.rows(), [&dataset](const privacy::LedgerRow& row) {
-      return row.entry.dataset == dataset;
-    });
+/// Returns what a release is recognised by: its file and split, its patients, and its texts.
+privacy::NoteTags release_tags(const EmbedOptions& flags, const federation::NoteSequences& read) {
+  privacy::NoteTags tags = federation::patient_tags(read.notes, flags.hospital);
+  const auto add = [&tags](std::string_view kind, std::string_view value) {
+    tags.certain.push_back(privacy::tag_of(Sha256{}.add_field(kind).add_field(value).finish()));
   };
-  const auto options = notes::with_other_markup(flags.reading, read.reading);
-  if (!options || ledger.rows().empty() || is_charged(read.fingerprint)) return read.fingerprint;
-  if (auto file = notes::read_notes(flags.notes, *options)) {
-    std::erase_if(file->notes, [&flags](const notes::Note& note) {
-      return note.split != released_split(flags);
-    });
-    for (notes::Note& note : file->notes) note.split = notes::Split::train;
-    const Hash256 other = notes::dataset_fingerprint(file->notes);
-    if (is_charged(other)) return other;
+  std::error_code ignored;
+  add(flags.split, std::filesystem::weakly_canonical(flags.notes, ignored).string());
+  if (!read.reading.has_patients) {
+    // Without an ID, only what is left of its text identifies an edited note.
+    constexpr std::size_t beginning_bytes = 48;
+    for (const notes::Note& note : read.notes) add("beginning", notes::whole_text(note).substr(0, beginning_bytes));
   }
-  if (const std::string changes = notes::changes_of_reading(read.reading); !changes.empty()) {
-    tell(Notice::warning(
-        "reading_changed",
-        "the notes are read differently than up to release 0.1 (" + changes +
-            "), so the ledger's earlier releases of them do not count towards this epsilon"));
-  }
-  return read.fingerprint;
+  tags.settle();
+  return tags;
+}
+
+/// Returns nothing, after a warning, where no ledger home can be created.
+Result<std::optional<ReleaseHistory>> open_release_history(privacy::NoteTags tags, const OnNotice& tell) {
+  const auto without_home = [&tell](const Error& cause) {
+    tell(Notice::warning("not_saved", "releases of these notes under other file names do not count, because there is no ledger home: " + cause.detail));
+    return std::optional<ReleaseHistory>{};
+  };
+  const auto home = federation::ledger_home({});
+  if (!home) return without_home(home.error());
+  const auto store = privacy::TagStore::of_embeddings(*home);
+  auto lock = store.lock();
+  if (!lock && store.is_empty()) return without_home(lock.error());
+  if (!lock) return lock.error();
+  HIPPOCRYPT_TRY(auto history, ReleaseHistory::open(store, std::move(*lock), std::move(tags)));
+  return std::optional{std::move(history)};
 }
 
 Result<privacy::EmbeddingRelease> pay_for_release(const EmbedOptions& flags,
                                                   const privacy::MatrixGaussianParams& params,
                                                   const federation::NoteSequences& notes,
                                                   const Matrix& embedding, const OnNotice& tell) {
+  HIPPOCRYPT_TRY(auto history, open_release_history(release_tags(flags, notes), tell));
   SystemRandom random;
   HIPPOCRYPT_TRY(auto seed, noise_seed_of(flags, random));
   const std::string ledger_path =
       flags.ledger.empty() ? flags.notes + ".ledger.sqlite" : flags.ledger;
   HIPPOCRYPT_TRY(auto ledger, privacy::Ledger::open(ledger_path));
   privacy::ReleaseSource source;
-  source.dataset = released_dataset(flags, notes, ledger, tell);
+  source.dataset = notes.fingerprint;
+  if (history) {
+ HIPPOCRYPT_TRY(source.others, history->others());
+}
   source.embedding = federation::embedding_fingerprint(embedding);
   for (const auto& sequence : notes.sequences) source.sequences.push_back(sequence.identity);
   privacy::ReleaseTerms terms;
@@ -114,7 +126,9 @@ Result<privacy::EmbeddingRelease> pay_for_release(const EmbedOptions& flags,
   terms.unix_clock = [] {
     return std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
   };
-  return privacy::EmbeddingRelease::pay(params, std::move(source), std::move(seed), terms, ledger);
+  HIPPOCRYPT_TRY(auto release, privacy::EmbeddingRelease::pay(params, std::move(source), std::move(seed), terms, ledger));
+  if (history) HIPPOCRYPT_TRY_VOID(history->remember(release, ledger.rows()));
+  return release;
 }
 
 constexpr std::size_t most_file_bytes = std::size_t{256} << 20;

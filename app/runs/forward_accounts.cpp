@@ -11,21 +11,6 @@
 #include "privacy/ledger/ledger.hpp"
 
 namespace hippocrypt::app {
-namespace {
-
-/// A row of the data set that this hospital used in this run, or used last; null without any.
-const privacy::LedgerRow* row_of(std::span<const privacy::LedgerRow> rows,
-                                 const std::string& hospital, const std::string& run) {
-  const privacy::LedgerRow* chosen = nullptr;
-  for (const auto& row : rows) {
-    if (row.entry.hospital != hospital) continue;
-    chosen = &row;
-    if (row.entry.run == run) break;
-  }
-  return chosen;
-}
-
-}  // namespace
 
 Result<std::vector<HospitalForward>> read_forward_accounts(const std::filesystem::path& run_folder,
                                                            const federation::RunRecord& record) {
@@ -37,10 +22,8 @@ Result<std::vector<HospitalForward>> read_forward_accounts(const std::filesystem
     const auto path = run_folder / hospital.ledger;
     if (!is_there(path)) continue;  // read_budgets knows whether it may
     HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(path));
-    const auto* row = row_of(ledger.rows(), hospital.name, record.run);
-    if (row == nullptr) continue;
     HIPPOCRYPT_TRY(auto report,
-                   privacy::forward_report(ledger.rows(), row->entry.dataset, delta, budget));
+                   privacy::forward_report(ledger.rows(), delta, budget));
     if (report.releases > 0) accounts.push_back({hospital.name, report});
   }
   return accounts;

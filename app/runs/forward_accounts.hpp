@@ -18,7 +18,7 @@ struct HospitalForward {
   privacy::ForwardReport report;
 };
 
-/// The hospitals whose ledgers hold releases of embeddings of the data set that this run used, by
+/// The hospitals whose ledgers hold releases of embeddings, by
 /// this run or another. Errors: those of privacy::Ledger::open and privacy::forward_report.
 Result<std::vector<HospitalForward>> read_forward_accounts(const std::filesystem::path& run_folder,
                                                            const federation::RunRecord& record);

@@ -7,7 +7,6 @@
 #include <string>
 
 #include "app/runs/trained_notes.hpp"
-#include "app/training/public_notes.hpp"
 #include "app/training/remaining_run.hpp"
 #include "app/training/toy_model.hpp"
 #include "federation/adapter/start_adapter.hpp"
@@ -106,7 +105,6 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
     const federation::HospitalConfig& hospital = run.config.hospitals[index];
     readable.push_back(index);
     HIPPOCRYPT_TRY_VOID(check_resumed_notes(run, own));
-    HIPPOCRYPT_TRY_VOID(check_public_notes(run, own));
     warn_of_moved_split(run, own, channel);
     if (run.config.privacy.ledger != federation::LedgerPlace::run) {
       channel.note(

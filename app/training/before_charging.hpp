@@ -27,7 +27,7 @@ struct IntendedRun {
 /// about the patient, a resumed run whose notes are now read differently, and a new account whose
 /// notes overlap those of another, unless config.privacy.allows_overlap is set. Other notes or
 /// ledgers that cannot be read are left to the run, where they fail only their own hospital.
-/// Errors: invalid_config, mismatch, those of check_public_notes; with is_training, those of RunNotes::of.
+/// Errors: invalid_config, mismatch; with is_training, those of RunNotes::of.
 Status check_notes(const IntendedRun& run, RunChannel& channel);
 
 /// Tells the configuration's warnings and what the run leaves of each budget. A new run that would

@@ -11,6 +11,7 @@
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "privacy/registry/overlap_record.hpp"
 #include "privacy/registry/tag_store.hpp"
 
 namespace hippocrypt::app {
@@ -18,7 +19,7 @@ namespace {
 
 /// Names the runs that the initial weights descend from.
 struct Ancestors {
-  std::set<std::string> public_runs, private_runs;
+  std::set<std::string> public_runs, charged_runs;
   std::vector<std::filesystem::path> folders;  ///< in which those runs may still be
 };
 
@@ -29,7 +30,7 @@ Ancestors ancestors_of(const IntendedRun& run) {
     if (!statement) return;
     ancestors.public_runs.insert(statement->public_runs.begin(), statement->public_runs.end());
     for (const auto& earlier : statement->runs) {
-      if (federation::is_private(earlier)) ancestors.private_runs.insert(earlier.run);
+      if (federation::is_private(earlier) && earlier.ledger == "dataset") ancestors.charged_runs.insert(earlier.run);
     }
   };
   add(federation::read_model_statement(run.config.model.path));
@@ -60,7 +61,8 @@ std::set<std::string> runs_on_same_notes(const std::set<std::string>& runs,
   fingerprints.push_back(notes::dataset_fingerprint(own.file.notes));
   for (const auto& folder : ancestors.folders) {
     for (const std::string& name : runs) {
-      if (has_trained_on(folder / name, fingerprints)) found.insert(name);
+      // A statement comes from outside, so a name in it must not lead to another folder.
+      if (name.find('/') == std::string::npos && has_trained_on(folder / name, fingerprints)) found.insert(name);
     }
   }
   return found;
@@ -84,7 +86,7 @@ Status check_declared_public(const IntendedRun& run, const federation::HospitalN
   HIPPOCRYPT_TRY_VOID(check_has_no_account(run.config, own));
   if (run.resumed) return {};
   const Ancestors ancestors = ancestors_of(run);
-  const auto earlier = runs_on_same_notes(ancestors.private_runs, ancestors, own);
+  const auto earlier = runs_on_same_notes(ancestors.charged_runs, ancestors, own);
   if (earlier.empty()) return {};
   return Error{Errc::mismatch,
                fmt::format("the start descends from run {}, which protected the notes in {}, so "
@@ -102,11 +104,21 @@ Status store_public_tags(const IntendedRun& run, const std::string& name) {
 
 }  // namespace
 
-Status check_public_notes(const IntendedRun& run, const federation::HospitalNotes& own) {
-  if (run.config.privacy.is_public) return check_declared_public(run, own);
+Status PublicNotes::check(const IntendedRun& run, RunChannel& channel) {
+  for (const std::size_t hospital : run.hospitals) {
+    if (channel.stop()) break;
+    const auto own = run.notes.of(hospital);
+    if (!own) continue;
+    HIPPOCRYPT_TRY_VOID(run.config.privacy.is_public ? check_declared_public(run, **own) : check_start(run, **own, channel));
+  }
+  return {};
+}
+
+Status PublicNotes::check_start(const IntendedRun& run, const federation::HospitalNotes& own, RunChannel& channel) {
   if (run.resumed || !is_private(run.config.privacy)) return {};
   const Ancestors ancestors = ancestors_of(run);
-  const bool may_get_any_start = run.is_joining && !run.config.privacy.allows_overlap;
+  const bool has_account = run.config.privacy.ledger == federation::LedgerPlace::dataset;
+  const bool may_get_any_start = has_account && run.is_joining && !run.config.privacy.allows_overlap;
   if (ancestors.public_runs.empty() && !may_get_any_start) return {};
   HIPPOCRYPT_TRY(const auto found, public_runs_on(run, ancestors, own));
   const auto refusal = [&](const std::string& name, const char* consequence) {
@@ -116,9 +128,12 @@ Status check_public_notes(const IntendedRun& run, const federation::HospitalNote
   };
   const auto inherited = std::ranges::find_first_of(found, ancestors.public_runs);
   if (inherited != found.end()) {
-    return refusal(*inherited,
-                   "this run would start from its weights, which no later noise protects; train a "
+    Error error = refusal(*inherited,
+                   "this run starts from its weights, which no later noise protects; train a "
                    "start on public or synthetic notes under a new run name, or use none");
+    if (has_account) return error;
+    channel.note(Notice::warning("notes_declared_public", error.detail));
+    public_starts_[run.config.hospitals[own.index].name].push_back(*inherited);
   }
   if (found.empty() || !may_get_any_start) return {};
   return refusal(*found.begin(),
@@ -126,14 +141,16 @@ Status check_public_notes(const IntendedRun& run, const federation::HospitalNote
                  "confirm that with --allow-overlap");
 }
 
-void remember_public_notes(const IntendedRun& run, const std::filesystem::path& run_folder,
-                           RunChannel& channel) {
-  if (!run.config.privacy.is_public) return;
+Status PublicNotes::record(const IntendedRun& run, const std::filesystem::path& run_folder, RunChannel& channel) const {
+  for (const auto& [hospital, starts] : public_starts_)
+    HIPPOCRYPT_TRY_VOID(privacy::record_overlaps(run_folder, hospital, {{}, starts}));
+  if (!run.config.privacy.is_public) return {};
   const Status stored = store_public_tags(run, run_name_of(run_folder));
-  if (stored) return;
+  if (stored) return {};
   channel.note(Notice::warning(
       "not_saved", "a later run may not notice that these notes were declared public: " +
                        stored.error().detail));
+  return {};
 }
 
 }  // namespace hippocrypt::app

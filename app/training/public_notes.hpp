@@ -2,19 +2,29 @@
 // Keeps one model from learning the same notes both with `train --public` and with noise.
 
 #include <filesystem>
+#include <map>
+#include <string>
+#include <vector>
 
 #include "app/training/before_charging.hpp"
 
 namespace hippocrypt::app {
 
-/// Refuses public notes that an account or an earlier run of the model knows, and a new private run
-/// whose start or base model has learned its notes as public. Errors: mismatch, those of
-/// TagStore::sharing and check_has_no_account.
-Status check_public_notes(const IntendedRun& run, const federation::HospitalNotes& own);
+class PublicNotes {
+ public:
+  /// Refuses public notes that an account or an earlier run of the model knows, and a new run whose
+  /// start or base model has learned its notes as public. That is only a warning if the run charges
+  /// no account. Errors: mismatch, those of TagStore::sharing and check_has_no_account.
+  Status check(const IntendedRun& run, RunChannel& channel);
 
-/// Keeps the tags of a public run's notes in the ledger home, and does nothing for other runs. A
-/// failure is only a warning, because such a run needs no ledger home.
-void remember_public_notes(const IntendedRun& run, const std::filesystem::path& run_folder,
-                           RunChannel& channel);
+  /// Records what check() has warned of, for the run's statement. A public run leaves the tags of
+  /// its notes in the ledger home, or warns that it cannot. Errors: io.
+  Status record(const IntendedRun& run, const std::filesystem::path& run_folder, RunChannel& channel) const;
+
+ private:
+  Status check_start(const IntendedRun& run, const federation::HospitalNotes& own, RunChannel& channel);
+
+  std::map<std::string, std::vector<std::string>> public_starts_;  ///< by hospital
+};
 
 }  // namespace hippocrypt::app

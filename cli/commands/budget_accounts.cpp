@@ -15,6 +15,8 @@
 #include "federation/common/ledger_place.hpp"
 #include "privacy/ledger/budget_report.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "privacy/registry/account_overlap.hpp"
+#include "privacy/registry/overlap_record.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -32,6 +34,7 @@ struct AccountRun {
 struct Account {
   std::string hospital;
   privacy::BudgetReport report;
+  privacy::KnownOverlaps overlaps;
 };
 
 /// Returns the runs in the order of their first charges.
@@ -59,7 +62,7 @@ Result<std::vector<Account>> read_accounts(const std::filesystem::path& home, do
     const auto unit = rows.empty() ? privacy::PrivacyUnit::patient : rows.back().entry.unit;
     constexpr double no_budget = std::numeric_limits<double>::infinity();
     HIPPOCRYPT_TRY(auto report, privacy::budget_report(rows, unit, delta, no_budget));
-    accounts.push_back({file.parent_path().filename().string(), std::move(report)});
+    accounts.push_back({file.parent_path().filename().string(), std::move(report), privacy::known_overlaps_of_ledger(file)});
   }
   return accounts;
 }
@@ -79,6 +82,8 @@ ordered_json account_json(const Account& account) {
           {"delta_total", account.report.delta_total},
           {"steps", account.report.steps},
           {"evaluation", app::to_json(account.report.evaluation)},
+          {"overlaps", account.overlaps.accounts},
+{"public_runs", account.overlaps.public_runs},
           {"runs", std::move(runs)}};
 }
 
@@ -91,19 +96,24 @@ std::string accounts_text(const std::filesystem::path& home, const std::vector<A
                    {"steps", Align::right},
                    {"epsilon after it", Align::right},
                    {"last charge (UTC)"}}};
-  std::string evaluations;
+  std::string remarks;
   for (const Account& account : accounts) {
+    const auto name_all = [&](const char* what, const std::vector<std::string>& names) {
+      if (!names.empty()) remarks += fmt::format("{}: {} {}\n", account.hospital, what, privacy::listed_accounts(names));
+    };
+    name_all("some of its notes are also charged to", account.overlaps.accounts);
+    name_all("some of its notes were learned with --public by", account.overlaps.public_runs);
     if (!account.report.evaluation.rows.empty()) {
-      evaluations += fmt::format("{}: epsilon is {:.4f} in all; {}\n", account.hospital,
-                                 account.report.spent.epsilon, account.report.evaluation_remark());
+      remarks += fmt::format("{}: epsilon is {} in all; {}\n", account.hospital,
+                                 app::epsilon_text(account.report.spent.epsilon), account.report.evaluation_remark());
     }
     for (const AccountRun& run : runs_of(account.report)) {
       table.add_row({account.hospital, run.run, std::to_string(run.rounds),
-                     std::to_string(run.steps), fmt::format("{:.4f}", run.epsilon),
+                     std::to_string(run.steps), app::epsilon_text(run.epsilon),
                      utc_text(run.last_charge)});
     }
   }
-  return table.str() + evaluations +
+  return table.str() + remarks +
          fmt::format(
              "epsilon adds up over all runs of a hospital; delta {:g}\n"
              "accounts: {}\n",

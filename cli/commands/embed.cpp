@@ -50,7 +50,7 @@ void add_mechanism_flags(CLI::App& command, EmbedFlags& flags) {
   add_defaulted(command, "--delta", flags.delta, "Delta of the (epsilon, delta) guarantee");
   command.add_option(
       "--budget", flags.budget,
-      "Privacy budget (epsilon) for all releases of these notes together; default: no limit");
+      "Privacy budget (epsilon) for all releases that share notes or patients with this one; default: no limit");
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "base/matrix.hpp"
 #include "base/sha256.hpp"
 #include "hippocrypt/result.hpp"
+#include "privacy/dp_forward/forward_account.hpp"
 #include "privacy/dp_forward/matrix_gaussian.hpp"
 #include "privacy/dp_forward/noise_seed.hpp"
 #include "privacy/ledger/ledger.hpp"
@@ -22,9 +23,10 @@ namespace hippocrypt::privacy {
 /// What is released. An identity names the place of a sequence (patient, note) and its tokens: two
 /// equal texts of two patients must differ, or equal noise would show that they are equal.
 struct ReleaseSource {
-  Hash256 dataset{};               ///< key of the account
+  Hash256 dataset{};               ///< names the notes in the ledger
   Hash256 embedding{};             ///< fingerprint of the table that makes matrices of tokens
   std::vector<Hash256> sequences;  ///< identities, distinct
+  OtherReleases others = {};
 };
 
 /// Who releases, and up to where.
@@ -56,7 +58,7 @@ class EmbeddingRelease {
   std::uint64_t ledger_row() const { return ledger_row_; }
   /// False if an earlier run has paid.
   bool charged_now() const { return charged_now_; }
-  /// Of every sequence, by all releases on record for the data set.
+  /// Of every sequence, by all releases that forward_account counts.
   double epsilon() const { return epsilon_; }
   std::size_t sequences() const { return sequences_.size(); }
 

@@ -27,19 +27,23 @@ double ForwardAccount::epsilon(double delta) const {
 
 bool is_forward(const LedgerEntry& entry) { return entry.mechanism == Mechanism::matrix_gaussian; }
 
-ForwardAccount forward_account(std::span<const LedgerRow> rows, const Hash256& dataset) {
+ForwardAccount forward_account(std::span<const LedgerRow> rows, const OtherReleases& others) {
   ForwardAccount account;
   for (const LedgerRow& row : rows) {
-    if (!is_forward(row.entry) || row.entry.dataset != dataset) continue;
+    if (!is_forward(row.entry) || others.unrelated.contains(row.entry.noise_source)) continue;
     account.add(row.entry.noise_multiplier, row.entry.steps);
+  }
+  for (const LedgerEntry& entry : others.related) {
+    const auto is_same = [&entry](const LedgerRow& row) { return row.entry.noise_source == entry.noise_source; };
+    if (std::ranges::none_of(rows, is_same)) account.add(entry.noise_multiplier, entry.steps);
   }
   return account;
 }
 
-Result<ForwardReport> forward_report(std::span<const LedgerRow> rows, const Hash256& dataset,
+Result<ForwardReport> forward_report(std::span<const LedgerRow> rows,
                                      double delta, double budget) {
   HIPPOCRYPT_TRY_VOID(check_report_terms(delta, budget));
-  const ForwardAccount account = forward_account(rows, dataset);
+  const ForwardAccount account = forward_account(rows);
   const double epsilon = account.epsilon(delta);
   return ForwardReport{account.releases(),
                        account.noise_multiplier(),

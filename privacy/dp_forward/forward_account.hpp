@@ -3,7 +3,10 @@
 // sequences. It is never added to DP-SGD's, which counts other neighbours of another unit.
 
 #include <cstdint>
+#include <set>
 #include <span>
+#include <string>
+#include <vector>
 
 #include "hippocrypt/result.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
@@ -28,7 +31,7 @@ class ForwardAccount {
   std::uint64_t releases_ = 0;
 };
 
-/// The account of one data set. Claim: (epsilon, delta)-local differential privacy of each
+/// The account of one ledger. Claim: (epsilon, delta)-local differential privacy of each
 /// sequence's released embeddings, for any two sequences that it could have been.
 struct ForwardReport {
   std::uint64_t releases = 0;   ///< of each sequence; 0: nothing was released
@@ -42,11 +45,18 @@ struct ForwardReport {
 /// Whether a row belongs to this account.
 bool is_forward(const LedgerEntry& entry);
 
-/// The account of all rows of `dataset`.
-ForwardAccount forward_account(std::span<const LedgerRow> rows, const Hash256& dataset);
+/// Tells what is known beyond one ledger. A release is identified by its noise_source.
+struct OtherReleases {
+  std::vector<LedgerEntry> related = {};  ///< had some of these sequences, in whatever ledger
+  std::set<std::string> unrelated = {};   ///< are known to have had none of them
+};
+
+/// Counts the related releases and every row that is not unrelated. A row's data set does not
+/// matter, because one more note changes its fingerprint.
+ForwardAccount forward_account(std::span<const LedgerRow> rows, const OtherReleases& others = {});
 
 /// Errors: out_of_range (delta not in (0, 1), budget not above 0).
-Result<ForwardReport> forward_report(std::span<const LedgerRow> rows, const Hash256& dataset,
+Result<ForwardReport> forward_report(std::span<const LedgerRow> rows,
                                      double delta, double budget);
 
 }  // namespace hippocrypt::privacy

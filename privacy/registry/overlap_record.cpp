@@ -48,9 +48,7 @@ KnownOverlaps known_overlaps(const std::filesystem::path& home, const std::strin
 KnownOverlaps known_overlaps_of_ledger(const std::filesystem::path& ledger_file) {
   std::error_code ignored;
   const auto account = std::filesystem::weakly_canonical(ledger_file, ignored).parent_path();
-  const auto home = account.parent_path().parent_path();
-  if (!is_there(home / "registry.sqlite")) return {};
-  return known_overlaps(home, account.filename().string());
+  return known_overlaps(account.parent_path().parent_path(), account.filename().string());
 }
 
 }  // namespace hippocrypt::privacy

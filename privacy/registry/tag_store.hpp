@@ -27,6 +27,7 @@ class TagStore {
   /// Adds tags to those under `name`; the caller holds lock(). Errors: those of add_tags and
   /// sharing().
   Status add(const std::string& name, const NoteTags& tags) const;
+  bool is_empty() const { return files().empty(); }
   bool has(const std::string& name) const;
   /// Returns the names that have some of these notes. It creates nothing. Errors: tampered (the key
   /// is missing), those of read_tags and HomeKey.

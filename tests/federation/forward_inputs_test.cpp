@@ -60,7 +60,7 @@ TEST_F(ForwardInputsTest, ChargesAReleaseOfEachSequenceApartFromDpSgd) {
   // DP-SGD's account is what it is without DP-Forward, and DP-Forward's has one release.
   EXPECT_EQ(tiny.site->engine().status(1).spent.epsilon,
             clean.site->engine().status(1).spent.epsilon);
-  const auto account = privacy::forward_account(tiny.site->ledger().rows(), dataset);
+  const auto account = privacy::forward_account(tiny.site->ledger().rows());
   EXPECT_EQ(account.releases(), 1U);
 }
 

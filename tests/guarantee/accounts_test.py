@@ -80,11 +80,11 @@ class AccountsTest(ProgramTest):
                    "respaced": [(patient, note.replace(" ", "  ")) for patient, note in ward("A")]}
         for name, rows in exports.items():
             with self.subTest(name):
-                self.assertRegex(self.refusal("train", self.study(name, {name: rows})), "'january'.*--first-use")
+                self.assertRegex(self.refusal("train", self.study(name, {name: rows})), "'january'.*--allow-overlap")
                 self.assertFalse(list(self.folder.glob(f"{name}-*.account")))
         self.assertEqual(list(self.spent()), ["january"])
         self.assertIn("will be refused", self.succeed("plan", "copy.toml", "--no-calibration"))
-        self.assertIn("add up", self.said("train", "copy.toml", "--first-use"))
+        self.assertIn("add up", self.said("train", "copy.toml", "--allow-overlap"))
         self.succeed("train", "copy.toml")
 
     def test_later_notes_of_an_account_are_remembered_too(self) -> None:

@@ -193,7 +193,7 @@ class UploadTest(ConsoleTest):
 
 
 class AccountsTest(ConsoleTest):
-    def test_a_second_account_needs_first_use_and_a_mark_forbids_a_ledger_of_the_run(self) -> None:
+    def test_a_second_account_needs_allow_overlap_and_a_mark_forbids_a_ledger_of_the_run(self) -> None:
         self.open_console()
         self.train(self.upload_config())
         practice = self.upload_config("[privacy]", '[privacy]\nledger = "run"')
@@ -205,7 +205,7 @@ class AccountsTest(ConsoleTest):
         spending = self.ask("/api/spending", {"config": second})
         self.assertIn("'ward'", spending["overlap"])
         self.assertEqual(spending["hospitals"][0]["others"], ["ward"])
-        self.train(second, first_use=True)
+        self.train(second, allow_overlap=True)
         spent = {one["hospital"]: one["epsilon"] for one in self.ask("/api/accounts")["accounts"]}
         self.assertAlmostEqual(8 - spent["other"], spending["hospitals"][0]["left"], places=3)
 

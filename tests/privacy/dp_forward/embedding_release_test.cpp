@@ -166,10 +166,12 @@ TEST_F(EmbeddingReleaseTest, RefusesWhatTheBudgetDoesNotAllow) {
   EXPECT_TRUE(pay(1).has_value()) << "what was paid for stays usable";
 }
 
-TEST_F(EmbeddingReleaseTest, AnotherDataSetHasAnAccountOfItsOwn) {
+TEST_F(EmbeddingReleaseTest, AnotherDataSetSharesTheBudgetUnlessItIsKnownToBeUnrelated) {
   terms_.budget = 10.0;
   pay_or_die();
   source_.dataset = hash_of(30);
+  EXPECT_TRUE(fails_with(pay(), Errc::budget_exhausted));
+  source_.others.unrelated = {ledger_.rows().front().entry.noise_source};
   EXPECT_NEAR(pay_or_die().epsilon(), 8.0, 1e-9);
 }
 

@@ -44,25 +44,25 @@ TEST(ForwardAccount, ComposesReleasesExactly) {
   EXPECT_EQ(account.releases(), 7U);
 }
 
-TEST(ForwardReport, CountsItsOwnRowsOfTheDataSetOnly) {
+TEST(ForwardReport, CountsItsOwnRowsWhateverTheDataSet) {
   LedgerRow sgd;
   sgd.entry = sample_entry(1);
-  LedgerRow elsewhere = forward_row(0.1);
+  LedgerRow elsewhere = forward_row(2.0);
   elsewhere.entry.dataset.fill(8);
-  const std::vector<LedgerRow> rows{sgd, forward_row(2.0, 3), elsewhere, forward_row(2.0)};
-  const auto report = forward_report(rows, sgd.entry.dataset, 1e-5, 5.0).value();
+  const std::vector<LedgerRow> rows{sgd, forward_row(2.0, 3), elsewhere};
+  const auto report = forward_report(rows, 1e-5, 5.0).value();
   EXPECT_EQ(report.releases, 4U);
   EXPECT_NEAR(report.epsilon, 4.37717809568122, 1e-10);
   EXPECT_NEAR(report.remaining, 5.0 - report.epsilon, 1e-12);
-  EXPECT_EQ(forward_report({}, sgd.entry.dataset, 1e-5, 5.0)->epsilon, 0.0);
-  EXPECT_EQ(forward_report(rows, sgd.entry.dataset, 1e-5, 1.0)->remaining, 0.0);
+  EXPECT_EQ(forward_report({}, 1e-5, 5.0)->epsilon, 0.0);
+  EXPECT_EQ(forward_report(rows, 1e-5, 1.0)->remaining, 0.0);
 }
 
 TEST(ForwardReport, RefusesImpossibleTargets) {
   for (const double delta : {0.0, 1.0, std::numeric_limits<double>::quiet_NaN()}) {
-    EXPECT_EQ(forward_report({}, {}, delta, 1.0).error().code, Errc::out_of_range);
+    EXPECT_EQ(forward_report({}, delta, 1.0).error().code, Errc::out_of_range);
   }
-  EXPECT_EQ(forward_report({}, {}, 1e-5, 0.0).error().code, Errc::out_of_range);
+  EXPECT_EQ(forward_report({}, 1e-5, 0.0).error().code, Errc::out_of_range);
 }
 
 }  // namespace
