@@ -3,7 +3,7 @@ find_package(CURL REQUIRED)
 
 # Every party links this library, so it holds no client code.
 hippocrypt_library(app_common
-  COLD common config network/aggregator_options.cpp network/environment_proxy.cpp network/site_endpoints.cpp
+  COLD common config network/environment_proxy.cpp network/site_endpoints.cpp
   LIBS federation_common net privacy_accounting text_encoding tomlplusplus::tomlplusplus
   PRIVATE PkgConfig::RE2 ${CMAKE_DL_LIBS})
 
@@ -12,6 +12,8 @@ hippocrypt_library(app_hub COLD hub LIBS app_common model_files PRIVATE OpenSSL:
 target_include_directories(app_hub_cold SYSTEM PRIVATE ${CURL_INCLUDE_DIRS})
 
 hippocrypt_library(app_study COLD study LIBS app_hospital)
+
+hippocrypt_library(app_aggregator COLD network/aggregator_options.cpp LIBS app_common aggregator_process)
 
 # The aggregator links this library too.
 hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp app/report/html_page.hpp
@@ -22,4 +24,4 @@ hippocrypt_library(app_result
 
 hippocrypt_library(app_hospital
   COLD .
-  LIBS app_common app_hub app_result actors_hospital aggregator_process PRIVATE PkgConfig::CAIRO)
+  LIBS app_common app_hub app_result actors_hospital app_aggregator PRIVATE PkgConfig::CAIRO)

@@ -1,7 +1,7 @@
 find_package(CLI11 REQUIRED)
 
 hippocrypt_program(hippocrypt SOURCES main.cpp LIBS cli_hospital)
-hippocrypt_program(hippocrypt-aggregator SOURCES aggregator_main.cpp LIBS cli_common app_result aggregator_process)
+hippocrypt_program(hippocrypt-aggregator SOURCES aggregator_main.cpp LIBS cli_common app_result app_aggregator)
 hippocrypt_program(hippocrypt-server SOURCES server/main.cpp LIBS cli_common cli_server)
 set_target_properties(hippocrypt-server PROPERTIES RUNTIME_OUTPUT_DIRECTORY server)
 

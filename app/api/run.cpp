@@ -23,6 +23,10 @@ Result<app::RunRequest> request_of(app::RunKind kind, const Config& config,
     request.invocation =
         app::Invocation{config.file(), config.overrides(), app::hospitals_of(sources)};
   }
+  if (sources.empty()) {
+    HIPPOCRYPT_TRY(request.written,
+                   app::WrittenSettings::read(config.file(), config.overrides(), request.site));
+  }
   return request;
 }
 
@@ -65,7 +69,7 @@ Result<Run> join(const Config& site, const RunOptions& options) {
 }
 
 Result<Run> Run::open(const std::filesystem::path& run) {
-  HIPPOCRYPT_TRY(auto folder, federation::find_run_folder(run.string()));
+  HIPPOCRYPT_TRY(auto folder, app::find_run(run.string()));
   return Run{std::move(folder)};
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "app/common/run_lookup.hpp"
 #include "app/config/sections.hpp"
 #include "base/file.hpp"
 #include "federation/adapter/adapter_record.hpp"
@@ -16,11 +17,11 @@ namespace {
 
 using federation::FederationConfig;
 
-/// Returns the adapter's folder, where `path` may also be a run's folder or its name under runs/.
+/// Returns the adapter's folder, where `path` may also be a run's folder or its name.
 std::filesystem::path start_folder_of(const std::filesystem::path& path) {
-  const auto by_name = path.parent_path() / "runs" / path.filename();
-  const auto& folder = !is_there(path) && is_there(by_name) ? by_name : path;
-  return is_there(folder / "run.json") ? folder / "adapter" : folder;
+  if (is_there(path / "adapter_config.json")) return path;
+  const auto run = find_run(path.string());
+  return run ? *run / "adapter" : path;
 }
 
 void replace_derived(FederationConfig& config, federation::DerivedSetting setting) {

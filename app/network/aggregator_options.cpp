@@ -1,14 +1,43 @@
 #include "app/network/aggregator_options.hpp"
 
+#include "actors/processes/study_status.hpp"
 #include "app/common/run_lookup.hpp"
 #include "app/config/load_config.hpp"
 #include "app/config/section_reader.hpp"
 #include "app/config/shared_settings.hpp"
 #include "app/config/site_config.hpp"
+#include "app/config/written_changes.hpp"
 #include "app/network/site_endpoints.hpp"
 #include "base/plain_name.hpp"
+#include "federation/common/run_name.hpp"
+#include "federation/journal/journal_file.hpp"
 
 namespace hippocrypt::app {
+namespace {
+
+/// Refuses what the journal of the resumed run would refuse, but in the words of the file.
+Status check_written_settings(const actors::AggregatorProcessOptions& process,
+                              const Document& now) {
+  const std::string& name = process.run.empty() ? process.config.run.name : process.run;
+  const auto run = process.resume ? process.resume : federation::newest_run_of(process.runs, name);
+  if (!run) return {};
+  const auto record = federation::load_run_record(*run);
+  if (!record || (!process.resume && record->status == federation::RunStatus::finished)) return {};
+  const auto kept = federation::journal_settings(*run / "aggregator" / "journal.sqlite");
+  if (!kept || check_same_settings(*kept, federation_settings(process.config))) return {};
+  const auto status = actors::load_study_status(*run);
+  const auto began = status ? parse_shared_settings(status->settings) : status.error();
+  if (!began) return {};
+  const auto clause =
+      changes_since_start(now, changed_settings(*began, shared_settings(now.root())));
+  if (!clause) return {};
+  return Error{process.resume ? Errc::mismatch : Errc::invalid_config,
+               run->string() + (process.resume ? ": " : " has not finished, and ") + *clause +
+                   "; restore them, or spend the hospitals' privacy budgets again on a run with a "
+                   "new name: --run NAME"};
+}
+
+}  // namespace
 
 Result<actors::AggregatorProcessOptions> aggregator_options(const std::filesystem::path& site_file,
                                                             std::span<const std::string> overrides,
@@ -38,6 +67,7 @@ Result<actors::AggregatorProcessOptions> aggregator_options(const std::filesyste
   if (!options.from_adapter.empty()) {
     HIPPOCRYPT_TRY(process.continues, find_adapter(process.runs, options.from_adapter));
   }
+  HIPPOCRYPT_TRY_VOID(check_written_settings(process, settings));
   return process;
 }
 

@@ -2,7 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "app/common/run_lookup.hpp"
 #include "app/config/load_config.hpp"
+#include "app/config/site_config.hpp"
 #include "base/file.hpp"
 #include "base/sha256.hpp"
 #include "federation/common/run_record.hpp"
@@ -73,16 +75,40 @@ Result<Invocation> invocation_of_run(const std::filesystem::path& run_folder) {
   return std::move(saved.invocation);
 }
 
-Result<federation::FederationConfig> config_of_run(const std::filesystem::path& run_folder,
-                                                   const std::optional<Invocation>& instead) {
-  if (instead) return load_config(instead->config, instead->overrides);
+Result<WrittenSettings> written_settings_of(const std::filesystem::path& run_folder) {
+  HIPPOCRYPT_TRY(auto kept, WrittenSettings::load(run_folder));
+  if (kept) return std::move(*kept);
   HIPPOCRYPT_TRY(const auto saved, load_invocation(run_folder));
   HIPPOCRYPT_TRY(const std::string hash, hash_of(saved.invocation.config));
   if (hash != saved.hash) {
     return Error{Errc::mismatch, saved.invocation.config.string() +
                                      " has changed since the run; give the old one with --config"};
   }
-  return load_config(saved.invocation.config, saved.invocation.overrides);
+  return WrittenSettings::read(saved.invocation.config, saved.invocation.overrides);
+}
+
+Result<federation::FederationConfig> config_of_run(const std::filesystem::path& run_folder,
+                                                   const std::optional<Invocation>& instead) {
+  if (instead) return load_config(instead->config, instead->overrides);
+  HIPPOCRYPT_TRY(const WrittenSettings written, written_settings_of(run_folder));
+  return written.config();
+}
+
+Result<federation::FederationConfig> config_with_notes_of(const std::filesystem::path& run_folder) {
+  auto own = config_of_run(run_folder, {});
+  if (own) return own;
+  if (is_there(file_in(run_folder))) {
+    HIPPOCRYPT_TRY(const Invocation invocation, invocation_of_run(run_folder));
+    return load_config(invocation.config, invocation.overrides);
+  }
+  if (const auto file = site_file_of_run(run_folder)) {
+    HIPPOCRYPT_TRY(const auto site, load_site(*file, {}));
+    return load_federation_of(site);
+  }
+  if (own.error().code != Errc::not_found) return own;
+  return Error{Errc::invalid_config,
+               "this folder has no held-out notes of the run; choose a file of notes with their "
+               "answers"};
 }
 
 }  // namespace hippocrypt::app

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "app/runs/written_settings.hpp"
 #include "federation/common/federation_config.hpp"
 #include "hippocrypt/result.hpp"
 
@@ -27,10 +28,18 @@ Status save_invocation(const std::filesystem::path& run_folder, const Invocation
 /// read a note source).
 Result<Invocation> invocation_of_run(const std::filesystem::path& run_folder);
 
-/// The configuration that the run had, or of `instead` where the user names one. Errors: not_found
-/// (the run does not say, as runs that did not end do not; the file is gone), mismatch (the file
-/// has changed since), those of invocation_of_run and load_config.
+/// Returns the run's copy of its settings or, for a run of an earlier release, its file. Errors:
+/// mismatch (that file has changed since), those of invocation_of_run and WrittenSettings::load.
+Result<WrittenSettings> written_settings_of(const std::filesystem::path& run_folder);
+
+/// The configuration that the run had, or of `instead` where the user names one. Errors: those of
+/// written_settings_of and load_config.
 Result<federation::FederationConfig> config_of_run(const std::filesystem::path& run_folder,
                                                    const std::optional<Invocation>& instead);
+
+/// Returns a configuration that tells where the run's model and notes are: the run's own or, if
+/// that no longer loads, what its file says now. Errors: invalid_config (the notes are not known
+/// here).
+Result<federation::FederationConfig> config_with_notes_of(const std::filesystem::path& run_folder);
 
 }  // namespace hippocrypt::app

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "app/common/run_lookup.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "federation/common/ledger_place.hpp"
@@ -73,12 +74,12 @@ Result<std::vector<fs::path>> ledgers_of(const std::string& target, const fs::pa
     } else {
       HIPPOCRYPT_TRY_VOID(add_account_of(target, configured, found));
     }
-  } else if (const auto run = federation::find_run_folder(target)) {
+  } else if (const auto run = find_run(target)) {
     HIPPOCRYPT_TRY_VOID(add_run(*run, found));
   }
   if (found.empty()) {
     return Error{Errc::not_found, "no ledger for '" + target +
-                                      "': it is neither a ledger, nor a run under runs/, "
+                                      "': it is neither a ledger, nor a run, "
                                       "nor notes that were trained on"};
   }
   std::vector<fs::path> unique;

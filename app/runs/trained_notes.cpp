@@ -62,9 +62,11 @@ Result<std::vector<Notice>> check_evaluated_notes(const std::filesystem::path& r
   federation::RunNotes run_notes{config, {.read = read}};
   std::vector<Notice> warnings;
   for (const std::size_t i : config.all_hospitals()) {
+    const federation::HospitalConfig& hospital = config.hospitals[i];
+    if (hospital.notes.empty() && hospital.deal.pool.empty()) continue;  // It is another party.
     auto file = run_notes.read(i);
     if (!file || !federation::choose_participants(config, i, *file)) continue;
-    const auto change = notes_change(run_folder, config.hospitals[i], *file);
+    const auto change = notes_change(run_folder, hospital, *file);
     if (!change) continue;
     std::string text = fmt::format("run {} may have trained on patients that are now held out: {}",
                                    run_name_of(run_folder), change->sentence);

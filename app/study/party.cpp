@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "app/config/site_config.hpp"
 #include "app/provision/show.hpp"
 #include "app/provision/site_request.hpp"
 #include "app/provision/site_text.hpp"
@@ -119,6 +120,18 @@ Status keep_revocations(const StudyParty& party, const std::string& list) {
   const auto known = present ? net::revoked_count(*present) : present.error();
   return known && *known >= offered ? Status{}
                                     : write_file_atomically(party.revoked, as_bytes(list));
+}
+
+Result<federation::SiteFile> load_approved_hospital(const std::filesystem::path& folder) {
+  HIPPOCRYPT_TRY(const auto file, find_site_file(folder));
+  HIPPOCRYPT_TRY(const auto party, StudyParty::load(file));
+  if (!is_there(party.certificate)) {
+    return Error{Errc::invalid_config,
+                 fmt::format("{0} has no certificate yet; send {0}.request to the coordinator, and "
+                             "give the answer to `hippocrypt study accept`",
+                             party.name)};
+  }
+  return load_site_of(federation::PartyRole::hospital, file, {}, {&party.name, 1});
 }
 
 }  // namespace hippocrypt::app

@@ -5,6 +5,7 @@
 
 #include "app/config/document.hpp"
 #include "app/study/study_files.hpp"
+#include "federation/common/site_config.hpp"
 
 namespace hippocrypt::app {
 
@@ -38,5 +39,9 @@ Result<net::CertificateFacts> install_answer(const StudyParty& party,
 
 /// Stores a verified list, unless the party has a later one. Errors: io.
 Status keep_revocations(const StudyParty& party, const std::string& list);
+
+/// Loads the site file in `folder`, whose notes need not exist. Errors: those of load_site_of,
+/// invalid_config (no answer was installed yet).
+Result<federation::SiteFile> load_approved_hospital(const std::filesystem::path& folder);
 
 }  // namespace hippocrypt::app

@@ -4,17 +4,18 @@
 
 #include <algorithm>
 
+#include "app/common/run_lookup.hpp"
 #include "app/config/load_config.hpp"
 #include "app/config/site_config.hpp"
 #include "app/config/suggest.hpp"
+#include "app/config/written_changes.hpp"
+#include "app/network/status_request.hpp"
 #include "app/planning/preflight/site_preflight.hpp"
 #include "app/provision/site_text.hpp"
 #include "app/study/invite.hpp"
-#include "app/study/status_request.hpp"
 #include "base/file.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "federation/common/config_warnings.hpp"
-#include "federation/common/run_name.hpp"
 #include "net/provision/authority.hpp"
 
 namespace hippocrypt::app {
@@ -76,8 +77,7 @@ Result<std::string> own_start(const std::string& name, const toml::table& own,
   if (!choices.start.empty()) return std::filesystem::absolute(choices.start).string();
   if (shared_settings(own)["adapter"]["start"] == name)
     return own["adapter"]["start"].value_or(name);
-  const auto earlier =
-      federation::newest_run_of(choices.folder / federation::hospital_runs_folder, name);
+  const auto earlier = find_run(choices.folder / name);
   if (earlier) return std::filesystem::absolute(*earlier).string();
   return Error{Errc::invalid_config,
                "the run starts from the adapter '" + name +
@@ -219,12 +219,6 @@ Status Proposal::accept() const {
   }
   HIPPOCRYPT_TRY_VOID(save_toml(settings.path(), settings.root()));
   return save_toml(site.path(), site.root());
-}
-
-std::vector<SettingChange> offered_changes(const Document& own, const toml::table& offered) {
-  auto changes = changed_settings(shared_settings(own.root()), offered);
-  std::erase_if(changes, [](const SettingChange& change) { return change.key == "model.path"; });
-  return changes;
 }
 
 }  // namespace hippocrypt::app

@@ -55,7 +55,4 @@ struct Proposal {
   Status accept() const;
 };
 
-/// Compares with the federation's file of a party, whose copy of the model may have any name.
-std::vector<SettingChange> offered_changes(const Document& own, const toml::table& offered);
-
 }  // namespace hippocrypt::app

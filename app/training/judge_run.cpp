@@ -67,7 +67,8 @@ std::optional<Finding> compare_losses(const FinishedRun& run) {
   finding.after /= count;
   std::string basis = heldout_count(finding.notes, run.config.task.is_declared());
   if (count > 1) basis += fmt::format(" of {:.0f} hospitals", count);
-  finding.sentence = "the " + change_clause(finding, fmt::format("{:.4f}", finding.before),
+  const char* start = run.first_adapter.empty() ? "" : " (starting adapter)";
+  finding.sentence = "the " + change_clause(finding, fmt::format("{:.4f}{}", finding.before, start),
                                             fmt::format("{:.4f}", finding.after), basis);
   if (harmed > 0 && finding.outcome != Verdict::worse) {
     finding.sentence += fmt::format(", but it rose at {} of the hospitals", harmed);

@@ -15,6 +15,7 @@
 #include "app/inference/scoring/unit_counts.hpp"
 #include "app/network/hospital_servers.hpp"
 #include "app/network/site_endpoints.hpp"
+#include "app/network/status_request.hpp"
 #include "app/planning/placement/choice.hpp"
 #include "app/result/result_files.hpp"
 #include "app/runs/run_summary.hpp"
@@ -28,6 +29,7 @@
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/backend/run_engine.hpp"
+#include "federation/client/state/first_adapter.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "federation/common/ledger_place.hpp"
 
@@ -72,6 +74,7 @@ class RunStarter {
   Result<actors::RunResult> run() {
     HIPPOCRYPT_TRY_VOID(check_run_options(request_.kind, options_));
     auto result = prepare_and_train();
+    if (!result) result = with_written_changes(result.error());
     const Status shared = result ? write_result_files(result->run_folder) : Status{};
     if (!shared)
       channel_.note(Notice::warning("not_saved",
@@ -121,8 +124,28 @@ class RunStarter {
 
   /// Returns the folder of the adapter that the run began with; it is empty for a new one.
   std::filesystem::path first_adapter_of(const actors::RunResult& result) const {
+    auto kept = federation::kept_first_adapter(result.run_folder);
+    if (!kept.empty()) return kept;
     if (!first_adapter_.empty() || config().adapter.start.empty()) return first_adapter_;
     return result.run_folder / federation::start_folder;
+  }
+
+  /// Names the changed settings that are behind a refusal, if there are any.
+  Error with_written_changes(Error error) const {
+    if (request_.site) return with_offered_changes(std::move(error), *request_.site);
+    const bool may_follow = error.code == Errc::mismatch || error.code == Errc::budget_exhausted;
+    if (!may_follow || !resumed_ || !request_.written) return error;
+    const auto began = written_settings_of(*resumed_);
+    const auto clause = began ? request_.written->changes_since(*began) : std::nullopt;
+    // A refusal that begins with the same setting and value also knows the old default.
+    if (!clause || error.detail.starts_with(clause->substr(0, clause->find(", but "))))
+      return error;
+    error.detail = *clause + "; restore them, or start a new run without --resume";
+    if (find_adapter({}, resumed_->string())) {
+      error.detail += "; to continue from its adapter, give the new run --set " +
+                      shell_word("adapter.start=" + std::filesystem::absolute(*resumed_).string());
+    }
+    return error;
   }
 
   Status check_training_evaluation() {
@@ -222,11 +245,14 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(federation::keep_adapter_record(config(), folder));
     HIPPOCRYPT_TRY_VOID(federation::keep_start(config(), folder));
     HIPPOCRYPT_TRY_VOID(keep_placement(config().encryption, folder));
+    if (!first_adapter_.empty() && !config().evaluation.only)
+      HIPPOCRYPT_TRY_VOID(federation::copy_first_adapter(config(), first_adapter_, folder));
     channel_.attach(folder);
     std::error_code ignored;  // A run that trains again replaces its verdict.
     std::filesystem::remove(folder / verdict_file, ignored);
     // A simulation resumes with its saved overrides, so those of one resumption must not stay.
     const bool is_saved = request_.kind == RunKind::simulate && resumed_;
+    if (request_.written && !is_saved) HIPPOCRYPT_TRY_VOID(request_.written->save(folder));
     if (!request_.invocation || is_saved) return {};
     return save_invocation(folder, *request_.invocation);
   }
@@ -304,7 +330,7 @@ class RunStarter {
     if (options_.metrics.empty()) return;
     channel_.attach(result.run_folder);
     channel_.monitor().show("evaluating metrics");
-    // A resumed run does not know the folder of the adapter that it started from.
+    // A resumed run of an earlier release has not kept the adapter that it started from.
     const auto origin = federation::read_origin(result.run_folder);
     const auto first = first_adapter_of(result);
     const bool knows_start = !first.empty() || (origin && origin->runs.empty());

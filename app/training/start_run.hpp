@@ -24,7 +24,8 @@ struct RunRequest {
   std::optional<federation::SiteFile> site = {};  ///< of the hospital that joins
   /// Is saved in the run folder. A run has none if no file says all about it, or if it joins.
   std::optional<Invocation> invocation = {};
-  task::TokenMemo* tokens = nullptr;  ///< shared by simulations of a model; may be null
+  task::TokenMemo* tokens = nullptr;            ///< shared by simulations of a model; may be null
+  std::optional<WrittenSettings> written = {};  ///< is saved there too, if files say all about it
 };
 
 /// Finds the run to resume, checks the privacy accounts, tells warnings and forecasts, chooses the

@@ -63,7 +63,7 @@ void add_report(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand(
       "report", "Write a run's losses, budgets, time and traffic as one HTML page");
   auto& flags = set_work<ReportFlags>(command, report, exit_code);
-  add_required(command, "run", flags.run, "Folder of the run, or its name under runs/");
+  add_required(command, "run", flags.run, "Name or folder of the run");
   command.add_option(
       "-o,--output,--out", flags.out,
       "Output file, or - for standard output; default: report.html in the run folder, "

@@ -7,17 +7,19 @@
 #include <cmath>
 #include <iostream>
 #include <optional>
+#include <set>
 
 #include "app/common/quantities.hpp"
+#include "app/common/run_lookup.hpp"
 #include "app/runs/run_budgets.hpp"
 #include "app/runs/run_summary.hpp"
+#include "app/runs/trained_notes.hpp"
 #include "app/runs/verdict.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 #include "federation/client/backend/hidden_states.hpp"
-#include "federation/common/run_name.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/report/metrics_reader.hpp"
 
@@ -27,12 +29,14 @@ namespace {
 using nlohmann::ordered_json;
 
 struct RunsFlags {
-  std::string runs = "runs";
+  std::optional<std::string> run;
+  std::string runs;
   bool json = false;
 };
 
 struct RunSummary {
   std::string name;
+  std::filesystem::path folder;
   std::string damage;  ///< why there is no more to say, or empty
   federation::RunRecord record;
   std::string started;  ///< UTC; empty where the metrics do not say
@@ -99,7 +103,8 @@ void follow_ledgers(RunSummary& run, const std::filesystem::path& folder) {
 
 RunSummary read_run(const std::filesystem::path& folder) {
   RunSummary run;
-  run.name = folder.filename().string();
+  run.name = run_name_of(folder);
+  run.folder = folder;
   auto record = federation::load_run_record(folder);
   if (!record) {
     run.damage = record.error().code == Errc::not_found ? "there is no run.json in it"
@@ -119,7 +124,7 @@ RunSummary read_run(const std::filesystem::path& folder) {
   return run;
 }
 
-Result<std::vector<RunSummary>> read_runs(const std::filesystem::path& folder) {
+Status add_runs_in(const std::filesystem::path& folder, std::vector<RunSummary>& runs) {
   std::error_code error;
   std::vector<std::filesystem::path> folders;
   for (std::filesystem::directory_iterator entry{folder, error}, end; !error && entry != end;
@@ -135,8 +140,21 @@ Result<std::vector<RunSummary>> read_runs(const std::filesystem::path& folder) {
                                       "); name the folder of runs with --runs"};
   }
   std::sort(folders.begin(), folders.end());
-  std::vector<RunSummary> runs;
   for (const auto& each : folders) runs.push_back(read_run(each));
+  return {};
+}
+
+Result<std::vector<RunSummary>> read_runs(const RunsFlags& flags) {
+  if (flags.run) {
+    HIPPOCRYPT_TRY(const auto folder, find_run_in(flags.runs, *flags.run));
+    return std::vector{read_run(folder)};
+  }
+  auto places = flags.runs.empty() ? run_places() : std::vector<std::filesystem::path>{flags.runs};
+  if (places.empty()) places.emplace_back("runs");
+  std::vector<RunSummary> runs;
+  for (const auto& place : places) HIPPOCRYPT_TRY_VOID(add_runs_in(place, runs));
+  std::set<std::string> names;  // A name means the run in the first place that has it.
+  std::erase_if(runs, [&names](const RunSummary& run) { return !names.insert(run.name).second; });
   std::stable_sort(runs.begin(), runs.end(),
                    [](const auto& a, const auto& b) { return a.started < b.started; });
   return runs;
@@ -144,7 +162,10 @@ Result<std::vector<RunSummary>> read_runs(const std::filesystem::path& folder) {
 
 ordered_json to_json(const RunSummary& run) {
   if (!run.damage.empty()) {
-    return {{"run", run.name}, {"status", "damaged"}, {"damage", run.damage}};
+    return {{"run", run.name},
+            {"status", "damaged"},
+            {"damage", run.damage},
+            {"folder", run.folder.string()}};
   }
   const auto& record = run.record;
   ordered_json worst = nullptr;
@@ -160,7 +181,8 @@ ordered_json to_json(const RunSummary& run) {
           {"worst_account", std::move(worst)},
           {"started", run.started},
           {"seconds", record.seconds},
-          {"verdict", run.verdict}};
+          {"verdict", run.verdict},
+          {"folder", run.folder.string()}};
 }
 
 std::string table_of(const std::vector<RunSummary>& runs) {
@@ -199,16 +221,13 @@ std::string table_of(const std::vector<RunSummary>& runs) {
 }
 
 Status list_runs(const RunsFlags& flags) {
-  const bool is_at_hospital = flags.runs == RunsFlags{}.runs && !is_there(flags.runs) &&
-                              is_there(federation::hospital_runs_folder);
-  const std::string folder = is_at_hospital ? federation::hospital_runs_folder : flags.runs;
-  HIPPOCRYPT_TRY(const auto runs, read_runs(folder));
+  HIPPOCRYPT_TRY(const auto runs, read_runs(flags));
   if (flags.json) {
     ordered_json list = ordered_json::array();
     for (const auto& run : runs) list.push_back(to_json(run));
     print_result({{"runs", std::move(list)}});
   } else if (runs.empty()) {
-    std::cout << "no runs in " << folder << '\n';
+    std::cout << "no runs in " << (flags.runs.empty() ? "this folder" : flags.runs) << '\n';
   } else {
     std::cout << table_of(runs);
   }
@@ -221,7 +240,9 @@ void add_runs(CLI::App& app, int& exit_code) {
   CLI::App& command =
       *app.add_subcommand("runs", "List training runs with their status, rounds and epsilon");
   auto& flags = set_work<RunsFlags>(command, list_runs, exit_code);
-  add_defaulted(command, "--runs", flags.runs, "Folder that holds the run folders");
+  command.add_option("run", flags.run, "Name or folder of the only run to show");
+  command.add_option("--runs", flags.runs,
+                     "Folder that holds the run folders; default: runs, and those of a study here");
   command.add_flag("--json", flags.json, "Print the list as JSON");
   command.footer(
       "Oldest first. A run that was killed is shown as interrupted, a damaged folder as damaged.\n"

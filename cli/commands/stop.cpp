@@ -2,6 +2,7 @@
 
 #include <iostream>
 
+#include "app/common/run_lookup.hpp"
 #include "app/common/stop_request.hpp"
 #include "cli/commands/commands.hpp"
 #include "federation/common/run_record.hpp"
@@ -10,7 +11,7 @@ namespace hippocrypt::cli {
 namespace {
 
 Status stop(const std::string& run) {
-  HIPPOCRYPT_TRY(const auto folder, federation::find_run_folder(run));
+  HIPPOCRYPT_TRY(const auto folder, app::find_run(run));
   HIPPOCRYPT_TRY_VOID(request_stop(folder));
   std::cout << folder.string() << " stops after the current step\n";
   return {};
@@ -22,7 +23,7 @@ void add_stop(CLI::App& app, int& exit_code) {
   CLI::App& command = *app.add_subcommand(
       "stop", "Stop a run in another process cleanly, so that it can be resumed");
   auto& run = set_work<std::string>(command, stop, exit_code);
-  add_required(command, "run", run, "Folder of the run, or its name under runs/");
+  add_required(command, "run", run, "Name or folder of the run");
   command.footer("Example:\n  hippocrypt stop three_hospitals");
 }
 

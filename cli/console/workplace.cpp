@@ -1,11 +1,11 @@
 // Finds, follows and deletes the runs of the console's folder.
 
+#include "app/common/run_lookup.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "base/plain_name.hpp"
 #include "cli/console/files.hpp"
 #include "cli/console/routes.hpp"
-#include "cli/console/study_folder.hpp"
 #include "federation/common/run_name.hpp"
 
 namespace hippocrypt::cli {
@@ -17,12 +17,10 @@ bool is_federated(const std::filesystem::path& run_folder) {
 std::vector<std::filesystem::path> Workplace::run_places() const {
   std::vector<std::filesystem::path> places;
   if (is_there(runs_)) places.push_back(runs_);
-  // A coordinator who is also a hospital has each run twice, and the hospital's copy says more.
-  for (const char* place : {federation::hospital_runs_folder, aggregator_runs_folder}) {
-    std::error_code ignored;
-    if (std::filesystem::is_directory(place, ignored) &&
-        !std::filesystem::equivalent(place, runs_, ignored))
-      places.emplace_back(place);
+  for (const auto& place : app::run_places()) {
+    std::error_code ignored;  // The console's --runs takes the place of runs/.
+    if (place != "runs" && !std::filesystem::equivalent(place, runs_, ignored))
+      places.push_back(place);
   }
   return places;
 }
@@ -39,6 +37,12 @@ std::map<std::string, std::filesystem::path> Workplace::all_runs() const {
 Result<std::filesystem::path> Workplace::folder_of(const std::string& run) const {
   for (const auto& place : run_places()) {
     if (is_plain_name(run) && is_there(place / run / "run.json")) return place / run;
+  }
+  // A training that is starting has only its log, and must not be taken for a study's run.
+  if (is_plain_name(run) && !is_there(runs_ / (run + ".log"))) {
+    for (const auto& place : run_places()) {
+      if (auto newest = federation::newest_run_of(place, run)) return std::move(*newest);
+    }
   }
   return Error{Errc::not_found, "there is no run '" + run + "' in " + runs_.string()};
 }
@@ -84,6 +88,10 @@ Status Workplace::check_control(const std::string& run) const {
 Status Workplace::delete_run(const std::string& run) {
   HIPPOCRYPT_TRY_VOID(check_control(run));
   HIPPOCRYPT_TRY(const auto folder, folder_of(run));
+  if (folder.filename() != run) {
+    return Error{Errc::not_found,
+                 "to delete a run, give its full name: " + folder.filename().string()};
+  }
   if (federation::is_claimed(folder) || text_in(trainings_.word_of(run), "status") == "starting") {
     return Error{Errc::unavailable, run + " is running; stop it before you delete it"};
   }

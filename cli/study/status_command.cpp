@@ -4,10 +4,11 @@
 
 #include "app/common/quantities.hpp"
 #include "app/config/site_config.hpp"
+#include "app/config/written_changes.hpp"
+#include "app/network/status_request.hpp"
 #include "app/provision/show.hpp"
 #include "app/study/invite.hpp"
 #include "app/study/proposal.hpp"
-#include "app/study/status_request.hpp"
 #include "base/file.hpp"
 #include "base/notice_texts.hpp"
 #include "base/text_table.hpp"

@@ -11,6 +11,7 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/data/task_windows.hpp"
 #include "federation/client/data/text_beginning.hpp"
+#include "federation/client/state/first_adapter.hpp"
 #include "federation/client/training/heldout_loss.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/common/round_vector.hpp"
@@ -100,6 +101,7 @@ Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options, Loca
   const SharedModel& model = *options.model;
   std::unique_ptr<Hospital> hospital{new Hospital};
   hospital->slots_ = options.slots;
+  hospital->run_folder_ = options.run_folder;
   static const std::atomic<bool> never{false};
   hospital->interrupt_ = options.interrupt != nullptr ? options.interrupt : &never;
   hospital->on_work_ = options.resources.on_work;
@@ -183,8 +185,27 @@ Status Hospital::measure_start(const Watcher& watcher) {
                     round, config.rounds.deadline_s)));
   }
   if (is_measured_) return {};
-  HIPPOCRYPT_TRY(report_.loss_before, loss_of(site_->start_values(), WorkKind::loss_before));
+  HIPPOCRYPT_TRY(const auto first, first_values());
+  HIPPOCRYPT_TRY(report_.loss_before, loss_of(first, WorkKind::loss_before));
   return rounds_->keep_start(report_.loss_before);
+}
+
+Result<std::vector<float>> Hospital::first_values() const {
+  const auto kept = kept_first_adapter(run_folder_);
+  if (kept.empty()) return site_->start_values();
+  return continued_values(kept, site_->trainer().adapter_of(site_->start_values()),
+                          site_->config().adapter.mode, site_->model_config());
+}
+
+Status Hospital::adopt_start(const RoundStart& start) {
+  if (start.round != 1 || rounds_->state().round > 0 || run_folder_.empty()) return {};
+  HIPPOCRYPT_TRY_VOID(check_global(start.values));
+  const auto values = adapter_part(site_->config().aggregation.strategy, start.values);
+  HIPPOCRYPT_TRY(const auto expected, first_values());
+  if (values == expected) return {};
+  HIPPOCRYPT_TRY(report_.loss_before, loss_of(values, WorkKind::training, start.round));
+  HIPPOCRYPT_TRY_VOID(rounds_->keep_start(report_.loss_before));
+  return keep_first_adapter(site_->config(), site_->trainer().adapter_of(values), run_folder_);
 }
 
 Result<double> Hospital::loss_of(const std::vector<float>& values, WorkKind kind,
@@ -226,8 +247,9 @@ Result<double> Hospital::loss_of_global(const std::vector<float>& global, WorkKi
 
 Result<double> Hospital::measure(const RoundStart& start) {
   HIPPOCRYPT_TRY_VOID(check_incoming_round(start.round, site_->config().run.rounds));
-  if (start.round == 1) return report_.loss_before;  // the same adapter
   const WorkTurn turn{slots_.get()};
+  HIPPOCRYPT_TRY_VOID(adopt_start(start));
+  if (start.round == 1) return report_.loss_before;  // the same adapter
   return loss_of_global(start.values, WorkKind::training, start.round);
 }
 
@@ -237,6 +259,7 @@ Result<Update> Hospital::train_checked(const RoundStart& start, const std::atomi
   HIPPOCRYPT_TRY_VOID(check_incoming_round(start.round, config.training_rounds()));
   HIPPOCRYPT_TRY_VOID(check_global(start.values));
   std::optional<WorkTurn> turn{slots_.get()};
+  HIPPOCRYPT_TRY_VOID(adopt_start(start));
   const auto began = std::chrono::steady_clock::now();
   if (!slots_ || !config.encryption.uses_server()) keep_memory_between_steps();
   use_step_capacity();

@@ -109,6 +109,11 @@ class Hospital {
   Hospital() = default;
   Result<double> loss_of_global(const std::vector<float>& global, WorkKind kind,
                                 std::uint32_t round);
+  /// Returns the values that round 1 begins with, as far as this hospital knows.
+  Result<std::vector<float>> first_values() const;
+  /// Keeps the adapter of round 1 with its held-out loss, if it is not the expected one. The
+  /// aggregator alone decides that, so the further evaluation tells it nothing new.
+  Status adopt_start(const RoundStart& start);
   /// Errors: mismatch (size), those of check_incoming_adapter.
   Status check_global(const std::vector<float>& global) const;
   Result<Update> train_checked(const RoundStart& start, const std::atomic<bool>& stop,
@@ -126,6 +131,7 @@ class Hospital {
   std::shared_ptr<WorkSlots> slots_;             ///< null: no limit
   WorkListener on_work_;
   const std::atomic<bool>* interrupt_ = nullptr;
+  std::filesystem::path run_folder_;
   Report report_;
   bool is_measured_ = false;  ///< by an earlier process
 };

@@ -166,4 +166,11 @@ Status check_same_settings(const std::vector<Setting>& began, const std::vector<
                "with the version that began the run, or start a new run"};
 }
 
+Error other_settings_error(const std::string& offered, const std::string& own_values) {
+  return {Errc::mismatch,
+          fmt::format("{}{}, but this hospital's file has {}; all parties need the same federation "
+                      "file, and `hippocrypt study accept` shows what the aggregator offers",
+                      other_settings_opening, offered, own_values)};
+}
+
 }  // namespace hippocrypt::federation

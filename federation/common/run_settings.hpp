@@ -43,4 +43,8 @@ std::optional<SettingDifference> first_difference(const std::vector<Setting>& fi
 /// Errors: mismatch, naming the first key that differs and both values.
 Status check_same_settings(const std::vector<Setting>& began, const std::vector<Setting>& now);
 
+inline constexpr const char* other_settings_opening = "the aggregator runs with ";
+/// Returns a hospital's refusal of the aggregator's settings, given as "KEY = VALUE".
+Error other_settings_error(const std::string& offered, const std::string& own_values);
+
 }  // namespace hippocrypt::federation

@@ -16,10 +16,7 @@ Status LedgerWitness::validate() const {
 Status check_settings(const Welcome& welcome, const FederationConfig& own) {
   const auto differs = first_difference(welcome.settings, federation_settings(own));
   if (!differs) return {};
-  return Error{Errc::mismatch, "the aggregator runs with " + differs->key + " = " + differs->first +
-                                   ", but this hospital's file has " + differs->second +
-                                   "; all parties need the same federation file, and `hippocrypt "
-                                   "study accept` shows what the aggregator offers"};
+  return other_settings_error(differs->key + " = " + differs->first, differs->second);
 }
 
 Bytes statement_bytes(const BudgetStatement& statement) {

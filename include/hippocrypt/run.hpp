@@ -53,7 +53,7 @@ class Run {
   /// A run that was killed counts as interrupted.
   enum class State : std::uint8_t { running, finished, interrupted, failed };
 
-  /// Opens a run by its folder, or by its name under runs/. Errors: not_found.
+  /// Opens a run by its folder, or by its name as the commands do. Errors: not_found.
   static Result<Run> open(const std::filesystem::path& run);
 
   /// Returns the folder with the run's files.

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import html
 import json
-import re
 from dataclasses import dataclass, fields
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Iterable, List, TypeVar
 
-from hippocrypt._program import call
+from hippocrypt._program import HippocryptError, call
 
 if TYPE_CHECKING:
     import pandas
@@ -124,16 +123,20 @@ class RoundReader:
 
 
 class Run:
-    """A run by its name under `runs`, or by its folder."""
+    """A run by its folder, or by its name: under `runs`, or wherever the commands find it."""
 
     def __init__(self, name: str | Path, runs: str | Path = "runs") -> None:
         named = Path(runs) / name
         self.folder = named if named.is_dir() else Path(name)
-        if not self.folder.is_dir():  # A real federation puts the time behind the name.
-            stamped = re.compile(re.escape(str(name)) + r"-\d{8}T\d{6}(-\d+)?")
-            self.folder = max((one for one in Path(runs).glob("*") if stamped.fullmatch(one.name)), default=self.folder)
-        if not (self.folder / "metrics.jsonl").is_file():
-            raise FileNotFoundError(f"there is no run {name} in {runs}, nor is it a run's folder")
+        if (self.folder / "metrics.jsonl").is_file():
+            return
+        try:
+            self.folder = Path(call("runs", f"--runs={runs}", "--", name)["runs"][0]["folder"])
+        except HippocryptError as error:
+            if error.code != "not_found":
+                raise
+            raise FileNotFoundError(f"there is no run {name} in {runs} or in a study here, "
+                                    "nor is it a run's folder") from None
 
     def __repr__(self) -> str:
         return f"Run({str(self.folder)!r})"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from contextlib import suppress
 from pathlib import Path
 from typing import Any, Iterable, Mapping
 
@@ -25,7 +26,8 @@ def classify(notes: Notes, *, adapter: str | Path | Run | None = None,  # noqa: 
     `output` keeps the rows as JSON Lines, and lets the same call continue after an interrupt.
     Other keywords are flags of the command, such as per="patient" and keep=["ward"].
     """
-    return rows_of("classify", notes, output, runs, {**model_flags(adapter, model), **(read_options or {}), **flags})
+    return rows_of("classify", notes, output, runs,
+                   {**model_flags(adapter, model, runs), **(read_options or {}), **flags})
 
 
 def extract(notes: Notes, *, adapter: str | Path | Run | None = None,  # noqa: PLR0913
@@ -36,7 +38,8 @@ def extract(notes: Notes, *, adapter: str | Path | Run | None = None,  # noqa: P
 
     The arguments are those of classify(). Flags of the command are, for example, threshold=0.5 and free=True.
     """
-    return rows_of("extract", notes, output, runs, {**model_flags(adapter, model), **(read_options or {}), **flags})
+    return rows_of("extract", notes, output, runs,
+                   {**model_flags(adapter, model, runs), **(read_options or {}), **flags})
 
 
 def evaluate(task: str, notes: Notes | None = None, *, adapter: str | Path | Run | None = None,  # noqa: PLR0913
@@ -44,16 +47,21 @@ def evaluate(task: str, notes: Notes | None = None, *, adapter: str | Path | Run
              **flags: object) -> dict[str, Any]:
     """Returns the measures of "classification" or "extraction" on notes whose answers are known.
 
-    Without `notes`, `adapter` must be a Run, whose held-out patients are scored. The rest is as for classify().
+    Without `notes`, `adapter` must be a Run or the name of one, whose held-out patients are scored. The rest is as for classify().
     """
+    if notes is None and isinstance(adapter, (str, Path)) and (Path(adapter) / "run.json").is_file():
+        adapter = Run(adapter, runs)
     with NoteFiles(runs) as files:
         data = None if notes is None else files.path_of(notes)
-        words = words_of({"data": data, **model_flags(adapter, model), **(read_options or {}), **flags})
+        words = words_of({"data": data, **model_flags(adapter, model, runs), **(read_options or {}), **flags})
         measures: dict[str, Any] = call("eval", task, *words)
     return measures
 
 
-def model_flags(adapter: str | Path | Run | None, model: str | Path | None) -> dict[str, object]:
+def model_flags(adapter: str | Path | Run | None, model: str | Path | None, runs: str | Path) -> dict[str, object]:
+    if isinstance(adapter, (str, Path)) and not Path(adapter).exists():
+        with suppress(FileNotFoundError):  # The command then says what is wrong.
+            adapter = Run(adapter, runs)
     return {"model": model, **({"run": adapter.folder} if isinstance(adapter, Run) else {"adapter": adapter})}
 
 

@@ -21,9 +21,9 @@ TEST_F(AuditProgramTest, ARightRunPasses) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
   const json report = audit();
   EXPECT_EQ(report["passed"], true);
-  for (const char* name :
-       {"noise variance", "noise reuse", "lot size variance", "sensitivity", "canary weight",
-        "one-run epsilon", "membership inference", "step sensitivity"}) {
+  for (const char* name : {"noise variance", "noise reuse", "lot size variance", "sensitivity",
+                           "canary weight", "one-run epsilon", "membership inference",
+                           "step sensitivity", "patient sensitivity", "note sensitivity"}) {
     EXPECT_EQ(named(report, name)["passed"], true) << name;
   }
   // A right mechanism may fail by chance: 1e-3 in all, half of it for the bounds on epsilon.
@@ -52,6 +52,7 @@ TEST_F(AuditProgramTest, SaysThatItCannotConfirm) {
 TEST_F(AuditProgramTest, AChangedConfigurationIsNotTakenForTheRuns) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
   write_config("# changed\n");
+  std::filesystem::remove(run_folder() / "settings.json");  // Earlier releases kept no copy.
   const json report = audit();
   EXPECT_TRUE(contains(report["skipped"][0], "has changed since the run")) << report["skipped"];
   EXPECT_TRUE(report["membership"].empty());

@@ -221,6 +221,33 @@ class ConsoleTest(unittest.TestCase):
         self.go("#/budget")
         browser.see("Accounts on this machine")
 
+    def test_9_one_click_on_next_is_enough_right_after_typing(self) -> None:
+        browser = self.browser
+
+        def type_and_go_on(box: str, text: str, outcome: str) -> None:
+            browser.find(box).send_keys(text)
+            browser.driver.find_element("xpath", "//button[.='Next']").click()
+            browser.see(outcome)
+
+        self.go("#/new")
+        type_and_go_on("[name=path]", "data/hospitals/lakeview.jsonl", "million")
+        type_and_go_on("[name=other-model]", "nowhere.gguf", "nowhere.gguf")
+        browser.find(".error")
+        type_and_go_on("[name=other-model]", "data/model", "How much privacy?")
+        browser.fill("rounds", "1")
+        browser.fill("patients", "500")
+        type_and_go_on("[name=epsilon]", "many", "many")
+        browser.fill("epsilon", "8")
+        browser.see("Noise multiplier")  # The refused click is forgotten.
+        browser.click("More settings")
+        browser.answer("Setting", "adapter.blocks")
+        type_and_go_on("details div input", "last:1", "What will it cost?")
+        browser.see("Memory")
+        self.assertIn('blocks = "last:1"', "".join(browser.texts("pre")))
+        self.go("#/")
+        browser.see("Training runs")
+        browser.complaints()  # The two refusals were expected.
+
     def test_9_a_doubt_about_the_patient_is_settled_in_the_wizard(self) -> None:
         export = self.console.folder / "visits.csv.gz"
         export.write_bytes(gzip.compress(b"mrn,befund\n0004711,Admitted.\n4711,Discharged.\n5120,Chest clear.\n"))

@@ -52,6 +52,7 @@ class TasksTest(unittest.TestCase):
                 self.browser.answer(key, value)
         for name, value in (("rounds", str(rounds)), ("budget", "20"), ("patients", "100"), ("epsilon", "8")):
             self.browser.fill(name, value)
+        self.browser.click("They identify nobody")
 
     def start(self, name: str) -> None:
         self.browser.see("Memory")

@@ -21,7 +21,9 @@ class RunsTest(StudyTest):
         self.assertEqual(self.states("centre"), dict.fromkeys(HOSPITALS, "done"))
         self.assertRegex(self.at("st-anna", "study", "status"), r"(?s)finished, 2 of 2 rounds.*own record")
         self.assertIn("st-anna", self.at("st-anna", "budget", "heart"))
-        self.assertIn("heart-", self.at("st-anna", "runs"))
+        for party in ("st-anna", "centre"):
+            self.assertIn("heart-", self.at(party, "runs"))
+            self.at(party, "report", "heart", "--shareable")
         self.aggregator("--resume", "heart")
         self.assertEqual(self.states("st-anna"), dict.fromkeys(HOSPITALS, "done"))
 
@@ -73,8 +75,13 @@ class RunsTest(StudyTest):
         self.assertIn("offers other settings", self.at("st-anna", "study", "status"))
         shown = self.refuses("st-anna", "--fingerprint", "study", "accept")
         self.assertIn("! privacy.budget = 9\n  ! privacy.epsilon = 2, was 3\n", shown)
+        self.assertRegex(self.join("st-anna").ends(1), r"privacy\.epsilon = 2 .* has the default, 3 and")
         aggregator.process.terminate()
         aggregator.ends(130)
+        offered = self.folder / "centre/aggregator/federation.toml"
+        offered.write_text(offered.read_text().replace("epsilon = 2", "epsilon = 2.5"))
+        again = Process(self, "centre", PROGRAM.with_name("hippocrypt-aggregator"), "aggregator/aggregator.toml")
+        self.assertIn("privacy.epsilon is 2.5, but was 2 when", again.ends(2))
         everybody = [*HOSPITALS, "lakeview"]
         self.at("centre", "study", "update", "--run", "third", "--hospital", *everybody)
         self.at("lakeview", *self.acceptance("lakeview"), "--yes")
@@ -87,6 +94,8 @@ class RunsTest(StudyTest):
             self.at(name, "study", "accept", "--fingerprint", fingerprint)
         self.train(aggregator, hospitals=everybody)
         self.assertEqual(self.states("centre"), dict.fromkeys(everybody, "done"))
+        first, third = (json.loads(file.read_text()) for file in sorted(self.folder.glob("st-anna/*/*/verdict.json")))
+        self.assertEqual(third["before"], first["after"])
 
     def test_paths_stay_with_each_party(self) -> None:
         self.set_up("--set", "privacy.ledger_home=/of/the/centre", hospitals=["st-anna"])

@@ -80,6 +80,16 @@ class VerdictTest(ProgramTest):
         self.assertIn(sentence, self.start("train", "--resume", "study").communicate()[1])
         self.assertIn('"run_end"', (self.folder / "runs/study/metrics.jsonl").read_text().splitlines()[-1])
 
+    def test_a_second_run_is_compared_with_its_start(self) -> None:
+        self.prepare_text()
+        self.run_study("run.rounds=1", command="simulate")
+        idle = ("study.toml", "--json", "--set=run.rounds=1", "--set=run.steps_per_round=1",
+                "--set=training.learning_rate=1e-6")
+        for command, start in (("simulate", "--from-adapter=study"), ("train", "--set=adapter.start=study")):
+            verdict = json.loads(self.succeed(command, *idle, start))["verdict"]
+            self.assertAlmostEqual(verdict["before"], self.verdict()["after"], delta=0.005)
+            self.assertRegex(verdict["sentence"], r"unclear .* \(starting adapter\)")
+
     def test_a_change_within_the_noise_is_no_gain(self) -> None:
         self.prepare_text()
         result = json.loads(self.succeed("simulate", "study.toml", "--json", "--set", "training.learning_rate=1e-5"))

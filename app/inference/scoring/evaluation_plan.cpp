@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
+#include "app/common/run_lookup.hpp"
 #include "app/inference/adapter_source.hpp"
 #include "app/inference/scoring/evaluation.hpp"
 #include "app/runs/invocation.hpp"
 #include "app/runs/trained_notes.hpp"
 #include "base/file.hpp"
-#include "federation/common/run_record.hpp"
 #include "notes/option_table.hpp"
 
 namespace hippocrypt::app {
@@ -39,9 +39,16 @@ Status add_notes_of_run(const std::filesystem::path& folder, federation::Federat
 /// run's kinds and attributes in `reading`.
 Status add_evaluated_run(const EvaluationOptions& options, ModelOptions& base,
                          notes::ReadOptions& reading, EvaluationPlan& plan) {
-  HIPPOCRYPT_TRY(const auto folder, federation::find_run_folder(options.model.run));
-  HIPPOCRYPT_TRY(auto config, config_of_run(folder, {}));
-  if (base.model.empty() && base.site.empty()) base.model = config.model.path.string();
+  HIPPOCRYPT_TRY(const auto folder, find_run(options.model.run));
+  auto known = config_with_notes_of(folder);
+  if (!known && options.data.empty()) {
+    return Error{known.error().code, known.error().detail + " (--data names other notes)"};
+  }
+  federation::FederationConfig config = known ? std::move(*known) : federation::FederationConfig{};
+  ModelOptions recorded = base;
+  recorded.adapter = (folder / "adapter").string();
+  // The adapter's record comes first, since the file may name another model by now.
+  if (base.model.empty() && !with_base_model(recorded)) base.model = config.model.path.string();
   add_evaluated_adapter("federated", (folder / "adapter").string(), base, plan);
   for (const auto& hospital : config.hospitals) {
     const auto alone = folder / "alone" / hospital.name / "adapter";

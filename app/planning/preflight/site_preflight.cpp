@@ -8,6 +8,7 @@
 #include "actors/processes/members.hpp"
 #include "app/config/site_config.hpp"
 #include "app/network/site_endpoints.hpp"
+#include "app/network/status_request.hpp"
 #include "app/planning/preflight/budget_checks.hpp"
 #include "app/planning/preflight/certificate_checks.hpp"
 #include "app/planning/preflight/check.hpp"
@@ -122,14 +123,14 @@ std::vector<Check> check_gradient_engine(const federation::FederationConfig& con
 /// Whether the aggregator at `where` runs with the settings of this site; `greeting` is its
 /// Welcome.
 Check judge_settings(const std::string& where, const SharedBytes& greeting,
-                     const federation::FederationConfig& config) {
+                     const PreflightOptions& options) {
   const std::string name = "settings of " + where;
   if (!greeting) return skipped(name, "the aggregator was not reached");
   const auto welcome = federation::decode<federation::Welcome>(*greeting);
   if (!welcome) return failed(name, welcome.error().detail);
-  const Status same = federation::check_settings(*welcome, config);
+  const Status same = federation::check_settings(*welcome, options.config);
   return same ? passed(name, "run " + welcome->run + ", with the settings of this site")
-              : failed(name, same.error().detail);
+              : failed(name, with_offered_changes(same.error(), options.site).detail);
 }
 
 class Preflight {
@@ -207,8 +208,7 @@ class Preflight {
     const auto greeting =
         check_peer(aggregator, net::Role::aggregator, forecast->aggregator, options_.line).greeting;
     if (options_.reach_out) {
-      add({judge_settings(net::place_text(aggregator.host, aggregator.port), greeting,
-                          options_.config)});
+      add({judge_settings(net::place_text(aggregator.host, aggregator.port), greeting, options_)});
     }
     for (std::size_t i = 0; i < hospital.servers.size(); ++i) {
       check_server(hospital.servers[i], shape, forecast->servers[i]);

@@ -22,12 +22,12 @@ function downloadForm(suggestion, downloaded) {
   return [row(field("or download one from Hugging Face", name), action("Download", start, failures)), failures, place];
 }
 
-/** Sets `answers.model`, and tells `allow` whether that model can be opened. */
+/** Sets `answers.model`, and tells `allow` whether that model can be opened, or null while that is checked. */
 export function modelChoice(answers, allow, suggestion = "HuggingFaceTB/SmolLM2-135M") {
   const [list, result] = [element("div"), element("div", { "aria-live": "polite" })];
   const check = async (model) => {
     answers.model = model;
-    allow(false);
+    allow(null);
     fill(result);
     try {
       const shape = await post("/api/models/check", { model });
@@ -35,16 +35,23 @@ export function modelChoice(answers, allow, suggestion = "HuggingFaceTB/SmolLM2-
       fill(result, facts([["Parameters", `${number(shape.parameters / 1e6, 1)} million`], ["Layers", shape.blocks], ["Context", `${shape.max_context} tokens`]]));
       allow(true);
     } catch (error) {
-      if (model === answers.model) fill(result, problem(error));
+      if (model !== answers.model) return;
+      fill(result, problem(error));
+      allow(false);
     }
   };
-  const show = (chosen) => get("/api/models").then(({ models }) => {
-    fill(list, [...new Set([...models, chosen])].filter(Boolean).map((model) => choice(
-      element("input", { type: "radio", name: "model", checked: model === chosen, onchange: () => check(model) }), bundled[model] ?? model)));
+  const show = (chosen) => {
     if (chosen) check(chosen);
-  }, (error) => fill(result, problem(error)));
-  const other = textBox("other-model", { class: "wide", placeholder: "/models/model.gguf" });
+    get("/api/models").then(({ models }) => fill(list, [...new Set([...models, answers.model])].filter(Boolean).map((model) => choice(
+      element("input", { type: "radio", name: "model", checked: model === answers.model, onchange: () => check(model) }), bundled[model] ?? model))),
+    (error) => fill(list, problem(error)));
+  };
+  const choose = () => {
+    show(other.value.trim() || answers.model);
+    other.value = "";
+  };
+  const other = textBox("other-model", { class: "wide", placeholder: "/models/model.gguf", oncommit: () => other.value.trim() && choose() });
   show(answers.model);
   return element("fieldset", {}, element("legend", {}, "Models on this machine"), list,
-    row(field("or name a folder or GGUF file", other), button("Choose", () => show(other.value.trim() || answers.model))), downloadForm(suggestion, show), result);
+    row(field("or name a folder or GGUF file", other), button("Choose", choose)), downloadForm(suggestion, show), result);
 }

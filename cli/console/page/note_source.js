@@ -39,11 +39,15 @@ export function sourcePicker(chosen, deleted, multiple = false) {
     await showUploads();
   };
   const file = element("input", { type: "file", name: "notes", multiple, onchange: () => send([...file.files]).catch(fail).then(() => (file.value = "")) });
-  const path = textBox("path", { placeholder: "/data/export.csv" });
+  const add = () => {
+    if (path.value.trim()) chosen(path.value.trim());
+    path.value = "";
+  };
+  const path = textBox("path", { placeholder: "/data/export.csv", oncommit: add });
   earlier.hidden = true;
   showUploads().catch(fail);
   return element("div", {}, row(field("Upload notes", file), field("or name a file or folder", path),
-    button("Add", () => path.value.trim() && chosen(path.value.trim()))), messages, earlier);
+    button("Add", add)), messages, earlier);
 }
 
 function histogram({ step, counts, median, longest }) {
@@ -108,7 +112,7 @@ export class NoteSource {
     if (this.read === JSON.stringify(this.reading)) return;
     this.read = JSON.stringify(this.reading);
     const turn = ++this.turn;
-    this.found = null;
+    [this.found, this.isReading] = [null, true];
     fill(this.summary, busy("Reading ..."));
     this.changed();
     try {
@@ -118,6 +122,7 @@ export class NoteSource {
     } catch (error) {
       if (turn === this.turn) fill(this.summary, problem(error));
     }
+    if (turn === this.turn) this.isReading = false;
     this.changed();
   }
 

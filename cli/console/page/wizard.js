@@ -32,7 +32,8 @@ function notesStep(answers, allow, { accounts }) {
     fill(remarks, all.length > 1 && hint("A column that you choose applies to all sources."),
       isRepeated && problem("Two sources name the same hospital. Remove one, or merge them into one file."));
     task.draw(areRead && all.map((source) => source.found), (summaries) => summaries && taskQuestion(answers, summaries));
-    allow(areRead && !isRepeated && names.length === all.length);
+    const areNamed = !isRepeated && names.length === all.length;
+    allow(areNamed && (all.some((source) => source.isReading) ? null : areRead));
   };
   const drop = (path) => {
     sources.get(path)?.view.remove();
@@ -66,21 +67,51 @@ const modelStep = (answers, allow) => [element("h2", {}, "Which base model?"),
 
 const steps = [["Notes and task", notesStep], ["Model", modelStep], ["Privacy", privacyStep], ["Cost", costStep]];
 
+/**
+ * Returns the Next button of `form`, and `allow`, which a step calls with true, false, or null while it checks the answers.
+ * A click during the check takes effect once that has passed, and `advance` is then told that its result was never seen.
+ */
+function nextButton(form, advance) {
+  let [isAllowed, isWaiting] = [false, false];
+  const settle = (isClicked) => {
+    if (isAllowed && (isClicked || isWaiting) && form.isConnected) advance(!isClicked);
+    isWaiting = isAllowed === null && (isClicked || isWaiting);
+    next.disabled = isAllowed === false;
+    next.textContent = isWaiting ? "Checking ..." : "Next";
+  };
+  // The box keeps the focus until the click, since leaving it redraws the step and moves the button from under the pointer.
+  const next = button("Next", () => {
+    next.focus();
+    for (const box of form.querySelectorAll("input")) box.dispatchEvent(new Event("commit"));
+    settle(true);
+  }, { class: "main", disabled: true, onmousedown: (event) => event.preventDefault() });
+  form.addEventListener("input", ({ target }) => {
+    isWaiting = false;
+    settle(false);
+    if (target.type === "text") next.disabled = false;
+  }, { capture: true });
+  return { next, allow: (state) => {
+    isAllowed = state;
+    settle(false);
+  } };
+}
+
 /** `start` names a run whose adapter is trained further. The page's history entry keeps the answers across a reload. */
 export async function showWizard(content, start = "") {
   const [{ adapters }, { accounts }] = await Promise.all([get("/api/models"), get("/api/accounts").catch((error) => ({ accounts: error }))]);
   const answers = { notes: [], reading: {}, task: "", start, model: adapters.find(({ run }) => run === start)?.model || "data/model",
     epsilon: "", patients: "", effort: "standard", rounds: "", oracle: "plain-int8", budget: "", name: "", draft: null, settings: {}, ...history.state };
-  const go = (index) => {
-    const next = button("Next", () => go(index + 1), { class: "main", disabled: true });
+  const go = (index, isUnseen = false) => {
+    const form = element("div");
+    const gate = nextButton(form, (wasWaiting) => go(index + 1, wasWaiting));
     const back = index > 0 && button("Back", () => go(index - 1));
     const allow = (isAllowed) => {
-      next.disabled = !isAllowed;
+      gate.allow(isAllowed);
       if (content.isConnected) history.replaceState({ ...answers, drafting: null, draft: { file: answers.draft?.file } }, "");
     };
     fill(content, element("h1", {}, "New training run"), start && hint(`It starts from the adapter of ${start}, and spends more of the budget.`),
       element("ol", { class: "steps", "aria-label": "Steps" }, steps.map(([name], i) => element("li", { "aria-current": i === index && "step" }, name))),
-      steps[index][1](answers, allow, { accounts, back }), index + 1 < steps.length && row(back, next));
+      fill(form, steps[index][1](answers, allow, { accounts, back, isUnseen })), index + 1 < steps.length && row(back, gate.next));
     window.scrollTo(0, 0);
   };
   go(0);

@@ -3,7 +3,7 @@
 import { spendingView } from "./accounts.js";
 import { action, busy, bytes, card, choice, duration, element, facts, field, fill, fold, hint, pageOf, problem, row, textBox } from "./elements.js";
 import { post } from "./server.js";
-import { redraft } from "./wizard_privacy.js";
+import { cautions, redraft } from "./wizard_privacy.js";
 
 function backendChoice(answers, changed) {
   const backend = (value, text) => choice(element("input", { type: "radio", name: "oracle", checked: answers.oracle === value, onchange: () => {
@@ -17,7 +17,7 @@ function backendChoice(answers, changed) {
     hint("With the local backend, the duration of a round depends on the number of patients in its batches, unless privacy.constant_time is set. Epsilon does not cover that, so keep times inside the hospital."));
 }
 
-export function costStep(answers, _allow, { back }) {
+export function costStep(answers, _allow, { back, isUnseen }) {
   const [result, failures, toml] = [element("div", { "aria-live": "polite" }), element("div"), element("pre", { tabindex: "0" })];
   const spending = { firstUse: false };
   const name = textBox("name", { value: answers.name, placeholder: "training" });
@@ -43,6 +43,6 @@ export function costStep(answers, _allow, { back }) {
     }
   };
   measure();
-  return [card("What will it cost?", result, spendingView(answers.draft.file, spending, (mayStart) => (start.disabled = !mayStart))),
+  return [isUnseen && cautions(answers.draft), card("What will it cost?", result, spendingView(answers.draft.file, spending, (mayStart) => (start.disabled = !mayStart))),
     backendChoice(answers, measure), fold("The configuration file", toml), field("Name of the run", name), failures, row(back, start)];
 }

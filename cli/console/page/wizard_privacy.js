@@ -1,16 +1,20 @@
 // The wizard's third step: epsilon and effort, and the configuration that is derived from all answers.
 
-import { busy, element, facts, field, fields, fill, fold, number, problem, select, textBox, warning } from "./elements.js";
+import { busy, button, element, facts, field, fields, fill, fold, number, problem, select, textBox, warning } from "./elements.js";
 import { isInvented } from "./note_source.js";
 import { picture } from "./picture.js";
 import { post } from "./server.js";
 import { settingsForm } from "./settings.js";
 
+/** Returns the answers that decide what is found in the notes. A confirmation holds while they stay the same. */
+const foundFrom = (answers) => JSON.stringify([answers.notes.map(({ path }) => path), answers.reading, answers.task,
+  Object.entries(answers.settings).filter(([key]) => key.startsWith("task."))]);
+
 const request = (answers) => ({
   ...answers.reading, name: answers.name || "training", replaces: answers.draft?.file ?? "", model: answers.model, start: answers.start,
   notes: answers.notes.map((source) => source.path), hospitals: answers.notes.map((source) => source.hospital), task: answers.task,
   epsilon: answers.epsilon, patients: answers.patients, effort: answers.effort, rounds: answers.rounds, oracle: answers.oracle,
-  practice: answers.notes.every(isInvented),
+  practice: answers.notes.every(isInvented), accept_found: answers.accepted === foundFrom(answers),
   settings: Object.entries({ ...answers.settings, "privacy.budget": answers.budget }).filter(([, value]) => value !== "").map(([key, value]) => `${key}=${value}`),
 });
 
@@ -49,12 +53,19 @@ export function privacyStep(answers, allow) {
         made.task && fold("What the model learns from these notes", element("pre", { class: "user-text", tabindex: "0" }, made.task)));
       allow(made.plan.budgets_suffice);
     } catch (error) {
-      if (own === latest) fill(result, problem(error));
+      if (own !== latest) return;
+      fill(result, error.message.includes("--accept-found")
+        ? [warning(`${error.message.slice(0, error.message.lastIndexOf("; "))}.`), button("They identify nobody: use them", accept)] : problem(error));
+      allow(false);
     }
+  };
+  const accept = () => {
+    answers.accepted = foundFrom(answers);
+    changed();
   };
   const changed = () => {
     const isComplete = Boolean(answers.epsilon && answers.patients);
-    allow(false);
+    allow(isComplete ? null : false);
     fill(result, isComplete && busy("Computing the noise ..."));
     ++latest;
     if (isComplete) setTimeout(draft, 400, latest);
@@ -76,6 +87,9 @@ function adviceView({ outlook, text }) {
   return element("div", { class: outlook === "good" ? "note" : "notice warn" }, element("p", {}, said),
     remedies.length > 0 ? element("ul", {}, remedies.map((remedy) => element("li", {}, remedy))) : null);
 }
+
+/** Returns what speaks against a draft, for a user who went on before this step could show it. */
+export const cautions = ({ warnings, plan }) => [warnings.map(warning), plan.advice && plan.advice.outlook !== "good" && adviceView(plan.advice)];
 
 function effect({ plan, curve }) {
   const spent = ({ end }) => end.epsilon ?? Infinity;

@@ -62,7 +62,6 @@ Result<task::ScoredNotes> heldout_notes_of(const std::filesystem::path& adapter)
   HIPPOCRYPT_TRY(const auto config, config_of_adapter(adapter));
   HIPPOCRYPT_TRY(task::ScoredNotes scored,
                  read_scored_notes(note_sources(config), ScoredPart::heldout));
-  if (is_federated(adapter.parent_path())) return scored;
   HIPPOCRYPT_TRY(const auto warnings, check_evaluated_notes(adapter.parent_path(), config));
   scored.warnings.insert(scored.warnings.end(), warnings.begin(), warnings.end());
   return scored;
@@ -71,14 +70,7 @@ Result<task::ScoredNotes> heldout_notes_of(const std::filesystem::path& adapter)
 }  // namespace
 
 Result<federation::FederationConfig> config_of_adapter(const std::filesystem::path& adapter) {
-  if (!is_federated(adapter.parent_path())) return config_of_run(adapter.parent_path(), {});
-  if (!is_there(hospital_site_file)) {
-    return Error{
-        Errc::invalid_config,
-        "this folder has no held-out notes of the run; choose a file of notes with their answers"};
-  }
-  HIPPOCRYPT_TRY(const auto site, load_site(hospital_site_file, {}));
-  return load_federation_of(site);
+  return config_with_notes_of(adapter.parent_path());
 }
 
 Result<Json> evaluation_work(const Json& request, const Job& job, JobProgress& progress) {

@@ -6,12 +6,13 @@
 
 namespace hippocrypt::app {
 
-/// Loads the site file in `folder`, whose notes need not exist. Errors: those of load_site_of,
-/// invalid_config (no answer was installed yet).
-Result<federation::SiteFile> load_approved_hospital(const std::filesystem::path& folder);
-
 /// Tries once. Errors: those of net::Connector::start and decode_study_status, unavailable,
 /// unsupported (an aggregator of an earlier release), invalid_config (this hospital is revoked).
 Result<actors::StudyStatus> request_status(const federation::SiteFile& site);
+
+/// Rewords a refusal by federation::check_settings, which may name a derived setting, with what
+/// differs between the two parties' files. Any other error, or one that the files do not explain,
+/// stays as it is.
+Error with_offered_changes(Error error, const federation::SiteFile& site);
 
 }  // namespace hippocrypt::app

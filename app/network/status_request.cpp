@@ -1,4 +1,4 @@
-#include "app/study/status_request.hpp"
+#include "app/network/status_request.hpp"
 
 #include <fmt/format.h>
 
@@ -6,10 +6,10 @@
 #include <mutex>
 
 #include "actors/gateways/aggregator_gateway.hpp"
-#include "app/config/site_config.hpp"
+#include "app/config/shared_settings.hpp"
+#include "app/config/written_changes.hpp"
 #include "app/network/site_endpoints.hpp"
-#include "app/study/party.hpp"
-#include "base/file.hpp"
+#include "federation/common/run_settings.hpp"
 #include "net/identity/revoked.hpp"
 #include "net/link/hello.hpp"
 
@@ -68,24 +68,25 @@ class StatusRequest final : public net::LinkEvents {
 
 }  // namespace
 
-Result<federation::SiteFile> load_approved_hospital(const std::filesystem::path& folder) {
-  HIPPOCRYPT_TRY(const auto file, find_site_file(folder));
-  HIPPOCRYPT_TRY(const auto party, StudyParty::load(file));
-  if (!is_there(party.certificate)) {
-    return Error{Errc::invalid_config,
-                 fmt::format("{0} has no certificate yet; send {0}.request to the coordinator, and "
-                             "give the answer to `hippocrypt study accept`",
-                             party.name)};
-  }
-  return load_site_of(federation::PartyRole::hospital, file, {}, {&party.name, 1});
-}
-
 Result<actors::StudyStatus> request_status(const federation::SiteFile& site) {
   auto options = connector_options(site.tls, site.hospital.aggregator, net::Role::aggregator);
   options.is_beside = true;
   const auto request = std::make_shared<StatusRequest>();
   HIPPOCRYPT_TRY(const auto connector, net::Connector::start(std::move(options), request));
   return request->wait();
+}
+
+Error with_offered_changes(Error error, const federation::SiteFile& site) {
+  if (!error.detail.starts_with(federation::other_settings_opening)) return error;
+  const auto own = Document::load(site.federation, {});
+  const auto status = request_status(site);
+  if (!own || !status) return error;
+  const auto offered = parse_shared_settings(status->settings);
+  if (!offered) return error;
+  const auto changes = offered_changes(*own, *offered);
+  if (changes.empty()) return error;
+  const ChangeWords words = change_words(changes, " = ");
+  return federation::other_settings_error(words.after, words.before);
 }
 
 }  // namespace hippocrypt::app
