@@ -22,6 +22,7 @@
 #include "app/runs/verdict.hpp"
 #include "app/training/before_charging.hpp"
 #include "app/training/judge_run.hpp"
+#include "app/training/public_notes.hpp"
 #include "app/training/remaining_run.hpp"
 #include "app/training/train_checkpoints.hpp"
 #include "app/training/train_run.hpp"
@@ -66,6 +67,7 @@ class RunStarter {
   RunStarter(RunRequest request, const RunOptions& options)
       : request_{std::move(request)}, options_{options}, channel_{options} {
     request_.config.privacy.is_first_use = options.first_use;
+    request_.config.privacy.allows_overlap = options.allow_overlap;
     if (!options.engine) return;
     request_.config.encryption.engine = {.type = federation::EngineKind::supplied};
     resources_.engine = federation::guarded_engine(options.engine);
@@ -108,6 +110,7 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(channel_.monitor().prepare(config()));
     resources_.notes = std::make_shared<federation::RunNotes>(config(), std::move(request_.notes));
     HIPPOCRYPT_TRY_VOID(check_notes(intended(), channel_));
+    HIPPOCRYPT_TRY_VOID(public_notes_.check(intended(), channel_));
     if (request_.kind == RunKind::join) HIPPOCRYPT_TRY_VOID(check_joining_account());
     HIPPOCRYPT_TRY_VOID(announce_run(intended(), channel_));
     HIPPOCRYPT_TRY_VOID(config().encryption.engine.is_external() ? start_engine()
@@ -119,7 +122,13 @@ class RunStarter {
 
   const federation::FederationConfig& config() const { return request_.config; }
   IntendedRun intended() const {
-    return {config(), *resources_.notes, hospitals_, resumed_, request_.kind == RunKind::train};
+    return {config(),
+            *resources_.notes,
+            hospitals_,
+            resumed_,
+            request_.kind == RunKind::train,
+            request_.site.has_value(),
+            first_adapter_};
   }
 
   /// Returns the folder of the adapter that the run began with; it is empty for a new one.
@@ -248,6 +257,7 @@ class RunStarter {
     if (!first_adapter_.empty() && !config().evaluation.only)
       HIPPOCRYPT_TRY_VOID(federation::copy_first_adapter(config(), first_adapter_, folder));
     channel_.attach(folder);
+    HIPPOCRYPT_TRY_VOID(public_notes_.record(intended(), folder, channel_));
     std::error_code ignored;  // A run that trains again replaces its verdict.
     std::filesystem::remove(folder / verdict_file, ignored);
     // A simulation resumes with its saved overrides, so those of one resumption must not stay.
@@ -358,6 +368,7 @@ class RunStarter {
   RunRequest request_;
   const RunOptions& options_;
   RunChannel channel_;
+  PublicNotes public_notes_;
   federation::HospitalResources resources_{.tokens = request_.tokens, .scorer = score_units};
   std::vector<std::size_t> hospitals_;  ///< that this process trains for
   std::optional<std::filesystem::path> resumed_;

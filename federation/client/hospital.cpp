@@ -110,9 +110,16 @@ Result<std::unique_ptr<Hospital>> Hospital::create(HospitalOptions options, Loca
   LocalSiteOptions& site = options;
   const bool goes_on = DurableRounds::is_begun(options.folder);
   if (goes_on) site.ledger_mode = privacy::LedgerMode::must_exist;
+  std::optional<StepAllowance> allowance;
+  if (is_private(config.privacy)) {
+    const bool is_begun = site.ledger_mode == privacy::LedgerMode::must_exist;
+    HIPPOCRYPT_TRY(allowance, StepAllowance::open(options.folder, is_begun));
+    if (!allowance) keep_earlier_noise(config, plan.params);
+  }
   ScoredUnits scored = std::move(plan.scored);
   HIPPOCRYPT_TRY(hospital->site_, LocalSite::create(site, model.config, model.weights,
                                                     std::move(plan), hospital->oracle_->get()));
+  hospital->site_->trainer().keep_to(std::move(allowance));
   hospital->report_.hospital = hospital->site_->name();
   if (config.evaluation.is_enabled() && options.resources.scorer) {
     hospital->evaluator_ = std::make_unique<PrivateEvaluator>(PrivateEvaluator::Parts{

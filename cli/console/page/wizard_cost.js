@@ -19,14 +19,14 @@ function backendChoice(answers, changed) {
 
 export function costStep(answers, _allow, { back, isUnseen }) {
   const [result, failures, toml] = [element("div", { "aria-live": "polite" }), element("div"), element("pre", { tabindex: "0" })];
-  const spending = { firstUse: false };
+  const spending = { allowsOverlap: false };
   const name = textBox("name", { value: answers.name, placeholder: "training" });
   const start = action("Start", async () => {
     if (name.value.trim() !== answers.name) {
       answers.name = name.value.trim();
       redraft(answers);
     }
-    const { run } = await post("/api/trainings", { config: (await answers.drafting).file, first_use: spending.firstUse });
+    const { run } = await post("/api/trainings", { config: (await answers.drafting).file, allow_overlap: spending.allowsOverlap });
     location.hash = pageOf("runs", run);
   }, failures, { class: "main", disabled: true });
   const measure = async () => {
