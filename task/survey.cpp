@@ -20,8 +20,6 @@ namespace {
 
 /// A column or JSON object with more distinct values holds IDs or free text, not a task's list.
 constexpr std::size_t most_found_values = 200;
-/// A value of fewer patients is pointed out, and a template is taken from no fewer.
-constexpr std::size_t few_patients = 5;
 
 /// Orders whole numbers by their value, before all words.
 bool is_listed_before(const std::string& a, const std::string& b) {
@@ -41,7 +39,7 @@ NoteLabels labels_in(const std::vector<std::string>& cell, const TaskConfig& tas
 }
 
 bool is_rare(const ValueTally& tally) {
-  return tally.notes > 0 && tally.patients.size() < few_patients;
+  return tally.notes > 0 && tally.is_rare();
 }
 
 std::string tally_table(const char* noun, const TaskConfig& task,
@@ -95,7 +93,10 @@ void TaskSurvey::add_note(const notes::Note& note, std::size_t patient) {
   const ValueTally once{1, {patient}};
   const std::string_view completion = without_outer_spaces(completion_of(note));
   ++notes_;
-  if (!completion.empty()) add_prompt(note);
+  if (!completion.empty()) {
+ add_prompt(note);
+ prompts_.add(once);
+}
   if (note.annotations && !note.annotations->labels.empty()) {
     ++labelled_notes_;
     labels_[note.annotations->labels].add(once);
@@ -131,7 +132,7 @@ void TaskSurvey::add_prompt(const notes::Note& note) {
 /// Returns the instruction that all prompts have around their documents, in whole lines or up to a
 /// colon; empty if there is none. Without it, only a document's first window would have it.
 std::string TaskSurvey::shared_template() const {
-  if (!beginning_ || !ending_ || beginning_ == ending_ || patients_ < few_patients) return {};
+  if (!beginning_ || !ending_ || beginning_ == ending_ || prompts_.is_rare()) return {};
   std::size_t size = beginning_->rfind('\n') + 1;  // 0 without a line break
   const std::size_t colon = beginning_->rfind(": ");
   if (colon != std::string::npos) size = std::max(size, colon + 2);
@@ -143,13 +144,20 @@ std::string TaskSurvey::shared_template() const {
   return is_usable ? before + std::string{text_placeholder} + after : std::string{};
 }
 
+ValueTally TaskSurvey::with_several(const TaskConfig& task) const {
+  ValueTally several;
+  for (const auto& [cell, tally] : cells()) {
+    if ((task.labels.empty() ? cell.size() : labels_in(cell, task).known.size()) > 1) several.add(tally);
+  }
+  return several;
+}
+
 Status TaskSurvey::list_labels(TaskConfig& task) const {
   std::map<std::string, std::string> by_key;
   std::size_t labelled = 0;
+  task.multi_label |= with_several(task).notes > 0;
   for (const auto& [cell, tally] : cells()) {
     labelled += tally.notes;
-    task.multi_label |=
-        (task.labels.empty() ? cell.size() : labels_in(cell, task).known.size()) > 1;
     for (const std::string& value : cell) {
       if (is_task_value(value)) by_key.emplace(label_key(value), without_outer_spaces(value));
     }
@@ -266,9 +274,8 @@ TaskSummary TaskSurvey::summary(const TaskConfig& task) const {
   }
   const bool has_numbers = !is_extraction && is_digit(label_name(task, 0).front());
   text += fmt::format(
-      "The {0}s{1} are public settings, and epsilon does not cover them.\n"
-      "They will be shared with every party and with whoever gets the adapter; the counts stay "
-      "here.\n--{0}s gives another list{2}.\n",
+      "The {0}s{1} will be shared as they are with every party and with whoever gets the "
+      "adapter; the counts stay here.\n--{0}s gives another list{2}.\n",
       noun, task.prompt_template.empty() ? "" : " and the template",
       has_numbers ? ", and --label-names gives words that the model learns more easily" : "");
   return {std::move(text), rare_values_warning(noun, values, tallies)};

@@ -15,12 +15,16 @@
 
 namespace hippocrypt::task {
 
+/// A value that fewer patients have is rare, and a template is taken from no fewer.
+inline constexpr std::size_t few_patients = 5;
+
 /// Counts where a value occurs.
 struct ValueTally {
   std::size_t notes = 0;
   std::set<std::size_t> patients = {};  ///< numbered across all files
 
   void add(const ValueTally& other);
+  bool is_rare() const { return patients.size() < few_patients; }
 };
 
 struct TaskProposal {
@@ -44,6 +48,10 @@ class TaskSurvey {
   /// that the user has asked for).
   Result<TaskProposal> propose(TaskConfig given, bool prefers_labels) const;
 
+  /// Removes from a proposed `task` what is rare and was not `given`, and returns a warning that
+  /// names the removed values, if any. Errors: invalid_config (too few values remain).
+  Result<std::string> leave_out_rare(TaskConfig& task, const TaskConfig& given) const;
+
   /// Describes what the notes hold of a declared task.
   TaskSummary summary(const TaskConfig& task) const;
 
@@ -57,11 +65,16 @@ class TaskSurvey {
   TaskProposal recognise(TaskConfig task, bool prefers_labels) const;
   Status list_labels(TaskConfig& task) const;
   std::string shared_template() const;
+  /// Maps the key of each label that is not rare to a spelling that is not rare either.
+  std::map<std::string, std::string> common_labels() const;
+  /// Counts the notes that have several of the task's labels.
+  ValueTally with_several(const TaskConfig& task) const;
 
   std::size_t notes_ = 0, patients_ = 0, labelled_notes_ = 0;
   std::size_t fact_notes_ = 0, facts_ = 0, quoted_facts_ = 0;
   std::map<std::string, ValueTally> kinds_;
   Cells labels_, answers_;
+  ValueTally prompts_;
   /// What all prompts begin and end with; nothing before the first prompt.
   std::optional<std::string> beginning_, ending_;
   /// Exports name the type of a note in a column "category", which is no reason to classify.

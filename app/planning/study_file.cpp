@@ -166,6 +166,7 @@ task::TaskConfig StudyAnswers::given_task(std::string_view type) const {
   complete_list(given.label_names, setting("task.label_names"));
   given.multi_label |= setting("task.multi_label") == "true";
   given.prompt_template = task::typed_template(given.prompt_template);
+  if (!setting("task.template").empty()) given.prompt_template = setting("task.template");
   return given;
 }
 

@@ -13,6 +13,7 @@
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/init_answers.hpp"
+#include "cli/commands/init_found.hpp"
 #include "cli/commands/init_hospital.hpp"
 #include "cli/commands/init_party.hpp"
 #include "cli/support/help.hpp"
@@ -33,7 +34,10 @@ struct InitFlags : StudyAnswers {
   std::vector<std::string> hospitals;  ///< one for each of `notes`, or none
   notes::ReadOptions fields;           ///< of all notes
   std::string task_type;               ///< empty: recognised from the notes
+  bool accepts_found = false;
   PartyFlags party;
+
+  bool charges_account() const { return !is_practice && setting("privacy.ledger") != "run"; }
 };
 
 constexpr Question notes_question{
@@ -102,7 +106,7 @@ Result<std::vector<NotesSource>> notes_of(const InitFlags& flags, task::TaskSurv
 
 /// Returns the ledger home that the new file will charge; empty if it charges no account.
 std::filesystem::path charged_home(const InitFlags& flags) {
-  if (flags.is_practice || flags.setting("privacy.ledger") == "run") return {};
+  if (!flags.charges_account()) return {};
   const std::string chosen = flags.setting("privacy.ledger_home");
   if (!chosen.empty()) return std::filesystem::path{flags.output}.parent_path() / chosen;
   const auto home = federation::ledger_home({});
@@ -119,6 +123,20 @@ Result<federation::FederationConfig> write_study(const StudyAnswers& answers,
   std::error_code ignored;
   if (!config) std::filesystem::remove(answers.output, ignored);
   return config;
+}
+
+/// Returns the task that the flags and the notes give together. Errors: invalid_config.
+Result<task::TaskProposal> propose_task(const InitFlags& flags, const task::TaskConfig& given,
+                                        const task::TaskSurvey& survey) {
+  if (flags.task_type == "none") return task::TaskProposal{};
+  const bool names_labels = !flags.fields.label.empty() || !flags.fields.label_file.empty();
+  HIPPOCRYPT_TRY(task::TaskProposal proposal, survey.propose(given, names_labels));
+  if (flags.setting("task.multi_label") == "false") proposal.task.multi_label = given.multi_label;
+  if (!flags.charges_account()) return proposal;
+  HIPPOCRYPT_TRY(const std::string left_out, survey.leave_out_rare(proposal.task, given));
+  if (!left_out.empty()) print_notice(Notice::warning("rare_values", left_out));
+  if (!flags.accepts_found) HIPPOCRYPT_TRY_VOID(confirm_found_settings(proposal.task, given));
+  return proposal;
 }
 
 void print_task_summary(const std::string& text) {
@@ -156,11 +174,7 @@ Status init(InitFlags flags) {
   task::TaskSurvey survey;
   HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
   const task::TaskConfig given = flags.given_task(flags.task_type);
-  task::TaskProposal proposal;
-  if (flags.task_type != "none") {
-    const bool names_labels = !flags.fields.label.empty() || !flags.fields.label_file.empty();
-    HIPPOCRYPT_TRY(proposal, survey.propose(given, names_labels));
-  }
+  HIPPOCRYPT_TRY(task::TaskProposal proposal, propose_task(flags, given, survey));
   flags.task = proposal.task;
   HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(flags));
@@ -254,6 +268,9 @@ void add_init(CLI::App& app, int& exit_code) {
   add_run_answer_flags(command, *flags);
   add_party_flags(command, flags->party);
   add_task_answer_flags(command, *flags, flags->task_type, true);
+  command.add_flag("--accept-found", flags->accepts_found,
+                   "Use the labels, kinds and template found in the notes without asking; they "
+                   "become public");
   add_note_flags(command, flags->fields);
   command.footer(
       "Asks for whatever the flags leave open. With --role it writes site.toml, server.toml or "

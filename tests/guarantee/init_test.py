@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """`init` finds out whose notes they are, and drops nothing that it was told."""
 
+import json
 import tomllib
 import unittest
 
@@ -27,6 +28,45 @@ class InitTest(FrontEndTest):
     def train_on_january(self) -> None:
         self.write_config("first.toml", {"st-anna": "jan.csv"})
         self.finish("train", "first.toml")
+
+    def write_lines(self, rows: list[dict], rare: dict) -> tuple[str, ...]:
+        """Gives each row to 10 patients, and `rare` to one patient 6 times. Returns the flags for the file."""
+        lines = [{"patient_id": f"p{min(i, 10 * len(rows))}", **row} for i, row in enumerate(rows * 10 + [rare] * 6)]
+        (self.folder / "lines.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines))
+        (self.folder / "study.toml").unlink(missing_ok=True)
+        return "--notes", "lines.jsonl", "--hospital", "st-anna"
+
+    def test_found_labels_need_a_confirmation_and_one_patient_changes_nothing(self) -> None:
+        rows = [{"text": "Gout.", "labels": ["ill"]}, {"text": "No pain.", "labels": ["Well"]}]
+        rare = {"text": "Tremor.", "labels": ["Kuru", "ILL", "Well"]}
+        flags = self.write_lines(rows, rare)
+        self.assertRegex(self.refusal(*INIT, *flags), r'labels = \["ill","Well"\], .*--labels.*--accept-found')
+        for answer, code in (("\n", 2), ("yes\n", 0)):
+            self.assertFalse((self.folder / "study.toml").exists())
+            terminal = Terminal(self, *INIT, *flags)
+            terminal.answer(answer)
+            self.assertEqual(terminal.wait(), code, terminal.shown)
+        self.assertEqual(self.written()["task"], {"type": "classification", "labels": ["ill", "Well"]})
+        self.finish(*INIT, *self.write_lines(rows, rare), "--labels", "ill,Kuru")
+        self.assertEqual(self.written()["task"], {"type": "classification", "labels": ["ill", "Kuru"]})
+        self.assertIn("too few remain", self.refusal(*INIT, *self.write_lines(rows[:1], rare), "--accept-found"))
+
+    def test_notes_with_a_rare_label_are_left_out_of_training(self) -> None:
+        rows = [{"text": "Gout.", "label": "ill"}, {"text": "No pain.", "label": "well"}]
+        flags = self.write_lines(rows, {"text": "Tremor.", "label": "Kuru"})
+        said = self.finish(*INIT, *flags, "--accept-found", "--rounds", "1", "--set", "run.steps_per_round=1")
+        self.assertIn("fewer than 5 patients have 'Kuru'", said)
+        self.assertIn("6 of 26 notes are left out", self.finish("train", "study.toml"))
+        for file in (self.folder / "runs/study/adapter").iterdir():
+            self.assertNotIn(b"Kuru", file.read_bytes())
+
+    def test_found_kinds_and_a_found_template_are_each_confirmed_or_named(self) -> None:
+        *rows, rare = [{"prompt": f"Ward 7\n{word}", "completion": json.dumps({kind: [word]})}
+                       for kind, word in (("drug", "aspirin"), ("drug", "insulin"), ("kuru", "tremor"))]
+        flags = self.write_lines(rows, rare)
+        self.assertIn('kinds = ["drug"] and template = "Ward 7', self.refusal(*INIT, *flags))
+        self.assertIn("give template =", self.refusal(*INIT, *flags, "--kinds", "drug"))
+        self.finish(*INIT, *flags, "--kinds", "drug", "--set", "task.template=Note: {text}")
 
     def test_the_flag_names_each_hospital(self) -> None:
         errors = self.finish(*INIT, "--notes", "jan.csv", "other.csv", "--hospital", "st-anna", "Köln Süd")

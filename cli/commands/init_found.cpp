@@ -1,0 +1,44 @@
+#include "cli/commands/init_found.hpp"
+
+#include <fmt/format.h>
+
+#include <nlohmann/json.hpp>
+
+#include "base/text.hpp"
+#include "base/text_table.hpp"
+#include "base/utf8.hpp"
+#include "cli/commands/init_party.hpp"
+#include "cli/support/terminal_user.hpp"
+
+namespace hippocrypt::cli {
+
+Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConfig& given) {
+  std::vector<std::string> found, flags;
+  const auto add = [&](const char* key, const char* flag, auto member) {
+    if (task.*member == given.*member) return;
+    const std::string value = nlohmann::json(task.*member).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    found.push_back(fmt::format("{} = {}", key, shown(value, value.size())));
+    flags.emplace_back(flag);
+  };
+  add("kinds", "--kinds", &task::TaskConfig::kinds);
+  add("labels", "--labels", &task::TaskConfig::labels);
+  add("multi_label", "--multi-label", &task::TaskConfig::multi_label);
+  add("template", "--template", &task::TaskConfig::prompt_template);
+  if (found.empty()) return {};
+  const std::string effect =
+      fmt::format("notes give {}, which every party and whoever gets the adapter would see",
+                  word_list(found, "and"));
+  const std::string remedy = "name your own with " + word_list(flags, "and");
+  if (!has_terminal_user()) {
+    return Error{Errc::invalid_config,
+                 fmt::format("the {}; {}, or confirm with --accept-found that this identifies nobody",
+                             effect, remedy)};
+  }
+  const std::string question = fmt::format(
+      "The {}.\nType yes if this identifies nobody, or anything else to stop.", effect);
+  HIPPOCRYPT_TRY(const std::string answer, ask({"--accept-found", question.c_str()}));
+  if (lower(answer) == "yes" || lower(answer) == "y") return {};
+  return Error{Errc::invalid_config, "the settings were not confirmed, so no file was written; " + remedy};
+}
+
+}  // namespace hippocrypt::cli

@@ -1,0 +1,13 @@
+#pragma once
+// The part of `init` that asks before anything from real notes becomes a setting.
+
+#include "hippocrypt/result.hpp"
+#include "task/config/task_config.hpp"
+
+namespace hippocrypt::cli {
+
+/// Has a user at a terminal confirm whatever `task` holds beyond what was `given`. Errors:
+/// invalid_config (there is no terminal, or the user declines).
+Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConfig& given);
+
+}  // namespace hippocrypt::cli

@@ -1,0 +1,62 @@
+// Keeps what few patients have out of a task that was found in real notes.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/text_table.hpp"
+#include "base/trim.hpp"
+#include "base/utf8.hpp"
+#include "task/config/task_type.hpp"
+#include "task/survey.hpp"
+
+namespace hippocrypt::task {
+
+std::map<std::string, std::string> TaskSurvey::common_labels() const {
+  std::map<std::string, std::map<std::string, ValueTally>> spellings_by_key;
+  for (const auto& [cell, tally] : cells()) {
+    for (const std::string& value : cell) {
+      spellings_by_key[label_key(value)][std::string{without_outer_spaces(value)}].add(tally);
+    }
+  }
+  std::map<std::string, std::string> common;
+  for (const auto& [key, spellings] : spellings_by_key) {
+    ValueTally all;
+    for (const auto& [spelling, tally] : spellings) all.add(tally);
+    if (all.is_rare()) continue;
+    const auto usual = std::ranges::max_element(
+        spellings, {}, [](const auto& one) { return one.second.patients.size(); });
+    common[key] = usual->second.is_rare() ? key : usual->first;
+  }
+  return common;
+}
+
+Result<std::string> TaskSurvey::leave_out_rare(TaskConfig& task, const TaskConfig& given) const {
+  const auto& list = type_of(task).list;
+  if (list.key == nullptr) return std::string{};
+  const bool has_labels = task.type == classification_type().name;
+  std::vector<std::string>& values = task.*list.values;
+  std::vector<std::string> rare;
+  if ((given.*list.values).empty()) {
+    const auto labels = common_labels();
+    for (const std::string& value : std::exchange(values, {})) {
+      if (has_labels ? !labels.contains(label_key(value)) : kinds_.at(value).is_rare()) {
+        rare.push_back('\'' + shown(value) + '\'');
+      } else {
+        values.push_back(has_labels ? labels.at(label_key(value)) : value);
+      }
+    }
+  }
+  if (task.multi_label && !given.multi_label) task.multi_label = !with_several(task).is_rare();
+  if (rare.empty()) return std::string{};
+  const bool suffices = values.size() >= (has_labels && !task.multi_label ? 2U : 1U);
+  std::string text = fmt::format(
+      "fewer than {0} patients have {1}, and such {2} are left out because they can identify a "
+      "patient{3}; give --{2} if a list was agreed on without looking at the notes",
+      few_patients, word_list(rare, "or"), list.key, suffices ? "" : ", so too few remain");
+  if (suffices) return text;
+  return Error{Errc::invalid_config, text + ", or --task text"};
+}
+
+}  // namespace hippocrypt::task
