@@ -9,6 +9,8 @@
 #include "app/audit/round_time.hpp"
 #include "app/audit/site_audit.hpp"
 #include "app/audit/step_sensitivity.hpp"
+#include "app/audit/unit_sensitivity.hpp"
+#include "app/common/run_lookup.hpp"
 #include "app/common/scratch_folder.hpp"
 #include "app/planning/placement/choice.hpp"
 #include "app/runs/invocation.hpp"
@@ -207,7 +209,7 @@ class RunAudit {
     const SiteAuditOptions options = site_options(*index_of(hospital->name));
     progress_.begin("steps of " + hospital->name, 2);
     HIPPOCRYPT_TRY(const LocalSteps steps, open_local_steps(options));
-    HIPPOCRYPT_TRY_VOID(add_or_skip(hospital->name, check_step_sensitivity(options, steps)));
+    HIPPOCRYPT_TRY_VOID(audit_sensitivity(hospital->name, options, steps));
     progress_.advance(1);
     if (config_->privacy.constant_time) {
       HIPPOCRYPT_TRY_VOID(add_or_skip(hospital->name, check_round_time(options, steps)));
@@ -217,6 +219,17 @@ class RunAudit {
           "sizes");
     }
     progress_.end("done");
+    return {};
+  }
+
+  Status audit_sensitivity(const std::string& hospital, const SiteAuditOptions& options,
+                           const LocalSteps& steps) {
+    auto probe = StepProbe::create(options, steps);
+    if (!probe) return add_or_skip(hospital, probe.error());
+    HIPPOCRYPT_TRY_VOID(add_or_skip(hospital, check_step_sensitivity(*probe)));
+    for (const auto unit : {privacy::PrivacyUnit::patient, privacy::PrivacyUnit::note}) {
+      HIPPOCRYPT_TRY_VOID(add_or_skip(hospital, check_unit_sensitivity(*probe, unit)));
+    }
     return {};
   }
 
@@ -270,7 +283,7 @@ class RunAudit {
 }  // namespace
 
 Result<AuditReport> audit_run(const AuditOptions& options, ProgressListener& progress) {
-  HIPPOCRYPT_TRY(const auto folder, federation::find_run_folder(options.run));
+  HIPPOCRYPT_TRY(const auto folder, find_run(options.run));
   HIPPOCRYPT_TRY(auto record, federation::load_run_record(folder));
   const auto has_name = [&](const auto& hospital) { return hospital.name == options.hospital; };
   if (!options.hospital.empty() &&

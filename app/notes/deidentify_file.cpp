@@ -163,6 +163,11 @@ privacy::TextPreparer markup_converter(notes::NoteFileReport& report) {
   return [&report](std::string& text) { return notes::convert_markup(text, report); };
 }
 
+bool is_id_field(std::string_view name) {
+  return notes::rank_id_name(name).kind != notes::IdName::none ||
+         notes::rank_plain_id_name(name) > 0;
+}
+
 void add_line(const privacy::LineResult& line, DeidentifyTotals& totals) {
   ++totals.notes;
   totals.searched.insert(line.searched.begin(), line.searched.end());
@@ -199,8 +204,9 @@ Result<DeidentifyTotals> deidentify_file(const DeidentifyJob& job, ProgressListe
   DeidentifyTotals totals;
   const privacy::TextTraversal replace = [&](const privacy::TextVisitor& visitor) {
     const auto replace_one = [&](std::string_view line, std::uint64_t number) -> Result<bool> {
-      HIPPOCRYPT_TRY(const auto result, privacy::deidentify_line(line, number, visitor, job.fields,
-                                                                 markup_converter(lines.report)));
+      HIPPOCRYPT_TRY(const auto result,
+                     privacy::deidentify_line(line, number, visitor, job.fields,
+                                              markup_converter(lines.report), is_id_field));
       add_line(result, totals);
       if (expected > 0) progress.advance();
       return job.write(result);

@@ -47,7 +47,7 @@ Result<Json> check_chosen_notes(const net::HttpCall& call, const Json& body,
 Result<federation::FederationConfig> runnable_config(const std::string& file, const Json& body,
                                                      const AllowedPaths& paths) {
   HIPPOCRYPT_TRY(auto config, paths.load(file));
-  config.privacy.is_first_use = is_set(body, "first_use");
+  config.privacy.allows_overlap = is_set(body, "allow_overlap");
   HIPPOCRYPT_TRY_VOID(refuse_bypassed_accounts(config));
   return config;
 }

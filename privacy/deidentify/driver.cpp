@@ -10,21 +10,24 @@ std::uint64_t IdentifierCounts::sum() const {
 }
 
 TextVisitor name_learner(Deidentifier& deidentifier) {
-  return [&deidentifier](const std::string& patient_id, std::string& text) -> Result<Finding> {
-    HIPPOCRYPT_TRY_VOID(deidentifier.learn(patient_id, text));
-    return Finding{};
+  return [&deidentifier](const std::string& patient_id, std::span<NoteText> texts) -> Status {
+    for (const NoteText& one : texts) {
+      if (one.is_searched) HIPPOCRYPT_TRY_VOID(deidentifier.learn(patient_id, one.text));
+    }
+    return {};
   };
 }
 
 TextVisitor identifier_replacer(Deidentifier& deidentifier, IdentifierCounts& counts) {
-  return [&](const std::string& patient_id, std::string& text) -> Result<Finding> {
-    HIPPOCRYPT_TRY(Replaced replaced, deidentifier.replace(patient_id, text));
-    for (const Span& span : replaced.finding.spans) {
-      ++counts.categories[static_cast<std::size_t>(span.category)];
+  return [&](const std::string& patient_id, std::span<NoteText> texts) -> Status {
+    HIPPOCRYPT_TRY_VOID(deidentifier.replace_note(patient_id, texts));
+    for (const NoteText& one : texts) {
+      for (const Span& span : one.finding.spans) {
+        ++counts.categories[static_cast<std::size_t>(span.category)];
+      }
+      counts.residuals += one.finding.residuals.size();
     }
-    counts.residuals += replaced.finding.residuals.size();
-    text = std::move(replaced.text);
-    return std::move(replaced.finding);
+    return {};
   };
 }
 

@@ -19,16 +19,15 @@ struct IdentifierCounts {
   std::uint64_t sum() const;
 };
 
-/// Takes one text of a patient, may change it, and returns what it replaced there.
-using TextVisitor =
-    std::function<Result<Finding>(const std::string& patient_id, std::string& text)>;
+/// Takes the texts of one note of a patient, and may change them.
+using TextVisitor = std::function<Status(const std::string& patient_id, std::span<NoteText> texts)>;
 
 /// Returns a visitor that learns names and changes nothing. The argument must outlive it.
 TextVisitor name_learner(Deidentifier& deidentifier);
 /// Returns a visitor that replaces identifiers and counts them. The arguments must outlive it.
 TextVisitor identifier_replacer(Deidentifier& deidentifier, IdentifierCounts& counts);
 
-/// Passes every text of a collection to the visitor, until that fails.
+/// Passes every note of a collection to the visitor, until that fails.
 using TextTraversal = std::function<Status(const TextVisitor&)>;
 
 /// Runs `learn` and then `replace`, which traverse the same texts. `learn` is empty where they can

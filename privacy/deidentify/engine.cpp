@@ -50,17 +50,6 @@ std::vector<Residual> residuals_of(const Document& document) {
   return residuals;
 }
 
-/// Whole characters of the original.
-template <class Range>
-void to_original(Range& range, const NormalizedText& normalized) {
-  const auto& source = normalized.source;
-  const std::uint32_t last = source[range.end - 1];
-  std::size_t end = range.end;
-  while (end + 1 < source.size() && source[end] == last) ++end;
-  range.begin = source[range.begin];
-  range.end = source[end];
-}
-
 }  // namespace
 
 std::vector<Span> resolve_overlaps(std::vector<Span> spans, std::string_view text) {

@@ -5,14 +5,19 @@
 #include <algorithm>
 #include <functional>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "base/json_nesting.hpp"
 #include "base/text.hpp"
+#include "base/utf8.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
 
 using Json = nlohmann::ordered_json;
+
+/// All values of a line are held at once, and these limits bound their memory.
+constexpr std::size_t most_line_values = 500000, longest_field_name = 256, longest_cue = 64;
 
 Result<Json> parse(std::string_view line) {
   if (line.size() > max_deidentify_line_bytes) {
@@ -158,18 +163,17 @@ bool holds_number(const Json& value) {
                                : value.is_number();
 }
 
-/// Removes lists such as [[14, 23, "Drug"]], and returns their names.
-std::vector<std::string> remove_offsets(Json& note) {
-  std::vector<std::string> removed;
+/// Returns the names of lists such as [[14, 23, "Drug"]].
+std::vector<std::string> fields_with_offsets(const Json& note) {
+  std::vector<std::string> names;
   for (const std::string_view offset_field : offset_fields) {
     const std::string name{offset_field};
     const auto field = note.find(name);
     if (field == note.end() || !field->is_array() || field->empty()) continue;
     if (!field->front().is_structured() || !holds_number(*field)) continue;
-    note.erase(field);
-    removed.push_back(name);
+    names.push_back(name);
   }
-  return removed;
+  return names;
 }
 
 /// Makes offsets into a cue and its text offsets into the text.
@@ -182,27 +186,71 @@ void subtract_cue(std::vector<Range>& ranges, std::size_t cue_size) {
   }
 }
 
-/// Shows a value to `visitor` as "mrn: 448213", since the digits alone are no identifier. A number
-/// that is replaced becomes a string.
-Result<Finding> search_value(const std::string& patient, Json& value, std::string_view cue,
-                             const TextVisitor& visitor, const TextPreparer& prepare) {
-  if (prepare && value.is_string()) HIPPOCRYPT_TRY_VOID(prepare(value.get_ref<std::string&>()));
-  if (cue.empty()) return visitor(patient, value.get_ref<std::string&>());
-  constexpr std::size_t longest_cue = 64;
-  std::string before{cue.substr(0, longest_cue)};
-  std::replace_if(
-      before.begin(), before.end(), [](char c) { return !is_lower(c) && !is_upper(c); }, ' ');
-  before += ": ";
-  const std::string plain = value.is_string() ? value.get<std::string>() : value.dump();
-  std::string text = before + plain;
-  HIPPOCRYPT_TRY(Finding finding, visitor(patient, text));
-  // An identifier that reaches into the cue may have taken the colon with it.
-  const std::size_t colon = text.find(": ");
-  if (colon != std::string::npos) text.erase(0, colon + 2);
-  if (text != plain) value = std::move(text);
-  subtract_cue(finding.spans, before.size());
-  subtract_cue(finding.residuals, before.size());
-  return finding;
+/// Holds the values of a line as texts. One with a cue is shown as "mrn: 448213", since the digits
+/// alone are no identifier.
+struct LineTexts {
+  struct Place {
+    std::string name;
+    Json* value = nullptr;
+    std::size_t cue_size = 0;
+  };
+  std::vector<Place> places;
+  std::vector<NoteText> texts;  ///< one for each place
+
+  /// Returns a visitor that adds values. This object must outlive it.
+  Visit collector(bool is_searched, const TextPreparer& prepare) {
+    return [=, this](const std::string& name, Json& value, std::string_view cue) -> Status {
+      if (places.size() == most_line_values) {
+        return Error{Errc::limit_exceeded,
+                     fmt::format("a line of more than {} values; split it, or remove fields",
+                                 most_line_values)};
+      }
+      std::string text = value.is_string() ? value.get<std::string>() : value.dump();
+      if (prepare && value.is_string()) HIPPOCRYPT_TRY_VOID(prepare(text));
+      std::string before{cue.substr(0, longest_cue)};
+      std::ranges::replace_if(
+          before, [](char c) { return !is_lower(c) && !is_upper(c) && !is_digit(c); }, ' ');
+      if (is_searched) std::ranges::replace_if(before, is_digit, ' ');
+      if (!cue.empty()) before += ": ";
+      places.push_back({name.size() > longest_field_name ? shown(name, longest_field_name) : name,
+                        &value, before.size()});
+      texts.push_back({before + text, is_searched});
+      return {};
+    };
+  }
+
+  /// Stores a text in its place, and returns whether it has changed. A number that is replaced
+  /// becomes a string.
+  bool store(std::size_t index) {
+    const Place& place = places[index];
+    NoteText& one = texts[index];
+    // An identifier that reaches into the cue may have taken the colon with it.
+    const std::size_t colon = one.text.find(": ");
+    if (place.cue_size > 0 && colon != std::string::npos) one.text.erase(0, colon + 2);
+    subtract_cue(one.finding.spans, place.cue_size);
+    subtract_cue(one.finding.residuals, place.cue_size);
+    Json& value = *place.value;
+    if (one.text == (value.is_string() ? value.get<std::string>() : value.dump())) return false;
+    value = std::move(one.text);
+    return true;
+  }
+};
+
+/// Visits the values that for_each_text leaves out, but for those that place the note.
+Status for_each_other_value(Json& note, const LineTexts& searched, const IdFieldTest& is_id,
+                            const Visit& visit) {
+  static constexpr std::string_view placing_fields[] = {"patient_id", "note_id", "split"};
+  std::set<const Json*> visited;
+  for (const LineTexts::Place& place : searched.places) visited.insert(place.value);
+  const Visit once = [&](const std::string& name, Json& value, std::string_view cue) {
+    if (visited.contains(&value) || name.ends_with(".role")) return Status{};
+    return visit(name, value, cue);
+  };
+  for (auto& [name, value] : note.items()) {
+    if (is_one_of(placing_fields, name) || (is_id && is_id(name))) continue;
+    HIPPOCRYPT_TRY_VOID(visit_parts(name, value, name, once));
+  }
+  return {};
 }
 
 std::string print(const Json& json) {
@@ -231,27 +279,29 @@ Json spans_json(const Finding& finding) {
 Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
                                    const TextVisitor& replace,
                                    std::span<const std::string> more_fields,
-                                   const TextPreparer& prepare) {
+                                   const TextPreparer& prepare, const IdFieldTest& is_id) {
   HIPPOCRYPT_TRY(Json note, parse(line));
-  const std::string patient = patient_of(note);
+  LineTexts all;
+  HIPPOCRYPT_TRY_VOID(for_each_text(note, more_fields, all.collector(true, prepare)));
+  HIPPOCRYPT_TRY_VOID(for_each_other_value(note, all, is_id, all.collector(false, {})));
+  HIPPOCRYPT_TRY_VOID(replace(patient_of(note), all.texts));
   LineResult result;
+  const std::vector<std::string> with_offsets = fields_with_offsets(note);
   Json fields = Json::object();
   bool has_changed = false;  // the text that offsets refer to, or the answer made from them
-  const auto replace_field = [&](const std::string& name, Json& text,
-                                 std::string_view cue) -> Status {
-    const Json before = is_one_of(text_fields, name.substr(0, name.find('.'))) ? text : Json{};
-    HIPPOCRYPT_TRY(const Finding finding, search_value(patient, text, cue, replace, prepare));
-    has_changed = has_changed || (!before.is_null() && before != text);
-    // Most values of a long list hold nothing, and each new name is compared with all before it.
-    if (cue.empty() || !finding.spans.empty() || !finding.residuals.empty())
-      fields[name] = spans_json(finding);
-    return {};
-  };
-  HIPPOCRYPT_TRY_VOID(for_each_text(note, more_fields, replace_field));
+  for (std::size_t i = 0; i < all.texts.size(); ++i) {
+    const std::string& name = all.places[i].name;
+    has_changed |= all.store(i) && is_one_of(text_fields, name.substr(0, name.find('.')));
+    const Finding& finding = all.texts[i].finding;
+    // Appending avoids comparing each new name with all before it.
+    if (all.places[i].cue_size == 0 || !finding.spans.empty() || !finding.residuals.empty())
+      fields.get_ref<Json::object_t&>().emplace_back(name, spans_json(finding));
+  }
   for (const std::string& name : more_fields) {
     if (note.contains(name)) result.searched.push_back(name);
   }
-  if (has_changed) result.removed = remove_offsets(note);
+  if (has_changed) result.removed = with_offsets;
+  for (const std::string& name : result.removed) note.erase(name);
   result.named = fields_with_names(note, more_fields);
   result.line = print(note);
   result.report = print({{"line", number}, {"fields", fields}});
@@ -261,12 +311,9 @@ Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
 Status learn_line(std::string_view line, const TextVisitor& learn,
                   std::span<const std::string> more_fields, const TextPreparer& prepare) {
   HIPPOCRYPT_TRY(Json note, parse(line));
-  const std::string patient = patient_of(note);
-  return for_each_text(note, more_fields,
-                       [&](const std::string&, Json& text, std::string_view cue) -> Status {
-                         HIPPOCRYPT_TRY_VOID(search_value(patient, text, cue, learn, prepare));
-                         return {};
-                       });
+  LineTexts all;
+  HIPPOCRYPT_TRY_VOID(for_each_text(note, more_fields, all.collector(true, prepare)));
+  return learn(patient_of(note), all.texts);
 }
 
 }  // namespace hippocrypt::privacy

@@ -1,6 +1,7 @@
 #pragma once
 // One line of a JSON Lines file of notes: the fields that hold text are de-identified, and others
-// that the caller names; the rest stays as it is, and those that hold a name are reported.
+// that the caller names; the rest only lose what is masked in these, and are reported if they hold
+// a name.
 
 #include <cstdint>
 #include <functional>
@@ -27,6 +28,9 @@ struct LineResult {
 /// Changes a text before it is searched. The offsets of the report refer to the result.
 using TextPreparer = std::function<Status(std::string& text)>;
 
+/// Returns whether a field may say whose the note is. Masking it would merge or divide patients.
+using IdFieldTest = std::function<bool(std::string_view name)>;
+
 /// Applies `replace` to "text", "prompt", "completion", the "content" of "messages", the other
 /// parts of a chat record such as "system" and "history", and to all strings of `more_fields`. Any
 /// of them but "text" may be a list or an object. The patient is "patient_id" (missing: a patient
@@ -36,7 +40,7 @@ using TextPreparer = std::function<Status(std::string& text)>;
 Result<LineResult> deidentify_line(std::string_view line, std::uint64_t number,
                                    const TextVisitor& replace,
                                    std::span<const std::string> more_fields = {},
-                                   const TextPreparer& prepare = {});
+                                   const TextPreparer& prepare = {}, const IdFieldTest& is_id = {});
 /// Shows the same texts to `learn`, and writes nothing. Errors: the same.
 Status learn_line(std::string_view line, const TextVisitor& learn,
                   std::span<const std::string> more_fields = {}, const TextPreparer& prepare = {});

@@ -23,4 +23,15 @@ struct NormalizedText {
 /// `original` has at most 2^32 - 1 bytes.
 NormalizedText normalize(std::string_view original);
 
+/// Turns a range of the normalised text into whole characters of the original.
+template <class Range>
+void to_original(Range& range, const NormalizedText& normalized) {
+  const auto& source = normalized.source;
+  const std::uint32_t last = source[range.end - 1];
+  std::size_t end = range.end;
+  while (end + 1 < source.size() && source[end] == last) ++end;
+  range.begin = source[range.begin];
+  range.end = source[end];
+}
+
 }  // namespace hippocrypt::privacy

@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
 #include "hippocrypt/check.hpp"
+#include "privacy/deidentify/quotations.hpp"
 #include "privacy/deidentify/validators.hpp"
 
 namespace hippocrypt::privacy {
@@ -86,6 +88,43 @@ int latest_year(std::string_view text, const std::vector<Span>& spans) {
   return latest;
 }
 
+/// Adds to the spans of each text the places where it repeats an identifier of another.
+void add_quotations(std::span<NoteText> texts, int latest) {
+  Quotations quotations;
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    for (const Span& span : texts[i].finding.spans) {
+      const auto value = std::string_view{texts[i].text}.substr(span.begin, span.size());
+      quotations.add(i, span.category, value);
+      const int year = span.category == Category::date ? year_in(value) : 0;
+      if (year > 0 && latest - year >= 90) quotations.add(i, span.category, std::to_string(year));
+    }
+  }
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    std::vector<Span>& spans = texts[i].finding.spans;
+    const auto is_masked = [&spans](const auto& range) {
+      const auto around = std::ranges::lower_bound(spans, range.end, {}, &Span::end);
+      return around != spans.end() && around->begin <= range.begin;
+    };
+    std::vector<Span> added = quotations.find(i, texts[i].text);
+    std::erase_if(added, is_masked);
+    if (added.empty()) continue;
+    added.insert(added.end(), spans.begin(), spans.end());
+    spans = resolve_overlaps(std::move(added), texts[i].text);
+    std::erase_if(texts[i].finding.residuals, is_masked);
+  }
+}
+
+bool is_json_structure(std::string_view text) {
+  return after_spaces(text).find_first_of("{[") == 0 && nlohmann::json::accept(text);
+}
+
+/// Returns whether a piece of JSON has an odd number of the quotation marks that delimit strings.
+bool toggles_string(std::string_view json) {
+  bool is_odd = false;
+  for (std::size_t i = 0; i < json.size(); i += json[i] == '\\' ? 2U : 1U) is_odd ^= json[i] == '"';
+  return is_odd;
+}
+
 }  // namespace
 
 Deidentifier::Deidentifier(ReplaceOptions options) : options_{std::move(options)} {
@@ -127,20 +166,56 @@ std::string Deidentifier::replacement(Patient& patient, const Span& span, std::s
   return surrogates.value(span.category, value);
 }
 
-Result<Replaced> Deidentifier::replace(const std::string& patient_id, std::string_view text) {
-  HIPPOCRYPT_TRY(Patient * known, patient(patient_id));
-  Replaced replaced;
-  HIPPOCRYPT_TRY(replaced.finding, find_identifiers(text, &known->names,
-                                                    {.mask_residuals = options_.mask_residuals}));
-  const int latest = latest_year(text, replaced.finding.spans);
+std::string Deidentifier::rewritten(Patient& patient, const NoteText& text, int latest,
+                                    bool is_json) const {
+  const std::string_view original = text.text;
+  std::string out;
   std::size_t at = 0;
-  for (const Span& span : replaced.finding.spans) {
-    replaced.text += text.substr(at, span.begin - at);
-    replaced.text += replacement(*known, span, text.substr(span.begin, span.size()), latest);
+  bool is_in_string = false;
+  for (const Span& span : text.finding.spans) {
+    out += original.substr(at, span.begin - at);
+    is_in_string ^= is_json && toggles_string(original.substr(at, span.end - at));
+    const std::string value{original.substr(span.begin, span.size())};
+    const auto decoded =
+        is_json ? nlohmann::json::parse('"' + value + '"', nullptr, false) : nlohmann::json{};
+    if (decoded.is_string()) {
+      // JSON stays valid: escapes are written anew, and a number becomes a string.
+      const nlohmann::json replaced =
+          replacement(patient, span, decoded.get<std::string>(), latest);
+      const std::string quoted =
+          replaced.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+      out += is_in_string ? quoted.substr(1, quoted.size() - 2) : quoted;
+    } else {
+      out += replacement(patient, span, value, latest);
+    }
     at = span.end;
   }
-  replaced.text += text.substr(at);
-  return replaced;
+  out += original.substr(at);
+  return out;
+}
+
+Status Deidentifier::replace_note(const std::string& patient_id, std::span<NoteText> texts) {
+  HIPPOCRYPT_TRY(Patient * known, patient(patient_id));
+  int latest = 0;
+  for (NoteText& one : texts) {
+    if (!one.is_searched) continue;
+    HIPPOCRYPT_TRY(one.finding, find_identifiers(one.text, &known->names,
+                                                 {.mask_residuals = options_.mask_residuals}));
+    latest = std::max(latest, latest_year(one.text, one.finding.spans));
+  }
+  const bool has_parts = texts.size() > 1;
+  if (has_parts) add_quotations(texts, latest);
+  for (NoteText& one : texts) {
+    if (one.finding.spans.empty()) continue;
+    one.text = rewritten(*known, one, latest, has_parts && is_json_structure(one.text));
+  }
+  return {};
+}
+
+Result<Replaced> Deidentifier::replace(const std::string& patient_id, std::string_view text) {
+  NoteText one{std::string{text}};
+  HIPPOCRYPT_TRY_VOID(replace_note(patient_id, {&one, 1}));
+  return Replaced{std::move(one.text), std::move(one.finding)};
 }
 
 }  // namespace hippocrypt::privacy

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -31,6 +32,14 @@ struct Replaced {
   Finding finding;
 };
 
+/// Holds one of the texts of a note, such as its prompt.
+struct NoteText {
+  std::string text;
+  /// If this is false, the text only loses what is found in the note's other texts.
+  bool is_searched = true;
+  Finding finding = {};  ///< what was replaced
+};
+
 /// Keeps what is known of every patient: names, surrogates. Not safe to share between threads.
 class Deidentifier {
  public:
@@ -42,6 +51,8 @@ class Deidentifier {
   Status learn(const std::string& patient_id, std::string_view text);
   /// Errors: limit_exceeded (max_deidentify_bytes, max_patients).
   Result<Replaced> replace(const std::string& patient_id, std::string_view text);
+  /// Replaces what is found in any text of a note in all of them. Errors: the same.
+  Status replace_note(const std::string& patient_id, std::span<NoteText> texts);
 
  private:
   struct Patient {
@@ -51,6 +62,7 @@ class Deidentifier {
   Result<Patient*> patient(const std::string& patient_id);
   std::string replacement(Patient& patient, const Span& span, std::string_view value,
                           int latest) const;
+  std::string rewritten(Patient& patient, const NoteText& text, int latest, bool is_json) const;
 
   ReplaceOptions options_;
   std::map<std::string, Patient> patients_;

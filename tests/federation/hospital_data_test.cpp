@@ -187,6 +187,34 @@ TEST_F(HospitalDataTest, NamesInRtfAndHtmlAreMaskedWhole) {
     EXPECT_EQ(unit.sequences[0].tokens, data.train[0].sequences[0].tokens);
 }
 
+TEST_F(HospitalDataTest, NotesAsUnitsMustNotDecideEachOthersSplit) {
+  const std::string others = line("a", "", "one") + line("a", "", "two") + line("b", "", "three");
+  write(others);
+  EXPECT_TRUE(load());
+  EXPECT_TRUE(fails_with(load(PrivacyUnit::note), Errc::invalid_config, "too few patients"));
+  write(others + line("a", "heldout", "four") + line("b", "train", "five"));
+  EXPECT_TRUE(load());
+  EXPECT_TRUE(fails_with(load(PrivacyUnit::note), Errc::invalid_config, "from another note"));
+}
+
+TEST_F(HospitalDataTest, NoAnswerTeachesWhatIsMaskedInItsPrompt) {
+  notes::NoteFile file;
+  for (const std::string age : {"96", "97", "98"}) {
+    file.notes.push_back(
+        {age, "1", "x", R"({"a":[")" + age + "\"]}", notes::Split::heldout, "Aged " + age + '.'});
+  }
+  TextCodec codec{tokenizer_, special_, {}, true};
+  for (const task::TaskConfig& task : {task::TaskConfig{},
+                                       {.type = "text", .window = 32},
+                                       {.type = "extraction", .kinds = {"a"}, .window = 32}}) {
+    codec.task = task;
+    const auto units =
+        heldout_units(file, codec, tiny_.config.training, PrivacyUnit::patient, 96).value();
+    ASSERT_EQ(units.size(), 3U);
+    EXPECT_EQ(units[0].sequences[0].tokens, units[2].sequences[0].tokens) << task.type;
+  }
+}
+
 TEST_F(HospitalDataTest, MasksIdentifiersBeforeTokensAndKeepsTheFingerprint) {
   write(line("p1", "train", "qorvath walks") +
         line("p1", "train", "Patient: Elin Qorvath, 3/4/2021") +

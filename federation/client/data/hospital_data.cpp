@@ -5,36 +5,64 @@
 #include <utility>
 
 #include "notes/note_spans.hpp"
+#include "notes/reading/gathering/splits.hpp"
 #include "privacy/deidentify/driver.hpp"
 #include "task/task.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
-/// Calls `visit` with every text of the note that becomes tokens.
-template <class Visit>
-Status for_each_text(notes::Note& note, Visit visit) {
-  for (std::string* text : {&note.prompt, &note.text}) {
-    if (!text->empty()) HIPPOCRYPT_TRY_VOID(visit(*text));
+using Positions = std::vector<std::vector<std::uint32_t>>;
+
+/// Returns the notes of each privacy unit. Whatever is computed from several notes must stay within
+/// one of these groups.
+Positions positions_by_unit(const std::vector<notes::Note>& notes, notes::Split split,
+                            PrivacyUnit unit) {
+  Positions patients = notes::positions_by_patient(notes, split);
+  if (unit != PrivacyUnit::note) return patients;
+  Positions single;
+  for (const auto& patient : patients) {
+    for (const std::uint32_t at : patient) single.push_back({at});
   }
-  for (notes::Turn& turn : note.turns) HIPPOCRYPT_TRY_VOID(visit(turn.text));
+  return single;
+}
+
+/// Shows `visit` the texts of the note that become tokens, together or each by itself.
+Status visit_note(notes::Note& note, bool are_apart, const privacy::TextVisitor& visit) {
+  std::vector<std::string*> places{&note.prompt, &note.text};
+  for (notes::Turn& turn : note.turns) places.push_back(&turn.text);
+  std::erase_if(places, [](const std::string* text) { return text->empty(); });
+  std::vector<privacy::NoteText> texts(places.size());
+  for (std::size_t i = 0; i < texts.size(); ++i) texts[i].text = std::move(*places[i]);
+  const std::size_t size = are_apart ? 1 : texts.size();
+  for (std::size_t i = 0; i < texts.size(); i += size) {
+    HIPPOCRYPT_TRY_VOID(visit(note.patient_id, std::span{texts}.subspan(i, size)));
+  }
+  for (std::size_t i = 0; i < texts.size(); ++i) *places[i] = std::move(texts[i].text);
   return {};
 }
 
-/// Replaces what identifies patients in all texts by tags, with the names of each patient taken
-/// from all of their notes; says how many identifiers were replaced. Patient ids stay: they never
-/// become tokens. Errors: limit_exceeded.
-Result<std::size_t> mask_identifiers(std::vector<notes::Note>& notes) {
-  const privacy::TextTraversal all_texts = [&notes](const privacy::TextVisitor& visit) -> Status {
-    for (notes::Note& note : notes) {
-      HIPPOCRYPT_TRY_VOID(
-          for_each_text(note, [&](std::string& text) { return visit(note.patient_id, text); }));
+/// Replaces what identifies patients in all texts by tags, with the names of each unit taken from
+/// all of its notes; says how many identifiers were replaced. Patient ids stay: they never become
+/// tokens. Errors: limit_exceeded.
+Result<std::size_t> mask_identifiers(std::vector<notes::Note>& notes, PrivacyUnit unit,
+                                     const task::TaskConfig& task) {
+  // Such a task learns no completion, but a listed label or a quotation of the masked document.
+  const bool are_apart = type_of(task).list.key != nullptr;
+  std::size_t masked = 0;
+  for (const notes::Split split : {notes::Split::train, notes::Split::heldout}) {
+    for (const auto& own : positions_by_unit(notes, split, unit)) {
+      const privacy::TextTraversal texts = [&](const privacy::TextVisitor& visit) -> Status {
+        for (const std::uint32_t at : own)
+          HIPPOCRYPT_TRY_VOID(visit_note(notes[at], are_apart, visit));
+        return {};
+      };
+      HIPPOCRYPT_TRY(const auto counts, privacy::deidentify_texts({}, texts, texts));
+      masked += static_cast<std::size_t>(counts.sum());
     }
-    return {};
-  };
-  HIPPOCRYPT_TRY(const auto counts, privacy::deidentify_texts({}, all_texts, all_texts));
+  }
   for (notes::Note& note : notes) notes::drop_spans(note);  // Their offsets may have moved.
-  return static_cast<std::size_t>(counts.sum());
+  return masked;
 }
 
 /// Sequences that fit together, and how many did not.
@@ -59,40 +87,29 @@ Result<std::vector<TokenSequence>> consume(notes::Note& note, const task::Sequen
   return task::task_of(cut.codec.task).sequences(taken, cut);
 }
 
-using Positions = std::vector<std::vector<std::uint32_t>>;
-
-/// Returns the `patients` as they are sampled: whole, or note by note. Their notes are consumed in
-/// the order of the file, so that tokens reuse the memory of neighbouring texts.
-Result<std::vector<DataUnit>> units_of(std::vector<notes::Note>& notes, const Positions& patients,
+/// Returns a unit for each of the `groups` that has anything to learn. Notes are consumed in the
+/// order of the file, so that tokens reuse the memory of neighbouring texts.
+Result<std::vector<DataUnit>> units_of(std::vector<notes::Note>& notes, const Positions& groups,
                                        const task::SequenceBuilder& cut, std::size_t limit_tokens,
-                                       PrivacyUnit unit, DataReport& report) {
-  std::vector<std::optional<std::uint32_t>> patient_at(notes.size());
-  for (std::uint32_t patient = 0; patient < patients.size(); ++patient) {
-    for (const std::uint32_t at : patients[patient]) patient_at[at] = patient;
+                                       DataReport& report) {
+  std::vector<std::optional<std::uint32_t>> unit_at(notes.size());
+  for (std::uint32_t unit = 0; unit < groups.size(); ++unit) {
+    for (const std::uint32_t at : groups[unit]) unit_at[at] = unit;
   }
   // With a task nothing is left out here: each step draws up to the limit.
   const bool draws = cut.codec.task.is_declared();
-  std::vector<Fitting> fittings(patients.size(),
+  std::vector<Fitting> fittings(groups.size(),
                                 Fitting{draws ? SIZE_MAX : limit_tokens, report.dropped_notes});
-  std::vector<std::vector<DataUnit>> of_patient(patients.size());
+  std::vector<DataUnit> units(groups.size(), DataUnit{{}, draws ? limit_tokens : SIZE_MAX});
   for (std::size_t at = 0; at < notes.size(); ++at) {
-    const std::optional<std::uint32_t> patient = patient_at[at];
-    if (!patient) continue;
+    const std::optional<std::uint32_t> unit = unit_at[at];
+    if (!unit) continue;
     HIPPOCRYPT_TRY(auto sequences, consume(notes[at], cut));
-    std::vector<DataUnit>& own = of_patient[*patient];
-    if (own.empty() || unit == PrivacyUnit::note) {
-      own.push_back({{}, draws ? limit_tokens : SIZE_MAX});
-      own.back().sequences.reserve(unit == PrivacyUnit::note ? 1 : patients[*patient].size());
-    }
-    for (auto& sequence : sequences)
-      fittings[*patient].add(own.back().sequences, std::move(sequence));
+    std::vector<TokenSequence>& own = units[*unit].sequences;
+    own.reserve(groups[*unit].size());
+    for (auto& sequence : sequences) fittings[*unit].add(own, std::move(sequence));
   }
-  std::vector<DataUnit> units;
-  for (std::vector<DataUnit>& own : of_patient) {
-    for (DataUnit& one : std::exchange(own, {})) {
-      if (!one.sequences.empty()) units.push_back(std::move(one));
-    }
-  }
+  std::erase_if(units, [](const DataUnit& unit) { return unit.sequences.empty(); });
   return units;
 }
 
@@ -158,6 +175,16 @@ std::vector<std::uint32_t> token_counts(const std::vector<DataUnit>& units) {
 
 Status check_privacy_unit(const notes::NoteFileReport& report, const std::string& name,
                           PrivacyUnit unit) {
+  const bool is_forced = !report.forced_heldout.empty() && report.most_notes > 1;
+  if (unit == PrivacyUnit::note &&
+      (is_forced || report.count_of(notes::inherited_split_finding.key) > 0)) {
+    return Error{Errc::invalid_config,
+                 name +
+                     (is_forced ? ": there are too few patients to hold one out by ID alone"
+                                : ": some notes take their split from another note") +
+                     ", so with privacy.unit = \"note\" one note could decide whether several "
+                     "others are trained on; give every note a split"};
+  }
   if (unit != PrivacyUnit::patient || report.has_patients) return {};
   return Error{Errc::invalid_config,
                name +
@@ -177,15 +204,15 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
   data.report.invalid_utf8_lines = file.report.invalid_utf8_lines;
   // After the fingerprint: the account is the patients', whether or not they are masked.
   if (codec.deidentify) {
-    HIPPOCRYPT_TRY(data.report.identifiers_masked, mask_identifiers(file.notes));
+    HIPPOCRYPT_TRY(data.report.identifiers_masked, mask_identifiers(file.notes, unit, codec.task));
   }
   const task::SequenceBuilder cut{codec, training.loss == LossTokens::all,
                                   std::min<std::size_t>(training.max_note_tokens, max_context),
                                   data.report};
-  const Positions train = notes::positions_by_patient(file.notes, notes::Split::train);
+  const Positions train = positions_by_unit(file.notes, notes::Split::train, unit);
   const Positions heldout = notes::positions_by_patient(file.notes, notes::Split::heldout);
   HIPPOCRYPT_TRY(data.train,
-                 units_of(file.notes, train, cut, training.max_patient_tokens, unit, data.report));
+                 units_of(file.notes, train, cut, training.max_patient_tokens, data.report));
   Fitting evaluation{eval_capacity_tokens, data.report.heldout_notes_unused};
   for (const auto& patient : heldout) {
     for (const std::uint32_t at : patient) {
@@ -203,20 +230,21 @@ Result<std::vector<DataUnit>> heldout_units(notes::NoteFile file, TextCodec code
                                             std::size_t max_context) {
   DataReport report;
   if (codec.deidentify) {
-    HIPPOCRYPT_TRY(report.identifiers_masked, mask_identifiers(file.notes));
+    HIPPOCRYPT_TRY(report.identifiers_masked, mask_identifiers(file.notes, unit, codec.task));
   }
   const task::SequenceBuilder cut{codec, training.loss == LossTokens::all,
                                   std::min<std::size_t>(training.max_note_tokens, max_context),
                                   report};
-  return units_of(file.notes, notes::positions_by_patient(file.notes, notes::Split::heldout), cut,
-                  training.max_patient_tokens, unit, report);
+  return units_of(file.notes, positions_by_unit(file.notes, notes::Split::heldout, unit), cut,
+                  training.max_patient_tokens, report);
 }
 
-Result<std::vector<notes::Note>> heldout_notes(notes::NoteFile file, bool deidentify) {
+Result<std::vector<notes::Note>> heldout_notes(notes::NoteFile file, bool deidentify,
+                                               PrivacyUnit unit, const task::TaskConfig& task) {
   // Names are learned from all of a patient's notes, and those are in one split.
   std::erase_if(file.notes,
                 [](const notes::Note& note) { return note.split == notes::Split::train; });
-  if (deidentify) HIPPOCRYPT_TRY_VOID(mask_identifiers(file.notes));
+  if (deidentify) HIPPOCRYPT_TRY_VOID(mask_identifiers(file.notes, unit, task));
   return std::move(file.notes);
 }
 

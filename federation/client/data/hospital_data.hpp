@@ -75,7 +75,8 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
                                         PrivacyUnit unit, std::size_t max_context,
                                         std::size_t eval_capacity_tokens);
 
-/// Errors: invalid_config (patients as units of the notes `name`, which name none).
+/// Errors: invalid_config (patients as units of the notes `name`, which name none; notes as units,
+/// if the split of several depends on another).
 Status check_privacy_unit(const notes::NoteFileReport& report, const std::string& name,
                           PrivacyUnit unit);
 
@@ -87,7 +88,9 @@ Result<std::vector<DataUnit>> heldout_units(notes::NoteFile file, TextCodec code
 
 /// Returns the held-out notes, masked as for training if `deidentify` is set. Errors:
 /// limit_exceeded.
-Result<std::vector<notes::Note>> heldout_notes(notes::NoteFile file, bool deidentify);
+Result<std::vector<notes::Note>> heldout_notes(notes::NoteFile file, bool deidentify,
+                                               PrivacyUnit unit = PrivacyUnit::patient,
+                                               const task::TaskConfig& task = {});
 
 /// All notes of one split as sequences, in the order of the file; also those that nothing could be
 /// learned from.

@@ -60,7 +60,8 @@ Result<HospitalNotes> RunNotes::take(std::size_t hospital) {
 
 Result<std::vector<notes::Note>> RunNotes::heldout(std::size_t hospital) {
   HIPPOCRYPT_TRY(const HospitalNotes* own, of(hospital));
-  return heldout_notes(heldout_part(own->file), config_.privacy.deidentify);
+  return heldout_notes(heldout_part(own->file), config_.privacy.deidentify, config_.privacy.unit,
+                       config_.task);
 }
 
 }  // namespace hippocrypt::federation

@@ -15,11 +15,12 @@ Result<ScoredUnits> scored_units(const FederationConfig& config, std::size_t hos
     if (!is_patient_in_share(note.patient_id, config.hospitals[hospital].share)) continue;
     notes::Note& copy = scored.notes.emplace_back(note);
     copy.split = notes::Split::heldout;
-    // Masking learns names from all notes with one ID, so each unit needs an ID of its own.
+    // Notes are grouped by their ID below, so each unit needs an ID of its own.
     if (config.privacy.unit == PrivacyUnit::note)
       copy.patient_id = std::to_string(scored.notes.size());
   }
-  HIPPOCRYPT_TRY(const auto masked, heldout_notes(std::move(scored), config.privacy.deidentify));
+  HIPPOCRYPT_TRY(const auto masked, heldout_notes(std::move(scored), config.privacy.deidentify,
+                                                  config.privacy.unit, config.task));
   ScoredUnits units;
   for (notes::Patient& unit : notes::group_by_patient(masked, notes::Split::heldout))
     units.push_back(std::move(unit.notes));

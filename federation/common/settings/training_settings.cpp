@@ -153,7 +153,7 @@ SettingRows settings_of(TrainingConfig& config) {
        "maximum tokens per sequence. Without `[task]`, longer notes are truncated; with it, the "
        "default fits a window with its prompt and answer"},
       {"max_patient_tokens", whole(config.max_patient_tokens, {8, 1'000'000}), Use::result,
-       "maximum tokens per patient and step, at least `max_note_tokens`. Without `[task]`, a "
+       "maximum tokens per privacy unit and step, at least `max_note_tokens`. Without `[task]`, a "
        "patient's further notes are left out; with it, each step draws windows from all of them"},
       {"hidden_states", choice(config.hidden_states, keepings), Use::other,
        "with `adapter.blocks`: `keep` the output of the frozen layers below the adapter on disk, "

@@ -159,6 +159,8 @@ Status assign_splits(GatheredNotes& gathered, const NumberedPatients& patients,
   report.heldout_patients = splits.size() - report.train_patients;
   for (std::size_t i = 0; i < gathered.notes.size(); ++i) {
     gathered.notes[i].split = splits[patients.of_note[i]];
+    if (gathered.origins[i].split == GivenSplit::none && given_by[patients.of_note[i]] != no_number)
+      report.count(inherited_split_finding);
   }
   return {};
 }

@@ -9,6 +9,9 @@
 
 namespace hippocrypt::notes {
 
+inline constexpr Finding inherited_split_finding{
+    "inherited_splits", "notes that take their split from another note of their patient"};
+
 /// Returns the split that a word names; `none` for a blank one, and nothing for an unknown one.
 std::optional<GivenSplit> read_split(std::string_view word);
 

@@ -110,13 +110,13 @@ TEST_F(JsonlTest, TellsPatientsWithNumbersApart) {
 
 TEST(DriverTest, ANameThatOnlyTheLastTextRevealsIsMaskedInTheFirstIfTextsAreReadTwice) {
   for (const bool is_read_twice : {true, false}) {
-    std::vector<std::string> texts{"qorvath", "Patient: Elin Qorvath"};
+    std::vector<NoteText> texts{{"qorvath"}, {"Patient: Elin Qorvath"}};
     const TextTraversal all = [&texts](const TextVisitor& visit) -> Status {
-      for (std::string& text : texts) HIPPOCRYPT_TRY_VOID(visit("p", text));
+      for (NoteText& text : texts) HIPPOCRYPT_TRY_VOID(visit("p", {&text, 1}));
       return {};
     };
     const auto found = deidentify_texts({}, is_read_twice ? all : TextTraversal{}, all).value();
-    EXPECT_EQ(texts[0], is_read_twice ? "[NAME]" : "qorvath");
+    EXPECT_EQ(texts[0].text, is_read_twice ? "[NAME]" : "qorvath");
     EXPECT_EQ(found.sum(), is_read_twice ? 2U : 1U);
   }
 }

@@ -1,0 +1,83 @@
+#include "app/audit/unit_sensitivity.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <span>
+
+#include "notes/supplied_notes.hpp"
+#include "task/config/task_type.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+constexpr std::uint32_t probe_unit_tokens = 32;
+
+struct NotePreparation {
+  const char* name = "";
+  bool has_task = false;
+  bool deidentifies = false;
+};
+
+constexpr std::array<NotePreparation, 4> note_preparations{{{"plain", false, false},
+                                                            {"with a task", true, false},
+                                                            {"de-identified", false, true},
+                                                            {"with both", true, true}}};
+
+/// Returns four notes of one patient and one of another. The first and the last exceed the limit.
+std::array<hippocrypt::Note, most_probe_units> coupled_notes() {
+  std::string course;
+  for (int dose = 1; dose <= 8; ++dose) course += fmt::format(" Then qorvath took {} mg.", dose);
+  return {{{"first", "Patient: Elin Qorvath." + course},
+           {"first", "qorvath is well"},
+           {"first", "qorvath is well"},
+           {"first", "no pain"},
+           {"second", "No fever." + course}}};
+}
+
+Result<StepSum> sum_of_notes(StepProbe& probe, privacy::PrivacyUnit unit, const DataMaker& make,
+                             const NotePreparation& preparation,
+                             std::span<const hippocrypt::Note> trained) {
+  std::vector<hippocrypt::Note> all{trained.begin(), trained.end()};
+  all.push_back({"third", "no cough"});
+  for (hippocrypt::Note& note : all) note.heldout = &note == &all.back();
+  const std::string name = "the audit's notes";
+  HIPPOCRYPT_TRY(notes::NoteFile file, notes::read_supplied_notes(std::move(all), name));
+  federation::TrainingConfig training = probe.config().training;
+  const std::uint32_t limit = std::min(training.max_note_tokens, probe_unit_tokens);
+  training.max_note_tokens = training.max_patient_tokens = limit;
+  federation::TextCodec codec = probe.base_model().codec();
+  codec.deidentify = preparation.deidentifies;
+  if (preparation.has_task) codec.task = {.type = task::text_type().name, .window = limit / 2};
+  HIPPOCRYPT_TRY(auto data, make(std::move(file), name, codec, training, unit,
+                                 probe.base_model().config->max_context, limit));
+  return probe.sum({}, std::move(data.train));
+}
+
+}  // namespace
+
+Result<privacy::audit::CheckResult> check_unit_sensitivity(StepProbe& probe,
+                                                           privacy::PrivacyUnit unit,
+                                                           const DataMaker& make) {
+  const auto written = coupled_notes();
+  const std::span<const hippocrypt::Note> notes{written};
+  const std::size_t own = unit == privacy::PrivacyUnit::note ? 1 : notes.size() - 1;
+  UnitEffect largest;
+  std::string figures;
+  for (const NotePreparation& way : note_preparations) {
+    HIPPOCRYPT_TRY(const StepSum all, sum_of_notes(probe, unit, make, way, notes));
+    HIPPOCRYPT_TRY(const StepSum without, sum_of_notes(probe, unit, make, way, notes.subspan(own)));
+    HIPPOCRYPT_TRY(const StepSum alone, sum_of_notes(probe, unit, make, way, notes.first(own)));
+    UnitEffect effect;
+    effect.add(all, without, alone);
+    largest.add(all, without, alone);
+    figures += fmt::format("{:.4f} {}, ", effect.moved, way.name);
+  }
+  return privacy::audit::CheckResult{
+      fmt::format("{} sensitivity", to_string(unit)), largest.is_bounded() ? 1.0 : 0.0,
+      fmt::format("clip norms by which one {} moves a step: {}at most {:.2g} through the others",
+                  to_string(unit), figures, largest.by_others)};
+}
+
+}  // namespace hippocrypt::app
