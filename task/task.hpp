@@ -71,6 +71,10 @@ class Task {
 /// Returns the text task if none is declared.
 const Task& task_of(const TaskConfig& config);
 
+/// Returns the same task as this model answers it. Errors: invalid_config (an encoder without a
+/// head for it).
+Result<const Task*> task_for(const TaskModel& model, const TaskConfig& config);
+
 /// Makes a task known to this process, before any thread uses tasks. It must never be destroyed.
 void add_task(const Task& task);
 

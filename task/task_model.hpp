@@ -1,6 +1,7 @@
 #pragma once
 // What a task needs of an open model.
 
+#include "model/core/classifier_head.hpp"
 #include "model/source/open_model.hpp"
 #include "model/transformer/decoder.hpp"
 #include "task/sequences/text_codec.hpp"
@@ -21,7 +22,13 @@ class TaskModel {
   /// Returns the tokens that end a text or a message of a conversation.
   virtual TokenIds stop_tokens() const = 0;
   virtual Result<model::LossReport> losses(const model::Batch& batch) = 0;
+  /// Returns the head with which an encoder answers; null for a decoder.
+  virtual const model::ClassifierHead* head() const = 0;
+  /// Returns (hidden, tokens) after the last layer.
+  virtual Result<Matrix> hidden_states(const model::Batch& batch) = 0;
 
+  /// Names what has learned task(), for messages.
+  const char* learner() const { return head() != nullptr ? "the model" : "the adapter"; }
   const model::ModelConfig& config() const { return bundle().model.config; }
   TextCodec codec(const TaskConfig& asked) const {
     return {.tokenizer = bundle().tokenizer, .special = bundle().special, .task = asked};

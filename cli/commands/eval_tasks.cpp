@@ -28,7 +28,7 @@ Status evaluate_task(const TaskEvalFlags& flags) {
   print_notices(plan.scored.warnings);
   Progress progress{std::cerr, Progress::for_stderr()};
   const auto open = [&progress](const ModelOptions& model) {
-    return open_session(model, progress);
+    return open_session(model, progress, ModelUse::task);
   };
   HIPPOCRYPT_TRY(const Evaluation result, app::evaluate(flags.options, plan, open, progress, stop));
   print_either(flags.json, result.json, result.text);

@@ -50,19 +50,20 @@ void add_table_flags(CLI::App& command, app::TableOptions& options) {
 
 Status write_task_table(const TableFlags& flags) {
   const std::atomic<bool>& stop = install_interrupt_handler();
-  const task::Task& task = task::task_of(flags.request.flags);
+  const task::TaskType& type = task::type_of(flags.request.flags);
   notes::ReadOptions reading = flags.table.reading;
   reading.is_verbatim = true;
   const auto file = read_input_notes(flags.table.input, reading);
   if (!file)
-    return task.type().has_key("kinds") ? with_renamed_flag(file.error(), "kind") : file.error();
+    return type.has_key("kinds") ? with_renamed_flag(file.error(), "kind") : file.error();
   Progress progress{std::cerr, Progress::for_stderr()};
-  HIPPOCRYPT_TRY(const auto session, open_session(flags.model, progress));
+  HIPPOCRYPT_TRY(const auto session, open_session(flags.model, progress, ModelUse::task));
+  HIPPOCRYPT_TRY(const task::Task* task, task::task_for(*session, flags.request.flags));
   task::Request request = flags.request;
   request.batch = flags.table.batch;
   task::TableInput input{*file, progress, stop, reading.kept_fields.size(), flags.per};
   input.has_adapter = !flags.model.adapter.empty() || !flags.model.run.empty();
-  HIPPOCRYPT_TRY(const auto work, task.table(*session, request, input));
+  HIPPOCRYPT_TRY(const auto work, task->table(*session, request, input));
   HIPPOCRYPT_TRY(const auto counts,
                  write_table(flags.table, *file, *session, work, progress, stop));
   if (!counts.empty()) std::cerr << work.summary(counts);

@@ -94,14 +94,7 @@ Result<Predictions> Classifier::predict(std::span<const Document> documents,
     }
   }
   HIPPOCRYPT_TRY_VOID(score_batch());
-  const std::size_t labels = codec_.task.labels.size();
-  for (std::size_t d = 0; d < documents.size(); ++d) {
-    Prediction& result = results[d];
-    result.windows = result.by_window.size();
-    result.probabilities = combine(result.by_window, codec_.task.multi_label);
-    if (documents[d].needs_answer)
-      result.probabilities.resize(labels, 1 / static_cast<double>(labels));
-  }
+  combine_windows(codec_.task, documents, results);
   return results;
 }
 

@@ -29,6 +29,17 @@ std::vector<double> combine(std::span<const WindowLabels> windows, bool multi_la
   return combined;
 }
 
+void combine_windows(const TaskConfig& task, std::span<const Document> documents, Predictions& results) {
+  const std::size_t labels = task.labels.size();
+  for (std::size_t d = 0; d < documents.size(); ++d) {
+    Prediction& result = results[d];
+    result.windows = result.by_window.size();
+    result.probabilities = combine(result.by_window, task.multi_label);
+    if (documents[d].needs_answer)
+      result.probabilities.resize(labels, 1 / static_cast<double>(labels));
+  }
+}
+
 std::vector<std::size_t> chosen_labels(std::span<const double> probabilities, bool multi_label) {
   const auto likeliest = std::ranges::max_element(probabilities) - probabilities.begin();
   std::vector<std::size_t> chosen;

@@ -75,7 +75,7 @@ struct LabelRows : TableInput {
     };
     for (const WindowLabels& window : labels.by_window) {
       const std::size_t begin = characters_before(window.place.begin);
-      const std::size_t end = characters_before(window.place.end);
+      const std::size_t end = begin + display_width(text_at(document(note).text, window.place));
       rows.push_back(row(note, {begin, end, window.tokens}, window.probabilities, counts));
     }
     if (labels.by_window.empty()) rows.push_back(row(note, {nullptr, nullptr, 0}, {}, counts));

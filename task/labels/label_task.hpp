@@ -30,6 +30,9 @@ class LabelTask : public Task {
 /// windows.
 std::vector<double> combine(std::span<const WindowLabels> windows, bool multi_label);
 
+/// Completes the predictions of documents whose `by_window` is filled.
+void combine_windows(const TaskConfig& task, std::span<const Document> documents, Predictions& results);
+
 /// Returns the places of the chosen labels, ascending: the likeliest (of equals the first), or with
 /// multi_label all above one half. Returns none for no probabilities.
 std::vector<std::size_t> chosen_labels(std::span<const double> probabilities, bool multi_label);

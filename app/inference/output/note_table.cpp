@@ -9,6 +9,7 @@
 #include <cstdlib>
 
 #include "app/inference/output/resumable_file.hpp"
+#include "base/byte_reader.hpp"
 #include "base/sha256.hpp"
 #include "base/text_table.hpp"
 #include "hippocrypt/check.hpp"
@@ -99,6 +100,7 @@ std::string digest_of_local_weights(const ModelSession& session) {
   Sha256 hash;
   hash.add(
       model::model_identity(bundle.part ? bundle.part->weights : Hash256{}, bundle.model.client));
+  if (const model::ClassifierHead* head = session.head()) hash.add(head->fingerprint());
   if (const model::LoraAdapter* adapter = session.adapter()) {
     constexpr auto both = model::Trainable::both;
     std::vector<float> values(model::trainable_count(session.config(), adapter->config(), both));
@@ -121,6 +123,10 @@ Result<std::string> digest_of_table_model(ModelSession& session) {
     return to_hex(sha256(as_bytes(fmt::to_string(fmt::join(losses.nll, " ")))));
   }
   model::append_sequence(batch, tokens, 0.0F);
+  if (const model::ClassifierHead* head = session.head()) {
+    HIPPOCRYPT_TRY(const Matrix states, session.hidden_states(batch));
+    return to_hex(Sha256{}.add(head->fingerprint()).add(raw_bytes(states.values())).finish());
+  }
   HIPPOCRYPT_TRY(const auto logits, session.transformer().logits(batch, session.adapter(),
                                                                  model::LogitPositions::last));
   const std::span values{logits.data(), logits.size()};

@@ -17,10 +17,14 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   }
   for (const EvaluatedModel& model : plan.models) {
     HIPPOCRYPT_TRY(const auto session, open(model.options));
+    HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(*session, options.request.flags));
+    const bool has_head = session->head() != nullptr;
+    if (has_head) input.request.task = session->task();
+    const task::TaskConfig& own = has_head ? session->task() : model.task;
     HIPPOCRYPT_TRY(auto asked,
-                   task.question(*session, model.task, plan.scored.notes, input.request));
+                   answering->question(*session, own, plan.scored.notes, input.request));
     progress.begin(model.name, asked.documents.size());
-    HIPPOCRYPT_TRY_VOID(task::answer(task, *session, asked, progress, stop));
+    HIPPOCRYPT_TRY_VOID(task::answer(*answering, *session, asked, progress, stop));
     progress.end(fmt::format("{} notes", asked.documents.size()));
     input.models.emplace_back(std::move(asked)).name = model.name;
   }

@@ -1,0 +1,63 @@
+// Finds a document's labels with a head that classifies each of its windows.
+
+#include "task/heads/head_tasks.hpp"
+#include "task/heads/window_batch.hpp"
+#include "task/labels/label_task.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+class WindowClassifier final : public Predictor {
+ public:
+  WindowClassifier(TaskModel& model, Request request)
+      : model_{model}, request_{std::move(request)} {}
+
+  Result<Predictions> predict(std::span<const Document> documents, ProgressListener& progress,
+                              const std::atomic<bool>& stop) override {
+    Predictions results(documents.size());
+    const auto classify = [&](const WindowBatch& packed) -> Status {
+      HIPPOCRYPT_TRY(const auto probabilities, head_probabilities(model_, packed.batch));
+      for (std::size_t i = 0; i < packed.windows.size(); ++i) {
+        const PackedWindow& window = packed.windows[i];
+        const auto words = window.cut->words_of(window.index);
+        const auto row = probabilities.row(i);
+        results[window.document].by_window.push_back(
+            {{words.front().place.begin, words.back().place.end},
+             window.cut->tokens_of(window.index).size(),
+             {row.begin(), row.end()}});
+      }
+      return {};
+    };
+    HIPPOCRYPT_TRY_VOID(
+        pack_windows(model_.bundle().tokenizer, request_, documents, classify, progress, stop));
+    combine_windows(request_.task, documents, results);
+    return results;
+  }
+
+ private:
+  TaskModel& model_;
+  Request request_;
+};
+
+class PooledLabels final : public LabelTask {
+  Result<Sequences> sequences(const notes::Note&, const SequenceBuilder&) const override {
+    return heads_are_not_trained();
+  }
+
+  Result<std::unique_ptr<Predictor>> predictor(TaskModel& model,
+                                               const Request& request) const override {
+    // A window as long as the context must still leave room for the special tokens.
+    Request fitted = request;
+    fitted.task.window = std::min(request.task.window, model.task().window);
+    return std::unique_ptr<Predictor>{new WindowClassifier{model, std::move(fitted)}};
+  }
+};
+
+}  // namespace
+
+const Task& pooled_labels() {
+  static const PooledLabels task;
+  return task;
+}
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,84 @@
+// Finds facts with a head that tags tokens. A word has the likeliest tag of its first token, since
+// that is the one which such heads are trained on.
+
+#include "task/facts/fact_task.hpp"
+#include "task/heads/head_tasks.hpp"
+#include "task/heads/tags.hpp"
+#include "task/heads/window_batch.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+class WordTagger final : public Predictor {
+ public:
+  WordTagger(TaskModel& model, Request request) : model_{model}, request_{std::move(request)} {
+    for (const std::string& label : model.head()->labels) tags_.push_back(tag_of_label(label));
+  }
+
+  Result<Predictions> predict(std::span<const Document> documents, ProgressListener& progress,
+                              const std::atomic<bool>& stop) override {
+    Predictions results(documents.size());
+    std::vector<TaggedWord> words;  // of the document that is under way
+    const auto tag = [&](const WindowBatch& packed) -> Status {
+      HIPPOCRYPT_TRY(const auto probabilities, head_probabilities(model_, packed.batch));
+      for (const PackedWindow& window : packed.windows) {
+        join_tagged_window(words, tagged_words(window, probabilities));
+        if (!window.is_last()) continue;
+        Prediction& result = results[window.document];
+        result.windows = window.cut->windows.size();
+        result.facts = tagged_mentions(documents[window.document].text, words);
+        std::erase_if(result.facts, [this](const FoundFact& found) {
+          return std::ranges::count(request_.task.kinds, found.fact.kind) == 0;
+        });
+        words.clear();
+      }
+      return {};
+    };
+    HIPPOCRYPT_TRY_VOID(
+        pack_windows(model_.bundle().tokenizer, request_, documents, tag, progress, stop));
+    return results;
+  }
+
+ private:
+  std::vector<TaggedWord> tagged_words(const PackedWindow& window,
+                                       const MatrixT<double>& probabilities) const {
+    std::vector<TaggedWord> tagged;
+    const std::span<const Word> words = window.cut->words_of(window.index);
+    for (const Word& word : words) {
+      if (word.is_blank()) continue;
+      const auto row = probabilities.row(window.column + word.token - words.front().token);
+      const auto best = static_cast<std::size_t>(std::ranges::max_element(row) - row.begin());
+      tagged.push_back({word.token, word.place, &tags_[best], row[best]});
+    }
+    return tagged;
+  }
+
+  TaskModel& model_;
+  Request request_;
+  std::vector<Tag> tags_;
+};
+
+class TaggedFacts final : public FactTask {
+  Result<Sequences> sequences(const notes::Note&, const SequenceBuilder&) const override {
+    return heads_are_not_trained();
+  }
+
+  Result<std::unique_ptr<Predictor>> predictor(TaskModel& model,
+                                               const Request& request) const override {
+    if (!request.is_free) return std::unique_ptr<Predictor>{new WordTagger{model, request}};
+    return Error{Errc::invalid_config, "an encoder only marks spans of a note; leave out --free"};
+  }
+
+  Result<std::size_t> longest_window(const TaskModel& model, const TaskConfig&) const override {
+    return longest_encoder_window(model.config(), model.bundle().tokenizer);
+  }
+};
+
+}  // namespace
+
+const Task& tagged_facts() {
+  static const TaggedFacts task;
+  return task;
+}
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,31 @@
+#pragma once
+// Turns the tags of words into mentions, in the schemes IO, BIO, BIOES and BILOU.
+
+#include "task/prediction.hpp"
+
+namespace hippocrypt::task {
+
+struct Tag {
+  std::string kind = {};  ///< empty outside mentions
+  bool is_first = false, is_last = false;
+};
+
+/// Reads a label such as "O", "B-Drug" or "Drug". A bare "B" or "I" has the kind "entity".
+Tag tag_of_label(std::string_view label);
+
+struct TaggedWord {
+  std::size_t token = 0;  ///< its first in the document
+  notes::TextPlace place;
+  const Tag* tag = nullptr;
+  double probability = 0;
+};
+
+/// Appends the next window to the words of a document. Where both have tagged the same words, the
+/// window takes over nearest to their middle, at a place that neither has inside a mention.
+void join_tagged_window(std::vector<TaggedWord>& words, std::span<const TaggedWord> window);
+
+/// Returns the mentions in order. A mention's confidence is the mean probability of its tags.
+std::vector<FoundFact> tagged_mentions(std::string_view document,
+                                       std::span<const TaggedWord> words);
+
+}  // namespace hippocrypt::task
