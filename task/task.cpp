@@ -66,7 +66,7 @@ const Task& task_of(const TaskConfig& config) {
 }
 
 Result<const Task*> task_for(const TaskModel& model, const TaskConfig& config) {
-  if (!model.config().is_encoder()) return &task_of(config);
+  if (!model.config()->is_encoder()) return &task_of(config);
   const std::string& name = model.bundle().name;
   if (model.head() == nullptr) {
     return Error{Errc::invalid_config,

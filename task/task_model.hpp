@@ -26,6 +26,8 @@ class TaskModel {
   virtual const model::ClassifierHead* head() const = 0;
   /// Returns (hidden, tokens) after the last layer.
   virtual Result<Matrix> hidden_states(const model::Batch& batch) = 0;
+  /// Returns for how many batches at once the model has threads.
+  virtual std::size_t parallel_batches() const = 0;
 
   /// Names what has learned task(), for messages.
   const char* learner() const { return head() != nullptr ? "the model" : "the adapter"; }

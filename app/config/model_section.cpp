@@ -20,8 +20,8 @@ std::vector<std::string> targets_of_model(const federation::ModelSource& source)
   std::error_code ignored;
   if (std::filesystem::is_directory(source.path, ignored)) {
     const auto shape = model::open_config(source.path.string());
-    for (std::size_t i = 0; shape && i < (*shape)->foreign.matrices.size(); ++i)
-      names.push_back((*shape)->foreign.matrices[i].name);
+    for (std::size_t i = 0; shape && i < (*shape)->modules().matrices.size(); ++i)
+      names.push_back((*shape)->modules().matrices[i].name);
   }
   return names.empty() ? federation::AdapterConfig{}.targets : names;
 }

@@ -173,7 +173,7 @@ AdapterSize adapter_size(const federation::AdapterConfig& adapter,
   const std::size_t rows = (shape->blocks - adapter.first_block(shape->blocks)) * adapter.rank;
   AdapterSize size;
   for (const std::string& name : adapter.targets) {
-    const auto target = model::lora_target_named(shape->foreign, name);
+    const auto target = model::lora_target_named(shape->modules(), name);
     if (!target) continue;  // The model has changed, which the run reports.
     size.factors += static_cast<double>(rows);
     size.values += static_cast<double>(rows * model::lora_target_shape(shape, *target).out);

@@ -14,6 +14,8 @@
 #include "crypto/core/params.hpp"
 #include "model/core/config.hpp"
 #include "model/core/weights.hpp"
+#include "base/utf8.hpp"
+#include "model/files/encoder_head.hpp"
 #include "model/files/home_blocks.hpp"
 #include "model/files/model_family.hpp"
 #include "model/tokenizer/chat.hpp"
@@ -62,10 +64,37 @@ TokenTraffic token_traffic(const model::ModelConfig& config) {
 }
 
 const char* family(const model::ModelConfig& config) {
+  constexpr std::array encoders{"", "BERT (encoder)", "DistilBERT (encoder)", "RoBERTa, XLM-R or CamemBERT (encoder)", "ModernBERT (encoder)"};
+  if (config->is_encoder()) return encoders.at(static_cast<std::size_t>(config->encoder));
   constexpr std::array names{"Llama", "Qwen2 (biases on queries, keys and values)",
                              "Qwen3 (norms of queries and keys)", "Gemma 3",
                              "Llama with Gaussian kernel attention"};
   return names.at(static_cast<std::size_t>(model::family_of(config)));
+}
+
+const char* family_key(const model::ModelConfig& config) {
+  constexpr std::array encoders{"", "bert", "distilbert", "roberta", "modernbert"};
+  return config->is_encoder() ? encoders.at(static_cast<std::size_t>(config->encoder)) : to_string(model::family_of(config));
+}
+
+/// Describes an encoder's own head; null if it has none.
+Json classifier_json(const model::ModelBundle& bundle) {
+  const auto head = model::open_classifier_head(bundle.name, bundle.model.config);
+  if (!head) return {{"error", head.error().detail}};
+  if (!*head) return nullptr;
+  return {{"task", (*head)->labels_tokens() ? "extraction" : "classification"},
+          {"labels", (*head)->labels}, {"multi_label", (*head)->multi_label}};
+}
+
+std::string output_head_text(const model::ModelBundle& bundle) {
+  const model::ModelConfig& config = bundle.model.config;
+  if (!config->is_encoder()) return config->tied_head ? "tied to the embedding" : "not tied";
+  const Json head = classifier_json(bundle);
+  if (head.is_null()) return "none for extraction or classification";
+  if (head.contains("error")) return without_controls(head.at("error").get<std::string>());
+  const auto labels = head.at("labels").get<std::vector<std::string>>();
+  return fmt::format("{}, {} labels: {}", head.at("task").get<std::string>(), labels.size(),
+                     shown(fmt::format("{}", fmt::join(labels, ", ")), 80));
 }
 
 const char* kind_name(model::RopeScalingKind kind) {
@@ -73,6 +102,7 @@ const char* kind_name(model::RopeScalingKind kind) {
 }
 
 std::string rope_text(const model::ModelConfig& config) {
+  if (config->learned_positions) return "none; positions are learned";
   const auto& scaling = config->rope_scaling;
   std::string text =
       fmt::format("theta {:g}, scaling {}", config->rope_theta, kind_name(scaling.kind));
@@ -95,6 +125,8 @@ std::string file_size_text(std::uint64_t bytes) {
 std::string tokenizer_text(const model::Tokenizer& tokenizer) {
   const model::TokenizerParts& parts = tokenizer.parts();
   if (parts.kind == model::TokenizerKind::sentencepiece) return "SentencePiece BPE";
+  if (parts.kind == model::TokenizerKind::wordpiece) return "WordPiece";
+  if (parts.kind == model::TokenizerKind::unigram) return "Unigram";
   return fmt::format("byte-level BPE, words as {}", to_string(parts.split));
 }
 
@@ -131,13 +163,15 @@ std::string facts_text(const model::ModelBundle& bundle) {
   table.add_row({"rotary positions", rope_text(config)});
   table.add_row({"context length", fmt::format("{} tokens", config->max_context)});
   table.add_row({"norm epsilon", fmt::format("{:g}", config->rms_epsilon)});
-  table.add_row({"output head", config->tied_head ? "tied to the embedding" : "not tied"});
+  table.add_row({"output head", output_head_text(bundle)});
   table.add_row({"vocabulary", fmt::format("{} rows, tokenizer of {}", config->vocab,
                                            bundle.tokenizer.vocab_size())});
   table.add_row({"tokenizer", tokenizer_text(bundle.tokenizer)});
+  if (!config->is_encoder()) {
   table.add_row({"chat format", chat_text(bundle)});
   table.add_row({"special tokens", fmt::format("begin {}, end {}", token_text(bundle.special.bos),
                                                end_text(bundle.special))});
+}
   table.add_row({"parameters",
                  fmt::format("{:.1f} M: {:.1f} M behind the blind server, {:.1f} M at hospitals",
                              static_cast<double>(counts.total()) / 1e6,
@@ -165,7 +199,8 @@ void add_error_row(TextTable& table, std::string name, const ErrorSummary& summa
                  std::to_string(summary.outlier_channels)});
 }
 
-std::vector<Notice> outlier_warnings(const std::vector<MatrixReport>& reports) {
+std::vector<Notice> outlier_warnings(const model::ModelConfig& config, const std::vector<MatrixReport>& reports) {
+  if (config->is_encoder()) return {};  // The remedy is for decoders.
   std::size_t count = 0;
   const MatrixReport* worst = nullptr;
   for (const MatrixReport& report : reports) {
@@ -214,7 +249,8 @@ Json shape_json(const model::ModelConfig& config) {
   const auto& scaling = config->rope_scaling;
   Json rope = {{"theta", config->rope_theta}, {"scaling", kind_name(scaling.kind)}};
   if (scaling.kind != model::RopeScalingKind::none) rope["factor"] = scaling.factor;
-  return {{"family", to_string(model::family_of(config))},
+  return {{"family", family_key(config)},
+{"encoder", config->is_encoder()},
           {"vocab", config->vocab},
           {"hidden", config->hidden},
           {"blocks", config->blocks},
@@ -226,7 +262,7 @@ Json shape_json(const model::ModelConfig& config) {
           {"rms_epsilon", config->rms_epsilon},
           {"qkv_bias", config->qkv_bias},
           {"tied_head", config->tied_head},
-          {"rope", std::move(rope)}};
+          {"rope", config->learned_positions ? Json{} : std::move(rope)}};
 }
 
 }  // namespace
@@ -282,7 +318,7 @@ std::string inspection_text(const model::ModelBundle& bundle,
     }
   }
   std::string text = bundle.name + "\n\n" + facts_text(bundle) + "\n" + errors.str();
-  for (const Notice& warning : outlier_warnings(reports)) text += warning.line() + '\n';
+  for (const Notice& warning : outlier_warnings(bundle.model.config, reports)) text += warning.line() + '\n';
   return text;
 }
 
@@ -303,6 +339,7 @@ nlohmann::ordered_json inspection_json(const model::ModelBundle& bundle,
   for (const MatrixReport& report : reports) matrices.push_back(matrix_json(report));
   return {{"model", bundle.name},
           {"shape", shape_json(config)},
+{"classifier", classifier_json(bundle)},
           {"tokenizer_tokens", bundle.tokenizer.vocab_size()},
           {"tokenizer", tokenizer_text(bundle.tokenizer)},
           {"chat_format", chat_text(bundle)},
@@ -316,7 +353,7 @@ nlohmann::ordered_json inspection_json(const model::ModelBundle& bundle,
           {"int8_bytes", config->blocks * model::int8_block_bytes(config)},
           {"hint_bytes", std::move(hints)},
           {"token_bytes", {{"forward", traffic.forward}, {"step", traffic.step()}}},
-          {"notices", notices_json(outlier_warnings(reports))},
+          {"notices", notices_json(outlier_warnings(bundle.model.config, reports))},
           {"int8_error",
            {{"all", summary_json(summarise(reports))},
             {"groups", std::move(groups)},

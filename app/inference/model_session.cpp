@@ -14,6 +14,9 @@
 #include "federation/common/settings/tables.hpp"
 #include "model/files/adapter_fold.hpp"
 #include "model/files/adapter_lora.hpp"
+#include "model/files/encoder_head.hpp"
+#include "task/heads/head_tasks.hpp"
+#include "task/heads/window_batch.hpp"
 #include "model/linear/composed_weights.hpp"
 #include "model/tokenizer/chat.hpp"
 
@@ -60,15 +63,27 @@ Result<std::optional<model::LoraAdapter>> apply_adapter(
   return std::optional<model::LoraAdapter>{};
 }
 
+/// Refuses what only a decoder can do, before any weights are read.
+Status check_use(const std::string& spec, const ModelOptions& flags, ModelUse use) {
+  if (use == ModelUse::text) return model::expect_decoder(spec, "generate or score text");
+  const char* remedy = nullptr;
+  if (flags.blind_head) remedy = "whose head is always local; leave out --blind-head";
+  if (flags.engine == "torch") remedy = "which only the built-in engine runs; leave out --engine";
+  if (!flags.adapter.empty()) remedy = "which takes no adapter; merge the two with PEFT's merge_and_unload";
+  if (remedy == nullptr || !model::is_encoder(spec)) return {};
+  return Error{Errc::unsupported, spec + " is an encoder, " + remedy};
+}
+
 }  // namespace
 
 Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOptions& flags,
                                                                  const OnNotice& note,
-                                                                 const std::atomic<bool>& stop) {
+                                                                 const std::atomic<bool>& stop, ModelUse use) {
   HIPPOCRYPT_TRY(const auto site, load_site_of(federation::PartyRole::hospital, flags.site, {}));
   HIPPOCRYPT_TRY(const auto federation, load_federation_of(site));
   federation::EncryptionConfig encryption = federation.encryption;
   const std::string spec = federation.model.path.string();
+  HIPPOCRYPT_TRY_VOID(check_use(spec, flags, use));
   encryption.server_blocks = federation::left_open;  // all of them
   if (!encryption.uses_server()) {
     return Error{Errc::invalid_config,
@@ -125,13 +140,27 @@ Status ModelSession::choose_trips(const OnNotice& note) {
 }
 
 Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& flags,
-                                                         const std::atomic<bool>& stop) {
+                                                         const std::atomic<bool>& stop, ModelUse use) {
   const OnNotice say = flags.on_notice ? flags.on_notice : [](const Notice&) {};
   HIPPOCRYPT_TRY(const ModelOptions settled, with_base_model(flags));
+  HIPPOCRYPT_TRY_VOID(check_use(settled.model, settled, use));
   warn_of_missing_noise(settled, say);
   HIPPOCRYPT_TRY(const auto engine, engine_of(flags));
   if (engine.is_external()) return open_in_engine(settled, engine, say, stop);
-  return flags.site.empty() ? open_locally(settled, say, stop) : open_at_site(settled, say, stop);
+  HIPPOCRYPT_TRY(auto session, flags.site.empty() ? open_locally(settled, say, stop) : open_at_site(settled, say, stop, use));
+  HIPPOCRYPT_TRY_VOID(session->open_head(say));
+  return session;
+}
+
+Status ModelSession::open_head(const OnNotice& note) {
+  HIPPOCRYPT_TRY(head_, model::open_classifier_head(bundle_.name, config()));
+  if (!head_) return {};
+  HIPPOCRYPT_TRY(task_, task::task_of_head(bundle_, *head_, note));
+  return {};
+}
+
+std::size_t ModelSession::parallel_batches() const {
+  return config()->is_encoder() ? task::parallel_window_batches(options_.threads, has_server()) : 1;
 }
 
 Result<std::unique_ptr<ModelSession>> ModelSession::of_run(

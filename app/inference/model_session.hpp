@@ -21,6 +21,9 @@
 
 namespace hippocrypt::app {
 
+/// Says what a model is opened for. Only a task can be answered by an encoder.
+enum class ModelUse : std::uint8_t { text, task };
+
 class ModelSession final : public task::TaskModel {
  public:
   /// The oracle's products are of as many tokens as there are. Errors: invalid_config (a flag),
@@ -28,7 +31,7 @@ class ModelSession final : public task::TaskModel {
   /// those of load_site_of, ask_servers and take_oracle_parts. `stop` takes the place of the
   /// options' token, and must outlive the session.
   static Result<std::unique_ptr<ModelSession>> open(const ModelOptions& flags,
-                                                    const std::atomic<bool>& stop);
+                                                    const std::atomic<bool>& stop, ModelUse use = ModelUse::text);
   /// Opens a run's model with local_options(), and shares the run's PyTorch worker if it has one.
   static Result<std::unique_ptr<ModelSession>> of_run(
       const federation::FederationConfig& config, const std::string& adapter,
@@ -55,6 +58,11 @@ class ModelSession final : public task::TaskModel {
   Result<model::LossReport> losses(const model::Batch& batch) override {
     return transformer().evaluate(batch, adapter());
   }
+  const model::ClassifierHead* head() const override { return head_ ? &*head_ : nullptr; }
+  Result<Matrix> hidden_states(const model::Batch& batch) override {
+    return transformer().hidden(batch, adapter(), config()->blocks);
+  }
+  std::size_t parallel_batches() const override;
 
   /// The ids of a text as the model expects them at the start of a sequence. Errors: those of
   /// Tokenizer::encode.
@@ -68,11 +76,11 @@ class ModelSession final : public task::TaskModel {
                                                             const OnNotice& say,
                                                             const std::atomic<bool>& stop);
   static Result<std::unique_ptr<ModelSession>> open_at_site(const ModelOptions& flags,
-                                                            const OnNotice& note,
-                                                            const std::atomic<bool>& stop);
+                                                            const OnNotice& note, const std::atomic<bool>& stop, ModelUse use);
   static Result<std::unique_ptr<ModelSession>> open_in_engine(
       const ModelOptions& flags, const federation::EngineConfig& engine, const OnNotice& say,
       const std::atomic<bool>& stop, const std::shared_ptr<GradientEngine>& running = {});
+  Status open_head(const OnNotice& note);
   Status choose_trips(const OnNotice& note);
   ModelSession(model::ModelBundle bundle, model::TransformerOptions options)
       : bundle_{std::move(bundle)}, options_{options} {}
@@ -83,6 +91,7 @@ class ModelSession final : public task::TaskModel {
   task::TaskConfig task_;
   std::unique_ptr<OracleSession> oracle_;
   std::size_t two_trip_tokens_ = 0;
+  std::optional<model::ClassifierHead> head_;
 };
 
 }  // namespace hippocrypt::app

@@ -86,6 +86,7 @@ Status inspect(const InspectFlags& flags) {
 Status smooth(const SmoothFlags& flags) {
   HIPPOCRYPT_TRY(const auto dtype, parse_dtype(flags.dtype));
   if (flags.window == 0) return Error{Errc::invalid_config, "--window must be at least 1"};
+  HIPPOCRYPT_TRY_VOID(model::expect_decoder(flags.model, "be smoothed"));
   HIPPOCRYPT_TRY(auto bundle, model::open_model(flags.model));
   HIPPOCRYPT_TRY(const auto before, report_matrices(bundle.model));
   std::optional<model::ChannelMagnitudes> magnitudes;

@@ -43,7 +43,7 @@ void add_table_flags(CLI::App& command, app::TableOptions& options) {
       ->type_name("COLUMN");
   command.add_flag("--restart", options.restart,
                    "Discard an unfinished output instead of continuing it");
-  add_defaulted(command, "--batch", options.batch, "Maximum number of windows per batch")
+  add_defaulted(command, "--batch", options.batch, "Maximum number of windows per batch; an encoder takes one batch per thread")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
   add_note_flags(command, options.reading);
 }

@@ -11,7 +11,7 @@ namespace {
 
 void add_classification_flags(CLI::App& command, task::TaskConfig& flags) {
   add_repeatable(command, "--labels", flags.labels,
-                 "Labels to choose from, separated by commas; default: the adapter's")
+                 "Labels to choose from, separated by commas; default: the adapter's or encoder's")
       ->delimiter(',')
       ->type_name("LIST");
   add_repeatable(command, "--label-names", flags.label_names,
@@ -22,7 +22,7 @@ void add_classification_flags(CLI::App& command, task::TaskConfig& flags) {
                    "A note may have any number of --labels, or none");
   command.add_option("--template", flags.prompt_template,
                      "Prompt that --labels continue; default: '{text}\\nLabel:'");
-  command.add_option("--window", flags.window, "Tokens read at once; default: the adapter's")
+  command.add_option("--window", flags.window, "Tokens read at once; default: the adapter's or encoder's")
       ->check(CLI::PositiveNumber);
 }
 
@@ -79,7 +79,7 @@ void add_extract(CLI::App& app, int& exit_code) {
   flags.request.flags.type = task::extraction_type().name;
   add_model_flags(command, flags.model);
   command.add_option("--kind", flags.request.flags.kinds,
-                     "Kind of fact to extract; repeatable; default: the adapter's, or else those "
+                     "Kind of fact to extract; repeatable; default: the adapter's or encoder's, or else those "
                      "of `synth --task extraction`");
   add_defaulted(command, "--threshold", flags.request.threshold,
                 "Lowest confidence of a fact to write")
@@ -87,15 +87,16 @@ void add_extract(CLI::App& app, int& exit_code) {
   command.add_flag("--free", flags.request.is_free, "Allow values that are not spans of the note");
   command
       .add_option("--window", flags.request.flags.window,
-                  "Tokens of a note per prompt; default: the adapter's")
+                  "Tokens of a note per prompt; default: the adapter's or encoder's")
       ->check(CLI::PositiveNumber);
   add_table_flags(command, flags.table);
   command.footer(
       "Each row is one mention; begin and end count characters of the note from 0. In CSV, a text\n"
       "that a spreadsheet would take for a formula begins with an apostrophe. After an\n"
       "interruption, the same command continues its output file.\n"
-      "Example:\n"
-      "  hippocrypt extract notes.csv --run extraction --keep ward -o facts.csv");
+      "Examples:\n"
+      "  hippocrypt extract notes.csv --run extraction --keep ward -o facts.csv\n"
+"  hippocrypt extract notes.csv --model dslim/bert-base-NER");
 }
 
 void add_classify(CLI::App& app, int& exit_code) {

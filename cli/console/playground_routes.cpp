@@ -25,7 +25,7 @@ namespace {
 
 bool is_builtin_model(const std::string& name) {
   const auto config = model::open_config(name);
-  return config && (*config)->foreign.empty();
+  return config && (*config)->foreign.empty() && !(*config)->is_encoder();
 }
 
 constexpr std::size_t most_record_bytes = std::size_t{256} << 20;
@@ -74,6 +74,7 @@ Result<Json> models(const Workplace& workplace) {
 
 /// What a model is, by its shape alone. Errors: those of open_config.
 Result<Json> check_model(const std::string& name) {
+  HIPPOCRYPT_TRY_VOID(model::expect_decoder(name, "be trained or generate text"));
   HIPPOCRYPT_TRY(const auto config, model::open_config(own_or_shipped(name)));
   std::size_t of_a_block = 0;
   for (std::size_t i = 0; i < model::linear_group_count; ++i) {

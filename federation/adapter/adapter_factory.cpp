@@ -6,6 +6,7 @@
 #include "base/gemm/gemm.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "model/files/adapter_lora.hpp"
+#include "model/files/open_weights.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -54,6 +55,7 @@ model::Trainable trainable_of(AdapterMode mode) {
 
 Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
                                                 const model::ModelConfig& model_config) {
+  if (model_config->is_encoder()) HIPPOCRYPT_TRY_VOID(model::expect_decoder(config.model.path.string(), "be trained"));
   if (config.adapter.last_blocks() > model_config->blocks) {
     return Error{Errc::invalid_config,
                  "adapter.blocks is \"" + config.adapter.blocks + "\", but the model has only " +

@@ -270,4 +270,20 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   return out;
 }
 
+Result<InferenceTraffic> inference_traffic(const FederationConfig& config, const model::ModelConfig& model_config, const BatchSizes& batches, std::optional<std::uint64_t> hint_cache) {
+  if (!config.encryption.uses_server()) return InferenceTraffic{};
+  HIPPOCRYPT_TRY(const auto params, params_of(config.encryption));
+  const auto sites = sites_of(model_config, false);
+  HIPPOCRYPT_TRY_VOID(check_limits(sites));
+  const auto is_needed = [](const protocol::SiteEntry&, Direction direction) {
+    return direction == Direction::forward;
+  };
+  const HintTraffic hints{sites, params, hint_cache, is_needed};
+  const PassCounter counter{config, model_config->blocks, sites, hints};
+  InferenceTraffic out{hints.setup(), {}};
+  for (const auto& [tokens, count] : batches)
+    out.products += counter.count({0, model_config->blocks, tokens, false, true}).both() * count;
+  return out;
+}
+
 }  // namespace hippocrypt::federation

@@ -5,6 +5,7 @@
 // masks comes on top.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 
 #include "federation/common/federation_config.hpp"
@@ -52,5 +53,15 @@ struct ServerTraffic {
 Result<ServerTraffic> server_traffic(const FederationConfig& config,
                                      const model::ModelConfig& model_config,
                                      std::optional<std::uint64_t> hint_cache = std::nullopt);
+
+/// Holds how many batches there are of each number of tokens.
+using BatchSizes = std::map<std::size_t, std::uint64_t>;
+
+struct InferenceTraffic {
+  Traffic setup, products;
+};
+
+/// Returns the same for forward passes through the layers, which are not padded.
+Result<InferenceTraffic> inference_traffic(const FederationConfig& config, const model::ModelConfig& model_config, const BatchSizes& batches, std::optional<std::uint64_t> hint_cache);
 
 }  // namespace hippocrypt::federation

@@ -36,6 +36,7 @@ Matrix dense_rows(const DenseLayer& layer, Transpose transpose, ConstMatrixView 
 float apply_nonlinearity(ClassifierHead::Nonlinearity kind, float x) {
   if (kind == ClassifierHead::Nonlinearity::tanh) return std::tanh(x);
   if (kind == ClassifierHead::Nonlinearity::relu) return std::max(x, 0.0F);
+  if (kind == ClassifierHead::Nonlinearity::silu) return x / (1 + std::exp(-x));
   return 0.5F * x * (1 + std::erf(x / std::numbers::sqrt2_v<float>));
 }
 

@@ -22,7 +22,7 @@ struct DenseLayer {
 /// are left out where their weights are empty.
 struct ClassifierHead {
   enum class Pooling : std::uint8_t { none, first_token, mean };
-  enum class Nonlinearity : std::uint8_t { tanh, relu, gelu };
+  enum class Nonlinearity : std::uint8_t { tanh, relu, gelu, silu };
 
   std::vector<std::string> labels = {};
   bool multi_label = false;  ///< each label has its own sigmoid, instead of a shared softmax

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "model/files/encoder_config.hpp"
 #include "model/files/hf_rope.hpp"
 #include "model/files/json.hpp"
 #include "model/files/model_family.hpp"
@@ -145,22 +146,14 @@ std::optional<std::uint64_t> first_of(const std::vector<std::uint64_t>& ids) {
 
 /// Which blocks have a window: a list, or in older files the distance of those that have none.
 Result<std::vector<bool>> read_windowed_blocks(const JsonObject& config, std::size_t blocks) {
-  const Json* layers = config.find("layer_types");
-  if (layers == nullptr) {
+  if (config.find("layer_types") == nullptr) {
     constexpr const char* key = "sliding_window_pattern";
     HIPPOCRYPT_TRY(const auto newer, config.unsigned_or("_sliding_window_pattern", 6));
     HIPPOCRYPT_TRY(const auto period, config.unsigned_or(key, newer));
     if (period == 0) return config.wrong(key, "above 0");
     return all_but_every(period, blocks);
   }
-  const std::string wanted = "a list of sliding_attention and full_attention, one per layer";
-  if (!layers->is_array() || layers->size() != blocks) return config.wrong("layer_types", wanted);
-  std::vector<bool> out;
-  for (const Json& layer : *layers) {
-    if (layer != windowed_layer && layer != whole_layer) return config.wrong("layer_types", wanted);
-    out.push_back(layer == windowed_layer);
-  }
-  return out;
+  return read_layer_types(config, blocks);
 }
 
 /// Sets query_scalar and sliding_window of `literal`, whose blocks are known; rope_theta of the
@@ -222,6 +215,8 @@ const char* torch_dtype(TensorDtype dtype) {
 
 Result<HfConfig> parse_hf_config(std::string_view text, const std::string& source) {
   HIPPOCRYPT_TRY(const JsonObject whole, JsonObject::parse(text, source));
+  if (const EncoderFamily family = encoder_family_in(whole); family != EncoderFamily::none)
+    return read_encoder_config(whole, family);
   HIPPOCRYPT_TRY(const JsonObject config, language_config(whole));
   HfConfig out;
   HIPPOCRYPT_TRY(const std::string type, config.text("model_type"));

@@ -17,7 +17,7 @@ namespace hippocrypt::model {
 struct HfConfig {
   /// Meaningful only when `unsupported` is empty; not yet checked by ModelConfig.
   ModelLiteral literal;
-  bool is_known = false;  ///< the model_type; of others nothing but that is worth saying
+  bool is_known = false;  ///< a decoder's model_type; of others nothing but that is worth saying
   SpecialTokenIds tokens;
   /// What this model needs that we do not have, one phrase each; empty when there is nothing.
   std::vector<std::string> unsupported;

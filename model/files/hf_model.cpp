@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "base/file.hpp"
+#include "model/files/encoder_model.hpp"
 #include "model/files/hf_config.hpp"
 #include "model/files/hf_rope.hpp"
 #include "model/files/hf_shards.hpp"
@@ -101,6 +102,10 @@ Result<Model> load_model_folder(const std::filesystem::path& folder,
             "use it with an encrypted backend and a blind server, or use the whole model here"};
   }
   HIPPOCRYPT_TRY(HfConfig config_file, read_config(folder));
+  if (config_file.literal.is_encoder()) {
+    HIPPOCRYPT_TRY(const ModelConfig config, load_folder_config(folder));
+    return load_encoder(folder, config, sink, shard_limit_bytes);
+  }
   auto opened = HfShards::open(folder, shard_limit_bytes);
   // The headers may add reasons; without them, report what config.json alone says.
   std::vector<std::string> reasons = std::move(config_file.unsupported);
@@ -173,6 +178,7 @@ ModelTensor find_model_tensor(Model& model, std::string_view name) {
 
 Status save_model_folder(const Model& model, const std::filesystem::path& folder,
                          const SaveModelOptions& options) {
+  HIPPOCRYPT_CHECK(!model.config->is_encoder(), "only decoders are written");
   HIPPOCRYPT_TRY(const ModelConfig described, without_divisors(model.config, folder));
   std::vector<NamedTensor> tensors;
   std::deque<std::vector<float>> gains;  // tensors look into them

@@ -67,6 +67,18 @@ bool gives_divisors(const ModelLiteral& literal, const RopeScaling& candidate) {
 
 }  // namespace
 
+Result<std::vector<bool>> read_layer_types(const JsonObject& config, std::size_t blocks) {
+  HIPPOCRYPT_TRY(const Json* layers, config.require("layer_types"));
+  const std::string wanted = "a list of sliding_attention and full_attention, one per layer";
+  if (!layers->is_array() || layers->size() != blocks) return config.wrong("layer_types", wanted);
+  std::vector<bool> out;
+  for (const Json& layer : *layers) {
+    if (layer != windowed_layer && layer != whole_layer) return config.wrong("layer_types", wanted);
+    out.push_back(layer == windowed_layer);
+  }
+  return out;
+}
+
 Status read_hf_rope(const JsonObject& config, ModelLiteral& literal, Reasons& unsupported) {
   HIPPOCRYPT_TRY(literal.rope_theta, config.number_or("rope_theta", literal.rope_theta));
   HIPPOCRYPT_TRY_VOID(read_partial_factor(config, unsupported));

@@ -28,4 +28,7 @@ Json render_hf_rope(const RopeScaling& scaling);
 /// linear factor, that give the divisors to 1e-4. Errors: unsupported (there are none).
 Result<RopeScaling> rope_without_divisors(const ModelLiteral& literal);
 
+/// Returns which layers have a sliding window, by "layer_types". Errors: malformed.
+Result<std::vector<bool>> read_layer_types(const JsonObject& config, std::size_t blocks);
+
 }  // namespace hippocrypt::model

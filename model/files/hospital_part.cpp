@@ -40,7 +40,10 @@ Status for_each_client_tensor(const ModelConfig& config, Client& client, const V
                                 std::span{client.of(vector).at(block)}, Shape{size}));
     }
   }
-  HIPPOCRYPT_TRY_VOID(visit("final_norm", std::span{client.final_norm}, Shape{config->hidden}));
+  for (const ModelVector vector : model_vectors) {
+    const std::uint64_t size = size_of(vector, config);
+    if (size > 0) HIPPOCRYPT_TRY_VOID(visit(to_string(vector), std::span{client.of(vector)}, Shape{size}));
+  }
   if (config->tied_head) return Ok{};
   return visit("head", client.head.values(), vocab_shape);
 }
@@ -113,7 +116,7 @@ Result<ClientWeights> read_part_client(SafetensorsFile& file, const ModelConfig&
     const std::size_t size = size_of(vector, config);
     if (size > 0) client.of(vector).assign(config->blocks, std::vector<float>(size));
   }
-  client.final_norm.resize(config->hidden);
+  for (const ModelVector vector : model_vectors) client.of(vector).resize(size_of(vector, config));
   HIPPOCRYPT_TRY_VOID(for_each_client_tensor(
       config, client, [&](const std::string& name, std::span<float> out, const auto&) -> Status {
         return out.empty() ? check_mapped_table(file, path, name) : file.read_into(name, out);
@@ -139,7 +142,7 @@ Status save_hospital_part(const ModelConfig& config, const ClientWeights& client
                  "model as a folder (hippocrypt model smooth --strength 0), serve that, and make "
                  "the hospital's part from it"};
   }
-  for (const char* weights : {"model.safetensors", "model.safetensors.index.json"}) {
+  for (const char* weights : {"model.safetensors", "model.safetensors.index.json", "pytorch_model.bin", "pytorch_model.bin.index.json"}) {
     if (!is_there(folder / weights)) continue;
     return Error{Errc::invalid_config, folder.string() +
                                            ": holds a whole model; write to another "
@@ -165,8 +168,10 @@ Status save_hospital_part(const ModelConfig& config, const ClientWeights& client
                        residual.values.values()});
   }
   HIPPOCRYPT_TRY_VOID(write_safetensors(folder / tensors_name, std::move(tensors)));
+  if (!config->is_encoder()) {
   const std::string text = render_hf_config(config, tokens, TensorDtype::f32);
   HIPPOCRYPT_TRY_VOID(write_file_atomically(folder / "config.json", as_bytes(text)));
+}
   const std::string facts = json_text({{"version", hospital_part_version},
                                        {"exact_channels", part.exact_channels},
                                        {"weights", to_hex(part.weights)},

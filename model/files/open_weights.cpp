@@ -5,6 +5,8 @@
 
 #include "base/file.hpp"
 #include "model/core/model_fingerprint.hpp"
+#include "model/core/encoder_family.hpp"
+#include "model/files/encoder_model.hpp"
 #include "model/files/foreign_model.hpp"
 #include "model/files/gguf/gguf_model.hpp"
 #include "model/files/hf_model.hpp"
@@ -29,6 +31,33 @@ Result<Model> open_weights(const std::string& spec, const BlockSink& sink) {
   if (!is_gguf_file(path)) return load_model_folder(path, default_safetensors_limit_bytes, sink);
   HIPPOCRYPT_TRY(const GgufFile file, GgufFile::open(path));
   return load_gguf_model(file, 2, sink);
+}
+
+Result<ModelConfig> open_first_config(const std::string& spec, std::size_t layers) {
+  HIPPOCRYPT_TRY(ModelConfig config, open_config(spec));
+  if (layers == 0) return config;
+  if (config->is_encoder()) return first_layers(config, layers);
+  return Error{Errc::unsupported, spec + " is a decoder, which needs all its layers; open it whole"};
+}
+
+Result<Model> open_first_layers(const std::string& spec, std::size_t layers, const BlockSink& sink) {
+  if (layers == 0) return open_weights(spec, sink);
+  HIPPOCRYPT_TRY(const ModelConfig config, open_first_config(spec, layers));
+  HIPPOCRYPT_TRY(const std::filesystem::path folder, locate_model(spec));
+  return load_encoder(folder, config, sink);
+}
+
+bool is_encoder(const std::string& spec) {
+  const auto path = locate_model(spec);
+  if (spec.empty() || !path) return false;
+  const auto config = load_folder_config(*path);
+  return config && (*config)->is_encoder();
+}
+
+Status expect_decoder(const std::string& spec, std::string_view work) {
+  if (!is_encoder(spec)) return {};
+  return Error{Errc::unsupported, hub_name_of(spec).value_or(spec) + " is an encoder, which cannot " + std::string{work} +
+      "; use a fine-tuned encoder with `hippocrypt extract` or `hippocrypt classify`, or choose a decoder such as HuggingFaceTB/SmolLM2-135M"};
 }
 
 namespace {

@@ -21,6 +21,20 @@ Result<std::filesystem::path> locate_model(const std::string& spec);
 /// check_model_place, load_model_folder and load_gguf_model.
 Result<Model> open_weights(const std::string& spec, const BlockSink& sink = {});
 
+/// Returns the shape of an encoder that stops after `layers` layers; 0 stands for the whole of any
+/// model. Errors: those of open_config and first_layers; unsupported (a decoder).
+Result<ModelConfig> open_first_config(const std::string& spec, std::size_t layers);
+
+/// Reads only the weights of that shape. Errors: those of open_first_config and open_weights.
+Result<Model> open_first_layers(const std::string& spec, std::size_t layers, const BlockSink& sink = {});
+
+/// Returns false also for a model that cannot be opened.
+bool is_encoder(const std::string& spec);
+
+/// Refuses an encoder, which cannot do `work` (such as "be trained"), and says what to use instead.
+/// Whatever else is wrong with a model is left to whoever opens it. Errors: unsupported.
+Status expect_decoder(const std::string& spec, std::string_view work);
+
 /// The name of its frozen weights (model_fingerprint), with or without the output head among them.
 /// They are read block by block, and never in memory together. Errors: those of open_weights.
 Result<Hash256> open_fingerprint(const std::string& spec, bool with_head);

@@ -41,7 +41,7 @@ std::string_view norm_name(BlockVector norm, bool has_post_norms) {
       return "post_attention_layernorm.weight";
     case BlockVector::post_ffn_norm:
       return "post_feedforward_layernorm.weight";
-    case BlockVector::qkv_bias:
+    default:
       break;
   }
   check_failed(__FILE__, __LINE__, "a bias has the name of its matrix");

@@ -76,7 +76,8 @@ Result<ModelBundle> open_bundle(const std::string& spec, Result<ModelText> text,
 
 }  // namespace
 
-Result<ModelBundle> open_model(const std::string& spec) {
+Result<ModelBundle> open_model(const std::string& spec, std::size_t layers) {
+  if (layers > 0) return open_bundle(spec, open_model_text(spec), [&] { return open_first_layers(spec, layers); });
   HIPPOCRYPT_TRY(const std::filesystem::path path, locate_model(spec));
   HIPPOCRYPT_TRY_VOID(check_model_place(path));
   if (!is_gguf_file(path)) {
@@ -103,10 +104,10 @@ Result<ModelBundle> open_hospital_model(const std::string& spec) {
 
 Result<ModelBundle> open_model_packed(const std::string& spec, const PackingOptions& options) {
   // The loaders know more about what is wrong with a model than its configuration shows.
-  const auto config = open_config(spec);
+  const auto config = open_first_config(spec, options.layers);
   if (!config || !(*config)->foreign.empty() || !gains_by_packing(*config) ||
       is_hospital_part(spec))
-    return open_model(spec);
+    return open_model(spec, options.layers);
   HIPPOCRYPT_TRY(const std::filesystem::path path, locate_model(spec));
   HIPPOCRYPT_TRY(ModelText text, open_model_text(spec));
   HIPPOCRYPT_TRY(PackedModel packed, open_packed_weights(path, *config, options));
@@ -142,6 +143,7 @@ Result<ModelText> open_model_text(const std::string& spec) {
   HIPPOCRYPT_TRY(ModelText text, read());
   const Status fits = check_vocabulary(spec, text.tokenizer, config->vocab);
   if (fits) return text;
+  if (config->is_encoder()) return fits.error();
   // The tokenizer may be right and config.json wrong, which only the weights can tell.
   if (const auto shards = HfShards::open(path, default_safetensors_limit_bytes)) {
     const std::array<std::uint64_t, 2> shape{config->vocab, config->hidden};

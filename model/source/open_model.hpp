@@ -37,8 +37,8 @@ struct ModelBundle {
 /// `spec` is a Hugging Face folder with config.json, safetensors and a tokenizer, a GGUF file, or
 /// "ollama:NAME[:TAG]". Errors: those of open_weights, read_folder_tokenizer, read_gguf_vocabulary,
 /// tokenizer_from_gguf and read_ollama_template; mismatch when the model has no embedding
-/// for tokens other than added ones.
-Result<ModelBundle> open_model(const std::string& spec);
+/// for tokens other than added ones. An encoder stops after `layers` layers, unless that is 0.
+Result<ModelBundle> open_model(const std::string& spec, std::size_t layers = 0);
 
 /// The same, or the folder of a hospital's part, for those who need no frozen matrices. Errors:
 /// also those of load_hospital_part.

@@ -25,6 +25,7 @@ struct PackingOptions {
   OnNotice note = {};
   /// Is asked after each layer whether to give up. It may be empty.
   std::function<bool()> is_stopped = {};
+  std::size_t layers = 0;  ///< after which an encoder stops; 0: all
 };
 
 /// Maps the packed form of the model at `place`, a folder or a GGUF file of this shape. It is made

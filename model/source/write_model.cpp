@@ -5,6 +5,7 @@
 
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
+#include "model/files/encoder_head.hpp"
 #include "model/files/gguf/gguf_file.hpp"
 #include "model/files/json.hpp"
 #include "model/files/ollama_store.hpp"
@@ -20,10 +21,10 @@ constexpr const char* tokenizer_name = "tokenizer.json";
 constexpr const char* tokenizer_config_name = "tokenizer_config.json";
 constexpr const char* generation_name = "generation_config.json";
 /// What other software looks for beside the weights, besides config.json.
-constexpr std::array<const char*, 10> text_files = {
+constexpr std::array<const char*, 12> text_files = {
     tokenizer_name,  tokenizer_config_name, "special_tokens_map.json", "tokenizer.model",
     generation_name, "chat_template.jinja", "chat_template.json",      "added_tokens.json",
-    "vocab.json",    "merges.txt"};
+    "vocab.json",    "merges.txt", "vocab.txt", "sentencepiece.bpe.model"};
 
 /// Where a bundle came from.
 struct Source {
@@ -138,6 +139,11 @@ Result<std::vector<std::string>> write_hospital_part(const ModelBundle& bundle,
   HIPPOCRYPT_TRY(const Source source, open_source(bundle));
   HIPPOCRYPT_TRY_VOID(
       save_hospital_part(bundle.model.config, bundle.model.client, part, bundle.special, out));
+  if (bundle.model.config->is_encoder()) {
+    HIPPOCRYPT_TRY_VOID(copy_classifier_head(source.path, out));
+    HIPPOCRYPT_TRY(const Json config, read_json(source.path / config_name));
+    HIPPOCRYPT_TRY_VOID(write_json(config, out / config_name));
+  }
   return write_text_files(bundle, source, out);
 }
 

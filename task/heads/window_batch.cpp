@@ -13,7 +13,7 @@ Result<std::size_t> longest_encoder_window(const model::ModelConfig& config,
                "config.json and the tokenizer that were saved with these weights"};
 }
 
-Status pack_windows(const model::Tokenizer& tokenizer, const Request& request,
+Status pack_windows(const model::Tokenizer& tokenizer, const Request& request, std::size_t batches,
                     std::span<const Document> documents, const WindowBatchSink& sink,
                     ProgressListener& progress, const std::atomic<bool>& stop) {
   const TokenIds &prefix = tokenizer.parts().prefix, &suffix = tokenizer.parts().suffix;
@@ -33,8 +33,8 @@ Status pack_windows(const model::Tokenizer& tokenizer, const Request& request,
       TokenIds tokens = prefix;
       std::ranges::copy(cut->tokens_of(w), std::back_inserter(tokens));
       std::ranges::copy(suffix, std::back_inserter(tokens));
-      if (packed.windows.size() == request.batch ||
-          packed.batch.tokens.size() + tokens.size() > most_packed_tokens) {
+      if (packed.windows.size() == batches * request.batch ||
+          packed.batch.tokens.size() + tokens.size() > batches * most_packed_tokens) {
         HIPPOCRYPT_TRY_VOID(flush());
       }
       packed.windows.push_back({d, w, cut, packed.batch.tokens.size() + prefix.size()});

@@ -9,8 +9,13 @@
 
 namespace hippocrypt::task {
 
-/// A micro-batch has at most so many tokens, unless it is a single window.
+/// A batch has at most so many tokens, unless it is a single window.
 inline constexpr std::size_t most_packed_tokens = 2048;
+
+/// Returns how many batches are packed together. Local threads each take their own windows.
+inline std::size_t parallel_window_batches(std::size_t threads, bool has_server) {
+  return has_server ? 1 : std::min<std::size_t>(threads, 16);
+}
 
 /// Returns the most tokens of a document that fit between the tokenizer's prefix and suffix.
 /// Errors: mismatch (none do).
@@ -32,10 +37,10 @@ struct WindowBatch {
 };
 using WindowBatchSink = std::function<Status(const WindowBatch&)>;
 
-/// Calls `sink` with all windows of request.task.window tokens, in order and at most request.batch
-/// at a time, and advances `progress` by one for each document. A blank document has no window.
+/// Calls `sink` with all windows of request.task.window tokens, in order and at most
+/// `batches` batches of request.batch at a time, and advances `progress` by one for each document. A blank document has no window.
 /// Errors: cancelled; those of the tokenizer and of `sink`.
-Status pack_windows(const model::Tokenizer& tokenizer, const Request& request,
+Status pack_windows(const model::Tokenizer& tokenizer, const Request& request, std::size_t batches,
                     std::span<const Document> documents, const WindowBatchSink& sink,
                     ProgressListener& progress, const std::atomic<bool>& stop);
 

@@ -33,6 +33,7 @@ class GuardedEngine final : public GradientEngine {
 }  // namespace
 
 Status check_engine(const FederationConfig& config) {
+  HIPPOCRYPT_TRY_VOID(model::expect_decoder(config.model.path.string(), "be trained"));
   if (!config.encryption.engine.is_external()) {
     const auto shape = model::open_config(config.model.path.string());
     if (!shape || (*shape)->foreign.empty()) return {};  // Opening the model reports other errors.

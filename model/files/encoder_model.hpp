@@ -1,0 +1,14 @@
+#pragma once
+// Reads the weights of an encoder from its Hugging Face folder.
+
+#include "model/files/hf_model.hpp"
+
+namespace hippocrypt::model {
+
+/// Reads only the layers of `config`, which is the folder's or its first_layers(). Heads are left
+/// out. Errors: those of load_model_folder.
+Result<Model> load_encoder(const std::filesystem::path& folder, const ModelConfig& config,
+                           const BlockSink& sink = {},
+                           std::uint64_t shard_limit_bytes = default_safetensors_limit_bytes);
+
+}  // namespace hippocrypt::model
