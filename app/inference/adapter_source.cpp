@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "app/common/run_lookup.hpp"
 #include "app/inference/run_checkpoint.hpp"
 #include "app/runs/invocation.hpp"
 #include "base/file.hpp"
@@ -46,11 +47,10 @@ Status settle_adapter(ModelOptions& options) {
     return Error{Errc::not_found,
                  options.adapter + " is a folder" + kept_checkpoints_advice(folder.parent_path())};
   }
-  const bool is_run =
-      !given.empty() && is_there(given / "run.json") && !is_there(given / "adapter_config.json");
+  const bool is_run = !given.empty() && !is_there(given / "adapter_config.json") &&
+                      find_run(options.adapter).has_value();
   if (!is_run && options.run.empty()) return {};
-  HIPPOCRYPT_TRY(const auto run,
-                 federation::find_run_folder(is_run ? options.adapter : options.run));
+  HIPPOCRYPT_TRY(const auto run, find_run(is_run ? options.adapter : options.run));
   if (!is_there(run / "adapter" / "adapter_config.json")) {
     return Error{Errc::not_found, run.string() + " has no adapter, because it has not finished" +
                                       kept_checkpoints_advice(run)};
@@ -71,7 +71,7 @@ std::vector<std::string> base_model_names(const std::filesystem::path& adapter,
     const auto of_run = federation::read_adapter_record(run);
     if (of_run && *of_run && is_there((*of_run)->base_path)) {
       names.push_back((*of_run)->base_path);
-    } else if (const auto config = config_of_run(run, {})) {
+    } else if (const auto config = config_with_notes_of(run)) {
       names.push_back(config->model.path.string());  // The whole project may have moved.
     }
   }

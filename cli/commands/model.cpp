@@ -18,6 +18,7 @@
 #include "cli/commands/read_input.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
+#include "cli/support/progress.hpp"
 #include "federation/client/backend/own_check_key.hpp"
 #include "federation/common/federation_config.hpp"
 #include "model/files/home_blocks.hpp"

@@ -41,7 +41,12 @@ std::string_view norm_name(BlockVector norm, bool has_post_norms) {
       return "post_attention_layernorm.weight";
     case BlockVector::post_ffn_norm:
       return "post_feedforward_layernorm.weight";
-    default:
+    case BlockVector::qkv_bias:
+    case BlockVector::out_bias:
+    case BlockVector::gate_up_bias:
+    case BlockVector::down_bias:
+    case BlockVector::attention_norm_bias:
+    case BlockVector::ffn_norm_bias:
       break;
   }
   check_failed(__FILE__, __LINE__, "a bias has the name of its matrix");
