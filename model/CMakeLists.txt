@@ -7,7 +7,8 @@ hippocrypt_library(model_files
 hippocrypt_library(model_text
   VECTORIZED inference/sequence_writer.cpp inference/token_filter.cpp
   HOT tokenizer/added_tokens.cpp tokenizer/ascii_words.cpp tokenizer/bpe_trainer.cpp tokenizer/encoder.cpp
-      tokenizer/merge_table.cpp tokenizer/pretokenizer.cpp tokenizer/token_index.cpp tokenizer/tokenizer.cpp
+      tokenizer/merge_table.cpp tokenizer/pieces tokenizer/pretokenizer.cpp tokenizer/token_index.cpp
+      tokenizer/tokenizer.cpp
   COLD tokenizer inference source engine
   LIBS model_files PRIVATE PkgConfig::PCRE2 PkgConfig::UTF8PROC)
 hippocrypt_library(model_core VECTORIZED . LIBS base)

@@ -11,6 +11,7 @@
 #include "base/file_lock.hpp"
 #include "model/files/foreign_model.hpp"
 #include "model/files/hf_config.hpp"
+#include "model/files/hf_shards.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/json.hpp"
 
@@ -20,8 +21,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* hub_config = "config.json";
-constexpr const char* hub_weights = "model.safetensors";
-constexpr const char* hub_index = "model.safetensors.index.json";
 constexpr std::size_t max_hub_json_bytes = std::size_t{16} << 20;
 /// These are fetched where the model has them.
 constexpr std::array optional_hub_files = {"generation_config.json",  "tokenizer_config.json",
@@ -48,13 +47,15 @@ class SnapshotDownload {
   }
 
   Result<DownloadedModel> run() {
-    HIPPOCRYPT_TRY_VOID(check_listed_files());
-    HIPPOCRYPT_TRY_VOID(fetch_config());
-    HIPPOCRYPT_TRY_VOID(fetch(has("tokenizer.json") ? "tokenizer.json" : "tokenizer.model"));
+    HIPPOCRYPT_TRY(const std::string weights_or_index, choose_weights());
+    if (!has(hub_config)) return lacks(hub_config);
+    HIPPOCRYPT_TRY(const auto tokenizer, choose_tokenizer());
+    HIPPOCRYPT_TRY_VOID(fetch_config(tokenizer.front().starts_with("vocab.")));
+    for (const std::string& name : tokenizer) HIPPOCRYPT_TRY_VOID(fetch(name));
     for (const char* name : optional_hub_files) {
       if (has(name)) HIPPOCRYPT_TRY_VOID(fetch(name));
     }
-    HIPPOCRYPT_TRY(const auto weights, weight_files());
+    HIPPOCRYPT_TRY(const auto weights, weight_files(weights_or_index));
     for (const std::string& name : weights) HIPPOCRYPT_TRY_VOID(fetch(name));
     HIPPOCRYPT_TRY_VOID(create_cache_folder(out_.snapshot));
     for (const HubFile* file : unlinked_) HIPPOCRYPT_TRY_VOID(link(*file));
@@ -67,43 +68,53 @@ class SnapshotDownload {
 
   Error lacks(const std::string& what) const {
     return {Errc::unsupported, client_.name() + " has no " + what +
-                                   "; choose a model with config.json, safetensors and a "
+                                   "; choose a model with config.json, weights and a "
                                    "tokenizer, or download a GGUF file yourself and give its path"};
   }
 
-  Status check_listed_files() const {
-    if (!has(hub_weights) && !has(hub_index)) return lacks(hub_weights);
-    if (!has(hub_config)) return lacks(hub_config);
-    if (!has("tokenizer.json") && !has("tokenizer.model")) return lacks("tokenizer.json");
-    return {};
+  /// Returns the file that holds or names the one copy of the weights that a model is opened with.
+  Result<std::string> choose_weights() const {
+    for (const char* name : model::weight_file_names) {
+      if (has(name)) return std::string{name};
+    }
+    return lacks("model.safetensors or pytorch_model.bin");
   }
 
-  /// Refuses a model that cannot be opened before its weights are fetched.
-  Status fetch_config() {
+  Result<std::vector<std::string>> choose_tokenizer() const {
+    for (const char* name : {"tokenizer.json", "tokenizer.model", "vocab.txt"}) {
+      if (has(name)) return std::vector<std::string>{name};
+    }
+    if (!has("vocab.json") || !has("merges.txt")) return lacks("tokenizer.json or vocab.txt");
+    return std::vector<std::string>{"vocab.json", "merges.txt"};
+  }
+
+  /// Refuses a model that cannot be opened before its weights are fetched. Only an encoder's
+  /// tokenizer can be made from a bare vocabulary.
+  Status fetch_config(bool has_bare_vocabulary) {
     HIPPOCRYPT_TRY(const fs::path path, fetch(hub_config));
     HIPPOCRYPT_TRY(const std::string text, read_text_file(path, max_hub_json_bytes));
     HIPPOCRYPT_TRY(const auto config,
                    model::parse_hf_config(text, client_.name() + "/" + hub_config));
-    if (config.unsupported.empty()) return {};
     HIPPOCRYPT_TRY(const auto json, model::JsonObject::parse(text, hub_config));
+    if (has_bare_vocabulary && model::is_causal_model(json)) return lacks("tokenizer.json");
+    if (config.unsupported.empty()) return {};
     if (model::is_causal_model(json)) return {};  // The PyTorch engine can open it.
     return Error{Errc::unsupported,
                  fmt::format("{} needs what is not supported: {}; choose another model",
                              client_.name(), fmt::join(config.unsupported, ", "))};
   }
 
-  Result<std::set<std::string>> weight_files() {
-    if (has(hub_weights)) return std::set<std::string>{hub_weights};
-    HIPPOCRYPT_TRY(const fs::path path, fetch(hub_index));
+  Result<std::set<std::string>> weight_files(const std::string& chosen) {
+    if (!chosen.ends_with(".json")) return std::set<std::string>{chosen};
+    HIPPOCRYPT_TRY(const fs::path path, fetch(chosen));
     HIPPOCRYPT_TRY(const std::string text, read_text_file(path, max_hub_json_bytes));
-    HIPPOCRYPT_TRY(const auto index,
-                   model::JsonObject::parse(text, client_.name() + "/" + hub_index));
+    HIPPOCRYPT_TRY(const auto index, model::JsonObject::parse(text, client_.name() + "/" + chosen));
     HIPPOCRYPT_TRY(const auto tensors, index.object("weight_map"));
     std::set<std::string> shards;
     for (const model::Json& shard : tensors.json()) {
       const std::string name = shard.is_string() ? shard.get<std::string>() : "";
-      if (!name.ends_with(".safetensors") || !has(name)) {
-        return lacks("safetensors file '" + model::shortened(name) + "', which its index names");
+      if (!(name.ends_with(".safetensors") || name.ends_with(".bin")) || !has(name)) {
+        return lacks("weights file '" + model::shortened(name) + "', which its index names");
       }
       shards.insert(name);
     }

@@ -88,7 +88,9 @@ Status remove_file(const std::filesystem::path& path) {
 }  // namespace
 
 Status HfShards::add_shard(const std::filesystem::path& path, std::uint64_t limit_bytes) {
-  HIPPOCRYPT_TRY(SafetensorsFile file, SafetensorsFile::open(path, limit_bytes));
+  HIPPOCRYPT_TRY(SafetensorsFile file, path.extension() == ".bin"
+                                           ? SafetensorsFile::open_pytorch(path, limit_bytes)
+                                           : SafetensorsFile::open(path, limit_bytes));
   for (const auto& [name, info] : file.tensors()) {
     if (!file_of_tensor_.emplace(name, files_.size()).second) {
       return Error{Errc::malformed, path.string() + ": tensor " + name + " is in two files"};
@@ -103,8 +105,9 @@ Status HfShards::add_shard(const std::filesystem::path& path, std::uint64_t limi
   return {};
 }
 
-Status HfShards::read_index(const std::filesystem::path& folder, std::uint64_t limit_bytes) {
-  const auto path = folder / index_name;
+Status HfShards::read_index(const std::filesystem::path& folder, const char* index_file,
+                            std::uint64_t limit_bytes) {
+  const auto path = folder / index_file;
   HIPPOCRYPT_TRY(const JsonObject index, JsonObject::read(path, max_index_json_bytes));
   HIPPOCRYPT_TRY(const JsonObject map, index.object("weight_map"));
   std::set<std::string> names;
@@ -142,11 +145,14 @@ Result<HfShards> HfShards::open(const std::filesystem::path& folder,
                                 std::uint64_t shard_limit_bytes) {
   HfShards out;
   out.folder_ = folder.string();
-  const bool one_file = is_there(folder / single_name);
-  if (!one_file && !is_there(folder / index_name)) return missing_weights(folder);
-  HIPPOCRYPT_TRY_VOID(one_file ? out.add_shard(folder / single_name, shard_limit_bytes)
-                               : out.read_index(folder, shard_limit_bytes));
-  return out;
+  for (const char* name : weight_file_names) {
+    if (!is_there(folder / name)) continue;
+    HIPPOCRYPT_TRY_VOID(std::string_view{name}.ends_with(".json")
+                            ? out.read_index(folder, name, shard_limit_bytes)
+                            : out.add_shard(folder / name, shard_limit_bytes));
+    return out;
+  }
+  return missing_weights(folder);
 }
 
 Status HfShards::expect(const std::string& name, std::span<const std::uint64_t> shape) const {

@@ -1,6 +1,7 @@
 #pragma once
-// The tensors of a model folder, whether in one safetensors file or in several with an index.
+// The tensors of a model folder, whether in one file or in several with an index.
 
+#include <array>
 #include <cstdint>
 #include <filesystem>
 #include <map>
@@ -14,11 +15,15 @@
 
 namespace hippocrypt::model {
 
+/// The first of these files that a folder has holds its weights, or names their shards.
+inline constexpr std::array weight_file_names{"model.safetensors", "model.safetensors.index.json",
+                                              "pytorch_model.bin", "pytorch_model.bin.index.json"};
+
 class HfShards {
  public:
-  /// Opens model.safetensors, or else the files that model.safetensors.index.json names. Errors:
-  /// those of SafetensorsFile::open, and malformed (an index that names paths, too many files, or
-  /// tensors that are elsewhere).
+  /// Opens the weights that weight_file_names leads to; shards that end in .bin are PyTorch's.
+  /// Errors: those of SafetensorsFile::open, and malformed (an index that names paths, too many
+  /// files, or tensors that are elsewhere).
   static Result<HfShards> open(const std::filesystem::path& folder,
                                std::uint64_t shard_limit_bytes);
 
@@ -37,7 +42,8 @@ class HfShards {
  private:
   HfShards() = default;
   Status add_shard(const std::filesystem::path& path, std::uint64_t limit_bytes);
-  Status read_index(const std::filesystem::path& folder, std::uint64_t limit_bytes);
+  Status read_index(const std::filesystem::path& folder, const char* index_file,
+                    std::uint64_t limit_bytes);
 
   std::string folder_;
   std::vector<SafetensorsFile> files_;

@@ -37,10 +37,6 @@ bool is_link_text(std::string_view begin) {
          });
 }
 
-bool is_pytorch(std::string_view begin) {
-  return begin.starts_with("PK\x03\x04") || begin.starts_with("\x80\x02");
-}
-
 bool is_archive(std::string_view begin) {
   constexpr std::size_t tar_mark = 257;
   return begin.starts_with("\x1F\x8B") || begin.starts_with("\x28\xB5\x2F\xFD") ||
@@ -51,6 +47,10 @@ bool is_archive(std::string_view begin) {
 }
 
 }  // namespace
+
+bool is_pytorch(std::string_view begin) {
+  return begin.starts_with("PK\x03\x04") || begin.starts_with("\x80\x02");
+}
 
 std::optional<Error> mistaken_content(std::string_view begin, const std::string& source) {
   const auto mistake = [&source](const std::string& what) {
@@ -78,8 +78,8 @@ std::optional<Error> mistaken_content(std::string_view begin, const std::string&
   }
   if (is_pytorch(begin)) {
     return mistake(
-        "is a PyTorch checkpoint, which can run code when it is opened; use the model's "
-        "safetensors, which transformers' save_pretrained writes");
+        "is a PyTorch checkpoint; name it pytorch_model.bin, and give the folder that holds it and "
+        "config.json");
   }
   if (is_archive(begin)) return mistake("is a packed archive; unpack it first");
   return {};

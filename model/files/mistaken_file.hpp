@@ -15,6 +15,9 @@ namespace hippocrypt::model {
 /// As much of a file's beginning as tells what it is.
 inline constexpr std::size_t mistaken_file_bytes = 512;
 
+/// Returns whether a file begins as those of torch.save do.
+bool is_pytorch(std::string_view begin);
+
 /// How programs end the names of what they have not finished to download.
 inline constexpr std::array<std::string_view, 5> unfinished_endings{
     ".part", ".partial", ".incomplete", ".crdownload", ".download"};

@@ -71,7 +71,8 @@ Status check_folder(const fs::path& folder) {
   if (fs::is_directory(folder / "manifests", ignored)) {
     return refuse("is an Ollama store; give the name of a model in it, as in ollama:NAME");
   }
-  const bool has_weights = !first_ending(entries, {".safetensors", "tokenizer.json"}).empty();
+  const bool has_weights =
+      !first_ending(entries, {".safetensors", "pytorch_model.bin", "tokenizer.json"}).empty();
   return refuse(has_weights ? "has no config.json; download it from where the other files are from"
                             : "has no config.json, so it is not a model's folder; give one with "
                               "config.json, safetensors and tokenizer.json, or a GGUF file");
@@ -84,7 +85,9 @@ Status check_file(const fs::path& file) {
     return Error{Errc::io, name + ": cannot open: " + std::strerror(errno)};
   }
   const fs::path folder = file.has_parent_path() ? file.parent_path() : fs::path{"."};
-  if (auto mistake = mistaken_file(file)) return *std::move(mistake);
+  const bool is_model_file =
+      file.filename() == "pytorch_model.bin" && has_file(folder, "config.json");
+  if (auto mistake = mistaken_file(file); mistake && !is_model_file) return *std::move(mistake);
   if (has_file(folder, "config.json")) {
     return Error{Errc::unsupported,
                  name + ": is one file of a model; give the model's folder, " + folder.string()};
@@ -137,7 +140,7 @@ Status check_adapter_place(const fs::path& path) {
 Error missing_weights(const fs::path& folder) {
   if (const auto name = hub_name_of(folder)) {
     return Error{Errc::not_found,
-                 folder.string() + ": has no safetensors; run: " + hub_download_command(*name)};
+                 folder.string() + ": has no weights; run: " + hub_download_command(*name)};
   }
   std::vector<fs::path> entries = entries_of(folder);
   // Where Hugging Face's own program keeps what it has not finished.
@@ -156,18 +159,18 @@ Error missing_weights(const fs::path& folder) {
   if (const auto file = first_ending(entries, {".gguf"}); !file.empty()) {
     return refuse(file, "; give this file as the model");
   }
-  if (const auto file = first_ending(entries, {".bin", ".bin.index.json", ".pt", ".pth"});
-      !file.empty()) {
+  if (const auto file = first_ending(entries, {".bin", ".pt", ".pth"}); !file.empty()) {
     return refuse(file,
-                  ", which can run code when it is opened; download the model's safetensors, or "
-                  "write them with transformers' save_pretrained");
+                  "; if this file has the weights as transformers saves them, rename it to "
+                  "pytorch_model.bin");
   }
   if (const auto file = first_ending(entries, {".safetensors"}); !file.empty()) {
     return refuse(file, "; if this file has all weights, rename it to model.safetensors");
   }
-  return Error{Errc::not_found, folder.string() +
-                                    ": has neither model.safetensors nor "
-                                    "model.safetensors.index.json; download the weights"};
+  return Error{Errc::not_found,
+               folder.string() +
+                   ": has neither model.safetensors nor "
+                   "pytorch_model.bin, nor an index of shards; download the weights"};
 }
 
 }  // namespace hippocrypt::model

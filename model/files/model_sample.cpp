@@ -55,22 +55,10 @@ bool has_sampled_row(const std::vector<std::uint64_t>& shape, std::uint64_t row)
 /// Reads the start of a row without the rest of its tensor, which may have gigabytes.
 Result<ModelSample::Values> sample_row(const SafetensorsFile& file, const TensorInfo& tensor,
                                        std::uint64_t row, float offset) {
-  HIPPOCRYPT_TRY(const SharedBytes bytes, map_file(file.source(), default_safetensors_limit_bytes));
-  ByteReader reader{*bytes};
-  HIPPOCRYPT_TRY(const auto header_bytes, reader.read<std::uint64_t>());
-  const std::size_t width = value_bytes(tensor.dtype);
-  HIPPOCRYPT_TRY_VOID(reader.take(header_bytes + tensor.begin + row * tensor.shape.back() * width));
+  std::vector<float> start(std::min<std::size_t>(sampled_values, tensor.shape.back()));
+  HIPPOCRYPT_TRY_VOID(file.read_part(tensor, row * tensor.shape.back(), start));
   ModelSample::Values values;
-  for (std::size_t i = 0; i < std::min<std::size_t>(sampled_values, tensor.shape.back()); ++i) {
-    float value = 0;
-    if (tensor.dtype == TensorDtype::f32) {
-      HIPPOCRYPT_TRY(value, reader.read<float>());
-    } else {
-      HIPPOCRYPT_TRY(const auto bits, reader.read<std::uint16_t>());
-      value = tensor.dtype == TensorDtype::f16 ? half_to_float(bits) : bfloat16_to_float(bits);
-    }
-    values.bfloat16.push_back(float_to_bfloat16(value + offset));
-  }
+  for (const float value : start) values.bfloat16.push_back(float_to_bfloat16(value + offset));
   return values;
 }
 

@@ -6,8 +6,10 @@
 #include <cstring>
 
 #include "base/file.hpp"
+#include "base/shared_bytes.hpp"
 #include "model/files/half.hpp"
 #include "model/files/mistaken_file.hpp"
+#include "model/files/pytorch/checkpoint.hpp"
 #include "model/files/safetensors_header.hpp"
 #include "model/files/tensor_values.hpp"
 
@@ -23,7 +25,6 @@ Status check_plain_file(const std::filesystem::path& path) {
   if (status.type() != std::filesystem::file_type::regular) {
     return Error{Errc::io, path.string() + ": is not a plain file"};
   }
-  if (auto mistake = mistaken_file(path)) return *std::move(mistake);
   return {};
 }
 
@@ -63,6 +64,20 @@ std::size_t value_bytes(TensorDtype dtype) {
   return dtype == TensorDtype::f32 ? 4 : 2;
 }
 
+std::uint64_t TensorInfo::count() const {
+  std::uint64_t product = 1;
+  for (const std::uint64_t size : shape) product *= size;
+  return product;
+}
+
+std::uint64_t TensorInfo::place_of(std::uint64_t index) const {
+  std::uint64_t distance = strides.empty() ? index : 0;
+  for (std::size_t i = strides.size(); i-- > 0; index /= shape[i]) {
+    distance += index % shape[i] * strides[i];
+  }
+  return begin + distance * value_bytes(dtype);
+}
+
 std::string shape_text(std::span<const std::uint64_t> shape) {
   std::string text = "(";
   for (std::size_t i = 0; i < shape.size(); ++i) {
@@ -75,6 +90,7 @@ std::string shape_text(std::span<const std::uint64_t> shape) {
 Result<SafetensorsFile> SafetensorsFile::open(const std::filesystem::path& path,
                                               std::uint64_t limit_bytes) {
   HIPPOCRYPT_TRY_VOID(check_plain_file(path));
+  if (auto mistake = mistaken_file(path)) return *std::move(mistake);
   SafetensorsFile out;
   out.source_ = path.string();
   std::error_code failure;
@@ -95,6 +111,18 @@ Result<SafetensorsFile> SafetensorsFile::open(const std::filesystem::path& path,
   out.data_begin_ = sizeof(std::uint64_t) + header_bytes;
   HIPPOCRYPT_TRY(out.tensors_,
                  parse_safetensors_header(text, file_bytes - out.data_begin_, out.source_));
+  return out;
+}
+
+Result<SafetensorsFile> SafetensorsFile::open_pytorch(const std::filesystem::path& path,
+                                                      std::uint64_t limit_bytes) {
+  HIPPOCRYPT_TRY_VOID(check_plain_file(path));
+  SafetensorsFile out;
+  out.source_ = path.string();
+  HIPPOCRYPT_TRY(const SharedBytes bytes, map_file(path, limit_bytes));
+  HIPPOCRYPT_TRY(out.tensors_, parse_pytorch_checkpoint(*bytes, out.source_));
+  out.file_.open(path, std::ios::binary);
+  if (!out.file_) return Error{Errc::io, out.source_ + ": cannot open"};
   return out;
 }
 
@@ -120,7 +148,7 @@ Status SafetensorsFile::expect(const std::string& name,
 Result<ConstMatrixView> SafetensorsFile::view_matrix(const std::string& name, ByteView file) const {
   HIPPOCRYPT_TRY(const TensorInfo* tensor, info(name));
   const std::uint64_t begin = data_begin_ + tensor->begin;
-  if (tensor->dtype != TensorDtype::f32 || tensor->shape.size() != 2 ||
+  if (tensor->dtype != TensorDtype::f32 || tensor->shape.size() != 2 || !tensor->strides.empty() ||
       begin % alignof(float) != 0 || data_begin_ + tensor->end > file.size()) {
     return Error{Errc::unsupported, source_ + ": tensor " + name +
                                         " is not an aligned F32 matrix; write the file again"};
@@ -136,10 +164,14 @@ Status SafetensorsFile::read_into(const std::string& name, std::span<float> out)
                                         "; F32, F16 or BF16 is needed"};
   }
   const std::size_t bytes_each = value_bytes(tensor->dtype);
-  const std::uint64_t count = (tensor->end - tensor->begin) / bytes_each;
+  const std::uint64_t count = tensor->count();
   if (count != out.size()) {
     return Error{Errc::mismatch, source_ + ": tensor " + name + " has " + std::to_string(count) +
                                      " values; " + std::to_string(out.size()) + " are needed"};
+  }
+  if (!tensor->strides.empty()) {
+    HIPPOCRYPT_TRY_VOID(read_part(*tensor, 0, out));
+    return check_finite({source_, name}, out);
   }
   file_.clear();
   file_.seekg(static_cast<std::streamoff>(data_begin_ + tensor->begin));
@@ -156,6 +188,24 @@ Status SafetensorsFile::read_into(const std::string& name, std::span<float> out)
     }
     if (!file_) return Error{Errc::io, source_ + ": cannot read tensor " + name};
     HIPPOCRYPT_TRY_VOID(check_finite({source_, name}, chunk, at));
+  }
+  return {};
+}
+
+Status SafetensorsFile::read_part(const TensorInfo& tensor, std::uint64_t first,
+                                  std::span<float> out) const {
+  HIPPOCRYPT_CHECK(first + out.size() <= tensor.count());
+  HIPPOCRYPT_TRY(const SharedBytes bytes, map_file(source_, SIZE_MAX));
+  if (data_begin_ + tensor.end > bytes->size()) return Error{Errc::io, source_ + ": cannot read"};
+  for (std::size_t i = 0; i < out.size(); ++i) {
+    const std::uint8_t* const value = bytes->data() + data_begin_ + tensor.place_of(first + i);
+    if (tensor.dtype == TensorDtype::f32) {
+      std::memcpy(&out[i], value, sizeof(float));
+      continue;
+    }
+    std::uint16_t narrow = 0;
+    std::memcpy(&narrow, value, sizeof narrow);
+    widen(tensor.dtype, {&narrow, 1}, out.subspan(i, 1));
   }
   return {};
 }

@@ -39,6 +39,10 @@ struct TensorInfo {
   std::uint64_t begin = 0, end = 0;
   /// The distance between neighbours in each dimension, in values; empty if they are row-major.
   std::vector<std::uint64_t> strides{};
+
+  std::uint64_t count() const;
+  /// Returns the byte at which a value begins, given its row-major index. dtype must not be other.
+  std::uint64_t place_of(std::uint64_t index) const;
 };
 
 /// "(8, 576)"
@@ -53,6 +57,10 @@ class SafetensorsFile {
   /// (header, shapes or places wrong), unsupported (a dtype that we do not know the size of).
   static Result<SafetensorsFile> open(const std::filesystem::path& path,
                                       std::uint64_t limit_bytes = default_safetensors_limit_bytes);
+  /// Opens a file of torch.save in the same way. Errors: also those of parse_pytorch_checkpoint.
+  static Result<SafetensorsFile> open_pytorch(
+      const std::filesystem::path& path,
+      std::uint64_t limit_bytes = default_safetensors_limit_bytes);
 
   const std::map<std::string, TensorInfo>& tensors() const { return tensors_; }
   const std::string& source() const { return source_; }
@@ -63,6 +71,9 @@ class SafetensorsFile {
   /// Reads the tensor `name`, which must have out.size() values, row-major, as floats. Errors:
   /// not_found, mismatch (count), unsupported (dtype), not_finite (names the tensor), io.
   Status read_into(const std::string& name, std::span<float> out);
+  /// Reads values of one of this file's tensors of floats from the row-major index `first`. They
+  /// must exist, and are not checked. Errors: io.
+  Status read_part(const TensorInfo& tensor, std::uint64_t first, std::span<float> out) const;
   /// The tensor of two dimensions `name`, (rows, cols) as the file says. Errors: as read_into, and
   /// mismatch when it has another number of dimensions.
   Result<Matrix> read_matrix(const std::string& name);

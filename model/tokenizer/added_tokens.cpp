@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <functional>
 
+#include "model/tokenizer/white_space.hpp"
+
 namespace hippocrypt::model {
 
 AddedTokens::AddedTokens(std::span<const TokenizerParts::Special> tokens) : index_{tokens.size()} {
@@ -17,6 +19,20 @@ AddedTokens::AddedTokens(std::span<const TokenizerParts::Special> tokens) : inde
     std::sort(sizes.begin(), sizes.end(), std::greater<>{});
     sizes.erase(std::unique(sizes.begin(), sizes.end()), sizes.end());
   }
+}
+
+AddedTokens::Found AddedTokens::Found::with_white_space(std::string_view text,
+                                                        std::size_t start) const {
+  Found found = *this;
+  if (found.strips_right) {
+    found.size += white_space_prefix(text.substr(found.at + found.size));
+  }
+  if (found.strips_left) {
+    const std::size_t spaces = white_space_suffix(text.substr(start, found.at - start));
+    found.at -= spaces;
+    found.size += spaces;
+  }
+  return found;
 }
 
 AddedTokens::Found AddedTokens::find(std::string_view text, std::size_t start) const {

@@ -15,7 +15,7 @@ namespace hippocrypt::model {
 
 class AddedTokens {
  public:
-  /// The contents must be distinct and not empty.
+  /// The contents must not be empty. Of equal ones, the first counts.
   explicit AddedTokens(std::span<const TokenizerParts::Special> tokens = {});
 
   struct Found {
@@ -23,6 +23,9 @@ class AddedTokens {
     std::size_t size = 0;  ///< bytes
     TokenId id = 0;
     bool strips_left = false, strips_right = false;  ///< as TokenizerParts::Special says
+
+    /// Returns it with the white space that belongs to it, from `start` on.
+    Found with_white_space(std::string_view text, std::size_t start) const;
   };
   /// The leftmost token in `text` from `start` on, of several there the longest.
   Found find(std::string_view text, std::size_t start) const;

@@ -38,24 +38,37 @@ class WordCache {
 
 class Tokenizer::Encoder {
  public:
-  /// The tables must outlive it; the texts of its stretches too.
-  Encoder(const Tables& tables, std::size_t text_bytes);
+  /// The tables and the text must outlive it. BPE is faster if it need not locate its tokens.
+  Encoder(const Tables& tables, std::string_view text, bool locates);
 
-  void append(std::span<const TokenId> ids) { ids_.insert(ids_.end(), ids.begin(), ids.end()); }
-  /// A stretch of text between added or special tokens; `at_start`: of the whole text. Errors:
-  /// limit_exceeded (PatternLimits).
-  Status append_stretch(std::string_view text, bool at_start);
-  std::vector<TokenId> take() && { return std::move(ids_); }
+  /// Appends the prefix or the suffix.
+  void append_frame(std::span<const TokenId> ids);
+  void append_added(const AddedTokens::Found& token);
+  /// A stretch between added or special tokens, from byte `offset` of the text. Errors:
+  /// limit_exceeded (PatternLimits, normalize_text).
+  Status append_stretch(std::string_view text, std::size_t offset);
+  std::vector<TokenId> take_ids() &&;
+  std::vector<LocatedToken> take_located() &&;
 
  private:
-  Status append_byte_level(std::string_view text);
-  void append_sentencepiece(std::string_view text, bool at_start);
+  void append(std::span<const TokenId> ids) { ids_.insert(ids_.end(), ids.begin(), ids.end()); }
+  /// Appends a byte-level stretch that NFC or a prefix space may change.
+  Status append_rewritten(std::string_view text, std::size_t offset);
+  Status append_byte_level(std::string_view text, std::size_t offset);
+  void append_sentencepiece(std::string_view text, std::size_t offset);
+  /// These two locate the ids that have no place yet, which are those of `text`.
+  void locate_bytes(std::string_view text, std::size_t offset);
+  void locate_spaced(std::string_view text, std::size_t offset, bool has_prefix);
+  void trim_spaces(LocatedToken& token) const;
   void append_word(std::string_view word);
   /// Merges symbols_ and the word's.
   void append_symbols_and(std::string_view word);
 
   const Tables& tables_;
-  std::vector<TokenId> ids_;
+  std::string_view text_;
+  bool locates_;
+  std::vector<LocatedToken> located_;
+  std::vector<TokenId> ids_;      ///< incomplete with WordPiece and Unigram, which always locate
   std::vector<TokenId> symbols_;  ///< of the word at hand
   WordCache cache_;
   std::deque<std::string> normalized_;  ///< texts that the cache refers to

@@ -10,6 +10,7 @@
 #include "model/tokenizer/tokenizer_components.hpp"
 #include "model/tokenizer/tokenizer_gguf.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
+#include "model/tokenizer/vocabulary_files.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -66,6 +67,7 @@ Result<TokenizerParts> read_parts(const fs::path& folder, const JsonObject& conf
     const auto text = read_text_file(json, max_tokenizer_json_bytes);
     if (text) return parse_tokenizer_json_parts(*text, json.string());
     if (text.error().code != Errc::not_found) return text.error();
+    if (has_vocabulary_files(folder, config)) return read_vocabulary_files(folder, config);
     const Error missing = missing_file(json);
     return Error{missing.code, missing.detail +
                                    "; download it from where the model is from, or write it with "
@@ -111,6 +113,7 @@ Result<Tokenizer> read_folder_tokenizer(const fs::path& folder) {
   HIPPOCRYPT_TRY(const JsonObject config, read_tokenizer_config(folder));
   HIPPOCRYPT_TRY(TokenizerParts parts, read_parts(folder, config));
   set_prefix(config, parts);
+  HIPPOCRYPT_TRY_VOID(apply_encoder_options(config, parts));
   return with_source(folder.string(), Tokenizer::create(std::move(parts)));
 }
 

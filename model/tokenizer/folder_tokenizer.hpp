@@ -11,10 +11,10 @@
 namespace hippocrypt::model {
 
 /// Reads tokenizer.json, or without one SentencePiece's tokenizer.model and the added tokens of
-/// tokenizer_config.json. Whether BOS stands before a text (parts().prefix) is as the tokenizer's
-/// own file says, unless tokenizer_config.json says otherwise (add_bos_token). Errors: not_found
-/// (neither file), those of parse_tokenizer_json, parse_sentencepiece_file and
-/// JsonObject::read.
+/// tokenizer_config.json, or else the files of vocabulary_files.hpp. Whether BOS stands before a
+/// text (parts().prefix) is as the tokenizer's own file says, unless tokenizer_config.json says
+/// otherwise (add_bos_token). Errors: not_found (none of them), those of parse_tokenizer_json,
+/// parse_sentencepiece_file and JsonObject::read.
 Result<Tokenizer> read_folder_tokenizer(const std::filesystem::path& folder);
 
 /// The Jinja text in `folder`'s chat_template.jinja, or else in its tokenizer_config.json (of

@@ -7,6 +7,9 @@
 
 namespace hippocrypt::model {
 
+/// Returns false for text that is plainly in NFC.
+bool nfc_may_change(std::string_view text);
+
 /// The text in NFC, bytes that are not UTF-8 as they are; nothing when it is in NFC already.
 std::optional<std::string> to_nfc(std::string_view text);
 

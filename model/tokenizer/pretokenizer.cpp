@@ -16,28 +16,46 @@ namespace {
 // tokenizers that publish vocabularies do not.
 #define SPACE \
   R"(\t-\r\x20\x{85}\x{A0}\x{1680}\x{2000}-\x{200A}\x{2028}\x{2029}\x{202F}\x{205F}\x{3000})"
+// Those tokenizers also know the letters and numbers of Unicode 16, while PCRE2 10.42 has
+// Unicode 14.
+#define LETTER                                                                               \
+  R"(\p{L}\x{1C89}-\x{1C8A}\x{A7CB}-\x{A7CD}\x{A7DA}-\x{A7DC}\x{105C0}-\x{105F3})"           \
+  R"(\x{10D4A}-\x{10D65}\x{10D6F}-\x{10D85}\x{10EC2}-\x{10EC4}\x{1123F}-\x{11240})"          \
+  R"(\x{11380}-\x{11389}\x{1138B}\x{1138E}\x{11390}-\x{113B5}\x{113B7}\x{113D1}\x{113D3})"   \
+  R"(\x{11BC0}-\x{11BE0}\x{11F02}\x{11F04}-\x{11F10}\x{11F12}-\x{11F33}\x{1342F})"           \
+  R"(\x{13441}-\x{13446}\x{13460}-\x{143FA}\x{16100}-\x{1611D}\x{16D40}-\x{16D6C}\x{18CFF})" \
+  R"(\x{1B132}\x{1B155}\x{1DF25}-\x{1DF2A}\x{1E030}-\x{1E06D}\x{1E4D0}-\x{1E4EB})"           \
+  R"(\x{1E5D0}-\x{1E5ED}\x{1E5F0}\x{2B739}\x{2EBF0}-\x{2EE5D}\x{31350}-\x{323AF})"
+#define NUMBER                                                                           \
+  R"(\p{N}\x{10D40}-\x{10D49}\x{116D0}-\x{116E3}\x{11BF0}-\x{11BF9}\x{11F50}-\x{11F59})" \
+  R"(\x{16130}-\x{16139}\x{16D70}-\x{16D79}\x{1CCF0}-\x{1CCF9}\x{1D2C0}-\x{1D2D3})"      \
+  R"(\x{1E4F0}-\x{1E4F9}\x{1E5F1}-\x{1E5FA})"
 #define CONTRACTION R"('s|'t|'re|'ve|'m|'ll|'d)"
-#define LLAMA3(digits)                                                                  \
-  "(?i:" CONTRACTION R"()|[^\r\n\p{L}\p{N}]?\p{L}+|)" digits R"(| ?[^\p{L}\p{N})" SPACE \
-  R"(]+[\r\n]*|[)" SPACE R"(]*[\r\n]+|[)" SPACE R"(]+(?![^)" SPACE R"(])|[)" SPACE "]+"
+#define SIGNS " ?[^" LETTER NUMBER SPACE "]+"
+#define LLAMA3(digits)                                                                        \
+  "(?i:" CONTRACTION ")|[^\r\n" LETTER NUMBER "]?[" LETTER "]+|[" NUMBER "]" digits "|" SIGNS \
+  "[\r\n]*|[" SPACE "]*[\r\n]+|[" SPACE "]+(?![^" SPACE "])|[" SPACE "]+"
 
 const char* pattern_of(SplitPattern split) {
   switch (split) {
     case SplitPattern::gpt2:  // openai/gpt-2, encoder.py
-      return CONTRACTION R"(| ?\p{L}+| ?\p{N}+| ?[^\p{L}\p{N})" SPACE R"(]+|[)" SPACE
-                         R"(]+(?![^)" SPACE R"(])|[)" SPACE "]+";
+      return CONTRACTION "| ?[" LETTER "]+| ?[" NUMBER "]+|" SIGNS "|[" SPACE "]+(?![^" SPACE
+                         "])|[" SPACE "]+";
     case SplitPattern::llama3:
-      return LLAMA3(R"(\p{N}{1,3})");
+      return LLAMA3("{1,3}");
     case SplitPattern::qwen2:
-      return LLAMA3(R"(\p{N})");
+      return LLAMA3("");
     case SplitPattern::smollm:
       // gpt2's on each stretch between digits: a digit ends white space as the end of a text does.
-      return CONTRACTION R"(| ?\p{L}+|\p{N}| ?[^\p{L}\p{N})" SPACE R"(]+|[)" SPACE
-                         R"(]+(?![^\p{N})" SPACE R"(])|[)" SPACE "]+";
+      return CONTRACTION "| ?[" LETTER "]+|[" NUMBER "]|" SIGNS "|[" SPACE "]+(?![^" NUMBER SPACE
+                         "])|[" SPACE "]+";
   }
   return "";
 }
 #undef LLAMA3
+#undef SIGNS
+#undef NUMBER
+#undef LETTER
 #undef CONTRACTION
 #undef SPACE
 

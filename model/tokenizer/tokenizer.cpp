@@ -3,9 +3,17 @@
 #include "hippocrypt/check.hpp"
 #include "model/tokenizer/encoder.hpp"
 #include "model/tokenizer/tokenizer_tables.hpp"
-#include "model/tokenizer/white_space.hpp"
 
 namespace hippocrypt::model {
+namespace {
+
+Status check_text_size(std::string_view text) {
+  if (text.size() <= max_text_bytes) return {};
+  return Error{Errc::limit_exceeded, "tokenizer: a text of " + std::to_string(text.size()) +
+                                         " bytes; the limit is " + std::to_string(max_text_bytes)};
+}
+
+}  // namespace
 
 /// Finds what divides a text: added tokens, and special ones where they count.
 class Tokenizer::Stretches {
@@ -14,26 +22,31 @@ class Tokenizer::Stretches {
       : tables_{tables},
         tokens_{options.parse_special ? tables.added_or_special : tables.added},
         text_{text},
-        plain_{options.plain_ranges} {}
+        plain_{options.plain_ranges},
+        is_framed_{options.add_special} {}
 
+  Status feed(Encoder& encoder) {
+    if (is_framed_) encoder.append_frame(tables_.parts.prefix);
+    for (std::size_t at = 0; at < text_.size();) {
+      const AddedTokens::Found found = next_token(at);
+      HIPPOCRYPT_TRY_VOID(encoder.append_stretch(text_.substr(at, found.at - at), at));
+      if (found.size > 0) encoder.append_added(found);
+      at = found.at + found.size;
+    }
+    if (is_framed_) encoder.append_frame(tables_.parts.suffix);
+    return {};
+  }
+
+ private:
   /// From `start` on, which never goes back; with the white space that belongs to it.
   AddedTokens::Found next_token(std::size_t start) {
     AddedTokens::Found found = tokens_.find(text_, start);
     while (found.size > 0 && tables_.is_special[found.id] && is_plain(found)) {
       found = tokens_.find(text_, found.at + 1);
     }
-    if (found.strips_right) {
-      found.size += white_space_prefix(text_.substr(found.at + found.size));
-    }
-    if (found.strips_left) {
-      const std::size_t size = white_space_suffix(text_.substr(start, found.at - start));
-      found.at -= size;
-      found.size += size;
-    }
-    return found;
+    return found.with_white_space(text_, start);
   }
 
- private:
   bool is_plain(const AddedTokens::Found& found) {
     while (!plain_.empty() && plain_.front().end <= found.at) plain_ = plain_.subspan(1);
     return !plain_.empty() && plain_.front().begin < found.at + found.size;
@@ -43,6 +56,7 @@ class Tokenizer::Stretches {
   const AddedTokens& tokens_;
   std::string_view text_;
   std::span<const ByteRange> plain_;  ///< those that are not behind us
+  bool is_framed_;
 };
 
 const char* to_string(TokenizerKind kind) {
@@ -58,22 +72,18 @@ Result<Tokenizer> Tokenizer::create(TokenizerParts parts) {
 const TokenizerParts& Tokenizer::parts() const { return tables_->parts; }
 
 Result<std::vector<TokenId>> Tokenizer::encode(std::string_view text, EncodeOptions options) const {
-  if (text.size() > max_text_bytes) {
-    return Error{Errc::limit_exceeded, "tokenizer: a text of " + std::to_string(text.size()) +
-                                           " bytes; the limit is " +
-                                           std::to_string(max_text_bytes)};
-  }
-  Encoder encoder{*tables_, text.size()};
-  if (options.add_special) encoder.append(parts().prefix);
-  Stretches stretches{*tables_, text, options};
-  for (std::size_t at = 0; at < text.size();) {
-    const AddedTokens::Found found = stretches.next_token(at);
-    HIPPOCRYPT_TRY_VOID(encoder.append_stretch(text.substr(at, found.at - at), at == 0));
-    if (found.size > 0) encoder.append({&found.id, 1});
-    at = found.at + found.size;
-  }
-  if (options.add_special) encoder.append(parts().suffix);
-  return std::move(encoder).take();
+  HIPPOCRYPT_TRY_VOID(check_text_size(text));
+  Encoder encoder{*tables_, text, false};
+  HIPPOCRYPT_TRY_VOID(Stretches(*tables_, text, options).feed(encoder));
+  return std::move(encoder).take_ids();
+}
+
+Result<std::vector<LocatedToken>> Tokenizer::locate(std::string_view text,
+                                                    EncodeOptions options) const {
+  HIPPOCRYPT_TRY_VOID(check_text_size(text));
+  Encoder encoder{*tables_, text, true};
+  HIPPOCRYPT_TRY_VOID(Stretches(*tables_, text, options).feed(encoder));
+  return std::move(encoder).take_located();
 }
 
 Result<std::string> Tokenizer::decode(std::span<const TokenId> ids, DecodeOptions options) const {
@@ -84,10 +94,15 @@ Result<std::string> Tokenizer::decode(std::span<const TokenId> ids, DecodeOption
                                            " is outside the vocabulary of " +
                                            std::to_string(vocab_size())};
     }
-    out += parts().tokens[id];
-    if (options.keep_special && is_special(id)) out += tables_->special_name(id);
+    std::string_view token = parts().tokens[id];
+    if (options.keep_special && is_special(id)) token = tables_->special_name(id);
+    if (is_bpe(parts().kind)) {
+      out += token;
+    } else {
+      out += piece_text(parts(), token);
+    }
   }
-  const bool has_prefix = parts().kind == TokenizerKind::sentencepiece &&
+  const bool has_prefix = parts().kind != TokenizerKind::byte_level &&
                           parts().dummy_prefix != DummyPrefix::none && !options.continues;
   if (has_prefix && out.starts_with(' ')) out.erase(0, 1);
   return out;

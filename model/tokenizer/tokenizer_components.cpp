@@ -5,45 +5,12 @@
 
 #include "base/replace_all.hpp"
 #include "model/tokenizer/chat.hpp"
+#include "model/tokenizer/component_steps.hpp"
+#include "model/tokenizer/piece_components.hpp"
 #include "model/tokenizer/piece_spelling.hpp"
 
 namespace hippocrypt::model {
 namespace {
-
-/// The component `key` as the list of its steps: none for null, the `members` of a "Sequence".
-/// Errors: malformed.
-Result<std::vector<JsonObject>> steps_of(const JsonObject& root, const std::string& key,
-                                         const std::string& members) {
-  std::vector<JsonObject> out;
-  if (root.find(key) == nullptr) return out;
-  HIPPOCRYPT_TRY(const JsonObject whole, root.object(key));
-  HIPPOCRYPT_TRY(const std::string type, whole.text("type"));
-  if (type != "Sequence") {
-    out.push_back(whole);
-    return out;
-  }
-  HIPPOCRYPT_TRY(const Json* list, whole.require(members));
-  if (!list->is_array()) return whole.wrong(members, "a list");
-  for (const Json& item : *list) {
-    HIPPOCRYPT_TRY(JsonObject member, JsonObject::of(item, whole.source() + ": " + members));
-    HIPPOCRYPT_TRY_VOID(member.text("type"));
-    out.push_back(std::move(member));
-  }
-  return out;
-}
-
-std::string type_of(const JsonObject& step) { return step.text_or("type", "").value(); }
-
-/// "the normalizer NFKC is not supported; …"
-Error unsupported_step(const JsonObject& root, const std::string& key, const JsonObject& step) {
-  return unsupported_tokenizer(root.source(), "the " + key + " " + type_of(step));
-}
-
-/// Returns whether the "pattern" is this plain text, and no regular expression.
-bool has_plain_pattern(const JsonObject& component, std::string_view text) {
-  const Json* pattern = component.find("pattern");
-  return pattern != nullptr && pattern->contains("String") && pattern->at("String") == Json(text);
-}
 
 bool is_replacement(const JsonObject& component, std::string_view from, std::string_view to) {
   return type_of(component) == "Replace" && has_plain_pattern(component, from) &&
@@ -63,22 +30,6 @@ Status check_model(const JsonObject& root, const JsonObject& bpe) {
   return {};
 }
 
-/// ByteLevel as a step of the pre_tokenizer. Returns whether it also divides text as GPT-2 does.
-Result<bool> read_byte_level_step(const JsonObject& step) {
-  HIPPOCRYPT_TRY(const bool prefix_space, step.flag_or("add_prefix_space", true));
-  if (prefix_space) return unsupported_tokenizer(step.source(), "add_prefix_space");
-  return step.flag_or("use_regex", true);
-}
-
-/// The regular expression of a Split: text, or since version 2.0 of the file an object with it.
-Result<std::string> regex_of(const JsonObject& split) {
-  HIPPOCRYPT_TRY(const JsonObject pattern, split.object("pattern"));
-  const Json* regex = pattern.find("Regex");
-  if (regex == nullptr || !regex->is_object()) return pattern.text("Regex");
-  HIPPOCRYPT_TRY(const JsonObject described, pattern.object("Regex"));
-  return described.text("pattern");
-}
-
 /// The expression with what publishers write differently, and what means the same, as in
 /// published_regex().
 std::string usual_spelling(std::string regex) {
@@ -96,7 +47,7 @@ std::string usual_spelling(std::string regex) {
 /// A Split by a regular expression that we know, every match a word.
 Result<SplitPattern> read_split(const JsonObject& split) {
   HIPPOCRYPT_TRY(const std::string regex, regex_of(split));
-  HIPPOCRYPT_TRY(const std::string behavior, split.text("behavior"));
+  HIPPOCRYPT_TRY(const std::string behavior, split.text_or("behavior", "Isolated"));
   HIPPOCRYPT_TRY(const bool invert, split.flag_or("invert", false));
   // Either way of saying that the matches, which leave nothing between them, are the words.
   if (behavior != (invert ? "Removed" : "Isolated")) {
@@ -120,7 +71,8 @@ Result<bool> take_digits(std::vector<JsonObject>& steps) {
 }
 
 /// `spells_bytes`: the model itself does what the step ByteLevel does in older files.
-Result<SplitPattern> read_pre_tokenizer(const JsonObject& root, bool spells_bytes) {
+Result<SplitPattern> read_pre_tokenizer(const JsonObject& root, bool spells_bytes,
+                                        bool& adds_prefix_space) {
   HIPPOCRYPT_TRY(auto steps, steps_of(root, "pre_tokenizer", "pretokenizers"));
   if (steps.empty()) {
     return unsupported_tokenizer(root.source(),
@@ -130,7 +82,11 @@ Result<SplitPattern> read_pre_tokenizer(const JsonObject& root, bool spells_byte
   bool divides_as_gpt2 = false;
   if (!spells_bytes) {
     if (type_of(last) != "ByteLevel") return unsupported_step(root, "pre_tokenizer", last);
-    HIPPOCRYPT_TRY(divides_as_gpt2, read_byte_level_step(last));
+    HIPPOCRYPT_TRY(adds_prefix_space, last.flag_or("add_prefix_space", true));
+    if (adds_prefix_space && steps.size() > 1) {
+      return unsupported_tokenizer(last.source(), "add_prefix_space after another step");
+    }
+    HIPPOCRYPT_TRY(divides_as_gpt2, last.flag_or("use_regex", true));
     steps.pop_back();
   }
   HIPPOCRYPT_TRY(const bool has_digits, take_digits(steps));
@@ -158,7 +114,7 @@ Status read_byte_level(const JsonObject& root, const JsonObject& bpe, TokenizerP
   HIPPOCRYPT_TRY(const auto pieces, steps_of(root, "piece_normalizer", "normalizers"));
   if (!pieces.empty()) return unsupported_step(root, "piece_normalizer", pieces.front());
   HIPPOCRYPT_TRY(const bool spells_bytes, bpe.flag_or("byte_level", false));
-  HIPPOCRYPT_TRY(parts.split, read_pre_tokenizer(root, spells_bytes));
+  HIPPOCRYPT_TRY(parts.split, read_pre_tokenizer(root, spells_bytes, parts.adds_prefix_space));
   HIPPOCRYPT_TRY(const auto decoders, steps_of(root, "decoder", "decoders"));
   if (decoders.empty())
     return unsupported_tokenizer(root.source(), "a tokenizer without a decoder");
@@ -314,32 +270,49 @@ Status read_template(const JsonObject& root, const JsonObject& processor, Tokeni
   return {};
 }
 
-/// Sets what stands round a text: the prefix and the suffix.
+/// Reads "cls" or "sep" of a BertProcessing or a RobertaProcessing.
+Status add_framing_token(const JsonObject& processor, const char* key, std::vector<TokenId>& out) {
+  HIPPOCRYPT_TRY(const Json* token, processor.require(key));
+  if (!token->is_array() || token->size() != 2 || !token->back().is_number_unsigned() ||
+      token->back().get<std::uint64_t>() >= max_vocab_size) {
+    return processor.wrong(key, "a token and its id");
+  }
+  out.push_back(token->back().get<TokenId>());
+  return {};
+}
+
+/// Sets the prefix, the suffix and how offsets are trimmed.
 Status read_post_processor(const JsonObject& root, TokenizerParts& parts) {
   HIPPOCRYPT_TRY(const auto processors, steps_of(root, "post_processor", "processors"));
   for (const JsonObject& processor : processors) {
-    // A ByteLevel post-processor changes offsets only.
-    if (type_of(processor) == "ByteLevel") continue;
-    if (type_of(processor) != "TemplateProcessing" || !parts.prefix.empty() ||
-        !parts.suffix.empty()) {
+    const std::string type = type_of(processor);
+    if (type == "ByteLevel" || type == "RobertaProcessing") {
+      HIPPOCRYPT_TRY(const bool trims, processor.flag_or("trim_offsets", true));
+      HIPPOCRYPT_TRY(const bool keeps_first, processor.flag_or("add_prefix_space", true));
+      if (trims) parts.trim = keeps_first ? OffsetTrim::all_but_first : OffsetTrim::all;
+    }
+    const bool is_first = parts.prefix.empty() && parts.suffix.empty();
+    if (is_first && type == "TemplateProcessing") {
+      HIPPOCRYPT_TRY_VOID(read_template(root, processor, parts));
+    } else if (is_first && (type == "BertProcessing" || type == "RobertaProcessing")) {
+      HIPPOCRYPT_TRY_VOID(add_framing_token(processor, "cls", parts.prefix));
+      HIPPOCRYPT_TRY_VOID(add_framing_token(processor, "sep", parts.suffix));
+    } else if (type != "ByteLevel") {
       return unsupported_step(root, "post_processor", processor);
     }
-    HIPPOCRYPT_TRY_VOID(read_template(root, processor, parts));
   }
   return {};
 }
 
-}  // namespace
+/// Early files, such as those of GPT-2, BERT and XLM-R, name no type, so their keys tell it.
+Result<std::string> tokenizer_model_type(const JsonObject& model) {
+  if (model.find("merges") != nullptr) return model.text_or("type", "BPE");
+  if (model.find("unk_id") != nullptr) return model.text_or("type", "Unigram");
+  if (model.find("max_input_chars_per_word") != nullptr) return model.text_or("type", "WordPiece");
+  return model.text("type");
+}
 
-Status read_components(const JsonObject& root, TokenizerParts& parts) {
-  if (root.find("model") == nullptr) {
-    return unsupported_tokenizer(root.source(), "a tokenizer without a model");
-  }
-  HIPPOCRYPT_TRY(const JsonObject bpe, root.object("model"));
-  // Early files, such as GPT-2's, name no type. Only BPE has merges.
-  HIPPOCRYPT_TRY(const std::string type,
-                 bpe.find("merges") != nullptr ? bpe.text_or("type", "BPE") : bpe.text("type"));
-  if (type != "BPE") return unsupported_tokenizer(root.source(), "the model " + type);
+Status read_bpe(const JsonObject& root, const JsonObject& bpe, TokenizerParts& parts) {
   HIPPOCRYPT_TRY_VOID(check_model(root, bpe));
   HIPPOCRYPT_TRY(const bool falls_back, bpe.flag_or("byte_fallback", false));
   HIPPOCRYPT_TRY(parts.ignore_merges, bpe.flag_or("ignore_merges", false));
@@ -352,6 +325,25 @@ Status read_components(const JsonObject& root, TokenizerParts& parts) {
     HIPPOCRYPT_TRY_VOID(check_sentencepiece_decoder(root, parts.dummy_prefix != DummyPrefix::none));
   } else {
     HIPPOCRYPT_TRY_VOID(read_byte_level(root, bpe, parts));
+  }
+  return {};
+}
+
+}  // namespace
+
+Status read_components(const JsonObject& root, TokenizerParts& parts) {
+  if (root.find("model") == nullptr) {
+    return unsupported_tokenizer(root.source(), "a tokenizer without a model");
+  }
+  HIPPOCRYPT_TRY(const JsonObject model, root.object("model"));
+  HIPPOCRYPT_TRY(const std::string type, tokenizer_model_type(model));
+  if (type == "BPE") {
+    HIPPOCRYPT_TRY_VOID(read_bpe(root, model, parts));
+  } else if (type == "WordPiece" || type == "Unigram") {
+    parts.kind = type == "Unigram" ? TokenizerKind::unigram : TokenizerKind::wordpiece;
+    HIPPOCRYPT_TRY(parts.pieces, read_piece_settings(root, model));
+  } else {
+    return unsupported_tokenizer(root.source(), "the model " + type);
   }
   return read_post_processor(root, parts);
 }
@@ -369,16 +361,18 @@ Status add_token_entry(const JsonObject& token, std::uint64_t id, TokenizerParts
   HIPPOCRYPT_TRY(added.strips_left, token.flag_or("lstrip", false));
   HIPPOCRYPT_TRY(added.strips_right, token.flag_or("rstrip", false));
   HIPPOCRYPT_TRY(const bool special, token.flag_or("special", false));
+  HIPPOCRYPT_TRY(added.normalized, token.flag_or("normalized", !special));
   const bool is_special = special || is_turn_marker(added.content);
   (is_special ? parts.specials : parts.added).push_back(std::move(added));
   return {};
 }
 
 Error unsupported_tokenizer(const std::string& source, const std::string& what) {
-  return Error{Errc::unsupported,
-               source + ": " + what +
-                   " is not supported; supported are byte-level BPE with the patterns of GPT-2, "
-                   "Llama 3, Qwen2 and SmolLM, and SentencePiece BPE with byte fallback"};
+  return Error{
+      Errc::unsupported,
+      source + ": " + what +
+          " is not supported; supported are byte-level BPE with the patterns of GPT-2, "
+          "Llama 3, Qwen2 and SmolLM, SentencePiece BPE with byte fallback, WordPiece and Unigram"};
 }
 
 }  // namespace hippocrypt::model

@@ -7,7 +7,7 @@
 
 namespace hippocrypt::model {
 
-/// Sets `parts`' kind, split, normalize_nfc, ignore_merges, dummy_prefix, prefix and suffix from
+/// Sets all of `parts` but its tokens, merges and scores from
 /// the file `root`. Refuses whatever would make encode or decode do something else than what they
 /// do. Errors: malformed, unsupported (a model, normaliser, pre-tokenizer, decoder or
 /// post-processor that it names).

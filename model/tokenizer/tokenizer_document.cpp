@@ -77,16 +77,20 @@ class RestAndVocabulary : public PlacedEvents {
   explicit RestAndVocabulary(const std::string& source) : PlacedEvents{source} {}
   Json rest;
   std::vector<std::string> spellings;
+  std::vector<double> scores;
+  bool has_empty_token = false;
 
  protected:
   bool take(Json value) override {
+    if (is_list_ && skipped_ > 0) return take_scored(value);
     if (is_in("vocab")) return place(value);
     if (skipped_ > 0) return true;
     return insert(std::move(value)) != nullptr;
   }
   bool begin(Json container) override {
-    if (skipped_ > 0 || is_in("merges") || (is_in("vocab") && container.is_object())) {
-      if (is_in("vocab", 1)) return place(container);
+    if (skipped_ > 0 || is_in("merges") || is_in("vocab")) {
+      if (skipped_ == 0) is_list_ = is_in("vocab") && container.is_array();
+      if (!is_list_ && is_in("vocab", 1)) return place(container);
       // What is skipped leaves an empty container in its place.
       if (skipped_++ > 0) return true;
       return insert(std::move(container)) != nullptr;
@@ -97,6 +101,7 @@ class RestAndVocabulary : public PlacedEvents {
   }
   bool end() override {
     if (skipped_ > 0) {
+      if (is_list_ && scores.size() != spellings.size()) return take_scored(nullptr);
       --skipped_;
     } else {
       open_.pop_back();
@@ -128,6 +133,22 @@ class RestAndVocabulary : public PlacedEvents {
     fail(Errc::malformed, "the key " + name_ + " appears twice");
     return nullptr;
   }
+  /// Takes either half of an item ["token", score].
+  bool take_scored(const Json& value) {
+    const bool wants_token = scores.size() == spellings.size();
+    if (skipped_ != 2 || !(wants_token ? value.is_string() : value.is_number())) {
+      return fail(Errc::malformed, R"(model: vocab must be an object or a list of ["a", score])");
+    }
+    if (scores.size() == max_vocab_size) {
+      return fail(Errc::limit_exceeded, "more than " + std::to_string(max_vocab_size) + " tokens");
+    }
+    if (wants_token) {
+      spellings.push_back(value.get<std::string>());
+    } else {
+      scores.push_back(value.get<double>());
+    }
+    return true;
+  }
   bool place(const Json& id) {
     const std::string& spelling = last_key();
     if (!id.is_number_unsigned() || id.get<std::uint64_t>() >= max_vocab_size) {
@@ -136,7 +157,7 @@ class RestAndVocabulary : public PlacedEvents {
     }
     const std::size_t at = id.get<std::size_t>();
     if (at >= spellings.size()) spellings.resize(at + 1);
-    if (spelling.empty()) return fail(Errc::malformed, "model: vocab: a token without text");
+    if (spelling.empty()) has_empty_token = true;
     if (!spellings[at].empty()) {
       return fail(Errc::malformed, "the id " + std::to_string(at) + " appears twice");
     }
@@ -148,6 +169,7 @@ class RestAndVocabulary : public PlacedEvents {
   std::string name_;         ///< the last key outside what is skipped
   std::size_t skipped_ = 0;  ///< open containers of vocabulary or merges
   std::size_t count_ = 0;
+  bool is_list_ = false;  ///< what is skipped is the vocabulary of a Unigram model
 };
 
 class Merges : public PlacedEvents {
@@ -207,7 +229,7 @@ Status index_spellings(TokenizerDocument& document, const std::string& source) {
   document.ids = TokenIndex{document.spellings.size()};
   for (TokenId id = 0; id < document.spellings.size(); ++id) {
     if (document.spellings[id].empty()) continue;
-    if (document.ids.add(document.spellings, id)) {
+    if (document.ids.add(document.spellings, id) && document.scores.empty()) {
       return Error{Errc::malformed, source + ": the key " + document.spellings[id] +
                                         " appears twice in the vocabulary"};
     }
@@ -225,8 +247,10 @@ Result<TokenizerDocument> parse_tokenizer_document(std::string_view text,
   TokenizerDocument document;
   document.rest = std::move(first.rest);
   document.spellings = std::move(first.spellings);
+  document.scores = std::move(first.scores);
+  document.has_empty_token = first.has_empty_token;
   HIPPOCRYPT_TRY_VOID(index_spellings(document, source));
-  if (document.spellings.empty()) return document;
+  if (document.spellings.empty() || !document.scores.empty()) return document;
   // Again, as the merges may come before the vocabulary.
   Merges second{document, source};
   HIPPOCRYPT_TRY_VOID(parse_json_events(text, source, second));

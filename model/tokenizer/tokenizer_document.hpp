@@ -19,6 +19,8 @@ struct TokenizerDocument {
   std::vector<std::string> spellings;
   TokenIndex ids;  ///< of spellings
   std::vector<TokenPair> merges;
+  std::vector<double> scores;  ///< by id, where the vocabulary is a list of tokens with scores
+  bool has_empty_token = false;
 
   std::optional<TokenId> find(std::string_view spelling) const {
     return ids.find(spellings, spelling);

@@ -1,5 +1,7 @@
 #include "model/tokenizer/tokenizer_json.hpp"
 
+#include <set>
+
 #include "base/file.hpp"
 #include "base/utf8.hpp"
 #include "model/files/json.hpp"
@@ -26,15 +28,36 @@ Status read_added_tokens(const JsonObject& root, TokenizerParts& parts) {
   return {};
 }
 
+/// Finds the token that WordPiece or Unigram gives to unknown text.
+Result<TokenId> unknown_token_of(const JsonObject& model, const TokenizerDocument& document,
+                                 TokenizerKind kind) {
+  if (kind == TokenizerKind::unigram) {
+    HIPPOCRYPT_TRY(const std::uint64_t id, model.unsigned_value("unk_id"));
+    if (id < document.scores.size()) return static_cast<TokenId>(id);
+    return model.wrong("unk_id", "the id of a token with a score");
+  }
+  HIPPOCRYPT_TRY(const std::string name, model.text_or("unk_token", "[UNK]"));
+  if (const auto id = document.find(name)) return *id;
+  return model.wrong("unk_token", "in the vocabulary, but " + shown(name) + " is not");
+}
+
 /// Everything but the vocabulary and the merges.
-Status read_settings(const Json& rest, const std::string& source, TokenizerParts& parts) {
-  HIPPOCRYPT_TRY(const JsonObject root, JsonObject::of(rest, source));
+Status read_settings(const TokenizerDocument& document, const std::string& source,
+                     TokenizerParts& parts) {
+  HIPPOCRYPT_TRY(const JsonObject root, JsonObject::of(document.rest, source));
   HIPPOCRYPT_TRY_VOID(read_components(root, parts));
   HIPPOCRYPT_TRY_VOID(read_added_tokens(root, parts));
-  HIPPOCRYPT_TRY(const JsonObject bpe, root.object("model"));
-  HIPPOCRYPT_TRY_VOID(bpe.object("vocab"));
-  HIPPOCRYPT_TRY(const Json* merges, bpe.require("merges"));
-  if (!merges->is_array()) return bpe.wrong("merges", "a list");
+  HIPPOCRYPT_TRY(const JsonObject model, root.object("model"));
+  if (!is_bpe(parts.kind)) {
+    HIPPOCRYPT_TRY(parts.unknown, unknown_token_of(model, document, parts.kind));
+    return {};
+  }
+  if (document.has_empty_token) {
+    return Error{Errc::malformed, source + ": model: vocab: a token without text"};
+  }
+  HIPPOCRYPT_TRY_VOID(model.object("vocab"));
+  HIPPOCRYPT_TRY(const Json* merges, model.require("merges"));
+  if (!merges->is_array()) return model.wrong("merges", "a list");
   return {};
 }
 
@@ -53,8 +76,42 @@ Status set_apart(TokenizerDocument& document, const TokenizerParts::Special& tok
   return {};
 }
 
+/// Places WordPiece and Unigram tokens, which keep their spelling. Published vocabularies have
+/// gaps and repeat tokens, and some do not list the tokens round a text as special.
+Status place_pieces(std::vector<std::string> spellings, TokenizerParts& parts,
+                    const std::string& source) {
+  parts.pieces.listed_tokens = spellings.size();
+  parts.tokens = std::move(spellings);
+  std::set<std::string> special_names;
+  for (const auto* tokens : {&parts.specials, &parts.added}) {
+    for (const auto& token : *tokens) {
+      parts.tokens.resize(std::max(parts.tokens.size(), token.id + std::size_t{1}));
+      std::string& listed = parts.tokens[token.id];
+      if (!listed.empty() && listed != token.content) {
+        return Error{Errc::malformed, source + ": the id of the added token " +
+                                          shown(token.content) + " appears twice"};
+      }
+      listed = token.content;
+    }
+  }
+  for (const auto& token : parts.specials) special_names.insert(token.content);
+  for (const auto* ids : {&parts.prefix, &parts.suffix}) {
+    for (const TokenId id : *ids) {
+      if (id >= parts.tokens.size() || !special_names.insert(parts.tokens[id]).second) continue;
+      parts.specials.push_back({id, parts.tokens[id]});
+    }
+  }
+  std::erase_if(parts.added,
+                [&](const auto& token) { return special_names.contains(token.content); });
+  for (std::string& token : parts.tokens) {
+    if (special_names.contains(token)) token.clear();
+  }
+  return {};
+}
+
 /// Turns spellings into bytes. Whether every id has a token is for Tokenizer::create to find.
 Status place_tokens(TokenizerDocument document, TokenizerParts& parts, const std::string& source) {
+  if (!is_bpe(parts.kind)) return place_pieces(std::move(document.spellings), parts, source);
   for (const auto* tokens : {&parts.specials, &parts.added}) {
     for (const auto& token : *tokens) HIPPOCRYPT_TRY_VOID(set_apart(document, token, source));
   }
@@ -101,8 +158,9 @@ Result<TokenizerParts> parse_tokenizer_json_parts(std::string_view text,
   }
   HIPPOCRYPT_TRY(TokenizerDocument document, parse_tokenizer_document(text, source));
   TokenizerParts parts;
-  HIPPOCRYPT_TRY_VOID(read_settings(document.rest, source, parts));
+  HIPPOCRYPT_TRY_VOID(read_settings(document, source, parts));
   parts.merges = std::move(document.merges);
+  parts.pieces.log_probabilities = std::move(document.scores);
   HIPPOCRYPT_TRY_VOID(place_tokens(std::move(document), parts, source));
   return parts;
 }

@@ -17,9 +17,9 @@ Json sequence(const char* members, Json list) {
   return {{"type", "Sequence"}, {members, std::move(list)}};
 }
 
-Json byte_level_json(bool use_regex = true) {
+Json byte_level_json(bool use_regex = true, bool adds_prefix_space = false) {
   return {{"type", "ByteLevel"},
-          {"add_prefix_space", false},
+          {"add_prefix_space", adds_prefix_space},
           {"trim_offsets", true},
           {"use_regex", use_regex}};
 }
@@ -32,7 +32,7 @@ Json pre_tokenizer_json(const TokenizerParts& parts) {
   if (parts.kind == TokenizerKind::byte_level) {
     switch (parts.split) {
       case SplitPattern::gpt2:
-        return byte_level_json();
+        return byte_level_json(true, parts.adds_prefix_space);
       case SplitPattern::smollm:
         return sequence("pretokenizers",
                         {{{"type", "Digits"}, {"individual_digits", true}}, byte_level_json()});
@@ -156,6 +156,7 @@ Json model_json(const Tokenizer& tokenizer, const std::vector<std::string>& spel
 
 std::string render_tokenizer_json(const Tokenizer& tokenizer) {
   const TokenizerParts& parts = tokenizer.parts();
+  HIPPOCRYPT_CHECK(is_bpe(parts.kind));
   // Added tokens are in the vocabulary as well, as readers number those that are not anew.
   const std::vector<std::string> spellings = spellings_of(parts);
   return json_text({{"version", "1.0"},
@@ -170,6 +171,10 @@ std::string render_tokenizer_json(const Tokenizer& tokenizer) {
 }
 
 Status write_tokenizer_json(const Tokenizer& tokenizer, const std::filesystem::path& path) {
+  if (const TokenizerKind kind = tokenizer.parts().kind; !is_bpe(kind)) {
+    return Error{Errc::unsupported, path.string() + ": a " + to_string(kind) +
+                                        " tokenizer cannot be written; use one of BPE"};
+  }
   const std::vector<std::string> spellings = spellings_of(tokenizer.parts());
   for (std::size_t id = 0; id < spellings.size(); ++id) {
     if (valid_utf8_prefix(spellings[id]) == spellings[id].size()) continue;

@@ -48,23 +48,33 @@ Result<std::shared_ptr<const Tokenizer::Tables>> Tokenizer::Tables::create(Token
   tables->parts = std::move(parts);
   HIPPOCRYPT_TRY_VOID(tables->check_sizes());
   HIPPOCRYPT_TRY_VOID(tables->index_specials());
-  HIPPOCRYPT_TRY_VOID(tables->index_text());
-  HIPPOCRYPT_TRY_VOID(tables->index_bytes());
-  HIPPOCRYPT_TRY_VOID(tables->check_names());
-  if (tables->parts.scores.empty()) {
-    HIPPOCRYPT_TRY_VOID(tables->index_merges());
+  std::vector<TokenizerParts::Special> all = tables->parts.added;
+  if (is_bpe(tables->parts.kind)) {
+    HIPPOCRYPT_TRY_VOID(tables->index_bpe());
   } else {
-    HIPPOCRYPT_TRY_VOID(tables->derive_merges());
+    HIPPOCRYPT_TRY(tables->pieces, PieceVocabulary::create(tables->parts));
+    std::erase_if(all, [](const auto& token) { return token.normalized; });
   }
-  tables->note_what_stands_alone();
-  if (tables->parts.kind == TokenizerKind::byte_level) {
-    tables->pretokenizer.emplace(tables->parts.split);
-  }
-  tables->added = AddedTokens{tables->parts.added};
-  std::vector<TokenizerParts::Special> all = tables->parts.specials;
-  all.insert(all.end(), tables->parts.added.begin(), tables->parts.added.end());
+  tables->added = AddedTokens{all};
+  all.insert(all.end(), tables->parts.specials.begin(), tables->parts.specials.end());
   tables->added_or_special = AddedTokens{all};
   return std::shared_ptr<const Tables>{std::move(tables)};
+}
+
+Status Tokenizer::Tables::index_bpe() {
+  HIPPOCRYPT_TRY_VOID(index_text());
+  HIPPOCRYPT_TRY_VOID(index_bytes());
+  HIPPOCRYPT_TRY_VOID(check_names());
+  if (parts.scores.empty()) {
+    HIPPOCRYPT_TRY_VOID(index_merges());
+  } else {
+    HIPPOCRYPT_TRY_VOID(derive_merges());
+  }
+  note_what_stands_alone();
+  if (parts.kind == TokenizerKind::byte_level) {
+    pretokenizer.emplace(parts.split);
+  }
+  return {};
 }
 
 std::string_view Tokenizer::Tables::special_name(TokenId id) const {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "model/tokenizer/added_tokens.hpp"
+#include "model/tokenizer/pieces/piece_vocabulary.hpp"
 #include "model/tokenizer/token_index.hpp"
 #include "model/tokenizer/tokenizer.hpp"
 
@@ -57,12 +58,14 @@ struct Tokenizer::Tables {
   /// sentencepiece: no token has a space after another character, so that what is between can be
   /// merged word by word.
   bool spaces_divide = true;
-  AddedTokens added;             ///< without the special tokens
-  AddedTokens added_or_special;  ///< with them
+  AddedTokens added;                      ///< without the special tokens
+  AddedTokens added_or_special;           ///< with them
+  std::optional<PieceVocabulary> pieces;  ///< wordpiece, unigram
 
  private:
   Status check_sizes() const;
   Status index_specials();
+  Status index_bpe();
   Status index_text();
   Status index_bytes();
   Status check_names() const;

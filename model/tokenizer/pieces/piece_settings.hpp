@@ -49,7 +49,8 @@ struct PieceSettings {
   bool isolates_punctuation = false;
   std::optional<Metaspace> metaspace;  ///< applies to each of the words that those two give
 
-  std::string continuation = "##";        ///< WordPiece: marks the tokens inside a word
+  std::size_t listed_tokens = 0;    ///< words are cut into these; later ids are only added tokens
+  std::string continuation = "##";  ///< WordPiece: marks the tokens inside a word
   std::size_t max_word_characters = 100;  ///< WordPiece: longer words are unknown
   std::vector<double> log_probabilities;  ///< Unigram: by id
 };

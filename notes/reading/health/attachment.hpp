@@ -23,9 +23,6 @@ struct Attachment {
   bool has_text() const { return kind <= Kind::cda; }
 };
 
-/// Decodes base64 of either alphabet, with any white space and padding. Empty if it is none.
-std::optional<std::string> decode_base64(std::string_view text);
-
 /// Returns whether content of this media type may be text. An unknown or empty type may.
 bool may_hold_text(std::string_view media_type);
 

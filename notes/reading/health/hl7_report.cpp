@@ -1,5 +1,6 @@
 #include "notes/reading/health/hl7_report.hpp"
 
+#include "base/base64.hpp"
 #include "base/bytes.hpp"
 #include "base/text.hpp"
 #include "notes/note_line.hpp"

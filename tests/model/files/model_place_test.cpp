@@ -74,11 +74,10 @@ TEST_F(ModelPlace, WhatThereIsInPlaceOfWeightsIsNamed) {
   };
   const std::vector<std::pair<const char*, const char*>> cases{
       {"model.safetensors.part", "an unfinished download; finish it"},
-      {"pytorch_model.bin", "but pytorch_model.bin, which can run code when it is opened"},
-      {"consolidated.00.pth", "can run code"},
+      {"consolidated.00.pth", "rename it to pytorch_model.bin"},
       {"model.Q8_0.gguf", "give this file as the model"},
       {"weights.safetensors", "rename it to model.safetensors"},
-      {"README.md", "has neither model.safetensors nor model.safetensors.index.json"}};
+      {"README.md", "has neither model.safetensors nor pytorch_model.bin"}};
   for (const auto& [name, phrase] : cases) {
     EXPECT_NE(with(name).find(phrase), std::string::npos) << with(name);
   }

@@ -105,17 +105,16 @@ TEST(TokenizerJson, TurnMarkersAreSpecialWhateverTheFileSays) {
 
 TEST(TokenizerJson, NamesWhatIsUnsupported) {
   const std::vector<std::tuple<const char*, Json, const char*>> cases{
-      {"/model/type", "Unigram", "model Unigram"},
+      {"/model/type", "WordLevel", "model WordLevel"},
       {"/normalizer", {{"type", "NFKC"}}, "normalizer NFKC"},
       {"/normalizer", sequence("normalizers", {{{"type", "NFC"}}, {{"type", "Lowercase"}}}),
        "Lowercase"},
       {"/pre_tokenizer/type", "Metaspace", "pre_tokenizer Metaspace"},
       {"/pre_tokenizer", nullptr, "without a pre_tokenizer"},
-      {"/pre_tokenizer/add_prefix_space", true, "add_prefix_space"},
       {"/pre_tokenizer/use_regex", false, "use_regex"},
       {"/decoder/type", "Fuse", "decoder Fuse"},
       {"/decoder", nullptr, "without a decoder"},
-      {"/post_processor", {{"type", "BertProcessing"}}, "post_processor BertProcessing"},
+      {"/post_processor", {{"type", "Other"}}, "post_processor Other"},
       {"/model/dropout", 0.1, "dropout"},
       {"/model/continuing_subword_prefix", "##", "continuing_subword_prefix"},
       {"/model/end_of_word_suffix", "</w>", "end_of_word_suffix"},

@@ -1,0 +1,13 @@
+#pragma once
+// Decodes base64 (RFC 4648).
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace hippocrypt {
+
+/// Decodes base64 of either alphabet, with any white space and padding. Empty if it is none.
+std::optional<std::string> decode_base64(std::string_view text);
+
+}  // namespace hippocrypt
