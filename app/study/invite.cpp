@@ -94,8 +94,7 @@ Result<Document> first_settings(const CoordinatorFolder& folder, NewStudy study)
   HIPPOCRYPT_TRY(Document document,
                  Document::parse(study_text(study, std::vector<NotesSource>(names.size()), names),
                                  folder.aggregator() / federation_file_name, overrides));
-  // Half leaves the held-out patients room for an evaluation that a crash wastes, and for later
-  // runs.
+  // Half leaves the held-out patients room for later runs.
   const double half = document.root()["privacy"]["epsilon"].value_or(0.0) / 2;
   if (half > 0 && document.find("evaluation.epsilon") == nullptr)
     HIPPOCRYPT_TRY_VOID(document.apply(fmt::format("evaluation.epsilon={}", half)));

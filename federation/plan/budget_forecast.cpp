@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "federation/client/state/account_check.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "privacy/dp_sgd/dp_account.hpp"
 #include "privacy/ledger/ledger.hpp"
@@ -158,7 +159,7 @@ Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospita
   }
   auto params = configured_params(config, hospital, own != nullptr && own->is_capped());
   if (!progress.repeats) keep_earlier_noise(config, params);
-  params.split = needs_split ? patient_split_of(own->file.report) : privacy::PatientSplit::of_run;
+  params.split = needs_split ? charged_split(config, *own) : privacy::PatientSplit::of_run;
   return forecast_budget(config.run, config.privacy.unit, params, before, progress,
                          config.evaluation);
 }

@@ -14,7 +14,9 @@
 #include <string>
 #include <vector>
 
+#include "app/training/remaining_run.hpp"
 #include "app/training/train_run.hpp"
+#include "federation/adapter/planned_bound.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "tests/support/tiny_federation.hpp"
 
@@ -76,7 +78,7 @@ class TrainCrashTest : public testing::Test {
         if (stage == LotStage::drawn) ++shared_->drawn;
         if (stage == LotStage::journalled) ++shared_->released;
         if (shared_->stages < most_stages) shared_->seen[shared_->stages] = stage;
-        if (shared_->stages++ == dies_at) ::raise(SIGKILL);
+        if (shared_->stages++ == dies_at || stage == fatal_) ::raise(SIGKILL);
       };
       const auto result = train_hospital(options);
       if (!result) std::fprintf(stderr, "%s\n", to_string(result.error()).c_str());
@@ -112,6 +114,7 @@ class TrainCrashTest : public testing::Test {
 
   test_support::TinyFederation tiny_;
   Shared* shared_ = nullptr;
+  std::optional<LotStage> fatal_;  ///< kills a child whenever it gets there
 };
 
 TEST_F(TrainCrashTest, KilledAtAnyStageItNeverUnderCountsAndWastesAtMostOneLot) {
@@ -158,6 +161,39 @@ TEST_F(TrainCrashTest, KilledAgainAndAgainItWastesOneLotEachTime) {
   EXPECT_FALSE(after.is_under_counted());
   EXPECT_LE(after.charged, needed + static_cast<std::uint64_t>(kills));
   expect_finished();
+}
+
+TEST_F(TrainCrashTest, HoweverOftenItIsKilledItEndsAtItsBoundAndItsForecast) {
+  const auto bound = federation::planned_bound(tiny_.config);
+  federation::RunNotes notes{tiny_.config};
+  std::uint64_t kills = 0;
+  fatal_ = LotStage::drawn;
+  while (train_in_child(kills > 0, never)) {
+    ASSERT_LE(++kills, needed + federation::spare_steps);
+    // It counts the wasted batch only as long as the run may draw that again.
+    EXPECT_EQ(kills + forecast_rest(notes, 0, run_folder()).value().steps,
+              needed + std::min(kills, federation::spare_steps));
+  }
+  expect_finished();
+  EXPECT_EQ(federation::load_run_record(run_folder()).value().hospitals.front().epsilon,
+            privacy::bound_epsilon({&bound, 1}, bound.delta));
+}
+
+TEST_F(TrainCrashTest, ARunOfAnEarlierReleaseKeepsItsNoiseAndRepeatsEveryLostStep) {
+  tiny_.config.derived.push_back({"privacy.noise_multiplier", "", ""});
+  tiny_.config.privacy.patients = 2;
+  tiny_.config.privacy.epsilon = 1;
+  tiny_.config.privacy.budget = std::numeric_limits<double>::infinity();
+  fatal_ = LotStage::drawn;
+  ASSERT_TRUE(train_in_child(false, never));
+  ASSERT_TRUE(std::filesystem::remove(ledger().replace_filename("allowance.state")));
+  for (int kill = 0; kill < 3; ++kill) ASSERT_TRUE(train_in_child(true, never));
+  fatal_.reset();
+  ASSERT_FALSE(train_in_child(true, never));
+  EXPECT_EQ(account().charged, needed + 4);
+  const auto charged = privacy::Ledger::open(ledger()).value();
+  EXPECT_GT(charged.rows().front().entry.noise_multiplier, tiny_.config.privacy.noise_multiplier);
+  EXPECT_EQ(charged.rows().back().entry.noise_multiplier, tiny_.config.privacy.noise_multiplier);
 }
 
 // Planted bug: a restored checkpoint brings its ledger back, too.

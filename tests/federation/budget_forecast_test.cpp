@@ -91,6 +91,16 @@ TEST(BudgetForecast, NamesTheLastRoundThatTheBudgetAllows) {
   EXPECT_EQ(forecast.last_round, 2U);
 }
 
+TEST(BudgetForecast, ItsWorstCaseHasTheSpareStepsButKeepsToTheBudget) {
+  const auto forecast = [](std::uint32_t steps, double budget) {
+    return forecast_budget(run_of(1, steps), PrivacyUnit::patient, params_with(budget), {}).value();
+  };
+  const BudgetForecast ample = forecast(4, 100);
+  EXPECT_EQ(ample.at_most, forecast(4 + spare_steps, 100).after.epsilon);
+  const double tight = (ample.after.epsilon + ample.at_most) / 2;
+  EXPECT_EQ(forecast(4, tight).at_most, tight);
+}
+
 TEST(BudgetForecast, ASmallBudgetAllowsNone) {
   const auto forecast =
       forecast_budget(run_of(2, 4), PrivacyUnit::patient, params_with(1e-3), {}).value();

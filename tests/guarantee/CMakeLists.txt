@@ -6,4 +6,9 @@ foreach(script IN LISTS scripts)
   set_tests_properties(Guarantee.${name} PROPERTIES LABELS slow+privacy TIMEOUT 900 SKIP_REGULAR_EXPRESSION "skipped="
                        ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/terminal)
 endforeach()
+add_test(NAME Guarantee.histories
+         COMMAND ${PROJECT_SOURCE_DIR}/tests/support/with_package.sh ${CMAKE_CURRENT_BINARY_DIR}/dp_accounting
+                 dp_accounting==0.6.0 ${CMAKE_CURRENT_SOURCE_DIR}/random_histories.py $<TARGET_FILE:hippocrypt>)
+set_tests_properties(Guarantee.histories PROPERTIES LABELS slow+privacy TIMEOUT 900 SKIP_RETURN_CODE 77
+                     ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/terminal)
 hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator)

@@ -11,7 +11,8 @@ from front_end import FrontEndTest, Terminal
 from program import MODEL, SOURCE
 
 TOY_MODEL = "is a toy model"
-FORECAST = r"st-anna: this run takes its epsilon from ([\d.]+) to ([\d.]+), so ([\d.]+) of .* left.*final"
+FORECAST = (r"st-anna: this run takes its epsilon from ([\d.]+) to ([\d.]+) at most \(([\d.]+) if it goes as planned\), "
+            r"so ([\d.]+) of .* left.*final")
 
 
 class SpendingTest(FrontEndTest):
@@ -32,12 +33,12 @@ class ForecastTest(SpendingTest):
         for command in ("train", "simulate"):
             output, errors = self.start(command, "federation.toml", "--json").communicate()
             self.assertRegex(errors, FORECAST)
-            before, after, left = map(float, re.findall(FORECAST, errors)[0])
+            before, worst, after, left = map(float, re.findall(FORECAST, errors)[0])
             self.assertAlmostEqual(before, spent, delta=0.006)
             result = json.loads(output)
             spent = result.get("hospitals", [result])[0]["epsilon"]
             self.assertAlmostEqual(after, spent, delta=0.006)
-            self.assertAlmostEqual(left, 8 - spent, delta=0.011)
+            self.assertAlmostEqual(left, 8 - worst, delta=0.011)
 
     def test_a_resumed_run_is_not_counted_twice_and_not_asked_again(self) -> None:
         self.write_config("federation.toml", {"st-anna": "notes.csv"}, rounds=3)
@@ -139,14 +140,14 @@ class OverlapTest(SpendingTest):
 
     def test_train_and_simulate_refuse_the_same_patients_under_another_name(self) -> None:
         for command in ("train", "simulate"):
-            self.assertRegex(self.refusal(command, "federation.toml"), "january.*--first-use")
+            self.assertRegex(self.refusal(command, "federation.toml", "--first-use"), "january.*--allow-overlap")
             self.assert_nothing_began()
 
-    def test_first_use_overrides_with_a_warning(self) -> None:
+    def test_allow_overlap_overrides_with_a_warning(self) -> None:
         for command in ("train", "simulate"):
             self.write_notes(f"{command}.csv", ward="notes")
             self.write_config("again.toml", {command: f"{command}.csv"})
-            self.assertRegex(self.finish(command, "again.toml", "--first-use"), "warning: --first-use overrides")
+            self.assertRegex(self.finish(command, "again.toml", "--allow-overlap"), "warning: --allow-overlap opens")
 
     def test_join_refuses_before_it_contacts_anybody(self) -> None:
         listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
@@ -154,7 +155,7 @@ class OverlapTest(SpendingTest):
         self.write_config("federation.toml", {"st-anna": "notes.csv"}, encryption='oracle = "auto"')
         self.provision()
         self.write_site(port, port)
-        self.assertRegex(self.finish("join", "site.toml", code=1), "error: .*january.*--first-use")
+        self.assertRegex(self.finish("join", "site.toml", "--first-use", code=1), "error: .*january.*--allow-overlap")
         listener.setblocking(False)
         self.assertRaises(BlockingIOError, listener.accept)
         self.assertRegex(self.succeed("preflight", "site.toml", "--offline"), "WARNING +other accounts .*january")

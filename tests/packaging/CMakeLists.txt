@@ -9,7 +9,8 @@ foreach(name call frames install module packages wheel)
   set_tests_properties(Packaging.${name} PROPERTIES LABELS slow TIMEOUT 900)
 endforeach()
 add_test(NAME Packaging.parquet
-         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/parquet_test.sh ${PROJECT_BINARY_DIR} ${CMAKE_CURRENT_BINARY_DIR}/pyarrow)
+         COMMAND ${PROJECT_SOURCE_DIR}/tests/support/with_package.sh ${CMAKE_CURRENT_BINARY_DIR}/pyarrow pyarrow
+                 ${CMAKE_CURRENT_SOURCE_DIR}/parquet_test.py ${PROJECT_BINARY_DIR})
 set_tests_properties(Packaging.parquet PROPERTIES LABELS slow TIMEOUT 900 SKIP_RETURN_CODE 77)
 add_test(NAME Packaging.setup
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/setup_test.py)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The Python module with Parquet files and with options for reading. parquet_test.sh provides pyarrow."""
+"""The Python module with Parquet files and with options for reading. with_package.sh provides pyarrow."""
 
 import csv
 import json

@@ -8,7 +8,7 @@ from parties import HOSPITALS, TESTING_PROGRAM, Process, StudyTest
 from program import PROGRAM
 
 LAST_ROUND = 3
-HOSPITAL_POINTS = ("evaluation scored", "evaluation charged", "evaluation kept", "masked update kept")
+HOSPITAL_POINTS = ("evaluation scored", "evaluation kept", "masked update kept")
 AGGREGATOR_POINTS = ("share book sent", "survivor set sent", "before global", "global kept")
 
 
@@ -21,28 +21,29 @@ class KillTest(StudyTest):
     def stored(self, hospital: str) -> dict:
         return json.loads(next((self.folder / hospital).rglob("evaluation.state")).read_text())
 
-    def kill(self, party: str, point: str, *arguments: str) -> None:
-        Process(self, party, "env", f"HIPPOCRYPT_KILL={point}:{LAST_ROUND}", TESTING_PROGRAM, *arguments).ends(-9)
+    def kill(self, party: str, point: str, *arguments: str, number: int = LAST_ROUND) -> None:
+        Process(self, party, "env", f"HIPPOCRYPT_KILL={point}:{number}", TESTING_PROGRAM, *arguments).ends(-9)
 
-    def check(self, charges: list[int]) -> None:
+    def check(self, first_scorers: int = 3) -> None:
         results = [json.loads(path.read_text()) for path in self.folder.rglob("evaluation.json")]
         self.assertEqual(results, results[:1] * 4)
         before, after = results[0]["evaluations"]
-        self.assertEqual((before["scored_by"], after["scored_by"]), (3, 3))
+        self.assertEqual((before["scored_by"], after["scored_by"]), (first_scorers, 3))
         for i, count in enumerate(after["counts"]):
             self.assertAlmostEqual(count / 10, sum(self.stored(name)["values"][i] for name in HOSPITALS), delta=0.002)
         accounts = [json.loads(self.at(name, "budget", "heart", "--json"))["hospitals"][0] for name in HOSPITALS]
-        self.assertEqual([account["evaluation"]["count"] for account in accounts], charges)
+        self.assertEqual([account["evaluation"]["count"] for account in accounts], [2, 2, 2])
 
     def test_a_hospital(self) -> None:
         running = [self.aggregator(), *map(self.join, HOSPITALS[1:])]
+        self.kill("st-anna", "st-anna:evaluation charged", "join", "site.toml", "--first-use", number=1)
         for point in HOSPITAL_POINTS:
             self.kill("st-anna", f"st-anna:{point}", "join", "site.toml", "--first-use")
         stored = self.stored("st-anna")
         for process in (Process(self, "st-anna", PROGRAM, "join", "site.toml"), *running):
             process.ends()
         self.assertEqual(self.stored("st-anna"), stored)
-        self.check([3, 2, 2])  # Only the kill between charging and storing costs anything.
+        self.check(first_scorers=2)  # An evaluation that was charged but not stored is not repeated.
 
     def test_the_aggregator(self) -> None:
         site = self.folder / "centre/aggregator/aggregator.toml"
@@ -53,7 +54,7 @@ class KillTest(StudyTest):
             self.kill("centre", f"aggregator:{point}", "aggregator", str(site))
         for process in (self.aggregator(), *running):
             process.ends()
-        self.check([2, 2, 2])
+        self.check()
 
 
 if __name__ == "__main__":

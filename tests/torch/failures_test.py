@@ -29,7 +29,7 @@ class FailuresTest(TorchTest):
             self.assertIn(cause, self.refusal("train", *run, HIPPOCRYPT_PYTHON=faulty(fault, 2)))
             self.assertEqual(self.charged(), 2 * (done + 1))
         self.assertEqual(self.result("train", "--resume", "study", "--engine", "builtin")["steps"], 6)
-        self.assertEqual(self.charged(), 6 + len(causes))
+        self.assertEqual(self.charged(), 6 + 2, "only two wasted batches are drawn again")
 
     def test_what_is_missing_is_named_before_a_run_begins(self) -> None:
         for python, cause in ((f"{sys.executable} -S", "lacks the package torch"), ("no-python", "is not installed"),

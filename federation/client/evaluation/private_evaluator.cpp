@@ -14,8 +14,8 @@
 namespace hippocrypt::federation {
 namespace {
 
-constexpr JsonFormat stored_counts_format{
-    1, 1U << 20, 4, " is damaged; delete it, and the evaluation is charged again"};
+constexpr JsonFormat stored_counts_format{1, 1U << 20, 4,
+                                          " is damaged; restore it, or start a new run"};
 constexpr const char* stored_counts_file = "evaluation.state";
 
 struct StoredCounts {

@@ -128,7 +128,7 @@ Result<StepJournal> StepJournal::open(const std::filesystem::path& path, const H
     return journal;
   }
   const auto way_out =
-      "; remove it to continue from the checkpoint, which charges the steps after it again";
+      "; remove it to continue from the checkpoint, which wastes the steps after it";
   journal.file_ = std::make_unique<Descriptor>(::open(path.c_str(), O_RDWR | O_CLOEXEC));
   if (journal.file_->get() < 0) return io_error(path);
   Bytes head(head_bytes + checksum_bytes);
