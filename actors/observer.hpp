@@ -20,10 +20,10 @@
 namespace hippocrypt::actors {
 
 /// An Error is why a hospital cannot take part (any longer), or why the run has stopped.
-using Heard =
-    std::variant<federation::Report, federation::metrics::Event, federation::RoundSummary,
-                 federation::FinalAdapter, federation::RunEnded, federation::Welcome,
-                 federation::BudgetStatement, federation::FinalEvaluation, HeldoutSize, Error>;
+using Heard = std::variant<federation::Report, federation::metrics::Event, federation::RoundSummary,
+                           federation::FinalAdapter, federation::RunEnded, federation::Welcome,
+                           federation::BudgetStatement, federation::FinalEvaluation,
+                           federation::RunOrigin, HeldoutSize, Error>;
 using HeardPointer = std::shared_ptr<const Heard>;
 
 inline void tell(const caf::actor& observer, Heard heard) {

@@ -52,11 +52,18 @@ Status RunObserver::keep_evaluation(const federation::FederationConfig& config) 
                                encode_evaluation(result));
 }
 
+void RunObserver::take(const federation::RunOrigin& origin) {
+  const Status kept = federation::keep_received_origin(run_folder_, origin.document);
+  if (kept) return;
+  const std::string text = "the adapter's origin stays unknown: " + to_string(kept.error());
+  tell(metrics::event_of(Notice::info("not_saved", text), "aggregator"));
+}
+
 Status RunObserver::keep_adapter(const federation::FederationConfig& config,
                                  model::LoraAdapter start, federation::StatedRun run) {
   const auto folder = run_folder_ / "adapter";
   HIPPOCRYPT_TRY(auto statement, federation::read_origin(run_folder_));
-  if (!config.evaluation.only) statement.runs.push_back(std::move(run));
+  statement.add(std::move(run));
   HIPPOCRYPT_TRY_VOID(write_adapter(config, std::move(start), *final_, statement, folder));
   record_.adapter = folder.string();
   return {};

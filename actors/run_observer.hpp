@@ -81,6 +81,7 @@ class RunObserver {
   void take(const federation::RoundSummary& summary);
   void take(const federation::FinalAdapter& final) { final_ = final.values; }
   void take(const federation::FinalEvaluation& final) { evaluation_ = final.document; }
+  void take(const federation::RunOrigin& origin);
   void take(const HeldoutSize& size) { heldout_sizes_[size.hospital] = size; }
   // For others to act on.
   void take(const federation::RunEnded&) {}

@@ -61,6 +61,9 @@ void on_inbound(GatewaySelf self, const LinkEvent& message) {
     if (const auto witness = federation::decode<federation::LedgerWitness>(*frame.bytes)) {
       return on_witness(self, *witness);
     }
+    if (const auto origin = federation::decode<federation::RunOrigin>(*frame.bytes)) {
+      return tell(state.spec.observer, *origin);
+    }
     if (const auto notice = federation::decode<federation::SiteNotice>(*frame.bytes)) {
       return tell_note(state.spec.observer, "aggregator", Notice::info("waiting", notice->text));
     }

@@ -122,6 +122,7 @@ HospitalGatewayActor::behavior_type hospital_gateway(Self self, const Peer& peer
   };
   send(LinkMessageType::welcome, peer.parts.welcome);
   if (const auto witness = kept_witness(peer)) send(LinkMessageType::deliver, *witness);
+  if (peer.parts.origin) send(LinkMessageType::deliver, *peer.parts.origin);
   return {
       [send](deliver_atom, const Frame& frame) { send(LinkMessageType::deliver, frame); },
       [](join_atom) {},

@@ -53,6 +53,7 @@ class HospitalIngress final : public net::LinkEvents {
     caf::actor observer;  ///< hears notes, and what hospitals report of their budgets
     /// Of all hospitals; null: none are kept.
     std::shared_ptr<federation::LedgerWitnesses> witnesses = nullptr;
+    std::optional<Frame> origin = {};  ///< follows the welcome
   };
   explicit HospitalIngress(Parts parts) : parts_{std::move(parts)} {}
   /// Ends all sessions and their gateways.

@@ -94,8 +94,10 @@ class Aggregation {
                                       start.members.certificates};
     HIPPOCRYPT_TRY(std::shared_ptr<federation::LedgerWitnesses> witnesses,
                    federation::LedgerWitnesses::open(options.runs));
-    ingress_ = std::make_shared<HospitalIngress>(HospitalIngress::Parts{
-        system_, aggregator_, frame_of(welcome), observer_, std::move(witnesses)});
+    HIPPOCRYPT_TRY(const Bytes origin, federation::origin_document(result.run_folder));
+    ingress_ = std::make_shared<HospitalIngress>(
+        HospitalIngress::Parts{system_, aggregator_, frame_of(welcome), observer_,
+                               std::move(witnesses), frame_of(federation::RunOrigin{origin})});
     status_.emplace(result, options.offered_settings);
     publish_status();
     files_changed_ = certificate_times(options);
@@ -334,7 +336,7 @@ Result<Ending> hold_run(const AggregatorProcessOptions& options, const Start& st
 /// the last round, since an earlier one may be too small.
 federation::StatedRun reported_run(const federation::FederationConfig& config,
                                    const RunResult& result) {
-  auto run = federation::planned_run(config, result.record.run);
+  auto run = federation::planned_run(config, result.record.run, result.run_folder);
   const auto reports = federation::read_reported_budgets(result.run_folder, result.record.run);
   if (!reports) return run;
   for (const auto& report : reports->statements) {
@@ -367,7 +369,8 @@ Status conclude(const AggregatorProcessOptions& options, const Start& start, End
   }
   HIPPOCRYPT_TRY_VOID(observer.keep_evaluation(options.config));
   HIPPOCRYPT_TRY_VOID(
-      observer.keep_adapter(options.config, start.adapter, reported_run(options.config, result)));
+      observer.keep_adapter(options.config, start.adapter,
+                            federation::concluded_run(reported_run(options.config, result))));
   record.status = federation::RunStatus::finished;
   return {};
 }

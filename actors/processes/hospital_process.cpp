@@ -197,7 +197,6 @@ Status conclude(const Own& own, const Participation& participation, RunObserver&
   HIPPOCRYPT_TRY(const auto model_config, model::open_config(config.model.path.string()));
   HIPPOCRYPT_TRY(auto start, federation::make_initial_adapter(config, model_config));
   HIPPOCRYPT_TRY_VOID(observer.keep_evaluation(config));
-  // The aggregator chose the first adapter, so this run folder keeps no origin.
   HIPPOCRYPT_TRY_VOID(observer.keep_adapter(
       config, std::move(start), federation::run_in_ledgers(config, record, result.run_folder)));
   result.heldout = observer.heldout_sizes();

@@ -6,6 +6,7 @@
 
 #include "app/common/json_output.hpp"
 #include "base/text_table.hpp"
+#include "privacy/statement/figures.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -63,8 +64,8 @@ std::string epsilon_table(const AuditReport& report) {
                    {"if Gaussian", Align::right},
                    {"measured without noise", Align::right}}};
   for (const auto& [hospitals, audit] : report.epsilons) {
-    table.add_row({hospitals, std::to_string(audit.steps), fmt::format("{:.4f}", audit.claimed_rdp),
-                   audit.claimed_pld ? fmt::format("{:.4f}", *audit.claimed_pld) : std::string{"-"},
+    table.add_row({hospitals, std::to_string(audit.steps), privacy::epsilon_text(audit.claimed_rdp),
+                   audit.claimed_pld ? privacy::epsilon_text(*audit.claimed_pld) : std::string{"-"},
                    fmt::format("{:.4f}", audit.bound.epsilon),
                    fmt::format("{:.4f}", audit.bound.epsilon_gaussian),
                    fmt::format("{:.4f}", audit.without_noise.epsilon)});

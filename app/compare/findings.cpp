@@ -8,6 +8,7 @@
 
 #include "app/compare/statistics.hpp"
 #include "base/text_table.hpp"
+#include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {
@@ -100,10 +101,10 @@ std::string findings_legend(const Findings& findings) {
       "seed by seed; p is corrected for the number of arms. Where a finding is unclear, the table "
       "says\n"
       "what difference this many seeds would show nine times in ten.\n"
-      "Epsilon is that of one run with secretly sampled batches, for adding or removing one {}, at "
-      "delta "
-      "{:g}.\n",
-      findings.comparison.seeds, fmt::join(units, " or "), fmt::join(deltas, " or "));
+      "Epsilon is that of one run with secretly sampled batches, {}.\n",
+      findings.comparison.seeds,
+      privacy::claim_terms(fmt::format("{:g}", fmt::join(deltas, " or ")),
+                           fmt::format("{}", fmt::join(units, " or "))));
 }
 
 std::string findings_text(const Findings& findings) {

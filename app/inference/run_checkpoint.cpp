@@ -163,15 +163,16 @@ Result<federation::AdapterStatement> checkpoint_statement(const std::filesystem:
   // The adapter of a run that has not finished may be older than the checkpoint.
   if (record.status == federation::RunStatus::finished) {
     HIPPOCRYPT_TRY(auto last, federation::read_statement(folder / "adapter"));
-    if (!last.runs.empty() || !last.public_runs.empty()) return last;
+    if (!last.charged().empty() || !last.public_runs.empty()) return last;
   }
   if (!has_no_ledgers(record)) HIPPOCRYPT_TRY_VOID(read_budgets(folder, record));
   HIPPOCRYPT_TRY(auto statement, federation::read_model_statement(base_model));
   HIPPOCRYPT_TRY(const auto origin, round_in_name(file) ? federation::read_origin(folder)
                                                         : federation::read_start_statement(folder));
   statement.append(origin);
-  statement.runs.push_back(federation::run_in_ledgers(record, folder));
-  state_bypassed_accounts(folder, statement.runs.back());
+  federation::StatedRun run = federation::run_in_ledgers(record, folder);
+  state_bypassed_accounts(folder, run);
+  statement.add(std::move(run));
   return statement;
 }
 

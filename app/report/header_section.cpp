@@ -15,8 +15,8 @@ namespace {
 using federation::RunStatus;
 
 constexpr const char* internal_notice =
-    "<p class=\"notice bad\"><strong>Internal: this report must stay in the hospital.</strong> The "
-    "privacy guarantee does not cover its losses, counts, times and error messages. "
+    "<p class=\"notice bad\"><strong>Internal: this report must stay in the hospital.</strong> It "
+    "holds exact losses, counts, times and error messages. "
     "<code>hippocrypt report RUN --shareable</code> writes a page that may be shared.</p>\n";
 
 const char* css_of(RunStatus status) {
@@ -40,7 +40,7 @@ std::string worst_reported(const ReportedView& view) {
   }
   if (worst == nullptr) return html_paragraph("No hospital has reported its epsilon.");
   return html_paragraph(fmt::format("The largest privacy loss is ε {} ({}, as reported).",
-                                    figure_text(worst->epsilon, 2, "unlimited"), worst->hospital));
+                                    epsilon_text(worst->epsilon, 2), worst->hospital));
 }
 
 std::string worst_privacy(const ReportData& data) {
@@ -50,9 +50,8 @@ std::string worst_privacy(const ReportData& data) {
   std::string text =
       "This is the largest privacy loss (" + worst->hospital + "), over all runs on its ledger.";
   for (const std::string& remark : worst->remarks) text += " Remark: " + remark + '.';
-  return fmt::format("<p class=\"figure\">ε {} of {}</p>\n{}",
-                     figure_text(worst->epsilon, 2, "unlimited"), budget_text(worst->budget),
-                     html_paragraph(text));
+  return fmt::format("<p class=\"figure\">ε {} of {}</p>\n{}", epsilon_text(worst->epsilon, 2),
+                     budget_text(worst->budget), html_paragraph(text));
 }
 
 std::string facts(const ReportData& data) {

@@ -11,9 +11,6 @@
 
 namespace hippocrypt::app {
 
-/// Returns what the guarantee covers, does not cover and assumes, as three lists.
-std::string claim_lists();
-
 /// Rounds on record that the run can have had: nothing else's numbers are believed.
 std::vector<federation::metrics::Round> rounds_of(const ReportData& data);
 

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <cmath>
 
-#include "app/common/privacy_claim.hpp"
 #include "app/report/chart.hpp"
 #include "app/report/html_parts.hpp"
 #include "app/report/layout.hpp"
 #include "app/report/svg_text.hpp"
+#include "app/result/passage_formats.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -22,7 +22,7 @@ std::string account_table(const ReportData& data) {
                    [&](const auto& a, const auto& b) { return share(a) > share(b); });
   for (const auto& row : accounts) {
     const bool endless = !std::isfinite(row.budget);
-    rows.push_back({row.hospital, figure_text(row.epsilon), budget_text(row.budget),
+    rows.push_back({row.hospital, epsilon_text(row.epsilon), budget_text(row.budget),
                     endless ? "unlimited" : std::to_string(row.rounds_left),
                     fmt::format("{:.6g}", row.delta_total)});
   }
@@ -57,7 +57,7 @@ std::vector<std::vector<std::string>> reported_rows(
   std::vector<std::vector<std::string>> rows;
   for (const auto& reported : statements) {
     const auto& said = reported.statement;
-    rows.push_back({said.hospital, std::to_string(said.round), figure_text(said.epsilon),
+    rows.push_back({said.hospital, std::to_string(said.round), epsilon_text(said.epsilon),
                     fmt::format("{:g}", said.delta), std::to_string(said.steps), said.unit,
                     mark_of(reported)});
   }
@@ -85,21 +85,6 @@ std::string reported_section(const ReportedView& view) {
                     "can check the figures.");
 }
 
-/// Returns one item of a list, in which `words` between backticks are code.
-std::string claim_item(std::string_view line) {
-  std::string item = "<li>";
-  bool is_code = false;
-  for (const char c : markup_text(line)) {
-    if (c == '`') {
-      is_code = !is_code;
-      item += is_code ? "<code>" : "</code>";
-    } else {
-      item += c;
-    }
-  }
-  return item + "</li>\n";
-}
-
 }  // namespace
 
 std::string epsilon_chart(const ReportData& data) {
@@ -121,34 +106,29 @@ std::string epsilon_chart(const ReportData& data) {
   return line_chart(chart);
 }
 
-std::string claim_lists() {
-  std::string excepted, assumed;
-  for (const char* line : claim_excepts) excepted += claim_item(line);
-  for (const char* line : claim_assumes) assumed += claim_item(line);
-  return fmt::format(
-      "<h3>Covered</h3>\n<ul>\n{}</ul>\n<h3>Not covered</h3>\n<ul>\n{}</ul>\n"
-      "<h3>Assumed</h3>\n<ul>\n{}</ul>\n",
-      claim_item(claim_covers), excepted, assumed);
-}
-
 std::string privacy_section(const ReportData& data) {
-  if (data.reported) return html_fold("Privacy", reported_section(*data.reported));
-  std::string body =
-      account_table(data) +
-      html_paragraph(fmt::format(
-          "Privacy guarantee: {} (privacy unit: {}; neighbouring datasets: add or remove one, "
-          "unless a remark below says otherwise; delta {:g}, to which the table adds the "
-          "probability that a batch exceeds a step's capacity). All runs on the hospital's ledger "
-          "count. Epsilon is the smaller of the bounds of two accountants, PLD and RDP.",
-          claim_sentence(data.unit), data.unit, data.record.delta));
-  body += claim_lists();
-  body += html_paragraph(
-      "The privacy guarantee does not cover the losses, counts and times on this page.");
+  std::string body;
+  if (data.model_privacy) {
+    Passage model = *data.model_privacy;
+    model.heading = "The model";
+    body = passages_html({model}, 3);
+  }
+  body += "<h3>The hospitals' accounts</h3>\n";
+  if (data.reported) {
+    body += reported_section(*data.reported);
+  } else {
+    body +=
+        account_table(data) +
+        html_paragraph(fmt::format("All runs on a hospital's ledger count, {}. The total delta "
+                                   "adds the probability that a batch exceeds a step's capacity.",
+                                   privacy::claim_terms(delta_text(data.record.delta), data.unit)));
+  }
   for (const auto& row : data.privacy) {
     for (const auto& remark : row.remarks)
       body += html_paragraph(row.hospital + ": " + remark + ".");
   }
-  return html_fold("Privacy and its assumptions", body);
+  return html_fold("Privacy and its assumptions",
+                   body + passages_html(privacy::scope_passages(), 3));
 }
 
 }  // namespace hippocrypt::app

@@ -14,6 +14,7 @@
 #include "federation/common/run_record.hpp"
 #include "federation/report/run_history.hpp"
 #include "hippocrypt/result.hpp"
+#include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::app {
 
@@ -76,6 +77,7 @@ struct ReportData {
   std::optional<LabelResults> labels;
   std::optional<Verdict> verdict;
   std::string private_evaluation;  ///< its verdict; empty without one
+  std::optional<privacy::Passage> model_privacy;
   std::string software;
 };
 

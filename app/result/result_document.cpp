@@ -2,33 +2,28 @@
 
 #include <fmt/format.h>
 
-#include <cctype>
 #include <cmath>
 #include <set>
 
-#include "app/common/privacy_claim.hpp"
 #include "app/config/suggest.hpp"
-#include "federation/adapter/statement_summary.hpp"
+#include "app/result/usage_passages.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-std::string as_sentence(std::string text) {
-  text.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(text.front())));
-  return text + '.';
-}
-
-ResultSection model_section(const SharedResult& result) {
+Passage model_section(const SharedResult& result) {
   const federation::AdapterRecord& record = result.record;
   const std::string base = record.base_name.empty()
                                ? std::filesystem::path{record.base_path}.filename().string()
                                : record.base_name;
   std::set<std::string> trained, evaluated;
-  for (const federation::StatedRun& run : result.statement.runs) {
+  for (const federation::StatedRun& run : result.history.runs) {
     for (const auto& hospital : run.hospitals) trained.insert(hospital.name);
   }
-  for (const federation::EvaluatedRound& round : result.evaluation.history.rounds)
-    evaluated.insert(round.hospitals.begin(), round.hospitals.end());
+  if (result.evaluation) {
+    for (const federation::EvaluatedRound& round : result.evaluation->history.rounds)
+      evaluated.insert(round.hospitals.begin(), round.hospitals.end());
+  }
   const auto listed = [](const std::set<std::string>& names) {
     return names.empty() ? "none on record" : fmt::format("{}", fmt::join(names, ", "));
   };
@@ -38,9 +33,9 @@ ResultSection model_section(const SharedResult& result) {
                     "Hospitals in evaluation: " + listed(evaluated)}};
 }
 
-ResultSection measures_section(const federation::EvaluationResult& result) {
+Passage measures_section(const federation::EvaluationResult& result) {
   const bool scores_all = result.settings.split == federation::ScoredSplit::all;
-  ResultSection section{
+  Passage section{
       "Evaluation",
       {fmt::format("The hospitals scored the adapter on {} {}s, limited what each one contributes, "
                    "and added noise. The brackets hold 95 % intervals for that noise. They do not "
@@ -60,9 +55,9 @@ ResultSection measures_section(const federation::EvaluationResult& result) {
   return section;
 }
 
-ResultSection label_counts_section(const task::TaskConfig& task, const task::NoisyCounts& counts) {
+Passage label_counts_section(const task::TaskConfig& task, const task::NoisyCounts& counts) {
   const bool is_matrix = counts.layout.kind == task::CountKind::confusion;
-  ResultSection section{
+  Passage section{
       is_matrix ? "Confusion matrix" : "Labels",
       {fmt::format("{}Each count has noise with a standard deviation of {:.1f}, so it can be "
                    "negative.",
@@ -84,49 +79,22 @@ ResultSection label_counts_section(const task::TaskConfig& task, const task::Noi
   return section;
 }
 
-ResultSection epsilon_section(const SharedResult& result) {
-  const federation::EvaluationResult& evaluation = result.evaluation;
-  const auto summary = federation::summarize(result.statement);
-  ResultSection section{"Privacy"};
-  section.paragraphs = {summary.status == "not_private" ? "The adapter is not private."
-                                                        : claim_sentence(evaluation.unit),
-                        "Training and evaluation of one run use different patients, so the larger "
-                        "epsilon counts. Runs on the same patients add up."};
-  section.table = {{"figure", "epsilon", "delta"}};
-  const auto add = [&section](std::string name, std::optional<double> epsilon, double delta) {
-    if (!epsilon) return;
-    section.table.push_back({std::move(name),
-                             fmt::format("{:.2f}", std::ceil(*epsilon * 100 - 1e-9) / 100),
-                             fmt::format("{:.4g}", delta)});
-  };
-  for (const federation::StatedRun& run : result.statement.runs)
-    add("run " + run.run + ", by its settings", run.planned_epsilon, run.delta);
-  add("this evaluation, by its settings", evaluation.settings.epsilon, evaluation.delta);
-  for (const federation::StatedTotal& total : summary.hospitals)
-    add("ledger of " + total.hospital + " after training", total.epsilon, total.delta);
-  if (evaluation.has_stopped_early()) {
-    section.paragraphs.emplace_back(
-        "The ledgers hold only the rounds that took place. Since the stop depended on results, the "
-        "guarantee for this run is the figure by its settings.");
-  }
-  for (const std::string& warning : summary.warnings) section.items.push_back(as_sentence(warning));
-  return section;
-}
-
 }  // namespace
 
-std::vector<ResultSection> result_sections(const SharedResult& result) {
-  const federation::EvaluationResult& evaluation = result.evaluation;
+std::vector<Passage> result_sections(const SharedResult& result) {
   const task::TaskConfig& task = result.record.task;
-  std::vector<ResultSection> sections{model_section(result), measures_section(evaluation)};
-  const federation::EvaluatedRound* last = evaluation.after();
-  if (last != nullptr && !task.labels.empty() && task.labels.size() == evaluation.layout.labels)
-    sections.push_back(label_counts_section(task, evaluation.counts_of(*last)));
-  sections.push_back(epsilon_section(result));
-  sections.push_back({"What epsilon covers"});
-  for (const auto& line : claim_scope()) sections.back().items.push_back(as_sentence(line));
-  sections.push_back({"What it assumes"});
-  for (const char* line : claim_assumes) sections.back().items.push_back(as_sentence(line));
+  std::vector<Passage> sections{model_section(result)};
+  std::ranges::move(usage_passages(task), std::back_inserter(sections));
+  if (result.evaluation) {
+    const federation::EvaluationResult& evaluation = *result.evaluation;
+    sections.push_back(measures_section(evaluation));
+    const federation::EvaluatedRound* last = evaluation.after();
+    if (last != nullptr && !task.labels.empty() && task.labels.size() == evaluation.layout.labels)
+      sections.push_back(label_counts_section(task, evaluation.counts_of(*last)));
+  }
+  sections.push_back(model_passage(result.statement, result.history));
+  if (!result.history.lacks_noise())
+    std::ranges::move(privacy::scope_passages(), std::back_inserter(sections));
   return sections;
 }
 

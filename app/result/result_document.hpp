@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "app/result/passage_formats.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/evaluation/evaluation_result.hpp"
@@ -14,17 +15,11 @@ namespace hippocrypt::app {
 struct SharedResult {
   std::string run;
   federation::AdapterRecord record;
-  federation::AdapterStatement statement;
-  federation::EvaluationResult evaluation;
+  privacy::ModelHistory history;
+  privacy::Statement statement;
+  std::optional<federation::EvaluationResult> evaluation;
 };
 
-struct ResultSection {
-  std::string heading;
-  std::vector<std::string> paragraphs = {};
-  std::vector<std::vector<std::string>> table = {};  ///< begins with the header; may be empty
-  std::vector<std::string> items = {};               ///< of a list
-};
-
-std::vector<ResultSection> result_sections(const SharedResult& result);
+std::vector<Passage> result_sections(const SharedResult& result);
 
 }  // namespace hippocrypt::app

@@ -1,5 +1,5 @@
 #pragma once
-// Writes the result of a run with private evaluation as a page and as a model card.
+// Writes the result of a run as a page and as a model card.
 
 #include <filesystem>
 #include <optional>
@@ -17,7 +17,7 @@ std::string result_page(const SharedResult& result);
 /// Returns Markdown with the metadata that the Hugging Face Hub reads.
 std::string model_card(const SharedResult& result);
 
-/// Writes both beside the run's adapter, if it has a result. Errors: io, those of
+/// Writes the card beside the run's adapter, and the page if it has a result. Errors: io, those of
 /// load_shared_result.
 Status write_result_files(const std::filesystem::path& run_folder);
 

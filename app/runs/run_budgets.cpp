@@ -5,7 +5,6 @@
 #include <cmath>
 
 #include "app/common/json_output.hpp"
-#include "app/common/privacy_claim.hpp"
 #include "app/common/quantities.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
@@ -13,6 +12,7 @@
 #include "privacy/accounting/rdp_accountant.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/registry/ledger_head.hpp"
+#include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -26,6 +26,9 @@ std::string optional_text(const std::optional<double>& value) {
 std::vector<std::string> remarks_of(const privacy::BudgetReport& report) {
   return privacy::remarks(report.spent, report.steps, report.delta);
 }
+
+/// Rounds down, so that what is spent and what is left add up to the budget.
+std::string left_text(double left) { return budget_figure(std::floor(left * 1e4 + 1e-9) / 1e4); }
 
 bool endless(const privacy::BudgetReport& report) { return !std::isfinite(report.budget); }
 
@@ -147,7 +150,7 @@ std::string round_table(const std::vector<HospitalBudget>& budgets) {
                      fmt::format("{:g}", row.sampling_rate),
                      fmt::format("{:g}", row.noise_multiplier), std::to_string(row.steps),
                      epsilon_text(row.rdp), optional_text(row.pld), budget_figure(report.budget),
-                     budget_figure(std::max(0.0, report.budget - row.epsilon))});
+                     left_text(std::max(0.0, report.budget - row.epsilon))});
     }
   }
   return table.str();
@@ -166,8 +169,7 @@ std::string summary_table(const std::vector<HospitalBudget>& budgets) {
   for (const auto& [name, report, last, head] : budgets) {
     table.add_row(
         {name, epsilon_text(report.spent.epsilon), epsilon_text(report.spent.rdp.epsilon),
-         optional_text(report.spent.pld), budget_figure(report.budget),
-         budget_figure(report.remaining),
+         optional_text(report.spent.pld), budget_figure(report.budget), left_text(report.remaining),
          endless(report) ? std::string{"unlimited"} : std::to_string(report.rounds_that_fit),
          fmt::format("{:g}", report.delta), fmt::format("{:.6g}", report.delta_total)});
   }
@@ -176,7 +178,7 @@ std::string summary_table(const std::vector<HospitalBudget>& budgets) {
 
 std::string account_note(const std::vector<HospitalBudget>& budgets) {
   std::string note =
-      claim_line(budgets.empty() ? "patient" : to_string(budgets.front().report.unit)) +
+      privacy::claim_line(budgets.empty() ? "patient" : to_string(budgets.front().report.unit)) +
       "The budget limits the smaller of two upper bounds: that of Renyi DP (RDP), and the tighter "
       "one of\nthe privacy loss distribution (PLD)\n";
   for (const auto& [name, report, last, head] : budgets) {

@@ -7,7 +7,9 @@
 #include "app/result/result_files.hpp"
 #include "app/runs/run_budgets.hpp"
 #include "app/runs/run_result.hpp"
+#include "base/file.hpp"
 #include "federation/client/state/ledger_statement.hpp"
+#include "federation/evaluation/evaluation_file.hpp"
 #include "privacy/ledger/guarantee.hpp"
 
 namespace hippocrypt::app {
@@ -36,19 +38,6 @@ Status gather_budgets(const std::filesystem::path& folder, ReportData& data) {
   return {};
 }
 
-/// Returns the statement of the run's adapter. A run that has not ended, or that an earlier release
-/// made, has none; its ledgers then say what they can.
-Result<federation::AdapterStatement> statement_of_run(const std::filesystem::path& folder,
-                                                      const federation::RunRecord& record) {
-  HIPPOCRYPT_TRY(auto statement, federation::read_statement(folder / "adapter"));
-  if (!statement.runs.empty()) return statement;
-  HIPPOCRYPT_TRY_VOID(read_budgets(folder, record));  // refuses an older copy of a ledger
-  HIPPOCRYPT_TRY(const auto origin, federation::read_origin(folder));
-  statement.append(origin);
-  statement.runs.push_back(federation::run_in_ledgers(record, folder));
-  return statement;
-}
-
 }  // namespace
 
 Result<std::string> internal_report_of(const std::filesystem::path& folder,
@@ -65,8 +54,10 @@ Result<std::string> internal_report_of(const std::filesystem::path& folder,
   HIPPOCRYPT_TRY(data.facts, load_fact_results(folder));
   HIPPOCRYPT_TRY(data.labels, load_label_results(folder));
   HIPPOCRYPT_TRY(data.verdict, load_verdict(folder));
-  HIPPOCRYPT_TRY(const auto shared, load_shared_result(folder));
-  if (shared) data.private_evaluation = shared->evaluation.verdict();
+  HIPPOCRYPT_TRY(const auto evaluation, federation::load_evaluation(folder / "adapter"));
+  if (evaluation) data.private_evaluation = evaluation->verdict();
+  if (const auto history = federation::history_of_run(data.record, folder))
+    data.model_privacy = model_passage(state_model(*history), *history);
   data.software = software;
   use_titles(data);
   return html_report(data);
@@ -77,8 +68,10 @@ Result<std::string> shareable_report_of(const std::filesystem::path& folder,
   HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder));
   HIPPOCRYPT_TRY(const auto shared, load_shared_result(folder));
   if (shared) return result_page(*shared);
-  HIPPOCRYPT_TRY(const auto statement, statement_of_run(folder, record));
-  return shareable_report(statement, software);
+  if (!has_no_ledgers(record) && !is_there(folder / "adapter" / federation::adapter_statement_file))
+    HIPPOCRYPT_TRY_VOID(read_budgets(folder, record));  // refuses an older copy of a ledger
+  HIPPOCRYPT_TRY(const auto history, federation::history_of_run(record, folder));
+  return shareable_report(record.run, history, software);
 }
 
 }  // namespace hippocrypt::app

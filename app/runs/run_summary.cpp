@@ -7,14 +7,13 @@
 #include <cmath>
 #include <map>
 
-#include "app/common/privacy_claim.hpp"
 #include "app/common/quantities.hpp"
 #include "app/config/suggest.hpp"
 #include "app/result/result_files.hpp"
-#include "base/file.hpp"
 #include "base/replace_all.hpp"
 #include "base/text_table.hpp"
 #include "privacy/ledger/guarantee.hpp"
+#include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::app {
 
@@ -56,11 +55,11 @@ std::string large_summary(const federation::RunRecord& record) {
 }
 
 std::string claim_text(const federation::RunRecord& record, const std::string& unit) {
-  if (!federation::is_private(record)) return "the adapter has no differential privacy\n";
+  if (!federation::is_private(record)) return privacy::clause("no_noise").text + '\n';
   const auto& hospital = record.hospitals.front();
-  return fmt::format("epsilon {} at delta {:.6g}; budget {}\n", figure_text(hospital.epsilon, 4),
+  return fmt::format("epsilon {} at delta {:.6g}; budget {}\n", epsilon_text(hospital.epsilon),
                      record.delta + hospital.delta_overflow, budget_text(hospital.budget)) +
-         claim_line(unit);
+         privacy::claim_line(unit);
 }
 
 std::string rounds_or_where(const federation::RunRecord& record,
@@ -90,8 +89,8 @@ std::string end_summary(const federation::RunRecord& record,
   if (worst == budgets.end()) return text;
   const auto& report = worst->report;
   const bool endless = !std::isfinite(report.budget);
-  return text + fmt::format("privacy: worst epsilon {:.2f} of {} at {}; {} more rounds fit\n",
-                            report.spent.epsilon,
+  return text + fmt::format("privacy: worst epsilon {} of {} at {}; {} more rounds fit\n",
+                            epsilon_text(report.spent.epsilon, 2),
                             endless ? "no limit" : fmt::format("{:g}", report.budget), worst->name,
                             endless ? "infinitely many" : std::to_string(report.rounds_that_fit));
 }
@@ -124,13 +123,8 @@ std::string verdict_lines(const StoredResult& result) {
   if (!result.verdict) return shared;
   std::string text = "\n";
   if (!result.verdict->evaluation.empty()) {
-    // A run that joined a federation does not record where its notes are.
-    const std::string flags =
-        is_there(result.folder / "invocation.json")
-            ? "--run " + shell_word(result.folder.string())
-            : "--adapter " + shell_word((result.folder / "adapter").string()) + " --data NOTES";
-    text += fmt::format("To score all held-out notes: hippocrypt eval {} {}\n",
-                        result.verdict->evaluation, flags);
+    text += fmt::format("To score all held-out notes: hippocrypt eval {} --run {}\n",
+                        result.verdict->evaluation, shell_word(result.folder.string()));
   }
   return text + result.verdict->sentence + '\n' + shared;
 }

@@ -8,7 +8,10 @@
 #include "app/common/quantities.hpp"
 #include "app/common/text_wrap.hpp"
 #include "app/config/suggest.hpp"
+#include "federation/common/ledger_place.hpp"
 #include "federation/plan/budget_forecast.hpp"
+#include "privacy/registry/overlap_record.hpp"
+#include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -20,7 +23,7 @@ std::string term(const char* heading, const std::string& text) {
 /// Takes epsilon from the accountant, because a given noise_multiplier wins over privacy.epsilon.
 std::string spending_words(const federation::FederationConfig& config, const std::string& name) {
   if (!federation::is_private(config.privacy) && !config.evaluation.only)
-    return "All privacy: the run adds no noise.";
+    return privacy::clause("no_noise", "All privacy").sentence();
   const auto own = std::ranges::find(config.hospitals, name, &federation::HospitalConfig::name);
   federation::RunNotes notes{config};
   const auto forecast =
@@ -28,14 +31,33 @@ std::string spending_words(const federation::FederationConfig& config, const std
   if (!forecast) return "This cannot be computed: " + forecast.error().detail;
   const bool has_account = config.privacy.ledger == federation::LedgerPlace::dataset;
   return fmt::format(
-      "This run takes epsilon from {} to {} at delta {:g}, for adding or removing one {}. {}",
-      epsilon_text(forecast->before.epsilon), epsilon_text(forecast->after.epsilon),
-      forecast->delta, to_string(config.privacy.unit),
+      "This run takes epsilon from {} to {} at most, {}. {}",
+      epsilon_text(forecast->before.epsilon), epsilon_text(forecast->at_most),
+      privacy::claim_terms(delta_text(forecast->delta_total), to_string(config.privacy.unit)),
       has_account
           ? fmt::format(
                 "Spent epsilon never comes back. The limit for all runs on these patients is {}.",
                 budget_text(forecast->budget))
           : "No privacy account is charged, so nothing limits further runs.");
+}
+
+/// Lists what is already known to weaken the hospital's figure, and the scope of every statement.
+std::string scope_terms(const federation::PrivacyConfig& settings, const std::string& name) {
+  std::string text;
+  const auto warn = [&text](const char* code, bool applies) {
+    if (applies) text += term(text.empty() ? "Beware:" : "", privacy::clause(code).sentence());
+  };
+  warn("unit_is_note", settings.unit == privacy::PrivacyUnit::note);
+  if (settings.ledger == federation::LedgerPlace::dataset &&
+      federation::check_ledger_place(settings)) {
+    const auto overlaps = privacy::known_overlaps_of_ledger(federation::ledger_of(settings, name));
+    warn("accounts_overlap", !overlaps.accounts.empty());
+    warn("notes_declared_public", !overlaps.public_runs.empty());
+  }
+  for (const privacy::Passage& passage : privacy::scope_passages(false)) {
+    text += term((passage.heading + ':').c_str(), fmt::format("{}", fmt::join(passage.items, " ")));
+  }
+  return text + term("", "docs/reference/guarantee.md adds the technical assumptions.");
 }
 
 std::string aggregator_words(const Proposal& proposal) {
@@ -46,11 +68,11 @@ std::string aggregator_words(const Proposal& proposal) {
       federation::is_private(config.privacy) ? "a noisy" : "an exact", config.run.rounds);
   return fmt::format(
       "The aggregator at {} gets {}, {}. It sees when "
-      "you connect or skip a round, and how long a round takes{}.{}",
+      "you connect or skip a round, and how long a round takes.{}",
       peer["host"].value_or(""), config.evaluation.only ? "one noisy score" : updates,
       config.masks_sums() ? "masked so that it learns only sums over several hospitals"
                           : "UNMASKED, so that it sees this hospital's own",
-      config.privacy.constant_time ? "" : ", which epsilon does not cover",
+
       proposal.reports_budget ? " It is also told your epsilon." : "");
 }
 
@@ -86,8 +108,10 @@ std::string terms_text(const Proposal& proposal) {
   if (config.encryption.uses_server())
     text += term("", "The blind server gets encrypted activations, which it cannot read.");
   text += term("", "All hospitals get the adapter, and see who is connected or absent.");
-  return text + term("What stays:",
-                     "Notes, keys, exact scores and the privacy ledger stay on this machine.");
+  text +=
+      term("What stays:", "Notes, keys, exact scores and the privacy ledger stay on this machine.");
+  const bool has_noise = federation::is_private(config.privacy) || config.evaluation.only;
+  return has_noise ? text + scope_terms(config.privacy, proposal.party.name) : text;
 }
 
 std::string changes_text(const std::vector<SettingChange>& changes) {

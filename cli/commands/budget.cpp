@@ -10,6 +10,7 @@
 #include <optional>
 #include <thread>
 
+#include "app/common/run_lookup.hpp"
 #include "app/report/plot/cairo_plot.hpp"
 #include "app/report/plot/terminal_plot.hpp"
 #include "app/report/reported_view.hpp"
@@ -19,6 +20,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
+#include "federation/client/state/ledger_statement.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -38,6 +40,7 @@ struct RunView {
   federation::RunRecord record;
   std::vector<HospitalBudget> budgets;
   std::vector<HospitalForward> forward;
+  privacy::Statement model = {};  ///< only with --statement
 };
 
 Result<RunView> read_view(const std::filesystem::path& folder,
@@ -119,10 +122,10 @@ Status watch_ledgers(const std::filesystem::path& folder, const BudgetFlags& fla
 
 /// What an aggregator knows of its hospitals' budgets: what they have reported.
 Status show_reported(const std::filesystem::path& folder, const BudgetFlags& flags) {
-  if (flags.statement || !flags.png.empty() || !flags.svg.empty() || flags.what_if.asks()) {
+  if (!flags.png.empty() || !flags.svg.empty() || flags.what_if.asks()) {
     return Error{Errc::invalid_config,
-                 "the ledgers of this run are with its hospitals, so only they can draw plots, "
-                 "print statements and answer what-ifs; leave these flags out to see what the "
+                 "the ledgers of this run are with its hospitals, so only they can draw plots "
+                 "and answer what-ifs; leave these flags out to see what the "
                  "hospitals have reported"};
   }
   const auto look = [&folder]() -> Result<Glance> {
@@ -140,7 +143,7 @@ Status show_view(const RunView& view, const BudgetFlags& flags) {
   const bool asks = flags.what_if.asks();
   HIPPOCRYPT_TRY_VOID(write_pictures(view, flags));
   if (flags.json) {
-    auto document = flags.statement ? statement_json(view.record, view.budgets)
+    auto document = flags.statement ? statement_json(view.model, view.record, view.budgets)
                                     : to_json(view.record.delta, view.budgets);
     if (!flags.statement) document["dp_forward"] = forward_json(view.forward);
     if (asks) document["what_if"] = answers.json;
@@ -148,7 +151,7 @@ Status show_view(const RunView& view, const BudgetFlags& flags) {
     return {};
   }
   if (flags.statement) {
-    std::cout << statement_text(view.record, view.budgets);
+    std::cout << statement_text(view.model, view.record, view.budgets);
   } else if (!asks) {
     std::cout << view_text(view, flags);
   }
@@ -169,16 +172,25 @@ Status show_budget(const BudgetFlags& flags) {
   if (!flags.run.has_value()) {
     return Error{Errc::invalid_config, "name a run or give --plan; see hippocrypt budget --help"};
   }
-  HIPPOCRYPT_TRY(const auto folder, federation::find_run_folder(*flags.run));
+  HIPPOCRYPT_TRY(const auto folder, find_run(*flags.run));
   HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder));
-  if (has_no_ledgers(record)) return show_reported(folder, flags);
+  const bool only_states =
+      flags.statement && flags.png.empty() && flags.svg.empty() && !flags.what_if.asks();
+  if (has_no_ledgers(record) && !only_states) return show_reported(folder, flags);
   if (flags.watch) return watch_ledgers(folder, flags);
-  HIPPOCRYPT_TRY(const auto view, read_view(folder, {}));
+  RunView view{record, {}, {}};
+  if (!has_no_ledgers(record)) {
+    HIPPOCRYPT_TRY(view, read_view(folder, {}));
+  }
+  if (flags.statement) {
+    HIPPOCRYPT_TRY(const auto history, federation::history_of_run(record, folder));
+    view.model = state_model(history);
+  }
   return show_view(view, flags);
 }
 
 void add_flags(CLI::App& command, BudgetFlags& flags) {
-  command.add_option("run", flags.run, "Folder of the run, or its name under runs/");
+  command.add_option("run", flags.run, "Name or folder of the run");
   auto* json = command.add_flag("--json", flags.json, "Print the result as JSON");
   auto* plan = command.add_flag("--plan", flags.plan,
                                 "Compute epsilon without a run, from --steps, --sampling-rate, "

@@ -10,6 +10,7 @@
 #include "app/runs/run_budgets.hpp"
 #include "cli/support/app_names.hpp"
 #include "hippocrypt/result.hpp"
+#include "privacy/statement/statement.hpp"
 
 namespace hippocrypt::cli {
 
@@ -32,9 +33,11 @@ Status show_plan(const PlanQuestion& question, bool as_json);
 /// reading a ledger.
 Status show_accounts(double delta, bool as_json);
 
-std::string statement_text(const federation::RunRecord& record,
+/// `model` is the statement of the run's adapter.
+std::string statement_text(const privacy::Statement& model, const federation::RunRecord& record,
                            const std::vector<HospitalBudget>& budgets);
-nlohmann::ordered_json statement_json(const federation::RunRecord& record,
+nlohmann::ordered_json statement_json(const privacy::Statement& model,
+                                      const federation::RunRecord& record,
                                       const std::vector<HospitalBudget>& budgets);
 
 struct WhatIf {

@@ -58,7 +58,7 @@ Status check(const PlanQuestion& question) {
   return {};
 }
 
-std::string figure(double value) { return figure_text(value, 6, "infinite"); }
+std::string figure(double value) { return epsilon_text(value, 6); }
 
 /// Returns the table of every accountant's epsilon, and adds the same figures to `document`.
 std::string describe_plan(const SampledGaussian& event, double delta, ordered_json& document) {

@@ -8,7 +8,6 @@
 #include <map>
 #include <set>
 
-#include "app/common/privacy_claim.hpp"
 #include "app/common/quantities.hpp"
 #include "base/bytes.hpp"
 #include "base/notice_texts.hpp"
@@ -16,7 +15,10 @@
 #include "cli/commands/budget.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/version.hpp"
+#include "federation/adapter/statement_json.hpp"
 #include "privacy/accounting/amplification.hpp"
+#include "privacy/registry/overlap_record.hpp"
+#include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -44,10 +46,28 @@ const std::string& weakest_source(const std::set<std::string>& sources) {
   return other == sources.end() ? *sources.begin() : *other;
 }
 
-std::string neighbours_text(const privacy::BudgetReport& report) {
-  return fmt::format("data sets that differ by one {}{} ({})", to_string(report.unit),
-                     report.counts.replace_one > 0 ? ", whose place another may take" : "",
-                     to_string(report.counts.relation()));
+/// Returns what weakens the account's figure today, which may be more than when the run ended.
+privacy::Clauses account_reservations(const federation::RunRecord& record,
+                                      const HospitalBudget& budget) {
+  const privacy::BudgetReport& report = budget.report;
+  const std::filesystem::path ledger =
+      std::ranges::find(record.hospitals, budget.name, &federation::HospitalRecord::name)->ledger;
+  const auto overlaps =
+      ledger.is_absolute() ? privacy::known_overlaps_of_ledger(ledger) : privacy::KnownOverlaps{};
+  privacy::Clauses found;
+  const auto add = [&found](const char* code, bool applies) {
+    if (applies) found.push_back(privacy::clause(code));
+  };
+  add("account_without_noise", report.counts.without_noise > 0);
+  add("seeded", report.counts.seeded > 0);
+  add("unit_is_note", report.unit == privacy::PrivacyUnit::note);
+  add("stopped_early", record.status == federation::RunStatus::finished &&
+                           record.rounds < record.rounds_planned &&
+                           !report.evaluation.rows.empty());
+  add("own_ledger", !ledger.is_absolute());
+  add("accounts_overlap", !overlaps.accounts.empty());
+  add("notes_declared_public", !overlaps.public_runs.empty());
+  return found;
 }
 
 /// Returns what a reader must know beyond the figures, of all rows of the account.
@@ -56,21 +76,8 @@ std::vector<Notice> statement_remarks(const federation::RunRecord& record,
   const privacy::BudgetReport& report = budget.report;
   std::vector<Notice> lines;
   for (const auto& caveat : report.caveats()) lines.push_back(Notice::info("accounting", caveat));
-  if (record.status == federation::RunStatus::finished && record.rounds < record.rounds_planned &&
-      !report.evaluation.rows.empty()) {
-    lines.push_back(Notice::warning(
-        "stopped_early",
-        "the run stopped early; if its scores decided that, the guarantee is the epsilon of all "
-        "planned rounds, which adapter/result.html states, and not the smaller one on record"));
-  }
-  for (const auto& hospital : record.hospitals) {
-    if (hospital.name != budget.name || std::filesystem::path{hospital.ledger}.is_absolute())
-      continue;
-    lines.push_back(Notice::warning(
-        "own_ledger",
-        "the ledger is this run's own (privacy.ledger = \"run\"), so other runs on the same "
-        "patients are not counted"));
-  }
+  for (const auto& one : account_reservations(record, budget))
+    lines.push_back(Notice::warning(one.code, one.text));
   for (auto& remark : privacy::remarks(report.spent, report.steps, report.delta)) {
     lines.push_back(Notice::info("accounting", std::move(remark)));
   }
@@ -90,9 +97,10 @@ std::string of_hospital(const federation::RunRecord& record, const HospitalBudge
   }
   const privacy::LedgerEntry& last = *budget.last;
   TextTable table{{{budget.name}, {"epsilon and what it means"}}};
-  table.add_row({"unit", unit_text(to_string(report.unit))});
+  table.add_row({"unit", privacy::unit_text(to_string(report.unit))});
   const privacy::StepVariants& variants = report.variants;
-  table.add_row({"neighbours", neighbours_text(report)});
+  table.add_row({"neighbours", privacy::neighbours_text(to_string(report.unit),
+                                                        to_string(report.counts.relation()))});
   table.add_row(
       {"mechanism", fmt::format("{}: clipping {}, noise {}", to_string(last.mechanism),
                                 joined_names(variants.clippings), joined_names(variants.noises))});
@@ -124,28 +132,30 @@ std::string of_hospital(const federation::RunRecord& record, const HospitalBudge
   return text;
 }
 
-/// Of the first hospital: a run has one unit.
-std::string_view unit_of(const std::vector<HospitalBudget>& budgets) {
-  return budgets.empty() ? "patient" : to_string(budgets.front().report.unit);
+std::string clause_lines(const char* heading, const privacy::Clauses& clauses) {
+  std::string text = clauses.empty() ? "" : fmt::format("{}:\n", heading);
+  for (const auto& one : clauses) text += fmt::format("- {}\n", without_controls(one.text));
+  return text;
 }
 
 }  // namespace
 
-std::string statement_text(const federation::RunRecord& record,
+std::string statement_text(const privacy::Statement& model, const federation::RunRecord& record,
                            const std::vector<HospitalBudget>& budgets) {
-  std::string text = fmt::format(
-      "Privacy statement: run {}, {}\n{}\nAll runs on the hospital's ledger count, not only "
-      "this one.\n\n",
-      record.run, version_line(), claim_sentence(unit_of(budgets)));
+  std::string text = fmt::format("Privacy statement: run {}, {}\n{}\n", record.run, version_line(),
+                                 without_controls(headline(model)));
+  if (!model.unit.empty() && model.status != privacy::StatementStatus::not_private)
+    text += privacy::claim_sentence(model.unit) + '\n';
+  text += clause_lines("reservations", model.reservations) + '\n';
+  if (!budgets.empty())
+    text += "All runs on a hospital's ledger count below, not only this one.\n\n";
   for (const HospitalBudget& budget : budgets) text += of_hospital(record, budget) + '\n';
-  text += "covered:\n";
-  for (const auto& line : claim_scope()) text += fmt::format("- {}\n", line);
-  text += "assumed:\n";
-  for (const char* line : claim_assumes) text += fmt::format("- {}\n", line);
-  return text;
+  return text + clause_lines("covered", privacy::covered()) +
+         clause_lines("not covered", privacy::not_covered()) +
+         clause_lines("assumed", privacy::assumptions());
 }
 
-ordered_json statement_json(const federation::RunRecord& record,
+ordered_json statement_json(const privacy::Statement& model, const federation::RunRecord& record,
                             const std::vector<HospitalBudget>& budgets) {
   ordered_json hospitals = ordered_json::array();
   for (const HospitalBudget& budget : budgets) {
@@ -179,16 +189,17 @@ ordered_json statement_json(const federation::RunRecord& record,
                   {"epsilon_without_amplification", without_amplification(report)},
                   {"last_charge", date_of(last.unix_time_s)},
                   {"ledger_head", to_hex(budget.head)},
+                  {"reservations", federation::clauses_json(account_reservations(record, budget))},
                   {"remarks", texts_of(remarks)},
                   {"notices", notices_json(remarks)}});
     }
     hospitals.push_back(std::move(one));
   }
-  return {{"run", record.run},
-          {"software", version_line()},
-          {"hospitals", std::move(hospitals)},
-          {"covered", claim_scope()},
-          {"assumed", claim_assumes}};
+  std::vector<std::string> scope = clause_texts(privacy::covered());
+  for (const auto& one : privacy::not_covered()) scope.push_back("not covered: " + one.text);
+  return {{"run", record.run},          {"model", federation::statement_json(model)},
+          {"software", version_line()}, {"hospitals", std::move(hospitals)},
+          {"covered", scope},           {"assumed", clause_texts(privacy::assumptions())}};
 }
 
 }  // namespace hippocrypt::cli

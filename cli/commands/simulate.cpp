@@ -6,7 +6,6 @@
 #include <optional>
 #include <string>
 
-#include "app/common/privacy_claim.hpp"
 #include "app/compare/alone_comparison.hpp"
 #include "app/runs/run_result.hpp"
 #include "app/runs/run_summary.hpp"
@@ -16,6 +15,7 @@
 #include "cli/support/output.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/secagg/common/configured.hpp"
+#include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::cli {
 namespace {
@@ -66,7 +66,7 @@ void print_simulation(const StoredResult& result) {
                                          '\n' + summary_table(budgets);
   std::cout
       << '\n'
-      << tables << claim_line(result.unit) << caveat_lines(budgets)
+      << tables << privacy::claim_line(result.unit) << caveat_lines(budgets)
       << (forward_lines.empty() ? "" : "\n") << forward_lines
       << fmt::format(
              "\n{}{} rounds in {:.1f} s, backend {}; {:.1f} MB to the blind server, {:.1f} MB back"

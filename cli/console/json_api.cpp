@@ -6,6 +6,7 @@
 #include "base/json_nesting.hpp"
 #include "base/text.hpp"
 #include "cli/console/child.hpp"
+#include "cli/console/privacy_texts.hpp"
 #include "cli/console/worker/worker.hpp"
 
 namespace hippocrypt::cli {
@@ -37,7 +38,7 @@ Result<Json> body_of(net::HttpExchange& exchange) {
 }
 
 void answer_json(net::HttpExchange& exchange, int status, const Json& value) {
-  net::HttpAnswer answer{status, "application/json", json_line(value) + '\n'};
+  net::HttpAnswer answer{status, "application/json", json_line(with_epsilon_texts(value)) + '\n'};
   answer.headers["X-Content-Type-Options"] = "nosniff";
   exchange.answer(answer);
 }

@@ -27,12 +27,15 @@ Json run_outcome(const std::filesystem::path& folder) {
   const auto verdict = app::load_verdict(folder);
   const Json statement = stored_json(folder / "adapter/privacy_statement.json");
   const Json runs = field_in(statement, "runs");
-  return {{"task", task_of_run(folder)},
-          {"result", verdict && *verdict ? app::verdict_json(**verdict) : Json{}},
-          {"study_result", study_result_in(folder / "adapter")},
-          {"has_result_page", is_there(folder / "adapter/result.html")},
-          {"planned_epsilon", runs.empty() ? Json{} : field_in(runs.back(), "planned_epsilon")},
-          {"privacy_warnings", texts_in(statement, "warnings")}};
+  return {
+      {"task", task_of_run(folder)},
+      {"result", verdict && *verdict ? app::verdict_json(**verdict) : Json{}},
+      {"study_result", study_result_in(folder / "adapter")},
+      {"has_result_page", is_there(folder / "adapter/result.html")},
+      {"planned_epsilon", runs.empty() ? Json{} : field_in(runs.back(), "planned_epsilon")},
+      {"model_epsilon", statement.contains("headline") ? field_in(statement, "epsilon") : Json{}},
+      {"privacy_headline", text_in(statement, "headline")},
+      {"privacy_warnings", texts_in(statement, "warnings")}};
 }
 
 }  // namespace hippocrypt::cli

@@ -5,6 +5,7 @@
 #include "app/common/stop_request.hpp"
 #include "app/report/chart.hpp"
 #include "cli/console/json_api.hpp"
+#include "cli/console/privacy_texts.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/console/run_outcome.hpp"
 
@@ -31,7 +32,8 @@ Status follow(net::HttpCall& call, Workplace& workplace) {
   int unchanged = 0;
   do {
     const auto state = workplace.look(run);
-    const std::string text = json_line(state ? *state : Json{{"error", state.error().detail}});
+    const std::string text =
+        json_line(state ? with_epsilon_texts(*state) : Json{{"error", state.error().detail}});
     // A word now and then finds out whether anybody is there.
     const bool is_due = text != last || ++unchanged % looks_between_signs == 0;
     const std::string message = text == last ? ": \n\n" : "data: " + text + "\n\n";

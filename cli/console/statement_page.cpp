@@ -2,10 +2,11 @@
 
 #include <fmt/format.h>
 #include <cmath>
-#include "app/common/privacy_claim.hpp"
+#include <set>
 #include "app/common/quantities.hpp"
 #include "app/report/html_parts.hpp"
 #include "app/report/svg_text.hpp"
+#include "app/result/passage_formats.hpp"
 #include "cli/support/app_names.hpp"
 
 namespace hippocrypt::cli {
@@ -17,81 +18,24 @@ double figure_in(const Json& account, const char* key) {
   return value.is_number() ? value.get<double>() : HUGE_VAL;
 }
 
-std::string statement_list(const std::vector<std::string>& items) {
-  std::string list = "<ul>\n";
-  for (const std::string& item : items) list += "<li>" + markup_text(item) + "</li>\n";
-  return list + "</ul>\n";
+privacy::PrivacyLoss loss_in(const Json& figures) {
+  const double epsilon = figure_in(figures, "epsilon");
+  if (std::isinf(epsilon)) return {};
+  return {epsilon, figure_in(figures, "delta")};
 }
 
-/// Returns a notice for each fact that voids or narrows the guarantee.
-std::string reservations(const Json& account) {
+/// Returns a notice for each kind of reservation of the account or the model.
+std::string reservation_notices(const Json& account, const Json& model) {
+  std::set<std::string> shown;
   std::string notices;
-  const auto add = [&notices](const char* text) {
-    notices += fmt::format("<p class=\"notice bad\">{}</p>\n", text);
-  };
-  if (std::isinf(figure_in(account, "epsilon"))) {
-    add("There is no privacy guarantee, because some training used no noise. Treat the model like "
-        "the notes themselves.");
-    return notices;
-  }
-  if (text_in(account, "sampler") != "system_random" ||
-      text_in(account, "noise_source") != "system_random") {
-    add("The random choices can be repeated, as in a simulation. The guarantee does not hold "
-        "against anyone who knows the settings.");
-  }
-  if (text_in(account, "unit") == "note") {
-    add("The guarantee is for a single note. It does not protect a patient who has several.");
-  }
-  for (const Json& remark : field_in(account, "notices")) {
-    if (text_in(remark, "code") == "stopped_early") {
-      add("The run stopped early. If its scores decided that, the guarantee is the larger epsilon "
-          "on the page of its result.");
+  for (const Json* source : {&account, &model}) {
+    for (const Json& one : field_in(*source, "reservations")) {
+      const privacy::Clause clause{text_in(one, "code"), text_in(one, "text")};
+      if (!shown.insert(clause.code).second) continue;
+      notices += fmt::format("<p class=\"notice bad\">{}</p>\n", markup_text(clause.sentence()));
     }
-    if (text_in(remark, "code") != "own_ledger") continue;
-    add("This practice run kept a record of its own. Other training on the same patients is not "
-        "counted.");
   }
   return notices;
-}
-
-/// Rounds every figure towards the weaker claim.
-std::string guarantee_in_words(const Json& account) {
-  const double epsilon = figure_in(account, "epsilon"), factor = std::exp(epsilon);
-  return html_paragraph(fmt::format(
-             "The influence of each {} on the model was limited, and random noise was added before "
-             "any update left the hospital. This method is called differential privacy. It "
-             "measures the loss of privacy by a number, epsilon; lower is more private.",
-             text_in(account, "unit"))) +
-         fmt::format(
-             "<p><strong>All training on record has used epsilon {:.2f}. The hospital's budget is "
-             "{}.</strong> Deleting a model gives none of it back.</p>\n",
-             std::ceil(100 * epsilon) / 100, budget_text(figure_in(account, "budget"))) +
-         html_paragraph(fmt::format(
-             "Whatever someone concludes from the model, that conclusion is at most {:.7g} times "
-             "as likely as it would be if any one {} had been left out. This holds even if they "
-             "know all other records. It may fail with a chance of at most 1 in {:.0f}. It is a "
-             "limit for the worst case, and not an estimate of the actual risk.",
-             factor < 100 ? std::ceil(10 * factor) / 10 : std::ceil(factor),
-             text_in(account, "unit"), std::floor(1 / figure_in(account, "delta_total"))));
-}
-
-std::string scope_in_words() {
-  const std::string covered = html_paragraph(
-      "The guarantee covers the trained model, the updates and scores that were sent, and "
-      "whatever is computed from them alone. It does not cover:");
-  const std::vector<std::string> exceptions{
-      "the notes, the internal reports, and tables that the model makes from notes;",
-      "how long the training took, and whether the hospital has more patients than it declared;",
-      "the names of labels and kinds of fact, which are public settings;",
-      "what the model had learned in training that is not on this record;",
-      "what the model learns about patients in general."};
-  const std::vector<std::string> conditions{
-      "Each patient has one ID, and all training on that patient is charged to the same account.",
-      "The settings were not chosen by trying them on these patients, or from earlier results.",
-      "The training machine is protected, so that its random choices stay secret.",
-      "The further conditions in the appendix are met. The appendix is a part of this statement."};
-  return html_section("What is covered", covered + statement_list(exceptions)) +
-         html_section("What the hospital must ensure", statement_list(conditions));
 }
 
 std::string steps_in_figures(const Json& account) {
@@ -109,20 +53,21 @@ std::string steps_in_figures(const Json& account) {
 
 std::string evaluations_in_figures(const Json& evaluation) {
   if (evaluation.is_null()) return "";
-  return fmt::format("; {:.0f} of evaluation at epsilon {:.4f} in all, by {} composition",
-                     figure_in(evaluation, "count"), figure_in(evaluation, "epsilon"),
+  return fmt::format("; {:.0f} of evaluation at epsilon {} in all, by {} composition",
+                     figure_in(evaluation, "count"), epsilon_text(figure_in(evaluation, "epsilon")),
                      text_in(evaluation, "composition"));
 }
 
 std::string statement_appendix(const Json& account) {
   const auto text = [&account](const char* key) { return text_in(account, key); };
   const auto epsilon = [&account](const char* key) {
-    return figure_text(figure_in(account, key), 4, "none");
+    return field_in(account, key).is_number() ? epsilon_text(figure_in(account, key)) : "none";
   };
   const std::string steps = steps_in_figures(account);
   const std::vector<std::vector<std::string>> rows{
-      {"Privacy unit", unit_text(text("unit")) + "; neighbouring datasets: " + text("relation")},
-      {"Epsilon",
+      {"Privacy unit",
+       privacy::unit_text(text("unit")) + "; neighbouring datasets: " + text("relation")},
+      {"Epsilon of the ledger",
        fmt::format(
            "{} (RDP accountant: {}; PLD accountant: {}; without amplification by sampling: {})",
            epsilon("epsilon"), epsilon("epsilon_rdp"), epsilon("epsilon_pld"),
@@ -138,11 +83,12 @@ std::string statement_appendix(const Json& account) {
                     evaluations_in_figures(field_in(account, "evaluation"))},
       {"Ledger hash", text("ledger_head")}};
   const std::vector<std::string> remarks = texts_in(account, "remarks");
-  return html_section("Appendix: technical terms",
-                      html_paragraph(claim_sentence(text("unit"))) +
-                          html_table({{"term"}, {"value", "text"}}, rows) +
-                          (remarks.empty() ? "" : "<h3>Remarks</h3>\n" + statement_list(remarks)) +
-                          claim_lists());
+  return html_section(
+      "Appendix: technical terms",
+      html_paragraph(privacy::claim_sentence(text("unit"))) +
+          html_table({{"term"}, {"value", "text"}}, rows) +
+          (remarks.empty() ? "" : passages_html({{.heading = "Remarks", .items = remarks}}, 3)) +
+          passages_html({privacy::technical_assumptions()}, 3));
 }
 
 }  // namespace
@@ -155,11 +101,15 @@ Result<std::string> statement_page(const Json& statement, const std::string& hos
         "The hospital {} has used its clinical notes to train or evaluate a language model, in the "
         "run {}. This statement counts all training on the same record up to {}.",
         hospital, text_in(statement, "run"), text_in(account, "last_charge")));
-    body += reservations(account);
-    if (std::isfinite(figure_in(account, "epsilon"))) {
-      body += html_section("How patients are protected", guarantee_in_words(account)) +
-              scope_in_words();
-    }
+    const Json model = field_in(statement, "model");
+    body += reservation_notices(account, model);
+    body += passages_html(
+        {lay_passage(loss_in(model), loss_in(account), budget_text(figure_in(account, "budget")),
+                     text_in(account, "unit"))});
+    if (loss_in(model).epsilon || loss_in(account).epsilon)
+      body += passages_html(privacy::scope_passages(false));
+    body +=
+        html_paragraph("The appendix and its further assumptions are a part of this statement.");
     body +=
         "<p class=\"signature\"><span>Name and role</span><span>Place and "
         "date</span><span>Signature</span></p>\n";

@@ -13,6 +13,8 @@
 #include "cli/support/interrupt_token.hpp"
 #include "cli/support/progress.hpp"
 #include "hippocrypt/run.hpp"
+#include "privacy/statement/figures.hpp"
+#include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::cli::demo {
 namespace {
@@ -76,14 +78,13 @@ Result<Shown> show_budget(Tour& tour) {
   shown.figures["unit"] = to_string(held.budgets.front().report.unit);
   shown.figures["relation"] = relation_of(held.budgets);
   for (const HospitalBudget& budget : held.budgets) {
-    shown.text += fmt::format("  {:10} epsilon {:.2f} of {:g} is spent; {} more rounds fit\n",
-                              budget.name, budget.report.spent.epsilon, budget.report.budget,
-                              budget.report.rounds_that_fit);
+    shown.text += fmt::format("  {:10} epsilon {} of {:g} is spent; {} more rounds fit\n",
+                              budget.name, privacy::epsilon_text(budget.report.spent.epsilon, 2),
+                              budget.report.budget, budget.report.rounds_that_fit);
   }
-  shown.text += fmt::format(
-      "The first round costs the most. The figures hold for adding or removing one patient,\n"
-      "at delta {:g}, provided that it stays secret which patients are in each batch.\n",
-      held.record.delta);
+  shown.text +=
+      fmt::format("The first round costs the most. The figures are\n{}.\n",
+                  privacy::claim_terms(privacy::delta_text(held.record.delta), "patient"));
   return shown;
 }
 

@@ -40,7 +40,8 @@ std::string line_of(const metrics::Hospital& part, std::size_t name_columns) {
   if (std::isfinite(part.seconds)) line += "  " + duration_text(part.seconds);
   if (part.bytes_up > 0) line += "  " + bytes_text(static_cast<double>(part.bytes_up)) + " up";
   if (std::isfinite(part.epsilon)) {
-    line += fmt::format("  eps {:.2f}/{}", part.epsilon, figure_text(part.budget, 2, "unlimited"));
+    line += fmt::format("  eps {}/{}", epsilon_text(part.epsilon, 2),
+                        figure_text(part.budget, 2, "unlimited"));
   }
   if (!contributed && !part.detail.empty() && part.detail != part.status) {
     line += "  " + part.detail;

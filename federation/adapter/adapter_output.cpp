@@ -1,14 +1,19 @@
 #include "federation/adapter/adapter_output.hpp"
 
+#include <algorithm>
+#include <cmath>
+
+#include "base/file.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_record.hpp"
+#include "federation/adapter/planned_bound.hpp"
 #include "federation/common/round_vector.hpp"
 #include "model/files/adapter_lora.hpp"
-#include "privacy/accounting/budget_accountant.hpp"
 
 namespace hippocrypt::federation {
 
-StatedRun planned_run(const FederationConfig& config, const std::string& run) {
+StatedRun planned_run(const FederationConfig& config, const std::string& run,
+                      const std::filesystem::path& run_folder) {
   const PrivacyConfig& settings = config.privacy;
   StatedRun stated{run,
                    std::string{to_string(settings.unit)},
@@ -17,19 +22,42 @@ StatedRun planned_run(const FederationConfig& config, const std::string& run) {
                    settings.noise_multiplier,
                    settings.delta};
   for (const auto& hospital : config.hospitals) stated.hospitals.push_back({hospital.name});
-  // The least noise of a schedule gives an upper bound.
-  const double sigma = settings.noise_schedule == StepScheduleKind::constant
-                           ? settings.noise_multiplier
-                           : std::min(settings.noise_multiplier, settings.final_noise_multiplier);
-  if (sigma > 0) {
-    privacy::BudgetAccountant account;
-    account.add({settings.sampling_rate, sigma,
-                 std::uint64_t{config.run.rounds} * config.run.steps_per_round});
-    // Within one run, training and evaluation have different patients.
-    stated.planned_epsilon =
-        std::max(account.spent(settings.delta).epsilon, config.evaluation.epsilon);
+  privacy::RunBound& bound = stated.bound.emplace(planned_bound(config));
+  // A run that an earlier release began may have had less noise above the cap.
+  if (const auto plan = read_run_plan(run_folder)) {
+    if (plan->runs.back().bound.value_or(bound).capped_epsilon == 0) bound.capped_epsilon = 0;
   }
   return stated;
+}
+
+Status keep_run_plan(const FederationConfig& config, const std::filesystem::path& run_folder) {
+  HIPPOCRYPT_TRY(auto plan, read_model_statement(config.model.path));
+  StatedRun& run = plan.runs.emplace_back(planned_run(config, config.run.name, run_folder));
+  const bool began_without_plan =
+      !read_run_plan(run_folder) && is_there(run_folder / "metrics.jsonl");
+  if (run.bound && began_without_plan) run.bound->capped_epsilon = 0;
+  return write_run_plan(plan, run_folder);
+}
+
+StatedRun concluded_run(StatedRun run) {
+  if (!run.bound) return run;
+  privacy::RunBound& bound = *run.bound;
+  std::uint64_t planned = 0, charged = 0;
+  for (const auto& stretch : bound.training) planned += stretch.second;
+  for (const StatedHospital& hospital : run.hospitals) charged = std::max(charged, hospital.steps);
+  // Earlier releases repeated any number of batches after crashes.
+  if (bound.capped_epsilon == 0 && planned > 0 && charged > planned)
+    bound.training.front().second += std::min<std::uint64_t>(charged - planned, UINT32_MAX);
+  const auto is_below_cap = [](const StatedHospital& one) { return one.relation == "add_remove"; };
+  if (bound.capped_epsilon == 0 && std::ranges::all_of(run.hospitals, is_below_cap))
+    bound.has_cap = false;
+  if (!bound.is_valid()) {
+    run.bound.reset();
+  } else if (const double epsilon = privacy::bound_epsilon({&bound, 1}, bound.delta);
+             std::isfinite(epsilon)) {
+    run.planned_epsilon = epsilon;
+  }
+  return run;
 }
 
 Status write_adapter(const FederationConfig& config, const model::LoraAdapter& adapter,

@@ -11,8 +11,16 @@
 
 namespace hippocrypt::federation {
 
+/// Keeps what the public settings say about a run that begins or resumes. Errors: those of
+/// read_model_statement and write_run_plan.
+Status keep_run_plan(const FederationConfig& config, const std::filesystem::path& run_folder);
+
 /// Returns what the public settings say about a run. Nothing is known of its hospitals yet.
-StatedRun planned_run(const FederationConfig& config, const std::string& run);
+StatedRun planned_run(const FederationConfig& config, const std::string& run,
+                      const std::filesystem::path& run_folder);
+
+/// Fits the run's bound to what is known of its hospitals, and derives its planned epsilon.
+StatedRun concluded_run(StatedRun run);
 
 /// Writes an adapter in PEFT's layout, with the runs of its base model and then those of
 /// `statement` as its statement. Errors: those of save_lora_adapter, read_model_statement and

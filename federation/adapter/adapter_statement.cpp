@@ -1,11 +1,10 @@
 #include "federation/adapter/adapter_statement.hpp"
 
-#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "base/file.hpp"
 #include "base/sha256.hpp"
-#include "federation/adapter/statement_summary.hpp"
+#include "federation/adapter/statement_json.hpp"
 #include "federation/common/versioned_json.hpp"
 #include "model/files/adapter_lora.hpp"
 
@@ -19,29 +18,9 @@ constexpr JsonFormat statement_format{1, 64U << 20, 8,
 constexpr const char* origin_file = "origin.json";
 constexpr const char* stated_weights_file = "adapter_model.safetensors";
 
-template <class Field, class Hospital>
-void stated_hospital_fields(const Field& field, Hospital& hospital) {
-  field("name", hospital.name);
-  field("epsilon", hospital.epsilon);
-  field("delta", hospital.delta);
-  field("relation", hospital.relation);
-  field("steps", hospital.steps);
-  field("earlier_steps", hospital.earlier_steps);
-  field("no_noise", hospital.no_noise);
-  field("seeded", hospital.seeded);
-  field("bypassed_account", hospital.bypassed_account);
-}
-
-template <class Field, class Run>
-void stated_run_fields(const Field& field, Run& run) {
-  field("run", run.run);
-  field("unit", run.unit);
-  field("ledger", run.ledger);
-  field("sampling_rate", run.sampling_rate);
-  field("noise_multiplier", run.noise_multiplier);
-  field("delta", run.delta);
-  field("planned_epsilon", run.planned_epsilon);
-}
+constexpr const char* run_plan_file = "planned_run.json";
+/// Limits the accounting that an aggregator can make a hospital do.
+constexpr std::size_t most_received_runs = 256;
 
 /// Returns the SHA-256 of the adapter's weights; it is empty if the folder holds no adapter.
 Result<std::string> hash_of_adapter(const std::filesystem::path& folder) {
@@ -51,35 +30,19 @@ Result<std::string> hash_of_adapter(const std::filesystem::path& folder) {
   return to_hex(sha256(weights));
 }
 
-/// Returns "replace_one" if any figure is for that relation, which also bounds "add_remove".
-const char* stated_relation(const AdapterStatement& statement) {
-  for (const StatedRun& run : statement.runs) {
-    for (const StatedHospital& hospital : run.hospitals) {
-      if (hospital.relation == "replace_one") return "replace_one";
-    }
-  }
-  return "add_remove";
-}
-
-/// The summary in the file is for people; it is derived again from the runs.
-AdapterStatement statement_in(const nlohmann::json& value) {
-  AdapterStatement statement{{}, value.at("unknown_origin").get<bool>()};
-  statement.public_runs = value.value("public_runs", statement.public_runs);
-  for (const nlohmann::json& entry : value.at("runs")) {
-    StatedRun& run = statement.runs.emplace_back();
-    stated_run_fields(JsonFieldReader{entry}, run);
-    for (const nlohmann::json& hospital : entry.at("hospitals")) {
-      stated_hospital_fields(JsonFieldReader{hospital}, run.hospitals.emplace_back());
-    }
-  }
-  return statement;
+std::string history_file_text(const AdapterStatement& history,
+                              const StatementJson& derived = StatementJson::object()) {
+  StatementJson value{{"version", statement_format.version}};
+  value.update(derived);
+  value.update(history_json(history));
+  return value.dump(2, ' ', false, StatementJson::error_handler_t::replace) + '\n';
 }
 
 Result<AdapterStatement> read_statement_file(const std::filesystem::path& file,
                                              const std::string& weights_hash) {
   const AdapterStatement unknown{{}, true};
   const auto read = [&](const nlohmann::json& value) {
-    return value.value("adapter_sha256", "") == weights_hash ? statement_in(value) : unknown;
+    return value.value("adapter_sha256", "") == weights_hash ? history_in(value) : unknown;
   };
   HIPPOCRYPT_TRY(const auto statement, load_json(file, statement_format, read));
   return statement.value_or(unknown);
@@ -87,48 +50,19 @@ Result<AdapterStatement> read_statement_file(const std::filesystem::path& file,
 
 }  // namespace
 
-void AdapterStatement::append(const AdapterStatement& later) {
-  // Two runs can look the same, so a repetition is only assumed if further runs follow it.
-  const bool repeats =
-      later.runs.size() > runs.size() && std::equal(runs.begin(), runs.end(), later.runs.begin());
-  if (repeats) runs.clear();
-  runs.insert(runs.end(), later.runs.begin(), later.runs.end());
-  has_unknown_origin = has_unknown_origin || later.has_unknown_origin;
-  for (const std::string& run : later.public_runs) {
-    if (std::ranges::count(public_runs, run) == 0) public_runs.push_back(run);
-  }
-}
-
 std::string statement_file_text(const AdapterStatement& statement,
                                 const std::string& weights_hash) {
-  const StatementSummary summary = summarize(statement);
-  StatementJson value{{"version", statement_format.version}, {"status", summary.status}};
-  const JsonFieldWriter write{value};
-  write("epsilon", summary.epsilon);
-  write("delta", summary.delta);
-  write("unit", summary.unit);
-  write("relation", stated_relation(statement));
-  write("warnings", summary.warnings);
-  write("hospitals", StatementJson::array());
-  for (const StatedTotal& total : summary.hospitals) {
-    const JsonFieldWriter write_total{value["hospitals"].emplace_back()};
-    write_total("name", total.hospital);
-    write_total("epsilon", total.epsilon);
-    write_total("delta", total.delta);
+  const privacy::Statement stated = state_model(statement);
+  StatementJson value = statement_json(stated);
+  value["hospitals"] = StatementJson::array();
+  for (const auto& [name, loss] : losses_by_hospital(statement, stated)) {
+    const JsonFieldWriter write{value["hospitals"].emplace_back()};
+    write("name", name);
+    write("epsilon", loss.epsilon);
+    write("delta", loss.delta);
   }
-  write("unknown_origin", statement.has_unknown_origin);
-  if (!statement.public_runs.empty()) write("public_runs", statement.public_runs);
-  write("runs", StatementJson::array());
-  for (const StatedRun& run : statement.runs) {
-    StatementJson& entry = value["runs"].emplace_back();
-    stated_run_fields(JsonFieldWriter{entry}, run);
-    entry["hospitals"] = StatementJson::array();
-    for (const StatedHospital& hospital : run.hospitals) {
-      stated_hospital_fields(JsonFieldWriter{entry["hospitals"].emplace_back()}, hospital);
-    }
-  }
-  if (!weights_hash.empty()) write("adapter_sha256", weights_hash);
-  return value.dump(2, ' ', false, StatementJson::error_handler_t::replace) + '\n';
+  if (!weights_hash.empty()) value["adapter_sha256"] = weights_hash;
+  return history_file_text(statement, value);
 }
 
 Status write_statement(const AdapterStatement& statement, const std::filesystem::path& folder) {
@@ -152,7 +86,7 @@ Status keep_origin(const std::filesystem::path& run_folder, const std::filesyste
   if (!adapter.empty()) {
     HIPPOCRYPT_TRY(origin, read_statement(adapter));
   }
-  return write_file_atomically(run_folder / origin_file, as_bytes(statement_file_text(origin)));
+  return write_file_atomically(run_folder / origin_file, as_bytes(history_file_text(origin)));
 }
 
 Result<AdapterStatement> read_start_statement(const std::filesystem::path& run_folder) {
@@ -165,6 +99,30 @@ Result<AdapterStatement> read_origin(const std::filesystem::path& run_folder) {
   HIPPOCRYPT_TRY(auto statement, read_start_statement(run_folder));
   statement.append(origin);
   return statement;
+}
+
+Result<Bytes> origin_document(const std::filesystem::path& run_folder) {
+  HIPPOCRYPT_TRY(const auto origin, read_statement_file(run_folder / origin_file, {}));
+  const std::string text = history_file_text(origin);
+  return Bytes(text.begin(), text.end());
+}
+
+Status keep_received_origin(const std::filesystem::path& run_folder, ByteView document) {
+  const std::string text(document.begin(), document.end());
+  HIPPOCRYPT_TRY(auto origin,
+                 decode_json(text, "the aggregator's origin.json", statement_format, &history_in));
+  if (origin.charged().size() > most_received_runs) origin = {{}, true};
+  return write_file_atomically(run_folder / origin_file, as_bytes(history_file_text(origin)));
+}
+
+Status write_run_plan(const AdapterStatement& plan, const std::filesystem::path& run_folder) {
+  return write_file_atomically(run_folder / run_plan_file, as_bytes(history_file_text(plan)));
+}
+
+std::optional<AdapterStatement> read_run_plan(const std::filesystem::path& run_folder) {
+  auto plan = read_statement_file(run_folder / run_plan_file, {});
+  if (!plan || plan->runs.empty()) return std::nullopt;
+  return std::move(*plan);
 }
 
 }  // namespace hippocrypt::federation

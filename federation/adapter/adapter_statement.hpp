@@ -1,15 +1,13 @@
 #pragma once
-// The privacy statement in an adapter's folder. It leaves the hospital with the adapter, so these
-// structs may hold only public settings and figures that are derived from them: no count of
-// patients, loss, time, path or fingerprint of notes.
+// Reads and writes the privacy statement in an adapter's folder, and what a run keeps for it.
 
-#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
-#include <vector>
 
+#include "base/bytes.hpp"
 #include "hippocrypt/result.hpp"
+#include "privacy/statement/statement.hpp"
 
 namespace hippocrypt::federation {
 
@@ -17,47 +15,10 @@ inline constexpr const char* adapter_statement_file = "privacy_statement.json";
 /// Holds, in the folder of a run with adapter.start, the adapter that it began with.
 inline constexpr const char* start_folder = "start";
 
-/// What one hospital's ledger said when a run ended.
-struct StatedHospital {
-  std::string name;
-  std::optional<double> epsilon = {};  ///< of the whole ledger; nothing: unknown, or infinite
-  double delta = 0;                    ///< including batches that overflow
-  std::string relation = {};           ///< "add_remove" or "replace_one"; empty: unknown
-  std::uint64_t steps = 0;             ///< of this run
-  std::optional<std::uint64_t> earlier_steps = {};  ///< of other runs; nothing: unknown
-  bool no_noise = false;                            ///< in any row of the ledger
-  bool seeded = false;                              ///< likewise
-  bool bypassed_account = false;  ///< `ledger = "run"` on notes that carry an account's mark
-
-  bool operator==(const StatedHospital&) const = default;
-};
-
-struct StatedRun {
-  std::string run;
-  std::string unit;    ///< "patient" or "note"
-  std::string ledger;  ///< "dataset" or "run"
-  double sampling_rate = 0;
-  double noise_multiplier = 0;
-  double delta = 0;
-  /// What the settings give for all rounds of this run alone, for adding or removing one unit.
-  std::optional<double> planned_epsilon = {};
-  std::vector<StatedHospital> hospitals = {};
-
-  bool operator==(const StatedRun&) const = default;
-};
-
-/// The default value is the statement of weights that no run has touched.
-struct AdapterStatement {
-  std::vector<StatedRun> runs;  ///< the oldest first
-  /// The weights descend from some of which nothing is known, so that `runs` may be incomplete.
-  bool has_unknown_origin = false;
-  /// Names the runs on notes that were declared public, which cost no privacy.
-  std::vector<std::string> public_runs = {};
-
-  /// Adds the runs of weights that were trained on top of these, or are merged into them. An
-  /// adapter repeats the runs of its base model, which then count once.
-  void append(const AdapterStatement& later);
-};
+using privacy::StatedHospital;
+using privacy::StatedRun;
+/// Only the history is read from a file; the statement is derived from it again.
+using AdapterStatement = privacy::ModelHistory;
 
 /// The statement as the file holds it. `weights_hash` binds it to one adapter; it may be empty.
 std::string statement_file_text(const AdapterStatement& statement,
@@ -84,5 +45,16 @@ Result<AdapterStatement> read_start_statement(const std::filesystem::path& run_f
 /// Includes adapter.start. The origin is unknown if the run has kept none. Errors: those of
 /// read_statement.
 Result<AdapterStatement> read_origin(const std::filesystem::path& run_folder);
+
+/// Returns what keep_origin has kept, for the hospitals. Errors: those of read_statement.
+Result<Bytes> origin_document(const std::filesystem::path& run_folder);
+/// Keeps the aggregator's origin_document. Errors: io, malformed, unsupported.
+Status keep_received_origin(const std::filesystem::path& run_folder, ByteView document);
+
+/// Keeps the history of the base model with the planned run as the last of its `runs`, from which
+/// an unfinished run is stated. Errors: io.
+Status write_run_plan(const AdapterStatement& plan, const std::filesystem::path& run_folder);
+/// Returns nothing if the run has no readable plan.
+std::optional<AdapterStatement> read_run_plan(const std::filesystem::path& run_folder);
 
 }  // namespace hippocrypt::federation

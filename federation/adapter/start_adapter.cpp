@@ -7,8 +7,8 @@
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/adapter/adapter_output.hpp"
 #include "federation/adapter/adapter_record.hpp"
-#include "federation/adapter/statement_summary.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/open_weights.hpp"
 
@@ -43,6 +43,7 @@ Status begin_with_start(const AdapterConfig& config, const model::ModelConfig& m
 }
 
 Status keep_start(const FederationConfig& config, const std::filesystem::path& run_folder) {
+  HIPPOCRYPT_TRY_VOID(keep_run_plan(config, run_folder));
   const auto folder = run_folder / start_folder;
   if (config.adapter.start.empty() || is_there(folder / adapter_statement_file)) return {};
   const std::string base = config.model.path.string();
@@ -71,7 +72,7 @@ Result<std::vector<Notice>> start_adapter_warnings(const FederationConfig& confi
                                         name, difference)));
   }
   HIPPOCRYPT_TRY(const auto statement, read_statement(config.adapter.start));
-  for (const std::string& warning : summarize(statement).warnings) {
+  for (const std::string& warning : clause_texts(reservations_of(statement))) {
     warnings.push_back(Notice::warning(
         "inherited_weakness",
         fmt::format("the new adapter inherits this from adapter.start ({}): {}", name, warning)));

@@ -1,4 +1,5 @@
 #include "federation/common/config_warnings.hpp"
+#include "privacy/statement/clauses.hpp"
 
 namespace hippocrypt::federation {
 
@@ -13,10 +14,8 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
   } else if (!is_private(config.privacy)) {
     warnings.insert(
         warnings.begin(),
-        Notice::warning(
-            "no_noise",
-            "privacy.noise_multiplier is 0: the adapter is trained without differential "
-            "privacy and may repeat what patients' notes say"));
+        Notice::warning("no_noise",
+                        privacy::clause("no_noise", "privacy.noise_multiplier is 0").text));
   }
   const bool keeps_states =
       config.training.hidden_states == StateKeeping::keep && config.adapter.last_blocks() > 0;

@@ -94,6 +94,18 @@ struct SiteNotice {
   }
 };
 
+/// aggregator → hospital, after the welcome: the history of the adapter that the run begins from.
+/// Hospitals of earlier releases pass over it.
+struct RunOrigin {
+  static constexpr MessageType message_type = MessageType::run_origin;
+  Bytes document;  ///< of origin_document
+
+  template <class Codec, class Self>
+  static void code(Codec& codec, Self& self) {
+    codec.values(self.document);
+  }
+};
+
 /// Whether a hospital may take part in the aggregator's run: its own file has the same settings.
 /// Errors: mismatch, naming the first key that differs and both values.
 Status check_settings(const Welcome& welcome, const FederationConfig& own);

@@ -3,6 +3,7 @@
 #include <array>
 #include <cmath>
 #include <type_traits>
+#include "privacy/statement/figures.hpp"
 
 namespace hippocrypt::federation::metrics {
 namespace {
@@ -74,6 +75,7 @@ void fields(Codec& line, Hospital& event) {
   line.optional("detail", event.detail);
   line.optional("seconds", event.seconds);
   line.unlimited("epsilon", event.epsilon);
+  line.stated("epsilon_text", privacy::epsilon_text(event.epsilon, 2));
   line.optional("delta", event.delta);
   line.unlimited("budget", event.budget);
   line.optional("steps", event.steps);

@@ -6,6 +6,8 @@
 
 #include "privacy/accounting/overflow.hpp"
 #include "privacy/ledger/ledger_accountant.hpp"
+#include "privacy/statement/figures.hpp"
+#include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::privacy {
 namespace {
@@ -102,17 +104,12 @@ std::vector<std::string> BudgetReport::caveats() const {
 std::string BudgetReport::evaluation_remark() const {
   const std::size_t count = evaluation.rows.size();
   if (count == 0) return {};
-  std::string text = fmt::format("{} evaluation{} cost epsilon {:.4f}", count,
-                                 count == 1 ? "" : "s", evaluation.epsilon);
+  std::string text = fmt::format("{} evaluation{} cost epsilon {}", count, count == 1 ? "" : "s",
+                                 epsilon_text(evaluation.epsilon));
   if (rows.empty()) return text;
-  if (!evaluation.is_parallel)
-    return text +
-           ", which is composed with training, as the ledger cannot prove that their patients "
-           "differ";
-  return text + fmt::format(
-                    " on patients who were never trained on, so the larger epsilon counts; if a "
-                    "patient's ID changed between runs, the bound is {:.4f}",
-                    evaluation.sequential_epsilon);
+  return text + composition_remark(evaluation.is_parallel
+                                       ? std::optional{evaluation.sequential_epsilon}
+                                       : std::nullopt);
 }
 
 double delta_with_overflow(std::span<const LedgerRow> rows, double delta) {

@@ -1,9 +1,8 @@
 #include "privacy/ledger/guarantee.hpp"
 
-#include <fmt/core.h>
-
 #include "privacy/ledger/budget_report.hpp"
 #include "privacy/ledger/ledger_accountant.hpp"
+#include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::privacy {
 
@@ -26,24 +25,7 @@ StepCounts count_steps(std::span<const LedgerRow> rows) {
 }
 
 std::vector<std::string> caveats(const StepCounts& steps) {
-  std::vector<std::string> lines;
-  if (steps.without_noise > 0) {
-    lines.push_back(fmt::format("{} of {} steps had no noise, so there is no guarantee",
-                                steps.without_noise, steps.all));
-  }
-  if (steps.seeded > 0) {
-    lines.push_back(fmt::format(
-        "the sampler was seeded in {} of {} steps, as in a simulation: epsilon does not hold "
-        "against anyone who knows the seed, since they know the batches",
-        steps.seeded, steps.all));
-  }
-  if (steps.replace_one > 0) {
-    lines.push_back(fmt::format(
-        "{} of {} steps are charged as replace_one: the hospital had more patients than "
-        "privacy.patients, so removing one lets another take part",
-        steps.replace_one, steps.all));
-  }
-  return lines;
+  return step_caveats(steps.all, steps.without_noise, steps.seeded, steps.replace_one);
 }
 
 Guarantee guarantee_of(std::span<const LedgerRow> rows, double delta) {

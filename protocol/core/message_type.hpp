@@ -34,7 +34,8 @@ namespace hippocrypt::protocol {
   ROW(budget_statement, 28, true)     \
   ROW(ledger_witness, 29, true)       \
   ROW(notice, 30, false)              \
-  ROW(evaluation, 31, false)
+  ROW(evaluation, 31, false)          \
+  ROW(run_origin, 32, false)
 
 #define HIPPOCRYPT_ENUMERATOR(name, number, to_aggregator) name = (number),
 enum class MessageType : std::uint16_t { HIPPOCRYPT_MESSAGE_TYPES(HIPPOCRYPT_ENUMERATOR) };

@@ -68,10 +68,10 @@ TEST_F(BudgetViewProgramTest, TheStatementSaysWhatIsClaimedAndAssumed) {
   ASSERT_EQ(simulate_plain().exit_code, 0);
   const Outcome outcome = succeeded(run({"budget", "out/tiny", "--statement"}));
   EXPECT_TRUE(contains_all(
-      outcome.out, {"Privacy statement: run tiny", "one patient with all their notes", "add_remove",
-                    "poisson_sampled_gaussian", "by RDP", "by PLD", "not amplified", "total delta",
-                    "ledger head", "covered:", "assumed:", "no hyper-parameters were searched",
-                    "the sampler was seeded"}));
+      outcome.out,
+      {"Privacy statement: run tiny", "one patient with all their notes", "add_remove",
+       "poisson_sampled_gaussian", "by RDP", "by PLD", "not amplified", "total delta",
+       "ledger head", "covered:", "assumed:", "two or more hospitals", "the sampler was seeded"}));
   const json document = printed_json(run({"budget", "out/tiny", "--statement", "--json"}));
   ASSERT_EQ(document.at("hospitals").size(), 3U);
   for (const json& hospital : document.at("hospitals")) {

@@ -100,7 +100,7 @@ TEST_F(ReportedBudgetsProgramTest, WatchFollowsUntilTheRunHasEnded) {
 }
 
 TEST_F(ReportedBudgetsProgramTest, WhatOnlyLedgersCanSayIsRefused) {
-  for (const char* flag : {"--statement", "--png e.png", "--target-epsilon 5"}) {
+  for (const char* flag : {"--png e.png", "--target-epsilon 5"}) {
     expect_failure(run(std::string{"budget heart "} + flag), 2, {"with its hospitals"});
   }
 }

@@ -84,7 +84,7 @@ TEST_F(TrainProgramTest, ABlindHeadTrainsOnEveryOracle) {
 TEST_F(TrainProgramTest, WithoutNoiseItSaysSo) {
   const Outcome outcome = succeeded(train(plain()));
   EXPECT_EQ(lines_with(outcome.err, {"warning: ", "without differential privacy"}), 1U);
-  EXPECT_TRUE(contains_all(outcome.out, {"no differential privacy", "held-out loss"}));
+  EXPECT_TRUE(contains_all(outcome.out, {"without differential privacy", "held-out loss"}));
   EXPECT_FALSE(contains(outcome.err, "epsilon")) << outcome.err;
 }
 

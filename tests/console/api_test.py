@@ -152,7 +152,7 @@ class ApiTest(unittest.TestCase):
                            for run in ("exact", "labels"))
         self.assertIn("There is no privacy guarantee", exact)
         self.assertNotIn("How patients are protected", exact)
-        self.assertIn("Other training on the same patients is not counted", practice)
+        self.assertIn("other training on the same patients is not counted", practice)
 
     def test_the_password_gets_no_rows_no_keys_and_no_say_in_a_study(self) -> None:
         for name in ("password", "ward.key"):

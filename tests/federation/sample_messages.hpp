@@ -106,7 +106,8 @@ inline std::vector<Bytes> sample_frames() {
           encode(sample_statement()),
           encode(sample_witness()),
           encode(SiteNotice{"waiting for riverside"}),
-          encode(FinalEvaluation{{'{', '}'}})};
+          encode(FinalEvaluation{{'{', '}'}}),
+          encode(RunOrigin{{'{', '}'}})};
 }
 
 }  // namespace hippocrypt::federation::test

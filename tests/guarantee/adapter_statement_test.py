@@ -36,21 +36,26 @@ class AdapterStatementTest(FrontEndTest):
         first = self.run_study("simulate", "first", NOISE)
         self.assertEqual((first["status"], first["unit"], first["warnings"]), ("private", "patient", []))
         self.assertEqual([one["name"] for one in first["hospitals"]], ["a", "b"])
-        self.assertAlmostEqual(first["epsilon"], self.spent("first"), places=6)
+        self.assertTrue(1 <= first["epsilon"] / self.spent("first") < 2, "it includes batches that crashes may waste")
         self.assertAlmostEqual(first["epsilon"], first["runs"][0]["planned_epsilon"], places=3)
-        self.assertTrue(1e-5 <= first["delta"] < 1.01e-5)
+        self.assertTrue(1e-5 <= first["delta"] < 1.02e-5)
+        for view in (self.succeed("budget", "first", "--statement"), self.succeed("report", "first", "-o", "-"),
+                     self.succeed("report", "first", "--shareable", "-o", "-"),
+                     (self.folder / "runs/first/adapter/README.md").read_text()):
+            for part in (first["headline"], "two or more hospitals", "labels, kinds of fact and prompt template"):
+                self.assertIn(part, view)
         second = self.run_study("simulate", "second", NOISE, "--continue", "first")
         self.assertEqual([run["run"] for run in second["runs"]], ["first", "second"])
-        self.assertAlmostEqual(second["epsilon"], self.spent("second"), places=6)
+        self.assertTrue(1 <= second["epsilon"] / self.spent("second") < 2, "it includes batches that crashes may waste")
 
     def test_above_the_cap_it_has_the_figure_for_replacing_a_patient(self) -> None:
         self.write_notes("a.csv", patients=80)
         statement = self.run_study("train", "study", NOISE)
         self.assertEqual(statement["relation"], "replace_one")
-        self.assertAlmostEqual(statement["epsilon"], self.spent("study"), places=6)
-        self.assertGreater(statement["epsilon"], statement["runs"][0]["planned_epsilon"])
+        self.assertTrue(1 <= statement["epsilon"] / self.spent("study") < 2, "it includes batches that crashes may waste")
+        self.assertEqual(statement["epsilon"], statement["runs"][0]["planned_epsilon"])
 
-    def test_ledgers_that_do_not_know_each_other_add_up(self) -> None:
+    def test_ledgers_that_do_not_know_each_other_are_composed(self) -> None:
         practice = NOISE + 'ledger = "run"'
         first = self.run_study("simulate", "first", practice, "--compare-alone")
         self.assertEqual(first["status"], "unconfirmed")
@@ -58,7 +63,7 @@ class AdapterStatementTest(FrontEndTest):
         alone = self.statement("runs/first/alone/b/adapter")
         self.assertEqual(([one["name"] for one in alone["hospitals"]], alone["epsilon"]), (["b"], first["epsilon"]))
         second = self.run_study("simulate", "second", NOISE, "--continue", "first")
-        self.assertAlmostEqual(second["epsilon"], 2 * first["epsilon"], places=6)
+        self.assertTrue(1.1 < second["epsilon"] / first["epsilon"] < 2)
 
     def test_a_ledger_of_the_run_on_marked_notes_is_named(self) -> None:
         self.assertEqual(self.run_study("train", "before", NOISE + 'ledger = "run"')["status"], "private")
@@ -101,28 +106,30 @@ class AdapterStatementTest(FrontEndTest):
         shutil.copy(SOURCE / "tests/guarantee/privacy_statement_1.json", self.folder / "base" / FILE)
         self.succeed("merge", "--model", "base", "--adapter", "runs/study/adapter", "--out", "merged")
         self.assertEqual(self.statement("merged")["runs"][0], self.statement("base")["runs"][0])
+        stated = self.statement("runs/study/adapter")
+        self.assertAlmostEqual(self.statement("merged")["epsilon"], self.statement("base")["epsilon"] + stated["epsilon"])
+        stated["runs"][0]["bound"]["sampling_rate"] = 7
+        (self.folder / "runs/study/adapter" / FILE).write_text(json.dumps(stated))
+        self.assertIn("damaged", self.refusal("budget", "study", "--statement"))
 
-    def test_the_parties_of_a_federation_state_what_each_knows(self) -> None:
+    def test_the_parties_of_a_federation_have_a_figure_for_all_runs(self) -> None:
         self.write_config("federation.toml", {"st-anna": "a.csv"}, NOISE)
         self.provision()
         for run, reports in (("silent", "false"), ("reported", "true")):
-            port, _ = self.serve("aggregator", "--run", run)
+            start = () if run == "silent" else ("--from-adapter", "silent")
+            port, _ = self.serve("aggregator", "--run", run, *start)
             self.write_site(port, notes="a.csv")
             first_use = ("--first-use",) if run == "silent" else ()
             self.finish("join", "site.toml", "--set", f"hospital.report_budget={reports}", *first_use)
             self.assertEqual(self.service.wait(PATIENCE_S), 0)
             folders = list(self.folder.glob(f"**/{run}-*/adapter"))
             self.assertEqual([folder.parent.stat().st_mode & 0o77 for folder in folders], [0, 0])
-            central, own = sorted((self.statement(str(folder)) for folder in folders),
-                                  key=lambda statement: bool(statement["unknown_origin"]))
-            self.assertEqual(own["status"], "unconfirmed", "a hospital does not know what the aggregator began from")
-            self.assertGreater(own["hospitals"][0]["epsilon"], 0)
-            self.assertGreater(central["runs"][0]["planned_epsilon"], 0)
-            if reports == "true":
-                self.assertEqual(central["status"], "private")
-                self.assertAlmostEqual(central["epsilon"], own["hospitals"][0]["epsilon"], places=3)
-            else:
-                self.assertEqual((central["status"], central["epsilon"]), ("unconfirmed", None))
+            statements = [self.statement(str(folder)) for folder in folders]
+            spent = max(one["runs"][-1]["hospitals"][0]["epsilon"] or 0 for one in statements)
+            for folder, one in zip(folders, statements, strict=True):
+                self.assertEqual((one["status"], len(one["runs"])), ("private", 2 if start else 1))
+                self.assertTrue(0 < spent <= one["epsilon"])
+                self.assertIn(one["headline"], self.succeed("budget", str(folder.parent), "--statement"))
 
 
 if __name__ == "__main__":

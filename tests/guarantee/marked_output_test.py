@@ -2,6 +2,7 @@
 
 import json
 import os
+import math
 import re
 import shutil
 import unittest
@@ -53,17 +54,20 @@ class MarkedOutputTest(FrontEndTest):
                 statements.append(statement | {"adapter_sha256": "of the adapter, which the guarantee covers"})
             self.assertEqual(pages[0], pages[1])
             self.assertEqual(statements[0], statements[1])
-            self.assertIn(f"Epsilon {statements[0]['epsilon']:.4f} at delta", pages[0])
+            self.assertIn(statements[0]["headline"], pages[0])
             self.assertNotRegex(pages[0], r"\d\d:\d\d|UTC|\d{4}-\d\d-\d\d")
 
     def test_a_run_without_a_statement_is_shared_from_its_ledger_as_unconfirmed(self) -> None:
         self.write_notes("a.csv")
         self.write_config("study.toml", {"a": "a.csv"})
         epsilon = json.loads(self.succeed("train", "study.toml", "--json"))["epsilon"]
+        finished = self.succeed("report", "study", "--shareable", "-o", "-")
         shutil.rmtree(self.folder / "runs/study/adapter")
+        self.assertEqual(self.succeed("report", "study", "--shareable", "-o", "-"), finished)
+        (self.folder / "runs/study/planned_run.json").unlink()  # Earlier releases kept none.
         page = self.succeed("report", "study", "--shareable", "-o", "-")
         self.assertIn("not confirmed", page)
-        self.assertIn(f"{epsilon:.4f}", page)
+        self.assertIn(f"{math.ceil(epsilon * 1e4) / 1e4:.4f}", page)
         # The record of a killed run counts no steps, so a ledger that is gone must not read as epsilon 0.
         record = self.folder / "runs/study/run.json"
         record.write_text(re.sub(r'"steps": \d+', '"steps": 0', record.read_text()))

@@ -66,7 +66,7 @@ class StartAdapter(FrontEndTest):
     def test_what_a_start_has_cost_or_leaves_unknown_is_inherited(self) -> None:
         self.succeed("train", "study.toml")
         self.succeed("train", "study.toml", "--set", "run.name=second", "--set", "adapter.start=study")
-        self.assertAlmostEqual(self.statement("runs/second")["epsilon"], 2 * self.statement("runs/study")["epsilon"])
+        self.assertTrue(1.1 < self.statement("runs/second")["epsilon"] / self.statement("runs/study")["epsilon"] < 2)
         self.write_config("open.toml", {"st-anna": "a.csv"}, 'noise_multiplier = 0\nledger = "run"')
         self.succeed("train", "open.toml")
         shutil.copytree(self.folder / "runs/study/adapter", self.folder / "peft",

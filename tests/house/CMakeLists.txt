@@ -13,7 +13,9 @@ add_test(NAME House.BrokenDocumentationIsFound
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/check_docs_test.py)
 add_test(NAME House.NoticeCodes
          COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/notice_codes_test.py)
-set_tests_properties(House.NoticeCodes House.LinksInDocumentation House.BrokenDocumentationIsFound
+add_test(NAME House.GuaranteeWording
+         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/guarantee_wording_test.py)
+set_tests_properties(House.GuaranteeWording House.NoticeCodes House.LinksInDocumentation House.BrokenDocumentationIsFound
   PROPERTIES LABELS unit TIMEOUT 60)
 if(TARGET hippocrypt)
   hippocrypt_tests_run(hippocrypt hippocrypt-server hippocrypt-aggregator actors_test)

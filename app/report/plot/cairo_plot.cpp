@@ -10,6 +10,7 @@
 #include <set>
 
 #include <fmt/core.h>
+#include "privacy/statement/figures.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -190,7 +191,8 @@ class Picture {
       const std::string figure =
           curve.epsilon.empty()
               ? std::string{"nothing spent"}
-              : fmt::format("{:.4g}, RDP {:.4g}", curve.epsilon.back(), curve.rdp.back());
+              : fmt::format("{}, RDP {}", privacy::epsilon_text(curve.epsilon.back(), 2),
+                            privacy::epsilon_text(curve.rdp.back(), 2));
       text(x + 46.0, y + 29.0, 16.0, Anchor::start, figure);
       y += 62.0;
     }

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include <fmt/core.h>
+#include "privacy/statement/figures.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -139,9 +140,10 @@ class Drawing {
     for (std::size_t i = 0; i < plot_.curves.size(); ++i) {
       const EpsilonCurve& curve = plot_.curves[i];
       std::string line = fmt::format("{} {}: ", letter(i), curve.hospital);
-      line += curve.epsilon.empty() ? std::string{"nothing spent"}
-                                    : fmt::format("epsilon {:.4f} (RDP {:.4f})",
-                                                  curve.epsilon.back(), curve.rdp.back());
+      line += curve.epsilon.empty()
+                  ? std::string{"nothing spent"}
+                  : fmt::format("epsilon {} (RDP {})", privacy::epsilon_text(curve.epsilon.back()),
+                                privacy::epsilon_text(curve.rdp.back()));
       if (std::isfinite(curve.budget)) {
         line += fmt::format(" of {:g}{}", curve.budget,
                             curve.budget > scale_.top ? " (above the plot)" : "");

@@ -8,7 +8,7 @@ const heading = (text) => element("h2", {}, text);
 const figure = (text, css = "") => element("p", { class: `figure ${css}` }, text);
 
 export const resultOf = (run) => run.study_result ?? run.result;
-export const accountText = ({ epsilon, budget }) => `${number(epsilon ?? "unlimited")} of ${budget ?? "unlimited"}`;
+export const accountText = ({ epsilon_text: epsilon, budget }) => `${epsilon ?? "unlimited"} of ${budget ?? "unlimited"}`;
 
 export function changeText({ measure, before, after }) {
   const text = (value) => (measure.endsWith("F1") ? percent(value) : number(value));
@@ -53,19 +53,18 @@ export function costAnswer(state) {
   const account = worstAccount(state);
   const title = heading("What did it cost?");
   if (!account) {
-    const isKnown = state.planned_epsilon !== null;
-    return [title, isKnown && figure(`ε ${number(state.planned_epsilon)}`),
-      paragraph(isKnown && "The settings give this epsilon for this run's training alone. ",
-        state.study_result && `Its evaluation has epsilon ${number(state.study_result.epsilon)}. `, "Each hospital keeps its own account and budget.")];
+    return [title, state.model_epsilon_text && figure(`ε ${state.model_epsilon_text}`),
+      paragraph(state.privacy_headline, " Each hospital keeps its own account and budget.")];
   }
   const { epsilon, budget } = account;
-  if (typeof epsilon !== "number") return [title, figure("No guarantee", "bad"), paragraph("Training without noise protects no patient.")];
+  if (typeof epsilon !== "number") return [title, figure("No guarantee", "bad"), paragraph(state.privacy_headline)];
   if (epsilon === 0 && state.status !== "finished") return [title, paragraph("The spent budget is shown after the first round.")];
   const isLimited = typeof budget === "number";
   return [title, figure(`ε ${accountText(account)}`),
     isLimited && element("progress", { max: budget, value: Math.min(epsilon, budget), "aria-label": "Part of the budget that is spent" }),
     paragraph("Up to and including this run, ", named(account.title || account.name), " has spent this much of its budget",
       state.hospitals.length > 1 ? ", the largest share of any hospital." : "."),
+    state.privacy_headline && hint(state.privacy_headline),
     epsilon > 0 && paragraph(element("a", { href: pageOf("budget", state.run) }, "The statement to sign"))];
 }
 

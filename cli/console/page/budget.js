@@ -6,7 +6,7 @@ import { get, getText, runPath } from "./server.js";
 const columns = [{ name: "Hospital", css: "name" }, { name: "Epsilon", css: "number" }, { name: "Budget", css: "number" },
   { name: "Spent" }, { name: "Rounds that still fit", css: "number" }, { name: "Delta", css: "number" }];
 
-const row = (one) => [named(one.name), number(one.epsilon), one.budget ?? "unlimited",
+const row = (one) => [named(one.name), one.epsilon_text ?? "unlimited", one.budget ?? "unlimited",
   typeof one.budget === "number" ? element("progress", { max: one.budget, value: Math.min(one.epsilon, one.budget), "aria-label": "Part of the budget that is spent" }) : "-",
   String(one.rounds_left ?? "no limit"), one.delta_total.toPrecision(3)];
 
@@ -54,7 +54,7 @@ async function showRunBudget(place, run) {
   try {
     const { hospitals } = await get(runPath(run, "/budget"));
     fill(place, element("div", { class: "no-print" },
-      hint("Epsilon adds up over all training runs of a hospital. It bounds what they can reveal, together, about any single patient."),
+      hint("Epsilon adds up over all training runs of a hospital. The statement below says what it means."),
       table(columns, hospitals.map(row), { class: "hospitals", "aria-label": "Budgets" })),
     whatIf(run), statementView(run, hospitals.map((one) => one.name)));
   } catch (error) {
@@ -70,7 +70,7 @@ async function accounts() {
   const { accounts: found, home } = await get("/api/accounts");
   if (found.length === 0) return null;
   const rows = found.flatMap((account) => account.runs.map((run) =>
-    [named(account.hospital), named(run.run), String(run.rounds), number(run.epsilon), run.last_charge]));
+    [named(account.hospital), named(run.run), String(run.rounds), run.epsilon_text ?? "unlimited", run.last_charge]));
   return element("section", {}, element("h2", {}, "Accounts on this machine"),
     element("p", {}, "Epsilon adds up over all training runs of a hospital, whichever patients they used. Runs on synthetic notes are not on these accounts."),
     table(accountColumns, rows, { class: "hospitals", "aria-label": "Accounts" }),

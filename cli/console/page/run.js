@@ -15,7 +15,7 @@ const mostListed = 30;
 function spent(hospital) {
   if (hospital.epsilon === null) return ["known to the hospital only", ""];
   const isEndless = typeof hospital.budget !== "number" || typeof hospital.epsilon !== "number";
-  const text = `${number(hospital.epsilon)} of ${hospital.budget ?? "unlimited"}`;
+  const text = `${hospital.epsilon_text ?? "unlimited"} of ${hospital.budget ?? "unlimited"}`;
   if (isEndless) return [text, ""];
   return [text, element("progress", { max: hospital.budget, value: Math.min(hospital.epsilon, hospital.budget), "aria-label": "Part of the budget that is spent" })];
 }
@@ -67,7 +67,7 @@ async function deleteRun(run) {
 }
 
 const footer = (state, failures) => [
-  hint("This page and the internal report must stay in the hospital: the privacy guarantee does not cover their losses, counts and times."),
+  hint("This page and the internal report must stay in the hospital: they hold exact losses, counts and times."),
   row(newTab("Internal report", runPath(state.run, "/report"), { class: "button" }),
     newTab("Shareable report", runPath(state.run, "/report?shareable"), { class: "button" }),
     isOver(state) && state.control && action("Delete the run", () => deleteRun(state.run), failures, { class: "danger" }))];

@@ -58,7 +58,7 @@ function laterRunForm(role, send) {
       settings: assignments({ ...settings, "privacy.epsilon": epsilon.value.trim(), "run.rounds": rounds.value.trim() }) });
     fill(outcome, adviceView(said), paragraph("The settings are saved. The aggregator offers them from its next start, and a new hospital needs the new invitation."));
   };
-  return fold("Change the settings for a later run", hint("An empty box keeps its setting. Epsilon assumes that you do not choose settings by looking at earlier results."),
+  return fold("Change the settings for a later run", hint("An empty box keeps its setting. Do not choose settings by looking at earlier results."),
     fields(field("Name of the next run", run), field("Epsilon", epsilon), field("Budget over all runs", budget), field("Rounds", rounds), field("Hospitals", hospitals)),
     settingsForm(settings, () => {}), row(action("Save the settings", update, outcome)), outcome);
 }

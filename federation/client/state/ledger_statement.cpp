@@ -10,6 +10,7 @@
 #include "privacy/ledger/budget_report.hpp"
 #include "privacy/ledger/guarantee.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "privacy/registry/overlap_record.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -30,7 +31,8 @@ void state_rows(std::span<const privacy::LedgerRow> rows,
   hospital.earlier_steps = counts.all - hospital.steps;
   hospital.relation = to_string(counts.relation());
   hospital.seeded = counts.seeded > 0;
-  hospital.no_noise = counts.without_noise > 0 || !is_private(run);
+  const bool only_scores = run.bound && run.bound->training.empty();
+  hospital.no_noise = counts.without_noise > 0 || (!is_private(run) && !only_scores);
   if (hospital.no_noise) return;
   const auto report = privacy::budget_report(rows, unit, run.delta,
                                              std::numeric_limits<double>::infinity(), options);
@@ -39,47 +41,77 @@ void state_rows(std::span<const privacy::LedgerRow> rows,
   hospital.delta = report->delta_total;
 }
 
+/// Only `train` keeps checkpoints. It trains at one of its file's hospitals, and has no origin.
+bool trains_alone(const std::filesystem::path& run_folder) {
+  return is_there(run_folder / "checkpoints");
+}
+
 /// Only a record that `is_current` shows that a hospital without a ledger has taken no step. That
 /// of a killed run says 0 steps, too.
-StatedRun read_stated_run(const RunRecord& record, const std::filesystem::path& run_folder,
-                          bool is_current) {
-  StatedRun run{record.run, "", "run", record.sampling_rate, record.noise_multiplier, record.delta};
+StatedRun with_ledgers(StatedRun run, const RunRecord& record,
+                       const std::filesystem::path& run_folder, bool is_current) {
+  if (trains_alone(run_folder)) run.hospitals.clear();
+  const bool has_remote_hospitals = run.hospitals.size() > record.hospitals.size();
   privacy::BudgetReportOptions options;
   options.most_pld_rows = 1;
   for (const HospitalRecord& entry : record.hospitals) {
-    StatedHospital hospital{entry.name};
+    const auto place = std::ranges::find(run.hospitals, entry.name, &StatedHospital::name);
+    StatedHospital& hospital = place == run.hospitals.end() ? run.hospitals.emplace_back() : *place;
+    hospital.name = entry.name;
+    if (entry.ledger.empty()) continue;  // It is with the hospital.
     const auto path = run_folder / entry.ledger;
-    if (std::filesystem::path{entry.ledger}.is_absolute()) run.ledger = "dataset";
-    if (entry.ledger.empty()) {
-      run.ledger.clear();  // it is with the hospital
-    } else if (is_current && entry.steps == 0 && !is_there(path)) {
+    if (run.ledger.empty())
+      run.ledger = std::filesystem::path{entry.ledger}.is_absolute() ? "dataset" : "run";
+    if (is_current && entry.steps == 0 && !is_there(path)) {
       state_rows({}, options, run, hospital);
     } else if (const auto ledger = privacy::Ledger::open_to_read(path)) {
       state_rows(ledger->rows(), options, run, hospital);
     }
-    run.hospitals.push_back(std::move(hospital));
+    const privacy::KnownOverlaps overlaps = privacy::known_overlaps_of_ledger(path);
+    hospital.accounts_overlap = !overlaps.accounts.empty();
+    hospital.notes_declared_public = !overlaps.public_runs.empty();
+    hospital.is_local = has_remote_hospitals;
   }
-  return run;
+  return concluded_run(std::move(run));
 }
 
 }  // namespace
 
 StatedRun run_in_ledgers(const RunRecord& record, const std::filesystem::path& run_folder) {
-  return read_stated_run(record, run_folder, false);
+  StatedRun run{"", "", "", record.sampling_rate, record.noise_multiplier, record.delta};
+  if (const auto plan = read_run_plan(run_folder)) run = plan->runs.back();
+  run.run = record.run;
+  return with_ledgers(std::move(run), record, run_folder, false);
 }
 
 StatedRun run_in_ledgers(const FederationConfig& config, const RunRecord& record,
                          const std::filesystem::path& run_folder) {
-  StatedRun run = planned_run(config, record.run);
-  for (StatedHospital& known : read_stated_run(record, run_folder, true).hospitals) {
-    const auto place = std::find_if(run.hospitals.begin(), run.hospitals.end(),
-                                    [&known](const auto& one) { return one.name == known.name; });
-    HIPPOCRYPT_CHECK(place != run.hospitals.end(), known.name);
-    const auto index = static_cast<std::size_t>(place - run.hospitals.begin());
-    known.bypassed_account = bypassed_account(config, index).has_value();
-    *place = std::move(known);
+  StatedRun run =
+      with_ledgers(planned_run(config, record.run, run_folder), record, run_folder, true);
+  for (const std::size_t index : config.all_hospitals()) {
+    const std::string& name = config.hospitals[index].name;
+    if (std::ranges::count(record.hospitals, name, &HospitalRecord::name) == 0) continue;
+    std::ranges::find(run.hospitals, name, &StatedHospital::name)->bypassed_account =
+        bypassed_account(config, index).has_value();
   }
   return run;
+}
+
+Result<AdapterStatement> history_of_run(const RunRecord& record,
+                                        const std::filesystem::path& run_folder) {
+  // The adapter of a run that has not finished may be older than its last steps.
+  if (record.status == RunStatus::finished) {
+    HIPPOCRYPT_TRY(auto last, read_statement(run_folder / "adapter"));
+    if (!last.charged().empty() || !last.public_runs.empty()) return last;
+  }
+  // Without a plan, nothing is known of the base model.
+  AdapterStatement history = read_run_plan(run_folder).value_or(AdapterStatement{{}, true});
+  if (!history.runs.empty()) history.runs.pop_back();
+  HIPPOCRYPT_TRY(auto own, trains_alone(run_folder) ? read_start_statement(run_folder)
+                                                    : read_origin(run_folder));
+  own.add(run_in_ledgers(record, run_folder));
+  history.append(own);
+  return history;
 }
 
 }  // namespace hippocrypt::federation

@@ -1,0 +1,134 @@
+#include "privacy/statement/clauses.hpp"
+
+#include <algorithm>
+#include <cctype>
+
+#include "hippocrypt/check.hpp"
+
+namespace hippocrypt::privacy {
+
+std::string Clause::sentence() const {
+  std::string whole = text + '.';
+  whole.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(whole.front())));
+  return whole;
+}
+
+const Clauses& covered() {
+  static const Clauses all{
+      {"released_results",
+       "the trained model, the updates and noisy scores that hospitals send, and whatever is "
+       "computed from them alone, even if the aggregator is dishonest"}};
+  return all;
+}
+
+const Clauses& not_covered() {
+  static const Clauses all{
+      {"task_settings",
+       "epsilon does not cover the task's labels, kinds of fact and prompt template, which are "
+       "published as they are, even if they were taken from notes"},
+      {"internal_files",
+       "the notes, the hospital's run folder and internal report, and tables that the model makes "
+       "from notes hold exact data, so they must stay in the hospital"},
+      {"timing",
+       "the aggregator sees how long training and scoring take, which can depend on the patients "
+       "unless the hospital pads it to a constant time"},
+      {"patient_cap",
+       "a hospital's noise, skipped rounds or spent budget can show that it has more patients than "
+       "it declared"},
+      {"general_findings", "the model can reveal what is true of patients in general"}};
+  return all;
+}
+
+const Clauses& assumptions() {
+  static const Clauses all{
+      {"one_hospital",
+       "each patient is at one hospital and on one account; for a patient at two or more "
+       "hospitals, their epsilons add up"},
+      {"one_id", "a patient has the same ID in all notes and exports"},
+      {"public_start",
+       "the base model and any notes that were declared public hold nothing about these patients, "
+       "apart from the training that is stated"},
+      {"fixed_settings",
+       "no settings or checkpoints were chosen by trying them on these patients without a charge, "
+       "or by looking at the results of an earlier run"},
+      {"secret_randomness",
+       "the training machine is protected, so that its batches and noise stay secret"},
+      {"honest_records",
+       "each hospital runs this release or a later one with the agreed settings and does not roll "
+       "back its run folder, and the records of earlier runs, which are not signed, were passed on "
+       "unchanged",
+       true},
+      {"correct_backend",
+       "a blind server, where one is used, computes what it is asked, with noise that is "
+       "independent from token to token, and an external gradient engine keeps patients apart",
+       true},
+      {"export_form",
+       "the encoding, the columns and the form of IDs in an export do not depend on one patient",
+       true},
+      {"heldout_split",
+       "where evaluation composes in parallel with training, no patient returns with both a new ID "
+       "and only new texts, and every export holds out at least two patients",
+       true},
+      {"complete_ledger",
+       "a ledger's own figure is proved only if no run on it was stopped because of its results, "
+       "and no release that lacked replace_one charged it above privacy.patients",
+       true},
+      {"small_delta", "delta is below 1 / number of privacy units", true}};
+  return all;
+}
+
+const Clauses& possible_reservations() {
+  static const Clauses all{
+      {"no_noise",
+       "the weights are trained without noise, and so without differential privacy, and may repeat "
+       "what patients' notes say"},
+      {"account_without_noise", "the account holds steps without noise, so no epsilon bounds it"},
+      {"unknown_origin",
+       "the origin of these weights is unknown: they may have started from an adapter without a "
+       "matching statement, and no epsilon here covers that earlier training"},
+      {"unknown_epsilon",
+       "epsilon is not known here, since neither a bound from the settings nor the hospital's "
+       "final figure is on record"},
+      {"mixed_units", "the runs protect different units, whose epsilons do not add up"},
+      {"seeded",
+       "batches were drawn from a seed, as in a simulation, so epsilon does not hold against "
+       "anyone who knows the settings"},
+      {"bypassed_account",
+       "ledger = \"run\" was used on notes that carry an account's mark, so epsilon leaves out "
+       "what that account has spent, and the account leaves out this run"},
+      {"accounts_overlap",
+       "some of the notes overlap those of another account, so the epsilons of both accounts add "
+       "up for these patients"},
+      {"notes_declared_public",
+       "some of the notes were also declared public and trained on without noise, so no epsilon "
+       "holds for a model that descends from that training"},
+      {"own_ledger",
+       "this run kept a record of its own, so other training on the same patients is not counted"},
+      {"stopped_early",
+       "the run stopped early, so what is proved is the model's epsilon, which counts all planned "
+       "rounds, and not the smaller one that was charged"},
+      {"unit_is_note",
+       "the privacy guarantee is for each note, so it is weaker for a patient with several notes"}};
+  return all;
+}
+
+Clause clause(std::string_view code, std::string_view subject) {
+  Clause found;
+  for (const Clauses* list :
+       {&covered(), &not_covered(), &assumptions(), &possible_reservations()}) {
+    const auto place = std::ranges::find(*list, code, &Clause::code);
+    if (place != list->end()) found = *place;
+  }
+  HIPPOCRYPT_CHECK(!found.code.empty(), std::string{code});
+  if (!subject.empty()) found.text.insert(0, std::string{subject} + ": ");
+  return found;
+}
+
+std::vector<std::string> clause_texts(const Clauses& clauses) {
+  std::vector<std::string> texts;
+  texts.reserve(clauses.size());
+  for (const Clause& one : clauses) texts.push_back(one.text);
+  return texts;
+}
+
+}  // namespace hippocrypt::privacy

@@ -1,0 +1,167 @@
+#include "privacy/statement/statement.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+
+namespace hippocrypt::privacy {
+namespace {
+
+using StatedRuns = std::vector<const StatedRun*>;
+
+/// Raises a known loss to that of each ledger which the run discloses.
+void raise_to_ledgers(const StatedRun& run, double& epsilon, double& delta) {
+  for (const StatedHospital& hospital : run.hospitals) {
+    if (!hospital.epsilon || (hospital.is_local && run.bound)) continue;
+    epsilon = std::max(epsilon, *hospital.epsilon);
+    delta = std::max(delta, hospital.delta);
+  }
+}
+
+/// Returns whether the later figure counts the earlier one, as it does on one account. An account
+/// that holds fewer steps than before is another one.
+bool counts_earlier(const StatedHospital& later, const StatedHospital& earlier) {
+  if (later.earlier_steps && earlier.earlier_steps) {
+    return *later.earlier_steps >= *earlier.earlier_steps + earlier.steps;
+  }
+  return later.epsilon > earlier.epsilon;
+}
+
+/// Returns whether the ledgers of `later` hold all that `earlier` may have cost. A figure below the
+/// planned one suggests an early stop, after which they do not.
+bool is_counted_by(const StatedRun& earlier, const StatedRun& later) {
+  if (later.bound || earlier.ledger != "dataset" || later.ledger != "dataset") return false;
+  return std::ranges::all_of(earlier.hospitals, [&](const StatedHospital& before) {
+    const auto after = std::ranges::find(later.hospitals, before.name, &StatedHospital::name);
+    return after != later.hospitals.end() && counts_earlier(*after, before) &&
+           before.epsilon >= earlier.planned_epsilon.value_or(0) * 0.999;
+  });
+}
+
+/// Composes the runs that have a bound, and adds the ledgers' figures of those that have none.
+PrivacyLoss loss_of(const StatedRuns& runs) {
+  std::vector<RunBound> bounds;
+  double epsilon = 0, delta = 0;
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    const StatedRun& run = *runs[i];
+    if (run.bound) {
+      // A patient may be at every hospital whose notes are known to overlap others.
+      const auto copies = std::ranges::count_if(run.hospitals, &StatedHospital::accounts_overlap);
+      bounds.insert(bounds.end(), std::max<std::size_t>(1, static_cast<std::size_t>(copies)),
+                    *run.bound);
+      continue;
+    }
+    if (std::ranges::any_of(run.hospitals, [](const auto& one) { return !one.epsilon; })) return {};
+    if (i + 1 < runs.size() && is_counted_by(run, *runs[i + 1])) continue;
+    double own_epsilon = run.planned_epsilon.value_or(0), own_delta = run.delta;
+    raise_to_ledgers(run, own_epsilon, own_delta);
+    epsilon += own_epsilon;
+    delta += own_delta;
+  }
+  if (!bounds.empty()) {
+    const double least = std::ranges::min_element(bounds, {}, &RunBound::delta)->delta;
+    epsilon += bound_epsilon(bounds, least);
+    delta += least;
+    for (const RunBound& bound : bounds) delta += bound.overflow_delta;
+  }
+  for (const StatedRun* run : runs) raise_to_ledgers(*run, epsilon, delta);
+  return std::isfinite(epsilon) ? PrivacyLoss{epsilon, std::min(delta, 1.0)} : PrivacyLoss{};
+}
+
+std::string common_unit(const StatedRuns& runs) {
+  const auto differs = [&runs](const StatedRun* run) { return run->unit != runs.front()->unit; };
+  return runs.empty() || std::ranges::any_of(runs, differs) ? "" : runs.front()->unit;
+}
+
+void add_reservations(const StatedRun& run, bool has_noise, Clauses& found) {
+  const auto add = [&](const char* code, const auto& applies) {
+    std::vector<std::string> names;
+    for (const StatedHospital& hospital : run.hospitals) {
+      if (std::invoke(applies, hospital)) names.push_back(hospital.name);
+    }
+    if (names.empty()) return;
+    found.push_back(clause(code, fmt::format("run {} ({})", run.run, fmt::join(names, ", "))));
+  };
+  if (has_noise) {
+    add("account_without_noise", &StatedHospital::no_noise);
+    add("unknown_epsilon",
+        [&](const auto& one) { return !run.bound && !one.epsilon && !one.no_noise; });
+    add("seeded", &StatedHospital::seeded);
+  } else {
+    found.push_back(clause("no_noise", "run " + run.run));
+  }
+  add("bypassed_account", &StatedHospital::bypassed_account);
+  add("accounts_overlap", &StatedHospital::accounts_overlap);
+  add("notes_declared_public", &StatedHospital::notes_declared_public);
+}
+
+/// Returns whether a public run of the history may have trained on notes that were charged.
+bool may_start_from_notes(const ModelHistory& history) {
+  return !history.public_runs.empty() && std::ranges::any_of(history.runs, [](const auto& run) {
+    return std::ranges::any_of(run.hospitals, &StatedHospital::notes_declared_public);
+  });
+}
+
+}  // namespace
+
+const char* to_string(StatementStatus status) {
+  if (status == StatementStatus::not_private) return "not_private";
+  return status == StatementStatus::confirmed ? "private" : "unconfirmed";
+}
+
+Clauses reservations_of(const ModelHistory& history) {
+  Clauses found;
+  for (const StatedRun& run : history.runs) add_reservations(run, run.noise_multiplier > 0, found);
+  for (const StatedRun& run : history.evaluations) add_reservations(run, true, found);
+  if (history.has_unknown_origin) found.push_back(clause("unknown_origin"));
+  const StatedRuns runs = history.charged();
+  if (runs.size() > 1 && common_unit(runs).empty()) found.push_back(clause("mixed_units"));
+  return found;
+}
+
+Statement state_model(const ModelHistory& history) {
+  const StatedRuns runs = history.charged();
+  const std::string unit = common_unit(runs);
+  const bool is_bounded = !unit.empty() && !history.has_unknown_origin && !history.lacks_noise() &&
+                          !may_start_from_notes(history);
+  Statement statement{is_bounded ? loss_of(runs) : PrivacyLoss{}};
+  statement.unit = unit;
+  statement.reservations = reservations_of(history);
+  if (!runs.empty() && !statement.epsilon && statement.reservations.empty())
+    statement.reservations.push_back(clause("unknown_epsilon"));
+  if (!statement.reservations.empty()) statement.status = StatementStatus::unconfirmed;
+  if (history.lacks_noise()) statement.status = StatementStatus::not_private;
+  for (const StatedRun* run : runs) {
+    for (const StatedHospital& one : run->hospitals) {
+      if (!one.is_local && one.relation == "replace_one") statement.relation = one.relation;
+    }
+  }
+  return statement;
+}
+
+std::map<std::string, PrivacyLoss> losses_by_hospital(const ModelHistory& history,
+                                                      const PrivacyLoss& whole) {
+  constexpr std::size_t most_compositions = 8;  // Further hospitals get the model's figure.
+  std::map<std::string, StatedRuns> runs_of;
+  std::map<std::string, PrivacyLoss> losses;
+  for (const StatedRun* run : history.charged()) {
+    for (const StatedHospital& hospital : run->hospitals) {
+      runs_of[hospital.name].push_back(run);
+      if (hospital.no_noise) losses[hospital.name] = {};
+    }
+  }
+  std::map<StatedRuns, PrivacyLoss> known;
+  if (whole.epsilon) known[history.charged()] = whole;
+  for (const auto& [name, runs] : runs_of) {
+    if (!known.contains(runs)) {
+      const bool composes = known.size() < most_compositions && !common_unit(runs).empty();
+      known[runs] = composes ? loss_of(runs) : whole;
+    }
+    losses.try_emplace(name, known[runs]);
+  }
+  return losses;
+}
+
+}  // namespace hippocrypt::privacy

@@ -1,0 +1,40 @@
+#pragma once
+// The privacy statement of a model as a whole. Its figure composes every run of the history,
+// whatever the hospitals and accounts are called, since a name does not prove that patients differ.
+
+#include <map>
+
+#include "privacy/statement/clauses.hpp"
+#include "privacy/statement/model_history.hpp"
+
+namespace hippocrypt::privacy {
+
+struct PrivacyLoss {
+  std::optional<double> epsilon = {};  ///< nothing: unknown, or infinite
+  double delta = 0;                    ///< including batches that overflow
+};
+
+/// A statement is unconfirmed if all its runs had noise, but it has a reservation.
+enum class StatementStatus : std::uint8_t { confirmed, unconfirmed, not_private };
+/// Returns "private", "unconfirmed" or "not_private".
+const char* to_string(StatementStatus status);
+
+/// The clauses of covered(), not_covered() and assumptions() are a part of every statement.
+struct Statement : PrivacyLoss {
+  StatementStatus status = StatementStatus::confirmed;
+  std::string unit = {};  ///< empty unless all runs have the same
+  /// Is "replace_one" if a ledger was charged so, which also bounds "add_remove".
+  std::string relation = "add_remove";
+  Clauses reservations = {};
+};
+
+Statement state_model(const ModelHistory& history);
+
+/// Returns the statement's reservations without composing its figure, which is slow.
+Clauses reservations_of(const ModelHistory& history);
+
+/// Returns the loss of the runs that name each hospital. `whole` is the history's statement.
+std::map<std::string, PrivacyLoss> losses_by_hospital(const ModelHistory& history,
+                                                      const PrivacyLoss& whole);
+
+}  // namespace hippocrypt::privacy

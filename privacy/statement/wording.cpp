@@ -1,0 +1,203 @@
+#include "privacy/statement/wording.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "privacy/statement/figures.hpp"
+
+namespace hippocrypt::privacy {
+namespace {
+
+const char* whole_unit(std::string_view unit) {
+  return unit == "note" ? "note" : "patient with all their notes";
+}
+
+Passage clause_list(const char* heading, const Clauses& clauses, bool with_plain,
+                    bool with_technical) {
+  Passage passage{heading};
+  for (const Clause& one : clauses) {
+    if (one.is_technical ? with_technical : with_plain) passage.items.push_back(one.sentence());
+  }
+  return passage;
+}
+
+std::vector<std::vector<std::string>> figures_behind(const ModelHistory& history) {
+  std::vector<std::vector<std::string>> rows;
+  const auto add = [&rows](const std::string& name, std::optional<double> epsilon, double delta) {
+    if (epsilon) rows.push_back({name, epsilon_text(*epsilon), delta_text(delta)});
+  };
+  for (const StatedRun* run : history.charged()) {
+    if (run->bound) {
+      add(fmt::format("run {} alone, at most, for each {}", run->run, run->unit),
+          run->planned_epsilon, run->delta + run->bound->overflow_delta);
+    }
+    const auto shown = [](const StatedHospital& one) {
+      return one.is_local ? std::nullopt : one.epsilon;
+    };
+    const auto most = std::ranges::max_element(run->hospitals, {}, shown);
+    if (most == run->hospitals.end()) continue;
+    // A smaller figure beside the bound would be mistaken for the guarantee.
+    if (run->bound && shown(*most) <= run->planned_epsilon) continue;
+    add(fmt::format("ledger of {} after run {}, the highest known", most->name, run->run),
+        shown(*most), most->delta);
+  }
+  if (!rows.empty()) rows.insert(rows.begin(), {"figure", "epsilon", "delta"});
+  return rows;
+}
+
+}  // namespace
+
+std::string headline(const Statement& statement) {
+  if (statement.status == StatementStatus::not_private) return "The model is not private.";
+  const bool is_confirmed = statement.status == StatementStatus::confirmed;
+  if (!statement.epsilon) {
+    return is_confirmed
+               ? "The model has no epsilon, because all its training data was declared public."
+               : "The guarantee is not confirmed: no epsilon bounds the model as a whole.";
+  }
+  return fmt::format(
+      "Epsilon {} at delta {} for each {} bounds the model as a whole, with all runs that it "
+      "descends from.{}",
+      epsilon_text(*statement.epsilon), delta_text(statement.delta), statement.unit,
+      is_confirmed ? "" : " This is not confirmed, because of the reservations below.");
+}
+
+Passage model_passage(const Statement& statement, const ModelHistory& history) {
+  Passage passage = clause_list("Privacy", statement.reservations, true, true);
+  passage.paragraphs = {headline(statement)};
+  if (statement.epsilon) passage.paragraphs.push_back(claim_sentence(statement.unit));
+  if (!history.public_runs.empty()) {
+    passage.paragraphs.push_back(
+        fmt::format("These runs trained it without noise, on notes that were declared public: {}.",
+                    fmt::join(history.public_runs, ", ")));
+  }
+  if (statement.status != StatementStatus::not_private) passage.table = figures_behind(history);
+  if (statement.unit == "note") passage.items.push_back(clause("unit_is_note").sentence());
+  return passage;
+}
+
+std::vector<Passage> scope_passages(bool with_technical) {
+  return {clause_list("Covered", covered(), true, with_technical),
+          clause_list("Not covered", not_covered(), true, with_technical),
+          clause_list("Assumed", assumptions(), true, with_technical)};
+}
+
+Passage technical_assumptions() {
+  return clause_list("Further assumptions", assumptions(), false, true);
+}
+
+std::string sharing_sentence(const Statement& statement) {
+  const std::string page =
+      "This page may leave the hospital: it holds only settings and figures with noise. ";
+  if (statement.status == StatementStatus::not_private)
+    return "Treat the model and its scores like the notes themselves.";
+  return page + "Check first that no label, kind of fact or template identifies a patient.";
+}
+
+Passage lay_passage(const PrivacyLoss& model, const PrivacyLoss& account, std::string_view budget,
+                    std::string_view unit) {
+  const std::string spent = fmt::format(
+      "All training on the hospital's record has used epsilon {}, and its budget is {}. Deleting a "
+      "model gives none of it back.",
+      epsilon_text(account.epsilon.value_or(HUGE_VAL)), budget);
+  if (!model.epsilon) return {"No guarantee for the model", {odds_sentences(model, unit), spent}};
+  return {"How patients are protected",
+          {fmt::format(
+               "The influence of each {} on the model was limited, and random noise was added "
+               "before any update left the hospital. This method is called differential privacy. "
+               "It measures the loss of privacy by a number, epsilon; lower is more private.",
+               unit),
+           fmt::format("The model as a whole has at most epsilon {}. {}",
+                       epsilon_text(*model.epsilon), spent),
+           odds_sentences(model, unit)}};
+}
+
+std::string odds_sentences(const PrivacyLoss& loss, std::string_view unit) {
+  if (!loss.epsilon)
+    return "There is no privacy guarantee. Treat the model like the notes themselves.";
+  const double factor = std::exp(*loss.epsilon);
+  return fmt::format(
+      "Whatever someone concludes from the model, that conclusion is at most {} times as likely as "
+      "it would be if any one {} had been left out. This holds even if they know all other "
+      "records. It may fail with a chance of at most 1 in {:.0f}. It is a limit for the worst "
+      "case, and not an estimate of the actual risk.",
+      factor < 1e9 ? epsilon_text(factor, factor < 100 ? 1 : 0)
+                   : "e^" + epsilon_text(*loss.epsilon),
+      unit, std::floor(1 / loss.delta));
+}
+
+std::string claim_sentence(std::string_view unit) {
+  return fmt::format(
+      "If one {} is added to or removed from a hospital's data, the probability of any updates and "
+      "scores that leave the hospital changes by a factor of at most e^epsilon, except with "
+      "probability delta.",
+      whole_unit(unit));
+}
+
+std::string claim_line(std::string_view unit) {
+  return fmt::format(
+      "epsilon bounds the effect of adding or removing one {}, over all runs on\n"
+      "the hospital's ledger (`hippocrypt budget RUN --statement` states the guarantee and "
+      "assumptions)\n",
+      whole_unit(unit));
+}
+
+std::string claim_terms(std::string_view delta, std::string_view unit) {
+  return fmt::format("at delta {}, for adding or removing one {}", delta, unit);
+}
+
+std::string unit_text(std::string_view unit) {
+  return unit == "note" ? "one note; a patient with several notes is not protected by this figure, "
+                          "nor by a multiple of it: use unit = \"patient\" for that"
+                        : "one patient with all their notes";
+}
+
+std::string neighbours_text(std::string_view unit, std::string_view relation) {
+  return fmt::format("data sets that differ by one {}{} ({})", unit,
+                     relation == "replace_one" ? ", whose place another may take" : "", relation);
+}
+
+std::vector<std::string> step_caveats(std::uint64_t all, std::uint64_t without_noise,
+                                      std::uint64_t seeded, std::uint64_t replace_one) {
+  std::vector<std::string> lines;
+  if (without_noise > 0) {
+    lines.push_back(
+        fmt::format("{} of {} steps had no noise, so there is no guarantee", without_noise, all));
+  }
+  if (seeded > 0) {
+    lines.push_back(fmt::format(
+        "the sampler was seeded in {} of {} steps, as in a simulation: epsilon does not hold "
+        "against anyone who knows the seed, since they know the batches",
+        seeded, all));
+  }
+  if (replace_one > 0) {
+    lines.push_back(fmt::format(
+        "{} of {} steps are charged as replace_one: the hospital had more patients than "
+        "privacy.patients, so removing one lets another take part",
+        replace_one, all));
+  }
+  return lines;
+}
+
+std::string composition_remark(std::optional<double> sequential) {
+  if (!sequential)
+    return ", which is composed with training, as the ledger cannot prove that their patients "
+           "differ";
+  return " on patients who were never trained on, so the larger epsilon counts; if a patient's ID "
+         "changed between runs, the bound is " +
+         epsilon_text(*sequential);
+}
+
+const char* embedding_scope() {
+  return "It covers what the noisy embeddings reveal. An adapter learns to predict the clean "
+         "tokens, so its\nepsilon is DP-SGD's alone; the two are not added up.\n";
+}
+
+const char* embedding_claim() {
+  return "each sequence's released matrix is (epsilon, delta)-locally differentially private for "
+         "any pair of sequences; nothing is claimed by patient, or of models trained on it";
+}
+
+}  // namespace hippocrypt::privacy

@@ -1,0 +1,53 @@
+#pragma once
+// Words the privacy guarantee as plain text, which front ends only escape and lay out. A `unit` is
+// "patient" or "note".
+
+#include "privacy/statement/statement.hpp"
+
+namespace hippocrypt::privacy {
+
+struct Passage {
+  std::string heading;
+  std::vector<std::string> paragraphs = {};
+  std::vector<std::vector<std::string>> table = {};  ///< begins with the header; may be empty
+  std::vector<std::string> items = {};               ///< of a list
+  std::string code = {};                             ///< is shown verbatim
+};
+
+/// Returns the figure of a model, or says that it has none.
+std::string headline(const Statement& statement);
+/// Returns the headline, its meaning, the figures behind it and its reservations.
+Passage model_passage(const Statement& statement, const ModelHistory& history);
+/// Returns what is covered, not covered and assumed.
+std::vector<Passage> scope_passages(bool with_technical = true);
+Passage technical_assumptions();
+/// Says whether a page about the model may be shared.
+std::string sharing_sentence(const Statement& statement);
+
+/// Explains a model's loss and that of a hospital's account to lay readers.
+Passage lay_passage(const PrivacyLoss& model, const PrivacyLoss& account, std::string_view budget,
+                    std::string_view unit);
+/// Says how much likelier any conclusion becomes, or that nothing limits it.
+std::string odds_sentences(const PrivacyLoss& loss, std::string_view unit);
+
+/// Defines the guarantee in one sentence.
+std::string claim_sentence(std::string_view unit);
+/// Returns the lines that stand under a table of ledgers.
+std::string claim_line(std::string_view unit);
+/// Returns "at delta ..., for" the neighbouring datasets, which follows an epsilon.
+std::string claim_terms(std::string_view delta, std::string_view unit);
+std::string unit_text(std::string_view unit);
+std::string neighbours_text(std::string_view unit, std::string_view relation);
+
+/// Returns what qualifies a ledger's figure, by the numbers of its steps.
+std::vector<std::string> step_caveats(std::uint64_t all, std::uint64_t without_noise,
+                                      std::uint64_t seeded, std::uint64_t replace_one);
+/// Says how evaluations enter a ledger's figure. `sequential` is given if they compose in parallel.
+std::string composition_remark(std::optional<double> sequential);
+
+/// Returns the claim of noisy embeddings, without a full stop.
+const char* embedding_claim();
+/// Returns the lines that stand under a table of their accounts.
+const char* embedding_scope();
+
+}  // namespace hippocrypt::privacy

@@ -1,0 +1,128 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <cmath>
+
+#include "privacy/accounting/budget_accountant.hpp"
+#include "privacy/statement/figures.hpp"
+#include "privacy/statement/wording.hpp"
+
+namespace hippocrypt::privacy::statement_test {
+namespace {
+
+using testing::ElementsAre;
+using testing::Field;
+
+StatedRun ten_steps_at(const std::string& hospital, double delta = 1e-5) {
+  return {"run",
+          "patient",
+          "dataset",
+          0.2,
+          2,
+          delta,
+          {},
+          {{hospital}},
+          RunBound{0.2, {{2.0, 10}}, delta, delta / 100}};
+}
+
+StatedRun released_run(const std::string& hospital, double planned, double spent,
+                       std::uint64_t earlier_steps) {
+  return {"old", "patient", "dataset", 0.2,
+          2,     1e-5,      planned,   {{hospital, spent, 1e-5, "add_remove", 10, earlier_steps}}};
+}
+
+double cost_of(std::uint64_t steps, double delta = 1e-5) {
+  BudgetAccountant account;
+  account.add({0.2, 2, steps});
+  return account.spent(delta).epsilon;
+}
+
+double epsilon_of(std::vector<StatedRun> runs) {
+  return state_model({std::move(runs)}).epsilon.value_or(-1);
+}
+
+TEST(StatementTest, FiguresAreRoundedUpAndExactOnesStay) {
+  EXPECT_EQ(epsilon_text(7.70001), "7.7001");
+  EXPECT_EQ(epsilon_text(1e-12, 2), "0.01");
+  EXPECT_EQ(epsilon_text(HUGE_VAL), "infinite");
+  for (int i = 0; i < 2000; ++i) ASSERT_EQ(std::stod(epsilon_text(i / 100.0)), i / 100.0);
+  EXPECT_EQ(delta_text(1e-5), "1e-05");
+  EXPECT_EQ(delta_text(1.00501e-5), "1.006e-05");
+  EXPECT_EQ(delta_text(0), "0");
+}
+
+TEST(StatementTest, RunsComposeWithoutLedgersWhateverTheHospitalsAreCalled) {
+  const ModelHistory history{{ten_steps_at("pilot", 1e-6), ten_steps_at("st-anna")}};
+  const Statement statement = state_model(history);
+  EXPECT_EQ(statement.status, StatementStatus::confirmed);
+  EXPECT_NEAR(statement.epsilon.value_or(0), cost_of(20, 1e-6), 1e-9);
+  EXPECT_DOUBLE_EQ(statement.delta, 1.11e-6);
+  EXPECT_EQ(losses_by_hospital(history, statement).at("st-anna").epsilon, cost_of(10));
+}
+
+TEST(StatementTest, ALedgerOnlyRaisesTheFigureAndALocalOneShowsNowhere) {
+  StatedRun run = ten_steps_at("a");
+  run.hospitals[0].epsilon = 0.1;
+  EXPECT_EQ(epsilon_of({run}), cost_of(10));
+  run.hospitals[0] = {"a", 9.0, 1e-4, "replace_one"};
+  EXPECT_EQ(epsilon_of({run}), 9);
+  run.hospitals[0].is_local = true;
+  const ModelHistory own{{run}}, central{{ten_steps_at("a")}};
+  const Statement statement = state_model(own);
+  EXPECT_EQ(headline(statement), headline(state_model(central)));
+  EXPECT_EQ(statement.relation, "add_remove");
+  EXPECT_EQ(model_passage(statement, own).table, model_passage(statement, central).table);
+}
+
+TEST(StatementTest, RunsOfEarlierReleasesAddUpUnlessOneAccountCountsBoth) {
+  EXPECT_EQ(epsilon_of({released_run("a", 3, 3, 0), released_run("a", 3, 4, 10)}), 4);
+  EXPECT_EQ(epsilon_of({released_run("a", 3, 3, 0), released_run("b", 3, 3, 0)}), 6);
+  EXPECT_EQ(epsilon_of({released_run("a", 8, 3, 0), released_run("a", 3, 4, 10)}), 12)
+      << "the first run stopped early";
+  EXPECT_EQ(epsilon_of({released_run("a", 3, 3, 0), ten_steps_at("a")}), 3 + cost_of(10));
+}
+
+TEST(StatementTest, AMissingFigureHasItsReason) {
+  const auto expect_none = [](const ModelHistory& history, const char* code) {
+    const Statement statement = state_model(history);
+    EXPECT_FALSE(statement.epsilon) << code;
+    EXPECT_NE(statement.status, StatementStatus::confirmed) << code;
+    EXPECT_THAT(statement.reservations, ElementsAre(Field(&Clause::code, code)));
+  };
+  const StatedRun run = ten_steps_at("a");
+  StatedRun by_note = run, exact = run, unbounded = run, exposed = run;
+  by_note.unit = "note";
+  exact.noise_multiplier = 0;
+  unbounded.bound.reset();
+  exposed.hospitals[0].notes_declared_public = true;
+  expect_none({{run}, true}, "unknown_origin");
+  expect_none({{by_note, run}}, "mixed_units");
+  expect_none({{exact, run}}, "no_noise");
+  expect_none({{unbounded, run}}, "unknown_epsilon");
+  expect_none({{exposed}, false, {"warm"}}, "notes_declared_public");
+}
+
+TEST(StatementTest, HospitalsWithTheSameNotesCountTwice) {
+  StatedRun run = ten_steps_at("a");
+  run.hospitals = {{.name = "a", .accounts_overlap = true},
+                   {.name = "b", .accounts_overlap = true}};
+  const Statement statement = state_model({{run}});
+  EXPECT_NEAR(statement.epsilon.value_or(0), cost_of(20), 1e-9);
+  EXPECT_EQ(statement.status, StatementStatus::unconfirmed);
+}
+
+TEST(StatementTest, PublishedScoresCountAndSurviveAMerge) {
+  StatedRun scores = ten_steps_at("a");
+  scores.bound = RunBound{.evaluation_noise = 2, .evaluations = 1};
+  ModelHistory base{{ten_steps_at("a")}};
+  base.add(scores);
+  EXPECT_GT(state_model(base).epsilon, cost_of(10) + 0.1);
+  ModelHistory adapter = base;
+  adapter.add(ten_steps_at("b"));
+  base.append(adapter);
+  EXPECT_EQ(base.runs.size(), 2U);
+  EXPECT_EQ(base.evaluations.size(), 1U);
+}
+
+}  // namespace
+}  // namespace hippocrypt::privacy::statement_test
