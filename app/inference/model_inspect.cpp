@@ -11,10 +11,10 @@
 
 #include "app/common/json_output.hpp"
 #include "base/text_table.hpp"
+#include "base/utf8.hpp"
 #include "crypto/core/params.hpp"
 #include "model/core/config.hpp"
 #include "model/core/weights.hpp"
-#include "base/utf8.hpp"
 #include "model/files/encoder_head.hpp"
 #include "model/files/home_blocks.hpp"
 #include "model/files/model_family.hpp"
@@ -64,7 +64,8 @@ TokenTraffic token_traffic(const model::ModelConfig& config) {
 }
 
 const char* family(const model::ModelConfig& config) {
-  constexpr std::array encoders{"", "BERT (encoder)", "DistilBERT (encoder)", "RoBERTa, XLM-R or CamemBERT (encoder)", "ModernBERT (encoder)"};
+  constexpr std::array encoders{"", "BERT (encoder)", "DistilBERT (encoder)",
+                                "RoBERTa, XLM-R or CamemBERT (encoder)", "ModernBERT (encoder)"};
   if (config->is_encoder()) return encoders.at(static_cast<std::size_t>(config->encoder));
   constexpr std::array names{"Llama", "Qwen2 (biases on queries, keys and values)",
                              "Qwen3 (norms of queries and keys)", "Gemma 3",
@@ -74,7 +75,8 @@ const char* family(const model::ModelConfig& config) {
 
 const char* family_key(const model::ModelConfig& config) {
   constexpr std::array encoders{"", "bert", "distilbert", "roberta", "modernbert"};
-  return config->is_encoder() ? encoders.at(static_cast<std::size_t>(config->encoder)) : to_string(model::family_of(config));
+  return config->is_encoder() ? encoders.at(static_cast<std::size_t>(config->encoder))
+                              : to_string(model::family_of(config));
 }
 
 /// Describes an encoder's own head; null if it has none.
@@ -83,7 +85,8 @@ Json classifier_json(const model::ModelBundle& bundle) {
   if (!head) return {{"error", head.error().detail}};
   if (!*head) return nullptr;
   return {{"task", (*head)->labels_tokens() ? "extraction" : "classification"},
-          {"labels", (*head)->labels}, {"multi_label", (*head)->multi_label}};
+          {"labels", (*head)->labels},
+          {"multi_label", (*head)->multi_label}};
 }
 
 std::string output_head_text(const model::ModelBundle& bundle) {
@@ -125,7 +128,12 @@ std::string file_size_text(std::uint64_t bytes) {
 std::string tokenizer_text(const model::Tokenizer& tokenizer) {
   const model::TokenizerParts& parts = tokenizer.parts();
   if (parts.kind == model::TokenizerKind::sentencepiece) return "SentencePiece BPE";
-  if (parts.kind == model::TokenizerKind::wordpiece) return "WordPiece";
+  if (parts.kind == model::TokenizerKind::wordpiece) {
+    const bool lowercases = std::ranges::any_of(parts.pieces.normalizer, [](const auto& step) {
+      return step.kind == decltype(step.kind)::bert && step.bert.lowercases;
+    });
+    return lowercases ? "WordPiece, lowercased" : "WordPiece";
+  }
   if (parts.kind == model::TokenizerKind::unigram) return "Unigram";
   return fmt::format("byte-level BPE, words as {}", to_string(parts.split));
 }
@@ -168,10 +176,10 @@ std::string facts_text(const model::ModelBundle& bundle) {
                                            bundle.tokenizer.vocab_size())});
   table.add_row({"tokenizer", tokenizer_text(bundle.tokenizer)});
   if (!config->is_encoder()) {
-  table.add_row({"chat format", chat_text(bundle)});
-  table.add_row({"special tokens", fmt::format("begin {}, end {}", token_text(bundle.special.bos),
-                                               end_text(bundle.special))});
-}
+    table.add_row({"chat format", chat_text(bundle)});
+    table.add_row({"special tokens", fmt::format("begin {}, end {}", token_text(bundle.special.bos),
+                                                 end_text(bundle.special))});
+  }
   table.add_row({"parameters",
                  fmt::format("{:.1f} M: {:.1f} M behind the blind server, {:.1f} M at hospitals",
                              static_cast<double>(counts.total()) / 1e6,
@@ -199,7 +207,8 @@ void add_error_row(TextTable& table, std::string name, const ErrorSummary& summa
                  std::to_string(summary.outlier_channels)});
 }
 
-std::vector<Notice> outlier_warnings(const model::ModelConfig& config, const std::vector<MatrixReport>& reports) {
+std::vector<Notice> outlier_warnings(const model::ModelConfig& config,
+                                     const std::vector<MatrixReport>& reports) {
   if (config->is_encoder()) return {};  // The remedy is for decoders.
   std::size_t count = 0;
   const MatrixReport* worst = nullptr;
@@ -250,7 +259,7 @@ Json shape_json(const model::ModelConfig& config) {
   Json rope = {{"theta", config->rope_theta}, {"scaling", kind_name(scaling.kind)}};
   if (scaling.kind != model::RopeScalingKind::none) rope["factor"] = scaling.factor;
   return {{"family", family_key(config)},
-{"encoder", config->is_encoder()},
+          {"encoder", config->is_encoder()},
           {"vocab", config->vocab},
           {"hidden", config->hidden},
           {"blocks", config->blocks},
@@ -318,7 +327,8 @@ std::string inspection_text(const model::ModelBundle& bundle,
     }
   }
   std::string text = bundle.name + "\n\n" + facts_text(bundle) + "\n" + errors.str();
-  for (const Notice& warning : outlier_warnings(bundle.model.config, reports)) text += warning.line() + '\n';
+  for (const Notice& warning : outlier_warnings(bundle.model.config, reports))
+    text += warning.line() + '\n';
   return text;
 }
 
@@ -339,7 +349,7 @@ nlohmann::ordered_json inspection_json(const model::ModelBundle& bundle,
   for (const MatrixReport& report : reports) matrices.push_back(matrix_json(report));
   return {{"model", bundle.name},
           {"shape", shape_json(config)},
-{"classifier", classifier_json(bundle)},
+          {"classifier", classifier_json(bundle)},
           {"tokenizer_tokens", bundle.tokenizer.vocab_size()},
           {"tokenizer", tokenizer_text(bundle.tokenizer)},
           {"chat_format", chat_text(bundle)},

@@ -7,6 +7,7 @@
 #include "base/format_version.hpp"
 #include "base/parse.hpp"
 #include "model/files/hf_config.hpp"
+#include "model/files/hf_shards.hpp"
 #include "model/files/json.hpp"
 #include "model/files/safetensors.hpp"
 #include "model/files/tensor_values.hpp"
@@ -42,7 +43,8 @@ Status for_each_client_tensor(const ModelConfig& config, Client& client, const V
   }
   for (const ModelVector vector : model_vectors) {
     const std::uint64_t size = size_of(vector, config);
-    if (size > 0) HIPPOCRYPT_TRY_VOID(visit(to_string(vector), std::span{client.of(vector)}, Shape{size}));
+    if (size > 0)
+      HIPPOCRYPT_TRY_VOID(visit(to_string(vector), std::span{client.of(vector)}, Shape{size}));
   }
   if (config->tied_head) return Ok{};
   return visit("head", client.head.values(), vocab_shape);
@@ -142,7 +144,7 @@ Status save_hospital_part(const ModelConfig& config, const ClientWeights& client
                  "model as a folder (hippocrypt model smooth --strength 0), serve that, and make "
                  "the hospital's part from it"};
   }
-  for (const char* weights : {"model.safetensors", "model.safetensors.index.json", "pytorch_model.bin", "pytorch_model.bin.index.json"}) {
+  for (const char* weights : weight_file_names) {
     if (!is_there(folder / weights)) continue;
     return Error{Errc::invalid_config, folder.string() +
                                            ": holds a whole model; write to another "
@@ -169,9 +171,9 @@ Status save_hospital_part(const ModelConfig& config, const ClientWeights& client
   }
   HIPPOCRYPT_TRY_VOID(write_safetensors(folder / tensors_name, std::move(tensors)));
   if (!config->is_encoder()) {
-  const std::string text = render_hf_config(config, tokens, TensorDtype::f32);
-  HIPPOCRYPT_TRY_VOID(write_file_atomically(folder / "config.json", as_bytes(text)));
-}
+    const std::string text = render_hf_config(config, tokens, TensorDtype::f32);
+    HIPPOCRYPT_TRY_VOID(write_file_atomically(folder / "config.json", as_bytes(text)));
+  }
   const std::string facts = json_text({{"version", hospital_part_version},
                                        {"exact_channels", part.exact_channels},
                                        {"weights", to_hex(part.weights)},

@@ -31,7 +31,8 @@ std::set<std::filesystem::path> weight_files(const std::filesystem::path& place)
   std::set<std::filesystem::path> files;
   for (; !error && entry != std::filesystem::directory_iterator{}; entry.increment(error)) {
     const std::string name = entry->path().filename().string();
-    if (name.find(".safetensors") != name.npos || name.starts_with("pytorch_model")) files.insert(entry->path());
+    if (name.find(".safetensors") != name.npos || name.find(".bin") != name.npos)
+      files.insert(entry->path());
   }
   return files;
 }
@@ -84,7 +85,8 @@ class CacheEntry {
         header_{header_for(place_, config)},
         size_{packed_model_bytes(config)},
         file_{options.cache /
-              (to_hex(sha256(as_bytes(place_.string()))).substr(0, 32) + (options.layers > 0 ? fmt::format("-{}", options.layers) : "") + ".packed")} {}
+              (to_hex(sha256(as_bytes(place_.string()))).substr(0, 32) +
+               (options.layers > 0 ? fmt::format("-{}", options.layers) : "") + ".packed")} {}
 
   Result<PackedModel> open() {
     if (options_.cache.empty()) return pack_in_memory("neither HOME nor HIPPOCRYPT_CACHE is set");

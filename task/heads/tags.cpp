@@ -15,6 +15,15 @@ bool continues_mention(std::span<const TaggedWord> words, std::size_t at) {
   return (!before.is_last && !own.is_first) || words[at].place.begin < words[at - 1].place.end;
 }
 
+/// A tokenizer that strips accents leaves a word's last combining ones outside its tokens.
+std::size_t behind_accents(std::string_view document, std::size_t at) {
+  const auto is_accent = [](std::string_view bytes) {
+    return bytes.size() == 2 && bytes >= "\u0300" && bytes < "\u0370";
+  };
+  while (is_accent(document.substr(at, 2))) at += 2;
+  return at;
+}
+
 }  // namespace
 
 Tag tag_of_label(std::string_view label) {
@@ -54,7 +63,8 @@ std::vector<FoundFact> tagged_mentions(std::string_view document,
     while (end < words.size() && continues_mention(words, end)) sum += words[end++].probability;
     const std::string& kind = words[begin].tag->kind;
     if (kind.empty()) continue;
-    const notes::TextPlace place{words[begin].place.begin, words[end - 1].place.end};
+    const notes::TextPlace place{words[begin].place.begin,
+                                 behind_accents(document, words[end - 1].place.end)};
     mentions.push_back({{kind, model::with_single_spaces(text_at(document, place))},
                         place,
                         sum / static_cast<double>(end - begin)});

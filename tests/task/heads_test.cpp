@@ -50,6 +50,10 @@ TEST_F(TagsTest, EverySchemeGivesItsMentions) {
   EXPECT_EQ(found(tagged("B I B B_a-b I_a-b")), "entity=ab entity=c a-b=de ");
 }
 
+TEST_F(TagsTest, AMentionKeepsItsCombiningAccent) {
+  EXPECT_EQ(tagged_mentions("e\u0301.", tagged("B-X")).at(0).fact.value, "e\u0301");
+}
+
 TEST_F(TagsTest, WindowsThatDisagreeAreJoinedOutsideTheirMentions) {
   auto words = tagged("O O O O B-X I-X O B-Edge");
   join_tagged_window(words, tagged("B-Edge O B-Y I-Y O O B-Z", 2));
