@@ -10,6 +10,7 @@
 #include "app/config/document.hpp"
 #include "app/config/load_config.hpp"
 #include "app/config/site_config.hpp"
+#include "app/planning/encoder_plan.hpp"
 #include "app/planning/run_plan.hpp"
 #include "base/notice_texts.hpp"
 #include "federation/common/config_warnings.hpp"
@@ -84,6 +85,7 @@ Result<Plan> plan(const Config& config, const PlanOptions& options) {
     std::atomic<bool> stop{false};
     const std::stop_callback on_stop{options.stop, [&stop] { stop = true; }};
     inputs.stop = &stop;
+    if (app::plans_encoder(inputs)) return app::plan_encoder(std::move(inputs));
     HIPPOCRYPT_TRY(const auto forecast, app::plan_run(std::move(inputs)));
     return public_plan(forecast);
   });

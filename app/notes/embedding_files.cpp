@@ -17,12 +17,14 @@
 #include "federation/client/data/note_tagging.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "model/files/open_weights.hpp"
 #include "model/files/safetensors.hpp"
 #include "model/source/open_model.hpp"
 #include "notes/report_warnings.hpp"
 #include "privacy/accounting/analytic_gaussian.hpp"
 #include "privacy/dp_forward/embedding_release.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -77,16 +79,21 @@ privacy::NoteTags release_tags(const EmbedOptions& flags, const federation::Note
   if (!read.reading.has_patients) {
     // Without an ID, only what is left of its text identifies an edited note.
     constexpr std::size_t beginning_bytes = 48;
-    for (const notes::Note& note : read.notes) add("beginning", notes::whole_text(note).substr(0, beginning_bytes));
+    for (const notes::Note& note : read.notes)
+      add("beginning", notes::whole_text(note).substr(0, beginning_bytes));
   }
   tags.settle();
   return tags;
 }
 
 /// Returns nothing, after a warning, where no ledger home can be created.
-Result<std::optional<ReleaseHistory>> open_release_history(privacy::NoteTags tags, const OnNotice& tell) {
+Result<std::optional<ReleaseHistory>> open_release_history(privacy::NoteTags tags,
+                                                           const OnNotice& tell) {
   const auto without_home = [&tell](const Error& cause) {
-    tell(Notice::warning("not_saved", "releases of these notes under other file names do not count, because there is no ledger home: " + cause.detail));
+    tell(Notice::warning("not_saved",
+                         "releases of these notes under other file names do not count, because "
+                         "there is no ledger home: " +
+                             cause.detail));
     return std::optional<ReleaseHistory>{};
   };
   const auto home = federation::ledger_home({});
@@ -112,8 +119,8 @@ Result<privacy::EmbeddingRelease> pay_for_release(const EmbedOptions& flags,
   privacy::ReleaseSource source;
   source.dataset = notes.fingerprint;
   if (history) {
- HIPPOCRYPT_TRY(source.others, history->others());
-}
+    HIPPOCRYPT_TRY(source.others, history->others());
+  }
   source.embedding = federation::embedding_fingerprint(embedding);
   for (const auto& sequence : notes.sequences) source.sequences.push_back(sequence.identity);
   privacy::ReleaseTerms terms;
@@ -126,16 +133,14 @@ Result<privacy::EmbeddingRelease> pay_for_release(const EmbedOptions& flags,
   terms.unix_clock = [] {
     return std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
   };
-  HIPPOCRYPT_TRY(auto release, privacy::EmbeddingRelease::pay(params, std::move(source), std::move(seed), terms, ledger));
+  HIPPOCRYPT_TRY(auto release, privacy::EmbeddingRelease::pay(params, std::move(source),
+                                                              std::move(seed), terms, ledger));
   if (history) HIPPOCRYPT_TRY_VOID(history->remember(release, ledger.rows()));
   return release;
 }
 
 constexpr std::size_t most_file_bytes = std::size_t{256} << 20;
 constexpr std::size_t most_file_tensors = 4096;
-constexpr const char* release_claim =
-    "each sequence's released matrix is (epsilon, delta)-locally differentially private for any "
-    "pair of sequences; nothing is claimed by patient, or of models trained on it";
 
 std::size_t sequences_in_a_file(const privacy::MatrixGaussianParams& params) {
   const std::size_t bytes = params.features * params.tokens * sizeof(float);
@@ -193,7 +198,7 @@ nlohmann::ordered_json release_json(const EmbedOptions& flags,
   const auto& params = release.params();
   return {{"version", 1},
           {"mechanism", "matrix_gaussian"},
-          {"claim", release_claim},
+          {"claim", privacy::embedding_claim()},
           {"unit", "sequence"},
           {"relation", "any_pair"},
           {"epsilon_of_this_release", own_epsilon(flags, release)},
@@ -225,18 +230,20 @@ std::string release_text(const EmbedOptions& flags, const privacy::EmbeddingRele
           : fmt::format("already paid for in row {} of the ledger", release.ledger_row());
   return fmt::format(
       "{} sequences in {} ({} {})\n"
-      "epsilon {:.4f} at delta {:g} for any pair of sequences in this release, {:.4f} with all\n"
+      "epsilon {} at delta {:g} for any pair of sequences in this release, {} with all\n"
       "releases of these notes on record; budget {}; {}\n"
       "{}\n"
-      "This holds by sequence (note), not by patient, and says nothing of models trained on it.\n",
+      "guarantee: {}\n",
       release.sequences(), flags.out, files.size(), files.size() == 1 ? "file" : "files",
-      own_epsilon(flags, release), flags.delta, release.epsilon(), budget_text(flags.budget),
-      charged, noise_sentence(release.params()));
+      epsilon_text(own_epsilon(flags, release)), flags.delta, epsilon_text(release.epsilon()),
+      budget_text(flags.budget), charged, noise_sentence(release.params()),
+      privacy::embedding_claim());
 }
 
 }  // namespace
 
 Result<EmbeddingFiles> release_embeddings(const EmbedOptions& flags, const OnNotice& tell) {
+  HIPPOCRYPT_TRY_VOID(model::expect_decoder(flags.model, "be trained on noisy embeddings"));
   HIPPOCRYPT_TRY(const auto bundle, model::open_model(flags.model));
   const Matrix& embedding = bundle.model.client.embedding;
   HIPPOCRYPT_TRY(const auto params, mechanism_of(flags, embedding.cols()));

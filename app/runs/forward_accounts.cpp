@@ -9,6 +9,7 @@
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "privacy/ledger/ledger.hpp"
+#include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::app {
 
@@ -22,8 +23,7 @@ Result<std::vector<HospitalForward>> read_forward_accounts(const std::filesystem
     const auto path = run_folder / hospital.ledger;
     if (!is_there(path)) continue;  // read_budgets knows whether it may
     HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(path));
-    HIPPOCRYPT_TRY(auto report,
-                   privacy::forward_report(ledger.rows(), delta, budget));
+    HIPPOCRYPT_TRY(auto report, privacy::forward_report(ledger.rows(), delta, budget));
     if (report.releases > 0) accounts.push_back({hospital.name, report});
   }
   return accounts;
@@ -59,9 +59,7 @@ std::string forward_text(const federation::RunRecord& record,
                                                forward.features, forward.tokens};
     text += noise_sentence(params) + "\n";
   }
-  return text +
-         "It covers what the noisy embeddings reveal. An adapter learns to predict the clean "
-         "tokens, so its\nepsilon is DP-SGD's alone; the two are not added up.\n";
+  return text + privacy::embedding_scope();
 }
 
 nlohmann::ordered_json forward_json(const std::vector<HospitalForward>& accounts) {

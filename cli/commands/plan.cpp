@@ -61,12 +61,14 @@ void add_plan(CLI::App& app, int& exit_code) {
                    "Do not time real steps: estimates memory from the model's shape, and no time");
   command.add_flag("--first-use", flags.options.first_use,
                    "Plan a run that will open a new privacy account with --first-use");
-  command.add_flag("--allow-overlap", flags.options.allow_overlap, "Plan a run that will be started with --allow-overlap");
+  command.add_flag("--allow-overlap", flags.options.allow_overlap,
+                   "Plan a run that will be started with --allow-overlap");
   command.add_flag("--json", flags.json, "Print the result as JSON");
   command.footer(
       "No privacy budget is spent: the timed steps and their results are discarded.\n"
       "A file with one hospital is planned as `train` runs it, one with several as `simulate`\n"
       "does, and a hospital's site file as `join` does, with the notes on this machine.\n"
+      "With an encoder as the model, it forecasts `extract` or `classify` on the notes.\n"
       "Example:\n  hippocrypt plan configs/three_hospitals.toml --set run.rounds=20");
 }
 

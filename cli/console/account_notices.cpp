@@ -9,6 +9,7 @@
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/plan/budget_forecast.hpp"
+#include "privacy/statement/figures.hpp"
 
 namespace hippocrypt::cli {
 
@@ -37,6 +38,9 @@ Result<Json> account_notices(federation::FederationConfig loaded) {
                          {"patients", account.patients},
                          {"before", forecast.before.epsilon},
                          {"after", forecast.after.epsilon},
+                         {"at_most", forecast.at_most},
+                         {"before_text", privacy::epsilon_text(forecast.before.epsilon, 2)},
+                         {"after_text", privacy::epsilon_text(forecast.at_most, 2)},
                          {"budget", forecast.budget},
                          {"left", forecast.left()},
                          {"covers_run", forecast.covers_run()},

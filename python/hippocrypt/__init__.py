@@ -61,7 +61,7 @@ def print_round(found: Round) -> None:
     if found.loss is not None:
         parts.append(f"training loss {found.loss:.4f}")
     if found.epsilon is not None:
-        parts.append(f"epsilon {found.epsilon:.2f}")
+        parts.append(f"epsilon {found.epsilon_text or found.epsilon}")
     print("; ".join([*parts, f"{found.seconds:.0f} s"]), flush=True)
 
 
@@ -144,7 +144,8 @@ def plan(config: str | Path, *, notes: HospitalNotes | None = None, settings: Se
         forecast = call("plan", config, *flags_of(settings), *files.flags(notes, read_options=read_options))
     hospitals = forecast["hospitals"]
     traffic = forecast["server"]["run"]
-    return Plan(forecast["run"], forecast["rounds"], max(number(one["privacy"]["end"]["epsilon"]) for one in hospitals),
+    return Plan(forecast["run"], forecast["rounds"],
+                max((number(one["privacy"]["end"]["epsilon"]) for one in hospitals), default=0.0),
                 forecast["time"]["run_seconds"], forecast["memory"]["peak_bytes"], traffic["up"], traffic["down"],
                 tuple(f"{one['name']}: {text}" for one in hospitals for text in one["warnings"]),
                 tuple(forecast.get("notices", ())))

@@ -92,9 +92,9 @@ TEST_F(ForwardProgramTest, EmbedAgainGivesTheSameBytesAndChargesNothing) {
 
 TEST_F(ForwardProgramTest, EmbedSaysWhatIsClaimed) {
   const Outcome outcome = succeeded(embed("release"));
-  EXPECT_TRUE(
-      contains_all(outcome.out, {"any pair of sequences", "not by patient", "models trained on it",
-                                 "signal has a norm of at most 1", "(64 x 32 values)"}));
+  EXPECT_TRUE(contains_all(
+      outcome.out, {"any pair of sequences", "nothing is claimed by patient",
+                    "models trained on it", "signal has a norm of at most 1", "(64 x 32 values)"}));
 }
 
 TEST_F(ForwardProgramTest, EmbedRefusesWhatItCannotDo) {

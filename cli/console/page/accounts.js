@@ -10,7 +10,7 @@ export function hospitalQuestion(source, accounts, changed) {
     changed();
   };
   const input = element("input", { name: "hospital", value: source.hospital, autocomplete: "off", oninput: () => set(input.value) });
-  const offer = ({ hospital, epsilon }) => button(`${hospital} (epsilon ${number(epsilon ?? "unlimited")} spent)`,
+  const offer = ({ hospital, epsilon_text: epsilon }) => button(`${hospital} (epsilon ${epsilon ?? "unlimited"} spent)`,
     () => set((input.value = hospital)), { class: "user-text" });
   const offers = () => (accounts.length === 0 ? element("p", { class: "soft" }, "This machine has no account yet.")
     : element("div", { class: "row", role: "group", "aria-label": "Accounts on this machine" }, "Accounts on this machine:", accounts.map(offer)));
@@ -20,9 +20,9 @@ export function hospitalQuestion(source, accounts, changed) {
 }
 
 const spendingColumns = [{ name: "Account", css: "name" }, { name: "Spent so far", css: "number" },
-  { name: "After this run", css: "number" }, { name: "Budget", css: "number" }, { name: "Left", css: "number" }];
+  { name: "After this run, at most", css: "number" }, { name: "Budget", css: "number" }, { name: "Left", css: "number" }];
 
-const spendingRow = (one) => [named(one.name), ...[one.before, one.after, one.budget, one.left].map((value) => number(value ?? "unlimited"))];
+const spendingRow = (one) => [named(one.name), ...[one.before_text, one.after_text, one.budget, one.left].map((value) => number(value ?? "unlimited"))];
 
 const newAccount = ({ name, others }) => element("p", { class: "note user-text" },
   `${name}: this account is new${others.length > 0 ? `; the other accounts are ${others.join(", ")}` : ""}.`);

@@ -35,10 +35,11 @@ std::string cap_advice(const FederationConfig& config, const HospitalConfig& hos
       "it has more patients than privacy.patients = {}, so removing one lets another take part, "
       "and its steps are charged at the higher replace-one epsilon (replace_one); ",
       config.privacy.patients);
-  const double noise = capped_noise_multiplier(config, config.budget_of(hospital));
+  const double noise = capped_noise_multiplier(config);
   if (noise > config.privacy.noise_multiplier) {
-    text += fmt::format("to stay within its budget it uses a noise multiplier of {:g}, not {:g}; ",
-                        noise, config.privacy.noise_multiplier);
+    text += fmt::format(
+        "to keep to privacy.epsilon, a new run uses a noise multiplier of {:g}, not {:g}; ", noise,
+        config.privacy.noise_multiplier);
   }
   if (share > 0 && hospital.deal.pool.empty()) {
     text += fmt::format("set share = {:g} for this hospital, or ", share);
@@ -127,7 +128,8 @@ Result<Participants> choose_participants(const FederationConfig& config, std::si
   Participants chosen;
   if (has_account || config.privacy.is_public)
     chosen.identity = {charged_tags(config, file.notes), {notes::dataset_fingerprint(file.notes)}};
-  if (has_account && !file.report.has_split) chosen.identity.split = split_tags(file, hospital.note_fields);
+  if (has_account && !file.report.has_split)
+    chosen.identity.split = split_tags(file, hospital.note_fields);
   const std::set<Hash256> places = places_of(file);
   const auto in_share = static_cast<std::uint64_t>(std::ranges::count_if(
       places, [&](const Hash256& place) { return is_in_share(place, hospital.share); }));
