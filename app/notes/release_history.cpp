@@ -17,8 +17,10 @@ std::string release_name(const privacy::LedgerEntry& entry) {
 
 }  // namespace
 
-Result<ReleaseHistory> ReleaseHistory::open(privacy::TagStore store, FileLock lock, privacy::NoteTags tags) {
-  const auto mode = store.is_empty() ? privacy::LedgerMode::create_if_missing : privacy::LedgerMode::must_exist;
+Result<ReleaseHistory> ReleaseHistory::open(privacy::TagStore store, FileLock lock,
+                                            privacy::NoteTags tags) {
+  const auto mode =
+      store.is_empty() ? privacy::LedgerMode::create_if_missing : privacy::LedgerMode::must_exist;
   HIPPOCRYPT_TRY(auto copies, privacy::Ledger::open(store.folder() / "releases.sqlite", mode));
   return ReleaseHistory{std::move(store), std::move(lock), std::move(tags), std::move(copies)};
 }
@@ -37,7 +39,8 @@ Result<privacy::OtherReleases> ReleaseHistory::others() const {
   return others;
 }
 
-Status ReleaseHistory::remember(const privacy::EmbeddingRelease& release, std::span<const privacy::LedgerRow> rows) {
+Status ReleaseHistory::remember(const privacy::EmbeddingRelease& release,
+                                std::span<const privacy::LedgerRow> rows) {
   for (const privacy::LedgerRow& row : rows) {
     const auto is_copy = [&row](const privacy::LedgerRow& copy) {
       return copy.entry.noise_source == row.entry.noise_source;

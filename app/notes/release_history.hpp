@@ -14,18 +14,24 @@ namespace hippocrypt::app {
 class ReleaseHistory {
  public:
   /// `tags` are those of the notes to release. Errors: those of Ledger::open.
-  static Result<ReleaseHistory> open(privacy::TagStore store, FileLock lock, privacy::NoteTags tags);
+  static Result<ReleaseHistory> open(privacy::TagStore store, FileLock lock,
+                                     privacy::NoteTags tags);
 
   /// Sorts the known releases by whether they had any of these notes. Errors: those of
   /// TagStore::sharing.
   Result<privacy::OtherReleases> others() const;
   /// Remembers the release, and the other rows of its ledger that are not known yet. Call it before
   /// anything is written. Errors: those of TagStore::add and Ledger::charge.
-  Status remember(const privacy::EmbeddingRelease& release, std::span<const privacy::LedgerRow> rows);
+  Status remember(const privacy::EmbeddingRelease& release,
+                  std::span<const privacy::LedgerRow> rows);
 
  private:
-  ReleaseHistory(privacy::TagStore store, FileLock lock, privacy::NoteTags tags, privacy::Ledger copies)
-      : store_{std::move(store)}, lock_{std::move(lock)}, tags_{std::move(tags)}, copies_{std::move(copies)} {}
+  ReleaseHistory(privacy::TagStore store, FileLock lock, privacy::NoteTags tags,
+                 privacy::Ledger copies)
+      : store_{std::move(store)},
+        lock_{std::move(lock)},
+        tags_{std::move(tags)},
+        copies_{std::move(copies)} {}
 
   privacy::TagStore store_;
   FileLock lock_;

@@ -67,8 +67,11 @@ Status check_overlap(const IntendedRun& run, std::span<const std::size_t> hospit
   for (const federation::AccountCheck& account : *accounts) {
     if (!account.refusal.empty()) return Error{Errc::mismatch, account.refusal};
     if (account.overlap.empty()) continue;
-    channel.note(Notice::warning("accounts_overlap",
-                                 "--allow-overlap opens the account '" + account.hospital + "' although its notes overlap those of " + privacy::listed_accounts(account.overlapping) + "; later privacy statements of these accounts will warn of it"));
+    channel.note(Notice::warning(
+        "accounts_overlap", "--allow-overlap opens the account '" + account.hospital +
+                                "' although its notes overlap those of " +
+                                privacy::listed_accounts(account.overlapping) +
+                                "; later privacy statements of these accounts will warn of it"));
   }
   return {};
 }
@@ -85,10 +88,16 @@ Status record_allowed_overlaps(const IntendedRun& run) {
   return {};
 }
 
-void warn_of_moved_split(const IntendedRun& run, const federation::HospitalNotes& own, RunChannel& channel) {
+void warn_of_moved_split(const IntendedRun& run, const federation::HospitalNotes& own,
+                         RunChannel& channel) {
   if (charged_split(run.config, own) == federation::patient_split_of(own.file.report)) return;
-  channel.note(Notice::warning("split_moved",
-      fmt::format("the patient IDs of {} are read or written differently than in its earlier runs, so other patients may be held out, and all training and evaluations of its account will add up; to avoid that, keep the IDs and the options patient, patient_pattern and similar_ids as they were", run.config.hospitals[own.index].name)));
+  channel.note(Notice::warning(
+      "split_moved",
+      fmt::format("the patient IDs of {} are read or written differently than in its earlier runs, "
+                  "so other patients may be held out, and all training and evaluations of its "
+                  "account will add up; to avoid that, keep the IDs and the options patient, "
+                  "patient_pattern and similar_ids as they were",
+                  run.config.hospitals[own.index].name)));
 }
 
 }  // namespace

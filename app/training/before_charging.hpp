@@ -31,7 +31,8 @@ struct IntendedRun {
 Status check_notes(const IntendedRun& run, RunChannel& channel);
 
 /// Tells the configuration's warnings and what the run leaves of each budget. A new run that would
-/// spend it on a toy model must be confirmed. An overridden overlap is then recorded. Errors: cancelled, io.
+/// spend it on a toy model must be confirmed. An overridden overlap is then recorded. Errors:
+/// cancelled, io.
 Status announce_run(const IntendedRun& run, RunChannel& channel);
 
 /// Returns whether privacy.patients leaves out patients of any hospital. Notes that cannot be read

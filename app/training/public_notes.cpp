@@ -30,7 +30,8 @@ Ancestors ancestors_of(const IntendedRun& run) {
     if (!statement) return;
     ancestors.public_runs.insert(statement->public_runs.begin(), statement->public_runs.end());
     for (const auto& earlier : statement->runs) {
-      if (federation::is_private(earlier) && earlier.ledger == "dataset") ancestors.charged_runs.insert(earlier.run);
+      if (federation::is_private(earlier) && earlier.ledger == "dataset")
+        ancestors.charged_runs.insert(earlier.run);
     }
   };
   add(federation::read_model_statement(run.config.model.path));
@@ -43,12 +44,13 @@ Ancestors ancestors_of(const IntendedRun& run) {
 }
 
 /// Reads the checkpoint that a run of `train` keeps.
-bool has_trained_on(const std::filesystem::path& run_folder, const std::vector<Hash256>& fingerprints) {
+bool has_trained_on(const std::filesystem::path& run_folder,
+                    const std::vector<Hash256>& fingerprints) {
   const auto kept = federation::CheckpointStore{run_folder / "checkpoints", 1}.load_latest();
   return kept && std::ranges::any_of(fingerprints, [&kept](const Hash256& fingerprint) {
-    const federation::Setting wanted{federation::notes_content_key, to_hex(fingerprint)};
-    return std::ranges::count(kept->settings, wanted) > 0;
-  });
+           const federation::Setting wanted{federation::notes_content_key, to_hex(fingerprint)};
+           return std::ranges::count(kept->settings, wanted) > 0;
+         });
 }
 
 /// Returns those of the runs whose folders show exactly these notes. This needs no ledger home.
@@ -62,7 +64,8 @@ std::set<std::string> runs_on_same_notes(const std::set<std::string>& runs,
   for (const auto& folder : ancestors.folders) {
     for (const std::string& name : runs) {
       // A statement comes from outside, so a name in it must not lead to another folder.
-      if (name.find('/') == std::string::npos && has_trained_on(folder / name, fingerprints)) found.insert(name);
+      if (name.find('/') == std::string::npos && has_trained_on(folder / name, fingerprints))
+        found.insert(name);
     }
   }
   return found;
@@ -109,16 +112,19 @@ Status PublicNotes::check(const IntendedRun& run, RunChannel& channel) {
     if (channel.stop()) break;
     const auto own = run.notes.of(hospital);
     if (!own) continue;
-    HIPPOCRYPT_TRY_VOID(run.config.privacy.is_public ? check_declared_public(run, **own) : check_start(run, **own, channel));
+    HIPPOCRYPT_TRY_VOID(run.config.privacy.is_public ? check_declared_public(run, **own)
+                                                     : check_start(run, **own, channel));
   }
   return {};
 }
 
-Status PublicNotes::check_start(const IntendedRun& run, const federation::HospitalNotes& own, RunChannel& channel) {
+Status PublicNotes::check_start(const IntendedRun& run, const federation::HospitalNotes& own,
+                                RunChannel& channel) {
   if (run.resumed || !is_private(run.config.privacy)) return {};
   const Ancestors ancestors = ancestors_of(run);
   const bool has_account = run.config.privacy.ledger == federation::LedgerPlace::dataset;
-  const bool may_get_any_start = has_account && run.is_joining && !run.config.privacy.allows_overlap;
+  const bool may_get_any_start =
+      has_account && run.is_joining && !run.config.privacy.allows_overlap;
   if (ancestors.public_runs.empty() && !may_get_any_start) return {};
   HIPPOCRYPT_TRY(const auto found, public_runs_on(run, ancestors, own));
   const auto refusal = [&](const std::string& name, const char* consequence) {
@@ -128,9 +134,10 @@ Status PublicNotes::check_start(const IntendedRun& run, const federation::Hospit
   };
   const auto inherited = std::ranges::find_first_of(found, ancestors.public_runs);
   if (inherited != found.end()) {
-    Error error = refusal(*inherited,
-                   "this run starts from its weights, which no later noise protects; train a "
-                   "start on public or synthetic notes under a new run name, or use none");
+    Error error =
+        refusal(*inherited,
+                "this run starts from its weights, which no later noise protects; train a "
+                "start on public or synthetic notes under a new run name, or use none");
     if (has_account) return error;
     channel.note(Notice::warning("notes_declared_public", error.detail));
     public_starts_[run.config.hospitals[own.index].name].push_back(*inherited);
@@ -141,7 +148,8 @@ Status PublicNotes::check_start(const IntendedRun& run, const federation::Hospit
                  "confirm that with --allow-overlap");
 }
 
-Status PublicNotes::record(const IntendedRun& run, const std::filesystem::path& run_folder, RunChannel& channel) const {
+Status PublicNotes::record(const IntendedRun& run, const std::filesystem::path& run_folder,
+                           RunChannel& channel) const {
   for (const auto& [hospital, starts] : public_starts_)
     HIPPOCRYPT_TRY_VOID(privacy::record_overlaps(run_folder, hospital, {{}, starts}));
   if (!run.config.privacy.is_public) return {};

@@ -19,10 +19,12 @@ class PublicNotes {
 
   /// Records what check() has warned of, for the run's statement. A public run leaves the tags of
   /// its notes in the ledger home, or warns that it cannot. Errors: io.
-  Status record(const IntendedRun& run, const std::filesystem::path& run_folder, RunChannel& channel) const;
+  Status record(const IntendedRun& run, const std::filesystem::path& run_folder,
+                RunChannel& channel) const;
 
  private:
-  Status check_start(const IntendedRun& run, const federation::HospitalNotes& own, RunChannel& channel);
+  Status check_start(const IntendedRun& run, const federation::HospitalNotes& own,
+                     RunChannel& channel);
 
   std::map<std::string, std::vector<std::string>> public_starts_;  ///< by hospital
 };

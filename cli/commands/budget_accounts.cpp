@@ -62,7 +62,8 @@ Result<std::vector<Account>> read_accounts(const std::filesystem::path& home, do
     const auto unit = rows.empty() ? privacy::PrivacyUnit::patient : rows.back().entry.unit;
     constexpr double no_budget = std::numeric_limits<double>::infinity();
     HIPPOCRYPT_TRY(auto report, privacy::budget_report(rows, unit, delta, no_budget));
-    accounts.push_back({file.parent_path().filename().string(), std::move(report), privacy::known_overlaps_of_ledger(file)});
+    accounts.push_back({file.parent_path().filename().string(), std::move(report),
+                        privacy::known_overlaps_of_ledger(file)});
   }
   return accounts;
 }
@@ -83,7 +84,7 @@ ordered_json account_json(const Account& account) {
           {"steps", account.report.steps},
           {"evaluation", app::to_json(account.report.evaluation)},
           {"overlaps", account.overlaps.accounts},
-{"public_runs", account.overlaps.public_runs},
+          {"public_runs", account.overlaps.public_runs},
           {"runs", std::move(runs)}};
 }
 
@@ -99,13 +100,16 @@ std::string accounts_text(const std::filesystem::path& home, const std::vector<A
   std::string remarks;
   for (const Account& account : accounts) {
     const auto name_all = [&](const char* what, const std::vector<std::string>& names) {
-      if (!names.empty()) remarks += fmt::format("{}: {} {}\n", account.hospital, what, privacy::listed_accounts(names));
+      if (!names.empty())
+        remarks +=
+            fmt::format("{}: {} {}\n", account.hospital, what, privacy::listed_accounts(names));
     };
     name_all("some of its notes are also charged to", account.overlaps.accounts);
     name_all("some of its notes were learned with --public by", account.overlaps.public_runs);
     if (!account.report.evaluation.rows.empty()) {
       remarks += fmt::format("{}: epsilon is {} in all; {}\n", account.hospital,
-                                 app::epsilon_text(account.report.spent.epsilon), account.report.evaluation_remark());
+                             app::epsilon_text(account.report.spent.epsilon),
+                             account.report.evaluation_remark());
     }
     for (const AccountRun& run : runs_of(account.report)) {
       table.add_row({account.hospital, run.run, std::to_string(run.rounds),

@@ -48,9 +48,9 @@ void add_mechanism_flags(CLI::App& command, EmbedFlags& flags) {
                   "2·clip")
       ->excludes(epsilon);
   add_defaulted(command, "--delta", flags.delta, "Delta of the (epsilon, delta) guarantee");
-  command.add_option(
-      "--budget", flags.budget,
-      "Privacy budget (epsilon) for all releases that share notes or patients with this one; default: no limit");
+  command.add_option("--budget", flags.budget,
+                     "Privacy budget (epsilon) for all releases that share notes or patients with "
+                     "this one; default: no limit");
 }
 
 }  // namespace

@@ -17,8 +17,11 @@ void add_run_flags(CLI::App& command, RunFlags& flags) {
   command.add_option("--events", flags.events,
                      "Also write the run's events to this file or pipe, as in metrics.jsonl");
   command.add_flag("--first-use", flags.first_use,
-                   "State that these patients were never trained on: `join` needs it once, when the hospital has no privacy account yet");
-  command.add_flag("--allow-overlap", flags.allow_overlap, "Open a new privacy account although its notes overlap those of another; later statements of both accounts warn of it");
+                   "State that these patients were never trained on: `join` needs it once, when "
+                   "the hospital has no privacy account yet");
+  command.add_flag("--allow-overlap", flags.allow_overlap,
+                   "Open a new privacy account although its notes overlap those of another; later "
+                   "statements of both accounts warn of it");
   command.add_flag(
       "--yes", flags.yes,
       "Do not ask before a privacy account is charged for training a shipped toy model");

@@ -67,7 +67,8 @@ LedgerEntry entry_of(const MatrixGaussianParams& params, const ReleaseSource& so
 }
 
 /// Errors: budget_exhausted.
-Status check_budget(std::span<const LedgerRow> rows, const LedgerEntry& planned, const OtherReleases& others, double budget) {
+Status check_budget(std::span<const LedgerRow> rows, const LedgerEntry& planned,
+                    const OtherReleases& others, double budget) {
   ForwardAccount account = forward_account(rows, others);
   const double spent = account.epsilon(planned.delta);
   account.add(planned.noise_multiplier, planned.steps);
@@ -77,8 +78,10 @@ Status check_budget(std::span<const LedgerRow> rows, const LedgerEntry& planned,
       Errc::budget_exhausted,
       fmt::format(
           "releasing these embeddings would bring each sequence's epsilon to {:.6g} at delta {:g}; "
-          "earlier releases that may include these notes have already spent {:.6g} and the budget is {:.6g}; "
-          "use more noise or a larger budget, release only the notes of new patients from a file of their own, or repeat the earlier release with its seed",
+          "earlier releases that may include these notes have already spent {:.6g} and the budget "
+          "is {:.6g}; "
+          "use more noise or a larger budget, release only the notes of new patients from a file "
+          "of their own, or repeat the earlier release with its seed",
           after, planned.delta, spent, budget)};
 }
 
@@ -121,7 +124,9 @@ Result<EmbeddingRelease> EmbeddingRelease::pay(const MatrixGaussianParams& param
   } else {
     const LedgerEntry planned = entry_of(params, source, release.id_, terms);
     // The same noise under another file name is still one release.
-    std::erase_if(source.others.related, [&planned](const LedgerEntry& entry) { return entry.noise_source == planned.noise_source; });
+    std::erase_if(source.others.related, [&planned](const LedgerEntry& entry) {
+      return entry.noise_source == planned.noise_source;
+    });
     const auto admit = [&](std::span<const LedgerRow> rows) {
       return check_budget(rows, planned, source.others, terms.budget);
     };

@@ -34,14 +34,15 @@ ForwardAccount forward_account(std::span<const LedgerRow> rows, const OtherRelea
     account.add(row.entry.noise_multiplier, row.entry.steps);
   }
   for (const LedgerEntry& entry : others.related) {
-    const auto is_same = [&entry](const LedgerRow& row) { return row.entry.noise_source == entry.noise_source; };
+    const auto is_same = [&entry](const LedgerRow& row) {
+      return row.entry.noise_source == entry.noise_source;
+    };
     if (std::ranges::none_of(rows, is_same)) account.add(entry.noise_multiplier, entry.steps);
   }
   return account;
 }
 
-Result<ForwardReport> forward_report(std::span<const LedgerRow> rows,
-                                     double delta, double budget) {
+Result<ForwardReport> forward_report(std::span<const LedgerRow> rows, double delta, double budget) {
   HIPPOCRYPT_TRY_VOID(check_report_terms(delta, budget));
   const ForwardAccount account = forward_account(rows);
   const double epsilon = account.epsilon(delta);

@@ -56,7 +56,6 @@ struct OtherReleases {
 ForwardAccount forward_account(std::span<const LedgerRow> rows, const OtherReleases& others = {});
 
 /// Errors: out_of_range (delta not in (0, 1), budget not above 0).
-Result<ForwardReport> forward_report(std::span<const LedgerRow> rows,
-                                     double delta, double budget);
+Result<ForwardReport> forward_report(std::span<const LedgerRow> rows, double delta, double budget);
 
 }  // namespace hippocrypt::privacy

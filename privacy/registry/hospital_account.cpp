@@ -97,7 +97,8 @@ Status HospitalAccount::leave_marker() {
 Status HospitalAccount::enrol(bool is_marked) {
   NotesIdentity keyed = keyed_identity(place_.identity, file_.key);
   if (place_.identity.split) keyed.split = place_.identity.split->keyed(tag_key(file_.key));
-  HIPPOCRYPT_TRY(const auto public_runs, TagStore::of_public_runs(place_.home).sharing(place_.identity.tags));
+  HIPPOCRYPT_TRY(const auto public_runs,
+                 TagStore::of_public_runs(place_.home).sharing(place_.identity.tags));
   place_.identity = {};
   return file_.database.in_transaction([&]() -> Status {
     standing_ = standing_in(place_.home, place_.hospital, keyed);
@@ -105,9 +106,11 @@ Status HospitalAccount::enrol(bool is_marked) {
       return overlap_refusal(place_.hospital, standing_.overlapping);
     }
     if (!is_marked) HIPPOCRYPT_TRY_VOID(leave_marker());
-    HIPPOCRYPT_TRY_VOID(record_overlaps(place_.home, place_.hospital, {standing_.overlapping, public_runs}));
+    HIPPOCRYPT_TRY_VOID(
+        record_overlaps(place_.home, place_.hospital, {standing_.overlapping, public_runs}));
     if (keyed.split) {
-      HIPPOCRYPT_TRY(const bool is_kept, remember_split(place_.home, place_.hospital, *keyed.split));
+      HIPPOCRYPT_TRY(const bool is_kept,
+                     remember_split(place_.home, place_.hospital, *keyed.split));
       moves_split_ = !is_kept;
     }
     return remember_notes(place_.home, place_.hospital, keyed.tags);
@@ -239,15 +242,19 @@ std::vector<Notice> HospitalAccount::warnings() const {
   }
   const KnownOverlaps known = known_overlaps(place_.home, place_.hospital);
   if (!known.public_runs.empty()) {
-    found.push_back(Notice::warning("notes_declared_public",
-        fmt::format("`train --public` has learned notes of this account without noise, in {}; do not share the weights of such a run", listed_accounts(known.public_runs))));
+    found.push_back(
+        Notice::warning("notes_declared_public",
+                        fmt::format("`train --public` has learned notes of this account without "
+                                    "noise, in {}; do not share the weights of such a run",
+                                    listed_accounts(known.public_runs))));
   }
   if (!known.accounts.empty()) {
     found.push_back(Notice::warning(
         "accounts_overlap",
-        fmt::format("this account's notes overlap those of {}, and for a patient on several accounts the "
-                    "epsilons add up",
-                    listed_accounts(known.accounts))));
+        fmt::format(
+            "this account's notes overlap those of {}, and for a patient on several accounts the "
+            "epsilons add up",
+            listed_accounts(known.accounts))));
   }
   return found;
 }

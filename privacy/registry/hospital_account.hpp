@@ -35,7 +35,7 @@ struct AccountPlace {
   std::filesystem::path head = {};  ///< kept up to date for later runs; empty: none is
   std::vector<std::filesystem::path> other_heads = {};  ///< that earlier runs have kept
   NotesIdentity identity = {};                          ///< of the notes
-  bool allows_overlap = false;                            ///< a new account may overlap others
+  bool allows_overlap = false;                          ///< a new account may overlap others
 };
 
 class HospitalAccount {
@@ -92,8 +92,8 @@ class HospitalAccount {
   std::filesystem::path own_ledger() const { return ledger_file(place_.home, place_.hospital); }
   /// Without the marker another home would not know that these notes have an account.
   Status leave_marker();
-  /// Refuses or records an overlap, marks the notes and remembers them. Other processes wait meanwhile, so
-  /// that two of them cannot both begin an account for the same notes.
+  /// Refuses or records an overlap, marks the notes and remembers them. Other processes wait
+  /// meanwhile, so that two of them cannot both begin an account for the same notes.
   Status enrol(bool is_marked);
   /// What the registry and other runs saw of this ledger.
   Result<std::vector<SeenHead>> known_heads();

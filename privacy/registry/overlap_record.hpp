@@ -26,7 +26,8 @@ Status record_overlaps(const std::filesystem::path& home, const std::string& hos
 /// earlier releases kept no record. Both lists are sorted. It changes nothing in the home.
 KnownOverlaps known_overlaps(const std::filesystem::path& home, const std::string& hospital);
 
-/// Returns the same for the account that a ledger belongs to. The home of a run's own ledger is the run's folder.
+/// Returns the same for the account that a ledger belongs to. The home of a run's own ledger is the
+/// run's folder.
 KnownOverlaps known_overlaps_of_ledger(const std::filesystem::path& ledger_file);
 
 }  // namespace hippocrypt::privacy

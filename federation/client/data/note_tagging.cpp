@@ -105,16 +105,20 @@ privacy::SplitTags split_tags(const notes::NoteFile& file, const notes::ReadOpti
   privacy::SplitTags tags;
   tags.id_rule.certain = {id_rule_tag(file.report, options)};
   // A patient who is held out for want of others is neither trained on nor scored.
-  const auto is_used = [&file](const auto& note) { return note.patient_id != file.report.forced_heldout; };
+  const auto is_used = [&file](const auto& note) {
+    return note.patient_id != file.report.forced_heldout;
+  };
   for (const TaggedText& one : tagged_texts(file.notes, is_used))
     add_patient_tags(one, {}, one.split == notes::Split::train ? tags.trained : tags.heldout);
   tags.trained.settle();
   tags.heldout.settle();
   // With similar_ids = "different", two spellings of an ID may be on both sides.
   std::vector<std::uint64_t> both;
-  std::ranges::set_intersection(tags.trained.certain, tags.heldout.certain, std::back_inserter(both));
+  std::ranges::set_intersection(tags.trained.certain, tags.heldout.certain,
+                                std::back_inserter(both));
   for (auto* side : {&tags.trained, &tags.heldout})
-    std::erase_if(side->certain, [&both](auto tag) { return std::ranges::binary_search(both, tag); });
+    std::erase_if(side->certain,
+                  [&both](auto tag) { return std::ranges::binary_search(both, tag); });
   return tags;
 }
 

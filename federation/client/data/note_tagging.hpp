@@ -13,7 +13,8 @@ namespace hippocrypt::federation {
 /// several patients have is boilerplate and tells nothing. Any other gives a likely tag, which
 /// survives new ids, and with the patient's id a certain one, unless it is only a few words. A
 /// patient with nothing but boilerplate gives a likely tag of id and text.
-privacy::NoteTags tags_of(std::span<const notes::Note> notes, notes::Split split = notes::Split::train);
+privacy::NoteTags tags_of(std::span<const notes::Note> notes,
+                          notes::Split split = notes::Split::train);
 
 /// Returns the tags of the notes that a run charges for, which include those that it scores.
 privacy::NoteTags charged_tags(const FederationConfig& config, std::span<const notes::Note> notes);

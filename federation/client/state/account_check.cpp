@@ -26,7 +26,8 @@ std::optional<privacy::NotesIdentity> other_reading(const FederationConfig& conf
   if (hospital.notes.empty() || !options) return std::nullopt;
   const auto file = notes::read_notes(hospital.notes, *options);
   if (!file) return std::nullopt;  // Nobody has trained on what cannot be read.
-  return privacy::NotesIdentity{charged_tags(config, file->notes), {notes::dataset_fingerprint(file->notes)}};
+  return privacy::NotesIdentity{charged_tags(config, file->notes),
+                                {notes::dataset_fingerprint(file->notes)}};
 }
 
 Result<InspectedAccount> inspect_account(const FederationConfig& config,
