@@ -24,6 +24,7 @@
 #include "notes/note_file.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"
+#include "privacy/statement/clauses.hpp"
 #include "task/survey.hpp"
 
 namespace hippocrypt::cli {
@@ -153,10 +154,7 @@ void report_task(const federation::FederationConfig& config, const task::TaskSur
   }
   if (!remark.empty()) print_task_summary(remark + '\n');
   if (config.privacy.unit == federation::PrivacyUnit::note) {
-    print_notice(
-        Notice::warning("unit_is_note",
-                        "the privacy guarantee is for each note, so it is weaker for a patient "
-                        "who has several"));
+    print_notice(Notice::warning("unit_is_note", privacy::clause("unit_is_note").text));
   }
 }
 
@@ -171,6 +169,7 @@ Status init(InitFlags flags) {
   } else {
     HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
   }
+  HIPPOCRYPT_TRY_VOID(model::expect_decoder(flags.model, "be trained"));
   task::TaskSurvey survey;
   HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
   const task::TaskConfig given = flags.given_task(flags.task_type);

@@ -9,6 +9,7 @@
 #include "base/file.hpp"
 #include "cli/console/account_notices.hpp"
 #include "cli/console/json_api.hpp"
+#include "cli/console/privacy_texts.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/console/uploads.hpp"
 #include "cli/support/app_names.hpp"
@@ -85,6 +86,7 @@ class Drafts {
     // Nothing is charged, and the time is measured when it is asked for.
     HIPPOCRYPT_TRY(draft["plan"], json_of({"plan", file, "--no-calibration"}, call.exchange));
     draft["file"] = file;
+    draft["claim"] = planned_claim(draft["plan"], to_string(config->privacy.unit));
     draft["curve"] = epsilon_curve(*config);
     return draft;
   }

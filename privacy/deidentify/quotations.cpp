@@ -56,7 +56,8 @@ bool is_other_number(const Document& document, std::size_t at) {
   }
   std::size_t reach = 1;
   while (reach < 5 && reach <= at && tokens[at - reach].is_mark_of("\":=[")) ++reach;
-  return document.has_cue_before(at, CueKind::quantity, reach);
+  return document.has_cue_before(at, CueKind::quantity, reach) ||
+         document.has_cue_before(at, CueKind::no_date, reach);
 }
 
 /// Returns whether a common word in lower case is a key, or stands in a sentence: "will improve".
