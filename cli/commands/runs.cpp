@@ -207,7 +207,7 @@ std::string table_of(const std::vector<RunSummary>& runs) {
     table.add_row({run.name, to_string(record.status),
                    fmt::format("{}/{}", record.rounds, record.rounds_planned),
                    std::to_string(record.hospitals.size()), record.oracle,
-                   worst ? fmt::format("{:.4f}", worst->epsilon) : std::string{"-"},
+                   worst ? epsilon_text(worst->epsilon) : std::string{"-"},
                    worst ? budget_text(worst->budget) : std::string{"-"},
                    started.empty() ? "-" : started,
                    record.seconds > 0 ? duration_text(record.seconds) : std::string{"-"}});

@@ -9,7 +9,6 @@
 #include "base/file.hpp"
 #include "base/utf8.hpp"
 #include "federation/common/ledger_place.hpp"
-#include "federation/common/run_name.hpp"
 #include "federation/common/versioned_json.hpp"
 
 namespace hippocrypt::federation {
@@ -127,20 +126,6 @@ Result<RunRecord> load_run_record(const std::filesystem::path& run_folder) {
   const bool has_died = record.status == RunStatus::running && !is_claimed(run_folder);
   if (has_died) record.status = RunStatus::interrupted;
   return record;
-}
-
-Result<std::filesystem::path> find_run_folder(const std::string& run) {
-  for (const auto& folder : {std::filesystem::path{run}, std::filesystem::path{"runs"} / run}) {
-    std::error_code ignored;
-    if (std::filesystem::is_regular_file(folder / "run.json", ignored)) return folder;
-  }
-  const std::filesystem::path named{run};
-  for (const std::filesystem::path runs : {".", "runs", hospital_runs_folder}) {
-    const auto newest = newest_run_of(runs / named.parent_path(), named.filename().string());
-    if (newest) return newest->lexically_normal();
-  }
-  return Error{Errc::not_found, "no run '" + run + "': neither it nor runs/" + run +
-                                    " holds a run.json; `simulate` prints its run folder"};
 }
 
 Result<std::filesystem::path> create_run_folder(const std::filesystem::path& runs,

@@ -64,8 +64,6 @@ Status save_run_record(const std::filesystem::path& run_folder, const RunRecord&
 /// Errors: not_found (no such run), io, malformed (names the key), unsupported (another version).
 Result<RunRecord> load_run_record(const std::filesystem::path& run_folder);
 
-/// RUN as a user names it: a folder with a run.json, or a name under runs/. Errors: not_found.
-Result<std::filesystem::path> find_run_folder(const std::string& run);
 /// runs/NAME, or the first of runs/NAME-2, runs/NAME-3 … that does not exist: runs are never
 /// overwritten. Only its owner can enter it.
 Result<std::filesystem::path> create_run_folder(const std::filesystem::path& runs,

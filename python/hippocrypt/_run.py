@@ -50,6 +50,7 @@ class Round:
     seconds: float
     bytes_up: int  #: from all hospitals to the aggregator
     bytes_down: int
+    epsilon_text: str = ""  #: as the program rounds it; empty for runs of earlier releases
 
 
 @dataclass(frozen=True)
@@ -111,15 +112,18 @@ class RoundReader:
 
     def __init__(self) -> None:
         self._epsilon: float | None = None
+        self._epsilon_text = ""
 
     def read(self, event: dict[str, Any]) -> Round | None:
         if event["event"] == "hospital" and event["epsilon"] is not None:
             self._epsilon = max(self._epsilon or 0.0, number(event["epsilon"]))
+            if self._epsilon == number(event["epsilon"]):
+                self._epsilon_text = event.get("epsilon_text", "")
         if event["event"] != "round":
             return None
         absent = ", ".join(f"{name} ({why['cause']})" for name, why in event["absent"].items())
         return Round(event["round"], event["outcome"], len(event["contributed"]), absent, event["loss"], self._epsilon,
-                     event["seconds"], event["bytes_up"], event["bytes_down"])
+                     event["seconds"], event["bytes_up"], event["bytes_down"], self._epsilon_text)
 
 
 class Run:
@@ -193,6 +197,10 @@ class Run:
         return Table((RoundBudget(one["name"], row["run"], row["round"], number(row["epsilon"]), row["steps"],
                                   row["sigma"], row["q"]) for one in self._budgets() for row in one["rounds"]),
                      RoundBudget)
+
+    def statement(self) -> dict[str, Any]:
+        """The privacy statement of the model as a whole; its "headline" is the sentence to quote."""
+        return dict(call("budget", self.folder, "--statement")["model"])
 
     def report(self, *, shareable: bool = False) -> Report:
         """Writes the internal report, or with `shareable` the one that may leave the hospital."""

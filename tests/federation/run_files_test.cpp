@@ -96,7 +96,6 @@ TEST_F(RunFilesTest, TheRecordComesBack) {
   EXPECT_EQ(record.hospitals.at(0).loss_before, 2.5);
   EXPECT_TRUE(std::isnan(record.hospitals.at(0).loss_after));
   EXPECT_FALSE(record.dp_forward.has_value());
-  EXPECT_EQ(find_run_folder(folder_.string()).value(), folder_);
 }
 
 TEST_F(RunFilesTest, DpForwardComesBack) {
@@ -115,7 +114,6 @@ TEST_F(RunFilesTest, DpForwardComesBack) {
 
 TEST_F(RunFilesTest, ABrokenOrMissingRecordIsAnError) {
   EXPECT_EQ(load_run_record(folder_).error().code, Errc::not_found);
-  EXPECT_EQ(find_run_folder(folder_.string()).error().code, Errc::not_found);
   ASSERT_TRUE(write_file_atomically(folder_ / "run.json", as_bytes("{\"run\": 3}")));
   EXPECT_EQ(load_run_record(folder_).error().code, Errc::malformed);
 }

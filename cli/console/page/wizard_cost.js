@@ -14,7 +14,7 @@ function backendChoice(answers, changed) {
   return fold("Compute backend for the frozen base model",
     backend("plain-int8", "Local: faster, and the adapter is just as private"),
     backend("encrypted", "A blind server that sees only ciphertexts; here it runs on this machine, too"),
-    hint("With the local backend, the duration of a round depends on the number of patients in its batches, unless privacy.constant_time is set. Epsilon does not cover that, so keep times inside the hospital."));
+    hint("With the local backend, the duration of a round depends on the number of patients in its batches, unless privacy.constant_time is set. Keep times inside the hospital."));
 }
 
 export function costStep(answers, _allow, { back, isUnseen }) {

@@ -1,6 +1,6 @@
 // The wizard's third step: epsilon and effort, and the configuration that is derived from all answers.
 
-import { busy, button, element, facts, field, fields, fill, fold, number, problem, select, textBox, warning } from "./elements.js";
+import { busy, button, element, facts, field, fields, fill, fold, problem, select, textBox, warning } from "./elements.js";
 import { isInvented } from "./note_source.js";
 import { picture } from "./picture.js";
 import { post } from "./server.js";
@@ -74,13 +74,6 @@ export function privacyStep(answers, allow) {
   return [element("h2", {}, "How much privacy?"), privacyFields(answers, changed), settingsForm(answers.settings, changed), result];
 }
 
-/** What (epsilon, delta) say about a single patient. */
-function promise({ end, delta_total: delta }) {
-  const factor = Number(Math.exp(end.epsilon).toPrecision(2)).toLocaleString("en");
-  const chance = Number((1 / delta).toPrecision(1)).toLocaleString("en");
-  return `Any result of this run is at most e^${number(end.epsilon)}, which is ${factor}, times as likely with a patient's notes as without them; this can fail with a chance of 1 in ${chance}. That is the worst case: it holds against an attacker who knows all other data.`;
-}
-
 /** Lines that begin with a dash say what would help. */
 function adviceView({ outlook, text }) {
   const [said, ...remedies] = text.split("\n- ");
@@ -91,16 +84,16 @@ function adviceView({ outlook, text }) {
 /** Returns what speaks against a draft, for a user who went on before this step could show it. */
 export const cautions = ({ warnings, plan }) => [warnings.map(warning), plan.advice && plan.advice.outlook !== "good" && adviceView(plan.advice)];
 
-function effect({ plan, curve }) {
+function effect({ plan, curve, claim }) {
   const spent = ({ end }) => end.epsilon ?? Infinity;
   const end = plan.hospitals.map((one) => one.privacy).reduce((most, one) => (spent(one) > spent(most) ? one : most));
-  if (typeof end.end.epsilon !== "number") return [element("p", { class: "notice warn" }, "This run adds no noise, so it has no privacy guarantee.")];
+  if (typeof end.end.epsilon !== "number") return [element("p", { class: "notice warn" }, claim)];
   const noise = plan.derived.find((setting) => setting.key.endsWith("noise_multiplier"));
   const warnings = plan.hospitals.flatMap((one) => one.warnings.map((text) => element("p", { class: "note user-text" }, `${one.name}: ${text}`)));
-  return [element("p", {}, promise(end)),
+  return [element("p", {}, claim),
     plan.budgets_suffice ? null : element("p", { class: "error" }, "The remaining budget does not cover this run. Lower its epsilon, or raise the budget."),
     plan.advice ? adviceView(plan.advice) : null,
-    facts([["Epsilon at the end", number(end.end.epsilon)], ["Budget", end.budget ?? "unlimited"], ["Noise multiplier, at least", noise ? Number(noise.value).toPrecision(3) : null]]),
+    facts([["Epsilon at the end", end.end.epsilon_text], ["Budget", end.budget ?? "unlimited"], ["Noise multiplier, at least", noise ? Number(noise.value).toPrecision(3) : null]]),
     ...warnings, fold("Epsilon after each round", picture(curve),
       element("p", { class: "soft" }, "The curve shows this run alone, at a hospital that does not exceed the number of patients."))];
 }
