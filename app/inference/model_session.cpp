@@ -7,7 +7,6 @@
 #include "app/inference/adapter_source.hpp"
 #include "app/inference/hint_maker.hpp"
 #include "app/network/hospital_servers.hpp"
-#include "federation/adapter/statement_summary.hpp"
 #include "federation/client/backend/run_engine.hpp"
 #include "federation/client/backend/shared_model.hpp"
 #include "federation/common/config_warnings.hpp"
@@ -15,10 +14,10 @@
 #include "model/files/adapter_fold.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/encoder_head.hpp"
-#include "task/heads/head_tasks.hpp"
-#include "task/heads/window_batch.hpp"
 #include "model/linear/composed_weights.hpp"
 #include "model/tokenizer/chat.hpp"
+#include "task/heads/head_tasks.hpp"
+#include "task/heads/window_batch.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -33,11 +32,8 @@ Result<std::optional<model::AdapterFolder>> read_adapter(const ModelOptions& fla
 /// Warns of weights whose statement says that they were trained without noise.
 void warn_of_missing_noise(const ModelOptions& flags, const OnNotice& note) {
   const auto warn = [&](const std::string& name, const Result<federation::AdapterStatement>& said) {
-    if (!said || federation::summarize(*said).status != "not_private") return;
-    note(Notice::warning(
-        "no_noise",
-        name + " was trained without noise, so it has no differential privacy and may repeat what "
-               "patients' notes say"));
+    if (!said || !said->lacks_noise()) return;
+    note(Notice::warning("no_noise", privacy::clause("no_noise", name).text));
   };
   if (!flags.model.empty()) warn(flags.model, federation::read_model_statement(flags.model));
   if (!flags.adapter.empty()) warn(flags.adapter, statement_of_adapter(flags));
@@ -69,7 +65,8 @@ Status check_use(const std::string& spec, const ModelOptions& flags, ModelUse us
   const char* remedy = nullptr;
   if (flags.blind_head) remedy = "whose head is always local; leave out --blind-head";
   if (flags.engine == "torch") remedy = "which only the built-in engine runs; leave out --engine";
-  if (!flags.adapter.empty()) remedy = "which takes no adapter; merge the two with PEFT's merge_and_unload";
+  if (!flags.adapter.empty())
+    remedy = "which takes no adapter; merge the two with PEFT's merge_and_unload";
   if (remedy == nullptr || !model::is_encoder(spec)) return {};
   return Error{Errc::unsupported, spec + " is an encoder, " + remedy};
 }
@@ -78,7 +75,8 @@ Status check_use(const std::string& spec, const ModelOptions& flags, ModelUse us
 
 Result<std::unique_ptr<ModelSession>> ModelSession::open_at_site(const ModelOptions& flags,
                                                                  const OnNotice& note,
-                                                                 const std::atomic<bool>& stop, ModelUse use) {
+                                                                 const std::atomic<bool>& stop,
+                                                                 ModelUse use) {
   HIPPOCRYPT_TRY(const auto site, load_site_of(federation::PartyRole::hospital, flags.site, {}));
   HIPPOCRYPT_TRY(const auto federation, load_federation_of(site));
   federation::EncryptionConfig encryption = federation.encryption;
@@ -140,14 +138,16 @@ Status ModelSession::choose_trips(const OnNotice& note) {
 }
 
 Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& flags,
-                                                         const std::atomic<bool>& stop, ModelUse use) {
+                                                         const std::atomic<bool>& stop,
+                                                         ModelUse use) {
   const OnNotice say = flags.on_notice ? flags.on_notice : [](const Notice&) {};
   HIPPOCRYPT_TRY(const ModelOptions settled, with_base_model(flags));
   HIPPOCRYPT_TRY_VOID(check_use(settled.model, settled, use));
   warn_of_missing_noise(settled, say);
   HIPPOCRYPT_TRY(const auto engine, engine_of(flags));
   if (engine.is_external()) return open_in_engine(settled, engine, say, stop);
-  HIPPOCRYPT_TRY(auto session, flags.site.empty() ? open_locally(settled, say, stop) : open_at_site(settled, say, stop, use));
+  HIPPOCRYPT_TRY(auto session, flags.site.empty() ? open_locally(settled, say, stop)
+                                                  : open_at_site(settled, say, stop, use));
   HIPPOCRYPT_TRY_VOID(session->open_head(say));
   return session;
 }
