@@ -23,7 +23,7 @@ std::string planned_claim(const Json& plan, std::string_view unit) {
   double epsilon = 0, delta = 0;
   for (const Json& hospital : field_in(plan, "hospitals")) {
     const Json forecast = field_in(hospital, "privacy");
-    const Json end = field_in(field_in(forecast, "end"), "epsilon");
+    const Json end = field_in(forecast, "at_most");
     if (!end.is_number()) return privacy::odds_sentences({}, unit);
     epsilon = std::max(epsilon, end.get<double>());
     delta = std::max(delta, forecast.value("delta_total", 0.0));

@@ -81,6 +81,12 @@ Result<AdapterStatement> read_model_statement(const std::filesystem::path& model
   return read_statement(model);
 }
 
+Status copy_model_statement(const std::filesystem::path& from, const std::filesystem::path& to) {
+  if (!is_there(from / adapter_statement_file)) return {};
+  HIPPOCRYPT_TRY(const auto history, read_statement(from));
+  return write_statement(history, to);
+}
+
 Status keep_origin(const std::filesystem::path& run_folder, const std::filesystem::path& adapter) {
   AdapterStatement origin;
   if (!adapter.empty()) {

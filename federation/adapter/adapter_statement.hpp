@@ -36,6 +36,10 @@ Result<AdapterStatement> read_statement(const std::filesystem::path& adapter);
 /// public. Errors: those of read_statement.
 Result<AdapterStatement> read_model_statement(const std::filesystem::path& model);
 
+/// Gives a model that is derived from another the same statement, if that has one. Errors: those
+/// of read_statement and write_statement.
+Status copy_model_statement(const std::filesystem::path& from, const std::filesystem::path& to);
+
 /// A run keeps the statement of the adapter that it begins from, which may be gone when the run
 /// ends. `adapter` is empty for a fresh one. Errors: those of read_statement.
 Status keep_origin(const std::filesystem::path& run_folder, const std::filesystem::path& adapter);
