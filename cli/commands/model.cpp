@@ -19,6 +19,7 @@
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
+#include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/backend/own_check_key.hpp"
 #include "federation/common/federation_config.hpp"
 #include "model/files/home_blocks.hpp"
@@ -99,6 +100,7 @@ Status smooth(const SmoothFlags& flags) {
       model::smooth_model(bundle.model, flags.strength, magnitudes ? &*magnitudes : nullptr));
   HIPPOCRYPT_TRY(const auto after, report_matrices(bundle.model));
   HIPPOCRYPT_TRY_VOID(model::write_model(bundle, flags.out, {.dtype = dtype}));
+  HIPPOCRYPT_TRY_VOID(federation::copy_model_statement(flags.model, flags.out));
   const double error_before = summarise(before).relative_frobenius;
   const double error_after = summarise(after).relative_frobenius;
   print_either(
@@ -124,6 +126,7 @@ Status write_part(const PartFlags& flags) {
   if (flags.two_trips) HIPPOCRYPT_TRY_VOID(model::offer_composed(bundle.model, machine_threads()));
   HIPPOCRYPT_TRY(const auto part, make_hospital_part(bundle.model, flags.exact_channels, 2));
   HIPPOCRYPT_TRY(const auto texts, model::write_hospital_part(bundle, part, flags.out));
+  HIPPOCRYPT_TRY_VOID(federation::copy_model_statement(flags.model, flags.out));
   HIPPOCRYPT_TRY_VOID(federation::add_check_key(bundle.model, part, flags.out));
   HIPPOCRYPT_TRY_VOID(
       model::save_home_blocks(flags.out, bundle.model, part.weights, flags.home_blocks));
