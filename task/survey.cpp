@@ -38,9 +38,7 @@ NoteLabels labels_in(const std::vector<std::string>& cell, const TaskConfig& tas
   return labels_of(note, task);
 }
 
-bool is_rare(const ValueTally& tally) {
-  return tally.notes > 0 && tally.is_rare();
-}
+bool is_rare(const ValueTally& tally) { return tally.notes > 0 && tally.is_rare(); }
 
 std::string tally_table(const char* noun, const TaskConfig& task,
                         const std::vector<std::string>& values,
@@ -94,9 +92,9 @@ void TaskSurvey::add_note(const notes::Note& note, std::size_t patient) {
   const std::string_view completion = without_outer_spaces(completion_of(note));
   ++notes_;
   if (!completion.empty()) {
- add_prompt(note);
- prompts_.add(once);
-}
+    add_prompt(note);
+    prompts_.add(once);
+  }
   if (note.annotations && !note.annotations->labels.empty()) {
     ++labelled_notes_;
     labels_[note.annotations->labels].add(once);
@@ -147,7 +145,8 @@ std::string TaskSurvey::shared_template() const {
 ValueTally TaskSurvey::with_several(const TaskConfig& task) const {
   ValueTally several;
   for (const auto& [cell, tally] : cells()) {
-    if ((task.labels.empty() ? cell.size() : labels_in(cell, task).known.size()) > 1) several.add(tally);
+    if ((task.labels.empty() ? cell.size() : labels_in(cell, task).known.size()) > 1)
+      several.add(tally);
   }
   return several;
 }

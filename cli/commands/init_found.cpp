@@ -16,7 +16,8 @@ Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConf
   std::vector<std::string> found, flags;
   const auto add = [&](const char* key, const char* flag, auto member) {
     if (task.*member == given.*member) return;
-    const std::string value = nlohmann::json(task.*member).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    const std::string value =
+        nlohmann::json(task.*member).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
     found.push_back(fmt::format("{} = {}", key, shown(value, value.size())));
     flags.emplace_back(flag);
   };
@@ -30,15 +31,17 @@ Status confirm_found_settings(const task::TaskConfig& task, const task::TaskConf
                   word_list(found, "and"));
   const std::string remedy = "name your own with " + word_list(flags, "and");
   if (!has_terminal_user()) {
-    return Error{Errc::invalid_config,
-                 fmt::format("the {}; {}, or confirm with --accept-found that this identifies nobody",
-                             effect, remedy)};
+    return Error{
+        Errc::invalid_config,
+        fmt::format("the {}; {}, or confirm with --accept-found that this identifies nobody",
+                    effect, remedy)};
   }
-  const std::string question = fmt::format(
-      "The {}.\nType yes if this identifies nobody, or anything else to stop.", effect);
+  const std::string question =
+      fmt::format("The {}.\nType yes if this identifies nobody, or anything else to stop.", effect);
   HIPPOCRYPT_TRY(const std::string answer, ask({"--accept-found", question.c_str()}));
   if (lower(answer) == "yes" || lower(answer) == "y") return {};
-  return Error{Errc::invalid_config, "the settings were not confirmed, so no file was written; " + remedy};
+  return Error{Errc::invalid_config,
+               "the settings were not confirmed, so no file was written; " + remedy};
 }
 
 }  // namespace hippocrypt::cli
