@@ -5,7 +5,6 @@
 #include <cmath>
 
 #include "app/common/json_output.hpp"
-#include "app/common/privacy_claim.hpp"
 #include "app/common/quantities.hpp"
 #include "app/planning/effort_table.hpp"
 #include "app/planning/gpu_forecast.hpp"
@@ -13,6 +12,7 @@
 #include "base/notice_texts.hpp"
 #include "base/text_table.hpp"
 #include "federation/common/config_warnings.hpp"
+#include "privacy/statement/wording.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -336,7 +336,7 @@ std::string plan_text(const RunPlan& plan) {
         plan.command == PlannedFor::join ? ", unless it computes them" : "");
   }
   text += '\n' + budget_table(plan);
-  text += claim_line(to_string(plan.config.privacy.unit)) + "nothing was charged\n\n";
+  text += privacy::claim_line(to_string(plan.config.privacy.unit)) + "nothing was charged\n\n";
   if (plan.evaluation) text += plan.evaluation->text() + '\n';
   if (plan.placement) text += placement_text(*plan.placement, plan.calibration.has_value()) + '\n';
   return text + rounds_text(plan) + network_text(plan) + machine_text(plan) + gpu_text(plan);

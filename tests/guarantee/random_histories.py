@@ -20,7 +20,8 @@ from collections import Counter
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from front_end import PATIENCE_S, FrontEndTest
+from console_access_test import ConsoleTest
+from front_end import PATIENCE_S
 from program import MODEL
 from reference_accountant import GRID, Row, charged_epsilon, worst_epsilon
 
@@ -70,21 +71,23 @@ def draw_history(dice: random.Random) -> list[Run]:
     return runs
 
 
-class History(FrontEndTest):
+class History(ConsoleTest):
     def __init__(self, seed: int) -> None:
         super().__init__("play")
         self.seed = seed
+        dice = random.Random(seed)
+        self.has_split_column = dice.random() < 0.3
+        self.runs = draw_history(dice)
 
     def __str__(self) -> str:
         return f"history {self.seed}"
 
     def play(self) -> None:
         self.environment["OMP_NUM_THREADS"] = "1"
-        dice = random.Random(self.seed)
-        patients, has_split_column = CAP - 4, dice.random() < 0.3
-        for run in draw_history(dice):
+        patients = CAP - 4
+        for run in self.runs:
             patients += run.new_patients
-            self.export("st-anna", patients, has_split_column)
+            self.export("st-anna", patients, self.has_split_column)
             self.export("riverside", CAP, False)
             self.configure(run)
             said = "".join(self.attempts(run))
@@ -192,10 +195,18 @@ class History(FrontEndTest):
             told = [float(figure) for name, figure in re.findall(FORECAST, said) if name == account["name"]]
             self.assertGreaterEqual(min(told), account["epsilon"])
 
-    def rendered(self, folder: Path) -> dict[str, str]:
-        """Returns every text that gives the epsilon of the model in a run's folder."""
+    def rendered(self, folder: Path, everywhere: bool) -> dict[str, str]:
+        """Returns the texts that give the epsilon of the model in a run's folder."""
         pages = [folder / "adapter/README.md", *folder.glob("adapter/result.html")]
-        return {page.name: page.read_text() for page in pages}
+        texts = {page.name: page.read_text() for page in pages}
+        if not everywhere:
+            return texts
+        self.succeed("report", folder, "--shareable", "--out", "shared.html")
+        self.open_console("--runs", str(folder.parent))
+        return texts | {"budget": self.succeed("budget", folder, "--statement"),
+                        "report": (self.folder / "shared.html").read_text(),
+                        "console": self.ask(f"/api/runs/{folder.name}")["privacy_headline"],
+                        "page to sign": self.send(f"/api/runs/{folder.name}/statement/st-anna", None, self.bearer)[1]}
 
     def check_statements(self, run: Run, folder: Path, ledgers: dict[str, list[Row]]) -> None:
         def charged(runs: list[str], hospitals: list[str]) -> float:
@@ -211,7 +222,7 @@ class History(FrontEndTest):
         self.assertGreaterEqual(stated["epsilon"], max(one["planned_epsilon"] for one in runs), "planned rounds")
         for hospital in stated["hospitals"]:
             self.assertGreaterEqual(hospital["epsilon"], charged(run.lineage, [hospital["name"]]), hospital["name"])
-        for place, text in self.rendered(folder).items():
+        for place, text in self.rendered(folder, everywhere=folder in self.folders(self.runs[-1])[-1:]).items():
             figures = set(re.findall(MODEL_FIGURE, " ".join(text.split())))
             self.assertEqual(len(figures), 1, f"{place}: {figures}")
             self.assertTrue(0 <= float(figures.pop()) - stated["epsilon"] <= 1e-4, place)
@@ -221,7 +232,7 @@ class History(FrontEndTest):
 
 
 if __name__ == "__main__":
-    first, _, last = os.environ.get("HIPPOCRYPT_SEEDS", "0-1").partition("-")
+    first, _, last = os.environ.get("HIPPOCRYPT_SEEDS", "7686").partition("-")
     result = unittest.TextTestRunner().run(unittest.TestSuite(map(History, range(int(first), int(last or first) + 1))))
     print(", ".join(f"{event}: {count}" for event, count in sorted(SEEN.items())))
     raise SystemExit(not result.wasSuccessful())

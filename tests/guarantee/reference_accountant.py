@@ -36,7 +36,7 @@ def charged_epsilon(rows: list[Row]) -> float:
     scoring: list[Step] = []
     is_parallel = all(row["split"] == "id_hash" for row in rows) or len({row["run"] for row in rows}) == 1
     for row in rows:
-        step = float(row["q"]), float(row["sigma"]), row["relation"]
+        step = float(row["q"]), float(row["noise_multiplier"]), row["relation"]
         (scoring if row["mechanism"] == "evaluation_gaussian" else training).extend([step] * int(row["steps"]))
     return max(epsilon_of(training), epsilon_of(scoring)) if is_parallel else epsilon_of(training + scoring)
 
