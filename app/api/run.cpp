@@ -93,8 +93,10 @@ Result<std::vector<HospitalResult>> Run::hospitals() const {
   std::vector<HospitalResult> results;
   results.reserve(record.hospitals.size());
   for (const federation::HospitalRecord& one : record.hospitals) {
-    results.push_back({one.name, one.loss_before, one.loss_after, one.epsilon, one.budget,
-                       one.steps, one.failure});
+    // An aggregator does not know what a hospital has spent.
+    const double epsilon = one.ledger.empty() ? events::unknown : one.epsilon;
+    results.push_back(
+        {one.name, one.loss_before, one.loss_after, epsilon, one.budget, one.steps, one.failure});
   }
   return results;
 }

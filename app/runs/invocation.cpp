@@ -14,8 +14,8 @@ namespace hippocrypt::app {
 namespace {
 
 constexpr federation::JsonFormat invocation_format{
-    1, 1U << 20, 16,
-    ": not a file that a run has written; give the run's configuration with --config", true};
+    1, 1U << 20, 16, ": not a file that a run has written; give the run's configuration file",
+    true};
 
 std::filesystem::path file_in(const std::filesystem::path& run_folder) {
   return run_folder / "invocation.json";
@@ -43,7 +43,8 @@ Result<SavedInvocation> load_invocation(const std::filesystem::path& run_folder)
   if (!saved) {
     return Error{Errc::not_found,
                  run_folder.string() +
-                     " does not say how it was started; give its configuration with --config"};
+                     " does not name its configuration file; give that file, or resume a study's "
+                     "run with `hippocrypt join` or `hippocrypt-aggregator`"};
   }
   if (saved->has_note_sources) {
     return Error{Errc::invalid_config,
@@ -78,6 +79,11 @@ Result<Invocation> invocation_of_run(const std::filesystem::path& run_folder) {
 Result<WrittenSettings> written_settings_of(const std::filesystem::path& run_folder) {
   HIPPOCRYPT_TRY(auto kept, WrittenSettings::load(run_folder));
   if (kept) return std::move(*kept);
+  if (!is_there(file_in(run_folder))) {
+    return Error{Errc::not_found,
+                 run_folder.string() +
+                     " does not say how it was started; give its configuration with --config"};
+  }
   HIPPOCRYPT_TRY(const auto saved, load_invocation(run_folder));
   HIPPOCRYPT_TRY(const std::string hash, hash_of(saved.invocation.config));
   if (hash != saved.hash) {

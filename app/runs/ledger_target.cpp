@@ -38,6 +38,11 @@ Status add_account_of(const fs::path& notes, const fs::path& configured,
 Status add_run(const fs::path& folder, std::vector<fs::path>& found) {
   HIPPOCRYPT_TRY(const auto record, federation::load_run_record(folder));
   for (const auto& hospital : record.hospitals) {
+    if (hospital.ledger.empty()) {
+      return Error{Errc::not_found, folder.string() +
+                                        " is an aggregator's run, whose ledgers are at the "
+                                        "hospitals; run this command there"};
+    }
     if (hospital.steps > 0 || is_there(folder / hospital.ledger)) {
       found.push_back(folder / hospital.ledger);
     }

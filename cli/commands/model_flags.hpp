@@ -14,7 +14,8 @@ inline constexpr const char* model_help =
     "Base model: a folder, a GGUF file, a Hugging Face name or ollama:NAME";
 inline constexpr const char* base_model_help =
     "Base model: a folder, a GGUF file, a Hugging Face name or ollama:NAME; default: the adapter's";
-inline constexpr const char* adapter_help = "Folder of a LoRA adapter, or a checkpoint of a run";
+inline constexpr const char* adapter_help =
+    "Folder of a LoRA adapter, or a run's name or checkpoint";
 
 /// --model, --site, --adapter, --run, --backend, --params, --blind-head, --hint-cache, --pad-mib,
 /// --threads. None is required: opening the model finds the base model of a run or an adapter.

@@ -127,6 +127,7 @@ Status run_study_update(const CoordinatorFlags& flags) {
   std::cout << fmt::format(
       "next: send the invitation to new parties, or to all if the model has changed\n"
       "      {}\n"
+      "      (add --from-adapter RUN to continue from the result of an earlier run)\n"
       "      the hospitals then fetch the settings with: hippocrypt study accept\n",
       aggregator_command(flags.folder));
   return {};

@@ -163,9 +163,10 @@ class Run:
         return dict(json.loads(file.read_text(encoding="utf-8"))) if file.is_file() else None
 
     def hospitals(self) -> Table[HospitalResult]:
-        """One for each hospital."""
+        """One for each hospital. Epsilon is NaN at an aggregator, which has no ledgers."""
         record = json.loads((self.folder / "run.json").read_text(encoding="utf-8"))
-        return Table((HospitalResult(one["name"], one["loss_before"], one["loss_after"], number(one["epsilon"]),
+        return Table((HospitalResult(one["name"], one["loss_before"], one["loss_after"],
+                                     number(one["epsilon"]) if one["ledger"] else float("nan"),
                                      one["steps"], one["rounds_sat_out"], one["failure"])
                       for one in record["hospitals"]), HospitalResult)
 
@@ -188,7 +189,7 @@ class Run:
         return Table(rounds.values(), Round)
 
     def budget(self) -> Table[HospitalBudget]:
-        """One for each hospital."""
+        """One for each hospital whose ledger is here, so none at an aggregator: see statement()."""
         return Table((HospitalBudget(one["name"], number(one["epsilon"]), number(one["budget"]), one["delta_total"],
                                      one["unit"], one.get("rounds_left")) for one in self._budgets()), HospitalBudget)
 
@@ -208,5 +209,5 @@ class Run:
         return Report(Path(call("report", self.folder, *flags)["report"]))
 
     def _budgets(self) -> list[dict[str, Any]]:
-        hospitals: list[dict[str, Any]] = call("budget", self.folder)["hospitals"]
+        hospitals: list[dict[str, Any]] = call("budget", self.folder).get("hospitals", [])
         return hospitals

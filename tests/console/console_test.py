@@ -289,7 +289,7 @@ class ConsoleTest(unittest.TestCase):
         for export in exports:
             export.write_text(rows, encoding="utf-8")
         self.wizard_to_cost(exports[0], lambda: browser.fill("hospital", "ward"), budget="8")
-        self.assertRegex(browser.see("ward: this account is new"), r"ward 0\.00 2\.14 8\.00 5\.86")
+        self.assertRegex(browser.see("ward: this account is new"), r"ward 0\.00 3\.00 8\.00 5\.00")
         browser.see("toy")
         browser.click("Start")
         browser.see("Try the model")

@@ -3,13 +3,14 @@
 import json
 import re
 import shutil
+import sys
 import tomllib
 import unittest
 from pathlib import Path
 
 from front_end import Terminal
 from parties import HOSPITALS, INVITATION, Process, StudyTest, free_address
-from program import MODEL, PROGRAM
+from program import MODEL, PROGRAM, SOURCE
 
 
 class RunsTest(StudyTest):
@@ -24,6 +25,10 @@ class RunsTest(StudyTest):
         for party in ("st-anna", "centre"):
             self.assertIn("heart-", self.at(party, "runs"))
             self.at(party, "report", "heart", "--shareable")
+        self.refuses("centre", "at the hospitals", "ledger", "verify", "heart")
+        script = "import hippocrypt; run = hippocrypt.Run('heart'); print(run.hospitals()[0].epsilon, run.budget())"
+        self.environment |= {"PYTHONPATH": str(SOURCE / "python"), "HIPPOCRYPT_PROGRAM": str(PROGRAM)}
+        self.assertEqual(Process(self, "centre", sys.executable, "-c", script).ends(), "nan []\n")
         self.aggregator("--resume", "heart")
         self.assertEqual(self.states("st-anna"), dict.fromkeys(HOSPITALS, "done"))
 
