@@ -10,6 +10,7 @@
 #include "model/files/hub_cache.hpp"
 #include "model/files/ollama_store.hpp"
 #include "model/files/open_weights.hpp"
+#include "model/lora/lora_config.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -24,6 +25,20 @@ std::vector<std::string> targets_of_model(const federation::ModelSource& source)
       names.push_back((*shape)->modules().matrices[i].name);
   }
   return names.empty() ? federation::AdapterConfig{}.targets : names;
+}
+
+/// Gives an encoder's modules for q, k, v, o, gate, up and down, so that a file still holds when
+/// only its model changes. ModernBERT has four modules, and the others have six.
+void name_encoder_targets(const std::vector<std::string>& known,
+                          std::vector<std::string>& targets) {
+  using Places = std::array<std::size_t, model::lora_target_count>;
+  const Places places =
+      known.size() == 4 ? Places{0, 0, 0, 1, 2, 2, 3} : Places{0, 1, 2, 3, 4, 4, 5};
+  for (const std::string& name : std::exchange(targets, {})) {
+    const auto target = model::lora_target_named({}, name);
+    const std::string& own = target ? known.at(places.at(static_cast<std::size_t>(*target))) : name;
+    if (std::ranges::count(targets, own) == 0) targets.push_back(own);
+  }
 }
 
 /// As in PEFT, a name means every module whose path ends with it.
@@ -125,6 +140,7 @@ Result<federation::AdapterConfig> read_adapter(const Document& document,
   federation::AdapterConfig config{.targets = known};
   SectionReader reader{document, "adapter"};
   reader.read(settings_of(config));
+  if (model::is_encoder(source.path.string())) name_encoder_targets(known, config.targets);
   if (reader.has("targets")) resolve_targets(reader, known, config.targets);
   HIPPOCRYPT_TRY_VOID(reader.finish());
   return config;

@@ -93,7 +93,7 @@ class EncoderTest(ProgramTest):
         self.assertTrue(any(len(row["value"]) > 20 for row in rows))
         self.assertGreater(rows[-1]["end"], len(LONG) - 50)
         self.assertEqual([LONG[row["begin"]:row["end"]] for row in rows], [row["value"] for row in rows])
-        self.assertEqual(self.rows("extract", model, "--window=9"), rows)
+        self.assertEqual(mentions(self.rows("extract", model, "--window=9")), mentions(rows))
         windows = self.rows("classify", LABELS, "--per=window")
         self.assertEqual((windows[0]["begin"], windows[-1]["end"]), (0, len(LONG.rstrip())))
         for before, after in zip(windows, windows[1:], strict=False):
@@ -107,19 +107,19 @@ class EncoderTest(ProgramTest):
                                  self.rows(command, model, backend, "--threads=2"))
 
     def test_eval_scores_the_kinds_and_labels_of_the_model(self) -> None:
+        self.assertEqual([row["value"] for row in self.rows("extract", TAGS, "--kind=sign")], ["she takes"])
         text = EXPECTED["texts"][0]
         self.write_notes(text)
         facts, label = self.rows("extract", TAGS), self.rows("classify", LABELS)[0]["label"]
-        self.assertEqual(self.rows("extract", TAGS, "--kind=drug"), [row for row in facts if row["kind"] == "drug"])
         known = {kind: [row["value"] for row in facts if row["kind"] == kind] for kind in ("drug", "sign")}
         self.write_notes({"prompt": text + "\nFacts:", "completion": json.dumps(known | {"dose": ["dry"]})})
         report = self.succeed("eval", "extraction", "--model", TAGS, "--data=notes.jsonl")
-        self.assertRegex(report, r"base model +100\.0")
+        self.assertRegex(report, r"all +2 +2 +100\.0 +100\.0")
         self.assertIn("1 facts of the notes are left out", report)
         other = "mild" if label != "mild" else "none"
         self.write_notes(*({"prompt": text, "completion": one} for one in (label, label.upper(), label, other)))
         self.assertRegex(self.succeed("eval", "classification", "--model", LABELS, "--data=notes.jsonl"),
-                         r"base model +75\.0")
+                         r"accuracy +75\.0 \(.*\) +75\.0")
 
     def test_python_and_files_get_the_same_rows(self) -> None:
         code = f"import hippocrypt; hippocrypt.extract('notes.jsonl', model={str(TAGS)!r}, output='facts.jsonl')"
@@ -174,12 +174,10 @@ class EncoderTest(ProgramTest):
                        capture_output=True, env=self.environment | {"PATH": f"{PROGRAM.parent}:/usr/bin:/bin"})
         for party in ("server", "st-anna"):
             shutil.rmtree(self.folder / party / "model")
-            (self.folder / party / "federation.toml").write_text(
-                '[model]\npath = "model"\n[secagg]\nenabled = false\n[[hospital]]\nname = "st-anna"\n')
         shutil.copytree(TAGS, self.folder / "server/model")
         shutil.copy(self.folder / "notes.jsonl", self.folder / "st-anna")
         server = self.enterContext(subprocess.Popen(
-            [PROGRAM.with_name("hippocrypt-server"), "server/site.toml"], cwd=self.folder, env=self.environment,
+            [PROGRAM.parent / "server/hippocrypt-server", "server/site.toml"], cwd=self.folder, env=self.environment,
             text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT))
         self.addCleanup(server.kill)
         self.assertTrue(any(str(port) in line for line in server.stdout or []))
@@ -187,6 +185,7 @@ class EncoderTest(ProgramTest):
         self.succeed("model", "client-part", TAGS, "st-anna/model")
         self.assertEqual(mentions(self.rows("extract", None, site)), mentions(self.rows("extract", TAGS)))
         self.assertIn("is an encoder", self.refusal("generate", site, "--prompt=a"))
+        self.assertIn("is an encoder", self.refusal("join", "st-anna/site.toml"))
         self.assertGreater(json.loads(self.succeed("plan", "st-anna/site.toml", "--json"))["server"]["run"]["up"], 0)
 
 

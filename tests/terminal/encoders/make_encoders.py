@@ -8,7 +8,7 @@ from typing import Any
 
 import torch
 import transformers
-from tokenizers import Tokenizer, models, normalizers, pre_tokenizers, processors
+from tokenizers import Tokenizer, decoders, models, normalizers, pre_tokenizers, processors
 
 HERE = Path(__file__).parent
 TEXTS = ["fever and a dry cough since monday", "no rash", "she takes warfarin at night"]
@@ -37,6 +37,7 @@ def tokenizer_of(family: str) -> Tokenizer:
         tokens = sorted(pre_tokenizers.ByteLevel.alphabet()) + ["Ġ" + letter for letter in LETTERS]
         made = Tokenizer(models.BPE(numbered(tokens), [("Ġ", letter) for letter in LETTERS]))
         made.pre_tokenizer = pre_tokenizers.ByteLevel(add_prefix_space=False)
+        made.decoder = decoders.ByteLevel()
     else:
         made = Tokenizer(models.WordPiece(numbered(LETTERS + ["##" + letter for letter in LETTERS])))
         made.normalizer = normalizers.BertNormalizer()
