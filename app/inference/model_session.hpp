@@ -31,7 +31,8 @@ class ModelSession final : public task::TaskModel {
   /// those of load_site_of, ask_servers and take_oracle_parts. `stop` takes the place of the
   /// options' token, and must outlive the session.
   static Result<std::unique_ptr<ModelSession>> open(const ModelOptions& flags,
-                                                    const std::atomic<bool>& stop, ModelUse use = ModelUse::text);
+                                                    const std::atomic<bool>& stop,
+                                                    ModelUse use = ModelUse::text);
   /// Opens a run's model with local_options(), and shares the run's PyTorch worker if it has one.
   static Result<std::unique_ptr<ModelSession>> of_run(
       const federation::FederationConfig& config, const std::string& adapter,
@@ -76,7 +77,9 @@ class ModelSession final : public task::TaskModel {
                                                             const OnNotice& say,
                                                             const std::atomic<bool>& stop);
   static Result<std::unique_ptr<ModelSession>> open_at_site(const ModelOptions& flags,
-                                                            const OnNotice& note, const std::atomic<bool>& stop, ModelUse use);
+                                                            const OnNotice& note,
+                                                            const std::atomic<bool>& stop,
+                                                            ModelUse use);
   static Result<std::unique_ptr<ModelSession>> open_in_engine(
       const ModelOptions& flags, const federation::EngineConfig& engine, const OnNotice& say,
       const std::atomic<bool>& stop, const std::shared_ptr<GradientEngine>& running = {});

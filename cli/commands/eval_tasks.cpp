@@ -62,7 +62,8 @@ EvaluationOptions& add_task_eval_flags(CLI::App& command, int& exit_code) {
           "Table of predictions to score against --data, instead of a model; CSV or JSON Lines")
       ->type_name("FILE")
       ->excludes("--model", "--site", "--adapter", "--run", "--versus");
-  add_defaulted(command, "--batch", options.request.batch, "Maximum number of windows per batch; an encoder takes one batch per thread")
+  add_defaulted(command, "--batch", options.request.batch,
+                "Maximum number of windows per batch; an encoder takes one batch per thread")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
   command.add_flag("--json", flags->json, "Print the result as JSON");
   command.callback([flags, &exit_code] {

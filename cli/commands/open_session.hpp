@@ -17,7 +17,8 @@ inline ModelOptions reporting_to(Progress& progress, ModelOptions options) {
 
 /// Errors: those of ModelSession::open.
 inline Result<std::unique_ptr<ModelSession>> open_session(const ModelOptions& flags,
-                                                          Progress& progress, ModelUse use = ModelUse::text) {
+                                                          Progress& progress,
+                                                          ModelUse use = ModelUse::text) {
   progress.show({"opening the model"});
   auto session = ModelSession::open(reporting_to(progress, flags), interrupt_flag(), use);
   progress.hide();

@@ -43,7 +43,8 @@ void add_table_flags(CLI::App& command, app::TableOptions& options) {
       ->type_name("COLUMN");
   command.add_flag("--restart", options.restart,
                    "Discard an unfinished output instead of continuing it");
-  add_defaulted(command, "--batch", options.batch, "Maximum number of windows per batch; an encoder takes one batch per thread")
+  add_defaulted(command, "--batch", options.batch,
+                "Maximum number of windows per batch; an encoder takes one batch per thread")
       ->check(CLI::Range(std::size_t{1}, std::size_t{4096}));
   add_note_flags(command, options.reading);
 }
@@ -54,8 +55,7 @@ Status write_task_table(const TableFlags& flags) {
   notes::ReadOptions reading = flags.table.reading;
   reading.is_verbatim = true;
   const auto file = read_input_notes(flags.table.input, reading);
-  if (!file)
-    return type.has_key("kinds") ? with_renamed_flag(file.error(), "kind") : file.error();
+  if (!file) return type.has_key("kinds") ? with_renamed_flag(file.error(), "kind") : file.error();
   Progress progress{std::cerr, Progress::for_stderr()};
   HIPPOCRYPT_TRY(const auto session, open_session(flags.model, progress, ModelUse::task));
   HIPPOCRYPT_TRY(const task::Task* task, task::task_for(*session, flags.request.flags));

@@ -22,7 +22,9 @@ void add_classification_flags(CLI::App& command, task::TaskConfig& flags) {
                    "A note may have any number of --labels, or none");
   command.add_option("--template", flags.prompt_template,
                      "Prompt that --labels continue; default: '{text}\\nLabel:'");
-  command.add_option("--window", flags.window, "Tokens read at once; default: the adapter's or encoder's")
+  command
+      .add_option("--window", flags.window,
+                  "Tokens read at once; default: the adapter's or encoder's")
       ->check(CLI::PositiveNumber);
 }
 
@@ -78,9 +80,10 @@ void add_extract(CLI::App& app, int& exit_code) {
   auto& flags = set_work<TableFlags>(command, write_task_table, exit_code);
   flags.request.flags.type = task::extraction_type().name;
   add_model_flags(command, flags.model);
-  command.add_option("--kind", flags.request.flags.kinds,
-                     "Kind of fact to extract; repeatable; default: the adapter's or encoder's, or else those "
-                     "of `synth --task extraction`");
+  command.add_option(
+      "--kind", flags.request.flags.kinds,
+      "Kind of fact to extract; repeatable; default: the adapter's or encoder's, or else those "
+      "of `synth --task extraction`");
   add_defaulted(command, "--threshold", flags.request.threshold,
                 "Lowest confidence of a fact to write")
       ->check(CLI::Range(0.0, 1.0));
@@ -96,7 +99,7 @@ void add_extract(CLI::App& app, int& exit_code) {
       "interruption, the same command continues its output file.\n"
       "Examples:\n"
       "  hippocrypt extract notes.csv --run extraction --keep ward -o facts.csv\n"
-"  hippocrypt extract notes.csv --model dslim/bert-base-NER");
+      "  hippocrypt extract notes.csv --model dslim/bert-base-NER");
 }
 
 void add_classify(CLI::App& app, int& exit_code) {

@@ -55,7 +55,8 @@ model::Trainable trainable_of(AdapterMode mode) {
 
 Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
                                                 const model::ModelConfig& model_config) {
-  if (model_config->is_encoder()) HIPPOCRYPT_TRY_VOID(model::expect_decoder(config.model.path.string(), "be trained"));
+  if (model_config->is_encoder())
+    HIPPOCRYPT_TRY_VOID(model::expect_decoder(config.model.path.string(), "be trained"));
   if (config.adapter.last_blocks() > model_config->blocks) {
     return Error{Errc::invalid_config,
                  "adapter.blocks is \"" + config.adapter.blocks + "\", but the model has only " +

@@ -270,7 +270,10 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
   return out;
 }
 
-Result<InferenceTraffic> inference_traffic(const FederationConfig& config, const model::ModelConfig& model_config, const BatchSizes& batches, std::optional<std::uint64_t> hint_cache) {
+Result<InferenceTraffic> inference_traffic(const FederationConfig& config,
+                                           const model::ModelConfig& model_config,
+                                           const BatchSizes& batches,
+                                           std::optional<std::uint64_t> hint_cache) {
   if (!config.encryption.uses_server()) return InferenceTraffic{};
   HIPPOCRYPT_TRY(const auto params, params_of(config.encryption));
   const auto sites = sites_of(model_config, false);

@@ -62,6 +62,9 @@ struct InferenceTraffic {
 };
 
 /// Returns the same for forward passes through the layers, which are not padded.
-Result<InferenceTraffic> inference_traffic(const FederationConfig& config, const model::ModelConfig& model_config, const BatchSizes& batches, std::optional<std::uint64_t> hint_cache);
+Result<InferenceTraffic> inference_traffic(const FederationConfig& config,
+                                           const model::ModelConfig& model_config,
+                                           const BatchSizes& batches,
+                                           std::optional<std::uint64_t> hint_cache);
 
 }  // namespace hippocrypt::federation

@@ -34,9 +34,9 @@ struct HospitalModel {
 bool is_hospital_part(const std::filesystem::path& folder);
 
 /// Writes the part of `model`, whose base weights are not looked at; values stay as they are, so
-/// that results are the same to the last bit. The folder must not hold a whole model, and the caller adds an encoder's config.json. Errors: io,
-/// not_finite (names the tensor), unsupported (rope divisors, which config.json cannot say
-/// exactly), invalid_config (a whole model is there).
+/// that results are the same to the last bit. The folder must not hold a whole model, and the
+/// caller adds an encoder's config.json. Errors: io, not_finite (names the tensor), unsupported
+/// (rope divisors, which config.json cannot say exactly), invalid_config (a whole model is there).
 Status save_hospital_part(const ModelConfig& config, const ClientWeights& client,
                           const HospitalPart& part, const SpecialTokenIds& tokens,
                           const std::filesystem::path& folder);

@@ -48,9 +48,12 @@ std::vector<bool> all_but_every(std::size_t period, std::size_t blocks) {
 }
 
 Error unsupported_model(const std::string& source, const std::vector<std::string>& reasons) {
-  return Error{Errc::unsupported, fmt::format("{}: this model is not supported: {}. Use a Llama, "
-                                              "Mistral, Qwen2, Qwen3 or Gemma 3 model, or a BERT, DistilBERT, RoBERTa or ModernBERT",
-                                              source, fmt::join(reasons, "; "))};
+  return Error{
+      Errc::unsupported,
+      fmt::format(
+          "{}: this model is not supported: {}. Use a Llama, "
+          "Mistral, Qwen2, Qwen3 or Gemma 3 model, or a BERT, DistilBERT, RoBERTa or ModernBERT",
+          source, fmt::join(reasons, "; "))};
 }
 
 }  // namespace hippocrypt::model

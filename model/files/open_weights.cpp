@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/file.hpp"
-#include "model/core/model_fingerprint.hpp"
 #include "model/core/encoder_family.hpp"
+#include "model/core/model_fingerprint.hpp"
 #include "model/files/encoder_model.hpp"
 #include "model/files/foreign_model.hpp"
 #include "model/files/gguf/gguf_model.hpp"
@@ -37,10 +37,12 @@ Result<ModelConfig> open_first_config(const std::string& spec, std::size_t layer
   HIPPOCRYPT_TRY(ModelConfig config, open_config(spec));
   if (layers == 0) return config;
   if (config->is_encoder()) return first_layers(config, layers);
-  return Error{Errc::unsupported, spec + " is a decoder, which needs all its layers; open it whole"};
+  return Error{Errc::unsupported,
+               spec + " is a decoder, which needs all its layers; open it whole"};
 }
 
-Result<Model> open_first_layers(const std::string& spec, std::size_t layers, const BlockSink& sink) {
+Result<Model> open_first_layers(const std::string& spec, std::size_t layers,
+                                const BlockSink& sink) {
   if (layers == 0) return open_weights(spec, sink);
   HIPPOCRYPT_TRY(const ModelConfig config, open_first_config(spec, layers));
   HIPPOCRYPT_TRY(const std::filesystem::path folder, locate_model(spec));
@@ -56,8 +58,11 @@ bool is_encoder(const std::string& spec) {
 
 Status expect_decoder(const std::string& spec, std::string_view work) {
   if (!is_encoder(spec)) return {};
-  return Error{Errc::unsupported, hub_name_of(spec).value_or(spec) + " is an encoder, which cannot " + std::string{work} +
-      "; use a fine-tuned encoder with `hippocrypt extract` or `hippocrypt classify`, or choose a decoder such as HuggingFaceTB/SmolLM2-135M"};
+  return Error{Errc::unsupported,
+               hub_name_of(spec).value_or(spec) + " is an encoder, which cannot " +
+                   std::string{work} +
+                   "; use a fine-tuned encoder with `hippocrypt extract` or `hippocrypt classify`, "
+                   "or choose a decoder such as HuggingFaceTB/SmolLM2-135M"};
 }
 
 namespace {

@@ -26,7 +26,8 @@ Result<Model> open_weights(const std::string& spec, const BlockSink& sink = {});
 Result<ModelConfig> open_first_config(const std::string& spec, std::size_t layers);
 
 /// Reads only the weights of that shape. Errors: those of open_first_config and open_weights.
-Result<Model> open_first_layers(const std::string& spec, std::size_t layers, const BlockSink& sink = {});
+Result<Model> open_first_layers(const std::string& spec, std::size_t layers,
+                                const BlockSink& sink = {});
 
 /// Returns false also for a model that cannot be opened.
 bool is_encoder(const std::string& spec);

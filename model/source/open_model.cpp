@@ -77,7 +77,9 @@ Result<ModelBundle> open_bundle(const std::string& spec, Result<ModelText> text,
 }  // namespace
 
 Result<ModelBundle> open_model(const std::string& spec, std::size_t layers) {
-  if (layers > 0) return open_bundle(spec, open_model_text(spec), [&] { return open_first_layers(spec, layers); });
+  if (layers > 0)
+    return open_bundle(spec, open_model_text(spec),
+                       [&] { return open_first_layers(spec, layers); });
   HIPPOCRYPT_TRY(const std::filesystem::path path, locate_model(spec));
   HIPPOCRYPT_TRY_VOID(check_model_place(path));
   if (!is_gguf_file(path)) {

@@ -22,9 +22,10 @@ constexpr const char* tokenizer_config_name = "tokenizer_config.json";
 constexpr const char* generation_name = "generation_config.json";
 /// What other software looks for beside the weights, besides config.json.
 constexpr std::array<const char*, 12> text_files = {
-    tokenizer_name,  tokenizer_config_name, "special_tokens_map.json", "tokenizer.model",
-    generation_name, "chat_template.jinja", "chat_template.json",      "added_tokens.json",
-    "vocab.json",    "merges.txt", "vocab.txt", "sentencepiece.bpe.model"};
+    tokenizer_name,       tokenizer_config_name, "special_tokens_map.json",
+    "tokenizer.model",    generation_name,       "chat_template.jinja",
+    "chat_template.json", "added_tokens.json",   "vocab.json",
+    "merges.txt",         "vocab.txt",           "sentencepiece.bpe.model"};
 
 /// Where a bundle came from.
 struct Source {

@@ -73,17 +73,18 @@ Result<TaskConfig> FactTask::settle(const TaskModel& model, std::vector<std::str
     if (task.kinds.empty() || std::ranges::find(task.kinds, kind) != task.kinds.end()) continue;
     return Error{
         Errc::invalid_config,
-        fmt::format("{} was not trained on the kind '{}'; choose among {}", model.learner(), shown(kind),
-                    shown(fmt::format("{}", fmt::join(task.kinds, ", ")), 400))};
+        fmt::format("{} was not trained on the kind '{}'; choose among {}", model.learner(),
+                    shown(kind), shown(fmt::format("{}", fmt::join(task.kinds, ", ")), 400))};
   }
   if (!kinds.empty()) task.kinds = std::move(kinds);
   if (task.kinds.empty()) task.kinds.assign(notes::fact_kinds.begin(), notes::fact_kinds.end());
   HIPPOCRYPT_TRY(const std::size_t longest, longest_window(model, task));
   if (window > longest) {
-    return Error{Errc::invalid_config,
-                 fmt::format("a window of {} tokens leaves the model no room for its {}; give "
-                             "--window {} or less",
-                             window, model.head() != nullptr ? "special tokens" : "answer", longest)};
+    return Error{
+        Errc::invalid_config,
+        fmt::format("a window of {} tokens leaves the model no room for its {}; give "
+                    "--window {} or less",
+                    window, model.head() != nullptr ? "special tokens" : "answer", longest)};
   }
   if (window > 0) task.window = window;
   if (task.window == 0) {

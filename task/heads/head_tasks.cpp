@@ -13,7 +13,9 @@ namespace hippocrypt::task {
 Result<TaskConfig> task_of_head(const model::ModelBundle& bundle, const model::ClassifierHead& head,
                                 const OnNotice& note) {
   if (!head.multi_label && head.labels.size() > most_task_values) {
-    return Error{Errc::limit_exceeded, fmt::format("{} chooses among more than {} labels; use a model with fewer", bundle.name, most_task_values)};
+    return Error{Errc::limit_exceeded,
+                 fmt::format("{} chooses among more than {} labels; use a model with fewer",
+                             bundle.name, most_task_values)};
   }
   std::set<std::string> keys;
   for (const std::string& label : head.labels) {

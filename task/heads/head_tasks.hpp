@@ -9,7 +9,8 @@ const Task& tagged_facts();
 const Task& pooled_labels();
 
 /// Returns the task that a model's own head has learned, and warns if it has no label for words
-/// outside mentions. Errors: malformed or limit_exceeded (its labels); those of longest_encoder_window.
+/// outside mentions. Errors: malformed or limit_exceeded (its labels); those of
+/// longest_encoder_window.
 Result<TaskConfig> task_of_head(const model::ModelBundle& bundle, const model::ClassifierHead& head,
                                 const OnNotice& note);
 

@@ -38,8 +38,8 @@ struct WindowBatch {
 using WindowBatchSink = std::function<Status(const WindowBatch&)>;
 
 /// Calls `sink` with all windows of request.task.window tokens, in order and at most
-/// `batches` batches of request.batch at a time, and advances `progress` by one for each document. A blank document has no window.
-/// Errors: cancelled; those of the tokenizer and of `sink`.
+/// `batches` batches of request.batch at a time, and advances `progress` by one for each document.
+/// A blank document has no window. Errors: cancelled; those of the tokenizer and of `sink`.
 Status pack_windows(const model::Tokenizer& tokenizer, const Request& request, std::size_t batches,
                     std::span<const Document> documents, const WindowBatchSink& sink,
                     ProgressListener& progress, const std::atomic<bool>& stop);

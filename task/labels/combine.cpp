@@ -29,7 +29,8 @@ std::vector<double> combine(std::span<const WindowLabels> windows, bool multi_la
   return combined;
 }
 
-void combine_windows(const TaskConfig& task, std::span<const Document> documents, Predictions& results) {
+void combine_windows(const TaskConfig& task, std::span<const Document> documents,
+                     Predictions& results) {
   const std::size_t labels = task.labels.size();
   for (std::size_t d = 0; d < documents.size(); ++d) {
     Prediction& result = results[d];

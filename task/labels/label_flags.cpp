@@ -73,7 +73,8 @@ Result<TaskConfig> classification_task(const TaskModel& session, const TaskConfi
   std::string problem;
   if (recorded.type == classification_type().name) {
     if (const char* flag = flag_against(recorded, task)) {
-      problem = fmt::format("{} differs from what {} was trained for; leave it out", flag, session.learner());
+      problem = fmt::format("{} differs from what {} was trained for; leave it out", flag,
+                            session.learner());
     }
     task = recorded;
   } else if (type_of(recorded).has_answers) {

@@ -31,7 +31,8 @@ class LabelTask : public Task {
 std::vector<double> combine(std::span<const WindowLabels> windows, bool multi_label);
 
 /// Completes the predictions of documents whose `by_window` is filled.
-void combine_windows(const TaskConfig& task, std::span<const Document> documents, Predictions& results);
+void combine_windows(const TaskConfig& task, std::span<const Document> documents,
+                     Predictions& results);
 
 /// Returns the places of the chosen labels, ascending: the likeliest (of equals the first), or with
 /// multi_label all above one half. Returns none for no probabilities.

@@ -215,8 +215,9 @@ Result<task::TableCounts> write_note_table(const TableOptions& options, const no
   for (const Notice& warning : work.warnings) progress.note(warning);
   if (done() > 0) progress.note(Notice::info("resumed", "continuing: " + kept()));
   progress.begin(type_of(work.task).command, std::max<std::size_t>(work.items - done(), 1));
-  Result<task::TableCounts> counts = write_table_pieces(
-      work, lines, options.batch * session.parallel_batches(), out ? out->counts() : task::TableCounts{}, write, stop);
+  Result<task::TableCounts> counts =
+      write_table_pieces(work, lines, options.batch * session.parallel_batches(),
+                         out ? out->counts() : task::TableCounts{}, write, stop);
   if (!counts && done() > 0) {
     return Error{counts.error().code, fmt::format("{}; {}, and the same command continues it",
                                                   counts.error().detail, kept())};
