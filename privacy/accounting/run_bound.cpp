@@ -89,7 +89,9 @@ double capped_noise(const RunBound& run) {
     const auto sigma = noise_multiplier_for(target, Accountant::smaller);
     if (sigma) entry->second = std::ceil(*sigma * 1e4) / 1e4;
   }
-  return entry->second;
+  if (entry->second > 0 || run.training.empty()) return entry->second;
+  // The search has failed. With twice the noise, a replacement costs no more than a removal.
+  return 2 * std::ranges::max(run.training).first;
 }
 
 double bound_epsilon(std::span<const RunBound> runs, double delta) {

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Plays random histories through the programs. No epsilon that they state may be below what a ledger was charged.
 
-HIPPOCRYPT_SEEDS=100-140 plays other histories. A seed fixes the runs, settings, exports and number of kills. Noise, and
+The default seed has most kinds of event in two runs, and HIPPOCRYPT_SEEDS=0-20 plays others.
+A seed fixes the runs, settings, exports and number of kills. Noise, and
 so the round of an early stop, is the operating system's, and a kill may land a few steps late.
 """
 
@@ -232,7 +233,7 @@ class History(ConsoleTest):
 
 
 if __name__ == "__main__":
-    first, _, last = os.environ.get("HIPPOCRYPT_SEEDS", "7686").partition("-")
+    first, _, last = os.environ.get("HIPPOCRYPT_SEEDS", "131").partition("-")
     result = unittest.TextTestRunner().run(unittest.TestSuite(map(History, range(int(first), int(last or first) + 1))))
     print(", ".join(f"{event}: {count}" for event, count in sorted(SEEN.items())))
     raise SystemExit(not result.wasSuccessful())

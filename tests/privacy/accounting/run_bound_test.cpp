@@ -44,6 +44,14 @@ TEST(RunBound, HoldsWhicheverRunsFindAHospitalAboveTheCap) {
   }
 }
 
+TEST(RunBound, HoldsWhereNoNoiseReachesTheTarget) {
+  RunBound run = short_run();
+  run.has_cap = true;
+  run.delta = run.capped_epsilon = 1e-20;
+  const SampledGaussian charged{0.2, capped_noise(run), 22, true};
+  EXPECT_LE(rdp_epsilon({&charged, 1}, run.delta).epsilon, bound_epsilon({&run, 1}, run.delta));
+}
+
 TEST(RunBound, IsInfiniteWithoutNoise) {
   const RunBound exact{.sampling_rate = 0.2, .training = {{0, 3}}, .has_cap = true};
   EXPECT_TRUE(std::isinf(bound_of({exact})));
