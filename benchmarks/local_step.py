@@ -1,7 +1,6 @@
 """A DP-SGD step of `hippocrypt train` beside the same step in Opacus with PEFT."""
 
 import argparse
-import ctypes
 import statistics
 import time
 import warnings
@@ -9,19 +8,10 @@ import warnings
 import opacus
 import torch
 from local_runs import Program, read_notes
+from measured_run import keep_freed_memory
 from model_files import ModelFiles, Sentence
 from onednn_step import step_products
 from torch_peer import add_adapter, load_model, micro_batches, summed_loss
-
-M_TRIM_THRESHOLD, M_MMAP_MAX = -1, -4
-
-
-def keep_freed_memory() -> None:
-    """Spares PyTorch the page faults that the program avoids in the same way."""
-    libc = ctypes.CDLL(None)
-    if hasattr(libc, "mallopt"):
-        libc.mallopt(M_MMAP_MAX, 0)
-        libc.mallopt(M_TRIM_THRESHOLD, -1)
 
 
 class OpacusTrainer:

@@ -4,6 +4,7 @@ Linux counts the memory of a parent into the peak of its child, and a parent wit
 So this file runs itself as a small process between the two.
 """
 
+import ctypes
 import dataclasses
 import json
 import os
@@ -12,6 +13,16 @@ import subprocess
 import sys
 import time
 from typing import Any
+
+M_TRIM_THRESHOLD, M_MMAP_MAX = -1, -4
+
+
+def keep_freed_memory() -> None:
+    """Spares PyTorch the page faults that the program avoids in the same way."""
+    libc = ctypes.CDLL(None)
+    if hasattr(libc, "mallopt"):
+        libc.mallopt(M_MMAP_MAX, 0)
+        libc.mallopt(M_TRIM_THRESHOLD, -1)
 
 
 @dataclasses.dataclass

@@ -30,8 +30,11 @@ Batch random_batch(const ModelConfig& config) {
   return batch;
 }
 
-Result<Energies> measure_energies(const Model& model, std::size_t threads) {
-  SamplePass pass{model, random_batch(model.config), threads};
+Result<Energies> measure_energies(const Model& model, std::size_t threads,
+                                  const SequenceFrame& frame) {
+  const ModelConfig& config = model.config;
+  SamplePass pass{
+      model, config->is_encoder() ? encoder_sample(config, frame) : random_batch(config), threads};
   Energies energies(model.config->blocks);
   for (auto& of_block : energies) {
     HIPPOCRYPT_TRY(const BlockInputs inputs, pass.next_block());
@@ -85,8 +88,8 @@ Result<ChannelResidual> residual_of_matrix(const Matrix& weights, std::span<cons
 }  // namespace
 
 Result<ChannelResiduals> find_channel_residuals(const Model& model, std::size_t channels,
-                                                std::size_t threads) {
-  HIPPOCRYPT_TRY(const Energies energies, measure_energies(model, threads));
+                                                std::size_t threads, const SequenceFrame& frame) {
+  HIPPOCRYPT_TRY(const Energies energies, measure_energies(model, threads, frame));
   const std::size_t blocks = model.config->blocks;
   ChannelResiduals out(blocks);
   std::vector<std::optional<Error>> errors(blocks);

@@ -14,6 +14,7 @@
 #include "hippocrypt/result.hpp"
 #include "model/core/linear_oracle.hpp"
 #include "model/core/weights.hpp"
+#include "model/linear/sample_pass.hpp"
 
 namespace hippocrypt::model {
 
@@ -33,7 +34,9 @@ inline constexpr std::size_t least_inputs_a_channel = 16;
 /// ‖(W − Ŵ)_j‖²·Σ x_j², Ŵ being quantize_rows(W) and x the inputs of a forward pass over tokens
 /// drawn at random: no text is needed, and the same model gives the same channels. Memory:
 /// out·channels floats a matrix. Errors: not_finite (weights, or activations that overflow).
+/// Only an encoder uses `frame`.
 Result<ChannelResiduals> find_channel_residuals(const Model& model, std::size_t channels,
-                                                std::size_t threads);
+                                                std::size_t threads,
+                                                const SequenceFrame& frame = {});
 
 }  // namespace hippocrypt::model

@@ -94,9 +94,9 @@ float hidden_error(const Matrix& exact, const Matrix& rounded) {
 }  // namespace
 
 ModelPacker::ModelPacker(const ModelConfig& config, Writer write, std::size_t threads,
-                         Batch public_text)
+                         const SequenceFrame& frame)
     : write_{std::move(write)},
-      text_{public_text.tokens.empty() ? stand_in_text(config) : std::move(public_text)},
+      text_{config->is_encoder() ? encoder_sample(config, frame) : stand_in_text(config)},
       threads_{threads},
       layouts_{packed_layouts(config)},
       fingerprint_{config, config->blocks} {}

@@ -18,8 +18,9 @@ class ModelPacker {
  public:
   /// Takes the next bytes of the packed form.
   using Writer = std::function<Status(ByteView bytes)>;
-  /// `public_text` replaces the random tokens, unless it is empty. It must not come from patients.
-  ModelPacker(const ModelConfig& config, Writer write, std::size_t threads, Batch public_text = {});
+  /// Only an encoder uses `frame`.
+  ModelPacker(const ModelConfig& config, Writer write, std::size_t threads,
+              const SequenceFrame& frame = {});
 
   /// Packs the next layer, as a BlockSink gets it. Errors: not_finite, those of the writer.
   Status add_block(const Model& model, std::uint32_t block);

@@ -13,13 +13,14 @@ constexpr std::uint64_t least_packed_weights = std::uint64_t{1} << 24;
 constexpr float most_coarse_error = 0.055F;
 
 /// Later layers amplify the errors of the first ones, so the first third gets a second byte for
-/// each weight, as far as that takes little memory.
+/// each weight, as far as that takes little memory. In an encoder, two thirds do.
 Precision finest_precision(const ModelConfig& config, std::size_t block) {
   constexpr std::uint64_t most_second_bytes = std::uint64_t{1} << 28;
   const std::uint64_t fitting =
       most_second_bytes / (parameter_counts(config).frozen / config->blocks);
-  return block < std::min<std::uint64_t>(fitting, config->blocks / 3) ? Precision::wide_both
-                                                                      : Precision::wide_inputs;
+  const std::size_t wanted = (config->is_encoder() ? 2 : 1) * config->blocks / 3;
+  return block < std::min<std::uint64_t>(fitting, wanted) ? Precision::wide_both
+                                                          : Precision::wide_inputs;
 }
 
 /// The most frequent words have most of the probability, so their logits matter most.
@@ -102,6 +103,19 @@ Result<PackedModel> view_packed_model(const ModelConfig& config, const SharedByt
     std::ranges::copy(own, hash->begin());
   }
   return model;
+}
+
+std::shared_ptr<const PackedWeights> finer_weights(const ModelConfig& config,
+                                                   const PackedWeights& weights) {
+  if (weights.coarse_error > most_coarse_error) return nullptr;
+  auto finer = std::make_shared<PackedWeights>(weights);
+  const std::vector<PackedLayout> layouts = packed_layouts(config);
+  ByteReader reader{*weights.bytes};  // view_packed_model() has checked them.
+  for (std::size_t i = 0; i < finer->matrices.size(); ++i) {
+    finer->matrices[i] =
+        PackedMatrix::view(reader.take(layouts[i].size).value(), layouts[i]).value();
+  }
+  return finer;
 }
 
 Result<PackedMatrix> view_coarsely(ByteView bytes, const PackedLayout& layout) {

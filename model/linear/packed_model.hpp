@@ -4,9 +4,11 @@
 //
 // The bytes hold the four matrices of each layer, the output head in pieces of packed_head_rows,
 // the embedding and an untied head in float32, the gains and biases, two hashes, and the float
-// PackedWeights::coarse_error. Every size is derived from the model's shape.
+// PackedWeights::coarse_error. Every size is derived from the model's shape. An encoder has no
+// head.
 
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "base/gemm/packed_matrix.hpp"
@@ -30,8 +32,8 @@ struct PackedWeights {
   std::vector<PackedMatrix> matrices;  ///< layer after layer, group after group
   Hash256 fingerprint{};               ///< model_fingerprint() of the float weights
   Hash256 identity{};                  ///< model_identity() of the float model
-  /// How far logits are off when all layers have Precision::bytes. If that is too far, `matrices`
-  /// have the precision of their layouts.
+  /// How far logits, or an encoder's hidden states, are off when all layers have Precision::bytes.
+  /// If that is too far, `matrices` have the precision of their layouts.
   float coarse_error = 0;
 };
 
@@ -42,6 +44,11 @@ struct PackedModel {
 
 /// Reads the packed form of this shape; `bytes` are aligned to 64. Errors: malformed.
 Result<PackedModel> view_packed_model(const ModelConfig& config, const SharedBytes& bytes);
+
+/// Returns the same weights at the precision of their layouts, which takes about two and a half
+/// times as long. Returns null if they have it already.
+std::shared_ptr<const PackedWeights> finer_weights(const ModelConfig& config,
+                                                   const PackedWeights& weights);
 
 /// Views the bytes of a matrix with that layout at Precision::bytes. Errors: malformed.
 Result<PackedMatrix> view_coarsely(ByteView bytes, const PackedLayout& layout);

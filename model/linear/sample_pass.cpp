@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/random.hpp"
 #include "model/core/norm.hpp"
 #include "model/core/numeric.hpp"
 #include "model/linear/plain_oracle.hpp"
@@ -32,6 +33,24 @@ class RecordingOracle final : public LinearOracle {
 };
 
 }  // namespace
+
+Batch encoder_sample(const ModelConfig& config, const SequenceFrame& frame) {
+  constexpr std::size_t sequences = 16, length = 30, octaves = 5;
+  SeededSequence random{1, "tokens that stand in for an encoder's text"};
+  Batch batch;
+  for (std::size_t s = 0; s < sequences; ++s) {
+    std::vector<std::uint32_t> tokens = frame.prefix;
+    for (std::size_t t = 0; t < length; ++t) {  // Frequent tokens have small IDs.
+      const std::size_t end = (config->vocab >> random.below(octaves)) + 1;
+      tokens.push_back(static_cast<std::uint32_t>(random.below(end)));
+    }
+    tokens.insert(tokens.end(), frame.suffix.begin(), frame.suffix.end());
+    std::erase_if(tokens, [&](std::uint32_t token) { return token >= config->vocab; });
+    tokens.resize(std::min(tokens.size(), config->max_context));
+    append_sequence(batch, tokens, 0.0F);
+  }
+  return batch;
+}
 
 SamplePass::SamplePass(const Model& model, Batch batch, std::size_t threads)
     : model_{model},

@@ -14,6 +14,15 @@ namespace hippocrypt::model {
 /// The input (features, tokens) of each matrix of a layer.
 using BlockInputs = std::array<Matrix, linear_group_count>;
 
+/// The tokens that a tokenizer puts around every text, such as [CLS] and [SEP].
+struct SequenceFrame {
+  std::vector<std::uint32_t> prefix = {}, suffix = {};
+};
+
+/// Returns random tokens that stand in for an encoder's text. They need the frame, since BERT's
+/// largest activations are those of [SEP].
+Batch encoder_sample(const ModelConfig& config, const SequenceFrame& frame);
+
 /// Goes one layer at a time, so the model needs only that layer's matrices in memory.
 class SamplePass {
  public:

@@ -113,6 +113,29 @@ TEST_P(EncoderLayers, ASequenceDependsOnNoNeighbourOrThread) {
   }
 }
 
+TEST_P(EncoderLayers, FinerWeightsAreCloserToFloats) {
+  const Model wide = tiny_encoder(GetParam(), 64);
+  const PackedModel packed = pack_model(wide, 1).value();
+  const Batch batch = encoder_batch({40});
+  const auto error = [&](std::shared_ptr<const PackedWeights> weights) {
+    PackedOracle oracle{std::move(weights), 1};
+    const Transformer transformer{wide.config, packed.client, oracle};
+    return state_distance(transformer.hidden(batch, nullptr, 2).value(), exact_states(wide, batch));
+  };
+  const auto finer = finer_weights(wide.config, packed.weights);
+  ASSERT_NE(finer, nullptr);
+  EXPECT_LT(error(finer), 0.6 * error(std::make_shared<PackedWeights>(packed.weights)));
+}
+
+TEST_P(EncoderLayers, ASampleIsFramedAndFitsTheModel) {
+  const Batch sample = encoder_sample(model.config, {{7}, {9, 11}});  // 11 has no embedding.
+  ASSERT_TRUE(check_batch(sample, model.config));
+  for (const SequenceSpan& span : sample.sequences) {
+    EXPECT_EQ(sample.tokens[span.begin], 7U);
+    EXPECT_EQ(sample.tokens[span.begin + span.count - 1], 9U);
+  }
+}
+
 TEST_P(EncoderLayers, StopsAfterALayerAndResumesFromThere) {
   Batch batch = encoder_batch({9, 4});
   Model first{first_layers(model.config, 1).value(), model.base, model.client};
