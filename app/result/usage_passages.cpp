@@ -59,10 +59,10 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task) {
   const std::string form{template_of(task)};
   passages.push_back(
       {.heading = "Prompt",
-       .paragraphs = {fmt::format(
-           "Other software must use exactly this prompt, without a chat template. Replace {} with "
-           "at most {} tokens of a note, and divide longer notes. As a string, the prompt is {}.",
-           task::text_placeholder, task.window, string_literal(form))},
+       .paragraphs = {fmt::format("Other software must use exactly this prompt, with its spaces "
+                                  "and line breaks, and without a chat template. Replace {} with "
+                                  "at most {} tokens of a note, and divide longer notes.",
+                                  task::text_placeholder, task.window)},
        .code = form});
   if (!task.labels.empty()) passages.push_back(label_answers(task));
   if (!task.kinds.empty()) passages.push_back(fact_answers(task));

@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "app/common/json_output.hpp"
 #include "app/common/quantities.hpp"
 #include "app/common/text_wrap.hpp"
 #include "app/config/suggest.hpp"
+#include "federation/adapter/planned_bound.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/plan/budget_forecast.hpp"
 #include "privacy/registry/overlap_record.hpp"
@@ -29,11 +31,15 @@ std::string spending_words(const federation::FederationConfig& config, const std
   const auto forecast =
       federation::forecast_account(notes, static_cast<std::size_t>(own - config.hospitals.begin()));
   if (!forecast) return "This cannot be computed: " + forecast.error().detail;
+  const privacy::RunBound bound = federation::planned_bound(config);
   const bool has_account = config.privacy.ledger == federation::LedgerPlace::dataset;
   return fmt::format(
-      "This run takes epsilon from {} to {} at most, {}. {}",
+      "This run takes epsilon from {} to {} at most, {}. By its settings, it costs no hospital "
+      "more than {}. {}",
       epsilon_text(forecast->before.epsilon), epsilon_text(forecast->at_most),
-      privacy::claim_terms(delta_text(forecast->delta_total), to_string(config.privacy.unit)),
+      privacy::claim_terms(delta_text(forecast->delta_total + bound.overflow_delta),
+                           to_string(config.privacy.unit)),
+      epsilon_text(bound.is_valid() ? privacy::bound_epsilon({&bound, 1}, bound.delta) : HUGE_VAL),
       has_account
           ? fmt::format(
                 "Spent epsilon never comes back. The limit for all runs on these patients is {}.",
