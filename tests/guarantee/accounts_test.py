@@ -108,7 +108,7 @@ class AccountsTest(ProgramTest):
         self.succeed("train", self.study("first", {"anna": ward("A")}))
         practice = self.study("practice", {"anna": self.folder / "first-anna.csv"}, 'ledger = "run"')
         self.assertRegex(self.said("train", practice), "warning: .*mark of the privacy account 'anna'")
-        self.assertIn("this run's own", " ".join(self.statement("practice")["remarks"]))
+        self.assertIn("a record of its own", " ".join(self.statement("practice")["remarks"]))
 
     def test_a_simulation_on_real_accounts_draws_secret_batches(self) -> None:
         study = self.study("real", {"anna": ward("A"), "berta": ward("B")})

@@ -146,7 +146,7 @@ class EmbeddingTest(ReusedNotesTest):
         self.embed(self.export("new", range(100, 130)))
         self.embed("edited.csv", "--hospital", "elsewhere")
         (self.folder / "accounts/embeddings/key").unlink()
-        self.assertIn("restore it", self.embed("copy.csv", code=1))
+        self.assertIn("restore it", self.embed("copy.csv", code=4))
 
     def test_edited_notes_without_patients_are_known_by_their_beginnings(self) -> None:
         self.embed(self.export("first"), "--patient", "none")
