@@ -28,6 +28,10 @@ class TaskModel {
   virtual Result<Matrix> hidden_states(const model::Batch& batch) = 0;
   /// Returns for how many batches at once the model has threads.
   virtual std::size_t parallel_batches() const = 0;
+  /// Returns whether finer_hidden_states(), which is slower and more exact, may be called. That is
+  /// never so with a blind server, which would learn from the repeated work.
+  virtual bool has_finer_weights() const = 0;
+  virtual Result<Matrix> finer_hidden_states(const model::Batch& batch) = 0;
 
   /// Names what has learned task(), for messages.
   const char* learner() const { return head() != nullptr ? "the model" : "the adapter"; }

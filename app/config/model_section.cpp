@@ -41,7 +41,7 @@ void name_encoder_targets(const std::vector<std::string>& known,
   }
 }
 
-/// As in PEFT, a name means every module whose path ends with it.
+/// As in PEFT, a name means every module whose path ends with it, unless it is a whole path.
 void resolve_targets(SectionReader& reader, const std::vector<std::string>& known,
                      std::vector<std::string>& targets) {
   if (targets.empty())
@@ -49,6 +49,7 @@ void resolve_targets(SectionReader& reader, const std::vector<std::string>& know
   for (const std::string& name : std::exchange(targets, {})) {
     const std::size_t before = targets.size();
     for (const std::string& module : known) {
+      if (module != name && std::ranges::count(known, name) > 0) continue;
       if (!('.' + module).ends_with('.' + name) && module + "_proj" != name) continue;
       if (std::ranges::count(targets, module) > 0)
         return reader.complain("targets", "'" + module + "' is named twice; name it once");

@@ -15,6 +15,7 @@
 #include "model/files/adapter_lora.hpp"
 #include "model/files/encoder_head.hpp"
 #include "model/linear/composed_weights.hpp"
+#include "model/linear/packed_oracle.hpp"
 #include "model/tokenizer/chat.hpp"
 #include "task/heads/head_tasks.hpp"
 #include "task/heads/window_batch.hpp"
@@ -155,8 +156,16 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& fla
 Status ModelSession::open_head(const OnNotice& note) {
   HIPPOCRYPT_TRY(head_, model::open_classifier_head(bundle_.name, config()));
   if (!head_) return {};
+  if (bundle_.packed) finer_ = model::finer_weights(config(), *bundle_.packed);
   HIPPOCRYPT_TRY(task_, task::task_of_head(bundle_, *head_, note));
   return {};
+}
+
+Result<Matrix> ModelSession::finer_hidden_states(const model::Batch& batch) {
+  HIPPOCRYPT_CHECK(has_finer_weights());
+  model::PackedOracle products{finer_, options_.threads};
+  const model::Transformer finer{config(), bundle_.model.client, products, options_};
+  return finer.hidden(batch, adapter(), config()->blocks);
 }
 
 std::size_t ModelSession::parallel_batches() const {
@@ -214,9 +223,8 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_locally(const ModelOpti
     session->oracle_ = OracleSession::of_packed(session->bundle_, options.client_threads);
     return session;
   }
-  HIPPOCRYPT_TRY(options.residuals,
-                 federation::residuals_for(options.encryption, session->bundle_.model,
-                                           options.client_threads));
+  HIPPOCRYPT_TRY(options.residuals, federation::residuals_for(options.encryption, session->bundle_,
+                                                              options.client_threads));
   model::BaseWeights base = std::move(session->bundle_.model.base);
   session->bundle_.model.base = {};
   HIPPOCRYPT_TRY(session->oracle_,

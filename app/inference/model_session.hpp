@@ -64,6 +64,8 @@ class ModelSession final : public task::TaskModel {
     return transformer().hidden(batch, adapter(), config()->blocks);
   }
   std::size_t parallel_batches() const override;
+  bool has_finer_weights() const override { return finer_ != nullptr; }
+  Result<Matrix> finer_hidden_states(const model::Batch& batch) override;
 
   /// The ids of a text as the model expects them at the start of a sequence. Errors: those of
   /// Tokenizer::encode.
@@ -95,6 +97,7 @@ class ModelSession final : public task::TaskModel {
   std::unique_ptr<OracleSession> oracle_;
   std::size_t two_trip_tokens_ = 0;
   std::optional<model::ClassifierHead> head_;
+  std::shared_ptr<const model::PackedWeights> finer_;
 };
 
 }  // namespace hippocrypt::app

@@ -14,7 +14,7 @@
 #include "base/text_table.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/common/settings/tables.hpp"
-#include "task/heads/window_batch.hpp"
+#include "task/heads/head_probabilities.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -85,7 +85,7 @@ class EncoderForecast {
       for (const notes::Note& note : file.notes)
         documents.push_back({&note, task::document_of(note, request.task)});
       notes_ += documents.size();
-      const auto add = [this](const task::WindowBatch& packed) { return add_batch(packed.batch); };
+      const auto add = [this](const task::WindowBatch& packed) { return add_batch(packed); };
       HIPPOCRYPT_TRY_VOID(
           task::pack_windows(text.tokenizer, request, at_once, documents, add, silent, stop()));
     }
@@ -94,12 +94,13 @@ class EncoderForecast {
   }
 
   /// Counts a batch, and keeps a few that are spread evenly over all.
-  Status add_batch(const model::Batch& batch) {
+  Status add_batch(const task::WindowBatch& packed) {
+    const model::Batch& batch = packed.batch;
     constexpr std::size_t most_samples = 8;
     ++batches_[batch.tokens.size()];
     tokens_ += batch.tokens.size();
     windows_ += batch.sequences.size();
-    if (seen_++ % stride_ == 0) samples_.push_back(batch);
+    if (seen_++ % stride_ == 0) samples_.push_back(packed);
     if (samples_.size() < most_samples) return {};
     for (std::size_t i = 1; i < most_samples / 2; ++i) samples_[i] = std::move(samples_[2 * i]);
     samples_.resize(most_samples / 2);
@@ -124,10 +125,14 @@ class EncoderForecast {
     const double fixed_seconds = reading_seconds_ + seconds_since(began);
     began = std::chrono::steady_clock::now();
     std::size_t timed = 0;
-    for (const model::Batch& batch : samples_) {
+    for (const task::WindowBatch& packed : samples_) {
       if (stop()) return Error{Errc::cancelled, "interrupted"};
-      HIPPOCRYPT_TRY_VOID(session->hidden_states(batch));
-      timed += batch.tokens.size();
+      if (session->head() != nullptr) {
+        HIPPOCRYPT_TRY_VOID(task::head_probabilities(*session, packed));
+      } else {
+        HIPPOCRYPT_TRY_VOID(session->hidden_states(packed.batch));
+      }
+      timed += packed.batch.tokens.size();
       if (seconds_since(began) > enough_seconds) break;
     }
     out_.seconds = fixed_seconds + seconds_since(began) * static_cast<double>(tokens_) /
@@ -185,7 +190,7 @@ class EncoderForecast {
   ModelOptions model_;
   const std::atomic<bool> never_{false};
   federation::BatchSizes batches_;
-  std::vector<model::Batch> samples_;
+  std::vector<task::WindowBatch> samples_;
   std::uint64_t notes_ = 0, windows_ = 0, tokens_ = 0, seen_ = 0, stride_ = 1;
   double reading_seconds_ = 0;
   federation::InferenceTraffic traffic_;

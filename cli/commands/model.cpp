@@ -124,7 +124,8 @@ Status write_part(const PartFlags& flags) {
                              flags.home_blocks, bundle.model.config->blocks)};
   }
   if (flags.two_trips) HIPPOCRYPT_TRY_VOID(model::offer_composed(bundle.model, machine_threads()));
-  HIPPOCRYPT_TRY(const auto part, make_hospital_part(bundle.model, flags.exact_channels, 2));
+  HIPPOCRYPT_TRY(const auto part, make_hospital_part(bundle.model, flags.exact_channels, 2,
+                                                     model::frame_of(bundle.tokenizer)));
   HIPPOCRYPT_TRY(const auto texts, model::write_hospital_part(bundle, part, flags.out));
   HIPPOCRYPT_TRY_VOID(federation::copy_model_statement(flags.model, flags.out));
   HIPPOCRYPT_TRY_VOID(federation::add_check_key(bundle.model, part, flags.out));

@@ -112,7 +112,8 @@ Result<ModelBundle> open_model_packed(const std::string& spec, const PackingOpti
     return open_model(spec, options.layers);
   HIPPOCRYPT_TRY(const std::filesystem::path path, locate_model(spec));
   HIPPOCRYPT_TRY(ModelText text, open_model_text(spec));
-  HIPPOCRYPT_TRY(PackedModel packed, open_packed_weights(path, *config, options));
+  HIPPOCRYPT_TRY(PackedModel packed,
+                 open_packed_weights(path, *config, options, frame_of(text.tokenizer)));
   return ModelBundle{spec,
                      {*config, {}, std::move(packed.client)},
                      std::move(text.tokenizer),

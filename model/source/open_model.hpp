@@ -21,6 +21,10 @@ struct ModelText {
   std::string chat_template;  ///< in Jinja, or of Ollama in the language of Go; empty without one
 };
 
+inline SequenceFrame frame_of(const Tokenizer& tokenizer) {
+  return {tokenizer.parts().prefix, tokenizer.parts().suffix};
+}
+
 /// Everything about one model.
 struct ModelBundle {
   std::string name;  ///< as the user gave it; goes into the adapters' files

@@ -37,9 +37,12 @@ std::set<std::filesystem::path> weight_files(const std::filesystem::path& place)
   return files;
 }
 
-PackedHeader header_for(const std::filesystem::path& place, const ModelConfig& config) {
+PackedHeader header_for(const std::filesystem::path& place, const ModelConfig& config,
+                        const SequenceFrame& frame) {
   Sha256 hash;
   hash.add_field(config.fingerprint());
+  if (config->is_encoder())
+    hash.add_field(raw_bytes(frame.prefix)).add_field(raw_bytes(frame.suffix));
   for (const std::filesystem::path& file : weight_files(place)) {
     struct stat facts {};
     ::stat(file.c_str(), &facts);  // A file that cannot be read fails when it is packed.
@@ -78,11 +81,13 @@ void remove_leftovers(const std::filesystem::path& folder) {
 /// The packed form of one model.
 class CacheEntry {
  public:
-  CacheEntry(std::filesystem::path place, const ModelConfig& config, const PackingOptions& options)
+  CacheEntry(std::filesystem::path place, const ModelConfig& config, const PackingOptions& options,
+             const SequenceFrame& frame)
       : place_{std::move(place)},
         config_{config},
         options_{options},
-        header_{header_for(place_, config)},
+        frame_{frame},
+        header_{header_for(place_, config, frame)},
         size_{packed_model_bytes(config)},
         file_{options.cache /
               (to_hex(sha256(as_bytes(place_.string()))).substr(0, 32) +
@@ -116,7 +121,7 @@ class CacheEntry {
   }
 
   Status pack(const ModelPacker::Writer& write) const {
-    ModelPacker packer{config_, write, machine_threads()};
+    ModelPacker packer{config_, write, machine_threads(), frame_};
     const auto sink = [&](Model& model, std::uint32_t block) -> Status {
       if (model.config.fingerprint() != config_.fingerprint()) {
         return Error{Errc::mismatch, place_.string() + " changed while it was read; try again"};
@@ -173,6 +178,7 @@ class CacheEntry {
   const std::filesystem::path place_;
   const ModelConfig& config_;
   const PackingOptions& options_;
+  const SequenceFrame& frame_;
   const PackedHeader header_;
   const std::size_t size_;
   const std::filesystem::path file_;
@@ -192,10 +198,11 @@ std::filesystem::path default_packed_cache() {
 }
 
 Result<PackedModel> open_packed_weights(const std::filesystem::path& place,
-                                        const ModelConfig& config, const PackingOptions& options) {
+                                        const ModelConfig& config, const PackingOptions& options,
+                                        const SequenceFrame& frame) {
   std::error_code error;
   const std::filesystem::path real = std::filesystem::canonical(place, error);
-  return CacheEntry{error ? place : real, config, options}.open();
+  return CacheEntry{error ? place : real, config, options, frame}.open();
 }
 
 }  // namespace hippocrypt::model

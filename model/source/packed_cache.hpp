@@ -12,6 +12,7 @@
 #include "hippocrypt/notice.hpp"
 #include "hippocrypt/result.hpp"
 #include "model/linear/packed_model.hpp"
+#include "model/linear/sample_pass.hpp"
 
 namespace hippocrypt::model {
 
@@ -32,6 +33,7 @@ struct PackingOptions {
 /// first if it is missing or outdated, and in memory if the cache cannot be written. Errors: those
 /// of open_weights and ModelPacker; limit_exceeded (memory), cancelled.
 Result<PackedModel> open_packed_weights(const std::filesystem::path& place,
-                                        const ModelConfig& config, const PackingOptions& options);
+                                        const ModelConfig& config, const PackingOptions& options,
+                                        const SequenceFrame& frame = {});
 
 }  // namespace hippocrypt::model

@@ -45,9 +45,4 @@ Result<TaskConfig> task_of_head(const model::ModelBundle& bundle, const model::C
   return task;
 }
 
-Result<MatrixT<double>> head_probabilities(TaskModel& model, const model::Batch& batch) {
-  HIPPOCRYPT_TRY(const Matrix states, model.hidden_states(batch));
-  return model.head()->probabilities(states, batch.sequences);
-}
-
 }  // namespace hippocrypt::task

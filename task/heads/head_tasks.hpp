@@ -14,9 +14,6 @@ const Task& pooled_labels();
 Result<TaskConfig> task_of_head(const model::ModelBundle& bundle, const model::ClassifierHead& head,
                                 const OnNotice& note);
 
-/// Returns what the model's head gives for a micro-batch.
-Result<MatrixT<double>> head_probabilities(TaskModel& model, const model::Batch& batch);
-
 inline Error heads_are_not_trained() {
   return {Errc::unsupported, "an encoder cannot be trained; train a decoder instead"};
 }

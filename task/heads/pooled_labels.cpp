@@ -1,7 +1,7 @@
 // Finds a document's labels with a head that classifies each of its windows.
 
+#include "task/heads/head_probabilities.hpp"
 #include "task/heads/head_tasks.hpp"
-#include "task/heads/window_batch.hpp"
 #include "task/labels/label_task.hpp"
 
 namespace hippocrypt::task {
@@ -16,10 +16,10 @@ class WindowClassifier final : public Predictor {
                               const std::atomic<bool>& stop) override {
     Predictions results(documents.size());
     const auto classify = [&](const WindowBatch& packed) -> Status {
-      HIPPOCRYPT_TRY(const auto probabilities, head_probabilities(model_, packed.batch));
+      HIPPOCRYPT_TRY(const auto probabilities, head_probabilities(model_, packed));
       for (std::size_t i = 0; i < packed.windows.size(); ++i) {
         const PackedWindow& window = packed.windows[i];
-        const auto words = window.cut->words_of(window.index);
+        const auto words = window.words();
         const auto row = probabilities.row(i);
         results[window.document].by_window.push_back(
             {{words.front().place.begin, words.back().place.end},

@@ -2,9 +2,9 @@
 // that is the one which such heads are trained on.
 
 #include "task/facts/fact_task.hpp"
+#include "task/heads/head_probabilities.hpp"
 #include "task/heads/head_tasks.hpp"
 #include "task/heads/tags.hpp"
-#include "task/heads/window_batch.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -20,7 +20,7 @@ class WordTagger final : public Predictor {
     Predictions results(documents.size());
     std::vector<TaggedWord> words;  // of the document that is under way
     const auto tag = [&](const WindowBatch& packed) -> Status {
-      HIPPOCRYPT_TRY(const auto probabilities, head_probabilities(model_, packed.batch));
+      HIPPOCRYPT_TRY(const auto probabilities, head_probabilities(model_, packed));
       for (const PackedWindow& window : packed.windows) {
         join_tagged_window(words, tagged_words(window, probabilities));
         if (!window.is_last()) continue;
@@ -43,10 +43,9 @@ class WordTagger final : public Predictor {
   std::vector<TaggedWord> tagged_words(const PackedWindow& window,
                                        const MatrixT<double>& probabilities) const {
     std::vector<TaggedWord> tagged;
-    const std::span<const Word> words = window.cut->words_of(window.index);
-    for (const Word& word : words) {
+    for (const Word& word : window.words()) {
       if (word.is_blank()) continue;
-      const auto row = probabilities.row(window.column + word.token - words.front().token);
+      const auto row = probabilities.row(window.column_of(word));
       const auto best = static_cast<std::size_t>(std::ranges::max_element(row) - row.begin());
       tagged.push_back({word.token, word.place, &tags_[best], row[best]});
     }

@@ -27,6 +27,10 @@ struct PackedWindow {
   std::shared_ptr<const WordWindows> cut;
   std::size_t column = 0;  ///< of its first word's first token in the micro-batch
 
+  std::span<const Word> words() const { return cut->words_of(index); }
+  std::size_t column_of(const Word& word) const {
+    return column + word.token - words().front().token;
+  }
   bool is_last() const { return index + 1 == cut->windows.size(); }
 };
 

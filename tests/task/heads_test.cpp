@@ -10,6 +10,7 @@
 #include "federation/client/backend/shared_model.hpp"
 #include "federation/plan/server_traffic.hpp"
 #include "model/linear/plain_oracle.hpp"
+#include "task/heads/head_probabilities.hpp"
 #include "task/heads/tags.hpp"
 #include "task/heads/word_windows.hpp"
 #include "tests/protocol/small_world.hpp"
@@ -104,6 +105,53 @@ TEST(FirstLayersTest, GiveTheStatesOfTheWholeModelAndHaveTheirOwnCacheEntry) {
                                    {.cache = cache.path(), .note = count, .layers = layers}));
   }
   EXPECT_EQ(packings, 2);
+}
+
+/// Has two labels, whose logits differ by a tenth of the token, or with finer weights by minus
+/// that.
+struct RoundedEncoder final : TaskModel {
+  static Matrix states(const model::Batch& batch, float scale) {
+    Matrix out{1, batch.tokens.size()};
+    for (std::size_t t = 0; t < out.cols(); ++t)
+      out(0, t) = scale * static_cast<float>(batch.tokens[t]);
+    return out;
+  }
+  Result<Matrix> hidden_states(const model::Batch& batch) override { return states(batch, 0.1F); }
+  Result<Matrix> finer_hidden_states(const model::Batch& batch) override {
+    return states(batch, -0.1F);
+  }
+  const model::ClassifierHead* head() const override { return &own; }
+  bool has_finer_weights() const override { return true; }
+  bool has_server() const override { return false; }
+  std::size_t parallel_batches() const override { return 1; }
+  const model::ModelBundle& bundle() const override { std::abort(); }
+  const TaskConfig& task() const override { std::abort(); }
+  model::Decoder decoder(std::size_t) override { std::abort(); }
+  TokenIds stop_tokens() const override { std::abort(); }
+  Result<model::LossReport> losses(const model::Batch&) override { std::abort(); }
+
+  model::ClassifierHead own{.output = {Matrix{2, 1}}};
+};
+
+TEST(HeadProbabilitiesTest, OnlyWindowsWithCloseCallsAreRepeated) {
+  RoundedEncoder encoder;
+  encoder.own.output.weight(0, 0) = 1;
+  WindowBatch packed;
+  for (const TokenIds& word : {TokenIds{9, 1}, TokenIds{1, 9}, TokenIds{3, 3}, TokenIds{1, 1}}) {
+    const auto cut =
+        std::make_shared<WordWindows>(WordWindows{word, {Word{{0, 1}, 0, 2}}, {{0, 1}}});
+    packed.windows.push_back({0, 0, cut, packed.batch.tokens.size()});
+    model::append_sequence(packed.batch, word, 0.0F);
+  }
+  const auto repeated = [&] {
+    const auto rows = head_probabilities(encoder, packed).value();
+    std::string marks;
+    for (std::size_t i = 0; i < rows.rows(); ++i) marks += rows(i, 0) < 0.5 ? 'x' : '.';
+    return marks;
+  };
+  EXPECT_EQ(repeated(), "..xx..xx");
+  encoder.own.pooling = model::ClassifierHead::Pooling::first_token;
+  EXPECT_EQ(repeated(), ".x.x");
 }
 
 TEST(BlindEncoderTest, TrafficIsAsForecastAndALieIsCaught) {

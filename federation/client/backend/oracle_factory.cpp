@@ -215,18 +215,20 @@ std::unique_ptr<HospitalOracle> make_rounded(const EncryptionConfig& encryption,
 }  // namespace
 
 Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption,
-                                              const model::Model& model, std::size_t threads) {
+                                              const model::Model& model, std::size_t threads,
+                                              const model::SequenceFrame& frame) {
   if (encryption.oracle == OracleKind::plain_fp32 || encryption.exact_channels == 0) {
     return model::ChannelResiduals{};
   }
-  return model::find_channel_residuals(model, encryption.exact_channels, threads);
+  return model::find_channel_residuals(model, encryption.exact_channels, threads, frame);
 }
 
 Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption,
                                               const model::ModelBundle& bundle,
                                               std::size_t threads) {
   if (bundle.packed || bundle.engine) return model::ChannelResiduals{};
-  if (!bundle.part) return residuals_for(encryption, bundle.model, threads);
+  if (!bundle.part)
+    return residuals_for(encryption, bundle.model, threads, model::frame_of(bundle.tokenizer));
   if (encryption.exact_channels == 0) return model::ChannelResiduals{};
   if (bundle.part->exact_channels == encryption.exact_channels) return bundle.part->residuals;
   return Error{Errc::mismatch, bundle.name + ": this hospital's part was made for " +

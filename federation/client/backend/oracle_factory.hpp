@@ -21,7 +21,8 @@ namespace hippocrypt::federation {
 /// weights are still there; empty for plain-fp32 and where `exact_channels` is 0. Errors: those of
 /// find_channel_residuals.
 Result<model::ChannelResiduals> residuals_for(const EncryptionConfig& encryption,
-                                              const model::Model& model, std::size_t threads);
+                                              const model::Model& model, std::size_t threads,
+                                              const model::SequenceFrame& frame = {});
 
 /// The same of a model as it was opened; a hospital's part has them with it, and a packed model
 /// needs none. Errors: also mismatch (a part that was made for another number of exact channels).
