@@ -20,9 +20,9 @@ struct DownloadedModel {
   std::uint64_t received_bytes = 0;  ///< The part that was not in the cache yet.
 };
 
-/// Fetches the configuration, the tokenizer and the safetensors of the main branch. Files that are
-/// cached and intact are kept. The snapshot appears only when all files are verified. Errors:
-/// unsupported (a model that this program cannot open), io, and those of HubClient,
+/// Fetches the configuration, the tokenizer and one copy of the weights of the main branch. Files
+/// that are cached and intact are kept. The snapshot appears only when all files are verified.
+/// Errors: unsupported (a model that this program cannot open), io, and those of HubClient,
 /// fetch_hub_listing and download_blob.
 Result<DownloadedModel> download_model(const std::string& name, ProgressListener& progress,
                                        const std::atomic<bool>& stop);

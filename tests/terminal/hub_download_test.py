@@ -102,6 +102,20 @@ class DownloadTest(ProgramTest):
         self.hub.alter = lambda request, reply: pages.get(request.path.split("/")[-1], reply)
         self.assertEqual(self.download()["files"][-3:], [INDEX, "a.safetensors", "b.safetensors"])
 
+    def test_an_encoder_comes_with_its_vocabulary_and_one_copy_of_its_weights(self) -> None:
+        del self.files[WEIGHTS], self.files["tokenizer.json"]
+        self.files |= {"vocab.txt": b"a", "pytorch_model.bin": b"b", "training_args.bin": b"c", "tf_model.h5": b"d"}
+        self.assertIn("has no tokenizer.json", self.refusal(*DOWNLOAD))  # A decoder needs one.
+        self.files["config.json"] = json.dumps({
+            "model_type": "bert", "vocab_size": 64, "hidden_size": 32, "num_hidden_layers": 1,
+            "num_attention_heads": 2, "intermediate_size": 64, "max_position_embeddings": 32}).encode()
+        self.assertEqual(self.download()["files"], ["config.json", "vocab.txt", "pytorch_model.bin"])
+        del self.files["vocab.txt"], self.files["pytorch_model.bin"]
+        others = {"vocab.json": b"e", "merges.txt": b"f",
+                  "pytorch_model.bin.index.json": b'{"weight_map": {"x": "a.bin"}}', "a.bin": b"g"}
+        self.files |= others
+        self.assertEqual(self.download()["files"], ["config.json", *others])
+
     def test_a_broken_connection_is_resumed(self) -> None:
         self.alter(WEIGHTS, lambda request, reply: replace(reply, cut_after=500 if request.first_byte < 1000 else None))
         self.download()
@@ -200,8 +214,8 @@ class DownloadTest(ProgramTest):
         self.assertIn("is gated", self.refusal(*DOWNLOAD))
 
     def test_what_cannot_be_opened_is_refused_before_its_weights(self) -> None:
-        self.files["config.json"] = b'{"model_type": "bert"}'
-        self.assertIn("bert", self.refusal(*DOWNLOAD))
+        self.files["config.json"] = b'{"model_type": "t5"}'
+        self.assertIn("t5", self.refusal(*DOWNLOAD))
         self.assertEqual(self.first_bytes(), [])
         self.files["model.gguf"] = self.files.pop(WEIGHTS)
         self.assertIn("has no model.safetensors", self.refusal(*DOWNLOAD))

@@ -11,61 +11,61 @@ namespace hippocrypt::model {
 namespace {
 
 /// The instructions have the names that Python's pickletools gives them.
-namespace pickle_op {
-enum : std::uint8_t {
-  mark = '(',
-  empty_tuple = ')',
-  stop = '.',
-  binfloat = 'G',
-  binint = 'J',
-  binint1 = 'K',
-  binint2 = 'M',
-  none = 'N',
-  binpersid = 'Q',
-  reduce = 'R',
-  binstring = 'T',
-  short_binstring = 'U',
-  binunicode = 'X',
-  empty_list = ']',
-  append = 'a',
-  build = 'b',
-  global = 'c',
-  appends = 'e',
-  binget = 'h',
-  long_binget = 'j',
-  binput = 'q',
-  long_binput = 'r',
-  setitem = 's',
-  tuple = 't',
-  setitems = 'u',
-  empty_dict = '}',
-  proto = 0x80,
-  tuple1 = 0x85,
-  tuple2 = 0x86,
-  tuple3 = 0x87,
-  newtrue = 0x88,
-  newfalse = 0x89,
-  long1 = 0x8A,
-  short_binunicode = 0x8C,
-  stack_global = 0x93,
-  memoize = 0x94,
-  frame = 0x95,
+struct PickleInstructions {
+  enum : std::uint8_t {
+    mark = '(',
+    empty_tuple = ')',
+    stop = '.',
+    binfloat = 'G',
+    binint = 'J',
+    binint1 = 'K',
+    binint2 = 'M',
+    none = 'N',
+    binpersid = 'Q',
+    reduce = 'R',
+    binstring = 'T',
+    short_binstring = 'U',
+    binunicode = 'X',
+    empty_list = ']',
+    append = 'a',
+    build = 'b',
+    global = 'c',
+    appends = 'e',
+    binget = 'h',
+    long_binget = 'j',
+    binput = 'q',
+    long_binput = 'r',
+    setitem = 's',
+    tuple = 't',
+    setitems = 'u',
+    empty_dict = '}',
+    proto = 0x80,
+    tuple1 = 0x85,
+    tuple2 = 0x86,
+    tuple3 = 0x87,
+    newtrue = 0x88,
+    newfalse = 0x89,
+    long1 = 0x8A,
+    short_binunicode = 0x8C,
+    stack_global = 0x93,
+    memoize = 0x94,
+    frame = 0x95,
+  };
+
+  /// Returns the size of the number that follows an instruction.
+  static std::size_t operand_bytes(std::uint8_t op) {
+    if (op == binfloat || op == frame) return 8;
+    if (op == binint || op == binstring || op == binunicode || op == long_binget ||
+        op == long_binput)
+      return 4;
+    if (op == binint2) return 2;
+    const bool has_byte = op == binint1 || op == short_binstring || op == short_binunicode ||
+                          op == binget || op == binput || op == proto || op == long1;
+    return has_byte ? 1 : 0;
+  }
 };
-}  // namespace pickle_op
 
-/// Returns the size of the number that follows an instruction.
-std::size_t operand_bytes(std::uint8_t op) {
-  using namespace pickle_op;
-  if (op == binfloat || op == frame) return 8;
-  if (op == binint || op == binstring || op == binunicode || op == long_binget || op == long_binput)
-    return 4;
-  if (op == binint2) return 2;
-  const bool has_byte = op == binint1 || op == short_binstring || op == short_binunicode ||
-                        op == binget || op == binput || op == proto || op == long1;
-  return has_byte ? 1 : 0;
-}
-
-class PickleReader {
+class PickleReader : PickleInstructions {
  public:
   PickleReader(ByteReader& reader, std::span<const std::string_view> allowed, PickleValues& values)
       : reader_{reader}, allowed_{allowed}, values_{values} {}
@@ -73,7 +73,7 @@ class PickleReader {
   Result<const PickleValue*> read() {
     for (std::size_t count = 0; count < max_pickle_instructions; ++count) {
       HIPPOCRYPT_TRY(const auto op, reader_.read<std::uint8_t>());
-      if (op == pickle_op::stop) {
+      if (op == stop) {
         HIPPOCRYPT_TRY(const Items result, pop(1));
         return result.front();
       }
@@ -99,7 +99,6 @@ class PickleReader {
 
   /// Handles the instructions that have an operand or make a plain value.
   Status read_plain(std::uint8_t op, std::uint64_t operand) {
-    using namespace pickle_op;
     switch (op) {
       case proto:
       case frame:
@@ -139,7 +138,6 @@ class PickleReader {
   }
 
   Status read_compound(std::uint8_t op) {
-    using namespace pickle_op;
     switch (op) {
       case mark:
         marks_.push_back(stack_.size());
@@ -211,9 +209,9 @@ class PickleReader {
 
   Status combine(std::uint8_t op) {
     // BUILD sets attributes, such as the versions of modules, which say nothing about tensors.
-    HIPPOCRYPT_TRY(const Items items, pop(op == pickle_op::build ? 1 : 2));
-    if (op == pickle_op::build) return {};
-    if (op == pickle_op::stack_global) return push_name(items[0]->text, items[1]->text);
+    HIPPOCRYPT_TRY(const Items items, pop(op == build ? 1 : 2));
+    if (op == build) return {};
+    if (op == stack_global) return push_name(items[0]->text, items[1]->text);
     if (items[0]->kind != Kind::name || items[1]->kind != Kind::sequence) return inconsistent();
     return push({.kind = Kind::call, .text = items[0]->text, .items = {items[1]}});
   }

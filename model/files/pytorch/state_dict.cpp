@@ -38,6 +38,8 @@ constexpr std::array<StorageType, 10> storage_types{{
     {"torch.BoolStorage", "BOOL", 1},
 }};
 
+Error no_dictionary() { return {Errc::unsupported, "it holds no dictionary of tensors"}; }
+
 /// Returns no arguments unless the value is a call of `name`.
 PickleItems call_arguments(const PickleValue& value, std::string_view name) {
   if (value.kind != PickleKind::call || value.text != name) return {};
@@ -127,16 +129,15 @@ Result<StateDict> read_state_dict(ByteReader& reader) {
   for (const StorageType& type : storage_types) names.push_back(type.name);
   PickleValues values;
   HIPPOCRYPT_TRY(const PickleValue* root, read_pickle(reader, names, values));
-  const Error no_dictionary{Errc::unsupported, "it holds no dictionary of tensors"};
   const bool is_ordered = root->kind == PickleKind::call && root->text == ordered_dict;
   const PickleItems items = PickleItems{root->items}.subspan(is_ordered ? 1 : 0);
   if ((!is_ordered && root->kind != PickleKind::dictionary) || items.size() % 2 != 0)
-    return no_dictionary;
+    return no_dictionary();
   StateDict out;
   // Python 2 passes the entries to OrderedDict as a list of pairs.
   for (const PickleValue* list : call_arguments(*root, ordered_dict)) {
     for (const PickleValue* pair : list->items) {
-      if (pair->items.size() != 2) return no_dictionary;
+      if (pair->items.size() != 2) return no_dictionary();
       HIPPOCRYPT_TRY_VOID(add_stored_tensor(*pair->items[0], *pair->items[1], out));
     }
   }
