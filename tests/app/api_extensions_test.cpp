@@ -109,7 +109,7 @@ class ApiExtensionsTest : public ApiRunTest {
       throw std::runtime_error{refusal(served.get())};
     EXPECT_TRUE(site.set("aggregator.port", listening.get()));
     RunOptions own;
-    own.allow_overlap = true;
+    own.first_use = true;
     own.note_sources = sources;
     own.metrics = {std::make_shared<LambdaMetric>(
         "own-count", [](Model&, auto) -> Result<double> { return 42.0; })};

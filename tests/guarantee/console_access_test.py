@@ -207,7 +207,7 @@ class AccountsTest(ConsoleTest):
         self.assertEqual(spending["hospitals"][0]["others"], ["ward"])
         self.train(second, allow_overlap=True)
         spent = {one["hospital"]: one["epsilon"] for one in self.ask("/api/accounts")["accounts"]}
-        self.assertAlmostEqual(8 - spent["other"], spending["hospitals"][0]["left"], places=3)
+        self.assertAlmostEqual(spent["other"], spending["hospitals"][0]["after"], places=3)
 
 
 if __name__ == "__main__":

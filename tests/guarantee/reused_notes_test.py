@@ -88,7 +88,8 @@ class PublicStartTest(ReusedNotesTest):
         self.provision()
         self.write_site(self.serve("aggregator")[0], notes="federation.csv")
         self.assertRegex(self.refusal("join", "site.toml", "--first-use"), "run warm.*--allow-overlap")
-        self.assertIn("`train --public` has learned", self.finish("join", "site.toml", "--first-use", "--allow-overlap"))
+        self.assertIn("`train --public` has learned",
+                      self.finish("join", "site.toml", "--first-use", "--allow-overlap"))
 
 
 class SplitTest(ReusedNotesTest):
