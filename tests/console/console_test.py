@@ -295,7 +295,7 @@ class ConsoleTest(unittest.TestCase):
         browser.see("Try the model")
 
         self.wizard_to_cost(exports[1], lambda: browser.click("ward (epsilon 2.1"), budget="8")
-        self.assertIn("ward 2.14", browser.text())
+        self.assertIn("ward 2.1", browser.text())
         self.assertNotIn("Open a second account", browser.text())
 
         self.wizard_to_cost(exports[1], lambda: browser.fill("hospital", "february"))

@@ -53,6 +53,8 @@ class TasksTest(unittest.TestCase):
         for name, value in (("rounds", str(rounds)), ("budget", "20"), ("patients", "100"), ("epsilon", "8")):
             self.browser.fill(name, value)
         self.browser.click("They identify nobody")
+        # The browser logs the refusal that led to this question.
+        self.assertEqual([one for one in self.browser.complaints() if "/api/drafts - " not in one], [])
 
     def start(self, name: str) -> None:
         self.browser.see("Memory")
