@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <optional>
 
 #include "base/text.hpp"
 #include "privacy/deidentify/normalize.hpp"
@@ -40,6 +41,16 @@ bool is_telling(const Token& token, Category category) {
   return category != Category::date && !token.is_word() && token.size() >= 4;
 }
 
+/// Returns the 96 of "96M", or of a "96-year-old" that a cue has given another category.
+std::optional<std::string> leading_age(const std::string& value, Category category) {
+  const std::size_t digits = value.find_first_not_of("0123456789");
+  const std::size_t unit = value.find_first_not_of("- ", digits);
+  const bool is_old = (digits == 2 && value[0] == '9') || (digits == 3 && value[0] == '1');
+  if (!is_old || unit == std::string::npos) return {};
+  if (category != Category::age && to_lower(value[unit]) != 'y') return {};
+  return value.substr(0, digits);
+}
+
 /// Returns whether a short number is a measurement or a part of another number: 96 %, 120/96.
 bool is_other_number(const Document& document, std::size_t at) {
   const std::vector<Token>& tokens = document.tokens();
@@ -51,7 +62,7 @@ bool is_other_number(const Document& document, std::size_t at) {
   if ((at > 0 && joins(at - 1)) || joins(at + 1)) return true;
   if (at + 1 < tokens.size() && !tokens[at + 1].starts_line) {
     const Token& next = tokens[at + 1];
-    if (next.word.starts_with('y')) return false;  // It counts years.
+    if (next.word.starts_with('y') || next.word == "in") return false;  // An age has these too.
     if (next.is_mark('%') || (next.is(word_unit) && next.size() > 1)) return true;
   }
   std::size_t reach = 1;
@@ -109,9 +120,7 @@ void Quotations::add(std::size_t source, Category category, std::string_view val
   const std::vector<Token>& tokens = document.tokens();
   const auto words = std::ranges::count_if(
       tokens, [](const Token& token) { return token.kind != TokenKind::mark; });
-  if (category == Category::age) {  // The 96 of 96yo is no token.
-    add_key(text.substr(0, text.find_first_not_of("0123456789")), {category, source});
-  }
+  if (const auto age = leading_age(text, category)) add_key(*age, {Category::age, source});
   for (std::size_t first = 0; first < tokens.size(); ++first) {
     if (first > 1 && values_.size() >= most_quoted_parts) return;
     std::ptrdiff_t count = 0;

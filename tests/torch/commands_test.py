@@ -37,7 +37,8 @@ class CommandsTest(TorchTest):
     def test_one_patient_moves_a_step_by_at_most_the_clip_norm(self) -> None:
         self.succeed("train", "study.toml", *TORCH)
         output, errors = self.start("audit", "study", "--quick").communicate()  # Other checks may fail by chance.
-        self.assertRegex(output, r"step sensitivity +PASS", errors)
+        for check in ("step", "patient", "note"):
+            self.assertRegex(output, rf"{check} sensitivity +PASS", errors)
         self.assertIn("is not installed", self.refusal("audit", "study", "--quick", HIPPOCRYPT_PYTHON="no-python"))
 
     def test_extract_and_classify(self) -> None:

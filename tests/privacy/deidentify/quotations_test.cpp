@@ -17,6 +17,7 @@ TEST(QuotationsTest, AnAnswerLosesWhatItsPromptLoses) {
   const std::array<const char*, 3> rows[] = {
       {"He is 96 years old.", R"({"a":["96"]})", R"({"a":["[AGE 90+]"]})"},
       {"A 96yo man.", R"({"a":96,"b":"\"96"})", R"({"a":"[AGE 90+]","b":"\"[AGE 90+]"})"},
+      {"Mr. Young is a 93-year-old man.", "93 in all", "[AGE 90+] in all"},
       {"MRN 44-82-13", "448213", "[MRN]"},
       {"MRN 448213", R"(["a\n448213"])", R"(["a\n[MRN]"])"},
       {"Call (555) 010-4477.", "It ends in 4477.", "It ends in [PHONE]."},
