@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Fine-tuned encoders extract and classify with their own heads. encoders/make_encoders.py wrote the models."""
 
+import itertools
 import json
 import random
 import shutil
@@ -37,8 +38,8 @@ class EncoderTest(ProgramTest):
         (self.folder / "notes.jsonl").write_text("".join(json.dumps(note) + "\n" for note in notes))
 
     def rows(self, command: str, model: Path | None, *flags: str) -> Rows:
-        output = self.succeed(command, "notes.jsonl", "--format=jsonl", *flags, *([f"--model={model}"] if model else []))
-        return [json.loads(line) for line in output.splitlines()]
+        table = self.succeed(command, "notes.jsonl", "--format=jsonl", *flags, *([f"--model={model}"] if model else []))
+        return [json.loads(line) for line in table.splitlines()]
 
     def changed(self, model: Path, rename: Callable[[str], str] = str, zero: tuple[str, ...] = (),
                 **keys: object) -> Path:
@@ -96,7 +97,7 @@ class EncoderTest(ProgramTest):
         self.assertEqual(mentions(self.rows("extract", model, "--window=9")), mentions(rows))
         windows = self.rows("classify", LABELS, "--per=window")
         self.assertEqual((windows[0]["begin"], windows[-1]["end"]), (0, len(LONG.rstrip())))
-        for before, after in zip(windows, windows[1:], strict=False):
+        for before, after in itertools.pairwise(windows):
             self.assertTrue(before["begin"] < after["begin"] < before["end"])
 
     def test_a_result_does_not_depend_on_the_other_notes(self) -> None:
@@ -122,9 +123,9 @@ class EncoderTest(ProgramTest):
                          r"accuracy +75\.0 \(.*\) +75\.0")
 
     def test_python_and_files_get_the_same_rows(self) -> None:
+        self.environment |= {"PYTHONPATH": str(SOURCE / "python"), "HIPPOCRYPT_PROGRAM": str(PROGRAM)}
         code = f"import hippocrypt; hippocrypt.extract('notes.jsonl', model={str(TAGS)!r}, output='facts.jsonl')"
-        subprocess.run([sys.executable, "-c", code], cwd=self.folder, check=True, capture_output=True,
-                       env=self.environment | {"PYTHONPATH": str(SOURCE / "python"), "HIPPOCRYPT_PROGRAM": str(PROGRAM)})
+        subprocess.run([sys.executable, "-c", code], cwd=self.folder, check=True, env=self.environment)
         self.assertEqual([json.loads(line) for line in (self.folder / "facts.jsonl").read_text().splitlines()],
                          self.rows("extract", TAGS))
 
