@@ -11,6 +11,7 @@
 #include "base/plain_name.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_settings.hpp"
+#include "model/files/open_weights.hpp"
 #include "net/provision/authority.hpp"
 
 namespace hippocrypt::app {
@@ -29,6 +30,7 @@ Result<std::string> checked_address(const std::string& text) {
 Result<federation::FederationConfig> fill_invitation(const Document& document,
                                                      Invitation& invitation) {
   HIPPOCRYPT_TRY(auto config, read_federation(document, federation::PartyRole::hospital));
+  HIPPOCRYPT_TRY_VOID(model::expect_decoder(config.model.path.string(), "be trained"));
   const auto& backend = config.encryption;
   if (invitation.server.empty() && backend.uses_server() && !backend.is_undecided()) {
     return Error{Errc::invalid_config,

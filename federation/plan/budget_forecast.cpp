@@ -142,6 +142,7 @@ Result<BudgetForecast> forecast_budget(const RunConfig& run, PrivacyUnit unit,
   out.delta_total = account.delta_total();
   out.budget = params.budget;
   out.steps = account.steps() - out.steps_before;
+  out.limits_waste = progress.repeats.has_value();
   out.at_most = worst_epsilon(out, account, progress.repeats);
   return out;
 }
@@ -167,8 +168,12 @@ Result<BudgetForecast> forecast_account(RunNotes& run_notes, std::size_t hospita
 std::string spending_sentence(const std::string& hospital, const BudgetForecast& forecast) {
   const std::string worst = privacy::epsilon_text(forecast.at_most);
   const std::string planned = privacy::epsilon_text(forecast.after.epsilon);
-  std::string text = fmt::format("{}: this run takes its epsilon from {} to {}", hospital,
-                                 privacy::epsilon_text(forecast.before.epsilon), worst);
+  std::string text = fmt::format("{}: this run takes its epsilon from {} to ", hospital,
+                                 privacy::epsilon_text(forecast.before.epsilon));
+  if (!forecast.limits_waste && std::isfinite(forecast.after.epsilon)) {
+    return text + planned + "; an earlier release began it, so every further crash may add a batch";
+  }
+  text += worst;
   if (worst != planned) text += fmt::format(" at most ({} if it goes as planned)", planned);
   if (forecast.is_replace_one) text += ", charged as replace_one";
   text += std::isinf(forecast.budget)

@@ -32,6 +32,7 @@ struct BudgetForecast {
   std::uint64_t steps = 0;          ///< that the run takes
   std::uint32_t rounds_wanted = 0;  ///< that the run still has to do
   bool is_replace_one = false;      ///< privacy.patients cuts, so the steps cost more
+  bool limits_waste = true;         ///< false for a run that an earlier release began
   std::uint32_t evaluations = 0, evaluations_wanted = 0;  ///< as `rounds` and `rounds_wanted`
 
   bool covers_first_round() const { return rounds > 0 || rounds_wanted == 0; }

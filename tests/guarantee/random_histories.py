@@ -27,7 +27,7 @@ from program import MODEL
 from reference_accountant import GRID, Row, charged_epsilon, worst_epsilon
 
 CAP = 30
-ROUNDS, STEPS = 4, 3
+STEPS = 3
 JOURNAL_HEADER = 80
 FORECAST = r"(\S+): this run takes its epsilon from [\d.]+ to (\d+\.\d+)"
 MODEL_FIGURE = r"(?:Epsilon|at most epsilon) (\d+\.\d+)"
@@ -45,6 +45,11 @@ class Run:
     new_patients: int
     kills: int
     reports_budget: bool
+
+    @property
+    def rounds(self) -> int:
+        """Gives a run with patience so many rounds that noise almost surely ends it early."""
+        return 10 if "patience" in self.evaluation else 4
 
     @property
     def hospitals(self) -> list[str]:
@@ -117,7 +122,7 @@ class History(ConsoleTest):
     def configure(self, run: Run) -> None:
         start = f'start = "{self.start_of(run)}"' if run.start == "adapter.start" else ""
         (self.folder / "federation.toml").write_text(
-            f'[run]\nname = "{run.name}"\nrounds = {ROUNDS}\nsteps_per_round = {STEPS}\n[model]\npath = "{MODEL}"\n'
+            f'[run]\nname = "{run.name}"\nrounds = {run.rounds}\nsteps_per_round = {STEPS}\n[model]\npath = "{MODEL}"\n'
             f'[adapter]\nmode = "lora"\nblocks = "last:1"\n{start}\n'
             "[training]\nmax_note_tokens = 16\nmax_patient_tokens = 16\n"
             f"[privacy]\npatients = {CAP}\nbudget = 30\n{run.privacy}\n[evaluation]\n{run.evaluation}\n"
@@ -184,7 +189,7 @@ class History(ConsoleTest):
         steps = [row for row in rows if row["run"].startswith(run.name) and row["mechanism"] != "evaluation_gaussian"]
         rounds = len({row["round"] for row in steps})
         SEEN.update({run.command: 1, run.start or "no start": 1, "wasted batches": len(steps) - rounds * STEPS,
-                     "early stops": int(0 < rounds < ROUNDS), "only evaluated": int(not steps),
+                     "early stops": int(0 < rounds < run.rounds), "only evaluated": int(not steps),
                      "above the cap": int(any(row["relation"] == "replace_one" for row in steps)),
                      "unreported budgets": int(run.command == "join" and not run.reports_budget)})
 

@@ -11,8 +11,8 @@ from front_end import FrontEndTest, Terminal
 from program import MODEL, SOURCE
 
 TOY_MODEL = "is a toy model"
-FORECAST = (r"st-anna: this run takes its epsilon from ([\d.]+) to ([\d.]+) at most \(([\d.]+) if it goes as planned\), "
-            r"so ([\d.]+) of .* left.*final")
+FORECAST = (r"st-anna: this run takes its epsilon from ([\d.]+) to ([\d.]+) at most "
+            r"\(([\d.]+) if it goes as planned\), so ([\d.]+) of .* left.*final")
 
 
 class SpendingTest(FrontEndTest):
