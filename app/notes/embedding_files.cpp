@@ -80,7 +80,7 @@ privacy::NoteTags release_tags(const EmbedOptions& flags, const federation::Note
     // Without an ID, only what is left of its text identifies an edited note.
     constexpr std::size_t beginning_bytes = 48;
     for (const notes::Note& note : read.notes)
-      add("beginning", notes::whole_text(note).substr(0, beginning_bytes));
+      add("beginning" + flags.hospital, notes::whole_text(note).substr(0, beginning_bytes));
   }
   tags.settle();
   return tags;

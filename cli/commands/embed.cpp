@@ -75,8 +75,9 @@ void add_embed(CLI::App& app, int& exit_code) {
       .add_flag("--forget-seed", flags.forget_seed,
                 "Do not store the seed: the next release has new noise and is charged again")
       ->excludes(seed_file);
-  command.add_option("--hospital", flags.hospital,
-                     "Hospital name to record in the ledger; default: the name of the note file");
+  command.add_option(
+      "--hospital", flags.hospital,
+      "Hospital whose patient IDs these are; by default, the ledger names the note file");
   command.add_flag("--json", flags.json, "Print the release's metadata.json");
   add_note_flags(command, flags.reading);
   command.footer(

@@ -81,7 +81,8 @@ Status check_budget(std::span<const LedgerRow> rows, const LedgerEntry& planned,
           "earlier releases that may include these notes have already spent {:.6g} and the budget "
           "is {:.6g}; "
           "use more noise or a larger budget, release only the notes of new patients from a file "
-          "of their own, or repeat the earlier release with its seed",
+          "of their own (with `embed --hospital NAME` if another source uses the same IDs), or "
+          "repeat the earlier release with its seed",
           after, planned.delta, spent, budget)};
 }
 
