@@ -17,10 +17,10 @@ inline constexpr std::size_t max_tokenizer_json_bytes = std::size_t{32} << 20;
 /// Reads the text of a tokenizer.json; `source` names it in errors. Merges may be "a b" or
 /// ["a", "b"]. With BPE, an added token is found in the text as given, whatever its "normalized"
 /// says, and is special also where it is a turn marker (is_turn_marker). Takes the text's size and
-/// at most 64 MiB. Errors: malformed, limit_exceeded (Tokenizer::create's limits, JSON too deep or
-/// with too many values, text longer than max_tokenizer_json_bytes), unsupported (another kind of
-/// model, normaliser, pre-tokenizer, decoder or post-processor, which it names; added tokens that
-/// must be whole words).
+/// at most 64 MiB, besides a PieceTrie. Errors: malformed, limit_exceeded (Tokenizer::create's
+/// limits, JSON too deep or with too many values, text longer than max_tokenizer_json_bytes),
+/// unsupported (another kind of model, normaliser, pre-tokenizer, decoder or post-processor, which
+/// it names; added tokens that must be whole words).
 Result<Tokenizer> parse_tokenizer_json(std::string_view text, const std::string& source);
 
 /// The same before Tokenizer::create checks it, for readers that add to it.

@@ -18,9 +18,9 @@ import unicodedata
 from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 from tokenizers import Tokenizer
+from transformers import AutoTokenizer
 
 PHRASES = ["The patient", "fever", "FEVER", "120/80", "0000000", "....", "'s", " ", " ", "  ", "\r\n", "\t", "naïve",
            "İ", "ΟΔΟΣ", "e\u0301", "\u0323", "\u0307", "ﬁ", "½", "㎎", "中", "한", "\u1112\u1161", "\u11ab", "\u11a7",
@@ -28,7 +28,7 @@ PHRASES = ["The patient", "fever", "FEVER", "120/80", "0000000", "....", "'s", "
            "<mask>", "<unk>", "x" * 50]
 
 
-def strings_in(value: Any) -> Iterator[str]:
+def strings_in(value: object) -> Iterator[str]:
     if isinstance(value, str):
         yield value
     elif isinstance(value, dict | list):
@@ -66,7 +66,6 @@ class Reference:
         if (folder / "tokenizer.json").exists():
             file = json.loads((folder / "tokenizer.json").read_bytes())
         else:
-            from transformers import AutoTokenizer
             file = json.loads(AutoTokenizer.from_pretrained(folder).backend_tokenizer.to_str())
         if isinstance(pieces := file["model"]["vocab"], list):
             for token in file["added_tokens"]:

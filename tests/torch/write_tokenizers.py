@@ -34,14 +34,14 @@ def character_map(rules: dict[str, str]) -> bytes:
     return struct.pack(f"<{len(units) + 1}I", 4 * len(units), *units) + texts
 
 
-def save(name: str, tokenizer: Any, **components: Any) -> None:
+def save(name: str, tokenizer: Tokenizer, **components: object) -> None:
     for key, component in components.items():
         setattr(tokenizer, key, component)
     (OUT / name).mkdir()
     tokenizer.save(str(OUT / name / "tokenizer.json"))
 
 
-def save_bare(name: str, tokenizer: Any, **files: dict[str, Any]) -> None:
+def save_bare(name: str, tokenizer: Tokenizer, **files: dict[str, Any]) -> None:
     (OUT / name).mkdir()
     tokenizer.model.save(str(OUT / name))
     for file, content in files.items():
