@@ -82,6 +82,18 @@ class ForecastTest(SpendingTest):
         self.assertIn("seeded", self.succeed("simulate", "federation.toml", "--set", "privacy.ledger=run"))
 
 
+class CapRuleTest(SpendingTest):
+    def test_a_hospital_refuses_to_spend_more_than_the_aggregator_states(self) -> None:
+        self.write_notes("notes.csv", patients=120)
+        noise = re.findall(r"noise_multiplier\D+([\d.]+)", self.succeed("plan", "federation.toml", "--no-calibration"))
+        self.provision()
+        self.write_site(self.serve("aggregator")[0])
+        self.write_config("federation.toml", {"st-anna": "notes.csv"}, f"noise_multiplier = {noise[0]}")
+        self.assertIn("more than the aggregator states", self.refusal("join", "site.toml", "--first-use"))
+        self.write_config("federation.toml", {"st-anna": "notes.csv"})
+        self.assertIn("its epsilon from 0.0000", self.finish("join", "site.toml", "--first-use"))
+
+
 class ToyModelTest(SpendingTest):
     def test_anything_but_yes_stops_before_anything_is_charged(self) -> None:
         self.provision()
