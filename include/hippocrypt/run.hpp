@@ -18,7 +18,7 @@ namespace hippocrypt {
 struct HospitalResult {
   std::string name;
   double loss_before = events::unknown, loss_after = events::unknown;  ///< on held-out notes
-  double epsilon = 0;  ///< spent, including earlier runs on the same privacy account
+  double epsilon = 0;  ///< spent on its account, with earlier runs; unknown at an aggregator
   double budget = 0;   ///< may be infinite
   std::uint64_t steps = 0;
   std::string failure;  ///< empty unless the hospital failed

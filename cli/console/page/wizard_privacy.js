@@ -93,7 +93,7 @@ function effect({ plan, curve, claim }) {
   return [element("p", {}, claim),
     plan.budgets_suffice ? null : element("p", { class: "error" }, "The remaining budget does not cover this run. Lower its epsilon, or raise the budget."),
     plan.advice ? adviceView(plan.advice) : null,
-    facts([["Epsilon at the end", end.end.epsilon_text], ["Budget", end.budget ?? "unlimited"], ["Noise multiplier, at least", noise ? Number(noise.value).toPrecision(3) : null]]),
+    facts([["Epsilon at the end, without crashes", end.end.epsilon_text], ["Budget", end.budget ?? "unlimited"], ["Noise multiplier, at least", noise ? Number(noise.value).toPrecision(3) : null]]),
     ...warnings, fold("Epsilon after each round", picture(curve),
       element("p", { class: "soft" }, "The curve shows this run alone, at a hospital that does not exceed the number of patients."))];
 }
