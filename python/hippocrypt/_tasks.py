@@ -47,7 +47,8 @@ def evaluate(task: str, notes: Notes | None = None, *, adapter: str | Path | Run
              **flags: object) -> dict[str, Any]:
     """Returns the measures of "classification" or "extraction" on notes whose answers are known.
 
-    Without `notes`, `adapter` must be a Run or the name of one, whose held-out patients are scored. The rest is as for classify().
+    Without `notes`, `adapter` must be a Run or the name of one, whose held-out patients are scored.
+    The rest is as for classify().
     """
     if notes is None and isinstance(adapter, (str, Path)) and (Path(adapter) / "run.json").is_file():
         adapter = Run(adapter, runs)
