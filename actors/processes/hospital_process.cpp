@@ -153,7 +153,7 @@ Result<Welcome> wait_for_welcome(const Own& own, Participation& participation) {
 /// check_welcome and ledger_status, mismatch (the aggregator holds another run by now), and why the
 /// hospital could not begin or go on.
 Status take_part(const Own& own, const Welcome& first, Participation& participation,
-                 RunObserver& observer) {
+                 RunObserver& observer, const RunResult& result) {
   Status outcome;
   std::optional<Error> cause;
   bool is_spent = false;
@@ -177,6 +177,8 @@ Status take_part(const Own& own, const Welcome& first, Participation& participat
       } else {
         is_spent = is_spent_after(heard, is_spent);
         observer.hear(heard);
+        if (std::holds_alternative<federation::RunOrigin>(heard))
+          outcome = federation::check_received_origin(result.record, result.run_folder);
       }
     });
   }
@@ -254,7 +256,7 @@ Status hold_run(const Own& own, const Welcome& welcome, Participation& participa
                 RunObserver& observer, RunResult& result) {
   HIPPOCRYPT_TRY(const auto secure, secure_part(own, welcome));
   HIPPOCRYPT_TRY_VOID(participation.start_hospital(result, secure));
-  HIPPOCRYPT_TRY_VOID(take_part(own, welcome, participation, observer));
+  HIPPOCRYPT_TRY_VOID(take_part(own, welcome, participation, observer, result));
   if (own.options.config.evaluation.is_enabled()) participation.leave_witness();
   return conclude(own, participation, observer, result);
 }

@@ -118,8 +118,19 @@ std::string caveat_lines(const std::vector<HospitalBudget>& budgets) {
   return text;
 }
 
+std::string early_stop_lines(const federation::RunRecord& record,
+                             const std::filesystem::path& folder) {
+  if (record.status != federation::RunStatus::finished || record.rounds >= record.rounds_planned)
+    return {};
+  const auto history = federation::read_statement(folder / "adapter");
+  if (!history || history->lacks_noise()) return {};
+  return fmt::format("\n{}\n{}\n", privacy::clause("stopped_early").sentence(),
+                     without_controls(headline(state_model(*history))));
+}
+
 std::string verdict_lines(const StoredResult& result) {
   std::string shared = result.evaluation ? result_lines(*result.evaluation, result.folder) : "";
+  shared.insert(0, early_stop_lines(result.record, result.folder));
   if (!result.verdict) return shared;
   std::string text = "\n";
   if (!result.verdict->evaluation.empty()) {

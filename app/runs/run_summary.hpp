@@ -40,4 +40,8 @@ std::string verdict_lines(const StoredResult& result);
 /// Returns the word as a shell takes it.
 std::string shell_word(const std::string& word);
 
+/// Returns the model's figure after an early stop, where the ledgers' are too small; else nothing.
+std::string early_stop_lines(const federation::RunRecord& record,
+                             const std::filesystem::path& folder);
+
 }  // namespace hippocrypt::app

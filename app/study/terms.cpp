@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 
 #include "app/common/json_output.hpp"
 #include "app/common/quantities.hpp"
 #include "app/common/text_wrap.hpp"
 #include "app/config/suggest.hpp"
+#include "federation/adapter/adapter_output.hpp"
 #include "federation/adapter/planned_bound.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "federation/plan/budget_forecast.hpp"
@@ -34,17 +34,32 @@ std::string spending_words(const federation::FederationConfig& config, const std
   const privacy::RunBound bound = federation::planned_bound(config);
   const bool has_account = config.privacy.ledger == federation::LedgerPlace::dataset;
   return fmt::format(
-      "This run takes epsilon from {} to {} at most, {}. By its settings, it costs no hospital "
-      "more than {}. {}",
+      "This run takes epsilon from {} to {} at most, {}. {}",
       epsilon_text(forecast->before.epsilon), epsilon_text(forecast->at_most),
       privacy::claim_terms(delta_text(forecast->delta_total + bound.overflow_delta),
                            to_string(config.privacy.unit)),
-      epsilon_text(bound.is_valid() ? privacy::bound_epsilon({&bound, 1}, bound.delta) : HUGE_VAL),
       has_account
           ? fmt::format(
                 "Spent epsilon never comes back. The limit for all runs on these patients is {}.",
                 budget_text(forecast->budget))
           : "No privacy account is charged, so nothing limits further runs.");
+}
+
+/// States the model that the run will make of the start that the settings name.
+std::string model_terms(const federation::FederationConfig& config) {
+  auto history = federation::read_model_statement(config.model.path);
+  auto own = config.adapter.start.empty() ? Result<privacy::ModelHistory>{privacy::ModelHistory{}}
+                                          : federation::read_statement(config.adapter.start);
+  if (!history || !own) return term("The model:", privacy::clause("unknown_origin").sentence());
+  own->add(federation::concluded_run(federation::planned_run(config, config.run.name, {})));
+  history->append(*own);
+  const privacy::Statement statement = state_model(*history);
+  std::string text = term("The model:",
+                          "If the aggregator continues an earlier adapter, its runs count too. "
+                          "Otherwise the statement will read: " +
+                              headline(statement));
+  for (const auto& one : statement.reservations) text += term("", one.sentence());
+  return text;
 }
 
 /// Lists what is already known to weaken the hospital's figure, and the scope of every statement.
@@ -109,6 +124,7 @@ std::string terms_text(const Proposal& proposal) {
                        "model's weights. It gets no notes, keys or adapters.");
   }
   text += term("You spend:", spending_words(config, proposal.party.name));
+  text += model_terms(config);
   text += term("What leaves:", aggregator_words(proposal));
   if (config.evaluation.is_enabled()) text += term("", evaluation_words(config));
   if (config.encryption.uses_server())

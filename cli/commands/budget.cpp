@@ -16,6 +16,7 @@
 #include "app/report/reported_view.hpp"
 #include "app/runs/forward_accounts.hpp"
 #include "app/runs/run_budgets.hpp"
+#include "app/runs/run_summary.hpp"
 #include "cli/commands/budget.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
@@ -186,7 +187,9 @@ Status show_budget(const BudgetFlags& flags) {
     HIPPOCRYPT_TRY(const auto history, federation::history_of_run(record, folder));
     view.model = state_model(history);
   }
-  return show_view(view, flags);
+  HIPPOCRYPT_TRY_VOID(show_view(view, flags));
+  if (!flags.json && !flags.statement) std::cout << early_stop_lines(record, folder);
+  return {};
 }
 
 void add_flags(CLI::App& command, BudgetFlags& flags) {

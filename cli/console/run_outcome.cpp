@@ -17,6 +17,18 @@ Json study_result_in(const std::filesystem::path& adapter) {
           {"after", field_in(field_in(evaluation, "after"), "value")}};
 }
 
+/// The planned epsilon of an earlier release is no bound, so a ledger's may be larger.
+Json epsilon_of_own_run(const Json& statement, const std::string& name) {
+  Json runs = field_in(statement, "evaluations");
+  if (runs.empty() || text_in(runs.back(), "run") != name) runs = field_in(statement, "runs");
+  if (runs.empty()) return nullptr;
+  Json epsilon = field_in(runs.back(), "planned_epsilon");
+  if (runs.back().contains("bound")) return epsilon;
+  for (const Json& hospital : field_in(runs.back(), "hospitals"))
+    epsilon = std::max(epsilon, field_in(hospital, "epsilon"));
+  return epsilon;
+}
+
 }  // namespace
 
 std::string task_of_run(const std::filesystem::path& folder) {
@@ -26,13 +38,13 @@ std::string task_of_run(const std::filesystem::path& folder) {
 Json run_outcome(const std::filesystem::path& folder) {
   const auto verdict = app::load_verdict(folder);
   const Json statement = stored_json(folder / "adapter/privacy_statement.json");
-  const Json runs = field_in(statement, "runs");
+
   return {
       {"task", task_of_run(folder)},
       {"result", verdict && *verdict ? app::verdict_json(**verdict) : Json{}},
       {"study_result", study_result_in(folder / "adapter")},
       {"has_result_page", is_there(folder / "adapter/result.html")},
-      {"planned_epsilon", runs.empty() ? Json{} : field_in(runs.back(), "planned_epsilon")},
+      {"planned_epsilon", epsilon_of_own_run(statement, folder.filename().string())},
       {"model_epsilon", statement.contains("headline") ? field_in(statement, "epsilon") : Json{}},
       {"privacy_headline", text_in(statement, "headline")},
       {"privacy_warnings", texts_in(statement, "warnings")}};

@@ -126,6 +126,7 @@ Status write_run_plan(const AdapterStatement& plan, const std::filesystem::path&
 }
 
 std::optional<AdapterStatement> read_run_plan(const std::filesystem::path& run_folder) {
+  if (run_folder.empty()) return std::nullopt;
   auto plan = read_statement_file(run_folder / run_plan_file, {});
   if (!plan || plan->runs.empty()) return std::nullopt;
   return std::move(*plan);

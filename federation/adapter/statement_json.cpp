@@ -46,6 +46,7 @@ void run_bound_fields(const Field& field, Bound& bound) {
 constexpr std::array stated_hospital_marks{
     std::pair{"accounts_overlap", &privacy::StatedHospital::accounts_overlap},
     std::pair{"notes_declared_public", &privacy::StatedHospital::notes_declared_public},
+    std::pair{"starts_from_notes", &privacy::StatedHospital::starts_from_notes},
     std::pair{"local", &privacy::StatedHospital::is_local}};
 
 nlohmann::ordered_json stated_runs_json(const std::vector<privacy::StatedRun>& runs) {

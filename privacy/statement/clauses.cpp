@@ -17,7 +17,7 @@ const Clauses& covered() {
   static const Clauses all{
       {"released_results",
        "the trained model, the updates and noisy scores that hospitals send, and whatever is "
-       "computed from them alone, even if the aggregator is dishonest"}};
+       "computed from them alone"}};
   return all;
 }
 

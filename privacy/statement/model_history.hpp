@@ -27,6 +27,7 @@ struct StatedHospital {
   bool notes_declared_public = false;
   /// The other parties do not know these figures, so they enter no page and no model's epsilon.
   bool is_local = false;
+  bool starts_from_notes = false;  ///< the run descends from a public run on its notes
 
   bool operator==(const StatedHospital&) const = default;
 };

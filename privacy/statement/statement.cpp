@@ -53,7 +53,6 @@ PrivacyLoss loss_of(const StatedRuns& runs) {
                     *run.bound);
       continue;
     }
-    if (std::ranges::any_of(run.hospitals, [](const auto& one) { return !one.epsilon; })) return {};
     if (i + 1 < runs.size() && is_counted_by(run, *runs[i + 1])) continue;
     double own_epsilon = run.planned_epsilon.value_or(0), own_delta = run.delta;
     raise_to_ledgers(run, own_epsilon, own_delta);
@@ -97,11 +96,14 @@ void add_reservations(const StatedRun& run, bool has_noise, Clauses& found) {
   add("notes_declared_public", &StatedHospital::notes_declared_public);
 }
 
-/// Returns whether a public run of the history may have trained on notes that were charged.
-bool may_start_from_notes(const ModelHistory& history) {
-  return !history.public_runs.empty() && std::ranges::any_of(history.runs, [](const auto& run) {
-    return std::ranges::any_of(run.hospitals, &StatedHospital::notes_declared_public);
-  });
+/// Returns whether loss_of holds for this hospital's part in the run.
+bool is_bounded_at(const StatedRun& run, const StatedHospital& hospital) {
+  return (run.bound || hospital.epsilon) && !hospital.no_noise && !hospital.starts_from_notes;
+}
+
+bool is_bounded_everywhere(const StatedRun* run) {
+  return std::ranges::all_of(run->hospitals,
+                             [run](const auto& one) { return is_bounded_at(*run, one); });
 }
 
 }  // namespace
@@ -125,7 +127,7 @@ Statement state_model(const ModelHistory& history) {
   const StatedRuns runs = history.charged();
   const std::string unit = common_unit(runs);
   const bool is_bounded = !unit.empty() && !history.has_unknown_origin && !history.lacks_noise() &&
-                          !may_start_from_notes(history);
+                          std::ranges::all_of(runs, is_bounded_everywhere);
   Statement statement{is_bounded ? loss_of(runs) : PrivacyLoss{}};
   statement.unit = unit;
   statement.reservations = reservations_of(history);
@@ -149,7 +151,7 @@ std::map<std::string, PrivacyLoss> losses_by_hospital(const ModelHistory& histor
   for (const StatedRun* run : history.charged()) {
     for (const StatedHospital& hospital : run->hospitals) {
       runs_of[hospital.name].push_back(run);
-      if (hospital.no_noise) losses[hospital.name] = {};
+      if (!is_bounded_at(*run, hospital)) losses[hospital.name] = {};
     }
   }
   std::map<StatedRuns, PrivacyLoss> known;

@@ -61,7 +61,7 @@ std::string headline(const Statement& statement) {
       "Epsilon {} at delta {} for each {} bounds the model as a whole, with all runs that it "
       "descends from.{}",
       epsilon_text(*statement.epsilon), delta_text(statement.delta), statement.unit,
-      is_confirmed ? "" : " This is not confirmed, because of the reservations below.");
+      is_confirmed ? "" : " This is not confirmed, because of its reservations.");
 }
 
 Passage model_passage(const Statement& statement, const ModelHistory& history) {
@@ -102,7 +102,13 @@ Passage lay_passage(const PrivacyLoss& model, const PrivacyLoss& account, std::s
       "All training on the hospital's record has used epsilon {}, and its budget is {}. Deleting a "
       "model gives none of it back.",
       epsilon_text(account.epsilon.value_or(HUGE_VAL)), budget);
-  if (!model.epsilon) return {"No guarantee for the model", {odds_sentences(model, unit), spent}};
+  if (!model.epsilon) {
+    return {"No guarantee for the model as a whole",
+            {account.epsilon ? "For the reasons above, this statement vouches only for the "
+                               "training on the hospital's record."
+                             : odds_sentences(model, unit),
+             spent}};
+  }
   return {"How patients are protected",
           {fmt::format(
                "The influence of each {} on the model was limited, and random noise was added "

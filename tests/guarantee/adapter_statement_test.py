@@ -36,7 +36,7 @@ class AdapterStatementTest(FrontEndTest):
         first = self.run_study("simulate", "first", NOISE)
         self.assertEqual((first["status"], first["unit"], first["warnings"]), ("private", "patient", []))
         self.assertEqual([one["name"] for one in first["hospitals"]], ["a", "b"])
-        self.assertTrue(1 <= first["epsilon"] / self.spent("first") < 2, "it includes batches that crashes may waste")
+        self.assertTrue(1 <= first["epsilon"] / self.spent("first") < 2, "it allows for crashes")
         self.assertAlmostEqual(first["epsilon"], first["runs"][0]["planned_epsilon"], places=3)
         self.assertTrue(1e-5 <= first["delta"] < 1.02e-5)
         for view in (self.succeed("budget", "first", "--statement"), self.succeed("report", "first", "-o", "-"),
@@ -46,13 +46,13 @@ class AdapterStatementTest(FrontEndTest):
                 self.assertIn(part, view)
         second = self.run_study("simulate", "second", NOISE, "--continue", "first")
         self.assertEqual([run["run"] for run in second["runs"]], ["first", "second"])
-        self.assertTrue(1 <= second["epsilon"] / self.spent("second") < 2, "it includes batches that crashes may waste")
+        self.assertTrue(1 <= second["epsilon"] / self.spent("second") < 2, "it allows for crashes")
 
     def test_above_the_cap_it_has_the_figure_for_replacing_a_patient(self) -> None:
         self.write_notes("a.csv", patients=80)
         statement = self.run_study("train", "study", NOISE)
         self.assertEqual(statement["relation"], "replace_one")
-        self.assertTrue(1 <= statement["epsilon"] / self.spent("study") < 2, "it includes batches that crashes may waste")
+        self.assertTrue(1 <= statement["epsilon"] / self.spent("study") < 2, "it allows for crashes")
         self.assertEqual(statement["epsilon"], statement["runs"][0]["planned_epsilon"])
 
     def test_ledgers_that_do_not_know_each_other_are_composed(self) -> None:
@@ -108,10 +108,19 @@ class AdapterStatementTest(FrontEndTest):
         self.succeed("merge", "--model", "base", "--adapter", "runs/study/adapter", "--out", "merged")
         self.assertEqual(self.statement("merged")["runs"][0], self.statement("base")["runs"][0])
         stated = self.statement("runs/study/adapter")
-        self.assertAlmostEqual(self.statement("merged")["epsilon"], self.statement("base")["epsilon"] + stated["epsilon"])
+        self.assertAlmostEqual(self.statement("merged")["epsilon"],
+                               self.statement("base")["epsilon"] + stated["epsilon"])
         stated["runs"][0]["bound"]["sampling_rate"] = 7
         (self.folder / "runs/study/adapter" / FILE).write_text(json.dumps(stated))
         self.assertIn("damaged", self.refusal("budget", "study", "--statement"))
+
+    def test_a_hospital_refuses_a_start_that_learned_its_notes_as_public(self) -> None:
+        self.write_config("federation.toml", {"st-anna": "a.csv"}, NOISE)
+        self.succeed("train", "federation.toml", "--public", "--set", "run.name=warm")
+        self.provision()
+        port, _ = self.serve("aggregator", "--from-adapter", str(self.folder / "runs/warm"))
+        self.write_site(port, notes="a.csv")
+        self.assertIn("another start", self.refusal("join", "site.toml", "--first-use", "--allow-overlap"))
 
     def test_the_parties_of_a_federation_have_a_figure_for_all_runs(self) -> None:
         self.write_config("federation.toml", {"st-anna": "a.csv"}, NOISE)

@@ -1,8 +1,8 @@
 """What must stay in the hospital is private and marked, and what may leave holds nothing of a patient."""
 
 import json
-import os
 import math
+import os
 import re
 import shutil
 import unittest

@@ -83,7 +83,7 @@ class StartAdapter(FrontEndTest):
         self.succeed("train", "study.toml", "--set", "adapter.start=public")
         self.train_public("--set", "run.seed=2")
         error = self.refusal("train", "--resume", "study", "--set", "adapter.start=public-2")
-        self.assertIn("adapter.start (its weights) is", error)
+        self.assertIn('adapter.start is "public-2", but was "public"', error)
         shutil.rmtree(self.folder / "runs/public")
         checkpoint = max((self.folder / "runs/study/checkpoints").glob("*.ckpt"))
         self.succeed("adapter", "export", "--adapter", checkpoint, "--peft", "exported")

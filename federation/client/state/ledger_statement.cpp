@@ -46,6 +46,16 @@ bool trains_alone(const std::filesystem::path& run_folder) {
   return is_there(run_folder / "checkpoints");
 }
 
+/// Returns whether the run descends from a public run that learned a ledger's notes.
+bool starts_from_notes(const privacy::KnownOverlaps& overlaps,
+                       const std::filesystem::path& run_folder) {
+  if (overlaps.public_runs.empty()) return false;
+  AdapterStatement start = read_run_plan(run_folder).value_or(AdapterStatement{});
+  if (const auto origin = read_origin(run_folder)) start.append(*origin);
+  return std::ranges::find_first_of(start.public_runs, overlaps.public_runs) !=
+         start.public_runs.end();
+}
+
 /// Only a record that `is_current` shows that a hospital without a ledger has taken no step. That
 /// of a killed run says 0 steps, too.
 StatedRun with_ledgers(StatedRun run, const RunRecord& record,
@@ -70,6 +80,7 @@ StatedRun with_ledgers(StatedRun run, const RunRecord& record,
     const privacy::KnownOverlaps overlaps = privacy::known_overlaps_of_ledger(path);
     hospital.accounts_overlap = !overlaps.accounts.empty();
     hospital.notes_declared_public = !overlaps.public_runs.empty();
+    hospital.starts_from_notes = starts_from_notes(overlaps, run_folder);
     hospital.is_local = has_remote_hospitals;
   }
   return concluded_run(std::move(run));
@@ -95,6 +106,16 @@ StatedRun run_in_ledgers(const FederationConfig& config, const RunRecord& record
         bypassed_account(config, index).has_value();
   }
   return run;
+}
+
+Status check_received_origin(const RunRecord& record, const std::filesystem::path& run_folder) {
+  const std::filesystem::path account = record.hospitals.front().ledger;
+  if (!account.is_absolute() ||
+      !starts_from_notes(privacy::known_overlaps_of_ledger(account), run_folder))
+    return {};
+  return Error{Errc::mismatch,
+               "the aggregator starts from a run that learned this hospital's notes with --public, "
+               "so the model would not protect them; ask the coordinator for another start"};
 }
 
 Result<AdapterStatement> history_of_run(const RunRecord& record,

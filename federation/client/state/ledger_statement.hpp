@@ -16,6 +16,10 @@ StatedRun run_in_ledgers(const RunRecord& record, const std::filesystem::path& r
 StatedRun run_in_ledgers(const FederationConfig& config, const RunRecord& record,
                          const std::filesystem::path& run_folder);
 
+/// Refuses a joined run whose start learned the account's notes without noise, since the
+/// aggregator's statement could not say so. Errors: mismatch.
+Status check_received_origin(const RunRecord& record, const std::filesystem::path& run_folder);
+
 /// Returns the history of the run's adapter, or of the one that an unfinished run will make.
 /// Errors: those of read_statement.
 Result<AdapterStatement> history_of_run(const RunRecord& record,

@@ -80,6 +80,11 @@ TEST(StatementTest, RunsOfEarlierReleasesAddUpUnlessOneAccountCountsBoth) {
   EXPECT_EQ(epsilon_of({released_run("a", 8, 3, 0), released_run("a", 3, 4, 10)}), 12)
       << "the first run stopped early";
   EXPECT_EQ(epsilon_of({released_run("a", 3, 3, 0), ten_steps_at("a")}), 3 + cost_of(10));
+  StatedRun joined = released_run("a", 3, 3, 0);
+  joined.hospitals.push_back({"b"});
+  const auto losses = losses_by_hospital({{joined}, true}, {});
+  EXPECT_EQ(losses.at("a").epsilon, 3);
+  EXPECT_FALSE(losses.at("b").epsilon);
 }
 
 TEST(StatementTest, AMissingFigureHasItsReason) {
@@ -95,6 +100,9 @@ TEST(StatementTest, AMissingFigureHasItsReason) {
   exact.noise_multiplier = 0;
   unbounded.bound.reset();
   exposed.hospitals[0].notes_declared_public = true;
+  EXPECT_TRUE(state_model({{exposed}, false, {"on-other-notes"}}).epsilon);
+  exposed.hospitals[0].starts_from_notes = true;
+  EXPECT_FALSE(losses_by_hospital({{exposed}}, {}).at("a").epsilon);
   expect_none({{run}, true}, "unknown_origin");
   expect_none({{by_note, run}}, "mixed_units");
   expect_none({{exact, run}}, "no_noise");
