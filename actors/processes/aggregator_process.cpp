@@ -19,6 +19,7 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/adapter/adapter_record.hpp"
+#include "federation/adapter/cap_rule.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/site_messages.hpp"
@@ -95,9 +96,9 @@ class Aggregation {
     HIPPOCRYPT_TRY(std::shared_ptr<federation::LedgerWitnesses> witnesses,
                    federation::LedgerWitnesses::open(options.runs));
     HIPPOCRYPT_TRY(const Bytes origin, federation::origin_document(result.run_folder));
-    ingress_ = std::make_shared<HospitalIngress>(
-        HospitalIngress::Parts{system_, aggregator_, frame_of(welcome), observer_,
-                               std::move(witnesses), frame_of(federation::RunOrigin{origin})});
+    ingress_ = std::make_shared<HospitalIngress>(HospitalIngress::Parts{
+        system_, aggregator_, frame_of(welcome), observer_, std::move(witnesses),
+        frame_of(federation::RunOrigin{federation::with_cap_rule(origin, options.config)})});
     status_.emplace(result, options.offered_settings);
     publish_status();
     files_changed_ = certificate_times(options);

@@ -14,6 +14,7 @@
 #include "base/phase_timer.hpp"
 #include "base/plain_name.hpp"
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/adapter/cap_rule.hpp"
 #include "federation/client/state/ledger_statement.hpp"
 #include "federation/client/state/own_account.hpp"
 #include "federation/common/round_messages.hpp"
@@ -175,6 +176,9 @@ Status take_part(const Own& own, const Welcome& first, Participation& participat
         cause = *error;  // the aggregator is yet to hear that
         if (participation.is_shut_out()) outcome = *error;
       } else {
+        const auto* origin = std::get_if<federation::RunOrigin>(&heard);
+        if (origin != nullptr && own.options.is_capped == true)
+          outcome = federation::check_cap_rule(origin->document, own.options.config);
         is_spent = is_spent_after(heard, is_spent);
         observer.hear(heard);
         if (std::holds_alternative<federation::RunOrigin>(heard))
