@@ -12,6 +12,14 @@ struct Avx2Pairs {
                  : "+v"(sums), "=&v"(pairs)
                  : "v"(weights), "v"(x));
   }
+  /// Does that for two vectors. Zen 3 fills its ports better if the two products are neighbours.
+  static void add_pairs(Words* sums, Words weights, const Words (&x)[2]) {
+    Words pairs;
+    asm volatile(
+        "vpmaddubsw %4, %3, %2\n\tvpmaddubsw %5, %3, %3\n\tvpaddw %2, %0, %0\n\tvpaddw %3, %1, %1"
+        : "+v"(sums[0]), "+v"(sums[1]), "=&v"(pairs), "+&v"(weights)
+        : "v"(x[0]), "v"(x[1]));
+  }
   static Words widen(Words sums) {
     return reinterpret_cast<Words>(
         _mm256_madd_epi16(reinterpret_cast<__m256i>(sums), _mm256_set1_epi16(1)));

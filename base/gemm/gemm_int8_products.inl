@@ -64,6 +64,7 @@ template <class Isa, std::size_t rows, std::size_t vectors>
   for (std::size_t span = 0; span < tile_side / run_span; ++span, weights += run_span) {
     const std::int8_t* values = inputs.values[span * run_span / 4][token];
     asm("" : "+r"(values));  // Else the compiler keeps a pointer for every load on the stack.
+    asm volatile("" : "+r"(sums));  // Else it keeps a second copy of the sums there.
     Words runs[rows * vectors], x[vectors];
 #pragma GCC unroll 16
     for (std::size_t i = 0; i < rows * vectors; ++i) {
@@ -77,7 +78,11 @@ template <class Isa, std::size_t rows, std::size_t vectors>
 #pragma GCC unroll 8
       for (std::size_t r = 0; r < rows; ++r) {
         const auto w = four_weights<Words>(weights + r * tile_side + k);
-        for (std::size_t v = 0; v < vectors; ++v) Isa::add_pairs(runs[r * vectors + v], w, x[v]);
+        if constexpr (requires { Isa::add_pairs(runs, w, x); }) {
+          Isa::add_pairs(runs + r * vectors, w, x);
+        } else {
+          for (std::size_t v = 0; v < vectors; ++v) Isa::add_pairs(runs[r * vectors + v], w, x[v]);
+        }
       }
     }
 #pragma GCC unroll 16

@@ -46,19 +46,22 @@ template <class Read, class Write>
   }
 }
 
-/// Rotates the tokens of one vector into the scratch space.
-inline void rotate_inputs(const RoundTask task, std::size_t token) {
-  const std::size_t count = smaller(lanes, task.tokens - token);
+/// Rotates the tokens of one vector into the scratch space. With `is_plain`, vector and tiles are
+/// whole and there is no scale_after, which spares the loops their branches.
+template <bool is_plain>
+void rotate_inputs(const RoundTask task, std::size_t token) {
+  const std::size_t count = is_plain ? lanes : smaller(lanes, task.tokens - token);
   for (std::size_t first = 0; first < task.rows; first += tile_side) {
     const float* const x = task.x + first * task.stride + token;
     const std::size_t rows = task.rows - first;
+    const float* const next = x + (rows >= 2 * tile_side ? tile_side * task.stride : 0);
     const auto read = [&](std::size_t r) {
-      if (r >= rows) return Floats{};
-      if (r + tile_side < rows) __builtin_prefetch(x + (r + tile_side) * task.stride + lanes - 1);
+      if (!is_plain && r >= rows) return Floats{};
+      __builtin_prefetch(next + r * task.stride + lanes - 1);
       return load_first(x + r * task.stride, count) * task.scale_before[first + r];
     };
     hadamard_of_64(read, [&](std::size_t r, Floats value) {
-      if (task.scale_after != nullptr) value *= task.scale_after[first + r];
+      if (!is_plain && task.scale_after != nullptr) value *= task.scale_after[first + r];
       store_lanes(task.scratch + (first + r) * lanes, value);
     });
   }
@@ -119,16 +122,35 @@ void round_limb(const RoundTask task, std::size_t token, std::size_t limb) {
 
 inline void round_strip(const RoundTask& task) {
   for (std::size_t token = 0; token < task.tokens; token += lanes) {
-    rotate_inputs(task, token);
+    const bool is_plain =
+        token + lanes <= task.tokens && task.rows % tile_side == 0 && task.scale_after == nullptr;
+    is_plain ? rotate_inputs<true>(task, token) : rotate_inputs<false>(task, token);
     if (task.limbs == 2) round_limb<true>(task, token, 0);
     round_limb<false>(task, token, task.limbs - 1);
   }
+}
+
+/// Finishes a whole tile and vector of a forward product with one term, without branches.
+inline void finish_plainly(const FinishTask task, std::size_t token) {
+  const Floats units = load_lanes(task.scales->units + token);
+  const auto read = [&](std::size_t r) {
+    const auto sums = load_lanes<Integers>(task.sums->values[r] + token);
+    return __builtin_convertvector(sums, Floats) * units * task.scale_before[r];
+  };
+  hadamard_of_64(read, [&](std::size_t r, Floats value) {
+    store_lanes(task.y + r * task.stride + token, value * task.scale_after[r]);
+  });
 }
 
 inline void finish_strip(const FinishTask& given) {
   const FinishTask task = given;  // The compiler keeps a copy in registers across the stores.
   for (std::size_t token = 0; token < task.tokens; token += lanes) {
     const std::size_t count = smaller(lanes, task.tokens - token);
+    if (count == lanes && task.rows == tile_side && task.terms == 1 &&
+        task.scale_before != nullptr) {
+      finish_plainly(task, token);
+      continue;
+    }
     const auto scaled = [&](std::size_t term, std::size_t r) {
       const auto sums = load_lanes<Integers>(task.sums[term].values[r] + token);
       return __builtin_convertvector(sums, Floats) * load_lanes(task.scales[term].units + token);

@@ -91,10 +91,12 @@ class MatrixPacker {
     std::memset(to.data(), 0, to.size());
   }
 
-  void pack(ConstMatrixView samples) {
+  void pack(ConstMatrixView samples, double unseen_energy) {
     HIPPOCRYPT_CHECK(samples.rows() == layout_.cols);
     const std::vector<double> energies = row_energies(samples);
-    scale_inputs(energies);
+    std::vector<double> sorted = energies;
+    std::ranges::sort(sorted);
+    scale_inputs(energies, unseen_energy * sorted[sorted.size() / 2]);
     keep_exact(energies);
     scale_outputs();
     std::vector<int> forward(layout_.row_tiles, 1), backward(layout_.row_tiles, 1);
@@ -145,7 +147,7 @@ class MatrixPacker {
   }
 
   /// Gives the weights and the activations of each channel the same size.
-  void scale_inputs(std::span<const double> energies) {
+  void scale_inputs(std::span<const double> energies, double unseen) {
     const std::span scales{floats(layout_.input_scales), layout_.cols};
     run_ranges(layout_.cols, 1024, threads_, [&](std::size_t begin, std::size_t count) {
       for (std::size_t r = 0; r < layout_.rows; ++r) {
@@ -154,7 +156,8 @@ class MatrixPacker {
       }
     });
     for (std::size_t c = 0; c < scales.size(); ++c) {
-      scales[c] = static_cast<float>(std::sqrt(std::sqrt(double{scales[c]} / energies[c])));
+      scales[c] =
+          static_cast<float>(std::sqrt(std::sqrt(double{scales[c]} / (energies[c] + unseen))));
     }
     limit_scales(scales);
     for (const float scale : scales) divisors_.push_back(1 / scale);
@@ -276,8 +279,8 @@ std::vector<double> row_energies(ConstMatrixView x) {
 }
 
 void pack_matrix(ConstMatrixView weights, ConstMatrixView samples, Precision precision,
-                 std::span<std::uint8_t> to, std::size_t threads) {
-  MatrixPacker{weights, precision, to, threads}.pack(samples);
+                 std::span<std::uint8_t> to, std::size_t threads, double unseen_energy) {
+  MatrixPacker{weights, precision, to, threads}.pack(samples, unseen_energy);
 }
 
 }  // namespace hippocrypt

@@ -59,9 +59,10 @@ struct PackedLayout {
 std::vector<double> row_energies(ConstMatrixView x);
 
 /// Packs finite `weights`. `samples` (cols, any number) are typical inputs, which must be finite.
-/// `to` has PackedLayout::size bytes and is aligned to 64.
+/// `to` has PackedLayout::size bytes and is aligned to 64. Each channel is scaled as if it had
+/// `unseen_energy` times the median energy on top, for the rare activations that the samples miss.
 void pack_matrix(ConstMatrixView weights, ConstMatrixView samples, Precision precision,
-                 std::span<std::uint8_t> to, std::size_t threads);
+                 std::span<std::uint8_t> to, std::size_t threads, double unseen_energy = 0);
 
 /// A view of what pack_matrix() wrote. Any number of threads may use it.
 class PackedMatrix {

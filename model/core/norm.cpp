@@ -3,6 +3,7 @@
 #include "base/parallel.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/ops.hpp"
+#include "model/core/wide_loops.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -24,7 +25,10 @@ MatrixT<T> centred(const MatrixT<T>& x, std::size_t threads) {
       for (std::size_t t = 0; t < count; ++t) out[t] = in[t] - mean[t];
     }
   };
-  run_ranges(x.cols(), columns_a_piece(x.cols(), threads), threads, centre);
+  run_ranges(x.cols(), columns_a_piece(x.cols(), threads), threads,
+             [&](std::size_t begin, std::size_t count) {
+               with_wide_vectors(count, [&] { centre(begin, count); });
+             });
   return y;
 }
 
@@ -35,10 +39,12 @@ void add_bias(std::span<const T> bias, MatrixViewT<T> y, std::size_t threads) {
   if (bias.empty()) return;
   HIPPOCRYPT_CHECK(bias.size() == y.rows());
   run_ranges(y.rows(), rows_a_piece(y.cols()), threads, [&](std::size_t begin, std::size_t count) {
-    for (std::size_t r = begin; r < begin + count; ++r) {
-      const T own = bias[r];
-      for (T& value : y.row(r)) value += own;
-    }
+    with_wide_vectors(y.cols(), [&] {
+      for (std::size_t r = begin; r < begin + count; ++r) {
+        const T own = bias[r];
+        for (T& value : y.row(r)) value += own;
+      }
+    });
   });
 }
 
@@ -48,7 +54,9 @@ void add_matrix(const MatrixT<T>& from, MatrixT<T>& to, std::size_t threads) {
   run_ranges(to.size(), rows_a_piece(0), threads, [&](std::size_t begin, std::size_t count) {
     const T* const in = from.data() + begin;
     T* const out = to.data() + begin;
-    for (std::size_t i = 0; i < count; ++i) out[i] += in[i];
+    with_wide_vectors(count, [&] {
+      for (std::size_t i = 0; i < count; ++i) out[i] += in[i];
+    });
   });
 }
 

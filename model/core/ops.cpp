@@ -9,6 +9,7 @@
 #include "base/parallel.hpp"
 #include "model/core/numeric.hpp"
 #include "model/core/row_kernels.hpp"
+#include "model/core/wide_loops.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -69,8 +70,10 @@ void rms_norm_forward(ConstMatrixViewT<T> x, std::span<const T> gain, double eps
              [&](std::size_t begin, std::size_t count) {
                const auto columns = x.columns(begin, count);
                const auto inverse = inverse_rms.subspan(begin, count);
-               inverse_root_mean_squares<T>(columns, epsilon, inverse);
-               normalise<T>(columns, gain, inverse, y.columns(begin, count));
+               with_wide_vectors(count, [&] {
+                 inverse_root_mean_squares<T>(columns, epsilon, inverse);
+                 normalise<T>(columns, gain, inverse, y.columns(begin, count));
+               });
              });
 }
 

@@ -97,6 +97,7 @@ ModelPacker::ModelPacker(const ModelConfig& config, Writer write, std::size_t th
                          const SequenceFrame& frame)
     : write_{std::move(write)},
       text_{config->is_encoder() ? encoder_sample(config, frame) : stand_in_text(config)},
+      unseen_energy_{config->is_encoder() ? 3.0 : 0.0},  // Most of its neurons rarely fire.
       threads_{threads},
       layouts_{packed_layouts(config)},
       fingerprint_{config, config->blocks} {}
@@ -104,7 +105,7 @@ ModelPacker::ModelPacker(const ModelConfig& config, Writer write, std::size_t th
 Result<SharedBytes> ModelPacker::add_matrix(ConstMatrixView weights, ConstMatrixView samples) {
   const PackedLayout& layout = layouts_.at(next_++);
   const auto memory = aligned_bytes(layout.size);
-  pack_matrix(weights, samples, layout.precision, memory.second, threads_);
+  pack_matrix(weights, samples, layout.precision, memory.second, threads_, unseen_energy_);
   HIPPOCRYPT_TRY_VOID(write_(memory.second));
   return memory.first;
 }

@@ -33,6 +33,7 @@ class ModelPacker {
 
   Writer write_;
   Batch text_;
+  double unseen_energy_;
   std::size_t threads_, next_ = 0;
   std::vector<PackedLayout> layouts_;
   ModelFingerprint fingerprint_;

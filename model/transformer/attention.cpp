@@ -11,6 +11,7 @@
 #include "model/core/numeric.hpp"
 #include "model/core/row_kernels.hpp"
 #include "model/core/transpose.hpp"
+#include "model/core/wide_loops.hpp"
 #include "model/transformer/attention_tile.hpp"
 #include "model/transformer/gaussian_kernel.hpp"
 
@@ -192,7 +193,7 @@ void weigh_keys(const ModelConfig& config, const Tile& tile, const HeadTile<T>& 
   if (config->attention == Attention::gaussian) {
     attention::gaussian_kernel(tile, score_scale<T>(config), head.query, head.key, weights);
   } else {
-    masked_softmax(tile, score_scale<T>(config), weights);
+    with_wide_vectors(tile.count, [&] { masked_softmax(tile, score_scale<T>(config), weights); });
   }
 }
 
