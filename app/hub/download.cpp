@@ -84,6 +84,12 @@ class SnapshotDownload {
     for (const char* name : {"tokenizer.json", "tokenizer.model", "vocab.txt"}) {
       if (has(name)) return std::vector<std::string>{name};
     }
+    if (has("sentencepiece.bpe.model")) {
+      return Error{Errc::unsupported,
+                   client_.name() +
+                       " has sentencepiece.bpe.model but no tokenizer.json; save the model and its "
+                       "tokenizer with transformers' save_pretrained, and give that folder"};
+    }
     if (!has("vocab.json") || !has("merges.txt")) return lacks("tokenizer.json or vocab.txt");
     return std::vector<std::string>{"vocab.json", "merges.txt"};
   }

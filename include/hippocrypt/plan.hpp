@@ -40,7 +40,7 @@ struct Plan {
   /// Describes one hospital's part.
   struct Hospital {
     std::string name;
-    double epsilon_before = 0, epsilon_after = 0;  ///< of its privacy account
+    double epsilon_before = 0, epsilon_after = 0;  ///< of its account, without crashes
     double budget = 0;                             ///< may be infinite
     std::uint32_t rounds = 0;                      ///< that the budget allows
     std::vector<std::string> warnings;

@@ -7,6 +7,7 @@
 #include <map>
 #include <mutex>
 
+#include "base/file.hpp"
 #include "base/guarded_call.hpp"
 #include "base/secret.hpp"
 #include "model/engine/worker_process.hpp"
@@ -161,6 +162,19 @@ class TorchEngine final : public DecodingEngine {
   std::uint64_t last_cache_ = 0;
 };
 
+/// Refuses a folder from which transformers would unpickle a file.
+Status refuse_pickles(const std::filesystem::path& folder) {
+  const auto has = [&folder](const std::string& name) {
+    return is_there(folder / name) || is_there(folder / (name + ".index.json"));
+  };
+  const char* pickle = has("adapter_model.bin") || has("model.safetensors") ? "adapter_model.bin"
+                                                                            : "pytorch_model.bin";
+  if (!has(pickle)) return {};
+  return Error{Errc::unsupported, (folder / pickle).string() +
+                                      ": the PyTorch engine opens no pickles; use the built-in "
+                                      "engine, or a folder with only safetensors"};
+}
+
 }  // namespace
 
 Result<std::shared_ptr<DecodingEngine>> start_torch_engine(const TorchOptions& options) {
@@ -172,6 +186,7 @@ Result<std::shared_ptr<DecodingEngine>> start_torch_engine(const TorchOptions& o
                      "Face folder or name"};
   }
   HIPPOCRYPT_TRY(const ModelConfig config, open_config(options.model));
+  HIPPOCRYPT_TRY_VOID(refuse_pickles(path));
   HIPPOCRYPT_TRY(auto worker, WorkerProcess::start(WorkerProcess::Timeout{options.timeout_s}));
   std::error_code ignored;  // The worker then says that there is no model.
   HIPPOCRYPT_TRY_VOID(

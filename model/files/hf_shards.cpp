@@ -182,13 +182,6 @@ Status HfShards::read_into(const std::string& name, std::span<float> out) {
   return files_[file_of_tensor_.at(found->second)].read_into(found->second, out);
 }
 
-std::vector<std::string> HfShards::names() const {
-  std::vector<std::string> out;
-  out.reserve(stored_names_.size());
-  for (const auto& [name, stored] : stored_names_) out.push_back(name);
-  return out;
-}
-
 std::vector<std::string> HfShards::unsupported_tensors(const ModelLiteral& literal) const {
   std::set<std::string> kinds;
   for (const auto& [name, stored] : stored_names_) {

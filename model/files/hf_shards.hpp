@@ -31,8 +31,6 @@ class HfShards {
   Status expect(const std::string& name, std::span<const std::uint64_t> shape) const;
   Status read_into(const std::string& name, std::span<float> out);
 
-  /// Returns the names of all tensors, as expect and read_into take them.
-  std::vector<std::string> names() const;
   const std::vector<SafetensorsFile>& files() const { return files_; }
 
   /// A phrase for each kind of tensor that a model with these parts does not have: leaving it out

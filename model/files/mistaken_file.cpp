@@ -78,8 +78,8 @@ std::optional<Error> mistaken_content(std::string_view begin, const std::string&
   }
   if (is_pytorch(begin)) {
     return mistake(
-        "is a PyTorch checkpoint; name it pytorch_model.bin, and give the folder that holds it and "
-        "config.json");
+        "is a PyTorch checkpoint; save an adapter as safetensors, or name a model's weights "
+        "pytorch_model.bin and give the folder that holds them");
   }
   if (is_archive(begin)) return mistake("is a packed archive; unpack it first");
   return {};

@@ -95,6 +95,8 @@ std::optional<TokenId> bos_of(const JsonObject& config, const TokenizerParts& pa
 
 /// Puts BOS before texts, or takes it away, as tokenizer_config.json says.
 void set_prefix(const JsonObject& config, TokenizerParts& parts) {
+  // An encoder's head reads the first token of the frame, so that token always stays.
+  if (config.find("cls_token") != nullptr && !parts.suffix.empty()) return;
   const Json* adds_bos = config.find("add_bos_token");
   if (adds_bos == nullptr || !adds_bos->is_boolean()) return;
   const auto bos = bos_of(config, parts);

@@ -41,7 +41,7 @@ class Plan:
 
     run: str
     rounds: int
-    epsilon: float  #: the highest of a hospital
+    epsilon: float  #: the highest of a hospital, if no crash wastes a batch
     seconds: float
     memory_bytes: int
     server_bytes_up: int  #: from all hospitals to the blind server, in the whole run
@@ -49,6 +49,7 @@ class Plan:
     warnings: tuple[str, ...]
     #: each with "code", "level" and "text"
     notices: tuple[dict[str, str], ...] = field(default=(), compare=False, repr=False)
+    epsilon_at_most: float = float("inf")  #: the same after any crashes
 
 
 def print_round(found: Round) -> None:
@@ -148,7 +149,8 @@ def plan(config: str | Path, *, notes: HospitalNotes | None = None, settings: Se
                 max((number(one["privacy"]["end"]["epsilon"]) for one in hospitals), default=0.0),
                 forecast["time"]["run_seconds"], forecast["memory"]["peak_bytes"], traffic["up"], traffic["down"],
                 tuple(f"{one['name']}: {text}" for one in hospitals for text in one["warnings"]),
-                tuple(forecast.get("notices", ())))
+                tuple(forecast.get("notices", ())),
+                max((number(one["privacy"]["at_most"]) for one in hospitals), default=0.0))
 
 
 def download(name: str) -> Path:

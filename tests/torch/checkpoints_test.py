@@ -24,6 +24,9 @@ class CheckpointsTest(TorchTest):
                   "zip/pytorch_model.bin": "give the model's folder"}
         for name, cause in causes.items():
             self.assertIn(cause, self.refusal("generate", "--model", name, "--prompt=The"))
+        (self.folder / "safetensors/adapter_model.bin").touch()
+        for name in ("module", "shards", "safetensors"):
+            self.assertIn("no pickles", self.refusal("generate", "--model", name, "--prompt=The", "--engine=torch"))
 
 
 if __name__ == "__main__":

@@ -43,7 +43,7 @@ def load_model(folder: str, device: torch.device, precision: str) -> torch.nn.Mo
         options["quantization_config"] = transformers.BitsAndBytesConfig(
             load_in_4bit=True, bnb_4bit_quant_type="nf4", bnb_4bit_compute_dtype=torch.bfloat16)
     model, report = transformers.AutoModelForCausalLM.from_pretrained(
-        folder, device_map={"": device}, local_files_only=True, trust_remote_code=False, weights_only=True,
+        folder, device_map={"": device}, local_files_only=True, trust_remote_code=False, use_safetensors=True,
         output_loading_info=True, **options)
     if report["missing_keys"]:  # transformers would fill them with random values.
         raise RuntimeError(f"{folder} lacks the tensor {min(report['missing_keys'])}; download the model again")
