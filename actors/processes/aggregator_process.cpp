@@ -17,9 +17,9 @@
 #include "actors/run_observer.hpp"
 #include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
-#include "federation/adapter/adapter_output.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/cap_rule.hpp"
+#include "federation/adapter/reported_run.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/site_messages.hpp"
@@ -333,27 +333,6 @@ Result<Ending> hold_run(const AggregatorProcessOptions& options, const Start& st
   return ending;
 }
 
-/// Returns the run as the hospitals have reported it. A figure counts if it is signed and is for
-/// the last round, since an earlier one may be too small.
-federation::StatedRun reported_run(const federation::FederationConfig& config,
-                                   const RunResult& result) {
-  auto run = federation::planned_run(config, result.record.run, result.run_folder);
-  const auto reports = federation::read_reported_budgets(result.run_folder, result.record.run);
-  if (!reports) return run;
-  for (const auto& report : reports->statements) {
-    const auto& said = report.statement;
-    if (!report.is_signed || said.round != result.record.rounds) continue;
-    for (auto& hospital : run.hospitals) {
-      if (hospital.name != said.hospital) continue;
-      hospital.no_noise = std::isinf(said.epsilon);
-      if (!hospital.no_noise) hospital.epsilon = said.epsilon;
-      hospital.delta = said.delta;
-      hospital.steps = said.steps;
-    }
-  }
-  return run;
-}
-
 Status conclude(const AggregatorProcessOptions& options, const Start& start, Ending ending,
                 RunObserver& observer, RunResult& result) {
   auto& record = result.record;
@@ -371,7 +350,7 @@ Status conclude(const AggregatorProcessOptions& options, const Start& start, End
   HIPPOCRYPT_TRY_VOID(observer.keep_evaluation(options.config));
   HIPPOCRYPT_TRY_VOID(
       observer.keep_adapter(options.config, start.adapter,
-                            federation::concluded_run(reported_run(options.config, result))));
+                            federation::reported_run(options.config, record, result.run_folder)));
   record.status = federation::RunStatus::finished;
   return {};
 }

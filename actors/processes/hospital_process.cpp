@@ -154,7 +154,7 @@ Result<Welcome> wait_for_welcome(const Own& own, Participation& participation) {
 /// check_welcome and ledger_status, mismatch (the aggregator holds another run by now), and why the
 /// hospital could not begin or go on.
 Status take_part(const Own& own, const Welcome& first, Participation& participation,
-                 RunObserver& observer, const RunResult& result) {
+                 RunObserver& observer, const std::function<Status()>& check_origin) {
   Status outcome;
   std::optional<Error> cause;
   bool is_spent = false;
@@ -181,8 +181,7 @@ Status take_part(const Own& own, const Welcome& first, Participation& participat
           outcome = federation::check_cap_rule(origin->document, own.options.config);
         is_spent = is_spent_after(heard, is_spent);
         observer.hear(heard);
-        if (std::holds_alternative<federation::RunOrigin>(heard))
-          outcome = federation::check_received_origin(result.record, result.run_folder);
+        if (std::holds_alternative<federation::RunOrigin>(heard)) outcome = check_origin();
       }
     });
   }
@@ -212,7 +211,7 @@ Status conclude(const Own& own, const Participation& participation, RunObserver&
 /// Returns a signed statement of what the hospital has spent after its part in a round.
 federation::BudgetStatement statement_of(const Own& own, const std::string& run,
                                          const federation::metrics::Hospital& part) {
-  const std::string unit{to_string(own.options.config.privacy.unit)};
+  const std::string unit = federation::reported_unit(own.options.config.privacy, own.hospital.name);
   federation::BudgetStatement statement{own.hospital.name, run,        part.round, part.epsilon,
                                         part.delta,        part.steps, unit};
   statement.signature = own.identity->sign(federation::statement_bytes(statement));
@@ -259,8 +258,14 @@ federation::metrics::RunStart run_start(const Own& own, const RunResult& result)
 Status hold_run(const Own& own, const Welcome& welcome, Participation& participation,
                 RunObserver& observer, RunResult& result) {
   HIPPOCRYPT_TRY(const auto secure, secure_part(own, welcome));
+  std::vector<std::string> public_runs;
+  if (const auto& notes = own.options.resources.notes)
+    public_runs = federation::public_runs_on_notes(*notes, own.options.index);
+  const auto check_origin = [&] {
+    return federation::check_received_origin(public_runs, result.run_folder);
+  };
   HIPPOCRYPT_TRY_VOID(participation.start_hospital(result, secure));
-  HIPPOCRYPT_TRY_VOID(take_part(own, welcome, participation, observer, result));
+  HIPPOCRYPT_TRY_VOID(take_part(own, welcome, participation, observer, check_origin));
   if (own.options.config.evaluation.is_enabled()) participation.leave_witness();
   return conclude(own, participation, observer, result);
 }

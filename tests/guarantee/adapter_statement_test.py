@@ -122,6 +122,18 @@ class AdapterStatementTest(FrontEndTest):
         self.write_site(port, notes="a.csv")
         self.assertIn("another start", self.refusal("join", "site.toml", "--first-use", "--allow-overlap"))
 
+    def test_a_reported_budget_carries_its_reservations_to_the_aggregator(self) -> None:
+        self.write_config("pilot.toml", {"pilot": "a.csv"}, NOISE)
+        self.succeed("train", "pilot.toml")
+        shutil.copy(self.folder / "a.csv", self.folder / "b.csv")
+        self.write_config("federation.toml", {"st-anna": "b.csv"}, NOISE)
+        self.provision()
+        self.write_site(self.serve("aggregator")[0], notes="b.csv")
+        self.succeed("join", "site.toml", "--first-use", "--allow-overlap", "--set", "hospital.report_budget=true")
+        self.assertEqual(self.service.wait(PATIENCE_S), 0)
+        self.assertEqual([one["code"] for folder in self.folder.glob("**/federation-*/adapter")
+                          for one in self.statement(str(folder))["reservations"]], ["accounts_overlap"] * 2)
+
     def test_the_parties_of_a_federation_have_a_figure_for_all_runs(self) -> None:
         self.write_config("federation.toml", {"st-anna": "a.csv"}, NOISE)
         self.provision()

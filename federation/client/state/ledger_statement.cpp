@@ -7,10 +7,12 @@
 #include "base/file.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/client/state/account_check.hpp"
+#include "federation/common/ledger_place.hpp"
 #include "privacy/ledger/budget_report.hpp"
 #include "privacy/ledger/guarantee.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/registry/overlap_record.hpp"
+#include "privacy/registry/tag_store.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -108,11 +110,29 @@ StatedRun run_in_ledgers(const FederationConfig& config, const RunRecord& record
   return run;
 }
 
-Status check_received_origin(const RunRecord& record, const std::filesystem::path& run_folder) {
-  const std::filesystem::path account = record.hospitals.front().ledger;
-  if (!account.is_absolute() ||
-      !starts_from_notes(privacy::known_overlaps_of_ledger(account), run_folder))
-    return {};
+std::vector<std::string> public_runs_on_notes(RunNotes& notes, std::size_t hospital) {
+  const PrivacyConfig& settings = notes.config().privacy;
+  const auto home = ledger_home(settings.ledger_home);
+  const auto own = notes.of(hospital);
+  // Opening the account reports these errors.
+  if (settings.ledger != LedgerPlace::dataset || !home || !own) return {};
+  const auto names =
+      privacy::TagStore::of_public_runs(*home).sharing((*own)->participants.identity.tags);
+  return names ? *names : std::vector<std::string>{};
+}
+
+std::string reported_unit(const PrivacyConfig& settings, const std::string& hospital) {
+  std::string unit = to_string(settings.unit);
+  if (settings.ledger != LedgerPlace::dataset) return unit;
+  const auto overlaps = privacy::known_overlaps_of_ledger(ledger_of(settings, hospital));
+  if (!overlaps.accounts.empty()) unit += ", accounts_overlap";
+  if (!overlaps.public_runs.empty()) unit += ", notes_declared_public";
+  return unit;
+}
+
+Status check_received_origin(const std::vector<std::string>& public_runs,
+                             const std::filesystem::path& run_folder) {
+  if (!starts_from_notes({{}, public_runs}, run_folder)) return {};
   return Error{Errc::mismatch,
                "the aggregator starts from a run that learned this hospital's notes with --public, "
                "so the model would not protect them; ask the coordinator for another start"};

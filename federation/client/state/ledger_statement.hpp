@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "federation/adapter/adapter_statement.hpp"
+#include "federation/client/data/run_notes.hpp"
 #include "federation/common/run_record.hpp"
 
 namespace hippocrypt::federation {
@@ -16,9 +17,16 @@ StatedRun run_in_ledgers(const RunRecord& record, const std::filesystem::path& r
 StatedRun run_in_ledgers(const FederationConfig& config, const RunRecord& record,
                          const std::filesystem::path& run_folder);
 
-/// Refuses a joined run whose start learned the account's notes without noise, since the
-/// aggregator's statement could not say so. Errors: mismatch.
-Status check_received_origin(const RunRecord& record, const std::filesystem::path& run_folder);
+/// Returns the public runs that learned some of the notes of a hospital with an account.
+std::vector<std::string> public_runs_on_notes(RunNotes& notes, std::size_t hospital);
+
+/// Refuses a joined run whose start descends from one of these. Errors: mismatch.
+Status check_received_origin(const std::vector<std::string>& public_runs,
+                             const std::filesystem::path& run_folder);
+
+/// Returns the unit for a hospital's budget report, followed by the codes of its reservations, as
+/// in "patient, accounts_overlap". The signed message has no other field for them.
+std::string reported_unit(const PrivacyConfig& settings, const std::string& hospital);
 
 /// Returns the history of the run's adapter, or of the one that an unfinished run will make.
 /// Errors: those of read_statement.

@@ -1,0 +1,33 @@
+#include "federation/adapter/reported_run.hpp"
+
+#include <cmath>
+
+#include "federation/adapter/adapter_output.hpp"
+#include "federation/report/reported_budgets.hpp"
+
+namespace hippocrypt::federation {
+
+StatedRun reported_run(const FederationConfig& config, const RunRecord& record,
+                       const std::filesystem::path& run_folder) {
+  auto run = planned_run(config, record.run, run_folder);
+  const auto reports = read_reported_budgets(run_folder, record.run);
+  if (!reports) return concluded_run(std::move(run));
+  for (const auto& report : reports->statements) {
+    const auto& said = report.statement;
+    if (!report.is_signed) continue;
+    for (auto& hospital : run.hospitals) {
+      if (hospital.name != said.hospital) continue;
+      hospital.accounts_overlap |= said.unit.find("accounts_overlap") != std::string::npos;
+      hospital.notes_declared_public |=
+          said.unit.find("notes_declared_public") != std::string::npos;
+      if (said.round != record.rounds) continue;
+      hospital.no_noise = std::isinf(said.epsilon);
+      if (!hospital.no_noise) hospital.epsilon = said.epsilon;
+      hospital.delta = said.delta;
+      hospital.steps = said.steps;
+    }
+  }
+  return concluded_run(std::move(run));
+}
+
+}  // namespace hippocrypt::federation
