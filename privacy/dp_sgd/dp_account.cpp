@@ -7,6 +7,7 @@
 
 #include "hippocrypt/check.hpp"
 #include "privacy/ledger/budget_report.hpp"
+#include "privacy/statement/figures.hpp"
 
 namespace hippocrypt::privacy {
 
@@ -62,15 +63,15 @@ Status DpAccount::check_fits(const LedgerEntry& planned, const std::string& what
   if (account.fits(planned.event(), params_.delta, params_.budget)) return {};
   const SpentEpsilon after = account.spent_with(planned.event(), 1, params_.delta);
   const std::string bounds =
-      after.pld.has_value() ? fmt::format("RDP {:.6g}, PLD {:.6g}", after.rdp.epsilon, *after.pld)
-                            : fmt::format("RDP {:.6g}, no PLD", after.rdp.epsilon);
+      after.pld.has_value()
+          ? fmt::format("RDP {}, PLD {}", epsilon_text(after.rdp.epsilon), epsilon_text(*after.pld))
+          : fmt::format("RDP {}, no PLD", epsilon_text(after.rdp.epsilon));
   return Error{
       Errc::budget_exhausted,
-      fmt::format(
-          "{} would bring epsilon to {:.6g} at delta {:g} ({}); {:.6g} is already spent and the "
-          "budget is {:.6g}; use fewer steps, more noise or a larger budget, or stop here",
-          what, after.epsilon, params_.delta, bounds, account.spent(params_.delta).epsilon,
-          params_.budget)};
+      fmt::format("{} would bring epsilon to {} at delta {:g} ({}); {} is already spent and the "
+                  "budget is {:.6g}; use fewer steps, more noise or a larger budget, or stop here",
+                  what, epsilon_text(after.epsilon), params_.delta, bounds,
+                  epsilon_text(account.spent(params_.delta).epsilon), params_.budget)};
 }
 
 Result<RoundPermit> DpAccount::permit(std::uint64_t round, std::uint64_t first_step,
