@@ -21,6 +21,7 @@
 #include "model/tokenizer/chat.hpp"
 #include "protocol/core/limits.hpp"
 #include "protocol/core/setup_layout.hpp"
+#include "task/heads/head_tasks.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -129,10 +130,7 @@ std::string tokenizer_text(const model::Tokenizer& tokenizer) {
   const model::TokenizerParts& parts = tokenizer.parts();
   if (parts.kind == model::TokenizerKind::sentencepiece) return "SentencePiece BPE";
   if (parts.kind == model::TokenizerKind::wordpiece) {
-    const bool lowercases = std::ranges::any_of(parts.pieces.normalizer, [](const auto& step) {
-      return step.kind == decltype(step.kind)::bert && step.bert.lowercases;
-    });
-    return lowercases ? "WordPiece, lowercased" : "WordPiece";
+    return task::lowercases_text(tokenizer) ? "WordPiece, lowercased" : "WordPiece";
   }
   if (parts.kind == model::TokenizerKind::unigram) return "Unigram";
   return fmt::format("byte-level BPE, words as {}", to_string(parts.split));

@@ -4,11 +4,40 @@
 
 #include <set>
 
+#include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "task/heads/tags.hpp"
 #include "task/heads/window_batch.hpp"
 
 namespace hippocrypt::task {
+namespace {
+
+void warn_of_tokenizer(const model::ModelBundle& bundle, const OnNotice& note) {
+  const model::TokenizerParts& parts = bundle.tokenizer.parts();
+  if (parts.prefix.empty()) {
+    note(Notice::warning(
+        "no_start_token",
+        bundle.name + ": the tokenizer puts no token such as [CLS] before a text, which most "
+                      "encoders need; use the tokenizer that the model was trained with"));
+  }
+  const auto capitalised = std::ranges::count_if(parts.tokens, [](const std::string& token) {
+    return !token.empty() && is_upper(token.front());
+  });
+  if (!lowercases_text(bundle.tokenizer) || 20 * capitalised < std::ssize(parts.tokens)) return;
+  note(Notice::warning(
+      "case_ignored",
+      bundle.name +
+          ": the tokenizer lowercases text, although many of its tokens have capitals; unless the "
+          "model was trained so, set do_lower_case to false in tokenizer_config.json"));
+}
+
+}  // namespace
+
+bool lowercases_text(const model::Tokenizer& tokenizer) {
+  return std::ranges::any_of(tokenizer.parts().pieces.normalizer, [](const auto& step) {
+    return step.kind == model::NormalizerStep::Kind::bert && step.bert.lowercases;
+  });
+}
 
 Result<TaskConfig> task_of_head(const model::ModelBundle& bundle, const model::ClassifierHead& head,
                                 const OnNotice& note) {
@@ -27,6 +56,7 @@ Result<TaskConfig> task_of_head(const model::ModelBundle& bundle, const model::C
                              bundle.name, shown(label), most_task_value_bytes)};
   }
   HIPPOCRYPT_TRY(const auto window, longest_encoder_window(bundle.model.config, bundle.tokenizer));
+  warn_of_tokenizer(bundle, note);
   TaskConfig task{.window = static_cast<std::uint32_t>(window)};
   if (!head.labels_tokens()) {
     task.type = classification_type().name;
@@ -34,7 +64,7 @@ Result<TaskConfig> task_of_head(const model::ModelBundle& bundle, const model::C
     task.multi_label = head.multi_label;
     return task;
   }
-  for (const std::string& label : head.labels) keys.insert(tag_of_label(label).kind);
+  for (const Tag& tag : tags_of_labels(head.labels)) keys.insert(tag.kind);
   if (keys.erase("") == 0) {
     note(Notice::warning("no_outside_label",
                          bundle.name + " has no label O, so every word is in a mention; name its "

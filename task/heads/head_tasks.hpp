@@ -8,8 +8,11 @@ namespace hippocrypt::task {
 const Task& tagged_facts();
 const Task& pooled_labels();
 
-/// Returns the task that a model's own head has learned, and warns if it has no label for words
-/// outside mentions. Errors: malformed or limit_exceeded (its labels); those of
+/// Returns whether BERT's normaliser lowercases.
+bool lowercases_text(const model::Tokenizer& tokenizer);
+
+/// Returns the task that a model's own head has learned, and warns of labels or a tokenizer that
+/// seem wrong. Errors: malformed or limit_exceeded (its labels); those of
 /// longest_encoder_window.
 Result<TaskConfig> task_of_head(const model::ModelBundle& bundle, const model::ClassifierHead& head,
                                 const OnNotice& note);

@@ -1,6 +1,7 @@
 // Finds facts with a head that tags tokens. A word has the likeliest tag of its first token, since
 // that is the one which such heads are trained on.
 
+#include "base/text.hpp"
 #include "task/facts/fact_task.hpp"
 #include "task/heads/head_probabilities.hpp"
 #include "task/heads/head_tasks.hpp"
@@ -11,13 +12,15 @@ namespace {
 
 class WordTagger final : public Predictor {
  public:
-  WordTagger(TaskModel& model, Request request) : model_{model}, request_{std::move(request)} {
-    for (const std::string& label : model.head()->labels) tags_.push_back(tag_of_label(label));
-  }
+  WordTagger(TaskModel& model, Request request)
+      : model_{model}, request_{std::move(request)}, tags_{tags_of_labels(model.head()->labels)} {}
 
   Result<Predictions> predict(std::span<const Document> documents, ProgressListener& progress,
                               const std::atomic<bool>& stop) override {
     Predictions results(documents.size());
+    // A text of invisible characters has no token, but it does not count as unread.
+    for (std::size_t d = 0; d < documents.size(); ++d)
+      results[d].windows = after_spaces(documents[d].text).empty() ? 0 : 1;
     std::vector<TaggedWord> words;  // of the document that is under way
     const auto tag = [&](const WindowBatch& packed) -> Status {
       HIPPOCRYPT_TRY(const auto probabilities, head_probabilities(model_, packed));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "model/inference/quotable_text.hpp"
 
 namespace hippocrypt::task {
@@ -28,12 +29,33 @@ std::size_t behind_accents(std::string_view document, std::size_t at) {
 
 Tag tag_of_label(std::string_view label) {
   if (label.empty() || label == "O" || label == "o" || label == "0") return {};
-  const auto is_among = [label](std::string_view letters) {
-    return letters.find(label.front()) != letters.npos;
+  const auto is_among = [](char letter, std::string_view letters) {
+    return letters.find(letter) != letters.npos;
   };
-  const bool has_prefix = label.size() > 2 && (label[1] == '-' || label[1] == '_');
-  if (!is_among("BIMESLU") || (!has_prefix && label.size() > 1)) return {std::string{label}};
-  return {std::string{has_prefix ? label.substr(2) : "entity"}, is_among("BSU"), is_among("ESLU")};
+  const auto tag = [&](char letter, std::string_view kind) {
+    return Tag{std::string{kind}, is_among(letter, "BSUbsu"), is_among(letter, "ESLUeslu")};
+  };
+  constexpr std::string_view letters = "BIMESLUbimeslu";
+  const std::size_t size = label.size();
+  if (size == 1 && is_among(label[0], letters)) return tag(label[0], "entity");
+  if (size > 2 && is_among(label[0], letters) && is_among(label[1], "-_"))
+    return tag(label[0], label.substr(2));
+  if (size > 2 && is_among(label.back(), letters) && is_among(label[size - 2], "-_"))
+    return tag(label.back(), label.substr(0, size - 2));
+  return {std::string{label}};
+}
+
+std::vector<Tag> tags_of_labels(std::span<const std::string> labels) {
+  std::vector<Tag> tags;
+  bool has_scheme = true;
+  for (const std::string& label : labels)
+    has_scheme &= tags.emplace_back(tag_of_label(label)).kind != label;
+  for (std::size_t i = 0; !has_scheme && i < tags.size(); ++i) {
+    const std::string& label = labels[i];
+    const bool is_usual = label.ends_with(tags[i].kind) && is_upper(label.front());
+    if (!tags[i].kind.empty() && !is_usual) tags[i] = {label};
+  }
+  return tags;
 }
 
 void join_tagged_window(std::vector<TaggedWord>& words, std::span<const TaggedWord> window) {

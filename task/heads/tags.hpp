@@ -10,8 +10,12 @@ struct Tag {
   bool is_first = false, is_last = false;
 };
 
-/// Reads a label such as "O", "B-Drug" or "Drug". A bare "B" or "I" has the kind "entity".
+/// Reads a label such as "O", "B-Drug", "Drug-B" or "Drug". A bare "B" or "I" has the kind
+/// "entity".
 Tag tag_of_label(std::string_view label);
+
+/// Reads all labels of a head. Beside plain kinds, "e-mail" and "Hepatitis-B" are plain kinds too.
+std::vector<Tag> tags_of_labels(std::span<const std::string> labels);
 
 struct TaggedWord {
   std::size_t token = 0;  ///< its first in the document

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/trim.hpp"
+#include "model/tokenizer/white_space.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -22,8 +22,9 @@ bool is_word_of_its_own(std::string_view text, std::size_t at) {
 }
 
 notes::TextPlace visible_place(std::string_view document, const model::LocatedToken& token) {
-  const auto own =
-      without_outer_spaces(document.substr(token.begin, token.end - token.begin), " \t\r\n\f\v");
+  std::string_view own = document.substr(token.begin, token.end - token.begin);
+  own.remove_prefix(model::white_space_prefix(own));
+  own.remove_suffix(model::white_space_suffix(own));
   const auto begin = static_cast<std::size_t>(own.data() - document.data());
   return {begin, begin + own.size()};
 }

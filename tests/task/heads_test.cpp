@@ -49,6 +49,11 @@ TEST_F(TagsTest, EverySchemeGivesItsMentions) {
   EXPECT_EQ(found(tagged("S-X I-X E-X I-X U-X B-X L-X E-X")), "X=a X=bc X=d X=e X=fg X=h ");
   EXPECT_EQ(found(tagged("Body Body 0 X-ray")), "Body=ab X-ray=d ");
   EXPECT_EQ(found(tagged("B I B B_a-b I_a-b")), "entity=ab entity=c a-b=de ");
+  EXPECT_EQ(found(tagged("b-x i-x Y-B Y-I Y-B")), "x=ab Y=cd Y=e ");
+  const std::vector<std::string> labels{"O", "name", "e-mail", "Hepatitis-B", "B-X"};
+  std::vector<std::string> kinds;
+  for (const Tag& tag : tags_of_labels(labels)) kinds.push_back(tag.kind);
+  EXPECT_THAT(kinds, ElementsAre("", "name", "e-mail", "Hepatitis-B", "X"));
 }
 
 TEST_F(TagsTest, AMentionKeepsItsCombiningAccent) {
@@ -62,7 +67,7 @@ TEST_F(TagsTest, WindowsThatDisagreeAreJoinedOutsideTheirMentions) {
 }
 
 TEST(WordWindowsTest, PunctuationIsNoPartOfAWordWithAnyTokenizer) {
-  constexpr std::string_view text = "dry  cough,\nödem.";
+  constexpr std::string_view text = "dry \u00a0 cough,\nödem.";
   for (const char* name : {"bert-tags", "xlm-roberta-tags", "modernbert-tags"}) {
     const auto tokenizer = model::open_model_text(tiny_encoder(name)).value().tokenizer;
     const WordWindows cut = cut_word_windows(tokenizer, text, 40).value();

@@ -159,6 +159,16 @@ class EncoderTest(ProgramTest):
         for change, cause in cases:
             self.assertIn(cause, self.refusal("classify", "notes.jsonl", "--model", self.changed(LABELS, **change)))
 
+    def test_doubtful_labels_and_tokenizers_get_a_warning(self) -> None:
+        self.write_notes("no rash", "\u200b")
+        self.assertNotRegex(self.start("extract", "notes.jsonl", "--model", TAGS).communicate()[1], "warning|not read")
+        model = self.changed(TAGS, id2label=None)
+        tokenizer = json.loads((model / "tokenizer.json").read_text().replace('"##', '"A'))
+        (model / "tokenizer.json").write_text(json.dumps(tokenizer | {"post_processor": None}))
+        errors = self.start("extract", "notes.jsonl", "--model", model).communicate()[1]
+        for cause in ("do_lower_case", "CLS", "no label O"):
+            self.assertRegex(errors, f"warning: .*{cause}")
+
     def test_plan_counts_the_windows_that_are_read(self) -> None:
         self.write_notes(LONG, "no rash")
         self.write_config(LABELS)
