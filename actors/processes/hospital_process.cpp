@@ -181,7 +181,7 @@ Status take_part(const Own& own, const Welcome& first, Participation& participat
           outcome = federation::check_cap_rule(origin->document, own.options.config);
         is_spent = is_spent_after(heard, is_spent);
         observer.hear(heard);
-        if (std::holds_alternative<federation::RunOrigin>(heard)) outcome = check_origin();
+        if (origin != nullptr && outcome) outcome = check_origin();
       }
     });
   }
