@@ -10,10 +10,12 @@ from onnxruntime.quantization import quantize_dynamic
 from onnxruntime.transformers.optimizer import optimize_model
 from transformers import AutoModelForTokenClassification, AutoTokenizer
 
+WINDOW, OVERLAP = 510, 127  # without [CLS] and [SEP]
 Logits = Callable[[torch.Tensor, torch.Tensor], torch.Tensor]  # of token IDs and their mask
 
 
 def torch_logits(folder: Path, threads: int) -> Logits:
+    torch.set_grad_enabled(False)
     torch.set_num_threads(threads)
     model = AutoModelForTokenClassification.from_pretrained(folder, dtype=torch.float32).eval()
     return lambda ids, mask: model(ids, attention_mask=mask).logits
@@ -67,12 +69,12 @@ def onnx_logits(folder: Path, threads: int, file: Path) -> Logits:
 
 def sorted_windows(folder: Path, texts: list[str]) -> list[torch.Tensor]:
     """Cuts windows of 512 tokens that share a quarter, as `extract` does. The longest comes first."""
-    cut = AutoTokenizer.from_pretrained(folder)(texts, max_length=512, stride=127, truncation=True,
-                                                return_overflowing_tokens=True)
-    return sorted(map(torch.tensor, cut["input_ids"]), key=len, reverse=True)
+    windows = [torch.tensor([first, *ids[begin:begin + WINDOW], last])
+               for first, *ids, last in AutoTokenizer.from_pretrained(folder)(texts, verbose=False)["input_ids"]
+               for begin in range(0, max(1, len(ids) - OVERLAP), WINDOW - OVERLAP)]
+    return sorted(windows, key=len, reverse=True)
 
 
-@torch.inference_mode()
 def tag(logits: Logits, windows: list[torch.Tensor], batch_tokens: int) -> torch.Tensor:
     """Returns the tag of every token."""
     tags = []
