@@ -7,8 +7,8 @@ namespace hippocrypt::task {
 namespace {
 
 constexpr double close_logit_margin = 0.2;
-/// One close call among the words of a long window is not worth the time.
-constexpr std::size_t repeated_tokens_per_close_call = 128;
+/// A longer window has a close call too often, and takes too long to repeat.
+constexpr std::size_t most_repeated_tokens = 128;
 
 bool is_close_call(std::span<const double> row, bool multi_label) {
   const double ratio = std::exp(close_logit_margin), best = std::ranges::max(row);
@@ -20,13 +20,11 @@ bool is_close_call(std::span<const double> row, bool multi_label) {
 bool is_worth_repeating(const model::ClassifierHead& head, const WindowBatch& packed,
                         std::size_t index, const MatrixT<double>& probabilities) {
   if (!head.labels_tokens()) return is_close_call(probabilities.row(index), head.multi_label);
+  if (packed.batch.sequences[index].count > most_repeated_tokens) return false;
   const PackedWindow& window = packed.windows[index];
-  std::size_t calls = 0;
-  for (const Word& word : window.words()) {
-    if (!word.is_blank() && is_close_call(probabilities.row(window.column_of(word)), false))
-      ++calls;
-  }
-  return calls * repeated_tokens_per_close_call >= packed.batch.sequences[index].count;
+  return std::ranges::any_of(window.words(), [&](const Word& word) {
+    return !word.is_blank() && is_close_call(probabilities.row(window.column_of(word)), false);
+  });
 }
 
 }  // namespace

@@ -157,6 +157,12 @@ TEST(HeadProbabilitiesTest, OnlyWindowsWithCloseCallsAreRepeated) {
   EXPECT_EQ(repeated(), "..xx..xx");
   encoder.own.pooling = model::ClassifierHead::Pooling::first_token;
   EXPECT_EQ(repeated(), ".x.x");
+  packed.windows.resize(1);
+  packed.batch = {};
+  model::append_sequence(packed.batch, TokenIds(129, 1), 0.0F);
+  EXPECT_EQ(repeated(), "x");
+  encoder.own.pooling = RoundedEncoder{}.own.pooling;
+  EXPECT_EQ(repeated(), std::string(129, '.'));  // A long window is not repeated for a word.
 }
 
 TEST(BlindEncoderTest, TrafficIsAsForecastAndALieIsCaught) {
