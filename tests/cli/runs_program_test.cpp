@@ -102,7 +102,7 @@ TEST_F(RunsProgramTest, ReportWritesOnePage) {
     EXPECT_TRUE(contains(page, hospital.name)) << hospital.name;
   }
   EXPECT_TRUE(contains_all(page, {"Run tiny", "finished", "2 of 2", "plain-int8", "Training loss",
-                                  "Participation", "unit: patient"}));
+                                  "Participation", "removing one patient"}));
   EXPECT_FALSE(contains(page, "http"));
   EXPECT_FALSE(contains(page, "Federated compared with training alone"));
 }

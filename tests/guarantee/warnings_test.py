@@ -110,7 +110,7 @@ class WarningsTest(FrontEndTest):
             adapter = json.loads(self.succeed("train", "federation.toml", "--json"))["adapter"]
             errors = self.finish("generate", "--model", MODEL, "--adapter", adapter, "--prompt", "The",
                                  "--max-tokens", "1")
-            self.assertEqual(errors.count("was trained without noise"), warnings, errors)
+            self.assertEqual(errors.count("are trained without noise"), warnings, errors)
 
     def test_first_use_of_a_hospital_that_the_aggregator_remembers(self) -> None:
         remembered = "warning: st-anna: --first-use begins a new privacy account, but the aggregator remembers"
