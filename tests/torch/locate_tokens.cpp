@@ -8,8 +8,9 @@
 #include "model/files/json.hpp"
 #include "model/tokenizer/folder_tokenizer.hpp"
 
-int main(int count, char** arguments) {
-  using namespace hippocrypt;
+int main(int count, char** arguments) try {
+  namespace model = hippocrypt::model;
+  using hippocrypt::is_utf8_continuation;
   HIPPOCRYPT_CHECK(count == 2, "usage: locate_tokens FOLDER");
   std::ios::sync_with_stdio(false);
   const auto tokenizer = model::read_folder_tokenizer(arguments[1]);
@@ -32,4 +33,7 @@ int main(int count, char** arguments) {
     std::cout << "]\n";
   }
   std::cerr << spent.count() << '\n';
+} catch (...) {
+  std::cerr << "each line must be a JSON string\n";
+  return 1;
 }
