@@ -259,8 +259,13 @@ Status hold_run(const Own& own, const Welcome& welcome, Participation& participa
                 RunObserver& observer, RunResult& result) {
   HIPPOCRYPT_TRY(const auto secure, secure_part(own, welcome));
   std::vector<std::string> public_runs;
-  if (const auto& notes = own.options.resources.notes)
-    public_runs = federation::public_runs_on_notes(*notes, own.options.index);
+  const auto& notes = own.options.resources.notes;
+  if (notes && notes->config().privacy.ledger == federation::LedgerPlace::dataset) {
+    // Starting the hospital reports notes that cannot be read.
+    if (const auto read = notes->of(own.options.index)) {
+      HIPPOCRYPT_TRY(public_runs, federation::public_runs_on_notes(notes->config(), **read));
+    }
+  }
   const auto check_origin = [&] {
     return federation::check_received_origin(public_runs, result.run_folder);
   };

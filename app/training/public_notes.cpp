@@ -7,9 +7,9 @@
 
 #include "app/runs/trained_notes.hpp"
 #include "federation/adapter/adapter_statement.hpp"
-#include "federation/client/data/note_tagging.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
+#include "federation/client/state/ledger_statement.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "privacy/registry/tag_store.hpp"
@@ -71,17 +71,11 @@ std::set<std::string> runs_on_same_notes(const std::set<std::string>& runs,
   return found;
 }
 
-/// Also looks in the default home, because a public run has no reason to name another.
 Result<std::set<std::string>> public_runs_on(const IntendedRun& run, const Ancestors& ancestors,
                                              const federation::HospitalNotes& own) {
   auto found = runs_on_same_notes(ancestors.public_runs, ancestors, own);
-  const privacy::NoteTags tags = federation::charged_tags(run.config, own.file.notes);
-  for (const auto& named : std::set{run.config.privacy.ledger_home, std::filesystem::path{}}) {
-    const auto home = federation::ledger_home(named);
-    if (!home) continue;
-    HIPPOCRYPT_TRY(const auto names, privacy::TagStore::of_public_runs(*home).sharing(tags));
-    found.insert(names.begin(), names.end());
-  }
+  HIPPOCRYPT_TRY(const auto names, federation::public_runs_on_notes(run.config, own));
+  found.insert(names.begin(), names.end());
   return found;
 }
 

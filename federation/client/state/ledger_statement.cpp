@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <set>
 
 #include "base/file.hpp"
 #include "federation/adapter/adapter_output.hpp"
+#include "federation/client/data/note_tagging.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "privacy/ledger/budget_report.hpp"
@@ -110,15 +112,19 @@ StatedRun run_in_ledgers(const FederationConfig& config, const RunRecord& record
   return run;
 }
 
-std::vector<std::string> public_runs_on_notes(RunNotes& notes, std::size_t hospital) {
-  const PrivacyConfig& settings = notes.config().privacy;
-  const auto home = ledger_home(settings.ledger_home);
-  const auto own = notes.of(hospital);
-  // Opening the account reports these errors.
-  if (settings.ledger != LedgerPlace::dataset || !home || !own) return {};
-  const auto names =
-      privacy::TagStore::of_public_runs(*home).sharing((*own)->participants.identity.tags);
-  return names ? *names : std::vector<std::string>{};
+Result<std::vector<std::string>> public_runs_on_notes(const FederationConfig& config,
+                                                      const HospitalNotes& own) {
+  const privacy::NoteTags tags = config.privacy.ledger == LedgerPlace::dataset
+                                     ? own.participants.identity.tags
+                                     : charged_tags(config, own.file.notes);
+  std::vector<std::string> found;
+  for (const auto& named : std::set{config.privacy.ledger_home, std::filesystem::path{}}) {
+    const auto home = ledger_home(named);
+    if (!home) continue;
+    HIPPOCRYPT_TRY(const auto names, privacy::TagStore::of_public_runs(*home).sharing(tags));
+    found.insert(found.end(), names.begin(), names.end());
+  }
+  return found;
 }
 
 std::string reported_unit(const PrivacyConfig& settings, const std::string& hospital) {

@@ -17,8 +17,11 @@ StatedRun run_in_ledgers(const RunRecord& record, const std::filesystem::path& r
 StatedRun run_in_ledgers(const FederationConfig& config, const RunRecord& record,
                          const std::filesystem::path& run_folder);
 
-/// Returns the public runs that learned some of the notes of a hospital with an account.
-std::vector<std::string> public_runs_on_notes(RunNotes& notes, std::size_t hospital);
+/// Returns the public runs that learned some of a hospital's notes. It also looks in the default
+/// ledger home, because a public run has no reason to name another. Errors: those of
+/// TagStore::sharing.
+Result<std::vector<std::string>> public_runs_on_notes(const FederationConfig& config,
+                                                      const HospitalNotes& own);
 
 /// Refuses a joined run whose start descends from one of these. Errors: mismatch.
 Status check_received_origin(const std::vector<std::string>& public_runs,
