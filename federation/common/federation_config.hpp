@@ -89,6 +89,15 @@ struct ModelSource {
   double weight_scale = 0;     ///< typical size of its weights, for the recipe; 0: not given
 };
 
+/// Describes the linear head on an encoder. The run's first rounds train it on stored features, and
+/// any later rounds train LoRA, to which [adapter] and the optimizer of [training] apply.
+struct HeadConfig {
+  std::uint32_t layer = 0;   ///< So many of the encoder's layers run; 0: the run has no head.
+  std::uint32_t rounds = 0;  ///< It is at most run.rounds.
+  /// SGD with momentum multiplies the mean of the clipped gradients by it, for whitened features.
+  double learning_rate = 0;
+};
+
 struct AdapterConfig {
   AdapterMode mode = AdapterMode::ffa;
   std::uint32_t rank = 8;
@@ -131,6 +140,8 @@ struct TrainingConfig {
   /// Version of the rules that fill in what the file leaves open; 0: the defaults above.
   std::uint32_t recipe = 0;
   Effort effort = Effort::standard;
+  /// Each matrix's LoRA gradient and step are scaled to the size of its frozen weights.
+  bool scale_steps = false;
 };
 
 struct PrivacyConfig {
@@ -280,6 +291,7 @@ struct FederationConfig {
   RunConfig run;
   ModelSource model;
   task::TaskConfig task;
+  HeadConfig head;
   AdapterConfig adapter;
   TrainingConfig training;
   PrivacyConfig privacy;
@@ -309,6 +321,17 @@ struct FederationConfig {
   /// Whether the aggregator sees sums only. A hospital that trains by itself has nobody to hide its
   /// update among, and nobody to hide it from.
   bool masks_sums() const { return secagg.enabled && hospitals.size() > 1; }
+  bool has_head() const { return head.layer > 0; }
+  /// Returns whether any round trains LoRA, as all rounds of a run without a head do.
+  bool trains_lora() const { return !has_head() || head.rounds < run.rounds; }
+  /// Returns how many of a model's layers the run computes.
+  std::size_t layers_used(std::size_t model_blocks) const {
+    return has_head() ? head.layer : model_blocks;
+  }
+  std::uint64_t head_steps() const { return std::uint64_t{head.rounds} * run.steps_per_round; }
+  std::uint64_t lora_steps() const {
+    return std::uint64_t{run.rounds - std::min(run.rounds, head.rounds)} * run.steps_per_round;
+  }
   std::uint32_t training_rounds() const { return evaluation.only ? 0 : run.rounds; }
   /// Returns how many values end each update: the noisy counts in multiples of evaluation.clip, and
   /// then 1 if the hospital has scored the adapter.

@@ -48,6 +48,7 @@ SettingList training_settings(const FederationConfig& config, Use use) {
   SettingList list{use};
   list.add("run", config.run);
   list.add("task", config.task);
+  list.add("head", config.head);
   list.add("adapter", config.adapter);
   if (use == Use::result_if_set) {
     const std::string& hash = config.adapter.start_hash;

@@ -17,6 +17,7 @@ using SettingRows = std::vector<settings::Row>;
 SettingRows settings_of(RunConfig& config);
 SettingRows settings_of(ModelSource& config);
 SettingRows settings_of(task::TaskConfig& config);
+SettingRows settings_of(HeadConfig& config);
 SettingRows settings_of(AdapterConfig& config);
 SettingRows settings_of(TrainingConfig& config);
 SettingRows settings_of(PrivacyConfig& config);

@@ -1,4 +1,4 @@
-// [run], [model], [task], [adapter], [training].
+// [run], [model], [task], [head], [adapter], [training].
 
 #include "federation/common/settings/tables.hpp"
 
@@ -89,6 +89,19 @@ SettingRows settings_of(task::TaskConfig& config) {
   };
 }
 
+SettingRows settings_of(HeadConfig& config) {
+  return {
+      {"layer", whole(config.layer, {1, 1024}), Use::result_if_set,
+       "the layer whose output the head reads, counted from 1; higher layers are not computed",
+       "derived"},
+      {"rounds", whole(config.rounds, {0, count.high}), Use::result_if_set,
+       "the first rounds of `run.rounds`, which train only the head; the others train LoRA",
+       "derived"},
+      {"learning_rate", real(config.learning_rate, zero_or_more), Use::result_if_set,
+       "peak learning rate of the head, for SGD with momentum on whitened features", "derived"},
+  };
+}
+
 SettingRows settings_of(AdapterConfig& config) {
   return {
       {"mode", choice(config.mode, adapter_modes), Use::result,
@@ -124,6 +137,9 @@ SettingRows settings_of(TrainingConfig& config) {
       {"optimizer", choice(config.optimizer, optimizers), Use::result, "the hospitals' optimizer"},
       {"learning_rate", real(config.learning_rate, zero_or_more), Use::result,
        "peak learning rate, reached after the warm-up"},
+      {"scale_steps", flag(config.scale_steps), Use::result_if_set,
+       "[scale](explanation/recipe.md#the-scale-of-each-matrix) each matrix's LoRA gradient and "
+       "step to the size of its frozen weights"},
       {"schedule", choice(config.schedule, schedules), Use::result,
        "how the learning rate changes over `rounds` × `steps_per_round` steps"},
       {"warmup_steps", whole(config.warmup_steps, {0, 1'000'000'000}), Use::result,
