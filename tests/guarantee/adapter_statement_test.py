@@ -120,6 +120,7 @@ class AdapterStatementTest(FrontEndTest):
         self.provision()
         port, _ = self.serve("aggregator", "--from-adapter", str(self.folder / "runs/warm"))
         self.write_site(port, notes="a.csv")
+        self.write_config("federation.toml", {"st-anna": "a.csv"}, NOISE + '\nledger_home = "other-home"')
         self.assertIn("another start", self.refusal("join", "site.toml", "--first-use", "--allow-overlap"))
 
     def test_a_reported_budget_carries_its_reservations_to_the_aggregator(self) -> None:

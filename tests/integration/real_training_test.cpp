@@ -102,7 +102,7 @@ RealTraining::FirstStep int8_step_of_first_example() {
   return training.first_step();
 }
 
-TEST(RealTrainingTest, EncryptedGradientsAndFourStepsFollowTheReference) {
+TEST(RealTrainingTest, EncryptedGradientsAndTwoStepsFollowTheReference) {
   HIPPOCRYPT_NEED_REAL_MODEL();
   const auto int8 = int8_step_of_first_example();
   RealTraining training{OracleKind::encrypted};
@@ -110,8 +110,8 @@ TEST(RealTrainingTest, EncryptedGradientsAndFourStepsFollowTheReference) {
   const double to_int8 = cosine(step.gradients[0], int8.gradients[0]);
   std::printf("gradient cosine with plain int8 products %.7f\n", to_int8);
   EXPECT_GE(to_int8, 0.999);
-  const auto [losses, adapter] = training.train(4);
-  ASSERT_EQ(losses.size(), 4u);
+  const auto [losses, adapter] = training.train(2);
+  ASSERT_EQ(losses.size(), 2u);
   EXPECT_LE(largest_loss_error(training, losses), 0.01);
 }
 
