@@ -23,6 +23,8 @@ struct ReadOptions {
   std::string sheet = {};              ///< of a workbook
   std::string heldout = {};            ///< "dev" or "test": the other one is left out
   std::string empty_annotations = {};  ///< "skip" or "keep": texts without any annotation
+  std::string rules =
+      {};  ///< "1" or "2": the version of the rules for health formats and annotations
 
   /// The kinds to keep: "Drug", "SpecificDisease=disease" or "*=disease". Empty: all.
   std::vector<std::string> kinds = {};
@@ -36,6 +38,10 @@ struct ReadOptions {
   /// blanks, and a note without an ID is named by its row or its file.
   bool is_verbatim = false;
   std::vector<std::string> kept_fields = {};  ///< whose values go into Note::kept
+
+  /// Returns whether the notes are wanted as an earlier release read them, to resume or recognise
+  /// one of its runs.
+  bool has_first_rules() const { return rules == "1"; }
 
   bool operator==(const ReadOptions&) const = default;
 };
