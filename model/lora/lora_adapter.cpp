@@ -109,12 +109,14 @@ void for_each_adapted(Adapter& adapter, const Body& body) {
 
 /// Calls body(matrix) for every trained matrix in flat order.
 template <class Adapter, class Body>
-void for_each_trained(Adapter& adapter, Trainable trainable, const Body& body) {
+void for_each_trained(Adapter& adapter, Trainable trainable, FlatPart part, const Body& body) {
   for_each_adapted(adapter, [&](auto& factors) {
+    if (part == FlatPart::head) return;
     if (trains_a(trainable)) body(factors.a);
     if (trains_b(trainable)) body(factors.b);
     if (trains_core(trainable)) body(factors.core);
   });
+  if (part != FlatPart::lora) body(adapter.head());
 }
 
 }  // namespace
@@ -128,7 +130,8 @@ LoraAdapterT<T>::LoraAdapterT(const ModelConfig& model, const LoraConfig& lora) 
   for (const LoraTargetShape& shape : shapes_) {
     block.push_back({MatrixT<T>{lora.rank(), shape.in}, MatrixT<T>{shape.out, lora.rank()}});
   }
-  factors_.assign(model->blocks, block);
+  factors_.assign(lora.layers_of(model), block);
+  if (lora.has_head()) head_ = MatrixT<T>{lora.head().outputs.size(), model->hidden + 1};
 }
 
 LoraAdapter initial_adapter(const ModelConfig& model, const LoraConfig& lora, LoraInit init,
@@ -149,6 +152,7 @@ LoraAdapter initial_adapter(const ModelConfig& model, const LoraConfig& lora, Lo
 }
 
 void take_over_update(const LoraAdapter& from, LoraAdapter& to) {
+  if (from.shapes().empty()) return;
   HIPPOCRYPT_CHECK(from.config().rank() <= to.config().rank());
   HIPPOCRYPT_CHECK(from.first_block() >= to.first_block() && from.blocks() == to.blocks());
   const std::vector<LoraTarget>& targets = to.config().targets();
@@ -173,10 +177,14 @@ LoraAdapterT<T> convert_adapter(const ModelConfig& model, const LoraAdapter& ada
                           convert_matrix<T>(core)};
     }
   }
+  out.head() = convert_matrix<T>(adapter.head());
   return out;
 }
 
-std::size_t trainable_count(const ModelConfig& model, const LoraConfig& lora, Trainable trainable) {
+std::size_t trainable_count(const ModelConfig& model, const LoraConfig& lora, Trainable trainable,
+                            FlatPart part) {
+  const std::size_t of_head = lora.head().outputs.size() * (model->hidden + 1);
+  if (part == FlatPart::head) return of_head;
   std::size_t of_block = 0;
   for (const LoraTarget target : lora.targets()) {
     const LoraTargetShape shape = lora_target_shape(model, target);
@@ -184,13 +192,14 @@ std::size_t trainable_count(const ModelConfig& model, const LoraConfig& lora, Tr
                 ((trains_b(trainable) ? shape.out : 0) + (trains_a(trainable) ? shape.in : 0) +
                  (trains_core(trainable) ? lora.rank() : 0));
   }
-  return (model->blocks - lora.first_block()) * of_block;
+  return (lora.layers_of(model) - lora.first_block()) * of_block +
+         (part == FlatPart::all ? of_head : 0);
 }
 
 template <class T>
-void gather(const LoraAdapterT<T>& adapter, Trainable trainable, std::span<T> flat) {
+void gather(const LoraAdapterT<T>& adapter, Trainable trainable, std::span<T> flat, FlatPart part) {
   std::size_t at = 0;
-  for_each_trained(adapter, trainable, [&](const MatrixT<T>& matrix) {
+  for_each_trained(adapter, trainable, part, [&](const MatrixT<T>& matrix) {
     HIPPOCRYPT_CHECK(at + matrix.size() <= flat.size());
     std::copy(matrix.values().begin(), matrix.values().end(), flat.subspan(at).begin());
     at += matrix.size();
@@ -199,15 +208,16 @@ void gather(const LoraAdapterT<T>& adapter, Trainable trainable, std::span<T> fl
 }
 
 template <class T>
-void scatter(std::span<const T> flat, Trainable trainable, LoraAdapterT<T>& adapter) {
+void scatter(std::span<const T> flat, Trainable trainable, LoraAdapterT<T>& adapter,
+             FlatPart part) {
   std::size_t at = 0;
-  for_each_trained(adapter, trainable, [&](MatrixT<T>& matrix) {
+  for_each_trained(adapter, trainable, part, [&](MatrixT<T>& matrix) {
     HIPPOCRYPT_CHECK(at + matrix.size() <= flat.size());
     std::copy_n(flat.subspan(at).begin(), matrix.size(), matrix.values().begin());
     at += matrix.size();
   });
   HIPPOCRYPT_CHECK(at == flat.size());
-  if (!trains_core(trainable)) return;
+  if (!trains_core(trainable) || part == FlatPart::head) return;
   for_each_adapted(adapter, [](auto& factors) {  // B = basis·core.
     gemm<T>(Transpose::no, factors.basis, Transpose::no, factors.core, factors.b.view());
   });
@@ -216,8 +226,8 @@ void scatter(std::span<const T> flat, Trainable trainable, LoraAdapterT<T>& adap
 #define HIPPOCRYPT_INSTANTIATE(T)                                                      \
   template class LoraAdapterT<T>;                                                      \
   template LoraAdapterT<T> convert_adapter<T>(const ModelConfig&, const LoraAdapter&); \
-  template void gather<T>(const LoraAdapterT<T>&, Trainable, std::span<T>);            \
-  template void scatter<T>(std::span<const T>, Trainable, LoraAdapterT<T>&);
+  template void gather<T>(const LoraAdapterT<T>&, Trainable, std::span<T>, FlatPart);  \
+  template void scatter<T>(std::span<const T>, Trainable, LoraAdapterT<T>&, FlatPart);
 HIPPOCRYPT_FOR_EACH_SCALAR(HIPPOCRYPT_INSTANTIATE)
 #undef HIPPOCRYPT_INSTANTIATE
 

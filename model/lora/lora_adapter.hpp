@@ -1,6 +1,6 @@
 #pragma once
 // Values of a LoRA adapter, y = W·x + (alpha/rank)·B·(A·x), and its flat form, the one that
-// clipping, noise, optimizers and updates work on.
+// clipping, noise, optimizers and updates work on. An encoder's adapter may also hold a head.
 
 #include <complex>
 #include <cstddef>
@@ -25,6 +25,9 @@ constexpr bool trains_b(Trainable trainable) {
 }
 constexpr bool trains_core(Trainable trainable) { return trainable == Trainable::core; }
 
+/// Selects a part of the flat form, which holds the values of LoRA and then those of the head.
+enum class FlatPart : std::uint8_t { all, lora, head };
+
 /// How A starts; B always starts at zero, so that a new adapter changes nothing.
 enum class LoraInit : std::uint8_t {
   orthonormal,      ///< orthonormal rows, the default of FFA-LoRA
@@ -47,6 +50,7 @@ class LoraAdapterT {
   LoraAdapterT(const ModelConfig& model, const LoraConfig& lora);
 
   const LoraConfig& config() const { return config_; }
+  /// Returns the number of layers that run, which with a head is the layer that it reads.
   std::size_t blocks() const { return factors_.size(); }
   /// The factors of the blocks below stay zero, and are in no flat form and no file.
   std::size_t first_block() const { return config_.first_block(); }
@@ -58,11 +62,15 @@ class LoraAdapterT {
   }
   Factors& at(std::size_t block, std::size_t index) { return factors_.at(block).at(index); }
   T scale() const { return static_cast<T>(config_.scale()); }
+  /// Returns (outputs, hidden + 1), whose last column is the bias. It is empty without a head.
+  const MatrixT<T>& head() const { return head_; }
+  MatrixT<T>& head() { return head_; }
 
  private:
   LoraConfig config_;
   std::vector<LoraTargetShape> shapes_;
   std::vector<std::vector<Factors>> factors_;
+  MatrixT<T> head_;
 };
 using LoraAdapter = LoraAdapterT<float>;
 
@@ -78,6 +86,7 @@ LoraAdapter initial_adapter(const ModelConfig& model, const LoraConfig& lora, Lo
 /// Makes the new adapter `to` change the model exactly as `from` does. Its A gets orthonormal rows
 /// that span those of `from`, so that a learning rate means the same for every start; further rows
 /// come from its own A. It must have no core, and at least the rank and the targets of `from`.
+/// The head is left as it is.
 void take_over_update(const LoraAdapter& from, LoraAdapter& to);
 
 /// The same values in another type.
@@ -85,13 +94,16 @@ template <class T>
 LoraAdapterT<T> convert_adapter(const ModelConfig& model, const LoraAdapter& adapter);
 
 /// Length of the flat form: for block, for target in enum order: [A row-major, if trained], then [B
-/// row-major, if trained]; or the core, row-major.
-std::size_t trainable_count(const ModelConfig& model, const LoraConfig& lora, Trainable trainable);
+/// row-major, if trained]; or the core, row-major. The head follows, row-major.
+std::size_t trainable_count(const ModelConfig& model, const LoraConfig& lora, Trainable trainable,
+                            FlatPart part = FlatPart::all);
 /// adapter → flat; flat must have trainable_count values.
 template <class T>
-void gather(const LoraAdapterT<T>& adapter, Trainable trainable, std::span<T> flat);
+void gather(const LoraAdapterT<T>& adapter, Trainable trainable, std::span<T> flat,
+            FlatPart part = FlatPart::all);
 /// flat → adapter; what is not trained keeps its value, but B follows its core.
 template <class T>
-void scatter(std::span<const T> flat, Trainable trainable, LoraAdapterT<T>& adapter);
+void scatter(std::span<const T> flat, Trainable trainable, LoraAdapterT<T>& adapter,
+             FlatPart part = FlatPart::all);
 
 }  // namespace hippocrypt::model

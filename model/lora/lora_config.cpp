@@ -41,7 +41,26 @@ Result<LoraTarget> find_lora_target(const ForeignLayout& layout, std::string_vie
                                                name.substr(0, 64), known)};
 }
 
+Status check_head_shape(const HeadShape& head, const ModelConfig& model) {
+  if (!model->is_encoder()) {
+    return Error{Errc::out_of_range,
+                 "a head needs an encoder, but this model is a decoder; choose a model like BERT"};
+  }
+  if (head.layer > model->blocks) {
+    return Error{Errc::out_of_range,
+                 fmt::format("the head reads layer {}, but the model has only {} layers",
+                             head.layer, model->blocks)};
+  }
+  if (head.outputs.empty()) return Error{Errc::out_of_range, "a head needs at least one output"};
+  return {};
+}
+
 }  // namespace
+
+std::size_t deepest_head_layer(const ModelConfig& encoder, HeadShape::Kind kind) {
+  const bool reads_any = kind == HeadShape::Kind::tags || encoder->encoder == EncoderFamily::bert;
+  return encoder->blocks - (reads_any ? 0 : 1);
+}
 
 Result<LoraTarget> lora_target_from_string(std::string_view name) {
   return find_lora_target({}, name);
@@ -88,10 +107,15 @@ LoraTargetShape lora_target_shape(const ModelConfig& config, LoraTarget target) 
 }
 
 Result<LoraConfig> LoraConfig::create(LoraLiteral literal, const ModelConfig& model) {
+  const bool has_head = literal.head.layer > 0;
+  if (has_head) HIPPOCRYPT_TRY_VOID(check_head_shape(literal.head, model));
+  if (has_head && literal.targets.empty()) {  // The settings of LoRA then mean nothing.
+    return LoraConfig{{1, 1.0, {}, 0, std::move(literal.head)}, model};
+  }
   if (literal.targets.empty()) {
     return Error{Errc::out_of_range, "LoRA needs at least one target"};
   }
-  if (literal.first_block >= model->blocks) {
+  if (literal.first_block >= (has_head ? literal.head.layer : model->blocks)) {
     return Error{Errc::out_of_range, "LoRA needs at least one layer"};
   }
   std::sort(literal.targets.begin(), literal.targets.end());
@@ -116,7 +140,7 @@ Result<LoraConfig> LoraConfig::create(LoraLiteral literal, const ModelConfig& mo
     return Error{Errc::out_of_range,
                  fmt::format("LoRA alpha is {}; it must be above 0", literal.alpha)};
   }
-  return LoraConfig{std::move(literal), model->modules()};
+  return LoraConfig{std::move(literal), model};
 }
 
 Hash256 LoraConfig::fingerprint() const {
@@ -125,6 +149,10 @@ Hash256 LoraConfig::fingerprint() const {
   hash.add_u64(literal_.rank).add_u64(std::bit_cast<std::uint64_t>(literal_.alpha));
   for (const LoraTarget target : literal_.targets) hash.add_field(name_of(target));
   if (literal_.first_block > 0) hash.add_u64(literal_.first_block);
+  if (has_head()) {
+    hash.add_field("head").add_u64(head().layer).add_u64(static_cast<std::uint64_t>(head().kind));
+    for (const std::string& output : head().outputs) hash.add_field(output);
+  }
   return hash.finish();
 }
 

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -38,19 +39,36 @@ struct LoraTargetShape {
 };
 LoraTargetShape lora_target_shape(const ModelConfig& config, LoraTarget target);
 
+/// Describes a linear head on the output of an encoder's first layers.
+struct HeadShape {
+  /// A head tags words, or gives a document one label (a softmax) or several (sigmoids).
+  enum class Kind : std::uint8_t { tags, one_label, several_labels };
+
+  std::size_t layer = 0;  ///< the number of layers that run; 0: there is no head
+  Kind kind = Kind::tags;
+  std::vector<std::string> outputs = {};  ///< their names, such as "O" and "B-drug"
+  friend bool operator==(const HeadShape&, const HeadShape&) = default;
+};
+
+/// Returns the last layer of the whole `encoder` that a new head may read. Except in BERT, a head
+/// for labels needs a layer above it, without which PEFT would load it wrongly and say nothing.
+std::size_t deepest_head_layer(const ModelConfig& encoder, HeadShape::Kind kind);
+
 /// Unchecked values.
 struct LoraLiteral {
   std::size_t rank = 8;
   double alpha = 16.0;
   std::vector<LoraTarget> targets = {LoraTarget::q, LoraTarget::v};
   std::size_t first_block = 0;  ///< the blocks below it have no adapter
+  HeadShape head = {};          ///< With a head, `targets` may be empty.
 };
 
 /// Checked and immutable; targets are in enum order.
 class LoraConfig {
  public:
   /// Errors: out_of_range (a rank of 0 or above the inputs of a target, an alpha that is not
-  /// positive, no target, a target twice, no block); not_finite (alpha).
+  /// positive, no target, a target twice, no block, a head that the model cannot carry);
+  /// not_finite (alpha). An encoder may be whole, or cut after the head's layer.
   static Result<LoraConfig> create(LoraLiteral literal, const ModelConfig& model);
 
   std::size_t rank() const { return literal_.rank; }
@@ -59,6 +77,13 @@ class LoraConfig {
   /// alpha / rank, the factor of B·A·x.
   double scale() const { return literal_.alpha / static_cast<double>(literal_.rank); }
   const std::vector<LoraTarget>& targets() const { return literal_.targets; }
+  bool has_head() const { return literal_.head.layer > 0; }
+  const HeadShape& head() const { return literal_.head; }
+  /// Returns how many layers of `model` run under this adapter.
+  std::size_t layers_of(const ModelConfig& model) const {
+    return has_head() ? literal_.head.layer : model->blocks;
+  }
+  EncoderFamily encoder() const { return encoder_; }
   const LoraLiteral& literal() const { return literal_; }
   const ForeignLayout& foreign() const { return foreign_; }
   std::string name_of(LoraTarget target) const { return lora_target_name(foreign_, target); }
@@ -66,10 +91,11 @@ class LoraConfig {
   Hash256 fingerprint() const;
 
  private:
-  LoraConfig(LoraLiteral literal, ForeignLayout foreign)
-      : literal_{std::move(literal)}, foreign_{std::move(foreign)} {}
+  LoraConfig(LoraLiteral literal, const ModelConfig& model)
+      : literal_{std::move(literal)}, foreign_{model->modules()}, encoder_{model->encoder} {}
   LoraLiteral literal_;
   ForeignLayout foreign_;
+  EncoderFamily encoder_;
 };
 
 }  // namespace hippocrypt::model

@@ -14,7 +14,7 @@
 
 namespace hippocrypt::model {
 
-/// Number of trained values of every layer; their sum is trainable_count().
+/// Number of trained values of every layer; their sum is trainable_count() of FlatPart::lora.
 template <class T>
 std::vector<std::size_t> layer_sizes(const LoraTapeT<T>& tape);
 std::vector<std::size_t> layer_sizes(const LoraAdapter& adapter, Trainable trainable);
