@@ -52,7 +52,6 @@ Result<ModelConfig> first_layers(const ModelConfig& encoder, std::size_t layers)
                              encoder->blocks)};
   }
   ModelLiteral literal = encoder.literal();
-  if (layers < literal.blocks) literal.has_final_norm = false;
   literal.blocks = layers;
   literal.sliding_window.blocks.resize(layers);
   return ModelConfig::create(std::move(literal));

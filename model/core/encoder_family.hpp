@@ -12,8 +12,8 @@ void make_encoder(EncoderFamily family, ModelLiteral& literal);
 /// Lists the matrices of a layer of this encoder, whose sizes have been checked.
 std::vector<ForeignLayout::Module> encoder_matrices(const ModelLiteral& literal);
 
-/// Returns the encoder that stops after `layers` layers. Its output is what Transformer::hidden()
-/// of the whole model gives for that number. Errors: out_of_range.
+/// Returns the encoder that stops after `layers` layers. As in transformers, a final norm then
+/// follows that layer. Errors: out_of_range.
 Result<ModelConfig> first_layers(const ModelConfig& encoder, std::size_t layers);
 
 }  // namespace hippocrypt::model

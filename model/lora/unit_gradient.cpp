@@ -70,7 +70,10 @@ std::vector<std::size_t> layer_sizes(const LoraTapeT<T>& tape) {
 }
 
 std::vector<std::size_t> layer_sizes(const LoraAdapter& adapter, Trainable trainable) {
-  return sizes_of(adapter.shapes(), adapter.adapted_blocks(), adapter.config().rank(), trainable);
+  auto sizes =
+      sizes_of(adapter.shapes(), adapter.adapted_blocks(), adapter.config().rank(), trainable);
+  if (adapter.config().has_head()) sizes.push_back(adapter.head().size());
+  return sizes;
 }
 
 template <class T>

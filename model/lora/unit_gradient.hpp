@@ -17,6 +17,7 @@ namespace hippocrypt::model {
 /// Number of trained values of every layer; their sum is trainable_count() of FlatPart::lora.
 template <class T>
 std::vector<std::size_t> layer_sizes(const LoraTapeT<T>& tape);
+/// Counts a head as one more layer.
 std::vector<std::size_t> layer_sizes(const LoraAdapter& adapter, Trainable trainable);
 
 /// out = the gradient of sum_{t in unit_ranges} weight_t * nll_t with respect to the layer's

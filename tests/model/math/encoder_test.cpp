@@ -138,7 +138,10 @@ TEST_P(EncoderLayers, ASampleIsFramedAndFitsTheModel) {
 
 TEST_P(EncoderLayers, StopsAfterALayerAndResumesFromThere) {
   Batch batch = encoder_batch({9, 4});
-  Model first{first_layers(model.config, 1).value(), model.base, model.client};
+  ModelLiteral cut = first_layers(model.config, 1).value().literal();
+  EXPECT_EQ(cut.has_final_norm, model.config->has_final_norm);
+  cut.has_final_norm = false;
+  Model first{ModelConfig::create(cut).value(), model.base, model.client};
   first.base.blocks.pop_back();
   first.client.final_norm.clear();
   for (const BlockVector vector : block_vectors) {
