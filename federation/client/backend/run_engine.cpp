@@ -33,7 +33,13 @@ class GuardedEngine final : public GradientEngine {
 }  // namespace
 
 Status check_engine(const FederationConfig& config) {
-  HIPPOCRYPT_TRY_VOID(model::expect_decoder(config.model.path.string(), "be trained"));
+  if (!config.has_head()) {
+    HIPPOCRYPT_TRY_VOID(model::expect_decoder(config.model.path.string(), "learn to write text"));
+  } else if (config.encryption.engine.is_external()) {
+    return Error{Errc::unsupported,
+                 "an encoder is trained only by the built-in engine; leave out --engine and the "
+                 "section [engine]"};
+  }
   if (!config.encryption.engine.is_external()) {
     const auto shape = model::open_config(config.model.path.string());
     if (!shape || (*shape)->foreign.empty()) return {};  // Opening the model reports other errors.

@@ -6,11 +6,13 @@ namespace hippocrypt::federation {
 
 Result<model::ModelBundle> open_unhashed_model_for(const EncryptionConfig& encryption,
                                                    const std::string& spec, const Watcher& watcher,
-                                                   const std::shared_ptr<GradientEngine>& running) {
+                                                   const std::shared_ptr<GradientEngine>& running,
+                                                   std::size_t layers) {
   if (encryption.engine.is_external())
     return open_model_in_engine(encryption.engine, spec, watcher, running);
-  if (!packs_model(encryption)) return model::open_model(spec);
-  return model::open_model_packed(spec, {.note = watcher.note, .is_stopped = watcher.is_stopped});
+  if (!packs_model(encryption)) return model::open_model(spec, layers);
+  return model::open_model_packed(
+      spec, {.note = watcher.note, .is_stopped = watcher.is_stopped, .layers = layers});
 }
 
 Result<model::ModelBundle> open_model_for(const EncryptionConfig& encryption,
@@ -21,6 +23,13 @@ Result<model::ModelBundle> open_model_for(const EncryptionConfig& encryption,
     HIPPOCRYPT_TRY(bundle.engine_weights, model::hash_weights(spec));
   }
   return bundle;
+}
+
+Result<model::ModelBundle> open_run_model(const FederationConfig& config, const Watcher& watcher,
+                                          const std::shared_ptr<GradientEngine>& running) {
+  const std::string spec = config.model.path.string();
+  if (!config.has_head()) return open_model_for(config.encryption, spec, watcher, running);
+  return open_unhashed_model_for(config.encryption, spec, watcher, running, opened_layers(config));
 }
 
 }  // namespace hippocrypt::federation

@@ -32,6 +32,17 @@ Result<model::ModelBundle> open_model_for(const EncryptionConfig& encryption,
 /// reading of all its weights.
 Result<model::ModelBundle> open_unhashed_model_for(
     const EncryptionConfig& encryption, const std::string& spec, const Watcher& watcher = {},
-    const std::shared_ptr<GradientEngine>& running = {});
+    const std::shared_ptr<GradientEngine>& running = {}, std::size_t layers = 0);
+
+/// Returns after how many layers a run opens its encoder, or 0 for all. A blind server and its
+/// hospitals identify a model by all of its layers.
+inline std::size_t opened_layers(const FederationConfig& config) {
+  return config.encryption.uses_server() ? 0 : config.head.layer;
+}
+
+/// Opens a run's model with opened_layers(). Errors: those of open_model_for.
+Result<model::ModelBundle> open_run_model(const FederationConfig& config,
+                                          const Watcher& watcher = {},
+                                          const std::shared_ptr<GradientEngine>& running = {});
 
 }  // namespace hippocrypt::federation
