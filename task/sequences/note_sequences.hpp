@@ -2,6 +2,7 @@
 // Turns a note into training sequences, whole or window by window.
 
 #include <functional>
+#include <map>
 #include "notes/note.hpp"
 #include "task/sequences/text_codec.hpp"
 #include "task/sequences/token_sequence.hpp"
@@ -22,6 +23,10 @@ struct SequenceReport {
   std::size_t outside_values = 0;     ///< kinds of facts, or labels, that the task does not list
   std::size_t unplaced_facts = 0;     ///< that lie in no window of their note
   std::size_t unfit_windows = 0;      ///< too long with their answer, however they were cut
+  std::size_t marked_facts = 0;       ///< mentions that a head learns
+  std::size_t nested_facts = 0;       ///< mentions that overlap a longer one of their kind
+  /// Holds, by kind, the facts that a head cannot learn, because they are no quotations.
+  std::map<std::string, std::size_t> unquoted_facts = {};
 };
 
 using Sequences = std::vector<TokenSequence>;

@@ -23,6 +23,7 @@ struct TextCodec {
   TokenMemo* memo = nullptr;  ///< null: every text is tokenised
   /// If it is declared, documents become windows with their answers, and a unit keeps them all.
   TaskConfig task = {};
+  bool is_encoder = false;  ///< the task is answered by a head
 
   /// The tokens before every text.
   TokenIds beginning() const;

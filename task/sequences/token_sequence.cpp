@@ -5,7 +5,7 @@
 namespace hippocrypt::task {
 
 std::size_t TokenSequence::predicted() const {
-  return static_cast<std::size_t>(std::count(learned.begin(), learned.end(), true));
+  return rows.size() + static_cast<std::size_t>(std::count(learned.begin(), learned.end(), true));
 }
 
 std::vector<model::SequenceSpan> append_sequences(model::Batch& batch,

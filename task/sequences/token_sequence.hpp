@@ -7,6 +7,11 @@
 
 namespace hippocrypt::task {
 
+struct TokenRange {
+  std::uint32_t begin = 0, count = 0;
+  bool operator==(const TokenRange&) const = default;
+};
+
 struct TokenSequence {
   std::vector<std::uint32_t> tokens;
   /// As long: whether the loss counts how well the token is predicted. Never set at the first.
@@ -16,8 +21,15 @@ struct TokenSequence {
   /// Holds, for each token, what is to be predicted in its place; empty: the tokens themselves.
   std::vector<std::uint32_t> targets = {};
 
+  // A sequence for an encoder's head learns no token, but has these (task/heads/head_rows.hpp).
+
+  /// Holds the words that are tagged, or for labels one range of all tokens.
+  std::vector<TokenRange> rows = {};
+  std::vector<std::uint8_t> row_targets = {};  ///< (rows, kinds or labels)
+  std::uint64_t document = 0;                  ///< is the same in all windows of one note
+
   std::size_t size() const { return tokens.size(); }
-  /// Tokens that are learned.
+  /// Returns the tokens that are learned, or the rows of a head.
   std::size_t predicted() const;
 };
 

@@ -1,0 +1,42 @@
+#include "task/config/head_outputs.hpp"
+
+#include <cmath>
+
+#include "hippocrypt/check.hpp"
+#include "task/config/task_type.hpp"
+
+namespace hippocrypt::task {
+
+bool takes_head(const TaskConfig& task) {
+  return task.type == extraction_type().name || task.type == classification_type().name;
+}
+
+HeadLayout head_layout(const TaskConfig& task) {
+  HIPPOCRYPT_CHECK(takes_head(task));
+  if (task.type == extraction_type().name) return {HeadKind::tags, task.kinds.size()};
+  return {task.multi_label ? HeadKind::several_labels : HeadKind::one_label, task.labels.size()};
+}
+
+std::vector<std::string> head_output_names(const TaskConfig& task) {
+  if (!head_layout(task).has_tags()) return task.labels;
+  std::vector<std::string> names{"O"};
+  for (const std::string& kind : task.kinds) {
+    names.push_back("B-" + kind);
+    names.push_back("I-" + kind);
+  }
+  return names;
+}
+
+std::vector<float> initial_head_biases(const TaskConfig& task) {
+  // Most words are outside mentions, and a document has about one label. No privacy budget need be
+  // spent on learning that.
+  constexpr float outside_bias = 3;
+  const HeadLayout layout = head_layout(task);
+  const bool has_sigmoids = layout.kind == HeadKind::several_labels;
+  std::vector<float> biases(layout.outputs(),
+                            has_sigmoids ? -std::log(static_cast<float>(layout.values)) : 0.0F);
+  if (layout.has_tags()) biases.front() = outside_bias;
+  return biases;
+}
+
+}  // namespace hippocrypt::task

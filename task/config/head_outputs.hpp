@@ -1,0 +1,37 @@
+#pragma once
+// The outputs of the linear head that an encoder learns for a task. They are derived from [task]
+// alone, so that every party builds the same head.
+
+#include "task/config/task_config.hpp"
+
+namespace hippocrypt::task {
+
+enum class HeadKind : std::uint8_t {
+  /// A row is a word. The outputs are O, and then B and I of each kind. Each kind has its own
+  /// softmax over O, its B and its I, so that mentions of different kinds may overlap.
+  tags,
+  one_label,      ///< a row is a document, and the labels share a softmax
+  several_labels  ///< a row is a document, and each label has a sigmoid
+};
+
+struct HeadLayout {
+  HeadKind kind = HeadKind::tags;
+  std::size_t values = 0;  ///< kinds or labels; a row has one target for each
+
+  bool has_tags() const { return kind == HeadKind::tags; }
+  std::size_t outputs() const { return has_tags() ? 1 + 2 * values : values; }
+  bool operator==(const HeadLayout&) const = default;
+};
+
+/// Returns whether a head can answer the task. The functions below require it.
+bool takes_head(const TaskConfig& task);
+
+HeadLayout head_layout(const TaskConfig& task);
+
+/// Returns "O", "B-KIND", "I-KIND" and so on, or the labels.
+std::vector<std::string> head_output_names(const TaskConfig& task);
+
+/// Returns the biases of an untrained head, whose weights are 0.
+std::vector<float> initial_head_biases(const TaskConfig& task);
+
+}  // namespace hippocrypt::task

@@ -1,0 +1,109 @@
+#include "task/heads/head_loss.hpp"
+
+#include <cmath>
+
+#include "base/gemm/gemm.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+constexpr float mention_weight = 2;
+
+/// Replaces logits by their probabilities, and returns the cross-entropy of `target`.
+template <class T>
+T softmax_with_loss(std::span<T> values, std::size_t target) {
+  const T largest = std::ranges::max(values), margin = largest - values[target];
+  T sum = 0;
+  for (T& value : values) {
+    // The bound keeps subnormal numbers, which are slow, out of the gradients.
+    value = std::exp(std::max(value - largest, T{-30}));
+    sum += value;
+  }
+  for (T& value : values) value /= sum;
+  return margin + std::log(sum);
+}
+
+TagProbabilities logits_of_kind(std::span<const float> logits, std::size_t kind) {
+  return {logits[0], logits[2 * kind + begin_tag], logits[2 * kind + inside_tag]};
+}
+
+float tags_loss(std::span<const std::uint8_t> targets, std::span<float> logits) {
+  float loss = 0, outside = 0;
+  for (std::size_t kind = 0; kind < targets.size(); ++kind) {
+    const std::uint8_t target = targets[kind];
+    HIPPOCRYPT_CHECK(target <= inside_tag);
+    const float weight = target == outside_tag ? 1 : mention_weight;
+    TagProbabilities own = logits_of_kind(logits, kind);
+    loss += weight * softmax_with_loss<float>(own, target);
+    own[target] -= 1;
+    outside += weight * own[outside_tag];
+    logits[2 * kind + begin_tag] = weight * own[begin_tag];
+    logits[2 * kind + inside_tag] = weight * own[inside_tag];
+  }
+  logits[0] = outside;
+  return loss;
+}
+
+float one_label_loss(std::span<const std::uint8_t> targets, std::span<float> logits) {
+  const auto target = static_cast<std::size_t>(std::ranges::max_element(targets) - targets.begin());
+  const float loss = softmax_with_loss(logits, target);
+  logits[target] -= 1;
+  return loss;
+}
+
+float several_labels_loss(std::span<const std::uint8_t> targets, std::span<float> logits) {
+  float loss = 0;
+  for (std::size_t label = 0; label < targets.size(); ++label) {
+    HIPPOCRYPT_CHECK(targets[label] <= 1);
+    std::array own{0.0F, logits[label]};
+    loss += softmax_with_loss<float>(own, targets[label]);
+    logits[label] = targets[label] == 1 ? -own[0] : own[1];
+  }
+  return loss;
+}
+
+}  // namespace
+
+Matrix head_logits(ConstMatrixView head, ConstMatrixView features) {
+  const std::size_t hidden = features.cols();
+  HIPPOCRYPT_CHECK(head.cols() == hidden + 1);
+  Matrix logits = Matrix::for_overwrite(features.rows(), head.rows());
+  if (logits.size() == 0) return logits;
+  for (std::size_t row = 0; row < logits.rows(); ++row) {
+    for (std::size_t output = 0; output < head.rows(); ++output)
+      logits(row, output) = head(output, hidden);
+  }
+  gemm(Transpose::no, features, Transpose::yes, head.columns(0, hidden), logits.view(), true);
+  return logits;
+}
+
+TagProbabilities tag_probabilities(std::span<const float> logits, std::size_t kind) {
+  TagProbabilities own = logits_of_kind(logits, kind);
+  softmax_with_loss<float>(own, 0);
+  return own;
+}
+
+std::vector<double> label_probabilities(HeadLayout layout, std::span<const float> logits) {
+  std::vector<double> values(logits.begin(), logits.end());
+  if (layout.kind == HeadKind::one_label) {
+    softmax_with_loss<double>(values, 0);
+  } else {
+    for (double& value : values) value = 1 / (1 + std::exp(-value));
+  }
+  return values;
+}
+
+double head_loss(HeadLayout layout, std::span<const std::uint8_t> targets, MatrixView logits) {
+  HIPPOCRYPT_CHECK(logits.cols() == layout.outputs());
+  HIPPOCRYPT_CHECK(targets.size() == logits.rows() * layout.values);
+  const auto label_loss = layout.kind == HeadKind::one_label ? one_label_loss : several_labels_loss;
+  const auto row_loss = layout.has_tags() ? tags_loss : label_loss;
+  double loss = 0;
+  for (std::size_t row = 0; row < logits.rows(); ++row) {
+    const auto own = targets.subspan(row * layout.values, layout.values);
+    loss += static_cast<double>(row_loss(own, logits.row(row)));
+  }
+  return loss;
+}
+
+}  // namespace hippocrypt::task

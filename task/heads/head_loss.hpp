@@ -1,0 +1,31 @@
+#pragma once
+// The logits, probabilities and loss of a trained head.
+
+#include <array>
+#include <span>
+
+#include "base/matrix.hpp"
+#include "task/config/head_outputs.hpp"
+
+namespace hippocrypt::task {
+
+/// A word's target for one kind. A document's target for one label is 0 or 1.
+inline constexpr std::uint8_t outside_tag = 0, begin_tag = 1, inside_tag = 2;
+
+/// Holds a word's probabilities for one kind, by tag.
+using TagProbabilities = std::array<float, 3>;
+
+/// Takes a head (outputs, hidden + 1), whose last column is the bias, and features (rows, hidden).
+/// Returns (rows, outputs).
+Matrix head_logits(ConstMatrixView head, ConstMatrixView features);
+
+/// These take the logits of one row.
+TagProbabilities tag_probabilities(std::span<const float> logits, std::size_t kind);
+std::vector<double> label_probabilities(HeadLayout layout, std::span<const float> logits);
+
+/// Returns the cross-entropy in nats, summed over all rows and their kinds or labels, and replaces
+/// `logits` (rows, outputs) by its gradient. A word weighs more for the kinds that mark it. A row's
+/// gradient depends on no other row, and may be NaN if one of its logits is not finite.
+double head_loss(HeadLayout layout, std::span<const std::uint8_t> targets, MatrixView logits);
+
+}  // namespace hippocrypt::task
