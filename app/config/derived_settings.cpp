@@ -126,7 +126,8 @@ class Derivation {
           "fits a note of max_note_tokens");
     }
     const std::uint64_t for_unit = rounded_up(unit, tile);
-    if (config_.privacy.patients == 0) {
+    // A head trains on stored features, so its batch needs no tiles.
+    if (config_.privacy.patients == 0 || !config_.trains_lora()) {
       if (!is_open("encryption.train_tiles") || encryption.train_tiles >= for_unit) return {};
       set("encryption.train_tiles", encryption.train_tiles, static_cast<double>(for_unit),
           "fits a patient of max_patient_tokens");

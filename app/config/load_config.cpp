@@ -11,7 +11,7 @@ namespace hippocrypt::app {
 namespace {
 
 Status check_federation_sections(const Document& document) {
-  const std::vector<std::string> known = {"run",        "model",    "task",        "adapter",
+  const std::vector<std::string> known = {"run",        "model",    "task", "head",      "adapter",
                                           "training",   "privacy",  "encryption",  "server",
                                           "federation", "secagg",   "aggregation", "evaluation",
                                           "simulation", "hospital", "group",       "engine"};
@@ -45,6 +45,7 @@ Result<federation::FederationConfig> read_config(const Document& document,
   HIPPOCRYPT_TRY_VOID(read_section(document, "run", settings_of(config.run)));
   HIPPOCRYPT_TRY(config.model, read_model(document));
   HIPPOCRYPT_TRY(config.task, read_task(document));
+  HIPPOCRYPT_TRY(config.head, read_head(document, config));
   HIPPOCRYPT_TRY(config.adapter, read_adapter(document, config.model));
   HIPPOCRYPT_TRY(config.training, read_training(document));
   HIPPOCRYPT_TRY(config.privacy, read_privacy(document));

@@ -6,6 +6,7 @@
 #include "app/config/sections.hpp"
 #include "app/config/suggest.hpp"
 #include "base/file.hpp"
+#include "federation/adapter/matrix_scales.hpp"
 #include "model/files/gguf/gguf_file.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/ollama_store.hpp"
@@ -131,6 +132,8 @@ Result<federation::ModelSource> read_model(const Document& document) {
     check_model_path(reader, config.path, rows.front().meaning);
   }
   if (reader.has("attention")) check_attention(reader, config);
+  if (const auto scales = federation::parse_matrix_scales(config.matrix_scales); !scales)
+    reader.complain("matrix_scales", scales.error().detail);
   HIPPOCRYPT_TRY_VOID(reader.finish());
   return config;
 }

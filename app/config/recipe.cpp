@@ -4,11 +4,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 
-#include "model/files/half.hpp"
-#include "model/files/model_sample.hpp"
+#include "app/config/head_recipe.hpp"
+#include "app/config/model_scales.hpp"
+#include "app/config/open_settings.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/lora/lora_config.hpp"
 
@@ -38,35 +38,26 @@ constexpr double patients_times_epsilon_for_more_steps = 12'000;
 constexpr double largest_step_size = 8.5, limiting_noise = 0.008;
 /// The reference is rank 8 on all matrices of SmolLM2-135M.
 constexpr double reference_factors = 8 * 7 * 30, reference_width = 576, reference_scale = 0.16;
-/// Stands in for a model without weights. It is at the low end, where no run diverges.
-constexpr double assumed_weight_scale = 0.02;
 /// The usual length of a batch's mean gradient, as a share of the clipping norm.
 constexpr double mean_gradient_length = 0.3;
 
-/// Keeps few digits, so that a value reads well and is the same on every machine.
-double with_digits(double value, int digits) {
-  const std::string text = fmt::format("{:.{}g}", value, digits);
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
+LoraRules lora_rules(const FederationConfig& config) {
+  if (config.has_head()) return encoder_lora_rules();
+  const task::RecipeValues& values = type_of(config.task).recipe;
+  return {values.clip, values.clip_reason, values.step_share};
 }
 
-class Recipe {
+/// Derives the steps and the batch of a decoder, which generates its answers.
+class DecoderRecipe : OpenSettings {
  public:
-  Recipe(const Document& document, FederationConfig& config)
-      : document_{document},
-        config_{config},
+  DecoderRecipe(const Document& document, FederationConfig& config)
+      : OpenSettings{document, config},
         effort_{effort_rules.at(static_cast<std::size_t>(config.training.effort))},
         patients_{static_cast<double>(config.privacy.patients)},
         batch_{std::min(effort_.batch, effort_.most_epochs * patients_ / effort_.rounds)} {}
 
   void apply() {
     federation::is_private(config_.privacy) ? with_noise() : without_noise();
-    set("training.schedule", config_.training.schedule, federation::ScheduleKind::linear,
-        "small last steps average out the errors of earlier ones");
-    if (config_.training.schedule != federation::ScheduleKind::constant) {
-      set("training.final_learning_rate", config_.training.final_learning_rate, 0.1,
-          "the last step is paid for, so it still counts");
-    }
     if (type_of(config_.task).has_key("answer")) {
       set("task.answer", config_.task.answer, task::AnswerFormat::lines,
           "a model learns to copy values into lines faster than into JSON");
@@ -83,33 +74,6 @@ class Recipe {
     }
     take_steps(1, "the hospitals' noise is averaged after every step");
     sample(batch_, "few large batches need the least noise");
-    set("privacy.clip", config_.privacy.clip, values.clip, values.clip_reason);
-    set("adapter.mode", config_.adapter.mode, AdapterMode::ffa,
-        "noise enters one factor only, and the hospitals' mean is exact");
-    set("adapter.rank", config_.adapter.rank, 8U, "on all seven targets; more gains nothing");
-    if (config_.training.optimizer == federation::OptimizerKind::adamw) {
-      set("training.beta1", config_.training.beta1, 0.6, "a short run needs a short memory");
-    }
-    warm_up(3, "the first gradients agree so much that full steps would overshoot");
-    // The noise of Adam's steps would swamp a trained factor A.
-    if (config_.adapter.mode != AdapterMode::ffa) return;
-    if (document_.find(learning_rate_key) != nullptr) return;
-    settle_weight_scale();
-    config_.derived.push_back({learning_rate_key, "", ""});  // fit_learning_rate fills it in.
-  }
-
-  /// The file's value holds for every copy of its model, so that all parties have the same.
-  void settle_weight_scale() {
-    constexpr double most_difference = 1.5;
-    double& scale = config_.model.weight_scale;
-    const std::optional<double> found = measure_weight_scale(config_.model.path.string());
-    const double own = found.value_or(scale > 0 ? scale : assumed_weight_scale);
-    if (own < most_difference * scale && scale < most_difference * own) return;
-    const char* reason =
-        scale > 0 ? "measured, as the file's value is of another model" : "measured";
-    scale = own;
-    config_.derived.push_back({"model.weight_scale", fmt::format("{}", scale),
-                               found ? reason : "assumed, as the model's files have no matrices"});
   }
 
   void without_noise() {
@@ -117,11 +81,6 @@ class Recipe {
     take_steps(static_cast<std::uint32_t>(std::ceil(batch_ / batch)),
                "as much computing as with noise, in smaller steps");
     sample(batch, "without noise, small batches learn faster");
-    set("adapter.mode", config_.adapter.mode, AdapterMode::lora,
-        "without noise, training both factors pays");
-    set("adapter.rank", config_.adapter.rank, 16U, "on all seven targets");
-    set("adapter.alpha", config_.adapter.alpha, 2.0 * config_.adapter.rank, "twice the rank");
-    warm_up(10, "Adam's first steps are its least certain");
   }
 
   /// If the file has longer rounds, there are fewer of them.
@@ -133,44 +92,95 @@ class Recipe {
         fmt::format("{} steps, for the effort {}", steps, to_string(config_.training.effort)));
   }
 
-  void warm_up(std::uint64_t most, const char* reason) {
-    const std::uint64_t steps = std::uint64_t{config_.run.rounds} * config_.run.steps_per_round;
-    set("training.warmup_steps", config_.training.warmup_steps,
-        static_cast<std::uint32_t>(std::min(most, steps / 4)), reason);
-  }
-
-  void sample(double batch, const char* reason) {
-    set("privacy.sampling_rate", config_.privacy.sampling_rate, with_digits(batch / patients_, 3),
-        fmt::format("batches of {:.3g} patients; {}", batch, reason));
-  }
-
-  template <class Value>
-  void set(const char* key, Value& setting, Value value, std::string reason) {
-    if (document_.find(key) != nullptr) return;
-    setting = value;
-    std::string text;
-    if constexpr (std::is_enum_v<Value>) {
-      text = to_string(value);
-    } else {
-      text = fmt::format("{}", value);
-    }
-    config_.derived.push_back({key, std::move(text), std::move(reason)});
-  }
-
-  const Document& document_;
-  FederationConfig& config_;
   EffortRule effort_;
   double patients_, batch_;
 };
+
+/// Derives the adapter and its optimizer for the steps that train LoRA.
+class LoraRecipe : OpenSettings {
+ public:
+  using OpenSettings::OpenSettings;
+
+  void apply() {
+    federation::is_private(config_.privacy) ? with_noise() : without_noise();
+    set("training.schedule", config_.training.schedule, federation::ScheduleKind::linear,
+        "small last steps average out the errors of earlier ones");
+    if (config_.training.schedule != federation::ScheduleKind::constant) {
+      set("training.final_learning_rate", config_.training.final_learning_rate, 0.1,
+          "the last step is paid for, so it still counts");
+    }
+    if (fits_rate() || config_.training.recipe >= 2) settle_model_scales(config_);
+    if (fits_rate()) fit_later(learning_rate_key);
+  }
+
+ private:
+  /// The noise of Adam's steps would swamp a trained factor A.
+  bool fits_rate() const {
+    return federation::is_private(config_.privacy) && config_.adapter.mode == AdapterMode::ffa &&
+           is_open(learning_rate_key);
+  }
+
+  void with_noise() {
+    const LoraRules values = lora_rules(config_);
+    set("privacy.clip", config_.privacy.clip, values.clip, values.clip_reason);
+    set("adapter.mode", config_.adapter.mode, AdapterMode::ffa,
+        "noise enters one factor only, and the hospitals' mean is exact");
+    set("adapter.rank", config_.adapter.rank, 8U, "on all targets; more gains nothing");
+    if (config_.training.optimizer == federation::OptimizerKind::adamw) {
+      set("training.beta1", config_.training.beta1, 0.6, "a short run needs a short memory");
+    }
+    warm_up(3, "the first gradients agree so much that full steps would overshoot");
+  }
+
+  void without_noise() {
+    set("adapter.mode", config_.adapter.mode, AdapterMode::lora,
+        "without noise, training both factors pays");
+    set("adapter.rank", config_.adapter.rank, 16U, "on all targets");
+    set("adapter.alpha", config_.adapter.alpha, 2.0 * config_.adapter.rank, "twice the rank");
+    warm_up(10, "Adam's first steps are its least certain");
+  }
+
+  void warm_up(std::uint64_t most, const char* reason) {
+    set("training.warmup_steps", config_.training.warmup_steps,
+        static_cast<std::uint32_t>(std::min(most, config_.lora_steps() / 4)), reason);
+  }
+};
+
+/// A file with only training.effort was written for version 1, unless that cannot train its model.
+/// With model.weight_scale the weights must not decide, since some party may lack them.
+Status choose_version(const Document& document, bool has_head, FederationConfig& config) {
+  std::uint32_t& version = config.training.recipe;
+  const auto take_second = [&](const char* reason) {
+    version = 2;
+    config.derived.push_back({"training.recipe", "2", reason});
+  };
+  const bool is_open = document.find("training.recipe") == nullptr;
+  if (document.find("training.effort") != nullptr && version == 0) {
+    if (!is_open) {
+      return document.problem("training.effort",
+                              "has no effect with training.recipe = 0; leave one of the two out");
+    }
+    version = 1;
+  }
+  if (version != 1) return {};
+  if (has_head) {
+    take_second("version 1 has no rules for encoders");
+  } else if (is_open && document.find("model.weight_scale") == nullptr &&
+             has_uneven_matrices(config.model.path.string())) {
+    take_second("the model's matrices differ too much in size for version 1");
+  }
+  return {};
+}
 
 struct AdapterSize {
   double factors = 0;  ///< rank times adapted matrices
   double values = 0;   ///< of all B
 };
 
-AdapterSize adapter_size(const federation::AdapterConfig& adapter,
-                         const model::ModelConfig& shape) {
-  const std::size_t rows = (shape->blocks - adapter.first_block(shape->blocks)) * adapter.rank;
+AdapterSize adapter_size(const FederationConfig& config, const model::ModelConfig& shape) {
+  const federation::AdapterConfig& adapter = config.adapter;
+  const std::size_t layers = config.layers_used(shape->blocks);
+  const std::size_t rows = (layers - adapter.first_block(layers)) * adapter.rank;
   AdapterSize size;
   for (const std::string& name : adapter.targets) {
     const auto target = model::lora_target_named(shape->modules(), name);
@@ -181,42 +191,45 @@ AdapterSize adapter_size(const federation::AdapterConfig& adapter,
   return size;
 }
 
+double lora_learning_rate(const FederationConfig& config, const model::ModelConfig& shape,
+                          std::size_t hospitals) {
+  const AdapterSize size = adapter_size(config, shape);
+  const double noise = step_noise(config, hospitals) / limiting_noise;
+  // A step changes the model more if the adapter is large, or the matrices' rows are short.
+  const double row_length = config.model.weight_scale / reference_scale *
+                            std::sqrt(static_cast<double>(shape->hidden) / reference_width);
+  const double step_size = largest_step_size * lora_rules(config).step_share * row_length *
+                           std::sqrt(reference_factors / size.factors / (1 + noise * noise));
+  // Adam divides by the size of a hospital's gradient values, which are mostly noise.
+  const double own_noise = step_noise(config, 1);
+  const double value_size =
+      std::sqrt(own_noise * own_noise + mean_gradient_length * mean_gradient_length / size.values);
+  const bool is_adam = config.training.optimizer == federation::OptimizerKind::adamw;
+  return step_size * (is_adam ? value_size : 1 / config.privacy.clip) *
+                      config.adapter.rank / config.adapter.alpha;
+}
+
 }  // namespace
 
 Status apply_recipe(const Document& document, FederationConfig& config) {
-  if (document.find("training.effort") != nullptr && config.training.recipe == 0) {
-    if (document.find("training.recipe") != nullptr) {
-      return document.problem("training.effort",
-                              "has no effect with training.recipe = 0; leave one of the two out");
-    }
-    config.training.recipe = 1;
-  }
-  if (config.training.recipe == 0) return {};
-  if (config.privacy.patients == 0) {
+  const auto shape = model::open_config(config.model.path.string());
+  const bool has_head = shape && (*shape)->is_encoder() && suits_head(config.task);
+  HIPPOCRYPT_TRY_VOID(choose_version(document, has_head, config));
+  const std::uint32_t version = config.training.recipe;
+  if (version > 0 && config.privacy.patients == 0) {
     return document.problem_at_first(
         {"training.recipe", "training.effort"},
         "the recipe derives the batch size from privacy.patients; set that to an upper bound on "
         "the patients per hospital, such as 500");
   }
-  Recipe{document, config}.apply();
-  return {};
-}
-
-std::optional<double> measure_weight_scale(const std::string& model) {
-  std::vector<double> scales;
-  for (const auto& [name, values] : model::sample_model(model, model::Sampled::weights).weights) {
-    if (name == "embedding" || name == "norm") continue;
-    double squares = 0;
-    for (const std::uint16_t bits : values.bfloat16) {
-      const double value = model::bfloat16_to_float(bits);
-      squares += value * value;
-    }
-    const double scale = std::sqrt(squares / static_cast<double>(values.bfloat16.size()));
-    if (std::isnormal(scale)) scales.push_back(scale);
+  if (has_head) {
+    apply_head_recipe(document, *shape, config);
+  } else if (version > 0) {
+    DecoderRecipe{document, config}.apply();
   }
-  if (scales.empty()) return std::nullopt;
-  std::ranges::sort(scales);
-  return with_digits(scales[scales.size() / 2], 2);
+  if (version < 2 || !config.trains_lora()) config.model.matrix_scales.clear();
+  if (version > 0 && config.trains_lora()) LoraRecipe{document, config}.apply();
+  return {};
 }
 
 double step_noise(const FederationConfig& config, std::size_t hospitals) {
@@ -226,29 +239,25 @@ double step_noise(const FederationConfig& config, std::size_t hospitals) {
 }
 
 void fit_learning_rate(FederationConfig& config, std::size_t hospitals) {
-  const auto row =
-      std::ranges::find(config.derived, learning_rate_key, &federation::DerivedSetting::key);
-  if (row == config.derived.end()) return;
-  const auto shape = model::open_config(config.model.path.string());
-  if (!shape) return;  // Whoever opens the model says what is wrong with it.
-  const AdapterSize size = adapter_size(config.adapter, *shape);
-  const double noise = step_noise(config, hospitals) / limiting_noise;
-  // A step changes the model more if the adapter is large, or the matrices' rows are short.
-  const double row_length = config.model.weight_scale / reference_scale *
-                            std::sqrt(static_cast<double>((*shape)->hidden) / reference_width);
-  const double step_size = largest_step_size * type_of(config.task).recipe.step_share * row_length *
-                           std::sqrt(reference_factors / size.factors / (1 + noise * noise));
-  // Adam divides by the size of a hospital's gradient values, which are mostly noise.
-  const double own_noise = step_noise(config, 1);
-  const double value_size =
-      std::sqrt(own_noise * own_noise + mean_gradient_length * mean_gradient_length / size.values);
-  const bool is_adam = config.training.optimizer == federation::OptimizerKind::adamw;
-  const double rate = step_size * (is_adam ? value_size : 1 / config.privacy.clip) *
-                      config.adapter.rank / config.adapter.alpha;
-  config.training.learning_rate = with_digits(rate, 2);
-  row->value = fmt::format("{}", config.training.learning_rate);
-  row->reason = fmt::format("fits the noise of {} hospital{}, the adapter's size and the weights",
-                            hospitals, hospitals == 1 ? "" : "s");
+  const std::string reason =
+      fmt::format("fits the noise of {} hospital{}", hospitals, hospitals == 1 ? "" : "s");
+  for (federation::DerivedSetting& row : config.derived) {
+    const auto fit = [&](double& rate, double value, const char* further_reasons) {
+      rate = with_digits(value, 2);
+      row.value = fmt::format("{}", rate);
+      row.reason = reason + further_reasons;
+    };
+    if (row.key == "head.learning_rate") {
+      fit(config.head.learning_rate, head_step_size(config, step_noise(config, hospitals)),
+          " and the batch size");
+    }
+    if (row.key != learning_rate_key) continue;
+    // Whoever opens the model says what is wrong with it.
+    if (const auto shape = model::open_config(config.model.path.string())) {
+      fit(config.training.learning_rate, lora_learning_rate(config, *shape, hospitals),
+          ", the adapter's size and the weights");
+    }
+  }
 }
 
 }  // namespace hippocrypt::app

@@ -4,8 +4,6 @@
 // released version never change. docs/explanation/recipe.md has the experiments behind them.
 
 #include <cstddef>
-#include <optional>
-#include <string>
 
 #include "app/config/document.hpp"
 #include "federation/common/federation_config.hpp"
@@ -13,19 +11,15 @@
 namespace hippocrypt::app {
 
 /// The version that `init` writes.
-inline constexpr std::uint32_t newest_recipe = 1;
+inline constexpr std::uint32_t newest_recipe = 2;
 
-/// Fills in what the file leaves open, except for the learning rate, which needs the noise. It
-/// does nothing for a file without a recipe. Errors: invalid_config (privacy.patients is missing).
+/// Fills in what the file leaves open, except for the learning rate, which needs the noise. A file
+/// without a recipe gets only an encoder's head. Errors: invalid_config (privacy.patients is missing).
 Status apply_recipe(const Document& document, federation::FederationConfig& config);
 
 /// Sets the learning rate where the recipe derives it, for a run in which so many hospitals take
 /// part. Call it again whenever their number or the batch size changes.
 void fit_learning_rate(federation::FederationConfig& config, std::size_t hospitals);
-
-/// Returns the root mean square of a sample of the model's frozen weights, or nothing if its files
-/// have none.
-std::optional<double> measure_weight_scale(const std::string& model);
 
 /// Returns the standard deviation of the noise in each value of a step's mean gradient over so many
 /// hospitals, as a share of the clipping norm.

@@ -113,6 +113,11 @@ Reference::Reference() {
        "What the model is trained to do ([tasks.md](how-to/tasks.md)). These settings are public: "
        "every party sees\nthem, and the adapter records them.",
        federation::settings_of(config_.task)},
+      {"head", false,
+       "An encoder answers extraction and classification with a linear head "
+       "([recipe.md](explanation/recipe.md)). `[adapter]` and\nthe optimizer of `[training]` then "
+       "apply to the rounds after `head.rounds`.",
+       settings_of(config_.head)},
       {"adapter", false, "", settings_of(config_.adapter)},
       {"training", false, "", settings_of(config_.training)},
       {"privacy", false,

@@ -26,6 +26,11 @@ Result<federation::ModelSource> read_model(const Document& document);
 Result<task::TaskConfig> read_task(const Document& document);
 /// Derives the loss, the window and the length of a sequence from a declared task.
 Status derive_from_task(const Document& document, federation::FederationConfig& config);
+/// Takes the model and the task from `config`.
+Result<federation::HeadConfig> read_head(const Document& document,
+                                         const federation::FederationConfig& config);
+/// Refuses the settings that a run with a head cannot have.
+Status check_head(const Document& document, const federation::FederationConfig& config);
 Result<federation::AdapterConfig> read_adapter(const Document& document,
                                                const federation::ModelSource& source);
 Result<federation::EngineConfig> read_engine(const Document& document);

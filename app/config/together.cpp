@@ -36,9 +36,12 @@ Status check_tiles(const Document& document, std::uint64_t tile_tokens,
 }
 
 Status check_warmup(const Document& document, const federation::FederationConfig& config) {
-  const std::uint64_t steps =
-      std::uint64_t{config.run.rounds} * std::uint64_t{config.run.steps_per_round};
-  if (config.training.warmup_steps <= steps) return {};
+  if (config.training.warmup_steps <= config.lora_steps()) return {};
+  if (config.has_head()) {
+    return document.problem("training.warmup_steps",
+                            fmt::format("is more than the {} steps that follow head.rounds; lower it",
+                                        config.lora_steps()));
+  }
   return document.problem_at_first(
       {"training.warmup_steps", "run.rounds", "run.steps_per_round"},
       fmt::format("the warm-up ({} steps) is longer than the run, which has rounds ({}) "
@@ -90,6 +93,7 @@ Status check_secagg(const Document& document, const federation::FederationConfig
 
 Status check_together(const Document& document, const federation::FederationConfig& config) {
   HIPPOCRYPT_TRY_VOID(check_groups(document, config));
+  HIPPOCRYPT_TRY_VOID(check_head(document, config));
   HIPPOCRYPT_TRY_VOID(check_noise(document, config));
   HIPPOCRYPT_TRY_VOID(check_warmup(document, config));
   HIPPOCRYPT_TRY_VOID(check_backprop(document, config));

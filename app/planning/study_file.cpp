@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "app/config/document.hpp"
+#include "app/config/model_scales.hpp"
 #include "app/config/recipe.hpp"
 #include "app/training/toy_model.hpp"
 #include "base/file.hpp"
@@ -107,7 +108,12 @@ std::string task_section(const StudyAnswers& answers) {
 std::string weight_scale_line(const StudyAnswers& answers) {
   const std::optional<double> scale = measure_weight_scale(answers.model);
   if (!scale || !answers.setting("model.weight_scale").empty()) return {};
-  return fmt::format("weight_scale = {}  # measured; the learning rate is fitted to it\n", *scale);
+  std::string text =
+      fmt::format("weight_scale = {}  # measured; the learning rate is fitted to it\n", *scale);
+  std::vector<std::string> matrices = measure_matrix_scales(answers.model, *scale);
+  if (matrices.empty() || !answers.setting("model.matrix_scales").empty()) return text;
+  return text + fmt::format("matrix_scales = {}  # the matrices that are far from it\n",
+                            value_text(federation::settings::Field{federation::settings::Values{&matrices}}));
 }
 
 std::string recipe_section(const StudyAnswers& answers) {

@@ -87,6 +87,7 @@ struct ModelSource {
   std::filesystem::path path;  ///< folder with config.json, model.safetensors, tokenizer.json
   std::string attention = {};  ///< that the model must have; empty: any
   double weight_scale = 0;     ///< typical size of its weights, for the recipe; 0: not given
+  std::vector<std::string> matrix_scales = {};  ///< See federation/adapter/matrix_scales.hpp.
 };
 
 /// Describes the linear head on an encoder. The run's first rounds train it on stored features, and
@@ -94,7 +95,7 @@ struct ModelSource {
 struct HeadConfig {
   std::uint32_t layer = 0;   ///< So many of the encoder's layers run; 0: the run has no head.
   std::uint32_t rounds = 0;  ///< It is at most run.rounds.
-  /// SGD with momentum multiplies the mean of the clipped gradients by it, for whitened features.
+  /// SGD with momentum multiplies the mean gradient, in clipping norms, by it.
   double learning_rate = 0;
 };
 
@@ -140,8 +141,6 @@ struct TrainingConfig {
   /// Version of the rules that fill in what the file leaves open; 0: the defaults above.
   std::uint32_t recipe = 0;
   Effort effort = Effort::standard;
-  /// Each matrix's LoRA gradient and step are scaled to the size of its frozen weights.
-  bool scale_steps = false;
 };
 
 struct PrivacyConfig {

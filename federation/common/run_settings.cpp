@@ -47,6 +47,7 @@ struct SettingList {
 SettingList training_settings(const FederationConfig& config, Use use) {
   SettingList list{use};
   list.add("run", config.run);
+  list.add("model", config.model);
   list.add("task", config.task);
   list.add("head", config.head);
   list.add("adapter", config.adapter);
@@ -128,7 +129,7 @@ std::vector<Setting> federation_settings(const FederationConfig& config) {
   std::vector<Setting> settings = shared_settings(config, Use::result).found;
   add_if_set(settings, shared_settings(config, Use::result_if_set));
   for (Setting& setting : settings) {
-    if (setting.key.starts_with("task.")) fit_into_message(setting.value);
+    if (setting.key.starts_with("task.") || setting.key.starts_with("model.")) fit_into_message(setting.value);
   }
   return settings;
 }

@@ -48,6 +48,10 @@ SettingRows settings_of(ModelSource& config) {
        "typical size of the model's weights, to which the [recipe](explanation/recipe.md) fits the "
        "learning rate. `init` writes it, so that a party without the weights derives the same rate",
        "measured"},
+      {"matrix_scales", Values{&config.matrix_scales}, Use::result_if_set,
+       "recipe 2 only: the matrices whose size is [far from](explanation/recipe.md#the-scale-of-each-matrix) `weight_scale`, such as "
+       "`\"0.v_proj=0.25\"`. `init` writes them for the same reason",
+       "measured"},
   };
 }
 
@@ -116,7 +120,7 @@ SettingRows settings_of(AdapterConfig& config) {
        "all"},
       {"blocks", text(config.blocks), Use::result_if_set,
        "layers that get an adapter: `all`, or `last:N` for [the last "
-       "N](how-to/compute-backend.md#adapters-on-the-last-layers)"},
+       "N](how-to/compute-backend.md#adapters-on-the-last-layers), which in an encoder end at `head.layer`"},
       {"start", path(config.start), Use::other,
        "an adapter or a finished run that training [starts from](how-to/start-adapter.md). Every "
        "hospital and the aggregator need a copy",
@@ -126,20 +130,17 @@ SettingRows settings_of(AdapterConfig& config) {
 
 SettingRows settings_of(TrainingConfig& config) {
   return {
-      {"recipe", whole(config.recipe, {0, 1}), Use::other,
+      {"recipe", whole(config.recipe, {0, 2}), Use::other,
        "version of the [recipe](explanation/recipe.md), which derives the steps, the batch size "
-       "and the learning rate and then replaces the defaults of these tables. `init` writes 1; 0 "
+       "and the learning rate and then replaces the defaults of these tables. `init` writes 2; 0 "
        "is none",
-       "0; 1 with `effort`"},
+       "0; with `effort`, [1 or 2](explanation/recipe.md#versions)"},
       {"effort", choice(config.effort, efforts), Use::other,
        "how much computing the recipe takes; more gives a better model at the same epsilon. "
        "`hippocrypt plan` shows the time of each"},
       {"optimizer", choice(config.optimizer, optimizers), Use::result, "the hospitals' optimizer"},
       {"learning_rate", real(config.learning_rate, zero_or_more), Use::result,
        "peak learning rate, reached after the warm-up"},
-      {"scale_steps", flag(config.scale_steps), Use::result_if_set,
-       "[scale](explanation/recipe.md#the-scale-of-each-matrix) each matrix's LoRA gradient and "
-       "step to the size of its frozen weights"},
       {"schedule", choice(config.schedule, schedules), Use::result,
        "how the learning rate changes over `rounds` × `steps_per_round` steps"},
       {"warmup_steps", whole(config.warmup_steps, {0, 1'000'000'000}), Use::result,
