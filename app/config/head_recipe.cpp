@@ -5,6 +5,8 @@
 #include <cmath>
 
 #include "app/config/open_settings.hpp"
+#include "model/lora/lora_config.hpp"
+#include "task/config/head_outputs.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -23,6 +25,7 @@ constexpr std::uint32_t noiseless_rounds = 20;
 /// The head's step size where noise is negligible, and the step noise at which the best one is
 /// smaller by the root of 2.
 constexpr double largest_head_step = 600, limiting_head_noise = 0.0006;
+constexpr std::size_t tag_window = 126, label_window = 254;
 /// A head's biases make up for the mean of the hidden states, so they far exceed LoRA's values.
 constexpr double head_value_range = 1024;
 
@@ -34,7 +37,8 @@ class HeadRecipe : OpenSettings {
 
   void apply(const model::ModelConfig& encoder) {
     const auto layers = static_cast<std::uint32_t>(encoder->blocks);
-    set("head.layer", config_.head.layer, (2 * layers + 2) / 3,
+    set("head.layer", config_.head.layer,
+        std::max(1U, std::min((2 * layers + 2) / 3, deepest_layer_for(config_.task, encoder))),
         fmt::format("two thirds of {} layers; the last ones are fitted to pretraining", layers));
     if (config_.training.recipe == 0) {
       set("head.rounds", config_.head.rounds, config_.run.rounds, "all, without a recipe");
@@ -83,17 +87,22 @@ class HeadRecipe : OpenSettings {
         "these train only the head, on features that are computed once");
     const std::uint32_t lora_rounds = whole_above(lora_steps / run.steps_per_round);
     set("run.rounds", run.rounds, std::max(1U, config_.head.rounds + lora_rounds),
-        lora_rounds == 0
-            ? fmt::format("those of the head, for the effort {}", name)
-            : fmt::format("those of the head and {} of LoRA, for the effort {}", lora_rounds, name));
+        lora_rounds == 0 ? fmt::format("those of the head, for the effort {}", name)
+                         : fmt::format("those of the head and {} of LoRA, for the effort {}",
+                                       lora_rounds, name));
   }
 };
 
 }  // namespace
 
-bool suits_head(const task::TaskConfig& task) {
-  return &type_of(task) == &task::extraction_type() ||
-         &type_of(task) == &task::classification_type();
+std::uint32_t deepest_layer_for(const task::TaskConfig& task, const model::ModelConfig& encoder) {
+  using Kind = model::HeadShape::Kind;
+  const Kind kind = task::head_layout(task).has_tags() ? Kind::tags : Kind::one_label;
+  return static_cast<std::uint32_t>(model::deepest_head_layer(encoder, kind));
+}
+
+std::size_t head_window(const task::TaskConfig& task) {
+  return task::head_layout(task).has_tags() ? tag_window : label_window;
 }
 
 void apply_head_recipe(const Document& document, const model::ModelConfig& encoder,

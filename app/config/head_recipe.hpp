@@ -7,10 +7,13 @@
 
 namespace hippocrypt::app {
 
-/// Returns whether a head on an encoder can answer the task.
-bool suits_head(const task::TaskConfig& task);
+/// Returns the last layer that the head of this task may read.
+std::uint32_t deepest_layer_for(const task::TaskConfig& task, const model::ModelConfig& encoder);
 
-/// Fills in the layer, the phases, the batch and the lengths. A file without a recipe gets only
+/// Returns the default of task.window.
+std::size_t head_window(const task::TaskConfig& task);
+
+/// Fills in the layer, the phases and the batch. A file without a recipe gets only
 /// what a head cannot do without.
 void apply_head_recipe(const Document& document, const model::ModelConfig& encoder,
                        federation::FederationConfig& config);

@@ -5,6 +5,7 @@
 #include "app/config/head_recipe.hpp"
 #include "app/config/sections.hpp"
 #include "model/files/open_weights.hpp"
+#include "task/config/head_outputs.hpp"
 
 namespace hippocrypt::app {
 
@@ -15,23 +16,24 @@ Result<federation::HeadConfig> read_head(const Document& document,
   HIPPOCRYPT_TRY_VOID(read_section(document, "head", settings_of(head)));
   const auto shape = model::open_config(config.model.path.string());
   if (!shape) return document.problem("model.path", shape.error().detail);
-  if (!(*shape)->is_encoder() || !suits_head(config.task)) {
+  if (!(*shape)->is_encoder() || !task::takes_head(config.task)) {
     return document.problem_at_first(
         {"head.layer", "head.rounds", "head.learning_rate", "head"},
         "a head needs an encoder as model.path, and extraction or classification as task.type; "
         "change these, or leave [head] out");
   }
-  if (head.layer <= (*shape)->blocks) return head;
-  return document.problem(
-      "head.layer", fmt::format("the model has only {} layers; lower it", (*shape)->blocks));
+  const std::uint32_t deepest = deepest_layer_for(config.task, *shape);
+  if (head.layer <= deepest) return head;
+  return document.problem("head.layer",
+                          fmt::format("must be at most {} for this model and task", deepest));
 }
 
 Status check_head(const Document& document, const federation::FederationConfig& config) {
   if (!config.has_head()) return {};
   if (config.head.rounds > config.run.rounds) {
     return document.problem(
-        "head.rounds",
-        fmt::format("is more than run.rounds ({}), which includes them; lower it", config.run.rounds));
+        "head.rounds", fmt::format("is more than run.rounds ({}), which includes them; lower it",
+                                   config.run.rounds));
   }
   if (config.adapter.last_blocks() > config.head.layer) {
     return document.problem(
@@ -48,6 +50,7 @@ Status check_head(const Document& document, const federation::FederationConfig& 
        {std::pair{"aggregation.strategy", strategy == federation::StrategyKind::scaffold},
         {"privacy.dp_forward", config.dp_forward.has_value()},
         {"training.backprop", config.training.backprop != federation::Backprop::exact},
+        {"encryption.two_trips", config.encryption.two_trips},
         {"encryption.blind_head", config.encryption.blind_head}}) {
     if (!is_used) continue;
     return document.problem(

@@ -11,6 +11,7 @@
 #include "app/config/open_settings.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/lora/lora_config.hpp"
+#include "task/config/head_outputs.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -205,15 +206,15 @@ double lora_learning_rate(const FederationConfig& config, const model::ModelConf
   const double value_size =
       std::sqrt(own_noise * own_noise + mean_gradient_length * mean_gradient_length / size.values);
   const bool is_adam = config.training.optimizer == federation::OptimizerKind::adamw;
-  return step_size * (is_adam ? value_size : 1 / config.privacy.clip) *
-                      config.adapter.rank / config.adapter.alpha;
+  return step_size * (is_adam ? value_size : 1 / config.privacy.clip) * config.adapter.rank /
+         config.adapter.alpha;
 }
 
 }  // namespace
 
 Status apply_recipe(const Document& document, FederationConfig& config) {
   const auto shape = model::open_config(config.model.path.string());
-  const bool has_head = shape && (*shape)->is_encoder() && suits_head(config.task);
+  const bool has_head = shape && (*shape)->is_encoder() && task::takes_head(config.task);
   HIPPOCRYPT_TRY_VOID(choose_version(document, has_head, config));
   const std::uint32_t version = config.training.recipe;
   if (version > 0 && config.privacy.patients == 0) {

@@ -29,6 +29,20 @@ void replace_derived(FederationConfig& config, federation::DerivedSetting settin
   config.derived.push_back(std::move(setting));
 }
 
+/// A head reads the layer that it was trained on.
+Status fit_head_layer(const Document& document, const model::HeadShape& start,
+                      FederationConfig& config) {
+  if (!config.has_head() || start.layer == 0 || start.layer == config.head.layer) return {};
+  if (document.find("head.layer") != nullptr) {
+    return document.problem(
+        "head.layer",
+        fmt::format("the head of adapter.start reads layer {}; leave it out", start.layer));
+  }
+  config.head.layer = static_cast<std::uint32_t>(start.layer);
+  replace_derived(config, {"head.layer", std::to_string(start.layer), "that of adapter.start"});
+  return {};
+}
+
 /// The run's adapter may be larger than the start, but not smaller.
 Status fit_shape(const Document& document, const model::LoraAdapter& start,
                  FederationConfig& config) {
@@ -89,6 +103,8 @@ Status derive_from_start(const Document& document, FederationConfig& config) {
     config.task.answer = learned.answer;
     replace_derived(config, {"task.answer", to_string(learned.answer), "that of adapter.start"});
   }
+  HIPPOCRYPT_TRY_VOID(fit_head_layer(document, start->config().head(), config));
+  if (start->shapes().empty()) return {};
   return fit_shape(document, *start, config);
 }
 

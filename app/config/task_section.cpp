@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 
+#include "app/config/head_recipe.hpp"
 #include "app/config/sections.hpp"
 #include "base/text.hpp"
 #include "base/text_table.hpp"
@@ -63,7 +64,9 @@ void check_task_template(SectionReader& reader, std::string_view text) {
 
 /// Estimates the tokens of a sequence besides its window and the facts quoted from it. Two bytes
 /// count as a token, which errs on the long side; training halves a window that still does not fit.
-std::size_t tokens_beside_window(const task::TaskConfig& task) {
+std::size_t tokens_beside_window(const federation::FederationConfig& config) {
+  if (config.has_head()) return 2;  // A special token stands at each end.
+  const task::TaskConfig& task = config.task;
   const auto tokens = [](std::size_t bytes) { return (bytes + 1) / 2; };
   const std::size_t prompt = tokens(task::template_of(task).size() - task::text_placeholder.size());
   if (!type_of(task).has_answers) return prompt + 2;
@@ -102,11 +105,11 @@ SequenceLimit sequence_limit(const Document& document, const federation::Federat
 void derive_window(federation::FederationConfig& config, const SequenceLimit& limit,
                    std::size_t copies) {
   task::TaskConfig& task = config.task;
-  const std::size_t beside = tokens_beside_window(task);
+  const std::size_t beside = tokens_beside_window(config);
   const auto fitting = [&](std::size_t tokens) {
     return std::max(tokens / 4, (tokens - std::min(tokens, beside)) / copies);
   };
-  std::size_t window = type_of(task).lengths.window;
+  std::size_t window = config.has_head() ? head_window(task) : type_of(task).lengths.window;
   std::string reason = fmt::format("the default for {}", task.type);
   if (window == 0) {
     window = fitting(config.training.max_note_tokens);
@@ -153,14 +156,15 @@ Status derive_from_task(const Document& document, federation::FederationConfig& 
   const task::TaskConfig& task = config.task;
   federation::TrainingConfig& training = config.training;
   if (!task.is_declared()) return {};
-  if (type_of(task).has_answers && document.find("training.loss") == nullptr) {
+  const bool generates = !config.has_head();
+  if (generates && type_of(task).has_answers && document.find("training.loss") == nullptr) {
     training.loss = federation::LossTokens::completion;
     config.derived.push_back(
         {"training.loss", "completion", "only the task's answers are learned"});
   }
   const SequenceLimit limit = sequence_limit(document, config);
   // Each label's question and answer take three tokens or more.
-  if (task.multi_label && 3 * task.labels.size() + 4 > limit.tokens) {
+  if (generates && task.multi_label && 3 * task.labels.size() + 4 > limit.tokens) {
     return document.problem(
         "task.labels",
         fmt::format("with multi_label, every label is asked in each sequence, and {} do not fit "
@@ -172,17 +176,17 @@ Status derive_from_task(const Document& document, federation::FederationConfig& 
         "task.window", fmt::format("does not fit into {} ({} tokens); lower it or leave it out",
                                    limit.source, limit.tokens));
   }
-  const std::size_t copies = type_of(task).lengths.copies;
+  const std::size_t copies = generates ? type_of(task).lengths.copies : 1;
   if (task.window == 0) derive_window(config, limit, copies);
   if (document.find("training.max_note_tokens") != nullptr) return {};
   const std::size_t needed =
-      std::max<std::size_t>(8, copies * task.window + tokens_beside_window(task));
+      std::max<std::size_t>(8, copies * task.window + tokens_beside_window(config));
   const auto tokens = static_cast<std::uint32_t>(std::min(needed, limit.tokens));
   if (!type_of(task).has_answers && tokens == training.max_note_tokens) return {};
   training.max_note_tokens = tokens;
+  const char* fits = generates ? "fits a window with its prompt and answer" : "fits a window";
   config.derived.push_back({"training.max_note_tokens", std::to_string(tokens),
-                            needed > tokens ? "limited by " + limit.source
-                                            : "fits a window with its prompt and answer"});
+                            needed > tokens ? "limited by " + limit.source : fits});
   return {};
 }
 

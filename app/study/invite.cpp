@@ -4,6 +4,7 @@
 
 #include "app/config/load_config.hpp"
 #include "app/config/site_config.hpp"
+#include "app/planning/model_advice.hpp"
 #include "app/planning/preflight/model_checks.hpp"
 #include "app/provision/site_request.hpp"
 #include "app/provision/site_text.hpp"
@@ -11,7 +12,6 @@
 #include "base/plain_name.hpp"
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_settings.hpp"
-#include "model/files/open_weights.hpp"
 #include "net/provision/authority.hpp"
 
 namespace hippocrypt::app {
@@ -30,7 +30,7 @@ Result<std::string> checked_address(const std::string& text) {
 Result<federation::FederationConfig> fill_invitation(const Document& document,
                                                      Invitation& invitation) {
   HIPPOCRYPT_TRY(auto config, read_federation(document, federation::PartyRole::hospital));
-  HIPPOCRYPT_TRY_VOID(model::expect_decoder(config.model.path.string(), "be trained"));
+  HIPPOCRYPT_TRY_VOID(check_model_for_task(config.model.path.string(), config.task));
   const auto& backend = config.encryption;
   if (invitation.server.empty() && backend.uses_server() && !backend.is_undecided()) {
     return Error{Errc::invalid_config,

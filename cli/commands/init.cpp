@@ -10,6 +10,7 @@
 
 #include "app/config/load_config.hpp"
 #include "app/planning/learning_advice.hpp"
+#include "app/planning/model_advice.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/init_answers.hpp"
@@ -141,6 +142,7 @@ Result<task::TaskProposal> propose_task(const InitFlags& flags, const task::Task
 }
 
 void print_task_summary(const std::string& text) {
+  if (text.empty()) return;
   record_notice(Notice::info("task_summary", text));
   std::cout << text << std::flush;
 }
@@ -169,16 +171,17 @@ Status init(InitFlags flags) {
   } else {
     HIPPOCRYPT_TRY_VOID(model::open_config(flags.model));
   }
-  HIPPOCRYPT_TRY_VOID(model::expect_decoder(flags.model, "be trained"));
   task::TaskSurvey survey;
   HIPPOCRYPT_TRY(const auto hospitals, notes_of(flags, survey));
   const task::TaskConfig given = flags.given_task(flags.task_type);
   HIPPOCRYPT_TRY(task::TaskProposal proposal, propose_task(flags, given, survey));
   flags.task = proposal.task;
+  HIPPOCRYPT_TRY_VOID(check_model_for_task(flags.model, flags.task));
   HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(flags));
   auto config = write_study(flags, hospitals, names);
-  if (!config && flags.task.is_declared() && given == task::TaskConfig{}) {
+  if (!config && flags.task.is_declared() && given == task::TaskConfig{} &&
+      !model::is_encoder(flags.model)) {
     proposal.remark = "The file declares no task, because its other settings do not allow " +
                       std::string{flags.task.type} + ": " + config.error().detail;
     flags.task = {};
@@ -190,6 +193,7 @@ Status init(InitFlags flags) {
   const char* command = config->hospitals.size() == 1 ? "train" : "simulate";
   std::cout << "wrote " << flags.output << '\n';
   if (const auto advice = learning_advice(*config)) std::cout << advice->text << '\n';
+  print_task_summary(model_advice(*config));
   std::cout << fmt::format("next: hippocrypt plan {0}, then hippocrypt {1} {0}\n", flags.output,
                            command);
   return {};

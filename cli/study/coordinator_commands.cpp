@@ -6,6 +6,7 @@
 
 #include "app/config/suggest.hpp"
 #include "app/planning/learning_advice.hpp"
+#include "app/planning/model_advice.hpp"
 #include "app/provision/show.hpp"
 #include "app/runs/run_summary.hpp"
 #include "app/study/approve.hpp"
@@ -72,6 +73,7 @@ Status ask_for_study(NewStudy& study, const std::string& task_type) {
     HIPPOCRYPT_TRY(study.model, ask_for_model());
   }
   HIPPOCRYPT_TRY_VOID(ask_for_task(study, task_type));
+  HIPPOCRYPT_TRY_VOID(check_model_for_task(study.model, study.task));
   return ask_for_privacy(study);
 }
 
@@ -109,6 +111,8 @@ Status run_study_create(const CoordinatorFlags& flags) {
   study.settings = flags.settings();
   HIPPOCRYPT_TRY_VOID(ask_for_study(study, flags.task_type));
   HIPPOCRYPT_TRY(const Invited invited, create_study(flags.folder, study, WallTime::clock::now()));
+  if (const std::string advice = model_advice(invited.config); !advice.empty())
+    print_advice(advice);
   report_invitation(invited);
   std::cout << fmt::format(
       "Whoever has the folder {} decides who takes part; keep it from the aggregator's operator.\n"

@@ -97,6 +97,7 @@ struct HeadConfig {
   std::uint32_t rounds = 0;  ///< It is at most run.rounds.
   /// SGD with momentum multiplies the mean gradient, in clipping norms, by it.
   double learning_rate = 0;
+  std::uint64_t tokens = 0;  ///< No hospital trains on more; a public number; 0: not given.
 };
 
 struct AdapterConfig {

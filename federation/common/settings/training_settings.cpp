@@ -49,7 +49,8 @@ SettingRows settings_of(ModelSource& config) {
        "learning rate. `init` writes it, so that a party without the weights derives the same rate",
        "measured"},
       {"matrix_scales", Values{&config.matrix_scales}, Use::result_if_set,
-       "recipe 2 only: the matrices whose size is [far from](explanation/recipe.md#the-scale-of-each-matrix) `weight_scale`, such as "
+       "recipe 2 only: the matrices whose size is [far "
+       "from](explanation/recipe.md#the-scale-of-each-matrix) `weight_scale`, such as "
        "`\"0.v_proj=0.25\"`. `init` writes them for the same reason",
        "measured"},
   };
@@ -85,7 +86,8 @@ SettingRows settings_of(task::TaskConfig& config) {
       {"window", whole(config.window, {2, 1'000'000}), Use::result_if_set,
        "tokens of a document that the model sees at once; longer documents are divided at the "
        "ends of sentences",
-       "96 for extraction, 224 for classification, `max_note_tokens` - 2 for text"},
+       "96 for extraction, 224 for classification, `max_note_tokens` - 2 for text; the recipe "
+       "lists those of an encoder"},
       {"answer", choice(config.answer, task::answer_formats), Use::result_if_set,
        "`extraction` only: the model writes its facts as a `json` object, or as `lines` such as "
        "`drug: aspirin`, which it [learns faster](explanation/recipe.md). The notes and the output "
@@ -102,7 +104,13 @@ SettingRows settings_of(HeadConfig& config) {
        "the first rounds of `run.rounds`, which train only the head; the others train LoRA",
        "derived"},
       {"learning_rate", real(config.learning_rate, zero_or_more), Use::result_if_set,
-       "peak learning rate of the head, for SGD with momentum on whitened features", "derived"},
+       "peak learning rate of the head, for SGD with momentum on whitened features, and for "
+       "gradients in clipping norms",
+       "derived"},
+      {"tokens", whole(config.tokens, {1, std::int64_t{1} << 40}), Use::result_if_set,
+       "public upper bound on a hospital's training tokens, from which the traffic to a blind "
+       "server is derived",
+       "`patients` × `max_patient_tokens`"},
   };
 }
 
@@ -120,7 +128,8 @@ SettingRows settings_of(AdapterConfig& config) {
        "all"},
       {"blocks", text(config.blocks), Use::result_if_set,
        "layers that get an adapter: `all`, or `last:N` for [the last "
-       "N](how-to/compute-backend.md#adapters-on-the-last-layers), which in an encoder end at `head.layer`"},
+       "N](how-to/compute-backend.md#adapters-on-the-last-layers), which in an encoder end at "
+       "`head.layer`"},
       {"start", path(config.start), Use::other,
        "an adapter or a finished run that training [starts from](how-to/start-adapter.md). Every "
        "hospital and the aggregator need a copy",
@@ -178,9 +187,10 @@ SettingRows settings_of(TrainingConfig& config) {
        "there is no `[task]`. "
        "Keeping needs `privacy.patients` with a blind server, and is off with DP-Forward"},
       {"activation_mib", whole(config.activation_mib, {0, 1 << 30}), Use::other,
-       "memory limit in MiB for the activations of a micro-batch; above it they are kept on disk, "
+       "memory limit in MiB for the activations of a micro-batch, and for a head's features; above "
+       "it they are kept on disk, "
        "encrypted",
-       "a third of the free memory"},
+       "a third of the free memory; 256 for features"},
       {"cache", path(config.cache), Use::other,
        "folder for hidden states and activations that are kept on disk",
        "`hidden_states` beside the runs"},
