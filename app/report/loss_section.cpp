@@ -15,7 +15,7 @@ namespace {
 
 LineChart training_loss(const ReportData& data) {
   LineChart chart{
-      "Mean training loss by round, for each hospital", "round", "loss (nats per token)", {}};
+      "Mean training loss by round, for each hospital", "round", "loss (nats per prediction)", {}};
   const auto rounds = rounds_of(data);
   for (const auto& name : hospitals_of(data)) {
     const auto& parts = data.history.hospitals.at(name);
@@ -34,7 +34,7 @@ LineChart training_loss(const ReportData& data) {
 /// end; without a series where nobody looked within the run.
 LineChart heldout_over_rounds(const ReportData& data) {
   LineChart chart{
-      "Held-out loss by round, for each hospital", "finished rounds", "loss (nats per token)", {}};
+      "Held-out loss by round, for each hospital", "finished rounds", "loss (nats per prediction)", {}};
   for (const auto& hospital : data.record.hospitals) {
     const auto found = data.history.hospitals.find(hospital.name);
     if (found == data.history.hospitals.end()) continue;
@@ -75,7 +75,7 @@ std::string long_change_chart(const ChangeChart& chart) {
 }
 
 std::string before_and_after(const ReportData& data) {
-  ChangeChart chart{"Held-out loss before and after", "loss (nats per token); lower is better", {}};
+  ChangeChart chart{"Held-out loss before and after", "loss (nats per prediction); lower is better", {}};
   std::vector<std::vector<std::string>> rows;
   for (const auto& hospital : data.record.hospitals) {
     chart.rows.push_back({hospital.name, hospital.loss_before, hospital.loss_after});

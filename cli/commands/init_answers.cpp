@@ -1,17 +1,17 @@
 #include "cli/commands/init_answers.hpp"
 
+#include <fmt/format.h>
+
 #include <iostream>
 
 #include "app/common/shipped_files.hpp"
+#include "app/planning/model_advice.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/task_type.hpp"
 
 namespace hippocrypt::cli {
 namespace {
 
-constexpr Question base_model_question{"--model",
-                                       "Base model: a folder, a GGUF file, a Hugging Face name or "
-                                       "ollama:NAME (data/model is a small one to try)"};
 constexpr Question epsilon_question{
     "--epsilon",
     "Privacy budget (epsilon) for the whole run; lower is more private (1 is strict, 8 is usual)"};
@@ -71,8 +71,13 @@ void add_task_answer_flags(CLI::App& command, StudyAnswers& flags, std::string& 
 }
 
 Result<std::string> ask_for_model() {
+  const std::string question = fmt::format(
+      "For extraction or classification, take an encoder such as {}.\n"
+      "For text, take a decoder such as {}. `hippocrypt model download NAME` fetches one.\n"
+      "Base model: a folder, a GGUF file, a Hugging Face name or ollama:NAME (data/model is a small one to try)",
+      suggested_encoder, suggested_decoder);
   for (;;) {
-    HIPPOCRYPT_TRY(const std::string answer, ask(base_model_question));
+    HIPPOCRYPT_TRY(const std::string answer, ask({"--model", question.c_str()}));
     std::string spec = own_or_shipped(answer);
     const auto config = model::open_config(spec);
     if (config) return spec;

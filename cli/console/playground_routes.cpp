@@ -25,7 +25,7 @@ namespace {
 
 bool is_builtin_model(const std::string& name) {
   const auto config = model::open_config(name);
-  return config && (*config)->foreign.empty() && !(*config)->is_encoder();
+  return config && (*config)->foreign.empty();
 }
 
 constexpr std::size_t most_record_bytes = std::size_t{256} << 20;
@@ -49,7 +49,7 @@ std::set<std::string> models_in_folders(const AllowedPaths& paths) {
   return found;
 }
 
-/// What can be tried: adapters of the runs here, by name, and models.
+/// What can be tried: adapters of the runs here, by name, decoders ("models") and encoders.
 Result<Json> models(const Workplace& workplace) {
   Json adapters = Json::array();
   for (const auto& [run, place] : workplace.all_runs()) {
@@ -58,10 +58,11 @@ Result<Json> models(const Workplace& workplace) {
     const auto base = with_base_model({.adapter = folder.string()});  // `generate` shows an error.
     adapters.push_back({{"run", run},
                         {"task", task_of_run(place)},
+                        {"has_head", run_has_head(place)},
                         {"adapter", folder.string()},
                         {"model", base ? base->model : ""}});
   }
-  Json names = Json::array({"data/model", "data/extraction/model"});
+  std::vector<std::string> names{"data/model", "data/extraction/model"};
   for (const std::string& name : model::list_hub_models(model::default_hub_cache())) {
     if (is_builtin_model(name)) names.push_back(name);
   }
@@ -69,12 +70,14 @@ Result<Json> models(const Workplace& workplace) {
     names.push_back("ollama:" + name);
   }
   for (const std::string& name : models_in_folders(workplace.paths())) names.push_back(name);
-  return Json{{"adapters", std::move(adapters)}, {"models", std::move(names)}};
+  Json found{{"adapters", std::move(adapters)}, {"models", Json::array()}, {"encoders", Json::array()}};
+  for (const std::string& name : names)
+    found[model::is_encoder(own_or_shipped(name)) ? "encoders" : "models"].push_back(name);
+  return found;
 }
 
 /// What a model is, by its shape alone. Errors: those of open_config.
 Result<Json> check_model(const std::string& name) {
-  HIPPOCRYPT_TRY_VOID(model::expect_decoder(name, "be trained or generate text"));
   HIPPOCRYPT_TRY(const auto config, model::open_config(own_or_shipped(name)));
   std::size_t of_a_block = 0;
   for (std::size_t i = 0; i < model::linear_group_count; ++i) {
@@ -83,6 +86,7 @@ Result<Json> check_model(const std::string& name) {
   }
   const std::size_t of_text = config->vocab * config->hidden * (config->tied_head ? 1 : 2);
   return Json{{"parameters", config->blocks * of_a_block + of_text},
+              {"is_encoder", config->is_encoder()},
               {"blocks", config->blocks},
               {"max_context", config->max_context}};
 }

@@ -35,12 +35,17 @@ std::string task_of_run(const std::filesystem::path& folder) {
   return text_in(field_in(stored_json(folder / "adapter/adapter_record.json"), "task"), "type");
 }
 
+bool run_has_head(const std::filesystem::path& folder) {
+  return text_in(stored_json(folder / "adapter/adapter_config.json"), "task_type").ends_with("_CLS");
+}
+
 Json run_outcome(const std::filesystem::path& folder) {
   const auto verdict = app::load_verdict(folder);
   const Json statement = stored_json(folder / "adapter/privacy_statement.json");
 
   return {
       {"task", task_of_run(folder)},
+      {"has_head", run_has_head(folder)},
       {"result", verdict && *verdict ? app::verdict_json(**verdict) : Json{}},
       {"study_result", study_result_in(folder / "adapter")},
       {"has_result_page", is_there(folder / "adapter/result.html")},

@@ -9,7 +9,10 @@ namespace hippocrypt::cli {
 /// Returns the type of the task of the run's adapter, or an empty text.
 std::string task_of_run(const std::filesystem::path& folder);
 
-/// Returns {task, result, study_result, has_result_page, planned_epsilon, model_epsilon,
+/// Returns whether the run's adapter is an encoder's head, which writes no text.
+bool run_has_head(const std::filesystem::path& folder);
+
+/// Returns {task, has_head, result, study_result, has_result_page, planned_epsilon, model_epsilon,
 /// privacy_headline, privacy_warnings}. `result` is measured on this machine's notes, and
 /// `study_result` privately on those of all hospitals. Each is null or has {sentence, measure,
 /// before, after}.

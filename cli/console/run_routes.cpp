@@ -66,7 +66,7 @@ Result<Json> compare_runs(const Json& body, Workplace& workplace) {
     return Error{Errc::invalid_config, "at most 8 runs can be compared at once; choose fewer"};
   }
   app::LineChart chart{
-      "Training loss by round, for each run", "round", "loss (nats per token)", {}};
+      "Training loss by round, for each run", "round", "loss (nats per prediction)", {}};
   Json runs = Json::array();
   for (const std::string& name : names) {
     HIPPOCRYPT_TRY(const auto folder, workplace.folder_of(name));

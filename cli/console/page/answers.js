@@ -76,7 +76,7 @@ function adapterActions(state, failures) {
   return [
     hasTask(state) ? row(link("Use the model", pageOf("use", run), main), link("Evaluate", pageOf("use", run, "evaluation")))
       : row(link("Try the model", pageOf("try", run), main)),
-    row(save("peft"), save("gguf")), row(link("Train further", pageOf("new", run)))];
+    row(save("peft"), !state.has_head && save("gguf")), row(link("Train further", pageOf("new", run)))];
 }
 
 function nextActions(state, failures) {

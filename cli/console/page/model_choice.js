@@ -5,6 +5,10 @@ import { isActive, jobProgress } from "./jobs.js";
 import { get, jobPath, post, remove } from "./server.js";
 
 const bundled = { "data/model": "The bundled toy model, for trying things out", "data/extraction/model": "The bundled toy model for extraction" };
+const suggested = { encoder: "sentence-transformers/all-MiniLM-L6-v2", decoder: "HuggingFaceTB/SmolLM2-135M" };
+
+export const modelAdvice = "An encoder learns to find facts or give labels about as well as a decoder or better, in a fraction of the time. " +
+  "Text, and answers that are not quoted from the note, need a decoder.";
 
 function downloadForm(suggestion, downloaded) {
   const [place, failures] = [element("div"), element("div")];
@@ -22,8 +26,11 @@ function downloadForm(suggestion, downloaded) {
   return [row(field("or download one from Hugging Face", name), action("Download", start, failures)), failures, place];
 }
 
-/** Sets `answers.model`, and tells `allow` whether that model can be opened, or null while that is checked. */
-export function modelChoice(answers, allow, suggestion = "HuggingFaceTB/SmolLM2-135M") {
+/**
+ * Sets `answers.model`, and tells `allow` whether that model can be used, or null while that is checked.
+ * `writesText` rules out encoders, and `suggestion` is offered for download.
+ */
+export function modelChoice(answers, allow, { writesText = false, suggestion = suggested[writesText ? "decoder" : "encoder"] } = {}) {
   const [list, result] = [element("div"), element("div", { "aria-live": "polite" })];
   const check = async (model) => {
     answers.model = model;
@@ -32,7 +39,9 @@ export function modelChoice(answers, allow, suggestion = "HuggingFaceTB/SmolLM2-
     try {
       const shape = await post("/api/models/check", { model });
       if (model !== answers.model) return;
-      fill(result, facts([["Parameters", `${number(shape.parameters / 1e6, 1)} million`], ["Layers", shape.blocks], ["Context", `${shape.max_context} tokens`]]));
+      if (shape.is_encoder && writesText) throw new Error("This model is an encoder, which cannot write text. Choose a decoder, or another task.");
+      fill(result, facts([["Kind", shape.is_encoder ? "Encoder: a head is trained on it" : "Decoder: it learns to write its answers"],
+        ["Parameters", `${number(shape.parameters / 1e6, 1)} million`], ["Layers", shape.blocks], ["Context", `${shape.max_context} tokens`]]));
       allow(true);
     } catch (error) {
       if (model !== answers.model) return;
@@ -42,8 +51,9 @@ export function modelChoice(answers, allow, suggestion = "HuggingFaceTB/SmolLM2-
   };
   const show = (chosen) => {
     if (chosen) check(chosen);
-    get("/api/models").then(({ models }) => fill(list, [...new Set([...models, answers.model])].filter(Boolean).map((model) => choice(
-      element("input", { type: "radio", name: "model", checked: model === answers.model, onchange: () => check(model) }), bundled[model] ?? model))),
+    get("/api/models").then(({ models, encoders }) => fill(list, [...new Set([...(writesText ? [] : encoders), ...models, answers.model])].filter(Boolean)
+      .map((model) => choice(element("input", { type: "radio", name: "model", checked: model === answers.model, onchange: () => check(model) }),
+        bundled[model] ?? model, encoders.includes(model) && element("span", { class: "soft" }, " (encoder)")))),
     (error) => fill(list, problem(error)));
   };
   const choose = () => {

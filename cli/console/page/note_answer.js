@@ -33,7 +33,7 @@ function labelsView(found, { labels, label_names: names }) {
   return [element("p", { class: "figure user-text" }, [found.label].flat().map(nameOf).join(", ") || "None of the labels"), shares(rows)];
 }
 
-export function noteView({ run, task }) {
+export function noteView({ run, task, has_head: hasHead }) {
   const box = element("textarea", { name: "note", spellcheck: "false" });
   const [sides, failures] = [element("div", { class: "beside", "aria-live": "polite" }), element("div")];
   const answer = async (text, base, title) => {
@@ -44,7 +44,9 @@ export function noteView({ run, task }) {
   const ask = async () => {
     const text = box.value;
     if (!text.trim()) throw new Error("Paste a note first.");
-    const models = [["Base model", true], ["Fine-tuned", false]].map(([title, base]) => ({ title, base, place: element("div", {}, busy("Reading ...")) }));
+    // An encoder has no answer without its head.
+    const models = [["Base model", true], ["Fine-tuned", false]].filter(([, base]) => !(base && hasHead))
+      .map(([title, base]) => ({ title, base, place: element("div", {}, busy("Reading ...")) }));
     fill(sides, models.map(({ title, place }) => element("section", {}, element("h2", {}, title), place)));
     // Each uses all of the machine, so the fine-tuned one goes first.
     for (const { title, base, place } of models.reverse()) fill(place, await answer(text, base, title).catch(problem));

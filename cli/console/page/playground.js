@@ -38,7 +38,7 @@ class Side {
 }
 
 const modelChoices = ({ adapters, models }) => [
-  ...adapters.map(({ run, model, adapter }) => ({ name: `trained in ${run}`, run, model, adapter })),
+  ...adapters.filter((one) => !one.has_head).map(({ run, model, adapter }) => ({ name: `trained in ${run}`, run, model, adapter })),
   ...models.map((model) => ({ name: model === "data/model" ? "the shipped model" : model, model, adapter: "" }))];
 
 export async function showPlayground(content, run = "") {

@@ -2,7 +2,7 @@
 
 import { action, card, checkbox, choice, confirmed, element, field, fields, fill, fold, hint, listIn, paragraph, part, row, select, textBox, warning } from "./elements.js";
 import { isActive } from "./jobs.js";
-import { modelChoice } from "./model_choice.js";
+import { modelAdvice, modelChoice } from "./model_choice.js";
 import { settingsForm } from "./settings.js";
 import { afterComparing, fileLink, fingerprint, heading, processView, step, studyFile } from "./study_parts.js";
 import { tasks } from "./tasks.js";
@@ -35,7 +35,7 @@ export function creationForm(created) {
     field("Address of this machine", aggregator, "The hospitals reach the aggregator there, such as sums.example.org:8443."),
     field("What the model learns", task), field("Kinds of fact, or labels", values, "Write them as the notes do, with commas between them."),
     field("Address of a blind server", server, "Leave it empty if the hospitals compute locally.")),
-  modelChoice(answers, (isUsable) => (create.disabled = !isUsable)), privacyFields(answers), settingsForm(settings, () => {}), failures, row(create));
+  hint(modelAdvice), modelChoice(answers, (isUsable) => (create.disabled = !isUsable)), privacyFields(answers), settingsForm(settings, () => {}), failures, row(create));
 }
 
 async function requestView(file, send) {

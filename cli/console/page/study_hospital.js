@@ -66,7 +66,7 @@ async function invitationForm(file, ownName, accepted) {
   return [element("div", { oninput: () => changed(), onchange: () => changed() }, heading(`Invitation to the study ${study}`),
     fields(field("This hospital", name), field("Your own budget", budget, "This optional limit on epsilon holds whatever the study asks later.")),
     singleSource(false, (source) => changed({ source })), paragraph(`Choose your copy of the study's base model “${model}”.`),
-    modelChoice(answers, (hasModel) => changed({ hasModel }), answers.model), rare.view), row(show), terms];
+    modelChoice(answers, (hasModel) => changed({ hasModel }), { suggestion: answers.model }), rare.view), row(show), terms];
 }
 
 export const invitationInput = (ownName, accepted) => studyFile("Invitation", "invitation", (file) => invitationForm(file, ownName, accepted));

@@ -49,7 +49,7 @@ function modelView(models, model, tab) {
   return [field("Training run", select("run", models.map(({ run, task }) => [run, `${run} (${task})`]), model.run, (run) => (location.hash = pageOf("use", run, tab)))),
     element("nav", { class: "tabs", "aria-label": "Ways to use the model" },
       Object.entries(tabs).map(([name, [title]]) => element("a", { href: pageOf("use", model.run, name), "aria-current": name === tab && "page" }, title)),
-      element("a", { href: pageOf("try", model.run) }, "Text and chat")),
+      !model.has_head && element("a", { href: pageOf("try", model.run) }, "Text and chat")),
     tabs[tab][1](model)];
 }
 

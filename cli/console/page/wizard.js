@@ -2,17 +2,17 @@
 
 import { hospitalQuestion } from "./accounts.js";
 import { button, choice, element, fill, hint, paragraph, part, problem, row } from "./elements.js";
-import { modelChoice } from "./model_choice.js";
+import { modelAdvice, modelChoice } from "./model_choice.js";
 import { isInvented, NoteSource, practiceNotes, sourcePicker } from "./note_source.js";
 import { get } from "./server.js";
-import { tasks } from "./tasks.js";
+import { hasTask, tasks } from "./tasks.js";
 import { costStep } from "./wizard_cost.js";
 import { privacyStep } from "./wizard_privacy.js";
 
 /** An empty `answers.task` leaves the task to the program, which recognises the same one as is shown here. */
 function taskQuestion(answers, summaries) {
   const isPossible = (task) => !tasks[task].list || summaries.some((found) => found.task === task || found[tasks[task].list].distinct > 0);
-  const recognised = summaries[0].task;
+  const recognised = (answers.recognised = summaries[0].task);
   if (answers.task && !isPossible(answers.task)) answers.task = "";
   if (summaries.some((found) => found.task !== summaries[0].task)) answers.task ||= recognised;
   return element("fieldset", {}, element("legend", {}, "What should the model learn?"), Object.entries(tasks).map(([task, { title, needs }]) => choice(
@@ -62,8 +62,11 @@ function notesStep(answers, allow, { accounts }) {
     picker, cards, remarks, task.place];
 }
 
-const modelStep = (answers, allow) => [element("h2", {}, "Which base model?"),
-  paragraph("These are the models of the Llama family in the Hugging Face cache, in Ollama and in the console's folders."), modelChoice(answers, allow)];
+function modelStep(answers, allow) {
+  const writesText = !hasTask({ task: answers.task || answers.recognised });
+  return [element("h2", {}, "Which base model?"), !writesText && paragraph(modelAdvice),
+    paragraph("These are the suitable models in the Hugging Face cache, in Ollama and in the console's folders."), modelChoice(answers, allow, { writesText })];
+}
 
 const steps = [["Notes and task", notesStep], ["Model", modelStep], ["Privacy", privacyStep], ["Cost", costStep]];
 
