@@ -54,6 +54,7 @@ Status fit_shape(const Document& document, const model::LoraAdapter& start,
   if (adapter.mode == federation::AdapterMode::fed_sb) {
     return document.problem("adapter.mode", "cannot be used with adapter.start; use ffa or lora");
   }
+  if (start.shapes().empty() || !config.trains_lora()) return {};
   const std::size_t rank = start.config().rank();
   if (rank > adapter.rank) {
     if (document.find("adapter.rank") != nullptr) {
@@ -104,7 +105,6 @@ Status derive_from_start(const Document& document, FederationConfig& config) {
     replace_derived(config, {"task.answer", to_string(learned.answer), "that of adapter.start"});
   }
   HIPPOCRYPT_TRY_VOID(fit_head_layer(document, start->config().head(), config));
-  if (start->shapes().empty()) return {};
   return fit_shape(document, *start, config);
 }
 

@@ -15,15 +15,16 @@
 namespace hippocrypt::app {
 namespace {
 
-/// Refuses what the journal of the resumed run would refuse, but in the words of the file.
-Status check_written_settings(const actors::AggregatorProcessOptions& process,
-                              const Document& now) {
+/// Keeps the recipe of a resumed run, and refuses what its journal would refuse, but in the words
+/// of the file.
+Status check_written_settings(actors::AggregatorProcessOptions& process, const Document& now) {
   const std::string& name = process.run.empty() ? process.config.run.name : process.run;
   const auto run = process.resume ? process.resume : federation::newest_run_of(process.runs, name);
   if (!run) return {};
   const auto record = federation::load_run_record(*run);
   if (!record || (!process.resume && record->status == federation::RunStatus::finished)) return {};
   const auto kept = federation::journal_settings(*run / "aggregator" / "journal.sqlite");
+  if (kept) keep_begun_recipe(*kept, process.config);
   if (!kept || check_same_settings(*kept, federation_settings(process.config))) return {};
   const auto status = actors::load_study_status(*run);
   const auto began = status ? parse_shared_settings(status->settings) : status.error();

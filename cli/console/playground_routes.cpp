@@ -62,7 +62,7 @@ Result<Json> models(const Workplace& workplace) {
                         {"adapter", folder.string()},
                         {"model", base ? base->model : ""}});
   }
-  std::vector<std::string> names{"data/model", "data/extraction/model"};
+  std::vector<std::string> names{"data/model", "data/extraction/model", "data/encoder"};
   for (const std::string& name : model::list_hub_models(model::default_hub_cache())) {
     if (is_builtin_model(name)) names.push_back(name);
   }
@@ -70,7 +70,8 @@ Result<Json> models(const Workplace& workplace) {
     names.push_back("ollama:" + name);
   }
   for (const std::string& name : models_in_folders(workplace.paths())) names.push_back(name);
-  Json found{{"adapters", std::move(adapters)}, {"models", Json::array()}, {"encoders", Json::array()}};
+  Json found{
+      {"adapters", std::move(adapters)}, {"models", Json::array()}, {"encoders", Json::array()}};
   for (const std::string& name : names)
     found[model::is_encoder(own_or_shipped(name)) ? "encoders" : "models"].push_back(name);
   return found;

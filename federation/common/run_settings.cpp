@@ -129,7 +129,8 @@ std::vector<Setting> federation_settings(const FederationConfig& config) {
   std::vector<Setting> settings = shared_settings(config, Use::result).found;
   add_if_set(settings, shared_settings(config, Use::result_if_set));
   for (Setting& setting : settings) {
-    if (setting.key.starts_with("task.") || setting.key.starts_with("model.")) fit_into_message(setting.value);
+    if (setting.key.starts_with("task.") || setting.key.starts_with("model."))
+      fit_into_message(setting.value);
   }
   return settings;
 }
@@ -166,6 +167,17 @@ Status check_same_settings(const std::vector<Setting>& began, const std::vector<
   return Error{Errc::mismatch,
                "the checkpoint lists different settings than this version of the program; continue "
                "with the version that began the run, or start a new run"};
+}
+
+void keep_begun_recipe(const std::vector<Setting>& began, FederationConfig& config) {
+  const std::string scales = "model.matrix_scales", version = "training.recipe";
+  if (config.has_head() || std::ranges::count(began, scales, &Setting::key) > 0 ||
+      std::ranges::count(config.derived, version, &DerivedSetting::key) == 0)
+    return;
+  config.training.recipe = 1;
+  config.model.matrix_scales.clear();
+  std::erase_if(config.derived,
+                [&](const auto& row) { return row.key == scales || row.key == version; });
 }
 
 Error other_settings_error(const std::string& offered, const std::string& own_values) {

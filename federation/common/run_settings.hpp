@@ -43,6 +43,10 @@ std::optional<SettingDifference> first_difference(const std::vector<Setting>& fi
 /// Errors: mismatch, naming the first key that differs and both values.
 Status check_same_settings(const std::vector<Setting>& began, const std::vector<Setting>& now);
 
+/// Keeps recipe 1 for a run that began with it, where its file names no version and would now get
+/// the model.matrix_scales of recipe 2.
+void keep_begun_recipe(const std::vector<Setting>& began, FederationConfig& config);
+
 inline constexpr const char* other_settings_opening = "the aggregator runs with ";
 /// Returns a hospital's refusal of the aggregator's settings, given as "KEY = VALUE".
 Error other_settings_error(const std::string& offered, const std::string& own_values);

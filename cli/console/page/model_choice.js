@@ -4,7 +4,8 @@ import { action, button, choice, element, facts, field, fill, number, problem, r
 import { isActive, jobProgress } from "./jobs.js";
 import { get, jobPath, post, remove } from "./server.js";
 
-const bundled = { "data/model": "The bundled toy model, for trying things out", "data/extraction/model": "The bundled toy model for extraction" };
+const bundled = { "data/model": "The bundled toy model, for trying things out", "data/extraction/model": "The bundled toy model for extraction",
+  "data/encoder": "The bundled toy encoder" };
 const suggested = { encoder: "sentence-transformers/all-MiniLM-L6-v2", decoder: "HuggingFaceTB/SmolLM2-135M" };
 
 export const modelAdvice = "An encoder learns to find facts or give labels about as well as a decoder or better, in a fraction of the time. " +
@@ -53,7 +54,7 @@ export function modelChoice(answers, allow, { writesText = false, suggestion = s
     if (chosen) check(chosen);
     get("/api/models").then(({ models, encoders }) => fill(list, [...new Set([...(writesText ? [] : encoders), ...models, answers.model])].filter(Boolean)
       .map((model) => choice(element("input", { type: "radio", name: "model", checked: model === answers.model, onchange: () => check(model) }),
-        bundled[model] ?? model, encoders.includes(model) && element("span", { class: "soft" }, " (encoder)")))),
+        bundled[model] ?? model, encoders.includes(model) && !bundled[model] && element("span", { class: "soft" }, " (encoder)")))),
     (error) => fill(list, problem(error)));
   };
   const choose = () => {
