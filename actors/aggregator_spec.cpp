@@ -26,6 +26,8 @@ federation::CoordinatorConfig coordinator_config(const FederationConfig& config,
   if (config.evaluation.is_enabled())
     coordinator.evaluation = federation::EvaluationResult::of(config);
   coordinator.rules = config.rounds;
+  constexpr double week_s = 7 * 24 * 3600;
+  if (config.has_head()) coordinator.preparation_ends = week_s;
   const auto hospitals = static_cast<std::uint32_t>(config.hospitals.size());
   least = std::max(least, federation::fewest_contributors(config.aggregation));
   coordinator.rules.quorum =

@@ -92,7 +92,7 @@ void on_ready(ClientSelf self, HospitalReady& ready) {
   state.session.emplace(std::move(parts));
   self->send(state.spec.aggregator, join_atom::value, caf::actor_cast<HospitalActor>(self),
              frame_of(*ready.join));
-  self->send(self, tick_atom::value);
+  if (!state.spec.options.config->has_head()) self->send(self, tick_atom::value);
 }
 
 void on_whole(ClientSelf self, ByteView frame) {
@@ -117,7 +117,8 @@ void on_frame(ClientSelf self, const Frame& frame) {
 
 void on_tick(ClientSelf self) {
   auto& state = self->state;
-  send_up(self, frame_of(state.session->heartbeat()));
+  send_up(self, frame_of(state.session ? state.session->heartbeat()
+                                       : federation::Heartbeat{name_of(self)}));
   const double pause = state.spec.options.config->rounds.heartbeat_s;
   self->delayed_send(self, std::chrono::nanoseconds{std::llround(pause * 1e9)}, tick_atom::value);
 }
@@ -154,6 +155,8 @@ HospitalClientActor::behavior_type hospital_client(ClientSelf self,
   // Without its worker a hospital can do nothing; whoever started it may start it again.
   self->set_down_handler([self](const caf::down_msg& down) { self->quit(down.reason); });
   start_worker(self);
+  // Heartbeats make the aggregator wait while the features are computed.
+  if (state.spec.options.config->has_head()) self->send(self, tick_atom::value);
   return {
       [self](deliver_atom, const Frame& frame) { on_frame(self, frame); },
       [](join_atom) {},

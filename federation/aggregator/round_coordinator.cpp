@@ -196,6 +196,14 @@ Effects RoundCoordinator::on_message(RoundMessage message, double now) {
 }
 
 Effects RoundCoordinator::on_heartbeat(const Heartbeat& heartbeat, double now) {
+  if (config_.preparation_ends > 0 && members_.knows(heartbeat.hospital) &&
+      (!members_.joined(heartbeat.hospital) || members_.withdrawn(heartbeat.hospital))) {
+    if (state_ == State::gathering && now < config_.preparation_ends) {
+      preparing_until_ = now + config_.rules.grace_s;
+      everybody_until_ = std::max(everybody_until_, preparing_until_);
+    }
+    return settle(now);
+  }
   Effects effects;
   if (admit_sender(heartbeat.hospital, now, effects) && state_ == State::open &&
       heartbeat.round != round() && attempt_->takes_part(heartbeat.hospital) &&

@@ -38,6 +38,9 @@ struct CoordinatorConfig {
   bool withdrawn_return = false;
   /// With one, a last round that trains nothing follows the `rounds`.
   std::optional<EvaluationResult> evaluation = {};
+  /// Until this time, a hospital that sends heartbeats before it joins is awaited beyond any
+  /// deadline, because it is computing its features. 0: such heartbeats are refused.
+  double preparation_ends = 0;
 };
 
 /// What was persisted of a run, to go on from.
@@ -130,7 +133,9 @@ class RoundCoordinator {
   RoundSummary summarize(RoundOutcome outcome, std::string note, double now) const;
   void report(const RoundSummary& summary, double aggregation_error, Effects& effects);
   double next_time(double now) const;
-  double gathering_ends() const { return gathering_began_ + config_.rules.deadline_s; }
+  double gathering_ends() const {
+    return std::max(gathering_began_ + config_.rules.deadline_s, preparing_until_);
+  }
 
   CoordinatorConfig config_;
   std::unique_ptr<Strategy> strategy_;
@@ -149,7 +154,8 @@ class RoundCoordinator {
   std::uint32_t retries_left_;
   std::optional<Attempt> attempt_;
   double gathering_began_ = 0;
-  double not_before_ = 0;  ///< an attempt after a void one waits a heartbeat
+  double preparing_until_ = 0;  ///< when the last hospital that prepares would count as silent
+  double not_before_ = 0;       ///< an attempt after a void one waits a heartbeat
   std::optional<RoundSummary> last_closed_;
   std::string failure_;
   RunFailure failure_cause_ = RunFailure::quorum_missed;

@@ -6,8 +6,10 @@
 #include "crypto/core/params.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/backend/run_model.hpp"
+#include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/spilled_pass.hpp"
 #include "federation/plan/server_traffic.hpp"
+#include "model/core/encoder_family.hpp"
 #include "model/core/weights.hpp"
 #include "model/files/hospital_part.hpp"
 
@@ -83,10 +85,25 @@ std::uint64_t check_key_bytes(const model::ModelConfig& shape) {
   return shape->blocks * features * (5 + 24) * word;
 }
 
+/// Returns the activations of a micro-batch of features. Local threads take a few windows each.
+std::uint64_t feature_work_bytes(const FederationConfig& config, const model::ModelConfig& shape) {
+  const std::uint64_t tokens = std::max(whitening_tokens(shape), feature_pass_tokens(config));
+  const std::uint64_t at_once =
+      config.encryption.uses_server() ? tokens : 2 * std::uint64_t{config.training.max_note_tokens};
+  return word * (3 * shape->hidden * tokens + (6 * shape->hidden + 2 * shape->ffn) * at_once);
+}
+
+model::ModelConfig opened_shape(const FederationConfig& config, const model::ModelConfig& whole) {
+  if (opened_layers(config) == 0 || !whole->is_encoder()) return whole;
+  const auto cut = model::first_layers(whole, opened_layers(config));
+  return cut ? *cut : whole;
+}
+
 }  // namespace
 
-MemoryForecast forecast_memory(const FederationConfig& config,
-                               const model::ModelConfig& model_config, std::size_t pass_tokens) {
+MemoryForecast forecast_memory(const FederationConfig& config, const model::ModelConfig& whole,
+                               std::size_t pass_tokens, std::uint64_t feature_rows) {
+  const model::ModelConfig model_config = opened_shape(config, whole);
   const EncryptionConfig& encryption = config.encryption;
   const auto counts = model::parameter_counts(model_config);
   const std::uint64_t frozen = counts.frozen, client = counts.client();
@@ -135,16 +152,19 @@ MemoryForecast forecast_memory(const FederationConfig& config,
     out.shared += check_key_bytes(model_config);
     out.working += tile_bytes(config, model_config) + (std::uint64_t{encryption.pad_mib} << 20);
   }
+  const std::size_t used = config.layers_used(blocks);
   const bool spills = pass_tokens > most_tokens_in_memory(config, model_config);
   const std::uint64_t a_token =
-      (spills ? 2 : blocks - config.adapter.first_block(blocks)) *
+      (spills ? 2 : used - config.adapter.first_block(used)) *
           std::max(cached_values(config, model_config), taped_values(config, model_config)) +
       passing_values(model_config);
   const std::size_t threads = std::max<std::size_t>(
       machine_threads() / std::max<std::size_t>(config.hospitals.size(), 1), 1);
   const std::size_t at_once =
       encryption.uses_server() ? 1 : parallel_micro_batches(config, model_config, threads);
-  out.working += at_once * a_token * pass_tokens * word;
+  out.working += std::max(config.trains_lora() ? at_once * a_token * pass_tokens * word : 0,
+                          config.has_head() ? feature_work_bytes(config, model_config) : 0);
+  out.features = std::min(feature_bytes(feature_rows, model_config), feature_memory_limit(config));
   return out;
 }
 

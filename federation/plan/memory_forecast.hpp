@@ -13,22 +13,24 @@
 namespace hippocrypt::federation {
 
 struct MemoryForecast {
-  std::uint64_t program = 0;  ///< code, libraries and small things
-  std::uint64_t model = 0;    ///< the opened weights, while everybody gets ready
-  std::uint64_t server = 0;   ///< int8 weights both ways and the hints, of the blind server
-  std::uint64_t shared = 0;   ///< weights and masks that the hospitals of one process share
-  std::uint64_t working = 0;  ///< activations, gradients and ciphertexts of one hospital
+  std::uint64_t program = 0;   ///< code, libraries and small things
+  std::uint64_t model = 0;     ///< the opened weights, while everybody gets ready
+  std::uint64_t server = 0;    ///< int8 weights both ways and the hints, of the blind server
+  std::uint64_t shared = 0;    ///< weights and masks that the hospitals of one process share
+  std::uint64_t working = 0;   ///< activations, gradients and ciphertexts of one hospital
+  std::uint64_t features = 0;  ///< that one hospital keeps in memory
 
   /// The most at a time with so many hospitals.
   std::uint64_t peak(std::size_t hospitals) const {
-    return program + model + server + shared + hospitals * working;
+    return program + model + server + shared + hospitals * (working + features);
   }
   /// Of one hospital's process where the server is another.
-  std::uint64_t hospital_process() const { return program + model + shared + working; }
+  std::uint64_t hospital_process() const { return program + model + shared + working + features; }
 };
 
 /// `pass_tokens`: of the largest pass that a hospital makes, evaluations included.
-MemoryForecast forecast_memory(const FederationConfig& config,
-                               const model::ModelConfig& model_config, std::size_t pass_tokens);
+/// `feature_rows`: that a hospital stores for a head.
+MemoryForecast forecast_memory(const FederationConfig& config, const model::ModelConfig& whole,
+                               std::size_t pass_tokens, std::uint64_t feature_rows = 0);
 
 }  // namespace hippocrypt::federation

@@ -6,6 +6,7 @@
 
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/backend/scale_calibration.hpp"
+#include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/plan/server_traffic.hpp"
@@ -57,23 +58,40 @@ class SimulatedClock {
     const double tokens = server_blocks > skipped ? static_cast<double>(room.pass_tokens)
                                                   : lot / config_.training.accumulate;
     double step = config_.training.accumulate *
-                  (forward(skipped, shape_->blocks, tokens) + (is_exact ? backward(tokens) : 0) +
+                  (forward(skipped, layers(), tokens) + (is_exact ? backward(tokens) : 0) +
                    tokens * given_.speeds.head);
 
     const auto held_out = static_cast<double>(eval_capacity(config_.encryption));
-    double once = 2 * forward(skipped, shape_->blocks, held_out) + held_out * given_.speeds.head +
-                  preparation(skipped);
+    const double evaluations = config_.has_head() ? (config_.trains_lora() ? 1 : 0) : 2;
+    double once = evaluations * forward(skipped, layers(), held_out) +
+                  held_out * given_.speeds.head + preparation(skipped);
     const auto traffic = server_traffic(config_, shape_, given_.hint_cache_bytes);
     if (!traffic) return {server_blocks, HUGE_VAL, HUGE_VAL};  // no server can hold the model
     if (given_.line) {
       step += static_cast<double>(traffic->step_hints.down) / given_.line->down_bytes_per_s;
       once += static_cast<double>(traffic->setup.down) / given_.line->down_bytes_per_s;
     }
-    return {server_blocks, step, once + step * config_.run.rounds * config_.run.steps_per_round};
+    return {server_blocks, config_.trains_lora() ? step : 0,
+            once + step * static_cast<double>(config_.lora_steps())};
   }
 
  private:
+  std::size_t layers() const { return config_.layers_used(shape_->blocks); }
+
+  /// The head's own steps take the same time with every backend, and are left out.
+  double features() const {
+    const double whitening = forward(0, layers(), static_cast<double>(whitening_tokens(shape_)));
+    if (config_.encryption.uses_server()) {
+      if (feature_token_bound(config_) == 0) return HUGE_VAL;
+      return whitening +
+             static_cast<double>(feature_passes(config_)) *
+                 forward(0, layers(), static_cast<double>(feature_pass_tokens(config_)));
+    }
+    return whitening + forward(0, layers(), static_cast<double>(assumed_feature_tokens(config_)));
+  }
+
   double preparation(std::size_t skipped) const {
+    if (config_.has_head()) return features();
     if (!config_.encryption.uses_server()) {
       const double units = config_.privacy.expected_lot / config_.privacy.sampling_rate;
       return forward(0, skipped, units * config_.training.max_patient_tokens);
@@ -83,7 +101,7 @@ class SimulatedClock {
     const double states =
         static_cast<double>(hidden_state_passes(config_)) * forward(0, skipped, pass);
     if (!config_.encryption.checks_scale()) return states;
-    return states + forward(0, shape_->blocks, calibration_tokens) + backward(calibration_tokens);
+    return states + forward(0, layers(), calibration_tokens) + backward(calibration_tokens);
   }
 
   double forward(std::size_t first, std::size_t end, double tokens) const {
@@ -95,10 +113,10 @@ class SimulatedClock {
   }
 
   double backward(double tokens) const {
-    const std::size_t first = config_.adapter.first_block(shape_->blocks);
-    const auto sites = model::linear_sites(first, shape_->blocks - first);
+    const std::size_t first = config_.adapter.first_block(layers());
+    const auto sites = model::linear_sites(first, layers() - first);
     double seconds =
-        static_cast<double>(shape_->blocks - first) * tokens * given_.speeds.block_rest * 2 / 3;
+        static_cast<double>(layers() - first) * tokens * given_.speeds.block_rest * 2 / 3;
     for (std::size_t i = 1; i < sites.size(); ++i) seconds += product(sites[i], true, tokens);
     return seconds;
   }
@@ -155,6 +173,8 @@ Placement best_placement(const FederationConfig& config, const model::ModelConfi
   SimulatedClock clock{config, shape, given};
   Placement best = clock.run_with(given.least_server_blocks);
   for (std::uint32_t blocks = given.least_server_blocks + 1; blocks <= shape->blocks; ++blocks) {
+    // Layers above the head do not run, and a server that has all others spares their weights.
+    if (blocks >= config.layers_used(shape->blocks) && blocks < shape->blocks) continue;
     const Placement other = clock.run_with(blocks);
     if (other.run_seconds < best.run_seconds) best = other;
   }

@@ -8,6 +8,7 @@
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/client/backend/hint_keeper.hpp"
 #include "federation/client/backend/scale_calibration.hpp"
+#include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "protocol/core/envelope.hpp"
@@ -248,7 +249,8 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
                        {{site.block, static_cast<model::LinearGroup>(site.group)}, direction});
   };
   const HintTraffic hints{sites, params, hint_cache, is_needed};
-  const std::size_t blocks = model_config->blocks, skipped = skipped_blocks(config, model_config);
+  const std::size_t blocks = config.layers_used(model_config->blocks),
+                    skipped = skipped_blocks(config, model_config);
   const PassCounter counter{config, blocks, sites, hints};
   const StepRoom room = step_room(config.training, encryption);
   const bool exact = config.training.backprop == Backprop::exact;
@@ -258,11 +260,20 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
     out.preparation =
         counter.count({0, skipped, room.pass_tokens}).both() * hidden_state_passes(config);
   }
+  if (config.has_head()) {
+    out.preparation =
+        counter.count({0, blocks, whitening_tokens(model_config)}).both() +
+        counter.count({0, blocks, feature_pass_tokens(config)}).both() * feature_passes(config);
+    out.silent_steps = config.head_steps();
+    out.silent_evaluations = 1;
+  }
   if (encryption.checks_scale()) {
-    out.preparation += counter.count({0, blocks, calibration_tokens, true, true}).both();
+    out.preparation +=
+        counter.count({0, blocks, calibration_tokens, config.trains_lora(), true}).both();
   }
   out.setup = hints.setup();
   out.kept_hint_bytes = hints.kept_bytes();
+  if (!config.trains_lora()) return out;
   out.step = pass.both() * room.passes;
   out.step_hints = pass.hints * room.passes;
   out.step_frames = pass.frames * room.passes;

@@ -39,11 +39,14 @@ struct ServerTraffic {
   std::uint64_t step_frames = 0;      ///< each way
   Traffic step_hints;                 ///< of `step`: hints that are not at hand
   std::uint64_t kept_hint_bytes = 0;  ///< on the hospital's disk or in its memory
-  Traffic preparation;  ///< the calibration of the checked scale and the hidden states, once
+  Traffic preparation;  ///< the calibration of the checked scale and stored states or features
+  /// A head reads stored features, so its steps and the first evaluation send nothing.
+  std::uint64_t silent_steps = 0, silent_evaluations = 0;
 
   /// Of a run's products, with an evaluation before it and one after it.
   Traffic products(std::uint64_t steps) const {
-    return preparation + step * steps + evaluation * 2;
+    return preparation + step * (steps - std::min(steps, silent_steps)) +
+           evaluation * (2 - silent_evaluations);
   }
 };
 

@@ -12,14 +12,7 @@ namespace {
 SecretBytes secret_of(const HiddenStates::Source& source) {
   Sha256 hash;
   hash.add_field("hippocrypt hidden states 1").add_field(source.model).add_u64(source.block);
-  for (const TokenSequence* sequence : source.sequences) {
-    hash.add_field(sequence->identity).add_field(raw_bytes(sequence->tokens));
-  }
-  Hash256 digest = hash.finish();
-  SecretBytes secret(digest.size());
-  std::copy(digest.begin(), digest.end(), secret.reveal().begin());
-  secure_wipe(digest.data(), digest.size());
-  return secret;
+  return secret_of_sequences(hash, source.sequences);
 }
 
 /// Copies as many of the first columns as `to` has.
@@ -42,26 +35,37 @@ Status append_states(ConstMatrixView states, SealedFile& file) {
   return {};
 }
 
-std::vector<HiddenStates::Sequences> passes_of(const HiddenStates::Sequences& sequences,
-                                               const HiddenStates::Work& work) {
+}  // namespace
+
+SecretBytes secret_of_sequences(Sha256& hash, const HiddenStates::Sequences& sequences) {
+  for (const TokenSequence* sequence : sequences) {
+    hash.add_field(sequence->identity).add_field(raw_bytes(sequence->tokens));
+  }
+  Hash256 digest = hash.finish();
+  SecretBytes secret(digest.size());
+  std::copy(digest.begin(), digest.end(), secret.reveal().begin());
+  secure_wipe(digest.data(), digest.size());
+  return secret;
+}
+
+std::vector<HiddenStates::Sequences> group_into_passes(const HiddenStates::Sequences& sequences,
+                                                       std::size_t pass_tokens,
+                                                       std::size_t constant_passes) {
   std::vector<HiddenStates::Sequences> passes(1);
   std::size_t used = 0;
   for (const TokenSequence* sequence : sequences) {
-    if (used + sequence->size() > work.pass_tokens) {
+    if (used + sequence->size() > pass_tokens) {
       passes.emplace_back();
       used = 0;
     }
     used += sequence->size();
     passes.back().push_back(sequence);
   }
-  if (work.constant_passes == 0) return passes;
-  HIPPOCRYPT_CHECK(passes.size() <= work.constant_passes,
-                   "more notes than privacy.patients allows");
-  passes.resize(work.constant_passes);
+  if (constant_passes == 0) return passes;
+  HIPPOCRYPT_CHECK(passes.size() <= constant_passes, "more notes than privacy.patients allows");
+  passes.resize(constant_passes);
   return passes;
 }
-
-}  // namespace
 
 std::size_t hidden_state_passes(const FederationConfig& config) {
   const TrainingConfig& training = config.training;
@@ -73,7 +77,7 @@ std::size_t hidden_state_passes(const FederationConfig& config) {
 }
 
 std::size_t skipped_blocks(const FederationConfig& config, const model::ModelConfig& shape) {
-  if (config.encryption.engine.is_external()) return 0;
+  if (config.encryption.engine.is_external() || config.has_head()) return 0;
   const StateKeeping keeping = config.training.hidden_states;
   const bool is_watched = config.encryption.uses_server();
   if (keeping == StateKeeping::recompute || config.dp_forward) return 0;
@@ -108,7 +112,8 @@ Result<HiddenStates> HiddenStates::open(const Source& source) {
 
 Result<HiddenStates> HiddenStates::compute(const Source& source, const Work& work) {
   HIPPOCRYPT_TRY(auto file, SealedFile::create(source.file, secret_of(source).reveal()));
-  for (const Sequences& sequences : passes_of(source.sequences, work)) {
+  for (const Sequences& sequences :
+       group_into_passes(source.sequences, work.pass_tokens, work.constant_passes)) {
     HIPPOCRYPT_TRY(const Matrix states, work.pass(sequences));
     std::size_t at = 0;
     for (const TokenSequence* sequence : sequences) {

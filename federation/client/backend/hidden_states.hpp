@@ -67,4 +67,12 @@ class HiddenStates {
   std::size_t next_dummy_ = 0;
 };
 
+/// Adds the sequences to `hash`, and returns the key of a file that cannot be read without them.
+SecretBytes secret_of_sequences(Sha256& hash, const HiddenStates::Sequences& sequences);
+
+/// Groups the sequences in order, and adds empty groups up to `constant_passes`, unless that is 0.
+std::vector<HiddenStates::Sequences> group_into_passes(const HiddenStates::Sequences& sequences,
+                                                       std::size_t pass_tokens,
+                                                       std::size_t constant_passes);
+
 }  // namespace hippocrypt::federation

@@ -8,8 +8,10 @@ bool trains_with(const FederationConfig& config, const model::ModelConfig& shape
                  const protocol::TileKind& kind) {
   if (model::is_composed(kind.site.group)) return false;
   const bool is_forward = kind.direction == protocol::Direction::forward;
-  return kind.site.block < config.encryption.blocks_at_server(shape->blocks) &&
-         (is_forward || kind.site.block >= config.adapter.first_block(shape->blocks));
+  const std::size_t layers = config.layers_used(shape->blocks);
+  return kind.site.block < config.encryption.blocks_at_server(layers) &&
+         (is_forward ||
+          (config.trains_lora() && kind.site.block >= config.adapter.first_block(layers)));
 }
 
 std::shared_ptr<protocol::HintKeeper> make_hint_keeper(const HospitalSite& site,

@@ -20,8 +20,19 @@ Status calibrate_scale(model::LinearOracle& oracle, const model::Transformer& tr
     }
     model::append_sequence(batch, tokens, 1);
   }
+  const auto random_gradient = [&random](Matrix states) -> Result<Matrix> {
+    for (float& value : states.values()) value = static_cast<float>(random.uniform() - 0.5);
+    return states;
+  };
   return oracle.calibrate([&]() -> Status {
-    HIPPOCRYPT_TRY_VOID(transformer.forward_backward(batch, adapter, model::Trainable::b_only));
+    if (!shape->is_encoder()) {
+      HIPPOCRYPT_TRY_VOID(transformer.forward_backward(batch, adapter, model::Trainable::b_only));
+    } else if (adapter.shapes().empty()) {
+      HIPPOCRYPT_TRY_VOID(transformer.hidden(batch, &adapter, adapter.blocks()));
+    } else {
+      HIPPOCRYPT_TRY_VOID(transformer.backward_from_hidden(batch, adapter, model::Trainable::b_only,
+                                                           random_gradient));
+    }
     return {};
   });
 }

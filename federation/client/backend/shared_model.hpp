@@ -39,7 +39,12 @@ struct SharedModel {
       model::ChannelResiduals residuals, protocol::ProductTransport* server,
       std::shared_ptr<protocol::HintKeeper> keeper = {}, SharedCheckKey key = {});
   /// How it turns notes into ids; the model must outlive it.
-  TextCodec codec() const { return {tokenizer, special, chat}; }
+  TextCodec codec() const {
+    return {.tokenizer = tokenizer,
+            .special = special,
+            .chat = chat,
+            .is_encoder = config->is_encoder()};
+  }
 };
 
 }  // namespace hippocrypt::federation

@@ -10,6 +10,7 @@
 #include "federation/client/data/hospital_data.hpp"
 #include "federation/client/features/whitening.hpp"
 #include "model/lora/lora_adapter.hpp"
+#include "task/heads/head_rows.hpp"
 
 namespace hippocrypt::federation {
 
@@ -43,11 +44,11 @@ class FeatureStore {
   /// Must precede rows_of() for a batch's units. It computes those that open() has left for later,
   /// and never asks a blind server. Errors: those of open().
   virtual Status fetch(std::span<const std::size_t> units, const Watcher& watcher = {}) = 0;
-  /// Returns z (rows, hidden + 1) for all sequences of a unit, in the order of their targets. Many
+  /// Returns z (rows, hidden + 1) and the targets for all sequences of a unit. Many
   /// threads may call it at once. Errors: io.
-  virtual Result<Matrix> rows_of(std::size_t unit) const = 0;
+  virtual Result<task::HeadRows> rows_of(std::size_t unit) const = 0;
   /// Returns the same for all held-out sequences.
-  virtual Result<Matrix> heldout_rows() const = 0;
+  virtual Result<task::HeadRows> heldout_rows() const = 0;
 };
 
 /// Returns the public sequences that the whitening is fitted to. Errors: the tokenizer's.

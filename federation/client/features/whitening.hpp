@@ -16,7 +16,7 @@ struct Whitening {
   Matrix inverse;  ///< P⁻¹
 
   /// Fits raw rows (rows, hidden). Errors: not_finite.
-  static Result<Whitening> fit(ConstMatrixView rows);
+  static Result<Whitening> fit(Matrix rows);
 
   /// Returns z (rows, hidden + 1) for raw rows (rows, hidden). No row's bits depend on another row.
   Matrix apply(ConstMatrixView rows, std::size_t threads = 1) const;

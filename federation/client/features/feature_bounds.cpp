@@ -1,0 +1,94 @@
+#include "federation/client/features/feature_bounds.hpp"
+
+#include <fmt/format.h>
+
+#include <cmath>
+
+#include "federation/client/data/window_draw.hpp"
+#include "federation/client/features/feature_store.hpp"
+#include "federation/client/training/local_plan.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+/// A unit's gradient is clipped, so further text would add time and little else.
+constexpr std::size_t most_feature_unit_tokens = 16'384;
+constexpr std::uint64_t default_feature_mib = 256;
+
+std::uint64_t sent_token_bound(const FederationConfig& config) {
+  return feature_token_bound(config) + eval_capacity(config.encryption);
+}
+
+}  // namespace
+
+std::size_t feature_unit_tokens(const FederationConfig& config) {
+  const bool pads_units =
+      config.privacy.constant_time || (config.encryption.uses_server() && config.head.tokens == 0);
+  return std::max<std::size_t>(config.training.max_patient_tokens,
+                               pads_units ? 0 : most_feature_unit_tokens);
+}
+
+std::uint64_t feature_token_bound(const FederationConfig& config) {
+  if (config.head.tokens > 0) return config.head.tokens;
+  return config.privacy.patients * config.training.max_patient_tokens;
+}
+
+std::size_t feature_pass_tokens(const FederationConfig& config) {
+  // A window stays in one micro-batch, so up to an eighth of it may remain empty.
+  const std::size_t window = config.training.max_note_tokens, tile = config.encryption.tile_tokens;
+  const std::size_t wanted =
+      std::min<std::uint64_t>(std::max(8 * window, 2 * tile), sent_token_bound(config));
+  return (std::max(wanted, window) + tile - 1) / tile * tile;
+}
+
+std::size_t feature_passes(const FederationConfig& config) {
+  const std::uint64_t tokens = sent_token_bound(config), last = feature_pass_tokens(config);
+  const std::uint64_t surely_used = last - config.training.max_note_tokens + 1;
+  return 1 + (tokens - std::min(tokens, last) + surely_used - 1) / surely_used;
+}
+
+std::size_t whitening_tokens(const model::ModelConfig& shape) {
+  return std::clamp<std::size_t>(16 * shape->hidden, 512, 6144);
+}
+
+double needed_feature_share(const FederationConfig& config) {
+  const double rate = config.privacy.sampling_rate,
+               steps = static_cast<double>(config.head_steps());
+  const bool is_watched = config.encryption.uses_server() || config.privacy.constant_time;
+  return is_watched || rate * steps >= 1 ? 1 : 1 - std::pow(1 - rate, steps);
+}
+
+std::uint64_t assumed_feature_tokens(const FederationConfig& config) {
+  const double units = config.privacy.expected_lot / config.privacy.sampling_rate;
+  const auto bound = static_cast<double>(feature_token_bound(config));
+  const double tokens = bound > 0 ? bound : units * config.training.max_patient_tokens;
+  return static_cast<std::uint64_t>(tokens * needed_feature_share(config)) +
+         eval_capacity(config.encryption);
+}
+
+std::uint64_t feature_memory_limit(const FederationConfig& config) {
+  const std::uint64_t mib = config.training.activation_mib;
+  if (mib != left_open) return mib << 20;
+  return (default_feature_mib << 20) / std::max<std::size_t>(config.hospitals.size(), 1);
+}
+
+Status bound_feature_units(const FederationConfig& config, std::vector<DataUnit>& units) {
+  const std::size_t most = feature_unit_tokens(config);
+  std::uint64_t tokens = 0;
+  for (DataUnit& unit : units) {
+    if (unit.token_count() > most)
+      unit.sequences =
+          draw_windows({std::move(unit.sequences), most}, config.run.seed, 0).sequences;
+    tokens += unit.token_count();
+  }
+  if (!config.encryption.uses_server() || tokens <= feature_token_bound(config)) return {};
+  const double digit = std::pow(10, std::floor(std::log10(tokens)));
+  return Error{
+      Errc::invalid_config,
+      fmt::format("the traffic to a blind server is derived from a public bound on a hospital's "
+                  "training tokens, which {}; set head.tokens to an upper bound such as {:.0f}",
+                  feature_token_bound(config) == 0 ? "the settings lack" : "these notes exceed",
+                  std::ceil(static_cast<double>(tokens) / digit) * digit)};
+}
+
+}  // namespace hippocrypt::federation

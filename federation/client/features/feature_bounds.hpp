@@ -1,0 +1,38 @@
+#pragma once
+// The sizes of the work on features. They are derived from public settings alone.
+
+#include "federation/common/federation_config.hpp"
+#include "model/core/config.hpp"
+
+namespace hippocrypt::federation {
+
+/// Returns the most tokens of one unit whose features are stored.
+std::size_t feature_unit_tokens(const FederationConfig& config);
+
+/// Returns the public bound on a hospital's training tokens, or 0 if the settings give none.
+std::uint64_t feature_token_bound(const FederationConfig& config);
+
+/// Returns the tokens of each micro-batch that goes to a blind server, and how many of those hold
+/// any training and held-out notes within the bounds.
+std::size_t feature_pass_tokens(const FederationConfig& config);
+std::size_t feature_passes(const FederationConfig& config);
+
+/// Returns the most tokens of the public text for the whitening.
+std::size_t whitening_tokens(const model::ModelConfig& shape);
+
+/// Returns the share of the units whose features a run needs. It is 1 unless they may be computed
+/// when a unit is first sampled.
+double needed_feature_share(const FederationConfig& config);
+
+/// Returns the tokens whose features a forecast assumes when it has not seen the notes.
+std::uint64_t assumed_feature_tokens(const FederationConfig& config);
+
+/// Returns the bytes above which a hospital reads its features from disk in every step.
+std::uint64_t feature_memory_limit(const FederationConfig& config);
+
+/// Returns the bytes of so many stored rows.
+inline std::uint64_t feature_bytes(std::uint64_t rows, const model::ModelConfig& shape) {
+  return rows * shape->hidden * sizeof(std::uint16_t);
+}
+
+}  // namespace hippocrypt::federation

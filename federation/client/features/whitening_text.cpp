@@ -1,0 +1,45 @@
+// Makes the public text of the whitening from synthetic notes and random vocabulary in turn.
+
+#include "federation/client/features/feature_bounds.hpp"
+#include "federation/client/features/feature_store.hpp"
+#include "notes/synth/synthesize.hpp"
+#include "task/config/head_outputs.hpp"
+
+namespace hippocrypt::federation {
+namespace {
+
+Result<task::TokenIds> synthetic_tokens(const model::Tokenizer& tokenizer) {
+  HIPPOCRYPT_TRY(const auto notes,
+                 notes::synthesize({.patients = 40, .specialities = notes::speciality_names()}));
+  std::string text;
+  for (const notes::Note& note : notes) text += note.text + '\n';
+  return tokenizer.encode(text);
+}
+
+}  // namespace
+
+Result<std::vector<TokenSequence>> whitening_text(const FederationConfig& config, TextCodec codec,
+                                                  const model::ModelConfig& shape) {
+  const bool has_tags = task::head_layout(config.task).has_tags();
+  const model::SequenceFrame frame = model::frame_of(codec.tokenizer);
+  const std::size_t length = std::min<std::size_t>(32, shape->max_context);
+  const std::size_t vocabulary = std::min(codec.tokenizer.vocab_size(), shape->vocab);
+  HIPPOCRYPT_TRY(const task::TokenIds notes, synthetic_tokens(codec.tokenizer));
+  SeededSequence random{1, "public text of the whitening"};
+  std::vector<TokenSequence> text(whitening_tokens(shape) / length);
+  std::size_t next = 0;
+  for (std::size_t s = 0; s < text.size(); ++s) {
+    auto& tokens = text[s].tokens = frame.prefix;
+    while (tokens.size() + frame.suffix.size() < length) {
+      text[s].rows.push_back({static_cast<std::uint32_t>(tokens.size()), 1});
+      tokens.push_back(s % 2 == 0 && next < notes.size()
+                           ? notes[next++]
+                           : static_cast<std::uint32_t>(random.below(vocabulary)));
+    }
+    tokens.insert(tokens.end(), frame.suffix.begin(), frame.suffix.end());
+    if (!has_tags) text[s].rows = {{0, static_cast<std::uint32_t>(tokens.size())}};
+  }
+  return text;
+}
+
+}  // namespace hippocrypt::federation
