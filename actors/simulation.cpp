@@ -33,8 +33,7 @@ Result<SharedStart> make_start(const SimulationOptions& options) {
   const FederationConfig& config = options.config;
   const federation::Watcher watcher{[&](const Notice& notice) { options.note(notice, "model"); },
                                     [&] { return options.stop->load(); }};
-  HIPPOCRYPT_TRY(auto bundle, open_model_for(config.encryption, config.model.path.string(), watcher,
-                                             options.resources.engine));
+  HIPPOCRYPT_TRY(auto bundle, open_run_model(config, watcher, options.resources.engine));
   HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(config, bundle.model.config));
   for (const std::size_t i : config.all_hospitals()) {
     if (!config.hospitals[i].deal.pool.empty()) HIPPOCRYPT_TRY_VOID(options.resources.notes->of(i));

@@ -15,9 +15,8 @@ Result<LocalSteps> open_local_steps(const SiteAuditOptions& options) {
   federation::EncryptionConfig& encryption = config.encryption;
   if (encryption.uses_server()) encryption.oracle = federation::OracleKind::plain_int8;
   encryption.blind_head = false;
-  HIPPOCRYPT_TRY(auto bundle,
-                 federation::open_model_for(encryption, config.model.path.string(),
-                                            {.is_stopped = [&] { return !stopped(options); }}));
+  HIPPOCRYPT_TRY(auto bundle, federation::open_run_model(
+                                  config, {.is_stopped = [&] { return !stopped(options); }}));
   HIPPOCRYPT_TRY(auto local, actors::InProcessModel::create(config, std::move(bundle)));
   return LocalSteps{std::move(config), std::move(local.model)};
 }

@@ -19,11 +19,13 @@ constexpr std::uint32_t least_timed_rounds = 3, most_timed_rounds = 10;
 class RoundTimer {
  public:
   static Result<RoundTimer> create(const SiteAuditOptions& options, const LocalSteps& steps,
-                                   double sampling_rate, const std::string& name) {
+                                   bool of_head, double sampling_rate, std::string name) {
+    if (of_head) name += "-head";
     federation::FederationConfig config = steps.config;
     config.privacy.sampling_rate = sampling_rate;
     config.run.rounds = std::max(config.run.rounds * config.run.steps_per_round, most_timed_rounds);
     config.run.steps_per_round = 1;
+    config.head.rounds = of_head ? config.run.rounds : 0;
     config.hospitals[options.hospital].site = {};
     federation::HospitalOptions own;
     own.config = std::make_shared<const federation::FederationConfig>(std::move(config));
@@ -72,18 +74,18 @@ bool end_alike(const RoundTimer& usual, const RoundTimer& empty) {
 }  // namespace
 
 Result<privacy::audit::CheckResult> check_round_time(const SiteAuditOptions& options,
-                                                     const LocalSteps& steps) {
+                                                     const LocalSteps& steps, bool of_head) {
   constexpr double nobody = 1e-9;
-  HIPPOCRYPT_TRY(auto usual,
-                 RoundTimer::create(options, steps, steps.config.privacy.sampling_rate, "usual"));
-  HIPPOCRYPT_TRY(auto empty, RoundTimer::create(options, steps, nobody, "empty"));
+  HIPPOCRYPT_TRY(auto usual, RoundTimer::create(options, steps, of_head,
+                                                steps.config.privacy.sampling_rate, "usual"));
+  HIPPOCRYPT_TRY(auto empty, RoundTimer::create(options, steps, of_head, nobody, "empty"));
   for (std::uint32_t round = 1; round <= most_timed_rounds; ++round) {
     HIPPOCRYPT_TRY_VOID(usual.time_round(options, round));
     HIPPOCRYPT_TRY_VOID(empty.time_round(options, round));
     if (round >= least_timed_rounds && end_alike(usual, empty)) break;
   }
   return privacy::audit::CheckResult{
-      "round time", end_alike(usual, empty) ? 1.0 : 0.0,
+      of_head ? "head round time" : "round time", end_alike(usual, empty) ? 1.0 : 0.0,
       fmt::format("a usual batch takes {:.3f} s of the constant {:.3f} s; its round ends {:.3f} s "
                   "after that time, and that of an empty batch {:.3f} s",
                   usual.work(), usual.step_time(), usual.after_step_time(),

@@ -8,8 +8,9 @@ namespace hippocrypt::app {
 
 /// "round time": lets the hospital answer rounds of one step on its usual batches and on empty
 /// ones. Both must end equally long after the time that privacy.constant_time has set for a step.
+/// `of_head` selects the steps on stored features.
 /// Errors: cancelled, those of Hospital::create and measure_start; unavailable (a round failed).
 Result<privacy::audit::CheckResult> check_round_time(const SiteAuditOptions& options,
-                                                     const LocalSteps& steps);
+                                                     const LocalSteps& steps, bool of_head = false);
 
 }  // namespace hippocrypt::app

@@ -212,8 +212,11 @@ class RunAudit {
     HIPPOCRYPT_TRY_VOID(audit_sensitivity(hospital->name, options, steps));
     progress_.advance(1);
     if (config_->privacy.constant_time) {
-      HIPPOCRYPT_TRY_VOID(add_or_skip(hospital->name, check_round_time(options, steps)));
-    } else if (!config_->encryption.uses_server()) {
+      if (config_->head.rounds > 0)
+        HIPPOCRYPT_TRY_VOID(add_or_skip(hospital->name, check_round_time(options, steps, true)));
+      if (config_->trains_lora())
+        HIPPOCRYPT_TRY_VOID(add_or_skip(hospital->name, check_round_time(options, steps)));
+    } else if (!config_->encryption.uses_server() || config_->head.rounds > 0) {
       report_.skipped.emplace_back(
           "round time: without privacy.constant_time the duration of a round depends on its batch "
           "sizes");
@@ -257,6 +260,13 @@ class RunAudit {
     for (const auto& hospital : record_.hospitals) {
       const auto index = index_of(hospital.name);
       if (!is_chosen(hospital.name) || !index) continue;
+      if (config_->head.rounds > 0) {
+        progress_.begin("features of " + hospital.name, 1);
+        HIPPOCRYPT_TRY_VOID(
+            add_or_skip(hospital.name, check_feature_traffic(site_options(*index))));
+        progress_.end("done");
+      }
+      if (!config_->trains_lora()) return {};
       const std::size_t usual = request_.quick ? 8 : 30;
       const std::size_t steps = request_.server_steps > 0 ? request_.server_steps : usual;
       progress_.begin("server's view of " + hospital.name, steps + 1);

@@ -1,5 +1,7 @@
 #include "app/audit/site_audit.hpp"
 
+#include <fmt/format.h>
+
 #include <chrono>
 #include <limits>
 #include <mutex>
@@ -9,6 +11,7 @@
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/backend/oracle_factory.hpp"
 #include "federation/client/backend/run_engine.hpp"
+#include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/local_site.hpp"
 #include "model/files/adapter_lora.hpp"
 
@@ -161,6 +164,39 @@ Result<MembershipScores> membership_scores(const SiteAuditOptions& options,
   return scores;
 }
 
+Result<privacy::audit::CheckResult> check_feature_traffic(const SiteAuditOptions& options,
+                                                          SentTiles tiles) {
+  HIPPOCRYPT_TRY(auto opened, open(options));
+  HIPPOCRYPT_TRY(const auto local,
+                 actors::InProcessModel::create(options.config, std::move(opened.bundle)));
+  std::vector<DataUnit>& units = opened.plan.data.train;
+  std::size_t many = 0, tokens = 0;
+  while (many < units.size() && tokens <= federation::feature_pass_tokens(options.config))
+    tokens += units[many++].token_count();
+  SiteAuditOptions bounded = options;
+  std::vector<ObservedStep> seen;
+  for (const std::size_t count : {many, std::size_t{1}}) {
+    units.resize(count);
+    const bool follows = tiles == SentTiles::follow_the_lot && count == 1;
+    bounded.config.head.tokens = follows ? units.front().token_count() : tokens;
+    CountingTransport recorder{*local.server};
+    const auto oracle = federation::HospitalOracle::create(
+        bounded.config.encryption, local.model->oracle, &recorder, machine_threads());
+    HIPPOCRYPT_TRY(const auto site, scratch_site(bounded, *local.model, opened.plan, oracle->get(),
+                                                 machine_threads()));
+    HIPPOCRYPT_TRY_VOID(site->prepare(*oracle, {.is_stopped = [&] { return !stopped(options); }}));
+    seen.push_back(recorder.take().first);
+  }
+  const auto words = [](const ObservedStep& view) {
+    return fmt::format("{} messages, {} bytes up and {} down", view.messages, view.bytes_up,
+                       view.bytes_down);
+  };
+  const std::string all = words(seen[0]), one = words(seen[1]);
+  return privacy::audit::CheckResult{
+      "feature bytes", all == one ? 1.0 : 0.0,
+      fmt::format("{} for {} patients, and {} for one", all, many, all == one ? "the same" : one)};
+}
+
 Result<std::vector<ObservedStep>> observe_steps(const SiteAuditOptions& options, std::size_t steps,
                                                 SentTiles tiles,
                                                 const std::function<void()>& on_step) {
@@ -176,7 +212,9 @@ Result<std::vector<ObservedStep>> observe_steps(const SiteAuditOptions& options,
       federation::HospitalOracle::create(config.encryption, local.model->oracle, &recorder, 1);
   HIPPOCRYPT_TRY(const auto site, scratch_site(options, *local.model, std::move(opened.plan),
                                                oracle->get(), 1, tiles));
-  HIPPOCRYPT_TRY_VOID(site->prepare(*oracle, {.is_stopped = [&] { return !stopped(options); }}));
+  const federation::Watcher watcher{.is_stopped = [&] { return !stopped(options); }};
+  HIPPOCRYPT_TRY_VOID(config.has_head() ? site->prepare_scale(*oracle)
+                                        : site->prepare(*oracle, watcher));
   const bool is_constant = tiles == SentTiles::constant;
   oracle->set_capacity(
       is_constant ? federation::step_room(config.training, config.encryption).pass_tokens : 0);
@@ -186,7 +224,7 @@ Result<std::vector<ObservedStep>> observe_steps(const SiteAuditOptions& options,
   std::vector<float> values = site->start_values();
   static const std::atomic<bool> never{false};
   // One step more, whose first message ends the last one's time.
-  HIPPOCRYPT_TRY_VOID(site->trainer().take_steps({1, 0, steps + 1}, values,
+  HIPPOCRYPT_TRY_VOID(site->trainer().take_steps({1, config.head_steps(), steps + 1}, values,
                                                  options.stop != nullptr ? *options.stop : never,
                                                  [&](const federation::StepReport& report) {
                                                    auto [step, first] = recorder.take();

@@ -43,7 +43,12 @@ enum class SentTiles : std::uint8_t {
   follow_the_lot,  ///< the bug that the audit must see
 };
 
-/// Trains for `steps` steps through the configured encrypted oracle, with the server in this
+/// "feature bytes": computes a head's features through the server for one patient, and for enough
+/// patients to exceed a micro-batch. Messages and bytes must be the same. Errors: as below.
+Result<privacy::audit::CheckResult> check_feature_traffic(const SiteAuditOptions& options,
+                                                          SentTiles tiles = SentTiles::constant);
+
+/// Trains LoRA for `steps` steps through the configured encrypted oracle, with the server in this
 /// process and lots drawn by the operating system's randomness, and notes messages, bytes and the
 /// time from a step's first message to the next step's. Errors: those of the model, notes, oracle
 /// and trainer; unsupported (a plain oracle sends nothing).

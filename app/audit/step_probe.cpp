@@ -21,7 +21,7 @@ federation::FederationConfig probe_config(federation::FederationConfig config) {
   config.encryption.train_tiles *= most_probe_units;
   config.privacy.sampling_rate = 1;
   config.privacy.expected_lot = 1;
-  config.training.learning_rate = 0;
+  config.training.learning_rate = config.head.learning_rate = 0;
   return config;
 }
 
@@ -69,15 +69,27 @@ StepProbe::StepProbe(const SiteAuditOptions& options, const LocalSteps& steps,
       oracle_{federation::HospitalOracle::create(config_->encryption, model_.oracle, nullptr,
                                                  machine_threads())} {
   units_.swap(plan_.data.train);
+  plan_.data.heldout.clear();
   for_each_factors(plan_.adapter, [](model::LoraAdapter::Factors& factors) {
     std::ranges::copy(factors.a.row(0), factors.a.row(1).begin());
   });
+}
+
+std::vector<ProbeAdapter> StepProbe::phases() const {
+  std::vector<ProbeAdapter> honest;
+  if (config_->head_steps() > 0) honest.push_back({.size = 0});
+  if (config_->trains_lora()) honest.push_back({.step = config_->head_steps()});
+  return honest;
 }
 
 Result<StepSum> StepProbe::sum(const ProbeAdapter& adapter,
                                std::vector<federation::DataUnit> units) {
   HIPPOCRYPT_TRY_VOID(stopped(options_));
   HIPPOCRYPT_TRY(const auto site, site_of(std::move(units)));
+  if (adapter.step < config_->head_steps()) {
+    HIPPOCRYPT_TRY_VOID(
+        site->prepare(*oracle_, {.is_stopped = [&] { return !stopped(options_); }}));
+  }
   StepSum sum;
   site->trainer().keep_updates([&](std::uint64_t, std::span<const float> update, double) {
     for (const float value : update) {
@@ -90,7 +102,7 @@ Result<StepSum> StepProbe::sum(const ProbeAdapter& adapter,
   const auto on_step = [&](const federation::StepReport& report) {
     sum.rejected = report.rejected;
   };
-  HIPPOCRYPT_TRY_VOID(site->trainer().take_steps({1, 0, 1}, values, never, on_step));
+  HIPPOCRYPT_TRY_VOID(site->trainer().take_steps({1, adapter.step, 1}, values, never, on_step));
   return sum;
 }
 
@@ -112,6 +124,7 @@ std::vector<float> StepProbe::values_of(const ProbeAdapter& probe) const {
   SeededSequence random{1, "adapters of the audit"};
   model::LoraAdapter adapter = plan_.adapter;
   for_each_factors(adapter, [&](model::LoraAdapter::Factors& factors) {
+    if (probe.size == 0) return;
     Matrix& trained = factors.core.size() > 0 ? factors.core : factors.b;
     for (std::size_t r = 0; r < trained.rows(); ++r) {
       for (float& value : trained.row(r).first(probe.cancels ? 1 : trained.cols())) {
@@ -120,6 +133,8 @@ std::vector<float> StepProbe::values_of(const ProbeAdapter& probe) const {
       if (probe.cancels) trained(r, 1) = -trained(r, 0);
     }
   });
+  for (float& value : adapter.head().values())
+    value = static_cast<float>((2 * random.uniform() - 1) * probe.head);
   return federation::gather_values(adapter, federation::trainable_of(config_->adapter.mode),
                                    model_.config);
 }

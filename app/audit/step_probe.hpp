@@ -12,8 +12,10 @@ inline constexpr std::size_t most_probe_units = 5;
 /// The size of B, or of the core, times the scale. A cancelling adapter has two opposite columns of
 /// that size, which meet two equal rows of A.
 struct ProbeAdapter {
-  double size = 0.05;  ///< as of an honest adapter
+  double size = 0.05;  ///< as of an honest adapter; 0: as the run starts, so stored features apply
   bool cancels = false;
+  double head = 0.05;      ///< the size of the head's values, if there is one
+  std::uint64_t step = 0;  ///< It selects the phase of the run.
 };
 
 struct StepSum {
@@ -40,6 +42,9 @@ class StepProbe {
   const federation::SharedModel& base_model() const { return model_; }
   /// Returns the hospital's own training data.
   const std::vector<federation::DataUnit>& units() const { return units_; }
+
+  /// Returns an honest adapter for each phase of the run.
+  std::vector<ProbeAdapter> phases() const;
 
   /// Returns the sum of the units' clipped gradients. Errors: cancelled, and the trainer's.
   Result<StepSum> sum(const ProbeAdapter& adapter, std::vector<federation::DataUnit> units);

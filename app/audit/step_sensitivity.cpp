@@ -14,6 +14,17 @@ constexpr double huge_size = 100, cancelling_size = 1e8;
 
 using ProbeUnits = std::vector<federation::DataUnit>;
 
+/// Fits a head's rows to tokens that were cut off. The first row always stays.
+void cut_rows(federation::TokenSequence& note) {
+  const std::size_t width = note.row_targets.size() / note.rows.size();
+  const auto tokens = static_cast<std::uint32_t>(note.size());
+  while (note.rows.size() > 1 && note.rows.back().begin >= tokens) note.rows.pop_back();
+  task::TokenRange& last = note.rows.back();
+  last.begin = std::min(last.begin, tokens - 1);
+  last.count = std::min(last.count, tokens - last.begin);
+  note.row_targets.resize(note.rows.size() * width);
+}
+
 /// Returns the beginnings of the first notes of some patients. Their lengths differ, so that every
 /// token changes its place when one of them is left out.
 std::vector<federation::DataUnit> probe_units(const std::vector<federation::DataUnit>& all) {
@@ -22,8 +33,9 @@ std::vector<federation::DataUnit> probe_units(const std::vector<federation::Data
   for (std::size_t i = 0; i < count; ++i) {
     federation::TokenSequence note = all[i * all.size() / count].sequences.front();
     note.tokens.resize(std::min(note.size(), probe_tokens - 1 - i));
-    note.learned.assign(note.size(), true);
+    note.learned.assign(note.size(), note.rows.empty());
     note.learned.front() = false;
+    if (!note.rows.empty()) cut_rows(note);
     units.push_back({{std::move(note)}});
   }
   return units;
@@ -31,25 +43,27 @@ std::vector<federation::DataUnit> probe_units(const std::vector<federation::Data
 
 /// Searches for a size at which some patients overflow and others do not. Where there is none, it
 /// returns one at which all do.
-Result<ProbeAdapter> overflowing_adapter(StepProbe& probe, const ProbeUnits& units) {
+Result<ProbeAdapter> overflowing_adapter(StepProbe& probe, const ProbeUnits& units,
+                                         std::uint64_t step) {
   double low = huge_size, high = 1e22;
   for (int attempt = 0; attempt < 10; ++attempt) {
-    const ProbeAdapter middle{std::sqrt(low * high)};
+    const ProbeAdapter middle{.size = std::sqrt(low * high), .step = step};
     HIPPOCRYPT_TRY(const StepSum sum, probe.sum(middle, units));
     if (sum.rejected > 0 && sum.rejected < units.size()) return middle;
     (sum.rejected == 0 ? low : high) = middle.size;
   }
-  return ProbeAdapter{high};
+  return ProbeAdapter{.size = high, .step = step};
 }
 
 struct Distances : UnitEffect {
-  std::uint64_t overflowed = 0;
+  std::uint64_t overflowed = 0, adapters = 0;
 };
 
 Status add_distances(StepProbe& probe, const ProbeUnits& units, const ProbeAdapter& adapter,
                      Distances& largest) {
   HIPPOCRYPT_TRY(const StepSum all, probe.sum(adapter, units));
   largest.overflowed = all.rejected;
+  ++largest.adapters;
   const std::size_t last = units.size() - 1;
   for (const std::size_t patient : std::set<std::size_t>{0, last / 2, last}) {
     ProbeUnits others = units;
@@ -61,12 +75,28 @@ Status add_distances(StepProbe& probe, const ProbeUnits& units, const ProbeAdapt
   return {};
 }
 
+/// Returns the honest adapter of a phase, and those that a lying aggregator could send in it.
+Result<std::vector<ProbeAdapter>> adapters_of_phase(StepProbe& probe, const ProbeUnits& units,
+                                                    const ProbeAdapter& honest) {
+  const std::uint64_t step = honest.step;
+  std::vector<ProbeAdapter> adapters{honest};
+  if (probe.config().has_head()) {
+    for (const double head : {huge_size, double{federation::max_adapter_value}})
+      adapters.push_back({.size = honest.size, .head = head, .step = step});
+  }
+  if (!probe.config().trains_lora()) return adapters;
+  adapters.push_back({.size = huge_size, .step = step});
+  adapters.push_back({.size = cancelling_size, .cancels = true, .step = step});
+  HIPPOCRYPT_TRY(adapters.emplace_back(), overflowing_adapter(probe, units, step));
+  return adapters;
+}
+
 Result<Distances> largest_distances(StepProbe& probe, const ProbeUnits& units) {
-  HIPPOCRYPT_TRY(const ProbeAdapter overflowing, overflowing_adapter(probe, units));
   Distances largest;
-  for (const ProbeAdapter& adapter : {ProbeAdapter{}, ProbeAdapter{huge_size},
-                                      ProbeAdapter{cancelling_size, true}, overflowing}) {
-    HIPPOCRYPT_TRY_VOID(add_distances(probe, units, adapter, largest));
+  for (const ProbeAdapter& honest : probe.phases()) {
+    HIPPOCRYPT_TRY(const auto adapters, adapters_of_phase(probe, units, honest));
+    for (const ProbeAdapter& adapter : adapters)
+      HIPPOCRYPT_TRY_VOID(add_distances(probe, units, adapter, largest));
   }
   return largest;
 }
@@ -87,8 +117,10 @@ Result<privacy::audit::CheckResult> check_step_sensitivity(StepProbe& probe) {
   return privacy::audit::CheckResult{
       name, found->is_bounded() ? 1.0 : 0.0,
       fmt::format("one patient moves a step by at most {:.6f} clip norms, {:.1g} of it through the "
-                  "others; 4 adapters, the last overflowing for {} of {} patients",
-                  found->moved, found->by_others, found->overflowed, units.size())};
+                  "others; {} adapters{}, the last overflowing for {} of {} patients",
+                  found->moved, found->by_others, found->adapters,
+                  probe.phases().size() > 1 ? " in both phases" : "", found->overflowed,
+                  units.size())};
 }
 
 }  // namespace hippocrypt::app

@@ -36,8 +36,22 @@ std::array<hippocrypt::Note, most_probe_units> coupled_notes() {
            {"second", "No fever." + course}}};
 }
 
+/// Gives every note the task's first label, or marks its first word with the first kind.
+void annotate_for(const task::TaskConfig& task, notes::NoteFile& file) {
+  for (notes::Note& note : file.notes) {
+    notes::Annotations known;
+    if (task.kinds.empty()) {
+      known.labels = {task.labels.front()};
+    } else {
+      note.prompt = std::exchange(note.text, "{}");
+      known.spans = {{0, note.prompt.find(' '), task.kinds.front()}};
+    }
+    note.annotations = std::make_shared<notes::Annotations>(std::move(known));
+  }
+}
+
 Result<StepSum> sum_of_notes(StepProbe& probe, privacy::PrivacyUnit unit, const DataMaker& make,
-                             const NotePreparation& preparation,
+                             const NotePreparation& preparation, const ProbeAdapter& phase,
                              std::span<const hippocrypt::Note> trained) {
   std::vector<hippocrypt::Note> all{trained.begin(), trained.end()};
   all.push_back({"third", "no cough"});
@@ -49,10 +63,16 @@ Result<StepSum> sum_of_notes(StepProbe& probe, privacy::PrivacyUnit unit, const 
   training.max_note_tokens = training.max_patient_tokens = limit;
   federation::TextCodec codec = probe.base_model().codec();
   codec.deidentify = preparation.deidentifies;
-  if (preparation.has_task) codec.task = {.type = task::text_type().name, .window = limit / 2};
+  if (probe.config().has_head()) {
+    codec.task = probe.config().task;
+    codec.task.window = limit / 2;
+    annotate_for(codec.task, file);
+  } else if (preparation.has_task) {
+    codec.task = {.type = task::text_type().name, .window = limit / 2};
+  }
   HIPPOCRYPT_TRY(auto data, make(std::move(file), name, codec, training, unit,
                                  probe.base_model().config->max_context, limit));
-  return probe.sum({}, std::move(data.train));
+  return probe.sum(phase, std::move(data.train));
 }
 
 }  // namespace
@@ -66,12 +86,16 @@ Result<privacy::audit::CheckResult> check_unit_sensitivity(StepProbe& probe,
   UnitEffect largest;
   std::string figures;
   for (const NotePreparation& way : note_preparations) {
-    HIPPOCRYPT_TRY(const StepSum all, sum_of_notes(probe, unit, make, way, notes));
-    HIPPOCRYPT_TRY(const StepSum without, sum_of_notes(probe, unit, make, way, notes.subspan(own)));
-    HIPPOCRYPT_TRY(const StepSum alone, sum_of_notes(probe, unit, make, way, notes.first(own)));
+    if (probe.config().has_head() && !way.has_task) continue;
     UnitEffect effect;
-    effect.add(all, without, alone);
-    largest.add(all, without, alone);
+    for (const ProbeAdapter& phase : probe.phases()) {
+      const auto sum = [&](auto part) { return sum_of_notes(probe, unit, make, way, phase, part); };
+      HIPPOCRYPT_TRY(const StepSum all, sum(notes));
+      HIPPOCRYPT_TRY(const StepSum without, sum(notes.subspan(own)));
+      HIPPOCRYPT_TRY(const StepSum alone, sum(notes.first(own)));
+      effect.add(all, without, alone);
+      largest.add(all, without, alone);
+    }
     figures += fmt::format("{:.4f} {}, ", effect.moved, way.name);
   }
   return privacy::audit::CheckResult{

@@ -98,6 +98,7 @@ class SoloRun {
     HIPPOCRYPT_TRY_VOID(federation::save_run_record(folder_, record_));
     if (!trained) return explained(trained.error());
     HIPPOCRYPT_TRY_VOID(ended);
+    site_.forget_features();
     HIPPOCRYPT_TRY_VOID(observer_->status());
     const actors::HeldoutSize size{entry().name, site_.heldout().size(),
                                    federation::predicted_tokens(site_.heldout())};
@@ -352,8 +353,7 @@ Result<actors::RunResult> train_hospital(const TrainOptions& options) {
   const federation::FederationConfig& config = options.config;
   const federation::Watcher watcher{[&](const Notice& notice) { options.note(notice); },
                                     [&] { return options.stop->load(); }};
-  HIPPOCRYPT_TRY(auto bundle, open_model_for(config.encryption, config.model.path.string(), watcher,
-                                             options.resources.engine));
+  HIPPOCRYPT_TRY(auto bundle, open_run_model(config, watcher, options.resources.engine));
   std::filesystem::path folder;
   std::optional<FileLock> claim;
   if (options.resume) {

@@ -8,7 +8,6 @@
 
 #include "base/allocation.hpp"
 #include "base/parallel.hpp"
-#include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/data/task_windows.hpp"
 #include "federation/client/data/text_beginning.hpp"
 #include "federation/client/state/first_adapter.hpp"
@@ -27,6 +26,10 @@ struct WorkTurn {
   WorkSlots::Slot slot;
   CoreShare cores;
 };
+
+bool reads_features_only(LocalSite& site) {
+  return site.trainer().has_features() && !site.config().trains_lora();
+}
 
 struct Opened {
   std::shared_ptr<const SharedModel> model;
@@ -58,7 +61,8 @@ Result<Opened> open(const HospitalOptions& options, protocol::ProductTransport* 
                           (config.encryption.uses_server() || config.encryption.is_automatic());
   HIPPOCRYPT_TRY(auto bundle, takes_part ? model::open_hospital_model(spec)
                                          : open_unhashed_model_for(config.encryption, spec, watcher,
-                                                                   options.resources.engine));
+                                                                   options.resources.engine,
+                                                                   opened_layers(config)));
   HIPPOCRYPT_TRY(auto opened, open_notes(options, text_codec(bundle), bundle.model.config));
   if (config.encryption.blind_head) model::offer_head(bundle.model);
   HIPPOCRYPT_TRY(auto residuals, residuals_for(config.encryption, bundle, options.threads));
@@ -171,8 +175,13 @@ Status Hospital::prepare(const Watcher& watcher) {
   if (!site_->config().privacy.constant_time) return {};
   use_step_capacity();
   site_->random().seek("constant time", 0, 0, 0);
-  HIPPOCRYPT_TRY(const Seconds full_batch, site_->trainer().time_full_batch(watcher));
-  site_->trainer().use_constant_time({full_batch, *interrupt_});
+  LocalTrainer& trainer = site_->trainer();
+  const std::size_t heldout = eval_capacity(site_->config().encryption);
+  const Seconds stored = trainer.has_features() ? trainer.time_stored_batch(heldout) : Seconds{};
+  HIPPOCRYPT_TRY(const Seconds full_batch, reads_features_only(*site_)
+                                               ? Result<Seconds>{stored}
+                                               : trainer.time_full_batch(watcher));
+  trainer.use_constant_time({full_batch, *interrupt_}, {stored, *interrupt_});
   watcher.note(Notice::info(
       "constant_time",
       fmt::format("with privacy.constant_time every step takes {:.3g} s", step_time().count())));
@@ -192,23 +201,16 @@ Status Hospital::measure_start(const Watcher& watcher) {
                     round, config.rounds.deadline_s)));
   }
   if (is_measured_) return {};
-  HIPPOCRYPT_TRY(const auto first, first_values());
+  HIPPOCRYPT_TRY(const auto first, site_->first_values());
   HIPPOCRYPT_TRY(report_.loss_before, loss_of(first, WorkKind::loss_before));
   return rounds_->keep_start(report_.loss_before);
-}
-
-Result<std::vector<float>> Hospital::first_values() const {
-  const auto kept = kept_first_adapter(run_folder_);
-  if (kept.empty()) return site_->start_values();
-  return continued_values(kept, site_->trainer().adapter_of(site_->start_values()),
-                          site_->config().adapter.mode, site_->model_config());
 }
 
 Status Hospital::adopt_start(const RoundStart& start) {
   if (start.round != 1 || rounds_->state().round > 0 || run_folder_.empty()) return {};
   HIPPOCRYPT_TRY_VOID(check_global(start.values));
   const auto values = adapter_part(site_->config().aggregation.strategy, start.values);
-  HIPPOCRYPT_TRY(const auto expected, first_values());
+  HIPPOCRYPT_TRY(const auto expected, site_->first_values());
   if (values == expected) return {};
   HIPPOCRYPT_TRY(report_.loss_before, loss_of(values, WorkKind::training, start.round));
   HIPPOCRYPT_TRY_VOID(rounds_->keep_start(report_.loss_before));
@@ -231,7 +233,8 @@ Result<double> Hospital::loss_of(const std::vector<float>& values, WorkKind kind
   const StepRoom room = step_room(config.training, config.encryption);
   const double steps = static_cast<double>(std::max(tokens, room.pass_tokens)) /
                        static_cast<double>(room.lot_capacity());
-  HIPPOCRYPT_TRY_VOID(time->wait_after(std::chrono::steady_clock::now() - began, steps));
+  const Seconds used = std::chrono::steady_clock::now() - began;
+  HIPPOCRYPT_TRY_VOID(time->wait_after(used, reads_features_only(*site_) ? 1 : steps));
   return loss;
 }
 
@@ -375,6 +378,7 @@ Report Hospital::leave() {
 Report Hospital::finish(const FinalAdapter& final) {
   const WorkTurn turn{slots_.get()};
   const auto loss = loss_of_global(final.values, WorkKind::loss_after, 0);
+  site_->forget_features();
   Report report = account();
   if (loss) {
     report.loss_after = *loss;

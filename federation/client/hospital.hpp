@@ -109,8 +109,6 @@ class Hospital {
   Hospital() = default;
   Result<double> loss_of_global(const std::vector<float>& global, WorkKind kind,
                                 std::uint32_t round);
-  /// Returns the values that round 1 begins with, as far as this hospital knows.
-  Result<std::vector<float>> first_values() const;
   /// Keeps the adapter of round 1 with its held-out loss, if it is not the expected one. The
   /// aggregator alone decides that, so the further evaluation tells it nothing new.
   Status adopt_start(const RoundStart& start);

@@ -81,6 +81,7 @@ LocalSite::LocalSite(LocalSiteOptions options, const model::ModelConfig& model_c
       data_fingerprint_{plan.data.fingerprint},
       data_report_{plan.data.report},
       heldout_{plan.data.heldout},
+      public_text_{plan.public_text},
       train_units_{plan.data.train.size()},
       ledger_{std::move(ledger)},
       random_{options_.random ? options_.random : std::make_shared<SystemRandom>()},
@@ -174,6 +175,7 @@ Result<std::unique_ptr<LocalSite>> LocalSite::create(
   trainer.most_tokens_in_memory = most_tokens_in_memory(config, model_config);
   trainer.spill_folder = site->cache_folder();
   trainer.least_loss_divisor = least_loss_divisor(config);
+  trainer.task_head = HeadTraining::of(config);
   trainer.seed = config.run.seed;
   trainer.threads = site->options_.threads;
   trainer.head = config.encryption.head_place();

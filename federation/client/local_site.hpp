@@ -57,11 +57,15 @@ class LocalSite {
   LocalSite(const LocalSite&) = delete;
   LocalSite& operator=(const LocalSite&) = delete;
 
-  /// Calibrates the checked scale and finds or computes the hidden states, where the configuration
-  /// asks for them. `oracle` is the site's own, and its capacity changes. Afterwards the trainer
-  /// evaluates only this site's notes. Errors: cancelled, io, those of the oracle.
+  /// Calibrates the checked scale and finds or computes the hidden states or features, where the
+  /// configuration asks for them. `oracle` is the site's own, and its capacity changes. Afterwards
+  /// the trainer evaluates only this site's notes. Errors: cancelled, io, those of the oracle.
   Status prepare(HospitalOracle& oracle, const Watcher& watcher = {});
-  /// Its two halves, for whoever times them.
+  /// Returns the values that the run begins with: those of a continued adapter, or start_values().
+  Result<std::vector<float>> first_values() const;
+  /// Deletes the stored features, once the run needs no further step.
+  void forget_features();
+  /// These are the two halves of prepare(), for whoever times them.
   Status prepare_scale(HospitalOracle& oracle);
   Status prepare_states(HospitalOracle& oracle, const Watcher& watcher);
 
@@ -97,6 +101,8 @@ class LocalSite {
   std::filesystem::path cache_folder() const;
   Result<HiddenStates> compute_states(const HiddenStates::Source& source, HospitalOracle& oracle,
                                       const Watcher& watcher);
+  std::filesystem::path features_folder() const;
+  Status prepare_features(HospitalOracle& oracle, const Watcher& watcher);
   void begin_step(std::uint64_t step);
   Status set_up_forward(const LocalPlan& plan, const Hash256& dataset);
 
@@ -106,7 +112,7 @@ class LocalSite {
   std::vector<float> start_values_;
   Hash256 adapter_hash_, data_fingerprint_;
   DataReport data_report_;
-  std::vector<TokenSequence> heldout_;
+  std::vector<TokenSequence> heldout_, public_text_;
   std::size_t train_units_;
   privacy::Ledger ledger_;
   privacy::DatasetId dataset_;

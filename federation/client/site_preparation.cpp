@@ -7,8 +7,10 @@
 #include "base/byte_reader.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
+#include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/backend/scale_calibration.hpp"
 #include "federation/client/local_site.hpp"
+#include "federation/client/state/first_adapter.hpp"
 #include "federation/client/training/spilled_pass.hpp"
 
 namespace hippocrypt::federation {
@@ -85,7 +87,36 @@ Status LocalSite::prepare_scale(HospitalOracle& oracle) {
                          trainer_->adapter_of(start_values_));
 }
 
+Result<std::vector<float>> LocalSite::first_values() const {
+  const auto kept = kept_first_adapter(options_.run_folder);
+  if (kept.empty()) return start_values_;
+  return continued_values(kept, trainer_->adapter_of(start_values_), config().adapter.mode,
+                          model_config_);
+}
+
+std::filesystem::path LocalSite::features_folder() const {
+  if (options_.run_folder.empty()) return {};
+  return options_.run_folder / "hospitals" / name();
+}
+
+Status LocalSite::prepare_features(HospitalOracle& oracle, const Watcher& watcher) {
+  if (config().head.rounds == 0 || config().evaluation.only) return {};
+  HIPPOCRYPT_TRY(const auto first, first_values());
+  HIPPOCRYPT_TRY(auto features,
+                 FeatureStore::open({config(), model_config_, *weights_, oracle,
+                                     trainer_->adapter_of(first), trainer_->units(), heldout_,
+                                     public_text_, features_folder(), options_.threads},
+                                    watcher));
+  trainer_->use_features(std::move(features));
+  return {};
+}
+
+void LocalSite::forget_features() {
+  if (config().has_head() && !features_folder().empty()) remove_features(features_folder());
+}
+
 Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher) {
+  if (config().has_head()) return prepare_features(oracle, watcher);
   const EncryptionConfig& encryption = config().encryption;
   const std::size_t block = skipped_blocks(config(), model_config_);
   if (block == 0) return {};

@@ -62,7 +62,7 @@ struct TransformerT<T>::Pass {
 
   /// The input of the head (hidden, tokens).
   Result<MatrixT<T>> forward(Keep keep) {
-    const std::size_t blocks = context.config->blocks;
+    const std::size_t blocks = depth();
     if (keep == Keep::caches) {
       caches.resize(blocks);
       spilled.resize(blocks);
@@ -108,6 +108,11 @@ struct TransformerT<T>::Pass {
   StreamNormT<T> final_norm() const {
     const ClientWeightsT<T>& weights = context.weights;
     return {context.config, weights.final_norm, weights.final_norm_bias, context.options.threads};
+  }
+
+  /// Returns the number of blocks below the final norm.
+  std::size_t depth() const {
+    return context.adapter == nullptr ? context.config->blocks : context.adapter->blocks();
   }
 
   bool has_file() const { return spill != nullptr && spill->file != nullptr; }
@@ -160,7 +165,8 @@ TransformerT<T>::TransformerT(const ModelConfig& config, const ClientWeightsT<T>
 
 template <class T>
 void TransformerT<T>::check_adapter(const LoraAdapterT<T>& adapter) const {
-  HIPPOCRYPT_CHECK(adapter.blocks() == config_->blocks);
+  HIPPOCRYPT_CHECK(adapter.blocks() == adapter.config().layers_of(config_));
+  HIPPOCRYPT_CHECK(adapter.blocks() <= config_->blocks);
   for (const LoraTargetShape& shape : adapter.shapes()) {
     const LoraTargetShape expected = lora_target_shape(config_, shape.target);
     HIPPOCRYPT_CHECK(expected.out == shape.out && expected.in == shape.in);
@@ -265,13 +271,13 @@ Result<MatrixT<T>> TransformerT<T>::logits(const Batch& batch, const LoraAdapter
 template <class T>
 Result<MatrixT<T>> TransformerT<T>::hidden(const Batch& batch, const LoraAdapterT<T>* adapter,
                                            std::size_t blocks) const {
-  HIPPOCRYPT_CHECK(blocks <= config_->blocks);
+  HIPPOCRYPT_CHECK(blocks <= (adapter == nullptr ? config_->blocks : adapter->blocks()));
   if (adapter != nullptr) check_adapter(*adapter);
   HIPPOCRYPT_TRY_VOID(check_batch(batch, config_));
   const auto compute = [&](const Batch& part) {
     Pass pass{*this, part, adapter};
-    return blocks == config_->blocks ? pass.forward(Pass::Keep::nothing)
-                                     : pass.residual_stream(blocks);
+    return blocks == pass.depth() ? pass.forward(Pass::Keep::nothing)
+                                  : pass.residual_stream(blocks);
   };
   if constexpr (std::is_same_v<T, float>) {
     if (config_->is_encoder() && oracle_.is_thread_safe() && options_.timer == nullptr) {

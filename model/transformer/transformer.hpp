@@ -77,9 +77,10 @@ class TransformerT {
                             LogitPositions positions) const;
 
   /// The residual stream (hidden, tokens) after the first `blocks` blocks (0: the embedded tokens);
-  /// after all of them it is taken behind the final norm, as the head sees it.
-  /// An encoder with a thread-safe backend gives each thread some sequences at a time, so it is
-  /// fastest with a few thousand tokens for each thread. No sequence's bits depend on the others.
+  /// after all of them it is taken behind the final norm, as the head sees it. Under an adapter
+  /// with a head, the model ends at that head's layer. An encoder with a thread-safe backend gives
+  /// each thread some sequences at a time, so it is fastest with a few thousand tokens for each
+  /// thread. No sequence's bits depend on the others.
   Result<MatrixT<T>> hidden(const Batch& batch, const LoraAdapterT<T>* adapter,
                             std::size_t blocks) const;
 

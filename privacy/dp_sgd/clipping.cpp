@@ -89,6 +89,16 @@ void LotAccumulator::add(std::span<const float> gradient) {
   add_units({1, layers_.size(), squares, layer}, 1);
 }
 
+void LotAccumulator::merge(LotAccumulator other) {
+  HIPPOCRYPT_CHECK(other.layers_ == layers_ && other.rule_ == rule_, "a sum of another kind");
+  const std::span<std::int64_t> sum = sum_.reveal(), added = other.sum_.reveal();
+  for (std::size_t i = 0; i < sum.size(); ++i) sum[i] += added[i];
+  below_clip_ += other.below_clip_;
+  units_ += other.units_;
+  clipped_ += other.clipped_;
+  rejected_ += other.rejected_;
+}
+
 /// A factor for each unit's layer, in grid units; all 0 where a unit adds nothing. Counts.
 std::vector<double> LotAccumulator::factors_of(const UnitGradients& gradients) {
   const double unit = rule_.unit();

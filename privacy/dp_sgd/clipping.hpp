@@ -73,6 +73,9 @@ class LotAccumulator {
   /// one unit's gradient a thread.
   void add_units(const UnitGradients& gradients, std::size_t threads);
 
+  /// Takes over the units of a sum with the same layers and rule, such as another thread's.
+  void merge(LotAccumulator other);
+
   std::size_t size() const { return sum_.size(); }
   const std::vector<std::size_t>& layers() const { return layers_; }
   const ClipRule& rule() const { return rule_; }

@@ -14,15 +14,18 @@ namespace {
 
 constexpr std::size_t shortest_unit = 2;
 
-/// Returns a unit of `tokens` learned tokens in notes of up to `note_tokens`.
-DataUnit dummy_unit(std::size_t tokens, std::size_t note_tokens) {
+/// Returns a unit of `tokens` learned tokens in notes of the greatest length.
+DataUnit dummy_unit(std::size_t tokens, const LocalTrainerOptions& options) {
   DataUnit unit;
-  for (std::size_t done = 0; done < tokens; done += note_tokens) {
-    const std::size_t size = std::min(note_tokens, tokens - done);
-    unit.sequences.push_back({std::vector<std::uint32_t>(size), std::vector<bool>(size, true)});
-    unit.sequences.back().learned.front() = false;
+  for (std::size_t done = 0; done < tokens; done += options.dummy_tokens) {
+    const std::size_t size = std::min(options.dummy_tokens, tokens - done);
+    unit.sequences.push_back(dummy_sequence(size, options.task_head.layout));
   }
   return unit;
+}
+
+double far_more_than(double expected_units) {
+  return expected_units + 8 * std::sqrt(expected_units) + 8;
 }
 
 /// The longest units fill the room, since attention costs most in them. Each unit also has a cost
@@ -31,11 +34,11 @@ std::vector<DataUnit> costliest_units(const LocalTrainerOptions& options, double
   const StepRoom& room = options.room;
   const std::size_t capacity = room.lot_capacity();
   std::vector<DataUnit> units((capacity + room.max_unit_tokens - 1) / room.max_unit_tokens,
-                              dummy_unit(room.max_unit_tokens, options.dummy_tokens));
-  const double many = std::min(expected_units + 8 * std::sqrt(expected_units) + 8,
-                               static_cast<double>(capacity) / shortest_unit);
+                              dummy_unit(room.max_unit_tokens, options));
+  const double many =
+      std::min(far_more_than(expected_units), static_cast<double>(capacity) / shortest_unit);
   units.resize(std::max(units.size(), static_cast<std::size_t>(many)),
-               dummy_unit(shortest_unit, shortest_unit));
+               dummy_unit(shortest_unit, options));
   return units;
 }
 
@@ -47,10 +50,17 @@ Status LocalTrainer::try_engine() {
   privacy::LotAccumulator sum{model::layer_sizes(adapter_, options_.trainable),
                               params.rule(params.noise_multiplier, params.clip)};
   // While a patient's later sequences are computed, the sum of the earlier ones takes memory too.
-  DataUnit unit = dummy_unit(options_.dummy_tokens + shortest_unit, options_.dummy_tokens);
+  DataUnit unit = dummy_unit(options_.dummy_tokens + shortest_unit, options_);
   std::ranges::reverse(unit.sequences);
   HIPPOCRYPT_TRY_VOID(add_lot_by_engine({unit}, options_.trainable, sum));
   return {};
+}
+
+Seconds LocalTrainer::time_stored_batch(std::size_t tokens) {
+  // One thread evaluates the held-out notes.
+  const double least = static_cast<double>(tokens * options_.threads) /
+                       static_cast<double>(options_.room.max_unit_tokens);
+  return time_stored_units(std::max(far_more_than(engine_.params().expected_lot), least));
 }
 
 Result<Seconds> LocalTrainer::time_full_batch(const Watcher& watcher) {
@@ -76,7 +86,7 @@ Result<Seconds> LocalTrainer::time_full_batch(const Watcher& watcher) {
     if (watcher.is_stopped()) return Error{Errc::cancelled, "stopped by the user"};
     Lot lot = pack(units, group);
     HIPPOCRYPT_TRY_VOID(set_inputs(lot.batch, {}));
-    HIPPOCRYPT_TRY_VOID(add_gradients(lot, options_.trainable, sum, sum));
+    HIPPOCRYPT_TRY_VOID(add_gradients(lot, {options_.trainable, model::FlatPart::all}, sum, sum));
     return {};
   };
   const FloatMode mode = flush_denormals();

@@ -8,13 +8,16 @@ namespace {
 constexpr std::size_t heldout_part_tokens = 512;
 
 /// Groups the sequences in order. Every part but the last has at least `least_tokens`, and none
-/// begins with a sequence that predicts nothing, except possibly the first.
+/// begins with a sequence that predicts nothing, except possibly the first. For a head, a document
+/// stays in one part.
 std::vector<DataUnit> heldout_parts(const std::vector<TokenSequence>& sequences,
                                     std::size_t least_tokens) {
   std::vector<DataUnit> parts(1);
   std::size_t tokens = 0, predicted = 0;
   for (const TokenSequence& sequence : sequences) {
-    if (tokens >= least_tokens && predicted > 0 && sequence.predicted() > 0) {
+    const bool continues = !sequence.rows.empty() && tokens > 0 &&
+                           sequence.document == parts.back().sequences.back().document;
+    if (tokens >= least_tokens && !continues && predicted > 0 && sequence.predicted() > 0) {
       parts.emplace_back();
       tokens = 0;
     }
@@ -29,6 +32,8 @@ std::vector<DataUnit> heldout_parts(const std::vector<TokenSequence>& sequences,
 
 Result<double> heldout_loss_of(LocalSite& site, const std::vector<float>& values, WorkKind kind,
                                const WorkListener& listener) {
+  HIPPOCRYPT_TRY(const auto stored, site.trainer().stored_heldout_loss(values, site.heldout()));
+  if (stored) return stored->mean();
   const auto parts = heldout_parts(site.heldout(), site.config().encryption.uses_server()
                                                        ? std::numeric_limits<std::size_t>::max()
                                                        : heldout_part_tokens);

@@ -6,6 +6,7 @@
 
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/data/window_draw.hpp"
+#include "federation/client/features/feature_store.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/training/capped_noise.hpp"
 #include "federation/client/training/lot_packing.hpp"
@@ -38,6 +39,11 @@ Result<privacy::DpSgdParams> dp_params(const FederationConfig& config, std::size
                                        const std::vector<DataUnit>& units, bool is_capped) {
   privacy::DpSgdParams params = configured_params(config, index, is_capped);
   const std::uint64_t steps = std::uint64_t{config.run.rounds} * config.run.steps_per_round;
+  if (!config.trains_lora()) {
+    // Stored features need no room in a micro-batch, so no batch overflows.
+    HIPPOCRYPT_TRY(params.overflow_probability, overflow_of(params, 0, steps));
+    return params;
+  }
   const auto tokens = token_counts(units);
   const privacy::LotLimits limits{step_room(config.training, config.encryption).lot_capacity(),
                                   config.training.max_patient_tokens};
@@ -99,7 +105,9 @@ void keep_earlier_noise(const FederationConfig& config, privacy::DpSgdParams& pa
 }
 
 TextCodec text_codec(const model::ModelBundle& bundle) {
-  return {bundle.tokenizer, bundle.special, model::detect_chat_style(bundle.chat_template)};
+  TextCodec codec{bundle.tokenizer, bundle.special, model::detect_chat_style(bundle.chat_template)};
+  codec.is_encoder = bundle.model.config->is_encoder();
+  return codec;
 }
 
 TextCodec text_codec(const model::ModelText& text) {
@@ -117,13 +125,18 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
                  run_notes != nullptr ? run_notes->take(index) : RunNotes{config}.take(index));
   codec.deidentify = config.privacy.deidentify;
   codec.task = config.task;
+  codec.is_encoder = model_config->is_encoder();
   const privacy::PatientSplit split = patient_split_of(notes.file.report);
   Participants& chosen = notes.participants;
   HIPPOCRYPT_TRY(auto data,
                  make_hospital_data(std::move(notes.file), config.hospitals[index].notes_name(),
                                     codec, config.training, config.privacy.unit,
                                     model_config->max_context, eval_capacity(config.encryption)));
-  if (config.dp_forward || config.training.hidden_states == StateKeeping::keep) {
+  std::vector<TokenSequence> public_text;
+  if (config.has_head()) {
+    HIPPOCRYPT_TRY_VOID(bound_feature_units(config, data.train));
+    HIPPOCRYPT_TRY(public_text, whitening_text(config, codec, model_config));
+  } else if (config.dp_forward || config.training.hidden_states == StateKeeping::keep) {
     // Both prepare every sequence in advance, within a public bound for each patient.
     for (DataUnit& unit : data.train) unit = draw_windows(unit, config.run.seed, 0);
   }
@@ -135,8 +148,9 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   HIPPOCRYPT_TRY(auto params, dp_params(config, index, data.train, notes.is_capped()));
   params.split = split;
   HIPPOCRYPT_TRY(auto adapter, make_initial_adapter(config, model_config));
-  return LocalPlan{std::move(data), params, std::move(adapter), std::move(chosen.identity),
-                   std::move(notes.scored)};
+  return LocalPlan{std::move(data),         params,
+                   std::move(adapter),      std::move(chosen.identity),
+                   std::move(notes.scored), std::move(public_text)};
 }
 
 }  // namespace hippocrypt::federation

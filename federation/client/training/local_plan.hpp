@@ -17,8 +17,9 @@ struct LocalPlan {
   HospitalData data;
   privacy::DpSgdParams params;
   model::LoraAdapter adapter;
-  privacy::NotesIdentity identity = {};  ///< for the account; empty with a ledger of the run
-  ScoredUnits scored = {};               ///< of [evaluation]
+  privacy::NotesIdentity identity = {};         ///< for the account; empty with a ledger of the run
+  ScoredUnits scored = {};                      ///< of [evaluation]
+  std::vector<TokenSequence> public_text = {};  ///< A head's whitening is fitted to it.
 };
 
 /// How the opened model turns notes into ids; the bundle must outlive it.

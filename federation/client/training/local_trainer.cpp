@@ -3,32 +3,33 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <numeric>
 #include <utility>
 
 #include "federation/client/data/window_draw.hpp"
-#include "model/lora/unit_gradient.hpp"
 
 namespace hippocrypt::federation {
 namespace {
 
-std::size_t size_of(const model::LoraAdapter& adapter, model::Trainable trainable) {
-  const auto sizes = model::layer_sizes(adapter, trainable);
-  return std::accumulate(sizes.begin(), sizes.end(), std::size_t{0});
+Phase phase_at(const LocalTrainerOptions& options, std::uint64_t step) {
+  const HeadTraining& head = options.task_head;
+  if (step < head.steps) return {options.trainable, model::FlatPart::head};
+  if (options.alternate_every == 0) return {options.trainable, head.later};
+  const bool odd = (step - head.steps) / options.alternate_every % 2 == 1;
+  return {odd ? model::Trainable::a_only : model::Trainable::b_only, head.later};
 }
 
 }  // namespace
 
 Result<std::unique_ptr<LocalTrainer>> LocalTrainer::create(LocalTrainerParts parts) {
   const TrainingConfig& training = parts.options.training;
-  const bool alternates = parts.options.alternate_every > 0;
-  const std::size_t size =
-      size_of(parts.adapter, alternates ? model::Trainable::b_only : parts.options.trainable);
-  HIPPOCRYPT_TRY(auto optimizer, LocalOptimizer::create(training, size));
-  HIPPOCRYPT_TRY(auto schedule,
-                 model::Schedule::create({training.schedule, training.learning_rate,
-                                          training.final_learning_rate, training.warmup_steps,
-                                          parts.options.total_steps}));
+  const Phase first = phase_at(parts.options, 0);
+  HIPPOCRYPT_TRY(auto optimizer,
+                 LocalOptimizer::create(first.optimizer(training), first.size(parts.adapter)));
+  const std::uint64_t lora_steps =
+      std::max<std::uint64_t>(parts.options.total_steps - parts.options.task_head.steps, 1);
+  HIPPOCRYPT_TRY(auto schedule, model::Schedule::create({training.schedule, training.learning_rate,
+                                                         training.final_learning_rate,
+                                                         training.warmup_steps, lora_steps}));
   return std::unique_ptr<LocalTrainer>{
       new LocalTrainer{std::move(parts), std::move(optimizer), schedule}};
 }
@@ -44,51 +45,68 @@ LocalTrainer::LocalTrainer(LocalTrainerParts parts, LocalOptimizer optimizer,
       engine_{parts.engine},
       unit_tokens_{token_counts(units_)},
       optimizer_{std::move(optimizer)},
-      drift_{options_.aggregation, size_of(adapter_, options_.trainable)},
+      drift_{options_.aggregation, Phase{options_.trainable, model::FlatPart::all}.size(adapter_)},
       schedule_{schedule},
-      optimized_{active_at(0)} {}
+      optimized_{phase_at(options_, 0)} {}
 
-model::Trainable LocalTrainer::active_at(std::uint64_t step) const {
-  if (options_.alternate_every == 0) return options_.trainable;
-  const bool odd = step / options_.alternate_every % 2 == 1;
-  return odd ? model::Trainable::a_only : model::Trainable::b_only;
+double LocalTrainer::rate_at(std::uint64_t step) const {
+  const HeadTraining& head = options_.task_head;
+  return step < head.steps ? head.rate_at(step) : schedule_.at(step - head.steps);
 }
 
 Status LocalTrainer::turn_to(std::uint64_t step) {
-  const model::Trainable active = active_at(step);
+  const Phase active = phase_at(options_, step);
   if (active == optimized_) return {};
-  HIPPOCRYPT_TRY(optimizer_, LocalOptimizer::create(options_.training, size_of(adapter_, active)));
+  HIPPOCRYPT_TRY(optimizer_, LocalOptimizer::create(active.optimizer(options_.training),
+                                                    active.size(adapter_)));
   optimized_ = active;
   return {};
 }
 
 void LocalTrainer::move(std::vector<float>& values, std::span<const float> gradient,
                         double learning_rate) {
-  std::vector<float> moved(gradient.size());
-  model::gather<float>(adapter_, optimized_, moved);
-  std::vector<float> corrected(gradient.begin(), gradient.end());
-  drift_.correct(moved, corrected, learning_rate);
-  optimizer_.step(moved, corrected, learning_rate);
-  model::scatter<float>(moved, optimized_, adapter_);
+  if (optimized_.is_head_alone()) {
+    move_head(gradient, learning_rate);
+  } else {
+    std::vector<float> moved(gradient.size());
+    model::gather<float>(adapter_, optimized_.factors, moved, optimized_.part);
+    std::vector<float> corrected(gradient.begin(), gradient.end());
+    drift_.correct(moved, corrected, learning_rate);
+    optimizer_.step(moved, corrected, learning_rate);
+    model::scatter<float>(moved, optimized_.factors, adapter_, optimized_.part);
+  }
   model::gather<float>(adapter_, options_.trainable, values);
+}
+
+Status LocalTrainer::add_sampled(const std::vector<std::size_t>& lot, std::uint64_t step,
+                                 privacy::LotAccumulator& accumulator, StepReport& report) {
+  if (report.used_features) {
+    for (const std::size_t unit : lot) report.tokens += units_[unit].token_count();
+    HIPPOCRYPT_TRY(report.loss, add_stored_lot(lot, accumulator));
+    return {};
+  }
+  std::vector<DataUnit> drawn;
+  drawn.reserve(lot.size());
+  for (const std::size_t unit : lot)
+    drawn.push_back(draw_windows(units_[unit], options_.seed, step));
+  for (const DataUnit& unit : drawn) report.tokens += unit.token_count();
+  HIPPOCRYPT_TRY(report.loss, add_lot(drawn, accumulator));
+  return {};
 }
 
 Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_t index,
                                       std::vector<float>& values) {
   HIPPOCRYPT_TRY_VOID(turn_to(index));
+  model::scatter<float>(values, options_.trainable, adapter_);
+  StepReport report{.learning_rate = rate_at(index),
+                    .used_features = optimized_.is_head_alone() && features_apply()};
   if (options_.before_lot) options_.before_lot(index);
   if (allowance_) HIPPOCRYPT_TRY_VOID(allowance_->take(index));
-  HIPPOCRYPT_TRY(const auto lot, round.next_lot({unit_tokens_, options_.room.lot_capacity()}));
-  model::scatter<float>(values, options_.trainable, adapter_);
-  auto accumulator = round.accumulator(model::layer_sizes(adapter_, optimized_));
-  StepReport report;
-  report.learning_rate = schedule_.at(index);
+  const privacy::LotRoom room{unit_tokens_, options_.room.lot_capacity()};
+  HIPPOCRYPT_TRY(const auto lot, report.used_features ? round.next_lot() : round.next_lot(room));
+  auto accumulator = round.accumulator(optimized_.layers(adapter_));
   const auto began = std::chrono::steady_clock::now();
-  std::vector<DataUnit> drawn;
-  drawn.reserve(lot.size());
-  for (const std::size_t unit : lot)
-    drawn.push_back(draw_windows(units_[unit], options_.seed, index));
-  HIPPOCRYPT_TRY(report.loss, add_lot(drawn, accumulator));
+  HIPPOCRYPT_TRY_VOID(add_sampled(lot, index, accumulator, report));
   report.work = std::chrono::steady_clock::now() - began;
   report.rejected = accumulator.rejected();
   rejected_units_ += report.rejected;
@@ -96,20 +114,23 @@ Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_
   report.clip = accumulator.rule().clip;
   std::vector<float> gradient(accumulator.size());
   round.privatize(std::move(accumulator), gradient, options_.threads);
+  if (optimized_.is_head_alone()) {
+    // The head's step is measured in clipping norms, also where the norm changes.
+    for (float& value : gradient) value *= static_cast<float>(engine_.params().clip / report.clip);
+  }
   if (keep_update_) HIPPOCRYPT_TRY_VOID(keep_update_(index, gradient, round.clip()));
   move(values, gradient, report.learning_rate);
   ++steps_done_;
-  for (const DataUnit& unit : drawn) report.tokens += unit.token_count();
   return report;
 }
 
 Result<StepReport> LocalTrainer::forfeit(std::uint64_t index, std::vector<float>& values) {
-  const std::vector<float> zeros(size_of(adapter_, active_at(index)));
+  const std::vector<float> zeros(phase_at(options_, index).size(adapter_));
   if (keep_update_) HIPPOCRYPT_TRY_VOID(keep_update_(index, zeros, engine_.clip()));
   HIPPOCRYPT_TRY_VOID(replay(index, zeros, values));
   ++forfeited_;
   return StepReport{.loss = std::numeric_limits<double>::quiet_NaN(),
-                    .learning_rate = schedule_.at(index),
+                    .learning_rate = rate_at(index),
                     .clip = engine_.clip()};
 }
 
@@ -129,7 +150,8 @@ Status LocalTrainer::take_steps(const Stretch& stretch, std::vector<float>& valu
                    k < lost ? forfeit(index, values) : step(*permit, index, values));
     report.step = k + 1;
     on_step(report);
-    if (constant_time_) HIPPOCRYPT_TRY_VOID(constant_time_->wait_after(report.work));
+    std::optional<ConstantTime>& time = report.used_features ? stored_time_ : constant_time_;
+    if (time) HIPPOCRYPT_TRY_VOID(time->wait_after(report.work));
   }
   return {};
 }
@@ -165,7 +187,7 @@ Result<std::vector<float>> LocalTrainer::begin_round(std::uint32_t round,
   HIPPOCRYPT_TRY_VOID(turn_to(step));
   model::scatter<float>(values, options_.trainable, adapter_);
   std::vector<float> anchor(optimizer_.size());
-  model::gather<float>(adapter_, optimized_, anchor);
+  model::gather<float>(adapter_, optimized_.factors, anchor, optimized_.part);
   drift_.set_anchor(std::move(anchor));
   return values;
 }
@@ -189,6 +211,7 @@ std::vector<Notice> LocalTrainer::take_warnings() {
                                       spare_steps, std::exchange(forfeited_, 0))));
   }
   std::string late = constant_time_ ? constant_time_->take_warning() : "";
+  if (late.empty() && stored_time_) late = stored_time_->take_warning();
   if (!late.empty()) warnings.push_back(Notice::warning("time_exceeded", std::move(late)));
   return warnings;
 }
@@ -200,7 +223,7 @@ Status LocalTrainer::replay(std::uint64_t step, std::span<const float> update,
     return Error{Errc::mismatch, "the journal's update does not have the adapter's size"};
   }
   model::scatter<float>(values, options_.trainable, adapter_);
-  move(values, update, schedule_.at(step));
+  move(values, update, rate_at(step));
   ++steps_done_;
   return {};
 }
@@ -208,9 +231,9 @@ Status LocalTrainer::replay(std::uint64_t step, std::span<const float> update,
 Status LocalTrainer::restore(OptimizerState state, std::uint64_t steps_done,
                              std::uint64_t next_step) {
   // It was saved after the last step that was taken, and is of what that step trained.
-  const model::Trainable active = active_at(next_step > 0 ? next_step - 1 : 0);
-  HIPPOCRYPT_TRY(optimizer_, LocalOptimizer::restore(options_.training, size_of(adapter_, active),
-                                                     std::move(state)));
+  const Phase active = phase_at(options_, next_step > 0 ? next_step - 1 : 0);
+  HIPPOCRYPT_TRY(optimizer_, LocalOptimizer::restore(active.optimizer(options_.training),
+                                                     active.size(adapter_), std::move(state)));
   optimized_ = active;
   steps_done_ = steps_done;
   return {};

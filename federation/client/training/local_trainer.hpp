@@ -1,7 +1,8 @@
 #pragma once
 // One hospital's DP-SGD on its adapter, through a LinearOracle. Each step draws a Poisson lot,
 // packs it into passes (with a blind server, a constant number of a constant size), cuts out and
-// clips every unit's own gradient, adds noise and lets the optimizer move the adapter.
+// clips every unit's own gradient, adds noise and lets the optimizer move the adapter. An encoder's
+// head is trained first, from stored features (phases.hpp).
 
 #include <atomic>
 #include <functional>
@@ -15,12 +16,15 @@
 #include "federation/client/backend/run_model.hpp"
 #include "federation/client/data/forward_inputs.hpp"
 #include "federation/client/data/hospital_data.hpp"
+#include "federation/client/features/feature_store.hpp"
 #include "federation/client/state/step_allowance.hpp"
 #include "federation/client/training/constant_time.hpp"
 #include "federation/client/training/drift_correction.hpp"
+#include "federation/client/training/head_gradients.hpp"
 #include "federation/client/training/incoming_adapter.hpp"
 #include "federation/client/training/local_optimizer.hpp"
 #include "federation/client/training/lot_packing.hpp"
+#include "federation/client/training/phases.hpp"
 #include "federation/common/federation_config.hpp"
 #include "model/lora/lora_adapter.hpp"
 #include "model/training/schedule.hpp"
@@ -39,10 +43,11 @@ struct StepReport {
   std::uint64_t clipped = 0;   ///< units whose gradient was scaled down
   double clip = 0;             ///< the norm to which they were
   Seconds work{};              ///< the time of its micro-batches, without any wait
+  bool used_features = false;  ///< It read stored features instead of running the model.
 };
 using StepCallback = std::function<void(const StepReport& report)>;
 
-/// The negative log-likelihood of some learned tokens.
+/// The negative log-likelihood of some learned tokens, or of a head's rows.
 struct LossSum {
   double loss = 0;
   std::size_t tokens = 0;
@@ -87,6 +92,7 @@ struct LocalTrainerOptions {
   std::filesystem::path spill_folder;
   /// A unit's summed loss is divided by the number of its learned tokens, but by at least this.
   std::size_t least_loss_divisor = 1;
+  HeadTraining task_head = {};
 };
 
 /// What a trainer is made of; the references must outlive it.
@@ -135,6 +141,10 @@ class LocalTrainer {
   Result<double> evaluate(const std::vector<float>& global,
                           const std::vector<TokenSequence>& sequences);
 
+  /// Returns sum_losses() of the held-out notes from stored features, if those apply to `global`.
+  Result<std::optional<LossSum>> stored_heldout_loss(const std::vector<float>& global,
+                                                     const std::vector<TokenSequence>& heldout);
+
   /// Returns warnings for the hospital's own eyes about the work since the last call: values that
   /// were not finite, and steps that were left out or exceeded their constant time.
   std::vector<Notice> take_warnings();
@@ -142,6 +152,8 @@ class LocalTrainer {
   /// Measures one step's work on the costliest batch of dummies. It charges nothing and changes no
   /// result. Errors: cancelled, those of the oracle, io.
   Result<Seconds> time_full_batch(const Watcher& watcher = {});
+  /// Does the same for stored features: those of a batch, and of at least `tokens` tokens.
+  Seconds time_stored_batch(std::size_t tokens);
   /// Gives an external engine the longest sequence that the settings allow, so that a lack of
   /// memory shows before any charge, and not for one patient. Errors: those of
   /// add_engine_gradients.
@@ -150,8 +162,11 @@ class LocalTrainer {
   const Status& engine_status() const { return engine_status_; }
   /// Charges only the steps that `allowance` covers. The others get a zero gradient.
   void keep_to(std::optional<StepAllowance> allowance) { allowance_ = std::move(allowance); }
-  /// Every later step ends with the wait of `time`.
-  void use_constant_time(ConstantTime time) { constant_time_ = time; }
+  /// Every later step ends with the wait of `time`, or of `stored` if it reads stored features.
+  void use_constant_time(ConstantTime time, ConstantTime stored) {
+    constant_time_ = time;
+    stored_time_ = stored;
+  }
   /// Null where steps do not wait.
   ConstantTime* constant_time() { return constant_time_ ? &*constant_time_ : nullptr; }
 
@@ -164,6 +179,10 @@ class LocalTrainer {
     states_ = std::move(states);
     options_.fill_passes &= asks_server;
   }
+
+  /// Steps that train the head alone need the features of units().
+  void use_features(std::unique_ptr<FeatureStore> features) { features_ = std::move(features); }
+  bool has_features() const { return features_ != nullptr; }
 
   /// Gets every step's update, with noise on it, and the clip norm after it before the adapter
   /// moves; an error ends the step there, and its lot is lost.
@@ -200,18 +219,42 @@ class LocalTrainer {
   struct Lot {
     model::Batch batch;
     std::vector<std::vector<model::SequenceSpan>> unit_spans, dummy_spans;
+    std::vector<const DataUnit*> units;
+    std::vector<DataUnit> dummies;
+
+    /// The units and then the dummies are its members.
+    std::size_t members() const { return units.size() + dummies.size(); }
+    const std::vector<TokenSequence>& sequences_of(std::size_t i) const {
+      return (i < units.size() ? *units[i] : dummies[i - units.size()]).sequences;
+    }
+    const std::vector<model::SequenceSpan>& spans_of(std::size_t i) const {
+      return i < units.size() ? unit_spans[i] : dummy_spans[i - units.size()];
+    }
   };
+  /// Holds what the forward and backward pass over a Lot leave.
+  struct Pass {
+    model::LoraTape tape;
+    std::vector<double> losses;  ///< of the units
+    Matrix heads;                ///< HeadGradients of the members
+
+    ConstMatrixView unit_heads() const { return heads.view().row_block(0, losses.size()); }
+    ConstMatrixView dummy_heads() const {
+      return heads.view().row_block(losses.size(), heads.rows() - losses.size());
+    }
+  };
+  Result<Pass> forward_backward(const Lot& lot, Phase phase,
+                                const model::SpillT<float>* spill = nullptr) const;
   Lot pack(const std::vector<DataUnit>& units, const std::vector<std::size_t>& members) const;
   void add_dummies(Lot& lot) const;
   void announce_units(const Lot& lot);
   /// Gives the batch what stands in for the embeddings of its sequences, if anything does.
   Status set_inputs(model::Batch& batch, const HiddenStates::Sequences& sequences);
-  Result<model::LossReport> spilled_pass(const Lot& lot, model::Trainable trained,
-                                         privacy::LotAccumulator& accumulator,
-                                         privacy::LotAccumulator& discarded);
-  /// What a step trains.
-  model::Trainable active_at(std::uint64_t step) const;
-  /// An optimizer for what the step trains, a new one where another factor's turn begins.
+  Result<std::vector<double>> spilled_pass(const Lot& lot, Phase phase,
+                                           privacy::LotAccumulator& accumulator,
+                                           privacy::LotAccumulator& discarded);
+  bool trains_lora() const { return options_.task_head.steps < options_.total_steps; }
+  double rate_at(std::uint64_t step) const;
+  /// An optimizer for what the step trains, a new one where another phase begins.
   Status turn_to(std::uint64_t step);
   /// The adapter's values of a round's start. Errors: those of DriftCorrection::begin_round.
   Result<std::vector<float>> begin_round(std::uint32_t round, const std::vector<float>& global,
@@ -219,13 +262,13 @@ class LocalTrainer {
   /// One step of the optimizer on what is being trained; `values`, which the adapter holds, follow.
   void move(std::vector<float>& values, std::span<const float> gradient, double learning_rate);
   /// Forward and backward of one micro-batch. Its units' gradients go to `accumulator`, and those
-  /// of its dummies to `discarded`.
-  Result<model::LossReport> add_gradients(const Lot& lot, model::Trainable trained,
-                                          privacy::LotAccumulator& accumulator,
-                                          privacy::LotAccumulator& discarded);
+  /// of its dummies to `discarded`. Returns the units' losses.
+  Result<std::vector<double>> add_gradients(const Lot& lot, Phase phase,
+                                            privacy::LotAccumulator& accumulator,
+                                            privacy::LotAccumulator& discarded);
   /// The same for local compute, where there are no dummies.
-  Result<model::LossReport> add_kept_gradients(const Lot& lot, model::Trainable trained,
-                                               privacy::LotAccumulator& accumulator);
+  Result<std::vector<double>> add_kept_gradients(const Lot& lot, Phase phase,
+                                                 privacy::LotAccumulator& accumulator);
   /// Calls work(index) for each of a step's `count` micro-batches, on several threads at once where
   /// the options say so. Errors: one of those of `work`.
   Status for_each_micro_batch(std::size_t count, const std::function<Status(std::size_t)>& work);
@@ -233,9 +276,29 @@ class LocalTrainer {
   Result<double> add_lot(const std::vector<DataUnit>& units, privacy::LotAccumulator& accumulator);
   Result<double> add_lot_by_engine(const std::vector<DataUnit>& units, model::Trainable trained,
                                    privacy::LotAccumulator& accumulator);
+  Status add_sampled(const std::vector<std::size_t>& lot, std::uint64_t step,
+                     privacy::LotAccumulator& accumulator, StepReport& report);
+  void count_loss(double loss, std::size_t tokens, LossSum& sum);
   Result<StepReport> step(privacy::PrivateRound& round, std::uint64_t index,
                           std::vector<float>& values);
   Result<StepReport> forfeit(std::uint64_t index, std::vector<float>& values);
+
+  /// Returns whether the stored features stand in for the encoder under the current adapter. It
+  /// depends on public values only. A run without LoRA steps ignores changes to the LoRA values.
+  bool features_apply() const;
+  WhitenedHead whitened_head() const;
+  void move_head(std::span<const float> gradient, double learning_rate);
+  Result<double> add_stored_lot(const std::vector<std::size_t>& lot,
+                                privacy::LotAccumulator& accumulator);
+  Seconds time_stored_units(double units);
+  /// Does what add_gradients() does for the head alone, with no backward pass.
+  Result<std::vector<double>> add_head_gradients(const Lot& lot,
+                                                 privacy::LotAccumulator& accumulator,
+                                                 privacy::LotAccumulator& discarded);
+  Result<Pass> encoder_pass(const Lot& lot, Phase phase, const model::SpillT<float>* spill) const;
+  Result<LossSum> sum_head_losses(const model::Batch& batch,
+                                  const std::vector<TokenSequence>& sequences);
+  LossSum sum_document_losses(Matrix logits, std::span<const TokenSequence> sequences);
 
   LocalTrainerOptions options_;
   model::LinearOracle& oracle_;
@@ -247,13 +310,14 @@ class LocalTrainer {
   LocalOptimizer optimizer_;
   DriftCorrection drift_;
   model::Schedule schedule_;
-  model::Trainable optimized_;  ///< what the optimizer's values are
+  Phase optimized_;  ///< what the optimizer's values are
   std::uint64_t steps_done_ = 0;
   UpdateKeeper keep_update_;
   Status engine_status_;
   std::mutex shared_;  ///< guards the inputs and the sum, which parallel micro-batches share
   std::optional<HiddenStates> states_;
-  std::optional<ConstantTime> constant_time_;
+  std::unique_ptr<FeatureStore> features_;
+  std::optional<ConstantTime> constant_time_, stored_time_;
   std::optional<StepAllowance> allowance_;
   std::uint64_t rejected_units_ = 0, rejected_heldout_ = 0,
                 forfeited_ = 0;  ///< since take_warnings()

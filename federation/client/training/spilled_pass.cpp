@@ -8,8 +8,9 @@
 namespace hippocrypt::federation {
 
 std::uint64_t cached_values(const FederationConfig& config, const model::ModelConfig& shape) {
-  const std::uint64_t inner_norms = (shape->qk_norm ? shape.query_width() + shape.kv_width() : 0) +
-                                    (shape->post_norms ? 2 * shape->hidden : 0);
+  const std::uint64_t inner_norms =
+      (shape->qk_norm ? shape.query_width() + shape.kv_width() : 0) +
+      (shape->post_norms || shape->norms_after ? 2 * shape->hidden : 0);
   return inner_norms + 2 * shape->hidden + shape.out_features(model::LinearGroup::qkv) +
          shape.query_width() + shape.out_features(model::LinearGroup::gate_up) +
          std::uint64_t{config.adapter.rank} * config.adapter.targets.size();
@@ -19,7 +20,8 @@ namespace {
 
 std::uint64_t cached_bytes_a_token(const FederationConfig& config,
                                    const model::ModelConfig& shape) {
-  const std::size_t blocks = shape->blocks - config.adapter.first_block(shape->blocks);
+  const std::size_t used = config.layers_used(shape->blocks);
+  const std::size_t blocks = used - config.adapter.first_block(used);
   return blocks * cached_values(config, shape) * sizeof(float);
 }
 
@@ -83,7 +85,7 @@ Status SpilledGradients::take_tape(std::size_t block, const model::LoraTape& tap
   return {};
 }
 
-Status SpilledGradients::add_to_lot() {
+Status SpilledGradients::add_to_lot(HeadGradients heads) {
   const std::vector<std::size_t>& sizes = lot_.layers();
   std::vector<std::vector<float>> memory(threads_);
   std::vector<Status> outcomes(threads_);
@@ -98,7 +100,7 @@ Status SpilledGradients::add_to_lot() {
     }
     return std::span<const float>{values};
   };
-  lot_.add_units({units_.size(), sizes.size(), squares_, layer_of}, threads_);
+  add_with_heads({units_.size(), sizes.size(), squares_, layer_of}, heads, lot_, threads_);
   for (const Status& outcome : outcomes) HIPPOCRYPT_TRY_VOID(outcome);
   return {};
 }

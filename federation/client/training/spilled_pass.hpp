@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "federation/client/training/lot_gradients.hpp"
 #include "federation/common/federation_config.hpp"
 #include "model/transformer/transformer.hpp"
 #include "privacy/dp_sgd/clipping.hpp"
@@ -37,7 +38,7 @@ class SpilledGradients {
   /// As model::SpillT::take_tape. Errors: io.
   Status take_tape(std::size_t block, const model::LoraTape& tape);
   /// Call it after all blocks. Errors: io, after which the lot must be dropped.
-  Status add_to_lot();
+  Status add_to_lot(HeadGradients heads = no_heads());
 
  private:
   SealedFile& file_;

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <limits>
 #include <numeric>
 #include <utility>
 
@@ -50,6 +49,7 @@ LocalTrainer::Lot LocalTrainer::pack(const std::vector<DataUnit>& units,
     const DataUnit& unit = units[member];
     const auto divisor =
         static_cast<float>(std::max(predicted_tokens(unit.sequences), options_.least_loss_divisor));
+    lot.units.push_back(&unit);
     lot.unit_spans.push_back(append_sequences(lot.batch, unit.sequences, 1.0F / divisor));
   }
   if (options_.fill_passes) add_dummies(lot);
@@ -61,9 +61,10 @@ LocalTrainer::Lot LocalTrainer::pack(const std::vector<DataUnit>& units,
 void LocalTrainer::add_dummies(Lot& lot) const {
   while (lot.batch.tokens.size() < options_.room.pass_tokens) {
     const std::size_t room = options_.room.pass_tokens - lot.batch.tokens.size();
-    const std::vector<std::uint32_t> tokens(std::min(options_.dummy_tokens, room), 0);
-    model::append_sequence(lot.batch, tokens, 1.0F / static_cast<float>(tokens.size()));
-    lot.dummy_spans.push_back({lot.batch.sequences.back()});
+    const std::size_t tokens = std::min(options_.dummy_tokens, room);
+    lot.dummies.push_back({{dummy_sequence(tokens, options_.task_head.layout)}});
+    lot.dummy_spans.push_back(append_sequences(lot.batch, lot.dummies.back().sequences,
+                                               1.0F / static_cast<float>(tokens)));
   }
 }
 
@@ -115,7 +116,7 @@ Result<double> LocalTrainer::add_lot_by_engine(const std::vector<DataUnit>& unit
 
 Result<double> LocalTrainer::add_lot(const std::vector<DataUnit>& units,
                                      privacy::LotAccumulator& accumulator) {
-  if (oracle_.engine() != nullptr) return add_lot_by_engine(units, optimized_, accumulator);
+  if (oracle_.engine() != nullptr) return add_lot_by_engine(units, optimized_.factors, accumulator);
   privacy::LotAccumulator discarded{accumulator.layers(), accumulator.rule()};  // never read
   const std::size_t micro = options_.micro_batch_tokens;
   std::vector<std::size_t> members(units.size());
@@ -128,29 +129,33 @@ Result<double> LocalTrainer::add_lot(const std::vector<DataUnit>& units,
   const auto work = [&](std::size_t index) -> Status {
     Lot lot = pack(units, groups[index]);
     HIPPOCRYPT_TRY_VOID(set_inputs(lot.batch, sequences_of(units, groups[index])));
-    HIPPOCRYPT_TRY(const auto report, add_gradients(lot, optimized_, accumulator, discarded));
-    for (const auto& spans : lot.unit_spans) {
-      losses[index].push_back(weighted_loss(lot.batch, report, spans));
-    }
+    HIPPOCRYPT_TRY(losses[index], add_gradients(lot, optimized_, accumulator, discarded));
     return {};
   };
   HIPPOCRYPT_TRY_VOID(for_each_micro_batch(groups.size(), work));
-  double sum = 0, count = 0;
-  for (const std::vector<double>& group : losses) {
-    for (const double loss : group) {
-      sum += std::isfinite(loss) ? loss : 0;
-      count += std::isfinite(loss) ? 1 : 0;
-    }
-  }
-  return count > 0 ? sum / count : std::numeric_limits<double>::quiet_NaN();
+  std::vector<double> all;
+  for (const std::vector<double>& group : losses) all.insert(all.end(), group.begin(), group.end());
+  return mean_finite_loss(all);
 }
 
-Result<model::LossReport> LocalTrainer::add_gradients(const Lot& lot, model::Trainable trained,
-                                                      privacy::LotAccumulator& accumulator,
-                                                      privacy::LotAccumulator& discarded) {
+Result<LocalTrainer::Pass> LocalTrainer::forward_backward(const Lot& lot, Phase phase,
+                                                          const model::SpillT<float>* spill) const {
+  if (options_.task_head.layout) return encoder_pass(lot, phase, spill);
+  HIPPOCRYPT_TRY(auto step, transformer_.forward_backward(lot.batch, adapter_, phase.factors,
+                                                          options_.training.backprop, spill));
+  Pass pass{std::move(step.tape), {}, Matrix{lot.members(), 0}};
+  for (const auto& spans : lot.unit_spans)
+    pass.losses.push_back(weighted_loss(lot.batch, step.report, spans));
+  return pass;
+}
+
+Result<std::vector<double>> LocalTrainer::add_gradients(const Lot& lot, Phase phase,
+                                                        privacy::LotAccumulator& accumulator,
+                                                        privacy::LotAccumulator& discarded) {
   announce_units(lot);
+  if (phase.is_head_alone()) return add_head_gradients(lot, accumulator, discarded);
   if (lot.batch.tokens.size() > options_.most_tokens_in_memory) {
-    auto report = spilled_pass(lot, trained, accumulator, discarded);
+    auto report = spilled_pass(lot, phase, accumulator, discarded);
     if (report || report.error().code != Errc::io) return report;
     return Error{Errc::io, report.error().detail +
                                "; name another folder for activations with training.cache, or "
@@ -160,33 +165,31 @@ Result<model::LossReport> LocalTrainer::add_gradients(const Lot& lot, model::Tra
   const bool is_smaller =
       lot.unit_spans.size() * adapter_.config().rank() <= lot.batch.tokens.size();
   if (options_.micro_batch_tokens > 0 && is_smaller)
-    return add_kept_gradients(lot, trained, accumulator);
-  HIPPOCRYPT_TRY(auto step, transformer_.forward_backward(lot.batch, adapter_, trained,
-                                                          options_.training.backprop));
+    return add_kept_gradients(lot, phase, accumulator);
+  HIPPOCRYPT_TRY(Pass step, forward_backward(lot, phase));
   const std::lock_guard lock{shared_};
-  add_units(step.tape, lot.unit_spans, accumulator, options_.threads);
-  add_units(step.tape, lot.dummy_spans, discarded, options_.threads);
-  return std::move(step.report);
+  add_units(step.tape, lot.unit_spans, accumulator, options_.threads, step.unit_heads());
+  add_units(step.tape, lot.dummy_spans, discarded, options_.threads, step.dummy_heads());
+  return std::move(step.losses);
 }
 
-Result<model::LossReport> LocalTrainer::add_kept_gradients(const Lot& lot, model::Trainable trained,
-                                                           privacy::LotAccumulator& accumulator) {
+Result<std::vector<double>> LocalTrainer::add_kept_gradients(const Lot& lot, Phase phase,
+                                                             privacy::LotAccumulator& accumulator) {
   HIPPOCRYPT_CHECK(lot.dummy_spans.empty());
   KeptGradients gradients{lot.unit_spans, accumulator.layers(), options_.threads};
   const model::SpillT<float> sink{nullptr, [&](std::size_t block, const model::LoraTape& tape) {
                                     gradients.take_tape(block, tape);
                                     return Status{};
                                   }};
-  HIPPOCRYPT_TRY(auto step, transformer_.forward_backward(lot.batch, adapter_, trained,
-                                                          options_.training.backprop, &sink));
+  HIPPOCRYPT_TRY(Pass step, forward_backward(lot, phase, &sink));
   const std::lock_guard lock{shared_};
-  gradients.add_to(accumulator);
-  return std::move(step.report);
+  gradients.add_to(accumulator, step.unit_heads());
+  return std::move(step.losses);
 }
 
-Result<model::LossReport> LocalTrainer::spilled_pass(const Lot& lot, model::Trainable trained,
-                                                     privacy::LotAccumulator& accumulator,
-                                                     privacy::LotAccumulator& discarded) {
+Result<std::vector<double>> LocalTrainer::spilled_pass(const Lot& lot, Phase phase,
+                                                       privacy::LotAccumulator& accumulator,
+                                                       privacy::LotAccumulator& discarded) {
   HIPPOCRYPT_TRY(const auto file, SealedFile::temporary(options_.spill_folder));
   SpilledGradients units{*file, lot.unit_spans, accumulator, options_.threads};
   SpilledGradients dummies{*file, lot.dummy_spans, discarded, options_.threads};
@@ -195,12 +198,10 @@ Result<model::LossReport> LocalTrainer::spilled_pass(const Lot& lot, model::Trai
     return dummies.take_tape(block, tape);
   };
   const model::SpillT<float> spill{&*file, take_tape};
-  HIPPOCRYPT_TRY(const auto step,
-                 transformer_.forward_backward(lot.batch, adapter_, trained,
-                                               options_.training.backprop, &spill));
-  HIPPOCRYPT_TRY_VOID(units.add_to_lot());
-  HIPPOCRYPT_TRY_VOID(dummies.add_to_lot());
-  return step.report;
+  HIPPOCRYPT_TRY(Pass step, forward_backward(lot, phase, &spill));
+  HIPPOCRYPT_TRY_VOID(units.add_to_lot(step.unit_heads()));
+  HIPPOCRYPT_TRY_VOID(dummies.add_to_lot(step.dummy_heads()));
+  return std::move(step.losses);
 }
 
 Result<Matrix> LocalTrainer::states_of(const HiddenStates::Sequences& sequences) {
@@ -221,6 +222,13 @@ Result<Matrix> LocalTrainer::states_of(const HiddenStates::Sequences& sequences)
   return states;
 }
 
+void LocalTrainer::count_loss(double loss, std::size_t tokens, LossSum& sum) {
+  const bool counts = std::isfinite(loss);
+  sum.loss += counts ? loss : 0;
+  sum.tokens += counts ? tokens : 0;
+  rejected_heldout_ += counts ? 0 : 1;
+}
+
 Result<LossSum> LocalTrainer::sum_losses(const std::vector<float>& global,
                                          const std::vector<TokenSequence>& sequences) {
   model::Batch batch;
@@ -230,8 +238,9 @@ Result<LossSum> LocalTrainer::sum_losses(const std::vector<float>& global,
   for (const TokenSequence& sequence : sequences) all.push_back(&sequence);
   HIPPOCRYPT_TRY_VOID(set_inputs(batch, all));
   model::scatter<float>(global, options_.trainable, adapter_);
-  model::LossReport report;
   const FloatMode mode = flush_denormals();
+  if (options_.task_head.layout) return sum_head_losses(batch, sequences);
+  model::LossReport report;
   const auto forward = [&]() -> Status {
     HIPPOCRYPT_TRY(report, transformer_.evaluate(batch, &adapter_));
     return {};
@@ -239,11 +248,7 @@ Result<LossSum> LocalTrainer::sum_losses(const std::vector<float>& global,
   HIPPOCRYPT_TRY_VOID(oracle_.run_whole(forward));
   LossSum sum;
   for (std::size_t s = 0; s < spans.size(); ++s) {
-    const double loss = weighted_loss(batch, report, {&spans[s], 1});
-    const bool counts = std::isfinite(loss);
-    sum.loss += counts ? loss : 0;
-    sum.tokens += counts ? sequences[s].predicted() : 0;
-    rejected_heldout_ += counts ? 0 : 1;
+    count_loss(weighted_loss(batch, report, {&spans[s], 1}), sequences[s].predicted(), sum);
   }
   return sum;
 }

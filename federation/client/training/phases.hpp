@@ -1,0 +1,44 @@
+#pragma once
+// What each step of a run trains, and with which optimizer and learning rate. All of it is derived
+// from public settings, and all steps use the same mechanism of DP-SGD.
+
+#include <optional>
+
+#include "federation/common/federation_config.hpp"
+#include "model/lora/lora_adapter.hpp"
+#include "task/config/head_outputs.hpp"
+
+namespace hippocrypt::federation {
+
+/// While the head trains alone, its loss is scaled so that a gradient of this length has the length
+/// privacy.clip. That setting can thus be chosen for LoRA.
+inline constexpr double head_clip = 0.5;
+
+/// Names the values that a step trains. The optimizer starts anew whenever they change.
+struct Phase {
+  model::Trainable factors = model::Trainable::b_only;
+  model::FlatPart part = model::FlatPart::lora;
+
+  /// The head alone is trained for whitened features, and beside LoRA for raw ones.
+  bool is_head_alone() const { return part == model::FlatPart::head; }
+  /// Returns the sizes of the layers of its gradient.
+  std::vector<std::size_t> layers(const model::LoraAdapter& adapter) const;
+  std::size_t size(const model::LoraAdapter& adapter) const;
+  /// Returns the settings of its optimizer, given those for LoRA.
+  TrainingConfig optimizer(const TrainingConfig& training) const;
+  bool operator==(const Phase&) const = default;
+};
+
+/// Says how an encoder's head is trained. The default stands for a model without one.
+struct HeadTraining {
+  std::optional<task::HeadLayout> layout = {};
+  std::uint64_t steps = 0;  ///< So many first steps train the head alone.
+  double learning_rate = 0;
+  model::FlatPart later = model::FlatPart::lora;  ///< The other steps train this.
+
+  static HeadTraining of(const FederationConfig& config);
+  /// The rate is constant for half of the steps, and then falls linearly.
+  double rate_at(std::uint64_t step) const;
+};
+
+}  // namespace hippocrypt::federation
