@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace hippocrypt::notes {
 
@@ -16,6 +17,20 @@ struct TextPlace {
 
 /// Where two values are the same: capitals of A to Z and the length of white space do not count.
 std::string same_value_key(std::string_view value);
+
+/// Searches one text for many values.
+class ValueFinder {
+ public:
+  explicit ValueFinder(std::string_view text);
+
+  /// Returns the places of `value` as whole words, in order and without overlaps.
+  std::vector<TextPlace> places_of(std::string_view value) const;
+  const std::string& key() const { return key_; }
+
+ private:
+  std::string key_;                  // same_value_key() of the text
+  std::vector<std::size_t> origin_;  // where its characters stand in the text
+};
 
 /// The first place of `value` as whole words, in that sense. Nothing for an empty value.
 std::optional<TextPlace> find_value(std::string_view text, std::string_view value);

@@ -55,6 +55,11 @@ class TaskSurvey {
   /// Describes what the notes hold of a declared task.
   TaskSummary summary(const TaskConfig& task) const;
 
+  /// Returns the share of the facts whose values stand in their notes; 1 without facts.
+  double quoted_share() const {
+    return facts_ == 0 ? 1 : static_cast<double>(quoted_facts_) / static_cast<double>(facts_);
+  }
+
  private:
   /// The labels of a note, as its file gives them.
   using Cells = std::map<std::vector<std::string>, ValueTally>;

@@ -68,18 +68,13 @@ const Task& task_of(const TaskConfig& config) {
 Result<const Task*> task_for(const TaskModel& model, const TaskConfig& config) {
   if (!model.config()->is_encoder()) return &task_of(config);
   const std::string& name = model.bundle().name;
-  if (model.head() == nullptr) {
-    return Error{Errc::invalid_config,
-                 fmt::format("{} is an encoder without a head for {}; use one that was fine-tuned "
-                             "for it (ForTokenClassification to extract, ForSequenceClassification "
-                             "to classify), or a decoder",
-                             name, type_of(config).name)};
-  }
-  const Task& own = model.head()->labels_tokens() ? tagged_facts() : pooled_labels();
+  if (!model.has_head()) return encoder_without_head(name);
+  const Task& own = head_task(model.task());
   if (&own.type() == &type_of(config)) return &own;
   return Error{Errc::invalid_config,
                fmt::format("{0} was trained for {1}; use `hippocrypt {2}` or `hippocrypt eval {1}`",
-                           name, own.type().name, own.type().command)};
+                           model.head() != nullptr ? name : "the head", own.type().name,
+                           own.type().command)};
 }
 
 void add_task(const Task& task) {

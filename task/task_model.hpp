@@ -22,9 +22,11 @@ class TaskModel {
   /// Returns the tokens that end a text or a message of a conversation.
   virtual TokenIds stop_tokens() const = 0;
   virtual Result<model::LossReport> losses(const model::Batch& batch) = 0;
-  /// Returns the head with which an encoder answers; null for a decoder.
+  /// Returns the head of an encoder that was fine-tuned elsewhere, or null.
   virtual const model::ClassifierHead* head() const = 0;
-  /// Returns (hidden, tokens) after the last layer.
+  /// Returns the head of one of our runs, as (outputs of task(), hidden + 1), or null.
+  virtual const Matrix* trained_head() const { return nullptr; }
+  /// Returns (hidden, tokens) after the layer that the head reads, or else after the last.
   virtual Result<Matrix> hidden_states(const model::Batch& batch) = 0;
   /// Returns for how many batches at once the model has threads.
   virtual std::size_t parallel_batches() const = 0;
@@ -33,11 +35,15 @@ class TaskModel {
   virtual bool has_finer_weights() const = 0;
   virtual Result<Matrix> finer_hidden_states(const model::Batch& batch) = 0;
 
+  bool has_head() const { return head() != nullptr || trained_head() != nullptr; }
   /// Names what has learned task(), for messages.
-  const char* learner() const { return head() != nullptr ? "the model" : "the adapter"; }
+  const char* learner() const { return has_head() ? "the model" : "the adapter"; }
   const model::ModelConfig& config() const { return bundle().model.config; }
   TextCodec codec(const TaskConfig& asked) const {
-    return {.tokenizer = bundle().tokenizer, .special = bundle().special, .task = asked};
+    return {.tokenizer = bundle().tokenizer,
+            .special = bundle().special,
+            .task = asked,
+            .is_encoder = config()->is_encoder()};
   }
 };
 

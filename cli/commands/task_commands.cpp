@@ -35,7 +35,7 @@ void add_eval_extraction(CLI::App& eval, int& exit_code) {
   options.request.flags.type = command.get_name();
   command
       .add_option("--threshold", options.request.threshold,
-                  "Confidence below which a fact is left out; default: none")
+                  "Confidence below which a fact is left out; default: 0.001, as in `extract`")
       ->type_name("FRACTION")
       ->check(CLI::Range(0.0, 1.0));
   command.add_flag("--free", options.request.is_free,

@@ -14,9 +14,6 @@
 namespace hippocrypt::task {
 namespace {
 
-/// A fact below this confidence is nearly always a quotation that decoding has forced.
-constexpr double forced_fact_confidence = 0.001;
-
 /// Adds a row for each fact. Their places count bytes of `document`, which is a view into `note`.
 void add_fact_rows(const notes::Note& note, std::string_view document, const Prediction& answer,
                    double threshold, std::size_t kept_fields, TableCounts& counts,
@@ -29,7 +26,7 @@ void add_fact_rows(const notes::Note& note, std::string_view document, const Pre
       ++counts["below_threshold"];
       continue;
     }
-    if (found.confidence < forced_fact_confidence) ++counts["forced"];
+    if (found.confidence < default_threshold) ++counts["forced"];
     rows.push_back(
         {&note, {found.fact.kind, found.fact.value, nullptr, nullptr, false, found.confidence}});
     const auto place = found.place.value_or(notes::TextPlace{});
@@ -62,7 +59,8 @@ std::vector<Notice> offset_warnings(const notes::NoteFileReport& report) {
       report.count_of("rtf") + report.count_of("html") + report.count_of("joined_notes");
   const bool is_converted = report.format == NoteFormat::hl7v2 ||
                             report.format == NoteFormat::cda || report.format == NoteFormat::fhir ||
-                            report.format == NoteFormat::conll;
+                            report.format == NoteFormat::conll ||
+                            report.count_of("joined_tokens") > 0;
   if (changed == 0 && !is_converted) return {};
   return {Notice::warning(
       "converted_offsets",

@@ -7,10 +7,12 @@
 namespace hippocrypt::task {
 namespace {
 
-std::vector<notes::Fact> facts_in(const Prediction& prediction) {
+std::vector<notes::Fact> facts_in(const Prediction& prediction, double threshold) {
   std::vector<notes::Fact> facts;
   facts.reserve(prediction.facts.size());
-  for (const FoundFact& one : prediction.facts) facts.push_back(one.fact);
+  for (const FoundFact& one : prediction.facts) {
+    if (one.confidence >= threshold) facts.push_back(one.fact);
+  }
   return facts;
 }
 
@@ -33,8 +35,8 @@ void add_facts_beyond(const char* error, const std::vector<notes::Fact>& these,
 
 void FactTask::count(const Request& request, const Document& document, const Prediction& prediction,
                      std::span<double> counts) const {
-  const notes::FactCounts all = notes::sum_of(
-      notes::compare_facts(document.text, facts_in(document, request.task), facts_in(prediction)));
+  const notes::FactCounts all = notes::sum_of(notes::compare_facts(
+      document.text, facts_in(document, request.task), facts_in(prediction, request.threshold)));
   counts[0] += static_cast<double>(all.strict);
   counts[1] += static_cast<double>(all.found - all.strict);
   counts[2] += static_cast<double>(all.there - all.strict);
@@ -80,11 +82,10 @@ Result<TaskConfig> FactTask::settle(const TaskModel& model, std::vector<std::str
   if (task.kinds.empty()) task.kinds.assign(notes::fact_kinds.begin(), notes::fact_kinds.end());
   HIPPOCRYPT_TRY(const std::size_t longest, longest_window(model, task));
   if (window > longest) {
-    return Error{
-        Errc::invalid_config,
-        fmt::format("a window of {} tokens leaves the model no room for its {}; give "
-                    "--window {} or less",
-                    window, model.head() != nullptr ? "special tokens" : "answer", longest)};
+    return Error{Errc::invalid_config,
+                 fmt::format("a window of {} tokens leaves the model no room for its {}; give "
+                             "--window {} or less",
+                             window, model.has_head() ? "special tokens" : "answer", longest)};
   }
   if (window > 0) task.window = window;
   if (task.window == 0) {
@@ -148,7 +149,7 @@ Result<Report> FactTask::report(const ReportInput& input) const {
 
 std::vector<Mistake> FactTask::mistakes(const TaskConfig& config, const Document& document,
                                         const Prediction& prediction) const {
-  const auto known = facts_in(document, config), found = facts_in(prediction);
+  const auto known = facts_in(document, config), found = facts_in(prediction, default_threshold);
   std::vector<Mistake> all;
   add_facts_beyond("missed", known, found, all);
   add_facts_beyond("wrong", found, known, all);

@@ -6,7 +6,7 @@
 namespace hippocrypt::task {
 namespace {
 
-constexpr double window_norm_epsilon = 1e-8;
+constexpr double window_norm_epsilon = 1e-12;
 
 struct WindowFeature {
   std::vector<double> values;

@@ -6,6 +6,7 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "task/config/head_outputs.hpp"
 #include "task/heads/tags.hpp"
 #include "task/heads/window_batch.hpp"
 
@@ -32,6 +33,18 @@ void warn_of_tokenizer(const model::ModelBundle& bundle, const OnNotice& note) {
 }
 
 }  // namespace
+
+const Task& head_task(const TaskConfig& config) {
+  return head_layout(config).has_tags() ? tagged_facts() : pooled_labels();
+}
+
+Error encoder_without_head(const std::string& name) {
+  return {Errc::invalid_config,
+          name +
+              " is an encoder without a head; train one (`hippocrypt init`) and name its run with "
+              "--run, or use a model that was fine-tuned (ForTokenClassification to extract, "
+              "ForSequenceClassification to classify)"};
+}
 
 bool lowercases_text(const model::Tokenizer& tokenizer) {
   return std::ranges::any_of(tokenizer.parts().pieces.normalizer, [](const auto& step) {

@@ -7,6 +7,8 @@ namespace hippocrypt::task {
 
 const Task& tagged_facts();
 const Task& pooled_labels();
+/// Returns the one of these two that answers the task, which must take a head.
+const Task& head_task(const TaskConfig& config);
 
 /// Returns whether BERT's normaliser lowercases.
 bool lowercases_text(const model::Tokenizer& tokenizer);
@@ -17,8 +19,7 @@ bool lowercases_text(const model::Tokenizer& tokenizer);
 Result<TaskConfig> task_of_head(const model::ModelBundle& bundle, const model::ClassifierHead& head,
                                 const OnNotice& note);
 
-inline Error heads_are_not_trained() {
-  return {Errc::unsupported, "an encoder cannot be trained; train a decoder instead"};
-}
+/// Returns the error for an encoder that cannot answer a task.
+Error encoder_without_head(const std::string& name);
 
 }  // namespace hippocrypt::task

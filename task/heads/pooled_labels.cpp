@@ -1,7 +1,9 @@
 // Finds a document's labels with a head that classifies each of its windows.
 
 #include "task/heads/head_probabilities.hpp"
+#include "task/heads/head_sequences.hpp"
 #include "task/heads/head_tasks.hpp"
+#include "task/heads/trained_head.hpp"
 #include "task/labels/label_task.hpp"
 
 namespace hippocrypt::task {
@@ -40,12 +42,14 @@ class WindowClassifier final : public Predictor {
 };
 
 class PooledLabels final : public LabelTask {
-  Result<Sequences> sequences(const notes::Note&, const SequenceBuilder&) const override {
-    return heads_are_not_trained();
+  Result<Sequences> sequences(const notes::Note& note,
+                              const SequenceBuilder& builder) const override {
+    return labelled_sequences(note, builder);
   }
 
   Result<std::unique_ptr<Predictor>> predictor(TaskModel& model,
                                                const Request& request) const override {
+    if (model.trained_head() != nullptr) return make_head_predictor(model, request);
     // A window as long as the context must still leave room for the special tokens.
     Request fitted = request;
     fitted.task.window = std::min(request.task.window, model.task().window);

@@ -1,11 +1,13 @@
-// Finds facts with a head that tags tokens. A word has the likeliest tag of its first token, since
-// that is the one which such heads are trained on.
+// Finds facts with a head that tags words. Under a head that was trained elsewhere, a word has the
+// likeliest tag of its first token, since that is the one which such heads are trained on.
 
 #include "base/text.hpp"
 #include "task/facts/fact_task.hpp"
 #include "task/heads/head_probabilities.hpp"
+#include "task/heads/head_sequences.hpp"
 #include "task/heads/head_tasks.hpp"
 #include "task/heads/tags.hpp"
+#include "task/heads/trained_head.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -61,14 +63,17 @@ class WordTagger final : public Predictor {
 };
 
 class TaggedFacts final : public FactTask {
-  Result<Sequences> sequences(const notes::Note&, const SequenceBuilder&) const override {
-    return heads_are_not_trained();
+  Result<Sequences> sequences(const notes::Note& note,
+                              const SequenceBuilder& builder) const override {
+    return tagged_sequences(note, builder);
   }
 
   Result<std::unique_ptr<Predictor>> predictor(TaskModel& model,
                                                const Request& request) const override {
-    if (!request.is_free) return std::unique_ptr<Predictor>{new WordTagger{model, request}};
-    return Error{Errc::invalid_config, "an encoder only marks spans of a note; leave out --free"};
+    if (request.is_free)
+      return Error{Errc::invalid_config, "an encoder only marks spans of a note; leave out --free"};
+    if (model.trained_head() != nullptr) return make_head_predictor(model, request);
+    return std::unique_ptr<Predictor>{new WordTagger{model, request}};
   }
 
   Result<std::size_t> longest_window(const TaskModel& model, const TaskConfig&) const override {

@@ -77,6 +77,12 @@ void join_tagged_window(std::vector<TaggedWord>& words, std::span<const TaggedWo
   words.insert(words.end(), rest.begin(), rest.end());
 }
 
+FoundFact mention_at(std::string_view document, const std::string& kind, notes::TextPlace place,
+                     double confidence) {
+  place.end = behind_accents(document, place.end);
+  return {{kind, model::with_single_spaces(text_at(document, place))}, place, confidence};
+}
+
 std::vector<FoundFact> tagged_mentions(std::string_view document,
                                        std::span<const TaggedWord> words) {
   std::vector<FoundFact> mentions;
@@ -85,11 +91,8 @@ std::vector<FoundFact> tagged_mentions(std::string_view document,
     while (end < words.size() && continues_mention(words, end)) sum += words[end++].probability;
     const std::string& kind = words[begin].tag->kind;
     if (kind.empty()) continue;
-    const notes::TextPlace place{words[begin].place.begin,
-                                 behind_accents(document, words[end - 1].place.end)};
-    mentions.push_back({{kind, model::with_single_spaces(text_at(document, place))},
-                        place,
-                        sum / static_cast<double>(end - begin)});
+    const notes::TextPlace place{words[begin].place.begin, words[end - 1].place.end};
+    mentions.push_back(mention_at(document, kind, place, sum / static_cast<double>(end - begin)));
   }
   return mentions;
 }

@@ -15,8 +15,8 @@ Result<std::size_t> longest_encoder_window(const model::ModelConfig& config,
 
 Status pack_windows(const model::Tokenizer& tokenizer, const Request& request, std::size_t batches,
                     std::span<const Document> documents, const WindowBatchSink& sink,
-                    ProgressListener& progress, const std::atomic<bool>& stop) {
-  const TokenIds &prefix = tokenizer.parts().prefix, &suffix = tokenizer.parts().suffix;
+                    ProgressListener& progress, const std::atomic<bool>& stop, bool overlaps) {
+  const TokenIds& prefix = tokenizer.parts().prefix;
   WindowBatch packed;
   std::uint64_t finished = 0;  // since the last report of progress
   const auto flush = [&]() -> Status {
@@ -27,12 +27,11 @@ Status pack_windows(const model::Tokenizer& tokenizer, const Request& request, s
     return {};
   };
   for (std::size_t d = 0; d < documents.size(); ++d, ++finished) {
-    HIPPOCRYPT_TRY(auto own, cut_word_windows(tokenizer, documents[d].text, request.task.window));
+    HIPPOCRYPT_TRY(auto own,
+                   cut_word_windows(tokenizer, documents[d].text, request.task.window, overlaps));
     const auto cut = std::make_shared<const WordWindows>(std::move(own));
     for (std::size_t w = 0; w < cut->windows.size(); ++w) {
-      TokenIds tokens = prefix;
-      std::ranges::copy(cut->tokens_of(w), std::back_inserter(tokens));
-      std::ranges::copy(suffix, std::back_inserter(tokens));
+      const TokenIds tokens = cut->framed_tokens(tokenizer, w);
       if (packed.windows.size() == batches * request.batch ||
           packed.batch.tokens.size() + tokens.size() > batches * most_packed_tokens) {
         HIPPOCRYPT_TRY_VOID(flush());

@@ -46,6 +46,7 @@ using WindowBatchSink = std::function<Status(const WindowBatch&)>;
 /// A blank document has no window. Errors: cancelled; those of the tokenizer and of `sink`.
 Status pack_windows(const model::Tokenizer& tokenizer, const Request& request, std::size_t batches,
                     std::span<const Document> documents, const WindowBatchSink& sink,
-                    ProgressListener& progress, const std::atomic<bool>& stop);
+                    ProgressListener& progress, const std::atomic<bool>& stop,
+                    bool overlaps = true);
 
 }  // namespace hippocrypt::task

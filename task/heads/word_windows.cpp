@@ -56,9 +56,33 @@ std::vector<Word> words_in(std::string_view document, std::span<const model::Loc
 
 }  // namespace
 
+TokenIds WordWindows::framed_tokens(const model::Tokenizer& tokenizer, std::size_t window) const {
+  const TokenIds &prefix = tokenizer.parts().prefix, &suffix = tokenizer.parts().suffix;
+  const auto own = tokens_of(window);
+  TokenIds framed;
+  framed.reserve(prefix.size() + own.size() + suffix.size());
+  for (const auto part : {std::span{prefix}, own, std::span{suffix}})
+    framed.insert(framed.end(), part.begin(), part.end());
+  return framed;
+}
+
+std::span<const Word> WordWindows::own_words_of(std::size_t window) const {
+  auto [begin, end] = windows[window];
+  if (window > 0) begin = std::max(begin, (begin + windows[window - 1].second) / 2);
+  if (window + 1 < windows.size()) end = std::min(end, (end + windows[window + 1].first) / 2);
+  return std::span{words}.subspan(begin, end - begin);
+}
+
+std::vector<Word> WordWindows::visible_words() const {
+  std::vector<Word> visible = words;
+  std::erase_if(visible, [](const Word& word) { return word.is_blank(); });
+  return visible;
+}
+
 Result<WordWindows> cut_word_windows(const model::Tokenizer& tokenizer, std::string_view document,
-                                     std::size_t limit) {
+                                     std::size_t limit, bool overlaps) {
   HIPPOCRYPT_CHECK(limit > 0);
+  const std::size_t shared = overlaps ? limit / 4 : 0;
   HIPPOCRYPT_TRY(const auto located, tokenizer.locate(document));
   WordWindows cut;
   for (const model::LocatedToken& token : located) cut.tokens.push_back(token.id);
@@ -66,7 +90,7 @@ Result<WordWindows> cut_word_windows(const model::Tokenizer& tokenizer, std::str
   const std::vector<Word>& words = cut.words = words_in(document, located, is_unigram, limit);
   for (std::size_t begin = 0, end = 0; end < words.size();) {
     const auto takes_next = [&] { return words[end].token_end - words[begin].token <= limit; };
-    while (words[end].token - words[begin].token > limit / 4 || !takes_next()) ++begin;
+    while (words[end].token - words[begin].token > shared || !takes_next()) ++begin;
     bool has_new_text = false;
     for (; end < words.size() && takes_next(); ++end) has_new_text |= !words[end].is_blank();
     if (has_new_text) cut.windows.emplace_back(begin, end);

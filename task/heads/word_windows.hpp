@@ -27,11 +27,17 @@ struct WordWindows {
     const auto own = words_of(window);
     return std::span{tokens}.subspan(own.front().token, own.back().token_end - own.front().token);
   }
+  /// Returns tokens_of() between the tokenizer's prefix and suffix.
+  TokenIds framed_tokens(const model::Tokenizer& tokenizer, std::size_t window) const;
+  /// Returns words_of() up to the middle of those that the window shares with each neighbour.
+  std::span<const Word> own_words_of(std::size_t window) const;
+  /// Returns the words that are not blank.
+  std::vector<Word> visible_words() const;
 };
 
 /// Returns windows of whole words with at most `limit` tokens. Neighbours share up to a quarter of
-/// that. A word of more tokens counts as several. Errors: the tokenizer's.
+/// that, if they overlap. A word of more tokens counts as several. Errors: the tokenizer's.
 Result<WordWindows> cut_word_windows(const model::Tokenizer& tokenizer, std::string_view document,
-                                     std::size_t limit);
+                                     std::size_t limit, bool overlaps = true);
 
 }  // namespace hippocrypt::task

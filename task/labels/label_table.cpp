@@ -111,12 +111,14 @@ struct LabelRows : TableInput {
     std::vector<TableRow> rows;
     auto result = results.begin();
     for (const std::vector<std::size_t>& own : patients) {
-      std::vector<WindowLabels> windows;
+      std::vector<WindowLabels> notes;
       for (std::size_t i = 0; i < own.size(); ++i, ++result) {
-        windows.insert(windows.end(), result->by_window.begin(), result->by_window.end());
+        WindowLabels whole{{}, 0, result->probabilities};
+        for (const WindowLabels& window : result->by_window) whole.tokens += window.tokens;
+        if (whole.tokens > 0) notes.push_back(std::move(whole));
+        counts["windows"] += result->by_window.size();
       }
-      counts["windows"] += windows.size();
-      rows.push_back(row(own.front(), {}, combine(windows, task.multi_label), counts));
+      rows.push_back(row(own.front(), {}, combine(notes, task.multi_label), counts));
     }
     return rows;
   }

@@ -3,6 +3,21 @@
 #include "notes/bootstrap.hpp"
 
 namespace hippocrypt::task {
+namespace {
+
+/// Returns the measure of the predictions when they are paired with arbitrary documents.
+double measure_by_chance(const Task& task, const ScoredModel& answered) {
+  constexpr std::size_t most_pairs = 10'000;
+  const std::size_t size = answered.documents.size();
+  std::vector<double> counts(task.type().counts(answered.request.task).size());
+  for (std::size_t pair = 0; pair < std::min(size * size, most_pairs); ++pair) {
+    task.count(answered.request, answered.documents[pair % size],
+               answered.predictions[(pair + 1 + pair / size) % size], counts);
+  }
+  return task.measure(answered.request.task, counts);
+}
+
+}  // namespace
 
 Status answer(const Task& task, TaskModel& model, ScoredModel& question, ProgressListener& progress,
               const std::atomic<bool>& stop) {
@@ -44,10 +59,13 @@ TaskMeasure measure_of(const Task& task, const ScoredModel& answered) {
 Result<TaskMeasure> task_measure(TaskModel& model, const TaskConfig& config,
                                  std::span<const notes::Note> notes, ProgressListener& progress,
                                  const std::atomic<bool>& stop) {
-  const Task& task = task_of(config);
+  HIPPOCRYPT_TRY(const Task* answering, task_for(model, config));
+  const Task& task = *answering;
   HIPPOCRYPT_TRY(ScoredModel question, task.question(model, config, notes, {config}));
   HIPPOCRYPT_TRY_VOID(answer(task, model, question, progress, stop));
-  return measure_of(task, question);
+  TaskMeasure measure = measure_of(task, question);
+  if (!config.labels.empty()) measure.chance = measure_by_chance(task, question);
+  return measure;
 }
 
 }  // namespace hippocrypt::task

@@ -19,6 +19,7 @@ inline TaskConfig measured_task(const TaskConfig& task) {
 /// Here the interval is the 95 % confidence interval over patients.
 struct TaskMeasure : Estimate {
   std::size_t notes = 0, patients = 0;  ///< that were scored
+  double chance = 0;  ///< what guessing the same labels would score; set by task_measure
 };
 
 /// Fills in the predictions for a question. Errors: those of Task::predictor and Predictor.

@@ -7,7 +7,8 @@
 #include "notes/note_spans.hpp"
 #include "notes/reading/gathering/splits.hpp"
 #include "privacy/deidentify/driver.hpp"
-#include "task/task.hpp"
+#include "task/config/head_outputs.hpp"
+#include "task/heads/head_tasks.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -27,6 +28,33 @@ Positions positions_by_unit(const std::vector<notes::Note>& notes, notes::Split 
   return single;
 }
 
+/// Moves the note's spans to where they are in its masked prompt. One that begins or ends inside an
+/// identifier takes its whole tag, such as [NAME].
+void move_spans(notes::Note& note, const privacy::NoteText& masked) {
+  const std::vector<privacy::Span>& identifiers = masked.finding.spans;
+  if (!note.annotations || identifiers.empty()) return;
+  std::vector<notes::TextPlace> tags;
+  const auto behind = [&](std::size_t count, std::size_t at) {
+    return count == 0 ? at : tags[count - 1].end + at - identifiers[count - 1].end;
+  };
+  for (const privacy::Span& identifier : identifiers) {
+    const std::size_t begin = behind(tags.size(), identifier.begin);
+    HIPPOCRYPT_CHECK(begin < masked.text.size() && masked.text[begin] == '[');
+    tags.push_back({begin, masked.text.find(']', begin) + 1});
+  }
+  const auto moved = [&](std::size_t at, std::size_t notes::TextPlace::*side) {
+    const auto next = std::ranges::upper_bound(identifiers, at, {}, &privacy::Span::end);
+    const auto count = static_cast<std::size_t>(next - identifiers.begin());
+    return next != identifiers.end() && next->begin < at ? tags[count].*side : behind(count, at);
+  };
+  notes::Annotations annotations = *note.annotations;
+  for (notes::Span& span : annotations.spans) {
+    span.begin = moved(span.begin, &notes::TextPlace::begin);
+    span.end = moved(span.end, &notes::TextPlace::end);
+  }
+  note.annotations = std::make_shared<const notes::Annotations>(std::move(annotations));
+}
+
 /// Shows `visit` the texts of the note that become tokens, together or each by itself.
 Status visit_note(notes::Note& note, bool are_apart, const privacy::TextVisitor& visit) {
   std::vector<std::string*> places{&note.prompt, &note.text};
@@ -38,6 +66,8 @@ Status visit_note(notes::Note& note, bool are_apart, const privacy::TextVisitor&
   for (std::size_t i = 0; i < texts.size(); i += size) {
     HIPPOCRYPT_TRY_VOID(visit(note.patient_id, std::span{texts}.subspan(i, size)));
   }
+  if (are_apart && !places.empty() && places.front() == &note.prompt)
+    move_spans(note, texts.front());
   for (std::size_t i = 0; i < texts.size(); ++i) *places[i] = std::move(texts[i].text);
   return {};
 }
@@ -46,7 +76,7 @@ Status visit_note(notes::Note& note, bool are_apart, const privacy::TextVisitor&
 /// all of its notes; says how many identifiers were replaced. Patient ids stay: they never become
 /// tokens. Errors: limit_exceeded.
 Result<std::size_t> mask_identifiers(std::vector<notes::Note>& notes, PrivacyUnit unit,
-                                     const task::TaskConfig& task) {
+                                     const task::TaskConfig& task, bool has_head = false) {
   // Such a task learns no completion, but a listed label or a quotation of the masked document.
   const bool are_apart = type_of(task).list.key != nullptr;
   std::size_t masked = 0;
@@ -61,7 +91,8 @@ Result<std::size_t> mask_identifiers(std::vector<notes::Note>& notes, PrivacyUni
       masked += static_cast<std::size_t>(counts.sum());
     }
   }
-  for (notes::Note& note : notes) notes::drop_spans(note);  // Their offsets may have moved.
+  // A head learns only the places of spans. A decoder would learn their unmasked values too.
+  if (!has_head || !are_apart) std::ranges::for_each(notes, notes::drop_spans);
   return masked;
 }
 
@@ -84,7 +115,9 @@ struct Fitting {
 /// Returns the note's sequences, and frees the note. Only a task's documents give more than one.
 Result<std::vector<TokenSequence>> consume(notes::Note& note, const task::SequenceBuilder& cut) {
   const notes::Note taken = std::move(note);
-  return task::task_of(cut.codec.task).sequences(taken, cut);
+  const task::TaskConfig& asked = cut.codec.task;
+  const bool has_head = cut.codec.is_encoder && takes_head(asked);
+  return (has_head ? head_task(asked) : task_of(asked)).sequences(taken, cut);
 }
 
 /// Returns a unit for each of the `groups` that has anything to learn. Notes are consumed in the
@@ -150,6 +183,9 @@ std::string describe(const DataReport& report, std::size_t training_units) {
   add(report.unannotated_notes, "notes without the task's annotations left out");
   add(report.outside_values, "kinds or labels outside the task's list left out");
   add(report.unplaced_facts, "facts that lie in no window left out");
+  for (const auto& [kind, count] : report.unquoted_facts)
+    add(count, "facts of the kind '" + kind + "' left out that are no quotations");
+  add(report.nested_facts, "mentions left out that overlap another of their kind");
   add(report.unfit_windows, "windows left out that do not fit max_note_tokens");
   add(report.outside_share, "patients left out by the hospital's share");
   add(report.patients_beyond, "patients left out, because privacy.patients is lower");
@@ -204,7 +240,8 @@ Result<HospitalData> make_hospital_data(notes::NoteFile file, const std::string&
   data.report.invalid_utf8_lines = file.report.invalid_utf8_lines;
   // After the fingerprint: the account is the patients', whether or not they are masked.
   if (codec.deidentify) {
-    HIPPOCRYPT_TRY(data.report.identifiers_masked, mask_identifiers(file.notes, unit, codec.task));
+    HIPPOCRYPT_TRY(data.report.identifiers_masked,
+                   mask_identifiers(file.notes, unit, codec.task, codec.is_encoder));
   }
   const task::SequenceBuilder cut{codec, training.loss == LossTokens::all,
                                   std::min<std::size_t>(training.max_note_tokens, max_context),
@@ -230,7 +267,8 @@ Result<std::vector<DataUnit>> heldout_units(notes::NoteFile file, TextCodec code
                                             std::size_t max_context) {
   DataReport report;
   if (codec.deidentify) {
-    HIPPOCRYPT_TRY(report.identifiers_masked, mask_identifiers(file.notes, unit, codec.task));
+    HIPPOCRYPT_TRY(report.identifiers_masked,
+                   mask_identifiers(file.notes, unit, codec.task, codec.is_encoder));
   }
   const task::SequenceBuilder cut{codec, training.loss == LossTokens::all,
                                   std::min<std::size_t>(training.max_note_tokens, max_context),

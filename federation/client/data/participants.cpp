@@ -77,6 +77,21 @@ void add_lot_warnings(std::vector<Notice>& warnings, const PrivacyConfig& privac
   }
 }
 
+void add_quotation_warning(std::vector<Notice>& warnings, const DataReport& report) {
+  std::size_t unquoted = 0;
+  std::string kinds;
+  for (const auto& [kind, count] : report.unquoted_facts) {
+    unquoted += count;
+    kinds += fmt::format("{}{}: {}", kinds.empty() ? "" : ", ", kind, count);
+  }
+  if (20 * unquoted <= report.marked_facts) return;
+  warnings.push_back(Notice::warning(
+      "facts_left_out", fmt::format("{} facts are left out ({}), because they are no quotations "
+                                    "and an encoder only marks words of a note; copy values from "
+                                    "the notes, or train a decoder, which writes its answers",
+                                    unquoted, kinds)));
+}
+
 }  // namespace
 
 std::size_t keep_patients(notes::NoteFile& file, std::uint64_t most) {
@@ -185,6 +200,7 @@ std::vector<Notice> training_warnings(const FederationConfig& config, const Data
             "intended, add the kinds, or rename them with the notes' option `kinds`",
             report.outside_values)));
   }
+  add_quotation_warning(warnings, report);
   if (10 * report.unplaced_facts > report.windows) {
     warnings.push_back(Notice::warning(
         "facts_left_out",

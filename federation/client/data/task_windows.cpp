@@ -11,7 +11,8 @@ Setting windows_setting(const std::vector<DataUnit>& units) {
   std::vector<Hash256> windows;
   for (const DataUnit& unit : units) {
     for (const TokenSequence& window : unit.sequences) {
-      windows.push_back(sha256(raw_bytes(window.tokens)));
+      windows.push_back(
+          Sha256{}.add(raw_bytes(window.tokens)).add(raw_bytes(window.row_targets)).finish());
     }
   }
   std::sort(windows.begin(), windows.end());

@@ -1,5 +1,6 @@
 #include "federation/client/data/window_draw.hpp"
 
+#include <algorithm>
 #include <numeric>
 #include <utility>
 #include <vector>
@@ -16,15 +17,15 @@ DataUnit draw_windows(const DataUnit& unit, std::uint64_t seed, std::uint64_t st
   SeededSequence random{seed, "windows " + to_hex(own.add_u64(step).finish())};
   std::vector<std::size_t> order(unit.sequences.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
-  DataUnit drawn;
   std::size_t tokens = 0;
   for (std::size_t i = 0; i < order.size(); ++i) {
     std::swap(order[i], order[i + random.below(order.size() - i)]);
-    const TokenSequence& window = unit.sequences[order[i]];
-    tokens += window.size();
-    if (tokens > unit.step_tokens) break;
-    drawn.sequences.push_back(window);
+    tokens += unit.sequences[order[i]].size();
+    if (tokens > unit.step_tokens) order.resize(i);
   }
+  if (!unit.sequences.front().rows.empty()) std::ranges::sort(order);
+  DataUnit drawn;
+  for (const std::size_t at : order) drawn.sequences.push_back(unit.sequences[at]);
   HIPPOCRYPT_CHECK(!drawn.sequences.empty(), "a window is longer than its unit's share of a step");
   return drawn;
 }

@@ -1,0 +1,43 @@
+#include "task/heads/head_mentions.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "notes/reading/annotations/attribute_meanings.hpp"
+#include "task/heads/tag_paths.hpp"
+#include "task/heads/tags.hpp"
+
+namespace hippocrypt::task {
+
+std::vector<FoundFact> head_mentions(std::string_view document, std::span<const Word> words,
+                                     std::span<const std::string> kinds, ConstMatrixView logits) {
+  HIPPOCRYPT_CHECK(logits.rows() == words.size());
+  std::vector<FoundFact> candidates, mentions;
+  std::vector<TagProbabilities> tags(words.size());
+  for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
+    for (std::size_t w = 0; w < tags.size(); ++w) tags[w] = tag_probabilities(logits.row(w), kind);
+    for (const TaggedRun& run : likeliest_mentions(tags)) {
+      const notes::TextPlace place{words[run.begin].place.begin, words[run.end - 1].place.end};
+      candidates.push_back(mention_at(document, kinds[kind], place, run.probability));
+    }
+  }
+  // A finding cannot be both present and absent, so the more confident mention stays.
+  std::ranges::stable_sort(candidates, std::greater{}, &FoundFact::confidence);
+  std::map<std::string_view, std::map<std::size_t, std::size_t>> begins_by_end;
+  const auto place_of = [](const FoundFact& one) { return one.place.value_or(notes::TextPlace{}); };
+  for (const FoundFact& candidate : candidates) {
+    const notes::TextPlace place = place_of(candidate);
+    const std::string_view kind = candidate.fact.kind;
+    auto& taken = begins_by_end[kind.substr(notes::size_of_prefixes(kind))];
+    const auto next = taken.upper_bound(place.begin);
+    if (next != taken.end() && next->second < place.end) continue;
+    taken.emplace(place.end, place.begin);
+    mentions.push_back(candidate);
+  }
+  std::ranges::sort(mentions, {}, [&](const FoundFact& one) {
+    return std::pair{place_of(one).begin, std::string_view{one.fact.kind}};
+  });
+  return mentions;
+}
+
+}  // namespace hippocrypt::task

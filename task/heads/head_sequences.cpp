@@ -1,0 +1,153 @@
+#include "task/heads/head_sequences.hpp"
+
+#include <algorithm>
+#include <cstring>
+#include <set>
+
+#include "base/byte_reader.hpp"
+#include "base/text.hpp"
+#include "task/example.hpp"
+#include "task/heads/head_loss.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+using RowTargets = std::vector<std::uint8_t>;
+
+std::vector<notes::Span> spans_of_values(const std::vector<notes::Fact>& facts,
+                                         std::string_view document, SequenceReport& report) {
+  const notes::ValueFinder finder{document};
+  std::vector<notes::Span> spans;
+  std::set<std::pair<std::string_view, std::string_view>> seen;
+  for (const notes::Fact& fact : facts) {
+    if (!seen.emplace(fact.kind, fact.value).second) continue;
+    std::vector<notes::TextPlace> places = finder.places_of(fact.value);
+    // An abbreviation such as "AS" must not mark the word "as".
+    const auto differs = [&](notes::TextPlace at) { return text_at(document, at) != fact.value; };
+    if (std::ranges::none_of(fact.value, is_lower) && !std::ranges::all_of(places, differs))
+      std::erase_if(places, differs);
+    if (places.empty()) ++report.unquoted_facts[fact.kind];
+    for (const notes::TextPlace place : places)
+      spans.push_back({place.begin, place.end, fact.kind});
+  }
+  return spans;
+}
+
+/// Returns (words, kinds). A mention takes every word that it touches.
+RowTargets tags_of_words(const NoteFacts& known, std::string_view document,
+                         const std::vector<Word>& words, const SequenceBuilder& builder) {
+  const std::vector<std::string>& kinds = builder.codec.task.kinds;
+  SequenceReport& report = builder.report;
+  const bool has_offsets = !known.spans.empty();
+  auto spans = has_offsets ? known.spans : spans_of_values(known.facts, document, report);
+  // A mention in pieces also covers the words between them, so it gives way to all others.
+  std::ranges::stable_sort(spans, std::greater{}, [](const notes::Span& span) {
+    return std::pair{span.value.empty(), span.end - span.begin};
+  });
+  RowTargets tags(words.size() * kinds.size(), outside_tag);
+  for (const notes::Span& span : spans) {
+    const auto kind = static_cast<std::size_t>(std::ranges::find(kinds, span.kind) - kinds.begin());
+    auto word = std::ranges::partition_point(
+        words, [&span](const Word& one) { return one.place.end <= span.begin; });
+    std::vector<std::uint8_t*> own;
+    for (; word != words.end() && word->place.begin < span.end; ++word)
+      own.push_back(&tags.at(static_cast<std::size_t>(word - words.begin()) * kinds.size() + kind));
+    if (own.empty()) {
+      ++report.unquoted_facts[span.kind];
+    } else if (std::ranges::any_of(own, [](const auto* tag) { return *tag != outside_tag; })) {
+      report.nested_facts += has_offsets ? 1U : 0U;
+    } else {
+      for (std::uint8_t* tag : own) *tag = inside_tag;
+      *own.front() = begin_tag;
+      ++report.marked_facts;
+    }
+  }
+  return tags;
+}
+
+Result<WordWindows> cut_for_head(std::string_view document, const SequenceBuilder& builder,
+                                 bool has_tags) {
+  const model::Tokenizer& tokenizer = builder.codec.tokenizer;
+  const std::size_t frame = tokenizer.parts().prefix.size() + tokenizer.parts().suffix.size();
+  if (builder.max_tokens <= frame) {
+    ++builder.report.unfit_windows;
+    return WordWindows{};
+  }
+  const std::size_t room = builder.max_tokens - frame, window = builder.codec.task.window;
+  return cut_word_windows(tokenizer, document, window == 0 ? room : std::min(window, room),
+                          has_tags);
+}
+
+Sequences head_windows(const notes::Note& note, const WordWindows& cut,
+                       const SequenceBuilder& builder, bool has_tags) {
+  const Hash256 name = Sha256{}.add_field(note.patient_id).add_field(note.note_id).finish();
+  Sequences sequences;
+  for (std::size_t w = 0; w < cut.windows.size(); ++w) {
+    TokenSequence& window =
+        sequences.emplace_back(head_window(builder.codec.tokenizer, cut, w, has_tags));
+    window.identity = Sha256{}.add(name).add_u64(w).add(raw_bytes(window.tokens)).finish();
+    std::memcpy(&window.document, name.data(), sizeof window.document);
+    builder.report.tokens += window.size();
+  }
+  // A window may have left all its visible words to its neighbours.
+  std::erase_if(sequences, [](const TokenSequence& window) { return window.rows.empty(); });
+  ++builder.report.notes;
+  builder.report.windows += sequences.size();
+  builder.report.empty_notes += sequences.empty() ? 1U : 0U;
+  return sequences;
+}
+
+}  // namespace
+
+TokenSequence head_window(const model::Tokenizer& tokenizer, const WordWindows& cut,
+                          std::size_t window, bool has_tags) {
+  TokenSequence sequence{cut.framed_tokens(tokenizer, window), {}};
+  sequence.learned.resize(sequence.size());
+  const auto add_row = [&sequence](std::size_t begin, std::size_t count) {
+    sequence.rows.push_back({static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(count)});
+  };
+  if (!has_tags) {
+    add_row(0, sequence.size());
+    return sequence;
+  }
+  const std::size_t first = cut.words_of(window).front().token;
+  for (const Word& word : cut.own_words_of(window)) {
+    if (word.is_blank()) continue;
+    add_row(tokenizer.parts().prefix.size() + word.token - first, word.token_end - word.token);
+  }
+  return sequence;
+}
+
+Result<Sequences> tagged_sequences(const notes::Note& note, const SequenceBuilder& builder) {
+  const TaskConfig& config = builder.codec.task;
+  const std::optional<NoteFacts> known = facts_of(note, config);
+  if (!known || config.kinds.empty()) return builder.unannotated();
+  builder.report.outside_values += known->outside;
+  const std::string_view document = document_of(note, config);
+  HIPPOCRYPT_TRY(const WordWindows cut, cut_for_head(document, builder, true));
+  const RowTargets tags = tags_of_words(*known, document, cut.visible_words(), builder);
+  Sequences sequences = head_windows(note, cut, builder, true);
+  std::span rest{tags};
+  for (TokenSequence& window : sequences) {
+    const auto own = rest.first(window.rows.size() * config.kinds.size());
+    window.row_targets.assign(own.begin(), own.end());
+    rest = rest.subspan(own.size());
+  }
+  HIPPOCRYPT_CHECK(rest.empty(), "a word in no window");
+  return sequences;
+}
+
+Result<Sequences> labelled_sequences(const notes::Note& note, const SequenceBuilder& builder) {
+  const TaskConfig& config = builder.codec.task;
+  const NoteLabels labels = labels_of(note, config);
+  builder.report.outside_values += labels.outside;
+  if (!labels.is_usable(config)) return builder.unannotated();
+  HIPPOCRYPT_TRY(const WordWindows cut, cut_for_head(document_of(note, config), builder, false));
+  RowTargets targets(config.labels.size());
+  for (const std::size_t label : labels.known) targets[label] = 1;
+  Sequences sequences = head_windows(note, cut, builder, false);
+  for (TokenSequence& window : sequences) window.row_targets = targets;
+  return sequences;
+}
+
+}  // namespace hippocrypt::task

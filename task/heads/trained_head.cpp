@@ -1,0 +1,159 @@
+#include "task/heads/trained_head.hpp"
+
+#include <cmath>
+
+#include "base/byte_reader.hpp"
+#include "base/text.hpp"
+#include "task/heads/head_loss.hpp"
+#include "task/heads/head_mentions.hpp"
+#include "task/heads/head_rows.hpp"
+#include "task/heads/head_sequences.hpp"
+#include "task/heads/row_memo.hpp"
+#include "task/heads/window_batch.hpp"
+
+namespace hippocrypt::task {
+namespace {
+
+/// Returns false for an untrained head, which has only biases.
+bool reads_states(const Matrix& head) {
+  for (std::size_t output = 0; output < head.rows(); ++output) {
+    const auto weights = head.row(output).first(head.cols() - 1);
+    if (std::ranges::any_of(weights, [](float weight) { return weight != 0; })) return true;
+  }
+  return false;
+}
+
+Result<HeadRows> rows_under_head(TaskModel& model, std::span<const TokenSequence> sequences) {
+  model::Batch batch;
+  for (const TokenSequence& one : sequences) model::append_sequence(batch, one.tokens, 0.0F);
+  const HeadLayout layout = head_layout(model.task());
+  if (!reads_states(*model.trained_head()))
+    return pool_rows(layout, sequences, Matrix{model.config()->hidden, batch.tokens.size()});
+  HIPPOCRYPT_TRY(const Matrix states, model.hidden_states(batch));
+  return pool_rows(layout, sequences, states);
+}
+
+Result<Matrix> finite_logits(const Matrix& head, const Matrix& features) {
+  Matrix logits = head_logits(head, features);
+  if (std::ranges::all_of(logits.values(), [](float logit) { return std::isfinite(logit); }))
+    return logits;
+  return Error{Errc::not_finite,
+               "the head's outputs are NaN or infinite; train again with a lower learning rate"};
+}
+
+class HeadPredictor final : public Predictor {
+ public:
+  HeadPredictor(TaskModel& model, Request request)
+      : model_{model}, request_{std::move(request)}, layout_{head_layout(model.task())} {}
+
+  Result<Predictions> predict(std::span<const Document> documents, ProgressListener& progress,
+                              const std::atomic<bool>& stop) override {
+    HIPPOCRYPT_TRY(const auto longest, longest_encoder_window(model_.config(), tokenizer()));
+    std::uint32_t& limit = request_.task.window;
+    if (limit == 0 || limit > longest) limit = static_cast<std::uint32_t>(longest);
+    Predictions results;
+    for (const Document& document : documents) results.push_back(without_words(document));
+    std::vector<float> open;  // the logits of the document that is under way
+    const auto read = [&](const WindowBatch& packed) -> Status {
+      const Sequences sequences = sequences_of(packed);
+      HIPPOCRYPT_TRY(const Matrix logits, logits_of(sequences));
+      std::span rest = logits.values();
+      for (std::size_t i = 0; i < sequences.size(); ++i) {
+        const auto own = rest.first(sequences[i].rows.size() * logits.cols());
+        open.insert(open.end(), own.begin(), own.end());
+        rest = rest.subspan(own.size());
+        const PackedWindow& window = packed.windows[i];
+        if (!window.is_last()) continue;
+        const ConstMatrixView all{open.data(), open.size() / logits.cols(), logits.cols()};
+        results[window.document] = layout_.has_tags()
+                                       ? facts(documents[window.document].text, *window.cut, all)
+                                       : labels(*window.cut, all);
+        open.clear();
+      }
+      return {};
+    };
+    HIPPOCRYPT_TRY_VOID(pack_windows(tokenizer(), request_, model_.parallel_batches(), documents,
+                                     read, progress, stop, layout_.has_tags()));
+    return results;
+  }
+
+ private:
+  const model::Tokenizer& tokenizer() const { return model_.bundle().tokenizer; }
+
+  Prediction without_words(const Document& document) const {
+    // A text of invisible characters has no token, but it does not count as unread.
+    if (layout_.has_tags()) return {.windows = after_spaces(document.text).empty() ? 0U : 1U};
+    if (!document.needs_answer) return {};
+    return {.probabilities = label_probabilities(layout_, initial_head_biases(model_.task()))};
+  }
+
+  Sequences sequences_of(const WindowBatch& packed) const {
+    Sequences sequences;
+    for (const PackedWindow& window : packed.windows) {
+      sequences.push_back(head_window(tokenizer(), *window.cut, window.index, layout_.has_tags()));
+      sequences.back().document = sequences.size();  // Each window gets labels of its own.
+    }
+    return sequences;
+  }
+
+  Result<Matrix> logits_of(const Sequences& sequences) {
+    const Matrix& head = *model_.trained_head();
+    RowMemo* memo = reads_states(head) ? request_.memo : nullptr;
+    Sha256 hash;
+    for (const TokenSequence& one : sequences) {
+      hash.add_u64(one.size()).add(raw_bytes(one.tokens)).add_u64(one.rows.size());
+      for (const TokenRange row : one.rows) hash.add_u64(row.begin).add_u64(row.count);
+    }
+    const Hash256 key = hash.finish();
+    if (const Matrix* kept = memo != nullptr ? memo->find(key) : nullptr)
+      return finite_logits(head, *kept);
+    HIPPOCRYPT_TRY(const HeadRows rows, rows_under_head(model_, sequences));
+    if (memo != nullptr) memo->keep(key, rows.features);
+    return finite_logits(head, rows.features);
+  }
+
+  Prediction facts(std::string_view text, const WordWindows& cut, ConstMatrixView logits) const {
+    auto found = head_mentions(text, cut.visible_words(), model_.task().kinds, logits);
+    std::erase_if(found, [this](const FoundFact& one) {
+      return std::ranges::count(request_.task.kinds, one.fact.kind) == 0;
+    });
+    return {.facts = std::move(found), .windows = cut.windows.size()};
+  }
+
+  /// The head is linear, so the mean of the windows' logits is the logits of the document's row.
+  Prediction labels(const WordWindows& cut, ConstMatrixView logits) const {
+    Prediction result{.windows = cut.windows.size()};
+    std::vector<float> mean(logits.cols());
+    float tokens = 0;
+    for (std::size_t w = 0; w < result.windows; ++w) {
+      const auto words = cut.words_of(w);
+      result.by_window.push_back({{words.front().place.begin, words.back().place.end},
+                                  cut.tokens_of(w).size(),
+                                  label_probabilities(layout_, logits.row(w))});
+      const auto own = static_cast<float>(cut.framed_tokens(tokenizer(), w).size());
+      tokens += own;
+      for (std::size_t i = 0; i < mean.size(); ++i)
+        mean[i] = std::lerp(mean[i], logits(w, i), own / tokens);
+    }
+    result.probabilities = label_probabilities(layout_, mean);
+    return result;
+  }
+
+  TaskModel& model_;
+  Request request_;
+  HeadLayout layout_;
+};
+
+}  // namespace
+
+std::unique_ptr<Predictor> make_head_predictor(TaskModel& model, const Request& request) {
+  return std::make_unique<HeadPredictor>(model, request);
+}
+
+Result<double> summed_head_loss(TaskModel& model, std::span<const TokenSequence> sequences) {
+  HIPPOCRYPT_TRY(const HeadRows rows, rows_under_head(model, sequences));
+  HIPPOCRYPT_TRY(Matrix logits, finite_logits(*model.trained_head(), rows.features));
+  return head_loss(head_layout(model.task()), rows.targets, logits.view());
+}
+
+}  // namespace hippocrypt::task
