@@ -21,6 +21,7 @@ struct ExportedAdapter {
   std::size_t rank = 0;
   double alpha = 0;
   std::size_t tensors = 0;
+  std::size_t head_layer = 0;  ///< 0 for a decoder
 };
 
 /// `dtype` is that of the GGUF file. Errors: invalid_config (no target), those of with_base_model,
@@ -31,6 +32,7 @@ Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportT
 struct MergedModel {
   std::size_t rank = 0, blocks = 0, matrices_per_block = 0;
   std::vector<std::string> text_files;
+  std::size_t head_layer = 0;  ///< 0 for a decoder
 };
 
 /// Errors: those of with_base_model, open_model, open_adapter, fold_adapter, statement_of_adapter

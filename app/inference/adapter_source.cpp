@@ -148,7 +148,6 @@ Result<task::TaskConfig> recorded_task(const ModelOptions& options) {
 }
 
 Result<model::AdapterFolder> open_adapter(const ModelOptions& options) {
-  HIPPOCRYPT_TRY_VOID(model::expect_decoder(options.model, "take an adapter"));
   HIPPOCRYPT_TRY(const KnownRecord record, record_of_adapter(options.adapter));
   const std::string difference =
       record ? model::sample_difference(record->base_sample, model::sample_model(options.model))

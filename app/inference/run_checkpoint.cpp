@@ -15,6 +15,7 @@
 #include "base/text.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/adapter/adapter_record.hpp"
+#include "federation/adapter/start_adapter.hpp"
 #include "federation/aggregator/run_store.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
@@ -23,6 +24,7 @@
 #include "federation/common/run_settings.hpp"
 #include "federation/journal/journal_file.hpp"
 #include "model/files/adapter_lora.hpp"
+#include "task/config/head_outputs.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -78,7 +80,33 @@ std::optional<federation::FederationConfig> initial_adapter_config(
   config.run.seed = *seed;
   adapter.rank = *rank;
   adapter.alpha = *alpha;
+  config.head.layer = parse_number<std::uint32_t>(stored["head.layer"]).value_or(0);
+  config.head.rounds = parse_number<std::uint32_t>(stored["head.rounds"]).value_or(0);
+  config.run.rounds = parse_number<std::uint32_t>(stored["run.rounds"]).value_or(0);
   return config;
+}
+
+Result<model::LoraAdapter> first_adapter_of(const std::filesystem::path& run,
+                                            const std::map<std::string, std::string>& stored,
+                                            federation::FederationConfig settings,
+                                            const model::ModelConfig& shape) {
+  if (settings.has_head() != shape->is_encoder()) {
+    return Error{Errc::mismatch,
+                 fmt::format("the checkpoint was trained on {}; give that model with --model",
+                             settings.has_head() ? "an encoder" : "a decoder")};
+  }
+  if (stored.contains(federation::start_weights_key))
+    return model::load_lora_adapter(run / federation::start_folder, shape);
+  if (stored.contains("model.matrix_scales"))
+    return model::load_lora_adapter(run / federation::scaled_start_folder, shape);
+  if (settings.has_head()) {
+    HIPPOCRYPT_TRY(const auto record, federation::read_adapter_record(run));
+    if (!record || !task::takes_head(record->task))
+      return Error{Errc::malformed,
+                   run.string() + " records no task for its head; use the run's adapter"};
+    settings.task = record->task;
+  }
+  return federation::make_initial_adapter(settings, shape);
 }
 
 /// Adds what only the run's configuration tells, if that is still to be had.
@@ -139,10 +167,8 @@ Result<model::AdapterFolder> read_run_checkpoint(const std::filesystem::path& fi
         Errc::malformed,
         file.string() + ": its settings do not describe an adapter; use the run's adapter"};
   }
-  const auto start = run_of_checkpoint(file) / federation::start_folder;
-  HIPPOCRYPT_TRY(auto adapter, stored.contains(federation::start_weights_key)
-                                   ? model::load_lora_adapter(start, config)
-                                   : federation::make_initial_adapter(*settings, config));
+  HIPPOCRYPT_TRY(auto adapter,
+                 first_adapter_of(run_of_checkpoint(file), stored, *settings, config));
   const auto trainable = federation::trainable_of(settings->adapter.mode);
   const auto values =
       federation::adapter_part(settings->aggregation.strategy, std::move(state.values));

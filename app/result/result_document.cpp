@@ -27,9 +27,13 @@ Passage model_section(const SharedResult& result) {
   const auto listed = [](const std::set<std::string>& names) {
     return names.empty() ? "none on record" : fmt::format("{}", fmt::join(names, ", "));
   };
+  const std::size_t layer = result.head.shape.layer;
   return {.heading = "Model",
           .items = {"Task: " + type_of(record.task).description(record.task),
-                    "LoRA adapter for: " + base, "Hospitals in training: " + listed(trained),
+                    (layer > 0 ? fmt::format("Adapter with a head on layer {} of: ", layer)
+                               : "LoRA adapter for: ") +
+                        base,
+                    "Hospitals in training: " + listed(trained),
                     "Hospitals in evaluation: " + listed(evaluated)}};
 }
 
@@ -84,7 +88,7 @@ Passage label_counts_section(const task::TaskConfig& task, const task::NoisyCoun
 std::vector<Passage> result_sections(const SharedResult& result) {
   const task::TaskConfig& task = result.record.task;
   std::vector<Passage> sections{model_section(result)};
-  std::ranges::move(usage_passages(task), std::back_inserter(sections));
+  std::ranges::move(usage_passages(task, result.head), std::back_inserter(sections));
   if (result.evaluation) {
     const federation::EvaluationResult& evaluation = *result.evaluation;
     sections.push_back(measures_section(evaluation));

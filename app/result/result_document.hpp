@@ -8,6 +8,7 @@
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/evaluation/evaluation_result.hpp"
+#include "model/files/head_adapter.hpp"
 
 namespace hippocrypt::app {
 
@@ -18,6 +19,7 @@ struct SharedResult {
   privacy::ModelHistory history;
   privacy::Statement statement;
   std::optional<federation::EvaluationResult> evaluation;
+  model::HeadDescription head = {};
 };
 
 std::vector<Passage> result_sections(const SharedResult& result);

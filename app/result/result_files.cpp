@@ -21,8 +21,13 @@ Result<SharedResult> read_shared_result(const std::filesystem::path& run_folder)
   HIPPOCRYPT_TRY(const auto run, federation::load_run_record(run_folder));
   HIPPOCRYPT_TRY(const auto record, federation::read_adapter_record(adapter));
   HIPPOCRYPT_TRY(const auto history, federation::read_statement(adapter));
-  return SharedResult{run.run, record.value_or(federation::AdapterRecord{}), history,
-                      state_model(history), std::move(evaluation)};
+  HIPPOCRYPT_TRY(auto head, model::read_head_description(adapter));
+  return SharedResult{run.run,
+                      record.value_or(federation::AdapterRecord{}),
+                      history,
+                      state_model(history),
+                      std::move(evaluation),
+                      std::move(head)};
 }
 
 std::string opening_sentence(const SharedResult& result) {
@@ -52,6 +57,10 @@ std::string model_card(const SharedResult& result) {
   std::string text = "---\nlibrary_name: peft\n";
   if (model::is_hub_name(result.record.base_name))
     text += "base_model: " + nlohmann::json(result.record.base_name).dump() + '\n';
+  if (const model::HeadShape& head = result.head.shape; head.layer > 0) {
+    text += fmt::format("pipeline_tag: {}-classification\n",
+                        head.kind == model::HeadShape::Kind::tags ? "token" : "text");
+  }
   text += fmt::format("tags: [lora, federated-learning, hippocrypt]\n---\n\n# {}\n\n{}\n\n{}\n",
                       markdown_text(result.run), markdown_text(opening_sentence(result)),
                       sharing_sentence(result.statement));

@@ -44,9 +44,47 @@ Passage fact_answers(const task::TaskConfig& config) {
           .code = has_lines ? kind + ": VALUE" : '{' + string_literal(kind) + R"(:["VALUE"]})"};
 }
 
+Passage peft_lines(const model::HeadDescription& head) {
+  std::string options;
+  for (const auto& [key, value] : head.model_options)
+    options += fmt::format("    {}={},\n", key, value == "true" ? "True" : value);
+  std::vector<std::string> labels = head.shape.outputs;
+  for (std::string& label : labels) label = string_literal(label);
+  return {
+      .heading = "With PEFT",
+      .paragraphs = {"Keep all of these arguments, and use the base model's tokenizer."},
+      .code = fmt::format("from peft import PeftModel\n"
+                          "from transformers import AutoModelFor{0}Classification\n\n"
+                          "labels = [{1}]\n"
+                          "base = AutoModelFor{0}Classification.from_pretrained(\n"
+                          "    BASE,\n"
+                          "    id2label=dict(enumerate(labels)),\n"
+                          "    ignore_mismatched_sizes=True,\n"
+                          "    dtype=\"float32\",\n{2})\n"
+                          "model = PeftModel.from_pretrained(base, ADAPTER)",
+                          head.shape.kind == model::HeadShape::Kind::tags ? "Token" : "Sequence",
+                          fmt::join(labels, ", "), options)};
+}
+
+Passage pipeline_lines(const task::TaskConfig& task, const model::HeadShape& head) {
+  const std::string difference =
+      head.kind == model::HeadShape::Kind::tags
+          ? "A pipeline gives each word its likeliest tag. Hippocrypt averages the logits of a "
+            "word's tokens, and decodes each kind separately, so that mentions may overlap; its "
+            "mentions and confidences can therefore differ."
+          : "A pipeline reads a document in one piece. Hippocrypt averages the logits of a long "
+            "document's windows, weighted by their tokens.";
+  return {.heading = "With a pipeline of transformers",
+          .paragraphs = {fmt::format("This command writes a model for pipelines. The head was "
+                                     "trained on windows of at most {} tokens. {}",
+                                     task.window, difference)},
+          .code = "hippocrypt merge --model BASE --adapter ADAPTER -o merged"};
+}
+
 }  // namespace
 
-std::vector<Passage> usage_passages(const task::TaskConfig& task) {
+std::vector<Passage> usage_passages(const task::TaskConfig& task,
+                                    const model::HeadDescription& head) {
   const task::TaskType& type = type_of(task);
   std::vector<Passage> passages{
       {.heading = "How to use it",
@@ -56,6 +94,8 @@ std::vector<Passage> usage_passages(const task::TaskConfig& task) {
                            type.has_answers ? type.command : "generate",
                            type.has_answers ? "notes.csv" : "--prompt 'The patient'")}};
   if (!type.has_answers) return passages;
+  if (head.shape.layer > 0)
+    return {passages.front(), peft_lines(head), pipeline_lines(task, head.shape)};
   const std::string form{template_of(task)};
   passages.push_back(
       {.heading = "Prompt",

@@ -21,15 +21,18 @@ struct ExportFlags {
 Status export_and_print(const ExportFlags& flags) {
   HIPPOCRYPT_TRY(const auto dtype, parse_dtype(flags.dtype));
   HIPPOCRYPT_TRY(const auto exported, export_adapter(flags.source, flags.to, dtype));
-  const auto& [paths, architecture, rank, alpha, tensors] = exported;
+  const auto& [paths, architecture, rank, alpha, tensors, head_layer] = exported;
+  std::string content =
+      head_layer > 0 ? fmt::format("head on layer {}", head_layer) : "adapter for " + architecture;
+  if (tensors > 0)
+    content += fmt::format(", rank {}, alpha {:g}, {} tensors", rank, alpha, tensors);
   print_either(flags.json,
                {{"paths", paths},
                 {"architecture", architecture},
                 {"rank", rank},
                 {"alpha", alpha},
                 {"tensors", tensors}},
-               fmt::format("{}: adapter for {}, rank {}, alpha {:g}, {} tensors\n",
-                           fmt::join(paths, ", "), architecture, rank, alpha, tensors));
+               fmt::format("{}: {}\n", fmt::join(paths, ", "), content));
   return {};
 }
 

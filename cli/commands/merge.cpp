@@ -20,16 +20,20 @@ struct MergeFlags {
 Status merge(const MergeFlags& flags) {
   HIPPOCRYPT_TRY(const auto dtype, parse_dtype(flags.dtype));
   HIPPOCRYPT_TRY(const auto merged, merge_adapter(flags.source, flags.out, dtype));
-  const auto& [rank, blocks, matrices, text_files] = merged;
-  print_either(
-      flags.json,
-      {{"path", flags.out},
-       {"dtype", flags.dtype},
-       {"blocks", blocks},
-       {"matrices", blocks * matrices},
-       {"text_files", text_files}},
-      fmt::format("{}: rank {} added to {} matrices of {} layers, weights as {}; {}\n", flags.out,
-                  rank, matrices, blocks, flags.dtype, fmt::join(text_files, ", ")));
+  const auto& [rank, blocks, matrices, text_files, head_layer] = merged;
+  std::vector<std::string> changes;
+  if (head_layer > 0) changes.push_back(fmt::format("head on layer {}", head_layer));
+  if (head_layer == 0 || matrices > 0)
+    changes.push_back(
+        fmt::format("rank {} added to {} matrices of {} layers", rank, matrices, blocks));
+  print_either(flags.json,
+               {{"path", flags.out},
+                {"dtype", flags.dtype},
+                {"blocks", blocks},
+                {"matrices", blocks * matrices},
+                {"text_files", text_files}},
+               fmt::format("{}: {}, weights as {}; {}\n", flags.out, fmt::join(changes, ", "),
+                           flags.dtype, fmt::join(text_files, ", ")));
   return {};
 }
 

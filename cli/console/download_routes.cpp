@@ -69,8 +69,8 @@ Status send_adapter(net::HttpCall& call, const Workplace& workplace) {
     files.push_back(adapter / name);
   }
   if (format == "peft") {
-    files.insert(files.end(),
-                 {adapter / "adapter_config.json", adapter / "adapter_model.safetensors"});
+    files.insert(files.end(), {adapter / "adapter_config.json",
+                               adapter / "adapter_model.safetensors", adapter / "head.json"});
   } else {
     files.push_back(made / "adapter.gguf");
     HIPPOCRYPT_TRY_VOID(output_of(

@@ -1,12 +1,14 @@
 #include "federation/adapter/adapter_factory.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "base/byte_reader.hpp"
 #include "base/gemm/gemm.hpp"
+#include "federation/adapter/matrix_scales.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "model/files/adapter_lora.hpp"
-#include "model/files/open_weights.hpp"
+#include "task/config/head_outputs.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -38,7 +40,58 @@ Status check_basis(const model::LoraConfig& lora, const model::ModelConfig& mode
   return {};
 }
 
+/// Finds the encoder's matrix that does the work of a decoder's. Several may share one.
+model::LoraTarget encoder_counterpart(const model::ModelConfig& encoder, model::LoraTarget target) {
+  using Indices = std::array<std::uint8_t, model::lora_target_count>;
+  constexpr Indices separate{0, 1, 2, 3, 4, 4, 5}, fused{0, 0, 0, 1, 2, 2, 3};
+  const Indices& indices = encoder->encoder == model::EncoderFamily::modernbert ? fused : separate;
+  return static_cast<model::LoraTarget>(indices.at(static_cast<std::size_t>(target)));
+}
+
+/// A run that trains only a head carries the LoRA of its start, if any, unchanged.
+Result<model::LoraLiteral> configured_lora(const FederationConfig& config,
+                                           const model::ModelConfig& model_config) {
+  const AdapterConfig& adapter = config.adapter;
+  if (!config.trains_lora()) {
+    if (adapter.start.empty()) return model::LoraLiteral{.targets = {}};
+    HIPPOCRYPT_TRY(const auto start, model::load_lora_adapter(adapter.start, model_config));
+    return start.config().literal();
+  }
+  const std::size_t layers = config.layers_used(model_config->blocks);
+  if (adapter.last_blocks() > layers) {
+    return Error{Errc::invalid_config,
+                 "adapter.blocks is \"" + adapter.blocks + "\", but the model has only " +
+                     std::to_string(layers) + " layers" +
+                     (config.has_head() ? " below its head" : "") + "; lower the number"};
+  }
+  HIPPOCRYPT_TRY(auto targets, adapter_targets(adapter, model_config));
+  return model::LoraLiteral{adapter.rank, adapter.alpha, std::move(targets),
+                            adapter.first_block(layers)};
+}
+
 }  // namespace
+
+model::HeadShape head_shape_of(const task::TaskConfig& task, std::size_t layer) {
+  using enum model::HeadShape::Kind;
+  const auto of_labels = task.multi_label ? several_labels : one_label;
+  return {layer, task::head_layout(task).has_tags() ? tags : of_labels,
+          task::head_output_names(task)};
+}
+
+Result<std::vector<model::LoraTarget>> adapter_targets(const AdapterConfig& config,
+                                                       const model::ModelConfig& model_config) {
+  std::vector<model::LoraTarget> targets;
+  for (const auto& name : config.targets) {
+    const auto of_decoder = model::lora_target_named({}, name);
+    auto target = model::lora_target_named(model_config->modules(), name);
+    if (model_config->is_encoder() && of_decoder)
+      target = encoder_counterpart(model_config, *of_decoder);
+    if (!target) return target.error();
+    if (!model_config->is_encoder() || std::ranges::count(targets, *target) == 0)
+      targets.push_back(*target);
+  }
+  return targets;
+}
 
 model::Trainable trainable_of(AdapterMode mode) {
   switch (mode) {
@@ -55,31 +108,28 @@ model::Trainable trainable_of(AdapterMode mode) {
 
 Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
                                                 const model::ModelConfig& model_config) {
-  if (model_config->is_encoder())
-    HIPPOCRYPT_TRY_VOID(model::expect_decoder(config.model.path.string(), "be trained"));
-  if (config.adapter.last_blocks() > model_config->blocks) {
-    return Error{Errc::invalid_config,
-                 "adapter.blocks is \"" + config.adapter.blocks + "\", but the model has only " +
-                     std::to_string(model_config->blocks) + " layers; lower the number"};
+  if (model_config->is_encoder() && !config.has_head()) {
+    return Error{Errc::unsupported,
+                 config.model.path.string() +
+                     " is an encoder, which learns only extraction and classification; set "
+                     "task.type to one of them, or choose a decoder"};
   }
-  model::LoraLiteral literal;
-  literal.first_block = config.adapter.first_block(model_config->blocks);
-  literal.targets.clear();
-  literal.rank = config.adapter.rank;
-  literal.alpha = config.adapter.alpha;
-  for (const auto& name : config.adapter.targets) {
-    HIPPOCRYPT_TRY(const auto target, model::lora_target_named(model_config->foreign, name));
-    literal.targets.push_back(target);
-  }
+  HIPPOCRYPT_TRY(model::LoraLiteral literal, configured_lora(config, model_config));
+  if (config.has_head()) literal.head = head_shape_of(config.task, config.head.layer);
   HIPPOCRYPT_TRY(const auto lora, model::LoraConfig::create(literal, model_config));
   if (config.adapter.mode == AdapterMode::fed_sb) {
     HIPPOCRYPT_TRY_VOID(check_basis(lora, model_config));
   }
   auto adapter =
       model::initial_adapter(model_config, lora, init_of(config.adapter.mode), config.run.seed);
+  if (config.has_head()) {
+    const std::vector<float> biases = task::initial_head_biases(config.task);
+    for (std::size_t k = 0; k < biases.size(); ++k) adapter.head().row(k).back() = biases[k];
+  }
   if (!config.adapter.start.empty()) {
     HIPPOCRYPT_TRY_VOID(begin_with_start(config.adapter, model_config, adapter));
   }
+  HIPPOCRYPT_TRY_VOID(scale_factors(config.model.matrix_scales, adapter));
   return adapter;
 }
 
@@ -93,6 +143,11 @@ std::vector<float> gather_values(const model::LoraAdapter& adapter, model::Train
 Result<std::vector<float>> values_of_file(const model::LoraAdapter& loaded,
                                           const model::LoraAdapter& start, AdapterMode mode,
                                           const model::ModelConfig& model_config) {
+  if (loaded.config().head() != start.config().head()) {
+    return Error{Errc::mismatch,
+                 "the adapter's head does not fit this run; use the same head.layer, and the same "
+                 "kinds or labels in the same order"};
+  }
   if (loaded.config().rank() != start.config().rank() ||
       loaded.first_block() != start.first_block() ||
       loaded.config().targets() != start.config().targets()) {
@@ -102,6 +157,7 @@ Result<std::vector<float>> values_of_file(const model::LoraAdapter& loaded,
     return gather_values(loaded, trainable_of(mode), model_config);
   }
   model::LoraAdapter cores = start;
+  cores.head() = loaded.head();
   for (std::size_t block = cores.first_block(); block < cores.blocks(); ++block) {
     for (std::size_t i = 0; i < cores.shapes().size(); ++i) {
       auto& factors = cores.at(block, i);
@@ -127,7 +183,7 @@ Result<std::vector<float>> continued_values(const std::filesystem::path& folder,
           Errc::mismatch,
           folder.string() +
               ": its frozen LoRA factor differs from this run's; both runs must have the same "
-              "run.seed and the same [adapter] section"};
+              "run.seed, the same model.matrix_scales and the same [adapter] section"};
     }
   }
   return values;
@@ -140,6 +196,7 @@ Hash256 adapter_fingerprint(AdapterMode mode, const model::LoraAdapter& adapter,
   hash.add_field("hippocrypt adapter v1")
       .add_u64(static_cast<std::uint64_t>(mode))
       .add_field(raw_bytes(values));
+  if (adapter.config().has_head()) hash.add(adapter.config().fingerprint());
   if (mode != AdapterMode::fed_sb) return hash.finish();
   for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
     for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {

@@ -13,6 +13,14 @@ namespace hippocrypt::federation {
 /// What travels and is kept; RoLoRA trains one half of it in a round.
 model::Trainable trainable_of(AdapterMode mode);
 
+/// Returns the head of a task that takes one.
+model::HeadShape head_shape_of(const task::TaskConfig& task, std::size_t layer);
+
+/// Returns the matrices that adapter.targets names. An encoder takes its own names and those of a
+/// decoder. Errors: out_of_range.
+Result<std::vector<model::LoraTarget>> adapter_targets(const AdapterConfig& config,
+                                                       const model::ModelConfig& model_config);
+
 /// FFA-LoRA and RoLoRA: A orthonormal; Fed-SB: the basis of B too, drawn without a look at data
 /// (LoRA-SB's own start takes a first gradient, which would have to be paid for); plain LoRA: A
 /// Kaiming-uniform. B = 0 in all, unless adapter.start is set. Errors: those of LoraConfig::create
@@ -37,7 +45,7 @@ Result<std::vector<float>> continued_values(const std::filesystem::path& folder,
                                             const model::LoraAdapter& start, AdapterMode mode,
                                             const model::ModelConfig& model_config);
 
-/// Over the mode, the shapes and every value of A, B and the basis.
+/// Over the mode, the shapes and every value of A, B, the basis and the head.
 Hash256 adapter_fingerprint(AdapterMode mode, const model::LoraAdapter& adapter,
                             const model::ModelConfig& model_config);
 

@@ -13,6 +13,28 @@
 #include "model/files/open_weights.hpp"
 
 namespace hippocrypt::federation {
+namespace {
+
+/// Copies the outputs that both heads have. The others keep their initial values.
+void take_over_head(const model::LoraAdapter& start, model::LoraAdapter& adapter) {
+  const model::HeadShape &own = start.config().head(), &wanted = adapter.config().head();
+  if (own.kind != wanted.kind) return;
+  for (std::size_t k = 0; k < wanted.outputs.size(); ++k) {
+    const auto same = std::ranges::find(own.outputs, wanted.outputs[k]);
+    if (same == own.outputs.end()) continue;
+    const auto row = static_cast<std::size_t>(same - own.outputs.begin());
+    std::ranges::copy(start.head().row(row), adapter.head().row(k).begin());
+  }
+}
+
+Status keep_scaled_start(const FederationConfig& config, const std::filesystem::path& folder) {
+  if (config.model.matrix_scales.empty() || is_there(folder / "adapter_config.json")) return {};
+  HIPPOCRYPT_TRY(const auto model_config, model::open_config(config.model.path.string()));
+  HIPPOCRYPT_TRY(const auto adapter, make_initial_adapter(config, model_config));
+  return model::save_lora_adapter(adapter, "", folder);
+}
+
+}  // namespace
 
 std::string start_hash_of(const model::LoraAdapter& start) {
   Sha256 hash;
@@ -23,6 +45,7 @@ std::string start_hash_of(const model::LoraAdapter& start) {
       hash.add_field(raw_bytes(start.at(block, i).b.values()));
     }
   }
+  if (start.config().has_head()) hash.add_field(raw_bytes(start.head().values()));
   return to_hex(hash.finish());
 }
 
@@ -31,7 +54,8 @@ Status begin_with_start(const AdapterConfig& config, const model::ModelConfig& m
   HIPPOCRYPT_TRY(const auto start, model::load_lora_adapter(config.start, model_config));
   const model::LoraConfig &own = start.config(), &wanted = adapter.config();
   const bool fits = config.mode != AdapterMode::fed_sb && own.rank() <= wanted.rank() &&
-                    own.first_block() >= wanted.first_block() &&
+                    own.head().layer == wanted.head().layer &&
+                    (own.targets().empty() || own.first_block() >= wanted.first_block()) &&
                     std::ranges::includes(wanted.targets(), own.targets());
   if (!fits || (!config.start_hash.empty() && config.start_hash != start_hash_of(start))) {
     return Error{Errc::mismatch, config.start.string() +
@@ -39,13 +63,16 @@ Status begin_with_start(const AdapterConfig& config, const model::ModelConfig& m
                                      "restore it, or start the command again"};
   }
   model::take_over_update(start, adapter);
+  take_over_head(start, adapter);
   return {};
 }
 
 Status keep_start(const FederationConfig& config, const std::filesystem::path& run_folder) {
   HIPPOCRYPT_TRY_VOID(keep_run_plan(config, run_folder));
   const auto folder = run_folder / start_folder;
-  if (config.adapter.start.empty() || is_there(folder / adapter_statement_file)) return {};
+  if (config.adapter.start.empty())
+    return keep_scaled_start(config, run_folder / scaled_start_folder);
+  if (is_there(folder / adapter_statement_file)) return {};
   const std::string base = config.model.path.string();
   HIPPOCRYPT_TRY(const auto model_config, model::open_config(base));
   HIPPOCRYPT_TRY(const auto adapter, make_initial_adapter(config, model_config));

@@ -11,6 +11,10 @@
 
 namespace hippocrypt::federation {
 
+/// A run with model.matrix_scales and no start keeps its first adapter here, because its stored
+/// settings may abbreviate the scales.
+inline constexpr const char* scaled_start_folder = "scaled_start";
+
 /// Returns a hash of all that decides how the adapter changes a model.
 std::string start_hash_of(const model::LoraAdapter& start);
 

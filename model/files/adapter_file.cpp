@@ -4,6 +4,7 @@
 
 #include "base/file.hpp"
 #include "model/files/adapter_config.hpp"
+#include "model/files/head_adapter.hpp"
 #include "model/lora/lora_config.hpp"
 
 namespace hippocrypt::model {
@@ -17,7 +18,7 @@ std::string tensor_stem(const ForeignLayout& layout, const AdapterTensor& tensor
 
 }  // namespace
 
-Status write_adapter_folder(const AdapterFolder& adapter, const std::filesystem::path& folder) {
+Status write_adapter_tensors(const AdapterFolder& adapter, const std::filesystem::path& folder) {
   std::vector<NamedTensor> tensors;
   for (const AdapterTensor& tensor : adapter.tensors) {
     const auto& targets = adapter.config.target_modules;
@@ -30,7 +31,15 @@ Status write_adapter_folder(const AdapterFolder& adapter, const std::filesystem:
     tensors.push_back(
         {stem + ".lora_B.weight", {tensor.b.rows(), tensor.b.cols()}, tensor.b.values()});
   }
-  HIPPOCRYPT_TRY_VOID(write_safetensors(folder / "adapter_model.safetensors", std::move(tensors)));
+  for (const WholeTensor& tensor : adapter.whole)
+    tensors.push_back({"base_model.model." + tensor.name, tensor.shape, tensor.values});
+  return write_safetensors(folder / "adapter_model.safetensors", std::move(tensors));
+}
+
+Status write_adapter_folder(const AdapterFolder& adapter, const std::filesystem::path& folder) {
+  if (adapter.classifier) return write_head_adapter(adapter, folder);
+  HIPPOCRYPT_TRY_VOID(write_adapter_tensors(adapter, folder));
+  HIPPOCRYPT_TRY_VOID(write_head_description({}, folder));
   const std::string config = render_adapter_config(adapter.config);
   return write_file_atomically(folder / "adapter_config.json", as_bytes(config));
 }

@@ -15,6 +15,7 @@
 #include "hippocrypt/result.hpp"
 #include "model/core/config.hpp"
 #include "model/files/safetensors.hpp"
+#include "model/lora/lora_config.hpp"
 
 namespace hippocrypt::model {
 
@@ -41,6 +42,10 @@ struct AdapterFileConfig {
   /// modules_to_save: copies of these were trained, so that a tied head does not follow them.
   std::vector<std::string> copied_modules = {};
   ForeignLayout foreign = {};  ///< of the model, which then names the modules
+
+  bool has_plain_scale() const {
+    return !root_scale && rank_pattern.empty() && alpha_pattern.empty();
+  }
 };
 
 /// The adapter of one projection.
@@ -61,17 +66,27 @@ struct WholeTensor {
   std::vector<float> values;
 };
 
+struct TrainedHead {
+  HeadShape shape;
+  Matrix values;  ///< (outputs, hidden + 1)
+  ModelLiteral encoder;
+};
+
 struct AdapterFolder {
   AdapterFileConfig config;
   std::vector<AdapterTensor> tensors;      ///< of the projections; ordered by block, then by module
   std::optional<AdapterTensor> head = {};  ///< of the output head
   std::vector<WholeTensor> whole = {};
+  std::optional<TrainedHead> classifier = {};  ///< of an encoder
 };
 
 /// Writes the two files, each atomically; creates the folder. Order of the tensors does not matter.
 /// Every tensor must have rank config.rank, name a known module in config.target_modules, and come
 /// once. Errors: not_finite (names the tensor), io.
 Status write_adapter_folder(const AdapterFolder& adapter, const std::filesystem::path& folder);
+
+/// Writes only adapter_model.safetensors, with the factors and the whole tensors.
+Status write_adapter_tensors(const AdapterFolder& adapter, const std::filesystem::path& folder);
 
 /// Reads the two files of any PEFT whose adapter is LoRA, also with a rank or alpha for each
 /// module, DoRA, and modules that were saved whole. Values may be F32, F16 or BF16. Errors:

@@ -27,11 +27,14 @@ AdapterFolder to_adapter_folder(const LoraAdapter& adapter, std::string base_mod
     }
   }
   std::sort(out.config.target_modules.begin(), out.config.target_modules.end());
+  if (adapter.config().has_head())
+    out.classifier = TrainedHead{adapter.config().head(), adapter.head(), adapter.config().model()};
   return out;
 }
 
 Result<LoraAdapter> to_lora_adapter(const AdapterFolder& folder, const ModelConfig& model) {
   LoraLiteral literal{folder.config.rank, folder.config.alpha, {}};
+  if (folder.classifier) literal.head = folder.classifier->shape;
   for (const std::string& module : folder.config.target_modules) {
     HIPPOCRYPT_TRY(const LoraTarget target, lora_target_named(model->modules(), module));
     literal.targets.push_back(target);
@@ -41,6 +44,11 @@ Result<LoraAdapter> to_lora_adapter(const AdapterFolder& folder, const ModelConf
   HIPPOCRYPT_TRY(const LoraConfig config, LoraConfig::create(std::move(literal), model));
   HIPPOCRYPT_TRY_VOID(check_adapter_fits(folder, model));
   LoraAdapter out{model, config};
+  if (folder.classifier) {
+    if (folder.classifier->values.size() != out.head().size())
+      return Error{Errc::mismatch, "the adapter's head belongs to a model of another width"};
+    out.head() = folder.classifier->values;
+  }
   std::set<std::pair<std::size_t, std::string_view>> places;
   for (const AdapterTensor& tensor : folder.tensors) {
     if (!places.emplace(tensor.block, tensor.module).second) {

@@ -8,12 +8,6 @@
 namespace hippocrypt::model {
 namespace {
 
-struct EncoderType {
-  const char* model_type = "";
-  const char* architecture = "";  ///< begins the names of its classes
-  EncoderFamily family = {};
-};
-
 constexpr EncoderType encoder_types[] = {{"bert", "Bert", EncoderFamily::bert},
                                          {"distilbert", "DistilBert", EncoderFamily::distilbert},
                                          {"roberta", "Roberta", EncoderFamily::roberta},
@@ -104,6 +98,15 @@ EncoderFamily encoder_family_in(const JsonObject& config) {
   const Json* const token_types = config.find("type_vocab_size");
   if (token_types == nullptr) return EncoderFamily::none;
   return *token_types == 1 ? EncoderFamily::roberta : EncoderFamily::bert;
+}
+
+EncoderType encoder_type_in(const JsonObject& config) {
+  const Json* const type = config.find("model_type");
+  const EncoderFamily family = encoder_family_in(config);
+  for (const EncoderType& known : encoder_types) {
+    if (type != nullptr ? *type == known.model_type : family == known.family) return known;
+  }
+  return {};
 }
 
 Result<HfConfig> read_encoder_config(const JsonObject& config, EncoderFamily family) {

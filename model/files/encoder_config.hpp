@@ -20,4 +20,13 @@ Result<HfConfig> read_encoder_config(const JsonObject& config, EncoderFamily fam
 /// counts from behind its padding token's ID. Errors: malformed.
 Result<std::size_t> first_position_row(const JsonObject& config, EncoderFamily family);
 
+struct EncoderType {
+  const char* model_type = "";
+  const char* architecture = "";  ///< begins the names of its classes
+  EncoderFamily family = {};
+};
+
+/// Returns transformers' names for this encoder, also where an old file has none.
+EncoderType encoder_type_in(const JsonObject& config);
+
 }  // namespace hippocrypt::model

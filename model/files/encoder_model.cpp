@@ -14,19 +14,6 @@ namespace {
 constexpr const char* position_table = "embeddings.position_embeddings.weight";
 constexpr const char* token_type_table = "embeddings.token_type_embeddings.weight";
 
-struct EncoderNames {
-  std::string layers, attention_norm, ffn_norm;
-  std::string words = "embeddings.word_embeddings", embedding_norm = "embeddings.LayerNorm";
-};
-
-EncoderNames encoder_names(EncoderFamily family) {
-  if (family == EncoderFamily::modernbert)
-    return {"layers", "attn_norm", "mlp_norm", "embeddings.tok_embeddings", "embeddings.norm"};
-  if (family == EncoderFamily::distilbert)
-    return {"transformer.layer", "sa_layer_norm", "output_layer_norm"};
-  return {"encoder.layer", "attention.output.LayerNorm", "output.LayerNorm"};
-}
-
 struct WantedTensor {
   std::string name;
   EncoderTensors::Shape shape;
@@ -132,6 +119,14 @@ Status read_tensor_group(EncoderTensors& stored, const TensorGroup& group, Model
 }
 
 }  // namespace
+
+EncoderNames encoder_names(EncoderFamily family) {
+  if (family == EncoderFamily::modernbert)
+    return {"layers", "attn_norm", "mlp_norm", "embeddings.tok_embeddings", "embeddings.norm"};
+  if (family == EncoderFamily::distilbert)
+    return {"transformer.layer", "sa_layer_norm", "output_layer_norm"};
+  return {"encoder.layer", "attention.output.LayerNorm", "output.LayerNorm"};
+}
 
 Result<Model> load_encoder(const std::filesystem::path& folder, const ModelConfig& config,
                            const BlockSink& sink, std::uint64_t shard_limit_bytes) {

@@ -5,6 +5,14 @@
 
 namespace hippocrypt::model {
 
+/// Holds the names of a bare encoder's modules, other than its matrices.
+struct EncoderNames {
+  std::string layers, attention_norm, ffn_norm;
+  std::string words = "embeddings.word_embeddings", embedding_norm = "embeddings.LayerNorm";
+};
+
+EncoderNames encoder_names(EncoderFamily family);
+
 /// Reads only the layers of `config`, which is the folder's or its first_layers(). Heads are left
 /// out. Errors: those of load_model_folder.
 Result<Model> load_encoder(const std::filesystem::path& folder, const ModelConfig& config,

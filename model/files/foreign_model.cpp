@@ -8,6 +8,7 @@
 
 #include "base/file.hpp"
 #include "model/files/adapter_config.hpp"
+#include "model/files/head_adapter.hpp"
 #include "model/files/hf_shards.hpp"
 #include "model/lora/lora_config.hpp"
 
@@ -109,20 +110,12 @@ Result<Hash256> hash_model_files(const std::filesystem::path& folder) {
   return hash.finish();
 }
 
-Result<AdapterFolder> read_adapter_for(const ModelConfig& model,
-                                       const std::filesystem::path& folder) {
-  const ForeignLayout& layout = model->foreign;
-  if (layout.empty()) return read_adapter_folder(folder);
-  const auto path = folder / "adapter_config.json";
-  HIPPOCRYPT_TRY(const std::string text, read_text_file(path, max_adapter_config_bytes));
-  AdapterFolder adapter;
+Status read_listed_factors(SafetensorsFile& file, const ForeignLayout& layout, std::size_t blocks,
+                           AdapterFolder& adapter) {
   AdapterFileConfig& config = adapter.config;
-  HIPPOCRYPT_TRY(config, parse_adapter_config(text, path.string()));
-  HIPPOCRYPT_TRY(auto file, SafetensorsFile::open(folder / "adapter_model.safetensors",
-                                                  default_adapter_limit_bytes));
   config.foreign = layout;
   config.target_modules.clear();
-  for (std::size_t block = 0; block < model->blocks; ++block) {
+  for (std::size_t block = 0; block < blocks; ++block) {
     for (const LoraTarget target : all_lora_targets(layout)) {
       const std::string stem = "base_model.model." + lora_module_path(layout, block, target);
       if (!file.contains(stem + ".lora_A.weight")) continue;
@@ -134,8 +127,23 @@ Result<AdapterFolder> read_adapter_for(const ModelConfig& model,
       adapter.tensors.push_back(std::move(tensor));
     }
   }
-  if (2 * adapter.tensors.size() == file.tensors().size() && !config.root_scale &&
-      config.rank_pattern.empty() && config.alpha_pattern.empty())
+  return {};
+}
+
+Result<AdapterFolder> read_adapter_for(const ModelConfig& model,
+                                       const std::filesystem::path& folder) {
+  if (model->is_encoder() || is_there(folder / head_file)) return read_head_adapter(model, folder);
+  const ForeignLayout& layout = model->foreign;
+  if (layout.empty()) return read_adapter_folder(folder);
+  const auto path = folder / "adapter_config.json";
+  HIPPOCRYPT_TRY(const std::string text, read_text_file(path, max_adapter_config_bytes));
+  AdapterFolder adapter;
+  AdapterFileConfig& config = adapter.config;
+  HIPPOCRYPT_TRY(config, parse_adapter_config(text, path.string()));
+  HIPPOCRYPT_TRY(auto file, SafetensorsFile::open(folder / "adapter_model.safetensors",
+                                                  default_adapter_limit_bytes));
+  HIPPOCRYPT_TRY_VOID(read_listed_factors(file, layout, model->blocks, adapter));
+  if (2 * adapter.tensors.size() == file.tensors().size() && config.has_plain_scale())
     return adapter;
   return Error{Errc::unsupported,
                fmt::format("{}: the adapter is not plain LoRA of this model's layers; {}",

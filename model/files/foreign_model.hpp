@@ -23,4 +23,9 @@ Result<Hash256> hash_model_files(const std::filesystem::path& folder);
 Result<AdapterFolder> read_adapter_for(const ModelConfig& model,
                                        const std::filesystem::path& folder);
 
+/// Reads the LoRA factors that the file has for the layout's matrices in the first `blocks` layers,
+/// and makes those the adapter's targets. Errors: those of read_matrix.
+Status read_listed_factors(SafetensorsFile& file, const ForeignLayout& layout, std::size_t blocks,
+                           AdapterFolder& adapter);
+
 }  // namespace hippocrypt::model

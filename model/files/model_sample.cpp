@@ -5,6 +5,7 @@
 
 #include "base/file.hpp"
 #include "base/text.hpp"
+#include "model/files/encoder_model.hpp"
 #include "model/files/gguf/gguf_file.hpp"
 #include "model/files/gguf/gguf_names.hpp"
 #include "model/files/half.hpp"
@@ -29,8 +30,20 @@ struct SampledTensor {
   std::uint64_t row = 0;
 };
 
+/// An encoder's names are given without their prefix, which differs between files.
+std::vector<SampledTensor> sampled_encoder_tensors(const ModelConfig& config) {
+  const EncoderNames names = encoder_names(config->encoder);
+  std::vector<SampledTensor> tensors{
+      {"embedding", names.words + ".weight", "embedding", "", config->vocab / 2}};
+  const std::string stem = names.layers + '.' + std::to_string(config->blocks - 1) + '.';
+  for (const auto& matrix : config->modules().matrices)
+    tensors.push_back({matrix.name, stem + matrix.name + ".weight", "", ""});
+  return tensors;
+}
+
 /// Takes the first row of each matrix, because GGUF reorders the other rows of q and k.
 std::vector<SampledTensor> sampled_tensors(const ModelConfig& config) {
+  if (config->is_encoder()) return sampled_encoder_tensors(config);
   std::vector<SampledTensor> tensors{
       {"embedding", std::string{embedding_name}, "embedding", "token_embd.weight",
        config->vocab / 2},
@@ -67,6 +80,7 @@ void sample_safetensors(const SafetensorsFile& file, const ModelConfig& config, 
   for (const SampledTensor& wanted : sampled_tensors(config)) {
     const auto found =
         std::find_if(file.tensors().begin(), file.tensors().end(), [&](const auto& tensor) {
+          if (config->is_encoder() && !is_part) return tensor.first.ends_with(wanted.in_folder);
           return language_tensor_name(tensor.first) ==
                  (is_part ? wanted.in_part : wanted.in_folder);
         });

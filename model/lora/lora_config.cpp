@@ -51,11 +51,22 @@ Status check_head_shape(const HeadShape& head, const ModelConfig& model) {
                  fmt::format("the head reads layer {}, but the model has only {} layers",
                              head.layer, model->blocks)};
   }
-  if (head.outputs.empty()) return Error{Errc::out_of_range, "a head needs at least one output"};
-  return {};
+  const std::size_t most = most_head_outputs(model.literal(), head.kind);
+  if (!head.outputs.empty() && head.outputs.size() <= most) return {};
+  return Error{Errc::out_of_range,
+               fmt::format("the head has {} outputs, but this model takes 1 to {}; change the "
+                           "task's kinds or labels, or choose another model",
+                           head.outputs.size(), most)};
 }
 
 }  // namespace
+
+std::size_t most_head_outputs(const ModelLiteral& encoder, HeadShape::Kind kind) {
+  const bool has_tags = kind == HeadShape::Kind::tags;
+  if (has_tags && encoder.encoder == EncoderFamily::modernbert) return encoder.hidden - 1;
+  if (!has_tags && encoder.encoder == EncoderFamily::distilbert) return encoder.hidden / 2;
+  return std::size_t{1} << 16;
+}
 
 std::size_t deepest_head_layer(const ModelConfig& encoder, HeadShape::Kind kind) {
   const bool reads_any = kind == HeadShape::Kind::tags || encoder->encoder == EncoderFamily::bert;

@@ -54,6 +54,9 @@ struct HeadShape {
 /// for labels needs a layer above it, without which PEFT would load it wrongly and say nothing.
 std::size_t deepest_head_layer(const ModelConfig& encoder, HeadShape::Kind kind);
 
+/// Returns how many outputs fit through the layers that transformers puts before the classifier.
+std::size_t most_head_outputs(const ModelLiteral& encoder, HeadShape::Kind kind);
+
 /// Unchecked values.
 struct LoraLiteral {
   std::size_t rank = 8;
@@ -83,19 +86,19 @@ class LoraConfig {
   std::size_t layers_of(const ModelConfig& model) const {
     return has_head() ? literal_.head.layer : model->blocks;
   }
-  EncoderFamily encoder() const { return encoder_; }
+  /// Returns the model that it was made for, which may be whole or cut.
+  const ModelLiteral& model() const { return model_; }
   const LoraLiteral& literal() const { return literal_; }
-  const ForeignLayout& foreign() const { return foreign_; }
-  std::string name_of(LoraTarget target) const { return lora_target_name(foreign_, target); }
+  const ForeignLayout& foreign() const { return model_.modules(); }
+  std::string name_of(LoraTarget target) const { return lora_target_name(foreign(), target); }
   /// Over every field, for stamping on updates and adapter files.
   Hash256 fingerprint() const;
 
  private:
   LoraConfig(LoraLiteral literal, const ModelConfig& model)
-      : literal_{std::move(literal)}, foreign_{model->modules()}, encoder_{model->encoder} {}
+      : literal_{std::move(literal)}, model_{model.literal()} {}
   LoraLiteral literal_;
-  ForeignLayout foreign_;
-  EncoderFamily encoder_;
+  ModelLiteral model_;
 };
 
 }  // namespace hippocrypt::model

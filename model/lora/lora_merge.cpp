@@ -23,7 +23,7 @@ void add_low_rank(double scale, ConstMatrixView a, ConstMatrixView b, MatrixView
 }
 
 void merge_adapter(const LoraAdapter& adapter, BaseWeights& base) {
-  HIPPOCRYPT_CHECK(adapter.blocks() == base.blocks.size());
+  HIPPOCRYPT_CHECK(adapter.blocks() <= base.blocks.size());
   for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
     for (std::size_t i = 0; i < adapter.shapes().size(); ++i) {
       const LoraTargetShape& shape = adapter.shapes()[i];

@@ -6,7 +6,9 @@
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "model/files/encoder_head.hpp"
+#include "model/files/encoder_merge.hpp"
 #include "model/files/gguf/gguf_file.hpp"
+#include "model/files/head_adapter.hpp"
 #include "model/files/json.hpp"
 #include "model/files/ollama_store.hpp"
 #include "model/files/open_weights.hpp"
@@ -117,20 +119,40 @@ Status complete_config(const Source& source, const std::filesystem::path& out) {
   return write_json(config, out / config_name);
 }
 
+Status check_other_folder(const Source& source, const std::filesystem::path& out) {
+  std::error_code ignored;
+  if (std::filesystem::equivalent(source.path, out, ignored)) {
+    return Error{Errc::invalid_config,
+                 out.string() + ": is the folder that the model comes from; write to another"};
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<std::vector<std::string>> write_model(const ModelBundle& bundle,
                                              const std::filesystem::path& out,
                                              SaveModelOptions options) {
-  std::error_code ignored;
-  if (std::filesystem::equivalent(bundle.name, out, ignored)) {
-    return Error{Errc::invalid_config,
-                 out.string() + ": is the folder that the model comes from; write to another"};
-  }
   HIPPOCRYPT_TRY(const Source source, open_source(bundle));
+  HIPPOCRYPT_TRY_VOID(check_other_folder(source, out));
   options.tokens = bundle.special;
   HIPPOCRYPT_TRY_VOID(save_model_folder(bundle.model, out, options));
   HIPPOCRYPT_TRY_VOID(complete_config(source, out));
+  HIPPOCRYPT_TRY_VOID(write_head_description({}, out));
+  return write_text_files(bundle, source, out);
+}
+
+Result<std::vector<std::string>> write_merged_encoder(const std::string& spec,
+                                                      const LoraAdapter& adapter,
+                                                      const std::filesystem::path& out,
+                                                      const SaveModelOptions& options) {
+  // Opening checks all tensors and the tokenizer. The weights are then read under their own names.
+  HIPPOCRYPT_TRY(ModelBundle bundle, open_model(spec, adapter.blocks()));
+  bundle.model.base = {};
+  bundle.model.client = {};
+  HIPPOCRYPT_TRY(const Source source, open_source(bundle));
+  HIPPOCRYPT_TRY_VOID(check_other_folder(source, out));
+  HIPPOCRYPT_TRY_VOID(save_merged_encoder(source.path, adapter, out, options));
   return write_text_files(bundle, source, out);
 }
 
@@ -140,6 +162,8 @@ Result<std::vector<std::string>> write_hospital_part(const ModelBundle& bundle,
   HIPPOCRYPT_TRY(const Source source, open_source(bundle));
   HIPPOCRYPT_TRY_VOID(
       save_hospital_part(bundle.model.config, bundle.model.client, part, bundle.special, out));
+  HIPPOCRYPT_TRY(const auto merged_head, read_head_description(source.path));
+  HIPPOCRYPT_TRY_VOID(write_head_description(merged_head, out));
   if (bundle.model.config->is_encoder()) {
     HIPPOCRYPT_TRY_VOID(copy_classifier_head(source.path, out));
     HIPPOCRYPT_TRY(const Json config, read_json(source.path / config_name));

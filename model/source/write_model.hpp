@@ -7,6 +7,7 @@
 
 #include "hippocrypt/result.hpp"
 #include "model/files/hf_model.hpp"
+#include "model/lora/lora_adapter.hpp"
 #include "model/source/open_model.hpp"
 
 namespace hippocrypt::model {
@@ -19,6 +20,13 @@ namespace hippocrypt::model {
 Result<std::vector<std::string>> write_model(const ModelBundle& bundle,
                                              const std::filesystem::path& out,
                                              SaveModelOptions options = {});
+
+/// Does the same for an encoder with an adapter and its head. Errors: also those of open_model and
+/// save_merged_encoder.
+Result<std::vector<std::string>> write_merged_encoder(const std::string& spec,
+                                                      const LoraAdapter& adapter,
+                                                      const std::filesystem::path& out,
+                                                      const SaveModelOptions& options);
 
 /// Writes what a hospital needs of the model beside a blind server, with the text files; `part` was
 /// made from its base weights. Returns and errors: as above, and those of save_hospital_part.
