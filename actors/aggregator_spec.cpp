@@ -50,7 +50,8 @@ Result<std::unique_ptr<federation::Strategy>> strategy_of(const FederationConfig
   federation::StrategySetup setup{config.aggregation, 0};
   for (const auto& hospital : config.hospitals) setup.total_weight += hospital.weight;
   HIPPOCRYPT_TRY(auto strategy, federation::configured_strategy(setup));
-  if (config.adapter.mode != federation::AdapterMode::lora) return strategy;
+  if (config.adapter.mode != federation::AdapterMode::lora || !config.trains_lora())
+    return strategy;
   std::vector<federation::LowRankShape> shapes;
   for (std::size_t block = adapter.first_block(); block < adapter.blocks(); ++block) {
     for (const auto& shape : adapter.shapes()) {

@@ -15,6 +15,8 @@
 #include "app/planning/step_time.hpp"
 #include "base/phase_timer.hpp"
 #include "base/resident_memory.hpp"
+#include "federation/client/features/feature_bounds.hpp"
+#include "federation/client/features/feature_store.hpp"
 #include "federation/client/local_site.hpp"
 #include "federation/client/training/heldout_loss.hpp"
 #include "federation/client/training/lot_packing.hpp"
@@ -32,6 +34,7 @@ constexpr double surely_short = 5e10;
 constexpr double most_frozen_values = 4e8;
 constexpr std::uint64_t most_steps = 20;
 constexpr double least_timed_units = 4;
+constexpr std::size_t timed_feature_tokens = 4096;
 /// From so many hospitals on the memory of those that wait counts, and how many show how much.
 constexpr std::size_t many_sites = 20, sample_sites = 16;
 /// What a simulated hospital has besides, measured with 300 and with 1,000 of them: two actors, a
@@ -75,17 +78,78 @@ class Bench {
     HIPPOCRYPT_TRY(const auto shape, model::open_config(config.model.path.string()));
     HIPPOCRYPT_TRY_VOID(check_size(shape));
     HIPPOCRYPT_TRY(auto bundle, federation::open_unhashed_model_for(config.encryption,
-                                                                    config.model.path.string()));
+                                                                    config.model.path.string(), {},
+                                                                    {}, opened_layers(config)));
     HIPPOCRYPT_TRY(local_, actors::InProcessModel::create(config, std::move(bundle)));
     oracle_ = federation::HospitalOracle::create(config.encryption, local_.model->oracle,
                                                  local_.server.get(), options_.threads);
     out_.base_bytes = resident_bytes();
     out_.set_up_seconds = all.seconds();
+    if (config.head.rounds > 0) HIPPOCRYPT_TRY_VOID(time_head());
+    if (!config.trains_lora()) return out_;
     HIPPOCRYPT_TRY_VOID(config.encryption.uses_server() ? time_padded_steps() : time_local_steps());
     return out_;
   }
 
  private:
+  /// Returns a site whose every step takes some units from all over the notes.
+  Result<std::unique_ptr<federation::LocalSite>> make_head_site(std::size_t wanted_tokens) {
+    federation::LocalPlan plan = options_.plan;
+    FederationConfig config = options_.config;
+    plan.params.sampling_rate = config.privacy.sampling_rate = 1;
+    fixed_units_ =
+        1 + wanted_tokens * plan.data.train.size() / federation::stored_tokens(plan.data.train);
+    keep_one_lot(plan);
+    fixed_units_ = SIZE_MAX;
+    plan.data.heldout.clear();
+    config.encryption.eval_tiles = 0;
+    config.head.tokens = federation::stored_tokens(plan.data.train);
+    config.evaluation.only = false;
+    return open_site(std::move(config), std::move(plan));
+  }
+
+  Status time_head() {
+    const bool is_padded = options_.config.encryption.uses_server();
+    if (!is_padded) {  // Local hospitals share the whitening that the first one computes.
+      const Stopwatch whitening;
+      HIPPOCRYPT_TRY(const auto first, make_head_site(0));
+      HIPPOCRYPT_TRY_VOID(first->prepare(*oracle_));
+      out_.set_up_seconds += whitening.seconds();
+    }
+    HIPPOCRYPT_TRY(const auto hospital, make_head_site(timed_feature_tokens / (is_padded ? 2 : 1)));
+    HIPPOCRYPT_TRY_VOID(hospital->prepare_scale(*oracle_));
+    const auto tokens = static_cast<double>(
+        is_padded ? sent_feature_tokens(hospital->config(), local_.model->config)
+                  : hospital->config().head.tokens);
+    const Stopwatch features;
+    HIPPOCRYPT_TRY_VOID(hospital->prepare_states(*oracle_, {}));
+    out_.token_seconds = features.seconds() / tokens;
+    out_.token_processor_seconds = features.processor() / tokens;
+    HIPPOCRYPT_TRY_VOID(time_head_step(*hospital));
+    out_.hospital_bytes = peak_resident_bytes() - std::min(peak_resident_bytes(), out_.base_bytes);
+    return options_.config.trains_lora() ? Status{} : measure_idle(options_.config);
+  }
+
+  /// Only the work on the units grows with the batch. The first step also fills the caches.
+  Status time_head_step(federation::LocalSite& hospital) {
+    std::vector<float> values = hospital.start_values();
+    HIPPOCRYPT_TRY_VOID(take_step(hospital, 0, values));
+    const std::atomic<bool> never{false};
+    double work = 0;
+    const Stopwatch step;
+    HIPPOCRYPT_TRY_VOID(hospital.trainer().take_steps(
+        {1, 0, 1}, values, never, [&work](const auto& report) { work = report.work.count(); }));
+    const double batch = options_.plan.params.sampling_rate *
+                         static_cast<double>(federation::stored_tokens(options_.plan.data.train));
+    const double share = static_cast<double>(hospital.config().head.tokens) / batch;
+    out_.step_seconds = out_.head_seconds = step.seconds() - work + work / share;
+    out_.step_processor_seconds = out_.head_processor_seconds =
+        out_.head_seconds * step.processor() / step.seconds();
+    out_.steps = 1;
+    if (!options_.config.trains_lora()) out_.share = std::min(1.0, share);
+    return {};
+  }
+
   /// A step with a blind server is padded, so its time is derived from its tiles.
   Status time_padded_steps() {
     const Stopwatch all;
@@ -170,17 +234,23 @@ class Bench {
                                                            std::size_t most_heldout = SIZE_MAX) {
     federation::LocalPlan plan = options_.plan;
     plan.data.heldout.resize(std::min(most_heldout, plan.data.heldout.size()));
-    plan.params.budget = std::numeric_limits<double>::infinity();
-    plan.params.overflow_probability = 1;  // nothing is claimed
-    federation::LocalSiteOptions site;
     FederationConfig apart = config;
-    apart.privacy.ledger = federation::LedgerPlace::run;
+    if (config.trains_lora()) apart.head.rounds = 0;  // Its first step is then one of LoRA.
     apart.training.hidden_states = federation::StateKeeping::recompute;
     if (skipped_blocks(options_.config, local_.model->config) > 0) {
       keep_states_of_one_lot(apart, plan);
     } else if (fixed_units_ != SIZE_MAX) {
       keep_one_lot(plan);
     }
+    return open_site(std::move(apart), std::move(plan));
+  }
+
+  Result<std::unique_ptr<federation::LocalSite>> open_site(FederationConfig apart,
+                                                           federation::LocalPlan plan) {
+    plan.params.budget = std::numeric_limits<double>::infinity();
+    plan.params.overflow_probability = 1;  // nothing is claimed
+    apart.privacy.ledger = federation::LedgerPlace::run;
+    federation::LocalSiteOptions site;
     site.config = std::make_shared<const FederationConfig>(std::move(apart));
     site.index = options_.hospital;
     site.ledger = options_.scratch / fmt::format("site-{}", ++sites_) / "ledger.sqlite";

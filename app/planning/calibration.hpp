@@ -36,6 +36,10 @@ struct Calibration {
   std::uint64_t base_bytes = 0;  ///< resident before the hospital was set up
   std::uint64_t hospital_bytes = 0;  ///< that it took at its peak
   std::uint64_t idle_bytes = 0;      ///< that one holds which waits for its turn
+  /// With a head, these time one token's features and one of its steps. The step above is then of
+  /// the run's last phase.
+  double token_seconds = 0, token_processor_seconds = 0;
+  double head_seconds = 0, head_processor_seconds = 0;
 };
 
 /// Errors: those of opening the model, of OracleSession, LocalSite and LocalTrainer; limit_exceeded

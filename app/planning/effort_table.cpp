@@ -4,6 +4,7 @@
 
 #include "app/common/json_output.hpp"
 #include "app/common/quantities.hpp"
+#include "app/planning/head_plan.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "base/text_table.hpp"
 #include "federation/client/training/lot_packing.hpp"
@@ -24,6 +25,8 @@ double epochs_of(const FederationConfig& config) {
 /// Scales the time of the planned steps. A blind server computes a step's whole token capacity.
 std::optional<double> effort_seconds(const RunPlan& plan, const FederationConfig& other) {
   if (!plan.calibration) return std::nullopt;
+  if (plan.config.has_head())
+    return plan.seconds_beside_rounds() + phase_seconds(plan, other).sum();
   const auto work = [&plan](const FederationConfig& config) {
     if (!plan.config.encryption.uses_server()) return epochs_of(config);
     return static_cast<double>(all_steps(config) * step_tokens(config));

@@ -161,7 +161,7 @@ class EncoderForecast {
     } else {
       table.add_row({"traffic", "none"});
     }
-    return "The model is an encoder, which is applied and not trained. This is the cost of\n"
+    return "Without a [task], an encoder is applied and not trained. This is the cost of\n"
            "`extract` or `classify` on all notes. No privacy budget is spent.\n\n" +
            table.str();
   }
@@ -200,7 +200,7 @@ class EncoderForecast {
 }  // namespace
 
 bool plans_encoder(const PlanInputs& inputs) {
-  return model::is_encoder(inputs.config.model.path.string());
+  return !inputs.config.has_head() && model::is_encoder(inputs.config.model.path.string());
 }
 
 Result<Plan> plan_encoder(PlanInputs inputs) {

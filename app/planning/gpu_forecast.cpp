@@ -21,7 +21,8 @@ struct GpuForecast {
 std::optional<GpuForecast> forecast_gpu(const RunPlan& plan) {
   double steps = 0;
   for (const auto& hospital : plan.hospitals) steps += static_cast<double>(hospital.budget.steps);
-  if (steps == 0 || plan.config.encryption.engine.is_external()) return std::nullopt;
+  if (steps == 0 || plan.config.has_head() || plan.config.encryption.engine.is_external())
+    return std::nullopt;
   const StepWork& work = plan.work;
   const auto values = static_cast<double>(plan.values);
   // The forward and the backward pass each multiply and add once for every weight.

@@ -8,6 +8,7 @@
 #include "app/common/quantities.hpp"
 #include "app/planning/effort_table.hpp"
 #include "app/planning/gpu_forecast.hpp"
+#include "app/planning/head_plan.hpp"
 #include "app/planning/run_plan.hpp"
 #include "base/notice_texts.hpp"
 #include "base/text_table.hpp"
@@ -126,7 +127,7 @@ std::string network_text(const RunPlan& plan) {
   if (plan.is_alone() && !plan.config.encryption.uses_server()) return {};
   std::string text = "network:  ";
   const Traffic step = plan.server.step;
-  if (plan.config.encryption.uses_server()) {
+  if (step.both() > 0) {
     const auto tokens = static_cast<double>(step_tokens(plan.config));
     text += fmt::format(
         "each token of a step takes {:.2f} kB to the blind server and {:.2f} kB back; a step of {} "
@@ -152,7 +153,7 @@ std::string network_text(const RunPlan& plan) {
         fmt::format("          heartbeats add {} bytes every {:g} s\n",
                     plan.hospitals.front().aggregator.heartbeat, plan.config.rounds.heartbeat_s);
   }
-  if (!plan.calibration || !plan.config.encryption.uses_server()) return text;
+  if (!plan.calibration || step.both() == 0) return text;
   const auto rate = federation::link_rate(
       round, plan.config.run.steps_per_round * plan.calibration->step_seconds);
   return text + fmt::format(
@@ -327,7 +328,7 @@ std::string plan_text(const RunPlan& plan) {
       run.steps_per_round, run.steps_per_round == 1 ? "" : "s",
       plan.config.encryption.backend_name(), plan.values);
   text += plan_task_text(plan.config.task) + derived_text(plan) + efforts_text(plan) +
-          warnings_text(plan) + traffic_table(plan);
+          warnings_text(plan) + head_plan_text(plan) + traffic_table(plan);
   if (plan.config.encryption.uses_server()) {
     text += fmt::format(
         "and once, before the first round, {} of hints (precomputed decryption data) to each "
@@ -364,6 +365,7 @@ ordered_json plan_json(const RunPlan& plan) {
           {"oracle", plan.config.encryption.backend_name()},
           {"task", plan.config.task.type},
           {"trained_values", plan.values},
+          {"head", head_plan_json(plan)},
           {"derived", derived_json(plan)},
           {"efforts", efforts_json(plan)},
           {"advice", advice_json(plan)},

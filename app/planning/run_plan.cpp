@@ -6,12 +6,14 @@
 #include <optional>
 #include <tuple>
 
+#include "app/planning/head_plan.hpp"
 #include "base/parallel.hpp"
 #include "base/phase_timer.hpp"
 #include "federation/adapter/adapter_factory.hpp"
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/client/backend/run_engine.hpp"
 #include "federation/client/data/window_draw.hpp"
+#include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/client/training/simulation_workers.hpp"
@@ -69,7 +71,11 @@ class Outlook {
     out_.work.weights = static_cast<double>(model::parameter_counts(shape).total());
     out_.work.layers = static_cast<double>(shape->blocks);
     out_.work.tokens = batch_tokens();
-    out_.memory = federation::forecast_memory(config, shape, largest_pass_);
+    if (config.head.rounds > 0 && config.encryption.uses_server())
+      out_.features.tokens = static_cast<double>(sent_feature_tokens(config, shape));
+    out_.features.disk_bytes = federation::feature_file_bytes(out_.features.most_rows, shape);
+    out_.memory =
+        federation::forecast_memory(config, shape, largest_pass_, out_.features.most_rows);
     HIPPOCRYPT_TRY(const auto accounts, federation::inspect_accounts(notes_, planned(options_)));
     for (std::size_t i = 0; i < accounts.size(); ++i) out_.hospitals[i].account = accounts[i];
     return {};
@@ -102,6 +108,7 @@ class Outlook {
         std::min(plan.params.sampling_rate * static_cast<double>(plan.data.training_tokens()),
                  static_cast<double>(room.lot_capacity()));
     count_sequences(plan);
+    count_features(config, plan.data, planned(options_).size(), out_.features);
     HospitalPlan found{config.hospitals[hospital].name, plan.data.report.warnings, {}, {}};
     HIPPOCRYPT_TRY(found.budget, budget_of(hospital, plan.params));
     if (out_.evaluation) out_.evaluation->add_hospital(config, codec.tokenizer, plan.scored);
@@ -172,11 +179,16 @@ const char* to_string(PlannedFor command) {
   return std::array{"train", "simulate", "join"}.at(static_cast<std::size_t>(command));
 }
 
+std::uint32_t RunPlan::computed_evaluations() const {
+  const std::uint32_t on_features = std::min(config.run.rounds, config.head.rounds + 1);
+  return config.simulation.evaluations(config.run.rounds) -
+         config.simulation.evaluations(on_features);
+}
+
 Traffic RunPlan::server_round() const { return server.step * config.run.steps_per_round; }
 
 Traffic RunPlan::server_products(const HospitalPlan& hospital) const {
-  return server.products(hospital.budget.steps) +
-         server.evaluation * config.simulation.evaluations(config.run.rounds);
+  return server.products(hospital.budget.steps) + server.evaluation * computed_evaluations();
 }
 
 Traffic RunPlan::aggregator_total(const HospitalPlan& hospital) const {
@@ -195,9 +207,11 @@ std::size_t RunPlan::at_work() const {
 
 std::uint64_t RunPlan::peak_bytes() const {
   if (command == PlannedFor::join) return memory.hospital_process();
-  if (!calibration) return memory.peak(at_work());
+  if (!calibration)
+    return memory.peak(at_work()) + (hospitals.size() - at_work()) * memory.features;
   return calibration->base_bytes + at_work() * calibration->hospital_bytes +
-         (hospitals.size() - at_work()) * calibration->idle_bytes;
+         (hospitals.size() - at_work()) * calibration->idle_bytes +
+         hospitals.size() * memory.features;
 }
 
 std::size_t RunPlan::hospital_threads() const {
@@ -227,12 +241,18 @@ double RunPlan::seconds_beside_rounds() const {
   const double evaluation =
       seconds_for_all(calibration->evaluation_seconds, calibration->evaluation_processor_seconds);
   return calibration->set_up_seconds + calibration->site_seconds * std::max(1.0, sites / cores) +
-         (2 + config.simulation.evaluations(config.run.rounds)) * evaluation;
+         ((config.has_head() ? 1 : 2) + computed_evaluations()) * evaluation;
 }
 
 double RunPlan::run_seconds() const {
   std::uint32_t rounds = 0;
   for (const auto& hospital : hospitals) rounds = std::max(rounds, hospital.budget.rounds);
+  if (config.has_head()) {
+    federation::FederationConfig allowed = config;
+    allowed.run.rounds = rounds;
+    allowed.head.rounds = std::min(rounds, config.head.rounds);
+    return seconds_beside_rounds() + phase_seconds(*this, allowed).sum();
+  }
   return seconds_beside_rounds() + rounds * round_seconds();
 }
 

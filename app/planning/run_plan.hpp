@@ -46,6 +46,11 @@ struct StepWork {
   double tokens = 0, sequences = 0, units = 0;
 };
 
+struct FeatureWork {
+  double tokens = 0;  ///< with any padding, as the mean over the hospitals
+  std::uint64_t most_rows = 0, disk_bytes = 0;  ///< of the hospital that has the most
+};
+
 struct RunPlan {
   federation::FederationConfig config;
   PlannedFor command = PlannedFor::simulate;
@@ -54,6 +59,7 @@ struct RunPlan {
   federation::ServerTraffic server;  ///< of each hospital
   federation::MemoryForecast memory;
   StepWork work;
+  FeatureWork features;
   std::optional<federation::secagg::Params> secagg;  ///< where it is on
   std::optional<Calibration> calibration;
   std::string calibration_missing;      ///< why there is none
@@ -63,6 +69,8 @@ struct RunPlan {
   std::vector<federation::FederationConfig> efforts;  ///< as in PlanInputs
 
   bool is_alone() const { return command == PlannedFor::train; }
+  /// Returns the held-out losses between rounds that take notes through the model.
+  std::uint32_t computed_evaluations() const;
   /// Products of one hospital's round, and of all that it takes part in with the evaluations.
   federation::Traffic server_round() const;
   federation::Traffic server_products(const HospitalPlan& hospital) const;

@@ -68,7 +68,7 @@ void add_plan(CLI::App& app, int& exit_code) {
       "No privacy budget is spent: the timed steps and their results are discarded.\n"
       "A file with one hospital is planned as `train` runs it, one with several as `simulate`\n"
       "does, and a hospital's site file as `join` does, with the notes on this machine.\n"
-      "With an encoder as the model, it forecasts `extract` or `classify` on the notes.\n"
+      "With an encoder and no [task], it forecasts `extract` or `classify` on the notes.\n"
       "Example:\n  hippocrypt plan configs/three_hospitals.toml --set run.rounds=20");
 }
 

@@ -91,7 +91,7 @@ class SimulatedClock {
   }
 
   double preparation(std::size_t skipped) const {
-    if (config_.has_head()) return features();
+    if (config_.head.rounds > 0) return features();
     if (!config_.encryption.uses_server()) {
       const double units = config_.privacy.expected_lot / config_.privacy.sampling_rate;
       return forward(0, skipped, units * config_.training.max_patient_tokens);

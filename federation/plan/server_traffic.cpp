@@ -260,7 +260,7 @@ Result<ServerTraffic> server_traffic(const FederationConfig& config,
     out.preparation =
         counter.count({0, skipped, room.pass_tokens}).both() * hidden_state_passes(config);
   }
-  if (config.has_head()) {
+  if (config.head.rounds > 0) {
     out.preparation =
         counter.count({0, blocks, whitening_tokens(model_config)}).both() +
         counter.count({0, blocks, feature_pass_tokens(config)}).both() * feature_passes(config);

@@ -57,6 +57,7 @@ Result<model::LoraAdapter> sample_adapter(FederationConfig config,
                                           const model::ModelConfig& shape) {
   config.adapter.blocks = "all";
   config.adapter.start.clear();
+  if (config.has_head()) config.head = {.layer = 1};
   config.adapter.mode = federation::AdapterMode::lora;
   config.adapter.rank = std::min<std::uint32_t>(config.adapter.rank, sample_width / 2);
   HIPPOCRYPT_TRY(auto adapter, federation::make_initial_adapter(config, shape));
@@ -64,6 +65,17 @@ Result<model::LoraAdapter> sample_adapter(FederationConfig config,
     adapter.at(0, i).b(0, 0) = 1;  // a B of zeros would be skipped
   }
   return adapter;
+}
+
+Result<model::LoraTape> sample_tape(const model::Transformer& transformer,
+                                    const model::Batch& batch, const model::LoraAdapter& adapter) {
+  if (adapter.config().has_head()) {
+    return transformer.backward_from_hidden(
+        batch, adapter, model::Trainable::b_only,
+        [](const Matrix& states) -> Result<Matrix> { return states; });
+  }
+  HIPPOCRYPT_TRY(auto step, transformer.forward_backward(batch, adapter, model::Trainable::b_only));
+  return std::move(step.tape);
 }
 
 Status time_home(const FederationConfig& config, const model::ModelConfig& shape,
@@ -81,10 +93,9 @@ Status time_home(const FederationConfig& config, const model::ModelConfig& shape
   const model::Transformer transformer{
       small, sample.client, oracle, {machine_threads(), &timer, model::HeadPlace::rounded}};
   const double start = steady_seconds();
-  HIPPOCRYPT_TRY(const auto step,
-                 transformer.forward_backward(batch, adapter, model::Trainable::b_only));
+  HIPPOCRYPT_TRY(const auto tape, sample_tape(transformer, batch, adapter));
   const double pass = steady_seconds() - start;
-  model::unit_squares(step.tape, units, machine_threads());
+  model::unit_squares(tape, units, machine_threads());
   const double clipping =
       2 * (steady_seconds() - start - pass);  // once for norms, once for the sum
 

@@ -66,6 +66,8 @@ PlacementTable placement_table(const federation::FederationConfig& config,
   const double round_trip = given.line ? given.line->round_trip_s : assumed_round_trip_s;
   table.assumptions = fmt::format("{} tokens per patient, a latency of {:.1f} ms, and ",
                                   config.training.max_patient_tokens, round_trip * 1e3);
+  if (config.head.tokens > 0)
+    table.assumptions.insert(0, fmt::format("the features of {} tokens, ", config.head.tokens));
   if (given.line) {
     table.assumptions += "the server as measured";
     add_row(*given.line, true);

@@ -4,6 +4,7 @@
 
 #include "app/config/site_config.hpp"
 #include "federation/adapter/adapter_factory.hpp"
+#include "federation/client/features/feature_bounds.hpp"
 #include "federation/client/training/lot_packing.hpp"
 #include "federation/plan/aggregator_traffic.hpp"
 #include "federation/plan/link_traffic.hpp"
@@ -52,20 +53,25 @@ double share_of(const protocol::BlockRange& range, std::size_t blocks) {
 }
 
 Result<SiteForecast> forecast_hospital(const SiteFile& site, const FederationConfig& config,
-                                       const model::ModelConfig& shape) {
+                                       const model::ModelConfig& shape,
+                                       std::uint64_t feature_rows) {
   HIPPOCRYPT_TRY(const std::size_t values, trained_values(config, shape));
   HIPPOCRYPT_TRY(const auto server,
                  federation::server_traffic(config, shape, site.hospital.hint_cache_bytes));
   HIPPOCRYPT_TRY(const auto aggregator,
                  federation::aggregator_traffic(config, hospital_index(config, site), values));
-  const auto memory = federation::forecast_memory(config, shape, pass_tokens(config));
+  const auto memory = federation::forecast_memory(config, shape, pass_tokens(config), feature_rows);
   SiteForecast out;
   out.memory_bytes = memory.hospital_process();
   out.disk_bytes = journal_bytes + kept_adapters * values * value_bytes + server.kept_hint_bytes;
+  if (config.has_head()) out.disk_bytes += federation::feature_file_bytes(feature_rows, shape);
   out.aggregator = needs(federation::on_link(aggregator.round, aggregator.round_frames), 1, config);
   const auto products = federation::products_on_link(server, config.run.steps_per_round);
   for (const auto& each : site.hospital.servers) {
-    out.servers.push_back(needs(products, share_of(each.blocks, shape->blocks), config));
+    const double share = share_of(each.blocks, config.layers_used(shape->blocks));
+    RoundNeeds& line = out.servers.emplace_back(needs(products, share, config));
+    line.once_up_bytes = share * static_cast<double>(server.preparation.up);
+    line.once_down_bytes = share * static_cast<double>(server.preparation.down);
   }
   return out;
 }
@@ -100,10 +106,10 @@ Result<SiteForecast> forecast_aggregator(const FederationConfig& config,
 }  // namespace
 
 Result<SiteForecast> forecast_site(const SiteFile& site, const FederationConfig& config,
-                                   const model::ModelConfig& shape) {
+                                   const model::ModelConfig& shape, std::uint64_t feature_rows) {
   switch (site.role) {
     case federation::PartyRole::hospital:
-      return forecast_hospital(site, config, shape);
+      return forecast_hospital(site, config, shape, feature_rows);
     case federation::PartyRole::server:
       return forecast_server(site, config);
     case federation::PartyRole::aggregator:

@@ -23,6 +23,6 @@ struct SiteForecast {
 /// aggregator_traffic, and of opening a server's own models.
 Result<SiteForecast> forecast_site(const federation::SiteFile& site,
                                    const federation::FederationConfig& config,
-                                   const model::ModelConfig& shape);
+                                   const model::ModelConfig& shape, std::uint64_t feature_rows = 0);
 
 }  // namespace hippocrypt::app

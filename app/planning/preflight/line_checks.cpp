@@ -41,11 +41,17 @@ Check judge_rates(const std::string& where, const net::LineReport& line, const R
   const std::string name = "line to " + where;
   const double seconds =
       round.up_bytes / line.up_bytes_per_s + round.down_bytes / line.down_bytes_per_s;
-  const std::string found =
+  std::string found =
       fmt::format("{}/s up, {}/s down, latency {:.1f} ms: {} up and {} down take {} per round",
                   bytes_text(line.up_bytes_per_s), bytes_text(line.down_bytes_per_s),
                   std::chrono::duration<double, std::milli>(line.round_trip).count(),
                   bytes_text(round.up_bytes), bytes_text(round.down_bytes), duration_text(seconds));
+  if (round.once_up_bytes > 0) {
+    found += fmt::format("; {} take {} once before the rounds",
+                         bytes_text(round.once_up_bytes + round.once_down_bytes),
+                         duration_text(round.once_up_bytes / line.up_bytes_per_s +
+                                       round.once_down_bytes / line.down_bytes_per_s));
+  }
   if (round.deadline_s <= 0 || seconds <= transfer_share * round.deadline_s) {
     return passed(name, found);
   }

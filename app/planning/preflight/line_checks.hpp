@@ -13,7 +13,8 @@ namespace hippocrypt::app {
 /// What a round sends to a peer, and how long it may take.
 struct RoundNeeds {
   double up_bytes = 0, down_bytes = 0;
-  double deadline_s = 0;  ///< 0: none
+  double deadline_s = 0;                          ///< 0: none
+  double once_up_bytes = 0, once_down_bytes = 0;  ///< before the first round
 };
 
 /// What came of a peer: its checks, its answer to LineProbeOptions::question, and what it said

@@ -9,6 +9,7 @@
 #include "app/config/site_config.hpp"
 #include "app/network/site_endpoints.hpp"
 #include "app/network/status_request.hpp"
+#include "app/planning/head_plan.hpp"
 #include "app/planning/preflight/budget_checks.hpp"
 #include "app/planning/preflight/certificate_checks.hpp"
 #include "app/planning/preflight/check.hpp"
@@ -60,10 +61,12 @@ Result<federation::HospitalData> read_data(federation::RunNotes& notes, std::siz
 }
 
 /// The notes of the hospital `index`, tokenised and cut, and the privacy constants that follow.
-std::vector<Check> check_notes(federation::RunNotes& notes, std::size_t index) {
+std::vector<Check> check_notes(federation::RunNotes& notes, std::size_t index,
+                               FeatureWork& features) {
   constexpr const char* name = "notes";
   const auto data = read_data(notes, index);
   if (!data) return {failed(name, data.error().detail)};
+  count_features(notes.config(), *data, 1, features);
   std::vector<Check> checks{passed(name, federation::describe(data->report, data->train.size()))};
   for (const Notice& one : data->report.warnings) checks.push_back(warning(name, one.text));
   return checks;
@@ -166,7 +169,7 @@ class Preflight {
     add({passed("model",
                 fmt::format("{}: {} layers of width {}", path, config->blocks, config->hidden))});
     if (options_.site.role == PartyRole::hospital) {
-      add(check_hospital_data(options_.site, options_.config));
+      add(check_hospital_data(options_.site, options_.config, &feature_rows_));
       add(check_gradient_engine(options_.config));
     }
     check_needs(config);
@@ -193,7 +196,7 @@ class Preflight {
   }
 
   void check_needs(const model::ModelConfig& shape) {
-    const auto forecast = forecast_site(options_.site, options_.config, shape);
+    const auto forecast = forecast_site(options_.site, options_.config, shape, feature_rows_);
     if (!forecast) {
       add({failed("forecast", forecast.error().detail)});
       return;
@@ -265,16 +268,20 @@ class Preflight {
 
   const PreflightOptions& options_;
   std::vector<Check> checks_;
+  std::uint64_t feature_rows_ = 0;
   std::optional<Result<Hash256>> own_model_;  ///< read once, before a server is asked
 };
 
 }  // namespace
 
 std::vector<Check> check_hospital_data(const federation::SiteFile& site,
-                                       const federation::FederationConfig& config) {
+                                       const federation::FederationConfig& config,
+                                       std::uint64_t* feature_rows) {
   const std::size_t index = hospital_index(config, site);
   federation::RunNotes notes{config};
-  auto checks = check_notes(notes, index);
+  FeatureWork features;
+  auto checks = check_notes(notes, index, features);
+  if (feature_rows != nullptr) *feature_rows = features.most_rows;
   checks.push_back(check_account(config, index));
   const auto spending =
       all_passed(checks)

@@ -20,7 +20,8 @@ struct PreflightOptions {
 
 /// Checks the notes, the privacy account and the budget, for which no certificate is needed.
 std::vector<Check> check_hospital_data(const federation::SiteFile& site,
-                                       const federation::FederationConfig& config);
+                                       const federation::FederationConfig& config,
+                                       std::uint64_t* feature_rows = nullptr);
 
 /// Changes nothing, charges nothing, and leaves a run alone that is under way.
 std::vector<Check> preflight(const PreflightOptions& options, WallTime now);

@@ -19,6 +19,13 @@ std::uint64_t sent_token_bound(const FederationConfig& config) {
   return feature_token_bound(config) + eval_capacity(config.encryption);
 }
 
+/// Rounds up to one digit, so that a published bound says little about the notes.
+std::uint64_t round_token_bound(std::uint64_t tokens) {
+  std::uint64_t digit = 1000;
+  while (tokens > 10 * digit) digit *= 10;
+  return (tokens / digit + 1) * digit;
+}
+
 }  // namespace
 
 std::size_t feature_unit_tokens(const FederationConfig& config) {
@@ -51,6 +58,16 @@ std::size_t whitening_tokens(const model::ModelConfig& shape) {
   return std::clamp<std::size_t>(16 * shape->hidden, 512, 6144);
 }
 
+std::uint64_t sent_feature_tokens(const FederationConfig& config, const model::ModelConfig& shape) {
+  return whitening_tokens(shape) + feature_passes(config) * feature_pass_tokens(config);
+}
+
+std::uint64_t stored_tokens(std::span<const DataUnit> units) {
+  std::uint64_t tokens = 0;
+  for (const DataUnit& unit : units) tokens += unit.token_count();
+  return tokens;
+}
+
 double needed_feature_share(const FederationConfig& config) {
   const double rate = config.privacy.sampling_rate,
                steps = static_cast<double>(config.head_steps());
@@ -73,6 +90,7 @@ std::uint64_t feature_memory_limit(const FederationConfig& config) {
 }
 
 Status bound_feature_units(const FederationConfig& config, std::vector<DataUnit>& units) {
+  if (config.head.rounds == 0) return {};
   const std::size_t most = feature_unit_tokens(config);
   std::uint64_t tokens = 0;
   for (DataUnit& unit : units) {
@@ -82,13 +100,31 @@ Status bound_feature_units(const FederationConfig& config, std::vector<DataUnit>
     tokens += unit.token_count();
   }
   if (!config.encryption.uses_server() || tokens <= feature_token_bound(config)) return {};
-  const double digit = std::pow(10, std::floor(std::log10(tokens)));
+
   return Error{
       Errc::invalid_config,
       fmt::format("the traffic to a blind server is derived from a public bound on a hospital's "
-                  "training tokens, which {}; set head.tokens to an upper bound such as {:.0f}",
+                  "training tokens, which {}; set head.tokens to an upper bound such as {}",
                   feature_token_bound(config) == 0 ? "the settings lack" : "these notes exceed",
-                  std::ceil(static_cast<double>(tokens) / digit) * digit)};
+                  round_token_bound(tokens))};
+}
+
+std::optional<Notice> padding_warning(const FederationConfig& config,
+                                      std::span<const DataUnit> units) {
+  if (config.head.rounds == 0 || !config.encryption.uses_server() || config.head.tokens > 0)
+    return {};
+  FederationConfig bounded = config;
+  bounded.head.tokens = round_token_bound(stored_tokens(units));
+  const double gain =
+      static_cast<double>(feature_passes(config)) / static_cast<double>(feature_passes(bounded));
+  if (gain < 1.5) return {};
+  return Notice::warning(
+      "features_padded",
+      fmt::format(
+          "every patient is padded to training.max_patient_tokens for the blind server; a public "
+          "bound on each hospital's "
+          "tokens, such as head.tokens = {}, would cut the traffic for the features {:.1f}-fold",
+          bounded.head.tokens, gain));
 }
 
 }  // namespace hippocrypt::federation

@@ -20,6 +20,9 @@ std::size_t feature_passes(const FederationConfig& config);
 /// Returns the most tokens of the public text for the whitening.
 std::size_t whitening_tokens(const model::ModelConfig& shape);
 
+/// Returns all tokens that a blind server gets for the whitening and the features.
+std::uint64_t sent_feature_tokens(const FederationConfig& config, const model::ModelConfig& shape);
+
 /// Returns the share of the units whose features a run needs. It is 1 unless they may be computed
 /// when a unit is first sampled.
 double needed_feature_share(const FederationConfig& config);
@@ -33,6 +36,11 @@ std::uint64_t feature_memory_limit(const FederationConfig& config);
 /// Returns the bytes of so many stored rows.
 inline std::uint64_t feature_bytes(std::uint64_t rows, const model::ModelConfig& shape) {
   return rows * shape->hidden * sizeof(std::uint16_t);
+}
+
+/// Returns about the size of their file, which also holds the whitening.
+inline std::uint64_t feature_file_bytes(std::uint64_t rows, const model::ModelConfig& shape) {
+  return feature_bytes(rows, shape) + 2 * sizeof(float) * (shape->hidden + 1) * (shape->hidden + 1);
 }
 
 }  // namespace hippocrypt::federation

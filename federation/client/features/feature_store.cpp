@@ -144,9 +144,7 @@ class SealedFeatures final : public FeatureStore {
     HIPPOCRYPT_TRY_VOID(encode_windows(source_, sample, 0));
     const double each =
         (steady_seconds() - began) / static_cast<double>(sample.size() * sample.front()->size());
-    double all = 0;
-    for (const DataUnit& unit : source_.units)
-      all += each * static_cast<double>(unit.token_count());
+    const double all = each * static_cast<double>(stored_tokens(source_.units));
     return all * config.privacy.sampling_rate * config.run.steps_per_round <
            config.rounds.deadline_s / 4;
   }

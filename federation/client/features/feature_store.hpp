@@ -59,6 +59,13 @@ Result<std::vector<TokenSequence>> whitening_text(const FederationConfig& config
 /// the public bounds that the traffic to a blind server is derived from).
 Status bound_feature_units(const FederationConfig& config, std::vector<DataUnit>& units);
 
+/// Returns the tokens of all windows of the units.
+std::uint64_t stored_tokens(std::span<const DataUnit> units);
+
+/// Returns a warning if head.tokens would save much traffic to a blind server.
+std::optional<Notice> padding_warning(const FederationConfig& config,
+                                      std::span<const DataUnit> units);
+
 /// Deletes the features in a hospital's folder.
 void remove_features(const std::filesystem::path& folder);
 
