@@ -37,6 +37,11 @@ class Task {
 
   // The functions below have defaults, which a task may refine.
 
+  /// Returns the task that a model's record and a command line ask for. Errors: invalid_config.
+  virtual Result<TaskConfig> settled(const TaskModel& model, const TaskConfig& /*flags*/) const {
+    return model.task();
+  }
+
   /// Returns whether a prediction for the note can be counted.
   virtual bool has_answer(const notes::Note&, const TaskConfig&) const { return true; }
 

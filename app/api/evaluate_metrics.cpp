@@ -70,7 +70,8 @@ std::vector<MetricOutcome> evaluate_metrics(std::span<const std::shared_ptr<Metr
                                             federation::RunNotes& notes, std::size_t hospital,
                                             const std::filesystem::path& adapter) {
   std::vector<MetricOutcome> outcomes;
-  if (metrics.empty()) return outcomes;
+  // An encoder without a head has no answers to measure.
+  if (metrics.empty() || (config.has_head() && adapter.empty())) return outcomes;
   auto inputs = metric_inputs(config, notes, hospital, adapter);
   for (const auto& metric : metrics) {
     MetricOutcome& outcome = outcomes.emplace_back();

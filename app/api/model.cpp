@@ -12,6 +12,7 @@
 #include "app/inference/text_scores.hpp"
 #include "base/guarded_call.hpp"
 #include "task/generation/task_prompt.hpp"
+#include "task/task.hpp"
 
 namespace hippocrypt {
 
@@ -45,6 +46,24 @@ struct Model::State {
 
   Status warn_if_closed_early(const Generation& generation) {
     return app::was_closed_early(generation) ? tell(app::closed_early_warning()) : Status{};
+  }
+
+  Status expect_decoder() const {
+    if (generator) return {};
+    HIPPOCRYPT_TRY_VOID(model::expect_decoder(session->bundle().name, "generate or score text"));
+    return Error{Errc::unsupported, "the model is an encoder; use extract or classify"};
+  }
+
+  /// Answers the task that the model records, or else the default of its type.
+  Result<task::Prediction> predict(const task::TaskType& type, std::string_view text) const {
+    task::Request request{.flags = {type.name}};
+    HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(*session, request.flags));
+    HIPPOCRYPT_TRY(request.task, answering->settled(*session, request.flags));
+    HIPPOCRYPT_TRY(const auto predictor, answering->predictor(*session, request));
+    const task::Document document{.text = text};
+    ProgressListener silent;
+    HIPPOCRYPT_TRY(auto predictions, predictor->predict({&document, 1}, silent, is_stopped));
+    return std::move(predictions.front());
   }
 
   std::mutex mutex;  // guards the next three
@@ -87,18 +106,38 @@ Result<Model> Model::open(const ModelOptions& options) {
   auto state = std::make_shared<State>(options);
   ModelOptions guarded = options;
   guarded.on_notice = [listener = state.get()](const Notice& notice) { listener->say(notice); };
-  auto session = app::ModelSession::open(guarded, state->is_stopped);
+  auto session = app::ModelSession::open(guarded, state->is_stopped, app::ModelUse::either);
   {
     const std::lock_guard lock{state->mutex};
     if (!state->said) return state->said.error();
   }
   if (!session) return session.error();
   state->session = std::move(session).value();
-  state->generator.emplace(*state->session);
+  if (!state->session->has_head()) state->generator.emplace(*state->session);
   return Model{std::move(state)};
 }
 
+Result<std::vector<FactMention>> Model::extract(std::string_view note) {
+  HIPPOCRYPT_TRY(const auto prediction, state_->predict(task::extraction_type(), note));
+  std::vector<FactMention> mentions;
+  for (const task::FoundFact& found : prediction.facts) {
+    if (!found.place || found.confidence < task::default_threshold) continue;
+    mentions.push_back({found.fact.kind, std::string{task::text_at(note, *found.place)},
+                        found.place->begin, found.place->end, found.confidence});
+  }
+  return mentions;
+}
+
+Result<std::vector<LabelProbability>> Model::classify(std::string_view note) {
+  HIPPOCRYPT_TRY(const auto prediction, state_->predict(task::classification_type(), note));
+  std::vector<LabelProbability> labels(prediction.probabilities.size());
+  for (std::size_t i = 0; i < labels.size(); ++i)
+    labels[i] = {state_->session->task().labels.at(i), prediction.probabilities[i]};
+  return labels;
+}
+
 Result<Generation> Model::generate(std::string_view prompt, const GenerateOptions& options) {
+  HIPPOCRYPT_TRY_VOID(state_->expect_decoder());
   const auto asked = options.raw_prompt ? task::TaskPrompt{std::string{prompt}}
                                         : task::prompt_for_task(*state_->session, prompt);
   for (const auto& message : asked.messages) HIPPOCRYPT_TRY_VOID(state_->tell(message));
@@ -108,6 +147,7 @@ Result<Generation> Model::generate(std::string_view prompt, const GenerateOption
 }
 
 Result<Chat> Model::chat(const ChatOptions& options) {
+  HIPPOCRYPT_TRY_VOID(state_->expect_decoder());
   if (options.context == 0) return Error{Errc::invalid_config, "context must be at least 1"};
   app::Conversation::Options start{.system = options.system,
                                    .max_tokens = options.context,
@@ -118,15 +158,18 @@ Result<Chat> Model::chat(const ChatOptions& options) {
 }
 
 Result<Score> Model::score(std::string_view text, const ScoreOptions& options) {
+  HIPPOCRYPT_TRY_VOID(state_->expect_decoder());
   const std::string only{text};
   return app::score_in_windows(*state_->session, {&only, 1}, options);
 }
 
 Result<Score> Model::score(std::span<const std::string> texts, const ScoreOptions& options) {
+  HIPPOCRYPT_TRY_VOID(state_->expect_decoder());
   return app::score_in_windows(*state_->session, texts, options);
 }
 
 Result<Score> Model::score_completion(std::string_view prompt, std::string_view completion) {
+  HIPPOCRYPT_TRY_VOID(state_->expect_decoder());
   return app::score_after_prompt(*state_->session, prompt, completion);
 }
 

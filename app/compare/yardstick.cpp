@@ -10,6 +10,8 @@
 #include "federation/common/run_settings.hpp"
 #include "model/inference/choice.hpp"
 #include "model/inference/question_file.hpp"
+#include "task/heads/head_rows.hpp"
+#include "task/heads/trained_head.hpp"
 #include "task/scoring/measure.hpp"
 
 namespace hippocrypt::app::compare {
@@ -34,14 +36,15 @@ std::optional<double> kept_value(const std::filesystem::path& file) {
 
 }  // namespace
 
-Result<std::vector<model::Batch>> heldout_batches(const federation::FederationConfig& config,
-                                                  const model::ModelBundle& bundle,
-                                                  const federation::ExportReader& read) {
+Result<std::vector<task::Sequences>> heldout_batches(const federation::FederationConfig& config,
+                                                     const model::ModelBundle& bundle,
+                                                     const federation::ExportReader& read) {
   federation::TextCodec codec = federation::text_codec(bundle);
   codec.deidentify = config.privacy.deidentify;
   codec.task = config.task;
+  codec.is_encoder = bundle.model.config->is_encoder();
   federation::RunNotes run_notes{config, {.read = read}};
-  std::vector<model::Batch> batches(config.hospitals.size());
+  std::vector<task::Sequences> batches(config.hospitals.size());
   for (const std::size_t i : config.all_hospitals()) {
     HIPPOCRYPT_TRY(auto file, run_notes.read(i));
     HIPPOCRYPT_TRY(const auto data,
@@ -49,16 +52,23 @@ Result<std::vector<model::Batch>> heldout_batches(const federation::FederationCo
                                                   codec, config.training, config.privacy.unit,
                                                   bundle.model.config->max_context,
                                                   federation::eval_capacity(config.encryption)));
-    federation::append_sequences(batches[i], data.heldout, 1);
+    batches[i] = data.heldout;
   }
   return batches;
 }
 
-Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<model::Batch>& batches,
-                               const model::LoraAdapter* adapter) {
+Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<task::Sequences>& batches) {
   double sum = 0, tokens = 0;
-  for (const model::Batch& batch : batches) {
-    HIPPOCRYPT_TRY(const auto report, session.transformer().evaluate(batch, adapter));
+  for (const task::Sequences& sequences : batches) {
+    if (session.trained_head() != nullptr) {
+      HIPPOCRYPT_TRY(const double loss, task::summed_head_loss(session, sequences));
+      sum += loss;
+      tokens += static_cast<double>(head_row_count(head_layout(session.task()), sequences));
+      continue;
+    }
+    model::Batch batch;
+    task::append_sequences(batch, sequences, 1);
+    HIPPOCRYPT_TRY(const auto report, session.losses(batch));
     sum += report.weighted_nll;
     tokens += report.weight;
   }
@@ -119,7 +129,8 @@ Result<double> Yardstick::take(const Measure& measure, const std::string& model,
   ModelOptions flags;
   flags.model = model;
   flags.adapter = adapter;
-  HIPPOCRYPT_TRY(const auto session, ModelSession::open(flags, stop));
+  HIPPOCRYPT_TRY(const auto session,
+                 is_accuracy ? ModelSession::open(flags, stop) : open(flags, stop));
   HIPPOCRYPT_TRY(const double value, is_accuracy                       ? accuracy(*session, stop)
                                      : measure.kind == MeasureKind::f1 ? f1(*session, stop)
                                                                        : loss(*session, model));
@@ -131,12 +142,28 @@ Result<double> Yardstick::take(const Measure& measure, const std::string& model,
   return value;
 }
 
+Result<std::unique_ptr<ModelSession>> Yardstick::open(const ModelOptions& flags,
+                                                      const std::atomic<bool>& stop) const {
+  if (flags.adapter.empty()) {
+    HIPPOCRYPT_TRY(auto untrained, ModelSession::untrained_encoder(flags, base_.task));
+    if (untrained) return untrained;
+  }
+  HIPPOCRYPT_TRY(auto session, ModelSession::open(flags, stop, ModelUse::task));
+  const auto outputs = [](const task::TaskConfig& task) {
+    return std::tie(task.kinds, task.labels, task.multi_label);
+  };
+  if (!session->has_head() || outputs(session->task()) == outputs(base_.task)) return session;
+  return Error{Errc::mismatch,
+               "heads with different kinds or labels cannot be compared; give all arms those of "
+               "the base configuration"};
+}
+
 Result<double> Yardstick::loss(ModelSession& session, const std::string& model) {
   auto& batches = heldout_[model];
   if (batches.empty()) {
     HIPPOCRYPT_TRY(batches, heldout_batches(base_, session.bundle(), read_));
   }
-  HIPPOCRYPT_TRY(const PooledLoss pooled, pooled_loss(session, batches, session.adapter()));
+  HIPPOCRYPT_TRY(const PooledLoss pooled, pooled_loss(session, batches));
   return pooled.loss;
 }
 

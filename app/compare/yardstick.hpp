@@ -10,24 +10,24 @@
 #include "app/inference/scoring/scored_notes.hpp"
 #include "base/sha256.hpp"
 #include "federation/client/data/run_notes.hpp"
-#include "model/core/batch.hpp"
 #include "model/inference/question.hpp"
+#include "task/sequences/note_sequences.hpp"
 
 namespace hippocrypt::app::compare {
 
 /// Returns one batch of held-out notes for each hospital. Errors: those of reading the notes.
-Result<std::vector<model::Batch>> heldout_batches(const federation::FederationConfig& config,
-                                                  const model::ModelBundle& bundle,
-                                                  const federation::ExportReader& read);
+Result<std::vector<task::Sequences>> heldout_batches(const federation::FederationConfig& config,
+                                                     const model::ModelBundle& bundle,
+                                                     const federation::ExportReader& read);
 
 struct PooledLoss {
   double loss = 0;    ///< mean negative log-likelihood per token
-  double tokens = 0;  ///< that are predicted
+  double tokens = 0;  ///< that are predicted, or the rows of a head
 };
 
-/// Evaluates all batches together; `adapter` may be null. Errors: those of Transformer::evaluate.
-Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<model::Batch>& batches,
-                               const model::LoraAdapter* adapter);
+/// Evaluates all batches together with the session's adapter. Errors: those of
+/// Transformer::evaluate.
+Result<PooledLoss> pooled_loss(ModelSession& session, const std::vector<task::Sequences>& batches);
 
 /// A hash of the notes that the hospitals have. Errors: those of read_notes.
 Result<Hash256> notes_identity(const federation::FederationConfig& config,
@@ -45,6 +45,8 @@ class Yardstick {
                       const std::filesystem::path& folder, const std::atomic<bool>& stop);
 
  private:
+  Result<std::unique_ptr<ModelSession>> open(const ModelOptions& flags,
+                                             const std::atomic<bool>& stop) const;
   Result<double> loss(ModelSession& session, const std::string& model);
   Result<double> f1(ModelSession& session, const std::atomic<bool>& stop) const;
   Result<double> accuracy(ModelSession& session, const std::atomic<bool>& stop) const;
@@ -54,7 +56,7 @@ class Yardstick {
   task::ScoredNotes scored_;
   std::vector<model::Question> questions_;
   std::string notes_hash_, questions_hash_;
-  std::map<std::string, std::vector<model::Batch>> heldout_;  ///< in the tokens of each model
+  std::map<std::string, std::vector<task::Sequences>> heldout_;  ///< in the tokens of each model
 };
 
 }  // namespace hippocrypt::app::compare

@@ -7,6 +7,7 @@
 #include "app/inference/adapter_source.hpp"
 #include "app/inference/hint_maker.hpp"
 #include "app/network/hospital_servers.hpp"
+#include "federation/adapter/adapter_factory.hpp"
 #include "federation/client/backend/run_engine.hpp"
 #include "federation/client/backend/shared_model.hpp"
 #include "federation/common/config_warnings.hpp"
@@ -14,18 +15,20 @@
 #include "model/files/adapter_fold.hpp"
 #include "model/files/adapter_lora.hpp"
 #include "model/files/encoder_head.hpp"
+#include "model/files/head_adapter.hpp"
 #include "model/linear/composed_weights.hpp"
 #include "model/linear/packed_oracle.hpp"
 #include "model/tokenizer/chat.hpp"
+#include "task/config/head_outputs.hpp"
 #include "task/heads/head_tasks.hpp"
 #include "task/heads/window_batch.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-/// The adapter that --adapter names, if any.
+/// Returns the adapter that --adapter names, or else the head of a merged encoder, if any.
 Result<std::optional<model::AdapterFolder>> read_adapter(const ModelOptions& flags) {
-  if (flags.adapter.empty()) return std::optional<model::AdapterFolder>{};
+  if (flags.adapter.empty()) return model::open_merged_head(flags.model);
   HIPPOCRYPT_TRY(auto adapter, open_adapter(flags));
   return std::optional{std::move(adapter)};
 }
@@ -60,16 +63,20 @@ Result<std::optional<model::LoraAdapter>> apply_adapter(
   return std::optional<model::LoraAdapter>{};
 }
 
-/// Refuses what only a decoder can do, before any weights are read.
+/// Refuses what an encoder cannot do, before any weights are read.
 Status check_use(const std::string& spec, const ModelOptions& flags, ModelUse use) {
   if (use == ModelUse::text) return model::expect_decoder(spec, "generate or score text");
+  if (!model::is_encoder(spec)) return {};
   const char* remedy = nullptr;
   if (flags.blind_head) remedy = "whose head is always local; leave out --blind-head";
   if (flags.engine == "torch") remedy = "which only the built-in engine runs; leave out --engine";
-  if (!flags.adapter.empty())
-    remedy = "which takes no adapter; merge the two with PEFT's merge_and_unload";
-  if (remedy == nullptr || !model::is_encoder(spec)) return {};
-  return Error{Errc::unsupported, spec + " is an encoder, " + remedy};
+  if (remedy != nullptr) return Error{Errc::unsupported, spec + " is an encoder, " + remedy};
+  if (use == ModelUse::states || !flags.adapter.empty()) return {};
+  HIPPOCRYPT_TRY(const auto shape, model::open_config(spec));
+  HIPPOCRYPT_TRY(const auto head, model::open_classifier_head(spec, shape));
+  if (head) return {};
+  if (use == ModelUse::task) return task::encoder_without_head(spec);
+  return model::expect_decoder(spec, "generate or score text");
 }
 
 }  // namespace
@@ -153,7 +160,42 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open(const ModelOptions& fla
   return session;
 }
 
+Result<std::unique_ptr<ModelSession>> ModelSession::untrained_encoder(
+    const ModelOptions& flags, const task::TaskConfig& task) {
+  std::string spec = flags.model;
+  if (!flags.site.empty()) {
+    HIPPOCRYPT_TRY(const auto site, load_site_of(federation::PartyRole::hospital, flags.site, {}));
+    HIPPOCRYPT_TRY(const auto federation, load_federation_of(site));
+    spec = federation.model.path.string();
+  }
+  if (!takes_head(task) || !model::is_encoder(spec)) return std::unique_ptr<ModelSession>{};
+  HIPPOCRYPT_TRY(const auto shape, model::open_config(spec));
+  HIPPOCRYPT_TRY(auto text, model::open_model_text(spec));
+  std::unique_ptr<ModelSession> session{
+      new ModelSession{{spec, {shape, {}, {}}, std::move(text.tokenizer), text.special, {}}, {}}};
+  HIPPOCRYPT_TRY_VOID(session->use_untrained_head(task, 1));
+  return session;
+}
+
+Status ModelSession::use_untrained_head(const task::TaskConfig& task, std::size_t layer) {
+  HIPPOCRYPT_TRY(const auto shape,
+                 model::LoraConfig::create(
+                     {.targets = {}, .head = federation::head_shape_of(task, layer)}, config()));
+  model::LoraAdapter untrained{config(), shape};
+  const std::vector<float> biases = initial_head_biases(task);
+  for (std::size_t i = 0; i < biases.size(); ++i) untrained.head().row(i).back() = biases[i];
+  use_adapter(std::move(untrained), task);
+  return {};
+}
+
 Status ModelSession::open_head(const OnNotice& note) {
+  if (adapter_ && adapter_->config().has_head()) {
+    const model::HeadShape& shape = adapter_->config().head();
+    if (takes_head(task_) && shape == federation::head_shape_of(task_, shape.layer)) return {};
+    return Error{Errc::mismatch,
+                 "the record of the head's task is missing, or does not fit its outputs; copy the "
+                 "whole folder of the adapter or the merged model again"};
+  }
   HIPPOCRYPT_TRY(head_, model::open_classifier_head(bundle_.name, config()));
   if (!head_) return {};
   if (bundle_.packed) finer_ = model::finer_weights(config(), *bundle_.packed);
@@ -176,9 +218,13 @@ Result<std::unique_ptr<ModelSession>> ModelSession::of_run(
     const federation::FederationConfig& config, const std::string& adapter,
     const std::atomic<bool>& stop, const std::shared_ptr<GradientEngine>& running) {
   const ModelOptions flags = local_options(config, adapter);
-  if (config.encryption.engine.type != federation::EngineKind::torch) return open(flags, stop);
-  return open_in_engine(
-      flags, config.encryption.engine, [](const Notice&) {}, stop, running);
+  const OnNotice silent = [](const Notice&) {};
+  if (config.encryption.engine.type == federation::EngineKind::torch)
+    return open_in_engine(flags, config.encryption.engine, silent, stop, running);
+  if (!config.has_head() || !adapter.empty()) return open(flags, stop, ModelUse::task);
+  HIPPOCRYPT_TRY(auto session, open_locally(flags, silent, stop, config.head.layer));
+  HIPPOCRYPT_TRY_VOID(session->use_untrained_head(config.task, config.head.layer));
+  return session;
 }
 
 Result<std::unique_ptr<ModelSession>> ModelSession::open_in_engine(
@@ -200,10 +246,17 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_in_engine(
 
 Result<std::unique_ptr<ModelSession>> ModelSession::open_locally(const ModelOptions& flags,
                                                                  const OnNotice& say,
-                                                                 const std::atomic<bool>& stop) {
+                                                                 const std::atomic<bool>& stop,
+                                                                 std::size_t layers) {
   HIPPOCRYPT_TRY(OracleSession::Options options, oracle_options(flags));
   for (const auto& warning : federation::encryption_warnings(options.encryption)) say(warning);
-  HIPPOCRYPT_TRY(const auto files, read_adapter(flags));
+  std::optional<model::AdapterFolder> files;
+  if (layers == 0) {
+    HIPPOCRYPT_TRY(files, read_adapter(flags));
+  }
+  // A blind server offers the whole model, of which only the head's layers are asked for.
+  if (files && files->classifier && !options.encryption.uses_server())
+    layers = files->classifier->shape.layer;
   if (is_folded(files, options.encryption) && flags.backend == "auto") {
     options.encryption.oracle = federation::OracleKind::plain_fp32;
   }
@@ -211,7 +264,8 @@ Result<std::unique_ptr<ModelSession>> ModelSession::open_locally(const ModelOpti
   HIPPOCRYPT_TRY(model::ModelBundle bundle,
                  is_folded(files, options.encryption)
                      ? model::open_model(flags.model)
-                     : federation::open_model_for(options.encryption, flags.model, watcher));
+                     : federation::open_unhashed_model_for(options.encryption, flags.model, watcher,
+                                                           {}, layers));
   HIPPOCRYPT_TRY(auto adapter, apply_adapter(files, flags, options.encryption, bundle.model));
   if (flags.blind_head) model::offer_head(bundle.model);
   const auto head = options.encryption.head_place();

@@ -21,8 +21,13 @@
 
 namespace hippocrypt::app {
 
-/// Says what a model is opened for. Only a task can be answered by an encoder.
-enum class ModelUse : std::uint8_t { text, task };
+/// Says what a model is opened for, and thereby which encoders are refused before they are read.
+enum class ModelUse : std::uint8_t {
+  text,    ///< all
+  task,    ///< those without a head
+  either,  ///< the same, with the remedy for text
+  states   ///< none
+};
 
 class ModelSession final : public task::TaskModel {
  public:
@@ -34,16 +39,21 @@ class ModelSession final : public task::TaskModel {
                                                     const std::atomic<bool>& stop,
                                                     ModelUse use = ModelUse::text);
   /// Opens a run's model with local_options(), and shares the run's PyTorch worker if it has one.
+  /// Without an adapter, an encoder has the run's layers and an untrained head.
   static Result<std::unique_ptr<ModelSession>> of_run(
       const federation::FederationConfig& config, const std::string& adapter,
       const std::atomic<bool>& stop, const std::shared_ptr<GradientEngine>& running = {});
+  /// Returns an encoder with an untrained head for `task`, which stands for the base model in
+  /// comparisons. It needs no weights, and only a task may use it. Returns null for a decoder.
+  static Result<std::unique_ptr<ModelSession>> untrained_encoder(const ModelOptions& flags,
+                                                                 const task::TaskConfig& task);
   ModelSession(const ModelSession&) = delete;
   ModelSession& operator=(const ModelSession&) = delete;
 
   const model::ModelBundle& bundle() const override { return bundle_; }
   /// Null without one, and where it is a part of the weights.
   const model::LoraAdapter* adapter() const { return adapter_ ? &*adapter_ : nullptr; }
-  bool has_server() const override { return oracle_->has_server(); }
+  bool has_server() const override { return oracle_ && oracle_->has_server(); }
   const task::TaskConfig& task() const override { return task_; }
   const OracleSession& oracle() const { return *oracle_; }
   OracleSession& oracle() { return *oracle_; }
@@ -60,8 +70,11 @@ class ModelSession final : public task::TaskModel {
     return transformer().evaluate(batch, adapter());
   }
   const model::ClassifierHead* head() const override { return head_ ? &*head_ : nullptr; }
+  const Matrix* trained_head() const override {
+    return adapter_ && adapter_->config().has_head() ? &adapter_->head() : nullptr;
+  }
   Result<Matrix> hidden_states(const model::Batch& batch) override {
-    return transformer().hidden(batch, adapter(), config()->blocks);
+    return transformer().hidden(batch, adapter(), adapter_ ? adapter_->blocks() : config()->blocks);
   }
   std::size_t parallel_batches() const override;
   bool has_finer_weights() const override { return finer_ != nullptr; }
@@ -77,7 +90,8 @@ class ModelSession final : public task::TaskModel {
  private:
   static Result<std::unique_ptr<ModelSession>> open_locally(const ModelOptions& flags,
                                                             const OnNotice& say,
-                                                            const std::atomic<bool>& stop);
+                                                            const std::atomic<bool>& stop,
+                                                            std::size_t layers = 0);
   static Result<std::unique_ptr<ModelSession>> open_at_site(const ModelOptions& flags,
                                                             const OnNotice& note,
                                                             const std::atomic<bool>& stop,
@@ -86,6 +100,7 @@ class ModelSession final : public task::TaskModel {
       const ModelOptions& flags, const federation::EngineConfig& engine, const OnNotice& say,
       const std::atomic<bool>& stop, const std::shared_ptr<GradientEngine>& running = {});
   Status open_head(const OnNotice& note);
+  Status use_untrained_head(const task::TaskConfig& task, std::size_t layer);
   Status choose_trips(const OnNotice& note);
   ModelSession(model::ModelBundle bundle, model::TransformerOptions options)
       : bundle_{std::move(bundle)}, options_{options} {}

@@ -103,10 +103,15 @@ Result<task::TaskMeasure> measure_locally(const FinishedRun& run,
 
 Result<Finding> compare_task_measures(const FinishedRun& run, RunChannel& channel) {
   std::vector<notes::Note> sample;
-  HIPPOCRYPT_TRY(const auto before,
-                 measure_locally(run, run.first_adapter, "before", sample, channel));
+  // An untrained head finds no fact, and its one constant label would lose even to guessing.
+  const bool has_new_head = run.config.has_head() && run.first_adapter.empty();
+  task::TaskMeasure before;
+  if (!has_new_head) {
+    HIPPOCRYPT_TRY(before, measure_locally(run, run.first_adapter, "before", sample, channel));
+  }
   HIPPOCRYPT_TRY(const auto after,
                  measure_locally(run, run.result.run_folder / "adapter", "after", sample, channel));
+  if (has_new_head) before.value = before.low = before.high = after.chance;
   Finding finding{.measure = task_measure_name(run.config.task),
                   .before = before.value,
                   .after = after.value,
@@ -119,6 +124,7 @@ Result<Finding> compare_task_measures(const FinishedRun& run, RunChannel& channe
     finding.outcome = outcome_of_gain(after.value - before.value, margin);
   }
   const char* start = run.first_adapter.empty() ? "base model" : "starting adapter";
+  if (has_new_head) start = run.config.task.labels.empty() ? "untrained head" : "guessing";
   finding.sentence =
       change_clause(finding, fmt::format("{:.1f} % ({})", 100 * before.value, start),
                     fmt::format("{:.1f} %", 100 * after.value), heldout_count(after.notes));

@@ -369,7 +369,7 @@ class RunStarter {
   const RunOptions& options_;
   RunChannel channel_;
   PublicNotes public_notes_;
-  federation::HospitalResources resources_{.tokens = request_.tokens, .scorer = score_units};
+  federation::HospitalResources resources_{.tokens = request_.tokens, .scorer = unit_scorer()};
   std::vector<std::size_t> hospitals_;  ///< that this process trains for
   std::optional<std::filesystem::path> resumed_;
   std::filesystem::path first_adapter_;  ///< that RunOptions::from_adapter names

@@ -20,6 +20,7 @@
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "hippocrypt/model.hpp"
+#include "model/files/open_weights.hpp"
 #include "model/inference/choice.hpp"
 #include "model/inference/confidence.hpp"
 #include "model/inference/question_file.hpp"
@@ -65,6 +66,7 @@ Status evaluate(const PerplexityFlags& flags) {
   ModelOptions options = reporting_to(progress, flags.model);
   options.stop = interrupt.token();
   progress.show({"opening the model"});
+  HIPPOCRYPT_TRY_VOID(model::expect_decoder(flags.model.model, "generate or score text"));
   HIPPOCRYPT_TRY(Model opened, Model::open(options));
   progress.hide();
   const auto begin = std::chrono::steady_clock::now();

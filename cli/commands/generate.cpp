@@ -16,6 +16,7 @@
 #include "cli/support/line_reader.hpp"
 #include "cli/support/output.hpp"
 #include "hippocrypt/model.hpp"
+#include "model/files/open_weights.hpp"
 #include "model/inference/json_schema.hpp"
 
 namespace hippocrypt::cli {
@@ -153,6 +154,7 @@ Status generate(const GenerateFlags& given) {
     if (!given.json) std::cout << text << std::flush;
     return !interrupt_flag().load() && std::cout.good();  // nobody may read any more
   };
+  HIPPOCRYPT_TRY_VOID(model::expect_decoder(flags.model.model, "generate or score text"));
   HIPPOCRYPT_TRY(Model opened, Model::open(flags.model));
   HIPPOCRYPT_TRY(const Generation all, flags.is_chatting()
                                            ? converse(flags, opened)

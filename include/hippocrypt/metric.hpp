@@ -16,6 +16,7 @@ class Model;
 /// A metric stays at the hospital. It is evaluated for the adapter that the run started from and
 /// for the final one, but only once the run has ended, and with local compute. So no other party
 /// sees its values, its errors or the time it takes. Its values are not differentially private.
+/// A run that gives an encoder its first head has no value for its start.
 class Metric {
  public:
   virtual ~Metric() = default;

@@ -1,5 +1,5 @@
 #pragma once
-// A language model with an optional LoRA adapter: it generates text and scores it.
+// A language model with an optional LoRA adapter: it generates text, scores it, or answers a task.
 
 #include <cstddef>
 #include <cstdint>
@@ -139,6 +139,20 @@ struct Score {
   double perplexity() const;
 };
 
+/// One mention of a fact in a note.
+struct FactMention {
+  std::string kind;
+  std::string value;               ///< the note's text from `begin` to `end`
+  std::size_t begin = 0, end = 0;  ///< in bytes
+  double confidence = 0.0;         ///< from 0 to 1
+};
+
+/// How likely a note has one of the task's labels.
+struct LabelProbability {
+  std::string label;
+  double probability = 0.0;
+};
+
 /// What a conversation begins with.
 struct ChatOptions {
   /// One turn of a conversation.
@@ -182,6 +196,12 @@ class Model {
   Model(Model&&) noexcept;
   Model& operator=(Model&&) noexcept;
   ~Model();
+
+  /// Return what the commands of the same names do by default: a note's mentions in order, or all
+  /// labels in the task's order (none for a blank note). An encoder does only these, and refuses to
+  /// generate or score. Errors: invalid_config (it was trained for another task); cancelled.
+  Result<std::vector<FactMention>> extract(std::string_view note);
+  Result<std::vector<LabelProbability>> classify(std::string_view note);
 
   /// Continues `prompt`, without a chat template. If the adapter was trained for extraction or
   /// classification, a prompt that lacks the words of the task's template is put into it. Errors:

@@ -94,7 +94,7 @@ Result<TableWork> FactTask::table(TaskModel& model, const Request& request,
   TableWork work;
   work.warnings = offset_warnings(input.file.report);
   if (!asked.task.is_declared()) {
-    HIPPOCRYPT_TRY(asked.task, settle(model, request.flags.kinds, request.flags.window));
+    HIPPOCRYPT_TRY(asked.task, settled(model, request.flags));
   }
   if (input.has_adapter && request.flags.kinds.empty() && model.task().kinds.empty()) {
     work.warnings.push_back(Notice::warning(

@@ -10,6 +10,9 @@ class FactTask : public Task {
   const TaskType& type() const override { return extraction_type(); }
   void count(const Request& request, const Document& document, const Prediction& prediction,
              std::span<double> counts) const override;
+  Result<TaskConfig> settled(const TaskModel& model, const TaskConfig& flags) const override {
+    return settle(model, flags.kinds, flags.window);
+  }
   bool has_answer(const notes::Note& note, const TaskConfig& config) const override;
   Result<Documents> known_documents(std::span<const notes::Note> notes,
                                     const TaskConfig& config) const override;

@@ -67,7 +67,7 @@ const char* flag_against(const TaskConfig& recorded, const TaskConfig& asked) {
 
 }  // namespace
 
-Result<TaskConfig> classification_task(const TaskModel& session, const TaskConfig& flags) {
+Result<TaskConfig> LabelTask::settled(const TaskModel& session, const TaskConfig& flags) const {
   const TaskConfig& recorded = session.task();
   HIPPOCRYPT_TRY(TaskConfig task, task_of_label_flags(flags));
   std::string problem;

@@ -141,7 +141,7 @@ Result<TableWork> LabelTask::table(TaskModel& model, const Request& request,
   Request asked = request;
   TaskConfig& task = asked.task;
   if (!task.is_declared()) {
-    HIPPOCRYPT_TRY(task, classification_task(model, request.flags));
+    HIPPOCRYPT_TRY(task, settled(model, request.flags));
   }
   const notes::NoteFile& file = input.file;
   const std::string& per = input.per;

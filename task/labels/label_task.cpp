@@ -63,7 +63,7 @@ Result<ScoredModel> LabelTask::question(const TaskModel& model, const TaskConfig
   Request asked = request;
   if (own.is_declared()) asked.task = own;
   if (!asked.task.is_declared() || asked.task == model.task()) {
-    HIPPOCRYPT_TRY(asked.task, classification_task(model, request.flags));
+    HIPPOCRYPT_TRY(asked.task, settled(model, request.flags));
   } else if (request.flags.window > 0) {
     asked.task.window = request.flags.window;
   }

@@ -10,6 +10,8 @@ class LabelTask : public Task {
   const TaskType& type() const override { return classification_type(); }
   void count(const Request& request, const Document& document, const Prediction& prediction,
              std::span<double> counts) const override;
+  /// Refuses an adapter of another task, unusable flags, and flags against the record.
+  Result<TaskConfig> settled(const TaskModel& session, const TaskConfig& flags) const override;
   bool has_answer(const notes::Note& note, const TaskConfig& config) const override;
   Result<Documents> known_documents(std::span<const notes::Note> notes,
                                     const TaskConfig& config) const override;
@@ -37,9 +39,5 @@ void combine_windows(const TaskConfig& task, std::span<const Document> documents
 /// Returns the places of the chosen labels, ascending: the likeliest (of equals the first), or with
 /// multi_label all above one half. Returns none for no probabilities.
 std::vector<std::size_t> chosen_labels(std::span<const double> probabilities, bool multi_label);
-
-/// Returns the task that the session's adapter records, or else the one that the flags describe.
-/// Errors: invalid_config (an adapter of another task, unusable flags, flags against the record).
-Result<TaskConfig> classification_task(const TaskModel& session, const TaskConfig& flags);
 
 }  // namespace hippocrypt::task

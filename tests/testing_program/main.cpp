@@ -95,7 +95,7 @@ Status join(const std::string& file, const std::vector<std::string>& words) {
   options.reload = &app::install_reload_handler();
   options.lots = federation::LotSource::seeded_by_step;  // as a simulation's
   options.random = prf_factory(options.config.run.seed);
-  options.resources.scorer = app::score_units;
+  options.resources.scorer = app::unit_scorer();
   options.on_event = tell;
   options.on_point = kill_hook(site.name);
   const auto result = actors::join_federation(options);
@@ -179,7 +179,7 @@ int main(int count, char** arguments) {
     options.runs = words[1];
   }
   options.random = testing_program::prf_factory(options.config.run.seed);
-  options.resources.scorer = app::score_units;
+  options.resources.scorer = app::unit_scorer();
   const char* kill = std::getenv("HIPPOCRYPT_KILL");
   const bool actor = std::getenv("HIPPOCRYPT_KILL_ACTOR") != nullptr;
   if (kill != nullptr) {

@@ -123,9 +123,12 @@ Result<std::string> digest_of_table_model(ModelSession& session) {
     return to_hex(sha256(as_bytes(fmt::to_string(fmt::join(losses.nll, " ")))));
   }
   model::append_sequence(batch, tokens, 0.0F);
-  if (const model::ClassifierHead* head = session.head()) {
+  if (session.has_head()) {
+    const Matrix* trained = session.trained_head();
+    const Hash256 head =
+        trained != nullptr ? sha256(raw_bytes(trained->values())) : session.head()->fingerprint();
     HIPPOCRYPT_TRY(const Matrix states, session.hidden_states(batch));
-    return to_hex(Sha256{}.add(head->fingerprint()).add(raw_bytes(states.values())).finish());
+    return to_hex(Sha256{}.add(head).add(raw_bytes(states.values())).finish());
   }
   HIPPOCRYPT_TRY(const auto logits, session.transformer().logits(batch, session.adapter(),
                                                                  model::LogitPositions::last));

@@ -15,8 +15,16 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   if (!options.predictions.empty()) {
     HIPPOCRYPT_TRY(input.table, task::PredictionTable::read(options.predictions, plan.scored));
   }
+  bool has_untrained_head = false;
   for (const EvaluatedModel& model : plan.models) {
-    HIPPOCRYPT_TRY(const auto session, open(model.options));
+    std::unique_ptr<ModelSession> session;
+    if (model.options.adapter.empty() && plan.models.size() > 1) {
+      HIPPOCRYPT_TRY(session, ModelSession::untrained_encoder(model.options, model.task));
+      has_untrained_head = session != nullptr;
+    }
+    if (!session) {
+      HIPPOCRYPT_TRY(session, open(model.options));
+    }
     HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(*session, options.request.flags));
     const bool has_head = session->head() != nullptr;
     if (has_head) input.request.task = session->task();
@@ -31,6 +39,10 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   HIPPOCRYPT_TRY(task::Report out, task.report(input));
   out.json["scored"] = plan.scored.are_heldout ? "heldout" : "all";
   out.json["notes_passed_over"] = plan.scored.passed_over;
+  if (has_untrained_head) {
+    out.json["untrained_base"] = true;
+    out.text += "The base model is scored with an untrained head, which answers every note alike\n";
+  }
   out.text += plan.scored.remarks;
   if (input.table) {
     out.json["rows_of_other_notes"] = input.table->other_rows;

@@ -6,9 +6,11 @@
 
 #include "app/api/without_exceptions.hpp"
 #include "app/inference/model_session.hpp"
+#include "base/byte_reader.hpp"
 #include "federation/client/data/window_draw.hpp"
 #include "federation/client/training/local_plan.hpp"
 #include "model/files/hospital_part.hpp"
+#include "task/heads/row_memo.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -49,16 +51,16 @@ Result<std::vector<double>> count_unit(const federation::FederationConfig& confi
   return counts;
 }
 
-}  // namespace
-
-Status check_can_score(const federation::FederationConfig& config) {
-  if (!model::is_hospital_part(config.model.path)) return {};
-  return Error{Errc::unsupported,
-               "evaluation runs locally, but model.path is only the client part of the model; give "
-               "the whole model to take part in it"};
+/// Hashes what the adapter changes below its head.
+Hash256 encoder_identity(const model::LoraAdapter& adapter, const model::ModelConfig& shape) {
+  constexpr auto both = model::Trainable::both;
+  std::vector<float> values(trainable_count(shape, adapter.config(), both, model::FlatPart::lora));
+  model::gather(adapter, both, std::span{values}, model::FlatPart::lora);
+  return sha256(raw_bytes(values));
 }
 
-Result<federation::UnitCounts> score_units(const federation::FederationConfig& config,
+Result<federation::UnitCounts> score_units(const std::shared_ptr<task::RowMemo>& memo,
+                                           const federation::FederationConfig& config,
                                            model::LoraAdapter adapter,
                                            const federation::ScoredUnits& units,
                                            const std::atomic<bool>& stop,
@@ -66,9 +68,12 @@ Result<federation::UnitCounts> score_units(const federation::FederationConfig& c
                                            const std::shared_ptr<GradientEngine>& engine) {
   HIPPOCRYPT_TRY_VOID(check_can_score(config));
   HIPPOCRYPT_TRY(const auto session, ModelSession::of_run(config, "", stop, engine));
+  task::Request request = scoring_request(config);
+  if (config.has_head() && memo->serves(encoder_identity(adapter, session->config())))
+    request.memo = memo.get();
   session->use_adapter(std::move(adapter), config.task);
-  HIPPOCRYPT_TRY(const auto predictor,
-                 task::task_of(config.task).predictor(*session, scoring_request(config)));
+  HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(*session, config.task));
+  HIPPOCRYPT_TRY(const auto predictor, answering->predictor(*session, request));
   federation::UnitCounts counts;
   for (const auto& unit : units) {
     // A unit that cannot be scored counts as absent, since a failure would show that it is there.
@@ -82,6 +87,19 @@ Result<federation::UnitCounts> score_units(const federation::FederationConfig& c
     if (stop) return Error{Errc::cancelled, "stopped during an evaluation"};
   }
   return counts;
+}
+
+}  // namespace
+
+Status check_can_score(const federation::FederationConfig& config) {
+  if (!model::is_hospital_part(config.model.path)) return {};
+  return Error{Errc::unsupported,
+               "evaluation runs locally, but model.path is only the client part of the model; give "
+               "the whole model to take part in it"};
+}
+
+federation::UnitScorer unit_scorer() {
+  return std::bind_front(score_units, std::make_shared<task::RowMemo>());
 }
 
 task::Documents documents_to_score(const federation::FederationConfig& config,

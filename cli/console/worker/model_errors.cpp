@@ -88,7 +88,7 @@ Result<Json> evaluation_work(const Json& request, const Job& job, JobProgress& p
   for (const Notice& warning : plan.scored.warnings) progress.note(warning);
   plan.models.back().name = "fine-tuned";
   const auto open = [](const ModelOptions& model) {
-    return ModelSession::open(model, interrupt_flag());
+    return ModelSession::open(model, interrupt_flag(), ModelUse::task);
   };
   HIPPOCRYPT_TRY(Evaluation found, app::evaluate(options, plan, open, progress, interrupt_flag()));
   const std::string errors = error_table(plan.scored, found.models.back());

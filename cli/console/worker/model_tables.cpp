@@ -14,6 +14,15 @@ namespace {
 
 constexpr std::size_t most_pasted_bytes = 20'000;
 
+Result<std::unique_ptr<ModelSession>> open_to_answer(const ModelOptions& model,
+                                                     const task::TaskConfig& task) {
+  if (model.adapter.empty()) {
+    HIPPOCRYPT_TRY(auto untrained, ModelSession::untrained_encoder(model, task));
+    if (untrained) return untrained;
+  }
+  return ModelSession::open(model, interrupt_flag(), ModelUse::task);
+}
+
 }  // namespace
 
 Result<Json> answer_work(const Json& request) {
@@ -32,10 +41,11 @@ Result<Json> answer_work(const Json& request) {
   model.on_notice = [&answer](const Notice& notice) {
     if (notice.is_warning) answer["warnings"].push_back(notice.text);
   };
-  HIPPOCRYPT_TRY(const auto session, ModelSession::open(model, interrupt_flag()));
+  HIPPOCRYPT_TRY(const auto session, open_to_answer(model, task));
+  HIPPOCRYPT_TRY(const task::Task* answering, task_for(*session, task));
   ProgressListener silent;
   HIPPOCRYPT_TRY(const auto work,
-                 task_of(task).table(*session, {task}, {file, silent, interrupt_flag()}));
+                 answering->table(*session, {task}, {file, silent, interrupt_flag()}));
   task::TableCounts counts;
   HIPPOCRYPT_TRY(const auto rows, work.rows(0, 1, counts));
   answer["columns"] = work.columns;
@@ -58,12 +68,12 @@ Result<Json> table_work(const Json& request, const Job& job, JobProgress& progre
     progress.note(warning);
   HIPPOCRYPT_TRY(ModelOptions model, with_base_model({.adapter = text_in(request, "adapter")}));
   model.on_notice = [&progress](const Notice& notice) { progress.note(notice); };
-  HIPPOCRYPT_TRY(const auto session, ModelSession::open(model, interrupt_flag()));
+  HIPPOCRYPT_TRY(const auto session, ModelSession::open(model, interrupt_flag(), ModelUse::task));
+  HIPPOCRYPT_TRY(const task::Task* answering, task_for(*session, session->task()));
   progress.expect(file.notes.size());
   const task::TableInput input{file, progress, interrupt_flag(),
                                options.reading.kept_fields.size()};
-  HIPPOCRYPT_TRY(const auto work,
-                 task_of(session->task()).table(*session, {session->task()}, input));
+  HIPPOCRYPT_TRY(const auto work, answering->table(*session, {session->task()}, input));
   HIPPOCRYPT_TRY(const auto counts,
                  write_note_table(options, file, *session, work, {}, progress, interrupt_flag()));
   return Json{{"summary", work.summary(counts)}};
