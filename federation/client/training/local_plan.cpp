@@ -144,6 +144,8 @@ Result<LocalPlan> make_local_plan(const FederationConfig& config, std::size_t in
   data.report.outside_share = chosen.outside_share;
   data.report.warnings =
       training_warnings(config, data.report, data.train.size(), model_config->max_context);
+  if (auto padded = padding_warning(config, data.train))
+    data.report.warnings.push_back(std::move(*padded));
   add_hospital_warnings(config, notes, data.report.warnings);
   HIPPOCRYPT_TRY(auto params, dp_params(config, index, data.train, notes.is_capped()));
   params.split = split;
