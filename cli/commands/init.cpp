@@ -176,7 +176,7 @@ Status init(InitFlags flags) {
   const task::TaskConfig given = flags.given_task(flags.task_type);
   HIPPOCRYPT_TRY(task::TaskProposal proposal, propose_task(flags, given, survey));
   flags.task = proposal.task;
-  HIPPOCRYPT_TRY_VOID(check_model_for_task(flags.model, flags.task));
+  HIPPOCRYPT_TRY_VOID(check_model_for_task(flags.model, flags.task, survey.quoted_share()));
   HIPPOCRYPT_TRY(const auto names, name_hospitals(hospitals, flags.hospitals, charged_home(flags)));
   HIPPOCRYPT_TRY_VOID(ask_for_privacy(flags));
   auto config = write_study(flags, hospitals, names);
@@ -193,7 +193,7 @@ Status init(InitFlags flags) {
   const char* command = config->hospitals.size() == 1 ? "train" : "simulate";
   std::cout << "wrote " << flags.output << '\n';
   if (const auto advice = learning_advice(*config)) std::cout << advice->text << '\n';
-  print_task_summary(model_advice(*config));
+  print_task_summary(model_advice(*config, survey.quoted_share()));
   std::cout << fmt::format("next: hippocrypt plan {0}, then hippocrypt {1} {0}\n", flags.output,
                            command);
   return {};

@@ -1,7 +1,29 @@
 #include "federation/common/config_warnings.hpp"
+#include "base/text_table.hpp"
 #include "privacy/statement/clauses.hpp"
 
 namespace hippocrypt::federation {
+namespace {
+
+/// Lists the settings of LoRA that differ from their defaults in a run that trains only a head.
+std::vector<std::string> unused_lora_settings(const FederationConfig& config) {
+  std::vector<std::string> keys;
+  if (config.trains_lora()) return keys;
+  const AdapterConfig adapter;
+  const TrainingConfig training;
+  for (const auto& [key, is_set] :
+       {std::pair{"adapter.mode", config.adapter.mode != adapter.mode},
+        {"adapter.rank", config.adapter.rank != adapter.rank},
+        {"adapter.blocks", config.adapter.blocks != adapter.blocks},
+        {"training.optimizer", config.training.optimizer != training.optimizer},
+        {"training.schedule", config.training.schedule != training.schedule},
+        {"training.learning_rate", config.training.learning_rate != training.learning_rate}}) {
+    if (is_set) keys.emplace_back(key);
+  }
+  return keys;
+}
+
+}  // namespace
 
 std::vector<Notice> setting_warnings(const FederationConfig& config) {
   std::vector<Notice> warnings = encryption_warnings(config.encryption);
@@ -16,6 +38,11 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
         warnings.begin(),
         Notice::warning("no_noise",
                         privacy::clause("no_noise", "privacy.noise_multiplier is 0").text));
+  }
+  if (const auto keys = unused_lora_settings(config); !keys.empty()) {
+    warnings.push_back(Notice::warning(
+        "no_lora_rounds", "this run trains only a head, so it ignores " + word_list(keys, "and") +
+                              "; use the settings of [head], or set head.rounds below run.rounds"));
   }
   const bool keeps_states =
       config.training.hidden_states == StateKeeping::keep && config.adapter.last_blocks() > 0;

@@ -1,0 +1,65 @@
+#!/usr/bin/env python3
+"""Recipe 2 trains models alike that compute the same function with matrices of other sizes."""
+
+import array
+import json
+import shutil
+import tomllib
+import unittest
+
+from program import MODEL, SOURCE, ProgramTest
+
+NOTES = SOURCE / "data/hospitals/lakeview.jsonl"
+FACTORS = {"1.self_attn.v_proj": 1 / 16, "1.self_attn.o_proj": 16, "2.mlp.up_proj": 8, "2.mlp.down_proj": 1 / 8}
+STUDY = f"""
+model = {{path = "model"}}
+training = {{effort = "quick", max_note_tokens = 16, max_patient_tokens = 16}}
+privacy = {{patients = 400, epsilon = 8, ledger = "run"}}
+encryption = {{oracle = "plain-fp32"}}
+hospital = [{{name = "clinic", notes = "{NOTES}"}}]
+"""
+
+
+class MatrixScales(ProgramTest):
+    def setUp(self) -> None:
+        super().setUp()
+        file = shutil.copytree(MODEL, self.folder / "model") / "model.safetensors"
+        data = bytearray(file.read_bytes())
+        start = 8 + int.from_bytes(data[:8], "little")
+        tensors = json.loads(data[8:start])
+        for name, factor in FACTORS.items():
+            place = slice(*(start + at for at in tensors[f"model.layers.{name}.weight"]["data_offsets"]))
+            data[place] = array.array("f", (factor * value for value in array.array("f", data[place]))).tobytes()
+        file.write_bytes(data)
+        (self.folder / "study.toml").write_text(STUDY)
+
+    def derived(self, file: str, *settings: str) -> set[str]:
+        plan = self.succeed("plan", file, "--no-calibration", "--json", *(f"--set={one}" for one in settings))
+        return {row["key"] for row in json.loads(plan)["derived"]}
+
+    def loss_ratio(self, *flags: str) -> float:
+        result = json.loads(self.succeed("train", "study.toml", "--json", *flags))
+        return float(result["loss_after"] / result["loss_before"])
+
+    def test_version_2_trains_what_version_1_damages_and_a_run_keeps_its_version(self) -> None:
+        self.assertLess(self.loss_ratio("--set=run.name=second"), 0.97)
+        self.assertGreater(self.loss_ratio("--set=training.recipe=1"), 1)
+        self.assertIn("has taken all of its 16 steps", self.refusal("train", "study.toml", "--resume", "run"))
+
+    def test_effort_alone_means_version_1_wherever_that_works_or_parties_could_disagree(self) -> None:
+        self.assertIn("training.recipe", self.derived("study.toml"))
+        for setting in (f"model.path={MODEL}", "model.weight_scale=0.045"):
+            self.assertFalse({"training.recipe", "model.matrix_scales"} & self.derived("study.toml", setting))
+
+    def test_init_writes_the_scales_and_wrong_ones_are_measured_again(self) -> None:
+        self.write_study("model", output="new.toml")
+        scales = tomllib.loads((self.folder / "new.toml").read_text())["model"]["matrix_scales"]
+        self.assertEqual(scales, ["1.o_proj=8", "1.v_proj=0.03125", "2.down_proj=0.125", "2.up_proj=8"])
+        self.assertNotIn("model.matrix_scales", self.derived("new.toml"))
+        self.assertIn("model.matrix_scales", self.derived("new.toml", "model.matrix_scales=[]"))
+        for entry in ("v_proj=2", "0.v_proj=0", "0.v_proj=nan", "0.v_proj"):
+            self.assertIn("must be a layer", self.refusal("plan", "new.toml", f"--set=model.matrix_scales=['{entry}']"))
+
+
+if __name__ == "__main__":
+    unittest.main()
