@@ -10,6 +10,7 @@
 #include "notes/reading/containers/folder_layout.hpp"
 #include "notes/reading/containers/path_names.hpp"
 #include "notes/reading/file_formats.hpp"
+#include "notes/reading/health/health_export.hpp"
 #include "notes/reading/markup.hpp"
 #include "notes/reading/sources.hpp"
 
@@ -86,6 +87,12 @@ Status read_folder_notes(FileTree tree, NoteSource& source) {
     HIPPOCRYPT_TRY_VOID(take_folder_item(tree.files()[index], number, layout.place_of(paths[i]),
                                          contents.kind, tree, source));
     tree.release(index);
+  }
+  for (const TreeFile& item : tree.files()) {
+    if (source.report.format != NoteFormat::fhir || !('/' + item.path).ends_with("/manifest.json"))
+      continue;
+    HIPPOCRYPT_TRY(const InputFile manifest, tree.open(item, source.path / "manifest.json"));
+    HIPPOCRYPT_TRY_VOID(read_fhir_manifest(manifest, source));
   }
   source.begin_file({});
   return {};

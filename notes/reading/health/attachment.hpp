@@ -38,6 +38,10 @@ Attachment read_base64_attachment(std::string_view media_type, std::string_view 
 /// Counts an attachment that was converted or is left out, and names the first few of the latter.
 void report_attachment(const Attachment& attachment, std::string_view document, NoteSource& source);
 
+inline void append_line(std::string& text, std::string_view line, std::string_view gap = "\n") {
+  text.append(text.empty() || line.empty() ? "" : gap).append(line);
+}
+
 /// Counts the characters that decoding `bytes` to `text` has lost.
 void count_lost_characters(std::string_view bytes, std::string_view text, NoteSource& source);
 

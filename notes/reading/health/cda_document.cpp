@@ -182,8 +182,13 @@ class CdaHandler final : public XmlHandler {
       std::from_chars(number.data(), number.data() + number.size(), document_.version);
     } else if (path_ends({"ClinicalDocument", "relatedDocument"})) {
       is_replacement_ = attributes.get("typeCode") == "RPLC";
+      document_.is_addendum |= attributes.get("typeCode") == "APND";
+    } else if (path_ends({"ClinicalDocument", "statusCode"})) {
+      document_.status = attributes.get("code");
+    } else if (path_ends({"patientRole", "patient", "id"})) {
+      document_.person_ids.push_back(cda_patient_identifier(attributes));
     } else if (is_replacement_ && path_ends({"relatedDocument", "parentDocument", "id"})) {
-      document_.replaced_id = cda_document_id(attributes);
+      document_.replaced_ids.push_back(cda_document_id(attributes));
     } else if (path_ends({"recordTarget", "patientRole"})) {
       document_.patients.emplace_back();
     } else if (path_ends({"recordTarget", "patientRole", "id"})) {

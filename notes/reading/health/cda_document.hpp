@@ -19,7 +19,10 @@ struct CdaBody {
 };
 
 struct CdaDocument {
-  std::string id = {}, set_id = {}, replaced_id = {};
+  std::string id = {}, set_id = {}, status = {};
+  std::vector<std::string> replaced_ids = {};
+  std::vector<PatientIdentifier> person_ids = {};
+  bool is_addendum = false;
   std::int64_t version = 0;
   std::vector<std::vector<PatientIdentifier>> patients = {};  ///< of each recordTarget
   std::string narrative = {};  ///< titles and texts of the sections; empty without any text

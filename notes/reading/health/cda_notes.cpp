@@ -8,6 +8,7 @@
 #include "notes/reading/health/health_export.hpp"
 #include "notes/reading/readers.hpp"
 #include "notes/reading/xml_reader.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -29,6 +30,7 @@ PatientKey patient_of_cda(const CdaDocument& document, PatientIndex& patients) {
     if (patient != unknown_patient && next != patient) return not_a_patient;
     patient = next;
   }
+  for (const auto& identifier : document.person_ids) patients.identify(patient, identifier);
   return patient;
 }
 
@@ -37,24 +39,33 @@ Status take_cda(CdaDocument& cda, NoteSource& source) {
                       .patient = cda.patients.empty() ? "" : "recordTarget",
                       .note = cda.id.empty() ? "" : "id"});
   HealthExport& held = HealthExport::begin_file(source);
+  const bool has_first_rules = source.options().has_first_rules();
+  if (has_first_rules) cda.status.clear();
+  const bool is_void = has_word(" nullified obsolete cancelled aborted ", cda.status);
+  const bool is_apart =
+      cda.set_id.empty() || (cda.is_addendum && !has_first_rules) || (is_void && cda.version == 0);
   HealthDocument document{.id = cda.id,
-                          .series = cda.set_id,
+                          .name = {is_apart ? cda.id : cda.set_id},
+                          .aliases = {cda.id},
                           .text = std::move(cda.narrative),
                           .version = cda.version,
                           .patient = patient_of_cda(cda, held.patients)};
-  if (cda.body) {
+  if (cda.status == "new" || cda.status == "active") document.stage = DocumentStage::preliminary;
+  if (is_void) {
+    document.stage = DocumentStage::withdrawn;
+    document.text.clear();
+    source.report.count(withdrawn_documents);
+  } else if (cda.body) {
     Attachment body = read_cda_body(*cda.body, source);
     report_attachment(body, "document " + cda.id, source);
-    if (!body.has_text()) return {};
-    document.text = std::move(body.text);
-  }
-  if (is_blank(document.text)) {
+    document.text = body.has_text() ? std::move(body.text) : "";
+    if (is_blank(document.text) && body.has_text()) ++source.report.without_text;
+  } else if (is_blank(document.text)) {
     ++source.report.without_text;
-    return {};
   }
-  if (!cda.replaced_id.empty() && cda.replaced_id != cda.id && cda.replaced_id != cda.set_id) {
-    HIPPOCRYPT_TRY_VOID(held.add(
-        {.id = cda.replaced_id, .patient = document.patient, .stage = DocumentStage::replaced}));
+  if (has_first_rules && is_blank(document.text)) return {};
+  for (const std::string& id : cda.replaced_ids) {
+    if (!id.empty()) document.replaces.push_back({id});
   }
   return held.add(std::move(document));
 }

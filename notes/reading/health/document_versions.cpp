@@ -1,108 +1,239 @@
 #include "notes/reading/health/document_versions.hpp"
 
-#include <fmt/format.h>
-
 #include <chrono>
+#include <map>
 #include <set>
-#include <unordered_map>
-#include <unordered_set>
 
 #include "base/text.hpp"
-#include "base/trim.hpp"
-#include "notes/note_line.hpp"
+#include "notes/reading/gathering/gathered_notes.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
 constexpr Finding earlier_versions{"earlier_versions", "left out, as a later version replaces them",
                                    true};
-constexpr Finding repeated_reports{"repeated_reports",
-                                   "reports that repeat the text of a document and count once"};
+constexpr Finding unordered_versions{
+    "unordered_versions", "different texts of one document that no version, status or time orders",
+    true};
+constexpr Finding reused_document_ids{
+    "reused_document_ids", "documents kept although another patient has one with their ID", true};
 
-using DocumentsByName = std::unordered_map<std::string_view, const HealthDocument*>;
+using Stage = DocumentStage;
+using History = std::vector<HealthDocument*>;
 
-std::string_view series_of(const HealthDocument& document) {
-  return document.series.empty() ? document.id : document.series;
+/// Orders the records of one document. The status outranks the time of sending.
+auto precedence(const HealthDocument* record) {
+  return std::tuple{record->version, record->stage != Stage::preliminary,
+                    record->changed, record->stage >= Stage::corrected,
+                    record->sent,    record->stage};
 }
 
-/// Returns whether `later` replaces `document`. Two complete texts of one version both stay,
-/// because nothing says which is right.
-bool replaces_version(const HealthDocument& later, const HealthDocument& document) {
-  if (later.version != document.version) return later.version > document.version;
-  return later.stage > document.stage;
+bool only_withdraws(const HealthDocument* record) {
+  return record->is_notice() ||
+         (record->text.empty() &&
+          std::ranges::count(record->parts, Stage::withdrawn, &DocumentPart::stage) > 0);
 }
 
-/// Returns the notice that takes a document back, or null.
-const HealthDocument* find_notice(const DocumentsByName& notices, const HealthDocument& document) {
-  for (const std::string_view name : {series_of(document), std::string_view{document.id}}) {
-    const auto found = notices.find(name);
-    if (found == notices.end()) continue;
-    const HealthDocument* notice = found->second;
-    if (notice->version == 0 || notice->version >= document.version) return notice;
+void leave_out(HealthDocument& record, const Finding& finding, NoteFileReport& report) {
+  if (!std::exchange(record.is_left_out, true) && !record.text.empty()) report.count(finding);
+}
+
+/// Sorts by precedence. A number or a time counts only if all records state it.
+void sort_history(History& history) {
+  for (const auto measure :
+       {&HealthDocument::version, &HealthDocument::changed, &HealthDocument::sent}) {
+    if (std::ranges::count(history, 0, measure) == 0) continue;
+    for (HealthDocument* record : history) record->*measure = 0;
   }
-  return nullptr;
+  // A new text that follows the withdrawal of an earlier one is its correction.
+  std::ranges::stable_sort(history, {}, [](auto* r) {
+    return std::pair{r->sent, only_withdraws(r)};
+  });
+  std::set<std::string_view> texts;
+  std::set<std::uint32_t> withdrawn;
+  for (HealthDocument* record : history) {
+    if (only_withdraws(record) && !texts.empty()) withdrawn.insert(record->person);
+    const bool is_new = record->stage == Stage::complete && texts.insert(record->text).second;
+    if (is_new && withdrawn.contains(record->person)) record->stage = Stage::corrected;
+  }
+  std::ranges::stable_sort(history, {}, precedence);
 }
 
-void leave_out_replaced(std::span<HealthDocument* const> documents, NoteFileReport& report) {
-  DocumentsByName latest, notices;
-  for (const HealthDocument* document : documents) {
-    if (series_of(*document).empty() || document->stage == DocumentStage::addendum) continue;
-    if (document->is_left_out && !document->is_notice()) continue;
-    const HealthDocument*& known = (document->is_notice() ? notices : latest)[series_of(*document)];
-    const bool is_final_notice = known != nullptr && known->is_notice() && known->version == 0;
-    if (known == nullptr || (!is_final_notice && !replaces_version(*known, *document)) ||
-        (document->is_notice() && document->version == 0)) {
-      known = document;
+/// Adds the parts of `earlier` that `later` does not name, unless they are outdated as preliminary
+/// or `later` is the whole report again, as an unchanged part shows.
+void inherit_parts(const HealthDocument& earlier, HealthDocument& later) {
+  // Numbers that do not count from 1 are those of the lines that are meant.
+  std::set<std::pair<std::size_t, std::uint32_t>> lines;
+  for (const DocumentPart& part : earlier.parts) lines.emplace(part.key, part.number);
+  const bool names_lines = !later.parts.empty() && later.parts.back().number > later.parts.size() &&
+                           std::ranges::all_of(later.parts, [&](const auto& p) {
+                             return lines.contains({p.key, p.number});
+                           });
+  const auto key_of = [&](const DocumentPart& p) {
+    return std::pair{p.key, names_lines ? p.number : 0};
+  };
+  std::map<std::pair<std::size_t, std::uint32_t>, std::vector<DocumentPart>> named;
+  for (const DocumentPart& part : later.parts) named[key_of(part)].push_back(part);
+  std::vector<DocumentPart> parts;
+  const auto take = [&](auto& own) {
+    std::ranges::move(std::exchange(own, {}), std::back_inserter(parts));
+  };
+  std::string text = later.text;
+  for (DocumentPart part : earlier.parts) {
+    const std::string_view old = std::string_view{earlier.text}.substr(part.begin, part.size);
+    if (const auto found = named.find(key_of(part)); found != named.end()) {
+      std::vector<DocumentPart>& own = found->second;
+      const bool repeats = !own.empty() && own[0].stage == Stage::complete;
+      if (repeats && later.stage == Stage::corrected && later.sent >= earlier.sent &&
+          own[0].size > 0 && text.compare(own[0].begin, own[0].size, old) == 0)
+        return;
+      if (!repeats || own.size() > 1 || own[0].size > 0) {
+        take(own);
+        continue;
+      }
+      part.stage = Stage::complete;  // Only its status was sent.
     }
-  }
-  for (HealthDocument* document : documents) {
-    if (document->is_left_out) continue;
-    if (const HealthDocument* notice = find_notice(notices, *document)) {
-      document->is_left_out = true;
-      report.count(notice->stage == DocumentStage::replaced ? earlier_versions
-                                                            : withdrawn_documents);
+    if (part.stage == Stage::preliminary && later.stage != Stage::preliminary &&
+        !only_withdraws(&later))
       continue;
+    part.begin = text.size();
+    text += old;
+    parts.push_back(std::move(part));
+  }
+  for (const DocumentPart& part : later.parts) take(named[key_of(part)]);
+  later.parts = std::move(parts);
+  later.text = std::move(text);
+}
+
+/// Applies one patient's records in order. Equal originals all stay, as nothing says which is
+/// right.
+void replay_history(History& history, NoteFileReport& report) {
+  constexpr std::size_t most_inherited = 1000;  // versions, which keeps the time linear
+  std::ranges::stable_sort(history, {}, precedence);
+  History current, addenda;
+  std::size_t remaining = history.size(), last_text = 0;
+  for (HealthDocument* record : history) {
+    const bool inherits =
+        remaining-- <= most_inherited && record->may_be_partial && !record->is_notice();
+    const bool differs =
+        std::exchange(last_text, hash_of_name(record->text)) != hash_of_name(record->text);
+    const bool is_tied = !current.empty() && precedence(current.back()) == precedence(record);
+    if (is_tied && differs) report.count(unordered_versions);
+    const bool adds = is_tied && record->stage < Stage::corrected && (differs || !inherits);
+    for (HealthDocument* earlier :
+         adds || record->stage == Stage::addendum ? History{} : std::exchange(current, {})) {
+      if (inherits && !earlier->is_left_out) inherit_parts(*earlier, *record);
+      leave_out(*earlier, record->is_notice() ? withdrawn_documents : earlier_versions, report);
+      std::string{}.swap(earlier->text);
+      earlier->parts = std::vector<DocumentPart>{};
     }
-    const auto found = latest.find(series_of(*document));
-    if (found == latest.end() || document->stage == DocumentStage::addendum) continue;
-    const HealthDocument& last = *found->second;
-    const bool is_corrected_again = &last != document && last.stage == DocumentStage::corrected;
-    if (!is_corrected_again && !replaces_version(last, *document)) continue;
-    document->is_left_out = true;
-    report.count(earlier_versions);
+    (record->stage == Stage::addendum ? addenda : current).push_back(record);
+    if (!record->is_notice()) continue;
+    for (HealthDocument* added : std::exchange(addenda, {}))
+      leave_out(*added, withdrawn_documents, report);
   }
 }
 
-void leave_out_copies(std::span<HealthDocument* const> documents, NoteFileReport& report) {
-  if (std::ranges::none_of(documents, &HealthDocument::may_be_copy)) return;
-  std::unordered_set<std::string_view> texts;
-  for (const HealthDocument* document : documents) {
-    if (!document->is_left_out && !document->may_be_copy)
-      texts.insert(without_outer_spaces(document->text));
-  }
-  for (HealthDocument* document : documents) {
-    if (document->is_left_out || !document->may_be_copy) continue;
-    document->is_left_out = texts.contains(without_outer_spaces(document->text));
-    if (document->is_left_out) report.count(repeated_reports);
-  }
+/// Returns whether a document went from one patient to another, rather than its ID being used
+/// twice.
+bool has_moved(const History& from, const History& to) {
+  const HealthDocument &old = *from.back(), &now = *to.back();
+  if (old.sent > now.sent || std::ranges::binary_search(to, precedence(&old), {}, precedence))
+    return false;
+  return old.version < now.version || (old.version + old.sent == 0 && old.changed < now.changed) ||
+         old.text == to[0]->text ||
+         (old.stage == Stage::preliminary && to[0]->stage != old.stage) ||
+         from[0]->stage == Stage::corrected || to[0]->stage == Stage::corrected;
 }
 
-void make_document_ids_distinct(std::span<HealthDocument* const> documents,
-                                NoteFileReport& report) {
-  std::set<std::pair<std::string, std::string_view>> seen;
-  std::unordered_map<std::string, std::size_t> uses;
-  for (HealthDocument* document : documents) {
-    if (document->is_left_out || document->id.empty()) continue;
-    if (!seen.emplace(document->id, document->text).second) {
-      document->is_left_out = true;
-      ++report.repeated;
-      continue;
+/// Settles the records of one document. Returns how many other patients keep the same text.
+std::size_t settle_document(History& history, bool has_first_rules, NoteFileReport& report) {
+  if (!has_first_rules) sort_history(history);
+  std::map<std::uint32_t, History> texts, own;  // by person
+  const HealthDocument* last = nullptr;
+  for (HealthDocument* record : history) {
+    if (!only_withdraws(record)) last = texts[record->person].emplace_back(record);
+  }
+  if (last == nullptr) return 0;
+  const History& holder = texts[last->person];
+  HealthDocument* for_all = nullptr;
+  for (HealthDocument* record : history) {
+    const auto found = texts.find(record->person);
+    // What is withdrawn from the wrong patient stays with the right one.
+    const bool follows = found == texts.end() ? record->sent >= last->sent
+                                              : has_moved(found->second, holder) &&
+                                                    (!only_withdraws(record) ||
+                                                     precedence(record) < precedence(holder[0]));
+    if (record->is_notice() && record->patient == unknown_patient && found == texts.end())
+      for_all = record;
+    own[follows && !has_first_rules ? last->person : record->person].push_back(record);
+  }
+  for (auto& [person, records] : own) {
+    if (for_all != nullptr) records.push_back(for_all);
+    replay_history(records, report);
+  }
+  std::size_t doubles = 0;
+  for (const HealthDocument* other : history) {
+    if (other->is_left_out || last->is_left_out || other->person == last->person) continue;
+    if (other->is_result || other->text.empty() || has_first_rules) continue;
+    report.count(reused_document_ids);
+    if (other->text == last->text) ++doubles;
+  }
+  return doubles;
+}
+
+/// Splits records with one value by who issued it. Where that is open, the patient decides.
+std::vector<History> split_by_issuer(History records) {
+  constexpr std::size_t most_compared = 64;
+  std::ranges::stable_sort(records, {}, [](const HealthDocument* r) {
+    return std::tuple{~r->name.universal, ~r->name.local, r->stage, r->name.sender, r->sent};
+  });
+  std::vector<History> documents;
+  for (HealthDocument* record : records) {
+    const DocumentName& name = record->name;
+    const bool may_amend =
+        name.universal == 0 && name.local == 0 && record->stage >= Stage::corrected;
+    std::pair<int, History*> best{0, nullptr};
+    for (History& known : std::span{documents}.last(std::min(documents.size(), most_compared))) {
+      const int is_own = known[0]->person == record->person ? 1 : 0;
+      const int fit = name.has_issuer_of(known[0]->name) ? 2 + is_own : may_amend ? is_own : 0;
+      if (fit > best.first) best = {fit, &known};
     }
-    std::size_t& count = uses[document->id];
-    if (++count == 1) continue;
-    std::string id = fmt::format("{} ({})", document->id, count);
-    while (!uses.try_emplace(id, 1).second) id = fmt::format("{} ({})", document->id, ++count);
-    document->id = std::move(id);
+    (best.second != nullptr ? *best.second : documents.emplace_back()).push_back(record);
+  }
+  return documents;
+}
+
+/// Leaves out what another record names as replaced, or withdraws by an alias. If the patient of
+/// that record has such a document, no other patient's is meant.
+void apply_replacements(std::deque<HealthDocument>& documents, bool has_first_rules,
+                        NoteFileReport& report) {
+  std::unordered_map<std::string_view, std::multimap<std::uint32_t, HealthDocument*>> named;
+  for (HealthDocument& record : documents) {
+    if (record.is_notice() && !record.name.value.empty()) record.replaces.push_back(record.name);
+    for (const DocumentName& target : record.replaces) named[target.value];
+  }
+  for (HealthDocument& record : documents) {
+    const auto enter = [&](const std::string& value) {
+      if (!named.contains(value) ||
+          std::ranges::count(record.replaces, value, &DocumentName::value) > 0)
+        return;
+      named[value].emplace(record.person, &record);
+    };
+    if (!record.name.value.empty()) enter(record.name.value);
+    std::ranges::for_each(record.aliases, enter);
+  }
+  for (const HealthDocument& record : documents) {
+    for (const DocumentName& target : record.replaces) {
+      auto& found = named[target.value];
+      auto [at, end] = found.equal_range(record.person);
+      if (at == end && !has_first_rules) std::tie(at, end) = std::pair{found.begin(), found.end()};
+      for (int left = 1000; at != end && left > 0; ++at, --left) {
+        HealthDocument& old = *at->second;
+        const bool is_version = old.name.value == target.value && target.value == record.name.value;
+        if (!is_version && target.has_issuer_of(old.name)) leave_out(old, earlier_versions, report);
+      }
+    }
   }
 }
 
@@ -140,15 +271,26 @@ std::int64_t version_of_time(std::string_view time) {
   return (minutes * 60 + seconds) * 1000 + milliseconds;
 }
 
-void keep_current_versions(std::span<HealthDocument* const> documents, NoteFileReport& report) {
-  for (HealthDocument* document : documents) {
-    if (document->is_left_out) continue;
-    document->is_left_out = document->is_notice() || is_blank(document->text);
+std::size_t keep_current_versions(std::deque<HealthDocument>& documents, bool has_first_rules,
+                                  NoteFileReport& report) {
+  apply_replacements(documents, has_first_rules, report);
+  const auto value = [&](std::size_t i) -> const std::string& { return documents[i].name.value; };
+  const auto firsts = first_equals(
+      documents.size(), [&](auto i) { return hash_of_name(value(i)); },
+      [&](auto a, auto b) { return value(a) == value(b); });
+  std::map<std::uint32_t, History> by_value;
+  for (std::size_t i = 0; i < firsts.size(); ++i) {
+    if (firsts[i] == i || value(i).empty()) continue;
+    by_value.try_emplace(firsts[i], 1, &documents[firsts[i]])
+        .first->second.push_back(&documents[i]);
   }
-  if (documents.size() == 1) return;
-  leave_out_replaced(documents, report);
-  leave_out_copies(documents, report);
-  make_document_ids_distinct(documents, report);
+  std::size_t doubles = 0;
+  for (auto& [first, records] : by_value) {
+    for (History& history : split_by_issuer(std::move(records))) {
+      doubles += settle_document(history, has_first_rules, report);
+    }
+  }
+  return doubles;
 }
 
 }  // namespace hippocrypt::notes

@@ -1,8 +1,8 @@
 #pragma once
-// Decides which of one patient's documents are current.
+// Decides which documents are current, whatever their format and the order of their records.
 
 #include <cstdint>
-#include <span>
+#include <deque>
 #include <string>
 #include <string_view>
 
@@ -11,30 +11,62 @@
 
 namespace hippocrypt::notes {
 
-/// What a record says about its document. Within one version, a later stage prevails.
+/// What a record says about its document.
 enum class DocumentStage : std::uint8_t {
   preliminary,
   complete,
   corrected,
   addendum,   ///< adds to the document with its ID and replaces nothing
-  replaced,   ///< has no text, and says that another document takes the place of this one
-  withdrawn,  ///< has no text, and says that the document is cancelled or wrong
+  withdrawn,  ///< has no text, and says that the document is cancelled, obsolete or wrong
+};
+
+/// The whole identifier of a document. The numbers are hashes, and 0 where nothing is stated.
+struct DocumentName {
+  std::string value = {};
+  std::size_t universal = 0, local = 0;  ///< the authority's OID, and its name or server
+  std::size_t sender = 0;                ///< stands in for a missing authority
+
+  /// Returns whether the most reliable part that both names state is equal.
+  bool has_issuer_of(const DocumentName& other) const {
+    if (universal != 0 && other.universal != 0) return universal == other.universal;
+    return local != 0 && other.local != 0 ? local == other.local : sender == other.sender;
+  }
+};
+
+inline std::size_t hash_of_name(std::string_view name) {
+  return name.empty() ? 0 : std::hash<std::string_view>{}(name);
+}
+
+/// A stretch of a document's text that a later record can change by itself.
+struct DocumentPart {
+  std::string label = {};
+  std::size_t key = 0;  ///< is common to the lines of one observation
+  std::size_t begin = 0, size = 0;
+  std::uint32_t number = 0;  ///< within its record
+  DocumentStage stage = DocumentStage::complete;
+  bool needs_label = false, is_line = false;
 };
 
 /// A version of a document, or a notice about one.
 struct HealthDocument {
-  std::string id = {};
-  std::string series = {};  ///< is common to all versions where `id` is not
+  std::string id = {};     ///< of the note
+  DocumentName name = {};  ///< is common to all versions; without one, there are none
+  std::vector<std::string> aliases = {};  ///< further values by which others name this record
+  std::vector<DocumentName> replaces = {};
   std::string text = {};
-  std::int64_t version = 0;  ///< a number or a time; 0: unknown
+  std::vector<DocumentPart> parts = {};
+  std::int64_t version = 0, changed = 0, sent = 0;  ///< a number and two times; 0: unknown
   std::size_t line = 0;
   PatientKey patient = unknown_patient;
+  std::uint32_t person = 0;  ///< is equal where the patient's final ID is
   std::uint32_t file = 0;
   DocumentStage stage = DocumentStage::complete;
-  bool may_be_copy = false;  ///< a DiagnosticReport, which often repeats a DocumentReference
+  bool may_be_partial = false;  ///< parts that it does not name may still hold
+  bool may_be_copy = false;     ///< a DiagnosticReport, which often repeats a DocumentReference
+  bool is_result = false;       ///< an Observation, which is no note by itself
   bool is_left_out = false;
 
-  bool is_notice() const { return stage >= DocumentStage::replaced; }
+  bool is_notice() const { return stage == DocumentStage::withdrawn; }
 };
 
 inline constexpr Finding withdrawn_documents{
@@ -44,8 +76,9 @@ inline constexpr Finding withdrawn_documents{
 /// that keep its order, or 0 if it is none.
 std::int64_t version_of_time(std::string_view time);
 
-/// Marks notices, earlier versions, withdrawn documents and copies as left out and counts them.
-/// The others get distinct IDs. `documents` are those of one patient, in the order of the export.
-void keep_current_versions(std::span<HealthDocument* const> documents, NoteFileReport& report);
+/// Leaves out and counts what is replaced or withdrawn, and completes partial corrections. Returns
+/// how many texts stay under two patients because nothing orders them.
+std::size_t keep_current_versions(std::deque<HealthDocument>& documents, bool has_first_rules,
+                                  NoteFileReport& report);
 
 }  // namespace hippocrypt::notes

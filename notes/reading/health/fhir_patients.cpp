@@ -15,38 +15,50 @@ PatientKey add_fhir_urn(std::string_view urn, std::uint32_t scope, PatientIndex&
   return patients.add(fhir_resource_identifier("", urn.substr(urn.rfind(':') + 1)), scope);
 }
 
-/// Returns the patient that a search such as "identifier=SYSTEM|VALUE" asks for.
-PatientKey patient_of_fhir_search(std::string_view query, PatientIndex& patients) {
-  while (!query.empty()) {
-    std::string_view raw = cut_at(query, '&');
-    const std::string_view name = cut_at(raw, '=');
-    const Result<std::string> decoded = percent_decoded(raw);
-    std::string_view value = decoded ? std::string_view{decoded.value()} : raw;
-    if (name == "_id") return patients.add(fhir_resource_identifier("", value));
-    if (name != "identifier") continue;
-    const std::string_view system = value.find('|') == value.npos ? "" : cut_at(value, '|');
-    return patients.add({.authority = authority_of_system(system), .value = std::string{value}});
-  }
-  return unknown_patient;
-}
-
 PatientKey patient_of_fhir_url(std::string_view url, const FhirPlace& place,
                                PatientIndex& patients) {
   if (url.starts_with("urn:")) return add_fhir_urn(url, place.scope, patients);
   std::string_view query = url;
   const FhirUrl parts = split_fhir_url(cut_at(query, '?'));
-  if (parts.id == "Patient") return patient_of_fhir_search(query, patients);
+  if (parts.id == "Patient") return patients.add(identifier_in_search(query));
   if (parts.type != "Patient" && (!parts.type.empty() || !query.empty())) return not_a_patient;
   const std::string_view server =
       parts.server.empty() ? split_fhir_url(place.full_url).server : parts.server;
   return patients.add(fhir_resource_identifier(server, parts.id));
 }
 
+PatientKey add_fhir_role(const FhirUrl& url, PatientIndex& patients) {
+  if (url.id.empty()) return unknown_patient;
+  return patients.add(
+      fhir_resource_identifier(url.server, std::string{url.type}.append("/").append(url.id)));
+}
+
+/// Links all whom a Patient, a Person or a Linkage names with `own`, or else with each other.
+PatientKey link_fhir_person(PatientKey own, const FhirResource& resource, const FhirPlace& place,
+                            PatientIndex& patients) {
+  for (const auto& [assurance, target] : resource.related) {
+    PatientKey other = patient_of_fhir_url(target.url, place, patients);
+    const int since = other > not_a_patient && resource.type == "Patient" ? 1 : 2;
+    // Two patients may be linked through a RelatedPerson or a Person.
+    if (other == not_a_patient) other = add_fhir_role(split_fhir_url(target.url), patients);
+    if (other == unknown_patient) other = patients.add(target.identifier);
+    if (own == unknown_patient) own = other;
+    patients.link(own, other, assurance != "level1" && assurance != "level2", since);
+  }
+  for (const PatientIdentifier& identifier : resource.identifiers) {
+    const bool is_record =
+        resource.type == "Patient" && identifier.kind == IdentifierKind::medical_record;
+    patients.identify(own, identifier, is_record ? 1 : 2);
+  }
+  return own;
+}
+
 PatientKey patient_contained_in(const FhirResource& document, std::string_view id,
-                                PatientIndex& patients) {
+                                const FhirPlace& place, PatientIndex& patients) {
   for (const FhirResource& inner : document.contained) {
     // The id of a contained resource means nothing outside its container.
-    if (inner.type == "Patient" && inner.id == id) return patients.choose(inner.identifiers);
+    if (inner.type != "Patient" || inner.id != id) continue;
+    return link_fhir_person(patients.choose(inner.identifiers), inner, place, patients);
   }
   return not_a_patient;
 }
@@ -76,18 +88,28 @@ void add_fhir_patient(const FhirResource& resource, const FhirPlace& place,
   }
   for (const PatientIdentifier& identifier : resource.identifiers) {
     if (identifier.kind == IdentifierKind::shared) continue;
-    const PatientKey key = patients.add(identifier);
-    patients.refer(key, patient);
+    patients.refer(patients.add(identifier), patient);
     if (identifier.kind != IdentifierKind::medical_record) continue;
-    patients.link(key, patient);
     patients.refer(patients.add({.value = identifier.value}), patient);
   }
-  for (const FhirReference& other : resource.related) {
-    patients.link(patient, patient_of_fhir_url(other.url, place, patients));
-  }
+  link_fhir_person(patient, resource, place, patients);
 }
 
 }  // namespace
+
+PatientIdentifier identifier_in_search(std::string_view query) {
+  while (!query.empty()) {
+    std::string_view raw = cut_at(query, '&');
+    const std::string_view name = cut_at(raw, '=');
+    const Result<std::string> decoded = percent_decoded(raw);
+    std::string_view value = decoded ? std::string_view{decoded.value()} : raw;
+    if (name == "_id") return fhir_resource_identifier("", value);
+    if (name != "identifier") continue;
+    const std::string_view system = value.find('|') == value.npos ? "" : cut_at(value, '|');
+    return {.authority = authority_of_system(system), .value = std::string{value}};
+  }
+  return {};
+}
 
 FhirUrl split_fhir_url(std::string_view url) {
   url = url.substr(0, url.find("/_history/"));
@@ -110,6 +132,10 @@ void add_fhir_subject(const FhirResource& resource, const FhirPlace& place,
                       PatientIndex& patients) {
   const std::string& type = resource.type;
   if (type == "Patient") return add_fhir_patient(resource, place, patients);
+  if (resource.is_person()) {
+    const FhirUrl own{split_fhir_url(place.full_url).server, type, resource.id};
+    link_fhir_person(add_fhir_role(own, patients), resource, place, patients);
+  }
   if (type != "Group" && type != "Device" && type != "Location" && type != "Practitioner") return;
   if (!place.full_url.starts_with("urn:")) return;
   patients.refer(add_fhir_urn(place.full_url, place.scope, patients), not_a_patient);
@@ -121,10 +147,11 @@ PatientKey find_fhir_subject(const FhirResource& document, const FhirPlace& plac
   if (!subject.type.empty() && !subject.type.ends_with("Patient")) return not_a_patient;
   const std::string_view url = subject.url;
   const PatientKey patient = url.starts_with('#')
-                                 ? patient_contained_in(document, url.substr(1), patients)
+                                 ? patient_contained_in(document, url.substr(1), place, patients)
                                  : patient_of_fhir_url(url, place, patients);
   const PatientKey identified = patients.add(subject.identifier);
   if (patient == unknown_patient) return identified;
+  patients.identify(patient, subject.identifier);
   if (patient != not_a_patient && !url.starts_with('#')) patients.refer(identified, patient);
   return patient;
 }

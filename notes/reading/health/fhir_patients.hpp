@@ -22,6 +22,9 @@ struct FhirUrl {
 
 FhirUrl split_fhir_url(std::string_view url);
 
+/// Returns what a search such as "identifier=SYSTEM|VALUE" or "_id=17" asks for.
+PatientIdentifier identifier_in_search(std::string_view query);
+
 /// Records what a resource that is no document says about the references that lead to it.
 void add_fhir_subject(const FhirResource& resource, const FhirPlace& place, PatientIndex& patients);
 

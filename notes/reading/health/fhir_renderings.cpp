@@ -15,15 +15,17 @@ constexpr std::size_t ambiguous_binary = static_cast<std::size_t>(-1);
 
 }  // namespace
 
-std::string choose_rendering(FhirRenderings renderings, NoteSource& source) {
-  std::vector<Attachment>& attachments = renderings.attachments;
+std::string choose_rendering(FhirRenderings& renderings, NoteSource& source) {
+  std::vector<Attachment> attachments = std::move(renderings.attachments);
   std::erase_if(attachments, [](const Attachment& a) { return a.has_text() && is_blank(a.text); });
   const auto best = std::ranges::min_element(attachments, {}, &Attachment::kind);
   if (best == attachments.end() || !best->has_text()) {
     for (const Attachment& other : attachments) report_attachment(other, renderings.name, source);
-    if (attachments.empty() && is_blank(renderings.conclusion)) ++source.report.without_text;
+    if (attachments.empty() && renderings.results.empty() && is_blank(renderings.conclusion))
+      ++source.report.without_text;
     return std::move(renderings.conclusion);
   }
+  renderings.results.clear();
   report_attachment(*best, renderings.name, source);
   if (attachments.size() == 1) return std::move(best->text);
   // Attachments of one kind with different texts are the parts of the document.

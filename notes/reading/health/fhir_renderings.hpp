@@ -9,18 +9,20 @@
 
 #include "hippocrypt/result.hpp"
 #include "notes/reading/health/attachment.hpp"
+#include "notes/reading/health/document_versions.hpp"
 
 namespace hippocrypt::notes {
 
 struct FhirRenderings {
   std::string name = {};  ///< "DocumentReference/17"
   std::vector<Attachment> attachments = {};
-  std::string conclusion = {};  ///< stands in where no attachment has text
-  std::uint32_t scope = 0;      ///< the Bundle; 0: none
+  std::string conclusion = {};             ///< stands in where no attachment has text
+  std::vector<DocumentName> results = {};  ///< do so too
+  std::uint32_t scope = 0;                 ///< the Bundle; 0: none
 };
 
-/// Returns the text of the best kind of attachment, and reports the others.
-std::string choose_rendering(FhirRenderings renderings, NoteSource& source);
+/// Takes the text of the best kind of attachment, and reports the others.
+std::string choose_rendering(FhirRenderings& renderings, NoteSource& source);
 
 /// The Binary resources of an export.
 class FhirBinaries {

@@ -1,6 +1,7 @@
 #include "notes/reading/health/fhir_resource.hpp"
 
 #include "notes/reading/health/attachment.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -13,14 +14,6 @@ void read_fhir_child(JsonCursor& json, std::string_view name, const Read& read) 
       if (key == name) read();
     });
   });
-}
-
-/// Appends an element to a list, and fails where a resource has absurdly many.
-template <class Element>
-void append_fhir_element(JsonCursor& json, std::vector<Element>& list, Element element) {
-  constexpr std::size_t most = 10'000;
-  if (list.size() < most) return list.push_back(std::move(element));
-  json.fail({Errc::limit_exceeded, "a list in the resource has more than 10000 elements"});
 }
 
 PatientIdentifier read_fhir_identifier(JsonCursor& json) {
@@ -73,63 +66,123 @@ void read_fhir_attachment_member(JsonCursor& json, std::string_view key,
   }
 }
 
-void read_fhir_attachment(JsonCursor& json, FhirResource& resource) {
+FhirAttachment read_fhir_attachment(JsonCursor& json) {
   FhirAttachment attachment;
   json.members([&](std::string_view key) { read_fhir_attachment_member(json, key, attachment); });
-  append_fhir_element(json, resource.attachments, std::move(attachment));
+  return attachment;
 }
 
-void read_fhir_relation(JsonCursor& json, FhirResource& resource) {
-  std::string code;
-  FhirReference target;
+/// Returns a string, a number, a concept, a quantity, a range or a ratio in words.
+std::string read_fhir_value(JsonCursor& json) {
+  const char first = json.peek();
+  std::string text, display, code, comparator, number, low, high;
+  if (first != '{' && first != '[') {
+    json.read(text, max_attachment_bytes);
+    return first == 't' ? "yes" : first == 'f' ? "no" : text;
+  }
+  if (first == '[') {
+    json.elements([&] { append_line(text, read_fhir_value(json)); });
+    return text;
+  }
   json.members([&](std::string_view key) {
+    if (key == "text" || key == "concept") text = read_fhir_value(json);
+    if (key == "display" || key == "unit") json.read(display);
     if (key == "code") json.read(code);
-    if (key == "target") target = read_fhir_reference(json);
+    if (key == "comparator") json.read(comparator);
+    if (key == "value") json.read(number);
+    if (key == "low" || key == "start" || key == "numerator") low = read_fhir_value(json);
+    if (key == "high" || key == "end") high = "to " + read_fhir_value(json);
+    if (key == "denominator") high = ": " + read_fhir_value(json);
+    if (key == "coding")
+      json.elements([&] { json.read_members({{"display", &display}, {"code", &code}}); });
   });
-  if (code == "replaces") append_fhir_element(json, resource.related, std::move(target));
+  if (!text.empty()) return text;
+  text = comparator + number + (high.empty() && !low.empty() ? "from " : "") + low;
+  append_line(text, high + (display.empty() ? code : display), " ");
+  return text;
 }
 
+FhirRelation read_fhir_relation(JsonCursor& json) {
+  FhirRelation relation;
+  json.members([&](std::string_view key) {
+    if (key == "code" && json.peek() == '{') {  // from R5 on
+      read_fhir_child(json, "coding", [&] {
+        read_fhir_child(json, "code", [&] { relation.code += '|' + read_fhir_value(json) + '|'; });
+      });
+    } else if (key == "code" || key == "relation" || key == "assurance") {
+      json.read(relation.code);
+    } else if (key == "target" || key == "other" || key == "resource" || key == "url") {
+      relation.target = read_fhir_reference(json);
+    }
+  });
+  return relation;
+}
+
+/// Reads `meta`, or an issue of an OperationOutcome.
 void read_fhir_meta(JsonCursor& json, FhirResource& resource) {
   json.members([&](std::string_view key) {
     if (key == "versionId") json.read(resource.version);
     if (key == "lastUpdated") json.read(resource.last_updated);
+    if (key == "tag") json.elements([&] { read_fhir_meta(json, resource); });
+    if (key != "code" && key != "severity") return;
+    resource.is_incomplete |=
+        has_word(" SUBSETTED error fatal incomplete too-costly ", read_fhir_value(json));
   });
 }
 
-void read_fhir_contained(JsonCursor& json, FhirResource& resource) {
+FhirResource read_fhir_inner(JsonCursor& json) {
   FhirResource inner;
   json.members([&](std::string_view key) { read_fhir_member(json, key, inner); });
-  if (inner.type != "Patient" && inner.type != "Binary") return;
-  append_fhir_element(json, resource.contained, std::move(inner));
+  return inner;
 }
 
 /// Takes a member that is an object or a list, if notes need it.
 void read_fhir_structure(JsonCursor& json, std::string_view key, FhirResource& resource) {
+  const auto read_list = [&json](auto& list, auto read) {
+    json.elements([&] {
+      if (list.size() < 10'000) return list.push_back(read(json));
+      json.fail({Errc::limit_exceeded, "a list in the resource has more than 10000 elements"});
+    });
+  };
   if (key == "subject") {
     resource.subject = read_fhir_reference(json);
-  } else if (key == "meta") {
-    read_fhir_meta(json, resource);
   } else if (key == "content" && json.peek() == '"') {  // of a Binary before R4
     read_fhir_attachment_member(json, "data", resource.binary);
   } else if (key == "content") {
-    read_fhir_child(json, "attachment", [&] { read_fhir_attachment(json, resource); });
-  } else if (key == "presentedForm") {
-    json.elements([&] { read_fhir_attachment(json, resource); });
-  } else if (key == "relatesTo") {
-    json.elements([&] { read_fhir_relation(json, resource); });
-  } else if (key == "contained") {
-    json.elements([&] { read_fhir_contained(json, resource); });
-  } else if (key == "identifier" && !resource.is_document()) {
-    json.elements(
-        [&] { append_fhir_element(json, resource.identifiers, read_fhir_identifier(json)); });
-  } else if (key == "link") {
-    read_fhir_child(json, "other", [&] {
-      append_fhir_element(json, resource.related, read_fhir_reference(json));
-    });
+    read_fhir_child(json, "attachment",
+                    [&] { read_list(resource.attachments, read_fhir_attachment); });
+  } else if (key == "presentedForm" || key == "valueAttachment") {
+    read_list(resource.attachments, read_fhir_attachment);
+  } else if (key.starts_with("value") || key == "dataAbsentReason") {
+    resource.value = read_fhir_value(json);
+  }
+  if (key == "meta" || key == "issue") json.elements([&] { read_fhir_meta(json, resource); });
+  if (key == "relatesTo" || key == "link" || key == "item")
+    read_list(resource.related, read_fhir_relation);
+  if (key == "contained") read_list(resource.contained, read_fhir_inner);
+  if (key == "identifier" || key == "masterIdentifier")
+    read_list(resource.identifiers, read_fhir_identifier);
+  if (key == "result" || key == "hasMember") read_list(resource.results, read_fhir_reference);
+  if (key == "total") json.read(resource.total);
+  if (key == "code") resource.label = read_fhir_value(json);
+  if (key == "interpretation") resource.flag = read_fhir_value(json);
+  if (key == "note" || key == "comment" || key == "conclusionCode" || key == "codedDiagnosis") {
+    append_line(resource.details, read_fhir_value(json));
+  } else if (key == "component") {
+    json.elements([&] { append_line(resource.details, read_fhir_inner(json).result_text()); });
   }
 }
 
 }  // namespace
+
+std::string FhirResource::result_text() const {
+  std::string text =
+      value.empty() && flag.empty() && details.empty() && results.empty() ? "" : label;
+  append_line(text, value, ": ");
+  if (!flag.empty()) text += " (" + flag + ')';
+  append_line(text, details);
+  return text;
+}
 
 std::string authority_of_system(std::string_view system) {
   constexpr std::string_view oid = "urn:oid:";
@@ -137,8 +190,8 @@ std::string authority_of_system(std::string_view system) {
 }
 
 void read_fhir_member(JsonCursor& json, std::string_view key, FhirResource& resource) {
-  const bool is_needed = resource.type.empty() || resource.is_document() ||
-                         resource.type == "Patient" || resource.type == "Binary";
+  const bool is_needed = resource.type.empty() || resource.is_document() || resource.is_person() ||
+                         has_word(" Binary Bundle Observation OperationOutcome ", resource.type);
   if (key == "id") {
     json.read(resource.id);
   } else if (key == "resourceType") {

@@ -16,6 +16,12 @@ struct FhirReference {
   PatientIdentifier identifier = {};
 };
 
+/// An element of `relatesTo`, `link` or `item`.
+struct FhirRelation {
+  std::string code = {};  ///< "replaces"; each code of a concept stands between two bars
+  FhirReference target = {};
+};
+
 struct FhirAttachment {
   std::string media_type = {}, data = {}, url = {};
   bool has_data = false, is_too_large = false;
@@ -24,15 +30,22 @@ struct FhirAttachment {
 struct FhirResource {
   std::string type = {}, id = {}, status = {}, document_status = {};
   std::string version = {}, last_updated = {}, conclusion = {};
+  std::string label = {}, value = {}, flag = {}, details = {};  ///< of an Observation or a report
+  std::string total = {};                                       ///< of a Bundle
   FhirReference subject = {};
   std::vector<FhirAttachment> attachments = {};
-  FhirAttachment binary = {};                       ///< of a Binary
-  std::vector<PatientIdentifier> identifiers = {};  ///< of a Patient
-  std::vector<FhirReference> related = {};  ///< the same person, or the documents that it replaces
+  FhirAttachment binary = {};  ///< of a Binary
+  std::vector<PatientIdentifier> identifiers = {};
+  std::vector<FhirRelation> related = {};
+  std::vector<FhirReference> results = {};
   std::vector<FhirResource> contained = {};
   std::size_t line = 0;
+  bool is_incomplete = false;
 
   bool is_document() const { return type == "DocumentReference" || type == "DiagnosticReport"; }
+  bool is_person() const { return type == "Patient" || type == "Person" || type == "Linkage"; }
+  /// Returns an Observation as "name: value", with its components and notes below.
+  std::string result_text() const;
 };
 
 /// Takes the value of the member `key` into the resource, if needed. Members come in any order.

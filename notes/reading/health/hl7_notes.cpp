@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
@@ -11,6 +12,7 @@
 #include "notes/reading/health/hl7_report.hpp"
 #include "notes/reading/readers.hpp"
 #include "notes/reading/xml_reader.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -22,9 +24,9 @@ bool is_hl7_xml(std::string_view start) {
   return !xml_root_name(start).empty() && start.find("<MSH.1>") != start.npos;
 }
 
-/// Returns the identifiers in a field such as PID-3.
-std::vector<PatientIdentifier> read_hl7_identifiers(std::string_view field,
-                                                    const Hl7Syntax& syntax) {
+/// Returns the identifiers in a field such as PID-3, under the name or the OID of their authority.
+std::vector<PatientIdentifier> read_hl7_identifiers(std::string_view field, const Hl7Syntax& syntax,
+                                                    bool by_oid = false) {
   std::vector<PatientIdentifier> identifiers;
   while (!field.empty()) {
     const std::string_view one = cut_at(field, syntax.repetition);
@@ -32,7 +34,8 @@ std::vector<PatientIdentifier> read_hl7_identifiers(std::string_view field,
     if (value.empty()) continue;
     const std::string_view assigner = hl7_part(one, syntax.component, 3);
     std::string authority = upper(without_outer_spaces(hl7_part(assigner, syntax.subcomponent, 0)));
-    if (authority.empty()) authority = hl7_part(assigner, syntax.subcomponent, 1);
+    if (authority.empty() || by_oid) authority = hl7_part(assigner, syntax.subcomponent, 1);
+    if (authority.empty() && by_oid) continue;
     const IdentifierKind kind =
         kind_of_identifier(without_outer_spaces(hl7_part(one, syntax.component, 4)), authority);
     identifiers.push_back({kind, std::move(authority), hl7_text(value, syntax)});
@@ -44,6 +47,7 @@ std::vector<PatientIdentifier> read_hl7_identifiers(std::string_view field,
 struct Hl7Message {
   std::string type = {}, event = {}, id = {};
   std::int64_t time = 0;
+  std::size_t sender = 0;
   bool has_report = false;
 
   bool is_document() const { return type == "MDM"; }
@@ -63,6 +67,7 @@ class Hl7Reader {
       const Status status = is_more ? take_segment() : end_message();
       if (!status) return source_.at(segments_.line(), status.error());
     }
+    if (!open_batches_.empty() || !continuation_.empty()) source_.report.count(incomplete_export);
     source_.report.lines += segments_.lines();
     return {};
   }
@@ -75,11 +80,44 @@ class Hl7Reader {
   std::string_view component(std::size_t number, std::size_t part = 0) const {
     return hl7_part(field(number), syntax().component, part);
   }
-  /// Returns a document's number, which some systems put into a later component.
-  std::string number_in(std::size_t number) const {
+  /// Returns a document's number, which some systems put into a later component, and its issuer.
+  DocumentName name_in(std::size_t number, const Hl7Message& message) const {
     std::string_view rest = field(number);
     rest.remove_prefix(std::min(rest.find_first_not_of(syntax().component), rest.size()));
-    return std::string{cut_at(rest, syntax().component)};
+    const auto part = [&](std::size_t i) { return hl7_part(rest, syntax().component, i); };
+    return {std::string{part(0)}, hash_of_name(part(2)), hash_of_name(upper(part(1))),
+            message.sender};
+  }
+
+  /// Returns the patient of the first of these fields that names one, and reports the others.
+  PatientKey patient_in(std::initializer_list<std::size_t> numbers) {
+    PatientKey patient = unknown_patient;
+    for (const std::size_t number : numbers) {
+      auto others = read_hl7_identifiers(field(number), syntax());
+      if (patient == unknown_patient && (number < 4 || !has_first_rules_))
+        patient = held_.patients.choose(std::exchange(others, {}));
+      if (field(number).find(syntax().subcomponent) != std::string_view::npos) {
+        std::ranges::move(read_hl7_identifiers(field(number), syntax(), true),
+                          std::back_inserter(others));
+      }
+      for (const PatientIdentifier& other : others) held_.patients.identify(patient, other);
+    }
+    return patient;
+  }
+
+  /// Checks that each batch and each file has its trailer, and as many members as that states.
+  void count_member(std::string_view name) {
+    if (name == "MSH" && open_batches_.contains('B')) ++open_batches_['B'];
+    if (name == "BHS" && open_batches_.contains('F')) ++open_batches_['F'];
+    if (name == "BHS" || name == "FHS") {
+      if (!open_batches_.insert_or_assign(name[0], 0).second)
+        source_.report.count(incomplete_export);
+    } else if (name == "BTS" || name == "FTS") {
+      const auto batch = open_batches_.extract(name[0]);
+      const std::size_t stated = parse_number<std::size_t>(field(1)).value_or(0);
+      if (batch && stated > std::max<std::size_t>(batch.mapped(), 1))
+        source_.report.count(incomplete_export);
+    }
   }
 
   /// Decodes the segment before it is split, because a byte of a character may be a delimiter.
@@ -100,16 +138,23 @@ class Hl7Reader {
   Status take_segment() {
     HIPPOCRYPT_TRY_VOID(decode_segment());
     const std::string_view name = segment_.substr(0, 3);
+    count_member(name);
     if (name == "MSH") return begin_message();
     if (name == "PID") return begin_patient();
+    if (name == "EVN" && message_ && message_->event.empty() && !has_first_rules_)
+      message_->event = field(1);
     if (name == "DSC") continuation_ = field(1);
     if (name == "MRG") {
-      const auto earlier = read_hl7_identifiers(field(1), syntax());
-      held_.patients.link(patient_, held_.patients.choose(earlier));
+      // Where only an account or a visit moves, the two may be different people.
+      const bool moves = message_ && has_word(" A43 A44 A45 ", message_->event);
+      held_.patients.link(patient_, patient_in({1, 4, 2}), !moves, 1);
+    } else if (name == "PD1") {
+      held_.patients.link(patient_, has_first_rules_ ? patient_ : patient_in({10}), false);
     }
     if (!message_ || (!message_->is_document() && !message_->is_result())) return {};
     if (name == "TXA" && message_->is_document()) return begin_document(*message_);
     if (name == "OBR" && message_->is_result()) return begin_result(*message_);
+    if (name == "ORC") is_cancelled_ = has_word(" CA CR OC ", field(1)) || field(5) == "CA";
     if (name == "ORC" && message_->is_result()) return end_report();
     if (name == "OBX") {
       if (!text_) begin_report(*message_, {}, DocumentStage::complete);
@@ -122,9 +167,12 @@ class Hl7Reader {
   Status begin_message() {
     const std::string pointer = std::exchange(continuation_, {});
     if (!pointer.empty() && field(13) == pointer) return {};
+    if (!pointer.empty()) source_.report.count(incomplete_export);
+    is_cancelled_ = false;
     HIPPOCRYPT_TRY_VOID(end_message());
     message_ = {upper(component(8)), upper(component(8, 1)), std::string{field(9)},
-                version_of_time(component(6))};
+                version_of_time(component(6)),
+                hash_of_name(component(2)) * 31 + hash_of_name(component(3))};
     patient_ = unknown_patient;
     return {};
   }
@@ -141,89 +189,94 @@ class Hl7Reader {
   }
 
   Status begin_patient() {
-    std::vector<PatientIdentifier> identifiers = read_hl7_identifiers(field(3), syntax());
-    if (identifiers.empty()) identifiers = read_hl7_identifiers(field(2), syntax());
-    const PatientKey patient = held_.patients.choose(identifiers);
-    HIPPOCRYPT_TRY_VOID(end_report());
-    patient_ = patient;
-    return {};
+    const PatientKey before = std::exchange(patient_, patient_in({3, 2, 4}));
+    held_.patients.identify(patient_,
+                            {IdentifierKind::social_security, "SSN", std::string{component(19)}});
+    held_.patients.identify(patient_, {IdentifierKind::other, std::string{component(20, 1)},
+                                       std::string{component(20)}});
+    if (message_ && message_->event == "A24") held_.patients.link(before, patient_, true);
+    if (message_ && message_->event == "A37") held_.patients.dispute(patient_);
+    return end_report();
   }
 
-  /// A report without a number of its own is no version of another, so it has no time.
-  void begin_report(Hl7Message& message, const std::string& number, DocumentStage stage) {
+  void begin_report(Hl7Message& message, DocumentName name, DocumentStage stage) {
     message.has_report = true;
-    document_ = {.id = number.empty() ? message.id : number,
-                 .version = number.empty() ? 0 : message.time,
+    document_ = {.id = name.value.empty() ? message.id : name.value,
+                 .name = std::move(name),
+                 .sent = message.time,
                  .line = segments_.line(),
                  .patient = patient_,
-                 .stage = stage};
-    has_number_ = !number.empty();
+                 .stage = stage,
+                 .may_be_partial = message.is_result()};
     text_.emplace("message " + message.id, source_);
   }
 
   Status begin_document(Hl7Message& message) {
     HIPPOCRYPT_TRY_VOID(end_report());
     const std::string& event = message.event;
-    const std::string_view completion = component(17), availability = component(19);
-    DocumentStage stage = DocumentStage::complete;
-    if (completion == "DI" || completion == "IP" || completion == "IN" || completion == "PA") {
-      stage = DocumentStage::preliminary;
-    }
-    if (event == "T04" || event == "T08" || event == "T10") stage = DocumentStage::corrected;
-    if (event == "T06") stage = DocumentStage::addendum;
-    if (availability == "OB") stage = DocumentStage::replaced;
-    if (event == "T11" || availability == "CA") stage = DocumentStage::withdrawn;
-    begin_report(message, number_in(12), stage);
-    replaced_ = event == "T10" ? number_in(13) : "";
+    DocumentName name = name_in(field(12).empty() && !has_first_rules_ ? 16 : 12, message),
+                 parent = name_in(13, message);
+    const bool has_parent = !parent.value.empty() && parent.value != name.value;
+    const bool is_draft =
+        has_word(has_first_rules_ ? " DI IP IN PA " : " DI DO IP IN PA ", component(17));
+    DocumentStage stage = is_draft ? DocumentStage::preliminary : DocumentStage::complete;
+    if (has_word(" T04 T08 T10 ", event) && (!is_draft || has_first_rules_))
+      stage = DocumentStage::corrected;
+    // An addendum with a number of its own is a document like any other.
+    if (event == "T06" && (!has_parent || has_first_rules_)) stage = DocumentStage::addendum;
+    if (event == "T11" || has_word(" CA OB ", component(19))) stage = DocumentStage::withdrawn;
+    begin_report(message, std::move(name), stage);
+    if (has_parent && (event == "T10" || event == "T09")) document_.replaces = {std::move(parent)};
     return {};
   }
 
   Status begin_result(Hl7Message& message) {
     HIPPOCRYPT_TRY_VOID(end_report());
     const std::string_view status = component(25);
-    DocumentStage stage = DocumentStage::complete;
-    if (status == "P" || status == "A" || status == "R") stage = DocumentStage::preliminary;
-    if (status == "C") stage = DocumentStage::corrected;
-    if (status == "X" || status == "D" || status == "W") stage = DocumentStage::withdrawn;
-    std::string number = number_in(3);
-    if (number.empty()) number = number_in(2);
-    if (!number.empty() && !component(4).empty()) number.append("/").append(component(4));
-    begin_report(message, number, stage);
+    DocumentStage stage = status == "C" ? DocumentStage::corrected : DocumentStage::complete;
+    if (has_word(has_first_rules_ ? " P A R " : " P A R I S O M N ", status))
+      stage = DocumentStage::preliminary;
+    if ((std::exchange(is_cancelled_, false) && !has_first_rules_) || has_word(" X D W ", status))
+      stage = DocumentStage::withdrawn;
+    DocumentName name = name_in(3, message), placed = name_in(2, message);
+    for (std::string* number : {&name.value, &placed.value}) {
+      if (!number->empty()) append_line(*number, component(4), "/");
+    }
+    const bool is_filled = !name.value.empty();
+    begin_report(message, is_filled ? name : placed, stage);
+    if (has_first_rules_ || document_.name.value.empty()) return {};
+    // Documents, fillers and placers each have their own numbers. OBR-26 tells child results apart.
+    document_.name.value.append(is_filled ? "|F" : "|P").append(field(26));
+    if (is_filled && !placed.value.empty()) document_.aliases = {placed.value + "|P"};
+    document_.changed = version_of_time(component(22));
     return {};
   }
 
   Status end_report() {
     if (!text_) return {};
     HealthDocument document = std::exchange(document_, {});
-    const std::string replaced = std::exchange(replaced_, {});
-    document.text = text_->finish();
+    text_->finish(document);
     const bool has_attachment = text_->has_attachment();
-    if (document.text.empty() && text_->has_withdrawn() && !has_attachment) {
-      document.stage = DocumentStage::withdrawn;
-    } else if (document.stage == DocumentStage::complete && text_->has_corrected()) {
-      document.stage = DocumentStage::corrected;
-    }
     text_.reset();
     if (document.is_notice()) {
-      if (!document.text.empty() || !has_number_) source_.report.count(withdrawn_documents);
+      if (!document.text.empty() || document.name.value.empty())
+        source_.report.count(withdrawn_documents);
       document.text.clear();
-      return has_number_ ? held_.add(std::move(document)) : Status{};
+      document.parts.clear();
+    } else if (document.text.empty() && !has_attachment) {
+      ++source_.report.without_text;
+      document.may_be_partial = true;
+      if (document.parts.empty()) document.name = {};  // A mere notification is no version.
     }
-    if (document.text.empty()) {
-      if (!has_attachment) ++source_.report.without_text;
-      return {};
-    }
-    if (!has_number_) document.stage = DocumentStage::addendum;
-    if (!replaced.empty() && replaced != document.id) {
-      HIPPOCRYPT_TRY_VOID(held_.add(
-          {.id = replaced, .patient = document.patient, .stage = DocumentStage::replaced}));
-    }
+    if (has_first_rules_ && document.text.empty()) document.replaces.clear();
     return held_.add(std::move(document));
   }
 
   Hl7Segments segments_;
   NoteSource& source_;
   HealthExport& held_;
+  bool has_first_rules_ = source_.options().has_first_rules();
+  std::map<char, std::size_t> open_batches_;  // their members, by the letter of BHS or FHS
   std::string decoded_;
   std::string_view segment_;  // as UTF-8
   std::optional<Hl7Message> message_;
@@ -232,8 +285,7 @@ class Hl7Reader {
   // The report that is being read:
   std::optional<Hl7ReportText> text_;
   HealthDocument document_;
-  std::string replaced_;
-  bool has_number_ = false;
+  bool is_cancelled_ = false;  // by its ORC
 };
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "notes/reading/health/attachment.hpp"
+#include "notes/reading/health/document_versions.hpp"
 #include "notes/reading/health/hl7_segments.hpp"
 
 namespace hippocrypt::notes {
@@ -16,27 +17,31 @@ class Hl7ReportText {
 
   void add_observation(std::string_view segment, const Hl7Syntax& syntax);
   void add_comment(std::string_view segment, const Hl7Syntax& syntax);
-  /// Returns the text, which is empty if no observation has any: comments alone make no note.
-  std::string finish();
+  /// Sets the text and its parts, and what their statuses say about the stage. Comments alone make
+  /// no text.
+  void finish(HealthDocument& document);
 
   bool has_attachment() const { return has_attachment_; }  ///< that is left out
-  bool has_withdrawn() const { return has_withdrawn_; }    ///< observations
-  bool has_corrected() const { return has_corrected_; }
 
  private:
+  std::string free_text(std::string_view value, const Hl7Syntax& syntax);
   void add_line(std::string_view line);
   void add_text(std::string_view value, const Hl7Syntax& syntax);
-  void add_data(std::string_view value, const Hl7Syntax& syntax);
+  void add_data(std::string_view value, DocumentPart observation, const Hl7Syntax& syntax);
   void add_attachment(const Attachment& attachment);
   void end_data();
 
   std::string name_;
   NoteSource& source_;
   std::string text_;
+  std::vector<DocumentPart> parts_;
   std::string media_type_, encoding_, data_;  // of encapsulated data that the next OBX may continue
   std::size_t lines_ = 0;
   bool has_data_ = false, has_text_ = false, is_raw_rtf_ = false, skips_comments_ = false;
-  bool has_attachment_ = false, has_withdrawn_ = false, has_corrected_ = false;
+  bool has_attachment_ = false;
 };
+
+/// Makes the text of a document of its parts and their labels. Errors: those of convert_markup.
+Status join_parts(HealthDocument& document, NoteSource& source);
 
 }  // namespace hippocrypt::notes

@@ -68,6 +68,17 @@ void flush_hl7_bytes(std::string& bytes, const Hl7Syntax& syntax, std::string& t
   bytes.clear();
 }
 
+/// Returns whether a tilde stands within a line and before a number that begins no item of a list.
+bool is_literal_tilde(std::string_view field, std::size_t at) {
+  const std::string_view rest = field.substr(at + (field.substr(at).starts_with("~ ") ? 2 : 1));
+  const std::string_view after =
+      rest.substr(std::min(rest.find_first_not_of("0123456789"), rest.size()));
+  if (field[at] != '~' || after.size() == rest.size() || after.starts_with(". ") ||
+      after.starts_with(") "))
+    return false;
+  return at == 0 || std::string_view{" ([=<>0123456789"}.find(field[at - 1]) != field.npos;
+}
+
 }  // namespace
 
 bool is_hl7_header(std::string_view line) {
@@ -87,8 +98,10 @@ std::string_view hl7_part(std::string_view text, char separator, std::size_t num
   return part == "\"\"" ? std::string_view{} : part;  // HL7's null
 }
 
-std::string hl7_text(std::string_view field, const Hl7Syntax& syntax) {
+std::string hl7_text(std::string_view field, const Hl7Syntax& syntax, std::size_t* kept_tildes) {
   std::string text, bytes;
+  if (field.find(syntax.escape) == field.npos && field.find(syntax.repetition) == field.npos)
+    return std::string{field};
   text.reserve(field.size());
   for (std::size_t at = 0; at < field.size(); ++at) {
     const char c = field[at];
@@ -100,7 +113,10 @@ std::string hl7_text(std::string_view field, const Hl7Syntax& syntax) {
     } else {
       flush_hl7_bytes(bytes, syntax, text);
       if (meaning) text += *meaning;
-      if (!meaning) text.push_back(c == syntax.repetition ? '\n' : c);
+      const bool stays =
+          c == syntax.repetition && kept_tildes != nullptr && is_literal_tilde(field, at);
+      if (stays) ++*kept_tildes;
+      if (!meaning) text.push_back(c == syntax.repetition && !stays ? '\n' : c);
     }
     if (meaning) at = end;
   }

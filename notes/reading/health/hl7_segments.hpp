@@ -21,8 +21,10 @@ bool is_hl7_header(std::string_view line);
 /// MSH it is one less.
 std::string_view hl7_part(std::string_view text, char separator, std::size_t number);
 
-/// Returns the text of a field with its escapes resolved and a line for each repetition.
-std::string hl7_text(std::string_view field, const Hl7Syntax& syntax);
+/// Returns the text of a field with its escapes resolved and a line for each repetition. With
+/// `kept_tildes`, a tilde that means "about" or "to" stays, and is counted there.
+std::string hl7_text(std::string_view field, const Hl7Syntax& syntax,
+                     std::size_t* kept_tildes = nullptr);
 
 /// Hands out the segments of a file without MLLP frames, and joins those that are continued with
 /// ADD or broken by a line end.

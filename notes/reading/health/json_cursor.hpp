@@ -48,6 +48,15 @@ class JsonCursor {
     for (bool is_more = enter(']'); is_more; is_more = advance(']')) read();
   }
 
+  /// Reads the named members of an object into strings.
+  void read_members(std::initializer_list<std::pair<std::string_view, std::string*>> wanted) {
+    members([&](std::string_view key) {
+      for (const auto& [name, text] : wanted) {
+        if (key == name) read(*text);
+      }
+    });
+  }
+
   /// Takes a string or a number and keeps at most `most` bytes. Returns whether that was all.
   bool read(std::string& text, std::size_t most = max_name_size);
   void skip();

@@ -36,6 +36,15 @@ bool is_better_identifier(const PatientIdentifier& a, const PatientIdentifier& b
   return std::tie(a.kind, a.authority, a.value) < std::tie(b.kind, b.authority, b.value);
 }
 
+/// Returns a value or an authority without what systems write differently.
+std::string plain_spelling(std::string_view text) {
+  std::string plain = lower(text.substr(text.starts_with("http") ? text.find(':') + 1 : 0));
+  std::erase_if(plain, [](char c) { return c == ' ' || c == '-' || c == '/'; });
+  return plain.erase(0, plain.find_first_not_of('0'));
+}
+
+}  // namespace
+
 /// Sets of keys that grow by union.
 class PatientSets {
  public:
@@ -50,12 +59,16 @@ class PatientSets {
     const PatientKey first = root(a);
     parents_[first] = root(b);
   }
+  /// Returns how many sets these keys lie in.
+  std::ptrdiff_t count(const std::vector<PatientKey>& keys) {
+    std::vector<bool> is_root(parents_.size());
+    for (const PatientKey key : keys) is_root[root(key)] = true;
+    return std::count(is_root.begin(), is_root.end(), true);
+  }
 
  private:
   std::vector<PatientKey> parents_;
 };
-
-}  // namespace
 
 IdentifierKind kind_of_identifier(std::string_view type_code, std::string_view authority) {
   const std::string type = upper(type_code);
@@ -68,20 +81,15 @@ IdentifierKind kind_of_identifier(std::string_view type_code, std::string_view a
   return std::ranges::count(shared, type) > 0 ? IdentifierKind::shared : IdentifierKind::other;
 }
 
-PatientIndex::PatientIndex() : entries_(not_a_patient + 1) {}
-
 PatientKey PatientIndex::add(const PatientIdentifier& identifier, std::uint32_t scope) {
   if (is_missing_identifier(identifier.value)) return unknown_patient;
   const PatientKey fallback = scope == 0 ? unknown_patient : add(identifier);
   const auto [known, is_new] = keys_.try_emplace(identifier_key(identifier, scope),
                                                  static_cast<PatientKey>(entries_.size()));
   if (is_new) entries_.push_back({.identifier = identifier, .fallback = fallback});
+  IdentifierKind& kind = entries_[known->second].identifier.kind;
+  if (!has_first_rules_) kind = std::min(kind, identifier.kind);
   return known->second;
-}
-
-PatientKey PatientIndex::find(const PatientIdentifier& identifier) const {
-  const auto known = keys_.find(identifier_key(identifier, 0));
-  return known == keys_.end() ? unknown_patient : known->second;
 }
 
 PatientKey PatientIndex::choose(const std::vector<PatientIdentifier>& identifiers) {
@@ -93,10 +101,18 @@ PatientKey PatientIndex::choose(const std::vector<PatientIdentifier>& identifier
   if (best == nullptr) return unknown_patient;
   const PatientKey chosen = add(*best);
   for (const PatientIdentifier& other : identifiers) {
-    if (other.kind == IdentifierKind::shared || is_filler_identifier(other.value)) continue;
-    link(chosen, add(other));
+    const bool is_weak = other.kind == IdentifierKind::shared || is_filler_identifier(other.value);
+    if (&other != best) identify(chosen, other, is_weak ? 2 : 1);
   }
   return chosen;
+}
+
+void PatientIndex::identify(PatientKey patient, const PatientIdentifier& identifier, int since) {
+  const auto& [kind, authority, value] = identifier;
+  const bool is_filler = is_filler_identifier(value), is_shared = kind == IdentifierKind::shared;
+  if (is_filler && value.size() > 3 && is_digit(value.back()) && !has_first_rules_) return;
+  if (is_shared && authority.empty()) return;
+  link(patient, add(identifier), !is_filler && !is_shared && !authority.empty(), since);
 }
 
 void PatientIndex::refer(PatientKey from, PatientKey to) {
@@ -107,10 +123,9 @@ void PatientIndex::refer(PatientKey from, PatientKey to) {
   entry.is_ambiguous = true;
 }
 
-void PatientIndex::link(PatientKey first, PatientKey second) {
-  if (first > not_a_patient && second > not_a_patient && first != second) {
-    links_.emplace_back(first, second);
-  }
+void PatientIndex::link(PatientKey first, PatientKey second, bool is_certain, int since) {
+  if (std::min(first, second) <= not_a_patient || (has_first_rules_ && since > 1)) return;
+  if (first != second) links_.push_back({first, second, is_certain && !has_first_rules_});
 }
 
 PatientKey PatientIndex::resolve(PatientKey key) const {
@@ -126,75 +141,93 @@ PatientKey PatientIndex::resolve(PatientKey key) const {
   return key;
 }
 
-/// Links an identifier to the FHIR patient with this record number from another system, and a
-/// reference that has several targets to one of them.
-void PatientIndex::link_by_record_number(const std::vector<PatientKey>& patients) {
+/// Links identifiers that may be one: they are spelled differently, or one lacks its authority.
+void PatientIndex::link_spellings(const std::vector<PatientKey>& patients) {
+  std::vector<bool> is_used(entries_.size());
   for (const PatientKey patient : patients) {
     const Entry& entry = entries_[patient];
-    if (entry.is_ambiguous) link(patient, entry.target);
+    is_used[patient] = true;
+    if (entry.is_ambiguous) link(patient, entry.target, false, 1);
     if (entry.identifier.kind == IdentifierKind::resource) continue;
-    const PatientKey number = find({.value = entry.identifier.value});
-    if (entries_[number].target != unknown_patient) link(patient, number);
+    // A FHIR patient may have this record number from another system.
+    const auto number = keys_.find(identifier_key({.value = entry.identifier.value}, 0));
+    if (number == keys_.end() || entries_[number->second].target == unknown_patient) continue;
+    link(patient, number->second, false, 1);
+  }
+  if (links_.empty()) return;
+  for (const Link& one : links_) is_used[one.first] = is_used[one.second] = true;
+  std::vector<std::tuple<std::string, std::string, PatientKey>> plain;  // value, authority, key
+  for (PatientKey key = 0; key < entries_.size(); ++key) {
+    const auto& [kind, authority, value] = entries_[key].identifier;
+    if (!is_used[key] || entries_[key].fallback != unknown_patient) continue;
+    plain.emplace_back(kind == IdentifierKind::resource ? '/' + value : plain_spelling(value),
+                       kind == IdentifierKind::social_security ? "ssn" : plain_spelling(authority),
+                       key);
+  }
+  std::ranges::sort(plain);
+  for (std::size_t i = 1, first = 0; i < plain.size(); ++i) {
+    const auto& [value, authority, key] = plain[i];
+    const auto& [first_value, first_authority, first_key] = plain[first];
+    if (value != first_value || (!first_authority.empty() && authority != first_authority))
+      first = i;
+    if (first != i) link(first_key, key, false);
   }
 }
 
-/// Lets a value without an authority stand for the same value with one. Returns how many values
-/// have several authorities; with shows_authority_, only those that also occur without any.
-std::size_t PatientIndex::settle_authorities(const std::vector<PatientKey>& patients) {
-  struct Holders {
-    PatientKey bare = unknown_patient, assigned = unknown_patient;
-    bool has_several = false;
-  };
-  std::unordered_map<std::string_view, Holders> by_value;
-  for (const PatientKey patient : patients) {
-    const PatientIdentifier& identifier = entries_[patient].identifier;
-    Holders& holders = by_value[identifier.value];
-    if (identifier.authority.empty()) {
-      if (holders.bare != unknown_patient) entries_[patient].named_by = holders.bare;
-      if (holders.bare == unknown_patient) holders.bare = patient;
-    } else {
-      holders.has_several = holders.assigned != unknown_patient;
-      holders.assigned = patient;
-    }
+/// Takes the certainty from the links of a group that is disputed, or too large for one person.
+void PatientIndex::doubt_large_groups(const std::vector<PatientKey>& patients) {
+  constexpr std::size_t most_ids = 8;
+  PatientSets sets{entries_.size()};
+  for (Link& one : links_) {
+    one = {resolve(one.first), resolve(one.second), one.is_certain};
+    if (std::min(one.first, one.second) == not_a_patient) one = {};
+    if (one.is_certain) sets.unite(one.first, one.second);
   }
+  std::vector<std::size_t> sizes(entries_.size());
+  for (const PatientKey patient : patients) ++sizes[sets.root(patient)];
+  for (const PatientKey patient : disputed_) sizes[sets.root(patient)] += most_ids;
+  for (Link& one : links_)
+    one.is_certain = one.is_certain && sizes[sets.root(one.first)] <= most_ids;
+}
+
+/// Joins patients with equal values, and returns how many were apart by their authorities. With
+/// shows_authority_ those stay apart, and count only if their value also occurs without one.
+std::size_t PatientIndex::join_equal_values(const std::vector<PatientKey>& patients,
+                                            PatientSets& sets) {
+  std::unordered_map<std::string_view, std::pair<PatientKey, bool>> holders(patients.size());
   std::size_t conflicts = 0;
-  for (const auto& [value, holders] : by_value) {
-    const bool has_bare = holders.bare != unknown_patient;
-    if (holders.has_several && (has_bare || !shows_authority_)) ++conflicts;
-    if (has_bare && !holders.has_several) entries_[holders.bare].named_by = holders.assigned;
-  }
-  for (const PatientKey patient : patients) {
-    PatientKey& named_by = entries_[patient].named_by;
-    if (entries_[named_by].named_by != unknown_patient) named_by = entries_[named_by].named_by;
+  for (const bool is_bare : {false, true}) {
+    for (const PatientKey patient : patients) {
+      const PatientIdentifier& identifier = entries_[patient].identifier;
+      if (identifier.authority.empty() != is_bare) continue;
+      auto& [first, has_several] =
+          holders.try_emplace(identifier.value, patient, false).first->second;
+      if (sets.root(first) == sets.root(patient)) continue;
+      has_several = has_several || !is_bare;
+      if (has_several && is_bare == shows_authority_) ++conflicts;
+      if (!has_several || !shows_authority_) sets.unite(first, patient);
+    }
   }
   return conflicts;
 }
 
-/// Returns how many IDs are linked to a better one, and replaces them with it if `merges`.
-std::size_t PatientIndex::settle_links(const std::vector<PatientKey>& patients, bool merges) {
-  if (links_.empty()) return 0;
-  PatientSets sets{entries_.size()};
-  for (const auto& [first, second] : links_) sets.unite(resolve(first), resolve(second));
-  std::unordered_map<std::string_view, PatientKey> by_value;
+/// Names the patients of each set by their best identifier.
+void PatientIndex::name_groups(const std::vector<PatientKey>& patients, PatientSets& sets) {
+  const auto rank = [this](PatientKey key) {
+    const auto& [kind, authority, value] = entries_[key].identifier;
+    return std::pair{shows_authority_ && authority.empty(), std::tie(kind, authority, value)};
+  };
   for (const PatientKey patient : patients) {
-    sets.unite(patient,
-               by_value.try_emplace(entries_[patient].identifier.value, patient).first->second);
+    PatientKey& best = entries_[sets.root(patient)].named_by;
+    if (best == unknown_patient || rank(patient) < rank(best)) best = patient;
   }
-  std::vector<PatientKey> best(entries_.size(), unknown_patient);
+  for (PatientKey key = 0; key < entries_.size(); ++key) {
+    entries_[key].named_by = entries_[sets.root(key)].named_by;
+  }
   for (const PatientKey patient : patients) {
-    PatientKey& known = best[sets.root(patient)];
-    if (known == unknown_patient ||
-        is_better_identifier(entries_[patient].identifier, entries_[known].identifier)) {
-      known = patient;
-    }
+    const Entry& entry = entries_[patient];
+    if (entry.identifier.value != entries_[entry.named_by].identifier.value) ++joined_ids_;
   }
-  std::size_t linked = 0;
-  for (const PatientKey patient : patients) {
-    const PatientKey chosen = best[sets.root(patient)];
-    if (entries_[chosen].identifier.value != entries_[patient].identifier.value) ++linked;
-    if (merges) entries_[patient].named_by = chosen;
-  }
-  return linked;
 }
 
 bool PatientIndex::mixes_references_and_identifiers(const std::vector<PatientKey>& patients) const {
@@ -226,7 +259,16 @@ std::vector<PatientDoubt> PatientIndex::settle(const std::vector<PatientKey>& wi
   }
   shows_authority_ = similar_ids == "different";
   std::vector<PatientDoubt> doubts;
-  const std::size_t conflicts = settle_authorities(patients);
+  link_spellings(patients);
+  doubt_large_groups(patients);
+  PatientSets certain{entries_.size()};
+  for (const Link& one : links_) {
+    if (one.is_certain) certain.unite(one.first, one.second);
+  }
+  const std::size_t conflicts = join_equal_values(patients, certain);
+  PatientSets possible = certain;
+  for (const Link& one : links_) possible.unite(one.first, one.second);
+  name_groups(patients, similar_ids == "same" ? possible : certain);
   if (shows_authority_) {
     if (conflicts == 0) return doubts;
     return {
@@ -234,16 +276,15 @@ std::vector<PatientDoubt> PatientIndex::settle(const std::vector<PatientKey>& wi
                      "also with several: {}; read the export of each system by itself",
                      conflicts)}};
   }
-  link_by_record_number(patients);
-  const std::size_t linked = settle_links(patients, similar_ids == "same");
   if (!similar_ids.empty()) return doubts;
   if (conflicts > 0) {
     doubts.push_back({fmt::format(
         "patient IDs that come from more than one assigning authority or server: {}", conflicts)});
   }
-  if (linked > 0) {
+  if (const auto linked = certain.count(patients) - possible.count(patients); linked > 0) {
     doubts.push_back({fmt::format(
-        "patient IDs that a shared identifier or a merge connects with another ID: {}", linked)});
+        "patient IDs that a shared identifier or a merge may connect with another ID: {}",
+        linked)});
   }
   if (mixes_references_and_identifiers(patients)) {
     doubts.push_back(

@@ -1,13 +1,11 @@
 #pragma once
-// Finds the patient behind the identifiers and references of health records. A record's own
-// identifiers choose its patient and references are followed; all other evidence that two IDs are
-// one person, or that one ID is two, becomes a doubt that ReadOptions::similar_ids settles.
+// Decides who is one person. Readers report identifiers, references and links. A certain link
+// joins two patients, and any other becomes a doubt that ReadOptions::similar_ids settles.
 
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <unordered_map>
-#include <utility>
 #include <vector>
 
 namespace hippocrypt::notes {
@@ -41,9 +39,11 @@ struct PatientDoubt {
   bool may_be_same = true;  ///< "same" is an answer, as "different" always is
 };
 
+class PatientSets;
+
 class PatientIndex {
  public:
-  PatientIndex();
+  explicit PatientIndex(bool has_first_rules) : has_first_rules_{has_first_rules} {}
 
   /// Returns the key of an identifier. With a `scope` other than 0, it has a meaning of its own in
   /// that FHIR Bundle, and otherwise the one that it has everywhere.
@@ -52,8 +52,13 @@ class PatientIndex {
   PatientKey choose(const std::vector<PatientIdentifier>& identifiers);
   /// Records that `from` is a reference to `to`.
   void refer(PatientKey from, PatientKey to);
-  /// Records evidence that two identifiers belong to one person.
-  void link(PatientKey first, PatientKey second);
+  /// Records evidence that two keys are one person. `since` is the first ReadOptions::rules to see
+  /// it.
+  void link(PatientKey first, PatientKey second, bool is_certain, int since = 2);
+  /// Records that a patient has an identifier, which links all who have it.
+  void identify(PatientKey patient, const PatientIdentifier& identifier, int since = 2);
+  /// Records that a link of this patient was taken back, so that none of theirs is certain.
+  void dispute(PatientKey patient) { disputed_.push_back(patient); }
   /// Records that all identifiers of this FHIR patient are known.
   void mark_described(PatientKey patient) { entries_[patient].is_described = true; }
 
@@ -64,6 +69,7 @@ class PatientIndex {
   PatientKey resolve(PatientKey key) const;
   /// Returns the patient's ID after `settle`; it is empty if the patient is unknown.
   std::string id_of(PatientKey key) const;
+  std::size_t joined_ids() const { return joined_ids_; }
 
  private:
   struct Entry {
@@ -73,17 +79,23 @@ class PatientIndex {
     PatientKey named_by = unknown_patient;  // whose value is the ID, if not its own
     bool is_ambiguous = false, is_described = false;
   };
+  struct Link {
+    PatientKey first = unknown_patient, second = unknown_patient;
+    bool is_certain = false;
+  };
 
-  PatientKey find(const PatientIdentifier& identifier) const;
-  void link_by_record_number(const std::vector<PatientKey>& patients);
-  std::size_t settle_authorities(const std::vector<PatientKey>& patients);
-  std::size_t settle_links(const std::vector<PatientKey>& patients, bool merges);
+  void link_spellings(const std::vector<PatientKey>& patients);
+  void doubt_large_groups(const std::vector<PatientKey>& patients);
+  std::size_t join_equal_values(const std::vector<PatientKey>& patients, PatientSets& sets);
+  void name_groups(const std::vector<PatientKey>& patients, PatientSets& sets);
   bool mixes_references_and_identifiers(const std::vector<PatientKey>& patients) const;
 
-  std::vector<Entry> entries_;
+  std::vector<Entry> entries_ = std::vector<Entry>(not_a_patient + 1);
   std::unordered_map<std::string, PatientKey> keys_;
-  std::vector<std::pair<PatientKey, PatientKey>> links_;
-  bool shows_authority_ = false;
+  std::vector<Link> links_;
+  std::vector<PatientKey> disputed_;
+  std::size_t joined_ids_ = 0;
+  bool has_first_rules_, shows_authority_ = false;
 };
 
 }  // namespace hippocrypt::notes
