@@ -1,7 +1,6 @@
 #pragma once
 // What callers of read_notes derive from a report besides its summary.
 
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,7 +23,7 @@ inline std::vector<Notice> reading_warnings(const NoteFileReport& report, const 
   return warnings;
 }
 
-/// Returns the findings that releases up to 0.1 read differently; empty if there are none.
+/// Returns the findings that earlier releases read differently; empty if there are none.
 inline std::string changes_of_reading(const NoteFileReport& report) {
   std::string text;
   for (const auto& [finding, count] : report.findings) {
@@ -35,15 +34,21 @@ inline std::string changes_of_reading(const NoteFileReport& report) {
   return text;
 }
 
-/// Returns `options` with markup handled the other way, if that may give other notes. An account
-/// may have been charged for the same notes in that form.
-inline std::optional<ReadOptions> with_other_markup(ReadOptions options,
-                                                    const NoteFileReport& report) {
-  const bool keeps = options.markup == "keep";
-  if (!keeps && changes_of_reading(report).empty()) return std::nullopt;
-  options.markup = keeps ? "convert" : "keep";
+/// Returns the options with other markup and other rules, where those may give other notes. An
+/// account may have been charged for the same notes in such a form.
+inline std::vector<ReadOptions> other_ways_to_read(ReadOptions options, const NoteFileReport& report) {
+  const bool keeps = options.markup == "keep", may_differ = !changes_of_reading(report).empty();
   options.needs_patients = false;
-  return options;
+  std::vector<ReadOptions> ways{options};
+  if (keeps || may_differ) ways.emplace_back(options).markup = keeps ? "convert" : "keep";
+  if (may_differ || options.has_first_rules() || !report.fields.label.empty()) {
+    for (ReadOptions way : std::vector{ways}) {
+      way.rules = options.has_first_rules() ? "2" : "1";
+      ways.push_back(std::move(way));
+    }
+  }
+  ways.erase(ways.begin());
+  return ways;
 }
 
 }  // namespace hippocrypt::notes

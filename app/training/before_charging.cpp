@@ -53,9 +53,9 @@ Error unreadable_notes(const IntendedRun& run, Error error) {
 }
 
 /// A changed file fails only its own hospital if there are others.
-Status check_resumed_notes(const IntendedRun& run, const federation::HospitalNotes& own) {
+Status check_resumed_notes(const IntendedRun& run, std::size_t index, const notes::NoteFile* file) {
   if (!run.resumed) return {};
-  const auto change = notes_change(*run.resumed, run.config.hospitals[own.index], own.file);
+  const auto change = notes_change(*run.resumed, run.config, index, file);
   if (!change || (!change->is_of_reading && run.hospitals.size() > 1)) return {};
   return cannot_resume(*run.resumed, {Errc::mismatch, change->sentence + ", or start a new run"});
 }
@@ -96,7 +96,7 @@ void warn_of_moved_split(const IntendedRun& run, const federation::HospitalNotes
       fmt::format("the patient IDs of {} are read or written differently than in its earlier runs, "
                   "so other patients may be held out, and all training and evaluations of its "
                   "account will add up; to avoid that, keep the IDs and the options patient, "
-                  "patient_pattern and similar_ids as they were",
+                  "patient_pattern, similar_ids and rules as they were",
                   run.config.hospitals[own.index].name)));
 }
 
@@ -108,12 +108,12 @@ Status check_notes(const IntendedRun& run, RunChannel& channel) {
   for (const std::size_t index : run.hospitals) {
     if (channel.stop()) break;
     const auto loaded = run.notes.of(index);
+    HIPPOCRYPT_TRY_VOID(check_resumed_notes(run, index, loaded ? &(*loaded)->file : nullptr));
     if (!loaded && !run.is_training && loaded.error().code != Errc::invalid_config) continue;
     if (!loaded) return unreadable_notes(run, loaded.error());
     const federation::HospitalNotes& own = **loaded;
     const federation::HospitalConfig& hospital = run.config.hospitals[index];
     readable.push_back(index);
-    HIPPOCRYPT_TRY_VOID(check_resumed_notes(run, own));
     warn_of_moved_split(run, own, channel);
     if (run.config.privacy.ledger != federation::LedgerPlace::run) {
       channel.note(

@@ -19,6 +19,7 @@
 #include "app/planning/placement/choice.hpp"
 #include "app/result/result_files.hpp"
 #include "app/runs/run_summary.hpp"
+#include "app/runs/trained_notes.hpp"
 #include "app/runs/verdict.hpp"
 #include "app/training/before_charging.hpp"
 #include "app/training/judge_run.hpp"
@@ -107,6 +108,7 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(find_earlier_runs());
     if (request_.kind == RunKind::train) HIPPOCRYPT_TRY_VOID(check_training_evaluation());
     HIPPOCRYPT_TRY_VOID(choose_hospitals());
+    keep_recipe();
     HIPPOCRYPT_TRY_VOID(channel_.monitor().prepare(config()));
     resources_.notes = std::make_shared<federation::RunNotes>(config(), std::move(request_.notes));
     HIPPOCRYPT_TRY_VOID(check_notes(intended(), channel_));
@@ -184,6 +186,14 @@ class RunStarter {
     return {};
   }
 
+  void keep_recipe() {
+    if (!resumed_) return;
+    for (const std::size_t hospital : hospitals_) {
+      const auto kept = kept_settings(*resumed_, config().hospitals[hospital].name);
+      if (kept && !kept->empty()) return federation::keep_begun_recipe(*kept, request_.config);
+    }
+  }
+
   Status choose_hospitals() {
     if (request_.kind == RunKind::simulate) {
       hospitals_ = config().all_hospitals();
@@ -253,6 +263,7 @@ class RunStarter {
   Status take_folder(const std::filesystem::path& folder) {
     HIPPOCRYPT_TRY_VOID(federation::keep_adapter_record(config(), folder));
     HIPPOCRYPT_TRY_VOID(federation::keep_start(config(), folder));
+    if (!resumed_) HIPPOCRYPT_TRY_VOID(mark_reading_rules(folder));
     HIPPOCRYPT_TRY_VOID(keep_placement(config().encryption, folder));
     if (!first_adapter_.empty() && !config().evaluation.only)
       HIPPOCRYPT_TRY_VOID(federation::copy_first_adapter(config(), first_adapter_, folder));

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "federation/client/data/note_tagging.hpp"
+#include "federation/client/data/other_readings.hpp"
 #include "federation/client/state/own_account.hpp"
-#include "notes/report_warnings.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -18,18 +18,6 @@ struct InspectedAccount {
   std::string patients;
 };
 
-/// Returns what the notes are recognised by under notes::with_other_markup.
-std::optional<privacy::NotesIdentity> other_reading(const FederationConfig& config,
-                                                    const HospitalNotes& read) {
-  const HospitalConfig& hospital = config.hospitals[read.index];
-  const auto options = notes::with_other_markup(hospital.note_fields, read.file.report);
-  if (hospital.notes.empty() || !options) return std::nullopt;
-  const auto file = notes::read_notes(hospital.notes, *options);
-  if (!file) return std::nullopt;  // Nobody has trained on what cannot be read.
-  return privacy::NotesIdentity{charged_tags(config, file->notes),
-                                {notes::dataset_fingerprint(file->notes)}};
-}
-
 Result<InspectedAccount> inspect_account(const FederationConfig& config,
                                          const HospitalNotes& read) {
   HIPPOCRYPT_TRY(auto place, account_place(config, read.index));
@@ -40,12 +28,13 @@ Result<InspectedAccount> inspect_account(const FederationConfig& config,
       place.hospital, {}, std::move(standing), notes::describe_patients(read.file.report)};
   account.tags.push_back(std::move(place.identity.tags));
   const bool has_others = !account.standing.others.empty() || config.hospitals.size() > 1;
-  auto other = account.standing.is_new && has_others ? other_reading(config, read) : std::nullopt;
-  if (!other) return account;
-  place.identity = std::move(*other);
-  HIPPOCRYPT_TRY(const auto second, privacy::HospitalAccount::standing(place));
-  if (account.standing.overlapping.empty()) account.standing.overlapping = second.overlapping;
-  account.tags.push_back(std::move(place.identity.tags));
+  if (!account.standing.is_new || !has_others) return account;
+  for (privacy::NotesIdentity& other : other_readings(config, read)) {
+    place.identity = std::move(other);
+    HIPPOCRYPT_TRY(const auto second, privacy::HospitalAccount::standing(place));
+    if (account.standing.overlapping.empty()) account.standing.overlapping = second.overlapping;
+    account.tags.push_back(std::move(place.identity.tags));
+  }
   return account;
 }
 
@@ -115,8 +104,8 @@ privacy::PatientSplit charged_split(const FederationConfig& config, const Hospit
 Status check_has_no_account(const FederationConfig& config, const HospitalNotes& read) {
   HIPPOCRYPT_TRY(auto place, account_place(config, read.index));
   place.hospital.clear();  // Every account counts as another one, whatever its name.
-  std::vector<privacy::NotesIdentity> readings{read.participants.identity};
-  if (auto other = other_reading(config, read)) readings.push_back(std::move(*other));
+  std::vector<privacy::NotesIdentity> readings = other_readings(config, read);
+  readings.push_back(read.participants.identity);
   std::string known;
   if (privacy::HospitalAccount::is_known(place) || bypassed_account(config, read.index)) {
     known = "carry the mark of a privacy account";
