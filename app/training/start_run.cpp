@@ -106,9 +106,9 @@ class RunStarter {
     HIPPOCRYPT_TRY_VOID(federation::check_ledger_place(config().privacy));
     HIPPOCRYPT_TRY_VOID(federation::check_engine(config()));
     HIPPOCRYPT_TRY_VOID(find_earlier_runs());
+    keep_recipe();
     if (request_.kind == RunKind::train) HIPPOCRYPT_TRY_VOID(check_training_evaluation());
     HIPPOCRYPT_TRY_VOID(choose_hospitals());
-    keep_recipe();
     HIPPOCRYPT_TRY_VOID(channel_.monitor().prepare(config()));
     resources_.notes = std::make_shared<federation::RunNotes>(config(), std::move(request_.notes));
     HIPPOCRYPT_TRY_VOID(check_notes(intended(), channel_));
@@ -188,8 +188,8 @@ class RunStarter {
 
   void keep_recipe() {
     if (!resumed_) return;
-    for (const std::size_t hospital : hospitals_) {
-      const auto kept = kept_settings(*resumed_, config().hospitals[hospital].name);
+    for (const std::string& hospital : config().hospital_names()) {
+      const auto kept = kept_settings(*resumed_, hospital);
       if (kept && !kept->empty()) return federation::keep_begun_recipe(*kept, request_.config);
     }
   }
