@@ -3,6 +3,7 @@
 
 import gzip
 import json
+import shlex
 import shutil
 import socket
 import tomllib
@@ -159,6 +160,34 @@ class EarlierReadingTest(ReadingTest):
                  "--budget", "5")
         self.assertIn("gives 40 patients", self.finish(*embed, "--markup", "keep", "-o", "first"))
         self.assertIn("budget", self.refusal(*embed, "-o", "second"))
+
+
+class FirstRulesTest(FrontEndTest):
+    """Every text of this export is read differently with rules = "1"."""
+
+    FIRST = ("--set", 'hospital.0.notes={path = "notes.hl7", rules = "1"}')
+    HEADER = "MSH|^~\\&|LAB||||20240101||ORU^R01|m|P|2.5\r"
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.export = "".join(f"{self.HEADER}PID|||p{i}\rOBX|1|TX|||Biopsy {i}.\rOBX|2|NM|^Size||{i}|mm\r"
+                              for i in range(40))
+        (self.folder / "notes.hl7").write_text(self.export)
+        self.write_config("federation.toml", {"st-anna": "notes.hl7"}, "epsilon = 4\nbudget = 20")
+        self.finish("train", "federation.toml", *self.FIRST)
+
+    def test_the_refusal_gives_the_option_that_resumes_and_a_copy_gets_no_account(self) -> None:
+        shutil.rmtree(self.folder / "runs/federation/adapter")
+        resume = ("train", "federation.toml", "--resume", "federation")
+        setting = shlex.split(self.refusal(*resume).partition("--set ")[2].partition(", or start")[0])
+        self.assertIn("continues after step 1", self.finish(*resume, "--set", *setting))
+        (self.folder / "copy.hl7").write_text(self.export)
+        self.write_config("copy.toml", {"riverside": "copy.hl7"})
+        self.assertIn("overlap those of 'st-anna'", self.refusal("train", "copy.toml"))
+
+    def test_joined_patients_end_parallel_composition(self) -> None:
+        (self.folder / "notes.hl7").write_text(f"{self.export}{self.HEADER}PID|||p1\rMRG|p2\r")
+        self.assertIn("other patients may be held out", self.finish("train", "federation.toml"))
 
 
 if __name__ == "__main__":

@@ -130,7 +130,7 @@ TEST_F(Fhir, BinariesAreFoundInTheResourceItsBundleOrTheExport) {
 
 TEST_F(Fhir, AReportThatRepeatsADocumentOfItsPatientCountsOnce) {
   const auto report = [](std::string_view url) {
-    return fmt::format(R"({{"resourceType":"DiagnosticReport","id":"a","subject":{},)"
+    return fmt::format(R"({{"resourceType":"DiagnosticReport","subject":{},)"
                        R"("conclusion":"short","presentedForm":[{}]}})",
                        to(url), data("a"));
   };
@@ -196,8 +196,8 @@ TEST_F(Fhir, DoubtsAboutThePatientNameTheSetting) {
 
   const std::string twice =
       patient("1", "71") + patient("2", "71") + note("a") + note("b", "Patient/2");
-  expect_error(twice, Errc::invalid_config, "shared identifier");
-  EXPECT_EQ(texts(twice, {.similar_ids = "same"}), (Texts{"1: a", "1: b"}));
+  expect_error(twice, Errc::invalid_config, "shared identifier", {.rules = "1"});
+  EXPECT_EQ(texts(twice), (Texts{"1: a", "1: b"}));
   expect_error(note("a") + note("b", "Patient?identifier=urn:h|71"), Errc::invalid_config,
                "add the Patient resources");
 }

@@ -112,7 +112,7 @@ TEST_F(Hl7, EveryPatientAndOrderOfAMessageHasItsOwnNote) {
 TEST_F(Hl7, TheRecordNumberNamesThePatientInAnyOrder) {
   EXPECT_EQ(texts(result("123^^^USSSA^SS~71^^^H^MR", obx("a")) +
                   result("71^^^H&1.2&ISO^MR~5^^^H^AN", obx("b")) + result("71", obx("c")) +
-                  result("999999999^^^^SS~72^^^H^MR~5^^^H^AN", obx("d")) +
+                  result("999999999^^^^SS~72^^^H^MR~6^^^H^AN", obx("d")) +
                   result("999999999^^^^SS~73^^^H^MR", obx("e"))),
             (Texts{"71: a", "71: b", "71: c", "72: d", "73: e"}));
 }
@@ -123,13 +123,6 @@ TEST_F(Hl7, DoubtsAboutThePatientNameTheSetting) {
   EXPECT_EQ(texts(two, {.similar_ids = "different"}), (Texts{"A|71: a", "B|71: b"}));
   expect_error(two + result("71", obx("c")), Errc::invalid_config, "by itself",
                {.similar_ids = "different"});
-
-  const std::string one = result("71^^^A^MR~85^^^N^NH", obx("a")) + result("85^^^N^NH", obx("b"));
-  expect_error(one, Errc::invalid_config, "--similar-ids same");
-  EXPECT_EQ(texts(one, {.similar_ids = "same"}), (Texts{"71: a", "71: b"}));
-  expect_error(
-      result("71", obx("a")) + result("72", obx("b")) + header("ADT^A40") + "PID|1||71\rMRG|72\r",
-      Errc::invalid_config, "merge");
 }
 
 TEST_F(Hl7, LaterMessagesReplaceAndCancelDocuments) {

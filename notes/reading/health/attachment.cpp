@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <set>
 
 #include "base/base64.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "notes/note_line.hpp"
 #include "notes/reading/charset.hpp"
 #include "notes/reading/health/cda_document.hpp"
 #include "notes/reading/markup.hpp"
@@ -19,6 +21,8 @@ namespace {
 using AttachmentKind = Attachment::Kind;
 
 constexpr std::size_t most_named_attachments = 10;  // of each finding
+constexpr Finding other_renderings{"other_renderings",
+                                   "further renderings of documents that were read as text"};
 constexpr Finding pdf_attachments{"pdf_attachments",
                                   "left out, PDF attachments (export their text)", true};
 constexpr Finding other_attachments{"other_attachments",
@@ -143,6 +147,23 @@ void report_attachment(const Attachment& attachment, std::string_view document,
       fmt::format("not read: the attachment of {} ({}{})", shown(document, 100),
                   finding == &linked_attachments ? "a link to " : "",
                   attachment.text.empty() ? "no media type" : shown(attachment.text, 160)));
+}
+
+std::string choose_rendering(std::vector<Attachment> attachments, std::string_view document,
+                             NoteSource& source) {
+  std::erase_if(attachments, [](const Attachment& a) { return a.has_text() && is_blank(a.text); });
+  const auto best = std::ranges::min_element(attachments, {}, &Attachment::kind);
+  // Attachments of one kind with different texts are the parts of the document.
+  std::string text;
+  std::set<std::string_view> parts;
+  for (Attachment& one : attachments) {
+    if (&one == &*best || !one.has_text()) report_attachment(one, document, source);
+    if (!one.has_text()) continue;
+    if (attachments.size() == 1) return std::move(one.text);
+    const bool is_part = one.kind == best->kind && parts.insert(one.text).second;
+    is_part ? append_line(text, one.text, "\n\n") : source.report.count(other_renderings);
+  }
+  return text;
 }
 
 void count_lost_characters(std::string_view bytes, std::string_view text, NoteSource& source) {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace hippocrypt::notes {
 
@@ -37,6 +38,10 @@ Attachment read_base64_attachment(std::string_view media_type, std::string_view 
 
 /// Counts an attachment that was converted or is left out, and names the first few of the latter.
 void report_attachment(const Attachment& attachment, std::string_view document, NoteSource& source);
+
+/// Returns the text of the best kind of attachment, if any has text, and reports the others.
+std::string choose_rendering(std::vector<Attachment> attachments, std::string_view document,
+                             NoteSource& source);
 
 inline void append_line(std::string& text, std::string_view line, std::string_view gap = "\n") {
   text.append(text.empty() || line.empty() ? "" : gap).append(line);

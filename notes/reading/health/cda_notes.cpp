@@ -41,7 +41,7 @@ Status take_cda(CdaDocument& cda, NoteSource& source) {
   HealthExport& held = HealthExport::begin_file(source);
   const bool has_first_rules = source.options().has_first_rules();
   if (has_first_rules) cda.status.clear();
-  const bool is_void = has_word(" nullified obsolete cancelled aborted ", cda.status);
+  const bool is_void = has_word("nullified obsolete cancelled aborted", cda.status);
   const bool is_apart =
       cda.set_id.empty() || (cda.is_addendum && !has_first_rules) || (is_void && cda.version == 0);
   HealthDocument document{.id = cda.id,

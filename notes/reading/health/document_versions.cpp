@@ -18,6 +18,7 @@ constexpr Finding unordered_versions{
 constexpr Finding reused_document_ids{
     "reused_document_ids", "documents kept although another patient has one with their ID", true};
 
+constexpr std::size_t most_versions = 1000;  // that are compared, which keeps the time linear
 using Stage = DocumentStage;
 using History = std::vector<HealthDocument*>;
 
@@ -38,17 +39,17 @@ void leave_out(HealthDocument& record, const Finding& finding, NoteFileReport& r
   if (!std::exchange(record.is_left_out, true) && !record.text.empty()) report.count(finding);
 }
 
-/// Sorts by precedence. A number or a time counts only if all records state it.
+/// Sorts by precedence. A number or a time is ignored if a record that may be the last lacks it.
 void sort_history(History& history) {
-  for (const auto measure :
-       {&HealthDocument::version, &HealthDocument::changed, &HealthDocument::sent}) {
-    if (std::ranges::count(history, 0, measure) == 0) continue;
-    for (HealthDocument* record : history) record->*measure = 0;
+  using Record = HealthDocument;
+  for (const auto measure : {&Record::version, &Record::changed, &Record::sent}) {
+    const bool is_lacking = std::ranges::any_of(history, [measure](const Record* r) {
+      return r->*measure == 0 && (r->stage >= Stage::corrected || r->changed + r->sent > 0);
+    });
+    for (Record* record : history) record->*measure *= is_lacking ? 0 : 1;
   }
   // A new text that follows the withdrawal of an earlier one is its correction.
-  std::ranges::stable_sort(history, {}, [](auto* r) {
-    return std::pair{r->sent, only_withdraws(r)};
-  });
+  std::ranges::stable_sort(history, {}, [](auto* r) { return 2 * r->sent + only_withdraws(r); });
   std::set<std::string_view> texts;
   std::set<std::uint32_t> withdrawn;
   for (HealthDocument* record : history) {
@@ -105,16 +106,14 @@ void inherit_parts(const HealthDocument& earlier, HealthDocument& later) {
   later.text = std::move(text);
 }
 
-/// Applies one patient's records in order. Equal originals all stay, as nothing says which is
-/// right.
+/// Applies one patient's records in order. Originals that nothing orders all stay.
 void replay_history(History& history, NoteFileReport& report) {
-  constexpr std::size_t most_inherited = 1000;  // versions, which keeps the time linear
   std::ranges::stable_sort(history, {}, precedence);
   History current, addenda;
   std::size_t remaining = history.size(), last_text = 0;
   for (HealthDocument* record : history) {
     const bool inherits =
-        remaining-- <= most_inherited && record->may_be_partial && !record->is_notice();
+        remaining-- <= most_versions && record->may_be_partial && !record->is_notice();
     const bool differs =
         std::exchange(last_text, hash_of_name(record->text)) != hash_of_name(record->text);
     const bool is_tied = !current.empty() && precedence(current.back()) == precedence(record);
@@ -134,67 +133,62 @@ void replay_history(History& history, NoteFileReport& report) {
   }
 }
 
-/// Returns whether a document went from one patient to another, rather than its ID being used
-/// twice.
+/// Returns whether a document went to another patient, rather than its ID being used twice.
 bool has_moved(const History& from, const History& to) {
   const HealthDocument &old = *from.back(), &now = *to.back();
   if (old.sent > now.sent || std::ranges::binary_search(to, precedence(&old), {}, precedence))
     return false;
-  return old.version < now.version || (old.version + old.sent == 0 && old.changed < now.changed) ||
-         old.text == to[0]->text ||
+  return old.version < now.version ||
+         ((old.version | old.sent) == 0 && old.changed < now.changed) || old.text == to[0]->text ||
          (old.stage == Stage::preliminary && to[0]->stage != old.stage) ||
          from[0]->stage == Stage::corrected || to[0]->stage == Stage::corrected;
 }
 
-/// Settles the records of one document. Returns how many other patients keep the same text.
-std::size_t settle_document(History& history, bool has_first_rules, NoteFileReport& report) {
+/// Settles the records of one document. Returns false if two patients keep the same text.
+bool settle_document(History& history, bool has_first_rules, NoteFileReport& report) {
   if (!has_first_rules) sort_history(history);
   std::map<std::uint32_t, History> texts, own;  // by person
   const HealthDocument* last = nullptr;
   for (HealthDocument* record : history) {
     if (!only_withdraws(record)) last = texts[record->person].emplace_back(record);
   }
-  if (last == nullptr) return 0;
+  if (last == nullptr) return true;
   const History& holder = texts[last->person];
   HealthDocument* for_all = nullptr;
   for (HealthDocument* record : history) {
-    const auto found = texts.find(record->person);
+    const History& from = texts[record->person];
     // What is withdrawn from the wrong patient stays with the right one.
-    const bool follows = found == texts.end() ? record->sent >= last->sent
-                                              : has_moved(found->second, holder) &&
-                                                    (!only_withdraws(record) ||
-                                                     precedence(record) < precedence(holder[0]));
-    if (record->is_notice() && record->patient == unknown_patient && found == texts.end())
-      for_all = record;
-    own[follows && !has_first_rules ? last->person : record->person].push_back(record);
+    const bool stays = only_withdraws(record) && precedence(record) > precedence(holder[0]);
+    const bool moves =
+        from.empty() ? record->sent >= last->sent : !stays && has_moved(from, holder);
+    if (record->is_notice() && record->patient == unknown_patient && from.empty()) for_all = record;
+    if (moves && !has_first_rules) record->person = last->person;
+    own[record->person].push_back(record);
   }
   for (auto& [person, records] : own) {
     if (for_all != nullptr) records.push_back(for_all);
     replay_history(records, report);
   }
-  std::size_t doubles = 0;
-  for (const HealthDocument* other : history) {
-    if (other->is_left_out || last->is_left_out || other->person == last->person) continue;
-    if (other->is_result || other->text.empty() || has_first_rules) continue;
-    report.count(reused_document_ids);
-    if (other->text == last->text) ++doubles;
-  }
-  return doubles;
+  return has_first_rules || last->is_result ||
+         std::ranges::none_of(history, [&](const auto* other) {
+           if (other->text.empty() || last->text.empty() || other->person == last->person)
+             return false;
+           report.count(reused_document_ids);
+           return other->text == last->text;
+         });
 }
 
 /// Splits records with one value by who issued it. Where that is open, the patient decides.
 std::vector<History> split_by_issuer(History records) {
-  constexpr std::size_t most_compared = 64;
   std::ranges::stable_sort(records, {}, [](const HealthDocument* r) {
     return std::tuple{~r->name.universal, ~r->name.local, r->stage, r->name.sender, r->sent};
   });
   std::vector<History> documents;
   for (HealthDocument* record : records) {
     const DocumentName& name = record->name;
-    const bool may_amend =
-        name.universal == 0 && name.local == 0 && record->stage >= Stage::corrected;
+    const bool may_amend = !name.has_authority() && record->stage >= Stage::corrected;
     std::pair<int, History*> best{0, nullptr};
-    for (History& known : std::span{documents}.last(std::min(documents.size(), most_compared))) {
+    for (History& known : std::span{documents}.last(std::min(documents.size(), most_versions))) {
       const int is_own = known[0]->person == record->person ? 1 : 0;
       const int fit = name.has_issuer_of(known[0]->name) ? 2 + is_own : may_amend ? is_own : 0;
       if (fit > best.first) best = {fit, &known};
@@ -215,10 +209,9 @@ void apply_replacements(std::deque<HealthDocument>& documents, bool has_first_ru
   }
   for (HealthDocument& record : documents) {
     const auto enter = [&](const std::string& value) {
-      if (!named.contains(value) ||
-          std::ranges::count(record.replaces, value, &DocumentName::value) > 0)
-        return;
-      named[value].emplace(record.person, &record);
+      const bool is_successor =
+          std::ranges::count(record.replaces, value, &DocumentName::value) > 0;
+      if (named.contains(value) && !is_successor) named[value].emplace(record.person, &record);
     };
     if (!record.name.value.empty()) enter(record.name.value);
     std::ranges::for_each(record.aliases, enter);
@@ -227,11 +220,12 @@ void apply_replacements(std::deque<HealthDocument>& documents, bool has_first_ru
     for (const DocumentName& target : record.replaces) {
       auto& found = named[target.value];
       auto [at, end] = found.equal_range(record.person);
+      const bool is_alone = at != end && std::next(at) == end && !target.has_authority();
       if (at == end && !has_first_rules) std::tie(at, end) = std::pair{found.begin(), found.end()};
-      for (int left = 1000; at != end && left > 0; ++at, --left) {
+      for (auto left = most_versions; at != end && left > 0; ++at, --left) {
         HealthDocument& old = *at->second;
-        const bool is_version = old.name.value == target.value && target.value == record.name.value;
-        if (!is_version && target.has_issuer_of(old.name)) leave_out(old, earlier_versions, report);
+        if (old.name.value == target.value && target.value == record.name.value) continue;
+        if (is_alone || target.has_issuer_of(old.name)) leave_out(old, earlier_versions, report);
       }
     }
   }
@@ -271,9 +265,8 @@ std::int64_t version_of_time(std::string_view time) {
   return (minutes * 60 + seconds) * 1000 + milliseconds;
 }
 
-std::size_t keep_current_versions(std::deque<HealthDocument>& documents, bool has_first_rules,
-                                  NoteFileReport& report) {
-  apply_replacements(documents, has_first_rules, report);
+bool keep_current_versions(std::deque<HealthDocument>& documents, bool has_first_rules,
+                           NoteFileReport& report) {
   const auto value = [&](std::size_t i) -> const std::string& { return documents[i].name.value; };
   const auto firsts = first_equals(
       documents.size(), [&](auto i) { return hash_of_name(value(i)); },
@@ -284,13 +277,14 @@ std::size_t keep_current_versions(std::deque<HealthDocument>& documents, bool ha
     by_value.try_emplace(firsts[i], 1, &documents[firsts[i]])
         .first->second.push_back(&documents[i]);
   }
-  std::size_t doubles = 0;
+  bool is_settled = true;
   for (auto& [first, records] : by_value) {
     for (History& history : split_by_issuer(std::move(records))) {
-      doubles += settle_document(history, has_first_rules, report);
+      is_settled &= settle_document(history, has_first_rules, report);
     }
   }
-  return doubles;
+  apply_replacements(documents, has_first_rules, report);
+  return is_settled;
 }
 
 }  // namespace hippocrypt::notes

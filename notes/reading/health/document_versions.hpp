@@ -6,7 +6,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/parse.hpp"
 #include "notes/note_report.hpp"
+#include "notes/reading/health/attachment.hpp"
 #include "notes/reading/health/patient_index.hpp"
 
 namespace hippocrypt::notes {
@@ -26,12 +28,18 @@ struct DocumentName {
   std::size_t universal = 0, local = 0;  ///< the authority's OID, and its name or server
   std::size_t sender = 0;                ///< stands in for a missing authority
 
+  bool has_authority() const { return universal != 0 || local != 0; }
   /// Returns whether the most reliable part that both names state is equal.
   bool has_issuer_of(const DocumentName& other) const {
     if (universal != 0 && other.universal != 0) return universal == other.universal;
     return local != 0 && other.local != 0 ? local == other.local : sender == other.sender;
   }
 };
+
+/// Returns the number, or 0 if the text is none.
+inline std::uint32_t whole_number(std::string_view text) {
+  return parse_number<std::uint32_t>(text).value_or(0);
+}
 
 inline std::size_t hash_of_name(std::string_view name) {
   return name.empty() ? 0 : std::hash<std::string_view>{}(name);
@@ -59,11 +67,12 @@ struct HealthDocument {
   std::size_t line = 0;
   PatientKey patient = unknown_patient;
   std::uint32_t person = 0;  ///< is equal where the patient's final ID is
-  std::uint32_t file = 0;
+  std::uint32_t file = 0, scope = 0;
+  Attachment::Kind kind = Attachment::Kind::plain;
   DocumentStage stage = DocumentStage::complete;
   bool may_be_partial = false;  ///< parts that it does not name may still hold
   bool may_be_copy = false;     ///< a DiagnosticReport, which often repeats a DocumentReference
-  bool is_result = false;       ///< an Observation, which is no note by itself
+  bool is_result = false;       ///< an Observation or a Binary, which is no note by itself
   bool is_left_out = false;
 
   bool is_notice() const { return stage == DocumentStage::withdrawn; }
@@ -77,8 +86,8 @@ inline constexpr Finding withdrawn_documents{
 std::int64_t version_of_time(std::string_view time);
 
 /// Leaves out and counts what is replaced or withdrawn, and completes partial corrections. Returns
-/// how many texts stay under two patients because nothing orders them.
-std::size_t keep_current_versions(std::deque<HealthDocument>& documents, bool has_first_rules,
-                                  NoteFileReport& report);
+/// false if a text stays under two patients because nothing orders them.
+bool keep_current_versions(std::deque<HealthDocument>& documents, bool has_first_rules,
+                           NoteFileReport& report);
 
 }  // namespace hippocrypt::notes

@@ -3,14 +3,15 @@
 
 #include <algorithm>
 
-#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
+#include "notes/note_line.hpp"
 #include "notes/reading/charset.hpp"
 #include "notes/reading/health/fhir_patients.hpp"
 #include "notes/reading/health/health_export.hpp"
 #include "notes/reading/readers.hpp"
 #include "notes/reading/xml_reader.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -25,40 +26,31 @@ bool is_fhir_xml(std::string_view start) {
          start.find("='http://hl7.org/fhir'") != start.npos;
 }
 
-std::int64_t fhir_number(std::string_view text) {
-  return std::max<std::int64_t>(parse_number<std::int64_t>(text).value_or(0), 0);
-}
-
 /// Returns the name of the resource of a `type` that a reference means.
 DocumentName name_of_reference(const FhirReference& reference, std::string_view type,
                                const FhirPlace& place) {
   std::string_view query = reference.url;
   FhirUrl url = split_fhir_url(cut_at(query, '?'));
-  const PatientIdentifier sought =
-      query.empty() ? reference.identifier : identifier_in_search(query);
-  if (!query.empty())
-    url = {.type = url.id,
-           .id = sought.kind == IdentifierKind::resource ? std::string_view{sought.value} : ""};
-  std::string value{url.type.empty() ? type : url.type};
-  if (value == "DocumentReference") value.clear();  // Short names need no allocation.
-  if (url.id.empty())
-    return {sought.value.empty() ? "" : value + '?' + sought.authority + '|' + sought.value};
-  if (url.id.starts_with("urn:"))
-    return {value.append("/").append(url.id.substr(url.id.rfind(':') + 1))};
+  const auto sought = query.empty() ? reference.identifier : identifier_in_search(query);
+  if (!query.empty()) url.type = std::exchange(url.id, {});
+  if (sought.kind == IdentifierKind::resource) url.id = sought.value;
+  if (url.id.empty() && sought.value.empty()) return {};
+  if (!url.type.empty()) type = url.type;
+  std::string value{type == "DocumentReference" ? "" : type};  // Short names need no allocation.
+  if (url.id.empty()) return {value + '?' + sought.authority + '|' + sought.value};
+  if (url.id.starts_with("urn:")) url.id.remove_prefix(url.id.rfind(':') + 1);
   if (url.server.empty()) url.server = split_fhir_url(place.full_url).server;
   return {.value = value.append("/").append(url.id), .local = hash_of_name(lower(url.server))};
 }
 
 DocumentStage stage_of_resource(const FhirResource& resource, bool has_first_rules) {
-  const auto is = [&resource](std::string_view status) {
-    return resource.status == status || resource.document_status == status;
+  const auto is = [&resource](std::string_view statuses) {
+    return has_word(statuses, resource.status) || has_word(statuses, resource.document_status);
   };
-  if (is("entered-in-error") || is("cancelled")) return DocumentStage::withdrawn;
-  if (!has_first_rules && is("deprecated")) return DocumentStage::withdrawn;
-  if (!has_first_rules && (is("registered") || is("superseded"))) return DocumentStage::preliminary;
-  if (is("preliminary") || is("partial")) return DocumentStage::preliminary;
-  if (is("amended") || is("corrected") || is("appended")) return DocumentStage::corrected;
-  return DocumentStage::complete;
+  using enum DocumentStage;
+  if (is("entered-in-error cancelled") || (!has_first_rules && is("deprecated"))) return withdrawn;
+  if (is("preliminary partial") || (!has_first_rules && is("registered"))) return preliminary;
+  return is("amended corrected appended") ? corrected : complete;
 }
 
 class FhirReader {
@@ -96,10 +88,10 @@ class FhirReader {
     json_.peek();
     resource.line = json_.line();
     std::vector<HealthDocument> deletions;
-    std::int64_t matches = 0;
+    std::size_t matches = 0;
     json_.members([&](std::string_view key) {
       if (key != "entry") return read_fhir_member(json_, key, resource);
-      const std::uint32_t bundle = held_.binaries.add_scope(scope);
+      const std::uint32_t bundle = add_scope(scope);
       json_.elements([&] { matches += read_entry(bundle, deletions) ? 1 : 0; });
     });
     if (resource.is_incomplete) source_.report.count(incomplete_export);
@@ -108,11 +100,14 @@ class FhirReader {
       if (notice.changed == 0) notice.changed = version_of_time(resource.last_updated);
       if (const Status added = held_.add(std::move(notice)); !added) json_.fail(added.error());
     }
-    held_.extent.matches[fhir_number(resource.total)] += matches;
+    auto& [total, found] = held_.extent["matches"];
+    total = std::max<std::size_t>(total, whole_number(resource.total));
+    found += matches;
     for (const auto& [relation, page] : resource.related) {
-      if (relation == "self") held_.extent.pages.insert(page.url);
-      if (relation == "next") held_.extent.next_pages[page.url] = fhir_number(resource.total);
-      if (relation.starts_with("prev")) held_.extent.has_later_page = true;
+      if (relation == "self") held_.extent["page " + page.url].second = 1;
+      if (relation == "next")
+        held_.extent["page " + page.url].first = held_.extent["page"].second = 1;
+      if (relation.starts_with("prev")) held_.extent["page"].first = 1;
     }
     return resource;
   }
@@ -134,31 +129,27 @@ class FhirReader {
       source_.report.count(incomplete_export);
     } else if (method == "DELETE" && !has_first_rules_ && deletions.size() <= max_notes) {
       std::erase_if(tag, [](char c) { return c == 'W' || c == '/' || c == '"'; });
-      deletions.push_back(
-          {.name = name_of_reference({url.empty() ? full_url : url}, "", {full_url}),
-           .version = fhir_number(tag),
-           .changed = version_of_time(time),
-           .stage = DocumentStage::withdrawn});
-      const FhirUrl gone = split_fhir_url(url);
-      if (gone.type == "Binary")
-        held_.binaries.add(0, full_url, gone.id, {Attachment::Kind::linked, url});
+      deletions.push_back({.name = name_of_reference({url}, "", {full_url}),
+                           .version = parse_number<std::int64_t>(tag).value_or(0),
+                           .changed = version_of_time(time),
+                           .stage = DocumentStage::withdrawn});
     }
     return mode == "match";
   }
 
   void take(FhirResource& resource, const FhirPlace& place) {
     if (json_.error() || resource.type.empty() || resource.type == "Bundle") return;
-    --held_.extent.missing[resource.type];
-    if (resource.is_document() || (resource.type == "Observation" && !has_first_rules_)) {
-      if (!resource.is_document()) source_.report.count(other_fhir_resources);
-      const Status status = take_document(resource, place, held_.size());
-      if (!status) json_.fail(status.error());
-    } else if (resource.type == "Binary") {
-      held_.binaries.add(place.scope, place.full_url, resource.id, decode(resource.binary));
-    } else {
-      source_.report.count(other_fhir_resources);
-      add_fhir_subject(resource, place, held_.patients);
-    }
+    ++held_.extent[resource.type].second;
+    const bool has_text = resource.is_document() || resource.type == "Binary";
+    if (!has_text) source_.report.count(other_fhir_resources);
+    if (!has_text && resource.type != "Observation")
+      return add_fhir_subject(resource, place, held_.patients);
+    if (const Status taken = take_record(resource, place); !taken) json_.fail(taken.error());
+  }
+
+  std::uint32_t add_scope(std::uint32_t parent) {
+    held_.scopes.push_back(parent);
+    return static_cast<std::uint32_t>(held_.scopes.size() - 1);
   }
 
   Attachment decode(const FhirAttachment& attachment) {
@@ -169,87 +160,82 @@ class FhirReader {
     return read_base64_attachment(attachment.media_type, attachment.data, source_);
   }
 
-  Result<FhirRenderings> renderings_of(FhirResource& resource, const FhirPlace& place) {
-    if (!has_first_rules_)
-      append_line(resource.conclusion,
-                  resource.is_document() ? resource.details : resource.result_text());
-    FhirRenderings renderings{.name = resource.type + '/' + resource.id,
-                              .conclusion = std::move(resource.conclusion),
-                              .scope = place.scope};
-    if (valid_utf8_prefix(renderings.conclusion) < renderings.conclusion.size()) {
-      HIPPOCRYPT_TRY(renderings.conclusion, to_utf8(renderings.conclusion, ""));
+  void name_record(HealthDocument& record, const FhirResource& resource, const FhirPlace& place) {
+    const auto name = [&](const FhirReference& to) {
+      return name_of_reference(to, resource.type, place);
+    };
+    const FhirReference entry{std::string{place.full_url}};
+    record.name = name(resource.id.empty() ? entry : FhirReference{resource.id});
+    if (place.scope != 0) record.aliases = {record.name.value, name(entry).value};
+    for (const PatientIdentifier& identifier : resource.identifiers) {
+      if (!has_first_rules_) record.aliases.push_back(name({.identifier = identifier}).value);
+    }
+    std::erase(record.aliases, "");
+    if (record.name.value.empty() && !record.aliases.empty()) record.name = {record.aliases[0]};
+    // Without a patient or a server, the id of a result holds only within its Bundle.
+    const bool is_local = record.patient == unknown_patient && record.name.local == 0;
+    if (record.is_result && is_local && place.scope != 0) record.name = {};
+    for (const auto& [code, target] : resource.related) {
+      const bool replaces = has_first_rules_ ? code == "replaces" : has_word(code, "replaces");
+      if (replaces && !record.is_notice()) record.replaces.push_back(name(target));
+    }
+  }
+
+  /// Takes a document, an Observation or a Binary.
+  Status take_record(FhirResource& resource, const FhirPlace& place) {
+    const bool is_report = resource.type == "DiagnosticReport";
+    std::string id{resource.id.empty() ? split_fhir_url(place.full_url).id : resource.id};
+    if (is_report && !id.empty()) id.insert(0, "DiagnosticReport/");
+    HealthDocument record{.id = std::move(id),
+                          .version = parse_number<std::int64_t>(resource.version).value_or(0),
+                          .changed = version_of_time(resource.last_updated),
+                          .line = resource.line,
+                          .patient = find_fhir_subject(resource, place, held_.patients),
+                          .scope = resource.is_document() ? add_scope(place.scope) : place.scope,
+                          .stage = stage_of_resource(resource, has_first_rules_),
+                          .may_be_copy = is_report,
+                          .is_result = !resource.is_document()};
+    name_record(record, resource, place);
+    for (FhirResource& inner : resource.contained) {
+      if (record.is_result || !has_word("Binary Observation", inner.type)) continue;
+      inner.id.insert(0, 1, '#');
+      inner.subject = {};
+      HIPPOCRYPT_TRY_VOID(take_record(inner, {"", record.scope}));
+    }
+    if (!record.is_notice()) return take_content(record, resource, place);
+    source_.report.count(withdrawn_documents);
+    return held_.add(std::move(record));
+  }
+
+  Status take_content(HealthDocument& record, FhirResource& resource, const FhirPlace& place) {
+    if (resource.type == "Binary") {
+      auto [kind, text] = decode(resource.binary);
+      std::tie(record.kind, record.text) = std::pair{kind, std::move(text)};
+      return held_.add(std::move(record));
+    }
+    FhirContent content{resource.type + '/' + resource.id, std::move(resource.conclusion)};
+    auto& [name, text, attachments, links, results] = content;
+    if (!has_first_rules_) append_line(text, resource.result_text());
+    if (valid_utf8_prefix(text) < text.size()) {
+      HIPPOCRYPT_TRY(text, to_utf8(text, ""));
     }
     for (const FhirAttachment& attachment : resource.attachments) {
-      renderings.attachments.push_back(decode(attachment));
+      if (attachments.emplace_back(decode(attachment)).kind != Attachment::Kind::linked) continue;
+      links.push_back(name_of_reference({attachment.url}, "Binary", place));
     }
-    for (const FhirResource& inner : resource.contained) {
-      const std::string link = '#' + inner.id;
-      const auto is_link = [&link](const Attachment& a) { return !a.has_text() && a.text == link; };
-      const auto first = std::ranges::find_if(renderings.attachments, is_link);
-      if (first != renderings.attachments.end()) *first = decode(inner.binary);
+    for (const FhirReference& result : resource.results) {
+      if (!has_first_rules_) results.push_back(name_of_reference(result, "Observation", place));
     }
-    return renderings;
-  }
-
-  void name_document(HealthDocument& document, const FhirResource& resource,
-                     const FhirPlace& place) const {
-    const auto add_name = [&](const FhirReference& reference) {
-      DocumentName name = name_of_reference(reference, resource.type, place);
-      if (document.name.value.empty()) std::swap(document.name, name);
-      if (!name.value.empty() && !has_first_rules_)
-        document.aliases.push_back(std::move(name.value));
-    };
-    add_name({resource.id.empty() ? std::string{place.full_url} : resource.id});
-    if (place.full_url.starts_with("urn:")) add_name({std::string{place.full_url}});
-    for (const PatientIdentifier& identifier : resource.identifiers) {
-      if (!has_first_rules_) add_name({.identifier = identifier});
+    if (!links.empty() || !results.empty()) {
+      // Until the links are followed, the first one stands for the text.
+      const std::string& first = (links.empty() ? results : links)[0].value;
+      record.text = record.is_result ? text : std::to_string(place.scope) + first + text;
+      return held_.add(std::move(record), std::move(content));
     }
-    for (const auto& [code, target] : resource.related) {
-      const bool replaces =
-          code == "replaces" || (!has_first_rules_ && code.find("|replaces|") != code.npos);
-      if (replaces && !document.is_notice())
-        document.replaces.push_back(name_of_reference(target, resource.type, place));
-    }
-  }
-
-  /// Takes a document or an Observation. `container` makes the ids of contained ones unique.
-  Status take_document(FhirResource& resource, const FhirPlace& place, std::size_t container) {
-    const bool is_report = resource.type == "DiagnosticReport";
-    std::string id =
-        resource.id.empty() ? std::string{split_fhir_url(place.full_url).id} : resource.id;
-    if (is_report && !id.empty()) id.insert(0, "DiagnosticReport/");
-    HealthDocument document{.id = std::move(id),
-                            .version = fhir_number(resource.version),
-                            .changed = version_of_time(resource.last_updated),
-                            .line = resource.line,
-                            .patient = find_fhir_subject(resource, place, held_.patients),
-                            .stage = stage_of_resource(resource, has_first_rules_),
-                            .may_be_copy = is_report,
-                            .is_result = !resource.is_document()};
-    name_document(document, resource, place);
-    if (document.is_notice()) {
-      source_.report.count(withdrawn_documents);
-      return held_.add(std::move(document));
-    }
-    HIPPOCRYPT_TRY(FhirRenderings renderings, renderings_of(resource, place));
-    for (FhirResource& inner : resource.contained) {
-      if (inner.type != "Observation" || has_first_rules_) continue;
-      inner.id.insert(0, std::to_string(container) + '#');
-      if (inner.subject.url.starts_with('#')) inner.subject = {};
-      HIPPOCRYPT_TRY_VOID(take_document(inner, place, container));
-    }
-    for (FhirReference& result : resource.results) {
-      if (result.url.starts_with('#')) result.url.insert(0, std::to_string(container));
-      if (!has_first_rules_)
-        renderings.results.push_back(name_of_reference(result, "Observation", place));
-    }
-    if (!renderings.results.empty() ||
-        std::ranges::count(renderings.attachments, Attachment::Kind::linked, &Attachment::kind) >
-            0) {
-      return held_.add(std::move(document), std::move(renderings));
-    }
-    document.text = choose_rendering(renderings, source_);
-    return held_.add(std::move(document));
+    if (attachments.empty() && is_blank(text) && !record.is_result) ++source_.report.without_text;
+    record.text = choose_rendering(std::move(attachments), name, source_);
+    if (record.text.empty()) record.text = std::move(text);
+    return held_.add(std::move(record));
   }
 
   JsonCursor json_;
@@ -292,16 +278,14 @@ bool begins_fhir(std::string_view start) {
 Status read_fhir_manifest(const InputFile& input, NoteSource& source) {
   HIPPOCRYPT_TRY(TextFile file, TextFile::open(input));
   JsonCursor json{[&file](std::string& piece) { return file.read_piece(piece); }};
-  FhirExtent& extent = source.held_notes->extent;
+  auto& extent = source.held_notes->extent;
   json.members([&](std::string_view key) {
     json.elements([&] {
       std::string type, count, relation;
       json.read_members({{"type", &type}, {"count", &count}, {"relation", &relation}});
-      if ((key == "error" && !type.empty()) || relation == "next")
-        source.report.count(incomplete_export);
-      if ((key == "output" || key == "deleted") && !type.empty() && count != "0")
-        ++extent.listed_files;
-      if (key == "output") extent.missing[type] += parse_number<std::uint32_t>(count).value_or(1);
+      if (relation == "next" || (key == "error" && !type.empty())) extent["manifest"].first = 1;
+      if (has_word("output deleted", key) && !type.empty() && count != "0") ++extent["files"].first;
+      if (key == "output") extent[type].first += count.empty() ? 1 : whole_number(count);
     });
   });
   return {};

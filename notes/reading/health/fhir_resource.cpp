@@ -6,36 +6,27 @@
 namespace hippocrypt::notes {
 namespace {
 
-/// Calls `read` for the member `name` of an object, or of each object in a list.
-template <class Read>
-void read_fhir_child(JsonCursor& json, std::string_view name, const Read& read) {
+/// Calls `read` for the values at a path such as "coding.code", through any lists.
+void read_fhir_child(JsonCursor& json, std::string_view path, const std::function<void()>& read) {
+  const std::string_view name = cut_at(path, '.');
   json.elements([&] {
     json.members([&](std::string_view key) {
-      if (key == name) read();
+      if (key == name) path.empty() ? read() : read_fhir_child(json, path, read);
     });
   });
 }
 
 PatientIdentifier read_fhir_identifier(JsonCursor& json) {
-  PatientIdentifier identifier;
-  std::string system, type, code;
+  std::string system, type, code, value;
   json.members([&](std::string_view key) {
-    if (key == "system") {
-      json.read(system);
-    } else if (key == "value") {
-      json.read(identifier.value);
-    } else if (key == "type") {
-      read_fhir_child(json, "coding", [&] {
-        read_fhir_child(json, "code", [&] {
-          json.read(code);
-          if (kind_of_identifier(code, "") != IdentifierKind::other) type = code;
-        });
-      });
-    }
+    if (key == "system" || key == "value") json.read(key == "value" ? value : system);
+    if (key != "type") return;
+    read_fhir_child(json, "coding.code", [&] {
+      if (json.read(code) && kind_of_identifier(code, "") != IdentifierKind::other) type = code;
+    });
   });
-  identifier.authority = authority_of_system(system);
-  identifier.kind = kind_of_identifier(type, identifier.authority);
-  return identifier;
+  system = authority_of_system(system);
+  return {kind_of_identifier(type, system), std::move(system), std::move(value)};
 }
 
 FhirReference read_fhir_reference(JsonCursor& json) {
@@ -54,16 +45,13 @@ FhirReference read_fhir_reference(JsonCursor& json) {
 
 void read_fhir_attachment_member(JsonCursor& json, std::string_view key,
                                  FhirAttachment& attachment) {
-  if (key == "contentType") {
-    json.read(attachment.media_type);
-  } else if (key == "url") {
-    json.read(attachment.url);
-  } else if (key == "data") {
-    const bool is_needed = may_hold_text(attachment.media_type);
-    const bool is_whole = json.read(attachment.data, is_needed ? max_attachment_bytes : 0);
-    attachment.has_data = !is_whole || !attachment.data.empty();
-    attachment.is_too_large = is_needed && !is_whole;
-  }
+  if (key == "contentType") json.read(attachment.media_type);
+  if (key == "url") json.read(attachment.url);
+  if (key != "data") return;
+  const bool is_needed = may_hold_text(attachment.media_type);
+  const bool is_whole = json.read(attachment.data, is_needed ? max_attachment_bytes : 0);
+  attachment.has_data = !is_whole || !attachment.data.empty();
+  attachment.is_too_large = is_needed && !is_whole;
 }
 
 FhirAttachment read_fhir_attachment(JsonCursor& json) {
@@ -77,7 +65,8 @@ std::string read_fhir_value(JsonCursor& json) {
   const char first = json.peek();
   std::string text, display, code, comparator, number, low, high;
   if (first != '{' && first != '[') {
-    json.read(text, max_attachment_bytes);
+    if (!json.read(text, max_attachment_bytes))
+      json.fail({Errc::limit_exceeded, "a value of the report is longer than 128 MiB"});
     return first == 't' ? "yes" : first == 'f' ? "no" : text;
   }
   if (first == '[') {
@@ -106,9 +95,7 @@ FhirRelation read_fhir_relation(JsonCursor& json) {
   FhirRelation relation;
   json.members([&](std::string_view key) {
     if (key == "code" && json.peek() == '{') {  // from R5 on
-      read_fhir_child(json, "coding", [&] {
-        read_fhir_child(json, "code", [&] { relation.code += '|' + read_fhir_value(json) + '|'; });
-      });
+      read_fhir_child(json, "coding.code", [&] { relation.code += ' ' + read_fhir_value(json); });
     } else if (key == "code" || key == "relation" || key == "assurance") {
       json.read(relation.code);
     } else if (key == "target" || key == "other" || key == "resource" || key == "url") {
@@ -126,7 +113,7 @@ void read_fhir_meta(JsonCursor& json, FhirResource& resource) {
     if (key == "tag") json.elements([&] { read_fhir_meta(json, resource); });
     if (key != "code" && key != "severity") return;
     resource.is_incomplete |=
-        has_word(" SUBSETTED error fatal incomplete too-costly ", read_fhir_value(json));
+        has_word("SUBSETTED error fatal incomplete too-costly", read_fhir_value(json));
   });
 }
 
@@ -136,46 +123,10 @@ FhirResource read_fhir_inner(JsonCursor& json) {
   return inner;
 }
 
-/// Takes a member that is an object or a list, if notes need it.
-void read_fhir_structure(JsonCursor& json, std::string_view key, FhirResource& resource) {
-  const auto read_list = [&json](auto& list, auto read) {
-    json.elements([&] {
-      if (list.size() < 10'000) return list.push_back(read(json));
-      json.fail({Errc::limit_exceeded, "a list in the resource has more than 10000 elements"});
-    });
-  };
-  if (key == "subject") {
-    resource.subject = read_fhir_reference(json);
-  } else if (key == "content" && json.peek() == '"') {  // of a Binary before R4
-    read_fhir_attachment_member(json, "data", resource.binary);
-  } else if (key == "content") {
-    read_fhir_child(json, "attachment",
-                    [&] { read_list(resource.attachments, read_fhir_attachment); });
-  } else if (key == "presentedForm" || key == "valueAttachment") {
-    read_list(resource.attachments, read_fhir_attachment);
-  } else if (key.starts_with("value") || key == "dataAbsentReason") {
-    resource.value = read_fhir_value(json);
-  }
-  if (key == "meta" || key == "issue") json.elements([&] { read_fhir_meta(json, resource); });
-  if (key == "relatesTo" || key == "link" || key == "item")
-    read_list(resource.related, read_fhir_relation);
-  if (key == "contained") read_list(resource.contained, read_fhir_inner);
-  if (key == "identifier" || key == "masterIdentifier")
-    read_list(resource.identifiers, read_fhir_identifier);
-  if (key == "result" || key == "hasMember") read_list(resource.results, read_fhir_reference);
-  if (key == "total") json.read(resource.total);
-  if (key == "code") resource.label = read_fhir_value(json);
-  if (key == "interpretation") resource.flag = read_fhir_value(json);
-  if (key == "note" || key == "comment" || key == "conclusionCode" || key == "codedDiagnosis") {
-    append_line(resource.details, read_fhir_value(json));
-  } else if (key == "component") {
-    json.elements([&] { append_line(resource.details, read_fhir_inner(json).result_text()); });
-  }
-}
-
 }  // namespace
 
 std::string FhirResource::result_text() const {
+  if (is_document()) return details;
   std::string text =
       value.empty() && flag.empty() && details.empty() && results.empty() ? "" : label;
   append_line(text, value, ": ");
@@ -190,22 +141,41 @@ std::string authority_of_system(std::string_view system) {
 }
 
 void read_fhir_member(JsonCursor& json, std::string_view key, FhirResource& resource) {
-  const bool is_needed = resource.type.empty() || resource.is_document() || resource.is_person() ||
-                         has_word(" Binary Bundle Observation OperationOutcome ", resource.type);
-  if (key == "id") {
-    json.read(resource.id);
-  } else if (key == "resourceType") {
-    json.read(resource.type);
-  } else if (is_needed && (key == "status" || key == "docStatus")) {
-    json.read(key == "status" ? resource.status : resource.document_status);
-  } else if (is_needed && key == "conclusion") {
-    if (json.read(resource.conclusion, max_attachment_bytes)) return;
-    json.fail({Errc::limit_exceeded, "the conclusion of the report is longer than 128 MiB"});
-  } else if (is_needed && (key == "contentType" || key == "data")) {
-    read_fhir_attachment_member(json, key, resource.binary);
-  } else if (is_needed) {
-    read_fhir_structure(json, key, resource);
-  }
+  const auto read_list = [&json](auto& list, auto read) {
+    json.elements([&] {
+      if (list.size() < 10'000) return list.push_back(read(json));
+      json.fail({Errc::limit_exceeded, "a list in the resource has more than 10000 elements"});
+    });
+  };
+  const auto read_attachments = [&] { read_list(resource.attachments, read_fhir_attachment); };
+  const auto is = [key](const auto&... names) {
+    return ((key == std::string_view{names, sizeof names - 1}) || ...);
+  };
+  if (is("id", "resourceType")) json.read(is("id") ? resource.id : resource.type);
+  if (!resource.type.empty() && !resource.is_document() && !resource.is_person() &&
+      !has_word("Observation Binary Bundle OperationOutcome", resource.type))
+    return;
+  if (is("content") && json.peek() != '"')
+    return read_fhir_child(json, "attachment", read_attachments);
+  if (is("content")) key = "data";  // of a Binary before R4
+  if (is("contentType", "content", "data")) read_fhir_attachment_member(json, key, resource.binary);
+  if (is("presentedForm", "valueAttachment")) return read_attachments();
+  if (is("status")) json.read(resource.status);
+  if (is("docStatus")) json.read(resource.document_status);
+  if (is("subject")) resource.subject = read_fhir_reference(json);
+  if (is("meta", "issue")) json.elements([&] { read_fhir_meta(json, resource); });
+  if (is("relatesTo", "link", "item")) read_list(resource.related, read_fhir_relation);
+  if (is("contained")) read_list(resource.contained, read_fhir_inner);
+  if (is("identifier", "masterIdentifier")) read_list(resource.identifiers, read_fhir_identifier);
+  if (is("result", "hasMember")) read_list(resource.results, read_fhir_reference);
+  if (is("total")) json.read(resource.total);
+  if (is("code")) resource.label = read_fhir_value(json);
+  if (is("dataAbsentReason") || key.starts_with("value")) resource.value = read_fhir_value(json);
+  if (is("interpretation")) resource.flag = read_fhir_value(json);
+  if (is("conclusion")) resource.conclusion = read_fhir_value(json);
+  if (is("note", "comment", "conclusionCode")) append_line(resource.details, read_fhir_value(json));
+  if (is("component"))
+    json.elements([&] { append_line(resource.details, read_fhir_inner(json).result_text()); });
 }
 
 }  // namespace hippocrypt::notes

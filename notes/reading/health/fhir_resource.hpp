@@ -18,7 +18,7 @@ struct FhirReference {
 
 /// An element of `relatesTo`, `link` or `item`.
 struct FhirRelation {
-  std::string code = {};  ///< "replaces"; each code of a concept stands between two bars
+  std::string code = {};  ///< "replaces"; each code of a concept follows a space
   FhirReference target = {};
 };
 
@@ -29,9 +29,8 @@ struct FhirAttachment {
 
 struct FhirResource {
   std::string type = {}, id = {}, status = {}, document_status = {};
-  std::string version = {}, last_updated = {}, conclusion = {};
+  std::string version = {}, last_updated = {}, conclusion = {}, total = {};
   std::string label = {}, value = {}, flag = {}, details = {};  ///< of an Observation or a report
-  std::string total = {};                                       ///< of a Bundle
   FhirReference subject = {};
   std::vector<FhirAttachment> attachments = {};
   FhirAttachment binary = {};  ///< of a Binary
@@ -44,7 +43,7 @@ struct FhirResource {
 
   bool is_document() const { return type == "DocumentReference" || type == "DiagnosticReport"; }
   bool is_person() const { return type == "Patient" || type == "Person" || type == "Linkage"; }
-  /// Returns an Observation as "name: value", with its components and notes below.
+  /// Returns an Observation as "name: value", with its components and notes, or a report's codes.
   std::string result_text() const;
 };
 

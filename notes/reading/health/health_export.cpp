@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
-#include <unordered_map>
 
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
@@ -28,6 +26,8 @@ constexpr Finding repeated_reports{"repeated_reports",
                                    "reports that repeat the text of a document and count once"};
 constexpr Finding joined_patients{"joined_patients",
                                   "patient IDs joined with another ID of the same person"};
+constexpr Finding missing_results{
+    "missing_results", "left out, Observations that are missing, withdrawn or another's", true};
 constexpr Finding overlong_documents{"overlong_documents",
                                      "left out, as their text is longer than 4 MiB", true};
 
@@ -73,34 +73,23 @@ HealthExport& HealthExport::begin_file(NoteSource& source) {
   return *source.held_notes;
 }
 
-Status HealthExport::add(HealthDocument document, FhirRenderings renderings) {
+Status HealthExport::add(HealthDocument document, FhirContent content) {
   if (documents_.size() == max_notes) {
     return Error{Errc::limit_exceeded,
                  fmt::format("more than {} documents and results; split the export", max_notes)};
   }
   document.file = static_cast<std::uint32_t>(files_.size() - 1);
   document.text.shrink_to_fit();
-  if (!renderings.name.empty()) linked_.emplace(documents_.size(), std::move(renderings));
+  if (!content.name.empty()) linked_.emplace(documents_.size(), std::move(content));
   documents_.push_back(std::move(document));
-  return {};
-}
-
-Status HealthExport::resolve_links(NoteSource& source) {
-  for (auto& [position, renderings] : linked_) {
-    HIPPOCRYPT_TRY_VOID(in_file(source.path, binaries.resolve(renderings)));
-    documents_[position].text = choose_rendering(renderings, source);
-  }
-  binaries = {};
   return {};
 }
 
 Status HealthExport::settle_patients(NoteSource& source) {
   std::vector<PatientKey> with_notes;
-  for (std::size_t i = 0; i < documents_.size(); ++i) {
-    HealthDocument& document = documents_[i];
+  for (HealthDocument& document : documents_) {
     document.patient = patients.resolve(document.patient);
-    const bool has_results = linked_.contains(i) && !linked_[i].results.empty();
-    if (document.is_result || (is_blank(document.text) && !has_results)) continue;
+    if (document.is_result || is_blank(document.text)) continue;
     with_notes.push_back(document.patient);
     if (document.patient != not_a_patient) continue;
     document.is_left_out = true;
@@ -110,72 +99,83 @@ Status HealthExport::settle_patients(NoteSource& source) {
     HIPPOCRYPT_TRY_VOID(raise_doubt(doubt, source));
   }
   source.report.count(joined_patients, patients.joined_ids());
-  std::vector<std::string> ids;
-  for (const HealthDocument& document : documents_) {
-    if (ids.emplace_back(patients.id_of(document.patient)).empty())
-      ids.back() = files_[document.file].patient;
+  std::map<std::string_view, std::uint32_t> by_path{{"", unknown_patient}};
+  for (HealthDocument& document : documents_) {
+    document.person = patients.person_of(document.patient);
+    if (document.person != unknown_patient) continue;
+    document.person = by_path.emplace(files_[document.file].patient, ~document.file).first->second;
   }
-  const auto firsts = first_equals(
-      ids.size(), [&](auto i) { return hash_of_name(ids[i]); },
-      [&](auto a, auto b) { return ids[a] == ids[b]; });
-  for (std::size_t i = 0; i < ids.size(); ++i) documents_[i].person = firsts[i];
   return {};
 }
 
-/// Puts the current Observations that a report names before its conclusion, if they are its
-/// patient's.
-Status HealthExport::add_results(NoteSource& source) {
-  std::unordered_map<std::string, std::multimap<std::uint32_t, std::size_t>> results;
-  std::size_t allowance = max_attachment_bytes;
+/// Returns the current results of this name in the nearest scope, unless they may be another's.
+std::vector<std::size_t> HealthExport::find(const DocumentName& name, const HealthDocument& from) {
+  std::vector<std::size_t> found;
+  for (std::uint32_t scope = from.scope;; scope = scopes[scope]) {
+    auto [at, end] = results_.equal_range({name.value, scope});
+    for (; at != end && allowance_ > 0; ++at) {
+      const HealthDocument& result = documents_[at->second];
+      const bool is_owned = result.patient != unknown_patient;
+      allowance_ -= std::min(allowance_, result.text.size() + sizeof result);
+      if (result.is_left_out || !name.has_issuer_of(result.name)) continue;
+      if (!found.empty() && documents_[found[0]].text == result.text) continue;
+      if (!found.empty() && !is_owned) return {};
+      if (!is_owned || result.person == from.person) found.push_back(at->second);
+    }
+    if (!found.empty() || scope == 0) return found;
+  }
+}
+
+std::string HealthExport::linked_text(const HealthDocument& document, FhirContent& content,
+                                      NoteSource& source) {
+  auto link = content.links.begin();
+  for (Attachment& attachment : content.attachments) {
+    if (attachment.kind != Attachment::Kind::linked) continue;
+    for (auto i : find(*link++, document)) attachment = {documents_[i].kind, documents_[i].text};
+  }
+  std::string text = choose_rendering(std::move(content.attachments), content.name, source);
+  if (!text.empty()) return text;
+  std::set<std::size_t> seen;
+  for (std::deque open(content.results.begin(), content.results.end()); !open.empty();) {
+    const std::vector<std::size_t> found = find(open.front(), document);
+    open.pop_front();
+    if (found.empty()) source.report.count(missing_results);
+    for (const std::size_t i : found) {
+      if (!seen.insert(i).second) continue;
+      append_line(text, documents_[i].text);
+      if (!linked_.contains(i)) continue;
+      std::ranges::reverse_copy(linked_[i].results, std::front_inserter(open));
+    }
+  }
+  if (text != content.conclusion) append_line(text, content.conclusion);
+  return text;
+}
+
+Status HealthExport::resolve_links(NoteSource& source) {
   for (std::size_t i = 0; i < documents_.size() && !linked_.empty(); ++i) {
     const HealthDocument& result = documents_[i];
     if (!result.is_result) continue;
-    const std::uint32_t owner = result.patient == unknown_patient ? no_number : result.person;
-    results[result.name.value].emplace(owner, i);
-    for (const std::string& alias : result.aliases) results[alias].emplace(owner, i);
-    allowance += 3 * (result.text.size() + sizeof result);
+    if (!result.name.value.empty()) results_.insert({{result.name.value, 0}, i});
+    for (const std::string& alias : result.aliases) results_.insert({{alias, result.scope}, i});
+    allowance_ += 3 * (result.text.size() + sizeof result);
   }
-  for (const auto& [position, renderings] : linked_) {
-    HealthDocument& report = documents_[position];
-    if (report.is_result || report.is_left_out) continue;
-    std::vector<DocumentName> open{renderings.results.rbegin(), renderings.results.rend()};
-    std::set<std::pair<std::string_view, std::string_view>> seen;
-    std::string text;
-    while (!open.empty()) {
-      const DocumentName name = std::move(open.back());
-      open.pop_back();
-      const auto& found = results[name.value];
-      auto [at, end] = found.equal_range(found.contains(report.person) ? report.person : no_number);
-      if (at == end) source.report.count(incomplete_export);
-      for (; at != end; ++at) {
-        const HealthDocument& result = documents_[at->second];
-        allowance -= std::min(allowance, result.text.size() + sizeof result);
-        if (result.is_left_out || !name.has_issuer_of(result.name) ||
-            !seen.emplace(result.name.value, result.text).second)
-          continue;
-        append_line(text, result.text);
-        if (!linked_.contains(at->second)) continue;
-        std::ranges::reverse_copy(linked_[at->second].results, std::back_inserter(open));
-      }
-      if (allowance > 0) continue;
-      return in_file(source.path,
-                     {Errc::limit_exceeded,
-                      "too many reports name the same Observations; export each with its own"});
-    }
-    if (text.find(report.text) == text.npos) append_line(text, report.text);
-    report.text = std::move(text);
+  for (auto& [position, content] : linked_) {
+    HealthDocument& own = documents_[position];
+    if (!own.is_result && !own.is_left_out) own.text = linked_text(own, content, source);
   }
-  return {};
+  if (allowance_ > 0) return {};
+  return Error{Errc::limit_exceeded,
+               "too many documents share resources; export each with its own"};
 }
 
 /// Leaves out the texts that a patient has twice, and gives the others distinct IDs.
 void HealthExport::leave_out_copies(NoteFileReport& report) {
-  std::vector<std::vector<HealthDocument*>> by_person(documents_.size());
+  std::unordered_map<std::uint32_t, std::vector<HealthDocument*>> by_person;
   for (HealthDocument& document : documents_) {
     document.is_left_out = document.is_left_out || document.is_result || is_blank(document.text);
     if (!document.is_left_out) by_person[document.person].push_back(&document);
   }
-  for (const auto& own : by_person) {
+  for (const auto& [person, own] : by_person) {
     if (own.size() < 2) continue;
     std::set<std::string_view> texts;
     std::map<std::string, std::set<std::string_view>> by_id;
@@ -197,21 +197,6 @@ void HealthExport::leave_out_copies(NoteFileReport& report) {
   }
 }
 
-Status HealthExport::hand_over(HealthDocument& document, NoteSource& source) const {
-  if (document.text.size() > max_note_line_bytes) {
-    source.report.count(overlong_documents);
-    return {};
-  }
-  Note note;
-  note.patient_id = storable_id(patients.id_of(document.patient));
-  note.note_id = storable_id(std::move(document.id));
-  note.speciality = "any";
-  note.text = std::move(document.text);
-  note.line = document.line;
-  source.report.count(health_documents);
-  return source.at(document.line, source.add_note(std::move(note)));
-}
-
 Status HealthExport::hand_over(NoteSource& source) {
   if (!source.options().text.empty() || !source.options().patient.empty()) {
     source.report.remarks.emplace_back(
@@ -219,29 +204,33 @@ Status HealthExport::hand_over(NoteSource& source) {
   }
   if (std::ranges::all_of(documents_, &HealthDocument::is_result))
     source.report.count(no_fhir_documents, source.report.count_of("other_resources"));
-  HIPPOCRYPT_TRY_VOID(resolve_links(source));
   HIPPOCRYPT_TRY_VOID(settle_patients(source));
   const bool has_first_rules = source.options().has_first_rules();
   if (has_first_rules) std::ranges::for_each(documents_, reduce_to_first_rules);
-  const std::size_t doubles = keep_current_versions(documents_, has_first_rules, source.report);
-  if (doubles > 0 && source.options().similar_ids != "different") {
-    const std::string cause = fmt::format(
-        "documents that stand under two patients, with no version or time to say which is right: "
-        "{}; remove the wrong copies",
-        doubles);
+  if (!keep_current_versions(documents_, has_first_rules, source.report) &&
+      source.options().similar_ids != "different") {
+    const char* cause = "one version of a document stands under two patients; remove the wrong one";
     HIPPOCRYPT_TRY_VOID(raise_doubt({cause, false}, source));
   }
-  HIPPOCRYPT_TRY_VOID(add_results(source));
+  HIPPOCRYPT_TRY_VOID(in_file(source.path, resolve_links(source)));
   for (HealthDocument& document : documents_) HIPPOCRYPT_TRY_VOID(join_parts(document, source));
   leave_out_copies(source.report);
-  source.report.count(incomplete_export, extent.count_gaps(files_.size()));
-  std::size_t file = files_.size();
-  for (; !documents_.empty(); documents_.pop_front()) {
+  extent["files"].second = files_.size();
+  const auto [total, matches] = extent["matches"];
+  for (const auto& [what, counts] : extent) {
+    if (total == matches && what.starts_with("page")) continue;  // Servers rewrite their links.
+    if (counts.first > counts.second) source.report.count(incomplete_export);
+  }
+  for (std::size_t file = files_.size(); !documents_.empty(); documents_.pop_front()) {
     HealthDocument& document = documents_.front();
     if (document.is_left_out) continue;
-    if (document.file != file) source.begin_file(files_[document.file]);
-    file = document.file;
-    HIPPOCRYPT_TRY_VOID(hand_over(document, source));
+    const bool fits = document.text.size() <= max_note_line_bytes;
+    source.report.count(fits ? health_documents : overlong_documents);
+    if (std::exchange(file, document.file) != document.file) source.begin_file(files_[file]);
+    Note note{storable_id(patients.id_of(document.patient)), storable_id(std::move(document.id)),
+              "any", std::move(document.text)};
+    note.line = document.line;
+    if (fits) HIPPOCRYPT_TRY_VOID(source.at(document.line, source.add_note(std::move(note))));
   }
   return {};
 }

@@ -4,11 +4,9 @@
 
 #include <deque>
 #include <map>
-#include <vector>
+#include <set>
 
 #include "notes/reading/health/document_versions.hpp"
-#include "notes/reading/health/fhir_extent.hpp"
-#include "notes/reading/health/fhir_renderings.hpp"
 #include "notes/reading/health/patient_index.hpp"
 #include "notes/reading/sources.hpp"
 
@@ -16,8 +14,14 @@ namespace hippocrypt::notes {
 
 inline constexpr Finding incomplete_export{
     "incomplete_export",
-    "signs that the export is incomplete, such as a missing page, file, result or batch trailer",
-    true};
+    "signs that the export is incomplete, such as a missing page, file or batch trailer", true};
+
+/// What the text of a FHIR document is made of. The results stand in where no attachment has text.
+struct FhirContent {
+  std::string name = {}, conclusion = {};
+  std::vector<Attachment> attachments = {};
+  std::vector<DocumentName> links = {}, results = {};  ///< a link for each linked attachment
+};
 
 class HealthExport {
  public:
@@ -26,26 +30,28 @@ class HealthExport {
   static HealthExport& begin_file(NoteSource& source);
 
   /// Adds a record, whose text may lie in other resources. Errors: limit_exceeded (max_notes).
-  Status add(HealthDocument document, FhirRenderings renderings = {});
-  std::size_t size() const { return documents_.size(); }
+  Status add(HealthDocument document, FhirContent content = {});
 
   /// Errors: invalid_config (a doubt about the patient), limit_exceeded, those of add_note.
   Status hand_over(NoteSource& source);
 
   PatientIndex patients;
-  FhirBinaries binaries;
-  FhirExtent extent;
+  std::vector<std::uint32_t> scopes{0};  ///< the parent of each Bundle and each container
+  /// By page, resource type and so on: how many the export announces, and how many it holds.
+  std::map<std::string, std::pair<std::size_t, std::size_t>> extent;
 
  private:
+  std::vector<std::size_t> find(const DocumentName& name, const HealthDocument& from);
+  std::string linked_text(const HealthDocument& document, FhirContent& content, NoteSource& source);
   Status resolve_links(NoteSource& source);
   Status settle_patients(NoteSource& source);
-  Status add_results(NoteSource& source);
   void leave_out_copies(NoteFileReport& report);
-  Status hand_over(HealthDocument& document, NoteSource& source) const;
 
   std::deque<HealthDocument> documents_;
-  std::map<std::size_t, FhirRenderings> linked_;  // by the document's position
+  std::map<std::size_t, FhirContent> linked_;  // by the document's position
   std::vector<FileContext> files_;
+  std::multimap<std::pair<std::string_view, std::uint32_t>, std::size_t> results_;  // in a scope
+  std::size_t allowance_ = max_attachment_bytes;  // for copies of results
 };
 
 /// Reads what the manifest of a FHIR bulk export lists. A file of another kind changes nothing.

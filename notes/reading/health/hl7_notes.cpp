@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <optional>
 
-#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "base/utf8.hpp"
@@ -73,6 +72,7 @@ class Hl7Reader {
   }
 
  private:
+  using enum DocumentStage;
   const Hl7Syntax& syntax() const { return segments_.syntax(); }
   std::string_view field(std::size_t number) const {
     return without_outer_spaces(hl7_part(segment_, syntax().field, number));
@@ -81,12 +81,12 @@ class Hl7Reader {
     return hl7_part(field(number), syntax().component, part);
   }
   /// Returns a document's number, which some systems put into a later component, and its issuer.
-  DocumentName name_in(std::size_t number, const Hl7Message& message) const {
+  DocumentName name_in(std::size_t number) const {
     std::string_view rest = field(number);
     rest.remove_prefix(std::min(rest.find_first_not_of(syntax().component), rest.size()));
     const auto part = [&](std::size_t i) { return hl7_part(rest, syntax().component, i); };
     return {std::string{part(0)}, hash_of_name(part(2)), hash_of_name(upper(part(1))),
-            message.sender};
+            message_.sender};
   }
 
   /// Returns the patient of the first of these fields that names one, and reports the others.
@@ -96,11 +96,9 @@ class Hl7Reader {
       auto others = read_hl7_identifiers(field(number), syntax());
       if (patient == unknown_patient && (number < 4 || !has_first_rules_))
         patient = held_.patients.choose(std::exchange(others, {}));
-      if (field(number).find(syntax().subcomponent) != std::string_view::npos) {
-        std::ranges::move(read_hl7_identifiers(field(number), syntax(), true),
-                          std::back_inserter(others));
-      }
-      for (const PatientIdentifier& other : others) held_.patients.identify(patient, other);
+      for (const auto& other : others) held_.patients.identify(patient, other);
+      others = read_hl7_identifiers(field(number), syntax(), true);
+      for (const auto& other : others) held_.patients.identify(patient, other);
     }
     return patient;
   }
@@ -109,15 +107,11 @@ class Hl7Reader {
   void count_member(std::string_view name) {
     if (name == "MSH" && open_batches_.contains('B')) ++open_batches_['B'];
     if (name == "BHS" && open_batches_.contains('F')) ++open_batches_['F'];
-    if (name == "BHS" || name == "FHS") {
-      if (!open_batches_.insert_or_assign(name[0], 0).second)
-        source_.report.count(incomplete_export);
-    } else if (name == "BTS" || name == "FTS") {
-      const auto batch = open_batches_.extract(name[0]);
-      const std::size_t stated = parse_number<std::size_t>(field(1)).value_or(0);
-      if (batch && stated > std::max<std::size_t>(batch.mapped(), 1))
-        source_.report.count(incomplete_export);
-    }
+    if (!has_word("BHS FHS BTS FTS", name)) return;
+    const auto batch = open_batches_.extract(name[0]);
+    if (name[1] == 'H') open_batches_[name[0]] = 0;
+    if (batch && (name[1] == 'H' || whole_number(field(1)) > std::max(batch.mapped(), 1U)))
+      source_.report.count(incomplete_export);
   }
 
   /// Decodes the segment before it is split, because a byte of a character may be a delimiter.
@@ -138,28 +132,22 @@ class Hl7Reader {
   Status take_segment() {
     HIPPOCRYPT_TRY_VOID(decode_segment());
     const std::string_view name = segment_.substr(0, 3);
+    const auto link = [this](auto... evidence) { held_.patients.link(patient_, evidence...); };
     count_member(name);
     if (name == "MSH") return begin_message();
     if (name == "PID") return begin_patient();
-    if (name == "EVN" && message_ && message_->event.empty() && !has_first_rules_)
-      message_->event = field(1);
+    if (name == "EVN" && message_.event.empty() && !has_first_rules_) message_.event = field(1);
     if (name == "DSC") continuation_ = field(1);
-    if (name == "MRG") {
-      // Where only an account or a visit moves, the two may be different people.
-      const bool moves = message_ && has_word(" A43 A44 A45 ", message_->event);
-      held_.patients.link(patient_, patient_in({1, 4, 2}), !moves, 1);
-    } else if (name == "PD1") {
-      held_.patients.link(patient_, has_first_rules_ ? patient_ : patient_in({10}), false);
-    }
-    if (!message_ || (!message_->is_document() && !message_->is_result())) return {};
-    if (name == "TXA" && message_->is_document()) return begin_document(*message_);
-    if (name == "OBR" && message_->is_result()) return begin_result(*message_);
-    if (name == "ORC") is_cancelled_ = has_word(" CA CR OC ", field(1)) || field(5) == "CA";
-    if (name == "ORC" && message_->is_result()) return end_report();
-    if (name == "OBX") {
-      if (!text_) begin_report(*message_, {}, DocumentStage::complete);
-      if (text_) text_->add_observation(segment_, syntax());
-    }
+    // Where only an account or a visit moves, the two may be different people.
+    if (name == "MRG") link(patient_in({1, 4, 2}), !has_word("A43 A44 A45", message_.event), 1);
+    if (name == "PD1") link(patient_in({10}), false, 2);
+    if (!message_.is_document() && !message_.is_result()) return {};
+    if (has_word(message_.is_result() ? "ORC OBR" : "TXA", name)) HIPPOCRYPT_TRY_VOID(end_report());
+    if (name == "TXA" && message_.is_document()) begin_document();
+    if (name == "OBR" && message_.is_result()) begin_result();
+    if (name == "ORC") is_cancelled_ = has_word("CA CR OC", field(1)) || field(5) == "CA";
+    if (name == "OBX" && !text_) begin_report({}, complete);
+    if (name == "OBX" && text_) text_->add_observation(segment_, syntax());
     if (name == "NTE" && text_) text_->add_comment(segment_, syntax());
     return {};
   }
@@ -179,8 +167,8 @@ class Hl7Reader {
 
   Status end_message() {
     HIPPOCRYPT_TRY_VOID(end_report());
-    if (!message_ || message_->has_report) return {};
-    if (message_->is_document() || message_->is_result()) {
+    if (message_.has_report) return {};
+    if (message_.is_document() || message_.is_result()) {
       ++source_.report.without_text;
     } else {
       source_.report.count(other_hl7_messages);
@@ -194,62 +182,56 @@ class Hl7Reader {
                             {IdentifierKind::social_security, "SSN", std::string{component(19)}});
     held_.patients.identify(patient_, {IdentifierKind::other, std::string{component(20, 1)},
                                        std::string{component(20)}});
-    if (message_ && message_->event == "A24") held_.patients.link(before, patient_, true);
-    if (message_ && message_->event == "A37") held_.patients.dispute(patient_);
+    if (message_.event == "A24") held_.patients.link(before, patient_, true);
+    if (message_.event == "A37") held_.patients.dispute(patient_);
     return end_report();
   }
 
-  void begin_report(Hl7Message& message, DocumentName name, DocumentStage stage) {
-    message.has_report = true;
-    document_ = {.id = name.value.empty() ? message.id : name.value,
+  void begin_report(DocumentName name, DocumentStage stage) {
+    message_.has_report = true;
+    document_ = {.id = name.value.empty() ? message_.id : name.value,
                  .name = std::move(name),
-                 .sent = message.time,
+                 .sent = message_.time,
                  .line = segments_.line(),
                  .patient = patient_,
                  .stage = stage,
-                 .may_be_partial = message.is_result()};
-    text_.emplace("message " + message.id, source_);
+                 .may_be_partial = message_.is_result()};
+    text_.emplace("message " + message_.id, source_);
   }
 
-  Status begin_document(Hl7Message& message) {
-    HIPPOCRYPT_TRY_VOID(end_report());
-    const std::string& event = message.event;
-    DocumentName name = name_in(field(12).empty() && !has_first_rules_ ? 16 : 12, message),
-                 parent = name_in(13, message);
+  void begin_document() {
+    const std::string& event = message_.event;
+    DocumentName name = name_in(field(12).empty() && !has_first_rules_ ? 16 : 12),
+                 parent = name_in(13);
     const bool has_parent = !parent.value.empty() && parent.value != name.value;
     const bool is_draft =
-        has_word(has_first_rules_ ? " DI IP IN PA " : " DI DO IP IN PA ", component(17));
-    DocumentStage stage = is_draft ? DocumentStage::preliminary : DocumentStage::complete;
-    if (has_word(" T04 T08 T10 ", event) && (!is_draft || has_first_rules_))
-      stage = DocumentStage::corrected;
+        has_word(has_first_rules_ ? "DI IP IN PA" : "DI DO IP IN PA", component(17));
+    DocumentStage stage = is_draft ? preliminary : complete;
+    if (has_word("T04 T08 T10", event) && (!is_draft || has_first_rules_)) stage = corrected;
     // An addendum with a number of its own is a document like any other.
-    if (event == "T06" && (!has_parent || has_first_rules_)) stage = DocumentStage::addendum;
-    if (event == "T11" || has_word(" CA OB ", component(19))) stage = DocumentStage::withdrawn;
-    begin_report(message, std::move(name), stage);
+    if (event == "T06" && (!has_parent || has_first_rules_)) stage = addendum;
+    if (event == "T11" || has_word("CA OB", component(19))) stage = withdrawn;
+    begin_report(std::move(name), stage);
     if (has_parent && (event == "T10" || event == "T09")) document_.replaces = {std::move(parent)};
-    return {};
   }
 
-  Status begin_result(Hl7Message& message) {
-    HIPPOCRYPT_TRY_VOID(end_report());
+  void begin_result() {
     const std::string_view status = component(25);
-    DocumentStage stage = status == "C" ? DocumentStage::corrected : DocumentStage::complete;
-    if (has_word(has_first_rules_ ? " P A R " : " P A R I S O M N ", status))
-      stage = DocumentStage::preliminary;
-    if ((std::exchange(is_cancelled_, false) && !has_first_rules_) || has_word(" X D W ", status))
-      stage = DocumentStage::withdrawn;
-    DocumentName name = name_in(3, message), placed = name_in(2, message);
+    DocumentStage stage = status == "C" ? corrected : complete;
+    if (has_word(has_first_rules_ ? "P A R" : "P A R I S O M N", status)) stage = preliminary;
+    if ((std::exchange(is_cancelled_, false) && !has_first_rules_) || has_word("X D W", status))
+      stage = withdrawn;
+    DocumentName name = name_in(3), placed = name_in(2);
     for (std::string* number : {&name.value, &placed.value}) {
       if (!number->empty()) append_line(*number, component(4), "/");
     }
     const bool is_filled = !name.value.empty();
-    begin_report(message, is_filled ? name : placed, stage);
-    if (has_first_rules_ || document_.name.value.empty()) return {};
+    begin_report(is_filled ? name : placed, stage);
+    if (has_first_rules_ || document_.name.value.empty()) return;
     // Documents, fillers and placers each have their own numbers. OBR-26 tells child results apart.
     document_.name.value.append(is_filled ? "|F" : "|P").append(field(26));
     if (is_filled && !placed.value.empty()) document_.aliases = {placed.value + "|P"};
     document_.changed = version_of_time(component(22));
-    return {};
   }
 
   Status end_report() {
@@ -276,11 +258,11 @@ class Hl7Reader {
   NoteSource& source_;
   HealthExport& held_;
   bool has_first_rules_ = source_.options().has_first_rules();
-  std::map<char, std::size_t> open_batches_;  // their members, by the letter of BHS or FHS
+  std::map<char, unsigned> open_batches_;  // their members, by the letter of BHS or FHS
   std::string decoded_;
-  std::string_view segment_;  // as UTF-8
-  std::optional<Hl7Message> message_;
-  std::string continuation_;  // that the next message must name to continue this one
+  std::string_view segment_;                // as UTF-8
+  Hl7Message message_{.has_report = true};  // Before the first message, none is missing.
+  std::string continuation_;                // that the next message must name to continue this one
   PatientKey patient_ = unknown_patient;
   // The report that is being read:
   std::optional<Hl7ReportText> text_;

@@ -2,7 +2,6 @@
 
 #include "base/base64.hpp"
 #include "base/bytes.hpp"
-#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "notes/note_line.hpp"
 #include "notes/reading/markup.hpp"
@@ -100,7 +99,7 @@ void Hl7ReportText::add_line(std::string_view line) {
 
 std::string Hl7ReportText::free_text(std::string_view value, const Hl7Syntax& syntax) {
   std::size_t kept = value.find(syntax.field) == value.npos ? 0 : 1;
-  std::string text = hl7_text(value, syntax, source_.options().has_first_rules() ? nullptr : &kept);
+  std::string text = hl7_text(value, syntax, has_first_rules_ ? nullptr : &kept);
   source_.report.count(unescaped_delimiters, kept);
   return text;
 }
@@ -174,24 +173,23 @@ void Hl7ReportText::add_data(std::string_view value, DocumentPart observation,
 }
 
 void Hl7ReportText::add_observation(std::string_view segment, const Hl7Syntax& syntax) {
-  const bool has_first_rules = source_.options().has_first_rules();
   const auto next = [&] { return hl7_part(cut_at(segment, syntax.field), syntax.field, 0); };
   next();
-  DocumentPart part{.number = parse_number<std::uint32_t>(next()).value_or(0)};
+  DocumentPart part{.number = whole_number(next())};
   const std::string type = upper(next());
   const std::string_view name = next(), code = hl7_part(name, syntax.component, 0);
   part.key = hash_of_name(code.empty() ? name : code) * 31 + hash_of_name(next());
   const bool is_text = type == "TX" || type == "FT" || type == "ST" ||
-                       (type.empty() && (has_text_ || !has_first_rules));
+                       (type.empty() && (has_text_ || !has_first_rules_));
   const std::string_view value =
-      is_text && !has_first_rules ? cut_hl7_text(segment, syntax) : next();
+      is_text && !has_first_rules_ ? cut_hl7_text(segment, syntax) : next();
   const std::string_view status = hl7_part(segment, syntax.field, 5);
   const bool is_value = !is_text && type != "ED" && type != "RP";
-  skips_comments_ = has_word(" W D X ", status);
-  if (is_value && has_first_rules) return;
-  if (status == "C" || (status == "A" && !has_first_rules)) part.stage = DocumentStage::corrected;
+  skips_comments_ = has_word("W D X", status);
+  if (is_value && has_first_rules_) return;
+  if (status == "C" || (status == "A" && !has_first_rules_)) part.stage = DocumentStage::corrected;
   if (status.empty()) part.stage = DocumentStage::addendum;  // It takes that of its report.
-  if (has_word(" P R S I ", status)) part.stage = DocumentStage::preliminary;
+  if (has_word("P R S I", status)) part.stage = DocumentStage::preliminary;
   if (skips_comments_) part.stage = DocumentStage::withdrawn;
   const bool has_words = name.find(syntax.component) != name.npos;
   if (is_value || type == "ST" || (is_text && has_words)) part.label = hl7_words(name, syntax);
@@ -203,11 +201,12 @@ void Hl7ReportText::add_observation(std::string_view segment, const Hl7Syntax& s
   if (type == "RP")
     return add_attachment(
         {Attachment::Kind::linked, std::string{hl7_part(value, syntax.component, 0)}});
-  if (is_text && (type != "ST" || has_first_rules || value.empty())) return add_text(value, syntax);
+  if (is_text && (type != "ST" || has_first_rules_ || value.empty()))
+    return add_text(value, syntax);
   std::string words{value};
-  if (has_word(" CE CWE CNE CF ID IS ", type)) {
+  if (has_word("CE CWE CNE CF ID IS", type)) {
     words = hl7_words(value, syntax);
-  } else if (has_word(" NM SN NR DT DTM TM TS ", type) && !name.empty()) {
+  } else if (has_word("NM SN NR DT DTM TM TS", type) && !name.empty()) {
     std::ranges::replace(words, syntax.component, type == "NR" ? '-' : syntax.component);
     std::erase(words, syntax.component);
   } else if (is_value) {
@@ -224,9 +223,9 @@ void Hl7ReportText::add_comment(std::string_view segment, const Hl7Syntax& synta
   if (skips_comments_) return;
   end_data();
   for (int i = 0; i < 3; ++i) cut_at(segment, syntax.field);
-  add_line(free_text(source_.options().has_first_rules() ? hl7_part(segment, syntax.field, 0)
-                                                         : cut_hl7_text(segment, syntax),
-                     syntax));
+  add_line(free_text(
+      has_first_rules_ ? hl7_part(segment, syntax.field, 0) : cut_hl7_text(segment, syntax),
+      syntax));
 }
 
 void Hl7ReportText::finish(HealthDocument& document) {
@@ -236,14 +235,13 @@ void Hl7ReportText::finish(HealthDocument& document) {
   const auto has = [this](DocumentStage stage) {
     return std::ranges::count(parts_, stage, &DocumentPart::stage) > 0;
   };
-  const bool has_first_rules = source_.options().has_first_rules();
   // A withdrawn observation without an identifier stands for the whole report.
   const bool withdraws_all =
       has(withdrawn) && !has_text_ && !has_attachment_ &&
-      (has_first_rules || (parts_.back().key == 0 && parts_.back().number <= 1));
-  if (document.stage == complete && (has(corrected) || (has(withdrawn) && !has_first_rules)))
+      (has_first_rules_ || (parts_.back().key == 0 && parts_.back().number <= 1));
+  if (document.stage == complete && (has(corrected) || (has(withdrawn) && !has_first_rules_)))
     document.stage = corrected;
-  if (document.stage == complete && has(preliminary) && !has(complete) && !has_first_rules)
+  if (document.stage == complete && has(preliminary) && !has(complete) && !has_first_rules_)
     document.stage = preliminary;
   if (withdraws_all) document.stage = withdrawn;
   document.may_be_partial |= !has(complete) && !has(preliminary) && !has(addendum);

@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-#include "notes/reading/health/attachment.hpp"
 #include "notes/reading/health/document_versions.hpp"
 #include "notes/reading/health/hl7_segments.hpp"
+#include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
 
@@ -38,7 +38,7 @@ class Hl7ReportText {
   std::string media_type_, encoding_, data_;  // of encapsulated data that the next OBX may continue
   std::size_t lines_ = 0;
   bool has_data_ = false, has_text_ = false, is_raw_rtf_ = false, skips_comments_ = false;
-  bool has_attachment_ = false;
+  bool has_attachment_ = false, has_first_rules_ = source_.options().has_first_rules();
 };
 
 /// Makes the text of a document of its parts and their labels. Errors: those of convert_markup.

@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <numeric>
 #include <tuple>
 #include <unordered_set>
 
 #include "base/text.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -30,10 +30,6 @@ bool is_filler_identifier(std::string_view value) {
 
 bool is_missing_identifier(std::string_view value) {
   return value.empty() || is_null_marker(value, ValueKind::id);
-}
-
-bool is_better_identifier(const PatientIdentifier& a, const PatientIdentifier& b) {
-  return std::tie(a.kind, a.authority, a.value) < std::tie(b.kind, b.authority, b.value);
 }
 
 /// Returns a value or an authority without what systems write differently.
@@ -77,8 +73,7 @@ IdentifierKind kind_of_identifier(std::string_view type_code, std::string_view a
     return IdentifierKind::social_security;
   }
   if (type == "MR" || type == "MRN" || authority == "MRN") return IdentifierKind::medical_record;
-  constexpr std::array<std::string_view, 6> shared{"AN", "VN", "MB", "SN", "GN", "FIN"};
-  return std::ranges::count(shared, type) > 0 ? IdentifierKind::shared : IdentifierKind::other;
+  return has_word("AN VN MB SN GN FIN", type) ? IdentifierKind::shared : IdentifierKind::other;
 }
 
 PatientKey PatientIndex::add(const PatientIdentifier& identifier, std::uint32_t scope) {
@@ -96,7 +91,7 @@ PatientKey PatientIndex::choose(const std::vector<PatientIdentifier>& identifier
   const PatientIdentifier* best = nullptr;
   for (const PatientIdentifier& identifier : identifiers) {
     if (is_missing_identifier(identifier.value)) continue;
-    if (best == nullptr || is_better_identifier(identifier, *best)) best = &identifier;
+    if (best == nullptr || identifier < *best) best = &identifier;
   }
   if (best == nullptr) return unknown_patient;
   const PatientKey chosen = add(*best);
@@ -119,8 +114,7 @@ void PatientIndex::refer(PatientKey from, PatientKey to) {
   if (from <= not_a_patient || to == unknown_patient || from == to) return;
   Entry& entry = entries_[from];
   if (entry.target == unknown_patient) entry.target = to;
-  if (entry.target == to) return;
-  entry.is_ambiguous = true;
+  if (entry.target != to) entry.is_ambiguous = true;
 }
 
 void PatientIndex::link(PatientKey first, PatientKey second, bool is_certain, int since) {
@@ -214,8 +208,8 @@ std::size_t PatientIndex::join_equal_values(const std::vector<PatientKey>& patie
 /// Names the patients of each set by their best identifier.
 void PatientIndex::name_groups(const std::vector<PatientKey>& patients, PatientSets& sets) {
   const auto rank = [this](PatientKey key) {
-    const auto& [kind, authority, value] = entries_[key].identifier;
-    return std::pair{shows_authority_ && authority.empty(), std::tie(kind, authority, value)};
+    const PatientIdentifier& identifier = entries_[key].identifier;
+    return std::pair{shows_authority_ && identifier.authority.empty(), std::tie(identifier)};
   };
   for (const PatientKey patient : patients) {
     PatientKey& best = entries_[sets.root(patient)].named_by;
@@ -231,6 +225,10 @@ void PatientIndex::name_groups(const std::vector<PatientKey>& patients, PatientS
 }
 
 bool PatientIndex::mixes_references_and_identifiers(const std::vector<PatientKey>& patients) const {
+  const auto is_referenced = [this](PatientKey key) {
+    return entries_[key].identifier.kind == IdentifierKind::resource;
+  };
+  if (std::ranges::all_of(patients, is_referenced)) return false;
   std::unordered_set<std::string_view> described, referenced;
   for (const Entry& entry : entries_) {
     if (entry.is_described) described.insert(entry.identifier.value);
@@ -238,7 +236,7 @@ bool PatientIndex::mixes_references_and_identifiers(const std::vector<PatientKey
   bool has_undescribed = false;
   for (const PatientKey patient : patients) {
     const PatientIdentifier& identifier = entries_[patient].identifier;
-    if (identifier.kind != IdentifierKind::resource) continue;
+    if (!is_referenced(patient)) continue;
     referenced.insert(identifier.value);
     has_undescribed = has_undescribed || !described.contains(identifier.value);
   }
@@ -252,8 +250,7 @@ std::vector<PatientDoubt> PatientIndex::settle(const std::vector<PatientKey>& wi
                                                std::string_view similar_ids) {
   std::vector<PatientKey> patients;
   std::vector<bool> is_listed(entries_.size());
-  for (const PatientKey key : with_notes) {
-    const PatientKey patient = resolve(key);
+  for (const PatientKey patient : with_notes) {
     if (patient > not_a_patient && !is_listed[patient]) patients.push_back(patient);
     is_listed[patient] = true;
   }
@@ -269,23 +266,17 @@ std::vector<PatientDoubt> PatientIndex::settle(const std::vector<PatientKey>& wi
   PatientSets possible = certain;
   for (const Link& one : links_) possible.unite(one.first, one.second);
   name_groups(patients, similar_ids == "same" ? possible : certain);
-  if (shows_authority_) {
-    if (conflicts == 0) return doubts;
-    return {
-        {fmt::format("patient IDs that occur without an assigning authority or server, and "
-                     "also with several: {}; read the export of each system by itself",
-                     conflicts)}};
-  }
+  const auto ask = [&doubts](auto count, const char* which, const char* remedy = "") {
+    if (count > 0)
+      doubts.push_back({fmt::format("patient IDs that {}: {}{}", which, count, remedy)});
+  };
+  ask(shows_authority_ ? conflicts : 0,
+      "occur without an assigning authority or server, and also with several",
+      "; read the export of each system by itself");
   if (!similar_ids.empty()) return doubts;
-  if (conflicts > 0) {
-    doubts.push_back({fmt::format(
-        "patient IDs that come from more than one assigning authority or server: {}", conflicts)});
-  }
-  if (const auto linked = certain.count(patients) - possible.count(patients); linked > 0) {
-    doubts.push_back({fmt::format(
-        "patient IDs that a shared identifier or a merge may connect with another ID: {}",
-        linked)});
-  }
+  ask(conflicts, "come from more than one assigning authority or server");
+  ask(certain.count(patients) - possible.count(patients),
+      "a shared identifier or a merge may connect with another ID");
   if (mixes_references_and_identifiers(patients)) {
     doubts.push_back(
         {"some notes name their patient by a FHIR reference and others by an "
@@ -295,10 +286,12 @@ std::vector<PatientDoubt> PatientIndex::settle(const std::vector<PatientKey>& wi
   return doubts;
 }
 
+PatientKey PatientIndex::person_of(PatientKey key) const {
+  return entries_[key].named_by == unknown_patient ? key : entries_[key].named_by;
+}
+
 std::string PatientIndex::id_of(PatientKey key) const {
-  const Entry& own = entries_[resolve(key)];
-  const PatientIdentifier& identifier =
-      own.named_by == unknown_patient ? own.identifier : entries_[own.named_by].identifier;
+  const PatientIdentifier& identifier = entries_[person_of(key)].identifier;
   if (!shows_authority_ || identifier.authority.empty()) return identifier.value;
   return identifier.authority + '|' + identifier.value;
 }

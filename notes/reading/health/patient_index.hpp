@@ -26,6 +26,7 @@ struct PatientIdentifier {
   IdentifierKind kind = IdentifierKind::other;
   std::string authority = {};  ///< the server, system or OID that assigned it; may be empty
   std::string value = {};
+  auto operator<=>(const PatientIdentifier&) const = default;  ///< puts the better one first
 };
 
 /// The position of an identifier in a PatientIndex.
@@ -52,8 +53,7 @@ class PatientIndex {
   PatientKey choose(const std::vector<PatientIdentifier>& identifiers);
   /// Records that `from` is a reference to `to`.
   void refer(PatientKey from, PatientKey to);
-  /// Records evidence that two keys are one person. `since` is the first ReadOptions::rules to see
-  /// it.
+  /// Records evidence that two keys are one person. ReadOptions::rules before `since` ignore it.
   void link(PatientKey first, PatientKey second, bool is_certain, int since = 2);
   /// Records that a patient has an identifier, which links all who have it.
   void identify(PatientKey patient, const PatientIdentifier& identifier, int since = 2);
@@ -67,8 +67,9 @@ class PatientIndex {
                                    std::string_view similar_ids);
   /// Returns the key at the end of the references that begin at `key`.
   PatientKey resolve(PatientKey key) const;
-  /// Returns the patient's ID after `settle`; it is empty if the patient is unknown.
+  /// Returns the ID for a resolved key after `settle`; it is empty if the patient is unknown.
   std::string id_of(PatientKey key) const;
+  PatientKey person_of(PatientKey key) const;  ///< is equal for all keys of one person
   std::size_t joined_ids() const { return joined_ids_; }
 
  private:
