@@ -12,17 +12,15 @@ namespace hippocrypt::task {
 
 class RowMemo;
 
-/// A generated fact below this confidence is nearly always a quotation that decoding has forced.
-inline constexpr double default_threshold = 0.001;
-
 struct Request {
   TaskConfig task = {};    ///< if it is undeclared, the model's record and `flags` decide
   TaskConfig flags = {};   ///< from a command line; an empty or zero member says nothing
   std::size_t batch = 32;  ///< windows side by side, at most
   bool is_free = false;    ///< values need not be spans of the document
-  double threshold = default_threshold;  ///< facts of lower confidence are left out
-  double loss_clip = 0;                  ///< the most that a loss counts
-  RowMemo* memo = nullptr;               ///< null: a trained head always runs its encoder
+  /// Facts of lower confidence are left out. Tables and questions fill in the model's default.
+  std::optional<double> threshold = {};
+  double loss_clip = 0;     ///< the most that a loss counts
+  RowMemo* memo = nullptr;  ///< null: a trained head always runs its encoder
 };
 
 /// Points into a note, which must outlive it.

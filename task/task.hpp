@@ -63,8 +63,7 @@ class Task {
   virtual Result<Report> report(const ReportInput& input) const;
 
   virtual std::vector<std::string> mistake_columns() const { return {}; }
-  virtual std::vector<Mistake> mistakes(const TaskConfig&, const Document&,
-                                        const Prediction&) const {
+  virtual std::vector<Mistake> mistakes(const Request&, const Document&, const Prediction&) const {
     return {};
   }
 

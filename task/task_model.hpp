@@ -8,6 +8,11 @@
 
 namespace hippocrypt::task {
 
+/// A generated fact below this confidence is nearly always a quotation that decoding has forced.
+inline constexpr double forced_fact_confidence = 0.001;
+/// A trained head's confidences are roughly calibrated, and facts below this one lower its F1.
+inline constexpr double trained_head_threshold = 0.3;
+
 class TaskModel {
  public:
   virtual ~TaskModel() = default;
@@ -36,6 +41,9 @@ class TaskModel {
   virtual Result<Matrix> finer_hidden_states(const model::Batch& batch) = 0;
 
   bool has_head() const { return head() != nullptr || trained_head() != nullptr; }
+  double default_threshold() const {
+    return trained_head() != nullptr ? trained_head_threshold : forced_fact_confidence;
+  }
   /// Names what has learned task(), for messages.
   const char* learner() const { return has_head() ? "the model" : "the adapter"; }
   const model::ModelConfig& config() const { return bundle().model.config; }

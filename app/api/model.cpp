@@ -121,7 +121,7 @@ Result<std::vector<FactMention>> Model::extract(std::string_view note) {
   HIPPOCRYPT_TRY(const auto prediction, state_->predict(task::extraction_type(), note));
   std::vector<FactMention> mentions;
   for (const task::FoundFact& found : prediction.facts) {
-    if (!found.place || found.confidence < task::default_threshold) continue;
+    if (!found.place || found.confidence < state_->session->default_threshold()) continue;
     mentions.push_back({found.fact.kind, std::string{task::text_at(note, *found.place)},
                         found.place->begin, found.place->end, found.confidence});
   }

@@ -35,7 +35,7 @@ void add_eval_extraction(CLI::App& eval, int& exit_code) {
   options.request.flags.type = command.get_name();
   command
       .add_option("--threshold", options.request.threshold,
-                  "Confidence below which a fact is left out; default: 0.001, as in `extract`")
+                  "Confidence below which a fact is left out; default: as in `extract`")
       ->type_name("FRACTION")
       ->check(CLI::Range(0.0, 1.0));
   command.add_flag("--free", options.request.is_free,
@@ -84,8 +84,11 @@ void add_extract(CLI::App& app, int& exit_code) {
       "--kind", flags.request.flags.kinds,
       "Kind of fact to extract; repeatable; default: the adapter's or encoder's, or else those "
       "of `synth --task extraction`");
-  add_defaulted(command, "--threshold", flags.request.threshold,
-                "Lowest confidence of a fact to write")
+  command
+      .add_option(
+          "--threshold", flags.request.threshold,
+          "Lowest confidence of a fact to write; default: 0.3 for a trained head, else 0.001")
+      ->type_name("FRACTION")
       ->check(CLI::Range(0.0, 1.0));
   command.add_flag("--free", flags.request.is_free, "Allow values that are not spans of the note");
   command

@@ -26,7 +26,7 @@ void add_fact_rows(const notes::Note& note, std::string_view document, const Pre
       ++counts["below_threshold"];
       continue;
     }
-    if (found.confidence < default_threshold) ++counts["forced"];
+    if (found.confidence < forced_fact_confidence) ++counts["forced"];
     rows.push_back(
         {&note, {found.fact.kind, found.fact.value, nullptr, nullptr, false, found.confidence}});
     const auto place = found.place.value_or(notes::TextPlace{});
@@ -91,6 +91,7 @@ std::string fact_table_summary(TableCounts counts) {
 Result<TableWork> FactTask::table(TaskModel& model, const Request& request,
                                   const TableInput& input) const {
   Request asked = request;
+  const double threshold = request.threshold.value_or(model.default_threshold());
   TableWork work;
   work.warnings = offset_warnings(input.file.report);
   if (!asked.task.is_declared()) {
@@ -106,7 +107,7 @@ Result<TableWork> FactTask::table(TaskModel& model, const Request& request,
   work.columns = {"kind", "value", "begin", "end", "in_note", "confidence"};
   work.items = input.file.notes.size();
   work.task = asked.task;
-  work.settings = fmt::format("{} {}", asked.is_free, asked.threshold);
+  work.settings = fmt::format("{} {}", asked.is_free, threshold);
   work.summary = fact_table_summary;
   work.rows = [=](std::size_t begin, std::size_t end,
                   TableCounts& counts) -> Result<std::vector<TableRow>> {
@@ -117,8 +118,8 @@ Result<TableWork> FactTask::table(TaskModel& model, const Request& request,
     HIPPOCRYPT_TRY(const auto answers, finder->predict(documents, input.progress, input.stop));
     std::vector<TableRow> rows;
     for (std::size_t i = 0; i < answers.size(); ++i) {
-      add_fact_rows(*documents[i].note, documents[i].text, answers[i], asked.threshold,
-                    input.kept_fields, counts, rows);
+      add_fact_rows(*documents[i].note, documents[i].text, answers[i], threshold, input.kept_fields,
+                    counts, rows);
     }
     return rows;
   };

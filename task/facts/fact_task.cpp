@@ -7,11 +7,11 @@
 namespace hippocrypt::task {
 namespace {
 
-std::vector<notes::Fact> facts_in(const Prediction& prediction, double threshold) {
+std::vector<notes::Fact> facts_in(const Prediction& prediction, const Request& request) {
   std::vector<notes::Fact> facts;
   facts.reserve(prediction.facts.size());
   for (const FoundFact& one : prediction.facts) {
-    if (one.confidence >= threshold) facts.push_back(one.fact);
+    if (one.confidence >= request.threshold.value_or(0)) facts.push_back(one.fact);
   }
   return facts;
 }
@@ -36,7 +36,7 @@ void add_facts_beyond(const char* error, const std::vector<notes::Fact>& these,
 void FactTask::count(const Request& request, const Document& document, const Prediction& prediction,
                      std::span<double> counts) const {
   const notes::FactCounts all = notes::sum_of(notes::compare_facts(
-      document.text, facts_in(document, request.task), facts_in(prediction, request.threshold)));
+      document.text, facts_in(document, request.task), facts_in(prediction, request)));
   counts[0] += static_cast<double>(all.strict);
   counts[1] += static_cast<double>(all.found - all.strict);
   counts[2] += static_cast<double>(all.there - all.strict);
@@ -98,6 +98,7 @@ Result<ScoredModel> FactTask::question(const TaskModel& model, const TaskConfig&
                                        std::span<const notes::Note> notes,
                                        const Request& request) const {
   HIPPOCRYPT_TRY(ScoredModel asked, Task::question(model, own, notes, request));
+  asked.request.threshold = request.threshold.value_or(model.default_threshold());
   TaskConfig& task = asked.request.task = own;
   const std::uint32_t window = request.flags.window;
   if (own.window > 0) {
@@ -118,7 +119,8 @@ Result<ScoredModel> FactTask::question(const TaskModel& model, const TaskConfig&
 }
 
 Result<Report> FactTask::report(const ReportInput& input) const {
-  const double threshold = input.request.threshold;
+  const Request& detailed = input.table ? input.request : input.models[input.detailed].request;
+  const double threshold = detailed.threshold.value_or(0);
   HIPPOCRYPT_TRY(KnownFacts known, known_facts(input.scored.notes, input.request.task));
   // Predictions of kinds that were removed from the notes are no mistakes.
   if (input.has_filtered_kinds) known.scored_kinds = known.kinds;
@@ -129,7 +131,8 @@ Result<Report> FactTask::report(const ReportInput& input) const {
     if (!table->places.contains("begin") && !table->rows.empty()) outcomes.back().mentions.clear();
   }
   for (const ScoredModel& model : input.models) {
-    outcomes.emplace_back(score_facts(known, model.predictions, threshold)).name = model.name;
+    const double own = model.request.threshold.value_or(0);
+    outcomes.emplace_back(score_facts(known, model.predictions, own)).name = model.name;
   }
   Report out{outcomes_json(outcomes, known.notes.size()), outcomes_text(outcomes, input.detailed)};
   out.text += input.scope(known.notes.size(), known.patients) + "; F1 in percent";
@@ -147,9 +150,9 @@ Result<Report> FactTask::report(const ReportInput& input) const {
   return out;
 }
 
-std::vector<Mistake> FactTask::mistakes(const TaskConfig& config, const Document& document,
+std::vector<Mistake> FactTask::mistakes(const Request& request, const Document& document,
                                         const Prediction& prediction) const {
-  const auto known = facts_in(document, config), found = facts_in(prediction, default_threshold);
+  const auto known = facts_in(document, request.task), found = facts_in(prediction, request);
   std::vector<Mistake> all;
   add_facts_beyond("missed", known, found, all);
   add_facts_beyond("wrong", found, known, all);

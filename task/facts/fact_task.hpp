@@ -23,7 +23,7 @@ class FactTask : public Task {
                      std::span<double> counts) const override;
   Result<Report> report(const ReportInput& input) const override;
   std::vector<std::string> mistake_columns() const override { return {"error", "kind", "value"}; }
-  std::vector<Mistake> mistakes(const TaskConfig& config, const Document& document,
+  std::vector<Mistake> mistakes(const Request& request, const Document& document,
                                 const Prediction& prediction) const override;
   Result<TableWork> table(TaskModel& model, const Request& request,
                           const TableInput& input) const override;

@@ -23,12 +23,8 @@ T softmax_with_loss(std::span<T> values, std::size_t target) {
   return margin + std::log(sum);
 }
 
-TagProbabilities logits_of_kind(std::span<const float> logits, std::size_t kind) {
-  return {logits[0], logits[2 * kind + begin_tag], logits[2 * kind + inside_tag]};
-}
-
 float tags_loss(std::span<const std::uint8_t> targets, std::span<float> logits) {
-  float loss = 0, outside = 0;
+  float loss = 0;
   for (std::size_t kind = 0; kind < targets.size(); ++kind) {
     const std::uint8_t target = targets[kind];
     HIPPOCRYPT_CHECK(target <= inside_tag);
@@ -36,11 +32,10 @@ float tags_loss(std::span<const std::uint8_t> targets, std::span<float> logits) 
     TagProbabilities own = logits_of_kind(logits, kind);
     loss += weight * softmax_with_loss<float>(own, target);
     own[target] -= 1;
-    outside += weight * own[outside_tag];
     logits[2 * kind + begin_tag] = weight * own[begin_tag];
     logits[2 * kind + inside_tag] = weight * own[inside_tag];
   }
-  logits[0] = outside;
+  logits[0] = 0;
   return loss;
 }
 

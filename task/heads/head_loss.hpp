@@ -20,12 +20,16 @@ using TagProbabilities = std::array<float, 3>;
 Matrix head_logits(ConstMatrixView head, ConstMatrixView features);
 
 /// These take the logits of one row.
+inline std::array<float, 3> logits_of_kind(std::span<const float> logits, std::size_t kind) {
+  return {logits[0], logits[2 * kind + begin_tag], logits[2 * kind + inside_tag]};
+}
 TagProbabilities tag_probabilities(std::span<const float> logits, std::size_t kind);
 std::vector<double> label_probabilities(HeadLayout layout, std::span<const float> logits);
 
 /// Returns the cross-entropy in nats, summed over all rows and their kinds or labels, and replaces
 /// `logits` (rows, outputs) by its gradient. A word weighs more for the kinds that mark it. A row's
 /// gradient depends on no other row, and may be NaN if one of its logits is not finite.
+/// O is not trained and gets no gradient: it adds nothing, but would take up the clipping norm.
 double head_loss(HeadLayout layout, std::span<const std::uint8_t> targets, MatrixView logits);
 
 }  // namespace hippocrypt::task

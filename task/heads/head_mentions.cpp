@@ -1,6 +1,7 @@
 #include "task/heads/head_mentions.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 
 #include "notes/reading/annotations/attribute_meanings.hpp"
@@ -8,15 +9,33 @@
 #include "task/heads/tags.hpp"
 
 namespace hippocrypt::task {
+namespace {
+
+// A linear head tells B from I poorly, and would break mentions up without these terms, which are
+// added to log-probabilities. They and the temperature were chosen on development splits.
+constexpr float mention_cost = 2, adjacent_mention_cost = 4, marked_word_gain = 0.7F;
+constexpr float confidence_temperature = 1.5F;
+
+TagProbabilities decoding_weights(std::span<const float> logits, std::size_t kind) {
+  TagProbabilities scores = logits_of_kind(logits, kind);
+  scores[begin_tag] += marked_word_gain - mention_cost;
+  scores[inside_tag] += marked_word_gain;
+  for (float& score : scores) score /= confidence_temperature;
+  return tag_probabilities(scores, 0);
+}
+
+}  // namespace
 
 std::vector<FoundFact> head_mentions(std::string_view document, std::span<const Word> words,
                                      std::span<const std::string> kinds, ConstMatrixView logits) {
   HIPPOCRYPT_CHECK(logits.rows() == words.size());
+  const auto adjacent =
+      static_cast<double>(std::exp(-adjacent_mention_cost / confidence_temperature));
   std::vector<FoundFact> candidates, mentions;
   std::vector<TagProbabilities> tags(words.size());
   for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
-    for (std::size_t w = 0; w < tags.size(); ++w) tags[w] = tag_probabilities(logits.row(w), kind);
-    for (const TaggedRun& run : likeliest_mentions(tags)) {
+    for (std::size_t w = 0; w < tags.size(); ++w) tags[w] = decoding_weights(logits.row(w), kind);
+    for (const TaggedRun& run : likeliest_mentions(tags, adjacent)) {
       const notes::TextPlace place{words[run.begin].place.begin, words[run.end - 1].place.end};
       candidates.push_back(mention_at(document, kinds[kind], place, run.probability));
     }

@@ -1,6 +1,6 @@
 #pragma once
 // Decodes the tags of one kind. A sequence of tags is valid if every I follows a B or an I, and its
-// probability is proportional to the product of its tags' probabilities.
+// probability is proportional to the product of its tags' weights.
 
 #include "task/heads/head_loss.hpp"
 
@@ -12,6 +12,7 @@ struct TaggedRun {
 };
 
 /// Returns the mentions of the likeliest valid sequence, in order. O must be possible everywhere.
-std::vector<TaggedRun> likeliest_mentions(std::span<const TagProbabilities> words);
+/// A B directly behind a mention has its weight multiplied by `adjacent`.
+std::vector<TaggedRun> likeliest_mentions(std::span<const TagProbabilities> words, double adjacent);
 
 }  // namespace hippocrypt::task

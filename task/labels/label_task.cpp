@@ -100,8 +100,9 @@ Result<Report> LabelTask::report(const ReportInput& input) const {
   return out;
 }
 
-std::vector<Mistake> LabelTask::mistakes(const TaskConfig& config, const Document& document,
+std::vector<Mistake> LabelTask::mistakes(const Request& request, const Document& document,
                                          const Prediction& prediction) const {
+  const TaskConfig& config = request.task;
   const auto names = [&config](const std::vector<std::size_t>& labels) {
     std::string text;
     for (const std::size_t label : labels)

@@ -22,7 +22,7 @@ class LabelTask : public Task {
                      std::span<double> counts) const override;
   Result<Report> report(const ReportInput& input) const override;
   std::vector<std::string> mistake_columns() const override { return {"expected", "predicted"}; }
-  std::vector<Mistake> mistakes(const TaskConfig& config, const Document& document,
+  std::vector<Mistake> mistakes(const Request& request, const Document& document,
                                 const Prediction& prediction) const override;
   Result<TableWork> table(TaskModel& model, const Request& request,
                           const TableInput& input) const override;

@@ -14,6 +14,7 @@
 #include "federation/client/data/participants.hpp"
 #include "federation/client/data/task_windows.hpp"
 #include "federation/client/data/window_draw.hpp"
+#include "hippocrypt/model.hpp"
 #include "task/heads/head_mentions.hpp"
 #include "task/heads/head_rows.hpp"
 #include "task/heads/head_tasks.hpp"
@@ -43,7 +44,8 @@ TEST(HeadLossTest, GradientOfTheStatesMatchesFiniteDifferences) {
       one.row_targets.resize(layout.has_tags() ? 4 : 2);
     }
     sequences.back().document = 1;
-    const Matrix head = random_matrix(layout.outputs(), 7, 1);
+    Matrix head = random_matrix(layout.outputs(), 7, 1);
+    if (layout.has_tags()) std::ranges::fill(head.row(0).first(6), 0.0F);  // O is constant.
     Matrix states = random_matrix(6, 13, 2), logits, gradient{6, 13};
     const auto loss = [&] {
       const HeadRows rows = pool_rows(layout, sequences, states);
@@ -81,6 +83,7 @@ TEST(TagPathsTest, AgreesWithAllPathsEnumerated) {
       double mass = 1;
       for (std::size_t w = 0, rest = path; w < 5; ++w, rest /= 3) {
         mass *= static_cast<double>(words[w][rest % 3]);
+        if (rest % 3 == begin_tag && !runs.empty() && runs.back().second == w) mass /= 2;
         if (rest % 3 == begin_tag) runs.emplace_back(w, w + 1);
         if (rest % 3 == inside_tag && (runs.empty() || runs.back().second++ != w)) mass = 0;
       }
@@ -89,11 +92,12 @@ TEST(TagPathsTest, AgreesWithAllPathsEnumerated) {
       best = std::max(best, {mass, runs});
     }
     Runs found;
-    for (const TaggedRun& run : likeliest_mentions(words))
+    for (const TaggedRun& run : likeliest_mentions(words, 0.5))
       EXPECT_NEAR(run.probability, masses[found.emplace_back(run.begin, run.end)] / all, 1e-9);
     EXPECT_EQ(found, best.second);
   }
-  const auto endless = likeliest_mentions(std::vector(5000, TagProbabilities{1e-13F, 1e-13F, 1}));
+  const auto endless =
+      likeliest_mentions(std::vector(5000, TagProbabilities{1e-13F, 1e-13F, 1}), 0.5);
   ASSERT_EQ(endless.size(), 1U);
   EXPECT_NEAR(endless.front().probability, 1, 1e-6);
 }
@@ -174,6 +178,14 @@ class TrainedHeadTest : public testing::Test {
   federation::DataReport report;
   std::unique_ptr<app::ModelSession> session;
 };
+
+TEST(HeadMentionsTest, OnlyAClearBeginningDividesAMention) {
+  const std::vector<Word> words{{{0, 1}}, {{2, 3}}, {{4, 5}}};
+  const float logits[] = {0, 9, 0, 0, 9, 6, 0, 9, 0};
+  const auto found = head_mentions("a b c", words, std::vector<std::string>{"k"}, {logits, 3, 3});
+  ASSERT_EQ(found.size(), 2U);
+  EXPECT_EQ(found.front().fact.value, "a b");
+}
 
 TEST_F(TrainedHeadTest, SpansMayTouchNestAndOverlap) {
   const notes::Annotations marks{
@@ -263,6 +275,22 @@ TEST_F(TrainedHeadTest, PrivateCountsFollowLoraAndSurviveAnOverflow) {
   EXPECT_EQ(counts(scorer), counts(app::unit_scorer()));
   std::ranges::fill(adapter.head().values(), 3e38F);
   EXPECT_THAT(counts(scorer), ElementsAre(ElementsAre(0, 0, 0)));
+}
+
+TEST(TaskApiTest, EncodersAndDecodersAnswerOnlyTheirOwnTask) {
+  Model labels =
+      Model::open({HIPPOCRYPT_SOURCE_DIR "/tests/terminal/encoders/bert-labels"}).value();
+  double sum = 0;
+  const auto found = labels.classify("no fever").value();
+  for (const LabelProbability& one : found) sum += one.probability;
+  EXPECT_NEAR(sum, 1, 1e-6);
+  EXPECT_EQ(labels.extract("no fever").error().code, Errc::invalid_config);
+  EXPECT_EQ(labels.generate("no").error().code, Errc::unsupported);
+  EXPECT_EQ(labels.score("no fever").error().code, Errc::unsupported);
+  Model facts = Model::open({HIPPOCRYPT_SOURCE_DIR "/data/extraction/model"}).value();
+  EXPECT_THAT(
+      facts.extract("This 51 year old woman came with a dry cough. We diagnosed empyema.").value(),
+      testing::Contains(testing::FieldsAre("diagnosis", "empyema", 59, 66, testing::Gt(0.9))));
 }
 
 }  // namespace trained_head_test

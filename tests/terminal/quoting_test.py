@@ -31,7 +31,7 @@ class Quoting(ProgramTest):
     def test_a_model_that_knows_nothing_of_the_task_still_quotes(self) -> None:
         texts = ['Müdigkeit seit\r\n  3 Tagen, "Grippe" \\ 2.5 mg.', "患者有发热和咳嗽。", OPENING * 9]
         for model in (MODEL, EXTRACTOR):
-            found = self.extract(texts, model=str(model))
+            found = self.extract(texts, "--threshold=0", model=str(model))
             self.assertTrue(any(found))
             for text, rows in zip(texts, found, strict=True):
                 places = [(row["begin"], row["end"], row["kind"]) for row in rows]
@@ -71,10 +71,11 @@ class Quoting(ProgramTest):
 
     def test_a_forced_quotation_has_no_confidence_and_a_free_value_no_place(self) -> None:
         texts = ["患者有发热和咳嗽。", f"{OPENING} We diagnosed empyema."]
-        forced, known = self.extract(texts)
+        forced, known = self.extract(texts, "--threshold=0")
+        self.assertEqual(self.extract(texts), [[], known])
         self.assertLess(max(row["confidence"] for row in forced), 0.01)
         self.assertGreater(max(row["confidence"] for row in known), 0.9)
-        invented, placed = self.extract(texts, "--free")
+        invented, placed = self.extract(texts, "--free", "--threshold=0")
         self.assertEqual({(row["in_note"], row["begin"]) for row in invented}, {(False, None)})
         self.assertEqual([row["begin"] for row in placed], [row["begin"] for row in known])
 

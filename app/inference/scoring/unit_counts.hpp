@@ -29,7 +29,7 @@ task::Documents documents_to_score(const federation::FederationConfig& config,
 /// A decoder's facts count at any confidence, so that hospitals with earlier releases count alike.
 inline task::Request scoring_request(const federation::FederationConfig& config) {
   return {.task = config.task,
-          .threshold = config.has_head() ? task::default_threshold : 0,
+          .threshold = config.has_head() ? task::trained_head_threshold : 0,
           .loss_clip = config.evaluation.clip};
 }
 

@@ -50,7 +50,7 @@ std::string error_table(const task::ScoredNotes& scored, const task::ScoredModel
   for (std::size_t i = 0; i < model.documents.size(); ++i) {
     const task::Document& document = model.documents[i];
     const auto note = static_cast<std::size_t>(document.note - scored.notes.data());
-    for (task::Mistake& mistake : task.mistakes(config, document, model.predictions[i])) {
+    for (task::Mistake& mistake : task.mistakes(model.request, document, model.predictions[i])) {
       mistake.cells.push_back(passage_around(document.text, mistake.words));
       table += error_row(scored, note, mistake.cells);
     }
