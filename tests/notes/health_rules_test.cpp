@@ -160,6 +160,7 @@ TEST_F(HealthRecords, ADocumentMovesToItsPatient) {
   expect({wrong, mdm("T02", 2, "D", "a", "8"), mdm("T11", 3, "D", "")}, {"8: a"});
   expect({wrong, mdm("T11", 2, "D", ""), mdm("T02", 3, "D", "b", "8")}, {"8: b"});
   expect({wrong, mdm("T08", 2, "D", "b", "8"), mdm("T08", 3, "D", "c")}, {"7: c"});
+  expect({wrong, mdm("T06", 2, "D", "c"), mdm("T08", 3, "D", "b", "8")}, {"8: b", "8: c"});
   expect_error(wrong + mdm("T02", 1, "D", "a", "8"), Errc::invalid_config, "under two patients");
 }
 

@@ -17,7 +17,19 @@ FORMATS = SOURCE.parent / "shared/formats"
 PRINT_HL7_NOTES = """
 import hl7, json, sys
 message = hl7.parse("\\r".join(open(sys.argv[1], encoding="utf-8-sig").read().strip().splitlines()))
-lines = [message.unescape(str(s[5])) for s in message if str(s[0]) == "OBX" and str(s[2]) in ("TX", "FT", "ST")]
+lines = []
+for s in message:
+    kind = str(s[2]) if str(s[0]) == "OBX" else str(s[0])
+    if kind in ("TX", "FT", "ST"):
+        lines.append(message.unescape(str(s[5])))
+    elif kind == "CWE":
+        lines.append(f"{s[3][0][1]}: {s[5][0][1]} {s[6][0][0]} ({s[8][0][1]})")
+    elif kind == "NM":
+        lines.append(f"{s[3][0][1]}: {', '.join(map(str, s[5]))}")
+    elif kind == "NTE" and "|CWE|" in str(message):
+        lines.append(message.unescape(str(s[3])))
+if message["MSH.F9.R1.C1"] == "ADT":
+    lines = []
 print(json.dumps([[message["PID.F3.R1.C1"], "\\n".join(lines)]] if lines else []))
 """
 Notes = list[tuple[str, str]]

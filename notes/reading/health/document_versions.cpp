@@ -162,7 +162,8 @@ bool settle_document(History& history, bool has_first_rules, NoteFileReport& rep
     const bool moves =
         from.empty() ? record->sent >= last->sent : !stays && has_moved(from, holder);
     if (record->is_notice() && record->patient == unknown_patient && from.empty()) for_all = record;
-    if (moves && !has_first_rules) record->person = last->person;
+    if (moves && !has_first_rules)
+      std::tie(record->person, record->patient) = std::pair{last->person, last->patient};
     own[record->person].push_back(record);
   }
   for (auto& [person, records] : own) {

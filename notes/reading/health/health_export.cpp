@@ -54,8 +54,8 @@ Status raise_doubt(const PatientDoubt& doubt, NoteSource& source) {
 
 /// Removes what the first rules did not see: issuers, parts, and all measures of order but one.
 void reduce_to_first_rules(HealthDocument& record) {
-  const bool is_seen = record.is_notice() || !is_blank(record.text);
-  record.name = {is_seen ? record.name.value : ""};
+  std::erase_if(record.replaces, [&](const auto& old) { return old.value == record.name.value; });
+  record.name = {record.is_notice() || !is_blank(record.text) ? record.name.value : ""};
   for (DocumentName& target : record.replaces) target = {target.value};
   if (record.version == 0) record.version = record.sent != 0 ? record.sent : record.changed;
   if (record.version == 0 && record.is_notice()) record.version = INT64_MAX;

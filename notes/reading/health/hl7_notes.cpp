@@ -212,7 +212,8 @@ class Hl7Reader {
     if (event == "T06" && (!has_parent || has_first_rules_)) stage = addendum;
     if (event == "T11" || has_word("CA OB", component(19))) stage = withdrawn;
     begin_report(std::move(name), stage);
-    if (has_parent && (event == "T10" || event == "T09")) document_.replaces = {std::move(parent)};
+    if (has_parent && has_word(has_first_rules_ ? "T10" : "T09 T10", event))
+      document_.replaces = {parent};
   }
 
   void begin_result() {

@@ -2,6 +2,7 @@
 
 #include "base/base64.hpp"
 #include "base/bytes.hpp"
+#include "base/replace_all.hpp"
 #include "base/text.hpp"
 #include "notes/note_line.hpp"
 #include "notes/reading/markup.hpp"
@@ -207,8 +208,8 @@ void Hl7ReportText::add_observation(std::string_view segment, const Hl7Syntax& s
   if (has_word("CE CWE CNE CF ID IS", type)) {
     words = hl7_words(value, syntax);
   } else if (has_word("NM SN NR DT DTM TM TS", type) && !name.empty()) {
-    std::ranges::replace(words, syntax.component, type == "NR" ? '-' : syntax.component);
-    std::erase(words, syntax.component);
+    words = replace_all(words, {&syntax.component, 1}, type == "NR" ? " to " : "");
+    words = replace_all(words, {&syntax.repetition, 1}, value.starts_with('~') ? "~" : ", ");
   } else if (is_value) {
     parts_.pop_back();
     return source_.report.count(other_observations);
