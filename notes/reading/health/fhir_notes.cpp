@@ -92,7 +92,7 @@ class FhirReader {
     json_.members([&](std::string_view key) {
       if (key != "entry") return read_fhir_member(json_, key, resource);
       const std::uint32_t bundle = add_scope(scope);
-      json_.elements([&] { matches += read_entry(bundle, deletions) ? 1 : 0; });
+      json_.elements([&] { matches += read_entry(bundle, deletions) ? 1U : 0U; });
     });
     if (resource.is_incomplete) source_.report.count(incomplete_export);
     if (resource.type != "Bundle") return resource;
