@@ -121,7 +121,7 @@ class EncoderForecast {
   Status calibrate() {
     constexpr double enough_seconds = 5;
     auto began = std::chrono::steady_clock::now();
-    HIPPOCRYPT_TRY(const auto session, ModelSession::open(model_, stop(), ModelUse::task));
+    HIPPOCRYPT_TRY(const auto session, ModelSession::open(model_, stop(), ModelUse::states));
     const double fixed_seconds = reading_seconds_ + seconds_since(began);
     began = std::chrono::steady_clock::now();
     std::size_t timed = 0;

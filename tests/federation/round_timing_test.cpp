@@ -148,5 +148,24 @@ TEST_F(RoundTimingTest, MessagesThatTakeNoWorkAreAwaitedForAGrace) {
   EXPECT_EQ(core_->global(), (std::vector<float>{2, 2}));
 }
 
+using PreparingHospitalTest = CoordinatorTest;
+
+TEST_F(PreparingHospitalTest, IsAwaitedBeyondTheDeadlineButNotForEver) {
+  config_.preparation_ends = 1000;
+  const auto wait_for_c = [&] {
+    create();
+    join({"a", "b"}, 0);
+    const Effects effects = pass({"a", "b", "c"}, 0, 900);
+    EXPECT_EQ(find<StartRound>(effects), nullptr);
+    EXPECT_EQ(find<Refused>(effects), nullptr);
+  };
+  wait_for_c();
+  EXPECT_NE(find<StartRound>(core_->on_join("c", 900)), nullptr);
+  wait_for_c();
+  EXPECT_NE(find<StartRound>(pass({"a", "b"}, 900, 915)), nullptr);
+  wait_for_c();
+  EXPECT_NE(find<StartRound>(pass({"a", "b", "c"}, 900, 1015)), nullptr);
+}
+
 }  // namespace
 }  // namespace hippocrypt::federation
