@@ -107,13 +107,18 @@ Result<ScoredModel> FactTask::question(const TaskModel& model, const TaskConfig&
     task.window = window;
     return asked;
   }
-  // A model without a record is asked for the notes' kinds, and with the notes' own prompts.
-  std::set<std::string> kinds;
+  // A model without a record is asked with the notes' own prompts, and for the kinds that `extract`
+  // asks for. Only notes with a scheme of their own, in any split, choose the kinds.
+  std::set<std::string> kinds{request.flags.kinds.begin(), request.flags.kinds.end()};
   for (Document& document : asked.documents) {
     for (const notes::Fact& fact : facts_in(document, request.task)) kinds.insert(fact.kind);
     const std::string& prompt = document.note->prompt;
     if (!prompt.ends_with(notes::facts_question)) document.own_prompt = prompt;
   }
+  const auto is_usual = [](const std::string& kind) {
+    return std::ranges::count(notes::fact_kinds, kind) > 0;
+  };
+  if (!model.task().kinds.empty() || std::ranges::all_of(kinds, is_usual)) kinds.clear();
   HIPPOCRYPT_TRY(task, settle(model, {kinds.begin(), kinds.end()}, window));
   return asked;
 }
@@ -123,7 +128,10 @@ Result<Report> FactTask::report(const ReportInput& input) const {
   const double threshold = detailed.threshold.value_or(0);
   HIPPOCRYPT_TRY(KnownFacts known, known_facts(input.scored.notes, input.request.task));
   // Predictions of kinds that were removed from the notes are no mistakes.
-  if (input.has_filtered_kinds) known.scored_kinds = known.kinds;
+  if (input.has_filtered_kinds) {
+    known.scored_kinds = input.scored.kinds_passed_over;
+    known.scored_kinds.insert(known.kinds.begin(), known.kinds.end());
+  }
   std::vector<FactOutcome> outcomes;
   if (const auto& table = input.table) {
     HIPPOCRYPT_TRY(const auto answers, facts_in_table(*table, known, input.progress));

@@ -14,10 +14,11 @@ using NoteKey = std::pair<std::string, std::string>;
 struct ScoredNotes {
   /// A note's patient_id here also names its file, so that patients of two files differ.
   std::vector<notes::Note> notes;
-  std::vector<NoteKey> keys;    ///< one for each note
-  bool are_heldout = true;      ///< false: some file is scored whole
-  std::size_t passed_over = 0;  ///< notes of the training split
-  std::string remarks;          ///< lines that say which part of each file is scored
+  std::vector<NoteKey> keys;                     ///< one for each note
+  bool are_heldout = true;                       ///< false: some file is scored whole
+  std::size_t passed_over = 0;                   ///< notes of the training split
+  std::set<std::string> kinds_passed_over = {};  ///< of the facts of those notes
+  std::string remarks;  ///< lines that say which part of each file is scored
   std::vector<Notice> warnings;
 };
 

@@ -79,6 +79,15 @@ class Quoting(ProgramTest):
         self.assertEqual({(row["in_note"], row["begin"]) for row in invented}, {(False, None)})
         self.assertEqual([row["begin"] for row in placed], [row["begin"] for row in known])
 
+    def test_the_scored_answers_do_not_choose_the_kinds(self) -> None:
+        text = f"{OPENING} We diagnosed empyema."
+        for trained in ({}, {"finding": ["a dry cough"], "ward": ["51"]}):
+            notes = [{"patient_id": split, "split": split, "prompt": f"{text}\nFacts:", "completion": json.dumps(facts)}
+                     for split, facts in (("train", trained), ("heldout", {"diagnosis": ["empyema"]}))]
+            (self.folder / "known.jsonl").write_text("".join(json.dumps(note) + "\n" for note in notes))
+            scores = self.succeed("eval", "extraction", "--model", EXTRACTOR, "--data=known.jsonl", "--json")
+            self.assertEqual(json.loads(scores)["models"][0]["kinds"]["finding"]["found"], 1)
+
     def test_a_window_must_leave_room_for_the_answer(self) -> None:
         (self.folder / "notes.csv").write_text(f"patient_id,text\n1,{OPENING}\n")
         self.assertIn("no room for its answer",

@@ -36,7 +36,7 @@ class TrainedHeadsTest(ProgramTest):
         return list(map(json.loads, self.succeed(command, "held.jsonl", "--format=jsonl", *flags).splitlines()))
 
     def merged_rows(self, command: str) -> Rows:
-        self.succeed("merge", "--run=run", "--output=merged")
+        self.succeed("merge", "--adapter=run", "--output=merged")
         return self.rows(command, "--model=merged")
 
     def test_extraction(self) -> None:

@@ -10,6 +10,7 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   const task::Task& task = task::task_of(options.request.flags);
   task::ReportInput input{plan.scored, options.request, progress};
   input.request.task = plan.task;
+  std::ranges::copy(plan.scored.kinds_passed_over, std::back_inserter(input.request.flags.kinds));
   input.detailed = plan.models.size() > 1 && !options.skips_base ? 1 : 0;  // the first adapter
   input.has_filtered_kinds = !options.reading.kinds.empty();
   if (!options.predictions.empty()) {

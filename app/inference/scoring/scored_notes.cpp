@@ -7,6 +7,7 @@
 #include "app/common/json_output.hpp"
 #include "notes/note_file.hpp"
 #include "notes/report_warnings.hpp"
+#include "task/example.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -14,8 +15,12 @@ namespace {
 void add_scored_file(notes::NoteFile file, const std::string& path, ScoredPart part,
                      task::ScoredNotes& scored) {
   const bool is_whole = part == ScoredPart::heldout_or_all && !file.report.has_split;
-  const std::size_t others = std::erase_if(file.notes, [is_whole](const notes::Note& note) {
-    return !is_whole && note.split != notes::Split::heldout;
+  const std::size_t others = std::erase_if(file.notes, [&](const notes::Note& note) {
+    if (is_whole || note.split == notes::Split::heldout) return false;
+    if (const auto known = task::facts_of(note, {})) {
+      for (const notes::Fact& fact : known->facts) scored.kinds_passed_over.insert(fact.kind);
+    }
+    return true;
   });
   for (notes::Note& note : file.notes) {
     scored.keys.emplace_back(file.report.has_patients ? note.patient_id : "", note.note_id);
