@@ -28,6 +28,8 @@ constexpr FormatName format_names[] = {
     {NoteFormat::cda, "c-cda", "C-CDA documents"},
     {NoteFormat::label_studio, "label-studio", "a Label Studio export"},
     {NoteFormat::conll, "conll", "CoNLL"},
+    {NoteFormat::pubtator, "pubtator", "PubTator"},
+    {NoteFormat::bioc, "bioc", "BioC"},
 };
 
 const FormatName& name_of(NoteFormat format) {

@@ -23,6 +23,8 @@ enum class NoteFormat : std::uint8_t {
   cda,
   label_studio,
   conll,
+  pubtator,
+  bioc,
 };
 
 /// Returns the format's name in JSON, such as "json-lines".

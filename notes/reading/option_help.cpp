@@ -7,7 +7,7 @@
 namespace hippocrypt::notes {
 
 std::string how_to_set(std::string_view key, std::string_view value) {
-  const bool is_list = key == "kinds" || key == "attributes";
+  const bool is_list = key == "kinds" || key == "attributes" || key == "label_names";
   std::string flag{is_list ? key.substr(0, key.size() - 1) : key};
   std::ranges::replace(flag, '_', '-');
   const bool is_plain = value.find_first_of(" *^$()[]|\\?&;<>#") == std::string_view::npos;
