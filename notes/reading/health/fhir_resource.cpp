@@ -29,20 +29,6 @@ PatientIdentifier read_fhir_identifier(JsonCursor& json) {
   return {kind_of_identifier(type, system), std::move(system), std::move(value)};
 }
 
-FhirReference read_fhir_reference(JsonCursor& json) {
-  FhirReference reference;
-  if (json.peek() == '"') {
-    json.read(reference.url);
-    return reference;
-  }
-  json.members([&](std::string_view key) {
-    if (key == "reference") json.read(reference.url);
-    if (key == "type") json.read(reference.type);
-    if (key == "identifier") reference.identifier = read_fhir_identifier(json);
-  });
-  return reference;
-}
-
 void read_fhir_attachment_member(JsonCursor& json, std::string_view key,
                                  FhirAttachment& attachment) {
   if (key == "contentType") json.read(attachment.media_type);
@@ -89,6 +75,17 @@ std::string read_fhir_value(JsonCursor& json) {
   text = comparator + number + (high.empty() && !low.empty() ? "from " : "") + low;
   append_line(text, high + (display.empty() ? code : display), " ");
   return text;
+}
+
+FhirReference read_fhir_reference(JsonCursor& json) {
+  FhirReference reference;
+  if (json.peek() == '"') return {read_fhir_value(json).substr(0, JsonCursor::max_name_size)};
+  json.members([&](std::string_view key) {
+    if (key == "reference") json.read(reference.url);
+    if (key == "type") json.read(reference.type);
+    if (key == "identifier") reference.identifier = read_fhir_identifier(json);
+  });
+  return reference;
 }
 
 FhirRelation read_fhir_relation(JsonCursor& json) {
@@ -151,7 +148,7 @@ void read_fhir_member(JsonCursor& json, std::string_view key, FhirResource& reso
   const auto is = [key](const auto&... names) {
     return ((key == std::string_view{names, sizeof names - 1}) || ...);
   };
-  if (is("id", "resourceType")) json.read(is("id") ? resource.id : resource.type);
+  if (is("id", "resourceType")) return void(json.read(is("id") ? resource.id : resource.type));
   if (!resource.type.empty() && !resource.is_document() && !resource.is_person() &&
       !has_word("Observation Binary Bundle OperationOutcome", resource.type))
     return;

@@ -67,10 +67,10 @@ void reduce_to_first_rules(HealthDocument& record) {
 }  // namespace
 
 HealthExport& HealthExport::begin_file(NoteSource& source) {
-  if (!source.held_notes)
-    source.held_notes = std::make_unique<HealthExport>(source.options().has_first_rules());
-  source.held_notes->files_.push_back(source.file());
-  return *source.held_notes;
+  auto& held = source.held_notes;
+  if (!held) held = std::make_unique<HealthExport>(source.options().has_first_rules());
+  held->files_.push_back(source.file());
+  return *held;
 }
 
 Status HealthExport::add(HealthDocument document, FhirContent content) {
@@ -176,7 +176,10 @@ void HealthExport::leave_out_copies(NoteFileReport& report) {
     if (!document.is_left_out) by_person[document.person].push_back(&document);
   }
   for (const auto& [person, own] : by_person) {
-    if (own.size() < 2) continue;
+    const auto is_single = [&all = own](const HealthDocument* one) {
+      return !one->may_be_copy && std::ranges::count(all, one->id, &HealthDocument::id) == 1;
+    };
+    if (own.size() < 32 && std::ranges::all_of(own, is_single)) continue;  // It is the usual case.
     std::set<std::string_view> texts;
     std::map<std::string, std::set<std::string_view>> by_id;
     for (const HealthDocument* document : own) {

@@ -27,6 +27,7 @@ bool is_hl7_xml(std::string_view start) {
 std::vector<PatientIdentifier> read_hl7_identifiers(std::string_view field, const Hl7Syntax& syntax,
                                                     bool by_oid = false) {
   std::vector<PatientIdentifier> identifiers;
+  if (by_oid && field.find(syntax.subcomponent) == field.npos) return identifiers;
   while (!field.empty()) {
     const std::string_view one = cut_at(field, syntax.repetition);
     const std::string_view value = without_outer_spaces(hl7_part(one, syntax.component, 0));
@@ -107,7 +108,7 @@ class Hl7Reader {
   void count_member(std::string_view name) {
     if (name == "MSH" && open_batches_.contains('B')) ++open_batches_['B'];
     if (name == "BHS" && open_batches_.contains('F')) ++open_batches_['F'];
-    if (!has_word("BHS FHS BTS FTS", name)) return;
+    if (!name.ends_with('S') || !has_word("BHS FHS BTS FTS", name)) return;
     const auto batch = open_batches_.extract(name[0]);
     if (name[1] == 'H') open_batches_[name[0]] = 0;
     if (batch && (name[1] == 'H' || whole_number(field(1)) > std::max(batch.mapped(), 1U)))
@@ -168,11 +169,9 @@ class Hl7Reader {
   Status end_message() {
     HIPPOCRYPT_TRY_VOID(end_report());
     if (message_.has_report) return {};
-    if (message_.is_document() || message_.is_result()) {
-      ++source_.report.without_text;
-    } else {
-      source_.report.count(other_hl7_messages);
-    }
+    const bool may_have_text = message_.is_document() || message_.is_result();
+    if (may_have_text) ++source_.report.without_text;
+    if (!may_have_text) source_.report.count(other_hl7_messages);
     return {};
   }
 

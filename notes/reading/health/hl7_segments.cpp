@@ -93,7 +93,7 @@ bool is_hl7_header(std::string_view line) {
 }
 
 std::string_view hl7_part(std::string_view text, char separator, std::size_t number) {
-  for (; number > 0 && !text.empty(); --number) cut_at(text, separator);
+  for (; number > 0 && !text.empty(); text.remove_prefix(1)) number -= text[0] == separator;
   const std::string_view part = cut_at(text, separator);
   return part == "\"\"" ? std::string_view{} : part;  // HL7's null
 }
