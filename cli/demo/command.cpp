@@ -20,13 +20,14 @@ struct DemoStep {
   Result<demo::Shown> (*run)(demo::Tour&);
 };
 
-constexpr std::array<DemoStep, 6> demo_steps{{
+constexpr std::array<DemoStep, 7> demo_steps{{
     {"product", "A server computes on data that it cannot read", demo::show_product},
     {"server", "What the server holds", demo::show_server},
     {"bootstrap", "A server applies a nonlinear function", demo::show_bootstrap},
     {"round", "Three hospitals train together", demo::show_round},
     {"budget", "The privacy budget that the round has spent", demo::show_budget},
     {"questions", "What the model knows about medicine", demo::show_questions},
+    {"extraction", "Three hospitals learn to extract information", demo::show_extraction},
 }};
 
 struct DemoFlags {
@@ -76,7 +77,7 @@ void add_demo(CLI::App& app, int& exit_code) {
   command.add_option("--text", flags.text, "The sentence that the first three steps work on");
   command.add_flag("--json", flags.json, "Print the figures as JSON");
   command.footer(
-      "It uses the model and the synthetic notes that ship with the program, and leaves no files.\n"
+      "It uses the models and the synthetic notes that ship with the program, and leaves no files.\n"
       "Examples:\n  hippocrypt demo\n  hippocrypt demo bootstrap --json");
 }
 

@@ -1,4 +1,4 @@
-// The first round of the shipped example, and its ledgers.
+// The steps that run shipped examples: a first round with its ledgers, and a head on the encoder.
 
 #include <fmt/format.h>
 
@@ -19,13 +19,10 @@
 namespace hippocrypt::cli::demo {
 namespace {
 
-Result<StoredResult> round_of(Tour& tour) {
-  if (tour.round) return *tour.round;
+Result<StoredResult> simulate_example(const char* name, std::vector<std::string> changes) {
   HIPPOCRYPT_TRY(const auto scratch, ScratchFolder::create("demo"));
-  const std::vector<std::string> shorter{"run.rounds=1", "encryption.eval_tiles=1",
-                                         "privacy.ledger=run"};
-  HIPPOCRYPT_TRY(const auto config,
-                 Config::load(shipped_folder() / "configs/three_hospitals.toml", shorter));
+  changes.emplace_back("privacy.ledger=run");
+  HIPPOCRYPT_TRY(const auto config, Config::load(shipped_folder() / "configs" / name, changes));
   const bool has_bar = progress_style_of_stderr() == ProgressStyle::bar;
   Progress progress{std::cerr,
                     {has_bar ? ProgressStyle::bar : ProgressStyle::quiet, terminal_columns()}};
@@ -33,13 +30,18 @@ Result<StoredResult> round_of(Tour& tour) {
   RunOptions options{.runs = scratch->next(), .stop = interrupt.token()};
   options.on_event = [&progress](const Event& event) {
     if (const auto* start = std::get_if<events::RunStart>(&event)) {
-      progress.begin("   training", start->budgets.size() * start->steps_per_round);
+      progress.begin("   training", start->budgets.size() * start->rounds_planned * start->steps_per_round);
     } else if (const auto* step = std::get_if<events::Step>(&event)) {
       progress.advance(1, step->hospital);
     }
   };
   HIPPOCRYPT_TRY(const auto run, hippocrypt::simulate(config, options));
-  HIPPOCRYPT_TRY(tour.round, read_result(run.folder()));
+  return read_result(run.folder());
+}
+
+Result<StoredResult> round_of(Tour& tour) {
+  if (tour.round) return *tour.round;
+  HIPPOCRYPT_TRY(tour.round, simulate_example("three_hospitals.toml", {"run.rounds=1", "encryption.eval_tiles=1"}));
   return *tour.round;
 }
 
@@ -86,6 +88,20 @@ Result<Shown> show_budget(Tour& tour) {
       fmt::format("The first round costs the most. The figures are\n{}.\n",
                   privacy::claim_terms(privacy::delta_text(held.record.delta), "patient"));
   return shown;
+}
+
+Result<Shown> show_extraction(Tour&) {
+  HIPPOCRYPT_TRY(const StoredResult run, simulate_example("encoder.toml", {}));
+  if (!run.verdict) {
+    return Error{Errc::unavailable, "the example was not scored; `hippocrypt simulate encoder` shows why"};
+  }
+  const Verdict& verdict = *run.verdict;
+  return Shown{
+      fmt::format("Each passes its notes through a tiny frozen encoder once. Together they train a head on\n"
+                  "its output with DP-SGD, which marks diagnoses, drugs and findings.\n"
+                  "  {} on {} held-out notes: {:.2f} before, {:.2f} after\n"
+                  "The whole run took {}.\n", verdict.measure, verdict.notes, verdict.before, verdict.after, duration_text(run.record.seconds)),
+      {{"measure", verdict.measure}, {"before", verdict.before}, {"after", verdict.after}, {"seconds", run.record.seconds}}};
 }
 
 }  // namespace hippocrypt::cli::demo

@@ -28,5 +28,6 @@ Result<Shown> show_bootstrap(Tour& tour);
 Result<Shown> show_round(Tour& tour);
 Result<Shown> show_budget(Tour& tour);
 Result<Shown> show_questions(Tour& tour);
+Result<Shown> show_extraction(Tour& tour);
 
 }  // namespace hippocrypt::cli::demo

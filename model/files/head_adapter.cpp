@@ -31,20 +31,14 @@ bool peft_cuts_model(const TrainedHead& head) {
          (family == EncoderFamily::modernbert && head.shape.kind == HeadShape::Kind::tags);
 }
 
-/// Returns a tensor of the wrong shape for the first layer that must not exist. PEFT then fails on
-/// a model that was not cut, where it would otherwise give meaningless results.
-WholeTensor depth_guard(const ModelLiteral& encoder, std::size_t depth) {
-  return {fmt::format("{}.{}.{}.weight", encoder.modules().layers, depth,
-                      encoder_names(encoder.encoder).ffn_norm),
-          {1},
-          {0}};
+/// Names a module of the first layer that must not exist. Since it is listed as saved but is not,
+/// PEFT fails on a model that was not cut, where it would otherwise give meaningless results.
+std::string depth_guard(const ModelLiteral& encoder, std::size_t depth) {
+  return fmt::format("{}.{}.{}", encoder.modules().layers, depth, encoder_names(encoder.encoder).ffn_norm);
 }
 
 std::vector<WholeTensor> saved_tensors(const TrainedHead& head) {
-  const HeadLayers layers{head.encoder, head.shape};
-  std::vector<WholeTensor> tensors = layers.tensors(head.values);
-  if (!peft_cuts_model(head)) tensors.push_back(depth_guard(head.encoder, layers.depth()));
-  return tensors;
+  return HeadLayers{head.encoder, head.shape}.tensors(head.values);
 }
 
 /// PEFT refuses an adapter without LoRA, so a head alone gets one pair of factors that are zero.
@@ -68,6 +62,8 @@ std::string head_adapter_config(const AdapterFolder& adapter, const TrainedHead&
     const std::string& name = tensor.name;
     saved.insert(name.starts_with("classifier.") ? "classifier" : name.substr(0, name.rfind('.')));
   }
+  const std::size_t depth = HeadLayers{head.encoder, head.shape}.depth();
+  if (!peft_cuts_model(head)) saved.insert(depth_guard(head.encoder, depth));
   Json config = Json::parse(render_adapter_config(adapter.config));
   config["task_type"] = head.shape.kind == HeadShape::Kind::tags ? "TOKEN_CLS" : "SEQ_CLS";
   config["layers_to_transform"] = nullptr;
@@ -76,7 +72,7 @@ std::string head_adapter_config(const AdapterFolder& adapter, const TrainedHead&
   if (peft_cuts_model(head)) {
     Json& ranges = config["layer_replication"];
     ranges.push_back({0, head.shape.layer});
-    if (HeadLayers{head.encoder, head.shape}.depth() > head.shape.layer) ranges.push_back({0, 1});
+    if (depth > head.shape.layer) ranges.push_back({0, 1});
   }
   return json_text(config);
 }

@@ -21,6 +21,8 @@ TEST_F(DemoProgramTest, EveryStepShowsWhatItClaimsAndNoFileIsLeft) {
   EXPECT_NEAR(shown["budget"]["hospitals"][0]["epsilon"], 2.01, 0.01);
   EXPECT_EQ(shown["questions"]["right"], 9);
   EXPECT_NEAR(shown["questions"]["p"], 0.040925, 1e-6);  // the binomial tail of 9 in 20 at 1/4
+  EXPECT_LT(shown["extraction"]["before"], 0.1);
+  EXPECT_GT(shown["extraction"]["after"], 0.6);
   EXPECT_EQ(std::distance(std::filesystem::directory_iterator{folder()}, {}), 2);  // out and err
 }
 

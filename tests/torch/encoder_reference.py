@@ -1,14 +1,16 @@
 """Writes what transformers and PEFT compute with encoders, for encoders_test.cpp.
 
-    encoder_reference.py FOLDER [MODEL_FOLDER...]
+    encoder_reference.py FOLDER HEADS [MODEL_FOLDER...]
 
 Without models, it makes a tiny random one of each family. The loss is sum(hidden * dhidden).
+It also checks the cases in HEADS, which saves importing PyTorch twice.
 """
 
 import sys
 from pathlib import Path
 
 import torch
+from head_reference import check_heads
 from peft import LoraConfig, get_peft_model
 from safetensors.torch import save_file
 from transformers import AutoConfig, AutoModelForTokenClassification
@@ -57,7 +59,7 @@ def write_reference(case: Path) -> None:
 def main() -> None:
     torch.manual_seed(1)
     torch.set_num_threads(1)
-    folder, *models = map(Path, sys.argv[1:])
+    folder, heads, *models = map(Path, sys.argv[1:])
     for i, model in enumerate(models):
         (folder / str(i)).mkdir()
         (folder / str(i) / "model").symlink_to(model.resolve())
@@ -65,6 +67,7 @@ def main() -> None:
         write_tiny_model(family, settings, folder / f"{i}-{family}" / "model")
     for case in sorted(folder.iterdir()):
         write_reference(case)
+    check_heads(heads)
 
 
 if __name__ == "__main__":

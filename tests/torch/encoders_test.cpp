@@ -1,4 +1,4 @@
-// The hidden states and LoRA gradients of every family of encoders, beside transformers and PEFT.
+// The hidden states, LoRA gradients and heads of every encoder family, beside transformers and PEFT.
 // HIPPOCRYPT_TEST_ENCODERS may list folders of real models, which replace the tiny random ones.
 
 #include <fmt/format.h>
@@ -6,9 +6,17 @@
 
 #include <cmath>
 #include <cstdlib>
+#include <iterator>
 
+#include "app/result/usage_passages.hpp"
+#include "model/files/adapter_lora.hpp"
+#include "model/source/write_model.hpp"
+#include "task/heads/head_loss.hpp"
+#include "task/heads/head_rows.hpp"
+#include "tests/model/files/head_fixture.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
+#include "model/core/transpose.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/files/safetensors.hpp"
 #include "model/linear/plain_oracle.hpp"
@@ -84,6 +92,48 @@ void compare_with_reference(const std::filesystem::path& folder) {
              of_states, of_gradients);
 }
 
+/// Returns the logits of each token, or those of the whole sequence.
+Matrix own_head_logits(const std::string& base, const LoraAdapter& adapter, const std::vector<std::uint32_t>& tokens) {
+  const Model model = succeeded(open_first_layers(base, adapter.blocks()));
+  PlainFp32Oracle oracle{model.base};
+  Batch batch;
+  append_sequence(batch, tokens, 0.0F);
+  const Matrix states = succeeded(Transformer{model.config, model.client, oracle}.hidden(batch, &adapter, adapter.blocks()));
+  Matrix rows{states.cols(), states.rows()};
+  transpose_into<float>(states, rows.view());
+  if (adapter.config().head().kind != HeadShape::Kind::tags) {
+    task::TokenSequence document;
+    document.tokens = tokens;
+    document.rows = {{0, static_cast<std::uint32_t>(tokens.size())}};
+    document.row_targets = {1, 0, 0};
+    rows = task::pool_rows({task::HeadKind::one_label, 3}, {&document, 1}, states).features;
+  }
+  return task::head_logits(adapter.head(), rows);
+}
+
+void write_head_case(const std::string& base, const LoraAdapter& adapter, const std::filesystem::path& folder) {
+  const std::vector<std::uint32_t> tokens{4, 17, 9, 30, 8, 8, 21, 44, 5, 12, 39, 6};
+  ASSERT_TRUE(save_lora_adapter(adapter, base, folder / "adapter"));
+  succeeded(write_merged_encoder(base, adapter, folder / "merged", {}));
+  const auto card = app::usage_passages({.type = "extraction"}, succeeded(read_head_description(folder / "adapter")));
+  const Matrix logits = own_head_logits(base, adapter, tokens);
+  const nlohmann::json expected{{"base", base}, {"card", card.at(1).code}, {"tokens", tokens}, {"logits", logits.values()}};
+  app::write_bytes(folder / "case.json", expected.dump());
+}
+
+void write_head_cases(const std::filesystem::path& folder) {
+  std::vector<std::string> bases = tiny_encoder_folders();
+  if (const char* const real = std::getenv("HIPPOCRYPT_TEST_ENCODERS")) {
+    std::istringstream words{real};
+    bases.assign(std::istream_iterator<std::string>{words}, {});
+  }
+  for (std::size_t i = 0; i < bases.size(); ++i) {
+    const auto adapters = sample_head_adapters(succeeded(open_config(bases[i])));
+    for (std::size_t k = 0; k < adapters.size(); ++k)
+      write_head_case(bases[i], adapters[k], folder / fmt::format("model-{}-head-{}", i, k));
+  }
+}
+
 class TorchEncodersTest : public app::FolderTest {};
 
 TEST_F(TorchEncodersTest, HiddenStatesAndLoraGradientsEqualThoseOfPeft) {
@@ -91,9 +141,10 @@ TEST_F(TorchEncodersTest, HiddenStatesAndLoraGradientsEqualThoseOfPeft) {
   if (!is_there(interpreter)) GTEST_SKIP() << "PyTorch is not there; run scripts/setup-torch";
   const std::filesystem::path cases = folder() / "cases";
   std::filesystem::create_directory(cases);
+  write_head_cases(folder() / "heads");
   const std::string command =
-      fmt::format("'{}' -B '{}/tests/torch/encoder_reference.py' '{}' $HIPPOCRYPT_TEST_ENCODERS",
-                  interpreter, HIPPOCRYPT_SOURCE_DIR, cases.string());
+      fmt::format("'{}' -B '{}/tests/torch/encoder_reference.py' '{}' '{}' $HIPPOCRYPT_TEST_ENCODERS",
+                  interpreter, HIPPOCRYPT_SOURCE_DIR, cases.string(), (folder() / "heads").string());
   ASSERT_EQ(std::system(command.c_str()), 0);
   ASSERT_FALSE(std::filesystem::is_empty(cases));
   for (const auto& one : folder_entries(cases)) compare_with_reference(one);

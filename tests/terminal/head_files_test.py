@@ -1,0 +1,74 @@
+#!/usr/bin/env python3
+"""A trained head gives the same answers as an adapter, a checkpoint, an export and a merged model."""
+
+import json
+import unittest
+from pathlib import Path
+
+from program import MODEL, SOURCE, ProgramTest
+
+ENCODER = SOURCE / "data/encoder"
+FACTS = 'type = "extraction"\nkinds = ["drug", "diagnosis"]'
+LABELS = 'type = "classification"\nlabels = ["cardiology", "neurology"]'
+
+
+class HeadFilesTest(ProgramTest):
+    def write_config(self, model: Path, task: str, head_rounds: int) -> None:
+        rows = [json.loads(line) for name in ("st-anna", "northgate")
+                for line in (SOURCE / f"data/extraction/{name}.jsonl").read_text().splitlines()[:30]]
+        if task == LABELS:
+            rows = [{"patient_id": row["patient_id"], "text": row["prompt"], "label": row["speciality"]}
+                    for row in rows]
+        for name, some in (("a", rows[:30]), ("b", rows[30:]), ("few", rows[::12])):
+            (self.folder / f"{name}.jsonl").write_text("".join(json.dumps(row) + "\n" for row in some))
+        (self.folder / "run.toml").write_text(f"""
+            run = {{name = "run", rounds = 2, steps_per_round = 4}}
+            model.path = "{model}"
+            head.rounds = {head_rounds}
+            training.recipe = 2
+            privacy = {{noise_multiplier = 0, patients = 20, ledger = "run"}}
+            secagg.enabled = false
+            encryption.oracle = "plain-fp32"
+            hospital = [{{name = "a", notes = "a.jsonl"}}, {{name = "b", notes = "b.jsonl"}}]
+            [task]
+            {task}""")
+
+    def assert_all_forms_agree(self, command: str, checkpoints: str) -> None:
+        def answers(source: str) -> list[object]:
+            table = self.succeed(command, "few.jsonl", "--format=jsonl", "--backend=plain-fp32", source)
+            return [value for line in table.splitlines() for value in json.loads(line).values()
+                    if not isinstance(value, dict)]
+
+        self.assertIn("head on layer", self.succeed("merge", "--adapter=runs/run", "-o", "merged"))
+        self.succeed("adapter", "export", "--adapter", max(self.folder.glob(checkpoints)), "--peft=exported")
+        expected = answers("--run=run")
+        self.assertTrue(expected)
+        self.assertEqual(answers("--adapter=exported"), expected)
+        for merged, own in zip(answers("--model=merged"), expected, strict=True):
+            if isinstance(merged, float) and isinstance(own, float):
+                self.assertAlmostEqual(merged, own, delta=2e-3)
+            else:
+                self.assertEqual(merged, own)
+
+    def test_tags_with_lora(self) -> None:
+        self.write_config(ENCODER, FACTS, 1)
+        self.succeed("train", "run.toml", "--hospital=a", "--set", "model.weight_scale=0.09",
+                     "--set", 'model.matrix_scales=["0.output.dense=2"]')
+        self.assertTrue((self.folder / "runs/run/scaled_start").exists())
+        self.assert_all_forms_agree("extract", "runs/run/checkpoints/*.ckpt")
+        card = (self.folder / "runs/run/adapter/README.md").read_text()
+        self.assertIn('labels = ["O", "B-drug", "I-drug", "B-diagnosis", "I-diagnosis"]', card)
+        self.assertNotIn("Prompt", card)
+        self.assertIn("--peft", self.refusal("adapter", "export", "--adapter=runs/run", "--gguf=a.gguf"))
+        self.assertIn("is an encoder", self.refusal("generate", "--run=run", "--prompt=a"))
+        self.assertIn("is a decoder", self.refusal("merge", "--adapter=runs/run", "--model", MODEL, "-o", "other"))
+        self.assertIn("write to another", self.refusal("merge", "--adapter=runs/run", "--model=merged", "-o", "merged"))
+
+    def test_labels_of_a_federation_with_a_head_alone(self) -> None:
+        self.write_config(SOURCE / "tests/terminal/encoders/modernbert-tags", LABELS, 2)
+        self.succeed("simulate", "run.toml")
+        self.assert_all_forms_agree("classify", "runs/run/global/*.bin")
+
+
+if __name__ == "__main__":
+    unittest.main()
