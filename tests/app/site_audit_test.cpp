@@ -6,7 +6,7 @@
 
 #include "app/audit/round_time.hpp"
 #include "tests/support/temporary_folder.hpp"
-#include "tests/support/tiny_federation.hpp"
+#include "tests/support/tiny_heads.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -72,6 +72,16 @@ TEST_F(SiteAuditTest, SpilledStepsFromHiddenStatesSendTheSameBytes) {
   tiny_.config.privacy.patients = 30;
   tiny_.config.training.hidden_states = federation::StateKeeping::keep;
   tiny_.config.training.activation_mib = 0;
+  EXPECT_EQ(bytes(SentTiles::constant).p_value, 1.0);
+}
+
+TEST_F(SiteAuditTest, AnEncoderSendsTheSameBytesInBothPhasesAndAPrivateBoundIsCaught) {
+  test_support::use_encoder(tiny_);
+  tiny_.config.head.layer = 1;
+  tiny_.config.encryption.train_tiles = 3;
+  const SiteAuditOptions options{tiny_.config, 0, scratch_.path()};
+  EXPECT_EQ(check_feature_traffic(options).value().p_value, 1.0);
+  EXPECT_EQ(check_feature_traffic(options, SentTiles::follow_the_lot).value().p_value, 0.0);
   EXPECT_EQ(bytes(SentTiles::constant).p_value, 1.0);
 }
 

@@ -18,7 +18,7 @@
 #include "app/training/train_run.hpp"
 #include "federation/adapter/planned_bound.hpp"
 #include "privacy/ledger/ledger.hpp"
-#include "tests/support/tiny_federation.hpp"
+#include "tests/support/tiny_heads.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -224,6 +224,21 @@ TEST_F(TrainCrashTest, AForgottenJournalIsSeenAsOverCounting) {
     if (forgets) std::filesystem::remove(run_folder() / "checkpoints" / "steps.journal");
     ASSERT_FALSE(train_in_child(true, never));
     EXPECT_EQ(account().is_over_counted(), forgets);
+  }
+}
+
+TEST_F(TrainCrashTest, AnEncoderResumesInEitherPhaseWithoutASecondCharge) {
+  test_support::use_encoder(tiny_);
+  tiny_.config.run = {.name = "crash", .rounds = 3, .steps_per_round = 1};
+  for (const std::uint32_t head_rounds : {1U, 2U}) {
+    start_over();
+    tiny_.config.head.rounds = head_rounds;
+    fatal_ = LotStage::journalled;
+    for (std::uint64_t step = 0; step < needed; ++step)
+      ASSERT_TRUE(train_in_child(step > 0, never));
+    ASSERT_FALSE(train_in_child(true, never));
+    EXPECT_EQ(account().charged, needed);
+    expect_finished();
   }
 }
 

@@ -4,8 +4,9 @@
 
 #include <gmock/gmock.h>
 
+#include "app/audit/step_sensitivity.hpp"
 #include "tests/support/temporary_folder.hpp"
-#include "tests/support/tiny_federation.hpp"
+#include "tests/support/tiny_heads.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -60,6 +61,34 @@ TEST_F(UnitSensitivityTest, NamesThatAreLearnedFromAnotherNoteAreCaught) {
   };
   const auto result = check(PrivacyUnit::note, shared);
   EXPECT_EQ(result.p_value, 0.0) << result.finding;
+}
+
+TEST_F(UnitSensitivityTest, BothPhasesOfAnEncoderAreBoundedWithCraftedAdapters) {
+  for (const bool has_labels : {false, true}) {
+    test_support::use_encoder(tiny_, has_labels);
+    const auto result = check(PrivacyUnit::patient, federation::make_hospital_data);
+    EXPECT_EQ(result.p_value, 1.0) << result.finding;
+    const SiteAuditOptions options{tiny_.config, 0, scratch_.path()};
+    const LocalSteps steps = open_local_steps(options).value();
+    StepProbe probe = StepProbe::create(options, steps).value();
+    const auto step = check_step_sensitivity(probe).value();
+    EXPECT_EQ(step.p_value, 1.0) << step.finding;
+    EXPECT_THAT(step.finding, testing::ContainsRegex("most 0.99.*both phases.*for [1-5] of"));
+  }
+}
+
+TEST_F(UnitSensitivityTest, WindowsThatAreClippedApartAreCaughtInEitherPhase) {
+  const auto apart = [](auto&&... arguments) {
+    auto data = federation::make_hospital_data(arguments...);
+    const auto window = data->train.front().sequences.back();
+    data->train.push_back({{window}});
+    return data;
+  };
+  test_support::use_encoder(tiny_);
+  for (const std::uint32_t head_rounds : {0U, tiny_.config.run.rounds}) {
+    tiny_.config.head.rounds = head_rounds;
+    EXPECT_EQ(check(PrivacyUnit::patient, apart).p_value, 0.0);
+  }
 }
 
 }  // namespace

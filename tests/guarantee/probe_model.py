@@ -75,14 +75,19 @@ def write_model(folder: Path, hidden: int, ffn: int) -> None:
     write_tensors(folder / "model.safetensors", tensors)
 
 
-def write_adapter(folder: Path, start: Path, size: float, cancels: bool = False, trains_a: bool = False) -> None:
-    """Copies the adapter `start` with values of B up to `size`.
+def write_adapter(folder: Path, start: Path, size: float, cancels: bool = False, trains_a: bool = False,
+                  head: float = 0.05) -> None:
+    """Copies the adapter `start` with values of B up to `size`, and those of a head up to `head`.
 
     A cancelling adapter has two opposite columns of B and, where A may change, two equal rows of A.
     """
     draw: Callable[[float, float], float] = random.Random(2).uniform
     tensors = read_tensors(start / "adapter_model.safetensors")
     for name, tensor in tensors.items():
+        if "classifier" in name:
+            tensor[1][:] = array("f", (draw(-head, head) for _ in tensor[1]))
+        if "lora_" not in name:
+            continue
         (rows, columns), values = tensor
         if "lora_A" in name:
             if cancels and trains_a:
@@ -93,5 +98,6 @@ def write_adapter(folder: Path, start: Path, size: float, cancels: bool = False,
         if cancels:
             set_column(tensor, 1, [-value for value in values[::columns]])
     folder.mkdir()
-    shutil.copy(start / "adapter_config.json", folder)
+    for file in (start / "adapter_config.json", *start.glob("head.json")):
+        shutil.copy(file, folder)
     write_tensors(folder / "adapter_model.safetensors", tensors)

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from probe_model import ADAPTER_WORD, MODEL_WORD, write_adapter, write_model
-from program import ProgramTest
+from program import SOURCE, ProgramTest
 
 CLIP = 0.01
 # With this alpha / rank, values within the public bound of 1e6 overflow in every mode.
@@ -38,6 +38,7 @@ class Adapter:
     size: float
     cancels: bool = False
     word: str = "aspirin"
+    head: float = 0.05
 
 
 HONEST, HUGE, CANCELLING = Adapter(0.05), Adapter(1e5), Adapter(1e8, cancels=True)
@@ -107,7 +108,7 @@ class NeighboursTest(ProgramTest):
             shutil.rmtree(self.folder / folder, ignore_errors=True)
         self.write_notes(adapter.word)
         write_adapter(self.folder / "sent", self.folder / "start", adapter.size / SCALE, adapter.cancels,
-                      trains_a="lora" in mode)
+                      trains_a="lora" in mode, head=adapter.head)
         process = self.start(*self.command(f"adapter.mode={mode}", *settings), "--continue", "sent", **variables)
         self.printed = "".join(process.communicate())
         return process.returncode, self.printed
@@ -121,8 +122,9 @@ class NeighboursTest(ProgramTest):
         self.assertEqual(self.simulate(adapter, mode, *settings, **variables)[0], 0, self.printed)
         for closed in self.events("round"):
             self.assertEqual(closed["contributed"], list(HOSPITALS), self.printed)
-        answers = {(part["status"], part["bytes_up"], part["bytes_down"]) for part in self.events("hospital")}
-        self.assertEqual(len(answers), 1, answers)
+        answers = {(part["round"], part["status"], part["bytes_up"], part["bytes_down"])
+                   for part in self.events("hospital")}
+        self.assertEqual(len(answers), len(self.events("round")), answers)
         record = json.loads((self.folder / "runs/step/run.json").read_text())
         self.assertEqual([entry for entry in record["hospitals"] if entry.get("failure")], [])
         return {name: journalled_sum(self.folder / "runs/step/hospitals" / name) for name in HOSPITALS}
@@ -169,13 +171,13 @@ class NeighboursTest(ProgramTest):
         self.assertLess(max(losses) - min(losses), 0.1)
 
     def in_turn(self, adapters: tuple[Adapter, ...]) -> list[tuple[Adapter, str, str]]:
-        """Returns every adapter in every mode, with the clipping rules in turn."""
+        """Returns every adapter in every mode, with the clipping rules in turn, so that every pair occurs."""
         cases = itertools.product(adapters, MODES)
         return [(*case, clipping) for case, clipping in zip(cases, itertools.cycle(CLIPPING))]
 
     def test_every_mode_and_clipping_rule_with_int8_weights(self) -> None:
         self.prepare()
-        for case in itertools.product(ADAPTERS, MODES, CLIPPING):
+        for case in self.in_turn(ADAPTERS):
             self.check_local(*case)
 
     def test_float_weights(self) -> None:
@@ -238,6 +240,22 @@ class NeighboursTest(ProgramTest):
 
     def test_windows_with_labels(self) -> None:
         self.check_windows("task.type=classification", 'task.labels=["a", "b"]')
+
+    def prepare_encoder(self, *settings: str) -> None:
+        self.prepare(*settings, f"model.path={SOURCE / 'data/encoder'}", "head.layer=2", "head.rounds=1",
+                     "head.learning_rate=1e-30", "task.window=20", "training.max_note_tokens=24", "privacy.patients=5",
+                     "training.max_patient_tokens=48", "encryption.train_tiles=2")
+
+    def test_a_head_on_stored_features(self) -> None:
+        self.prepare_encoder("task.type=classification", 'task.labels=["a", "b"]')
+        for head, clipping in zip((0.05, 1e3, 1e6), CLIPPING, strict=True):
+            self.check_local(Adapter(2, head=head), "ffa", clipping)
+
+    def test_lora_under_a_head(self) -> None:
+        self.prepare_encoder("task.type=extraction", 'task.kinds=["day"]', "run.rounds=2")
+        for case in zip((HONEST, Adapter(0.05, head=1e6), CANCELLING, HUGE), MODES, itertools.cycle(CLIPPING)):
+            self.check_local(*case)
+        self.check_server(Adapter(0.01, head=1e6), "ffa", "flat", noise=0.3)
 
     def test_above_the_cap_a_patient_is_replaced_and_the_statement_says_so(self) -> None:
         self.prepare("privacy.patients=3")

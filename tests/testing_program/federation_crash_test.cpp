@@ -14,7 +14,7 @@
 #include "actors/simulation.hpp"
 #include "base/file.hpp"
 #include "privacy/ledger/ledger.hpp"
-#include "tests/support/tiny_federation.hpp"
+#include "tests/support/tiny_heads.hpp"
 #include "tests/testing_program/kill_switch.hpp"
 #include "tests/testing_program/step_prf.hpp"
 
@@ -197,6 +197,28 @@ TEST_F(FederationCrashTest, AnEncryptedRunEndsWithTheSameAdapter) {
   ASSERT_TRUE(run(false, {"oncology", "noised", 2, 1}));
   ASSERT_FALSE(run(true));
   expect_as(wanted, "encrypted");
+}
+
+TEST_F(FederationCrashTest, AnEncoderEndsWithTheSameAdapterAndChargeAfterAKillInEitherPhase) {
+  test_support::use_encoder(tiny_);
+  tiny_.config.run = {.name = "crash", .rounds = 3, .steps_per_round = 2};
+  tiny_.config.head.rounds = 2;
+  tiny_.config.privacy.sampling_rate = 0.5;
+  const auto features = run_folder() / "hospitals" / "oncology" / "features.sealed";
+  ASSERT_FALSE(run(false));
+  const Bytes wanted = adapter();
+  for (const KillPoint& point : {KillPoint{"oncology", "journalled", 2, 1},
+                                 {"oncology", "round kept", 2, 1},
+                                 {"oncology", "round begun", 3, 1},
+                                 {"oncology", "journalled", 3, 1}}) {
+    start_over();
+    ASSERT_TRUE(run(false, point));
+    EXPECT_TRUE(is_there(features));
+    ASSERT_FALSE(run(true));
+    EXPECT_TRUE(adapter() == wanted) << point.point << point.round;
+    EXPECT_EQ(charged(1), 6U);
+    EXPECT_FALSE(is_there(features));
+  }
 }
 
 }  // namespace

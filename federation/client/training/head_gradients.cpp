@@ -69,7 +69,6 @@ double head_backward(task::HeadLayout layout, const Matrix& head,
   if (count == 0) return loss_without_rows(head_gradient);
   Matrix logits = task::head_logits(head, rows.features);
   const double sum = task::head_loss(layout, rows.targets, logits.view());
-  for (float& value : logits.values()) value /= static_cast<float>(count);
   Matrix row_gradient = Matrix::for_overwrite(count, hidden);
   gemm<float>(Transpose::no, logits, Transpose::no, head.view().columns(0, hidden),
               row_gradient.view());

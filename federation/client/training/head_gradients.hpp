@@ -33,8 +33,9 @@ class WhitenedHead {
   float scale_;
 };
 
-/// Returns the mean loss of a unit's rows under a raw head. Adds its gradient with respect to
-/// `states` (hidden, tokens) to `state_gradient`, and writes `head_gradient` unless that is empty.
+/// Returns the mean loss of a unit's rows under a raw head. Adds the summed loss's gradient with
+/// respect to `states` (hidden, tokens) to `state_gradient`, and writes `head_gradient` unless that
+/// is empty.
 double head_backward(task::HeadLayout layout, const Matrix& head,
                      std::span<const TokenSequence> sequences, ConstMatrixView states,
                      MatrixView state_gradient, std::span<float> head_gradient);

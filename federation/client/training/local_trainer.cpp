@@ -114,10 +114,7 @@ Result<StepReport> LocalTrainer::step(privacy::PrivateRound& round, std::uint64_
   report.clip = accumulator.rule().clip;
   std::vector<float> gradient(accumulator.size());
   round.privatize(std::move(accumulator), gradient, options_.threads);
-  if (optimized_.is_head_alone()) {
-    // The head's step is measured in clipping norms, also where the norm changes.
-    for (float& value : gradient) value *= static_cast<float>(engine_.params().clip / report.clip);
-  }
+  if (optimized_.part != model::FlatPart::lora) adjust_head_gradient(gradient, report.clip);
   if (keep_update_) HIPPOCRYPT_TRY_VOID(keep_update_(index, gradient, round.clip()));
   move(values, gradient, report.learning_rate);
   ++steps_done_;

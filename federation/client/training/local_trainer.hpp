@@ -287,6 +287,8 @@ class LocalTrainer {
   /// depends on public values only. A run without LoRA steps ignores changes to the LoRA values.
   bool features_apply() const;
   WhitenedHead whitened_head() const;
+  /// Post-processes a noisy gradient that ends with the head's.
+  void adjust_head_gradient(std::span<float> gradient, double clip) const;
   void move_head(std::span<const float> gradient, double learning_rate);
   Result<double> add_stored_lot(const std::vector<std::size_t>& lot,
                                 privacy::LotAccumulator& accumulator);

@@ -57,6 +57,16 @@ WhitenedHead LocalTrainer::whitened_head() const {
           engine_.params().clip / head_clip};
 }
 
+void LocalTrainer::adjust_head_gradient(std::span<float> gradient, double clip) const {
+  const Matrix& head = adapter_.head();
+  // The logit of O is fixed, so its row holds nothing but noise.
+  if (options_.task_head.layout->has_tags())
+    std::ranges::fill(gradient.last(head.size()).first(head.cols()), 0.0F);
+  if (!optimized_.is_head_alone()) return;
+  // The head's step is measured in clipping norms, also where the norm changes.
+  for (float& value : gradient) value *= static_cast<float>(engine_.params().clip / clip);
+}
+
 void LocalTrainer::move_head(std::span<const float> gradient, double learning_rate) {
   HIPPOCRYPT_CHECK(features_ != nullptr, "the site was not prepared");
   Matrix& head = adapter_.head();
