@@ -23,6 +23,8 @@ struct ReadOptions {
   std::string sheet = {};              ///< of a workbook
   std::string heldout = {};            ///< "dev" or "test": the other one is left out
   std::string empty_annotations = {};  ///< "skip" or "keep": texts without any annotation
+  std::string offsets = {};  ///< "exact", "inclusive", "tokens" or "tokens-inclusive": of spans
+  std::string repeats = {};  ///< "first" or "join": different annotations of one text
   std::string rules =
       {};  ///< "1" or "2": the version of the rules for health formats and annotations
 
@@ -30,6 +32,8 @@ struct ReadOptions {
   std::vector<std::string> kinds = {};
   /// What attributes of annotations mean: "Status:denied=absent", "Grade=ignore".
   std::vector<std::string> attributes = {};
+  /// The names of numbered tags or classes, from 0, or the columns of multi-hot labels.
+  std::vector<std::string> label_names = {};
 
   /// False where no guarantee rests on the patient: doubts about it are then remarks, not errors.
   /// The caller sets it, never the user.

@@ -18,7 +18,8 @@ namespace {
 
 constexpr const char* reading_rules_mark = "reading_rules_2";
 
-Result<notes::NoteFile> read_by_first_rules(const federation::FederationConfig& config, std::size_t index) {
+Result<notes::NoteFile> read_by_first_rules(const federation::FederationConfig& config,
+                                            std::size_t index) {
   const auto read = [](const std::filesystem::path& path, notes::ReadOptions options) {
     options.rules = "1";
     return notes::read_notes(path, options);
@@ -40,15 +41,18 @@ std::vector<notes::Annotations> taught_annotations(const notes::NoteFile& file) 
 
 std::string first_rules_advice(const federation::HospitalConfig& hospital) {
   if (hospital.notes.empty()) return R"(add rules = "1" to notes = {path = [...]} of its group)";
-  std::string table = fmt::format("path = {:?}", hospital.notes.string());
+  std::string table =
+      fmt::format("path = {:?}", std::filesystem::absolute(hospital.notes).string());
   notes::ReadOptions options = hospital.note_fields;
   options.rules = "1";
   for (const notes::OptionRow& row : notes::option_rows()) {
-    if (row.word != nullptr && !(options.*row.word).empty()) table += fmt::format(", {} = {:?}", row.key, options.*row.word);
-    if (row.list != nullptr && !(options.*row.list).empty()) table += fmt::format(", {} = {}", row.key, options.*row.list);
+    if (row.word != nullptr && !(options.*row.word).empty())
+      table += fmt::format(", {} = {:?}", row.key, options.*row.word);
+    if (row.list != nullptr && !(options.*row.list).empty())
+      table += fmt::format(", {} = {}", row.key, options.*row.list);
   }
   return R"(add rules = "1" to its notes = {...}, give `eval` --rules 1, or resume `train` and `simulate` with --set )" +
-      shell_word(fmt::format("hospital.{}.notes={{{}}}", hospital.name, table));
+         shell_word(fmt::format("hospital.{}.notes={{{}}}", hospital.name, table));
 }
 
 }  // namespace
@@ -72,7 +76,8 @@ std::string run_name_of(const std::filesystem::path& run_folder) {
 }
 
 std::optional<NotesChange> notes_change(const std::filesystem::path& run_folder,
-                                        const federation::FederationConfig& config, std::size_t index, const notes::NoteFile* chosen) {
+                                        const federation::FederationConfig& config,
+                                        std::size_t index, const notes::NoteFile* chosen) {
   const federation::HospitalConfig& hospital = config.hospitals[index];
   const auto kept = kept_settings(run_folder, hospital.name);
   const auto has = [&kept](const federation::Setting& setting) {
@@ -83,10 +88,15 @@ std::optional<NotesChange> notes_change(const std::filesystem::path& run_folder,
     return has({federation::notes_content_key, to_hex(notes::dataset_fingerprint(file.notes))});
   };
   const bool has_texts = chosen != nullptr && began_with(*chosen);
-  if (has_texts && (!config.task.is_declared() || is_there(run_folder / reading_rules_mark))) return std::nullopt;
+  if (has_texts && (!config.task.is_declared() || is_there(run_folder / reading_rules_mark)))
+    return std::nullopt;
   const auto earlier = read_by_first_rules(config, index);
-  if (earlier && began_with(*earlier) && (!has_texts || taught_annotations(*earlier) != taught_annotations(*chosen))) {
-    return NotesChange{fmt::format("the notes of {} are now read differently than when the run began; to read them as then, {}", hospital.name, first_rules_advice(hospital)), true};
+  if (earlier && began_with(*earlier) &&
+      (!has_texts || taught_annotations(*earlier) != taught_annotations(*chosen))) {
+    return NotesChange{fmt::format("the notes of {} are now read differently than when the run "
+                                   "began; to read them as then, {}",
+                                   hospital.name, first_rules_advice(hospital)),
+                       true};
   }
   if (has_texts || chosen == nullptr) return std::nullopt;
   const std::string differ = fmt::format("{} of {} differ from those that the run began with",
