@@ -106,10 +106,10 @@ Result<bool> compose_chat(const FieldChoice& choice, Record& record, Note& note,
       if (!is_blank(prompt)) note.prompt = std::move(prompt);
     }
   }
-  Marks marks = std::exchange(record.marks, {});
-  HIPPOCRYPT_TRY_VOID(
-      read_label_cell(take(FieldRole::label), source.annotations.meanings(), marks, source.report));
-  return source.annotations.apply(note, std::move(marks));
+  Marks& marks = record.marks;
+  HIPPOCRYPT_TRY_VOID(read_label_cell(take(FieldRole::label), marks, source));
+  return source.annotations.apply(
+      note, std::exchange(marks, {.is_broken = marks.is_broken, .annotator = marks.annotator}));
 }
 
 }  // namespace hippocrypt::notes

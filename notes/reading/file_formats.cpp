@@ -30,15 +30,19 @@ constexpr FormatRow format_rows[] = {
     {NoteFormat::fhir, begins_fhir, read_fhir_notes, true},
     {NoteFormat::hl7v2, begins_hl7, read_hl7_notes, true},
     {NoteFormat::cda, begins_cda, read_cda_notes, true},
+    {NoteFormat::pubtator, begins_pubtator, read_pubtator_notes, true},
+    {NoteFormat::bioc, begins_bioc, read_bioc_notes, true},
     {NoteFormat::conll, begins_conll, read_conll_notes, true},
     {NoteFormat::json_lines, begins_an_object, read_json_notes, false},
     {NoteFormat::json_list, begins_a_list, read_json_notes, false},
     {NoteFormat::table, [](std::string_view) { return true; }, read_table_notes, false},
 };
 
-const FormatRow& format_row_of(const TextFile& file) {
+const FormatRow& format_row_of(const TextFile& file, bool has_first_rules = false) {
   const std::string_view start = after_spaces(file.start());
-  return *std::ranges::find_if(format_rows, [start](const auto& row) { return row.begins(start); });
+  return *std::ranges::find_if(format_rows, [&](const auto& row) {
+    return !(has_first_rules && row.format > NoteFormat::conll) && row.begins(start);
+  });
 }
 
 /// Returns whether a text that is too long to be parsed here begins as JSON records do.
@@ -65,7 +69,10 @@ Status read_export(const Unwrapped& input, NoteSource& source) {
     return read_workbook_notes(input.file, source);
   }
   HIPPOCRYPT_TRY(TextFile file, TextFile::open(input.file));
-  const FormatRow& row = format_row_of(file);
+  const ReadOptions& options = source.options();
+  const FormatRow& row = format_row_of(file, options.has_first_rules());
+  if (!row.is_certain && !options.has_first_rules() && options.label != "none")
+    HIPPOCRYPT_TRY_VOID(refuse_annotations(input.file.name(), file.start()));
   if (!row.is_certain) HIPPOCRYPT_TRY_VOID(refuse_markup(input.file.name(), file.start()));
   source.report.format = row.format;
   if (file.encoding() != Encoding::utf8) source.report.encoding = file.encoding();
@@ -79,14 +86,16 @@ bool is_named_as_export(std::string_view file_name) {
       [&name](std::string_view ending) { return name.ends_with(ending); });
 }
 
-Result<FileSurvey> survey_file(const InputFile& input) {
+Result<FileSurvey> survey_file(const InputFile& input, bool has_first_rules) {
   using Kind = FileSurvey::Kind;
   HIPPOCRYPT_TRY(std::string bytes, input.read_start(max_note_line_bytes + 1));
   const bool is_whole = bytes.size() <= max_note_line_bytes;
   HIPPOCRYPT_TRY(TextFile file,
                  TextFile::open(InputFile::from_bytes(input.name(), std::move(bytes))));
-  const FormatRow& row = format_row_of(file);
+  const FormatRow& row = format_row_of(file, has_first_rules);
   if (row.is_certain) return FileSurvey{Kind::notes, row.format};
+  if (!has_first_rules && !file.start().starts_with('{'))
+    HIPPOCRYPT_TRY_VOID(refuse_annotations(input.name(), file.start()));
   HIPPOCRYPT_TRY(const std::string raw, read_all_pieces(file));
   const std::string_view start = after_spaces(raw);
   if (start.empty() && is_whole) return FileSurvey{Kind::blank};

@@ -35,7 +35,7 @@ struct FileSurvey {
 };
 
 /// Looks at as much of the file as a single note may have. Errors: those of TextFile::open.
-Result<FileSurvey> survey_file(const InputFile& input);
+Result<FileSurvey> survey_file(const InputFile& input, bool has_first_rules = false);
 
 /// Returns a whole file as UTF-8. RTF and HTML name their own character set, so a file of theirs
 /// that is not UTF-8 is converted to text at once, if `converts_markup`. Errors: those of

@@ -1,6 +1,9 @@
 #include "notes/reading/foreign_formats.hpp"
 
+#include <re2/re2.h>
+
 #include <algorithm>
+#include <deque>
 #include <string>
 
 #include "base/text.hpp"
@@ -18,6 +21,8 @@ constexpr const char* a_web_page =
     "HTML into one folder for each patient";
 constexpr const char* an_xml_file =
     "is an XML file, but no C-CDA document; export the notes as CSV or JSON";
+constexpr const char* an_arrow_file =
+    "is an Arrow file; convert it with to_json() of datasets or pandas";
 
 constexpr Signature binary_signatures[] = {
     {"%PDF-",
@@ -33,6 +38,11 @@ constexpr Signature binary_signatures[] = {
     {"PAR1",
      "is a Parquet file, which the Python module reads; pass it as notes= there, or convert it "
      "with: python3 -m hippocrypt.parquet FILE -o notes.jsonl (needs pyarrow)"},
+    {"\x78\x9C",
+     "is zlib data, such as a spaCy DocBin; write json.dumps(doc.to_json()) for each of its docs "
+     "into a line"},
+    {"ARROW1", an_arrow_file},
+    {"\xFF\xFF\xFF\xFF", an_arrow_file},
     {"SQLite format 3", "is an SQLite database; export the table with the notes as CSV"},
     {"version https://git-lfs",
      "is a Git LFS pointer, not the file itself; fetch the file with 'git lfs pull'"},
@@ -53,6 +63,35 @@ constexpr Signature text_signatures[] = {
     {"<html", a_web_page},
     {"<?xml", an_xml_file},
     {"{\\rtf", "is a single rich text document; put such notes into one folder for each patient"},
+};
+
+/// Each start is a regular expression.
+constexpr Signature annotation_signatures[] = {
+    {R"(#FORMAT=WebAnno|<.*<xmi:XMI|\{.*"(%TYPES|%FEATURE_STRUCTURES|_referenced_fss)\"\s*:)",
+     "is WebAnno TSV or a UIMA CAS; export it from INCEpTION as CoNLL 2002 or BioC, or convert it "
+     "to JSON Lines with 'text' and 'spans', for example with dkpro-cassis"},
+    {R"((#[^\n]*\n)*1(-2)?(\t[^\t\n]+){2}\t([A-Z]+|_)(\t[^\t\n]+){2}\t(\d+|_)(\t[^\t\n]+){3}\n)",
+     "is CoNLL-U without a column of entity tags; convert it to a token and a tag such as B-Drug "
+     "in each line"},
+    {R"([cm]="[^\n]*" \d+:\d+ \d+:\d+\|\||<.*(</TEXT>\s*<TAGS>|<annotations textSource|<GateDocument))",
+     "holds annotations of i2b2, Knowtator or GATE; convert them to brat's .txt and .ann files, or "
+     "to JSON Lines with 'text' and 'spans'"},
+    {R"(T\d+\t\S+ \d+ \d+[\t;])",
+     "holds brat's annotations; name the folder that has NAME.txt beside NAME.ann"},
+    {R"(\{\s*"projects"\s*:\s*\[)",
+     "is a MedCATtrainer export; convert it with: jq -c '.projects[].documents[]'"},
+    {R"(\[\s*\[\s*".*"entities"\s*:)",
+     "is a list of spaCy's training pairs; convert it with: jq -c '.[] | {text: .[0]} + .[1]'"},
+    {R"(\[.*"paragraphs"\s*:.*"orth"\s*:)",
+     "is training data of spaCy 2; run 'spacy convert', and write json.dumps(doc.to_json()) for "
+     "each doc into a line"},
+    {R"([\[{].*("fields"\s*:\s*\{.*"responses"\s*:|\.responses"\s*:))",
+     "is an Argilla export; write it with records.to_json(), and convert one question with: jq -c "
+     "'.[] | .fields + .metadata + (.responses.QUESTION[]? | {label: .value, annotator: "
+     ".user_id})'"},
+    {R"([\[{].*"passages"\s*:.*"offsets"\s*:)",
+     "has BigBio's schema; use the corpus's own BioC, PubTator or brat files, or convert it to "
+     "JSON Lines with 'text' and 'spans'"},
 };
 
 Error refused(const std::filesystem::path& path, const char* what) {
@@ -83,6 +122,20 @@ Status refuse_binary(const std::filesystem::path& path, std::string_view first_b
 Status refuse_zip_document(const std::filesystem::path& path, std::string_view entry_name) {
   for (const Signature& signature : zip_signatures) {
     if (entry_name == signature.start) return refused(path, signature.what);
+  }
+  return {};
+}
+
+Status refuse_annotations(const std::filesystem::path& path, std::string_view start) {
+  static const auto patterns = [] {
+    std::deque<RE2> all;
+    for (const Signature& s : annotation_signatures)
+      all.emplace_back("(?s)^\\s*(?:" + std::string{s.start} + ')');
+    return all;
+  }();
+  for (std::size_t i = 0; i < patterns.size(); ++i) {
+    if (RE2::PartialMatch({start.data(), start.size()}, patterns[i]))
+      return refused(path, annotation_signatures[i].what);
   }
   return {};
 }

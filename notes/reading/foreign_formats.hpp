@@ -25,4 +25,7 @@ Status refuse_zip_document(const std::filesystem::path& path, std::string_view e
 /// RTF).
 Status refuse_markup(const std::filesystem::path& path, std::string_view start);
 
+/// By the first characters likewise. Errors: unsupported (annotations that must be converted).
+Status refuse_annotations(const std::filesystem::path& path, std::string_view start);
+
 }  // namespace hippocrypt::notes

@@ -123,7 +123,7 @@ Result<bool> JsonObjects::next() {
 /// Reads what a LineReader or JsonObjects hands out.
 template <class Lines>
 Status read_json_records(Lines lines, NoteSource& source) {
-  RecordMarks marks{source};
+  FieldRecords records{source};
   while (true) {
     const auto is_line = lines.next();
     if (!is_line) return source.at(lines.number(), is_line.error());
@@ -133,11 +133,11 @@ Status read_json_records(Lines lines, NoteSource& source) {
       continue;
     }
     HIPPOCRYPT_TRY_VOID(
-        source.at(lines.number(), take_json_record(lines.line(), lines.number(), marks, source)));
+        source.at(lines.number(), records.add_object(lines.line(), lines.number())));
   }
   source.report.lines += lines.number();
   source.add(lines.repairs());
-  return {};
+  return source.at(lines.number(), records.flush());
 }
 
 }  // namespace

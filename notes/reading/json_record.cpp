@@ -317,8 +317,8 @@ Status RecordBuilder::take(std::size_t line) {
 
 }  // namespace
 
-Status take_json_record(std::string_view json, std::size_t line, RecordMarks& record_marks,
-                        NoteSource& source) {
+Status FieldRecords::add_object(std::string_view json, std::size_t line) {
+  NoteSource& source = *source_;
   if (after_spaces(json).starts_with('[')) {
     return Error{Errc::malformed, "an array, not a JSON object"};
   }
@@ -326,20 +326,29 @@ Status take_json_record(std::string_view json, std::size_t line, RecordMarks& re
   ++source.row;
   FieldCatalogue& catalogue = source.catalogue;
   // The catalogue lists all names that it meets as ignored, so it meets these only if they are.
-  const bool wants_all = may_be_flat_task(json);
+  bool has_marks = !source.options().label_names.empty();
   const auto is_wanted = [&](const std::string& name) {
-    return wants_all || is_metadata_field(name) || is_annotation_field(name) ||
-           is_abstract_name(name) || catalogue.role_of(name) != FieldRole::other ||
-           catalogue.is_watched(name) || source.side_fields.wants(name);
+    has_marks = has_marks || name == "data" || is_annotation_field(name);
+    return has_marks || is_metadata_field(name) || is_abstract_name(name) ||
+           catalogue.role_of(name) != FieldRole::other || catalogue.is_watched(name) ||
+           source.side_fields.wants(name);
   };
   HIPPOCRYPT_TRY(std::vector<JsonField> fields, split_json(json, is_wanted));
+  if (!has_marks) return take(std::move(fields), line, false);
+  HIPPOCRYPT_TRY(fields, split_json(json));
+  return add(std::move(fields), line);
+}
+
+Status FieldRecords::take(std::vector<JsonField> fields, std::size_t line, bool has_marks) {
+  NoteSource& source = *source_;
   HIPPOCRYPT_TRY(SideValues side, read_side_fields(fields, source));
   HIPPOCRYPT_TRY(const bool is_task, lift_data(fields, source));
   if (is_task) side.label.clear();  // the annotators have corrected it
   lift_abstract(fields, source);
   HIPPOCRYPT_TRY_VOID(lift_metadata(fields, source));
   Marks marks;
-  HIPPOCRYPT_TRY(const bool is_kept, record_marks.read(fields, is_task, marks));
+  HIPPOCRYPT_TRY(const bool is_kept,
+                 has_marks ? marks_.read(fields, is_task, marks) : Result<bool>{true});
   if (!is_kept) return {};
   RecordBuilder builder{source, std::move(marks), std::move(side)};
   for (JsonField& field : fields) HIPPOCRYPT_TRY_VOID(builder.add(std::move(field)));

@@ -122,7 +122,7 @@ Status LabelFile::add(std::span<const std::string> names, std::span<const std::s
   Row& row = rows_.emplace_back();
   if (patient_) row.patient = id_in_cell(values[*patient_]);
   if (note_) row.note = id_in_cell(values[*note_]);
-  if (label_) row.labels = labels_in_cell(values[*label_], report);
+  if (label_) row.labels = labels_in_cell(values[*label_], options_, report);
   return {};
 }
 

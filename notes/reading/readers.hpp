@@ -16,12 +16,16 @@ class NoteSource;
 bool begins_fhir(std::string_view start);
 bool begins_hl7(std::string_view start);
 bool begins_cda(std::string_view start);
+bool begins_pubtator(std::string_view start);
+bool begins_bioc(std::string_view start);
 bool begins_conll(std::string_view start);
 
 // These read a file that stands at its start. Errors: those of read_notes.
 Status read_fhir_notes(TextFile& file, NoteSource& source);
 Status read_hl7_notes(TextFile& file, NoteSource& source);
 Status read_cda_notes(TextFile& file, NoteSource& source);
+Status read_pubtator_notes(TextFile& file, NoteSource& source);
+Status read_bioc_notes(TextFile& file, NoteSource& source);
 Status read_conll_notes(TextFile& file, NoteSource& source);
 Status read_json_notes(TextFile& file, NoteSource& source);
 Status read_table_notes(TextFile& file, NoteSource& source);

@@ -131,7 +131,7 @@ void NoteSource::add_side_values(SideValues side, const FieldChoice& choice, Not
   // Beside a prompt, such a field describes the question; the completion is the answer.
   if (side.label.empty() || choice[FieldRole::label] || !choice[FieldRole::text]) return;
   if (note.annotations || !note.prompt.empty()) return;
-  Annotations labelled{.labels = labels_in_cell(side.label, report)};
+  Annotations labelled{.labels = labels_in_cell(side.label, options(), report)};
   if (labelled.labels.empty()) return;
   note.annotations = std::make_shared<const Annotations>(std::move(labelled));
   origin.has_side_labels = true;
@@ -219,6 +219,10 @@ Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t l
   note.line = line;
   HIPPOCRYPT_TRY(const bool is_composed, compose_chat(choice, record, note, *this));
   if (!is_composed) return {};
+  origin.has_broken_spans = record.marks.is_broken;
+  if (const std::string& name = record.marks.annotator; !name.empty()) {
+    origin.annotator = static_cast<std::uint32_t>(std::hash<std::string>{}(name)) | 1U;
+  }
   note.patient_id = record.take(choice, FieldRole::patient);
   note.note_id = record.take(choice, FieldRole::note);
   note.speciality = record.take(choice, FieldRole::speciality);

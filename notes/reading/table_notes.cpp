@@ -83,13 +83,15 @@ Result<TextTable> find_text_table(TextFile& file, NoteSource& source, TableQuote
   return best;
 }
 
-Status take_text_rows(TextFile& file, const TextTable& table, const FieldChoice& choice,
-                      NoteSource& source) {
+Status take_text_rows(TextFile& file, const TextTable& table, NoteSource& source) {
+  TableRecords records{table.header.columns, source};
+  const auto choice = records.choose();
+  if (!choice) return source.at(table.header.line, choice.error());
   HIPPOCRYPT_TRY_VOID(file.rewind());
   TableDialect dialect = table.dialect;
   dialect.keeps_returns = source.options().is_verbatim;
   TextRows rows{file, dialect};
-  RowCheck check{table.dialect, table.header.line, choice, source};
+  RowCheck check{table.dialect, table.header.line, *choice, source};
   while (true) {
     const auto is_row = rows.next();
     if (!is_row) return check.explain(rows, is_row.error());
@@ -101,11 +103,11 @@ Status take_text_rows(TextFile& file, const TextTable& table, const FieldChoice&
     ++source.row;
     if (!rows.is_blank()) HIPPOCRYPT_TRY_VOID(check.add(rows));
     rows.cells().resize(table.dialect.columns);
-    HIPPOCRYPT_TRY_VOID(
-        source.at(rows.line(), take_table_row(rows.cells(), rows.line(), choice, source)));
+    HIPPOCRYPT_TRY_VOID(source.at(rows.line(), records.add(rows.cells(), rows.line(), *choice)));
   }
   source.report.lines += rows.lines().number();
   source.add(rows.lines().repairs());
+  HIPPOCRYPT_TRY_VOID(source.at(rows.line(), records.flush()));
   return check.finish();
 }
 
@@ -130,12 +132,11 @@ Status read_table_notes(TextFile& file, NoteSource& source) {
     if (source.label_rows != nullptr) return {};  // which then has no rows, and says so
     return source.at(0, {Errc::malformed,
                          "no notes; a note file is JSON Lines, a JSON list, or a table (CSV, TSV) "
-                         "with the names of its columns, and single texts belong into a folder"});
+                         "with the names of its columns (such as 'text', or 'token' and 'tag'), "
+                         "and single texts belong into a folder"});
   }
-  const auto choice = source.catalogue.choose(table.header.columns);
-  if (!choice) return source.at(table.header.line, choice.error());
   source.report.separator = table.dialect.separator;
-  return take_text_rows(file, table, *choice, source);
+  return take_text_rows(file, table, source);
 }
 
 }  // namespace hippocrypt::notes

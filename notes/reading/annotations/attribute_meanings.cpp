@@ -3,6 +3,7 @@
 #include "notes/reading/annotations/attribute_meanings.hpp"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
@@ -73,12 +74,27 @@ constexpr StatusValues status_values[] = {
     {" patient ", "nonpatient", " false no 0 "},
 };
 
+constexpr std::string_view true_values = " true yes y 1 ", false_values = " false no n 0 ";
+constexpr std::string_view verdict_names =
+    " answer decision verdict review reviewstatus status state ";
+
+/// The second rules add these, of negspaCy, EDS-NLP, Prodigy and MedCATtrainer.
+constexpr StatusValues tool_values[] = {
+    {" negex ", "absent", true_values},
+    {" hypothesis ", "hypothetical", true_values},
+    {" presence ", "absent", false_values},
+    {verdict_names, "drop", " reject rejected ignore deleted incorrect "},
+    {verdict_names, "present", " accept accepted approved correct "},
+    {" accept accepted approved correct valid ", "drop", false_values},
+    {" accept accepted approved correct valid validated presence ", "present", true_values},
+    {" rejected deleted killed irrelevant ", "drop", true_values},
+    {" rejected deleted killed irrelevant alternative negex hypothesis ", "present", false_values},
+};
+
 constexpr std::string_view neutral_names =
     " severity laterality side grade stage degree size location bodylocation site bodysite course "
     "route frequency dose dosage unit form duration action actor type subtype category class "
     "permanence contextualaspect statusemploy typeliving abbreviation cui code section ";
-
-constexpr std::string_view true_values = " true yes y 1 ", false_values = " false no n 0 ";
 
 /// Returns the text in small letters, without spaces, '_' and '-' between words.
 std::string attribute_word(std::string_view text) {
@@ -187,7 +203,11 @@ std::optional<AttributeMeaning> AttributeMeanings::of(const MentionAttribute& at
     return has_word(false_values, value) && !any->second.is_neutral ? AttributeMeaning{}
                                                                     : any->second;
   }
-  return known_meaning(attribute_stem(name), value);
+  const std::string stem = attribute_stem(name);
+  for (const StatusValues& row : tool_values) {
+    if (has_word(row.names, stem) && has_word(row.values, value)) return parse_meaning(row.meaning);
+  }
+  return known_meaning(stem, value);
 }
 
 bool AttributeMeanings::is_attribute(std::string_view name) const {
@@ -196,7 +216,10 @@ bool AttributeMeanings::is_attribute(std::string_view name) const {
   if (mapped != mapped_.end() && mapped->first.first == word) return true;
   if (stem == "pos" || stem == "time" || stem == "subject" || stem == "patient") return false;
   const auto has_name = [&stem](const StatusValues& row) { return has_word(row.names, stem); };
-  return meaning_of_word(stem) || std::ranges::any_of(status_values, has_name);
+  static const RE2 root{"^neg|negat|negex|assert|certain|polarity|experiencer|reject|accept"};
+  const bool is_new = std::ranges::any_of(tool_values, has_name) || RE2::PartialMatch(stem, root);
+  return (is_new && !has_first_rules_) || meaning_of_word(stem) ||
+         std::ranges::any_of(status_values, has_name);
 }
 
 std::string AttributeMeanings::how_to_map(std::string_view attribute) {

@@ -34,6 +34,9 @@ bool is_status_of_event(std::string_view name);
 
 class AttributeMeanings {
  public:
+  explicit AttributeMeanings(bool has_first_rules) : has_first_rules_{has_first_rules} {}
+  bool has_first_rules() const { return has_first_rules_; }
+
   /// Adds an entry of ReadOptions::attributes. Errors: invalid_config.
   Status add(std::string_view mapping);
 
@@ -46,6 +49,7 @@ class AttributeMeanings {
   static std::string how_to_map(std::string_view attribute);
 
  private:
+  bool has_first_rules_;
   // By name and value; an empty value stands for all.
   std::map<std::pair<std::string, std::string>, AttributeMeaning> mapped_;
 };

@@ -11,8 +11,10 @@
 
 #include "base/text.hpp"
 #include "base/trim.hpp"
+#include "notes/reading/annotations/tokens.hpp"
 #include "notes/reading/readers.hpp"
 #include "notes/reading/sources.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -31,14 +33,15 @@ ConllCells conll_cells(std::string_view line) {
   return cells;
 }
 
-bool is_conll_tag(std::string_view cell) {
-  if (cell == "O" || cell == "B" || cell == "I") return true;
-  return cell.size() > 2 && (cell[1] == '-' || cell[1] == '_') &&
-         std::string_view{"BIESLUM"}.find(cell[0]) != std::string_view::npos;
+/// CoNLL-2003 has a column of syntactic chunks before that of the entities.
+bool is_chunk_tag(std::string_view tag) {
+  return tag.size() > 2 &&
+         has_word("NP VP PP ADJP ADVP SBAR PRT CONJP INTJ LST UCP NC VC PC", tag.substr(2));
 }
 
 struct ConllLayout {
   std::size_t columns = 0, token = 0, tag = 0;
+  std::vector<std::size_t> tags = {};  ///< `tag` and the other columns with tags
   /// Label Studio writes -DOCSTART- once, and then a block for each text.
   bool has_blocks_as_documents = false;
 };
@@ -51,14 +54,14 @@ std::vector<ConllCells> first_conll_rows(std::string_view start) {
     const bool may_be_cut = start.find('\n') == std::string_view::npos;
     ConllCells cells = conll_cells(cut_at(start, '\n'));
     if (cells.empty() || cells[0].starts_with('#') || cells[0] == "-DOCSTART-") continue;
-    if (may_be_cut && !is_conll_tag(cells.back())) break;
+    if (may_be_cut && !is_token_tag(cells.back())) break;
     rows.push_back(std::move(cells));
   }
   return rows;
 }
 
-/// The tags stand in the last column that has nothing else. Where tokens are numbered, they stand
-/// in the first such column, and later ones hold nested mentions.
+/// The main tags stand in the last column that has nothing else. Where tokens are numbered, they
+/// stand in the first such column, and later ones hold nested mentions.
 std::optional<ConllLayout> conll_layout(std::string_view start) {
   std::vector<ConllCells> rows = first_conll_rows(start);
   // A token that is white space leaves its tag alone in the line.
@@ -76,49 +79,54 @@ std::optional<ConllLayout> conll_layout(std::string_view start) {
   if (2 * static_cast<std::size_t>(std::ranges::count_if(rows, has_space)) >= rows.size())
     return {};
   for (std::size_t i = layout.token + 1; i < layout.columns; ++i) {
-    const bool has_tags = all([i](const ConllCells& row) { return is_conll_tag(row[i]); });
+    const bool has_tags = all([i](const ConllCells& row) { return is_token_tag(row[i]); });
+    if (has_tags && layout.tags.size() < max_tag_columns) layout.tags.push_back(i);
     if (has_tags && (layout.tag == 0 || !is_numbered)) layout.tag = i;
   }
   if (layout.tag == 0) return {};
   // A short note may well have "Hepatitis B" and "Group O" as its lines.
-  const bool has_kinds = !all([&](const ConllCells& row) { return row[layout.tag].size() == 1; });
+  const bool has_kinds = !all([&](const ConllCells& row) {
+    return std::ranges::all_of(layout.tags, [&](std::size_t i) { return row[i].size() == 1; });
+  });
   if (!has_kinds && rows.size() < 10 && !start.starts_with("-DOCSTART-")) return {};
   layout.has_blocks_as_documents = layout.columns == 4 && rows[0][1] == "-X-";
   return layout;
 }
 
-/// Gathers tokens into documents, with a space between tokens and a line for each sentence.
+/// Gathers tokens into documents, with a line for each sentence.
 class ConllDocuments {
  public:
-  ConllDocuments(const ConllLayout& layout, NoteSource& source)
-      : layout_{layout}, source_{&source} {}
+  ConllDocuments(ConllLayout layout, NoteSource& source)
+      : layout_{std::move(layout)}, source_{&source} {}
 
   Status add_line(std::string_view line, std::size_t number);
   /// Hands the document under way to the source.
   Status flush();
 
  private:
-  Status add_token(std::string_view token, std::string_view tag, std::size_t number);
+  Status add_token(const ConllCells& cells, std::size_t number);
   Status add_comment(std::string_view comment);
   Status begin_document();
 
   ConllLayout layout_;
   NoteSource* source_;
   Note note_;
-  std::vector<Mention> mentions_;
+  Marks marks_;
+  std::size_t bytes_ = 0;  // of its tokens and tags
   std::string patient_;
   bool is_patient_new_ = false;  // no token has followed its comment yet
   bool has_documents_ = false;   // otherwise each sentence is one
-  bool is_in_mention_ = false, is_in_sentence_ = false;
+  bool is_in_sentence_ = false;
 };
 
 Status ConllDocuments::flush() {
-  if (note_.text.empty()) return {};
+  if (std::exchange(bytes_, 0) == 0) return {};
   Note note = std::exchange(note_, {});
+  Marks marks = std::exchange(marks_, {});
+  const bool is_first = source_->options().has_first_rules();
   note.patient_id = patient_;
-  is_in_mention_ = false;
-  // Every token has a tag, so a text with none but O has been annotated too.
-  Marks marks{.mentions = std::exchange(mentions_, {}), .is_done = true, .is_in_bytes = true};
+  note.text = join_tokens(marks.tokens, !is_first);
+  if (!is_first && source_->options().label == "none") return source_->add_note(std::move(note));
   HIPPOCRYPT_TRY(const bool is_kept, source_->annotations.convert(note, std::move(marks)));
   return is_kept ? source_->add_note(std::move(note)) : Status{};
 }
@@ -144,48 +152,45 @@ Status ConllDocuments::add_comment(std::string_view comment) {
   return {};
 }
 
-Status ConllDocuments::add_token(std::string_view token, std::string_view tag, std::size_t number) {
-  std::string& text = note_.text;
-  if (text.size() + token.size() >= max_note_line_bytes) {
+Status ConllDocuments::add_token(const ConllCells& cells, std::size_t number) {
+  if (bytes_ >= 2 * max_note_line_bytes) {
     return Error{
         Errc::limit_exceeded,
         fmt::format("the document is longer than {} bytes; begin each document with a line "
                     "-DOCSTART-, or remove all such lines to read single sentences",
-                    max_note_line_bytes)};
+                    2 * max_note_line_bytes)};
   }
-  if (text.empty()) note_.line = number;
-  if (!text.empty()) text.push_back(is_in_sentence_ ? ' ' : '\n');
-  const Stretch place{text.size(), text.size() + token.size()};
-  text.append(token);
+  if (bytes_ == 0) note_.line = number;
+  if (bytes_ > 0 && !is_in_sentence_) marks_.tokens.emplace_back("\n");
+  bytes_ += marks_.tokens.emplace_back(cells[layout_.token]).size() + 1;
+  marks_.tags.resize(layout_.tags.size());
+  for (std::size_t i = 0; i < layout_.tags.size(); ++i) {
+    const std::string_view tag = cells[layout_.tags[i]];
+    marks_.tags[i].resize(marks_.tokens.size());
+    if (layout_.tags[i] == layout_.tag || !is_chunk_tag(tag)) marks_.tags[i].back() = tag;
+    bytes_ += tag.size();
+  }
   is_in_sentence_ = true;
   is_patient_new_ = false;
-  const std::string_view kind = tag.size() > 2 ? tag.substr(2) : "entity";
-  const bool begins = tag[0] == 'B' || tag[0] == 'S' || tag[0] == 'U';
-  if (tag != "O" && !begins && is_in_mention_ && mentions_.back().kind == kind) {
-    mentions_.back().pieces.front().end = place.end;
-  } else if (tag != "O") {
-    mentions_.push_back({.pieces = {place}, .kind = std::string{kind}});
-  }
-  is_in_mention_ = tag[0] == 'B' || tag[0] == 'I' || tag[0] == 'M';
   return {};
 }
 
 Status ConllDocuments::add_line(std::string_view line, std::size_t number) {
   const ConllCells cells = conll_cells(line);
   if (cells.empty()) {
-    is_in_mention_ = is_in_sentence_ = false;
+    is_in_sentence_ = false;
     return has_documents_ ? Status{} : flush();
   }
   if (cells[0] == "-DOCSTART-") return begin_document();
-  const bool is_token = cells.size() == layout_.columns && is_conll_tag(cells[layout_.tag]);
+  const bool is_token = cells.size() == layout_.columns && is_token_tag(cells[layout_.tag]);
   const bool has_key = line.find_first_of("=:") != std::string_view::npos;
   if (cells[0].starts_with('#') && (!is_token || (has_key && !is_in_sentence_))) {
     const std::string_view comment = after_spaces(line).substr(1);
     return has_key || without_outer_spaces(comment) == "newdoc" ? add_comment(comment) : Status{};
   }
-  if (is_token) return add_token(cells[layout_.token], cells[layout_.tag], number);
+  if (is_token) return add_token(cells, number);
   const bool lacks_token =
-      cells.size() + 1 == layout_.columns && is_conll_tag(cells[layout_.tag - 1]);
+      cells.size() + 1 == layout_.columns && is_token_tag(cells[layout_.tag - 1]);
   if (lacks_token) return {};
   return Error{Errc::malformed,
                fmt::format("a token of this CoNLL file must have {} columns, with a tag such as O, "
@@ -198,10 +203,18 @@ Status ConllDocuments::add_line(std::string_view line, std::size_t number) {
 bool begins_conll(std::string_view start) { return conll_layout(start).has_value(); }
 
 Status read_conll_notes(TextFile& file, NoteSource& source) {
-  const auto layout = conll_layout(file.start());
+  auto layout = conll_layout(file.start());
   if (!layout) return source.at(1, {Errc::malformed, "no column holds tags such as O and B-Drug"});
+  std::vector<std::string> names;
+  for (const std::size_t i : layout->tags) names.push_back(std::to_string(i + 1));
+  const auto chosen = place_of_field(names, source.options().label);
+  if (chosen) layout->tag = layout->tags[*chosen];
+  if (chosen || source.options().has_first_rules()) {
+    layout->tags = {layout->tag};
+    names = {std::to_string(layout->tag + 1)};
+  }
   source.name_fields({.text = fmt::format("column {}", layout->token + 1),
-                      .label = fmt::format("column {}", layout->tag + 1)});
+                      .label = "column " + list_names(names)});
   ConllDocuments documents{*layout, source};
   LineReader lines{file};
   for (bool is_line = true; is_line;) {

@@ -14,7 +14,9 @@
 #include "notes/facts.hpp"
 #include "notes/note_line.hpp"
 #include "notes/note_spans.hpp"
+#include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/annotations/offsets.hpp"
+#include "notes/reading/annotations/tokens.hpp"
 #include "notes/reading/gathering/gathered_notes.hpp"
 #include "notes/reading/option_help.hpp"
 
@@ -122,7 +124,9 @@ void ask_for_facts(Note& note, const std::vector<Fact>& facts) {
 }  // namespace
 
 AnnotationConverter::AnnotationConverter(const ReadOptions& options, NoteFileReport& report)
-    : report_{&report},
+    : given_{options},
+      report_{&report},
+      meanings_{options.has_first_rules()},
       keeps_all_empty_{options.empty_annotations == "keep"},
       is_verbatim_{options.is_verbatim} {
   if (!keeps_all_empty_ && !options.empty_annotations.empty() &&
@@ -152,13 +156,23 @@ Result<std::optional<std::string>> AnnotationConverter::choose(std::string_view 
   return choice_.choose(prefixes, kind);
 }
 
-Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mention& mention) {
+Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mention& mention,
+                                                                std::string_view text) {
+  const Span place = span_of(text, mention, {});
+  const std::string marked = lower(value_of_span(place, text));
+  const std::string_view around =
+      text.substr(place.begin - std::min<std::size_t>(place.begin, 4096), 8192);
   AttributeMeaning all;
   std::vector<std::string> unknown;
   for (const MentionAttribute& attribute : mention.attributes) {
     const auto meaning = meanings_.of(attribute);
     if (!meaning) {
-      unknown.push_back(attribute.name + (attribute.value.empty() ? "" : ":") + attribute.value);
+      // A value is shown only if it is one word, which the note does not have nearby.
+      const std::string value = lower(attribute.value);
+      const bool is_shown =
+          !value.empty() && value.find(' ') == value.npos && lower(around).find(value) == text.npos;
+      if (value != marked || meanings_.is_attribute(attribute.name))
+        unknown.push_back(attribute.name + (is_shown ? ":" + attribute.value : ""));
       continue;
     }
     if (meaning->is_neutral) remember_attribute(neutral_attributes_, attribute.name);
@@ -166,8 +180,11 @@ Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mention& m
     all.drops |= meaning->drops;
   }
   const std::string prefixes = print_prefixes(all.prefixes);
-  HIPPOCRYPT_TRY(std::optional<std::string> kind,
-                 choose(prefixes, lower(without_outer_spaces(mention.kind))));
+  std::string name = lower(without_outer_spaces(mention.kind));
+  const bool is_quote = name.find(marked) != name.npos ||
+                        (name.size() + 2 > marked.size() && marked.find(name) != name.npos);
+  if (is_quote && !mention.other_kind.empty()) name = lower(mention.other_kind);
+  HIPPOCRYPT_TRY(std::optional<std::string> kind, choose(prefixes, name));
   if (!kind || all.drops) {
     report_->count(unchosen_mentions);
     return std::optional<std::string>{};
@@ -190,31 +207,39 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
     return is_verbatim_;
   }
   std::vector<Mention>& mentions = marks.mentions;
-  const bool has_mentions = !mentions.empty();
-  if (has_mentions && !marks.is_in_bytes) {
-    HIPPOCRYPT_TRY_VOID(locate_mentions(note.text, mentions, *report_));
-  }
-  if (has_mentions && mentions.empty()) {
-    if (!is_verbatim_) report_->count(misfitting_texts);
-    return is_verbatim_;
+  const std::size_t given = mentions.size();
+  located_ += given;
+  if (given > 0) HIPPOCRYPT_TRY_VOID(locate_mentions(note.text, marks, given_, *report_));
+  const bool is_first = given_.has_first_rules();
+  report_->count(empty_spans, std::erase_if(mentions, [&](const Mention& mention) {
+                   const Span span = span_of(note.text, mention, {});
+                   return !is_first && (span.begin == span.end || is_blank(mention.kind));
+                 }));
+  const bool is_broken = mentions.size() < given && (!is_first || mentions.empty());
+  // Spans beside tags say the same, and may have attributes.
+  if (given == 0 && !marks.tags.empty()) {
+    HIPPOCRYPT_TRY_VOID(mark_tagged_tokens(note.text, meanings_, marks));
+    marks.is_done = true;
   }
   if (!is_verbatim_) clean_document(note.text, mentions);
   std::ranges::stable_sort(mentions, {}, [](const Mention& m) { return m.pieces.front().begin; });
   Annotations annotations{.labels = std::move(marks.labels)};
   std::vector<Fact> facts;
   for (const Mention& mention : mentions) {
-    HIPPOCRYPT_TRY(std::optional<std::string> kind, kind_of(mention));
+    HIPPOCRYPT_TRY(std::optional<std::string> kind, kind_of(mention, note.text));
     if (!kind) continue;
     Span span = span_of(note.text, mention, std::move(*kind));
     if (span.begin == span.end) continue;
     facts.push_back({span.kind, std::string{value_of_span(span, note.text)}});
     annotations.spans.push_back(std::move(span));
   }
-  if (facts.empty() && !keeps_empty(has_mentions || marks.is_done)) return is_verbatim_;
+  if (facts.empty() && is_broken) {
+    if (!is_verbatim_) report_->count(misfitting_texts);
+    return is_verbatim_;
+  }
+  if (facts.empty() && !keeps_empty(given > 0 || marks.is_done)) return is_verbatim_;
   ask_for_facts(note, facts);
   set_annotations(note, std::move(annotations));
-  if (facts.empty()) return true;
-  for (const Span& span : note.annotations->spans) ++kept_kinds_[span.kind];
   return true;
 }
 
@@ -249,9 +274,6 @@ Status AnnotationConverter::restore(Note& note, Marks marks) {
     std::erase_if(annotations.spans, is_unchosen);
     note.text = print_facts(*facts);
   }
-  for (const Span& span : annotations.spans) {
-    if (kept_kinds_.size() < most_kinds) ++kept_kinds_[span.kind];
-  }
   set_annotations(note, std::move(annotations));
   return {};
 }
@@ -263,7 +285,12 @@ Result<bool> AnnotationConverter::apply(Note& note, Marks marks) {
     return true;
   }
   const bool is_plain = note.prompt.empty() && note.turns.empty();
-  if (is_plain && !marks.mentions.empty()) {
+  for (const std::string& question : marks.questions) remember_attribute(questions_, question);
+  if (marks.labels.size() == 1 && is_token_tag(marks.labels[0]) &&
+      note.text.find(' ') == note.text.npos) {
+    (marks.labels[0].size() == 1 ? has_outside_tag_ : has_inside_tag_) = true;
+  }
+  if (is_plain && !(marks.mentions.empty() && marks.tags.empty())) {
     records_have_spans_ = true;
     report_->count(records_with_spans);
     return convert(note, std::move(marks));
@@ -276,20 +303,63 @@ Result<bool> AnnotationConverter::apply(Note& note, Marks marks) {
   return true;
 }
 
-bool AnnotationConverter::settle(Note& note, bool has_side_labels) {
+bool AnnotationConverter::settle(Note& note, const NoteOrigin& origin) {
+  if (note.annotations) {
+    for (const Span& span : note.annotations->spans) {
+      if (kept_kinds_.size() < most_kinds) ++kept_kinds_[span.kind];
+    }
+  }
   if (!note.prompt.empty() || !note.turns.empty()) return true;
-  const bool is_done = note.annotations != nullptr && !has_side_labels;
+  // Labels from a side field do not show that an annotator has read the text.
+  const bool is_done = note.annotations != nullptr && !origin.has_side_labels;
   if (is_done && note.annotations->labels.empty()) note.annotations.reset();
   if (!records_have_spans_) return true;
   if (!keeps_empty(is_done)) return is_verbatim_;
-  std::vector<Mention> none;
-  if (!is_verbatim_) clean_document(note.text, none);
   ask_for_facts(note, {});
   return true;
 }
 
+void AnnotationConverter::settle(GatheredNotes& gathered) {
+  const bool is_first = given_.has_first_rules();
+  if (records_have_spans_ && !is_verbatim_) {
+    report_->count(misfitting_texts, gathered.filter([&](std::size_t i) {
+      if (!gathered.notes[i].prompt.empty()) return true;
+      std::vector<Mention> none;
+      clean_document(gathered.notes[i].text, none);
+      return is_first || !gathered.origins[i].has_broken_spans;
+    }));
+  }
+  if (!is_verbatim_ && !is_first)
+    merge_repeated_texts(gathered, given_, records_have_spans_, *report_);
+  gathered.filter([&](std::size_t i) { return settle(gathered.notes[i], gathered.origins[i]); });
+}
+
+/// What the whole file shows can only stop the reading, and never changes a note.
+Status AnnotationConverter::check_conventions() const {
+  std::string problem;
+  const std::size_t cut = report_->count_of(cut_words.key);
+  if (questions_.size() > 1 && given_.label.empty() && given_.label_file.empty()) {
+    problem =
+        fmt::format("the labels answer different questions: {}; choose one, or the spans, with {}",
+                    list_entries(questions_, shown_entry), how_to_set("label", "NAME"));
+  } else if (cut > 2 && 2 * cut > located_) {
+    problem =
+        "most spans begin or end inside a word; say whether they are inclusive (of their end), "
+        "tokens, tokens-inclusive or exact with " +
+        how_to_set("offsets", "tokens");
+  } else if (report_->count_of(multi_hot_labels.key) > 0 &&
+             report_->count_of(label_pairs.key) > 0) {
+    problem = "the labels [0, 1] may be multi-hot or two classes; name all classes with " +
+              how_to_set("label_names", "FIRST,SECOND");
+  } else if (has_outside_tag_ && has_inside_tag_) {
+    problem = "each row seems to hold one word and its tag; call their columns 'token' and 'tag'";
+  }
+  return problem.empty() ? Status{} : Error{Errc::invalid_config, problem};
+}
+
 Status AnnotationConverter::finish() {
   HIPPOCRYPT_TRY_VOID(options_);
+  if (!is_verbatim_ && !given_.has_first_rules()) HIPPOCRYPT_TRY_VOID(check_conventions());
   if (!unknown_attributes_.empty()) {
     return Error{Errc::invalid_config,
                  fmt::format("these attributes of annotations are not understood, and may say that "

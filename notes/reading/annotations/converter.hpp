@@ -15,10 +15,23 @@
 #include "notes/reading/annotations/attribute_meanings.hpp"
 #include "notes/reading/annotations/kind_choice.hpp"
 #include "notes/reading/annotations/marks.hpp"
+#include "notes/reading/gathering/gathered_notes.hpp"
 
 namespace hippocrypt::notes {
 
 inline constexpr Finding unused_relations{"relations", "relations between mentions, not used"};
+inline constexpr Finding further_annotators{
+    "further_annotators",
+    "annotations by further annotators, not used (the ground truth or else the first one is)"};
+inline constexpr Finding disagreements{
+    "disagreements",
+    "texts whose annotations disagree, of which only the ground truth or else the first is used",
+    true, true};
+
+/// Makes one note of the rows, answers and annotators of one patient's text. With `has_spans`,
+/// texts without annotations take part too.
+void merge_repeated_texts(GatheredNotes& gathered, const ReadOptions& options, bool has_spans,
+                          NoteFileReport& report);
 
 /// One converter serves all documents of a NoteSource.
 class AnnotationConverter {
@@ -32,10 +45,9 @@ class AnnotationConverter {
   /// gets back the spans that still agree with it, and others get their labels. Returns and fails
   /// as `convert` does.
   Result<bool> apply(Note& note, Marks marks);
-  /// Completes a note once all are read: where other records have spans, a plain text is a document
-  /// without annotations. Returns false if the note is left out, which is counted. Labels from a
-  /// side field do not show that an annotator has read the text.
-  bool settle(Note& note, bool has_side_labels);
+  /// Completes the notes once all are read: repeated texts are merged, and where other records have
+  /// spans, a plain text is a document without annotations.
+  void settle(GatheredNotes& gathered);
   /// Writes the summary; the last call. Errors: invalid_config (a wrong option, attributes that are
   /// not understood, a chosen kind that no mention has).
   Status finish();
@@ -44,11 +56,16 @@ class AnnotationConverter {
 
  private:
   /// Returns the kind of the mention's fact, or nothing if it is not kept. Errors: limit_exceeded.
-  Result<std::optional<std::string>> kind_of(const Mention& mention);
+  Result<std::optional<std::string>> kind_of(const Mention& mention, std::string_view text);
   Result<std::optional<std::string>> choose(std::string_view prefixes, std::string_view kind);
   Status restore(Note& note, Marks marks);
   bool keeps_empty(bool is_done);
+  bool settle(Note& note, const NoteOrigin& origin);
+  Status check_conventions() const;
 
+  ReadOptions given_;
+  std::size_t located_ = 0;                                // mentions that came with offsets
+  bool has_outside_tag_ = false, has_inside_tag_ = false;  // among the labels
   NoteFileReport* report_;
   AttributeMeanings meanings_;
   KindChoice choice_;
@@ -56,7 +73,7 @@ class AnnotationConverter {
   bool keeps_all_empty_ = false;
   bool is_verbatim_ = false;  // a text that would be left out stays as a plain note
   bool records_have_spans_ = false;
-  std::set<std::string> found_kinds_, unknown_attributes_, neutral_attributes_;
+  std::set<std::string> found_kinds_, unknown_attributes_, neutral_attributes_, questions_;
   std::map<std::string, std::size_t> kept_kinds_;  // with their numbers of mentions
 };
 

@@ -1,6 +1,5 @@
 #include "notes/reading/annotations/label_fields.hpp"
 
-#include <fmt/format.h>
 #include <re2/re2.h>
 
 #include <algorithm>
@@ -12,102 +11,18 @@
 #include "base/text.hpp"
 #include "base/trim.hpp"
 #include "notes/note_line.hpp"
+#include "notes/reading/annotations/tokens.hpp"
 #include "notes/reading/gathering/null_markers.hpp"
 #include "notes/reading/json_fields.hpp"
-#include "notes/reading/option_help.hpp"
 #include "notes/reading/patient_id.hpp"
+#include "notes/reading/sources.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
 
-constexpr Finding unusable_labels{
-    "unusable_labels", "labels ignored, as they are neither short words, numbers nor spans"};
 constexpr Finding divided_labels{
     "divided_labels", "cells read as several labels (one label with a comma goes in [\"...\"])"};
-
-/// Returns the field with the first of these names that there is, or null.
-const JsonField* first_field(std::span<const JsonField> fields,
-                             std::initializer_list<std::string_view> names) {
-  for (const std::string_view name : names) {
-    const auto found = std::ranges::find(fields, name, &JsonField::name);
-    if (found != fields.end() && found->type != JsonType::null) return &*found;
-  }
-  return nullptr;
-}
-
-std::optional<std::size_t> offset_of(const JsonField* field) {
-  if (field == nullptr || field->is_nested()) return {};
-  return parse_number<std::size_t>(plain_id(field->value));
-}
-
-/// Returns the entries of a list, or the value itself.
-std::vector<JsonField> entries_of(const JsonField& field) {
-  if (field.type != JsonType::array) return {field};
-  auto entries = split_json(field.value);
-  return entries ? std::move(*entries) : std::vector<JsonField>{};
-}
-
-void add_attribute(Mention& mention, const std::string& name, const JsonField& field) {
-  for (JsonField& value : entries_of(field)) {
-    const bool is_unset = value.type == JsonType::null || value.value.empty();
-    if (!is_unset && !value.is_nested())
-      mention.attributes.push_back({name, std::move(value.value)});
-  }
-}
-
-/// Attributes stand in a field of their own, or beside the offsets under a name that is known.
-void add_attributes(Mention& mention, std::span<const JsonField> fields,
-                    const AttributeMeanings& meanings) {
-  for (const JsonField& field : fields) {
-    if (field.name.size() > max_name_bytes) continue;
-    if (field.name != "attributes" && field.name != "attrs") {
-      if (meanings.is_attribute(field.name)) add_attribute(mention, field.name, field);
-    } else if (auto entries = split_json(field.value)) {
-      for (JsonField& entry : *entries) {
-        entry.name.resize(std::min(entry.name.size(), max_name_bytes));
-        if (field.type == JsonType::object) {
-          add_attribute(mention, entry.name, entry);
-        } else {
-          mention.attributes.push_back({.name = entry.is_nested() ? field.name : entry.value});
-        }
-      }
-    }
-  }
-}
-
-/// Adds a mention for each of the span's kinds. Returns false if the entry is no span.
-Result<bool> read_span(const JsonField& entry, const AttributeMeanings& meanings, Marks& marks) {
-  if (!entry.is_nested()) return false;
-  auto fields = split_json(entry.value);
-  if (!fields) return false;
-  if (entry.type == JsonType::array) {
-    if (fields->size() < 3 || (*fields)[2].type != JsonType::string) return false;
-    (*fields)[0].name = "start";
-    (*fields)[1].name = "end";
-    (*fields)[2].name = "label";
-  }
-  const auto begin =
-      offset_of(first_field(*fields, {"start", "start_offset", "start_char", "begin"}));
-  const auto end = offset_of(first_field(*fields, {"end", "end_offset", "end_char"}));
-  const JsonField* kinds =
-      first_field(*fields, {"kind", "label", "labels", "entity_group", "entity", "type", "tag"});
-  if (!begin || !end || kinds == nullptr) return false;
-  Mention mention{.pieces = {{*begin, *end}}};
-  if (const JsonField* quote = first_field(*fields, {"text"})) mention.quote = quote->value;
-  const JsonField* value = first_field(*fields, {"value"});
-  if (value != nullptr && kinds->name == "kind") mention.value = value->value;
-  add_attributes(mention, *fields, meanings);
-  std::vector<JsonField> names = entries_of(*kinds);
-  const auto is_no_kind = [](const JsonField& name) {
-    return name.is_nested() || name.value.empty();
-  };
-  if (std::ranges::any_of(names, is_no_kind)) return false;
-  for (JsonField& name : names) {
-    mention.kind = std::move(name.value);
-    HIPPOCRYPT_TRY_VOID(marks.add(mention));
-  }
-  return true;
-}
 
 std::optional<std::vector<std::string>> labels_of_json(std::string_view json) {
   auto entries = split_json(json);
@@ -132,29 +47,50 @@ std::optional<std::vector<std::string>> labels_of_json(std::string_view json) {
   return labels;
 }
 
-/// Returns JSON for a list as pandas writes it into a cell: [(0, 4, 'Drug')].
-std::string json_of_python(std::string_view cell) {
-  std::string json;
-  char quote = '\0';
-  for (const char c : cell) {
-    if (quote == '\0' ? c == '\'' || c == '"' : c == quote) {
-      quote = quote == '\0' ? c : '\0';
-      json.push_back('"');
-    } else if (quote == '\0') {
-      json.push_back(c == '(' ? '[' : c == ')' ? ']' : c);
-    } else {
-      json.append(c == '"' ? "\\" : "").push_back(c);
-    }
+/// Takes the string at the start of `rest`, with Python's escapes, and appends it as JSON.
+void append_python_string(std::string_view& rest, std::string& json) {
+  json += '"';
+  std::size_t i = 1;
+  for (; i < rest.size() && rest[i] != rest[0]; ++i) {
+    const bool is_escaped = rest[i] == '\\' && i + 1 < rest.size();
+    const char c = rest[is_escaped ? ++i : i];
+    if (c == '"' || (is_escaped && c != '\'')) json += '\\';
+    json += is_escaped && c == 'x' ? "u00" : std::string{c};
   }
-  return json;
+  json += '"';
+  rest.remove_prefix(std::min(i + 1, rest.size()));
 }
 
-/// Returns a cell without outer spaces, and as JSON if it is a list in Python's spelling.
-std::string cell_as_json(std::string_view cell) {
-  cell = without_outer_spaces(cell);
-  if (!cell.starts_with('[') || split_json(cell)) return std::string{cell};
-  std::string json = json_of_python(cell);
-  return split_json(json) ? json : std::string{cell};
+/// Returns JSON for a list as pandas writes it into a cell: [(0, 4, 'Drug')] or ['a' 'b'].
+std::string json_of_python(std::string_view rest) {
+  std::string json;
+  std::vector<bool> calls;  // whether each open parenthesis is that of array(...) or np.int64(...)
+  while (!(rest = without_outer_spaces(rest, " \t\r\n,")).empty()) {
+    const char c = rest[0];
+    const std::string_view word =
+        rest.substr(0, std::max<std::size_t>(rest.find_first_of(" \t\r\n,:()[]{}'\""), 1));
+    const bool is_call = is_letter(c) && rest.substr(word.size()).starts_with('(');
+    const bool ends_call = c == ')' && !calls.empty() && calls.back();
+    if (is_call || c == '(') calls.push_back(is_call);
+    if (c == ')' && !calls.empty()) calls.pop_back();
+    if (is_call || ends_call || word.starts_with("dtype=")) {
+      rest.remove_prefix(word.size() + (is_call ? 1 : 0));
+      continue;
+    }
+    if (!json.empty() && !has_word("[ { :", {&json.back(), 1}) && !has_word("] } ) :", word))
+      json += ',';
+    if (c == '\'' || c == '"') {
+      append_python_string(rest, json);
+      continue;
+    }
+    json += c == '('                          ? "["
+            : c == ')'                        ? "]"
+            : word == "None" || word == "nan" ? "null"
+                                              : lower(word);
+    if (word.ends_with('.')) json += '0';
+    rest.remove_prefix(word.size());
+  }
+  return json;
 }
 
 /// Divides at a separator that stands outside brackets and quotes. "Carcinoma, NOS" stays whole.
@@ -208,49 +144,132 @@ std::vector<std::string> labels_of_words(std::string_view text, NoteFileReport& 
   return labels;
 }
 
-}  // namespace
-
-Result<bool> read_spans(std::string_view json, const AttributeMeanings& meanings, Marks& marks) {
-  if (!json.starts_with('[')) return false;
-  const auto entries = split_json(json);
-  if (!entries || entries->empty()) return false;
-  for (std::size_t i = 0; i < entries->size(); ++i) {
-    HIPPOCRYPT_TRY(const bool is_span, read_span((*entries)[i], meanings, marks));
-    if (!is_span && i == 0) return false;
-    if (!is_span) {
-      return Error{Errc::malformed,
-                   fmt::format("span {} lacks a start, an end or a kind; correct it, or read the "
-                               "texts without annotations with {}",
-                               i + 1, how_to_set("label", "none"))};
+/// Turns a multi-hot list into the numbers of its classes, and numbers into their names.
+void name_classes(std::vector<std::string>& labels, bool has_floats, const ReadOptions& options,
+                  NoteFileReport& report) {
+  const std::vector<std::string> names = label_names_of(options);
+  const auto is_bit = [](const std::string& label) { return has_word("0 1 false true", label); };
+  bool is_hot = labels.size() > 1 && std::ranges::all_of(labels, is_bit);
+  if (is_hot && labels.size() == 2 && names.size() != 2 && !has_floats) {
+    is_hot = names.empty() && !(labels[0] == "0" && labels[1] == "1");
+    if (!is_hot && names.empty()) report.count(label_pairs);
+  }
+  if (is_hot) {
+    report.count(multi_hot_labels);
+    const std::vector<std::string> bits = std::exchange(labels, {});
+    for (std::size_t i = 0; i < bits.size(); ++i) {
+      if (has_word("1 true", bits[i])) labels.push_back(std::to_string(i));
     }
   }
-  return true;
-}
-
-void read_labels(std::string_view value, Marks& marks, NoteFileReport& report) {
-  if (value.empty()) return;
-  const bool is_json = (value.starts_with('[') || value.starts_with('{')) && split_json(value);
-  const auto labels = is_json ? labels_of_json(value) : labels_of_words(value, report);
-  const auto is_long = [](const std::string& label) { return label.size() > max_name_bytes; };
-  if (!labels || labels->size() > max_mention_parts || std::ranges::any_of(*labels, is_long)) {
-    report.count(unusable_labels);
-    return;
+  for (std::string& label : labels) {
+    const auto number = parse_number<std::size_t>(label);
+    if (number && *number < names.size()) label = names[*number];
   }
-  marks.labels.insert(marks.labels.end(), labels->begin(), labels->end());
 }
 
-Status read_label_cell(std::string_view cell, const AttributeMeanings& meanings, Marks& marks,
-                       NoteFileReport& report) {
-  const std::string value = cell_as_json(cell);
-  HIPPOCRYPT_TRY(const bool has_spans, read_spans(value, meanings, marks));
-  if (!has_spans) read_labels(value, marks, report);
+/// Returns whether labels are the tags of tokens. "B-ALL" and "O" are also classes.
+bool are_token_tags(const std::vector<std::string>& words) {
+  if (words.size() < 2 || !std::ranges::all_of(words, is_token_tag)) return false;
+  const auto outside = std::ranges::count(words, "O");
+  return outside > 1 || std::ranges::any_of(words, [outside](const std::string& word) {
+           return word.size() > 1 && (outside > 0 || word[0] == 'I');
+         });
+}
+
+/// Returns nothing for a value that holds no labels, and counts it.
+std::optional<std::vector<std::string>> labels_of(const JsonField& cell, const ReadOptions& options,
+                                                  NoteFileReport& report) {
+  static const RE2 cut_spans{R"(^\[\s*[\[({])"};
+  auto labels = cell.is_nested() ? labels_of_json(cell.value) : labels_of_words(cell.value, report);
+  if (labels && !options.has_first_rules()) {
+    if (cell.type != JsonType::object)
+      name_classes(*labels, cell.value.find('.') != cell.value.npos, options, report);
+    if (cell.value.starts_with('[') && RE2::PartialMatch(cell.value, cut_spans)) labels.reset();
+  }
+  const auto is_long = [](const std::string& label) { return label.size() > max_name_bytes; };
+  if (labels && labels->size() <= max_mention_parts && std::ranges::none_of(*labels, is_long))
+    return labels;
+  report.count(unusable_labels);
   return {};
 }
 
-std::vector<std::string> labels_in_cell(std::string_view cell, NoteFileReport& report) {
-  Marks marks;
-  if (!is_null_marker(cell, ValueKind::part)) read_labels(cell_as_json(cell), marks, report);
-  return std::move(marks.labels);
+}  // namespace
+
+const JsonField* first_field(std::span<const JsonField> fields, std::string_view names) {
+  const JsonField* first = nullptr;
+  std::size_t least = names.npos;
+  for (const JsonField& field : fields) {
+    const std::size_t at = find_word(names, simplified(field.name));
+    if (at >= least || field.type == JsonType::null) continue;
+    least = at;
+    first = &field;
+  }
+  return first;
+}
+
+std::vector<JsonField> entries_of(const JsonField& field) {
+  if (!field.is_nested()) return {field};
+  auto entries = split_json(field.value);
+  return entries ? std::move(*entries) : std::vector<JsonField>{{.name = {}}};
+}
+
+JsonField parsed_cell(JsonField cell) {
+  if (cell.type != JsonType::string) return cell;
+  cell.value = std::string{without_outer_spaces(cell.value)};
+  if (!cell.value.starts_with('[') && !cell.value.starts_with('{')) return cell;
+  std::string json = split_json(cell.value) ? cell.value : json_of_python(cell.value);
+  if (!split_json(json)) return cell;
+  return {cell.name, cell.value[0] == '[' ? JsonType::array : JsonType::object, std::move(json)};
+}
+
+std::vector<std::string> words_in(const JsonField& field) {
+  const JsonField list = parsed_cell(field);
+  std::vector<std::string> words;
+  if (list.type == JsonType::string) {
+    for (const auto& [begin, end] : place_tokens(list.value, {}))
+      words.push_back(list.value.substr(begin, end - begin));
+  }
+  if (list.type != JsonType::array) return words;
+  for (const JsonField& entry : entries_of(list)) {
+    const std::vector<JsonField> members = entries_of(entry);
+    const JsonField* text = entry.is_nested() ? first_field(members, "text") : &entry;
+    if (text == nullptr) return {};
+    words.push_back(text->type == JsonType::null ? "" : text->value);
+  }
+  return words;
+}
+
+std::vector<std::string> label_names_of(const ReadOptions& options) {
+  if (options.label_names.size() != 1) return options.label_names;
+  NoteFileReport unused;
+  return labels_of_words(options.label_names.front(), unused);
+}
+
+Status read_label_cell(std::string_view cell, Marks& marks, NoteSource& source,
+                       const std::string& question) {
+  if (cell.empty()) return {};
+  const JsonField field = parsed_cell({{}, JsonType::string, std::string{cell}});
+  HIPPOCRYPT_TRY(const bool has_spans, read_spans(field, source.annotations.meanings(), marks));
+  if (has_spans) return {};
+  JsonField spaced = field;
+  if (!field.is_nested()) std::ranges::replace(spaced.value, ',', ' ');
+  if (auto tags = words_in(spaced); are_token_tags(tags) && !source.options().has_first_rules()) {
+    marks.tags.push_back(std::move(tags));
+    return {};
+  }
+  const auto labels = labels_of(field, source.options(), source.report);
+  marks.is_broken |= !labels && question == "label";
+  if (!labels || labels->empty()) return {};
+  marks.questions.insert(question);
+  marks.labels.insert(marks.labels.end(), labels->begin(), labels->end());
+  return {};
+}
+
+std::vector<std::string> labels_in_cell(std::string_view cell, const ReadOptions& options,
+                                        NoteFileReport& report) {
+  if (is_null_marker(cell, ValueKind::part)) return {};
+  return labels_of(parsed_cell({{}, JsonType::string, std::string{cell}}), options, report)
+      .value_or(std::vector<std::string>{});
 }
 
 }  // namespace hippocrypt::notes

@@ -2,32 +2,60 @@
 // Fields and cells that hold a document's spans or labels, as doccano, spaCy, Prodigy, Label
 // Studio's JSON-MIN and our own files write them.
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "hippocrypt/result.hpp"
 #include "notes/note_report.hpp"
+#include "notes/read_options.hpp"
 #include "notes/reading/annotations/attribute_meanings.hpp"
 #include "notes/reading/annotations/marks.hpp"
+#include "notes/reading/json_fields.hpp"
 
 namespace hippocrypt::notes {
 
-/// Adds the mentions of a list of triples [start, end, kind], or of objects with offsets. Returns
-/// false if `json` does not begin as such a list. Errors: malformed (a later entry is no span).
-Result<bool> read_spans(std::string_view json, const AttributeMeanings& meanings, Marks& marks);
+class NoteSource;
 
-/// Adds a word, a number, a list of them, or the keys of an object whose values are 1 or true. A
-/// list is JSON, or has ';', '|' or ',' between its entries.
+inline constexpr Finding unusable_labels{
+    "unusable_labels", "labels ignored, as they are neither short words, numbers nor spans"};
+inline constexpr Finding multi_hot_labels{
+    "multi_hot_labels",
+    "lists of 0 and 1 read as multi-hot labels (--label-name names the classes)", false, true};
+inline constexpr Finding label_pairs{
+    "label_pairs", "lists [0, 1] read as two classes, and not as multi-hot labels"};
+
+/// Returns the field that is not null and has the first of these names, which are as `simplified`
+/// leaves them and have spaces between them.
+const JsonField* first_field(std::span<const JsonField> fields, std::string_view names);
+/// Returns the members of a list or an object, or else the value itself.
+std::vector<JsonField> entries_of(const JsonField& field);
+/// Returns a cell as a list or an object, if it is one in JSON or as Python or NumPy print it.
+JsonField parsed_cell(JsonField cell);
+/// Returns the entries of a list, also of one in a cell, or the words of a cell.
+std::vector<std::string> words_in(const JsonField& field);
+/// Returns ReadOptions::label_names, in which an entry may hold several with commas.
+std::vector<std::string> label_names_of(const ReadOptions& options);
+
+/// Adds what a field beside a span may say about it, at any depth. With `is_foreign`, the field
+/// may be about something else, and only names of known attributes count.
+void add_span_field(Mention& mention, const JsonField& field, const AttributeMeanings& meanings,
+                    bool is_foreign = false);
+/// Adds a mention for each kind of one span. With `is_row`, the fields are those of a whole record.
+/// Returns false if they are no span. Errors: limit_exceeded.
+Result<bool> read_span(std::span<const JsonField> fields, const AttributeMeanings& meanings,
+                       Marks& marks, bool is_row = false);
+/// Adds the mentions of triples [start, end, kind] or of objects with offsets, in a list, in groups
+/// or in columns. Returns false if there are none. Errors: malformed (an entry is no span).
+Result<bool> read_spans(const JsonField& field, const AttributeMeanings& meanings, Marks& marks);
+
+/// Adds the spans or the labels of a cell, which answers `question`. Errors: those of read_spans.
+Status read_label_cell(std::string_view cell, Marks& marks, NoteSource& source,
+                       const std::string& question = "label");
+/// Returns a word, a number, a list of them, or the keys of an object whose values are 1 or true.
 /// Other values are no error, and `report` counts them.
-void read_labels(std::string_view value, Marks& marks, NoteFileReport& report);
-
-/// Adds the spans or the labels of a cell, in which a list may also be written as in Python.
-/// Errors: those of read_spans.
-Status read_label_cell(std::string_view cell, const AttributeMeanings& meanings, Marks& marks,
-                       NoteFileReport& report);
-
-/// Returns the labels of a cell that holds no spans.
-std::vector<std::string> labels_in_cell(std::string_view cell, NoteFileReport& report);
+std::vector<std::string> labels_in_cell(std::string_view cell, const ReadOptions& options,
+                                        NoteFileReport& report);
 
 }  // namespace hippocrypt::notes

@@ -11,8 +11,9 @@
 
 #include "base/utf8.hpp"
 #include "notes/note_line.hpp"
-#include "notes/reading/annotations/converter.hpp"
+#include "notes/reading/annotations/label_fields.hpp"
 #include "notes/reading/option_help.hpp"
+#include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -58,7 +59,8 @@ struct TaskRegion {
 /// The results of one region share its id, and its offsets.
 using TaskRegions = std::map<std::tuple<std::size_t, std::size_t, std::string>, TaskRegion>;
 
-Status add_to_region(const TaskJson& result, std::vector<std::string> words, TaskRegions& regions) {
+Status add_to_region(const TaskJson& result, std::vector<std::string> words,
+                     const AttributeMeanings& meanings, TaskRegions& regions) {
   const TaskJson& value = task_member(result, "value");
   const TaskJson &start = task_member(value, "start"), &end = task_member(value, "end");
   if (!start.is_number_unsigned() || !end.is_number_unsigned()) {
@@ -72,6 +74,17 @@ Status add_to_region(const TaskJson& result, std::vector<std::string> words, Tas
   region.mention.pieces = {place};
   if (value.contains("labels")) region.mention.quote = task_word(task_member(value, "text"));
   const std::string name = shown(task_word(task_member(result, "from_name")), max_name_bytes);
+  if (!meanings.has_first_rules()) {
+    if (value.contains("labels") && words.empty()) words.emplace_back();
+    add_span_field(region.mention, {"result", JsonType::object, result.dump()}, meanings, true);
+    // A <TextArea> and a region's note hold what an annotator has typed.
+    for (const TaskJson* owner : {&value, &task_member(result, "meta")}) {
+      const TaskJson& typed = task_member(*owner, "text");
+      if (typed.is_array())
+        add_span_field(region.mention,
+                       {owner == &value ? name : "meta", JsonType::array, typed.dump()}, meanings);
+    }
+  }
   for (std::string& word : words) {
     if (value.contains("labels")) {
       region.kinds.push_back(std::move(word));
@@ -86,8 +99,9 @@ Status add_to_region(const TaskJson& result, std::vector<std::string> words, Tas
                fmt::format("a region has more than {} labels or choices", max_mention_parts)};
 }
 
-Status read_task_results(const TaskJson& results, std::string_view control, bool& is_control_found,
+Status read_task_results(const TaskJson& results, const NoteSource& source, bool& is_control_found,
                          Marks& marks, NoteFileReport& report) {
+  const std::string& control = source.options().label;
   TaskRegions regions;
   for (const TaskJson& result : results) {
     if (task_member(result, "type") == "relation") report.count(unused_relations);
@@ -100,8 +114,10 @@ Status read_task_results(const TaskJson& results, std::string_view control, bool
     if (!control.empty() && !is_named && !is_attribute) continue;
     HIPPOCRYPT_TRY(std::vector<std::string> words, chosen_in(value));
     if (is_region) {
-      HIPPOCRYPT_TRY_VOID(add_to_region(result, std::move(words), regions));
-    } else {
+      HIPPOCRYPT_TRY_VOID(
+          add_to_region(result, std::move(words), source.annotations.meanings(), regions));
+    } else if (!words.empty()) {
+      marks.questions.insert(task_word(task_member(result, "from_name")));
       marks.labels.insert(marks.labels.end(), words.begin(), words.end());
     }
   }
@@ -115,10 +131,23 @@ Status read_task_results(const TaskJson& results, std::string_view control, bool
   return {};
 }
 
+/// Returns what an annotation says, whatever its order and its IDs.
+std::set<std::string> statements_of(const Marks& marks) {
+  std::set<std::string> all{marks.labels.begin(), marks.labels.end()};
+  for (const Mention& mention : marks.mentions) {
+    const auto span =
+        fmt::format("{} {} {} ", mention.pieces[0].begin, mention.pieces[0].end, mention.kind);
+    all.insert(span);
+    for (const MentionAttribute& a : mention.attributes) all.insert(span + a.name + ' ' + a.value);
+  }
+  return all;
+}
+
 }  // namespace
 
-Result<bool> read_task_annotations(std::string_view list, std::string_view control,
-                                   bool& is_control_found, Marks& marks, NoteFileReport& report) {
+Result<bool> read_task_annotations(std::string_view list, bool& is_control_found, Marks& marks,
+                                   NoteSource& source) {
+  NoteFileReport& report = source.report;
   const TaskJson annotations = TaskJson::parse(list, nullptr, false);
   if (annotations.empty()) return true;
   std::vector<const TaskJson*> finished;
@@ -142,7 +171,15 @@ Result<bool> read_task_annotations(std::string_view list, std::string_view contr
   report.count(further_annotators, finished.size() - 1);
   marks.is_done = true;
   HIPPOCRYPT_TRY_VOID(
-      read_task_results(task_member(used, "result"), control, is_control_found, marks, report));
+      read_task_results(task_member(used, "result"), source, is_control_found, marks, report));
+  const auto differs = [&, said = statements_of(marks)](const TaskJson* annotation) {
+    Marks other;
+    NoteFileReport unused;
+    return !read_task_results(task_member(*annotation, "result"), source, is_control_found, other,
+                              unused) ||
+           statements_of(other) != said;
+  };
+  if (finished.size() > 1 && std::ranges::any_of(finished, differs)) report.count(disagreements);
   return true;
 }
 

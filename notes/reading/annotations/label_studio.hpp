@@ -11,9 +11,8 @@
 
 namespace hippocrypt::notes {
 
-inline constexpr Finding further_annotators{
-    "further_annotators",
-    "annotations by further annotators, not used (the ground truth or else the first one is)"};
+class NoteSource;
+
 inline constexpr Finding skipped_tasks{
     .key = "skipped_by_annotator",
     .words = "left out, as an annotator skipped or rejected them",
@@ -21,12 +20,12 @@ inline constexpr Finding skipped_tasks{
     .changes_reading = true};
 
 /// Reads the list "annotations" of a task in the format JSON. Regions become mentions, choices for
-/// a region its attributes, and other choices labels. A `control` that is not empty restricts
+/// a region its attributes, and other choices labels. ReadOptions::label restricts
 /// regions and labels to that from_name, and `is_control_found` is set if it occurs. Returns false
 /// if all annotations were cancelled. Errors: malformed, unsupported (regions that are not in plain
 /// text).
-Result<bool> read_task_annotations(std::string_view list, std::string_view control,
-                                   bool& is_control_found, Marks& marks, NoteFileReport& report);
+Result<bool> read_task_annotations(std::string_view list, bool& is_control_found, Marks& marks,
+                                   NoteSource& source);
 
 /// The format JSON-MIN does not say to which region a choice belongs. Errors: unsupported (the
 /// field may say that a mention is negated or the like).

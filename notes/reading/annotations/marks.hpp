@@ -2,6 +2,7 @@
 // What an annotation tool has recorded about one document, before it is checked against the text.
 
 #include <cstddef>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,14 +30,20 @@ struct Mention {
   std::string quote = {};  ///< the marked text, if the tool repeats it; it checks the offsets
   std::string value = {};  ///< of the fact; empty: the marked text
   std::vector<MentionAttribute> attributes = {};
+  std::string other_kind = {};  ///< counts if `kind` only repeats the marked text
 };
 
 struct Marks {
   std::vector<Mention> mentions = {};
   std::vector<std::string> labels = {};  ///< of the whole document
-  bool is_done = false;      ///< an annotator has finished it, so that no mention means no fact
-  bool is_in_bytes = false;  ///< the reader has computed the offsets itself
-  std::size_t bytes = 0;     ///< that the mentions take
+  bool is_done = false;    ///< an annotator has finished it, so that no mention means no fact
+  bool is_broken = false;  ///< a field that may hold spans could not be read
+  std::vector<std::string> tokens = {};             ///< empty: the words of the text
+  std::vector<std::vector<std::string>> tags = {};  ///< columns with a tag for each token
+  std::string offsets = {};  ///< a value of ReadOptions::offsets, where the format fixes it
+  std::set<std::string> questions = {};  ///< that the labels answer
+  std::string annotator = {};
+  std::size_t bytes = 0;  ///< that the mentions take
 
   /// Adds a copy, since one region may give many mentions. Errors: limit_exceeded (over 64 MiB).
   Status add(const Mention& mention);

@@ -10,6 +10,7 @@
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/limits.hpp"
+#include "notes/reading/annotations/tokens.hpp"
 #include "notes/reading/option_help.hpp"
 
 namespace hippocrypt::notes {
@@ -29,18 +30,30 @@ constexpr Finding lost_mentions{
     .is_loss = true,
     .changes_reading = true};
 
+constexpr Finding inclusive_ends{
+    "inclusive_ends",
+    "texts whose spans were read with inclusive ends (--offsets inclusive reads all so)", true,
+    true};
+constexpr Finding token_offsets{
+    "token_offsets",
+    "texts whose spans were read as token offsets (--offsets says how all spans count)", true,
+    true};
+constexpr Finding word_parts{"word_parts", "mentions that are a part of a word"};
+
 enum class OffsetUnit : std::uint8_t { characters, utf16, bytes };
 
 struct Counting {
   OffsetUnit unit = OffsetUnit::characters;
   std::size_t line_break = 0;  // what LF and CRLF count; 0: as many as they have characters
   bool has_mark = false;       // a byte order mark stood before the text
+  bool is_inclusive = false;
+  const std::vector<Stretch>* tokens = nullptr;  // which the offsets count, if there are any
 };
 
 /// Knows the byte at which each offset of one way of counting lies.
 class OffsetMap {
  public:
-  OffsetMap(std::string_view text, const Counting& counting) {
+  OffsetMap(std::string_view text, const Counting& counting) : counting_{counting} {
     bytes_.reserve(text.size() + 1);
     if (counting.has_mark) bytes_.assign(counting.unit == OffsetUnit::bytes ? 3 : 1, inside);
     for (std::size_t at = 0; at < text.size();) {
@@ -61,7 +74,13 @@ class OffsetMap {
   /// Returns no piece unless all lie between characters of the text.
   std::vector<Stretch> bytes_of(const Mention& mention) const {
     std::vector<Stretch> pieces;
-    for (const auto& [begin, end] : mention.pieces) {
+    for (auto [begin, end] : mention.pieces) {
+      if (counting_.is_inclusive) ++end;
+      if (const auto* tokens = counting_.tokens) {
+        if (begin >= end || end > tokens->size()) return {};
+        pieces.push_back({(*tokens)[begin].begin, (*tokens)[end - 1].end});
+        continue;
+      }
       if (begin > end || end >= bytes_.size()) return {};
       if (bytes_[begin] == inside || bytes_[end] == inside) return {};
       pieces.push_back({bytes_[begin], bytes_[end]});
@@ -76,6 +95,7 @@ class OffsetMap {
 
  private:
   static constexpr std::uint32_t inside = std::numeric_limits<std::uint32_t>::max();
+  Counting counting_;
   std::vector<std::uint32_t> bytes_;
 };
 
@@ -95,20 +115,25 @@ bool marks_quote(std::string_view text, const std::vector<Stretch>& pieces,
 }
 
 bool marks_whole_words(std::string_view text, const Stretch& piece) {
-  const auto is_inside_word = [text](std::size_t at) {
+  const auto is_within = [text](std::size_t at) {
     return at > 0 && at < text.size() && is_alnum(text[at - 1]) && is_alnum(text[at]);
   };
   return piece.begin < piece.end && !is_space(text[piece.begin]) &&
-         !is_space(text[piece.end - 1]) && !is_inside_word(piece.begin) &&
-         !is_inside_word(piece.end);
+         !is_space(text[piece.end - 1]) && !is_within(piece.begin) && !is_within(piece.end);
+}
+
+/// Unlike marks_whole_words, this allows outer spaces, "10|mg" and scripts without spaces.
+bool cuts_no_word(std::string_view text, const Stretch& piece) {
+  return piece.begin < piece.end && !is_inside_word(text, piece.begin) &&
+         !is_inside_word(text, piece.end);
 }
 
 std::size_t count_fitting(std::string_view text, const std::vector<Mention>& mentions,
-                          const OffsetMap& map) {
+                          const OffsetMap& map, decltype(&cuts_no_word) fits = marks_whole_words) {
   return static_cast<std::size_t>(std::ranges::count_if(mentions, [&](const Mention& mention) {
     const std::vector<Stretch> pieces = map.bytes_of(mention);
     if (pieces.empty()) return false;
-    return mention.quote.empty() ? marks_whole_words(text, pieces.front())
+    return mention.quote.empty() ? fits(text, pieces.front())
                                  : marks_quote(text, pieces, mention.quote);
   }));
 }
@@ -136,15 +161,16 @@ std::vector<Counting> other_countings(std::string_view text, bool has_quotes) {
 /// Another way of counting is taken only if most quotes fit it, since one may fit by chance.
 /// Without quotes, it must make whole words of all mentions.
 OffsetMap best_offset_map(std::string_view text, const std::vector<Mention>& mentions,
-                          NoteFileReport& report) {
-  OffsetMap best{text, {}};
+                          bool is_inclusive, NoteFileReport& report) {
+  OffsetMap best{text, {.is_inclusive = is_inclusive}};
   std::size_t most = count_fitting(text, mentions, best);
   if (most == mentions.size()) return best;
   const bool has_quotes =
       std::ranges::any_of(mentions, [](const Mention& mention) { return !mention.quote.empty(); });
   most = has_quotes ? std::max(most, mentions.size() / 2) : mentions.size() - 1;
   const std::size_t to_beat = most;
-  for (const Counting& counting : other_countings(text, has_quotes)) {
+  for (Counting counting : other_countings(text, has_quotes)) {
+    counting.is_inclusive = is_inclusive;
     OffsetMap map{text, counting};
     const std::size_t fitting = count_fitting(text, mentions, map);
     if (fitting <= most) continue;
@@ -154,6 +180,27 @@ OffsetMap best_offset_map(std::string_view text, const std::vector<Mention>& men
   }
   if (most > to_beat) report.count(recounted_offsets);
   return best;
+}
+
+/// Takes inclusive ends or token offsets where only they fit all mentions. The document alone
+/// decides, so that no patient changes how another is read.
+void recognise_ends(std::string_view text, const Marks& marks, const std::vector<Stretch>& tokens,
+                    OffsetMap& map, NoteFileReport& report) {
+  const std::vector<Mention>& mentions = marks.mentions;
+  const std::size_t fitting = count_fitting(text, mentions, map, cuts_no_word);
+  const auto takes = [&](const Counting& counting, const Finding& finding) {
+    OffsetMap other{text, counting};
+    if (count_fitting(text, mentions, other) < mentions.size()) return false;
+    map = std::move(other);
+    report.count(finding);
+    return true;
+  };
+  if (fitting == mentions.size() || takes({.is_inclusive = true}, inclusive_ends)) return;
+  // Any small numbers make whole words of tokens, so that needs further evidence.
+  const bool has_quotes = !mentions.front().quote.empty();
+  if (!has_quotes && (marks.tokens.empty() || fitting > 0)) return;
+  if (takes({.tokens = &tokens}, token_offsets) || !has_quotes) return;
+  takes({.is_inclusive = true, .tokens = &tokens}, token_offsets);
 }
 
 /// Returns the place of the quote that is nearest to `near`; whole words go first.
@@ -186,14 +233,20 @@ bool covers_too_much(std::string_view text, const std::vector<Mention>& mentions
 
 }  // namespace
 
-Status locate_mentions(std::string_view text, std::vector<Mention>& mentions,
+Status locate_mentions(std::string_view text, Marks& marks, const ReadOptions& options,
                        NoteFileReport& report) {
-  if (covers_too_much(text, mentions)) {
-    return Error{Errc::limit_exceeded,
-                 "the annotations cover the text more than 32 times or 16 MiB of it; check their "
-                 "offsets"};
-  }
-  const OffsetMap map = best_offset_map(text, mentions, report);
+  std::vector<Mention>& mentions = marks.mentions;
+  const Error too_much{
+      Errc::limit_exceeded,
+      "the annotations cover the text more than 32 times or 16 MiB of it; check their offsets"};
+  if (covers_too_much(text, mentions)) return too_much;
+  const std::string& way = options.offsets.empty() ? marks.offsets : options.offsets;
+  const std::vector<Stretch> tokens = place_tokens(text, marks.tokens);
+  const bool is_inclusive = way.ends_with("inclusive"), is_first = options.has_first_rules();
+  OffsetMap map = way.starts_with("tokens")
+                      ? OffsetMap{text, {.is_inclusive = is_inclusive, .tokens = &tokens}}
+                      : best_offset_map(text, mentions, is_inclusive, report);
+  if (way.empty() && !is_first) recognise_ends(text, marks, tokens, map, report);
   std::size_t searches_left = 1000;
   for (Mention& mention : mentions) {
     const Stretch given = mention.pieces.front();
@@ -201,7 +254,8 @@ Status locate_mentions(std::string_view text, std::vector<Mention>& mentions,
     if (mention.quote.empty() && mention.pieces.empty()) {
       return Error{Errc::malformed,
                    fmt::format("a span from {} to {} does not lie in the text; export the texts as "
-                               "they were annotated, or read them without annotations with {}",
+                               "they were annotated, say how spans count with --offsets, or read "
+                               "them without annotations with {}",
                                given.begin, given.end, how_to_set("label", "none"))};
     }
     if (mention.quote.empty()) continue;
@@ -217,7 +271,11 @@ Status locate_mentions(std::string_view text, std::vector<Mention>& mentions,
   report.count(lost_mentions, std::erase_if(mentions, [](const Mention& mention) {
                  return mention.pieces.empty();
                }));
-  return {};
+  for (const Mention& mention : mentions) {
+    if (is_first || cuts_no_word(text, mention.pieces.front())) continue;
+    report.count(mention.quote.empty() && way != "exact" ? cut_words : word_parts);
+  }
+  return !is_first && covers_too_much(text, mentions) ? Status{too_much} : Status{};
 }
 
 bool locate_characters(std::string_view text, std::vector<Mention>& mentions) {

@@ -1,5 +1,5 @@
 #pragma once
-// The fields of a JSON record that annotation tools add to a text.
+// The fields of a JSON record, or the cells of a row, that annotation tools add to a text.
 
 #include <string>
 #include <string_view>
@@ -7,17 +7,18 @@
 
 #include "hippocrypt/result.hpp"
 #include "notes/reading/annotations/marks.hpp"
+#include "notes/reading/fields.hpp"
 #include "notes/reading/json_fields.hpp"
 
 namespace hippocrypt::notes {
 
 class NoteSource;
 
-/// Returns whether annotation tools use a field of this name, other than "label" and "labels".
-bool is_annotation_field(std::string_view name);
+inline constexpr std::string_view token_fields = "tokens words token word";
 
-/// Returns whether a record may be in Label Studio's JSON-MIN, where any field may hold spans.
-bool may_be_flat_task(std::string_view json);
+/// Returns whether annotation tools use a field of this name, other than "label" and "labels". Any
+/// other field of such a record may matter too.
+bool is_annotation_field(std::string_view name);
 
 /// Reads the records of one file in their order.
 class RecordMarks {
@@ -35,6 +36,11 @@ class RecordMarks {
   /// Returns whether the field has been used. Errors: malformed.
   Result<bool> read_field(const JsonField& field, bool may_hold_spans, Marks& marks);
   Status read_fields(std::vector<JsonField>& fields, bool is_flat_task, Marks& marks);
+  Status read_tokens(std::vector<JsonField>& fields, Marks& marks);
+  Status read_row_span(std::vector<JsonField>& fields, Marks& marks);
+  void read_class_columns(std::vector<JsonField>& fields, Marks& marks);
+  Result<bool> read_lists(std::vector<JsonField>& fields, bool is_task, Marks& marks);
+  FieldRole role_of(const JsonField& field) const;
   bool has_role(const JsonField& field) const;
 
   NoteSource* source_;

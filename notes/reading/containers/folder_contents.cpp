@@ -165,7 +165,8 @@ class FileSorter {
   }
 
   Result<SortedFile> sort_text_file(const Unwrapped& input, std::string_view file_name) {
-    HIPPOCRYPT_TRY(const FileSurvey survey, survey_file(input.file));
+    HIPPOCRYPT_TRY(const FileSurvey survey,
+                   survey_file(input.file, source_.options().has_first_rules()));
     switch (survey.kind) {
       case FileSurvey::Kind::blank:
         return SortedFile{FileUse::blank};

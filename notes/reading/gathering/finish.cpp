@@ -279,9 +279,7 @@ Result<NoteFile> NoteSource::finish() {
   gathered_.close();
   HIPPOCRYPT_TRY_VOID(settle_ids());
   HIPPOCRYPT_TRY_VOID(finish_rows());
-  gathered_.filter([&](std::size_t i) {
-    return annotations.settle(gathered_.notes[i], gathered_.origins[i].has_side_labels);
-  });
+  annotations.settle(gathered_);
   HIPPOCRYPT_TRY_VOID(in_file(path, annotations.finish()));
   if (gathered_.notes.empty()) return no_notes();
   HIPPOCRYPT_TRY_VOID(name_used_fields());

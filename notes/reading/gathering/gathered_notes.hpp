@@ -26,6 +26,8 @@ struct NoteOrigin {
   std::uint32_t record = 0;          ///< the note's position before any was left out
   std::uint32_t number = no_number;  ///< of a row within its note
   std::uint32_t row = 0;             ///< NoteSource::row; 0: the format has no rows
+  std::uint32_t annotator = 0;       ///< a hash of Marks::annotator; 0: none is named
+  bool has_broken_spans = false;
   GivenSplit split = GivenSplit::none;
   bool has_plain_id = false, has_side_labels = false;  ///< they come from SideFields
   bool is_row = false;   ///< it may be one of several rows, and its text is still as in the file

@@ -4,7 +4,10 @@
 #include <utility>
 
 #include "base/trim.hpp"
+#include "notes/reading/annotations/tokens.hpp"
+#include "notes/reading/option_help.hpp"
 #include "notes/reading/patient_id.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -35,6 +38,10 @@ std::size_t known_columns(const std::vector<std::string>& row, const FieldFinder
 /// the name of a column, but not two in cells of their own.
 bool is_better_header(const TableHeader& row, const TableHeader& above) {
   if (above.columns.empty()) return true;
+  // Below a header of words and tags, "patient" and "note" are words.
+  const auto is_token = [](const std::string& name) { return has_word(token_fields, lower(name)); };
+  if (row.known < 2 && above.columns.size() > 1 && std::ranges::any_of(above.columns, is_token))
+    return false;
   const bool is_wider = row.columns.size() > above.columns.size();
   if (row.known > above.known) return is_wider || row.known > 1;
   return above.known == 0 && above.columns.size() == 1 && is_wider;  // which was a title
@@ -44,9 +51,9 @@ bool is_better_header(const TableHeader& row, const TableHeader& above) {
 
 bool TableHeader::has_plain_names() const {
   const auto is_plain = [](const std::string& name) {
-    // JSON Lines below a comment would be listed with their values.
-    return may_be_column_name(name) && std::ranges::count(name, ' ') < 2 &&
-           name.find_first_of("{\"") == std::string::npos;
+    // JSON Lines below a comment would be listed with their values, and tagged words as well.
+    return !is_token_tag(name) && name != "_" && may_be_column_name(name) &&
+           std::ranges::count(name, ' ') < 2 && name.find_first_of("{\"") == std::string::npos;
   };
   return columns.size() > 1 && std::ranges::all_of(columns, is_plain);
 }
@@ -65,9 +72,34 @@ bool HeaderSearch::has_enough() const {
   return rows_ >= rows_above_notes;
 }
 
-Status take_table_row(std::vector<std::string>& cells, std::size_t line, const FieldChoice& choice,
-                      NoteSource& source) {
-  const std::vector<std::string>& names = source.catalogue.last_names();
+Result<FieldChoice> TableRecords::choose() {
+  const ReadOptions& options = source_->options();
+  FieldCatalogue& catalogue = source_->catalogue;
+  if (options.has_first_rules() || source_->label_rows != nullptr)
+    return catalogue.choose(columns_);
+  const auto has = [this](const char* name) { return std::ranges::count(columns_, name) > 0; };
+  const bool is_result = has("in_note") || (has("label") && columns_.back().starts_with("p_"));
+  if (is_result && has("patient") && has("note") && options.text.empty()) {
+    return Error{Errc::malformed,
+                 "this is a table of results, whose column 'note' holds IDs; give the notes that "
+                 "it was made of, or name a column of texts with " +
+                     how_to_set("text", "NAME")};
+  }
+  if (options.label_names.empty() && std::ranges::none_of(columns_, is_annotation_field))
+    return catalogue.choose(columns_);
+  annotated_.emplace(*source_);
+  std::vector<std::string> names = columns_;
+  const auto tokens = std::ranges::find_if(
+      names, [](const std::string& name) { return has_word(token_fields, simplified(name)); });
+  if (tokens != names.end() && !catalogue.finder().choose(names)) *tokens = "text";
+  const auto choice = catalogue.finder().choose(names);
+  return choice ? choice : catalogue.choose(columns_);
+}
+
+Status TableRecords::add(std::vector<std::string>& cells, std::size_t line,
+                         const FieldChoice& choice) {
+  NoteSource& source = *source_;
+  const std::vector<std::string>& names = columns_;
   if (source.label_rows != nullptr) return source.label_rows->add(names, cells, source.report);
   Record record;
   record.side = source.side_fields.read(names, cells, source.file().path);
@@ -81,6 +113,12 @@ Status take_table_row(std::vector<std::string>& cells, std::size_t line, const F
   if (const auto patient = choice[FieldRole::patient]) {
     if (is_rounded_id(cells[*patient])) ++source.report.rounded_ids;
     cells[*patient] = plain_id(cells[*patient]);
+  }
+  if (annotated_) {
+    std::vector<JsonField> fields(names.size());
+    for (std::size_t i = 0; i < names.size(); ++i)
+      fields[i] = {names[i], JsonType::string, cells[i]};
+    return annotated_->add(std::move(fields), line);
   }
   record.values.swap(cells);
   Status status = source.take(choice, record, line);

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "notes/reading/json_record.hpp"
 #include "notes/reading/sources.hpp"
 
 namespace hippocrypt::notes {
@@ -37,8 +38,22 @@ class HeaderSearch {
   std::size_t rows_ = 0;
 };
 
-/// Hands a row with one cell for each column to `source`. Errors: those of NoteSource::take.
-Status take_table_row(std::vector<std::string>& cells, std::size_t line, const FieldChoice& choice,
-                      NoteSource& source);
+/// Hands the rows of one table to a source. Errors: those of FieldRecords.
+class TableRecords {
+ public:
+  TableRecords(std::vector<std::string> columns, NoteSource& source)
+      : columns_{std::move(columns)}, source_{&source} {}
+
+  /// Finds the columns; the first call. Errors: those of FieldCatalogue::choose.
+  Result<FieldChoice> choose();
+  /// Takes a row with one cell for each column.
+  Status add(std::vector<std::string>& cells, std::size_t line, const FieldChoice& choice);
+  Status flush() { return annotated_ ? annotated_->flush() : Status{}; }
+
+ private:
+  std::vector<std::string> columns_;
+  NoteSource* source_;
+  std::optional<FieldRecords> annotated_;  // if columns have the names of annotations
+};
 
 }  // namespace hippocrypt::notes

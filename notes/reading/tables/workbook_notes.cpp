@@ -160,7 +160,7 @@ void count_sheet_flaws(const SheetRow& row, const FieldChoice& choice, NoteFileR
 }
 
 Status take_sheet_rows(const Workbook& book, const SheetTable& table, const FieldChoice& choice,
-                       NoteSource& source) {
+                       TableRecords& records, NoteSource& source) {
   const Sheet& sheet = book.sheets[table.index];
   MergedCellFiller filler{book, sheet, choice};
   Status filled;  // Its error names the file already.
@@ -175,11 +175,11 @@ Status take_sheet_rows(const Workbook& book, const SheetTable& table, const Fiel
     filled = filler.fill(row);
     if (!filled) return false;
     if (lacks_patient && !row.cells[*patient].empty()) source.report.count(sheet_merged_rows);
-    HIPPOCRYPT_TRY_VOID(take_table_row(row.cells, row.number, choice, source));
+    HIPPOCRYPT_TRY_VOID(records.add(row.cells, row.number, choice));
     return true;
   };
   HIPPOCRYPT_TRY_VOID(read_sheet_rows(book, sheet, take));
-  return filled;
+  return filled ? source.at(0, records.flush()) : filled;
 }
 
 void remark_on_sheet(const Workbook& book, std::size_t index, NoteFileReport& report) {
@@ -209,10 +209,11 @@ Status read_workbook_parts(OpenWorkbookPart open_part, NoteSource& source) {
     }
     return source.at(0, {Errc::malformed, detail});
   }
-  const auto choice = source.catalogue.choose(table.header.columns);
+  TableRecords records{table.header.columns, source};
+  const auto choice = records.choose();
   if (!choice) return source.at(table.header.line, choice.error());
   remark_on_sheet(book, table.index, source.report);
-  return take_sheet_rows(book, table, *choice, source);
+  return take_sheet_rows(book, table, *choice, records, source);
 }
 
 Status read_workbook_notes(const InputFile& file, NoteSource& source) {

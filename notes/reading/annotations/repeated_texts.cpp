@@ -1,0 +1,153 @@
+// Only notes with one patient, text and split meet here, so no patient changes another's notes.
+
+#include <algorithm>
+#include <tuple>
+
+#include "notes/facts.hpp"
+#include "notes/note_spans.hpp"
+#include "notes/reading/annotations/converter.hpp"
+
+namespace hippocrypt::notes {
+namespace {
+
+constexpr Finding merged_rows{"merged_rows", "rows merged into a note with the same text", false,
+                              true};
+constexpr Finding joined_rows{
+    "joined_annotations",
+    "texts whose rows have different annotations, which were joined (--repeats join confirms that; "
+    "if annotators disagree, use --repeats first)",
+    true, true};
+constexpr Finding differing_copies{
+    "differing_copies",
+    "texts annotated differently under several note IDs (--note none merges them)"};
+
+/// Returns the text to which annotations may belong, or nothing.
+std::string_view annotated_text(const Note& note) {
+  if (note.prompt.empty()) return note.text;
+  const bool is_marked =
+      note.text == "{}" || (note.annotations && !note.annotations->spans.empty());
+  if (!is_marked || !note.prompt.ends_with(facts_question)) return {};
+  return std::string_view{note.prompt}.substr(0, note.prompt.size() - facts_question.size());
+}
+
+/// Holds what one annotator has said about a text, in any number of rows.
+struct AnnotatorAnswer {
+  std::map<std::pair<std::size_t, std::size_t>, std::vector<Span>> spans;  // by their place
+  std::set<std::string> labels;
+
+  bool operator==(const AnnotatorAnswer&) const = default;
+
+  explicit AnnotatorAnswer(const Note& note) {
+    if (!note.annotations) return;
+    for (const Span& span : note.annotations->spans) spans[{span.begin, span.end}].push_back(span);
+    labels.insert(note.annotations->labels.begin(), note.annotations->labels.end());
+  }
+
+  /// Returns false if the row gives a place other kinds, which are not added.
+  bool join(AnnotatorAnswer row) {
+    labels.merge(row.labels);
+    spans.merge(row.spans);
+    return std::ranges::all_of(row.spans,
+                               [this](const auto& e) { return spans[e.first] == e.second; });
+  }
+
+  void write_to(Note& note) const {
+    Annotations all{.labels = {labels.begin(), labels.end()}};
+    all.labels.resize(std::min(labels.size(), max_mention_parts));
+    for (const auto& place : spans) std::ranges::copy(place.second, std::back_inserter(all.spans));
+    if (!spans.empty() && note.prompt.empty()) note.prompt = note.text.append(facts_question);
+    std::vector<Fact> facts;
+    facts.reserve(all.spans.size());
+    for (const Span& s : all.spans)
+      facts.push_back({s.kind, std::string{value_of_span(s, note.prompt)}});
+    if (!facts.empty()) note.text = print_facts(facts);
+    note.annotations = std::make_shared<const Annotations>(std::move(all));
+  }
+};
+
+/// Returns the one of `rows` that stays, or nothing if they are plain notes, which all stay.
+std::optional<std::uint32_t> merge_rows(std::vector<std::uint32_t> rows, GatheredNotes& gathered,
+                                        const std::string& repeats, bool has_spans,
+                                        NoteFileReport& report) {
+  const std::uint32_t earliest = rows.front();
+  std::erase_if(rows, [&](std::uint32_t i) {
+    const Note& note = gathered.notes[i];
+    return note.prompt.empty() &&
+           (!note.annotations || (has_spans && gathered.origins[i].has_side_labels));
+  });
+  if (rows.empty()) return has_spans ? std::optional{earliest} : std::nullopt;
+  Note& kept = gathered.notes[rows.front()];
+  const NoteOrigin& origin = gathered.origins[rows.front()];
+  // Equal texts without any ID may be different people's, so their labels do not add up.
+  const bool are_parts = repeats.empty() && (has_spans || origin.annotator != 0 ||
+                                             !kept.patient_id.empty() || !kept.note_id.empty());
+  const auto author = [&](std::uint32_t i) {
+    if (are_parts) return std::pair{gathered.origins[i].file, gathered.origins[i].annotator};
+    return std::pair{repeats == "join" ? 0 : i, 0U};
+  };
+  std::map<std::pair<std::uint32_t, std::uint32_t>, AnnotatorAnswer> answers;
+  bool agrees = true, is_joined = false;
+  for (const std::uint32_t i : rows) {
+    const AnnotatorAnswer row{gathered.notes[i]};
+    AnnotatorAnswer& answer = answers.try_emplace(author(i), row).first->second;
+    is_joined |= author(i) == author(rows.front()) && answer != row;
+    agrees &= answer.join(row);
+  }
+  const AnnotatorAnswer& used = answers.at(author(rows.front()));
+  for (const auto& other : answers) agrees &= other.second == used;
+  if (agrees && !is_joined && origin.has_side_labels) return {};
+  if (is_joined) used.write_to(kept);
+  if (is_joined && repeats.empty()) report.count(joined_rows);
+  if (!agrees) report.count(disagreements);
+  if (are_parts) report.count(further_annotators, answers.size() - 1);
+  return rows.front();
+}
+
+}  // namespace
+
+void merge_repeated_texts(GatheredNotes& gathered, const ReadOptions& options, bool has_spans,
+                          NoteFileReport& report) {
+  const std::vector<Note>& notes = gathered.notes;
+  if (std::ranges::all_of(notes, [](const Note& n) { return !n.annotations && n.text != "{}"; }) &&
+      !has_spans)
+    return;
+  const auto key = [&](std::size_t i) {
+    return std::tuple{std::string_view{notes[i].patient_id}, annotated_text(notes[i]),
+                      gathered.origins[i].split};
+  };
+  const std::hash<std::string_view> hash;
+  const std::vector<std::uint32_t> firsts = first_equals(
+      notes.size(),
+      [&](std::size_t i) {
+        return hash(notes[i].patient_id) * 31 + hash(annotated_text(notes[i]));
+      },
+      [&](std::size_t a, std::size_t b) { return key(a) == key(b); });
+  std::map<std::uint32_t, std::map<std::string_view, std::vector<std::uint32_t>>> texts;
+  for (std::uint32_t i = 0; i < notes.size(); ++i) {
+    if (firsts[i] == i || annotated_text(notes[i]).empty()) continue;
+    auto& by_id = texts[firsts[i]];
+    // Beside an annotator, an ID may be that of the answer.
+    const auto add = [&](std::uint32_t row) {
+      by_id[gathered.origins[row].annotator != 0 ? std::string_view{} : notes[row].note_id]
+          .push_back(row);
+    };
+    if (by_id.empty()) add(firsts[i]);
+    add(i);
+  }
+  std::vector<bool> is_merged(notes.size());
+  for (const auto& [first, by_id] : texts) {
+    std::optional<AnnotatorAnswer> before;
+    bool differs = false;
+    for (const auto& [id, rows] : by_id) {
+      const auto kept = merge_rows(rows, gathered, options.repeats, has_spans, report);
+      if (!kept) continue;
+      for (const std::uint32_t row : rows) is_merged[row] = row != *kept;
+      differs |= before && before != AnnotatorAnswer{notes[*kept]};
+      before.emplace(notes[*kept]);
+    }
+    if (differs) report.count(differing_copies);
+  }
+  report.count(merged_rows, gathered.filter([&](std::size_t i) { return !is_merged[i]; }));
+}
+
+}  // namespace hippocrypt::notes

@@ -1,0 +1,160 @@
+// Reads spans, and the fields beside them, from JSON.
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+
+#include "base/parse.hpp"
+#include "base/utf8.hpp"
+#include "notes/note_line.hpp"
+#include "notes/reading/annotations/label_fields.hpp"
+#include "notes/reading/field_names.hpp"
+#include "notes/reading/option_help.hpp"
+#include "notes/reading/patient_id.hpp"
+#include "notes/words.hpp"
+
+namespace hippocrypt::notes {
+namespace {
+
+constexpr std::string_view span_starts =
+    "start startoffset startchar begin beginoffset charstart startidx startindex startpos "
+    "tokenstart";
+constexpr std::string_view span_ends =
+    "end endoffset endchar charend endidx endindex endpos tokenend";
+constexpr std::string_view span_kinds =
+    "kind label labels entitygroup entity type tag entitytype nerlabel category class cui";
+constexpr std::string_view span_quotes =
+    "text chunk quote mention surface span spantext entitytext coveredtext sourcevalue";
+
+/// Returns whether a field identifies, places, scores, normalises or dates its span.
+bool is_bookkeeping(const std::string& name) {
+  static const RE2 known{
+      "(.*[_. -])?(?i:(id|uuid|idx|index|hash|start|begin|end|offset|length|token|word|text|score|"
+      "confidence|prob|probability|acc|similarity|rank|name|term|lemma|norm|normali[sz]ed|"
+      "canonical|"
+      "concept|identifier|code|cui|tui|umls|mesh|snomed|icd[0-9]*|rxnorm|ontologie|url|description|"
+      "source|origin|model|pattern|version|colou?r|user|annotator|author|by|at|date|timestamp|"
+      "created|"
+      "modified|sentence|sent|line|page|example|document|pos|shape|database|accession|biotype|"
+      "compositerole|value|entity|tag|types)s?)_?|"
+      ".*[a-z](Id|ID|Offsets?|Name|At)"};
+  return RE2::FullMatch(name, known);
+}
+
+std::optional<std::size_t> offset_of(const JsonField* field) {
+  if (field == nullptr || field->is_nested()) return {};
+  return parse_number<std::size_t>(plain_id(field->value));
+}
+
+/// Returns the fields of each span: a list has an entry for each, and `datasets` a column for each
+/// field. spaCy and MedCAT key their spans or groups of them.
+std::vector<std::vector<JsonField>> span_rows(const JsonField& field) {
+  std::vector<JsonField> entries = entries_of(field);
+  std::vector<std::vector<JsonField>> rows;
+  const JsonField* start = first_field(entries, span_starts);
+  if (start != nullptr && !start->is_nested()) return {entries};
+  for (const JsonField& entry : entries) {
+    if (field.type == JsonType::object && start == nullptr) {
+      if (entry.name != "relations" && entry.name != "cats")
+        std::ranges::move(span_rows(entry), std::back_inserter(rows));
+      continue;
+    }
+    std::vector<JsonField> cells = entries_of(entry);
+    for (std::size_t i = 0; i < cells.size() && entry.type == JsonType::array; ++i) {
+      constexpr const char* triple[] = {"start", "end", "label", "extra"};
+      cells[i].name = start != nullptr ? shown(entry.name, max_name_bytes)
+                                       : triple[std::min<std::size_t>(i, 3)];
+      if (start != nullptr) (i < rows.size() ? rows[i] : rows.emplace_back()).push_back(cells[i]);
+    }
+    const bool are_numbers =
+        entry.type == JsonType::array && (cells.size() < 3 || cells[2].type != JsonType::string);
+    if (start == nullptr) rows.push_back(are_numbers ? std::vector<JsonField>{} : std::move(cells));
+  }
+  return rows;
+}
+
+}  // namespace
+
+void add_span_field(Mention& mention, const JsonField& field, const AttributeMeanings& meanings,
+                    bool is_foreign) {
+  const std::string name = shown(field.name, max_name_bytes);
+  const bool is_list = name == "attributes" || name == "attrs";
+  const bool is_known = is_list || meanings.is_attribute(name),
+             is_first = meanings.has_first_rules();
+  is_foreign = !is_known && (is_foreign || (!is_first && is_bookkeeping(name)));
+  if (field.type == JsonType::null || field.value.empty() || (is_first && is_foreign)) return;
+  if (!field.is_nested()) {
+    const std::string value = plain_id(field.value);
+    const bool is_code = !has_word("0 1 -1", field.value) && value.find(' ') == value.npos &&
+                         std::ranges::any_of(value, is_digit);
+    if (!is_known && (is_foreign || is_code)) return;
+    mention.attributes.push_back(is_list ? MentionAttribute{value} : MentionAttribute{name, value});
+    return;
+  }
+  if (is_first && !is_list && field.type == JsonType::object) return;
+  // In {"name": "Status", "value": "Negated"} the value has a name, and else that of its field.
+  const std::vector<JsonField> entries = entries_of(field);
+  const JsonField* value = is_first ? nullptr : first_field(entries, "value label");
+  const JsonField* key = is_first ? nullptr : first_field(entries, "name key");
+  if (value == nullptr && !is_list) std::swap(key, value);
+  for (const JsonField& entry : entries) {
+    const std::string& own = &entry == value && key != nullptr ? key->value : name;
+    const bool is_flag = &entry == key && value == nullptr && meanings.is_attribute(key->value);
+    const bool inherits = &entry == value || entry.name.empty() || is_flag;
+    add_span_field(mention, {inherits ? own : entry.name, entry.type, entry.value}, meanings,
+                   is_foreign);
+  }
+}
+
+Result<bool> read_span(std::span<const JsonField> fields, const AttributeMeanings& meanings,
+                       Marks& marks, bool is_row) {
+  const JsonField *start = first_field(fields, span_starts), *stop = first_field(fields, span_ends);
+  const JsonField* kinds = first_field(fields, span_kinds);
+  const auto begin = offset_of(start), end = offset_of(stop);
+  if (!begin || !end || kinds == nullptr || kinds->type == JsonType::object) return false;
+  if (start->name == "token_start") marks.offsets = "tokens-inclusive";
+  const bool is_first = meanings.has_first_rules();
+  Mention mention{.pieces = {{*begin, *end}}};
+  const JsonField* quote = first_field(fields, is_first ? "text" : span_quotes);
+  const auto is_text = [](const JsonField* f) {
+    return f != nullptr && f->type == JsonType::string;
+  };
+  if (is_text(quote) || (quote != nullptr && quote->name == "text")) mention.quote = quote->value;
+  const JsonField* value = first_field(fields, "value");
+  if (value != nullptr && kinds->name == "kind") mention.value = value->value;
+  const JsonField* other = first_field(fields, "type tag entitytype nerlabel category class");
+  if (is_first || simplified(kinds->name) != "entity") other = nullptr;
+  if (is_text(other)) mention.other_kind = other->value;
+  for (const JsonField& field : fields) {
+    const bool is_used =
+        &field == start || &field == stop || &field == kinds || &field == quote || &field == other;
+    if (!is_used) add_span_field(mention, field, meanings, is_row || is_first);
+  }
+  std::vector<JsonField> names = entries_of(*kinds);
+  if (names.empty() && !is_first) HIPPOCRYPT_TRY_VOID(marks.add(mention));
+  for (JsonField& name : names) {
+    if (name.is_nested() || name.value.empty()) return false;
+    mention.kind = std::move(name.value);
+    HIPPOCRYPT_TRY_VOID(marks.add(mention));
+  }
+  return true;
+}
+
+Result<bool> read_spans(const JsonField& field, const AttributeMeanings& meanings, Marks& marks) {
+  const bool is_first = meanings.has_first_rules();
+  if (is_first ? field.type != JsonType::array : !field.is_nested()) return false;
+  const auto rows = span_rows(field);
+  const auto has_offset = [](const std::vector<JsonField>& row) {
+    return offset_of(first_field(row, span_starts)) || offset_of(first_field(row, span_ends));
+  };
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    HIPPOCRYPT_TRY(const bool is_span, read_span(rows[i], meanings, marks));
+    if (is_span) continue;
+    if (i == 0 && (is_first || std::ranges::none_of(rows, has_offset))) return false;
+    return Error{Errc::malformed, fmt::format("span {} lacks a start, an end or a kind; correct "
+                                              "it, or read the texts without annotations with {}",
+                                              i + 1, how_to_set("label", "none"))};
+  }
+  return true;
+}
+
+}  // namespace hippocrypt::notes
