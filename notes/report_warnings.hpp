@@ -36,12 +36,14 @@ inline std::string changes_of_reading(const NoteFileReport& report) {
 
 /// Returns the options with other markup and other rules, where those may give other notes. An
 /// account may have been charged for the same notes in such a form.
-inline std::vector<ReadOptions> other_ways_to_read(ReadOptions options, const NoteFileReport& report) {
+inline std::vector<ReadOptions> other_ways_to_read(ReadOptions options,
+                                                   const NoteFileReport& report) {
   const bool keeps = options.markup == "keep", may_differ = !changes_of_reading(report).empty();
   options.needs_patients = false;
   std::vector<ReadOptions> ways{options};
   if (keeps || may_differ) ways.emplace_back(options).markup = keeps ? "convert" : "keep";
-  if (may_differ || options.has_first_rules() || !report.fields.label.empty()) {
+  const bool is_annotated = !report.fields.label.empty() || report.format == NoteFormat::pubtator;
+  if (may_differ || is_annotated || options.has_first_rules()) {
     for (ReadOptions way : std::vector{ways}) {
       way.rules = options.has_first_rules() ? "2" : "1";
       ways.push_back(std::move(way));

@@ -41,7 +41,7 @@ class OptionsTest(ReadingTest):
                         "attack token-cipher", "deidentify"):
             flags = self.succeed(*command.split(), "--help-all").partition("Reading notes:")[2]
             for key in keys:
-                flag = {"kinds": "kind", "attributes": "attribute"}.get(key, key).replace("_", "-")
+                flag = (key[:-1] if key in ("kinds", "attributes", "label_names") else key).replace("_", "-")
                 self.assertRegex(flags, f"--(notes-)?{flag} ", command)
 
     def test_init_writes_the_options_and_training_reads_with_them(self) -> None:
