@@ -95,12 +95,15 @@ std::string likely_cause(const federation::FederationConfig& config, const actor
         "held-out notes are of another kind; {}",
         course, overfitting_remedy(curves, run, loss_before));
   }
-  const double rate = config.training.learning_rate, noise = run.record.noise_multiplier;
+  const char* rate_key = config.trains_lora() ? "training.learning_rate" : "head.learning_rate";
+  const double rate =
+      config.trains_lora() ? config.training.learning_rate : config.head.learning_rate;
+  const double noise = run.record.noise_multiplier;
   const bool has_risen = curves.last > (1 + clear_loss_change) * curves.first;
   const bool is_finite = std::isfinite(loss_after) && !curves.has_rejected;
   const bool is_derived = std::ranges::count(config.derived, "training.learning_rate",
                                              &federation::DerivedSetting::key) > 0;
-  const bool is_high = !is_derived && rate > high_learning_rate &&
+  const bool is_high = config.trains_lora() && !is_derived && rate > high_learning_rate &&
                        config.training.optimizer == federation::OptimizerKind::adamw;
   const bool is_noisy = config.privacy.expected_lot < least_batch_per_noise * noise;
   const std::uint64_t steps = std::uint64_t{run.record.rounds} * run.record.steps_per_round;
@@ -108,9 +111,8 @@ std::string likely_cause(const federation::FederationConfig& config, const actor
     std::string evidence = is_finite ? "" : "some values were NaN or infinite, so ";
     if (has_risen) evidence = "the training loss rose " + course + ", so ";
     return fmt::format(
-        "{}the likely cause is too high a learning rate; try training.learning_rate "
-        "= {:.2g} instead of {:g}",
-        evidence, rate / 10, rate);
+        "{}the likely cause is too high a learning rate; try {} = {:.2g} instead of {:g}", evidence,
+        rate_key, rate / 10, rate);
   }
   if (is_noisy) {
     return fmt::format(
@@ -122,8 +124,10 @@ std::string likely_cause(const federation::FederationConfig& config, const actor
   if (steps < least_useful_steps || loss_after <= loss_before) {
     return fmt::format("the likely cause is too few steps ({}); raise run.rounds", steps);
   }
-  return "the training loss shows no cause; try a lower training.learning_rate, and set "
-         "simulation.evaluate_every = 1 to see when the held-out loss rises";
+  return fmt::format(
+      "the training loss shows no cause; try a lower {}, and set "
+      "simulation.evaluate_every = 1 to see when the held-out loss rises",
+      rate_key);
 }
 
 }  // namespace hippocrypt::app

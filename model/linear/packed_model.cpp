@@ -8,6 +8,8 @@ namespace hippocrypt::model {
 namespace {
 
 constexpr std::uint64_t least_packed_weights = std::uint64_t{1} << 24;
+/// An encoder has no output head, which takes most of a small decoder's time.
+constexpr std::uint64_t least_packed_encoder_weights = std::uint64_t{1} << 22;
 /// Up to this PackedWeights::coarse_error, single bytes give LoRA gradients a cosine of 0.996 with
 /// those of float32 (docs/decisions/028-packed-weights.md).
 constexpr float most_coarse_error = 0.055F;
@@ -58,7 +60,8 @@ Status read_client(ByteReader& reader, const ModelConfig& config, const SharedBy
 }  // namespace
 
 bool gains_by_packing(const ModelConfig& config) {
-  return parameter_counts(config).frozen >= least_packed_weights;
+  return parameter_counts(config).frozen >=
+         (config->is_encoder() ? least_packed_encoder_weights : least_packed_weights);
 }
 
 std::vector<PackedLayout> packed_layouts(const ModelConfig& config) {

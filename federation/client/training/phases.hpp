@@ -12,7 +12,7 @@ namespace hippocrypt::federation {
 
 /// While the head trains alone, its loss is scaled so that a gradient of this length has the length
 /// privacy.clip. That setting can thus be chosen for LoRA.
-inline constexpr double head_clip = 0.5;
+inline constexpr double head_clip = 1;
 
 /// Names the values that a step trains. The optimizer starts anew whenever they change.
 struct Phase {
