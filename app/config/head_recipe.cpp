@@ -5,27 +5,37 @@
 #include <cmath>
 
 #include "app/config/open_settings.hpp"
+#include "app/config/recipe.hpp"
 #include "model/lora/lora_config.hpp"
 #include "task/config/head_outputs.hpp"
 
 namespace hippocrypt::app {
 namespace {
 
-struct HeadEffort {
-  std::uint32_t head_steps, lora_steps;  ///< with noise
-  double noiseless_epochs;
-};
-constexpr std::array head_efforts{HeadEffort{30, 0, 1}, HeadEffort{30, 0, 3},
-                                  HeadEffort{24, 24, 6}};
+using federation::Effort;
 
+struct HeadEffort {
+  double head_steps;        ///< with noise, where no LoRA follows
+  double noiseless_epochs;  ///< of LoRA
+};
+constexpr std::array head_efforts{HeadEffort{30, 1}, HeadEffort{60, 3}, HeadEffort{100, 6}};
+
+/// With noise, LoRA follows the head from these values of patients times epsilon.
+constexpr double thorough_lora_from = 4000;
+constexpr double standard_tag_lora_from = 40'000, standard_label_lora_from = 160'000;
+constexpr double steps_before_lora = 40, noisy_lora_steps = 40;
 /// These bound the patients in a step, without and with a LoRA phase.
 constexpr double largest_head_batch = 4000, largest_lora_batch = 250;
-constexpr double noiseless_head_batch = 16, most_noiseless_patients = 10'000;
-constexpr std::uint32_t noiseless_rounds = 20;
-/// The head's step size where noise is negligible, and the step noise at which the best one is
-/// smaller by the root of 2.
-constexpr double largest_head_step = 600, limiting_head_noise = 0.0006;
-constexpr std::size_t tag_window = 126, label_window = 254;
+
+constexpr std::uint32_t noiseless_rounds = 20, noiseless_head_steps = 200;
+constexpr double noiseless_lora_batch = 16, most_noiseless_patients = 10'000;
+constexpr double noiseless_label_lora_from = 5000;  ///< patients
+
+/// A path is the head's step size times its steps. Few labels overfit early, so theirs is shorter.
+constexpr double longest_path = 24'000, shortest_label_path = 1000, label_path_factor = 0.015;
+constexpr double path_times_remaining_noise = 1.9;
+constexpr double largest_head_step = 400, largest_step_per_patient = 2;
+
 /// A head's biases make up for the mean of the hidden states, so they far exceed LoRA's values.
 constexpr double head_value_range = 1024;
 
@@ -36,10 +46,7 @@ class HeadRecipe : OpenSettings {
   using OpenSettings::OpenSettings;
 
   void apply(const model::ModelConfig& encoder) {
-    const auto layers = static_cast<std::uint32_t>(encoder->blocks);
-    set("head.layer", config_.head.layer,
-        std::max(1U, std::min((2 * layers + 2) / 3, deepest_layer_for(config_.task, encoder))),
-        fmt::format("two thirds of {} layers; the last ones are fitted to pretraining", layers));
+    choose_layer(encoder);
     if (config_.training.recipe == 0) {
       set("head.rounds", config_.head.rounds, config_.run.rounds, "all, without a recipe");
     } else {
@@ -57,23 +64,48 @@ class HeadRecipe : OpenSettings {
   }
   double patients() const { return static_cast<double>(config_.privacy.patients); }
 
+  bool has_tags() const { return task::head_layout(config_.task).has_tags(); }
+
+  void choose_layer(const model::ModelConfig& encoder) {
+    const auto layer = has_tags() ? static_cast<std::uint32_t>(3 * encoder->blocks / 4)
+                                  : deepest_layer_for(config_.task, encoder);
+    set("head.layer", config_.head.layer, std::max(1U, layer),
+        has_tags() ? fmt::format("three quarters of {} layers, where words are tagged best",
+                                 encoder->blocks)
+                   : "the last that a head can read, where documents are labelled best");
+  }
+
+  bool lora_pays() const {
+    const Effort chosen = config_.training.effort;
+    if (!federation::is_private(config_.privacy))
+      return has_tags() || chosen == Effort::thorough || patients() >= noiseless_label_lora_from;
+    const double signal = patients() * config_.privacy.epsilon;  // 0: the file gives the noise
+    if (chosen == Effort::thorough) return signal == 0 || signal >= thorough_lora_from;
+    return chosen == Effort::standard &&
+           signal >= (has_tags() ? standard_tag_lora_from : standard_label_lora_from);
+  }
+
   void with_noise() {
     set("run.steps_per_round", config_.run.steps_per_round, 1U,
         "the hospitals' noise is averaged after every step");
-    divide_rounds(effort().head_steps, effort().lora_steps);
+    lora_pays() ? divide_rounds(steps_before_lora, noisy_lora_steps)
+                : divide_rounds(effort().head_steps, 0);
     sample(std::min(patients(), config_.trains_lora() ? largest_lora_batch : largest_head_batch),
            "few large batches need the least noise");
   }
 
   void without_noise() {
-    const double batch = std::min(noiseless_head_batch, patients());
+    const double batch = std::min(noiseless_lora_batch, patients());
     const double steps =
         effort().noiseless_epochs * std::min(patients(), most_noiseless_patients) / batch;
-    const std::uint32_t per_round = whole_above(steps / noiseless_rounds);
+    const std::uint32_t per_round =
+        whole_above((lora_pays() ? steps : noiseless_head_steps) / noiseless_rounds);
     set("run.steps_per_round", config_.run.steps_per_round, per_round,
-        fmt::format("LoRA gets {} rounds", noiseless_rounds));
-    divide_rounds(per_round * noiseless_rounds / 4, per_round * noiseless_rounds);
-    sample(batch, "without noise, small batches learn faster");
+        fmt::format("the last phase gets {} rounds", noiseless_rounds));
+    const double last_steps = per_round * noiseless_rounds;
+    lora_pays() ? divide_rounds(last_steps / 4, last_steps) : divide_rounds(last_steps, 0);
+    if (config_.trains_lora()) return sample(batch, "without noise, small batches learn faster");
+    sample(std::min(patients(), largest_head_batch), "steps on stored features cost little");
   }
 
   /// If the file gives run.rounds, the phases keep their shares of them.
@@ -101,22 +133,31 @@ std::uint32_t deepest_layer_for(const task::TaskConfig& task, const model::Model
   return static_cast<std::uint32_t>(model::deepest_head_layer(encoder, kind));
 }
 
-std::size_t head_window(const task::TaskConfig& task) {
-  return task::head_layout(task).has_tags() ? tag_window : label_window;
-}
-
 void apply_head_recipe(const Document& document, const model::ModelConfig& encoder,
                        federation::FederationConfig& config) {
   HeadRecipe{document, config}.apply(encoder);
 }
 
-double head_step_size(const federation::FederationConfig& config, double noise) {
-  const double batch_share = std::min(1.0, config.privacy.expected_lot / 250);
-  return largest_head_step * std::min(batch_share, 1 / std::hypot(1, noise / limiting_head_noise));
+double head_step_size(const federation::FederationConfig& config, std::size_t hospitals) {
+  const federation::PrivacyConfig& privacy = config.privacy;
+  const task::HeadLayout layout = task::head_layout(config.task);
+  const double patients = privacy.expected_lot / privacy.sampling_rate;
+  const double label_path =
+      label_path_factor * patients * static_cast<double>(hospitals * layout.values * layout.values);
+  const double longest =
+      layout.has_tags() ? longest_path : std::clamp(label_path, shortest_label_path, longest_path);
+  const double steps = std::max(1.0, static_cast<double>(config.head_steps()));
+  const double remaining_noise = step_noise(config, hospitals) / std::sqrt(steps);
+  const double path = 1 / std::hypot(1 / longest, remaining_noise / path_times_remaining_noise);
+  return std::min(
+      {largest_head_step, largest_step_per_patient * privacy.expected_lot, path / steps});
 }
 
-LoraRules encoder_lora_rules() {
-  return {0.5, "wrong answers all weigh the same, and nearly right ones less", 1};
+LoraRules encoder_lora_rules(const task::TaskConfig& task) {
+  return {.clip = task::head_layout(task).has_tags() ? 10.0 : 1.0,
+          .clip_reason = "wrong answers all weigh the same, and nearly right ones less",
+          .step_share = 0.5,
+          .rank = 32};
 }
 
 }  // namespace hippocrypt::app

@@ -41,6 +41,9 @@ Status check_head(const Document& document, const federation::FederationConfig& 
         fmt::format("only the {} layers up to head.layer are computed; lower the number",
                     config.head.layer));
   }
+  // The head's gradients are scaled to the clipping norm, and must stay within the integer grid.
+  if (config.head.rounds > 0 && config.privacy.clip > 1000)
+    return document.problem("privacy.clip", "must be at most 1000 in a run with a head");
   const federation::StrategyKind strategy = config.aggregation.strategy;
   if (strategy == federation::StrategyKind::fedprox && !config.trains_lora()) {
     return document.problem("aggregation.strategy",

@@ -88,9 +88,11 @@ std::vector<std::string> measure_matrix_scales(const std::string& model, double 
 bool has_uneven_matrices(const std::string& model) {
   const std::optional<double> scale = measure_weight_scale(model);
   if (!scale) return false;
+  // The mean squared spread is about 1.6 in the models that version 1 was tuned on.
+  constexpr double most_squared_spread = 2.5;
   double excess = 0;
   for (const model::MatrixSize& size : model::measure_matrices(model))
-    excess += std::pow(spread_of(size.rms / *scale) / usual_spread, 2) - 1;
+    excess += std::pow(spread_of(size.rms / *scale), 2) - most_squared_spread;
   return excess > 0;
 }
 

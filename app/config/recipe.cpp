@@ -43,7 +43,7 @@ constexpr double reference_factors = 8 * 7 * 30, reference_width = 576, referenc
 constexpr double mean_gradient_length = 0.3;
 
 LoraRules lora_rules(const FederationConfig& config) {
-  if (config.has_head()) return encoder_lora_rules();
+  if (config.has_head()) return encoder_lora_rules(config.task);
   const task::RecipeValues& values = type_of(config.task).recipe;
   return {values.clip, values.clip_reason, values.step_share};
 }
@@ -121,12 +121,22 @@ class LoraRecipe : OpenSettings {
            is_open(learning_rate_key);
   }
 
+  /// No matrix of an encoder takes a rank above its inputs.
+  std::uint32_t largest_rank() const {
+    const auto shape = model::open_config(config_.model.path.string());
+    if (!shape || !config_.has_head()) return federation::left_open;
+    return static_cast<std::uint32_t>(std::min((*shape)->hidden, (*shape)->ffn));
+  }
+
   void with_noise() {
     const LoraRules values = lora_rules(config_);
     set("privacy.clip", config_.privacy.clip, values.clip, values.clip_reason);
     set("adapter.mode", config_.adapter.mode, AdapterMode::ffa,
         "noise enters one factor only, and the hospitals' mean is exact");
-    set("adapter.rank", config_.adapter.rank, 8U, "on all targets; more gains nothing");
+    set("adapter.rank", config_.adapter.rank, std::min(values.rank, largest_rank()),
+        "on all targets; more gains little");
+    if (config_.has_head())
+      set("adapter.alpha", config_.adapter.alpha, 1.0 * config_.adapter.rank, "the rank");
     if (config_.training.optimizer == federation::OptimizerKind::adamw) {
       set("training.beta1", config_.training.beta1, 0.6, "a short run needs a short memory");
     }
@@ -249,8 +259,7 @@ void fit_learning_rate(FederationConfig& config, std::size_t hospitals) {
       row.reason = reason + further_reasons;
     };
     if (row.key == "head.learning_rate") {
-      fit(config.head.learning_rate, head_step_size(config, step_noise(config, hospitals)),
-          " and the batch size");
+      fit(config.head.learning_rate, head_step_size(config, hospitals), ", the steps and the task");
     }
     if (row.key != learning_rate_key) continue;
     // Whoever opens the model says what is wrong with it.

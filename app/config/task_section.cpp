@@ -109,7 +109,7 @@ void derive_window(federation::FederationConfig& config, const SequenceLimit& li
   const auto fitting = [&](std::size_t tokens) {
     return std::max(tokens / 4, (tokens - std::min(tokens, beside)) / copies);
   };
-  std::size_t window = config.has_head() ? head_window(task) : type_of(task).lengths.window;
+  std::size_t window = config.has_head() ? head_window : type_of(task).lengths.window;
   std::string reason = fmt::format("the default for {}", task.type);
   if (window == 0) {
     window = fitting(config.training.max_note_tokens);

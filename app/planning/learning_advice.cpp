@@ -13,7 +13,15 @@ namespace {
 using federation::FederationConfig;
 
 /// The most remaining noise with which each outlook was measured.
-constexpr double most_noise_for_good = 1.5, most_noise_for_partial = 9;
+struct NoiseLimits {
+  double good, partial;
+  const char* basis;
+};
+NoiseLimits noise_limits(const FederationConfig& config) {
+  if (config.has_head()) return {1, 6.5, "four English corpora"};
+  return {1.5, 9, "one extraction corpus"};
+}
+
 /// Fewer steps do not learn a task, however little noise they have.
 constexpr std::uint64_t least_steps_to_learn = 12;
 
@@ -29,13 +37,13 @@ std::string expectation(LearningOutlook outlook) {
 /// The noise falls almost in proportion to the patients at a hospital, but only with the root of
 /// the number of hospitals.
 std::string remedies(const FederationConfig& config, double noise) {
-  const double factor = noise / most_noise_for_good;
+  const double factor = noise / noise_limits(config).good;
   const auto hospitals = static_cast<double>(config.hospitals.size());
   std::string text = fmt::format(
       "\n- More patients at each hospital help most. Of this size, it takes about {:.0f} "
       "hospitals.",
       std::ceil(hospitals * factor * factor));
-  if (config.training.effort != federation::Effort::thorough) {
+  if (!config.has_head() && config.training.effort != federation::Effort::thorough) {
     text += "\n- More training.effort lowers the noise, and takes longer.";
   }
   if (config.adapter.start.empty()) {
@@ -68,14 +76,16 @@ std::optional<LearningAdvice> learning_advice(const FederationConfig& config) {
                     steps, steps == 1 ? "" : "s")};
   }
   const double noise = run_noise(config);
+  const NoiseLimits limits = noise_limits(config);
   LearningOutlook outlook = LearningOutlook::good;
-  if (noise > most_noise_for_good) outlook = LearningOutlook::partial;
-  if (noise > most_noise_for_partial) outlook = LearningOutlook::poor;
+  if (noise > limits.good) outlook = LearningOutlook::partial;
+  if (noise > limits.partial) outlook = LearningOutlook::poor;
   std::string text = expectation(outlook);
   if (outlook != LearningOutlook::poor) {
-    text +=
+    text += fmt::format(
         "\nThat assumes a pretrained model, and nearly as many patients as privacy.patients says."
-        "\nIt is based on one extraction corpus; other tasks can need more patients or effort.";
+        "\nIt is based on {}; other tasks can need more patients or effort.",
+        limits.basis);
   }
   if (outlook != LearningOutlook::good) text += remedies(config, noise);
   return LearningAdvice{outlook, std::move(text)};

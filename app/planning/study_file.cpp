@@ -15,6 +15,7 @@
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/common/settings/tables.hpp"
 #include "model/files/hub_cache.hpp"
+#include "model/files/open_weights.hpp"
 #include "notes/option_table.hpp"
 
 namespace hippocrypt::app {
@@ -112,8 +113,10 @@ std::string weight_scale_line(const StudyAnswers& answers) {
       fmt::format("weight_scale = {}  # measured; the learning rate is fitted to it\n", *scale);
   std::vector<std::string> matrices = measure_matrix_scales(answers.model, *scale);
   if (matrices.empty() || !answers.setting("model.matrix_scales").empty()) return text;
-  return text + fmt::format("matrix_scales = {}  # the matrices that are far from it\n",
-                            value_text(federation::settings::Field{federation::settings::Values{&matrices}}));
+  return text +
+         fmt::format(
+             "matrix_scales = {}  # the matrices that are far from it\n",
+             value_text(federation::settings::Field{federation::settings::Values{&matrices}}));
 }
 
 std::string recipe_section(const StudyAnswers& answers) {
@@ -214,6 +217,13 @@ std::string study_text(const StudyAnswers& answers, const std::vector<NotesSourc
         "[encryption]\n"
         "oracle = {}  # the compute backend\n",
         toml_string(answers.oracle));
+  }
+  if (model::is_encoder(answers.model) && !answers.oracle.starts_with("plain") &&
+      answers.setting("head.tokens").empty()) {
+    text +=
+        "# With a blind server, set head.tokens to a public upper bound on a hospital's tokens. "
+        "It\n"
+        "# cuts the traffic, and `hippocrypt plan` suggests a value.\n";
   }
   if (sources.size() == 2) {
     text +=

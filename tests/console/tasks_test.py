@@ -46,7 +46,7 @@ class TasksTest(unittest.TestCase):
         for key, value in settings.items():
             self.browser.find("#settings option")
             self.browser.answer("Setting", key)
-            if key == "task.answer":
+            if key == "privacy.clipping":
                 self.browser.find("details select").send_keys(value + "\t")
             else:
                 self.browser.answer(key, value)
@@ -223,18 +223,21 @@ class TasksTest(unittest.TestCase):
         browser.fill("hospital", "st-anna")
         self.screen("notes-annotated", "Kinds of fact")
         browser.click("Next")
-        browser.click("toy model for extraction")
-        # The toy model already writes JSON, and so little training leaves that as it is.
-        self.answer_privacy(1, {"task.answer": "json", "training.learning_rate": "0.00001"})
+        browser.click("toy encoder")
+        self.screen("wizard-encoder", "a head is trained on it")
+        self.answer_privacy(20, {"head.layer": "3", "privacy.clipping": "flat"})
         browser.click("Next")
         self.start("facts")
+        self.assertNotIn("GGUF", browser.see("Download PEFT"))
+        self.screen("run-head", "Held-out loss before and after")
         browser.click("Use the model")
         note = "🙂 <b>80</b> y/o F\nPMH: asthma\nDx: pneumonia\nDrugs: aspirin 75 mg once daily"
         browser.driver.execute_script("arguments[0].value = arguments[1]", browser.find("[name=note]"), note)
         browser.click("Find the facts")
-        browser.wait(lambda: browser.texts(".marked") == [note, note], "both answers")
+        browser.wait(lambda: browser.texts(".marked") == [note], "the answer")
         drugs = browser.texts(".beside > :last-child mark[data-kinds=drug]")
-        self.assertRegex(drugs[0], "^aspirin 75 mg( once| once daily)?$")
+        self.assertIn("aspirin", [drug.split(" ")[0] for drug in drugs])
+        self.assertNotIn("Text and chat", browser.text())
         check_screen(browser, "use-facts")
 
         browser.click("Evaluation")

@@ -11,12 +11,12 @@ from program import MODEL, SOURCE, ProgramTest
 
 NOTES = SOURCE / "data/hospitals/lakeview.jsonl"
 FACTORS = {"1.self_attn.v_proj": 1 / 16, "1.self_attn.o_proj": 16, "2.mlp.up_proj": 8, "2.mlp.down_proj": 1 / 8}
-STUDY = f"""
-model = {{path = "model"}}
-training = {{effort = "quick", max_note_tokens = 16, max_patient_tokens = 16}}
-privacy = {{patients = 400, epsilon = 8, ledger = "run"}}
-encryption = {{oracle = "plain-fp32"}}
-hospital = [{{name = "clinic", notes = "{NOTES}"}}]
+STUDY = """
+model = {path = "model"}
+training = {effort = "quick", max_note_tokens = 16, max_patient_tokens = 16}
+privacy = {patients = 400, epsilon = 8, ledger = "run"}
+encryption = {oracle = "plain-fp32"}
+hospital = [{name = "clinic", notes = "notes.jsonl"}]
 """
 
 
@@ -31,6 +31,7 @@ class MatrixScales(ProgramTest):
             place = slice(*(start + at for at in tensors[f"model.layers.{name}.weight"]["data_offsets"]))
             data[place] = array.array("f", (factor * value for value in array.array("f", data[place]))).tobytes()
         file.write_bytes(data)
+        (self.folder / "notes.jsonl").write_text("".join(NOTES.read_text().splitlines(keepends=True)[:500]))
         (self.folder / "study.toml").write_text(STUDY)
 
     def derived(self, file: str, *settings: str) -> set[str]:
@@ -43,8 +44,10 @@ class MatrixScales(ProgramTest):
 
     def test_version_2_trains_what_version_1_damages_and_a_run_keeps_its_version(self) -> None:
         self.assertLess(self.loss_ratio("--set=run.name=second"), 0.97)
-        self.assertGreater(self.loss_ratio("--set=training.recipe=1"), 1)
-        self.assertIn("has taken all of its 16 steps", self.refusal("train", "study.toml", "--resume", "run"))
+        first = self.loss_ratio("--set=training.recipe=1")
+        self.assertGreater(first, 1)
+        shutil.rmtree(self.folder / "runs/run/adapter")
+        self.assertEqual(self.loss_ratio("--resume=run"), first)
 
     def test_effort_alone_means_version_1_wherever_that_works_or_parties_could_disagree(self) -> None:
         self.assertIn("training.recipe", self.derived("study.toml"))
@@ -52,7 +55,8 @@ class MatrixScales(ProgramTest):
             self.assertFalse({"training.recipe", "model.matrix_scales"} & self.derived("study.toml", setting))
 
     def test_init_writes_the_scales_and_wrong_ones_are_measured_again(self) -> None:
-        self.write_study("model", output="new.toml")
+        self.succeed("init", "--model=model", "--notes=notes.jsonl", "--epsilon=8", "--patients=400", "--practice",
+                     "--backend=plain-int8", "--output=new.toml")
         scales = tomllib.loads((self.folder / "new.toml").read_text())["model"]["matrix_scales"]
         self.assertEqual(scales, ["1.o_proj=8", "1.v_proj=0.03125", "2.down_proj=0.125", "2.up_proj=8"])
         self.assertNotIn("model.matrix_scales", self.derived("new.toml"))

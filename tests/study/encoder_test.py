@@ -1,0 +1,45 @@
+"""A study trains a head and then LoRA on an encoder whose weights the aggregator lacks."""
+
+import json
+import shutil
+import sys
+import unittest
+
+from parties import HOSPITALS, INVITATION, Process, StudyTest, free_address
+from program import PROGRAM, SOURCE
+
+ENCODER = SOURCE / "data/encoder"
+SCRIPT = """
+import hippocrypt
+print(*(row["value"] for row in hippocrypt.extract("../st-anna.jsonl", adapter=hippocrypt.Run("heart"))))
+"""
+
+
+class EncoderTest(StudyTest):
+    def test_from_the_invitation_to_a_table_of_facts(self) -> None:
+        model = shutil.copytree(ENCODER, self.folder / "encoder")
+        create = ("study", "create", "heart", "--aggregator", free_address(), "--hospital", *HOSPITALS,
+                  f"--model={model}", "--epsilon=8", "--patients=200")
+        self.refuses("centre", "cannot learn to write text", *create, "--task=text")
+        said = self.at("centre", *create, "--kinds=diagnosis", "--rounds=12", "--set=head.rounds=10")
+        self.assertIn("a head on its layer 2, and then LoRA", said)
+        for name in HOSPITALS:
+            lines = (SOURCE / f"data/extraction/{name}.jsonl").read_text().splitlines(keepends=True)
+            (self.folder / f"{name}.jsonl").write_text("".join(lines[:300]))
+            self.at(name, "study", "accept", INVITATION, "--yes", "--name", name, "--model", ENCODER,
+                    "--notes", f"../{name}.jsonl")
+        self.approve(*HOSPITALS)
+        for name in ("model.safetensors", "tokenizer.json"):
+            (model / name).unlink()
+        self.train(self.aggregator())
+        adapters = [path.read_bytes() for path in self.folder.rglob("adapter/adapter_model.safetensors")]
+        self.assertEqual((len(adapters), len(set(adapters))), (4, 1))
+        self.assertEqual(len(list(self.folder.rglob("adapter/result.html"))), 4)
+        self.assertGreater(json.loads(next(self.folder.glob("st-anna/**/verdict.json")).read_text())["after"], 0.5)
+        self.at("st-anna", "report", "heart")
+        self.environment |= {"PYTHONPATH": str(SOURCE / "python"), "HIPPOCRYPT_PROGRAM": str(PROGRAM)}
+        self.assertIn("asthma", Process(self, "st-anna", sys.executable, "-c", SCRIPT).ends())
+
+
+if __name__ == "__main__":
+    unittest.main()
