@@ -285,6 +285,8 @@ TEST_F(FeatureStoreTest, NotesMustFitThePublicBounds) {
   EXPECT_TRUE(bound_feature_units(config_, units_));
   EXPECT_EQ(units_[0].token_count(), 240U);
   EXPECT_TRUE(padding_warning(config_, units_));
+  config_.head.tokens = 1'000'000'000'000;
+  EXPECT_FALSE(bound_feature_units(config_, units_));
 }
 
 }  // namespace

@@ -13,6 +13,7 @@ namespace {
 
 /// A unit's gradient is clipped, so further text would add time and little else.
 constexpr std::size_t most_feature_unit_tokens = 16'384;
+constexpr std::size_t most_feature_passes = 4'000'000;
 constexpr std::uint64_t default_feature_mib = 256;
 
 std::uint64_t sent_token_bound(const FederationConfig& config) {
@@ -55,7 +56,7 @@ std::size_t feature_passes(const FederationConfig& config) {
 }
 
 std::size_t whitening_tokens(const model::ModelConfig& shape) {
-  return std::clamp<std::size_t>(16 * shape->hidden, 512, 6144);
+  return std::clamp<std::size_t>(16 * shape->hidden, 512, 4096);
 }
 
 std::uint64_t sent_feature_tokens(const FederationConfig& config, const model::ModelConfig& shape) {
@@ -99,7 +100,15 @@ Status bound_feature_units(const FederationConfig& config, std::vector<DataUnit>
           draw_windows({std::move(unit.sequences), most}, config.run.seed, 0).sequences;
     tokens += unit.token_count();
   }
-  if (!config.encryption.uses_server() || tokens <= feature_token_bound(config)) return {};
+  if (!config.encryption.uses_server()) return {};
+  if (feature_passes(config) > most_feature_passes) {
+    return Error{
+        Errc::invalid_config,
+        fmt::format("padding to {} tokens would send the blind server more than {} micro-batches; "
+                    "set head.tokens to a smaller number, such as {}",
+                    feature_token_bound(config), most_feature_passes, round_token_bound(tokens))};
+  }
+  if (tokens <= feature_token_bound(config)) return {};
 
   return Error{
       Errc::invalid_config,

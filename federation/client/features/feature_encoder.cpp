@@ -52,9 +52,16 @@ Result<Matrix> encode_windows(const FeatureSource& source, const FeatureWindows&
   Matrix rows = Matrix::for_overwrite(first_rows.back(), states.rows());
   run_pieces(windows.size(), source.threads, [&](std::size_t w, std::size_t) {
     const ConstMatrixView own = states.view().columns(batch.sequences[w].begin, lengths[w]);
-    const Matrix pooled = task::pool_rows(layout, {windows[w], 1}, own).features;
-    HIPPOCRYPT_CHECK(pooled.rows() == windows[w]->rows.size());
-    std::ranges::copy(pooled.values(), rows.data() + first_rows[w] * rows.cols());
+    task::RowPooler pooler{layout, states.rows()};
+    TokenSequence part;
+    for (const task::TokenRange& range : windows[w]->rows) {
+      // Each range is pooled like a document of its own.
+      part.tokens.resize(range.count);
+      part.rows = {{0, range.count}};
+      ++part.document;
+      pooler.add(part, own.columns(range.begin, range.count));
+    }
+    std::ranges::copy(pooler.take().features.values(), rows.data() + first_rows[w] * rows.cols());
   });
   return rows;
 }

@@ -31,13 +31,15 @@ Result<std::vector<TokenSequence>> whitening_text(const FederationConfig& config
   for (std::size_t s = 0; s < text.size(); ++s) {
     auto& tokens = text[s].tokens = frame.prefix;
     while (tokens.size() + frame.suffix.size() < length) {
-      text[s].rows.push_back({static_cast<std::uint32_t>(tokens.size()), 1});
       tokens.push_back(s % 2 == 0 && next < notes.size()
                            ? notes[next++]
                            : static_cast<std::uint32_t>(random.below(vocabulary)));
     }
     tokens.insert(tokens.end(), frame.suffix.begin(), frame.suffix.end());
-    if (!has_tags) text[s].rows = {{0, static_cast<std::uint32_t>(tokens.size())}};
+    // Each token is a row, since means would be too few. Only labels also read special tokens.
+    const std::size_t end = tokens.size() - (has_tags ? frame.suffix.size() : 0);
+    for (std::size_t t = has_tags ? frame.prefix.size() : 0; t < end; ++t)
+      text[s].rows.push_back({static_cast<std::uint32_t>(t), 1});
   }
   return text;
 }
