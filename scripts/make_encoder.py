@@ -4,8 +4,8 @@
     scripts/setup-torch
     build/torch/bin/python scripts/make_encoder.py [PROGRAM]
 
-The model learns to fill in masked words of all specialities, and to tag facts in those that no example hospital has.
-Both output layers are then discarded. PROGRAM is hippocrypt, by default through scripts/run.
+The model learns to fill in masked words, to name the speciality, and to tag facts in the specialities that no example
+hospital has. The output layers are then discarded. PROGRAM is hippocrypt, by default through scripts/run.
 """
 
 import json
@@ -33,7 +33,7 @@ WIDTH, CONTEXT, STEPS, BATCH = 64, 128, 3000, 16
 IGNORED = -100
 
 Note = dict[str, Any]
-Example = tuple[torch.Tensor, torch.Tensor]  # tokens and their tags
+Example = tuple[torch.Tensor, torch.Tensor, int]  # tokens, their tags, and the speciality
 
 
 def synthesize(program: str, specialities: list[str], *flags: str) -> list[Note]:
@@ -42,6 +42,7 @@ def synthesize(program: str, specialities: list[str], *flags: str) -> list[Note]
         subprocess.run([program, "synth", "--speciality", *specialities, "--out", path, *flags], check=True)
         rows = [json.loads(line) for line in path.read_text().splitlines()]
     return [{"text": row.get("text") or row["prompt"].removesuffix("\nFacts:" if i % 4 else ""),
+             "speciality": (EXAMPLES + OTHERS).index(row["speciality"]),
              "facts": json.loads(row["completion"]) if "completion" in row and specialities == OTHERS else None}
             for i, row in enumerate(rows)]
 
@@ -68,7 +69,7 @@ def encode(note: Note, tokenizer: BertTokenizer, kinds: list[str]) -> Example:
             for i, (begin, end) in enumerate(encoded["offset_mapping"]):
                 if first <= begin < end <= first + len(fact):
                     tags[i] = 1 + 2 * kinds.index(kind) + (not note["text"][first:end].isalnum())
-    return torch.tensor(encoded["input_ids"]), torch.tensor(tags)
+    return torch.tensor(encoded["input_ids"]), torch.tensor(tags), note["speciality"]
 
 
 def new_model(vocabulary: int) -> BertModel:
@@ -84,7 +85,8 @@ def new_model(vocabulary: int) -> BertModel:
 
 def pretrain(model: BertModel, examples: list[Example], tag_count: int) -> None:
     tagger, filler = torch.nn.Linear(WIDTH, tag_count), torch.nn.Linear(WIDTH, model.config.vocab_size)
-    weights = [*model.parameters(), *tagger.parameters(), *filler.parameters()]
+    namer = torch.nn.Linear(WIDTH, len(EXAMPLES + OTHERS))
+    weights = [values for part in (model, tagger, filler, namer) for values in part.parameters()]
     optimizer = torch.optim.AdamW(weights, fused=True)
     schedule = torch.optim.lr_scheduler.OneCycleLR(optimizer, 4e-3, total_steps=STEPS, pct_start=0.1)
     examples.sort(key=lambda example: (len(example[0]), random.random()))  # A batch then needs little padding.
@@ -102,8 +104,10 @@ def pretrain(model: BertModel, examples: list[Example], tag_count: int) -> None:
         tagging = sum(cross_entropy(tagger(one).flatten(0, 1), tags.flatten(), reduction="sum")
                       for one in states[2:]) / tags.numel()
         filling = cross_entropy(filler(states[-1][masked]), tokens[masked])
+        specialities = torch.tensor([example[2] for example in batch])
+        naming = sum(cross_entropy(namer(one.mean(1)), specialities) for one in states[2:])
         optimizer.zero_grad()
-        (tagging + 0.2 * filling).backward()
+        (tagging + 0.2 * filling + 0.05 * naming).backward()
         torch.nn.utils.clip_grad_norm_(weights, 1.0)
         optimizer.step()
         schedule.step()
@@ -124,6 +128,7 @@ def main() -> None:
     model = new_model(len(tokenizer))
     pretrain(model, [encode(note, tokenizer, kinds) for note in notes], 1 + 2 * len(kinds))
     model.save_pretrained(ROOT / "data/encoder")
+    (ROOT / "data/encoder/model.safetensors").chmod(0o644)
     tokenizer.backend_tokenizer.no_truncation()
     tokenizer.save_pretrained(ROOT / "data/encoder")
 

@@ -19,6 +19,7 @@
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
+#include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/backend/own_check_key.hpp"
 #include "federation/common/federation_config.hpp"
@@ -128,6 +129,7 @@ Status write_part(const PartFlags& flags) {
                                                      model::frame_of(bundle.tokenizer)));
   HIPPOCRYPT_TRY(const auto texts, model::write_hospital_part(bundle, part, flags.out));
   HIPPOCRYPT_TRY_VOID(federation::copy_model_statement(flags.model, flags.out));
+  HIPPOCRYPT_TRY_VOID(federation::copy_head_record(flags.model, flags.out));
   HIPPOCRYPT_TRY_VOID(federation::add_check_key(bundle.model, part, flags.out));
   HIPPOCRYPT_TRY_VOID(
       model::save_home_blocks(flags.out, bundle.model, part.weights, flags.home_blocks));

@@ -9,6 +9,7 @@
 #include "federation/common/versioned_json.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/ollama_store.hpp"
+#include "model/files/open_weights.hpp"
 
 namespace hippocrypt::federation {
 namespace {
@@ -126,6 +127,13 @@ Status keep_adapter_record(const FederationConfig& config,
 
 Result<std::optional<AdapterRecord>> read_adapter_record(const std::filesystem::path& folder) {
   return load_json(folder / adapter_record_file, adapter_record_format, adapter_record_in);
+}
+
+Status copy_head_record(const std::string& spec, const std::filesystem::path& part) {
+  if (!model::is_encoder(spec)) return write_adapter_record({}, part);
+  HIPPOCRYPT_TRY(const auto folder, model::locate_model(spec));
+  HIPPOCRYPT_TRY(auto record, read_adapter_record(folder));
+  return write_adapter_record(std::move(record), part);
 }
 
 }  // namespace hippocrypt::federation

@@ -37,4 +37,8 @@ Status keep_adapter_record(const FederationConfig& config, const std::filesystem
 /// (a newer version).
 Result<std::optional<AdapterRecord>> read_adapter_record(const std::filesystem::path& folder);
 
+/// Copies the record of a merged encoder, whose head needs its task, into a hospital's part.
+/// Errors: those of locate_model, read_adapter_record and write_adapter_record.
+Status copy_head_record(const std::string& spec, const std::filesystem::path& part);
+
 }  // namespace hippocrypt::federation

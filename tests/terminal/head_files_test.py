@@ -68,6 +68,9 @@ class HeadFilesTest(ProgramTest):
         self.write_config(SOURCE / "tests/terminal/encoders/modernbert-tags", LABELS, 2)
         self.succeed("simulate", "run.toml")
         self.assert_all_forms_agree("classify", "runs/run/global/*.bin")
+        self.succeed("model", "client-part", "merged", "part")
+        for name in ("head.json", "adapter_record.json"):
+            self.assertEqual((self.folder / "part" / name).read_text(), (self.folder / "merged" / name).read_text())
 
 
 if __name__ == "__main__":
