@@ -27,6 +27,20 @@ class HeadRecipe(ProgramTest):
     def derived(self, *settings: str) -> dict[str, str]:
         return {row["key"]: row["value"] for row in self.plan(*settings)["derived"]}
 
+    def test_version_2_gives_these_values_for_good(self) -> None:
+        self.assertIn("trains a head on its layer 2.", self.init())
+        keys = ("head.rounds", "run.rounds", "privacy.sampling_rate", "head.learning_rate", "training.learning_rate")
+        for setting, expected in (("training.effort=standard", ["60", "60", "1", "88", None]),
+                                  ("training.effort=thorough", ["40", "80", "0.25", "81", "0.013"]),
+                                  ("privacy.patients=1000000", ["40", "80", "0.00025", "320", "0.005"])):
+            with self.subTest(setting):
+                self.assertEqual(list(map(self.derived(setting).get, keys)), expected)
+
+    def test_the_advice_has_the_limits_of_a_head(self) -> None:
+        self.init()
+        outlooks = [self.plan(f"privacy.patients={count}")["advice"]["outlook"] for count in (45, 300, 400)]
+        self.assertEqual(outlooks, ["poor", "partial", "good"])
+
     def test_a_setting_of_the_file_wins_and_the_others_follow_it(self) -> None:
         self.init()
         derived = self.derived("head.layer=1", "head.rounds=2", "run.rounds=10", "head.learning_rate=5")

@@ -86,8 +86,8 @@ SettingRows settings_of(task::TaskConfig& config) {
       {"window", whole(config.window, {2, 1'000'000}), Use::result_if_set,
        "tokens of a document that the model sees at once; longer documents are divided at the "
        "ends of sentences",
-       "96 for extraction, 224 for classification, `max_note_tokens` - 2 for text; the recipe "
-       "lists those of an encoder"},
+       "96 for extraction, 224 for classification, `max_note_tokens` - 2 for text; 126 with an "
+       "encoder"},
       {"answer", choice(config.answer, task::answer_formats), Use::result_if_set,
        "`extraction` only: the model writes its facts as a `json` object, or as `lines` such as "
        "`drug: aspirin`, which it [learns faster](explanation/recipe.md). The notes and the output "
