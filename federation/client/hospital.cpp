@@ -184,7 +184,9 @@ Status Hospital::prepare(const Watcher& watcher) {
   trainer.use_constant_time({full_batch, *interrupt_}, {stored, *interrupt_});
   watcher.note(Notice::info(
       "constant_time",
-      fmt::format("with privacy.constant_time every step takes {:.3g} s", step_time().count())));
+      fmt::format("with privacy.constant_time every step{} takes {:.3g} s",
+                  trainer.has_features() && site_->config().trains_lora() ? " of LoRA" : "",
+                  step_time().count())));
   return {};
 }
 

@@ -253,7 +253,8 @@ class NeighboursTest(ProgramTest):
 
     def test_lora_under_a_head(self) -> None:
         self.prepare_encoder("task.type=extraction", 'task.kinds=["day"]', "run.rounds=2")
-        for case in zip((HONEST, Adapter(0.05, head=1e6), CANCELLING, HUGE), MODES, itertools.cycle(CLIPPING)):
+        # An adaptive norm would differ between the hospitals by the second round.
+        for case in zip((HONEST, Adapter(0.05, head=1e6), CANCELLING, HUGE), MODES, itertools.cycle(CLIPPING[:2])):
             self.check_local(*case)
         self.check_server(Adapter(0.01, head=1e6), "ffa", "flat", noise=0.3)
 

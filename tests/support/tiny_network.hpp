@@ -18,7 +18,7 @@
 #include "federation/secagg/client/identity_key.hpp"
 #include "model/source/write_model.hpp"
 #include "net/provision/authority.hpp"
-#include "tests/support/tiny_federation.hpp"
+#include "tests/support/tiny_heads.hpp"
 
 namespace hippocrypt::test_support {
 
@@ -104,6 +104,16 @@ class TinyNetwork {
     write(hospital + ".toml", text);
     write(hospital + "/site.toml",
           hospital_text(hospital, hospital + ".toml", "hint_cache = \"1MB\"\n"));
+  }
+
+  /// The first two rounds then train a head on the bundled encoder, and the last one LoRA.
+  void use_encoder() {
+    test_support::use_encoder(tiny_);
+    std::filesystem::remove_all(folder() / "model");
+    std::filesystem::copy(tiny_.config.model.path, folder() / "model");
+    std::ofstream{federation(), std::ios::app}
+        << "[task]\ntype = \"extraction\"\nkinds = [\"drug\"]\nwindow = 30\n"
+           "[head]\nlayer = 1\nrounds = 2\ntokens = 1000\n";
   }
 
   const std::filesystem::path& folder() const { return tiny_.folder(); }

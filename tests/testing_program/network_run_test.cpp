@@ -135,6 +135,24 @@ TEST_F(EncryptedNetworkRunTest, AKilledServerAndHospitalGoOn) {
   expect_some_hints_streamed();
 }
 
+class EncoderNetworkRunTest : public NetworkRunTest {
+ protected:
+  EncoderNetworkRunTest() : NetworkRunTest{TinyNetwork::encrypted()} {}
+};
+
+TEST_F(EncoderNetworkRunTest, AnEncoderResumesAtTheBorderOfItsPhases) {
+  network_.use_encoder();
+  server();
+  aggregator();
+  join("cardiology");
+  join("neurology");
+  auto& victim = join("oncology", {}, {{"HIPPOCRYPT_KILL", "oncology:journalled:2"}});
+  ASSERT_TRUE(ends(victim, 128 + SIGKILL));
+  join("oncology");
+  expect_end();
+  expect_as_simulated();
+}
+
 TEST_F(NetworkRunTest, AKilledHospitalGoesOn) {
   aggregator();
   all_hospitals();

@@ -36,7 +36,7 @@ Status check_converging(std::span<const float> values) {
   if (are_within(values, 2 * max_adapter_value)) return {};
   return Error{Errc::not_finite,
                fmt::format("training diverged: the adapter holds NaN, infinity or a value above "
-                           "{:g}; lower training.learning_rate",
+                           "{:g}; lower training.learning_rate, or head.learning_rate for a head",
                            2 * max_adapter_value)};
 }
 
