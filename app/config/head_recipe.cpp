@@ -29,6 +29,7 @@ constexpr double largest_head_batch = 4000, largest_lora_batch = 250;
 
 constexpr std::uint32_t noiseless_rounds = 20, noiseless_head_steps = 200;
 constexpr double noiseless_lora_batch = 16, most_noiseless_patients = 10'000;
+constexpr double least_noiseless_steps = 100;       ///< of each phase, however few the patients are
 constexpr double noiseless_label_lora_from = 5000;  ///< patients
 
 /// A path is the head's step size times its steps. Few labels overfit early, so theirs is shorter.
@@ -99,11 +100,13 @@ class HeadRecipe : OpenSettings {
     const double steps =
         effort().noiseless_epochs * std::min(patients(), most_noiseless_patients) / batch;
     const std::uint32_t per_round =
-        whole_above((lora_pays() ? steps : noiseless_head_steps) / noiseless_rounds);
+        whole_above((lora_pays() ? std::max(steps, least_noiseless_steps) : noiseless_head_steps) /
+                    noiseless_rounds);
     set("run.steps_per_round", config_.run.steps_per_round, per_round,
         fmt::format("the last phase gets {} rounds", noiseless_rounds));
     const double last_steps = per_round * noiseless_rounds;
-    lora_pays() ? divide_rounds(last_steps / 4, last_steps) : divide_rounds(last_steps, 0);
+    lora_pays() ? divide_rounds(std::max(last_steps / 4, least_noiseless_steps), last_steps)
+                : divide_rounds(last_steps, 0);
     if (config_.trains_lora()) return sample(batch, "without noise, small batches learn faster");
     sample(std::min(patients(), largest_head_batch), "steps on stored features cost little");
   }
@@ -146,7 +149,9 @@ double head_step_size(const federation::FederationConfig& config, std::size_t ho
       label_path_factor * patients * static_cast<double>(hospitals * layout.values * layout.values);
   const double longest =
       layout.has_tags() ? longest_path : std::clamp(label_path, shortest_label_path, longest_path);
-  const double steps = std::max(1.0, static_cast<double>(config.head_steps()));
+  // A run of fewer steps would overshoot if it tried to cover the whole path.
+  const double steps =
+      std::max(head_efforts.front().head_steps, static_cast<double>(config.head_steps()));
   const double remaining_noise = step_noise(config, hospitals) / std::sqrt(steps);
   const double path = 1 / std::hypot(1 / longest, remaining_noise / path_times_remaining_noise);
   return std::min(

@@ -53,6 +53,7 @@ Status check_head(const Document& document, const federation::FederationConfig& 
        {std::pair{"aggregation.strategy", strategy == federation::StrategyKind::scaffold},
         {"privacy.dp_forward", config.dp_forward.has_value()},
         {"training.backprop", config.training.backprop != federation::Backprop::exact},
+        {"training.hidden_states", config.training.hidden_states == federation::StateKeeping::keep},
         {"encryption.two_trips", config.encryption.two_trips},
         {"encryption.blind_head", config.encryption.blind_head}}) {
     if (!is_used) continue;
