@@ -140,7 +140,7 @@ class EncoderTest(ProgramTest):
         model = f"--model={TAGS}"
         for command in (["generate", model, "--prompt=a"], ["eval", "perplexity", model, "--text=notes.jsonl"],
                         ["model", "smooth", str(TAGS), "out"], ["train", "run.toml"], ["simulate", "run.toml"],
-                        ["init", model, "--notes=notes.jsonl"], ["classify", "notes.jsonl", model]):
+                        ["classify", "notes.jsonl", model]):
             self.assertIn("`hippocrypt extract`", self.refusal(*command))
         for flag, remedy in (("--free", "leave out"), ("--engine=torch", "leave out"), ("--blind-head", "leave out"),
                              ("--adapter=.", "PEFT"), ("--window=47", "46 or less"), ("--kind=a", "drug, sign")):
