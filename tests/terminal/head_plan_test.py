@@ -22,7 +22,7 @@ class HeadPlanTest(ProgramTest):
             hospital = [{{name = "a", notes = "a.jsonl"}}]""")
         plan = json.loads(self.succeed("plan", "run.toml", "--json", "--no-calibration"))
         self.succeed("simulate", "run.toml")
-        sent = json.loads((self.folder / "runs/run/run.json").read_text())["hospitals"][0]
+        sent = json.loads((self.folder / "runs/run/run.json").read_text())
         self.assertEqual(plan["server"]["run"], {"up": sent["bytes_up"], "down": sent["bytes_down"]})
         self.assertEqual(list(self.folder.rglob("*sealed*")), [])
 
