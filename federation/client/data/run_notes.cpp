@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "federation/client/data/other_readings.hpp"
+
 namespace hippocrypt::federation {
 namespace {
 
@@ -37,7 +39,12 @@ Result<HospitalNotes> RunNotes::load(std::size_t hospital) {
   if (config_.evaluation.is_enabled()) {
     HIPPOCRYPT_TRY(own.scored, scored_units(config_, hospital, own.file));
   }
+  const bool has_new_ids = config_.privacy.ledger == LedgerPlace::dataset &&
+                           !own.file.report.has_split &&
+                           had_other_ids(config_.hospitals[hospital], own.file);
   HIPPOCRYPT_TRY(own.participants, choose_participants(config_, hospital, own.file));
+  auto& split = own.participants.identity.split;
+  if (split && has_new_ids) ++split->id_rule.certain.front();  // Another rule needs another tag.
   return own;
 }
 
