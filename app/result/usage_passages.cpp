@@ -52,7 +52,8 @@ Passage peft_lines(const model::HeadDescription& head) {
   for (std::string& label : labels) label = string_literal(label);
   return {
       .heading = "With PEFT",
-      .paragraphs = {"Keep all of these arguments, and use the base model's tokenizer. Do not give this folder to transformers itself, which may leave the head untrained."},
+      .paragraphs = {"Keep all of these arguments, and use the base model's tokenizer. Do not give "
+                     "this folder to transformers itself, which may leave the head untrained."},
       .code = fmt::format("from peft import PeftModel\n"
                           "from transformers import AutoModelFor{0}Classification\n\n"
                           "labels = [{1}]\n"

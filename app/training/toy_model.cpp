@@ -12,7 +12,8 @@
 namespace hippocrypt::app {
 namespace {
 
-constexpr std::array shipped_models{"data/model", "data/gaussian_model", "data/encoder", "data/extraction/model"};
+constexpr std::array shipped_models{"data/model", "data/gaussian_model", "data/encoder",
+                                    "data/extraction/model"};
 constexpr std::array shipped_note_folders{"data/hospitals", "data/extraction"};
 
 /// Reads the files only if their sizes agree, so a large model costs nothing.

@@ -77,7 +77,8 @@ void add_demo(CLI::App& app, int& exit_code) {
   command.add_option("--text", flags.text, "The sentence that the first three steps work on");
   command.add_flag("--json", flags.json, "Print the figures as JSON");
   command.footer(
-      "It uses the models and the synthetic notes that ship with the program, and leaves no files.\n"
+      "It uses the models and the synthetic notes that ship with the program, and leaves no "
+      "files.\n"
       "Examples:\n  hippocrypt demo\n  hippocrypt demo bootstrap --json");
 }
 

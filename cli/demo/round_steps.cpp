@@ -30,7 +30,8 @@ Result<StoredResult> simulate_example(const char* name, std::vector<std::string>
   RunOptions options{.runs = scratch->next(), .stop = interrupt.token()};
   options.on_event = [&progress](const Event& event) {
     if (const auto* start = std::get_if<events::RunStart>(&event)) {
-      progress.begin("   training", start->budgets.size() * start->rounds_planned * start->steps_per_round);
+      progress.begin("   training",
+                     start->budgets.size() * start->rounds_planned * start->steps_per_round);
     } else if (const auto* step = std::get_if<events::Step>(&event)) {
       progress.advance(1, step->hospital);
     }
@@ -41,7 +42,8 @@ Result<StoredResult> simulate_example(const char* name, std::vector<std::string>
 
 Result<StoredResult> round_of(Tour& tour) {
   if (tour.round) return *tour.round;
-  HIPPOCRYPT_TRY(tour.round, simulate_example("three_hospitals.toml", {"run.rounds=1", "encryption.eval_tiles=1"}));
+  HIPPOCRYPT_TRY(tour.round, simulate_example("three_hospitals.toml",
+                                              {"run.rounds=1", "encryption.eval_tiles=1"}));
   return *tour.round;
 }
 
@@ -93,15 +95,21 @@ Result<Shown> show_budget(Tour& tour) {
 Result<Shown> show_extraction(Tour&) {
   HIPPOCRYPT_TRY(const StoredResult run, simulate_example("encoder.toml", {}));
   if (!run.verdict) {
-    return Error{Errc::unavailable, "the example was not scored; `hippocrypt simulate encoder` shows why"};
+    return Error{Errc::unavailable,
+                 "the example was not scored; `hippocrypt simulate encoder` shows why"};
   }
   const Verdict& verdict = *run.verdict;
-  return Shown{
-      fmt::format("Each passes its notes through a tiny frozen encoder once. Together they train a head on\n"
-                  "its output with DP-SGD, which marks diagnoses, drugs and findings.\n"
-                  "  {} on {} held-out notes: {:.2f} before, {:.2f} after\n"
-                  "The whole run took {}.\n", verdict.measure, verdict.notes, verdict.before, verdict.after, duration_text(run.record.seconds)),
-      {{"measure", verdict.measure}, {"before", verdict.before}, {"after", verdict.after}, {"seconds", run.record.seconds}}};
+  return Shown{fmt::format("Each passes its notes through a tiny frozen encoder once. Together "
+                           "they train a head on\n"
+                           "its output with DP-SGD, which marks diagnoses, drugs and findings.\n"
+                           "  {} on {} held-out notes: {:.2f} before, {:.2f} after\n"
+                           "The whole run took {}.\n",
+                           verdict.measure, verdict.notes, verdict.before, verdict.after,
+                           duration_text(run.record.seconds)),
+               {{"measure", verdict.measure},
+                {"before", verdict.before},
+                {"after", verdict.after},
+                {"seconds", run.record.seconds}}};
 }
 
 }  // namespace hippocrypt::cli::demo

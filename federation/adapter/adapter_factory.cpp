@@ -112,7 +112,8 @@ Result<model::LoraAdapter> make_initial_adapter(const FederationConfig& config,
     return Error{Errc::unsupported,
                  config.model.path.string() +
                      " is an encoder, which learns only extraction and classification; set "
-                     "task.type to one of them, or choose a decoder"};
+                     "task.type to one of them, choose a decoder, or use a fine-tuned encoder as "
+                     "it is with `hippocrypt extract` or `hippocrypt classify`"};
   }
   HIPPOCRYPT_TRY(model::LoraLiteral literal, configured_lora(config, model_config));
   if (config.has_head()) literal.head = head_shape_of(config.task, config.head.layer);

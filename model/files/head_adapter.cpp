@@ -34,7 +34,8 @@ bool peft_cuts_model(const TrainedHead& head) {
 /// Names a module of the first layer that must not exist. Since it is listed as saved but is not,
 /// PEFT fails on a model that was not cut, where it would otherwise give meaningless results.
 std::string depth_guard(const ModelLiteral& encoder, std::size_t depth) {
-  return fmt::format("{}.{}.{}", encoder.modules().layers, depth, encoder_names(encoder.encoder).ffn_norm);
+  return fmt::format("{}.{}.{}", encoder.modules().layers, depth,
+                     encoder_names(encoder.encoder).ffn_norm);
 }
 
 std::vector<WholeTensor> saved_tensors(const TrainedHead& head) {

@@ -1,5 +1,6 @@
-// The hidden states, LoRA gradients and heads of every encoder family, beside transformers and PEFT.
-// HIPPOCRYPT_TEST_ENCODERS may list folders of real models, which replace the tiny random ones.
+// The hidden states, LoRA gradients and heads of every encoder family, beside transformers and
+// PEFT. HIPPOCRYPT_TEST_ENCODERS may list folders of real models, which replace the tiny random
+// ones.
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -9,20 +10,20 @@
 #include <iterator>
 
 #include "app/result/usage_passages.hpp"
-#include "model/files/adapter_lora.hpp"
-#include "model/source/write_model.hpp"
-#include "task/heads/head_loss.hpp"
-#include "task/heads/head_rows.hpp"
-#include "tests/model/files/head_fixture.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "model/core/transpose.hpp"
+#include "model/files/adapter_lora.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/files/safetensors.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "model/lora/unit_gradient.hpp"
+#include "model/source/write_model.hpp"
 #include "model/transformer/transformer.hpp"
+#include "task/heads/head_loss.hpp"
+#include "task/heads/head_rows.hpp"
 #include "tests/app/folder_test.hpp"
+#include "tests/model/files/head_fixture.hpp"
 
 namespace hippocrypt::model {
 namespace {
@@ -93,12 +94,14 @@ void compare_with_reference(const std::filesystem::path& folder) {
 }
 
 /// Returns the logits of each token, or those of the whole sequence.
-Matrix own_head_logits(const std::string& base, const LoraAdapter& adapter, const std::vector<std::uint32_t>& tokens) {
+Matrix own_head_logits(const std::string& base, const LoraAdapter& adapter,
+                       const std::vector<std::uint32_t>& tokens) {
   const Model model = succeeded(open_first_layers(base, adapter.blocks()));
   PlainFp32Oracle oracle{model.base};
   Batch batch;
   append_sequence(batch, tokens, 0.0F);
-  const Matrix states = succeeded(Transformer{model.config, model.client, oracle}.hidden(batch, &adapter, adapter.blocks()));
+  const Matrix states = succeeded(
+      Transformer{model.config, model.client, oracle}.hidden(batch, &adapter, adapter.blocks()));
   Matrix rows{states.cols(), states.rows()};
   transpose_into<float>(states, rows.view());
   if (adapter.config().head().kind != HeadShape::Kind::tags) {
@@ -111,13 +114,16 @@ Matrix own_head_logits(const std::string& base, const LoraAdapter& adapter, cons
   return task::head_logits(adapter.head(), rows);
 }
 
-void write_head_case(const std::string& base, const LoraAdapter& adapter, const std::filesystem::path& folder) {
+void write_head_case(const std::string& base, const LoraAdapter& adapter,
+                     const std::filesystem::path& folder) {
   const std::vector<std::uint32_t> tokens{4, 17, 9, 30, 8, 8, 21, 44, 5, 12, 39, 6};
   ASSERT_TRUE(save_lora_adapter(adapter, base, folder / "adapter"));
   succeeded(write_merged_encoder(base, adapter, folder / "merged", {}));
-  const auto card = app::usage_passages({.type = "extraction"}, succeeded(read_head_description(folder / "adapter")));
+  const auto card = app::usage_passages({.type = "extraction"},
+                                        succeeded(read_head_description(folder / "adapter")));
   const Matrix logits = own_head_logits(base, adapter, tokens);
-  const nlohmann::json expected{{"base", base}, {"card", card.at(1).code}, {"tokens", tokens}, {"logits", logits.values()}};
+  const nlohmann::json expected{
+      {"base", base}, {"card", card.at(1).code}, {"tokens", tokens}, {"logits", logits.values()}};
   app::write_bytes(folder / "case.json", expected.dump());
 }
 
@@ -142,9 +148,9 @@ TEST_F(TorchEncodersTest, HiddenStatesAndLoraGradientsEqualThoseOfPeft) {
   const std::filesystem::path cases = folder() / "cases";
   std::filesystem::create_directory(cases);
   write_head_cases(folder() / "heads");
-  const std::string command =
-      fmt::format("'{}' -B '{}/tests/torch/encoder_reference.py' '{}' '{}' $HIPPOCRYPT_TEST_ENCODERS",
-                  interpreter, HIPPOCRYPT_SOURCE_DIR, cases.string(), (folder() / "heads").string());
+  const std::string command = fmt::format(
+      "'{}' -B '{}/tests/torch/encoder_reference.py' '{}' '{}' $HIPPOCRYPT_TEST_ENCODERS",
+      interpreter, HIPPOCRYPT_SOURCE_DIR, cases.string(), (folder() / "heads").string());
   ASSERT_EQ(std::system(command.c_str()), 0);
   ASSERT_FALSE(std::filesystem::is_empty(cases));
   for (const auto& one : folder_entries(cases)) compare_with_reference(one);

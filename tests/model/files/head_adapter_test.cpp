@@ -13,7 +13,8 @@ namespace {
 
 class HeadAdapterTest : public app::FolderTest {
  protected:
-  static std::vector<float> flat(const ModelConfig& shape, const LoraAdapter& adapter, FlatPart part = FlatPart::all) {
+  static std::vector<float> flat(const ModelConfig& shape, const LoraAdapter& adapter,
+                                 FlatPart part = FlatPart::all) {
     std::vector<float> values(trainable_count(shape, adapter.config(), Trainable::both, part));
     gather<float>(adapter, Trainable::both, values, part);
     return values;
@@ -54,7 +55,8 @@ TEST_F(HeadAdapterTest, EveryHeadComesBackExactlyFromItsAdapterAndItsMergedModel
       const LoraAdapter head = app::succeeded(to_lora_adapter(merged.value(), cut));
       EXPECT_EQ(head.config().head(), adapter.config().head());
       EXPECT_EQ(flat(cut, head), flat(whole, adapter, FlatPart::head));
-      EXPECT_EQ(sample_difference(sample_model(base), sample_model(folder() / "merged")), "weights");
+      EXPECT_EQ(sample_difference(sample_model(base), sample_model(folder() / "merged")),
+                "weights");
     }
   }
 }
@@ -79,7 +81,10 @@ TEST_F(HeadAdapterTest, Version1OfTheDescriptionIsReadAndDamageIsRefused) {
     return refusal(bert);
   };
   EXPECT_EQ(with("{}"), "");
-  for (const char* change : {R"({"version": 2})", R"({"layer": 0})", R"({"layer": 1})", R"({"layer": 4})", R"({"kind": "one_label"})", R"({"kind": ""})", R"({"outputs": []})", R"({"outputs": ["O"]})", R"({"outputs": [1, 2, 3]})"})
+  for (const char* change :
+       {R"({"version": 2})", R"({"layer": 0})", R"({"layer": 1})", R"({"layer": 4})",
+        R"({"kind": "one_label"})", R"({"kind": ""})", R"({"outputs": []})",
+        R"({"outputs": ["O"]})", R"({"outputs": [1, 2, 3]})"})
     EXPECT_NE(with(change), "") << change;
   std::filesystem::remove(folder() / head_file);
   EXPECT_THAT(refusal(bert), testing::HasSubstr("merge_and_unload"));
