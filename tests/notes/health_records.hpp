@@ -14,18 +14,23 @@ class HealthRecords : public HealthFiles {
   using View = std::string_view;
 
   static std::string message(View type, int day, View patient, View sender = "LAB") {
-    return fmt::format("MSH|^~\\&|{}|H|||202401{:02}||{}|m|P|2.5\rPID|1||{}\r", sender, day, type, patient);
+    return fmt::format("MSH|^~\\&|{}|H|||202401{:02}||{}|m|P|2.5\rPID|1||{}\r", sender, day, type,
+                       patient);
   }
   /// `name` is OBX-3 and OBX-4.
   static std::string obx(View name, View text, View status = "F", int number = 1) {
     return fmt::format("OBX|{}|TX|{}|{}||||||{}\r", number, name, text, status);
   }
-  static std::string oru(int day, View status, View numbers = "|S1", View patient = "7", View sender = "LAB") {
-    return message("ORU^R01", day, patient, sender) + fmt::format("OBR|1|{}|BX{:|>22}\r", numbers, status);
+  static std::string oru(int day, View status, View numbers = "|S1", View patient = "7",
+                         View sender = "LAB") {
+    return message("ORU^R01", day, patient, sender) +
+           fmt::format("OBR|1|{}|BX{:|>22}\r", numbers, status);
   }
   /// `numbers` begins at TXA-12.
-  static std::string mdm(const std::string& event, int day, View numbers, View text, View patient = "7", View sender = "LAB") {
-    return message("MDM^" + event, day, patient, sender) + fmt::format("TXA|1|||||||||||{}\r", numbers) + (text.empty() ? "" : obx("|", text));
+  static std::string mdm(const std::string& event, int day, View numbers, View text,
+                         View patient = "7", View sender = "LAB") {
+    return message("MDM^" + event, day, patient, sender) +
+           fmt::format("TXA|1|||||||||||{}\r", numbers) + (text.empty() ? "" : obx("|", text));
   }
 
   /// `members` has single quotation marks.
@@ -35,14 +40,23 @@ class HealthRecords : public HealthFiles {
     return json;
   }
   static std::string reference(View id, View patient, View text, View more = "") {
-    return resource("DocumentReference", id, fmt::format("'subject':{{'reference':'Patient/{}'}},'content':[{{'attachment':{{'data':'{}'}}}}]{}", patient, in_base64(text), more));
+    return resource(
+        "DocumentReference", id,
+        fmt::format(
+            "'subject':{{'reference':'Patient/{}'}},'content':[{{'attachment':{{'data':'{}'}}}}]{}",
+            patient, in_base64(text), more));
   }
   static std::string deletion(const std::string& url, const std::string& more = "") {
-    return resource("Bundle", "", "'entry':[{'request':{'method':'DELETE','url':'" + url + "'}" + more + "}]");
+    return resource("Bundle", "",
+                    "'entry':[{'request':{'method':'DELETE','url':'" + url + "'}" + more + "}]");
   }
 
   static std::string cda(View id, View patient, View text, View header = "", View other_id = "") {
-    return fmt::format("<ClinicalDocument><id root='{}'/>{}<recordTarget><patientRole><id root='1.2' extension='{}'/>{}</patientRole></recordTarget><section><text>{}</text></section></ClinicalDocument>", id, header, patient, other_id, text);
+    return fmt::format(
+        "<ClinicalDocument><id root='{}'/>{}<recordTarget><patientRole><id root='1.2' "
+        "extension='{}'/>{}</patientRole></recordTarget><section><text>{}</text></section></"
+        "ClinicalDocument>",
+        id, header, patient, other_id, text);
   }
 
   /// Returns the sorted notes of a new folder with these files, or the error.

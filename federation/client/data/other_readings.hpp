@@ -6,7 +6,8 @@
 namespace hippocrypt::federation {
 
 /// Returns what the notes are recognised by under each of notes::other_ways_to_read.
-std::vector<privacy::NotesIdentity> other_readings(const FederationConfig& config, const HospitalNotes& read);
+std::vector<privacy::NotesIdentity> other_readings(const FederationConfig& config,
+                                                   const HospitalNotes& read);
 
 /// Returns whether the first reading rules gave the patients of `file` other IDs, and so perhaps
 /// another side of the split.

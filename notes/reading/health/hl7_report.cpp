@@ -263,6 +263,7 @@ Status join_parts(HealthDocument& document, NoteSource& source) {
   std::string text;
   for (auto first = parts.begin(), end = first; first != parts.end(); first = end) {
     std::string lines;
+    if (first == parts.begin()) lines.reserve(document.text.size());
     for (; end != parts.end() && end->label == first->label; ++end) {
       lines.append(end == first ? "" : "\n").append(document.text, end->begin, end->size);
     }

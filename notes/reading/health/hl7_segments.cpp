@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstring>
 #include <optional>
 
 #include "base/bytes.hpp"
@@ -138,13 +139,12 @@ Result<bool> Hl7Segments::read_line() {
     }
     if (std::exchange(line_end_, '\0') == '\r' && piece_[at_] == '\n') ++at_;
     const std::size_t begin = at_;
-    while (at_ < piece_.size() && piece_[at_] != '\r' && piece_[at_] != '\n' &&
-           piece_[at_] != mllp_end) {
-      ++at_;
-    }
+    at_ += std::strcspn(piece_.c_str() + at_, "\r\n\x1C");
+    const bool is_zero = at_ < piece_.size() && piece_[at_] == '\0';  // which ends no line
+    if (is_zero) ++at_;
     line_.append(piece_, begin, at_ - begin);
     if (line_.size() > max_attachment_bytes) return hl7_segment_too_long();
-    if (at_ == piece_.size()) continue;
+    if (at_ == piece_.size() || is_zero) continue;
     line_end_ = piece_[at_++];
     if (line_end_ != mllp_end) ++lines_;
     return true;
