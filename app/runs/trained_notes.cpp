@@ -51,7 +51,8 @@ std::string first_rules_advice(const federation::HospitalConfig& hospital) {
     if (row.list != nullptr && !(options.*row.list).empty())
       table += fmt::format(", {} = {}", row.key, options.*row.list);
   }
-  return R"(add rules = "1" to its notes = {...}, give `eval` --rules 1, or resume `train` and `simulate` with --set )" +
+  return R"(add rules = "1" to its notes = {...}, give `eval` --rules 1, or )"
+         "resume `train` and `simulate` with --set " +
          shell_word(fmt::format("hospital.{}.notes={{{}}}", hospital.name, table));
 }
 
