@@ -133,6 +133,9 @@ class LibarchiveReader final : public ArchiveReader {
     if (target == nullptr) target = archive_entry_symlink(header);
     entry_ = {archive_entry_type(header), name, target == nullptr ? "" : target,
               static_cast<std::uint64_t>(archive_entry_size(header))};
+    // libarchive replaces the separators of Windows only in names that it can decode.
+    if (is_zip_ && entry_.name.find('/') == std::string::npos)
+      std::ranges::replace(entry_.name, '\\', '/');
     is_entry_read_ = entry_.type != ArchiveEntry::Type::file;
     return {};
   }

@@ -73,7 +73,8 @@ constexpr Signature annotation_signatures[] = {
     {R"((#[^\n]*\n)*1(-2)?(\t[^\t\n]+){2}\t([A-Z]+|_)(\t[^\t\n]+){2}\t(\d+|_)(\t[^\t\n]+){3}\n)",
      "is CoNLL-U without a column of entity tags; convert it to a token and a tag such as B-Drug "
      "in each line"},
-    {R"([cm]="[^\n]*" \d+:\d+ \d+:\d+\|\||<.*(</TEXT>\s*<TAGS>|<annotations textSource|<GateDocument))",
+    {R"([cm]="[^\n]*" \d+:\d+ \d+:\d+\|\||)"
+     R"(<.*(</TEXT>\s*<TAGS>|<annotations textSource|<GateDocument))",
      "holds annotations of i2b2, Knowtator or GATE; convert them to brat's .txt and .ann files, or "
      "to JSON Lines with 'text' and 'spans'"},
     {R"(T\d+\t\S+ \d+ \d+[\t;])",

@@ -326,9 +326,12 @@ Status FieldRecords::add_object(std::string_view json, std::size_t line) {
   ++source.row;
   FieldCatalogue& catalogue = source.catalogue;
   // The catalogue lists all names that it meets as ignored, so it meets these only if they are.
+  AnnotationNames names;
+  if (!source.options().label.empty()) names.add("label");
   bool has_marks = !source.options().label_names.empty();
   const auto is_wanted = [&](const std::string& name) {
-    has_marks = has_marks || name == "data" || is_annotation_field(name);
+    names.add(name);
+    has_marks |= names.are_found();
     return has_marks || is_metadata_field(name) || is_abstract_name(name) ||
            catalogue.role_of(name) != FieldRole::other || catalogue.is_watched(name) ||
            source.side_fields.wants(name);

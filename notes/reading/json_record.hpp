@@ -31,6 +31,8 @@ class FieldRecords {
   RecordMarks marks_;
   std::vector<JsonField> words_;  // the IDs of those rows, and an open list for each other field
   std::size_t first_line_ = 0, last_line_ = 0;
+  std::string last_id_;
+  bool has_id_repeated_ = false;
 };
 
 }  // namespace hippocrypt::notes

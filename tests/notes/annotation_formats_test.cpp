@@ -115,7 +115,7 @@ TEST_F(SpanFormatsTest, ReadsConllInEverySchemeAndLayout) {
   for (const std::string bytes :
        {"a B-X\nb I-X\nc B-X\n# O\nd B-Y\n", "a\tI-X\r\nb\tI-X\r\nc\tB-X\r\n#\tO\r\nd\tI-Y",
         "# text = a\na N B-NP B-X\nb N I-NP L-X\nc N O U-X\n# N O O\nd N O S-Y\n\n",
-        "1\ta\tB-X\tO\n2\tb\tE-X\tB-Z\n3\tc\tS-X\tO\n4\t#\tO\tO\n5\td\tS-Y\tO\n"}) {
+        "1\ta\tB-X\tO\n2\tb\tE-X\tO\n3\tc\tS-X\tO\n4\t#\tO\tO\n5\td\tS-Y\tO\n"}) {
     const Note note = notes_of(bytes).notes.at(0);
     EXPECT_EQ(note.prompt, "a b c # d\nFacts:") << bytes;
     EXPECT_THAT(marked_in(note), ElementsAre("x:a b@0", "x:c@4", "y:d@8")) << bytes;

@@ -4,6 +4,7 @@
 #include <random>
 #include <sstream>
 
+#include "base/replace_all.hpp"
 #include "notes/reading/archive.hpp"
 #include "notes/reading/containers/unpack_limits.hpp"
 #include "tests/notes/note_files.hpp"
@@ -41,6 +42,12 @@ class ContainersTest : public NoteFiles {
     return table;
   }
 };
+
+TEST_F(ContainersTest, BackslashesAlsoSeparateNamesInADosCodePage) {
+  const std::string zip = zip_of({{"P1/Ub.txt", "a"}, {"P2/c.txt", "b"}});
+  EXPECT_THAT(texts(replace_all(zip, "P1/U", "P1\\\x9A")),
+              ::testing::ElementsAre("P1: a", "P2: b"));
+}
 
 TEST_F(ContainersTest, ACompressedFileGivesTheNotesOfThePlainOneAlsoFromAPipe) {
   const std::string table = "mrn,text\n" + rows(1, 4000);

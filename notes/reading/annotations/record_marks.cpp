@@ -24,12 +24,19 @@ constexpr std::string_view author_fields =
     "annotator annotatorid annotatorname annotatedby completedby rater raterid labeler reviewer "
     "coder question fromname";
 constexpr std::string_view row_starts = "start begin startoffset startchar";
-constexpr std::pair<std::string_view, bool> annotation_fields[] = {
-    {span_fields, true},
-    {token_fields, true},
-    {author_fields, true},
-    {row_starts, true},
-    {"cats accept answer relations completions predictions nertags", true}};
+/// A field with 1 counts only beside one with 2.
+constexpr std::pair<std::string_view, int> annotation_signs[] = {
+    {span_fields, 3},
+    {token_fields, 3},
+    {"cats accept answer relations completions predictions nertags annotationid data", 3},
+    {author_fields, 1},
+    {row_starts, 1},
+    {"attributes assertions", 1},
+    {"label labels kind entity entitytype entitygroup nerlabel type tag class category", 2}};
+
+bool is_annotation_field(std::string_view name) {
+  return look_up_word<annotation_signs>(simplified(name)) == 3;
+}
 
 constexpr Finding joined_tokens{"joined_tokens", "texts joined from their tokens"};
 constexpr Finding unused_predictions{"predictions",
@@ -114,12 +121,22 @@ void add_detached_attributes(const JsonField& field, const AttributeMeanings& me
 
 }  // namespace
 
-bool is_annotation_field(std::string_view name) {
-  return look_up_word<annotation_fields>(simplified(name));
+Error table_of_results() {
+  return Error{Errc::malformed,
+               "this is a table of results, whose column 'note' holds IDs; give the notes that it "
+               "was made of, or name a column of texts with " +
+                   how_to_set("text", "NAME")};
+}
+
+void AnnotationNames::add(std::string_view name) {
+  signs_ |= look_up_word<annotation_signs>(simplified(name));
 }
 
 FieldRole RecordMarks::role_of(const JsonField& field) const {
-  return source_->catalogue.finder().role_of(field.name);
+  if (roles_.size() > max_columns) roles_.clear();
+  const auto [known, is_new] = roles_.try_emplace(field.name);
+  if (is_new) known->second = source_->catalogue.finder().role_of(field.name);
+  return known->second;
 }
 
 bool RecordMarks::has_role(const JsonField& field) const {
@@ -156,6 +173,10 @@ Status RecordMarks::read_tokens(std::vector<JsonField>& fields, Marks& marks) {
       others.push_back(field);
     }
   }
+  const bool are_counts = marks.tags.empty() && numbered && tokens->value != "[]" &&
+                          std::ranges::none_of(tokens->value, is_letter);
+  if (text == fields.end() && are_counts && first_field(fields, "nertags tags tag") == nullptr)
+    return {};
   if (is_text) {
     others.push_back(
         {text == fields.end() ? "text" : text->name, JsonType::string, join_tokens(marks.tokens)});
@@ -337,6 +358,8 @@ Result<bool> RecordMarks::read(std::vector<JsonField>& fields, bool is_task, Mar
     if (const auto* name = first_field(fields, cut_at(names, ' ')))
       marks.annotator += name->value + '/';
   }
+  if (first_field(fields, "innote") != nullptr && source_->options().text.empty())
+    return table_of_results();
   read_class_columns(fields, marks);
   HIPPOCRYPT_TRY_VOID(read_tokens(fields, marks));
   HIPPOCRYPT_TRY(const bool is_kept, read_lists(fields, is_task, marks));

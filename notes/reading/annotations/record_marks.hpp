@@ -1,6 +1,7 @@
 #pragma once
 // The fields of a JSON record, or the cells of a row, that annotation tools add to a text.
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,9 +17,19 @@ class NoteSource;
 
 inline constexpr std::string_view token_fields = "tokens words token word";
 
-/// Returns whether annotation tools use a field of this name, other than "label" and "labels". Any
-/// other field of such a record may matter too.
-bool is_annotation_field(std::string_view name);
+/// Returns the error for a table that `extract` or `classify` has written.
+Error table_of_results();
+
+/// Tells by the names of its fields whether a record may have more annotations than a label. Other
+/// records take a faster path.
+class AnnotationNames {
+ public:
+  void add(std::string_view name);
+  bool are_found() const { return signs_ == 3; }
+
+ private:
+  int signs_ = 0;
+};
 
 /// Reads the records of one file in their order.
 class RecordMarks {
@@ -29,6 +40,7 @@ class RecordMarks {
   /// has its text under "data", as Label Studio's tasks do. Returns false if the record is left
   /// out, which is counted. Errors: malformed, unsupported.
   Result<bool> read(std::vector<JsonField>& fields, bool is_task, Marks& marks);
+  FieldRole role_of(const JsonField& field) const;
 
  private:
   Result<bool> read_task(std::vector<JsonField>& fields, Marks& marks);
@@ -40,10 +52,10 @@ class RecordMarks {
   Status read_row_span(std::vector<JsonField>& fields, Marks& marks);
   void read_class_columns(std::vector<JsonField>& fields, Marks& marks);
   Result<bool> read_lists(std::vector<JsonField>& fields, bool is_task, Marks& marks);
-  FieldRole role_of(const JsonField& field) const;
   bool has_role(const JsonField& field) const;
 
   NoteSource* source_;
+  mutable std::map<std::string, FieldRole> roles_;
   std::string last_task_, last_annotation_;  // their ids in JSON-MIN
 };
 

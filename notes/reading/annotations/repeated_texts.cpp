@@ -1,4 +1,4 @@
-// Only notes with one patient, text and split meet here, so no patient changes another's notes.
+// Only notes with one patient, text and split merge, so no patient changes another's notes.
 
 #include <algorithm>
 #include <tuple>
@@ -17,9 +17,9 @@ constexpr Finding joined_rows{
     "texts whose rows have different annotations, which were joined (--repeats join confirms that; "
     "if annotators disagree, use --repeats first)",
     true, true};
-constexpr Finding differing_copies{
-    "differing_copies",
-    "texts annotated differently under several note IDs (--note none merges them)"};
+constexpr Finding differing_copies{"differing_copies",
+                                   "texts annotated differently under several patients or note IDs "
+                                   "(if folders are annotators, use --patient file --note none)"};
 
 /// Returns the text to which annotations may belong, or nothing.
 std::string_view annotated_text(const Note& note) {
@@ -33,27 +33,31 @@ std::string_view annotated_text(const Note& note) {
 /// Holds what one annotator has said about a text, in any number of rows.
 struct AnnotatorAnswer {
   std::map<std::pair<std::size_t, std::size_t>, std::vector<Span>> spans;  // by their place
-  std::set<std::string> labels;
+  std::vector<std::string> labels;
 
-  bool operator==(const AnnotatorAnswer&) const = default;
+  bool operator==(const AnnotatorAnswer& other) const {
+    return spans == other.spans && std::ranges::is_permutation(labels, other.labels);
+  }
 
   explicit AnnotatorAnswer(const Note& note) {
     if (!note.annotations) return;
     for (const Span& span : note.annotations->spans) spans[{span.begin, span.end}].push_back(span);
-    labels.insert(note.annotations->labels.begin(), note.annotations->labels.end());
+    labels = note.annotations->labels;
   }
 
   /// Returns false if the row gives a place other kinds, which are not added.
   bool join(AnnotatorAnswer row) {
-    labels.merge(row.labels);
+    for (const std::string& label : row.labels) {
+      if (labels.size() < max_mention_parts && std::ranges::count(labels, label) == 0)
+        labels.push_back(label);
+    }
     spans.merge(row.spans);
     return std::ranges::all_of(row.spans,
                                [this](const auto& e) { return spans[e.first] == e.second; });
   }
 
   void write_to(Note& note) const {
-    Annotations all{.labels = {labels.begin(), labels.end()}};
-    all.labels.resize(std::min(labels.size(), max_mention_parts));
+    Annotations all{.labels = labels};
     for (const auto& place : spans) std::ranges::copy(place.second, std::back_inserter(all.spans));
     if (!spans.empty() && note.prompt.empty()) note.prompt = note.text.append(facts_question);
     std::vector<Fact> facts;
@@ -76,6 +80,7 @@ std::optional<std::uint32_t> merge_rows(std::vector<std::uint32_t> rows, Gathere
            (!note.annotations || (has_spans && gathered.origins[i].has_side_labels));
   });
   if (rows.empty()) return has_spans ? std::optional{earliest} : std::nullopt;
+  if (rows.size() == 1 && !gathered.origins[rows[0]].has_side_labels) return rows[0];
   Note& kept = gathered.notes[rows.front()];
   const NoteOrigin& origin = gathered.origins[rows.front()];
   // Equal texts without any ID may be different people's, so their labels do not add up.
@@ -112,24 +117,22 @@ void merge_repeated_texts(GatheredNotes& gathered, const ReadOptions& options, b
       !has_spans)
     return;
   const auto key = [&](std::size_t i) {
-    return std::tuple{std::string_view{notes[i].patient_id}, annotated_text(notes[i]),
-                      gathered.origins[i].split};
+    return std::tuple{annotated_text(notes[i]), gathered.origins[i].split};
   };
   const std::hash<std::string_view> hash;
   const std::vector<std::uint32_t> firsts = first_equals(
-      notes.size(),
-      [&](std::size_t i) {
-        return hash(notes[i].patient_id) * 31 + hash(annotated_text(notes[i]));
-      },
+      notes.size(), [&](std::size_t i) { return hash(annotated_text(notes[i])); },
       [&](std::size_t a, std::size_t b) { return key(a) == key(b); });
-  std::map<std::uint32_t, std::map<std::string_view, std::vector<std::uint32_t>>> texts;
+  using NoteKey = std::pair<std::string_view, std::string_view>;  // the patient and the note
+  std::map<std::uint32_t, std::map<NoteKey, std::vector<std::uint32_t>>> texts;
   for (std::uint32_t i = 0; i < notes.size(); ++i) {
     if (firsts[i] == i || annotated_text(notes[i]).empty()) continue;
     auto& by_id = texts[firsts[i]];
     // Beside an annotator, an ID may be that of the answer.
     const auto add = [&](std::uint32_t row) {
-      by_id[gathered.origins[row].annotator != 0 ? std::string_view{} : notes[row].note_id]
-          .push_back(row);
+      const bool has_id = gathered.origins[row].annotator == 0;
+      by_id[{notes[row].patient_id, has_id ? notes[row].note_id : std::string_view{}}].push_back(
+          row);
     };
     if (by_id.empty()) add(firsts[i]);
     add(i);

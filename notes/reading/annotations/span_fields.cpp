@@ -37,7 +37,8 @@ bool is_bookkeeping(const std::string& name) {
       "modified|sentence|sent|line|page|example|document|pos|shape|database|accession|biotype|"
       "compositerole|value|entity|tag|types)s?)_?|"
       ".*[a-z](Id|ID|Offsets?|Name|At)"};
-  return RE2::FullMatch(name, known);
+  static const RE2 qualifying{"(?i)status|temporal|modal|factual|subject|presence|^tags$"};
+  return RE2::FullMatch(name, known) && !RE2::PartialMatch(name, qualifying);
 }
 
 std::optional<std::size_t> offset_of(const JsonField* field) {
@@ -84,7 +85,8 @@ void add_span_field(Mention& mention, const JsonField& field, const AttributeMea
   if (field.type == JsonType::null || field.value.empty() || (is_first && is_foreign)) return;
   if (!field.is_nested()) {
     const std::string value = plain_id(field.value);
-    const bool is_code = !has_word("0 1 -1", field.value) && value.find(' ') == value.npos &&
+    const bool is_code = !has_word("0 1 -1", field.value) &&
+                         (is_digit(field.value[0]) || value.find(' ') == value.npos) &&
                          std::ranges::any_of(value, is_digit);
     if (!is_known && (is_foreign || is_code)) return;
     mention.attributes.push_back(is_list ? MentionAttribute{value} : MentionAttribute{name, value});
@@ -94,11 +96,12 @@ void add_span_field(Mention& mention, const JsonField& field, const AttributeMea
   // In {"name": "Status", "value": "Negated"} the value has a name, and else that of its field.
   const std::vector<JsonField> entries = entries_of(field);
   const JsonField* value = is_first ? nullptr : first_field(entries, "value label");
-  const JsonField* key = is_first ? nullptr : first_field(entries, "name key");
+  const JsonField* key = is_first ? nullptr : first_field(entries, "name key type");
   if (value == nullptr && !is_list) std::swap(key, value);
   for (const JsonField& entry : entries) {
     const std::string& own = &entry == value && key != nullptr ? key->value : name;
     const bool is_flag = &entry == key && value == nullptr && meanings.is_attribute(key->value);
+    if (&entry == key && value != nullptr) continue;
     const bool inherits = &entry == value || entry.name.empty() || is_flag;
     add_span_field(mention, {inherits ? own : entry.name, entry.type, entry.value}, meanings,
                    is_foreign);

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "notes/reading/annotations/label_fields.hpp"
+#include "notes/reading/annotations/tokens.hpp"
 #include "notes/reading/json_record.hpp"
 #include "notes/reading/sources.hpp"
 
@@ -15,10 +16,13 @@ Status FieldRecords::add(std::vector<JsonField> fields, std::size_t line) {
   // A list, or a sentence with its tags, has several entries in two fields.
   const auto has_several = [](const JsonField& field) { return words_in(field).size() > 1; };
   const auto is_text = [this](const JsonField& field) {
-    return source_->catalogue.finder().role_of(field.name) >= FieldRole::text;
+    return marks_.role_of(field) >= FieldRole::text || is_abstract_name(field.name);
   };
+  const JsonField* tag = first_field(fields, "tag nertag ner label");
+  const bool repeats_text = first_field(fields, "token word") != nullptr && tag != nullptr &&
+                            is_token_tag(tag->value) && !source_->options().has_first_rules();
   const bool is_word = word != nullptr && !parsed_cell(*word).is_nested() &&
-                       std::ranges::none_of(fields, is_text) &&
+                       (std::ranges::none_of(fields, is_text) || repeats_text) &&
                        (!lower(word->name).ends_with('s') || !has_several(*word) ||
                         std::ranges::count_if(fields, has_several) < 2);
   if (is_word) return add_word(fields, line);
@@ -36,20 +40,29 @@ Status FieldRecords::add_word(const std::vector<JsonField>& fields, std::size_t 
   std::vector<JsonField> start = fields;
   for (std::size_t i = 0; i < fields.size(); ++i) {
     const std::string name = simplified(fields[i].name);
-    const FieldRole role = source_->catalogue.finder().role_of(fields[i].name);
+    const FieldRole role = marks_.role_of(fields[i]);
     const bool is_sentence = role == FieldRole::other && RE2::FullMatch(name, sentence);
-    const bool is_id =
-        (role > FieldRole::other && role < FieldRole::line) || RE2::FullMatch(name, document) ||
-        rank_id_name(fields[i].name).kind == IdName::personal || fields[i].type == JsonType::object;
+    const bool is_id = (role > FieldRole::other && role < FieldRole::line) ||
+                       role == FieldRole::text || RE2::FullMatch(name, document) ||
+                       rank_id_name(fields[i].name).kind == IdName::personal ||
+                       fields[i].type == JsonType::object;
     if (!is_sentence && !is_id) start[i] = {fields[i].name, JsonType::array, ""};
     has_documents |= role == FieldRole::note;
     // An ID may stand only beside its first word, but a patient is never assumed.
-    const bool is_given = role == FieldRole::patient ||
-                          (fields[i].type != JsonType::null && !fields[i].value.empty());
+    const bool is_given = fields[i].type != JsonType::null && !fields[i].value.empty();
+    if (role == FieldRole::patient && !is_given) {
+      return Error{Errc::malformed,
+                   "this word has no patient; repeat the patient's ID in each row"};
+    }
     if (ends_note || !(is_sentence || is_id) || !is_given || fields[i].value == words_[i].value)
       continue;
     (is_sentence ? ends_sentence : ends_note) = true;
     if (is_sentence) words_[i].value = fields[i].value;
+  }
+  // A column "id" numbers the words, unless it repeats.
+  if (const JsonField* id = first_field(fields, "id")) {
+    const bool repeats = std::exchange(last_id_, id->value) == id->value;
+    ends_sentence |= std::exchange(has_id_repeated_, repeats) && !repeats;
   }
   last_line_ = line;
   if (ends_note || (ends_sentence && !has_documents)) {

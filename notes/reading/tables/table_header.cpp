@@ -5,7 +5,6 @@
 
 #include "base/trim.hpp"
 #include "notes/reading/annotations/tokens.hpp"
-#include "notes/reading/option_help.hpp"
 #include "notes/reading/patient_id.hpp"
 #include "notes/words.hpp"
 
@@ -13,6 +12,8 @@ namespace hippocrypt::notes {
 namespace {
 
 void trim_cell(std::string& cell) { cell = without_outer_spaces(cell); }
+
+bool is_token_column(const std::string& name) { return has_word(token_fields, simplified(name)); }
 
 /// Names are short and no numbers.
 bool may_be_column_name(const std::string& cell) {
@@ -39,8 +40,8 @@ std::size_t known_columns(const std::vector<std::string>& row, const FieldFinder
 bool is_better_header(const TableHeader& row, const TableHeader& above) {
   if (above.columns.empty()) return true;
   // Below a header of words and tags, "patient" and "note" are words.
-  const auto is_token = [](const std::string& name) { return has_word(token_fields, lower(name)); };
-  if (row.known < 2 && above.columns.size() > 1 && std::ranges::any_of(above.columns, is_token))
+  if (row.known < 2 && above.columns.size() > 1 &&
+      std::ranges::any_of(above.columns, is_token_column))
     return false;
   const bool is_wider = row.columns.size() > above.columns.size();
   if (row.known > above.known) return is_wider || row.known > 1;
@@ -55,6 +56,7 @@ bool TableHeader::has_plain_names() const {
     return !is_token_tag(name) && name != "_" && may_be_column_name(name) &&
            std::ranges::count(name, ' ') < 2 && name.find_first_of("{\"") == std::string::npos;
   };
+  if (has_tags && std::ranges::none_of(columns, is_token_column)) return false;
   return columns.size() > 1 && std::ranges::all_of(columns, is_plain);
 }
 
@@ -64,7 +66,9 @@ void HeaderSearch::add(std::size_t line, std::vector<std::string> cells) {
   for (std::string& cell : row.columns) trim_cell(cell);
   while (row.columns.size() > 1 && row.columns.back().empty()) row.columns.pop_back();
   row.known = known_columns(row.columns, finder_);
+  const bool has_tags = best_.has_tags || (row.columns.size() == 2 && row.columns[1] == "O");
   if (is_better_header(row, best_)) best_ = std::move(row);
+  best_.has_tags = has_tags;
 }
 
 bool HeaderSearch::has_enough() const {
@@ -80,17 +84,18 @@ Result<FieldChoice> TableRecords::choose() {
   const auto has = [this](const char* name) { return std::ranges::count(columns_, name) > 0; };
   const bool is_result = has("in_note") || (has("label") && columns_.back().starts_with("p_"));
   if (is_result && has("patient") && has("note") && options.text.empty()) {
-    return Error{Errc::malformed,
-                 "this is a table of results, whose column 'note' holds IDs; give the notes that "
-                 "it was made of, or name a column of texts with " +
-                     how_to_set("text", "NAME")};
+    return table_of_results();
   }
-  if (options.label_names.empty() && std::ranges::none_of(columns_, is_annotation_field))
-    return catalogue.choose(columns_);
+  AnnotationNames signs;
+  if (!options.label.empty()) signs.add("label");
+  for (const std::string& name : columns_) {
+    if (!has_word("answer data", lower(name)))
+      signs.add(rank_label_name(name) > 0 ? "label" : name);
+  }
+  if (options.label_names.empty() && !signs.are_found()) return catalogue.choose(columns_);
   annotated_.emplace(*source_);
   std::vector<std::string> names = columns_;
-  const auto tokens = std::ranges::find_if(
-      names, [](const std::string& name) { return has_word(token_fields, simplified(name)); });
+  const auto tokens = std::ranges::find_if(names, is_token_column);
   if (tokens != names.end() && !catalogue.finder().choose(names)) *tokens = "text";
   const auto choice = catalogue.finder().choose(names);
   return choice ? choice : catalogue.choose(columns_);

@@ -15,6 +15,7 @@ struct TableHeader {
   std::size_t line = 0;
   std::vector<std::string> columns;
   std::size_t known = 0;  ///< columns whose role is known
+  bool has_tags = false;  ///< a row is a word and its tag, as this one may then be
 
   /// Returns whether an unknown table may be told what its columns are called: the first line of a
   /// letter is not for error messages.
