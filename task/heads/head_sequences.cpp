@@ -75,7 +75,7 @@ Result<WordWindows> cut_for_head(std::string_view document, const SequenceBuilde
   }
   const std::size_t room = builder.max_tokens - frame, window = builder.codec.task.window;
   return cut_word_windows(tokenizer, document, window == 0 ? room : std::min(window, room),
-                          has_tags);
+                          trained_window_cut(has_tags));
 }
 
 Sequences head_windows(const notes::Note& note, const WordWindows& cut,
@@ -89,8 +89,6 @@ Sequences head_windows(const notes::Note& note, const WordWindows& cut,
     std::memcpy(&window.document, name.data(), sizeof window.document);
     builder.report.tokens += window.size();
   }
-  // A window may have left all its visible words to its neighbours.
-  std::erase_if(sequences, [](const TokenSequence& window) { return window.rows.empty(); });
   ++builder.report.notes;
   builder.report.windows += sequences.size();
   builder.report.empty_notes += sequences.empty() ? 1U : 0U;
@@ -111,7 +109,7 @@ TokenSequence head_window(const model::Tokenizer& tokenizer, const WordWindows& 
     return sequence;
   }
   const std::size_t first = cut.words_of(window).front().token;
-  for (const Word& word : cut.own_words_of(window)) {
+  for (const Word& word : cut.words_of(window)) {
     if (word.is_blank()) continue;
     add_row(tokenizer.parts().prefix.size() + word.token - first, word.token_end - word.token);
   }

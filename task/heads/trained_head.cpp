@@ -73,7 +73,7 @@ class HeadPredictor final : public Predictor {
       return {};
     };
     HIPPOCRYPT_TRY_VOID(pack_windows(tokenizer(), request_, model_.parallel_batches(), documents,
-                                     read, progress, stop, layout_.has_tags()));
+                                     read, progress, stop, trained_window_cut(layout_.has_tags())));
     return results;
   }
 

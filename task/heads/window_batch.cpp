@@ -15,7 +15,7 @@ Result<std::size_t> longest_encoder_window(const model::ModelConfig& config,
 
 Status pack_windows(const model::Tokenizer& tokenizer, const Request& request, std::size_t batches,
                     std::span<const Document> documents, const WindowBatchSink& sink,
-                    ProgressListener& progress, const std::atomic<bool>& stop, bool overlaps) {
+                    ProgressListener& progress, const std::atomic<bool>& stop, WindowCut how) {
   const TokenIds& prefix = tokenizer.parts().prefix;
   WindowBatch packed;
   std::uint64_t finished = 0;  // since the last report of progress
@@ -28,7 +28,7 @@ Status pack_windows(const model::Tokenizer& tokenizer, const Request& request, s
   };
   for (std::size_t d = 0; d < documents.size(); ++d, ++finished) {
     HIPPOCRYPT_TRY(auto own,
-                   cut_word_windows(tokenizer, documents[d].text, request.task.window, overlaps));
+                   cut_word_windows(tokenizer, documents[d].text, request.task.window, how));
     const auto cut = std::make_shared<const WordWindows>(std::move(own));
     for (std::size_t w = 0; w < cut->windows.size(); ++w) {
       const TokenIds tokens = cut->framed_tokens(tokenizer, w);

@@ -47,6 +47,6 @@ using WindowBatchSink = std::function<Status(const WindowBatch&)>;
 Status pack_windows(const model::Tokenizer& tokenizer, const Request& request, std::size_t batches,
                     std::span<const Document> documents, const WindowBatchSink& sink,
                     ProgressListener& progress, const std::atomic<bool>& stop,
-                    bool overlaps = true);
+                    WindowCut how = WindowCut::overlapping);
 
 }  // namespace hippocrypt::task

@@ -4,6 +4,7 @@
 
 #include "base/characters.hpp"
 #include "model/tokenizer/white_space.hpp"
+#include "notes/windows.hpp"
 
 namespace hippocrypt::task {
 namespace {
@@ -54,6 +55,29 @@ std::vector<Word> words_in(std::string_view document, std::span<const model::Loc
   return words;
 }
 
+/// Returns the bytes at which windows begin. Short lines, such as a heading and its list, share a
+/// window, but a line of prose ends one: a head does worse on more text than it was trained with.
+Result<std::vector<std::size_t>> sentence_window_starts(const model::Tokenizer& tokenizer,
+                                                        std::string_view document,
+                                                        std::span<const model::LocatedToken> tokens,
+                                                        std::size_t limit) {
+  HIPPOCRYPT_TRY(const auto parts, (TextCodec{tokenizer, {}}.windows(document, limit)));
+  std::vector<std::size_t> starts(parts.size());
+  std::ranges::transform(parts, starts.begin(), &notes::TextPlace::begin);
+  std::size_t end = 0;
+  auto line = tokens.begin();
+  for (const notes::TextPlace sentence : notes::find_sentences(document)) {
+    const std::string_view gap = document.substr(end, sentence.begin - end);
+    end = sentence.end;
+    if (gap.find_first_of("\r\n") == gap.npos) continue;
+    std::size_t length = 0;
+    for (; line != tokens.end() && line->begin < sentence.begin; ++line) ++length;
+    if (4 * length >= limit) starts.push_back(sentence.begin);
+  }
+  std::ranges::sort(starts);
+  return starts;
+}
+
 }  // namespace
 
 TokenIds WordWindows::framed_tokens(const model::Tokenizer& tokenizer, std::size_t window) const {
@@ -66,13 +90,6 @@ TokenIds WordWindows::framed_tokens(const model::Tokenizer& tokenizer, std::size
   return framed;
 }
 
-std::span<const Word> WordWindows::own_words_of(std::size_t window) const {
-  auto [begin, end] = windows[window];
-  if (window > 0) begin = std::max(begin, (begin + windows[window - 1].second) / 2);
-  if (window + 1 < windows.size()) end = std::min(end, (end + windows[window + 1].first) / 2);
-  return std::span{words}.subspan(begin, end - begin);
-}
-
 std::vector<Word> WordWindows::visible_words() const {
   std::vector<Word> visible = words;
   std::erase_if(visible, [](const Word& word) { return word.is_blank(); });
@@ -80,16 +97,25 @@ std::vector<Word> WordWindows::visible_words() const {
 }
 
 Result<WordWindows> cut_word_windows(const model::Tokenizer& tokenizer, std::string_view document,
-                                     std::size_t limit, bool overlaps) {
+                                     std::size_t limit, WindowCut how) {
   HIPPOCRYPT_CHECK(limit > 0);
-  const std::size_t shared = overlaps ? limit / 4 : 0;
+  const std::size_t shared = how == WindowCut::overlapping ? limit / 4 : 0;
   HIPPOCRYPT_TRY(const auto located, tokenizer.locate(document));
   WordWindows cut;
   for (const model::LocatedToken& token : located) cut.tokens.push_back(token.id);
   const bool is_unigram = tokenizer.parts().kind == model::TokenizerKind::unigram;
   const std::vector<Word>& words = cut.words = words_in(document, located, is_unigram, limit);
+  std::vector<std::size_t> starts;
+  if (how == WindowCut::sentences && cut.tokens.size() > limit) {
+    HIPPOCRYPT_TRY(starts, sentence_window_starts(tokenizer, document, located, limit));
+  }
+  const auto part_of = [&](std::size_t word) {
+    return std::ranges::upper_bound(starts, words[word].place.begin);
+  };
   for (std::size_t begin = 0, end = 0; end < words.size();) {
-    const auto takes_next = [&] { return words[end].token_end - words[begin].token <= limit; };
+    const auto takes_next = [&] {
+      return words[end].token_end - words[begin].token <= limit && part_of(end) == part_of(begin);
+    };
     while (words[end].token - words[begin].token > shared || !takes_next()) ++begin;
     bool has_new_text = false;
     for (; end < words.size() && takes_next(); ++end) has_new_text |= !words[end].is_blank();

@@ -1,5 +1,5 @@
 #pragma once
-// Cuts a document into words, and these into the overlapping windows that an encoder reads.
+// Cuts a document into words, and these into the windows that an encoder reads.
 
 #include <span>
 #include "task/sequences/text_codec.hpp"
@@ -29,15 +29,24 @@ struct WordWindows {
   }
   /// Returns tokens_of() between the tokenizer's prefix and suffix.
   TokenIds framed_tokens(const model::Tokenizer& tokenizer, std::size_t window) const;
-  /// Returns words_of() up to the middle of those that the window shares with each neighbour.
-  std::span<const Word> own_words_of(std::size_t window) const;
   /// Returns the words that are not blank.
   std::vector<Word> visible_words() const;
 };
 
-/// Returns windows of whole words with at most `limit` tokens. Neighbours share up to a quarter of
-/// that, if they overlap. A word of more tokens counts as several. Errors: the tokenizer's.
+enum class WindowCut : std::uint8_t {
+  overlapping,  ///< neighbours share up to a quarter of the limit
+  full,         ///< each window takes as many further words as fit
+  sentences     ///< windows end with paragraphs, lines or sentences, so they read like short notes
+};
+
+/// Returns how documents are cut for the heads that we train.
+inline WindowCut trained_window_cut(bool has_tags) {
+  return has_tags ? WindowCut::sentences : WindowCut::full;
+}
+
+/// Returns windows of whole words with at most `limit` tokens. A word of more tokens counts as
+/// several. Errors: the tokenizer's.
 Result<WordWindows> cut_word_windows(const model::Tokenizer& tokenizer, std::string_view document,
-                                     std::size_t limit, bool overlaps = true);
+                                     std::size_t limit, WindowCut how = WindowCut::overlapping);
 
 }  // namespace hippocrypt::task

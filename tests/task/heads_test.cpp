@@ -89,7 +89,8 @@ model::Batch sample_batch() {
 }
 
 TEST(FirstLayersTest, GiveTheStatesOfTheWholeModelAndHaveTheirOwnCacheEntry) {
-  const std::string spec = tiny_encoder("modernbert-tags");
+  // ModernBERT would differ, since its first layers keep the final norm.
+  const std::string spec = tiny_encoder("bert-tags");
   const auto states = [](const model::Model& own) {
     model::PlainFp32Oracle oracle{own.base};
     const model::Transformer transformer{own.config, own.client, oracle};

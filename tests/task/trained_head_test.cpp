@@ -209,6 +209,15 @@ TEST_F(TrainedHeadTest, EachWordIsLearnedOnceAtAnyWindowLength) {
   }
 }
 
+TEST_F(TrainedHeadTest, TheLinesOfALongNoteAreReadLikeShortNotes) {
+  config.task.window = 16;  // Two lines would fit.
+  const std::string line = "A b c. A b.";
+  const auto windows = unit_of({note(line + '\n' + line + "\r\n" + line, "{}")}).sequences;
+  ASSERT_EQ(windows.size(), 3U);
+  for (const TokenSequence& window : windows)
+    EXPECT_EQ(window.tokens, unit_of({note(line, "{}")}).sequences.front().tokens);
+}
+
 TEST_F(TrainedHeadTest, SpansKeepTheirWordsWhenIdentifiersAreMasked) {
   const auto one = note("pain on 03/04/2021 no pain", "{}", {{{11, 13, "b"}, {22, 26, "a"}}});
   EXPECT_THAT(tags_of(one, true), ElementsAre(".......B", "..BIII.."));  // [DATE 2021]
@@ -264,8 +273,12 @@ TEST_F(TrainedHeadTest, PrivateCountsFollowLoraAndSurviveAnOverflow) {
   model::LoraAdapter adapter{session->config(),
                              model::LoraConfig::create(shape, session->config()).value()};
   adapter.head() = *session->trained_head();
+  std::ranges::fill(adapter.head().row(0), 0.0F);
+  for (float& value : adapter.head().values()) value *= 10;
   const auto counts = [&](const federation::UnitScorer& score) {
-    return score(config, adapter, {{note(long_text, "{}")}}, stop, [](std::size_t) {}, {}).value();
+    return score(config, adapter, {{note(long_text, R"({"a":["pain"]})")}}, stop,
+                 [](std::size_t) {}, {})
+        .value();
   };
   const federation::UnitScorer scorer = app::unit_scorer();
   const auto before = counts(scorer);

@@ -143,7 +143,8 @@ class EncoderTest(ProgramTest):
                         ["classify", "notes.jsonl", model]):
             self.assertIn("`hippocrypt extract`", self.refusal(*command))
         for flag, remedy in (("--free", "leave out"), ("--engine=torch", "leave out"), ("--blind-head", "leave out"),
-                             ("--adapter=.", "PEFT"), ("--window=47", "46 or less"), ("--kind=a", "drug, sign")):
+                             ("--adapter=.", "adapter_config.json"), ("--window=47", "46 or less"),
+                             ("--kind=a", "drug, sign")):
             self.assertIn(remedy, self.refusal("extract", "notes.jsonl", model, flag))
 
     def test_a_model_that_would_be_misread_is_refused(self) -> None:
