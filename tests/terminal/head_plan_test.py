@@ -16,7 +16,7 @@ class HeadPlanTest(ProgramTest):
             model.path = "{SOURCE / 'data/encoder'}"
             task = {{type = "extraction", kinds = ["drug"]}}
             head = {{layer = 1, rounds = 1, tokens = 4000}}
-            privacy = {{noise_multiplier = 0, patients = 30, sampling_rate = 0.1, ledger = "run"}}
+            privacy = {{noise_multiplier = 0, patients = 30, sampling_rate = 0.5, ledger = "run"}}
             simulation.evaluate_every = 1
             encryption = {{oracle = "encrypted", scale = "checked", eval_tiles = 1}}
             hospital = [{{name = "a", notes = "a.jsonl"}}]""")
