@@ -11,10 +11,10 @@ namespace hippocrypt::app {
 namespace {
 
 Status check_federation_sections(const Document& document) {
-  const std::vector<std::string> known = {"run",        "model",    "task", "head",      "adapter",
-                                          "training",   "privacy",  "encryption",  "server",
-                                          "federation", "secagg",   "aggregation", "evaluation",
-                                          "simulation", "hospital", "group",       "engine"};
+  const std::vector<std::string> known = {
+      "run",        "model",      "task",     "head",       "adapter", "training",
+      "privacy",    "encryption", "server",   "federation", "secagg",  "aggregation",
+      "evaluation", "simulation", "hospital", "group",      "engine"};
   if (document.find("compare") != nullptr) {
     return document.problem(
         "compare", "this file is a comparison, not a federation; `hippocrypt compare` runs it");

@@ -14,7 +14,8 @@ namespace hippocrypt::app {
 inline constexpr std::uint32_t newest_recipe = 2;
 
 /// Fills in what the file leaves open, except for the learning rate, which needs the noise. A file
-/// without a recipe gets only an encoder's head. Errors: invalid_config (privacy.patients is missing).
+/// without a recipe gets only an encoder's head. Errors: invalid_config (privacy.patients is
+/// missing).
 Status apply_recipe(const Document& document, federation::FederationConfig& config);
 
 /// Sets the learning rate where the recipe derives it, for a run in which so many hospitals take

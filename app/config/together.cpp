@@ -38,9 +38,10 @@ Status check_tiles(const Document& document, std::uint64_t tile_tokens,
 Status check_warmup(const Document& document, const federation::FederationConfig& config) {
   if (config.training.warmup_steps <= config.lora_steps()) return {};
   if (config.has_head()) {
-    return document.problem("training.warmup_steps",
-                            fmt::format("is more than the {} steps that follow head.rounds; lower it",
-                                        config.lora_steps()));
+    return document.problem(
+        "training.warmup_steps",
+        fmt::format("is more than the {} steps that follow head.rounds; lower it",
+                    config.lora_steps()));
   }
   return document.problem_at_first(
       {"training.warmup_steps", "run.rounds", "run.steps_per_round"},

@@ -33,8 +33,10 @@ LineChart training_loss(const ReportData& data) {
 /// What the hospitals saw when they looked, by the rounds that were over then, and the loss at the
 /// end; without a series where nobody looked within the run.
 LineChart heldout_over_rounds(const ReportData& data) {
-  LineChart chart{
-      "Held-out loss by round, for each hospital", "finished rounds", "loss (nats per prediction)", {}};
+  LineChart chart{"Held-out loss by round, for each hospital",
+                  "finished rounds",
+                  "loss (nats per prediction)",
+                  {}};
   for (const auto& hospital : data.record.hospitals) {
     const auto found = data.history.hospitals.find(hospital.name);
     if (found == data.history.hospitals.end()) continue;
@@ -75,7 +77,8 @@ std::string long_change_chart(const ChangeChart& chart) {
 }
 
 std::string before_and_after(const ReportData& data) {
-  ChangeChart chart{"Held-out loss before and after", "loss (nats per prediction); lower is better", {}};
+  ChangeChart chart{
+      "Held-out loss before and after", "loss (nats per prediction); lower is better", {}};
   std::vector<std::vector<std::string>> rows;
   for (const auto& hospital : data.record.hospitals) {
     chart.rows.push_back({hospital.name, hospital.loss_before, hospital.loss_after});

@@ -74,7 +74,8 @@ Result<std::string> ask_for_model() {
   const std::string question = fmt::format(
       "For extraction or classification, take an encoder such as {}.\n"
       "For text, take a decoder such as {}. `hippocrypt model download NAME` fetches one.\n"
-      "Base model: a folder, a GGUF file, a Hugging Face name or ollama:NAME (data/model is a small one to try)",
+      "Base model: a folder, a GGUF file, a Hugging Face name or ollama:NAME (data/model is a "
+      "small one to try)",
       suggested_encoder, suggested_decoder);
   for (;;) {
     HIPPOCRYPT_TRY(const std::string answer, ask({"--model", question.c_str()}));

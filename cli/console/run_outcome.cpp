@@ -36,7 +36,8 @@ std::string task_of_run(const std::filesystem::path& folder) {
 }
 
 bool run_has_head(const std::filesystem::path& folder) {
-  return text_in(stored_json(folder / "adapter/adapter_config.json"), "task_type").ends_with("_CLS");
+  return text_in(stored_json(folder / "adapter/adapter_config.json"), "task_type")
+      .ends_with("_CLS");
 }
 
 Json run_outcome(const std::filesystem::path& folder) {

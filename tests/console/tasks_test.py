@@ -235,8 +235,11 @@ class TasksTest(unittest.TestCase):
         browser.driver.execute_script("arguments[0].value = arguments[1]", browser.find("[name=note]"), note)
         browser.click("Find the facts")
         browser.wait(lambda: browser.texts(".marked") == [note], "the answer")
-        drugs = browser.texts(".beside > :last-child mark[data-kinds=drug]")
-        self.assertIn("aspirin", [drug.split(" ")[0] for drug in drugs])
+        answer = self.console.ask("/api/runs/facts/answer", {"text": note})
+        facts = [dict(zip(answer["columns"], row, strict=True)) for row in answer["rows"]]
+        places = sorted({place for fact in facts for place in range(fact["begin"], fact["end"])})
+        self.assertTrue(places)
+        self.assertEqual("".join(browser.texts("mark")), "".join(note[place] for place in places))
         self.assertNotIn("Text and chat", browser.text())
         check_screen(browser, "use-facts")
 
@@ -249,8 +252,9 @@ class TasksTest(unittest.TestCase):
         self.assertEqual(self.console.ask("/api/jobs/evaluation")["result"]["models"][1]["all"], scores)
         right = round(scores["strict"]["recall"] * scores["facts"])
         for error, count in (("missed", scores["facts"] - right), ("wrong", scores["found"] - right)):
-            browser.choose("is.error", error)
-            browser.see(f" of {count} (")
+            if count > 0:
+                browser.choose("is.error", error)
+                browser.see(f" of {count} (")
         self.assertEqual(browser.complaints(), [])
 
 

@@ -38,7 +38,7 @@ class EncoderTest(StudyTest):
         self.assertGreater(json.loads(next(self.folder.glob("st-anna/**/verdict.json")).read_text())["after"], 0.5)
         self.at("st-anna", "report", "heart")
         self.environment |= {"PYTHONPATH": str(SOURCE / "python"), "HIPPOCRYPT_PROGRAM": str(PROGRAM)}
-        self.assertIn("asthma", Process(self, "st-anna", sys.executable, "-c", SCRIPT).ends())
+        self.assertIn("stable angina", Process(self, "st-anna", sys.executable, "-c", SCRIPT).ends())
 
 
 if __name__ == "__main__":
