@@ -73,8 +73,8 @@ Status check_use(const std::string& spec, const ModelOptions& flags, ModelUse us
   if (remedy != nullptr) return Error{Errc::unsupported, spec + " is an encoder, " + remedy};
   if (use == ModelUse::states || !flags.adapter.empty()) return {};
   HIPPOCRYPT_TRY(const auto shape, model::open_config(spec));
-  HIPPOCRYPT_TRY(const auto head, model::open_classifier_head(spec, shape));
-  if (head) return {};
+  const auto head = model::open_classifier_head(spec, shape);
+  if (!head || head->has_value()) return {};  // Opening the model explains a damaged one better.
   if (use == ModelUse::task) return task::encoder_without_head(spec);
   return model::expect_decoder(spec, "generate or score text");
 }

@@ -57,10 +57,11 @@ std::vector<Notice> offset_warnings(const notes::NoteFileReport& report) {
   using notes::NoteFormat;
   const std::size_t changed =
       report.count_of("rtf") + report.count_of("html") + report.count_of("joined_notes");
-  const bool is_converted = report.format == NoteFormat::hl7v2 ||
-                            report.format == NoteFormat::cda || report.format == NoteFormat::fhir ||
-                            report.format == NoteFormat::conll ||
-                            report.count_of("joined_tokens") > 0;
+  const bool is_converted =
+      report.format == NoteFormat::hl7v2 || report.format == NoteFormat::cda ||
+      report.format == NoteFormat::fhir || report.format == NoteFormat::conll ||
+      report.format == NoteFormat::pubtator || report.format == NoteFormat::bioc ||
+      report.count_of("joined_tokens") > 0;
   if (changed == 0 && !is_converted) return {};
   return {Notice::warning(
       "converted_offsets",

@@ -89,7 +89,7 @@ class EvaluationTest(FrontEndTest):
                     "task.type=extraction", f"task.kinds={json.dumps(kinds)}", "evaluation.clip=15",
                     "training.max_note_tokens=200", "training.max_patient_tokens=200", "evaluation.only=true")
         private = self.simulate(*settings)["evaluation"]["after"]
-        exact = json.loads(self.succeed("eval", "extraction", "--run", "study", "--no-base", "--json"))
+        exact = json.loads(self.succeed("eval", "extraction", "--run", "study", "--no-base", "--threshold=0", "--json"))
         self.assertGreater(private["value"], 0.1)
         self.assertAlmostEqual(private["value"], exact["models"][0]["all"]["strict"]["f1"], delta=0.02)
         width = 2 * self.plan(*settings)["evaluation"]["half_width"]
