@@ -53,10 +53,9 @@ TEST_F(AnnotationChecks, FieldsBesideASpanAreUnderstoodAtAnyDepth) {
                             R"("last_modified":"2024-01-01 10:00","seen":"2024-01-01 10:00")"}) {
     EXPECT_EQ(marks(gout(field)), "dx:gout ;") << field;
   }
-  EXPECT_EQ(
-      marks(row(
-          R"("ents":[[7,11,"Dx"]],"underscore_span":{"negex":[{"start":7,"end":11,"value":true}]})")),
-      "absent_dx:gout ;");
+  EXPECT_EQ(marks(row(R"("ents":[[7,11,"Dx"]],)"
+                      R"("underscore_span":{"negex":[{"start":7,"end":11,"value":true}]})")),
+            "absent_dx:gout ;");
 }
 
 TEST_F(AnnotationChecks, OtherFieldsStopTheReadingWithTheirName) {

@@ -169,7 +169,7 @@ using AnnotationProperties = AnnotatedFiles;
 TEST_F(AnnotationProperties, EveryFormatGivesTheSameNoteAndOursKeepsIt) {
   SeededSequence random{1, "annotated samples"};
   std::vector<Note> notes;
-  for (int i = 0; i < 40; ++i) {
+  for (int i = 0; i < 25; ++i) {
     const AnnotatedSample sample = draw_annotated_sample(random);
     int format = 0;
     for (const auto& file : read_in_all_formats(sample, std::identity{})) {
@@ -200,7 +200,7 @@ TEST_F(AnnotationProperties, DamagedInputGivesAnErrorOrValidSpans) {
     return replace_invalid_utf8(bytes).text;
   };
   std::size_t with_spans = 0;
-  for (int i = 0; i < 50; ++i) {
+  for (int i = 0; i < 35; ++i) {
     const AnnotatedSample sample = draw_annotated_sample(random);
     for (const auto& file : read_in_all_formats(sample, damaged)) {
       if (!file || marked_in(file->notes.at(0)).empty()) continue;

@@ -119,10 +119,11 @@ void merge_repeated_texts(GatheredNotes& gathered, const ReadOptions& options, b
   const auto key = [&](std::size_t i) {
     return std::tuple{annotated_text(notes[i]), gathered.origins[i].split};
   };
-  const std::hash<std::string_view> hash;
+  std::vector<std::size_t> hashes(notes.size());
+  std::ranges::transform(notes, hashes.begin(), std::hash<std::string_view>{}, annotated_text);
   const std::vector<std::uint32_t> firsts = first_equals(
-      notes.size(), [&](std::size_t i) { return hash(annotated_text(notes[i])); },
-      [&](std::size_t a, std::size_t b) { return key(a) == key(b); });
+      notes.size(), [&](std::size_t i) { return hashes[i]; },
+      [&](std::size_t a, std::size_t b) { return hashes[a] == hashes[b] && key(a) == key(b); });
   using NoteKey = std::pair<std::string_view, std::string_view>;  // the patient and the note
   std::map<std::uint32_t, std::map<NoteKey, std::vector<std::uint32_t>>> texts;
   for (std::uint32_t i = 0; i < notes.size(); ++i) {
