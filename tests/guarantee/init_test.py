@@ -31,7 +31,8 @@ class InitTest(FrontEndTest):
 
     def write_lines(self, rows: list[dict], rare: dict) -> tuple[str, ...]:
         """Gives each row to 10 patients, and `rare` to one patient 6 times. Returns the flags for the file."""
-        lines = [{"patient_id": f"p{min(i, 10 * len(rows))}", **row} for i, row in enumerate(rows * 10 + [rare] * 6)]
+        lines = [{"patient_id": f"p{min(i, 10 * len(rows))}", "note_id": i, **row}
+                 for i, row in enumerate(rows * 10 + [rare] * 6)]
         (self.folder / "lines.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines))
         (self.folder / "study.toml").unlink(missing_ok=True)
         return "--notes", "lines.jsonl", "--hospital", "st-anna"
