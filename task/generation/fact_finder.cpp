@@ -262,6 +262,9 @@ Result<std::unique_ptr<Predictor>> make_fact_finder(TaskModel& model, const Requ
   // An adapter may write all its kinds, or it would put the other facts under the wanted ones.
   std::set<std::string> kinds{model.task().kinds.begin(), model.task().kinds.end()};
   kinds.insert(request.task.kinds.begin(), request.task.kinds.end());
+  // So may a model without a record, if it is asked for some of the default kinds.
+  const std::set<std::string> usual{notes::fact_kinds.begin(), notes::fact_kinds.end()};
+  if (model.task().kinds.empty() && std::ranges::includes(usual, kinds)) kinds = usual;
   const auto is_text = [](const std::string& kind) {
     return valid_utf8_prefix(kind) == kind.size();
   };

@@ -326,7 +326,8 @@ class ModelsTest(MeasuresTest):
         prompts = ["He takes zinc 5 mg daily.\nDrugs:", "He takes zinc 5 mg daily. " * 400 + "\nDrugs:"]
         self.write("notes.jsonl", [{"prompt": prompt, "completion": '{"drug": ["zinc 5 mg daily"]}'}
                                    for prompt in prompts])
-        model = self.scores("extraction", "--model", EXTRACTION_MODEL, "--data", "notes.jsonl", *self.FAST)["models"][0]
+        model = self.scores("extraction", "--model", EXTRACTION_MODEL, "--data", "notes.jsonl", "--threshold=0",
+                            *self.FAST)["models"][0]
         self.assertEqual((model["unanswered"], model["all"]["facts"]), (1, 2))
         self.assertGreater(model["all"]["found"], 0)
 

@@ -88,6 +88,10 @@ class Quoting(ProgramTest):
             scores = self.succeed("eval", "extraction", "--model", EXTRACTOR, "--data=known.jsonl", "--json")
             self.assertEqual(json.loads(scores)["models"][0]["kinds"]["finding"]["found"], 1)
 
+    def test_choosing_a_kind_changes_no_confidence(self) -> None:
+        texts = [f"{OPENING} He has no fever. We diagnosed empyema."]
+        self.assertEqual(self.extract(texts, "--kind=diagnosis")[0], self.extract(texts)[0][-1:])
+
     def test_a_window_must_leave_room_for_the_answer(self) -> None:
         (self.folder / "notes.csv").write_text(f"patient_id,text\n1,{OPENING}\n")
         self.assertIn("no room for its answer",

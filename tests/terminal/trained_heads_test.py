@@ -55,6 +55,8 @@ class TrainedHeadsTest(ProgramTest):
                          self.rows("extract", "--adapter=runs/run/adapter", "--kind=drug", "--batch=1"))
         self.assertIn("`hippocrypt extract`", self.refusal("classify", "held.jsonl", "--run=run"))
         self.assertIn("encoder", self.refusal("generate", "--run=run", "--prompt=a"))
+        (self.folder / "merged/adapter_record.json").unlink()
+        self.assertIn("copy the whole folder", self.refusal("extract", "held.jsonl", "--model=merged"))
 
     def test_several_labels(self) -> None:
         verdict = self.simulate([{"text": note["prompt"], "labels": labels}
