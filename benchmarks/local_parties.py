@@ -1,4 +1,4 @@
-"""One hospital, a blind server behind a shaped line and an aggregator, as processes here."""
+"""Hospitals, a blind server behind a shaped line and an aggregator, as processes here."""
 
 import contextlib
 import dataclasses
@@ -38,14 +38,14 @@ class StepCost:
 
 
 class Parties:
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, hospitals: tuple[str, ...] = ("st-anna",)) -> None:
         self.folder = folder
         self.site = folder / "st-anna/site.toml"
         self._port = free_port()
         self.line = ShapedLine(self._port)
         run(ROOT / "scripts/make_federation", folder, "--server", f"localhost:{self.line.port}",
             "--aggregator", f"localhost:{free_port()}")
-        for other in ("riverside", "northgate"):
+        for other in {"riverside", "northgate"}.difference(hospitals):
             (folder / f"aggregator/certificates/{other}.crt").unlink()
 
     def configure(self, model: Path, tokens: int, *settings: str) -> None:
@@ -90,6 +90,10 @@ class Parties:
                 pass
             yield
 
+    def aggregator(self) -> contextlib.AbstractContextManager[subprocess.Popen[bytes]]:
+        return self._process("hippocrypt-aggregator", self.folder / "aggregator/site.toml",
+                             "--set", "listen.address=127.0.0.1")
+
     def second_step(self, mbit: float = float("inf")) -> StepCost:
         """Starts a run, and shapes the line once its first step is over."""
         for old in [*self.folder.glob("*/state/run*")]:
@@ -97,9 +101,7 @@ class Parties:
         self.line.mbit = float("inf")
         marks: list[tuple[float, float]] = []
         private = 0
-        with self._process("hippocrypt-aggregator", self.folder / "aggregator/site.toml",
-                           "--set", "listen.address=127.0.0.1"), \
-                self._process("hippocrypt", "join", self.site) as hospital:
+        with self.aggregator(), self._process("hippocrypt", "join", self.site) as hospital:
             proc = Path(f"/proc/{hospital.pid}")
             while len(marks) < 2:
                 self._log_while_running("hippocrypt", hospital)

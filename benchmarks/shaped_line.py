@@ -13,6 +13,8 @@ class ShapedLine:
     def __init__(self, target: int) -> None:
         self.mbit = float("inf")
         self.round_trip = 0.0
+        self.bytes = 0  # relayed so far, in both directions
+        self._counting = threading.Lock()
         self._target = target
         self._listener = socket.create_server(("127.0.0.1", 0))
         self.port: int = self._listener.getsockname()[1]
@@ -32,6 +34,8 @@ class ShapedLine:
         free_at = 0.0
         with contextlib.suppress(OSError):
             while piece := source.recv(1 << 17):
+                with self._counting:
+                    self.bytes += len(piece)
                 free_at = max(free_at, time.monotonic()) + len(piece) * 8e-6 / self.mbit
                 pieces.put((free_at + self.round_trip / 2, piece))
         pieces.put((0, b""))

@@ -1,0 +1,133 @@
+#!/usr/bin/env python3
+"""Measures the rows of docs/reference/results.md, and prints its tables.
+
+The figures of each run are kept, so a second call runs only what is missing.
+"""
+
+import argparse
+import dataclasses
+import fnmatch
+import json
+import re
+import shutil
+import statistics
+import sys
+from pathlib import Path
+
+from local_runs import ROOT, Program
+from results_corpora import read_corpus
+from results_runs import BERT, Figures, Row, Trial
+
+FACTS = ("strict F1", "precision", "recall", "minutes", "memory, GB")
+LABELS = ("macro F1", "accuracy", "calibration error", "minutes")
+QUICK = Row("phee-quick", "MiniLM, `quick`", effort="quick", hospitals=3)
+
+# Each heading of the page has its columns and rows.
+TABLES: dict[str, tuple[tuple[str, ...], list[Row]]] = {
+    "Drugs and their effects: PHEE": (FACTS, [
+        QUICK,
+        Row("phee-standard", "MiniLM", hospitals=3),
+        Row("phee-bert", "**BERT-base**", model=BERT, hospitals=3),
+        Row("phee-bert-thorough", "… `thorough`", model=BERT, hospitals=3, effort="thorough"),
+        Row("phee-bert-epsilon-3", "… epsilon 3", model=BERT, hospitals=3, epsilon="3"),
+        *(Row(f"phee-bert-alone-{i + 1}", f"… hospital {i + 1} alone", model=BERT, hospitals=3,
+              alone=i) for i in range(3))]),
+    "Diseases: the NCBI disease corpus": (FACTS, [
+        Row("ncbi-quick", "MiniLM, `quick`", "ncbi", effort="quick"),
+        Row("ncbi-standard", "MiniLM", "ncbi"),
+        Row("ncbi-abstracts", "… with an abstract as the unit", "ncbi-abstracts")]),
+    "Classification": (LABELS, [
+        Row("abstracts", "abstracts, epsilon 8", "abstracts"),
+        Row("abstracts-tfidf", "… TF-IDF, no noise", "abstracts", peer="tfidf"),
+        Row("tcga", "TCGA, epsilon 8", "tcga"),
+        Row("tcga-open", "… no noise", "tcga", epsilon="inf"),
+        Row("tcga-tfidf", "… TF-IDF, no noise", "tcga", peer="tfidf")]),
+    "Beside PEFT and Opacus": (FACTS, [
+        Row("phee-pooled", "PHEE, epsilon 8"),
+        Row("phee-opacus", "… Opacus with PEFT", peer="opacus"),
+        Row("phee-open", "PHEE, no noise", epsilon="inf"),
+        Row("phee-peft", "… PEFT", peer="peft"),
+        Row("ncbi-open", "NCBI, no noise", "ncbi", epsilon="inf"),
+        Row("ncbi-peft", "… PEFT", "ncbi", peer="peft")]),
+    "Behind a blind server": (("strict F1", "minutes", "memory, GB", "traffic, GB"), [
+        dataclasses.replace(QUICK, title="local"),
+        dataclasses.replace(QUICK, name="phee-blind", title="blind server", blind=True,
+                            settings=("head.tokens=40000",))]),
+    "Will it learn?": (FACTS[:3], [
+        Row(f"learn-{patients}", f"{patients:,} patients", patients=patients)
+        for patients in (30, 100, 300, 1000)]),
+    "Private evaluation": (("strict F1", "private F1", "±"), [
+        dataclasses.replace(QUICK, name="phee-evaluation", settings=("evaluation.epsilon=4",))]),
+}
+ROWS = {row.name: row for _, rows in TABLES.values() for row in rows}
+
+
+def cell(runs: list[Figures], column: str, with_range: bool) -> str:
+    values = [run[column] for run in runs if column in run]
+    if not values:
+        return ""
+    median = f"{statistics.median(values):.{2 if column.endswith('GB') else 1}f}"
+    if with_range and len(values) > 1:
+        return f"{median} ({min(values):.1f} to {max(values):.1f})"
+    return median
+
+
+def table(heading: str, kept: Path) -> str:
+    columns, rows = TABLES[heading]
+    lines = [["run", *columns, "runs"], ["---"] * (len(columns) + 2)]
+    for row in rows:
+        runs = [json.loads(file.read_text()) for file in kept.glob(f"{row.name}/*/figures.json")]
+        cells = [cell(runs, column, column == columns[0]) for column in columns]
+        lines.append([row.title, *cells, str(len(runs))])
+    return "".join(f"| {' | '.join(line)} |\n" for line in lines)
+
+
+def rewrite(page: Path, kept: Path) -> None:
+    text = page.read_text(encoding="utf-8")
+    for heading in TABLES:
+        old = re.search(rf"## {re.escape(heading)}\n(?:(?![|#]).*\n)*((?:\|.*\n)+)", text)
+        if not old:
+            raise SystemExit(f"{page} has no table under the heading '{heading}'; add one")
+        text = text[:old.start(1)] + table(heading, kept) + text[old.end(1):]
+    page.write_text(text, encoding="utf-8")
+
+
+def measure_once(row: Row, seed: int, kept: Path, arguments: argparse.Namespace) -> None:
+    folder = kept / row.name / str(seed)
+    if (folder / "figures.json").exists():
+        return
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir(parents=True)
+    program = Program(arguments.program.absolute(), folder)
+    notes = read_corpus(program, row.corpus, arguments.corpora, arguments.heldout)
+    figures = Trial(program, row, notes, seed).run()
+    (folder / "figures.json").write_text(json.dumps(figures))
+    summary = "; ".join(f"{name} {value:.2f}" for name, value in figures.items())
+    print(f"{row.name}, seed {seed}: {summary}", file=sys.stderr)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, epilog=f"Rows: {', '.join(ROWS)}")
+    add = parser.add_argument
+    add("corpora", type=Path, help="Folder that holds the unpacked corpora, at any depth")
+    add("--rows", nargs="*", default=["*"], help="Names or patterns of rows to run (default: all)")
+    add("--seeds", type=int, default=3, help="Number of runs for each row (default: 3)")
+    add("--heldout", choices=["test", "dev"], default="test", help="Split that is scored")
+    add("--keep", type=Path, default=ROOT / "build/results", help="Folder for runs and figures")
+    add("--program", type=Path, default=ROOT / "build/release/cli/hippocrypt")
+    add("--page", type=Path, help="Markdown page whose tables are replaced")
+    arguments = parser.parse_args()
+    names: list[str] = []
+    for pattern in arguments.rows:
+        names += fnmatch.filter(ROWS, pattern) or parser.error(f"no row matches {pattern}")
+    kept = arguments.keep.resolve() / arguments.heldout
+    for seed in range(1, arguments.seeds + 1):
+        for name in names:
+            measure_once(ROWS[name], seed, kept, arguments)
+    print("\n".join(f"## {heading}\n\n{table(heading, kept)}" for heading in TABLES), end="")
+    if arguments.page:
+        rewrite(arguments.page, kept)
+
+
+if __name__ == "__main__":
+    main()

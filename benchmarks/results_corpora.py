@@ -1,0 +1,88 @@
+"""Reads the corpora of the results page from their authors' files."""
+
+import json
+import random
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from local_runs import Program
+
+Note = dict[str, Any]
+
+PHEE_KINDS = ("Age", "Treat-Disorder=disorder", "Dosage=dose", "Drug", "Effect", "Route")
+NCBI_KINDS = ("SpecificDisease", "DiseaseClass", "Modifier", "CompositeMention")
+PROMPT_END = "\nFacts:"
+SENTENCE_BREAK = re.compile(r"(?<=[.!?])\s+(?=[A-Z])|\n|\Z")
+MIN_CHARACTERS = 3  # Shorter pieces are initials.
+
+
+def read_lines(file: Path) -> list[Note]:
+    with file.open(encoding="utf-8") as lines:
+        return [json.loads(line) for line in lines]
+
+
+def part(notes: list[Note], split: str) -> list[Note]:
+    return [note for note in notes if note["split"] == split]
+
+
+def text_of(note: Note) -> str:
+    return str(note["prompt"]).removesuffix(PROMPT_END)
+
+
+def sentences_of(abstract: Note) -> Iterator[Note]:
+    """Yields each sentence as a patient of its own. No mention is divided."""
+    text, mentions, start = text_of(abstract), abstract.get("spans", []), 0
+    for gap in SENTENCE_BREAK.finditer(text):
+        if any(span["start"] < gap.start() < span["end"] for span in mentions):
+            continue
+        sentence, name = text[start:gap.start()], f"{abstract['patient_id']}_{start}"
+        spans = [span | {"start": span["start"] - start, "end": span["end"] - start}
+                 for span in mentions if start <= span["start"] < gap.start()]
+        diseases = list(dict.fromkeys(sentence[span["start"]:span["end"]] for span in spans))
+        if len(sentence.strip()) >= MIN_CHARACTERS:
+            yield {"patient_id": name, "note_id": name, "split": abstract["split"],
+                   "prompt": sentence + PROMPT_END, "spans": spans,
+                   "completion": json.dumps({"disease": diseases} if diseases else {})}
+        start = gap.end()
+
+
+def reading_flags(corpus: str, folder: Path, heldout: str) -> list[object]:
+    def find(name: str) -> Path:
+        for path in sorted(folder.rglob(name)):
+            return path
+        raise SystemExit(f"{folder} contains no {name}; benchmarks/README.md says where to get it")
+
+    brat = ["--patient", "file", "--heldout", heldout]
+    if corpus == "phee":
+        return [find("data/clean"), *brat, *(f"--kind={kind}" for kind in PHEE_KINDS)]
+    if corpus.startswith("ncbi"):
+        return [find("standoff"), *brat, *(f"--kind={kind}=disease" for kind in NCBI_KINDS)]
+    if heldout != "test":
+        raise SystemExit(f"{corpus} has no development split; choose rows of phee or ncbi")
+    if corpus == "abstracts":
+        return [find("medical_tc_test.csv"), "--patient", "none"]
+    return [find("T14_test.csv"), "--patient", "patient_filename", "--patient-pattern", "^.{12}",
+            "--label-file", find("tcga_patient_to_cancer_type.csv")]
+
+
+def read_corpus(program: Program, corpus: str, folder: Path, heldout: str) -> list[Note]:
+    file = program.folder / "corpus.jsonl"
+    program.run("notes", "convert", *reading_flags(corpus, folder, heldout), "--output", file)
+    notes = read_lines(file)
+    if corpus.startswith("ncbi"):
+        # The corpus holds one abstract twice, as NAME.txt and NAME.1.txt.
+        notes = list({text_of(note): note for note in notes}.values())
+    if corpus == "ncbi":
+        return [sentence for abstract in notes for sentence in sentences_of(abstract)]
+    if corpus == "abstracts":
+        return [note | {"note_id": str(row)} for row, note in enumerate(notes)]
+    return notes
+
+
+def deal(notes: list[Note], hospitals: int, seed: int) -> list[list[Note]]:
+    """Divides each split evenly and at random. Every note must be a patient of its own."""
+    shuffled = random.Random(seed).sample(notes, len(notes))
+    shuffled.sort(key=lambda note: note["split"])
+    return [shuffled[first::hospitals] for first in range(hospitals)]

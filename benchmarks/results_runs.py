@@ -1,0 +1,124 @@
+"""Trains and scores one row of the results page with one seed."""
+
+import dataclasses
+import os
+import resource
+import sys
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from pathlib import Path
+
+from local_federation import HOSPITALS
+from local_parties import Parties
+from local_runs import Program, write_notes
+from measured_run import MeasuredRun, measure
+from results_corpora import Note, deal, part
+
+MINILM, BERT = "sentence-transformers/all-MiniLM-L6-v2", "google-bert/bert-base-uncased"
+PATIENTS = {"phee": 3000, "ncbi": 6000, "ncbi-abstracts": 600, "abstracts": 3000, "tcga": 1000}
+
+Figures = dict[str, float]
+
+
+@dataclasses.dataclass
+class Row:
+    name: str
+    title: str
+    corpus: str = "phee"
+    model: str = MINILM
+    effort: str = "standard"
+    epsilon: str = "8"
+    hospitals: int = 1
+    alone: int | None = None  # the only one of the hospitals that trains
+    patients: int | None = None  # keeps only so many training notes
+    peer: str | None = None
+    blind: bool = False
+    settings: tuple[str, ...] = ()
+
+
+def cost_of(process: MeasuredRun) -> Figures:
+    return {"minutes": process.processor_seconds / 60, "memory, GB": process.peak_bytes / 1e9}
+
+
+class Trial:
+    def __init__(self, program: Program, row: Row, notes: list[Note], seed: int) -> None:
+        self.program, self.row, self.notes, self.seed = program, row, notes, seed
+        self.data = write_notes(program.folder / "all.jsonl", notes)
+        self.config = program.folder / "study.toml"
+
+    def run(self) -> Figures:
+        if self.row.peer:
+            return self.run_peer()
+        files = self.hospital_files()
+        self.init(files)
+        if self.row.blind:
+            return self.run_blind(files)
+        run = self.program.train("simulate" if len(files) > 1 else "train", self.config)
+        figures = cost_of(run.process) | self.score("--no-base", "--adapter", run.folder / "adapter")
+        if private := run.process.result().get("evaluation"):
+            after = private["after"]
+            figures |= {"private F1": 100 * after["value"], "±": 50 * (after["high"] - after["low"])}
+        return figures
+
+    def hospital_files(self) -> list[Path]:
+        row = self.row
+        shares = deal(self.notes, row.hospitals, self.seed)
+        if row.alone is not None:
+            shares = [shares[row.alone]]
+        return [write_notes(self.program.folder / f"{name}.jsonl",
+                            part(share, "train")[:row.patients] + part(share, "heldout")[:row.patients])
+                for name, share in zip(HOSPITALS, shares, strict=False)]
+
+    def init(self, files: list[Path]) -> None:
+        row = self.row
+        kinds = sorted({span["kind"] for note in self.notes for span in note.get("spans", [])})
+        self.program.run(
+            "init", "--output", self.config, "--notes", *files, "--model", row.model, "--practice",
+            "--epsilon", row.epsilon, "--effort", row.effort, "--accept-found",
+            "--patients", row.patients or PATIENTS[row.corpus] // row.hospitals,
+            *(["--kinds", *kinds] if kinds else []), *self.reading(),
+            "--backend", "encrypted" if row.blind else "auto",
+            *(f"--set={setting}" for setting in (f"run.seed={self.seed}", *row.settings)))
+
+    def reading(self) -> list[str]:
+        return [] if "patient_id" in self.notes[0] else ["--patient", "none"]
+
+    def score(self, *source: object) -> Figures:
+        task = "classification" if "labels" in self.notes[0] else "extraction"
+        scored = self.program.run("eval", task, *source, "--data", self.data, *self.reading(), "--json")
+        model = scored.result()["models"][-1]
+        if task == "extraction":
+            strict = model["all"]["strict"]
+            return {"strict F1": 100 * strict["f1"], "precision": 100 * strict["precision"],
+                    "recall": 100 * strict["recall"]}
+        keys = {"macro F1": "macro_f1", "accuracy": "accuracy", "calibration error": "calibration_error"}
+        return {name: 100 * model[key]["value"] for name, key in keys.items() if model.get(key)}
+
+    def run_peer(self) -> Figures:
+        row, table = self.row, self.program.folder / "predictions.jsonl"
+        process = measure(sys.executable, Path(__file__).with_name("results_peers.py"), row.peer,
+                          self.data, table, "--model", row.model, "--epsilon", row.epsilon,
+                          "--seed", self.seed, OMP_NUM_THREADS=1)
+        process.processor_seconds = process.result()
+        return cost_of(process) | self.score("--predictions", table)
+
+    def run_blind(self, files: list[Path]) -> Figures:
+        """Every party is a process, and a relay counts the bytes to and from the server."""
+        os.environ["PATH"] = f"{self.program.path.parent}{os.pathsep}{os.environ['PATH']}"
+        parties = Parties(self.program.folder / "parties", HOSPITALS)
+        shared = [line for line in self.config.read_text().splitlines() if not line.startswith("notes =")]
+        for file in parties.folder.glob("*/federation.toml"):
+            file.write_text("\n".join(shared))
+        for file in files:
+            file.replace(parties.folder / file.stem / "notes.jsonl")
+        before = resource.getrusage(resource.RUSAGE_CHILDREN)
+        with ThreadPoolExecutor() as pool, parties.server(Path(self.row.model)), \
+                parties.aggregator() as aggregator:
+            joins = [pool.submit(self.program.run, "join", parties.folder / name / "site.toml")
+                     for name in HOSPITALS]
+            peak = max(join.result().peak_bytes for join in as_completed(joins))
+            aggregator.wait()
+        after = resource.getrusage(resource.RUSAGE_CHILDREN)
+        seconds = after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+        adapter = next(parties.folder.glob("aggregator/state/runs/*/adapter"))
+        return self.score("--no-base", "--model", self.row.model, "--adapter", adapter) | {
+            "minutes": seconds / 60, "memory, GB": peak / 1e9, "traffic, GB": parties.line.bytes / 1e9}
