@@ -23,7 +23,7 @@ constexpr std::array head_efforts{HeadEffort{30, 1}, HeadEffort{60, 3}, HeadEffo
 /// With noise, LoRA follows the head from these values of patients times epsilon.
 constexpr double thorough_lora_from = 4000;
 constexpr double standard_tag_lora_from = 40'000, standard_label_lora_from = 160'000;
-constexpr double steps_before_lora = 40, noisy_lora_steps = 40;
+constexpr double steps_before_lora = 48, noisy_lora_steps = 24;
 /// These bound the patients in a step, without and with a LoRA phase.
 constexpr double largest_head_batch = 4000, largest_lora_batch = 250;
 
@@ -33,9 +33,9 @@ constexpr double least_noiseless_steps = 100;       ///< of each phase, however 
 constexpr double noiseless_label_lora_from = 5000;  ///< patients
 
 /// A path is the head's step size times its steps. Few labels overfit early, so theirs is shorter.
-constexpr double longest_path = 24'000, shortest_label_path = 1000, label_path_factor = 0.015;
-constexpr double path_times_remaining_noise = 1.9;
-constexpr double largest_head_step = 400, largest_step_per_patient = 2;
+constexpr double longest_path = 4800, shortest_label_path = 200, label_path_factor = 0.003;
+constexpr double path_times_remaining_noise = 0.38;
+constexpr double largest_head_step = 80, largest_step_per_patient = 0.4;
 
 /// A head's biases make up for the mean of the hidden states, so they far exceed LoRA's values.
 constexpr double head_value_range = 1024;
@@ -76,23 +76,33 @@ class HeadRecipe : OpenSettings {
                    : "the last that a head can read, where documents are labelled best");
   }
 
+  /// Returns 0 if the file gives the noise instead of epsilon.
+  double signal() const { return patients() * config_.privacy.epsilon; }
+  bool has_many_patients() const {
+    return signal() >= (has_tags() ? standard_tag_lora_from : standard_label_lora_from);
+  }
+
   bool lora_pays() const {
     const Effort chosen = config_.training.effort;
     if (!federation::is_private(config_.privacy))
       return has_tags() || chosen == Effort::thorough || patients() >= noiseless_label_lora_from;
-    const double signal = patients() * config_.privacy.epsilon;  // 0: the file gives the noise
-    if (chosen == Effort::thorough) return signal == 0 || signal >= thorough_lora_from;
-    return chosen == Effort::standard &&
-           signal >= (has_tags() ? standard_tag_lora_from : standard_label_lora_from);
+    if (chosen == Effort::thorough) return signal() == 0 || signal() >= thorough_lora_from;
+    return chosen == Effort::standard && has_many_patients();
   }
 
   void with_noise() {
     set("run.steps_per_round", config_.run.steps_per_round, 1U,
         "the hospitals' noise is averaged after every step");
-    lora_pays() ? divide_rounds(steps_before_lora, noisy_lora_steps)
+    const bool is_long = config_.training.effort == Effort::thorough && has_many_patients();
+    lora_pays() ? divide_rounds(steps_before_lora, (is_long ? 3 : 1) * noisy_lora_steps)
                 : divide_rounds(effort().head_steps, 0);
     sample(std::min(patients(), config_.trains_lora() ? largest_lora_batch : largest_head_batch),
            "few large batches need the least noise");
+    if (config_.trains_lora() && config_.adapter.start.empty()) {
+      set("adapter.blocks", config_.adapter.blocks,
+          fmt::format("last:{}", std::max(1U, config_.head.layer / 2)),
+          "under noise, the lower layers cost time and gain nothing");
+    }
   }
 
   void without_noise() {
@@ -161,7 +171,7 @@ double head_step_size(const federation::FederationConfig& config, std::size_t ho
 LoraRules encoder_lora_rules(const task::TaskConfig& task) {
   return {.clip = task::head_layout(task).has_tags() ? 10.0 : 1.0,
           .clip_reason = "wrong answers all weigh the same, and nearly right ones less",
-          .step_share = 0.5,
+          .step_share = 1,
           .rank = 32};
 }
 

@@ -30,9 +30,9 @@ class HeadRecipe(ProgramTest):
     def test_version_2_gives_these_values_for_good(self) -> None:
         self.assertIn("trains a head on its layer 2.", self.init())
         keys = ("head.rounds", "run.rounds", "privacy.sampling_rate", "head.learning_rate", "training.learning_rate")
-        for setting, expected in (("training.effort=standard", ["60", "60", "1", "88", None]),
-                                  ("training.effort=thorough", ["40", "80", "0.25", "81", "0.013"]),
-                                  ("privacy.patients=1000000", ["40", "80", "0.00025", "320", "0.005"])):
+        for setting, expected in (("training.effort=standard", ["60", "60", "1", "18", None]),
+                                  ("training.effort=thorough", ["48", "72", "0.25", "15", "0.038"]),
+                                  ("privacy.patients=1000000", ["48", "72", "0.00025", "57", "0.018"])):
             with self.subTest(setting):
                 self.assertEqual(list(map(self.derived(setting).get, keys)), expected)
 

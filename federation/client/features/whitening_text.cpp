@@ -22,7 +22,7 @@ Result<std::vector<TokenSequence>> whitening_text(const FederationConfig& config
                                                   const model::ModelConfig& shape) {
   const bool has_tags = task::head_layout(config.task).has_tags();
   const model::SequenceFrame frame = model::frame_of(codec.tokenizer);
-  const std::size_t length = std::min<std::size_t>(32, shape->max_context);
+  const std::size_t length = std::min<std::size_t>(128, shape->max_context);
   const std::size_t vocabulary = std::min(codec.tokenizer.vocab_size(), shape->vocab);
   HIPPOCRYPT_TRY(const task::TokenIds notes, synthetic_tokens(codec.tokenizer));
   SeededSequence random{1, "public text of the whitening"};
