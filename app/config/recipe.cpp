@@ -146,7 +146,10 @@ class LoraRecipe : OpenSettings {
   void without_noise() {
     set("adapter.mode", config_.adapter.mode, AdapterMode::lora,
         "without noise, training both factors pays");
-    set("adapter.rank", config_.adapter.rank, 16U, "on all targets");
+    set("adapter.rank", config_.adapter.rank, config_.has_head() ? 8U : 16U, "on all targets");
+    if (config_.has_head()) {
+      set(learning_rate_key, config_.training.learning_rate, 0.002, "suits a short run of LoRA");
+    }
     set("adapter.alpha", config_.adapter.alpha, 2.0 * config_.adapter.rank, "twice the rank");
     warm_up(10, "Adam's first steps are its least certain");
   }
@@ -261,7 +264,8 @@ void fit_learning_rate(FederationConfig& config, std::size_t hospitals) {
     if (row.key == "head.learning_rate") {
       fit(config.head.learning_rate, head_step_size(config, hospitals), ", the steps and the task");
     }
-    if (row.key != learning_rate_key) continue;
+    const bool is_fixed = config.has_head() && !federation::is_private(config.privacy);
+    if (row.key != learning_rate_key || is_fixed) continue;
     // Whoever opens the model says what is wrong with it.
     if (const auto shape = model::open_config(config.model.path.string())) {
       fit(config.training.learning_rate, lora_learning_rate(config, *shape, hospitals),

@@ -36,6 +36,11 @@ class HeadRecipe(ProgramTest):
             with self.subTest(setting):
                 self.assertEqual(list(map(self.derived(setting).get, keys)), expected)
 
+    def test_without_noise_the_learning_rate_is_not_fitted_to_it(self) -> None:
+        self.succeed("init", "--model", ENCODER, "--notes", NOTES[0], "--epsilon=inf", *ANSWERS[1:])
+        derived = self.derived()
+        self.assertEqual((derived["adapter.rank"], derived["training.learning_rate"]), ("8", "0.002"))
+
     def test_the_advice_has_the_limits_of_a_head(self) -> None:
         self.init()
         outlooks = [self.plan(f"privacy.patients={count}")["advice"]["outlook"] for count in (45, 300, 400)]
