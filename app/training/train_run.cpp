@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <memory>
 
 #include "actors/in_process_model.hpp"
@@ -79,7 +80,9 @@ class SoloRun {
     note_training_data(options_, site_);
     site_.engine().watch(options_.on_stage);
     HIPPOCRYPT_TRY_VOID(prepare());
-    HIPPOCRYPT_TRY_VOID(options_.resume ? restore() : measure_start());
+    if (options_.resume) HIPPOCRYPT_TRY_VOID(restore());
+    if (!options_.resume || (state_.steps_done == 0 && std::isnan(state_.loss_before)))
+      HIPPOCRYPT_TRY_VOID(measure_start());
     entry().loss_before = state_.loss_before;
     if (hospital_.evaluator() != nullptr) {
       evaluation_ = std::make_unique<TrainEvaluation>(
@@ -123,7 +126,16 @@ class SoloRun {
 
   /// This can take minutes, so a new run that ends here says how it ended.
   Status prepare() {
+    if (config_.has_head() && !options_.resume) {
+      // A checkpoint lets the run resume with the features that it has computed so far.
+      state_.values = site_.start_values();
+      state_.loss_before = events::unknown;
+      HIPPOCRYPT_TRY_VOID(federation::save_run_record(folder_, record_));
+      HIPPOCRYPT_TRY_VOID(keep());
+    }
     Status prepared = hospital_.prepare({note_, [this] { return options_.stop->load(); }});
+    if (!prepared && config_.has_head() && prepared.error().code == Errc::cancelled)
+      return explained(prepared.error());
     if (prepared || options_.resume) return prepared;
     record_.status = federation::RunStatus::failed;
     entry().failure = prepared.error().detail;

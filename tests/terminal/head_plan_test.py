@@ -2,13 +2,15 @@
 """`plan` knows both phases of an encoder's run behind a blind server."""
 
 import json
+import time
 import unittest
 
 from program import SOURCE, ProgramTest
 
 
 class HeadPlanTest(ProgramTest):
-    def test_the_traffic_is_as_planned_and_no_features_remain(self) -> None:
+    def setUp(self) -> None:
+        super().setUp()
         notes = (SOURCE / "data/extraction/st-anna.jsonl").read_text().splitlines(keepends=True)
         (self.folder / "a.jsonl").write_text("".join(notes[:30]))
         (self.folder / "run.toml").write_text(f"""
@@ -20,6 +22,17 @@ class HeadPlanTest(ProgramTest):
             simulation.evaluate_every = 1
             encryption = {{oracle = "encrypted", scale = "checked", eval_tiles = 1}}
             hospital = [{{name = "a", notes = "a.jsonl"}}]""")
+
+    def test_train_resumes_after_a_kill_during_its_features(self) -> None:
+        train = ("train", "run.toml", "--set=head.tokens=30000")
+        process = self.start(*train)
+        while process.poll() is None and not (self.folder / "runs/run/hospitals/a/features.sealed").exists():
+            time.sleep(0.005)
+        process.kill()
+        process.wait()
+        self.assertRegex(self.succeed(*train, "--resume=run"), r"held-out loss [0-9.]+ before")
+
+    def test_the_traffic_is_as_planned_and_no_features_remain(self) -> None:
         plan = json.loads(self.succeed("plan", "run.toml", "--json", "--no-calibration"))
         self.succeed("simulate", "run.toml")
         sent = json.loads((self.folder / "runs/run/run.json").read_text())
@@ -27,7 +40,7 @@ class HeadPlanTest(ProgramTest):
         self.assertEqual(list(self.folder.rglob("*sealed*")), [])
 
         local = json.loads(self.succeed("plan", "run.toml", "--json", "--backend=auto", "--set=run.rounds=1"))
-        self.assertEqual([phase for phase, time in local["head"]["seconds"].items() if time], ["features", "head"])
+        self.assertEqual([phase for phase, took in local["head"]["seconds"].items() if took], ["features", "head"])
         self.assertIn("set head.tokens", self.refusal("plan", "run.toml", "--no-calibration", "--set=head.tokens=500"))
 
 
