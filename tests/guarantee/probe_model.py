@@ -75,13 +75,13 @@ def write_model(folder: Path, hidden: int, ffn: int) -> None:
     write_tensors(folder / "model.safetensors", tensors)
 
 
-def write_adapter(folder: Path, start: Path, size: float, cancels: bool = False, trains_a: bool = False,
-                  head: float = 0.05) -> None:
-    """Copies the adapter `start` with values of B up to `size`, and those of a head up to `head`.
+def write_adapter(folder: Path, start: Path, sizes: tuple[float, float], cancels: bool, trains_a: bool) -> None:
+    """Copies the adapter `start` with random values. `sizes` bounds those of B and those of a head.
 
     A cancelling adapter has two opposite columns of B and, where A may change, two equal rows of A.
     """
     draw: Callable[[float, float], float] = random.Random(2).uniform
+    size, head = sizes
     tensors = read_tensors(start / "adapter_model.safetensors")
     for name, tensor in tensors.items():
         if "classifier" in name:

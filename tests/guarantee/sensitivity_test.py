@@ -107,8 +107,8 @@ class NeighboursTest(ProgramTest):
         for folder in ("runs", "sent"):
             shutil.rmtree(self.folder / folder, ignore_errors=True)
         self.write_notes(adapter.word)
-        write_adapter(self.folder / "sent", self.folder / "start", adapter.size / SCALE, adapter.cancels,
-                      trains_a="lora" in mode, head=adapter.head)
+        write_adapter(self.folder / "sent", self.folder / "start", (adapter.size / SCALE, adapter.head),
+                      adapter.cancels, trains_a="lora" in mode)
         process = self.start(*self.command(f"adapter.mode={mode}", *settings), "--continue", "sent", **variables)
         self.printed = "".join(process.communicate())
         return process.returncode, self.printed

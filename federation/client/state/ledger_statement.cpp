@@ -8,6 +8,7 @@
 #include "base/file.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/client/data/note_tagging.hpp"
+#include "federation/client/data/other_readings.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "privacy/ledger/budget_report.hpp"
@@ -114,9 +115,10 @@ StatedRun run_in_ledgers(const FederationConfig& config, const RunRecord& record
 
 Result<std::vector<std::string>> public_runs_on_notes(const FederationConfig& config,
                                                       const HospitalNotes& own) {
-  const privacy::NoteTags tags = config.privacy.ledger == LedgerPlace::dataset
-                                     ? own.participants.identity.tags
-                                     : charged_tags(config, own.file.notes);
+  privacy::NoteTags tags = config.privacy.ledger == LedgerPlace::dataset
+                               ? own.participants.identity.tags
+                               : charged_tags(config, own.file.notes);
+  for (const auto& other : other_readings(config, own)) tags = tags.joined(other.tags);
   std::vector<std::string> found;
   for (const auto& named : std::set{config.privacy.ledger_home, std::filesystem::path{}}) {
     const auto home = ledger_home(named);
