@@ -63,6 +63,8 @@ TEST_F(AnnotationChecks, OtherFieldsStopTheReadingWithTheirName) {
   EXPECT_THAT(marks(bytes), HasSubstr("verneint"));
   EXPECT_EQ(marks(bytes, {.attributes = {"verneint=absent"}}), "absent_dx:gout ;");
   EXPECT_THAT(marks(gout(R"("negation_score":0.9)")), HasSubstr("negation_score"));
+  EXPECT_THAT(marks(gout(R"("cue":{"name":"Denies gout","value":"left"})")),
+              AllOf(HasSubstr("not understood"), Not(HasSubstr("Denies"))));
   EXPECT_THAT(marks(gout(R"("cue":"Denies")")), AllOf(HasSubstr("cue"), Not(HasSubstr("Denies"))));
   EXPECT_THAT(marks(row(R"("label":[[7,11,"Dx"]],"assertions":["absent"])")),
               HasSubstr("assertions"));
@@ -138,6 +140,8 @@ TEST_F(AnnotationChecks, TagsComeInManyShapes) {
                             "tokens,ner_tags\n['has' 'gout'],['O' 'B-Dx']\n['ok'],['O']\n"}) {
     EXPECT_EQ(marks(bytes), "dx:gout ;;") << bytes;
   }
+  EXPECT_EQ(marks("text,token,label\na gout,x1,B\nno gout,x2,A\n"), "B ;A ;");
+  EXPECT_EQ(marks("text,token,label\na gout,a,O\na gout,gout,B-Dx\n"), "dx:gout ;");
   EXPECT_EQ(marks("mrn,word,tag\n1,a,B-X\n2,b,I-X\n"), "x:a ;x:b ;");
   EXPECT_THAT(marks("mrn,word,tag\n1,a,O\n,b,B-X\n"), HasSubstr("no patient"));
   EXPECT_EQ(marks("id,word,tag\n1,a,O\n1,b,B-X\n2,c,O\n"), "x:b ;;");

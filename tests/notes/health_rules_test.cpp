@@ -92,6 +92,37 @@ TEST_F(HealthRecords, ADocumentIsItsWholeIdentifier) {
          {"7: a"});
 }
 
+TEST_F(HealthRecords, WhatStrangersMayShareJoinsNobodyUnasked) {
+  for (const std::string number :
+       {"XXX-XX-4821", "***-**-4821", "4821", "000-00-4821", "111-11-1111", "123-45-6789"}) {
+    const std::string rest = "^^^H||||||||||||||||" + number;
+    const auto notes = mdm("T02", 1, "A", "a", "71" + rest) + mdm("T02", 1, "B", "b", "72" + rest);
+    expect_error(notes, Errc::invalid_config, "--similar-ids same");
+    expect({notes}, {"H|71: a", "H|72: b"}, {.similar_ids = "different"});
+  }
+  const View link = "'link':[{'other':{'reference':'#1'}}]";
+  expect({reference("1", "a", "x"), reference("2", "b", "y"), resource("Patient", "a", link),
+          resource("Patient", "b", link)},
+         {"a: x", "b: y"}, {.similar_ids = "different"});
+}
+
+TEST_F(HealthRecords, AResultMayGainItsFillerNumberLater) {
+  const std::string draft = oru(1, "P", "O1^EHR|") + obx("|", "a", "P");
+  const std::string filled = oru(2, "F", "O1^EHR|S1^LAB") + obx("|", "b");
+  expect({draft, filled}, {"7: b"});
+  expect({draft, filled}, {"7: a", "7: b"}, {.rules = "1"});
+  expect({draft, filled, oru(3, "C", "O1^EHR|") + obx("|", "c", "C")}, {"7: c"});
+  expect({draft, filled, oru(3, "X", "O1^EHR|"), mdm("T02", 1, "E", "e")}, {"7: e"});
+  expect({draft, filled, oru(3, "F", "O1^EHR|S2") + obx("|", "c")}, {"7: a", "7: b", "7: c"});
+  expect({draft, oru(2, "F", "O1^EHR|S1", "8") + obx("|", "b")}, {"7: a", "8: b"});
+}
+
+TEST_F(HealthRecords, ALongFieldIsNotScannedAgainForEachLaterOne) {
+  std::string segment = "OBX|1|TX|||a|" + std::string(400'000, 'u');
+  for (int i = 0; i < 50'000; ++i) segment += "|b";
+  EXPECT_EQ(in_files({oru(1, "F") + segment + '\r'}), Texts{"7: a"});
+}
+
 TEST_F(HealthRecords, StatusOutranksTheTimeOfSending) {
   for (const char* draft : {"P", "A", "R", "I", "S", "M"}) {
     expect({oru(1, "F") + obx("DX|", "a"), oru(2, draft) + obx("NOTE|", "b", "")}, {"7: a"});

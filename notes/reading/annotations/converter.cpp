@@ -160,8 +160,9 @@ Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mention& m
                                                                 std::string_view text) {
   const Span place = span_of(text, mention, {});
   const std::string marked = lower(value_of_span(place, text));
-  const std::string_view around =
-      text.substr(place.begin - std::min<std::size_t>(place.begin, 4096), 8192);
+  const std::string around =
+      lower(text.substr(place.begin - std::min<std::size_t>(place.begin, 4096),
+                        mention.attributes.empty() ? 0 : 8192));
   AttributeMeaning all;
   std::vector<std::string> unknown;
   for (const MentionAttribute& attribute : mention.attributes) {
@@ -170,9 +171,12 @@ Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mention& m
       // A value is shown only if it is one word, which the note does not have nearby.
       const std::string value = lower(attribute.value);
       const bool is_shown =
-          !value.empty() && value.find(' ') == value.npos && lower(around).find(value) == text.npos;
+          !value.empty() && value.find(' ') == value.npos && around.find(value) == text.npos;
+      const bool quotes =
+          attribute.name.find(' ') != text.npos && around.find(lower(attribute.name)) != text.npos;
       if (value != marked || meanings_.is_attribute(attribute.name))
-        unknown.push_back(attribute.name + (is_shown ? ":" + attribute.value : ""));
+        unknown.push_back((quotes ? "(words of the note)" : attribute.name) +
+                          (is_shown ? ":" + attribute.value : ""));
       continue;
     }
     if (meaning->is_neutral) remember_attribute(neutral_attributes_, attribute.name);

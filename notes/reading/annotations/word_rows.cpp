@@ -19,8 +19,14 @@ Status FieldRecords::add(std::vector<JsonField> fields, std::size_t line) {
     return marks_.role_of(field) >= FieldRole::text || is_abstract_name(field.name);
   };
   const JsonField* tag = first_field(fields, "tag nertag ner label");
+  // The labels B, I and O may also be classes, beside a token that is no word of the text.
+  const auto has_token = [&](const JsonField& f) {
+    return is_text(f) && lower(f.value).find(lower(word->value.substr(0, 64))) != f.value.npos;
+  };
   const bool repeats_text = first_field(fields, "token word") != nullptr && tag != nullptr &&
-                            is_token_tag(tag->value) && !source_->options().has_first_rules();
+                            is_token_tag(tag->value) && !source_->options().has_first_rules() &&
+                            (tag->value.size() > 1 || lower(tag->name) != "label" ||
+                             std::ranges::any_of(fields, has_token));
   const bool is_word = word != nullptr && !parsed_cell(*word).is_nested() &&
                        (std::ranges::none_of(fields, is_text) || repeats_text) &&
                        (!lower(word->name).ends_with('s') || !has_several(*word) ||

@@ -199,6 +199,26 @@ std::vector<History> split_by_issuer(History records) {
   return documents;
 }
 
+/// Names an HL7 result that has only a placer number by the filler number that its sender gives
+/// that order of that patient, unless there are several.
+void adopt_filler_numbers(std::deque<HealthDocument>& documents) {
+  std::map<std::tuple<std::uint32_t, std::size_t, std::string>, std::pair<History, History>> orders;
+  for (HealthDocument& r : documents) {
+    if (r.name.value.ends_with("|P"))
+      orders[{r.person, r.name.sender, r.name.value}].first.push_back(&r);
+  }
+  for (HealthDocument& r : documents) {
+    if (orders.empty() || r.aliases.empty() || !r.name.value.ends_with("|F")) continue;
+    orders[{r.person, r.name.sender, r.aliases[0]}].second.push_back(&r);
+  }
+  const auto differ = [](auto* a, auto* b) { return a->name.value != b->name.value; };
+  for (const auto& order : orders) {
+    const auto& [placed, filled] = order.second;
+    if (filled.empty() || std::ranges::adjacent_find(filled, differ) != filled.end()) continue;
+    for (HealthDocument* r : placed) r->aliases = {std::exchange(r->name, filled[0]->name).value};
+  }
+}
+
 /// Leaves out what another record names as replaced, or withdraws by an alias. If the patient of
 /// that record has such a document, no other patient's is meant.
 void apply_replacements(std::deque<HealthDocument>& documents, bool has_first_rules,
@@ -268,6 +288,7 @@ std::int64_t version_of_time(std::string_view time) {
 
 bool keep_current_versions(std::deque<HealthDocument>& documents, bool has_first_rules,
                            NoteFileReport& report) {
+  if (!has_first_rules) adopt_filler_numbers(documents);
   const auto value = [&](std::size_t i) -> const std::string& { return documents[i].name.value; };
   const auto firsts = first_equals(
       documents.size(), [&](auto i) { return hash_of_name(value(i)); },

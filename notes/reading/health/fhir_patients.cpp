@@ -43,7 +43,10 @@ PatientKey link_fhir_person(PatientKey own, const FhirResource& resource, const 
     if (other == not_a_patient) other = add_fhir_role(split_fhir_url(target.url), patients);
     if (other == unknown_patient) other = patients.add(target.identifier);
     if (own == unknown_patient) own = other;
-    patients.link(own, other, assurance != "level1" && assurance != "level2", since);
+    // Unrelated resources may give the same id to what they contain.
+    const bool is_weak =
+        assurance == "level1" || assurance == "level2" || target.url.starts_with('#');
+    patients.link(own, other, !is_weak, since);
   }
   for (const PatientIdentifier& identifier : resource.identifiers) {
     const bool is_record =

@@ -50,7 +50,8 @@ std::string_view cut_hl7_text(std::string_view& fields, const Hl7Syntax& syntax)
     return status.size() == 1 && is_upper(status[0]);
   };
   std::string_view rest = fields;
-  for (std::size_t end = size; !rest.empty() && (!has_status(fields) || fields.starts_with(' '));) {
+  for (std::size_t end = size; !rest.empty();) {
+    if (end == size && has_status(fields) && !fields.starts_with(' ')) break;
     const std::string_view next = cut_at(rest, syntax.field);
     const bool are_words =
         end == size && next.find(' ') != next.npos && next.find(syntax.component) == next.npos;

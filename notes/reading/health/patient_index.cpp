@@ -28,6 +28,15 @@ bool is_filler_identifier(std::string_view value) {
          std::ranges::none_of(value, [digit](char c) { return is_alnum(c) && c != *digit; });
 }
 
+/// Returns whether a value may be masked, shortened or made up, as XXX-XX-4821 and 111111 are.
+bool is_vague_identifier(IdentifierKind kind, std::string value) {
+  if (value.find("**") != value.npos || lower(value).starts_with("xxx")) return true;
+  std::erase_if(value, [](char c) { return !is_alnum(c); });
+  if (value.size() < 6 || value.starts_with("00000"))
+    return kind == IdentifierKind::social_security;
+  return value == "123456789" || value.find_first_not_of(value[0]) == value.npos;
+}
+
 bool is_missing_identifier(std::string_view value) {
   return value.empty() || is_null_marker(value, ValueKind::id);
 }
@@ -107,7 +116,9 @@ void PatientIndex::identify(PatientKey patient, const PatientIdentifier& identif
   const bool is_filler = is_filler_identifier(value), is_shared = kind == IdentifierKind::shared;
   if (is_filler && value.size() > 3 && is_digit(value.back()) && !has_first_rules_) return;
   if (is_shared && authority.empty()) return;
-  link(patient, add(identifier), !is_filler && !is_shared && !authority.empty(), since);
+  const bool is_weak =
+      is_filler || is_shared || authority.empty() || is_vague_identifier(kind, value);
+  link(patient, add(identifier), !is_weak, since);
 }
 
 void PatientIndex::refer(PatientKey from, PatientKey to) {
