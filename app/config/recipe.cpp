@@ -177,10 +177,13 @@ Status choose_version(const Document& document, bool has_head, FederationConfig&
     version = 1;
   }
   if (version != 1) return {};
+  // Only such a file needs the weights at every party, so that all choose the same version.
+  const bool measures_weights =
+      federation::is_private(config.privacy) && config.adapter.mode == AdapterMode::ffa &&
+      document.find(learning_rate_key) == nullptr && document.find("model.weight_scale") == nullptr;
   if (has_head) {
     take_second("version 1 has no rules for encoders");
-  } else if (is_open && document.find("model.weight_scale") == nullptr &&
-             has_uneven_matrices(config.model.path.string())) {
+  } else if (is_open && measures_weights && has_uneven_matrices(config.model.path.string())) {
     take_second("the model's matrices differ too much in size for version 1");
   }
   return {};

@@ -208,7 +208,10 @@ Result<AdapterFolder> read_head_adapter(const ModelConfig& model,
     adapter.config.target_modules.clear();
   }
   std::set<std::size_t> blocks;
-  for (const AdapterTensor& tensor : adapter.tensors) blocks.insert(tensor.block);
+  for (const AdapterTensor& tensor : adapter.tensors) {
+    if (tensor.a.rows() != adapter.config.rank) return unfit_head_adapter(folder);
+    blocks.insert(tensor.block);
+  }
   adapter.config.only_blocks.assign(blocks.begin(), blocks.end());
   adapter.classifier = std::move(head);
   return adapter;

@@ -42,7 +42,9 @@ Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPl
   out.json["notes_passed_over"] = plan.scored.passed_over;
   if (has_untrained_head) {
     out.json["untrained_base"] = true;
-    out.text += "The base model is scored with an untrained head, which answers every note alike\n";
+    out.text +=
+        "The base model is scored with an untrained head, which answers every note alike; to score "
+        "a head of its own, give only --model\n";
   }
   out.text += plan.scored.remarks;
   if (input.table) {
