@@ -23,9 +23,9 @@ double head_step_size(const federation::FederationConfig& config, std::size_t ho
 
 /// Holds what the rules for LoRA with noise take from the kind of run.
 struct LoraRules {
-  double clip;
-  const char* clip_reason;
-  double step_share;  ///< of the step size that suits text
+  double clip = 0;
+  const char* clip_reason = "";
+  double step_share = 0;  ///< of the step size that suits text
   std::uint32_t rank = 8;
 };
 LoraRules encoder_lora_rules(const task::TaskConfig& task);

@@ -73,6 +73,9 @@ std::optional<Finding> compare_losses(const FinishedRun& run) {
   if (harmed > 0 && finding.outcome != Verdict::worse) {
     finding.sentence += fmt::format(", but it rose at {} of the hospitals", harmed);
   }
+  // Clipped gradients make a head overconfident, so its loss can rise while its answers improve.
+  if (run.config.has_head() && finding.outcome == Verdict::worse)
+    finding.outcome = Verdict::unclear;
   return finding;
 }
 

@@ -214,9 +214,12 @@ Status Hospital::adopt_start(const RoundStart& start) {
   const auto values = adapter_part(site_->config().aggregation.strategy, start.values);
   HIPPOCRYPT_TRY(const auto expected, site_->first_values());
   if (values == expected) return {};
+  const model::LoraAdapter first = site_->trainer().adapter_of(values);
+  const Watcher watcher{.is_stopped = [this] { return interrupt_ && interrupt_->load(); }};
+  HIPPOCRYPT_TRY_VOID(site_->prepare_features(*oracle_, first, watcher));
   HIPPOCRYPT_TRY(report_.loss_before, loss_of(values, WorkKind::training, start.round));
   HIPPOCRYPT_TRY_VOID(rounds_->keep_start(report_.loss_before));
-  return keep_first_adapter(site_->config(), site_->trainer().adapter_of(values), run_folder_);
+  return keep_first_adapter(site_->config(), first, run_folder_);
 }
 
 Result<double> Hospital::loss_of(const std::vector<float>& values, WorkKind kind,

@@ -61,6 +61,10 @@ class LocalSite {
   /// configuration asks for them. `oracle` is the site's own, and its capacity changes. Afterwards
   /// the trainer evaluates only this site's notes. Errors: cancelled, io, those of the oracle.
   Status prepare(HospitalOracle& oracle, const Watcher& watcher = {});
+  /// Finds or computes a head's features under the LoRA part of `first`, unless the trainer has
+  /// them. Errors: those of prepare().
+  Status prepare_features(HospitalOracle& oracle, const model::LoraAdapter& first,
+                          const Watcher& watcher);
   /// Returns the values that the run begins with: those of a continued adapter, or start_values().
   Result<std::vector<float>> first_values() const;
   /// Deletes the stored features, once the run needs no further step.
@@ -102,7 +106,6 @@ class LocalSite {
   Result<HiddenStates> compute_states(const HiddenStates::Source& source, HospitalOracle& oracle,
                                       const Watcher& watcher);
   std::filesystem::path features_folder() const;
-  Status prepare_features(HospitalOracle& oracle, const Watcher& watcher);
   void begin_step(std::uint64_t step);
   Status set_up_forward(const LocalPlan& plan, const Hash256& dataset);
 

@@ -99,14 +99,15 @@ std::filesystem::path LocalSite::features_folder() const {
   return options_.run_folder / "hospitals" / name();
 }
 
-Status LocalSite::prepare_features(HospitalOracle& oracle, const Watcher& watcher) {
-  if (config().head.rounds == 0 || config().evaluation.only) return {};
-  HIPPOCRYPT_TRY(const auto first, first_values());
-  HIPPOCRYPT_TRY(auto features,
-                 FeatureStore::open({config(), model_config_, *weights_, oracle,
-                                     trainer_->adapter_of(first), trainer_->units(), heldout_,
-                                     public_text_, features_folder(), options_.threads},
-                                    watcher));
+Status LocalSite::prepare_features(HospitalOracle& oracle, const model::LoraAdapter& first,
+                                   const Watcher& watcher) {
+  if (!config().has_head() || config().head.rounds == 0 || config().evaluation.only) return {};
+  if (trainer_->has_features_for(first)) return {};
+  HIPPOCRYPT_TRY(
+      auto features,
+      FeatureStore::open({config(), model_config_, *weights_, oracle, first, trainer_->units(),
+                          heldout_, public_text_, features_folder(), options_.threads},
+                         watcher));
   trainer_->use_features(std::move(features));
   return {};
 }
@@ -116,7 +117,10 @@ void LocalSite::forget_features() {
 }
 
 Status LocalSite::prepare_states(HospitalOracle& oracle, const Watcher& watcher) {
-  if (config().has_head()) return prepare_features(oracle, watcher);
+  if (config().has_head()) {
+    HIPPOCRYPT_TRY(const auto first, first_values());
+    return prepare_features(oracle, trainer_->adapter_of(first), watcher);
+  }
   const EncryptionConfig& encryption = config().encryption;
   const std::size_t block = skipped_blocks(config(), model_config_);
   if (block == 0) return {};

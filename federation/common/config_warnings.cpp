@@ -54,6 +54,12 @@ std::vector<Notice> setting_warnings(const FederationConfig& config) {
             ", a patient's windows are drawn once and not afresh in every step, so text beyond "
             "training.max_patient_tokens is never learned; raise that setting to use more of it"));
   }
+  if (config.has_head() && config.head.rounds > 0 && config.privacy.constant_time) {
+    warnings.push_back(Notice::warning(
+        "fixed_windows",
+        "with privacy.constant_time, the head learns from one draw of each patient's windows, and "
+        "not from text beyond training.max_patient_tokens; raise that setting to use more of it"));
+  }
   return warnings;
 }
 

@@ -2,7 +2,9 @@
 // The notes on which a model is scored.
 
 #include <map>
+#include <set>
 #include <span>
+
 #include "hippocrypt/notice.hpp"
 #include "notes/note.hpp"
 

@@ -131,9 +131,10 @@ TEST_F(AnnotationChecks, MultiHotLabelsNameTheirClasses) {
 }
 
 TEST_F(AnnotationChecks, TagsComeInManyShapes) {
-  for (const char* bytes : {"Sentence #,Word,POS,Tag\nSentence: "
-                            "1,patient,N,O\n,gout,N,B-Dx\nSentence: 2,note,N,O\n,text,N,O\n",
-                            "token\tlabel\npatient\tO\ngout\tDx\n\nok\tO\n",
+  const char* numbered =
+      "Sentence #,Word,POS,Tag\nSentence: 1,patient,N,O\n,gout,N,B-Dx\n"
+      "Sentence: 2,note,N,O\n,text,N,O\n";
+  for (const char* bytes : {numbered, "token\tlabel\npatient\tO\ngout\tDx\n\nok\tO\n",
                             "text,token,tag\na gout,a,O\na gout,gout,B-Dx\nok,ok,O\n",
                             "text,labels\nhas gout,O B-Dx\nis well,\"O,O\"\n",
                             "text,ner_tags\nhas gout,O B-Dx\nis well,O O\n",

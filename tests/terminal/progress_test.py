@@ -86,7 +86,7 @@ class ProgressTest(ProgramTest):
         self.assertRegex(self.on_terminal("eval", "extraction", "--model", model, "--data", notes), f"1/3 {PACE}")
         shown = self.on_terminal("extract", "--model", model, notes)
         self.assertRegex(shown, f"1/3 {PACE}")
-        self.assertNotRegex(shown, r"left *[^ \r]", "a row of the table continues the bar's line")
+        self.assertNotRegex(shown, rf"{PACE} *[^ \r]", "a row of the table continues the bar's line")
         shown = self.on_terminal("eval", "perplexity", "--model", MODEL, "--text", text, "--window", "64",
                                  "--batch-tokens", "64")
         self.assertRegex(shown, rf"\] 1/\d+ {PACE}")

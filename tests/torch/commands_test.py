@@ -44,7 +44,8 @@ class CommandsTest(TorchTest):
     def test_extract_and_classify(self) -> None:
         lines = (SOURCE / "data/extraction/st-anna.jsonl").read_text().splitlines(keepends=True)
         (self.folder / "few.jsonl").write_text("".join(lines[:4]))
-        self.assert_alike("extract", "few.jsonl", f"--model={SOURCE}/data/extraction/model", "--kind=drug")
+        self.assert_alike("extract", "few.jsonl", f"--model={SOURCE}/data/extraction/model", "--kind=drug",
+                          "--threshold=0")
         self.assert_alike("classify", "few.jsonl", f"--model={MODEL}", "--labels=very urgent,very mild,not yet,not now")
 
     def test_plan_times_the_worker_or_says_whether_a_gpu_would_pay(self) -> None:

@@ -52,7 +52,8 @@ class FeatureStore {
 };
 
 /// Returns the public sequences that the whitening is fitted to. Errors: the tokenizer's.
-Result<std::vector<TokenSequence>> whitening_text(const FederationConfig& config, TextCodec codec,
+Result<std::vector<TokenSequence>> whitening_text(const FederationConfig& config,
+                                                  const TextCodec& codec,
                                                   const model::ModelConfig& shape);
 
 /// Leaves each unit the windows whose features are stored. Errors: invalid_config (the notes exceed

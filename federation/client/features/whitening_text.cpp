@@ -18,7 +18,8 @@ Result<task::TokenIds> synthetic_tokens(const model::Tokenizer& tokenizer) {
 
 }  // namespace
 
-Result<std::vector<TokenSequence>> whitening_text(const FederationConfig& config, TextCodec codec,
+Result<std::vector<TokenSequence>> whitening_text(const FederationConfig& config,
+                                                  const TextCodec& codec,
                                                   const model::ModelConfig& shape) {
   const bool has_tags = task::head_layout(config.task).has_tags();
   const model::SequenceFrame frame = model::frame_of(codec.tokenizer);

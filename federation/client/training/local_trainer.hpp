@@ -183,6 +183,9 @@ class LocalTrainer {
   /// Steps that train the head alone need the features of units().
   void use_features(std::unique_ptr<FeatureStore> features) { features_ = std::move(features); }
   bool has_features() const { return features_ != nullptr; }
+  bool has_features_for(const model::LoraAdapter& adapter) const {
+    return features_ && features_->is_for(adapter);
+  }
 
   /// Gets every step's update, with noise on it, and the clip norm after it before the adapter
   /// moves; an error ends the step there, and its lot is lost.

@@ -236,7 +236,7 @@ bool covers_too_much(std::string_view text, const std::vector<Mention>& mentions
 Status locate_mentions(std::string_view text, Marks& marks, const ReadOptions& options,
                        NoteFileReport& report) {
   std::vector<Mention>& mentions = marks.mentions;
-  const Error too_much{
+  Error too_much{
       Errc::limit_exceeded,
       "the annotations cover the text more than 32 times or 16 MiB of it; check their offsets"};
   if (covers_too_much(text, mentions)) return too_much;

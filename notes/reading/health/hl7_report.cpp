@@ -273,7 +273,11 @@ Status join_parts(HealthDocument& document, NoteSource& source) {
       HIPPOCRYPT_TRY_VOID(in_file(source.path, convert_markup(lines, source.report)));
     if (!is_alone && !first->label.empty() && !is_blank(lines))
       lines.insert(0, first->label + ": ");
-    text = first == parts.begin() ? std::move(lines) : std::move(text) + '\n' + lines;
+    if (first == parts.begin()) {
+      text = std::move(lines);
+    } else {
+      text.append("\n").append(lines);
+    }
   }
   document.text = std::move(text);
   return {};
