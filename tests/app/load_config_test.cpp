@@ -146,7 +146,7 @@ TEST(ShippedConfigs, AreSound) {
     if (entry.path().extension() != ".toml") continue;
     std::vector<std::string> overrides;
     if (entry.path().stem() == "phee") {  // Users download its model and its notes.
-      overrides = {"model.path=../data/model", "group.0.notes=../data/hospitals"};
+      overrides = {"model.path=../data/encoder", "group.0.notes=../data/hospitals"};
     }
     const auto config = load_config(entry.path(), overrides);
     EXPECT_TRUE(config.has_value()) << config.error().detail;

@@ -40,6 +40,15 @@ class EncoderTest(StudyTest):
         self.environment |= {"PYTHONPATH": str(SOURCE / "python"), "HIPPOCRYPT_PROGRAM": str(PROGRAM)}
         self.assertIn("stable angina", Process(self, "st-anna", sys.executable, "-c", SCRIPT).ends())
 
+        # The hospitals learn of a start adapter in round 1, after they have computed features without its LoRA.
+        self.at("centre", "study", "update", "--run", "second", "--set=run.rounds=2", "--set=head.rounds=2")
+        aggregator = self.aggregator("--from-adapter", "heart")
+        for name in HOSPITALS:
+            self.at(name, "study", "accept", "--yes", "--set=hospital.budget=20")
+        self.train(aggregator)
+        first, second = (json.loads(self.at("st-anna", "status", run, "--json")) for run in ("heart", "second"))
+        print(first, second)
+
 
 if __name__ == "__main__":
     unittest.main()
