@@ -139,7 +139,7 @@ TEST(WhiteningTest, CentresDecorrelatesAndCanBeUndone) {
     rows(r, 0) = static_cast<float>(10 + random.uniform());
     rows(r, 1) = rows(r, 0) + static_cast<float>(random.uniform());
   }
-  const Whitening whitening = Whitening::fit(rows).value();
+  const Whitening whitening = Whitening::fit(rows, 0.1).value();
   const Matrix z = whitening.apply(rows);
   Matrix moments{3, 3}, back{500, 3};
   gemm<float>(Transpose::yes, z, Transpose::no, z, moments.view());
@@ -150,8 +150,8 @@ TEST(WhiteningTest, CentresDecorrelatesAndCanBeUndone) {
   EXPECT_NEAR(back(7, 1), rows(7, 1), 1e-4);
   EXPECT_NEAR(back(7, 2), 1, 1e-6);
   rows(0, 0) = NAN;
-  EXPECT_FALSE(Whitening::fit(rows));
-  EXPECT_FALSE(Whitening::fit(Matrix{4, 2}));
+  EXPECT_FALSE(Whitening::fit(rows, 0.1));
+  EXPECT_FALSE(Whitening::fit(Matrix{4, 2}, 0.1));
 }
 
 TEST_F(FeatureStoreTest, ADocumentMaySpanMicroBatches) {

@@ -18,7 +18,9 @@ Result<std::shared_ptr<const Whitening>> fit_whitening(const FeatureSource& sour
   FeatureWindows windows;
   add_windows(windows, source.public_text);
   HIPPOCRYPT_TRY(Matrix rows, encode_windows(source, windows, whitening_tokens(source.shape)));
-  HIPPOCRYPT_TRY(Whitening fitted, Whitening::fit(std::move(rows)));
+  // The passages for labels overlap, so they show only the strongest directions of the covariance.
+  const double ridge_share = task::head_layout(source.config.task).has_tags() ? 0.1 : 5;
+  HIPPOCRYPT_TRY(Whitening fitted, Whitening::fit(std::move(rows), ridge_share));
   return std::make_shared<const Whitening>(std::move(fitted));
 }
 

@@ -9,9 +9,6 @@
 namespace hippocrypt::federation {
 namespace {
 
-/// This share of the mean eigenvalue is added to the covariance.
-constexpr double whitening_ridge = 0.1;
-
 using RowMajorFloats = Eigen::Matrix<float, Eigen::Dynamic, Eigen::Dynamic, Eigen::RowMajor>;
 
 Eigen::Map<RowMajorFloats> as_eigen(Matrix& matrix) {
@@ -30,13 +27,13 @@ Matrix affine_map(const Eigen::MatrixXd& linear, const Eigen::VectorXd& shift, f
 
 }  // namespace
 
-Result<Whitening> Whitening::fit(Matrix rows) {
+Result<Whitening> Whitening::fit(Matrix rows, double ridge_share) {
   const Eigen::RowVectorXf mean = as_eigen(rows).colwise().mean();
   as_eigen(rows).rowwise() -= mean;
   Matrix scatter{rows.cols(), rows.cols()};
   gemm<float>(Transpose::yes, rows, Transpose::no, rows, scatter.view());
   Eigen::MatrixXd covariance = as_eigen(scatter).cast<double>() / static_cast<double>(rows.rows());
-  const double ridge = whitening_ridge * covariance.diagonal().mean();
+  const double ridge = ridge_share * covariance.diagonal().mean();
   if (!std::isnormal(ridge)) {
     return Error{Errc::not_finite,
                  "the encoder's hidden states are constant or not finite on public text; "

@@ -15,8 +15,9 @@ struct Whitening {
   Matrix matrix;   ///< P: (hidden + 1, hidden + 1)
   Matrix inverse;  ///< P⁻¹
 
-  /// Fits raw rows (rows, hidden). Errors: not_finite.
-  static Result<Whitening> fit(Matrix rows);
+  /// Fits raw rows (rows, hidden), with `ridge_share` of the mean eigenvalue added to their
+  /// covariance. Errors: not_finite.
+  static Result<Whitening> fit(Matrix rows, double ridge_share);
 
   /// Returns z (rows, hidden + 1) for raw rows (rows, hidden). No row's bits depend on another row.
   Matrix apply(ConstMatrixView rows, std::size_t threads = 1) const;
