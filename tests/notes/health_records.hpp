@@ -24,7 +24,7 @@ class HealthRecords : public HealthFiles {
   static std::string oru(int day, View status, View numbers = "|S1", View patient = "7",
                          View sender = "LAB") {
     return message("ORU^R01", day, patient, sender) +
-           fmt::format("OBR|1|{}|BX{:|>22}\r", numbers, status);
+           fmt::format("OBR|1|{}|BX{:|>21}{}\r", numbers, "", status);
   }
   /// `numbers` begins at TXA-12.
   static std::string mdm(const std::string& event, int day, View numbers, View text,

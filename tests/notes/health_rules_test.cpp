@@ -60,6 +60,7 @@ TEST_F(HealthRecords, EveryLinkOfFhirJoinsOrAsks) {
   }
   for (const std::string& link :
        {both("'identifier':[{'value':'485'}]"),
+        both("'identifier':[{'system':'http://n/PayerMemberId','value':'485'}]"),
         resource("Patient", "a", number) +
             resource("Patient", "b", "'identifier':[{'system':'https://n/','value':'485'}]"),
         resource("Patient", "a", "'link':[{'other':{'reference':'http://h/Patient/b'}}]"),
@@ -229,6 +230,69 @@ TEST_F(HealthRecords, ResultsKeepTheirNamesAndCharacters) {
       {"7: Clear: no\nSize: <1.50 mm\nSmall.\nIll.\nGout"});
 }
 
+TEST_F(HealthRecords, AStatusMayBeSpelledOut) {
+  const std::string report = oru(1, "Final") + obx("D|", "a", "Final");
+  expect({report, oru(2, "Preliminary") + obx("D|", "b", "")}, {"7: a"});
+  expect({report, oru(2, "") + obx("D|", "b", "PRELIM")}, {"7: a"});
+  expect({report, oru(2, "Canceled"), mdm("T02", 1, "E", "e")}, {"7: e"});
+}
+
+TEST_F(HealthRecords, AnOrcBelongsToItsObr) {
+  for (const auto& [type, order] :
+       {std::pair{"ORU^R01", "ORC|RE||S1\rOBR|1\r"}, std::pair{"OUL^R22", "OBR|1||S1\rORC|SC\r"}}) {
+    const Texts both{message(type, 1, "7") + order + obx("D|", "a", "P"),
+                     message(type, 2, "7") + order + obx("D|", "b")};
+    expect(both, {"7: b"});
+    expect(both, {"7: a", "7: b"}, {.rules = "1"});
+  }
+  expect({message("OUL^R22", 1, "7") + "OBR|1||S1\rORC|OC\r" + obx("|", "a") + "OBR|2||S2\r" +
+          obx("|", "b")},
+         {"7: b"});
+}
+
+TEST_F(HealthRecords, ANarrativeMayHaveASegmentForEachLine) {
+  expect({oru(1, "F") + "OBX|1|ST|&GDT|1|a|||A\rOBX|2|ST|&GDT|1|b|||A\rOBX|3|CE|&IMP|1|^c\r"},
+         {"7: a\nb\nc"});
+  expect({oru(1, "P") + obx("D|", "a", "P") + obx("D|", "b", "P", 2),
+          oru(2, "F") + obx("D|", "", "U") + obx("D|", "", "U", 2)},
+         {"7: a\nb"});
+  const std::string report = oru(1, "F") + obx("R|1", "a") + obx("R|2", "b") + obx("R|3", "c");
+  expect({report, oru(2, "C") + obx("R|1", "a", "C") + obx("R|2", "x", "C")}, {"7: a\nx"});
+  const std::string part = obx("R|1", "x", "C") + obx("R|2", "y", "C");
+  expect({report, oru(2, "C") + part, oru(3, "C") + part}, {"7: x\ny\nc"});
+}
+
+TEST_F(HealthRecords, AnIdThatSeveralPatientsUseMovesNothing) {
+  const View first = "<setId root='9'/><versionNumber value='1'/>",
+             second = "<setId root='9'/><versionNumber value='2'/>";
+  const Texts all{"6: a", "7: b", "8: c"};
+  expect({cda("1", "6", "a", first), cda("2", "7", "b", first), cda("3", "8", "c", second)}, all);
+  expect({mdm("T02", 1, "D", "a", "6"), mdm("T02", 2, "D", "b"), mdm("T08", 3, "D", "c", "8")},
+         all);
+}
+
+TEST_F(HealthRecords, AGoldenPatientJoinsThoseWhoAreMatchedWithIt) {
+  const View golden =
+      ",'extension':[{'url':'https://hapifhir.org/associated-patient-golden-resource/',"
+      "'valueReference':{'reference':'Patient/g'}}]";
+  const Texts notes{reference("1", "a", "x", golden), reference("2", "b", "y", golden)};
+  expect(notes, {"a: x", "a: y"});
+  expect(notes, {"a: x", "b: y"}, {.rules = "1"});
+}
+
+TEST_F(HealthRecords, AnObservationGivesItsAttachmentOrIsCounted) {
+  const NoteFile file = notes_of(
+      resource("DiagnosticReport", "r",
+               "'subject':{'reference':'Patient/7'},"
+               "'result':[{'reference':'1'},{'reference':'2'},{'reference':'3'}]") +
+      resource("Observation", "1", "'code':{'text':'A'},'valueAttachment':{'url':'Binary/b'}") +
+      resource("Observation", "2", "'code':{'text':'B'},'valueAttachment':{'data':'eQ=='}") +
+      resource("Observation", "3", "'code':{'text':'C'}") +
+      resource("Binary", "b", "'data':'eA=='"));
+  EXPECT_EQ(file.notes.at(0).text, "A\nx\nB\ny");
+  EXPECT_EQ(file.report.count_of("missing_results"), 1U);
+}
+
 TEST_F(HealthRecords, AnIncompleteExportIsReported) {
   const std::string note = reference("d", "7", "a"), hl7 = mdm("T02", 1, "D", "a"),
                     batch = "BHS|^~\\&\r" + hl7;
@@ -240,7 +304,8 @@ TEST_F(HealthRecords, AnIncompleteExportIsReported) {
       second = page("'link':[{'relation':'self','url':'p2'},{'relation':'previous','url':'p1'}]");
   for (const std::string& bytes :
        {first, second, page("'total':2"), page("'meta':{'tag':[{'code':'SUBSETTED'}]}"),
-        note + resource("OperationOutcome", "", "'issue':[{'severity':'error'}]"), batch,
+        note + resource("OperationOutcome", "", "'issue':[{'severity':'error'}]"),
+        note + resource("OperationOutcome", "", "'issue':[{'code':'suppressed'}]"), batch,
         batch + "BTS|2\r", hl7 + "DSC|k\r"}) {
     EXPECT_EQ(notes_of(bytes).report.count_of("incomplete_export"), 1U) << bytes;
   }

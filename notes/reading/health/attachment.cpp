@@ -121,11 +121,11 @@ Attachment read_attachment(std::string_view media_type, std::string bytes, NoteS
 }
 
 Attachment read_base64_attachment(std::string_view media_type, std::string_view encoded,
-                                  NoteSource& source) {
+                                  NoteSource& source, bool reads_cda) {
   if (!may_hold_text(media_type)) return read_attachment(media_type, {}, source);
   std::optional<std::string> bytes = decode_base64(encoded);
   if (!bytes) return {AttachmentKind::unreadable, "the data is not base64"};
-  return read_attachment(media_type, *std::move(bytes), source);
+  return read_attachment(media_type, *std::move(bytes), source, reads_cda);
 }
 
 void report_attachment(const Attachment& attachment, std::string_view document,

@@ -34,7 +34,7 @@ Attachment read_attachment(std::string_view media_type, std::string bytes, NoteS
                            bool reads_cda = true);
 /// Does the same for bytes in base64.
 Attachment read_base64_attachment(std::string_view media_type, std::string_view encoded,
-                                  NoteSource& source);
+                                  NoteSource& source, bool reads_cda = true);
 
 /// Counts an attachment that was converted or is left out, and names the first few of the latter.
 void report_attachment(const Attachment& attachment, std::string_view document, NoteSource& source);

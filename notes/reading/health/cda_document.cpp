@@ -4,7 +4,6 @@
 #include <charconv>
 #include <initializer_list>
 
-#include "base/base64.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/note_line.hpp"
@@ -256,9 +255,8 @@ Attachment read_cda_body(const CdaBody& body, NoteSource& source) {
   if (is_blank(body.content) && !body.link.empty()) return {Attachment::Kind::linked, body.link};
   if (!may_hold_text(body.media_type)) return read_attachment(body.media_type, {}, source);
   if (body.is_compressed) return {Attachment::Kind::unreadable, "the body is compressed"};
-  std::optional<std::string> bytes = body.is_base64 ? decode_base64(body.content) : body.content;
-  if (!bytes) return {Attachment::Kind::unreadable, "the data is not base64"};
-  return read_attachment(body.media_type, *std::move(bytes), source, false);
+  if (body.is_base64) return read_base64_attachment(body.media_type, body.content, source, false);
+  return read_attachment(body.media_type, body.content, source, false);
 }
 
 }  // namespace hippocrypt::notes

@@ -13,16 +13,6 @@
 namespace hippocrypt::notes {
 namespace {
 
-Result<std::string> read_cda_bytes(TextFile& file) {
-  // A byte order mark overrides the declaration of a document that has been decoded.
-  std::string bytes = file.is_decoded() ? "\xEF\xBB\xBF" : "";
-  for (bool is_more = true; is_more;) {
-    HIPPOCRYPT_TRY(is_more, file.read_piece(bytes));
-    if (bytes.size() > max_attachment_bytes) break;
-  }
-  return bytes;
-}
-
 PatientKey patient_of_cda(const CdaDocument& document, PatientIndex& patients) {
   PatientKey patient = unknown_patient;
   for (const auto& identifiers : document.patients) {
@@ -85,8 +75,11 @@ bool begins_cda(std::string_view start) {
 }
 
 Status read_cda_notes(TextFile& file, NoteSource& source) {
-  HIPPOCRYPT_TRY(std::string bytes, read_cda_bytes(file));
-  if (bytes.size() > max_attachment_bytes) {
+  // A byte order mark overrides the declaration of a document that has been decoded.
+  std::string bytes = file.is_decoded() ? "\xEF\xBB\xBF" : "";
+  for (bool is_more = true; is_more;) {
+    HIPPOCRYPT_TRY(is_more, file.read_piece(bytes));
+    if (bytes.size() <= max_attachment_bytes) continue;
     return source.at(0, {Errc::limit_exceeded,
                          fmt::format("the document is larger than {} bytes; export it without its "
                                      "images",

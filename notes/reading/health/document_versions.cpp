@@ -85,10 +85,14 @@ void inherit_parts(const HealthDocument& earlier, HealthDocument& later) {
     if (const auto found = named.find(key_of(part)); found != named.end()) {
       std::vector<DocumentPart>& own = found->second;
       const bool repeats = !own.empty() && own[0].stage == Stage::complete;
-      if (repeats && later.stage == Stage::corrected && later.sent >= earlier.sent &&
-          own[0].size > 0 && text.compare(own[0].begin, own[0].size, old) == 0)
+      // Some senders mark every line of a corrected narrative as corrected.
+      const bool is_one_of_all =
+          own.size() == 1 && named.size() > 1 && !part.needs_label && part.stage == Stage::complete;
+      if ((repeats || is_one_of_all) && later.stage == Stage::corrected &&
+          later.sent >= earlier.sent && own[0].size > 0 &&
+          text.compare(own[0].begin, own[0].size, old) == 0)
         return;
-      if (!repeats || own.size() > 1 || own[0].size > 0) {
+      if (!repeats || (own.size() > 1 && !later.text.empty()) || own[0].size > 0) {
         take(own);
         continue;
       }
@@ -144,6 +148,13 @@ bool has_moved(const History& from, const History& to) {
          from[0]->stage == Stage::corrected || to[0]->stage == Stage::corrected;
 }
 
+/// Returns whether two patients' different originals have one ID, so that it proves no move.
+bool is_id_reused(const HealthDocument* a, const HealthDocument* b) {
+  return a->person != b->person && a->stage == Stage::complete && b->stage == Stage::complete &&
+         a->version == b->version && (a->sent != 0 || a->changed == b->changed) &&
+         a->text != b->text;
+}
+
 /// Settles the records of one document. Returns false if two patients keep the same text.
 bool settle_document(History& history, bool has_first_rules, NoteFileReport& report) {
   if (!has_first_rules) sort_history(history);
@@ -154,13 +165,14 @@ bool settle_document(History& history, bool has_first_rules, NoteFileReport& rep
   }
   if (last == nullptr) return true;
   const History& holder = texts[last->person];
+  const bool is_reused = std::ranges::adjacent_find(history, is_id_reused) != history.end();
   HealthDocument* for_all = nullptr;
   for (HealthDocument* record : history) {
     const History& from = texts[record->person];
     // What is withdrawn from the wrong patient stays with the right one.
     const bool stays = only_withdraws(record) && precedence(record) > precedence(holder[0]);
     const bool moves =
-        from.empty() ? record->sent >= last->sent : !stays && has_moved(from, holder);
+        from.empty() ? record->sent >= last->sent : !stays && !is_reused && has_moved(from, holder);
     if (record->is_notice() && record->patient == unknown_patient && from.empty()) for_all = record;
     if (moves && !has_first_rules)
       std::tie(record->person, record->patient) = std::pair{last->person, last->patient};

@@ -234,7 +234,8 @@ class FhirReader {
     }
     if (attachments.empty() && is_blank(text) && !record.is_result) ++source_.report.without_text;
     record.text = choose_rendering(std::move(attachments), name, source_);
-    if (record.text.empty()) record.text = std::move(text);
+    if (record.is_result) append_line(text, record.text);
+    if (record.is_result || record.text.empty()) record.text = std::move(text);
     return held_.add(std::move(record));
   }
 

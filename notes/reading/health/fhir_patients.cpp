@@ -155,6 +155,8 @@ PatientKey find_fhir_subject(const FhirResource& document, const FhirPlace& plac
   const PatientKey identified = patients.add(subject.identifier);
   if (patient == unknown_patient) return identified;
   patients.identify(patient, subject.identifier);
+  if (!document.golden_patient.empty())
+    patients.link(patient, patient_of_fhir_url(document.golden_patient, place, patients), true);
   if (patient != not_a_patient && !url.starts_with('#')) patients.refer(identified, patient);
   return patient;
 }

@@ -110,8 +110,17 @@ void read_fhir_meta(JsonCursor& json, FhirResource& resource) {
     if (key == "tag") json.elements([&] { read_fhir_meta(json, resource); });
     if (key != "code" && key != "severity") return;
     resource.is_incomplete |=
-        has_word("SUBSETTED error fatal incomplete too-costly", read_fhir_value(json));
+        has_word("SUBSETTED error fatal incomplete too-costly suppressed", read_fhir_value(json));
   });
+}
+
+void read_fhir_extension(JsonCursor& json, FhirResource& resource) {
+  std::string url, target;
+  json.members([&](std::string_view key) {
+    if (key == "url") json.read(url);
+    if (key == "valueReference") target = read_fhir_reference(json).url;
+  });
+  if (url.ends_with("/associated-patient-golden-resource/")) resource.golden_patient = target;
 }
 
 FhirResource read_fhir_inner(JsonCursor& json) {
@@ -124,8 +133,8 @@ FhirResource read_fhir_inner(JsonCursor& json) {
 
 std::string FhirResource::result_text() const {
   if (is_document()) return details;
-  std::string text =
-      value.empty() && flag.empty() && details.empty() && results.empty() ? "" : label;
+  const bool has_more = !details.empty() || !results.empty() || !attachments.empty();
+  std::string text = value.empty() && flag.empty() && !has_more ? "" : label;
   append_line(text, value, ": ");
   if (!flag.empty()) text += " (" + flag + ')';
   append_line(text, details);
@@ -165,6 +174,7 @@ void read_fhir_member(JsonCursor& json, std::string_view key, FhirResource& reso
   if (is("contained")) read_list(resource.contained, read_fhir_inner);
   if (is("identifier", "masterIdentifier")) read_list(resource.identifiers, read_fhir_identifier);
   if (is("result", "hasMember")) read_list(resource.results, read_fhir_reference);
+  if (is("extension")) json.elements([&] { read_fhir_extension(json, resource); });
   if (is("total")) json.read(resource.total);
   if (is("code")) resource.label = read_fhir_value(json);
   if (is("dataAbsentReason") || key.starts_with("value")) resource.value = read_fhir_value(json);

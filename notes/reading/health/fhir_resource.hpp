@@ -32,6 +32,8 @@ struct FhirResource {
   std::string version = {}, last_updated = {}, conclusion = {}, total = {};
   std::string label = {}, value = {}, flag = {}, details = {};  ///< of an Observation or a report
   FhirReference subject = {};
+  std::string golden_patient =
+      {};  ///< the URL of the record that the server matched the subject with
   std::vector<FhirAttachment> attachments = {};
   FhirAttachment binary = {};  ///< of a Binary
   std::vector<PatientIdentifier> identifiers = {};

@@ -27,7 +27,8 @@ constexpr Finding repeated_reports{"repeated_reports",
 constexpr Finding joined_patients{"joined_patients",
                                   "patient IDs joined with another ID of the same person"};
 constexpr Finding missing_results{
-    "missing_results", "left out, Observations that are missing, withdrawn or another's", true};
+    "missing_results", "left out, Observations that are missing, empty, withdrawn or another's",
+    true};
 constexpr Finding overlong_documents{"overlong_documents",
                                      "left out, as their text is longer than 4 MiB", true};
 
@@ -126,14 +127,20 @@ std::vector<std::size_t> HealthExport::find(const DocumentName& name, const Heal
   }
 }
 
-std::string HealthExport::linked_text(const HealthDocument& document, FhirContent& content,
-                                      NoteSource& source) {
+/// Returns the text of the attachments, and uses them up.
+std::string HealthExport::rendering(const HealthDocument& document, FhirContent& content,
+                                    NoteSource& source) {
   auto link = content.links.begin();
   for (Attachment& attachment : content.attachments) {
     if (attachment.kind != Attachment::Kind::linked) continue;
     for (auto i : find(*link++, document)) attachment = {documents_[i].kind, documents_[i].text};
   }
-  std::string text = choose_rendering(std::move(content.attachments), content.name, source);
+  return choose_rendering(std::exchange(content.attachments, {}), content.name, source);
+}
+
+std::string HealthExport::linked_text(const HealthDocument& document, FhirContent& content,
+                                      NoteSource& source) {
+  std::string text = rendering(document, content, source);
   if (!text.empty()) return text;
   std::set<std::size_t> seen;
   for (std::deque open(content.results.begin(), content.results.end()); !open.empty();) {
@@ -142,9 +149,14 @@ std::string HealthExport::linked_text(const HealthDocument& document, FhirConten
     if (found.empty()) source.report.count(missing_results);
     for (const std::size_t i : found) {
       if (!seen.insert(i).second) continue;
-      append_line(text, documents_[i].text);
-      if (!linked_.contains(i)) continue;
-      std::ranges::reverse_copy(linked_[i].results, std::front_inserter(open));
+      HealthDocument& result = documents_[i];
+      if (const auto more = linked_.find(i); more != linked_.end()) {
+        append_line(result.text, rendering(result, more->second, source));
+        std::ranges::reverse_copy(more->second.results, std::front_inserter(open));
+      } else if (result.text.empty()) {
+        source.report.count(missing_results);
+      }
+      append_line(text, result.text);
     }
   }
   if (text != content.conclusion) append_line(text, content.conclusion);

@@ -42,6 +42,7 @@ class HealthExport {
 
  private:
   std::vector<std::size_t> find(const DocumentName& name, const HealthDocument& from);
+  std::string rendering(const HealthDocument& document, FhirContent& content, NoteSource& source);
   std::string linked_text(const HealthDocument& document, FhirContent& content, NoteSource& source);
   Status resolve_links(NoteSource& source);
   Status settle_patients(NoteSource& source);

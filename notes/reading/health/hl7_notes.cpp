@@ -54,6 +54,12 @@ struct Hl7Message {
   bool is_result() const { return type == "ORU" || type == "OUL" || type == "ORF"; }
 };
 
+/// What an ORC segment says about the OBR segment after it.
+struct Hl7Order {
+  DocumentName placed = {}, filled = {};
+  bool is_cancelled = false;
+};
+
 class Hl7Reader {
  public:
   Hl7Reader(TextFile& file, NoteSource& source)
@@ -143,10 +149,10 @@ class Hl7Reader {
     if (name == "MRG") link(patient_in({1, 4, 2}), !has_word("A43 A44 A45", message_.event), 1);
     if (name == "PD1") link(patient_in({10}), false, 2);
     if (!message_.is_document() && !message_.is_result()) return {};
-    if (has_word(message_.is_result() ? "ORC OBR" : "TXA", name)) HIPPOCRYPT_TRY_VOID(end_report());
+    if (name == "ORC" && message_.is_result()) return take_order();
+    if (name == (message_.is_result() ? "OBR" : "TXA")) HIPPOCRYPT_TRY_VOID(end_report());
     if (name == "TXA" && message_.is_document()) begin_document();
     if (name == "OBR" && message_.is_result()) begin_result();
-    if (name == "ORC") is_cancelled_ = has_word("CA CR OC", field(1)) || field(5) == "CA";
     if (name == "OBX" && !text_) begin_report({}, complete);
     if (name == "OBX" && text_) text_->add_observation(segment_, syntax());
     if (name == "NTE" && text_) text_->add_comment(segment_, syntax());
@@ -157,7 +163,7 @@ class Hl7Reader {
     const std::string pointer = std::exchange(continuation_, {});
     if (!pointer.empty() && field(13) == pointer) return {};
     if (!pointer.empty()) source_.report.count(incomplete_export);
-    is_cancelled_ = false;
+    order_ = {};
     HIPPOCRYPT_TRY_VOID(end_message());
     message_ = {upper(component(8)), upper(component(8, 1)), std::string{field(9)},
                 version_of_time(component(6)),
@@ -184,6 +190,15 @@ class Hl7Reader {
     if (message_.event == "A24") held_.patients.link(before, patient_, true);
     if (message_.event == "A37") held_.patients.dispute(patient_);
     return end_report();
+  }
+
+  Status take_order() {
+    if (has_first_rules_) return end_report();
+    order_ = {name_in(2), name_in(3), has_word("CA CR OC", field(1)) || field(5) == "CA"};
+    // Only these events put the ORC between its OBR and the results.
+    if (!text_ || !has_word("R22 R23 R24", message_.event)) return end_report();
+    if (std::exchange(order_, {}).is_cancelled) document_.stage = withdrawn;
+    return {};
   }
 
   void begin_report(DocumentName name, DocumentStage stage) {
@@ -216,12 +231,13 @@ class Hl7Reader {
   }
 
   void begin_result() {
-    const std::string_view status = component(25);
+    const std::string_view status = hl7_status(component(25), has_first_rules_);
     DocumentStage stage = status == "C" ? corrected : complete;
     if (has_word(has_first_rules_ ? "P A R" : "P A R I S O M N", status)) stage = preliminary;
-    if ((std::exchange(is_cancelled_, false) && !has_first_rules_) || has_word("X D W", status))
-      stage = withdrawn;
-    DocumentName name = name_in(3), placed = name_in(2);
+    auto [placed, name, is_cancelled] = std::exchange(order_, {});
+    if (is_cancelled || has_word("X D W", status)) stage = withdrawn;
+    if (!field(2).empty()) placed = name_in(2);
+    if (!field(3).empty()) name = name_in(3);
     for (std::string* number : {&name.value, &placed.value}) {
       if (!number->empty()) append_line(*number, component(4), "/");
     }
@@ -267,7 +283,7 @@ class Hl7Reader {
   // The report that is being read:
   std::optional<Hl7ReportText> text_;
   HealthDocument document_;
-  bool is_cancelled_ = false;  // by its ORC
+  Hl7Order order_;
 };
 
 }  // namespace

@@ -91,6 +91,14 @@ std::string hl7_unit_and_flag(std::string_view fields, const Hl7Syntax& syntax) 
 
 }  // namespace
 
+std::string_view hl7_status(std::string_view field, bool has_first_rules) {
+  static constexpr std::pair<std::string_view, std::string_view> codes[] = {
+      {"prelim preliminary", "P"}, {"corrected amended", "C"}, {"canceled cancelled deleted", "X"}};
+  if (field.size() < 2 || has_first_rules) return field;
+  const std::string_view code = look_up_word<codes>(lower(field.substr(0, field.find(' '))));
+  return code.empty() ? field : code;
+}
+
 void Hl7ReportText::add_line(std::string_view line) {
   if (lines_++ > 0) text_.push_back('\n');
   if (parts_.empty())
@@ -178,14 +186,17 @@ void Hl7ReportText::add_observation(std::string_view segment, const Hl7Syntax& s
   const auto next = [&] { return hl7_part(cut_at(segment, syntax.field), syntax.field, 0); };
   next();
   DocumentPart part{.number = whole_number(next())};
-  const std::string type = upper(next());
+  std::string type = upper(next());
   const std::string_view name = next(), code = hl7_part(name, syntax.component, 0);
   part.key = hash_of_name(code.empty() ? name : code) * 31 + hash_of_name(next());
+  // These suffixes stand for the sections of a narrative, and are no names.
+  const bool is_prose = has_word("GDT MDT IMP REC ADT TCM", hl7_part(code, syntax.subcomponent, 1));
+  if (is_prose && type == "ST") type = "TX";
   const bool is_text = type == "TX" || type == "FT" || type == "ST" ||
                        (type.empty() && (has_text_ || !has_first_rules_));
   const std::string_view value =
       is_text && !has_first_rules_ ? cut_hl7_text(segment, syntax) : next();
-  const std::string_view status = hl7_part(segment, syntax.field, 5);
+  const std::string_view status = hl7_status(hl7_part(segment, syntax.field, 5), has_first_rules_);
   const bool is_value = !is_text && type != "ED" && type != "RP";
   skips_comments_ = has_word("W D X", status);
   if (is_value && has_first_rules_) return;
@@ -194,7 +205,8 @@ void Hl7ReportText::add_observation(std::string_view segment, const Hl7Syntax& s
   if (has_word("P R S I", status)) part.stage = DocumentStage::preliminary;
   if (skips_comments_) part.stage = DocumentStage::withdrawn;
   const bool has_words = name.find(syntax.component) != name.npos;
-  if (is_value || type == "ST" || (is_text && has_words)) part.label = hl7_words(name, syntax);
+  if ((is_value && !is_prose) || type == "ST" || ((is_text || is_value) && has_words))
+    part.label = hl7_words(name, syntax);
   part.needs_label = is_value || (type == "ST" && has_words);
   if (type == "ED" && !skips_comments_) return add_data(value, std::move(part), syntax);
   end_data();

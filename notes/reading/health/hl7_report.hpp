@@ -10,6 +10,9 @@
 
 namespace hippocrypt::notes {
 
+/// Returns the code for OBR-25 or OBX-11, which some systems spell out.
+std::string_view hl7_status(std::string_view field, bool has_first_rules);
+
 class Hl7ReportText {
  public:
   /// `name` names the report in remarks about its attachments.

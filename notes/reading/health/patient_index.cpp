@@ -116,8 +116,9 @@ void PatientIndex::identify(PatientKey patient, const PatientIdentifier& identif
   const bool is_filler = is_filler_identifier(value), is_shared = kind == IdentifierKind::shared;
   if (is_filler && value.size() > 3 && is_digit(value.back()) && !has_first_rules_) return;
   if (is_shared && authority.empty()) return;
-  const bool is_weak =
-      is_filler || is_shared || authority.empty() || is_vague_identifier(kind, value);
+  const bool is_insurance = authority.ends_with("MemberId");  // A family may share it.
+  const bool is_weak = is_filler || is_insurance || is_shared || authority.empty() ||
+                       is_vague_identifier(kind, value);
   link(patient, add(identifier), !is_weak, since);
 }
 
