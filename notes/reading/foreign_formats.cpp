@@ -77,6 +77,7 @@ constexpr Signature annotation_signatures[] = {
      R"(<.*(</TEXT>\s*<TAGS>|<annotations textSource|<GateDocument))",
      "holds annotations of i2b2, Knowtator or GATE; convert them to brat's .txt and .ann files, or "
      "to JSON Lines with 'text' and 'spans'"},
+    {"__label__", "has fastText's format; export it as CSV or JSON Lines with 'text' and 'label'"},
     {R"(T\d+\t\S+ \d+ \d+[\t;])",
      "holds brat's annotations; name the folder that has NAME.txt beside NAME.ann"},
     {R"(\{\s*"projects"\s*:\s*\[)",

@@ -120,26 +120,6 @@ Result<bool> JsonObjects::next() {
   return true;
 }
 
-/// Reads what a LineReader or JsonObjects hands out.
-template <class Lines>
-Status read_json_records(Lines lines, NoteSource& source) {
-  FieldRecords records{source};
-  while (true) {
-    const auto is_line = lines.next();
-    if (!is_line) return source.at(lines.number(), is_line.error());
-    if (!is_line.value()) break;
-    if (lines.line().find_first_not_of(" \t") == std::string_view::npos) {
-      ++source.report.blank_lines;
-      continue;
-    }
-    HIPPOCRYPT_TRY_VOID(
-        source.at(lines.number(), records.add_object(lines.line(), lines.number())));
-  }
-  source.report.lines += lines.number();
-  source.add(lines.repairs());
-  return source.at(lines.number(), records.flush());
-}
-
 }  // namespace
 
 bool has_own_fields(const TextFile& file) {
@@ -171,8 +151,15 @@ bool holds_many_notes(TextFile& file, std::string_view text) {
 }
 
 Status read_json_notes(TextFile& file, NoteSource& source) {
-  return has_json_lines(file.start()) ? read_json_records(LineReader{file}, source)
-                                      : read_json_records(JsonObjects{file}, source);
+  FieldRecords records{source};
+  const auto take = [&](std::string_view line, std::size_t number) {
+    if (line.find_first_not_of(" \t") != line.npos) return records.add_object(line, number);
+    ++source.report.blank_lines;
+    return Status{};
+  };
+  const auto flush = [&records] { return records.flush(); };
+  return has_json_lines(file.start()) ? source.read_lines(LineReader{file}, take, flush)
+                                      : source.read_lines(JsonObjects{file}, take, flush);
 }
 
 }  // namespace hippocrypt::notes

@@ -25,7 +25,7 @@ constexpr Finding structured_inputs{.key = "structured_input",
                                     .changes_reading = true};
 
 bool is_metadata_field(std::string_view name) {
-  return name == "meta" || name == "metadata" || name == "data";
+  return name == "meta" || name == "metadata" || name == "data" || name == "_";
 }
 
 bool has_json_field(const std::vector<JsonField>& fields, std::string_view name) {
@@ -73,8 +73,9 @@ Result<bool> lift_data(std::vector<JsonField>& fields, NoteSource& source) {
 
 /// Adds the fields among the metadata that name the patient, may do so, or are named by the user.
 Status lift_metadata(std::vector<JsonField>& fields, NoteSource& source) {
-  const auto is_metadata = [](const JsonField& field) {
-    return field.type == JsonType::object && is_metadata_field(field.name);
+  const auto is_metadata = [&source](const JsonField& field) {
+    return field.type == JsonType::object && is_metadata_field(field.name) &&
+           (field.name != "_" || !source.options().has_first_rules());
   };
   if (std::ranges::none_of(fields, is_metadata)) return {};
   FieldCatalogue& catalogue = source.catalogue;

@@ -215,6 +215,8 @@ Status NoteSource::take(const FieldChoice& choice, Record& record, std::size_t l
     record.values[*label].clear();
   }
   if (options().is_verbatim) keep_own_text(choice, record);
+  record.marks.is_cell = origin.is_cell && choice[FieldRole::text] && !choice[FieldRole::line] &&
+                         !options().is_verbatim && !options().has_first_rules();
   Note note;
   note.line = line;
   HIPPOCRYPT_TRY(const bool is_composed, compose_chat(choice, record, note, *this));

@@ -76,6 +76,18 @@ class NoteSource {
   /// Says for the summary where the parts of such notes come from; the first name of each stays.
   void name_fields(const FieldNames& names);
   void add(const Repairs& repairs);
+  /// Calls `take_line` with each line and its number, and then `flush`. Errors get file and line.
+  Status read_lines(auto&& lines, const auto& take_line, const auto& flush) {
+    while (true) {
+      const Result<bool> is_line = lines.next();
+      if (!is_line) return at(lines.number(), is_line.error());
+      if (!*is_line) break;
+      HIPPOCRYPT_TRY_VOID(at(lines.number(), take_line(lines.line(), lines.number())));
+    }
+    report.lines += lines.number();
+    add(lines.repairs());
+    return at(lines.number(), flush());
+  }
   /// Numbers were among the patients' ids, so "1.0" means 1.
   void unify_ids() { are_ids_numbers_ = true; }
   /// Returns the error with the current file and the line before it; line 0 is left out.

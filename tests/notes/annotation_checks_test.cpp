@@ -156,6 +156,71 @@ TEST_F(AnnotationChecks, TagsComeInManyShapes) {
   EXPECT_EQ(marks("text,tokens,tags,start\nIs well.,2,a b,2024-01-01\n"), ";");
 }
 
+TEST_F(AnnotationChecks, ANegationAtThePlaceOfASpanQualifiesIt) {
+  const std::string both = row(R"("label":[[0,6,"Negation"],[7,11,"Negated"],[7,11,"Dx"]])");
+  EXPECT_EQ(marks(both), "negation:Denies absent_dx:gout ;");
+  EXPECT_EQ(marks(both, {.rules = "1"}), "negation:Denies dx:gout negated:gout ;");
+  EXPECT_EQ(marks(both, {.attributes = {"Negated=ignore"}}), marks(both, {.rules = "1"}));
+  EXPECT_EQ(marks("no O negated\ngout B-Dx negated\n"), "absent_dx:gout ;");
+  EXPECT_EQ(marks("no O _\ngout B-Dx negated\n", {.rules = "1"}), "dx:gout ;");
+  EXPECT_EQ(marks("1|t|No gout\n1\t3\t7\tgout\tDx\tD1\tnegated\n"), "absent_dx:gout ;");
+  EXPECT_THAT(marks(gout(R"("valid":false)")), HasSubstr("valid:false"));
+}
+
+TEST_F(AnnotationChecks, LabelStudioHasTaxonomiesSecondControlsAndReviews) {
+  const auto task = [](const std::string& results, const std::string& before = "{") {
+    return R"({"data":{"text":"No gout"},"annotations":[)" + before + R"("result":[)" + results +
+           "]}]}";
+  };
+  const std::string dx = R"({"from_name":"a","value":{"start":3,"end":7,"labels":["Dx"]}})";
+  const std::string two =
+      task(dx + R"(,{"id":"x","value":{"start":3,"end":7,"labels":["Absent"]}})");
+  EXPECT_EQ(marks(two), "absent_dx:gout ;");
+  EXPECT_EQ(marks(two, {.label = "a"}), "absent_dx:gout ;");
+  EXPECT_EQ(marks(task(R"({"value":{"start":3,"end":7,"taxonomy":[["A","B"]]}})")), "a/b:gout ;");
+  EXPECT_EQ(marks(task(dx, R"({"result":[],"last_action":"rejected"},{)")), "dx:gout ;");
+  EXPECT_EQ(marks(task(dx, R"({"result":[]},{"honeypot":true,)")), "dx:gout ;");
+  EXPECT_EQ(marks("has -X- _ O\ngout -X- _ B-Joint pain\n"), "joint pain:gout ;");
+}
+
+TEST_F(AnnotationChecks, TablesSayWhatTheirJsonWould) {
+  for (const std::string name : {"label", "entities"}) {
+    const std::string bytes = "text," + name + "\n    Has gout and ,\"[[8,12,'Dx']]\"\n";
+    EXPECT_EQ(marks(bytes), "dx:gout ;");
+    EXPECT_EQ(notes_of(bytes).notes.at(0).prompt, "Has gout and\nFacts:");
+  }
+  EXPECT_EQ(marks("id,text,label,Comments\n1,x,a#b#C#,\n"), "a b C# ;");
+  EXPECT_EQ(marks("id,text,label\n1,x,a#b\n"), "a#b ;");
+  EXPECT_EQ(marks("text,label,_task_hash,answer\nx,a,1,accept\ny,a,2,reject\n"), "a ;;");
+  EXPECT_EQ(marks("token,tag\na,O\n\"\n\",O\ngout,B-Dx\n"), "dx:gout ;");
+}
+
+TEST_F(AnnotationChecks, SpacyAndDatasetsKeepTheirMeaning) {
+  EXPECT_EQ(notes_of(R"({"text":"x","_":{"patient_id":"7"}})").notes.at(0).patient_id, "7");
+  EXPECT_THAT(marks(row(R"("ents":[[7,11,"Dx"]],"underscore_token":{"negex":[{"start":7}]})")),
+              HasSubstr("negex"));
+  EXPECT_THAT(marks(R"({"tokens":["a","b"],"ner_tags":["O","-"]})"), HasSubstr("left out"));
+  EXPECT_EQ(marks(R"({"words":["a","b"],"tags":["DT","NN"],"entities":["O","U-X"]})"), "x:b ;");
+  EXPECT_EQ(marks(row(R"("spans":{"start":[7],"end":[11],"label":[1]})"), {.label_names = {"A,B"}}),
+            "b:gout ;");
+}
+
+TEST_F(AnnotationChecks, TimesAndKeywordsAreNoAnnotations) {
+  const std::string turns = "text,start,end,type\nHow are you,0,3,ask\nFine,3,9,reply\n";
+  EXPECT_EQ(marks(turns), ";;");
+  EXPECT_EQ(notes_of(turns).report.count_of("doubtful_row_spans"), 1U);
+  EXPECT_EQ(marks(turns, {.offsets = "exact"}), "ask:How ;");
+  EXPECT_EQ(marks(row(R"("words":["gout","fever"],"tags":[3,4])")), ";");
+  EXPECT_EQ(marks(row(R"("words":["denies"],"tags":["urgent"])")), ";");
+}
+
+TEST_F(AnnotationChecks, BiocMayHaveClassesAndIndexTerms) {
+  const std::string bytes = R"({"passages":[{"offset":0,"text":"gout","annotations":[
+{"infons":{"class":"Dx"},"locations":[{"offset":0,"length":4}]},{"infons":{"type":"Index"}}]}]})";
+  EXPECT_EQ(marks(bytes), "dx:gout ;");
+  EXPECT_EQ(notes_of(bytes).report.count_of("cut_words"), 0U);
+}
+
 TEST_F(AnnotationChecks, OtherFormatsAreRefusedWithoutAQuote) {
   const std::pair<const char*, const char*> files[] = {
       {"#FORMAT=WebAnno TSV 3.3\n1-1\t0-4\tgout\t_\n", "INCEpTION"},
@@ -165,6 +230,10 @@ TEST_F(AnnotationChecks, OtherFormatsAreRefusedWithoutAQuote) {
       {R"({"projects":[{"documents":[{"text":"gout"}]}]})", "MedCATtrainer"},
       {R"([["gout",{"entities":[]}]])", "spaCy"},
       {R"([{"fields":{"text":"gout"},"responses":{}}])", "Argilla"},
+      {"__label__a gout, pain\n", "fastText"},
+      {"tokens,ner_tags\n['gout' ... 'b'],['O' ... 'O']\n", "to_json()"},
+      {"text,labels\ngout,[0 0 ... 0 0]\n", "to_json()"},
+      {R"({"data":{"text":"/data/upload/1/gout.txt"},"annotations":[]})", "only a link"},
       {"gout,O\nnow,O\n", "'token' and 'tag'"},
       {"gout\tDx\nnow\tO\n", "'token' and 'tag'"},
       {"text,label\ngout,B-Dx\nnow,O\n", "'token' and 'tag'"},

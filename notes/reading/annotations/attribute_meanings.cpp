@@ -85,7 +85,7 @@ constexpr StatusValues tool_values[] = {
     {" presence ", "absent", false_values},
     {verdict_names, "drop", " reject rejected ignore deleted incorrect "},
     {verdict_names, "present", " accept accepted approved correct "},
-    {" accept accepted approved correct valid ", "drop", false_values},
+    {" accept accepted approved correct ", "drop", false_values},
     {" accept accepted approved correct valid validated presence ", "present", true_values},
     {" rejected deleted killed irrelevant ", "drop", true_values},
     {" rejected deleted killed irrelevant alternative negex hypothesis ", "present", false_values},
@@ -220,6 +220,27 @@ bool AttributeMeanings::is_attribute(std::string_view name) const {
   const bool is_new = std::ranges::any_of(tool_values, has_name) || RE2::PartialMatch(stem, root);
   return (is_new && !has_first_rules_) || meaning_of_word(stem) ||
          std::ranges::any_of(status_values, has_name);
+}
+
+bool AttributeMeanings::qualifies(const std::string& word) const {
+  return !has_first_rules_ && word.size() > 1 &&
+         of({word}).value_or(AttributeMeaning{}).prefixes != 0;
+}
+
+std::size_t AttributeMeanings::attach_qualifiers(std::vector<Mention>& mentions) const {
+  std::map<std::pair<std::size_t, std::size_t>, std::vector<Mention*>> places;
+  for (Mention& m : mentions) places[{m.pieces.front().begin, m.pieces.back().end}].push_back(&m);
+  for (auto& [place, all] : places) {
+    if (all.size() < 2 || all.size() > max_mention_parts) continue;
+    const auto facts =
+        std::partition(all.begin(), all.end(), [this](auto* m) { return qualifies(m->kind); });
+    for (Mention* qualifier : std::span{all.begin(), facts}) {
+      for (Mention* fact : std::span{facts, all.end()})
+        fact->attributes.push_back({qualifier->kind});
+      if (facts != all.end()) qualifier->pieces.clear();
+    }
+  }
+  return std::erase_if(mentions, [](const Mention& m) { return m.pieces.empty(); });
 }
 
 std::string AttributeMeanings::how_to_map(std::string_view attribute) {

@@ -44,6 +44,11 @@ class AttributeMeanings {
   std::optional<AttributeMeaning> of(const MentionAttribute& attribute) const;
   /// Returns whether a field of this name, beside a mention's offsets, is one of its attributes.
   bool is_attribute(std::string_view name) const;
+  /// Returns whether a word by itself, such as "Negated", gives a prefix under the second rules.
+  bool qualifies(const std::string& word) const;
+  /// Turns mentions of such a kind into attributes of the others at exactly their place, if there
+  /// are any. Returns their number.
+  std::size_t attach_qualifiers(std::vector<Mention>& mentions) const;
 
   /// Returns the words that tell the user how to map `attribute`.
   static std::string how_to_map(std::string_view attribute);

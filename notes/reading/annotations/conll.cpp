@@ -27,7 +27,10 @@ ConllCells conll_cells(std::string_view line) {
   const char separator = line.find('\t') == std::string_view::npos ? ' ' : '\t';
   ConllCells cells;
   while (!line.empty() && cells.size() < max_columns) {
-    const std::string_view cell = without_outer_spaces(cut_at(line, separator));
+    // Label Studio leaves the spaces in its labels.
+    const bool is_last = cells.size() == 3 && cells[1] == "-X-" && cells[2] == "_" &&
+                         !is_token_tag(line.substr(line.rfind(separator) + 1));
+    const std::string_view cell = without_outer_spaces(cut_at(line, is_last ? '\n' : separator));
     if (!cell.empty()) cells.push_back(cell);
   }
   return cells;
@@ -163,10 +166,21 @@ Status ConllDocuments::add_token(const ConllCells& cells, std::size_t number) {
   if (bytes_ == 0) note_.line = number;
   if (bytes_ > 0 && !is_in_sentence_) marks_.tokens.emplace_back("\n");
   bytes_ += marks_.tokens.emplace_back(cells[layout_.token]).size() + 1;
-  marks_.tags.resize(layout_.tags.size());
+  // The columns behind the tags may say "negated" or the like.
+  const std::size_t behind =
+      source_->options().has_first_rules()
+          ? 0
+          : std::min(cells.size() - layout_.tags.back() - 1, max_tag_columns);
+  marks_.tags.resize(layout_.tags.size() + behind);
+  for (auto& column : marks_.tags) column.resize(marks_.tokens.size());
+  for (std::size_t i = 0; i < behind; ++i) {
+    const std::string word = lower(cells[layout_.tags.back() + 1 + i]);
+    if (word != lower(cells[layout_.token]) && source_->annotations.meanings().qualifies(word))
+      marks_.tags[layout_.tags.size() + i].back() = word + '=';
+    ++bytes_;
+  }
   for (std::size_t i = 0; i < layout_.tags.size(); ++i) {
     const std::string_view tag = cells[layout_.tags[i]];
-    marks_.tags[i].resize(marks_.tokens.size());
     if (layout_.tags[i] == layout_.tag || !is_chunk_tag(tag)) marks_.tags[i].back() = tag;
     bytes_ += tag.size();
   }
@@ -216,18 +230,8 @@ Status read_conll_notes(TextFile& file, NoteSource& source) {
   source.name_fields({.text = fmt::format("column {}", layout->token + 1),
                       .label = "column " + list_names(names)});
   ConllDocuments documents{*layout, source};
-  LineReader lines{file};
-  for (bool is_line = true; is_line;) {
-    const auto next = lines.next();
-    if (!next) return source.at(lines.number(), next.error());
-    is_line = *next;
-    const Status status =
-        is_line ? documents.add_line(lines.line(), lines.number()) : documents.flush();
-    if (!status) return source.at(lines.number(), status.error());
-  }
-  source.report.lines += lines.number();
-  source.add(lines.repairs());
-  return {};
+  const auto take = [&](auto line, std::size_t number) { return documents.add_line(line, number); };
+  return source.read_lines(LineReader{file}, take, [&] { return documents.flush(); });
 }
 
 }  // namespace hippocrypt::notes

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/parse.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "notes/facts.hpp"
@@ -19,6 +20,7 @@
 #include "notes/reading/annotations/tokens.hpp"
 #include "notes/reading/gathering/gathered_notes.hpp"
 #include "notes/reading/option_help.hpp"
+#include "notes/words.hpp"
 
 namespace hippocrypt::notes {
 namespace {
@@ -42,6 +44,10 @@ constexpr Finding qualified_mentions{
     .key = "qualified_mentions",
     .words = "mentions whose kind has a prefix from an event, a value or several attributes",
     .changes_reading = true};
+constexpr Finding qualifying_spans{
+    "qualifying_spans",
+    "spans such as 'Negated' read as attributes (--attribute KIND=ignore keeps them as kinds)",
+    false, true};
 constexpr Finding unchosen_mentions{"unchosen_mentions", "mentions that were not chosen"};
 constexpr Finding stale_spans{
     .key = "stale_spans",
@@ -66,28 +72,6 @@ std::string shown_entry(const std::string& entry) { return shown(entry, 80); }
 
 void remember_attribute(std::set<std::string>& known, const std::string& attribute) {
   if (known.size() < most_kinds) known.insert(shown_entry(attribute));
-}
-
-/// Makes every line break '\n' and removes those at the end; the mentions move with their bytes.
-void clean_document(std::string& text, std::vector<Mention>& mentions) {
-  std::vector<std::size_t> removed;
-  std::size_t kept = 0;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '\r' && i + 1 < text.size() && text[i + 1] == '\n') {
-      removed.push_back(i);
-    } else {
-      text[kept++] = text[i];
-    }
-  }
-  text.resize(kept);
-  text.erase(text.find_last_not_of("\r\n") + 1);
-  const auto moved = [&](std::size_t at) {
-    const auto before = std::ranges::lower_bound(removed, at) - removed.begin();
-    return std::min(at - static_cast<std::size_t>(before), text.size());
-  };
-  for (Mention& mention : mentions) {
-    for (Stretch& piece : mention.pieces) piece = {moved(piece.begin), moved(piece.end)};
-  }
 }
 
 /// Returns the span from the first piece to the last, without white space at its ends.
@@ -125,12 +109,11 @@ void ask_for_facts(Note& note, const std::vector<Fact>& facts) {
 
 AnnotationConverter::AnnotationConverter(const ReadOptions& options, NoteFileReport& report)
     : given_{options},
+      label_names_{label_names_of(options)},
       report_{&report},
       meanings_{options.has_first_rules()},
-      keeps_all_empty_{options.empty_annotations == "keep"},
       is_verbatim_{options.is_verbatim} {
-  if (!keeps_all_empty_ && !options.empty_annotations.empty() &&
-      options.empty_annotations != "skip") {
+  if (!is_among({"", "skip", "keep"}, options.empty_annotations)) {
     options_ = Error{Errc::invalid_config,
                      fmt::format("empty_annotations (--empty-annotations) is '{}'; it must be "
                                  "'skip' or 'keep'",
@@ -188,6 +171,8 @@ Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mention& m
   const bool is_quote = name.find(marked) != name.npos ||
                         (name.size() + 2 > marked.size() && marked.find(name) != name.npos);
   if (is_quote && !mention.other_kind.empty()) name = lower(mention.other_kind);
+  if (const auto number = parse_number<std::size_t>(name); number && *number < label_names_.size())
+    name = lower(label_names_[*number]);
   HIPPOCRYPT_TRY(std::optional<std::string> kind, choose(prefixes, name));
   if (!kind || all.drops) {
     report_->count(unchosen_mentions);
@@ -199,7 +184,7 @@ Result<std::optional<std::string>> AnnotationConverter::kind_of(const Mention& m
 }
 
 bool AnnotationConverter::keeps_empty(bool is_done) {
-  const bool keeps = is_done || keeps_all_empty_;
+  const bool keeps = is_done || given_.empty_annotations == "keep";
   if (keeps || !is_verbatim_) report_->count(keeps ? texts_without_facts : unannotated_texts);
   return keeps;
 }
@@ -219,13 +204,21 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
                    const Span span = span_of(note.text, mention, {});
                    return !is_first && (span.begin == span.end || is_blank(mention.kind));
                  }));
-  const bool is_broken = mentions.size() < given && (!is_first || mentions.empty());
+  bool is_broken = mentions.size() < given && (!is_first || mentions.empty());
+  report_->count(qualifying_spans, meanings_.attach_qualifiers(mentions));
   // Spans beside tags say the same, and may have attributes.
   if (given == 0 && !marks.tags.empty()) {
     HIPPOCRYPT_TRY_VOID(mark_tagged_tokens(note.text, meanings_, marks));
     marks.is_done = true;
+    // spaCy writes "-" for a span that does not fit its tokens. Others use it in place of "O".
+    const auto breaks = std::ranges::count(marks.tokens, "\n");
+    for (const auto& tags : marks.tags) {
+      if (std::ranges::count(tags, "-") == 0 || std::ranges::count(tags, "O") <= breaks) continue;
+      report_->count(empty_spans);
+      is_broken = true;
+    }
   }
-  if (!is_verbatim_) clean_document(note.text, mentions);
+  if (!is_verbatim_) clean_document(note.text, mentions, marks.is_cell);
   std::ranges::stable_sort(mentions, {}, [](const Mention& m) { return m.pieces.front().begin; });
   Annotations annotations{.labels = std::move(marks.labels)};
   std::vector<Fact> facts;
@@ -288,6 +281,7 @@ Result<bool> AnnotationConverter::apply(Note& note, Marks marks) {
     HIPPOCRYPT_TRY_VOID(restore(note, std::move(marks)));
     return true;
   }
+  if (marks.is_cell && marks.mentions.empty()) note.text = without_outer_spaces(note.text);
   const bool is_plain = note.prompt.empty() && note.turns.empty();
   for (const std::string& question : marks.questions) remember_attribute(questions_, question);
   if (marks.labels.size() == 1 && is_token_tag(marks.labels[0]) &&
@@ -329,7 +323,7 @@ void AnnotationConverter::settle(GatheredNotes& gathered) {
     report_->count(misfitting_texts, gathered.filter([&](std::size_t i) {
       if (!gathered.notes[i].prompt.empty()) return true;
       std::vector<Mention> none;
-      clean_document(gathered.notes[i].text, none);
+      clean_document(gathered.notes[i].text, none, false);
       return is_first || !gathered.origins[i].has_broken_spans;
     }));
   }

@@ -64,13 +64,13 @@ class AnnotationConverter {
   Status check_conventions() const;
 
   ReadOptions given_;
+  std::vector<std::string> label_names_;
   std::size_t located_ = 0;                                // mentions that came with offsets
   bool has_outside_tag_ = false, has_inside_tag_ = false;  // among the labels
   NoteFileReport* report_;
   AttributeMeanings meanings_;
   KindChoice choice_;
-  Status options_;  // the first error in them
-  bool keeps_all_empty_ = false;
+  Status options_;            // the first error in them
   bool is_verbatim_ = false;  // a text that would be left out stays as a plain note
   bool records_have_spans_ = false;
   std::set<std::string> found_kinds_, unknown_attributes_, neutral_attributes_, questions_;

@@ -207,6 +207,12 @@ const JsonField* first_field(std::span<const JsonField> fields, std::string_view
   return first;
 }
 
+std::string_view value_named(const std::vector<JsonField>& fields, std::string_view name) {
+  const auto found = std::ranges::find(fields, name, &JsonField::name);
+  if (found == fields.end() || found->type == JsonType::null) return {};
+  return found->value;
+}
+
 std::vector<JsonField> entries_of(const JsonField& field) {
   if (!field.is_nested()) return {field};
   auto entries = split_json(field.value);
@@ -220,6 +226,14 @@ JsonField parsed_cell(JsonField cell) {
   std::string json = split_json(cell.value) ? cell.value : json_of_python(cell.value);
   if (!split_json(json)) return cell;
   return {cell.name, cell.value[0] == '[' ? JsonType::array : JsonType::object, std::move(json)};
+}
+
+Status refuse_shortened(const JsonField& cell) {
+  static const RE2 gap{R"((?s)\[.*\s\.\.\.,?\s.*\])"};
+  if (!cell.value.starts_with('[') || !RE2::FullMatch(cell.value, gap) ||
+      parsed_cell(cell).is_nested())
+    return {};
+  return Error{Errc::malformed, "a long list was cut to '...' by to_csv(); use to_json() instead"};
 }
 
 std::vector<std::string> words_in(const JsonField& field) {
@@ -251,6 +265,7 @@ Status read_label_cell(std::string_view cell, Marks& marks, NoteSource& source,
   const JsonField field = parsed_cell({{}, JsonType::string, std::string{cell}});
   HIPPOCRYPT_TRY(const bool has_spans, read_spans(field, source.annotations.meanings(), marks));
   if (has_spans) return {};
+  if (!source.options().has_first_rules()) HIPPOCRYPT_TRY_VOID(refuse_shortened(field));
   JsonField spaced = field;
   if (!field.is_nested()) std::ranges::replace(spaced.value, ',', ' ');
   if (auto tags = words_in(spaced); are_token_tags(tags) && !source.options().has_first_rules()) {

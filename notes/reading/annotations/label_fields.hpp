@@ -29,10 +29,14 @@ inline constexpr Finding label_pairs{
 /// Returns the field that is not null and has the first of these names, which are as `simplified`
 /// leaves them and have spaces between them.
 const JsonField* first_field(std::span<const JsonField> fields, std::string_view names);
+/// Returns the value of a field, and an empty text if there is none.
+std::string_view value_named(const std::vector<JsonField>& fields, std::string_view name);
 /// Returns the members of a list or an object, or else the value itself.
 std::vector<JsonField> entries_of(const JsonField& field);
 /// Returns a cell as a list or an object, if it is one in JSON or as Python or NumPy print it.
 JsonField parsed_cell(JsonField cell);
+/// NumPy prints only the ends of a long list. Errors: malformed.
+Status refuse_shortened(const JsonField& cell);
 /// Returns the entries of a list, also of one in a cell, or the words of a cell.
 std::vector<std::string> words_in(const JsonField& field);
 /// Returns ReadOptions::label_names, in which an entry may hold several with commas.
@@ -42,6 +46,10 @@ std::vector<std::string> label_names_of(const ReadOptions& options);
 /// may be about something else, and only names of known attributes count.
 void add_span_field(Mention& mention, const JsonField& field, const AttributeMeanings& meanings,
                     bool is_foreign = false);
+/// spaCy lists the extensions of spans apart, with their offsets. Other lists of attributes do not
+/// say in a known way to which span they belong, so they are not understood.
+void add_detached_attributes(const JsonField& field, const AttributeMeanings& meanings,
+                             Marks& marks);
 /// Adds a mention for each kind of one span. With `is_row`, the fields are those of a whole record.
 /// Returns false if they are no span. Errors: limit_exceeded.
 Result<bool> read_span(std::span<const JsonField> fields, const AttributeMeanings& meanings,

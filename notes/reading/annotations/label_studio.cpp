@@ -1,6 +1,7 @@
 #include "notes/reading/annotations/label_studio.hpp"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <map>
@@ -54,12 +55,13 @@ Result<std::vector<std::string>> chosen_in(const TaskJson& value) {
 struct TaskRegion {
   Mention mention;
   std::vector<std::string> kinds;
+  std::vector<std::string> paths;  // of a <Taxonomy>, which are the kinds if there are no others
 };
 
 /// The results of one region share its id, and its offsets.
 using TaskRegions = std::map<std::tuple<std::size_t, std::size_t, std::string>, TaskRegion>;
 
-Status add_to_region(const TaskJson& result, std::vector<std::string> words,
+Status add_to_region(const TaskJson& result, std::vector<std::string> words, bool is_chosen,
                      const AttributeMeanings& meanings, TaskRegions& regions) {
   const TaskJson& value = task_member(result, "value");
   const TaskJson &start = task_member(value, "start"), &end = task_member(value, "end");
@@ -72,7 +74,11 @@ Status add_to_region(const TaskJson& result, std::vector<std::string> words,
   const Stretch place{start.get<std::size_t>(), end.get<std::size_t>()};
   TaskRegion& region = regions[{place.begin, place.end, task_word(task_member(result, "id"))}];
   region.mention.pieces = {place};
-  if (value.contains("labels")) region.mention.quote = task_word(task_member(value, "text"));
+  const bool has_paths = is_chosen && value.contains("taxonomy") && !meanings.has_first_rules() &&
+                         region.kinds.empty();
+  if (has_paths) region.paths = words;
+  if (value.contains("labels") || has_paths)
+    region.mention.quote = task_word(task_member(value, "text"));
   const std::string name = shown(task_word(task_member(result, "from_name")), max_name_bytes);
   if (!meanings.has_first_rules()) {
     if (value.contains("labels") && words.empty()) words.emplace_back();
@@ -103,6 +109,8 @@ Status read_task_results(const TaskJson& results, const NoteSource& source, bool
                          Marks& marks, NoteFileReport& report) {
   const std::string& control = source.options().label;
   TaskRegions regions;
+  const AttributeMeanings& meanings = source.annotations.meanings();
+  std::map<std::pair<TaskJson, TaskJson>, std::set<std::string>> qualifiers;  // of other controls
   for (const TaskJson& result : results) {
     if (task_member(result, "type") == "relation") report.count(unused_relations);
     const TaskJson& value = task_member(result, "value");
@@ -111,17 +119,32 @@ Status read_task_results(const TaskJson& results, const NoteSource& source, bool
         is_region && (value.contains("choices") || value.contains("taxonomy"));
     const bool is_named = task_word(task_member(result, "from_name")) == control;
     is_control_found |= is_named;
-    if (!control.empty() && !is_named && !is_attribute) continue;
+    const bool is_chosen = control.empty() || is_named;
+    if (!is_chosen && !is_attribute) {
+      for (const TaskJson& label : task_member(value, "labels")) {
+        if (!meanings.qualifies(task_word(label))) continue;
+        qualifiers[{task_member(value, "start"), task_member(value, "end")}].insert(
+            task_word(label));
+      }
+      continue;
+    }
     HIPPOCRYPT_TRY(std::vector<std::string> words, chosen_in(value));
     if (is_region) {
-      HIPPOCRYPT_TRY_VOID(
-          add_to_region(result, std::move(words), source.annotations.meanings(), regions));
+      HIPPOCRYPT_TRY_VOID(add_to_region(result, std::move(words), is_chosen, meanings, regions));
     } else if (!words.empty()) {
       marks.questions.insert(task_word(task_member(result, "from_name")));
       marks.labels.insert(marks.labels.end(), words.begin(), words.end());
     }
   }
   for (auto& [place, region] : regions) {
+    auto& attributes = region.mention.attributes;
+    if (region.kinds.empty()) {
+      region.kinds = region.paths;
+      for (const auto& path : region.paths)
+        std::erase_if(attributes, [&path](const auto& a) { return a.value == path; });
+    }
+    for (const auto& word : qualifiers[{std::get<0>(place), std::get<1>(place)}])
+      attributes.push_back({word});
     // A region that has only a choice, as with <Choices> that stand in for labels, is no fact.
     for (std::string& kind : region.kinds) {
       region.mention.kind = std::move(kind);
@@ -150,10 +173,12 @@ Result<bool> read_task_annotations(std::string_view list, bool& is_control_found
   NoteFileReport& report = source.report;
   const TaskJson annotations = TaskJson::parse(list, nullptr, false);
   if (annotations.empty()) return true;
+  const bool is_first = source.options().has_first_rules();
   std::vector<const TaskJson*> finished;
   for (const TaskJson& annotation : annotations) {
     if (task_member(annotation, "was_cancelled") == true) continue;
     if (task_member(annotation, "skipped") == true) continue;
+    if (task_member(annotation, "last_action") == "rejected" && !is_first) continue;
     if (!task_member(annotation, "result").is_array()) {
       return Error{
           Errc::malformed,
@@ -164,8 +189,9 @@ Result<bool> read_task_annotations(std::string_view list, bool& is_control_found
     finished.push_back(&annotation);
   }
   if (finished.empty()) return false;
-  const auto truth = std::ranges::find_if(finished, [](const TaskJson* annotation) {
-    return task_member(*annotation, "ground_truth") == true;
+  const auto truth = std::ranges::find_if(finished, [&](const TaskJson* annotation) {
+    return task_member(*annotation, "ground_truth") == true ||
+           (task_member(*annotation, "honeypot") == true && !is_first);
   });
   const TaskJson& used = truth == finished.end() ? *finished.front() : **truth;
   report.count(further_annotators, finished.size() - 1);
@@ -201,6 +227,13 @@ Status refuse_choices_without_region(const JsonField& field, const AttributeMean
                   "JSON-MIN does not say which; export the tasks as JSON, or, if the field "
                   "is about the whole text, pass over it with {}",
                   shown(field.name), how_to_set("attributes", shown(field.name) + "=ignore"))};
+}
+
+Status refuse_linked_text(const std::string& text) {
+  static const RE2 link{
+      R"((/data/(upload|local-files)/|(s3|gs|azure-blob)://).*|https?://\S+\.txt)"};
+  if (!RE2::FullMatch(text, link)) return {};
+  return Error{Errc::unsupported, "the text is only a link; replace it with the file's content"};
 }
 
 }  // namespace hippocrypt::notes

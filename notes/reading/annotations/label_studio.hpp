@@ -31,4 +31,7 @@ Result<bool> read_task_annotations(std::string_view list, bool& is_control_found
 /// field may say that a mention is negated or the like).
 Status refuse_choices_without_region(const JsonField& field, const AttributeMeanings& meanings);
 
+/// With valueType="url", an export has only the address of each text. Errors: unsupported.
+Status refuse_linked_text(const std::string& text);
+
 }  // namespace hippocrypt::notes

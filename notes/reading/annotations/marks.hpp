@@ -38,6 +38,7 @@ struct Marks {
   std::vector<std::string> labels = {};  ///< of the whole document
   bool is_done = false;    ///< an annotator has finished it, so that no mention means no fact
   bool is_broken = false;  ///< a field that may hold spans could not be read
+  bool is_cell = false;    ///< the offsets count outer spaces, which the note does not keep
   std::vector<std::string> tokens = {};             ///< empty: the words of the text
   std::vector<std::vector<std::string>> tags = {};  ///< columns with a tag for each token
   std::string offsets = {};  ///< a value of ReadOptions::offsets, where the format fixes it

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "base/text.hpp"
+#include "base/trim.hpp"
 #include "base/utf8.hpp"
 #include "notes/limits.hpp"
 #include "notes/reading/annotations/tokens.hpp"
@@ -272,7 +273,8 @@ Status locate_mentions(std::string_view text, Marks& marks, const ReadOptions& o
                  return mention.pieces.empty();
                }));
   for (const Mention& mention : mentions) {
-    if (is_first || cuts_no_word(text, mention.pieces.front())) continue;
+    const Stretch& piece = mention.pieces.front();
+    if (is_first || piece.begin == piece.end || cuts_no_word(text, piece)) continue;
     report.count(mention.quote.empty() && way != "exact" ? cut_words : word_parts);
   }
   return !is_first && covers_too_much(text, mentions) ? Status{too_much} : Status{};
@@ -286,6 +288,30 @@ bool locate_characters(std::string_view text, std::vector<Mention>& mentions) {
     if (mention.pieces.empty()) return false;
   }
   return true;
+}
+
+void clean_document(std::string& text, std::vector<Mention>& mentions, bool is_cell) {
+  const std::string_view own = is_cell ? without_outer_spaces(text) : text;
+  const std::size_t first = text.find(own);
+  text.resize(first + own.size());
+  std::vector<std::size_t> removed;
+  std::size_t kept = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (i < first || (text[i] == '\r' && i + 1 < text.size() && text[i + 1] == '\n')) {
+      removed.push_back(i);
+    } else {
+      text[kept++] = text[i];
+    }
+  }
+  text.resize(kept);
+  text.erase(text.find_last_not_of("\r\n") + 1);
+  const auto moved = [&](std::size_t at) {
+    const auto before = std::ranges::lower_bound(removed, at) - removed.begin();
+    return std::min(at - static_cast<std::size_t>(before), text.size());
+  };
+  for (Mention& mention : mentions) {
+    for (Stretch& piece : mention.pieces) piece = {moved(piece.begin), moved(piece.end)};
+  }
 }
 
 }  // namespace hippocrypt::notes

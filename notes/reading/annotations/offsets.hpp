@@ -31,4 +31,8 @@ Status locate_mentions(std::string_view text, Marks& marks, const ReadOptions& o
 /// it dozens of times.
 bool locate_characters(std::string_view text, std::vector<Mention>& mentions);
 
+/// Makes every line break '\n' and removes those at the end, and a cell's outer spaces. The
+/// mentions move with their bytes.
+void clean_document(std::string& text, std::vector<Mention>& mentions, bool is_cell);
+
 }  // namespace hippocrypt::notes

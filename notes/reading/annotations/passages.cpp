@@ -83,11 +83,12 @@ class BiocReader final : public XmlHandler {
 };
 
 Status BiocReader::add_annotation(Element& element) {
+  const char* kind = element.infons.contains("type") ? "type" : "class";
   Mention mention{
-      .pieces = element.pieces, .kind = element.infons["type"], .quote = element.parts["text"]};
+      .pieces = element.pieces, .kind = element.infons[kind], .quote = element.parts["text"]};
   if (mention.pieces.size() > 1) mention.value = mention.quote;
   if (mention.pieces.empty()) mention.pieces.emplace_back();  // which is counted as broken
-  element.infons.erase("type");
+  element.infons.erase(kind);
   for (const auto& [key, value] : element.infons)
     add_span_field(mention, {key, JsonType::string, value}, source_->annotations.meanings());
   return document_.record.marks.add(mention);
@@ -165,9 +166,14 @@ Status add_pubtator_line(std::string_view line, PassageDocument& document, NoteS
                  "a PubTator annotation must follow its text, with the same ID, a start, an end, "
                  "the marked text and a kind between tabs"};
   }
-  if (begin && end)
-    return document.record.marks.add(
-        {.pieces = {{*begin, *end}}, .kind = cells[4], .quote = cells[3]});
+  if (begin && end) {
+    Mention mention{.pieces = {{*begin, *end}}, .kind = cells[4], .quote = cells[3]};
+    while (!line.empty()) {
+      const std::string word{cut_at(line, '\t')};
+      if (source.annotations.meanings().qualifies(word)) mention.attributes.push_back({word});
+    }
+    return document.record.marks.add(mention);
+  }
   source.report.count(unused_relations);
   return {};
 }

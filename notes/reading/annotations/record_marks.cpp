@@ -28,7 +28,7 @@ constexpr std::string_view row_starts = "start begin startoffset startchar";
 constexpr std::pair<std::string_view, int> annotation_signs[] = {
     {span_fields, 3},
     {token_fields, 3},
-    {"cats accept answer relations completions predictions nertags annotationid data", 3},
+    {"cats accept answer relations completions predictions nertags annotationid data taskhash", 3},
     {author_fields, 1},
     {row_starts, 1},
     {"attributes assertions", 1},
@@ -39,15 +39,11 @@ bool is_annotation_field(std::string_view name) {
 }
 
 constexpr Finding joined_tokens{"joined_tokens", "texts joined from their tokens"};
+constexpr Finding doubtful_rows{
+    "doubtful_row_spans",
+    "rows whose start and end were ignored (if they mark a span, use --offsets exact)", true};
 constexpr Finding unused_predictions{"predictions",
                                      "tasks with a model's predictions, which are not used"};
-
-/// Returns the value of a field, and an empty text if there is none.
-std::string_view value_named(const std::vector<JsonField>& fields, std::string_view name) {
-  const auto found = std::ranges::find(fields, name, &JsonField::name);
-  if (found == fields.end() || found->type == JsonType::null) return {};
-  return found->value;
-}
 
 /// Returns a column of tags, or none if the field is something else. Errors: invalid_config.
 Result<std::vector<std::string>> tags_in(const JsonField& field, bool is_label, std::size_t tokens,
@@ -65,6 +61,7 @@ Result<std::vector<std::string>> tags_in(const JsonField& field, bool is_label, 
     return tags;
   }
   const bool is_named = is_label || RE2::FullMatch(name, named);
+  if (is_named && source.options().label.empty()) HIPPOCRYPT_TRY_VOID(refuse_shortened(field));
   const bool are_tags = std::ranges::all_of(tags, is_token_tag) && (is_list || tags.size() > 1);
   const auto is_number = [](const std::string& tag) { return parse_number<int>(tag).has_value(); };
   const bool are_kinds =
@@ -88,35 +85,6 @@ Result<std::vector<std::string>> tags_in(const JsonField& field, bool is_label, 
     tag = names[number];
   }
   return tags;
-}
-
-/// spaCy lists the extensions of spans apart, with their offsets. Other lists of attributes do not
-/// say in a known way to which span they belong, so they are not understood.
-void add_detached_attributes(const JsonField& field, const AttributeMeanings& meanings,
-                             Marks& marks) {
-  if (field.type == JsonType::array && field.value != "[]" &&
-      (field.name == "attributes" || meanings.is_attribute(field.name))) {
-    marks.mentions.front().attributes.push_back({field.name, "a list"});
-  }
-  if (field.name != "underscore_span") return;
-  std::map<std::string, Mention> extensions;
-  for (const JsonField& extension : entries_of(field)) {
-    for (const JsonField& entry : entries_of(extension)) {
-      const std::vector<JsonField> parts = entries_of(entry);
-      const JsonField* value = first_field(parts, "value");
-      const auto place =
-          std::string{value_named(parts, "start")}.append(" ").append(value_named(parts, "end"));
-      if (value != nullptr)
-        add_span_field(extensions[place], {shown(extension.name), value->type, value->value},
-                       meanings);
-    }
-  }
-  for (Mention& mention : marks.mentions) {
-    const auto [begin, end] = mention.pieces.front();
-    auto& found = extensions[std::to_string(begin) + ' ' + std::to_string(end)].attributes;
-    if (found.size() > max_mention_parts) found = {{field.name}};
-    mention.attributes.insert(mention.attributes.end(), found.begin(), found.end());
-  }
 }
 
 }  // namespace
@@ -152,6 +120,7 @@ Status RecordMarks::read_tokens(std::vector<JsonField>& fields, Marks& marks) {
   if (tokens == nullptr && text == fields.end()) return {};
   if (tokens == nullptr) tokens = &*text;
   const bool is_text = text == fields.end() || (tokens == &*text && parsed_cell(*text).is_nested());
+  if (is_text) HIPPOCRYPT_TRY_VOID(refuse_shortened(*tokens));
   marks.tokens = words_in(*tokens);
   // A cell with a number counts the tokens.
   if (!is_text && tokens != &*text && !parsed_cell(*tokens).is_nested() && marks.tokens.size() < 2)
@@ -164,6 +133,12 @@ Status RecordMarks::read_tokens(std::vector<JsonField>& fields, Marks& marks) {
     Result<std::vector<std::string>> tags = std::vector<std::string>{};
     if (&field != tokens && (is_label || !has_role(field)) && source_->options().label != "none")
       tags = tags_in(field, is_label, marks.tokens.size(), *source_);
+    // Without B, I or O, "tags" are parts of speech beside entities, and topics beside keywords.
+    if (has_word("tag tags", lower(field.name)) && !is_label &&
+        !(tags && std::ranges::any_of(*tags, is_token_tag)) &&
+        (first_field(fields, "nertags nertag ner entities") != nullptr ||
+         !(is_text || spell_text(marks.tokens, text->value))))
+      tags = std::vector<std::string>{};
     if (!tags) {
       numbered = tags.error();
     } else if (!tags->empty() && marks.tags.size() < max_tag_columns) {
@@ -207,6 +182,14 @@ Status RecordMarks::read_row_span(std::vector<JsonField>& fields, Marks& marks) 
   if (!is_span || place.end > size || place.end - place.begin == size) {
     marks.is_broken |=
         is_span || first_field(own, "start begin end label kind entity type") != nullptr;
+    return {};
+  }
+  // The turns of a transcript have a type or a category too.
+  constexpr auto signs =
+      "label labels kind tag entity entitytype entitygroup nerlabel cui startoffset startchar";
+  if (first_field(own, signs) == nullptr && row.mentions[0].quote.empty() &&
+      source_->options().offsets.empty()) {
+    source_->report.count(doubtful_rows);
     return {};
   }
   marks.mentions = std::move(row.mentions);
@@ -288,10 +271,8 @@ Result<bool> RecordMarks::read_task(std::vector<JsonField>& fields, Marks& marks
   }
   // A label among the data was imported with the text, and the annotators have corrected it.
   std::erase_if(fields, [&](const JsonField& field) {
-    return is_annotation_field(field.name)
-               ? !has_role(field)
-               : control.empty() &&
-                     source_->catalogue.finder().role_of(field.name) == FieldRole::label;
+    if (is_annotation_field(field.name)) return !has_role(field);
+    return control.empty() && role_of(field) == FieldRole::label;
   });
   return is_kept;
 }
@@ -372,6 +353,8 @@ Result<bool> RecordMarks::read(std::vector<JsonField>& fields, bool is_task, Mar
     if (has_spans) field.value = "[]";
   }
   for (const JsonField& field : fields) {
+    if ((is_task || marks.is_done) && role_of(field) == FieldRole::text)
+      HIPPOCRYPT_TRY_VOID(refuse_linked_text(field.value));
     if (!marks.mentions.empty() && !has_role(field))
       add_detached_attributes(field, source_->annotations.meanings(), marks);
   }

@@ -108,6 +108,34 @@ void add_span_field(Mention& mention, const JsonField& field, const AttributeMea
   }
 }
 
+void add_detached_attributes(const JsonField& field, const AttributeMeanings& meanings,
+                             Marks& marks) {
+  if (field.type == JsonType::array && field.value != "[]" &&
+      (field.name == "attributes" || meanings.is_attribute(field.name))) {
+    marks.mentions.front().attributes.push_back({field.name, "a list"});
+  }
+  if (field.name != "underscore_span" && field.name != "underscore_token") return;
+  std::map<std::string, Mention> extensions;
+  for (const JsonField& extension : entries_of(field)) {
+    if (field.name == "underscore_token") add_detached_attributes(extension, meanings, marks);
+    for (const JsonField& entry : entries_of(extension)) {
+      const std::vector<JsonField> parts = entries_of(entry);
+      const JsonField* value = first_field(parts, "value");
+      const auto place =
+          std::string{value_named(parts, "start")}.append(" ").append(value_named(parts, "end"));
+      if (value != nullptr)
+        add_span_field(extensions[place], {shown(extension.name), value->type, value->value},
+                       meanings);
+    }
+  }
+  for (Mention& mention : marks.mentions) {
+    const auto [begin, end] = mention.pieces.front();
+    auto& found = extensions[std::to_string(begin) + ' ' + std::to_string(end)].attributes;
+    if (found.size() > max_mention_parts) found = {{field.name}};
+    mention.attributes.insert(mention.attributes.end(), found.begin(), found.end());
+  }
+}
+
 Result<bool> read_span(std::span<const JsonField> fields, const AttributeMeanings& meanings,
                        Marks& marks, bool is_row) {
   const JsonField *start = first_field(fields, span_starts), *stop = first_field(fields, span_ends);

@@ -88,6 +88,12 @@ std::vector<Stretch> place_tokens(std::string_view text, std::span<const std::st
   return places;
 }
 
+bool spell_text(std::span<const std::string> tokens, std::string_view text) {
+  const std::vector<Stretch> places = place_tokens(text, tokens);
+  return !places.empty() && places.size() == tokens.size() &&
+         std::ranges::none_of(text.substr(places.back().end), is_alnum);
+}
+
 Status mark_tagged_tokens(std::string_view text, const AttributeMeanings& meanings, Marks& marks) {
   const std::vector<Stretch> places = place_tokens(text, marks.tokens);
   if (places.size() < marks.tokens.size()) {

@@ -21,6 +21,8 @@ std::string join_tokens(std::span<const std::string> tokens, bool knows_scripts 
 /// Returns the bytes of each token, or of each word if there are none. The list ends before the
 /// first token that the text does not have.
 std::vector<Stretch> place_tokens(std::string_view text, std::span<const std::string> tokens);
+/// Returns whether the tokens are all words of the text, in their order.
+bool spell_text(std::span<const std::string> tokens, std::string_view text);
 /// Turns the tags into mentions whose offsets are bytes. A tag such as B-Negated qualifies the
 /// mentions of other columns. Errors: malformed (tags, tokens and text disagree), limit_exceeded.
 Status mark_tagged_tokens(std::string_view text, const AttributeMeanings& meanings, Marks& marks);

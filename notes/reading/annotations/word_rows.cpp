@@ -71,6 +71,10 @@ Status FieldRecords::add_word(const std::vector<JsonField>& fields, std::size_t 
     ends_sentence |= std::exchange(has_id_repeated_, repeats) && !repeats;
   }
   last_line_ = line;
+  for (const JsonField& field : fields) {
+    if (source_->report.format == NoteFormat::table)
+      last_line_ += static_cast<std::size_t>(std::ranges::count(field.value, '\n'));
+  }
   if (ends_note || (ends_sentence && !has_documents)) {
     HIPPOCRYPT_TRY_VOID(flush());
     words_ = std::move(start);

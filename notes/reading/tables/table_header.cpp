@@ -1,5 +1,7 @@
 #include "notes/reading/tables/table_header.hpp"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -108,16 +110,23 @@ Status TableRecords::add(std::vector<std::string>& cells, std::size_t line,
   if (source.label_rows != nullptr) return source.label_rows->add(names, cells, source.report);
   Record record;
   record.side = source.side_fields.read(names, cells, source.file().path);
-  const bool keeps_spaces = choice[FieldRole::line] || source.options().is_verbatim;
+  const bool is_first = source.options().has_first_rules();
+  const bool keeps_spaces = choice[FieldRole::line] || source.options().is_verbatim || !is_first;
   for (const auto role : {FieldRole::patient, FieldRole::note, FieldRole::speciality,
                           FieldRole::split, FieldRole::text}) {
     const auto place = choice[role];
-    // The spaces around a piece of a note separate it from the next one.
+    // The spaces around a piece of a note separate it from the next one, and offsets count them.
     if (place && !(role == FieldRole::text && keeps_spaces)) trim_cell(cells[*place]);
   }
   if (const auto patient = choice[FieldRole::patient]) {
     if (is_rounded_id(cells[*patient])) ++source.report.rounded_ids;
     cells[*patient] = plain_id(cells[*patient]);
+  }
+  // doccano, which adds this column, joins labels with '#'.
+  if (const auto label = choice[FieldRole::label];
+      label && !is_first && names[0] == "id" && std::ranges::count(names, "Comments") > 0) {
+    static const RE2 joint{R"(#(\pL))"};
+    if (!cells[*label].starts_with('[')) RE2::GlobalReplace(&cells[*label], joint, R"(|\1)");
   }
   if (annotated_) {
     std::vector<JsonField> fields(names.size());
