@@ -179,6 +179,7 @@ void NoteSource::begin_file(FileContext file) {
   file_ = std::move(file);
   is_file_listed_ = false;
   row = 0;
+  has_times = false;
 }
 
 Error NoteSource::at(std::size_t line, const Error& error) const {

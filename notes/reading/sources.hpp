@@ -108,7 +108,8 @@ class NoteSource {
   FirstColumnGuess first_column;
   SideFields side_fields;
   LabelFile* label_rows;
-  std::size_t row = 0;  ///< of the record within its file, from 1; its reader counts
+  std::size_t row = 0;     ///< of the record within its file, from 1; its reader counts
+  bool has_times = false;  ///< the start and end of this table are no offsets
   NoteFileReport report;
   AnnotationConverter annotations;
   std::unique_ptr<HealthExport> held_notes;  ///< wait for all files; finish() takes them first

@@ -84,7 +84,7 @@ Result<TextTable> find_text_table(TextFile& file, NoteSource& source, TableQuote
 }
 
 Status take_text_rows(TextFile& file, const TextTable& table, NoteSource& source) {
-  TableRecords records{table.header.columns, source};
+  TableRecords records{table.header, source};
   const auto choice = records.choose();
   if (!choice) return source.at(table.header.line, choice.error());
   HIPPOCRYPT_TRY_VOID(file.rewind());

@@ -205,6 +205,39 @@ TEST_F(AnnotationChecks, SpacyAndDatasetsKeepTheirMeaning) {
             "b:gout ;");
 }
 
+TEST_F(AnnotationChecks, ANegationApartFromItsSpanIsUsedOrNamed) {
+  const std::string dx = R"("ents":[[7,11,"Dx"]],)";
+  const std::string related = row(dx + R"("relations":[{"type":"negates"}])");
+  EXPECT_THAT(marks(related), HasSubstr("negates=ignore"));
+  EXPECT_EQ(marks(related, {.attributes = {"negates=ignore"}}), "dx:gout ;");
+  EXPECT_EQ(marks(related, {.rules = "1"}), "dx:gout ;");
+  EXPECT_EQ(marks(row(dx + R"("relations":[{"type":"Negative_Correlation"}])")), "dx:gout ;");
+  EXPECT_THAT(marks(row(dx + R"("spans":[[0,6,"NEG"]],"relations":[{}])")), HasSubstr("'NEG'"));
+  EXPECT_THAT(marks(row(dx + R"("accept":["NEGATED"])")), HasSubstr("'NEGATED'"));
+  EXPECT_THAT(marks(row(dx + R"("spans":{"past":[[7,11,"Dx"]]})")), HasSubstr("'past'"));
+  EXPECT_THAT(marks(row(R"("spans":{"neg_ents":[[7,11,"Dx"]]})")), HasSubstr("neg_ents"));
+  EXPECT_THAT(marks(row(dx + R"("modifications":[{}])")), HasSubstr("modifications"));
+  EXPECT_EQ(marks(row(dx + R"("spans":[[7,11,"Generic"]])")), "dx:gout generic:gout ;");
+}
+
+TEST_F(AnnotationChecks, SpansMayNestTheirOffsetsAndNameTheirUser) {
+  EXPECT_EQ(marks(row(R"("denotations":[{"span":{"end":11,"begin":7},"obj":"Dx"}])")), "dx:gout ;");
+  EXPECT_EQ(marks(row(R"("entities":[{"offsets":[7,11],"type":"Dx"}])")), "dx:gout ;");
+  const std::string two = gout(R"("user":2},{"start":16,"end":21,"label":"Dx","user":1)");
+  EXPECT_THAT(marks(two), HasSubstr("further_user"));
+  EXPECT_EQ(marks(two, {.attributes = {"further_user=drop"}}), "dx:gout ;");
+}
+
+TEST_F(AnnotationChecks, LabelledTablesKeepTheirLabels) {
+  const std::string scale = "text,label\na,-1\nb,0\nc,1\n";
+  EXPECT_EQ(notes_of(scale).report.count_of("minus_one_labels"), 0U);
+  EXPECT_EQ(notes_of(scale + "d,2\n").report.count_of("minus_one_labels"), 1U);
+  EXPECT_EQ(marks("id,text,label,Comments\n1,x,#NOF,\n2,y,#N/A,\n"), "#NOF ;;");
+  const std::string turns = "text,start,end,label\nHow are you,0,3,A\nFine today,3,9,B\n";
+  EXPECT_EQ(marks(turns), "A ;B ;");
+  EXPECT_EQ(marks(turns, {.offsets = "exact"}), "a:How ;b:e toda ;");
+}
+
 TEST_F(AnnotationChecks, TimesAndKeywordsAreNoAnnotations) {
   const std::string turns = "text,start,end,type\nHow are you,0,3,ask\nFine,3,9,reply\n";
   EXPECT_EQ(marks(turns), ";;");

@@ -250,6 +250,15 @@ TEST_F(HealthRecords, AnOrcBelongsToItsObr) {
          {"7: b"});
 }
 
+TEST_F(HealthRecords, ASpecimenBelongsToTheOrderAfterIt) {
+  const std::string head = message("OUL^R22", 1, "7"), specimen = "SPM|1\r" + obx("S|", "s");
+  expect({head + specimen + "OBR|1||S1\r" + obx("D|", "a") + specimen + "OBR|2||S2\r" +
+          obx("D|", "b")},
+         {"7: s\na", "7: s\nb"});
+  expect({head + "OBR|1||S1\r" + obx("D|", "a") + specimen}, {"7: a\ns"});
+  expect({head + specimen}, {"7: s"});
+}
+
 TEST_F(HealthRecords, ANarrativeMayHaveASegmentForEachLine) {
   expect({oru(1, "F") + "OBX|1|ST|&GDT|1|a|||A\rOBX|2|ST|&GDT|1|b|||A\rOBX|3|CE|&IMP|1|^c\r"},
          {"7: a\nb\nc"});

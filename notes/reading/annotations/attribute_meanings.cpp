@@ -223,8 +223,28 @@ bool AttributeMeanings::is_attribute(std::string_view name) const {
 }
 
 bool AttributeMeanings::qualifies(const std::string& word) const {
+  // As kinds, these are more often a drug's name and a date.
+  if (has_word("generic relative", lower(word)) && !mapped_.contains({lower(word), ""}))
+    return false;
   return !has_first_rules_ && word.size() > 1 &&
          of({word}).value_or(AttributeMeaning{}).prefixes != 0;
+}
+
+Status AttributeMeanings::refuse_cues(const Marks& marks) const {
+  static const RE2 cue{"(?i)(^|_)neg($|[^a-z]|ex|cue)|negat(e|ion|or)|denie|speculat|uncertain"};
+  std::set<std::string> names = marks.relations;
+  names.insert(marks.groups.begin(), marks.groups.end());
+  if (marks.questions.contains("accept")) names.insert(marks.labels.begin(), marks.labels.end());
+  for (const Mention& m : marks.mentions)
+    if (!marks.relations.empty() && RE2::PartialMatch(m.kind, cue)) names.insert(m.kind);
+  const auto name = std::ranges::find_if(names, [this](const std::string& word) {
+    return of({word}) ? qualifies(word) : RE2::PartialMatch(word, cue);
+  });
+  if (has_first_rules_ || name == names.end()) return {};
+  return Error{Errc::unsupported,
+               fmt::format("the relation, cue, group or choice '{}' may negate a fact; make it an "
+                           "attribute of that span, or pass over it with {}",
+                           shown(*name), how_to_set("attributes", shown(*name) + "=ignore"))};
 }
 
 std::size_t AttributeMeanings::attach_qualifiers(std::vector<Mention>& mentions) const {

@@ -46,6 +46,8 @@ class AttributeMeanings {
   bool is_attribute(std::string_view name) const;
   /// Returns whether a word by itself, such as "Negated", gives a prefix under the second rules.
   bool qualifies(const std::string& word) const;
+  /// Errors: unsupported (a relation, its cue, a group or Prodigy's choice may negate a mention).
+  Status refuse_cues(const Marks& marks) const;
   /// Turns mentions of such a kind into attributes of the others at exactly their place, if there
   /// are any. Returns their number.
   std::size_t attach_qualifiers(std::vector<Mention>& mentions) const;

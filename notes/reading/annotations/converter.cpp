@@ -47,7 +47,9 @@ constexpr Finding qualified_mentions{
 constexpr Finding qualifying_spans{
     "qualifying_spans",
     "spans such as 'Negated' read as attributes (--attribute KIND=ignore keeps them as kinds)",
-    false, true};
+    true, true};
+constexpr Finding minus_one_labels{
+    "minus_one_labels", "labels -1 read as a class (if they mean 'unlabelled', empty them)", true};
 constexpr Finding unchosen_mentions{"unchosen_mentions", "mentions that were not chosen"};
 constexpr Finding stale_spans{
     .key = "stale_spans",
@@ -218,6 +220,7 @@ Result<bool> AnnotationConverter::convert(Note& note, Marks marks) {
       is_broken = true;
     }
   }
+  if (!is_verbatim_) HIPPOCRYPT_TRY_VOID(meanings_.refuse_cues(marks));
   if (!is_verbatim_) clean_document(note.text, mentions, marks.is_cell);
   std::ranges::stable_sort(mentions, {}, [](const Mention& m) { return m.pieces.front().begin; });
   Annotations annotations{.labels = std::move(marks.labels)};
@@ -306,6 +309,8 @@ bool AnnotationConverter::settle(Note& note, const NoteOrigin& origin) {
     for (const Span& span : note.annotations->spans) {
       if (kept_kinds_.size() < most_kinds) ++kept_kinds_[span.kind];
     }
+    for (const std::string& label : note.annotations->labels)
+      if (const auto number = parse_number<int>(label)) ++classes_[std::clamp(*number, -2, 2)];
   }
   if (!note.prompt.empty() || !note.turns.empty()) return true;
   // Labels from a side field do not show that an annotator has read the text.
@@ -371,6 +376,9 @@ Status AnnotationConverter::finish() {
         fmt::format("no annotation has the kind {}; the kinds are {}",
                     list_entries(missing, shown_entry), list_entries(found_kinds_, shown_entry))};
   }
+  // On a scale around zero, -1 is a class like the others.
+  if (classes_[-2] == 0 && (classes_[1] == 0 || classes_[2] > 0))
+    report_->count(minus_one_labels, classes_[-1]);
   if (!kept_kinds_.empty()) {
     report_->remarks.push_back("mentions by kind: " + list_entries(kept_kinds_, [](const auto& e) {
                                  return fmt::format("{} {}", shown_entry(e.first), e.second);

@@ -74,6 +74,7 @@ class AnnotationConverter {
   bool is_verbatim_ = false;  // a text that would be left out stays as a plain note
   bool records_have_spans_ = false;
   std::set<std::string> found_kinds_, unknown_attributes_, neutral_attributes_, questions_;
+  std::map<int, std::size_t> classes_;             // numbered labels, clamped to -2 and 2
   std::map<std::string, std::size_t> kept_kinds_;  // with their numbers of mentions
 };
 

@@ -112,7 +112,12 @@ Status read_task_results(const TaskJson& results, const NoteSource& source, bool
   const AttributeMeanings& meanings = source.annotations.meanings();
   std::map<std::pair<TaskJson, TaskJson>, std::set<std::string>> qualifiers;  // of other controls
   for (const TaskJson& result : results) {
-    if (task_member(result, "type") == "relation") report.count(unused_relations);
+    if (task_member(result, "type") == "relation") {
+      report.count(unused_relations);
+      marks.relations.emplace();
+      for (const auto& type : task_member(result, "labels"))
+        marks.relations.insert(task_word(type));
+    }
     const TaskJson& value = task_member(result, "value");
     const bool is_region = value.contains("start");
     const bool is_attribute =

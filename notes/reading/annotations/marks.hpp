@@ -42,7 +42,8 @@ struct Marks {
   std::vector<std::string> tokens = {};             ///< empty: the words of the text
   std::vector<std::vector<std::string>> tags = {};  ///< columns with a tag for each token
   std::string offsets = {};  ///< a value of ReadOptions::offsets, where the format fixes it
-  std::set<std::string> questions = {};  ///< that the labels answer
+  std::set<std::string> questions = {};               ///< that the labels answer
+  std::set<std::string> relations = {}, groups = {};  ///< their names, which may be empty
   std::string annotator = {};
   std::size_t bytes = 0;  ///< that the mentions take
 

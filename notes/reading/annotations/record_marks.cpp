@@ -18,7 +18,8 @@
 namespace hippocrypt::notes {
 namespace {
 
-constexpr std::string_view span_fields = "spans entities ents annotations annotation mentions";
+constexpr std::string_view span_fields =
+    "spans entities ents annotations annotation mentions denotations";
 /// Rows that differ in one of these are different answers, whose labels never add up.
 constexpr std::string_view author_fields =
     "annotator annotatorid annotatorname annotatedby completedby rater raterid labeler reviewer "
@@ -187,7 +188,7 @@ Status RecordMarks::read_row_span(std::vector<JsonField>& fields, Marks& marks) 
   // The turns of a transcript have a type or a category too.
   constexpr auto signs =
       "label labels kind tag entity entitytype entitygroup nerlabel cui startoffset startchar";
-  if (first_field(own, signs) == nullptr && row.mentions[0].quote.empty() &&
+  if ((source_->has_times || first_field(own, signs) == nullptr) && row.mentions[0].quote.empty() &&
       source_->options().offsets.empty()) {
     source_->report.count(doubtful_rows);
     return {};
@@ -227,6 +228,11 @@ Result<bool> RecordMarks::read_field(const JsonField& cell, bool may_hold_spans,
   if (field.name == "relations") {
     HIPPOCRYPT_TRY(const std::vector<JsonField> relations, split_json(field.value));
     source_->report.count(unused_relations, relations.size());
+    for (const JsonField& relation : relations) {
+      const std::vector<JsonField> parts = entries_of(relation);
+      const JsonField* type = first_field(parts, "label type pred relation");
+      marks.relations.insert(type == nullptr ? "" : type->value);
+    }
     return true;
   }
   if (!source_->options().label.empty()) return false;

@@ -21,7 +21,7 @@ constexpr std::string_view span_starts =
 constexpr std::string_view span_ends =
     "end endoffset endchar charend endidx endindex endpos tokenend";
 constexpr std::string_view span_kinds =
-    "kind label labels entitygroup entity type tag entitytype nerlabel category class cui";
+    "kind label labels entitygroup entity type tag entitytype nerlabel category class cui obj";
 constexpr std::string_view span_quotes =
     "text chunk quote mention surface span spantext entitytext coveredtext sourcevalue";
 
@@ -44,6 +44,18 @@ bool is_bookkeeping(const std::string& name) {
 std::optional<std::size_t> offset_of(const JsonField* field) {
   if (field == nullptr || field->is_nested()) return {};
   return parse_number<std::size_t>(plain_id(field->value));
+}
+
+/// Turns "offsets": [7, 11] and "span": {"begin": 7, "end": 11} into fields of the span itself.
+void lift_offsets(std::vector<JsonField>& span) {
+  const JsonField* place = first_field(span, "offsets span");
+  if (place == nullptr || first_field(span, span_starts) != nullptr) return;
+  std::vector<JsonField> ends = entries_of(*place);
+  if (ends.size() != 2) return;
+  if (place->type == JsonType::array)
+    std::tie(ends[0].name, ends[1].name) = std::pair{"start", "end"};
+  span.erase(span.begin() + (place - span.data()));
+  span.insert(span.end(), ends.begin(), ends.end());
 }
 
 /// Returns the fields of each span: a list has an entry for each, and `datasets` a column for each
@@ -111,7 +123,7 @@ void add_span_field(Mention& mention, const JsonField& field, const AttributeMea
 void add_detached_attributes(const JsonField& field, const AttributeMeanings& meanings,
                              Marks& marks) {
   if (field.type == JsonType::array && field.value != "[]" &&
-      (field.name == "attributes" || meanings.is_attribute(field.name))) {
+      (has_word("attributes modifications", field.name) || meanings.is_attribute(field.name))) {
     marks.mentions.front().attributes.push_back({field.name, "a list"});
   }
   if (field.name != "underscore_span" && field.name != "underscore_token") return;
@@ -173,11 +185,19 @@ Result<bool> read_span(std::span<const JsonField> fields, const AttributeMeaning
 Result<bool> read_spans(const JsonField& field, const AttributeMeanings& meanings, Marks& marks) {
   const bool is_first = meanings.has_first_rules();
   if (is_first ? field.type != JsonType::array : !field.is_nested()) return false;
-  const auto rows = span_rows(field);
+  auto rows = span_rows(field);
+  if (!is_first) std::ranges::for_each(rows, lift_offsets);
+  for (const auto& group :
+       field.type == JsonType::object ? entries_of(field) : std::vector<JsonField>{})
+    if (group.value.starts_with("[{") || group.value.starts_with("[["))
+      marks.groups.insert(group.name);
   const auto has_offset = [](const std::vector<JsonField>& row) {
     return offset_of(first_field(row, span_starts)) || offset_of(first_field(row, span_ends));
   };
   for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (const auto user = value_named(rows[i], "user");
+        !is_first && !user.empty() && user != value_named(rows[0], "user"))
+      rows[i].push_back({"attributes", JsonType::string, "further_user"});
     HIPPOCRYPT_TRY(const bool is_span, read_span(rows[i], meanings, marks));
     if (is_span) continue;
     if (i == 0 && (is_first || std::ranges::none_of(rows, has_offset))) return false;

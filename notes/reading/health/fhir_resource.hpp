@@ -32,8 +32,7 @@ struct FhirResource {
   std::string version = {}, last_updated = {}, conclusion = {}, total = {};
   std::string label = {}, value = {}, flag = {}, details = {};  ///< of an Observation or a report
   FhirReference subject = {};
-  std::string golden_patient =
-      {};  ///< the URL of the record that the server matched the subject with
+  std::string golden_patient = {};  ///< the URL of the server's master record for the subject
   std::vector<FhirAttachment> attachments = {};
   FhirAttachment binary = {};  ///< of a Binary
   std::vector<PatientIdentifier> identifiers = {};

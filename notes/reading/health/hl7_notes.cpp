@@ -48,7 +48,7 @@ struct Hl7Message {
   std::string type = {}, event = {}, id = {};
   std::int64_t time = 0;
   std::size_t sender = 0;
-  bool has_report = false;
+  bool has_report = false, begins_with_specimen = false;
 
   bool is_document() const { return type == "MDM"; }
   bool is_result() const { return type == "ORU" || type == "OUL" || type == "ORF"; }
@@ -153,6 +153,14 @@ class Hl7Reader {
     if (name == (message_.is_result() ? "OBR" : "TXA")) HIPPOCRYPT_TRY_VOID(end_report());
     if (name == "TXA" && message_.is_document()) begin_document();
     if (name == "OBR" && message_.is_result()) begin_result();
+    if ((name == "SPM" || name == "SAC") && message_.type == "OUL" && !has_first_rules_) {
+      message_.begins_with_specimen |= !message_.has_report;
+      if (message_.begins_with_specimen) return end_report();
+    }
+    if (message_.begins_with_specimen && !text_ && name == "OBX") {
+      specimen_.emplace_back(segment_);
+      return {};
+    }
     if (name == "OBX" && !text_) begin_report({}, complete);
     if (name == "OBX" && text_) text_->add_observation(segment_, syntax());
     if (name == "NTE" && text_) text_->add_comment(segment_, syntax());
@@ -173,6 +181,7 @@ class Hl7Reader {
   }
 
   Status end_message() {
+    if (!specimen_.empty()) begin_report({}, complete);
     HIPPOCRYPT_TRY_VOID(end_report());
     if (message_.has_report) return {};
     const bool may_have_text = message_.is_document() || message_.is_result();
@@ -182,6 +191,7 @@ class Hl7Reader {
   }
 
   Status begin_patient() {
+    if (!specimen_.empty()) begin_report({}, complete);
     const PatientKey before = std::exchange(patient_, patient_in({3, 2, 4}));
     held_.patients.identify(patient_,
                             {IdentifierKind::social_security, "SSN", std::string{component(19)}});
@@ -211,6 +221,8 @@ class Hl7Reader {
                  .stage = stage,
                  .may_be_partial = message_.is_result()};
     text_.emplace("message " + message_.id, source_);
+    for (const auto& obx : std::exchange(specimen_, {}))
+      text_->add_observation(obx, syntax(), true);
   }
 
   void begin_document() {
@@ -284,6 +296,7 @@ class Hl7Reader {
   std::optional<Hl7ReportText> text_;
   HealthDocument document_;
   Hl7Order order_;
+  std::vector<std::string> specimen_;  // its OBX segments, which wait for their order
 };
 
 }  // namespace

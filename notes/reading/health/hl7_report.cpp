@@ -182,7 +182,8 @@ void Hl7ReportText::add_data(std::string_view value, DocumentPart observation,
   if (may_hold_text(media_type_)) data_ += data;
 }
 
-void Hl7ReportText::add_observation(std::string_view segment, const Hl7Syntax& syntax) {
+void Hl7ReportText::add_observation(std::string_view segment, const Hl7Syntax& syntax,
+                                    bool is_specimen) {
   const auto next = [&] { return hl7_part(cut_at(segment, syntax.field), syntax.field, 0); };
   next();
   DocumentPart part{.number = whole_number(next())};
@@ -201,7 +202,7 @@ void Hl7ReportText::add_observation(std::string_view segment, const Hl7Syntax& s
   skips_comments_ = has_word("W D X", status);
   if (is_value && has_first_rules_) return;
   if (status == "C" || (status == "A" && !has_first_rules_)) part.stage = DocumentStage::corrected;
-  if (status.empty()) part.stage = DocumentStage::addendum;  // It takes that of its report.
+  if (status.empty() || is_specimen) part.stage = DocumentStage::addendum;  // Its report decides.
   if (has_word("P R S I", status)) part.stage = DocumentStage::preliminary;
   if (skips_comments_) part.stage = DocumentStage::withdrawn;
   const bool has_words = name.find(syntax.component) != name.npos;

@@ -18,7 +18,7 @@ class Hl7ReportText {
   /// `name` names the report in remarks about its attachments.
   Hl7ReportText(std::string name, NoteSource& source) : name_{std::move(name)}, source_{source} {}
 
-  void add_observation(std::string_view segment, const Hl7Syntax& syntax);
+  void add_observation(std::string_view segment, const Hl7Syntax& syntax, bool is_specimen = false);
   void add_comment(std::string_view segment, const Hl7Syntax& syntax);
   /// Sets the text and its parts, and what their statuses say about the stage. Comments alone make
   /// no text.

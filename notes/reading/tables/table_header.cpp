@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/parse.hpp"
 #include "base/trim.hpp"
+#include "base/utf8.hpp"
 #include "notes/reading/annotations/tokens.hpp"
 #include "notes/reading/patient_id.hpp"
 #include "notes/words.hpp"
@@ -62,8 +64,26 @@ bool TableHeader::has_plain_names() const {
   return columns.size() > 1 && std::ranges::all_of(columns, is_plain);
 }
 
+/// Times lie beyond the text, or follow those of the row before and do not begin a word.
+int HeaderSearch::vote_on_times(const std::vector<std::string>& cells) {
+  std::optional<std::size_t> start, end;
+  for (std::size_t i = 0; i < std::min(cells.size(), best_.columns.size()); ++i) {
+    const std::string name = lower(best_.columns[i]);
+    if (has_word("start begin end", name))
+      (name == "end" ? end : start) =
+          parse_number<std::size_t>(cells[i].substr(0, cells[i].find('.')));
+  }
+  if (!start || !end) return 0;
+  const std::string& text = *std::ranges::max_element(cells, {}, [](auto& c) { return c.size(); });
+  const bool follows = *start >= std::exchange(last_end_, *end);
+  if (std::max(*start, *end) > text.size()) return 1;
+  if (*start == 0) return follows ? 0 : -1;
+  return follows && is_alnum(text[*start - 1]) && count_characters(text) == text.size() ? 1 : -1;
+}
+
 void HeaderSearch::add(std::size_t line, std::vector<std::string> cells) {
   ++rows_;
+  best_.time_votes += vote_on_times(cells);
   TableHeader row{line, std::move(cells), 0};
   for (std::string& cell : row.columns) trim_cell(cell);
   while (row.columns.size() > 1 && row.columns.back().empty()) row.columns.pop_back();
@@ -125,8 +145,10 @@ Status TableRecords::add(std::vector<std::string>& cells, std::size_t line,
   // doccano, which adds this column, joins labels with '#'.
   if (const auto label = choice[FieldRole::label];
       label && !is_first && names[0] == "id" && std::ranges::count(names, "Comments") > 0) {
-    static const RE2 joint{R"(#(\pL))"};
-    if (!cells[*label].starts_with('[')) RE2::GlobalReplace(&cells[*label], joint, R"(|\1)");
+    static const RE2 joint{R"(([^\s,;|(])#(\pL))"};
+    // Two passes are needed, because the matches in "a#b#c" overlap.
+    for (int i = 0; i < 2 && !cells[*label].starts_with('['); ++i)
+      RE2::GlobalReplace(&cells[*label], joint, R"(\1|\2)");
   }
   if (annotated_) {
     std::vector<JsonField> fields(names.size());

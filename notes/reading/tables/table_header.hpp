@@ -16,6 +16,7 @@ struct TableHeader {
   std::vector<std::string> columns;
   std::size_t known = 0;  ///< columns whose role is known
   bool has_tags = false;  ///< a row is a word and its tag, as this one may then be
+  int time_votes = 0;     ///< rows whose start and end look like times, less those like offsets
 
   /// Returns whether an unknown table may be told what its columns are called: the first line of a
   /// letter is not for error messages.
@@ -34,16 +35,20 @@ class HeaderSearch {
   const TableHeader& best() const { return best_; }
 
  private:
+  int vote_on_times(const std::vector<std::string>& cells);
+
   const FieldFinder& finder_;
   TableHeader best_;
-  std::size_t rows_ = 0;
+  std::size_t rows_ = 0, last_end_ = 0;
 };
 
 /// Hands the rows of one table to a source. Errors: those of FieldRecords.
 class TableRecords {
  public:
-  TableRecords(std::vector<std::string> columns, NoteSource& source)
-      : columns_{std::move(columns)}, source_{&source} {}
+  TableRecords(const TableHeader& header, NoteSource& source)
+      : columns_{header.columns}, source_{&source} {
+    source.has_times = header.time_votes > 0;
+  }
 
   /// Finds the columns; the first call. Errors: those of FieldCatalogue::choose.
   Result<FieldChoice> choose();

@@ -209,7 +209,7 @@ Status read_workbook_parts(OpenWorkbookPart open_part, NoteSource& source) {
     }
     return source.at(0, {Errc::malformed, detail});
   }
-  TableRecords records{table.header.columns, source};
+  TableRecords records{table.header, source};
   const auto choice = records.choose();
   if (!choice) return source.at(table.header.line, choice.error());
   remark_on_sheet(book, table.index, source.report);
