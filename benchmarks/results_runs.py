@@ -103,7 +103,8 @@ class Trial:
 
     def run_blind(self, files: list[Path]) -> Figures:
         """Every party is a process, and a relay counts the bytes to and from the server."""
-        os.environ["PATH"] = f"{self.program.path.parent}{os.pathsep}{os.environ['PATH']}"
+        built = self.program.path.parent
+        os.environ["PATH"] = os.pathsep.join([str(built), str(built / "server"), os.environ["PATH"]])
         parties = Parties(self.program.folder / "parties", HOSPITALS)
         shared = [line for line in self.config.read_text().splitlines() if not line.startswith("notes =")]
         for file in parties.folder.glob("*/federation.toml"):

@@ -41,13 +41,16 @@ class EncoderTest(StudyTest):
         self.assertIn("stable angina", Process(self, "st-anna", sys.executable, "-c", SCRIPT).ends())
 
         # The hospitals learn of a start adapter in round 1, after they have computed features without its LoRA.
+        shutil.copytree(ENCODER, model, dirs_exist_ok=True)
         self.at("centre", "study", "update", "--run", "second", "--set=run.rounds=2", "--set=head.rounds=2")
         aggregator = self.aggregator("--from-adapter", "heart")
         for name in HOSPITALS:
             self.at(name, "study", "accept", "--yes", "--set=hospital.budget=20")
         self.train(aggregator)
-        first, second = (json.loads(self.at("st-anna", "status", run, "--json")) for run in ("heart", "second"))
-        print(first, second)
+        first, second = (json.loads(file.read_text())["hospitals"][0]
+                         for file in sorted(self.folder.glob("st-anna/*/*/run.json")))
+        self.assertAlmostEqual(second["loss_before"], first["loss_after"], delta=1e-3)
+        print(first["loss_after"], second["loss_before"])
 
 
 if __name__ == "__main__":

@@ -49,7 +49,7 @@ class BoundTest(FrontEndTest):
         moves = []
         for size, cancels in ((0.05, False), (1e8, True), (1e15, False)):
             shutil.rmtree(self.folder / "sent", ignore_errors=True)
-            write_adapter(self.folder / "sent", self.folder / "start", size / SCALE, cancels, trains_a=True)
+            write_adapter(self.folder / "sent", self.folder / "start", (size / SCALE, 0), cancels, trains_a=True)
             whole, nobody = self.counts(task, EVERYBODY), self.counts(task, [])
             others = [self.counts(task, set(EVERYBODY) - {patient}) for patient in EVERYBODY]
             moves += [math.dist(whole, counts) for counts in others]
