@@ -152,7 +152,9 @@ Result<std::vector<float>> values_of_file(const model::LoraAdapter& loaded,
   if (loaded.config().rank() != start.config().rank() ||
       loaded.first_block() != start.first_block() ||
       loaded.config().targets() != start.config().targets()) {
-    return Error{Errc::mismatch, "the adapter does not have the shapes of this run"};
+    return Error{Errc::mismatch,
+                 "the adapter does not have the shapes of this run; keep its run's rank, layers, "
+                 "targets and effort, or begin a new run from it with adapter.start"};
   }
   if (mode != AdapterMode::fed_sb) {
     return gather_values(loaded, trainable_of(mode), model_config);

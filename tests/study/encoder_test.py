@@ -40,9 +40,9 @@ class EncoderTest(StudyTest):
         self.environment |= {"PYTHONPATH": str(SOURCE / "python"), "HIPPOCRYPT_PROGRAM": str(PROGRAM)}
         self.assertIn("stable angina", Process(self, "st-anna", sys.executable, "-c", SCRIPT).ends())
 
-        # The hospitals learn of a start adapter in round 1, after they have computed features without its LoRA.
+        # The hospitals receive this start adapter only in round 1, after they have computed their features.
         shutil.copytree(ENCODER, model, dirs_exist_ok=True)
-        self.at("centre", "study", "update", "--run", "second", "--set=run.rounds=2", "--set=head.rounds=2")
+        self.at("centre", "study", "update", "--run", "second", "--set=run.rounds=3", "--set=head.rounds=2")
         aggregator = self.aggregator("--from-adapter", "heart")
         for name in HOSPITALS:
             self.at(name, "study", "accept", "--yes", "--set=hospital.budget=20")
@@ -50,7 +50,6 @@ class EncoderTest(StudyTest):
         first, second = (json.loads(file.read_text())["hospitals"][0]
                          for file in sorted(self.folder.glob("st-anna/*/*/run.json")))
         self.assertAlmostEqual(second["loss_before"], first["loss_after"], delta=1e-3)
-        print(first["loss_after"], second["loss_before"])
 
 
 if __name__ == "__main__":
