@@ -90,11 +90,16 @@ class HeadRecipe : OpenSettings {
     return chosen == Effort::standard && has_many_patients();
   }
 
+  double lora_steps_with_noise() const {
+    if (!has_many_patients()) return noisy_lora_steps;
+    if (config_.training.effort == Effort::thorough) return 3 * noisy_lora_steps;
+    return (has_tags() ? 2 : 1) * noisy_lora_steps;
+  }
+
   void with_noise() {
     set("run.steps_per_round", config_.run.steps_per_round, 1U,
         "the hospitals' noise is averaged after every step");
-    const bool is_long = config_.training.effort == Effort::thorough && has_many_patients();
-    lora_pays() ? divide_rounds(steps_before_lora, (is_long ? 3 : 1) * noisy_lora_steps)
+    lora_pays() ? divide_rounds(steps_before_lora, lora_steps_with_noise())
                 : divide_rounds(effort().head_steps, 0);
     sample(std::min(patients(), config_.trains_lora() ? largest_lora_batch : largest_head_batch),
            "few large batches need the least noise");

@@ -32,7 +32,7 @@ class HeadRecipe(ProgramTest):
         keys = ("head.rounds", "run.rounds", "privacy.sampling_rate", "head.learning_rate", "training.learning_rate")
         for setting, expected in (("training.effort=standard", ["60", "60", "1", "18", None]),
                                   ("training.effort=thorough", ["48", "72", "0.25", "15", "0.038"]),
-                                  ("privacy.patients=1000000", ["48", "72", "0.00025", "57", "0.018"])):
+                                  ("privacy.patients=1000000", ["48", "96", "0.00025", "56", "0.018"])):
             with self.subTest(setting):
                 self.assertEqual(list(map(self.derived(setting).get, keys)), expected)
 
