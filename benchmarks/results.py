@@ -78,7 +78,8 @@ def table(heading: str, kept: Path) -> str:
     for row in rows:
         runs = [json.loads(file.read_text()) for file in kept.glob(f"{row.name}/*/figures.json")]
         cells = [cell(runs, column, column == columns[0]) for column in columns]
-        lines.append([row.title, *cells, str(len(runs))])
+        if runs:
+            lines.append([row.title, *cells, str(len(runs))])
     return "".join(f"| {' | '.join(line)} |\n" for line in lines)
 
 
