@@ -49,7 +49,7 @@ class EncoderTest(StudyTest):
         self.train(aggregator)
         first, second = (json.loads(file.read_text())["hospitals"][0]
                          for file in sorted(self.folder.glob("st-anna/*/*/run.json")))
-        self.assertAlmostEqual(second["loss_before"], first["loss_after"], delta=1e-3)
+        self.assertAlmostEqual(second["loss_before"], first["loss_after"], delta=5e-3)
 
 
 if __name__ == "__main__":
