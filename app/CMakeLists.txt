@@ -1,9 +1,14 @@
+# This builds the whole library layer, because every further library would be one more unit to compile.
 find_package(tomlplusplus REQUIRED)
 find_package(CURL REQUIRED)
 
+hippocrypt_library(app_aggregator COLD ../settings/network/aggregator_options.cpp LIBS app_common aggregator_process)
+
+hippocrypt_sources(of_hospitals ../settings/network/hospital_servers.cpp ../settings/network/status_request.cpp)
+
 # Every party links this library, so it holds no client code.
 hippocrypt_library(app_common
-  COLD common config network/environment_proxy.cpp network/site_endpoints.cpp
+  COLD ../common ../settings
   LIBS federation_common net privacy_accounting text_encoding tomlplusplus::tomlplusplus
   PRIVATE PkgConfig::RE2 ${CMAKE_DL_LIBS})
 
@@ -13,15 +18,13 @@ target_include_directories(app_hub_cold SYSTEM PRIVATE ${CURL_INCLUDE_DIRS})
 
 hippocrypt_library(app_study COLD study LIBS app_hospital)
 
-hippocrypt_library(app_aggregator COLD network/aggregator_options.cpp LIBS app_common aggregator_process)
-
 # The aggregator links this library too.
-hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp app/report/html_page.hpp
-  hippocrypt::app report_asset ${CMAKE_CURRENT_SOURCE_DIR}/report/report.css)
+hippocrypt_embed(${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp records/page/html_page.hpp
+  hippocrypt::app report_asset ${PROJECT_SOURCE_DIR}/records/page/report.css)
 hippocrypt_library(app_result
-  COLD result report/html_page.cpp report/svg_text.cpp ${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp
+  COLD ../records/result ../records/page ${CMAKE_CURRENT_BINARY_DIR}/report_asset.cpp
   LIBS app_common)
 
 hippocrypt_library(app_hospital
-  COLD .
+  COLD ${of_hospitals} ../records ../inference .
   LIBS app_common app_hub app_result actors_hospital app_aggregator PRIVATE PkgConfig::CAIRO)

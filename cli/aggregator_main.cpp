@@ -4,10 +4,6 @@
 
 #include <iostream>
 
-#include "app/common/interrupt.hpp"
-#include "app/common/stop_request.hpp"
-#include "app/network/aggregator_options.hpp"
-#include "app/result/result_files.hpp"
 #include "base/plain_name.hpp"
 #include "base/resident_memory.hpp"
 #include "cli/support/flags.hpp"
@@ -17,11 +13,15 @@
 #include "cli/support/round_console.hpp"
 #include "cli/support/service.hpp"
 #include "cli/support/version.hpp"
+#include "common/interrupt.hpp"
+#include "common/stop_request.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/evaluation/evaluation_file.hpp"
 #include "federation/report/prometheus_page.hpp"
 #include "federation/secagg/common/configured.hpp"
+#include "records/result/result_files.hpp"
+#include "settings/network/aggregator_options.hpp"
 
 namespace hippocrypt::cli {
 namespace {

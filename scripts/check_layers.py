@@ -13,6 +13,15 @@ from pathlib import PurePath
 
 ENGINE = ["base", "crypto", "model", "notes", "task", "privacy", "protocol", "federation", "net",
           "actors"]
+# The library's folders, lowest first. Each may include the engine and the folders before it, so no
+# two of them include each other. They share the namespace hippocrypt::app.
+LIBRARY = ["common", "settings", "settings/network",
+           *(f"records/{name}" for name in ("page", "plot", "result", "runs", "report")),
+           *(f"inference/{name}" for name in ("session", "text", "weights", "pipeline", "writers",
+                                              "tables", "scoring", "serve")),
+           *(f"app/{name}" for name in ("hub", "deidentify", "embedding", "planning", "provision",
+                                        "preflight", "audit", "training", "compare", "study",
+                                        "api"))]
 MODEL_MATH = ["model/core", "model/linear", "model/lora", "model/transformer", "model/training"]
 # Folder -> what its files may include besides their own folder. "a" is all below a/, "a/*" only the
 # files right in a/, "a/b.hpp" that file. The blind server's side (crypto/server, protocol/server)
@@ -119,15 +128,15 @@ LAYERS: dict[str, list[str]] = {
                         "actors/*"],
     "actors/processes": ["base", "model", "protocol", "federation", "net/identity", "net/link",
                          "actors/*", "actors/gateways"],
-    "app/report/plot": ["base", "privacy/statement/figures.hpp"],
-    "app": [*ENGINE, "app", "include"],
-    "cli": [*ENGINE, "app", "include"],
+    **{folder: [*ENGINE, "include", *LIBRARY[:place]] for place, folder in enumerate(LIBRARY)},
+    "records/plot": ["base", "privacy/statement/figures.hpp"],
+    "cli": [*ENGINE, "include", *LIBRARY],
     "include": [],
 }
 # Public headers that count as a part of base/.
 PUBLIC_BASE = [f"include/hippocrypt/{name}.hpp"
-               for name in ("check", "events", "gradient_engine", "note_source", "notice",
-                            "result", "strategy")]
+               for name in ("check", "code_match", "events", "gradient_engine", "note_source",
+                            "notice", "result", "strategy")]
 # Folders outside the layers: they may include everything, also by a path that starts in their own
 # folder, and need no README.md.
 FREE = ["tests", "benchmarks", "examples"]
@@ -194,7 +203,9 @@ class Checker:
                 self.check_size(path, self.text(path))
         for folder in sorted(folders):
             is_layer = folder.as_posix() in LAYERS
-            has_readme = (self.root / folder / "README.md").is_file()
+            # One README describes the parts of inference/, and one those of records/.
+            described = [folder, folder.parent] if folder.as_posix() in LIBRARY else [folder]
+            has_readme = any((self.root / one / "README.md").is_file() for one in described)
             if is_layer and not has_readme:
                 self.complain(folder, 1, "the folder is a layer but has no README.md")
         return self.violations

@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "app/common/shipped_files.hpp"
-#include "app/config/load_config.hpp"
-#include "app/config/setting_keys.hpp"
-#include "app/config/site_config.hpp"
+#include "common/shipped_files.hpp"
+#include "settings/load_config.hpp"
+#include "settings/setting_keys.hpp"
+#include "settings/site_config.hpp"
 
 namespace hippocrypt {
 

@@ -6,11 +6,11 @@
 #include <optional>
 #include <utility>
 
-#include "app/inference/conversation.hpp"
-#include "app/inference/model_session.hpp"
-#include "app/inference/text_generator.hpp"
-#include "app/inference/text_scores.hpp"
 #include "base/guarded_call.hpp"
+#include "inference/session/model_session.hpp"
+#include "inference/text/conversation.hpp"
+#include "inference/text/text_generator.hpp"
+#include "inference/text/text_scores.hpp"
 #include "task/generation/task_prompt.hpp"
 #include "task/task.hpp"
 

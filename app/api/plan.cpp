@@ -4,16 +4,16 @@
 #include <sstream>
 
 #include "app/api/resolve_config.hpp"
-#include "app/api/without_exceptions.hpp"
-#include "app/common/json_output.hpp"
-#include "app/common/scratch_folder.hpp"
-#include "app/config/document.hpp"
-#include "app/config/load_config.hpp"
-#include "app/config/site_config.hpp"
 #include "app/planning/encoder_plan.hpp"
 #include "app/planning/run_plan.hpp"
 #include "base/notice_texts.hpp"
+#include "common/json_output.hpp"
+#include "common/scratch_folder.hpp"
+#include "common/without_exceptions.hpp"
 #include "federation/common/config_warnings.hpp"
+#include "settings/document.hpp"
+#include "settings/load_config.hpp"
+#include "settings/site_config.hpp"
 
 namespace hippocrypt {
 namespace {

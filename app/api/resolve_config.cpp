@@ -4,13 +4,13 @@
 
 #include <algorithm>
 
-#include "app/config/document.hpp"
-#include "app/config/load_config.hpp"
-#include "app/config/site_config.hpp"
-#include "app/config/suggest.hpp"
 #include "base/guarded_call.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "notes/supplied_notes.hpp"
+#include "settings/document.hpp"
+#include "settings/load_config.hpp"
+#include "settings/site_config.hpp"
+#include "settings/suggest.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -3,14 +3,14 @@
 #include <sstream>
 
 #include "app/api/resolve_config.hpp"
-#include "app/api/without_exceptions.hpp"
-#include "app/common/json_output.hpp"
-#include "app/common/run_lookup.hpp"
-#include "app/runs/invocation.hpp"
-#include "app/runs/run_report.hpp"
-#include "app/runs/run_result.hpp"
 #include "app/training/start_run.hpp"
+#include "common/json_output.hpp"
+#include "common/without_exceptions.hpp"
 #include "federation/common/collusion_fields.hpp"
+#include "records/report/run_report.hpp"
+#include "records/runs/invocation.hpp"
+#include "records/runs/run_result.hpp"
+#include "settings/run_lookup.hpp"
 
 namespace hippocrypt {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "app/common/json_output.hpp"
 #include "base/text_table.hpp"
+#include "common/json_output.hpp"
 #include "privacy/statement/figures.hpp"
 
 namespace hippocrypt::app {

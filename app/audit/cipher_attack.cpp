@@ -6,10 +6,10 @@
 #include <chrono>
 #include <set>
 
-#include "app/common/shipped_files.hpp"
-#include "app/inference/note_tokens.hpp"
 #include "base/phase_timer.hpp"
 #include "base/text_table.hpp"
+#include "common/shipped_files.hpp"
+#include "inference/text/note_tokens.hpp"
 #include "model/source/open_model.hpp"
 #include "notes/note_file.hpp"
 #include "notes/synth/synthesize.hpp"

@@ -10,18 +10,18 @@
 #include "app/audit/site_audit.hpp"
 #include "app/audit/step_sensitivity.hpp"
 #include "app/audit/unit_sensitivity.hpp"
-#include "app/common/run_lookup.hpp"
-#include "app/common/scratch_folder.hpp"
 #include "app/planning/placement/choice.hpp"
-#include "app/runs/invocation.hpp"
-#include "app/runs/trained_notes.hpp"
 #include "base/file.hpp"
 #include "base/phase_timer.hpp"
+#include "common/scratch_folder.hpp"
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/common/run_record.hpp"
 #include "model/files/open_weights.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "records/runs/invocation.hpp"
+#include "records/runs/trained_notes.hpp"
+#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::app {
 namespace {

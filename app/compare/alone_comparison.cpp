@@ -4,15 +4,15 @@
 
 #include <atomic>
 
-#include "app/common/quantities.hpp"
 #include "app/compare/experiment_runs.hpp"
 #include "app/compare/yardstick.hpp"
-#include "app/report/report_data.hpp"
-#include "app/runs/run_result.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
+#include "common/quantities.hpp"
 #include "federation/client/backend/hidden_states.hpp"
 #include "model/files/adapter_lora.hpp"
+#include "records/report/report_data.hpp"
+#include "records/runs/run_result.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {

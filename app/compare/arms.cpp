@@ -7,8 +7,8 @@
 #include <sstream>
 
 #include "app/compare/comparison.hpp"
-#include "app/config/document.hpp"
-#include "app/config/load_config.hpp"
+#include "settings/document.hpp"
+#include "settings/load_config.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "app/common/shipped_files.hpp"
-#include "app/config/section_reader.hpp"
-#include "app/config/suggest.hpp"
 #include "base/file.hpp"
+#include "common/shipped_files.hpp"
 #include "model/files/hub_cache.hpp"
 #include "model/files/ollama_store.hpp"
+#include "settings/section_reader.hpp"
+#include "settings/suggest.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <cmath>
 
-#include "app/config/recipe.hpp"
-#include "app/runs/run_result.hpp"
 #include "federation/plan/budget_forecast.hpp"
+#include "records/runs/run_result.hpp"
+#include "settings/recipe.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {

@@ -8,9 +8,9 @@
 
 #include "app/compare/findings.hpp"
 #include "app/compare/statistics.hpp"
-#include "app/report/chart.hpp"
-#include "app/report/html_parts.hpp"
-#include "app/report/svg_text.hpp"
+#include "records/page/svg_text.hpp"
+#include "records/report/chart.hpp"
+#include "records/report/html_parts.hpp"
 
 namespace hippocrypt::app::compare {
 namespace {

@@ -5,9 +5,9 @@
 #include <cmath>
 #include <numeric>
 
-#include "app/common/text_wrap.hpp"
-#include "app/inference/scoring/unit_counts.hpp"
+#include "common/text_wrap.hpp"
 #include "federation/evaluation/patient_counts.hpp"
+#include "inference/scoring/unit_counts.hpp"
 
 namespace hippocrypt::app {
 

@@ -3,8 +3,8 @@
 #include <array>
 #include <cmath>
 
-#include "app/config/noise_limits.hpp"
-#include "app/config/recipe.hpp"
+#include "settings/noise_limits.hpp"
+#include "settings/recipe.hpp"
 
 namespace hippocrypt::app {
 

@@ -5,15 +5,15 @@
 #include <algorithm>
 #include <array>
 
-#include "app/common/quantities.hpp"
-#include "app/common/text_wrap.hpp"
-#include "app/config/noise_limits.hpp"
-#include "app/config/sections.hpp"
 #include "base/text_table.hpp"
+#include "common/quantities.hpp"
+#include "common/text_wrap.hpp"
 #include "federation/adapter/planned_bound.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/secagg/common/configured.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "settings/noise_limits.hpp"
+#include "settings/sections.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -4,8 +4,6 @@
 
 #include <cmath>
 
-#include "app/common/json_output.hpp"
-#include "app/common/quantities.hpp"
 #include "app/planning/effort_table.hpp"
 #include "app/planning/gpu_forecast.hpp"
 #include "app/planning/head_plan.hpp"
@@ -13,6 +11,8 @@
 #include "app/planning/run_plan.hpp"
 #include "base/notice_texts.hpp"
 #include "base/text_table.hpp"
+#include "common/json_output.hpp"
+#include "common/quantities.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "privacy/statement/wording.hpp"
 

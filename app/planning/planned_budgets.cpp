@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include "app/common/json_output.hpp"
-#include "app/common/quantities.hpp"
-#include "app/common/text_wrap.hpp"
 #include "base/text_table.hpp"
+#include "common/json_output.hpp"
+#include "common/quantities.hpp"
+#include "common/text_wrap.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/statement/collusion_wording.hpp"
 

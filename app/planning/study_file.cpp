@@ -4,10 +4,7 @@
 
 #include <algorithm>
 
-#include "app/config/document.hpp"
-#include "app/config/model_scales.hpp"
-#include "app/config/recipe.hpp"
-#include "app/training/toy_model.hpp"
+#include "app/planning/toy_model.hpp"
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
 #include "base/text.hpp"
@@ -17,6 +14,9 @@
 #include "model/files/hub_cache.hpp"
 #include "model/files/open_weights.hpp"
 #include "notes/option_table.hpp"
+#include "settings/document.hpp"
+#include "settings/model_scales.hpp"
+#include "settings/recipe.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "app/config/setting_keys.hpp"
 #include "notes/read_options.hpp"
+#include "settings/setting_keys.hpp"
 #include "task/config/task_config.hpp"
 
 namespace hippocrypt::app {

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include "app/config/site_config.hpp"
 #include "app/provision/show.hpp"
 #include "base/file.hpp"
 #include "net/identity/signature.hpp"
 #include "net/link/place.hpp"
+#include "settings/site_config.hpp"
 
 namespace hippocrypt::app {
 

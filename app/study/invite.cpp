@@ -3,10 +3,8 @@
 #include <fmt/format.h>
 
 #include "actors/processes/members.hpp"
-#include "app/config/load_config.hpp"
-#include "app/config/site_config.hpp"
 #include "app/planning/model_advice.hpp"
-#include "app/planning/preflight/model_checks.hpp"
+#include "app/planning/placement/server_probe.hpp"
 #include "app/provision/site_request.hpp"
 #include "app/provision/site_text.hpp"
 #include "base/file.hpp"
@@ -14,6 +12,8 @@
 #include "federation/common/run_name.hpp"
 #include "federation/common/run_settings.hpp"
 #include "net/provision/authority.hpp"
+#include "settings/load_config.hpp"
+#include "settings/site_config.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -3,10 +3,10 @@
 
 #include <optional>
 
-#include "app/config/shared_settings.hpp"
 #include "app/planning/study_file.hpp"
 #include "app/study/study_files.hpp"
 #include "federation/common/federation_config.hpp"
+#include "settings/shared_settings.hpp"
 
 namespace hippocrypt::app {
 

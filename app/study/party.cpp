@@ -2,13 +2,13 @@
 
 #include <fmt/format.h>
 
-#include "app/config/site_config.hpp"
 #include "app/provision/show.hpp"
 #include "app/provision/site_request.hpp"
 #include "app/provision/site_text.hpp"
 #include "base/file.hpp"
 #include "base/plain_name.hpp"
 #include "net/identity/signature.hpp"
+#include "settings/site_config.hpp"
 
 namespace hippocrypt::app {
 namespace {

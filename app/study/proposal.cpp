@@ -5,13 +5,7 @@
 #include <algorithm>
 
 #include "actors/processes/roster_consent.hpp"
-#include "app/common/run_lookup.hpp"
-#include "app/config/load_config.hpp"
-#include "app/config/site_config.hpp"
-#include "app/config/suggest.hpp"
-#include "app/config/written_changes.hpp"
-#include "app/network/status_request.hpp"
-#include "app/planning/preflight/site_preflight.hpp"
+#include "app/preflight/site_preflight.hpp"
 #include "app/provision/site_request.hpp"
 #include "app/provision/site_text.hpp"
 #include "app/study/invite.hpp"
@@ -19,6 +13,12 @@
 #include "federation/client/state/own_account.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "net/provision/authority.hpp"
+#include "settings/load_config.hpp"
+#include "settings/network/status_request.hpp"
+#include "settings/run_lookup.hpp"
+#include "settings/site_config.hpp"
+#include "settings/suggest.hpp"
+#include "settings/written_changes.hpp"
 
 namespace hippocrypt::app {
 namespace {

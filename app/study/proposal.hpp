@@ -2,11 +2,11 @@
 // What a party is asked to accept. Reviewing it changes nothing, and accept() stores exactly what
 // was reviewed.
 
-#include "app/config/shared_settings.hpp"
-#include "app/planning/preflight/check.hpp"
 #include "app/planning/study_file.hpp"
+#include "app/preflight/check.hpp"
 #include "app/study/party.hpp"
 #include "federation/common/federation_config.hpp"
+#include "settings/shared_settings.hpp"
 
 namespace hippocrypt::app {
 

@@ -5,10 +5,9 @@
 #include <algorithm>
 #include <cmath>
 
-#include "app/common/json_output.hpp"
-#include "app/common/quantities.hpp"
-#include "app/common/text_wrap.hpp"
-#include "app/config/suggest.hpp"
+#include "common/json_output.hpp"
+#include "common/quantities.hpp"
+#include "common/text_wrap.hpp"
 #include "federation/adapter/adapter_output.hpp"
 #include "federation/adapter/planned_bound.hpp"
 #include "federation/common/ledger_place.hpp"
@@ -16,6 +15,7 @@
 #include "federation/plan/budget_forecast.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "privacy/statement/wording.hpp"
+#include "settings/suggest.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -6,17 +6,17 @@
 #include <set>
 #include <string>
 
-#include "app/inference/scoring/count_details.hpp"
-#include "app/runs/trained_notes.hpp"
+#include "app/planning/remaining_run.hpp"
+#include "app/planning/toy_model.hpp"
 #include "app/training/peft_notice.hpp"
-#include "app/training/remaining_run.hpp"
-#include "app/training/toy_model.hpp"
 #include "federation/adapter/start_adapter.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/config_warnings.hpp"
 #include "federation/common/ledger_place.hpp"
+#include "inference/scoring/count_details.hpp"
 #include "notes/report_warnings.hpp"
 #include "privacy/registry/overlap_record.hpp"
+#include "records/runs/trained_notes.hpp"
 
 namespace hippocrypt::app {
 namespace {

@@ -5,12 +5,12 @@
 #include <cmath>
 #include <optional>
 
-#include "app/api/without_exceptions.hpp"
-#include "app/inference/model_session.hpp"
-#include "app/runs/verdict.hpp"
 #include "app/training/heldout_sample.hpp"
 #include "app/training/likely_cause.hpp"
+#include "common/without_exceptions.hpp"
+#include "inference/session/model_session.hpp"
 #include "model/files/hospital_part.hpp"
+#include "records/runs/verdict.hpp"
 #include "task/scoring/measure.hpp"
 
 namespace hippocrypt::app {

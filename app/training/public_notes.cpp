@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <set>
 
-#include "app/runs/trained_notes.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/client/state/checkpoint_store.hpp"
@@ -13,6 +12,7 @@
 #include "federation/common/ledger_place.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "privacy/registry/tag_store.hpp"
+#include "records/runs/trained_notes.hpp"
 
 namespace hippocrypt::app {
 namespace {

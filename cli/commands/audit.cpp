@@ -5,10 +5,10 @@
 
 #include "app/audit/device_audit.hpp"
 #include "app/audit/run_audit.hpp"
-#include "app/common/interrupt.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
+#include "common/interrupt.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -10,18 +10,18 @@
 #include <optional>
 #include <thread>
 
-#include "app/common/run_lookup.hpp"
-#include "app/report/plot/cairo_plot.hpp"
-#include "app/report/plot/terminal_plot.hpp"
-#include "app/report/reported_view.hpp"
-#include "app/runs/forward_accounts.hpp"
-#include "app/runs/run_budgets.hpp"
-#include "app/runs/run_summary.hpp"
 #include "cli/commands/budget.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "federation/client/state/ledger_statement.hpp"
+#include "records/plot/cairo_plot.hpp"
+#include "records/plot/terminal_plot.hpp"
+#include "records/report/reported_view.hpp"
+#include "records/runs/forward_accounts.hpp"
+#include "records/runs/run_budgets.hpp"
+#include "records/runs/run_summary.hpp"
+#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -6,12 +6,11 @@
 #include <limits>
 #include <nlohmann/json.hpp>
 
-#include "app/common/quantities.hpp"
-#include "app/runs/ledger_target.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/budget.hpp"
 #include "cli/support/output.hpp"
+#include "common/quantities.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "privacy/ledger/budget_report.hpp"
@@ -19,6 +18,7 @@
 #include "privacy/registry/account_overlap.hpp"
 #include "privacy/registry/overlap_record.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "records/runs/ledger_target.hpp"
 
 namespace hippocrypt::cli {
 namespace {

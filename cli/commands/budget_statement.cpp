@@ -8,13 +8,13 @@
 #include <map>
 #include <set>
 
-#include "app/common/quantities.hpp"
 #include "base/bytes.hpp"
 #include "base/notice_texts.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/budget.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/version.hpp"
+#include "common/quantities.hpp"
 #include "federation/adapter/statement_json.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "privacy/accounting/amplification.hpp"

@@ -5,14 +5,14 @@
 #include <fstream>
 #include <iostream>
 
-#include "app/common/shipped_files.hpp"
-#include "app/inference/note_tokens.hpp"
 #include "base/file.hpp"
 #include "base/text.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/read_input.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/notices.hpp"
+#include "common/shipped_files.hpp"
+#include "inference/text/note_tokens.hpp"
 #include "model/tokenizer/tokenizer_json.hpp"
 #include "notes/note_file.hpp"
 #include "notes/report_warnings.hpp"

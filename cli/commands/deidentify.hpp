@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "app/notes/identifier_model.hpp"
+#include "app/deidentify/identifier_model.hpp"
 #include "cli/support/progress.hpp"
 #include "hippocrypt/model.hpp"
 #include "hippocrypt/result.hpp"

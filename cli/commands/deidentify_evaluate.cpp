@@ -5,7 +5,7 @@
 #include <chrono>
 #include <iostream>
 
-#include "app/notes/marked_identifiers.hpp"
+#include "app/deidentify/marked_identifiers.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/deidentify.hpp"
 #include "cli/support/output.hpp"

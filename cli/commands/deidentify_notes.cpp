@@ -8,14 +8,14 @@
 #include <memory>
 #include <optional>
 
-#include "app/common/interrupt.hpp"
-#include "app/inference/output/table_format.hpp"
-#include "app/notes/deidentify_file.hpp"
+#include "app/deidentify/deidentify_file.hpp"
 #include "base/random.hpp"
 #include "cli/commands/deidentify.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
 #include "cli/support/text_output.hpp"
+#include "common/interrupt.hpp"
+#include "inference/writers/table_format.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <iostream>
 
-#include "app/notes/embedding_files.hpp"
+#include "app/embedding/embedding_files.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/support/note_flags.hpp"

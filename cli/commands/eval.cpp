@@ -8,8 +8,6 @@
 #include <optional>
 #include <utility>
 
-#include "app/common/interrupt.hpp"
-#include "app/inference/model_session.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
@@ -19,7 +17,9 @@
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
+#include "common/interrupt.hpp"
 #include "hippocrypt/model.hpp"
+#include "inference/session/model_session.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/inference/choice.hpp"
 #include "model/inference/confidence.hpp"

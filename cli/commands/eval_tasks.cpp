@@ -4,8 +4,6 @@
 #include <memory>
 #include <sstream>
 
-#include "app/inference/mention_details.hpp"
-#include "app/inference/scoring/evaluation.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
@@ -14,6 +12,8 @@
 #include "cli/support/note_flags.hpp"
 #include "cli/support/notices.hpp"
 #include "cli/support/output.hpp"
+#include "inference/pipeline/mention_details.hpp"
+#include "inference/scoring/evaluation.hpp"
 
 namespace hippocrypt::cli {
 namespace {

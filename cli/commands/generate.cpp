@@ -6,16 +6,16 @@
 #include <iostream>
 #include <optional>
 
-#include "app/common/interrupt.hpp"
-#include "app/inference/conversation.hpp"
-#include "app/inference/text_generator.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/model_flags.hpp"
 #include "cli/support/interrupt_token.hpp"
 #include "cli/support/line_reader.hpp"
 #include "cli/support/output.hpp"
+#include "common/interrupt.hpp"
 #include "hippocrypt/model.hpp"
+#include "inference/text/conversation.hpp"
+#include "inference/text/text_generator.hpp"
 #include "model/files/open_weights.hpp"
 #include "model/inference/json_schema.hpp"
 

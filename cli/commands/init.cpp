@@ -8,8 +8,6 @@
 #include <optional>
 #include <tuple>
 
-#include "app/common/run_lookup.hpp"
-#include "app/config/load_config.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/model_advice.hpp"
 #include "base/file.hpp"
@@ -30,6 +28,8 @@
 #include "notes/reading/fields.hpp"
 #include "notes/suggestions.hpp"
 #include "privacy/statement/clauses.hpp"
+#include "settings/load_config.hpp"
+#include "settings/run_lookup.hpp"
 #include "task/config/task_type.hpp"
 #include "task/survey.hpp"
 

@@ -4,8 +4,8 @@
 
 #include <iostream>
 
-#include "app/common/shipped_files.hpp"
 #include "app/planning/model_advice.hpp"
+#include "common/shipped_files.hpp"
 #include "model/files/open_weights.hpp"
 #include "task/config/task_type.hpp"
 

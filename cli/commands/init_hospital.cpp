@@ -5,17 +5,17 @@
 #include <algorithm>
 #include <iostream>
 
-#include "app/common/quantities.hpp"
-#include "app/config/suggest.hpp"
 #include "base/plain_name.hpp"
 #include "cli/support/app_names.hpp"
 #include "cli/support/notices.hpp"
 #include "cli/support/terminal_user.hpp"
+#include "common/quantities.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "notes/reading/containers/unwrap.hpp"
 #include "privacy/registry/account_list.hpp"
 #include "privacy/registry/registry_file.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "settings/suggest.hpp"
 
 namespace hippocrypt::cli {
 namespace {

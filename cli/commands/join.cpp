@@ -5,16 +5,16 @@
 #include <iostream>
 #include <memory>
 
-#include "app/common/interrupt.hpp"
-#include "app/config/site_config.hpp"
-#include "app/planning/preflight/site_preflight.hpp"
-#include "app/runs/run_result.hpp"
-#include "app/runs/run_summary.hpp"
+#include "app/preflight/site_preflight.hpp"
 #include "app/study/party.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/run_terminal.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/service.hpp"
+#include "common/interrupt.hpp"
+#include "records/runs/run_result.hpp"
+#include "records/runs/run_summary.hpp"
+#include "settings/site_config.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -13,19 +13,19 @@
 #include <string_view>
 #include <vector>
 
-#include "app/common/quantities.hpp"
-#include "app/inference/output/table_format.hpp"
-#include "app/runs/ledger_target.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
+#include "common/quantities.hpp"
 #include "federation/common/collusion_fields.hpp"
+#include "inference/writers/table_format.hpp"
 #include "privacy/ledger/guarantee.hpp"
 #include "privacy/ledger/ledger.hpp"
 #include "privacy/ledger/ledger_entry.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "records/runs/ledger_target.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -5,12 +5,7 @@
 
 #include <iostream>
 
-#include "app/common/interrupt.hpp"
-#include "app/common/quantities.hpp"
 #include "app/hub/download.hpp"
-#include "app/inference/activation_magnitudes.hpp"
-#include "app/inference/hospital_part.hpp"
-#include "app/inference/model_inspect.hpp"
 #include "base/parallel.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/dtype_flag.hpp"
@@ -19,10 +14,15 @@
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/progress.hpp"
+#include "common/interrupt.hpp"
+#include "common/quantities.hpp"
 #include "federation/adapter/adapter_record.hpp"
 #include "federation/adapter/adapter_statement.hpp"
 #include "federation/client/backend/own_check_key.hpp"
 #include "federation/common/federation_config.hpp"
+#include "inference/weights/activation_magnitudes.hpp"
+#include "inference/weights/hospital_part.hpp"
+#include "inference/weights/model_inspect.hpp"
 #include "model/files/home_blocks.hpp"
 #include "model/linear/composed_weights.hpp"
 #include "model/linear/smoothing.hpp"

@@ -1,7 +1,7 @@
 #include "cli/commands/model_flags.hpp"
 
-#include "app/inference/adapter_source.hpp"
 #include "cli/support/flags.hpp"
+#include "inference/session/adapter_source.hpp"
 
 namespace hippocrypt::cli {
 namespace {

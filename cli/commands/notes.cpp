@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <iostream>
 
-#include "app/inference/output/table_format.hpp"
 #include "base/utf8.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/flags.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
 #include "federation/common/federation_config.hpp"
+#include "inference/writers/table_format.hpp"
 #include "notes/note_file.hpp"
 
 namespace hippocrypt::cli {

@@ -3,9 +3,9 @@
 
 #include <memory>
 
-#include "app/common/interrupt.hpp"
-#include "app/inference/model_session.hpp"
 #include "cli/support/progress.hpp"
+#include "common/interrupt.hpp"
+#include "inference/session/model_session.hpp"
 
 namespace hippocrypt::cli {
 

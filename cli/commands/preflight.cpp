@@ -1,10 +1,10 @@
 // hippocrypt preflight: whether a party of a federation is ready.
 
-#include "app/config/site_config.hpp"
 #include "app/planning/placement/choice.hpp"
-#include "app/planning/preflight/site_preflight.hpp"
+#include "app/preflight/site_preflight.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
+#include "settings/site_config.hpp"
 
 namespace hippocrypt::cli {
 namespace {

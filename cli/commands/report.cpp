@@ -2,12 +2,12 @@
 
 #include <iostream>
 
-#include "app/runs/run_result.hpp"
 #include "base/file.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
 #include "cli/support/version.hpp"
 #include "hippocrypt/run.hpp"
+#include "records/runs/run_result.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -9,21 +9,21 @@
 #include <optional>
 #include <set>
 
-#include "app/common/quantities.hpp"
-#include "app/common/run_lookup.hpp"
-#include "app/runs/run_budgets.hpp"
-#include "app/runs/run_summary.hpp"
-#include "app/runs/trained_notes.hpp"
-#include "app/runs/verdict.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
+#include "common/quantities.hpp"
 #include "federation/client/backend/hidden_states.hpp"
 #include "federation/common/collusion_fields.hpp"
 #include "federation/common/run_record.hpp"
 #include "federation/report/metrics_reader.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "records/runs/run_budgets.hpp"
+#include "records/runs/run_summary.hpp"
+#include "records/runs/trained_notes.hpp"
+#include "records/runs/verdict.hpp"
+#include "settings/run_lookup.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -7,8 +7,6 @@
 #include <string>
 
 #include "app/compare/alone_comparison.hpp"
-#include "app/runs/run_result.hpp"
-#include "app/runs/run_summary.hpp"
 #include "base/text_table.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/run_terminal.hpp"
@@ -16,6 +14,8 @@
 #include "federation/aggregator/strategies/strategy_table.hpp"
 #include "federation/secagg/common/configured.hpp"
 #include "privacy/statement/wording.hpp"
+#include "records/runs/run_result.hpp"
+#include "records/runs/run_summary.hpp"
 
 namespace hippocrypt::cli {
 namespace {

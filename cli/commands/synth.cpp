@@ -4,12 +4,12 @@
 
 #include <cmath>
 
-#include "app/config/suggest.hpp"
-#include "app/inference/output/table_format.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/support/output.hpp"
+#include "inference/writers/table_format.hpp"
 #include "notes/note_file.hpp"
 #include "notes/synth/synthesize.hpp"
+#include "settings/suggest.hpp"
 
 namespace hippocrypt::cli {
 namespace {

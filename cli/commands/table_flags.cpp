@@ -5,14 +5,14 @@
 #include <filesystem>
 #include <iostream>
 
-#include "app/inference/mention_details.hpp"
-#include "app/inference/output/table_checks.hpp"
 #include "cli/commands/open_session.hpp"
 #include "cli/commands/task_commands.hpp"
 #include "cli/support/flags.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/notices.hpp"
 #include "cli/support/text_output.hpp"
+#include "inference/pipeline/mention_details.hpp"
+#include "inference/tables/table_checks.hpp"
 #include "notes/report_warnings.hpp"
 #include "notes/suggestions.hpp"
 #include "notes/verbatim.hpp"

@@ -1,10 +1,10 @@
 #pragma once
 // What the commands of all tasks share.
 
-#include "app/inference/mention_options.hpp"
-#include "app/inference/output/note_table.hpp"
-#include "app/inference/scoring/evaluation.hpp"
 #include "cli/support/flags.hpp"
+#include "inference/pipeline/mention_options.hpp"
+#include "inference/scoring/evaluation.hpp"
+#include "inference/tables/note_table.hpp"
 
 namespace hippocrypt::cli {
 

@@ -4,13 +4,13 @@
 
 #include <iostream>
 
-#include "app/common/quantities.hpp"
-#include "app/runs/run_result.hpp"
-#include "app/runs/run_summary.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/run_terminal.hpp"
 #include "cli/support/output.hpp"
+#include "common/quantities.hpp"
 #include "privacy/statement/collusion_wording.hpp"
+#include "records/runs/run_result.hpp"
+#include "records/runs/run_summary.hpp"
 
 namespace hippocrypt::cli {
 namespace {

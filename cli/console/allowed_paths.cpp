@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "app/common/shipped_files.hpp"
-#include "app/config/document.hpp"
-#include "app/config/load_config.hpp"
 #include "cli/support/app_names.hpp"
+#include "common/shipped_files.hpp"
 #include "federation/common/ledger_place.hpp"
 #include "model/files/hub_cache.hpp"
+#include "settings/document.hpp"
+#include "settings/load_config.hpp"
 
 namespace hippocrypt::cli {
 namespace {

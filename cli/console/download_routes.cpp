@@ -4,13 +4,13 @@
 #include <archive_entry.h>
 #include <ctime>
 #include <fstream>
-#include "app/common/scratch_folder.hpp"
 #include "base/file.hpp"
 #include "cli/console/files.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/console/statement_page.hpp"
 #include "cli/support/version.hpp"
+#include "common/scratch_folder.hpp"
 #include "hippocrypt/run.hpp"
 
 namespace hippocrypt::cli {

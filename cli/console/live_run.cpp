@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "actors/processes/study_status.hpp"
-#include "app/runs/verdict.hpp"
 #include "cli/console/run_outcome.hpp"
 #include "federation/common/collusion_fields.hpp"
+#include "records/runs/verdict.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -1,9 +1,9 @@
 // Uploads, and what a source of notes holds.
 
-#include "app/common/shipped_files.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/console/uploads.hpp"
+#include "common/shipped_files.hpp"
 #include "notes/option_table.hpp"
 
 namespace hippocrypt::cli {

@@ -1,8 +1,8 @@
 #include "cli/console/run_outcome.hpp"
 
-#include "app/runs/verdict.hpp"
 #include "base/file.hpp"
 #include "cli/console/files.hpp"
+#include "records/runs/verdict.hpp"
 
 namespace hippocrypt::cli {
 namespace {

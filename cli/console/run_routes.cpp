@@ -2,12 +2,12 @@
 
 #include <thread>
 
-#include "app/common/stop_request.hpp"
-#include "app/report/chart.hpp"
 #include "cli/console/json_api.hpp"
 #include "cli/console/privacy_texts.hpp"
 #include "cli/console/routes.hpp"
 #include "cli/console/run_outcome.hpp"
+#include "common/stop_request.hpp"
+#include "records/report/chart.hpp"
 
 namespace hippocrypt::cli {
 namespace {

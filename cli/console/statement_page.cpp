@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 #include <cmath>
 #include <set>
-#include "app/common/quantities.hpp"
-#include "app/report/html_parts.hpp"
-#include "app/report/svg_text.hpp"
-#include "app/result/passage_formats.hpp"
 #include "cli/support/app_names.hpp"
+#include "common/quantities.hpp"
 #include "federation/common/collusion_fields.hpp"
+#include "records/page/svg_text.hpp"
+#include "records/report/html_parts.hpp"
+#include "records/result/passage_formats.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -4,7 +4,6 @@
 #include <set>
 #include <string>
 
-#include "app/common/shipped_files.hpp"
 #include "app/planning/epsilon_curve.hpp"
 #include "base/file.hpp"
 #include "cli/console/account_notices.hpp"
@@ -13,6 +12,7 @@
 #include "cli/console/routes.hpp"
 #include "cli/console/uploads.hpp"
 #include "cli/support/app_names.hpp"
+#include "common/shipped_files.hpp"
 #include "federation/client/state/account_check.hpp"
 #include "federation/common/federation_config.hpp"
 #include "notes/option_table.hpp"

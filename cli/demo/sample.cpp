@@ -5,8 +5,8 @@
 #include <chrono>
 #include <cmath>
 
-#include "app/common/shipped_files.hpp"
 #include "cli/support/app_names.hpp"
+#include "common/shipped_files.hpp"
 #include "crypto/client/tile_cipher.hpp"
 #include "crypto/core/masks.hpp"
 #include "crypto/server/product.hpp"

@@ -2,14 +2,14 @@
 
 #include <fmt/format.h>
 
-#include "app/common/json_output.hpp"
-#include "app/inference/adapter_source.hpp"
-#include "app/inference/output/model_digest.hpp"
-#include "app/inference/output/note_nlp.hpp"
 #include "base/byte_reader.hpp"
 #include "base/sha256.hpp"
 #include "base/text_table.hpp"
 #include "cli/support/exit_codes.hpp"
+#include "common/json_output.hpp"
+#include "inference/pipeline/model_digest.hpp"
+#include "inference/session/adapter_source.hpp"
+#include "inference/writers/note_nlp.hpp"
 #include "model/files/model_sample.hpp"
 #include "notes/reading/field_names.hpp"
 #include "notes/reading/fields.hpp"

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "app/inference/text_rows.hpp"
+#include "inference/pipeline/text_rows.hpp"
 
 namespace hippocrypt::cli {
 

@@ -6,11 +6,9 @@
 #include <iostream>
 
 #include "actors/processes/roster_consent.hpp"
-#include "app/config/suggest.hpp"
 #include "app/planning/learning_advice.hpp"
 #include "app/planning/model_advice.hpp"
 #include "app/provision/show.hpp"
-#include "app/runs/run_summary.hpp"
 #include "app/study/approve.hpp"
 #include "app/study/terms.hpp"
 #include "base/file.hpp"
@@ -19,6 +17,8 @@
 #include "cli/study/study_commands.hpp"
 #include "cli/support/notices.hpp"
 #include "federation/common/config_warnings.hpp"
+#include "records/runs/run_summary.hpp"
+#include "settings/suggest.hpp"
 
 namespace hippocrypt::cli {
 namespace {

@@ -5,16 +5,16 @@
 #include <iostream>
 
 #include "actors/processes/roster_consent.hpp"
-#include "app/config/suggest.hpp"
 #include "app/provision/show.hpp"
 #include "app/provision/site_text.hpp"
-#include "app/runs/run_summary.hpp"
 #include "app/study/invite.hpp"
 #include "app/study/terms.hpp"
 #include "base/file.hpp"
 #include "cli/study/study_commands.hpp"
 #include "cli/support/note_flags.hpp"
 #include "cli/support/output.hpp"
+#include "records/runs/run_summary.hpp"
+#include "settings/suggest.hpp"
 
 namespace hippocrypt::cli {
 namespace {

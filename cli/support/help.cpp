@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "app/common/text_wrap.hpp"
-#include "app/config/suggest.hpp"
 #include "cli/support/app_names.hpp"
+#include "common/text_wrap.hpp"
+#include "settings/suggest.hpp"
 
 namespace hippocrypt::cli {
 namespace {

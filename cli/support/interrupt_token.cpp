@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "app/common/interrupt.hpp"
+#include "common/interrupt.hpp"
 
 namespace hippocrypt::cli {
 

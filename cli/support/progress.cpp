@@ -9,9 +9,9 @@
 #include <condition_variable>
 #include <ostream>
 
-#include "app/common/quantities.hpp"
 #include "base/phase_timer.hpp"
 #include "cli/support/notices.hpp"
+#include "common/quantities.hpp"
 #include "hippocrypt/check.hpp"
 
 namespace hippocrypt::cli {

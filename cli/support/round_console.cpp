@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <cmath>
 
-#include "app/common/quantities.hpp"
 #include "base/text_table.hpp"
 #include "cli/support/app_names.hpp"
+#include "common/quantities.hpp"
 #include "privacy/statement/collusion_wording.hpp"
 
 namespace hippocrypt::cli {

@@ -1,5 +1,5 @@
 #pragma once
-// What one TOML file says about a federation: plain values, checked by app/config before any work
+// What one TOML file says about a federation: plain values, checked by settings before any work
 // starts.
 
 #include <algorithm>

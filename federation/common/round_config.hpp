@@ -1,6 +1,6 @@
 #pragma once
 // How rounds are held and how updates become the next adapter: the sections [federation], [secagg]
-// and [aggregation] of the TOML file, checked by app/config.
+// and [aggregation] of the TOML file, checked by settings.
 
 #include <cstdint>
 #include <string>

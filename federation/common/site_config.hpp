@@ -1,6 +1,6 @@
 #pragma once
 // What one party's TOML file says about it in a real federation: plain values, checked by
-// app/config before any work starts. What all parties have in common stands in the federation's own
+// settings before any work starts. What all parties have in common stands in the federation's own
 // file.
 
 #include <cstdint>

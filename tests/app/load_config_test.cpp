@@ -1,12 +1,12 @@
 // What a sound configuration gives, and the errors of whole files with the help that they offer.
 
-#include "app/config/load_config.hpp"
+#include "settings/load_config.hpp"
 
 #include <cmath>
 #include <cstdlib>
 
-#include "app/config/config_text.hpp"
-#include "app/config/suggest.hpp"
+#include "settings/config_text.hpp"
+#include "settings/suggest.hpp"
 #include "tests/app/config_fixture.hpp"
 
 namespace hippocrypt::app {

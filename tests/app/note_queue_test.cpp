@@ -1,13 +1,13 @@
 // Concurrent requests share batches and limits, and none changes another's result.
 
-#include "app/serve/note_queue.hpp"
+#include "inference/serve/note_queue.hpp"
 
 #include <gtest/gtest.h>
 
 #include <future>
 #include <stdexcept>
 
-#include "app/serve/request_gate.hpp"
+#include "inference/serve/request_gate.hpp"
 
 namespace hippocrypt::app::note_queue_test {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "app/inference/output/note_nlp.hpp"
-#include "app/inference/output/suggested_spans.hpp"
+#include "inference/writers/note_nlp.hpp"
+#include "inference/writers/suggested_spans.hpp"
 
 namespace hippocrypt::app {
 namespace {

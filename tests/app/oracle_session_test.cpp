@@ -1,4 +1,4 @@
-#include "app/inference/oracle_session.hpp"
+#include "inference/session/oracle_session.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,11 +1,11 @@
-#include "app/common/run_lookup.hpp"
+#include "settings/run_lookup.hpp"
 
 #include <gtest/gtest.h>
 
 #include <fstream>
 
-#include "app/config/site_config.hpp"
-#include "app/runs/invocation.hpp"
+#include "records/runs/invocation.hpp"
+#include "settings/site_config.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt::app {

@@ -1,10 +1,10 @@
-#include "app/config/toml_parser.hpp"
+#include "settings/toml_parser.hpp"
 
 #include <gmock/gmock.h>
 
-#include "app/config/document.hpp"
-#include "app/config/shared_settings.hpp"
 #include "app/planning/study_file.hpp"
+#include "settings/document.hpp"
+#include "settings/shared_settings.hpp"
 
 namespace hippocrypt::app {
 namespace {

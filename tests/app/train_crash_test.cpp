@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "app/training/remaining_run.hpp"
+#include "app/planning/remaining_run.hpp"
 #include "app/training/train_run.hpp"
 #include "federation/adapter/planned_bound.hpp"
 #include "privacy/ledger/ledger.hpp"

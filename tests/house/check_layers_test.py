@@ -76,6 +76,15 @@ class CheckLayersTest(unittest.TestCase):
         self.expect_found({"model/core/load.cpp": '#include "model/files/half.hpp"\n'},
                           "model/core may not include model/files/half.hpp")
 
+    def test_two_folders_of_the_library_may_not_include_each_other(self) -> None:
+        self.expect_found({"app/README.md": "",
+                           "app/training/run.hpp": '#include "app/planning/plan.hpp"\n',
+                           "app/planning/plan.hpp": '#include "app/training/run.hpp"\n'},
+                          "app/planning may not include app/training/run.hpp")
+
+    def test_a_new_folder_of_the_library_needs_its_place(self) -> None:
+        self.expect_found({"app/other/a.hpp": "#pragma once\n"}, "no layer is known")
+
     def test_caf_outside_of_the_actors_is_found(self) -> None:
         self.expect_found({"model/core/actor.cpp": "#include <caf/actor.hpp>\n"},
                           "only actors/ may include <caf/actor.hpp>")

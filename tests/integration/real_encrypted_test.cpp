@@ -2,7 +2,7 @@
 
 #include <cmath>
 
-#include "app/inference/oracle_session.hpp"
+#include "inference/session/oracle_session.hpp"
 #include "model/inference/perplexity.hpp"
 #include "model/source/open_model.hpp"
 #include "real_model.hpp"

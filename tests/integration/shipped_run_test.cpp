@@ -6,7 +6,7 @@
 #include <map>
 
 #include "actors/simulation.hpp"
-#include "app/config/load_config.hpp"
+#include "settings/load_config.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace hippocrypt {

@@ -6,9 +6,9 @@
 #include <deque>
 #include <sstream>
 
-#include "app/inference/model_session.hpp"
 #include "federation/client/backend/shared_model.hpp"
 #include "federation/plan/server_traffic.hpp"
+#include "inference/session/model_session.hpp"
 #include "model/linear/plain_oracle.hpp"
 #include "task/heads/head_probabilities.hpp"
 #include "task/heads/tags.hpp"

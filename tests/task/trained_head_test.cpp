@@ -8,13 +8,13 @@
 #include <cmath>
 #include <random>
 
-#include "app/inference/model_session.hpp"
-#include "app/inference/scoring/unit_counts.hpp"
 #include "base/gemm/gemm.hpp"
 #include "federation/client/data/participants.hpp"
 #include "federation/client/data/task_windows.hpp"
 #include "federation/client/data/window_draw.hpp"
 #include "hippocrypt/model.hpp"
+#include "inference/scoring/unit_counts.hpp"
+#include "inference/session/model_session.hpp"
 #include "task/heads/head_mentions.hpp"
 #include "task/heads/head_rows.hpp"
 #include "task/heads/head_tasks.hpp"

@@ -1,10 +1,10 @@
 // A federation of processes on this machine: the global adapter is that of the simulation with the
 // same seeds, byte for byte, whoever is killed meanwhile.
 
-#include "app/config/site_config.hpp"
 #include "app/planning/run_plan.hpp"
 #include "federation/report/metrics_reader.hpp"
 #include "federation/report/reported_budgets.hpp"
+#include "settings/site_config.hpp"
 #include "tests/testing_program/network_fixture.hpp"
 
 namespace hippocrypt::testing_program {

@@ -9,7 +9,6 @@
 #include <cstdlib>
 #include <iterator>
 
-#include "app/result/usage_passages.hpp"
 #include "base/file.hpp"
 #include "base/folder_entries.hpp"
 #include "model/core/transpose.hpp"
@@ -20,6 +19,7 @@
 #include "model/lora/unit_gradient.hpp"
 #include "model/source/write_model.hpp"
 #include "model/transformer/transformer.hpp"
+#include "records/result/usage_passages.hpp"
 #include "task/heads/head_loss.hpp"
 #include "task/heads/head_rows.hpp"
 #include "tests/app/folder_test.hpp"

@@ -4,11 +4,12 @@
 #include <cmath>
 
 #include "actors/processes/server_line.hpp"
-#include "app/network/hospital_servers.hpp"
-#include "app/planning/preflight/model_checks.hpp"
+#include "model/files/hospital_part.hpp"
+#include "model/files/open_weights.hpp"
 #include "net/probe/line_probe.hpp"
 #include "protocol/client/server_setup.hpp"
 #include "protocol/client/tile_exchange.hpp"
+#include "settings/network/hospital_servers.hpp"
 
 namespace hippocrypt::app {
 namespace {
@@ -56,6 +57,15 @@ Result<double> measure_product(const protocol::ServerSetup& setup,
 }
 
 }  // namespace
+
+Result<Hash256> own_fingerprint(const federation::FederationConfig& config) {
+  const std::string path = config.model.path.string();
+  if (model::is_hospital_part(path)) {
+    HIPPOCRYPT_TRY(const auto hospital, model::load_hospital_part(path));
+    return config.encryption.blind_head ? hospital.part.weights_with_head : hospital.part.weights;
+  }
+  return model::open_fingerprint(path, config.encryption.blind_head);
+}
 
 Status probe_server(const federation::SiteFile& site, const federation::FederationConfig& config,
                     const model::ModelConfig& shape, const std::atomic<bool>& stop,

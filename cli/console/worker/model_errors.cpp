@@ -2,11 +2,6 @@
 
 #include <fmt/ranges.h>
 #include <algorithm>
-#include "app/common/interrupt.hpp"
-#include "app/config/site_config.hpp"
-#include "app/inference/scoring/evaluation.hpp"
-#include "app/runs/invocation.hpp"
-#include "app/runs/trained_notes.hpp"
 #include "base/file.hpp"
 #include "base/text_table.hpp"
 #include "base/utf8.hpp"
@@ -14,6 +9,11 @@
 #include "cli/console/study_folder.hpp"
 #include "cli/console/worker/works.hpp"
 #include "cli/support/app_names.hpp"
+#include "common/interrupt.hpp"
+#include "inference/scoring/evaluation.hpp"
+#include "records/runs/invocation.hpp"
+#include "records/runs/trained_notes.hpp"
+#include "settings/site_config.hpp"
 
 namespace hippocrypt::cli {
 namespace {

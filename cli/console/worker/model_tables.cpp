@@ -1,12 +1,12 @@
 // Extracts facts or classifies, for one pasted note or for a whole file.
 
-#include "app/common/interrupt.hpp"
-#include "app/inference/adapter_source.hpp"
-#include "app/inference/mention_details.hpp"
-#include "app/inference/output/note_table.hpp"
 #include "base/text.hpp"
 #include "cli/console/worker/works.hpp"
 #include "cli/support/app_names.hpp"
+#include "common/interrupt.hpp"
+#include "inference/pipeline/mention_details.hpp"
+#include "inference/session/adapter_source.hpp"
+#include "inference/tables/note_table.hpp"
 #include "notes/report_warnings.hpp"
 #include "task/task.hpp"
 

@@ -1,4 +1,4 @@
-#include "app/planning/preflight/certificate_checks.hpp"
+#include "app/preflight/certificate_checks.hpp"
 
 #include "federation/secagg/client/identity_key.hpp"
 #include "tests/support/temporary_folder.hpp"

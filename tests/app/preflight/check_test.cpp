@@ -1,4 +1,4 @@
-#include "app/planning/preflight/check.hpp"
+#include "app/preflight/check.hpp"
 
 #include <gtest/gtest.h>
 

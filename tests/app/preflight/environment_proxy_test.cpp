@@ -1,4 +1,4 @@
-#include "app/network/environment_proxy.hpp"
+#include "settings/network/environment_proxy.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "app/planning/preflight/line_checks.hpp"
+#include "app/preflight/line_checks.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "app/planning/preflight/machine_checks.hpp"
+#include "app/preflight/machine_checks.hpp"
 
 #include <arpa/inet.h>
 #include <gtest/gtest.h>

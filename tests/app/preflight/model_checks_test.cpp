@@ -1,4 +1,5 @@
-#include "app/planning/preflight/model_checks.hpp"
+#include "app/planning/placement/server_probe.hpp"
+#include "app/preflight/model_checks.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,243 @@
+#include "app/deidentify/deidentify_file.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <filesystem>
+#include <fstream>
+#include <memory>
+#include <sstream>
+
+#include "base/text.hpp"
+#include "notes/note_file.hpp"
+#include "notes/note_line.hpp"
+#include "notes/reading/field_names.hpp"
+#include "notes/reading/file_formats.hpp"
+#include "notes/reading/markup.hpp"
+#include "notes/reading/readers.hpp"
+#include "notes/reading/text_file.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+static_assert(privacy::max_deidentify_line_bytes == notes::max_note_line_bytes);
+
+constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
+
+/// Calls `visit(line, number)` for every line that is not blank, until it says false. Errors: those
+/// of `visit` with the place; cancelled.
+template <class Visit>
+Status for_each_note_line(std::istream& in, const std::string& name, const std::atomic<bool>& stop,
+                          Visit visit) {
+  notes::LineSplitter lines{[&in](std::string& text) -> Result<bool> {
+    if (notes::append_piece(in, text)) return true;
+    if (in.bad()) return Error{Errc::io, "the input could not be read"};
+    return false;
+  }};
+  std::uint64_t number = 1;
+  const auto here = [&](const Error& error, const char* way_out = "") {
+    return Error{error.code, fmt::format("{}:{}: {}{}", name, number, error.detail, way_out)};
+  };
+  for (;; ++number) {
+    if (stop.load()) return Error{Errc::cancelled, "interrupted"};
+    const Result<bool> is_line = lines.next();
+    if (!is_line) {
+      return here(is_line.error(), is_line.error().code == Errc::io ? "" : "; split it");
+    }
+    if (!*is_line) return {};
+    std::string_view line = lines.line();
+    if (number == 1 && line.starts_with(byte_order_mark))
+      line.remove_prefix(byte_order_mark.size());
+    if (line.find_first_not_of(" \t") == std::string_view::npos) continue;
+    const Result<bool> goes_on = visit(line, lines.number());
+    if (!goes_on) return here(goes_on.error());
+    if (!*goes_on) return {};
+  }
+}
+
+/// Reads a pipe whose first piece can be looked at beforehand.
+class PeekedPipe final : private std::streambuf, public std::istream {
+ public:
+  /// `owned` may be null, or holds `pipe`.
+  PeekedPipe(std::istream& pipe, std::unique_ptr<std::istream> owned)
+      : std::istream{this}, pipe_{pipe}, owned_{std::move(owned)} {
+    peek();
+  }
+  std::string_view first_piece() const { return piece_; }
+
+ private:
+  int underflow() override {
+    piece_.clear();
+    if (!notes::append_piece(pipe_, piece_)) {
+      if (pipe_.bad()) setstate(badbit);
+      return std::char_traits<char>::eof();
+    }
+    setg(piece_.data(), piece_.data(), piece_.data() + piece_.size());
+    return std::char_traits<char>::to_int_type(piece_.front());
+  }
+
+  std::istream& pipe_;
+  std::unique_ptr<std::istream> owned_;
+  std::string piece_;
+};
+
+struct NoteLines {
+  std::unique_ptr<std::istream> in;
+  bool is_lasting = true;             ///< can be read again; a pipe cannot
+  notes::NoteFileReport report = {};  ///< counts the markup that was converted
+};
+
+/// Notes as the lines that write_notes would write.
+Result<NoteLines> as_lines(const DeidentifyJob& job, notes::NoteFile read,
+                           ProgressListener& progress) {
+  progress.note(Notice::info(
+      "notes_read", fmt::format("{}: {}", job.input, fmt::join(describe(read.report), "; "))));
+  // A column that was only guessed to hold labels may hold names, and labels are not masked.
+  const std::string& column = read.report.fields.label;
+  const bool drops_labels = job.reading.label.empty() && job.reading.label_file.empty() &&
+                            notes::simplified(column) != "label" &&
+                            notes::simplified(column) != "labels" &&
+                            notes::rank_label_name(column) > 0;
+  std::string lines;
+  for (notes::Note& note : read.notes) {
+    if (drops_labels && note.prompt.empty()) note.annotations.reset();
+    if (!read.report.has_patients) note.patient_id.clear();
+    HIPPOCRYPT_TRY(const std::string line, print_note_line(note));
+    lines.append(line).push_back('\n');
+    note = {};  // so that memory holds the texts once
+  }
+  return NoteLines{std::make_unique<std::istringstream>(std::move(lines)), true,
+                   std::move(read.report)};
+}
+
+bool has_reading_options(notes::ReadOptions options) {
+  options.markup.clear();
+  return options != notes::ReadOptions{};
+}
+
+bool begins_own_lines(std::string_view first_piece) {
+  if (first_piece.starts_with(byte_order_mark)) first_piece.remove_prefix(byte_order_mark.size());
+  const std::string_view start = after_spaces(first_piece);
+  if (start.empty()) return true;
+  if (!start.starts_with('{')) return false;
+  // Only whole lines are judged, because a character that is cut in two looks like Windows-1252.
+  const std::size_t end = start.rfind('\n');
+  auto file =
+      notes::TextFile::open(notes::InputFile::from_bytes({}, std::string{start.substr(0, end)}));
+  return file && (file->encoding() == notes::Encoding::utf8 || end == std::string_view::npos) &&
+         notes::find_format(*file) == notes::NoteFormat::json_lines && notes::has_own_fields(*file);
+}
+
+/// A pipe is read once, so that its first piece says what it holds.
+Result<NoteLines> open_pipe(const DeidentifyJob& job, std::unique_ptr<PeekedPipe> pipe,
+                            ProgressListener& progress) {
+  if (!has_reading_options(job.reading) && begins_own_lines(pipe->first_piece())) {
+    return NoteLines{std::move(pipe), false};
+  }
+  HIPPOCRYPT_TRY(notes::NoteFile read, notes::read_notes(*pipe, job.input, job.reading));
+  return as_lines(job, std::move(read), progress);
+}
+
+/// JSON Lines as they are, with all of their fields; notes of any other format as lines. Errors:
+/// those of read_notes.
+Result<NoteLines> open_notes(const DeidentifyJob& job, ProgressListener& progress) {
+  const std::string& path = job.input;
+  if (job.pipe != nullptr)
+    return open_pipe(job, std::make_unique<PeekedPipe>(*job.pipe, nullptr), progress);
+  std::error_code failure;
+  const bool is_pipe = std::filesystem::is_other(path, failure);
+  const bool is_missing = !std::filesystem::exists(path, failure);
+  if (!is_pipe && !is_missing &&
+      (has_reading_options(job.reading) || !notes::is_own_format(path))) {
+    HIPPOCRYPT_TRY(notes::NoteFile read, notes::read_notes(path, job.reading));
+    return as_lines(job, std::move(read), progress);
+  }
+  auto file = std::make_unique<std::ifstream>(path, std::ios::binary);
+  if (!*file) return Error{Errc::not_found, path + ": cannot be opened"};
+  if (!is_pipe) return NoteLines{std::move(file)};
+  std::istream& pipe = *file;
+  return open_pipe(job, std::make_unique<PeekedPipe>(pipe, std::move(file)), progress);
+}
+
+privacy::TextPreparer markup_converter(notes::NoteFileReport& report) {
+  return [&report](std::string& text) { return notes::convert_markup(text, report); };
+}
+
+/// Shows all notes to the visitor, rewinds the input, and returns their number.
+Result<std::uint64_t> preview_lines(const DeidentifyJob& job, std::istream& in,
+                                    const privacy::TextVisitor& visitor, ProgressListener& progress,
+                                    const std::atomic<bool>& stop) {
+  notes::NoteFileReport uncounted;  // The last reading converts the same texts.
+  std::uint64_t count = 0;
+  const auto show = [&](std::string_view line, std::uint64_t) -> Result<bool> {
+    HIPPOCRYPT_TRY_VOID(
+        privacy::learn_line(line, visitor, job.fields, markup_converter(uncounted)));
+    ++count;
+    progress.advance();
+    return true;
+  };
+  HIPPOCRYPT_TRY_VOID(for_each_note_line(in, job.input, stop, show));
+  in.clear();
+  in.seekg(0);
+  return count;
+}
+
+bool is_id_field(std::string_view name) {
+  return notes::rank_id_name(name).kind != notes::IdName::none ||
+         notes::rank_plain_id_name(name) > 0;
+}
+
+void add_line(const privacy::LineResult& line, DeidentifyTotals& totals) {
+  ++totals.notes;
+  totals.searched.insert(line.searched.begin(), line.searched.end());
+  totals.named.insert(line.named.begin(), line.named.end());
+  totals.removed.insert(line.removed.begin(), line.removed.end());
+  if (!line.removed.empty()) ++totals.without_offsets;
+}
+
+}  // namespace
+
+Result<DeidentifyTotals> deidentify_file(const DeidentifyJob& job, ProgressListener& progress,
+                                         const std::atomic<bool>& stop) {
+  if (job.reading.markup == "keep") {
+    return Error{Errc::invalid_config,
+                 "--markup keep: RTF and HTML would hide parts of names, so they are always "
+                 "converted before masking; leave the flag out"};
+  }
+  HIPPOCRYPT_TRY(NoteLines lines, open_notes(job, progress));
+  std::uint64_t expected = 0;  // notes of the first reading; 0: unknown
+  const privacy::TextTraversal learn = [&](const privacy::TextVisitor& visitor) -> Status {
+    ProgressListener silent;
+    if (job.replace.finders.model) {
+      // A model is slow, so the lines are checked and counted before it begins.
+      const auto skip = [](const std::string&, std::span<privacy::NoteText>) { return Status{}; };
+      HIPPOCRYPT_TRY(expected, preview_lines(job, *lines.in, skip, silent, stop));
+    }
+    if (expected > 0) progress.begin("searching", expected);
+    HIPPOCRYPT_TRY(expected,
+                   preview_lines(job, *lines.in, visitor, expected > 0 ? progress : silent, stop));
+    if (expected > 0) progress.begin("replacing", expected);
+    return {};
+  };
+  DeidentifyTotals totals;
+  const privacy::TextTraversal replace = [&](const privacy::TextVisitor& visitor) {
+    const auto replace_one = [&](std::string_view line, std::uint64_t number) -> Result<bool> {
+      HIPPOCRYPT_TRY(const auto result,
+                     privacy::deidentify_line(line, number, visitor, job.fields,
+                                              markup_converter(lines.report), is_id_field));
+      add_line(result, totals);
+      if (expected > 0) progress.advance();
+      return job.write(result);
+    };
+    return for_each_note_line(*lines.in, job.input, stop, replace_one);
+  };
+  HIPPOCRYPT_TRY(totals.identifiers,
+                 privacy::deidentify_texts(
+                     job.replace, lines.is_lasting ? learn : privacy::TextTraversal{}, replace));
+  if (expected > 0 && totals.notes == expected) progress.end(fmt::format("{} lines", expected));
+  totals.from_rtf = lines.report.count_of(notes::rtf_finding.key);
+  totals.from_html = lines.report.count_of(notes::html_finding.key);
+  return totals;
+}
+
+}  // namespace hippocrypt::app

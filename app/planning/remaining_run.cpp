@@ -1,0 +1,59 @@
+#include "app/planning/remaining_run.hpp"
+
+#include <algorithm>
+
+#include "base/file.hpp"
+#include "federation/client/evaluation/private_evaluator.hpp"
+#include "federation/client/state/durable_rounds.hpp"
+#include "federation/client/state/step_allowance.hpp"
+#include "federation/client/state/step_journal.hpp"
+#include "federation/common/run_name.hpp"
+#include "federation/common/run_record.hpp"
+#include "records/runs/trained_notes.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Asks the run's own files, since the ledger does not say which of its batches were wasted.
+Result<federation::RunProgress> progress_in(const std::filesystem::path& run,
+                                            const std::string& hospital) {
+  const auto own = run / "hospitals" / hospital;
+  const bool trains_alone = is_there(run / "checkpoints");
+  federation::RunProgress progress{federation::StepJournal::steps_kept(
+      (trains_alone ? run / "checkpoints" : own) / "steps.journal")};
+  HIPPOCRYPT_TRY(progress.scored_round, federation::PrivateEvaluator::last_round(own));
+  HIPPOCRYPT_TRY(const auto allowance, federation::StepAllowance::load(own));
+  if (allowance) {
+    progress.steps += allowance->forfeited_from(progress.steps);
+    const std::uint64_t lost = std::max(allowance->next_step(), progress.steps) - progress.steps;
+    progress.repeats = allowance->repeats_left() - lost;
+  } else if (trains_alone || federation::DurableRounds::is_begun(own)) {
+    progress.repeats.reset();
+  }
+  return progress;
+}
+
+}  // namespace
+
+std::optional<std::filesystem::path> unfinished_run_of(const std::filesystem::path& folder,
+                                                       const std::string& name) {
+  auto newest = federation::newest_run_of(folder, name);
+  if (!newest) return std::nullopt;
+  const auto record = federation::load_run_record(*newest);
+  return record && record->status == federation::RunStatus::finished ? std::nullopt : newest;
+}
+
+Result<federation::BudgetForecast> forecast_rest(
+    federation::RunNotes& notes, std::size_t hospital,
+    const std::optional<std::filesystem::path>& resumed) {
+  if (!resumed) return federation::forecast_account(notes, hospital);
+  const std::string run = run_name_of(*resumed);
+  HIPPOCRYPT_TRY(const auto rows, federation::rows_before(notes.config(), hospital));
+  HIPPOCRYPT_TRY(auto progress, progress_in(*resumed, notes.config().hospitals[hospital].name));
+  for (const privacy::LedgerRow& row : rows) {
+    if (row.entry.run == run && privacy::spends_budget(row.entry)) progress.last_entry = &row.entry;
+  }
+  return federation::forecast_account(notes, hospital, progress);
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,23 @@
+#include "common/text_wrap.hpp"
+
+#include <sstream>
+
+namespace hippocrypt::app {
+
+std::string wrap_text(std::string_view text, const std::string& lead) {
+  std::istringstream words{std::string{text}};
+  std::string lines;
+  std::string line = lead;
+  for (std::string word; words >> word; line += word) {
+    if (line.size() == lead.size()) continue;
+    if (line.size() + 1 + word.size() <= text_columns) {
+      line += ' ';
+    } else {
+      lines += line + '\n';
+      line.assign(lead.size(), ' ');
+    }
+  }
+  return lines + line + '\n';
+}
+
+}  // namespace hippocrypt::app

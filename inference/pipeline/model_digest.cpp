@@ -1,0 +1,69 @@
+#include "inference/pipeline/model_digest.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <bit>
+
+#include "base/byte_reader.hpp"
+#include "base/sha256.hpp"
+#include "model/core/model_fingerprint.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Hashes the weights that stay local. A blind server's products differ by their noise.
+std::string digest_of_local_weights(const ModelSession& session) {
+  const model::ModelBundle& bundle = session.bundle();
+  Sha256 hash;
+  hash.add(
+      model::model_identity(bundle.part ? bundle.part->weights : Hash256{}, bundle.model.client));
+  if (const model::ClassifierHead* head = session.head()) hash.add(head->fingerprint());
+  if (const model::LoraAdapter* adapter = session.adapter()) {
+    constexpr auto both = model::Trainable::both;
+    std::vector<float> values(model::trainable_count(session.config(), adapter->config(), both));
+    model::gather(*adapter, both, std::span{values});
+    values.push_back(adapter->scale());
+    for (const float value : values) hash.add_u64(std::bit_cast<std::uint32_t>(value));
+  }
+  return to_hex(hash.finish());
+}
+
+}  // namespace
+
+Result<std::string> digest_of_table_model(ModelSession& session) {
+  if (session.oracle().has_server()) return digest_of_local_weights(session);
+  // Stored digests have only the beginning that the tokenizer itself asks for.
+  auto tokens = session.bundle().tokenizer.parts().prefix;
+  HIPPOCRYPT_TRY(const auto words, session.bundle().tokenizer.encode("No fever."));
+  tokens.insert(tokens.end(), words.begin(), words.end());
+  model::Batch batch;
+  if (session.bundle().engine && !session.has_head()) {
+    model::append_sequence(batch, tokens, 1.0F);
+    HIPPOCRYPT_TRY(const auto losses, session.transformer().evaluate(batch, session.adapter()));
+    return to_hex(sha256(as_bytes(fmt::to_string(fmt::join(losses.nll, " ")))));
+  }
+  model::append_sequence(batch, tokens, 0.0F);
+  if (session.has_head()) {
+    const Matrix* trained = session.trained_head();
+    const Hash256 head =
+        trained != nullptr ? sha256(raw_bytes(trained->values())) : session.head()->fingerprint();
+    HIPPOCRYPT_TRY(const Matrix states, session.hidden_states(batch));
+    return to_hex(Sha256{}.add(head).add(raw_bytes(states.values())).finish());
+  }
+  HIPPOCRYPT_TRY(const auto logits, session.transformer().logits(batch, session.adapter(),
+                                                                 model::LogitPositions::last));
+  const std::span values{logits.data(), logits.size()};
+  return to_hex(sha256(as_bytes(fmt::to_string(fmt::join(values, " ")))));
+}
+
+Result<std::string> model_version(ModelSession& session) {
+  // Weights have one hash on all processors, but merged ones only show in what they compute.
+  const bool has_weights = session.adapter() != nullptr && !session.bundle().engine;
+  HIPPOCRYPT_TRY(const std::string digest,
+                 has_weights ? Result<std::string>{digest_of_local_weights(session)}
+                             : digest_of_table_model(session));
+  return "Hippocrypt " HIPPOCRYPT_VERSION " " + digest.substr(0, 12);
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,57 @@
+#include "inference/scoring/evaluation.hpp"
+
+#include "task/scoring/measure.hpp"
+
+namespace hippocrypt::app {
+
+Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPlan& plan,
+                            const OpenSession& open, ProgressListener& progress,
+                            const std::atomic<bool>& stop) {
+  const task::Task& task = task::task_of(options.request.flags);
+  task::ReportInput input{plan.scored, options.request, progress};
+  input.request.task = plan.task;
+  std::ranges::copy(plan.scored.kinds_passed_over, std::back_inserter(input.request.flags.kinds));
+  input.detailed = plan.models.size() > 1 && !options.skips_base ? 1 : 0;  // the first adapter
+  input.has_filtered_kinds = !options.reading.kinds.empty();
+  if (!options.predictions.empty()) {
+    HIPPOCRYPT_TRY(input.table, task::PredictionTable::read(options.predictions, plan.scored));
+  }
+  bool has_untrained_head = false;
+  for (const EvaluatedModel& model : plan.models) {
+    std::unique_ptr<ModelSession> session;
+    if (model.options.adapter.empty() && plan.models.size() > 1) {
+      HIPPOCRYPT_TRY(session, ModelSession::untrained_encoder(model.options, model.task));
+      has_untrained_head = session != nullptr;
+    }
+    if (!session) {
+      HIPPOCRYPT_TRY(session, open(model.options));
+    }
+    HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(*session, options.request.flags));
+    const bool has_head = session->head() != nullptr;
+    if (has_head) input.request.task = session->task();
+    const task::TaskConfig& own = has_head ? session->task() : model.task;
+    HIPPOCRYPT_TRY(auto asked,
+                   answering->question(*session, own, plan.scored.notes, input.request));
+    progress.begin(model.name, asked.documents.size());
+    HIPPOCRYPT_TRY_VOID(task::answer(*answering, *session, asked, progress, stop));
+    progress.end(fmt::format("{} notes", asked.documents.size()));
+    input.models.emplace_back(std::move(asked)).name = model.name;
+  }
+  HIPPOCRYPT_TRY(task::Report out, task.report(input));
+  out.json["scored"] = plan.scored.are_heldout ? "heldout" : "all";
+  out.json["notes_passed_over"] = plan.scored.passed_over;
+  if (has_untrained_head) {
+    out.json["untrained_base"] = true;
+    out.text +=
+        "The base model is scored with an untrained head, which answers every note alike; to score "
+        "a head of its own, give only --model\n";
+  }
+  out.text += plan.scored.remarks;
+  if (input.table) {
+    out.json["rows_of_other_notes"] = input.table->other_rows;
+    out.remark(input.table->other_rows, "rows of the table are about notes that are not scored");
+  }
+  return Evaluation{std::move(out), std::move(input.models)};
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,58 @@
+#pragma once
+// Compares a base model and adapters, or scores a table of predictions, on notes with answers.
+
+#include <atomic>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <vector>
+
+#include "inference/scoring/scored_notes.hpp"
+#include "inference/session/model_session.hpp"
+#include "task/task.hpp"
+
+namespace hippocrypt::app {
+
+struct EvaluationOptions {
+  task::Request request = {};  ///< flags.type names the task that is scored
+  ModelOptions model = {};
+  std::vector<std::string> versus = {};  ///< each is FOLDER or NAME=FOLDER
+  std::vector<std::string> data = {};
+  std::string predictions = {};
+  notes::ReadOptions reading = {};
+  bool skips_base = false;
+};
+
+struct EvaluatedModel {
+  std::string name;
+  ModelOptions options;
+  task::TaskConfig task = {};  ///< its own, or for the base model that of the adapters
+};
+
+struct EvaluationPlan {
+  std::vector<EvaluatedModel> models = {};  ///< the base model first; none for predictions
+  task::TaskConfig task = {};               ///< of the run, or of the first adapter that has one
+  task::ScoredNotes scored = {};
+  std::filesystem::path results_file = {};  ///< empty unless the notes are those of a run
+};
+
+/// Finds the models and reads the notes. Errors: invalid_config (an adapter of another task);
+/// mismatch (adapters with different labels);
+/// those of config_of_run, check_evaluated_notes, with_base_model and read_scored_notes.
+Result<EvaluationPlan> plan_evaluation(const EvaluationOptions& options);
+
+struct Evaluation : task::Report {
+  std::vector<task::ScoredModel> models;  ///< point into the plan's notes
+};
+
+using OpenSession = std::function<Result<std::unique_ptr<ModelSession>>(const ModelOptions&)>;
+
+/// Opens one model at a time, with a stage of `progress` for each. Errors: those of `open` and of
+/// the task.
+Result<Evaluation> evaluate(const EvaluationOptions& options, const EvaluationPlan& plan,
+                            const OpenSession& open, ProgressListener& progress,
+                            const std::atomic<bool>& stop);
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,162 @@
+#include "inference/scoring/unit_counts.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "base/byte_reader.hpp"
+#include "common/without_exceptions.hpp"
+#include "federation/client/data/window_draw.hpp"
+#include "federation/client/evaluation/patient_counter.hpp"
+#include "federation/client/training/local_plan.hpp"
+#include "inference/scoring/count_details.hpp"
+#include "inference/session/model_session.hpp"
+#include "model/files/hospital_part.hpp"
+#include "task/heads/row_memo.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Returns the sequences that one step would take of the unit.
+Result<task::Sequences> drawn_sequences(const federation::FederationConfig& config,
+                                        const ModelSession& session,
+                                        const std::vector<notes::Note>& unit) {
+  federation::TextCodec codec = federation::text_codec(session.bundle());
+  codec.task = config.task;
+  notes::NoteFile file;
+  file.notes = unit;
+  HIPPOCRYPT_TRY(const auto tokens,
+                 federation::heldout_units(std::move(file), codec, config.training,
+                                           config.privacy.unit, session.config()->max_context));
+  if (tokens.empty()) return task::Sequences{};
+  return federation::draw_windows(tokens.front(), 0, 0).sequences;
+}
+
+Result<std::vector<double>> count_unit(const federation::FederationConfig& config,
+                                       const ModelSession& session, task::Predictor& predictor,
+                                       const std::vector<notes::Note>& unit,
+                                       const std::atomic<bool>& stop) {
+  const task::Task& task = task::task_of(config.task);
+  std::vector<double> counts(count_layout(config.task).size());
+  task::Documents documents = documents_to_score(config, session.bundle().tokenizer, unit);
+  task::Sequences sequences;
+  if (!task.type().has_answers) {
+    HIPPOCRYPT_TRY(sequences, drawn_sequences(config, session, unit));
+    if (sequences.empty()) return counts;
+    documents.front().sequences = sequences;
+  }
+  ProgressListener silent;
+  HIPPOCRYPT_TRY(const auto predictions, predictor.predict(documents, silent, stop));
+  for (std::size_t i = 0; i < documents.size(); ++i) {
+    task.count(scoring_request(config), documents[i], predictions[i], counts);
+  }
+  return counts;
+}
+
+/// Reads every note of the unit, with or without annotations. One that fails has no findings.
+task::Predictions predict_unit(const federation::FederationConfig& config,
+                               task::Predictor& predictor, const std::vector<notes::Note>& unit,
+                               const std::atomic<bool>& stop) {
+  task::Predictions predictions;
+  ProgressListener silent;
+  for (const notes::Note& note : unit) {
+    const task::Document document{&note, task::document_of(note, config.task)};
+    auto one = without_exceptions([&] { return predictor.predict({&document, 1}, silent, stop); });
+    if (one) predictions.push_back(std::move(one->front()));
+    if (stop) break;
+  }
+  return predictions;
+}
+
+/// Hashes what the adapter changes below its head.
+Hash256 encoder_identity(const model::LoraAdapter& adapter, const model::ModelConfig& shape) {
+  constexpr auto both = model::Trainable::both;
+  std::vector<float> values(trainable_count(shape, adapter.config(), both, model::FlatPart::lora));
+  model::gather(adapter, both, std::span{values}, model::FlatPart::lora);
+  return sha256(raw_bytes(values));
+}
+
+std::string code_of_fact(const std::optional<MentionCoder>& coder, const notes::Fact& fact) {
+  return coder ? coder->match(fact.kind, fact.value).value_or(task::CodeMatch{}).code : "";
+}
+
+Result<federation::UnitCounts> score_units(const std::shared_ptr<task::RowMemo>& memo,
+                                           const federation::FederationConfig& config,
+                                           model::LoraAdapter adapter,
+                                           const federation::ScoredUnits& units,
+                                           const std::atomic<bool>& stop,
+                                           const std::function<void(std::size_t done)>& on_unit,
+                                           const std::shared_ptr<GradientEngine>& engine) {
+  HIPPOCRYPT_TRY(const MentionDetails details, open_count_details(config, stop));
+  const federation::PatientCounter counter{config, std::bind_front(code_of_fact, details.coder)};
+  federation::UnitCounts counts;
+  if (config.evaluation.counts_annotations()) {
+    for (const auto& unit : units) counts.push_back(counter.of_annotations(unit));
+    return counts;
+  }
+  HIPPOCRYPT_TRY_VOID(check_can_score(config));
+  HIPPOCRYPT_TRY(const auto session, ModelSession::of_run(config, "", stop, engine));
+  task::Request request = scoring_request(config);
+  request.assertion_model = details.judge;
+  const bool is_count = config.evaluation.counts_patients();
+  if (config.has_head() && !is_count && memo->serves(encoder_identity(adapter, session->config())))
+    request.memo = memo.get();
+  session->use_adapter(std::move(adapter), config.task);
+  HIPPOCRYPT_TRY(const task::Task* answering, task::task_for(*session, config.task));
+  HIPPOCRYPT_TRY(const auto predictor, answering->predictor(*session, request));
+  for (const auto& unit : units) {
+    if (is_count) {
+      counts.push_back(counter.of_predictions(predict_unit(config, *predictor, unit, stop),
+                                              session->default_threshold()));
+    } else {
+      // A unit that cannot be scored counts as absent, since a failure would show that it is there.
+      const auto own =
+          without_exceptions([&] { return count_unit(config, *session, *predictor, unit, stop); });
+      counts.emplace_back(count_layout(config.task).size());
+      if (own) counts.back().assign(own->begin(), own->end());
+    }
+    // A worker that has failed on one unit cannot score the others either.
+    HIPPOCRYPT_TRY_VOID(session->oracle().hospital_oracle().verdict());
+    if (details.judge) HIPPOCRYPT_TRY_VOID(details.judge->oracle().hospital_oracle().verdict());
+    on_unit(counts.size());
+    if (stop) return Error{Errc::cancelled, "stopped during an evaluation"};
+  }
+  return counts;
+}
+
+}  // namespace
+
+Status check_can_score(const federation::FederationConfig& config) {
+  if (config.evaluation.counts_annotations() || !model::is_hospital_part(config.model.path))
+    return {};
+  return Error{Errc::unsupported,
+               "evaluation runs locally, but model.path is only the client part of the model; give "
+               "the whole model to take part in it"};
+}
+
+federation::UnitScorer unit_scorer() {
+  return std::bind_front(score_units, std::make_shared<task::RowMemo>());
+}
+
+task::Documents documents_to_score(const federation::FederationConfig& config,
+                                   const model::Tokenizer& tokenizer,
+                                   std::span<const notes::Note> unit) {
+  if (!type_of(config.task).has_answers) return task::Documents(1);
+  std::multimap<Hash256, const notes::Note*> answered;
+  for (const notes::Note& note : unit) {
+    if (task::task_of(config.task).has_answer(note, config.task))
+      answered.emplace(sha256(as_bytes(task::document_of(note, config.task))), &note);
+  }
+  task::Documents scored;
+  std::size_t tokens = 0;
+  for (const auto& [hash, note] : answered) {
+    if (tokens >= config.training.max_patient_tokens) break;
+    const auto ids = tokenizer.encode(task::document_of(*note, config.task));
+    if (!ids) continue;
+    tokens += ids->size();
+    scored.push_back({note, task::document_of(*note, config.task)});
+  }
+  return scored;
+}
+
+}  // namespace hippocrypt::app

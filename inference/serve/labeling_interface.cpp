@@ -1,0 +1,150 @@
+#include "inference/serve/labeling_interface.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/text.hpp"
+#include "notes/reading/xml_reader.hpp"
+#include "task/facts/assertion.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+class InterfaceControls final : public notes::XmlHandler {
+ public:
+  explicit InterfaceControls(const task::TaskConfig& task)
+      : entry_{task.labels.empty() ? "Label" : "Choice"},
+        values_{task.labels.empty() ? task_for_annotators(task).kinds : task.labels} {
+    for (const std::string& value : values_) by_key_.emplace(task::label_key(value), value);
+    for (const std::string& value : suggested_values(task))
+      by_key_.emplace(task::label_key(value), value);
+  }
+
+  Status begin(std::string_view name, const notes::XmlAttributes& attributes) override {
+    const auto get = [&attributes](const char* key) { return std::string{attributes.get(key)}; };
+    if (name == "Text" && get("value").starts_with('$') && get("valueType") != "url")
+      fields_[get("name")] = get("value").substr(1);
+    if (name == "Choices")
+      is_in_assertions_ = get("name") == label_studio_assertion && get("perRegion") == "true";
+    if (name == "Choice" && is_in_assertions_)
+      assertions_.push_back(get(get("alias").empty() ? "value" : "alias"));
+    if (name == entry_ + 's') {
+      is_in_control_ = task::is_task_value(get("name")) && task::is_task_value(get("toName"));
+      if (is_in_control_) controls_.push_back({{get("name"), get("toName")}});
+    }
+    if (name != entry_ || !is_in_control_) return {};
+    const std::string stored = get(get("alias").empty() ? "value" : "alias");
+    offer(get("value"), stored);
+    offer(stored, stored);
+    for (std::string_view rest = attributes.get("predicted_values"); !rest.empty();)
+      offer(cut_at(rest, ','), stored);
+    return {};
+  }
+  Status end(std::string_view name) override {
+    if (name == entry_ + 's') is_in_control_ = false;
+    return {};
+  }
+  Status text(std::string_view /*piece*/) override { return {}; }
+
+  Result<LabelingInterface> best() const {
+    LabelingInterface found;
+    for (const LabelingInterface& control : controls_) {
+      const auto field = fields_.find(control.names.to_name);
+      if (field == fields_.end() || control.values.size() <= found.values.size()) continue;
+      found = {control.names, field->second, control.values, task::assertion_set(assertions_)};
+    }
+    if (!found.values.empty()) return found;
+    return Error{Errc::mismatch,
+                 fmt::format("the labeling interface has no <{}s> for an inline <Text> with one of "
+                             "the model's values ({}); use the one from GET /labeling-interface",
+                             entry_, fmt::join(values_, ", "))};
+  }
+
+ private:
+  void offer(std::string_view spelling, const std::string& stored) {
+    const auto own = by_key_.find(task::label_key(spelling));
+    if (own != by_key_.end() && task::is_task_value(stored))
+      controls_.back().values.emplace(own->second, stored);
+  }
+
+  std::string entry_;
+  std::vector<std::string> values_;
+  std::map<std::string, std::string> by_key_, fields_;
+  std::vector<LabelingInterface> controls_;
+  std::vector<std::string> assertions_;
+  bool is_in_control_ = false, is_in_assertions_ = false;
+};
+
+NoteResult result_in_project(const NoteAnswer& answer, const TextRows& model,
+                             const LabelingInterface& project) {
+  const auto& values = project.values;
+  NoteResult result = model.result(answer.rows);
+  std::erase_if(result.mentions, [&](const auto& one) { return !project.offers(one.kind); });
+  std::erase_if(result.labels, [&](const auto& one) { return !values.contains(one.name); });
+  for (NoteMention& mention : result.mentions) {
+    if (!values.contains(mention.kind)) mention.make_attributes();
+    mention.kind = values.at(mention.kind);
+  }
+  for (NoteLabel& label : result.labels) label.name = values.at(label.name);
+  return result;
+}
+
+}  // namespace
+
+bool LabelingInterface::offers(const std::string& value) const {
+  return values.contains(value) || (values.contains(std::string{task::bare_kind(value)}) &&
+                                    (task::assertions_of_kind(value) & ~attributes) == 0);
+}
+
+std::vector<std::string> suggested_values(const task::TaskConfig& task) {
+  return task.labels.empty() ? task::predicted_kinds({task}) : task.labels;
+}
+
+Result<LabelingInterface> read_labeling_interface(const nlohmann::json& xml,
+                                                  const task::TaskConfig& task) {
+  if (!xml.is_string() && !xml.is_null())
+    return Error{Errc::malformed, "the labeling interface is no string; send its XML as one"};
+  const std::string text = xml.is_null() ? label_studio_interface(task) : xml.get<std::string>();
+  InterfaceControls controls{task};
+  notes::XmlReader reader{controls, true};
+  if (reader.add(text) && reader.finish()) return controls.best();
+  return Error{Errc::mismatch,
+               "the labeling interface is not plain XML; use the one from GET /labeling-interface"};
+}
+
+Result<NoteRequest> read_prediction_request(const nlohmann::json& body, const TextRows& model,
+                                            const std::string& version) {
+  const nlohmann::json& tasks = request_field(body, "tasks");
+  const auto has_data = [](const auto& one) { return request_field(one, "data").is_object(); };
+  if (!tasks.is_array() || !std::all_of(tasks.begin(), tasks.end(), has_data))
+    return Error{Errc::malformed, R"(tasks are missing; send {"tasks": [{"data": {...}}]})"};
+  HIPPOCRYPT_TRY(const LabelingInterface project,
+                 read_labeling_interface(request_field(body, "label_config"), model.task()));
+  NoteRequest request;
+  for (const nlohmann::json& one : tasks) {
+    // Label Studio stores the lines of an imported text file under "$undefined$".
+    const bool is_named = one["data"].contains(project.field);
+    const std::string field = is_named ? project.field : "$undefined$";
+    const nlohmann::json& text = request_field(one["data"], field);
+    if (!text.is_string()) {
+      return Error{Errc::mismatch,
+                   "a task has no text in the field that the labeling interface's <Text> names; "
+                   "correct the interface or the task"};
+    }
+    HIPPOCRYPT_TRY_VOID(request.add(text.get_ref<const std::string&>()));
+  }
+  request.reply = [project, version, &model](const std::vector<NoteAnswer>& answers) {
+    auto results = nlohmann::ordered_json::array();
+    for (const NoteAnswer& answer : answers) {
+      results.push_back(label_studio_prediction(result_in_project(answer, model, project), version,
+                                                project.names));
+    }
+    return nlohmann::ordered_json{{"results", std::move(results)}};
+  };
+  return request;
+}
+
+}  // namespace hippocrypt::app

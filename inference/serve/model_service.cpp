@@ -1,0 +1,274 @@
+#include "inference/serve/model_service.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <utility>
+
+#include "base/json_nesting.hpp"
+#include "base/parallel.hpp"
+#include "base/utf8.hpp"
+#include "inference/pipeline/model_digest.hpp"
+#include "inference/serve/labeling_interface.hpp"
+#include "inference/serve/openapi.hpp"
+#include "inference/serve/request_gate.hpp"
+#include "inference/serve/service_metrics.hpp"
+#include "inference/serve/service_token.hpp"
+#include "net/http/http_server.hpp"
+#include "net/http/router.hpp"
+#include "net/link/place.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+net::HttpAnswer served_json(const nlohmann::ordered_json& value, int status = 200) {
+  return {status, "application/json",
+          value.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n'};
+}
+
+net::HttpAnswer served_error(int status, const std::string& sentence) {
+  net::HttpAnswer answer = served_json({{"error", sentence}}, status);
+  if (status == 401) answer.headers["WWW-Authenticate"] = "Bearer";
+  if (status == 429 || status == 503) answer.headers["Retry-After"] = "1";
+  return answer;
+}
+
+/// Small batches are faster side by side than with each operation divided among the cores. Workers
+/// share the whole machine, so there is only one if the user has limited the threads.
+std::size_t serving_workers(ModelSession& session, const ModelOptions& options) {
+  const bool is_shared = session.oracle().oracle().is_thread_safe();
+  if (!is_shared || threads_of(options) < machine_threads()) return 1;
+  return std::min<std::size_t>(session.parallel_batches(), 8);
+}
+
+class RunningService final : public ModelService {
+ public:
+  explicit RunningService(ModelServiceOptions options)
+      : options_{std::move(options)}, gate_{options_.max_requests, 2 * most_served_body_bytes} {}
+  ~RunningService() override { gate_.close_and_wait(); }
+
+  Status load();
+  void add_routes();
+  Status listen();
+  std::string url() const override {
+    return (options_.certificate.empty() ? "http://" : "https://") +
+           net::place_text(options_.address, server_->port());
+  }
+
+ private:
+  using Route = std::function<net::HttpAnswer(net::HttpExchange&, RequestGate::Ticket&)>;
+  using Reader = std::function<Result<NoteRequest>(const nlohmann::json& body)>;
+
+  void add(const char* method, const std::string& path, const Route& route);
+  std::optional<net::HttpAnswer> refusal(const net::HttpExchange& exchange, bool is_probe) const;
+  net::HttpAnswer unavailable() const;
+  Result<NoteRequest> read(net::HttpExchange& exchange, const Reader& reader);
+  net::HttpAnswer ask(net::HttpExchange& exchange, RequestGate::Ticket& ticket,
+                      const Reader& reader);
+  Result<NoteRequest> set_up(const nlohmann::json& body);
+  void warn(const Notice& notice);
+
+  const ModelServiceOptions options_;
+  const std::atomic<bool> never_stops_{false};
+  std::optional<ServiceToken> token_;
+  std::unique_ptr<ModelSession> session_;
+  std::shared_ptr<TextRows> table_;
+  std::string version_, last_warning_;
+  std::unique_ptr<NoteQueue> queue_;
+  std::mutex parsing_, warning_;
+  RequestGate gate_;
+  ServiceMetrics metrics_;
+  net::HttpRouter router_;
+  std::unique_ptr<net::HttpServer> server_;  // It is last, because its threads use all the others.
+};
+
+Status RunningService::load() {
+  if (!options_.token_file.empty()) {
+    HIPPOCRYPT_TRY(token_, ServiceToken::open(options_.token_file, options_.model.on_notice));
+  }
+  HIPPOCRYPT_TRY(session_, ModelSession::open(options_.model, never_stops_, ModelUse::task));
+  HIPPOCRYPT_TRY(const auto details, MentionDetails::open(options_.mentions, options_.model,
+                                                          session_->task(), never_stops_));
+  std::size_t count = serving_workers(*session_, options_.model);
+  if (details.judge) count = std::min(count, serving_workers(*details.judge, options_.model));
+  std::vector<NoteQueue::Worker> workers(count);
+  for (NoteQueue::Worker& worker : workers) {
+    HIPPOCRYPT_TRY(table_, TextRows::create(*session_, options_.request, details, never_stops_));
+    worker = [own = table_](std::vector<std::string> texts, task::TableCounts& counts) {
+      return own->rows(std::move(texts), counts);
+    };
+  }
+  if (options_.request.threshold && !table_->task().labels.empty())
+    return Error{Errc::invalid_config, "this model classifies; leave out --threshold"};
+  for (const Notice& warning : table_->warnings()) warn(warning);
+  HIPPOCRYPT_TRY(version_, model_version(*session_));
+  if (const std::string digest = details.digest(); !digest.empty())
+    version_ += '-' + digest.substr(0, 8);
+  queue_ = std::make_unique<NoteQueue>(std::move(workers));
+  return {};
+}
+
+void RunningService::add_routes() {
+  const auto get = [this](const char* path, const net::HttpAnswer& page) {
+    add("GET", path, [page](auto&, auto&) { return page; });
+  };
+  const auto post = [this](const std::string& path, const Reader& reader) {
+    add("POST", path,
+        [this, reader](auto& exchange, auto& ticket) { return ask(exchange, ticket, reader); });
+  };
+  const task::TaskConfig& task = table_->task();
+  const net::HttpAnswer up = served_json({{"status", "UP"}});
+  get("/", served_json({{"post", table_route(task)}, {"openapi", "/openapi.json"}}));
+  get("/health", up);
+  get("/openapi.json",
+      {200, "application/json", openapi_description(task, table_->columns(), token_.has_value())});
+  get("/labeling-interface", {.body = label_studio_interface(task)});
+  add("GET", "/ready", [this, up](auto&, auto&) { return gate_.is_closed() ? unavailable() : up; });
+  add("GET", "/metrics", [this](auto&, auto&) -> net::HttpAnswer {
+    return {200, "text/plain; version=0.0.4; charset=utf-8",
+            metrics_.page(*queue_, gate_.requests())};
+  });
+  post(table_route(task), [this](const nlohmann::json& body) {
+    return read_table_request(body, options_.markup == "keep");
+  });
+  post("/setup", [this](const nlohmann::json& body) { return set_up(body); });
+  post("/predict", [this](const nlohmann::json& body) {
+    return read_prediction_request(body, *table_, version_);
+  });
+}
+
+Status RunningService::listen() {
+  net::HttpServerOptions http;
+  http.name = "the model";
+  http.address = options_.address;
+  http.port = options_.port;
+  if (!options_.certificate.empty()) http.tls = {options_.certificate, options_.key};
+  http.max_connections = 200;  // Each takes four of a process's usual 1,024 file descriptors.
+  http.closes_only_idle = true;
+  http.timeout = std::chrono::seconds{75};  // Proxies keep an idle connection for a minute.
+  http.body_timeout = std::chrono::seconds{10};
+  HIPPOCRYPT_TRY(server_, net::HttpServer::start(http, [this](auto& one) { router_.handle(one); }));
+  options_.model.on_notice(
+      Notice::info("serving", fmt::format("{} answers POST {}, as /openapi.json describes",
+                                          version_, table_route(table_->task()))));
+  return {};
+}
+
+void RunningService::add(const char* method, const std::string& path, const Route& route) {
+  router_.add(method, path, [this, path, route](net::HttpCall& call) {
+    RequestGate::Ticket ticket{gate_};  // It is held until the answer has been sent.
+    const auto refused = refusal(call.exchange, path == "/health" || path == "/ready");
+    net::HttpAnswer answer = refused ? *refused : route(call.exchange, ticket);
+    answer.headers["X-Content-Type-Options"] = "nosniff";
+    metrics_.count(path, answer.status);
+    call.exchange.answer(answer);
+  });
+}
+
+std::optional<net::HttpAnswer> RunningService::refusal(const net::HttpExchange& exchange,
+                                                       bool is_probe) const {
+  if (token_) {
+    if (is_probe || token_->accepts(exchange.header("Authorization"))) return std::nullopt;
+    return served_error(401, "the token is missing or wrong; send 'Authorization: Bearer TOKEN'");
+  }
+  // A page in a local browser can reach the loopback address, also through a name of its own site.
+  const std::string_view host = exchange.header("Host");
+  if ((host.empty() || net::is_this_machine(host)) && exchange.header("Origin").empty())
+    return std::nullopt;
+  return served_error(403,
+                      "this request comes from a web page or names another machine; start the "
+                      "service with --token-file to allow that");
+}
+
+net::HttpAnswer RunningService::unavailable() const {
+  return gate_.is_closed() ? served_error(503, "the service is stopping; try again later")
+                           : served_error(429, "the service is overloaded; try again later");
+}
+
+Result<NoteRequest> RunningService::read(net::HttpExchange& exchange, const Reader& reader) {
+  std::string text;
+  HIPPOCRYPT_TRY_VOID(exchange.read_body(most_served_body_bytes, [&text](std::string_view piece) {
+    text += piece;
+    return Status{};
+  }));
+  // Parsed JSON can take thirty times its size, so only one large body is parsed at a time.
+  std::unique_lock lock{parsing_, std::defer_lock};
+  if (text.size() > 65'536) lock.lock();
+  if (is_nested_deeper(text, 64))
+    return Error{Errc::malformed, "the JSON is nested deeper than 64 levels; send only the notes"};
+  const auto body = nlohmann::json::parse(text, nullptr, false);
+  if (body.is_object()) return reader(body);
+  return Error{Errc::malformed, "the body is not a JSON object in UTF-8; see /openapi.json"};
+}
+
+net::HttpAnswer RunningService::ask(net::HttpExchange& exchange, RequestGate::Ticket& ticket,
+                                    const Reader& reader) {
+  if (!ticket.enter()) return unavailable();
+  const auto request = read(exchange, reader);
+  if (!request) {
+    const Error& error = request.error();
+    if (error.code != Errc::mismatch)
+      return served_error(error.code == Errc::limit_exceeded ? 413 : 400, error.detail);
+    warn(Notice::warning("labeling_interface",
+                         error.detail));  // Label Studio shows only the status.
+    return served_error(409, error.detail);
+  }
+  std::size_t bytes = 0;
+  for (const std::string& text : request->texts) bytes += text.size();
+  if (!ticket.reserve(bytes)) return unavailable();
+  const auto began = std::chrono::steady_clock::now();
+  const auto answers = queue_->answer(request->texts);
+  if (!answers) {
+    warn(Notice::warning("request_failed", answers.error().detail));
+    return served_error(500, "the model has failed; the service's log has the cause");
+  }
+  const std::chrono::duration<double> time = std::chrono::steady_clock::now() - began;
+  if (!answers->empty()) metrics_.observe(time.count());
+  nlohmann::ordered_json reply = request->reply(*answers);
+  reply["model_version"] = version_;
+  return served_json(reply);
+}
+
+Result<NoteRequest> RunningService::set_up(const nlohmann::json& body) {
+  const task::TaskConfig& task = table_->task();
+  HIPPOCRYPT_TRY(const auto project, read_labeling_interface(request_field(body, "schema"), task));
+  std::vector<std::string> missing = suggested_values(task);
+  std::erase_if(missing, [&](const std::string& value) { return project.offers(value); });
+  if (!missing.empty()) {
+    warn(Notice::warning(
+        "labeling_interface",
+        fmt::format("the labeling interface lacks {}; add these to get suggestions for them",
+                    shown(fmt::to_string(fmt::join(missing, ", ")), 400))));
+  }
+  return NoteRequest{{}, [](const auto&) { return nlohmann::ordered_json::object(); }};
+}
+
+/// Leaves out repetitions, since Label Studio sets a project up again before every prediction.
+void RunningService::warn(const Notice& notice) {
+  const std::lock_guard lock{warning_};
+  if (std::exchange(last_warning_, notice.text) != notice.text) options_.model.on_notice(notice);
+}
+
+}  // namespace
+
+Result<std::unique_ptr<ModelService>> ModelService::start(ModelServiceOptions options,
+                                                          const OnNotice& log) {
+  if (options.address == "localhost") options.address = "127.0.0.1";
+  if (!net::is_this_machine(net::place_text(options.address, options.port)) &&
+      (options.certificate.empty() || options.token_file.empty())) {
+    return Error{Errc::invalid_config, "--address " + options.address +
+                                           " lets other machines in, which takes a token and TLS; "
+                                           "add --token-file, --certificate and --key"};
+  }
+  options.model.on_notice = log;
+  auto service = std::make_unique<RunningService>(std::move(options));
+  HIPPOCRYPT_TRY_VOID(service->load());
+  service->add_routes();
+  HIPPOCRYPT_TRY_VOID(service->listen());
+  return std::unique_ptr<ModelService>{std::move(service)};
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,102 @@
+#include "inference/serve/note_request.hpp"
+
+#include <fmt/format.h>
+
+#include <span>
+#include <utility>
+
+#include "base/characters.hpp"
+#include "notes/reading/gathering/null_markers.hpp"
+#include "notes/reading/markup.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+bool is_served_id(const nlohmann::json& id) {
+  if (id.is_number_unsigned()) return std::in_range<std::int64_t>(id.get<std::uint64_t>());
+  if (!id.is_string()) return id.is_number_integer();
+  return count_characters(id.get_ref<const std::string&>()) <= most_served_id_characters;
+}
+
+/// Returns the cells with which each row of the note begins.
+Result<nlohmann::ordered_json> served_note_ids(const nlohmann::json& note, std::size_t number) {
+  const auto mistake = [number](const std::string& words) {
+    return Error{Errc::malformed, fmt::format("note {} {}", number, words)};
+  };
+  if (!request_field(note, "text").is_string())
+    return mistake(R"(has no text; send {"text": "..."} or {"notes": [{"text": "..."}]})");
+  nlohmann::ordered_json ids{{"patient", ""}, {"note", std::to_string(number)}};
+  for (const auto& [name, value] : note.items()) {
+    if (name == "text") continue;
+    if (name != "patient_id" && name != "note_id")
+      return mistake("has an unknown field; send only text, patient_id and note_id");
+    if (!is_served_id(value)) {
+      return mistake(fmt::format("has an invalid {}; send a 64-bit integer or up to {} characters",
+                                 name, most_served_id_characters));
+    }
+    ids[name == "note_id" ? "note" : "patient"] = value;
+  }
+  return ids;
+}
+
+}  // namespace
+
+Status NoteRequest::add(const std::string& text) {
+  if (texts.size() == most_served_notes) {
+    return Error{Errc::out_of_range,
+                 fmt::format("a request may have {} notes; send fewer at once", most_served_notes)};
+  }
+  if (count_characters(text) > most_served_note_characters) {
+    return Error{Errc::limit_exceeded,
+                 fmt::format("note {} has more than {} characters; send it in parts",
+                             texts.size() + 1, most_served_note_characters)};
+  }
+  texts.push_back(text);
+  return {};
+}
+
+const nlohmann::json& request_field(const nlohmann::json& object, const std::string& name) {
+  static const nlohmann::json missing;
+  const auto found = object.find(name);
+  return found == object.end() ? missing : *found;
+}
+
+Result<NoteRequest> read_table_request(const nlohmann::json& body, bool keeps_markup) {
+  std::span<const nlohmann::json> given{&body, 1};
+  if (body.contains("notes")) {
+    if (body.size() > 1 || !body["notes"].is_array())
+      return Error{Errc::malformed, R"("notes" must be a list, and the request's only field)"};
+    given = body["notes"].get_ref<const nlohmann::json::array_t&>();
+  }
+  NoteRequest request;
+  std::vector<nlohmann::ordered_json> found;
+  auto plain = nlohmann::ordered_json::array();
+  for (const nlohmann::json& note : given) {
+    HIPPOCRYPT_TRY(auto own, served_note_ids(note, found.size() + 1));
+    auto text = note["text"].get<std::string>();
+    if (notes::NoteFileReport report; !keeps_markup && !notes::convert_markup(text, report)) {
+      return Error{Errc::malformed,
+                   fmt::format("the RTF or HTML of note {} cannot be converted; send plain text",
+                               found.size() + 1)};
+    }
+    if (text != note["text"].get_ref<const std::string&>())
+      plain.push_back({{"note", own["note"]}, {"text", text}});
+    if (notes::is_null_marker(text, notes::ValueKind::text)) text.clear();
+    HIPPOCRYPT_TRY_VOID(request.add(text));
+    found.push_back(std::move(own));
+  }
+  request.reply = [ids = std::move(found),
+                   converted = std::move(plain)](const std::vector<NoteAnswer>& answers) {
+    auto rows = nlohmann::ordered_json::array(), incomplete = nlohmann::ordered_json::array();
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+      for (const nlohmann::ordered_json& row : answers[i].rows)
+        rows.emplace_back(ids[i]).update(row);
+      if (answers[i].is_incomplete) incomplete.push_back(ids[i]["note"]);
+    }
+    return nlohmann::ordered_json{
+        {"rows", std::move(rows)}, {"incomplete", std::move(incomplete)}, {"converted", converted}};
+  };
+  return request;
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,184 @@
+#include "inference/serve/openapi.hpp"
+
+#include <fmt/format.h>
+
+#include <nlohmann/json.hpp>
+
+#include "inference/serve/labeling_interface.hpp"
+#include "inference/serve/note_request.hpp"
+#include "task/config/task_type.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+using ApiJson = nlohmann::ordered_json;
+
+constexpr const char* api_fixed_schemas = R"({
+  "Id": {"oneOf": [{"type": "string"}, {"type": "integer", "format": "int64",
+    "minimum": -9223372036854775808, "maximum": 9223372036854775807}]},
+  "Note": {"type": "object", "required": ["text"], "additionalProperties": false, "properties": {
+    "text": {"type": "string", "example": "She developed a rash after 500 mg of amoxicillin."},
+    "patient_id": {"$ref": "#/components/schemas/Id"},
+    "note_id": {"$ref": "#/components/schemas/Id"}}},
+  "Notes": {"type": "object", "required": ["notes"], "additionalProperties": false, "properties": {
+    "notes": {"type": "array", "items": {"$ref": "#/components/schemas/Note"}}}},
+  "NoteOrNotes": {"oneOf": [
+    {"$ref": "#/components/schemas/Note"}, {"$ref": "#/components/schemas/Notes"}]},
+  "Table": {"type": "object", "required": ["rows", "incomplete", "converted", "model_version"],
+    "properties": {
+    "converted": {"type": "array", "items": {"type": "object", "required": ["note", "text"],
+      "properties": {"note": {"$ref": "#/components/schemas/Id"}, "text": {"type": "string"}}},
+      "description": "The plain text of notes in RTF or HTML, in which their offsets count."},
+    "rows": {"type": "array", "items": {"$ref": "#/components/schemas/Row"},
+      "description": "In the order of the notes. A note without an ID has its position, from 1."},
+    "incomplete": {"type": "array", "items": {"$ref": "#/components/schemas/Id"},
+      "description": "Notes at which a decoder reached its token limit, so facts may be missing."},
+    "model_version": {"type": "string"}}},
+  "Project": {"type": "object", "properties": {
+    "schema": {"type": "string", "nullable": true, "description": "The labeling interface."}}},
+  "Version": {"type": "object", "required": ["model_version"], "properties": {
+    "model_version": {"type": "string"}}},
+  "Tasks": {"type": "object", "required": ["tasks"], "properties": {
+    "label_config": {"type": "string", "nullable": true, "description": "The labeling interface."},
+    "tasks": {"type": "array", "items": {"type": "object", "required": ["data"], "properties": {
+      "data": {"type": "object", "example": {"text": "She takes aspirin."}}}}}}},
+  "Predictions": {"type": "object", "required": ["results", "model_version"], "properties": {
+    "model_version": {"type": "string"},
+    "results": {"type": "array", "items": {
+      "type": "object", "required": ["model_version", "score", "result"], "properties": {
+        "model_version": {"type": "string"}, "score": {"type": "number"},
+        "result": {"type": "array", "items": {"type": "object"}}}}}}},
+  "Status": {"type": "object", "required": ["status"], "properties": {
+    "status": {"type": "string", "enum": ["UP"]}}},
+  "Text": {"type": "string"},
+  "Error": {"type": "object", "required": ["error"], "properties": {"error": {"type": "string"}}}
+})";
+
+constexpr const char* api_mention_details = R"({
+  "assertion": {"type": "string", "example": "absent+past",
+    "description": "The kind's prefixes, or present, or unknown if negation was never taught."},
+  "code": {"type": "string", "nullable": true, "description": "Null if no term is close enough."},
+  "term": {"type": "string", "nullable": true, "description": "The term that has matched."},
+  "code_score": {"type": "number", "nullable": true, "minimum": 0, "maximum": 1},
+  "vocabulary": {"type": "string", "nullable": true},
+  "concept_id": {"type": "integer", "format": "int64", "nullable": true},
+  "is_standard": {"type": "boolean", "nullable": true}
+})";
+
+ApiJson api_reference(const std::string& name) {
+  return {{"$ref", "#/components/schemas/" + name}};
+}
+
+ApiJson api_row_schema(const task::TaskConfig& task, const std::vector<std::string>& columns) {
+  const ApiJson fraction{{"type", "number"}, {"minimum", 0}, {"maximum", 1}};
+  const ApiJson name{{"type", "string"}, {"enum", suggested_values(task)}};
+  ApiJson cells{{"patient", api_reference("Id")}, {"note", api_reference("Id")}};
+  if (task.labels.empty()) {
+    const ApiJson offset{{"type", "integer"},
+                         {"nullable", true},
+                         {"description", "Counts Unicode code points from 0."}};
+    cells.update({{"kind", name},
+                  {"value", api_reference("Text")},
+                  {"begin", offset},
+                  {"end", offset},
+                  {"in_note", {{"type", "boolean"}}},
+                  {"confidence", fraction}});
+    const ApiJson details = ApiJson::parse(api_mention_details);
+    for (const std::string& column : columns) {
+      if (details.contains(column)) cells[column] = details[column];
+    }
+  } else {
+    const auto add = [&cells](const std::string& column, const ApiJson& schema) {
+      cells[column] = schema;
+      cells[column].update({{"nullable", true}, {"description", "Null for a blank note."}});
+    };
+    add("label", task.multi_label ? ApiJson{{"type", "array"}, {"items", name}} : name);
+    if (!task.multi_label) cells["label"]["enum"].push_back(nullptr);
+    for (const std::string& label : task.labels) add("p_" + label, fraction);
+  }
+  ApiJson row{{"type", "object"}, {"properties", cells}};
+  for (const auto& cell : cells.items()) row["required"].push_back(cell.key());
+  return row;
+}
+
+ApiJson api_schemas(const task::TaskConfig& task, const std::vector<std::string>& columns) {
+  ApiJson schemas = ApiJson::parse(api_fixed_schemas);
+  schemas["Id"]["oneOf"][0]["maxLength"] = most_served_id_characters;
+  schemas["Note"]["properties"]["text"]["description"] =
+      fmt::format("At most {} characters, after RTF and HTML have been converted.",
+                  most_served_note_characters);
+  schemas["Notes"]["properties"]["notes"]["maxItems"] = most_served_notes;
+  schemas["Tasks"]["properties"]["tasks"]["maxItems"] = most_served_notes;
+  schemas["Row"] = api_row_schema(task, columns);
+  return schemas;
+}
+
+ApiJson api_body(const std::string& words, const char* schema = "Error",
+                 const char* type = "application/json") {
+  return {{"description", words}, {"content", {{type, {{"schema", api_reference(schema)}}}}}};
+}
+
+/// Returns a path with one operation: a POST of the schema `sent`, or without one a GET.
+ApiJson api_path(const char* id, const ApiJson& success, bool needs_token,
+                 const char* sent = nullptr) {
+  ApiJson operation{{"operationId", id}, {"summary", success["description"]}};
+  ApiJson responses{{"200", success}, {"403", api_body("The request may come from a web page.")}};
+  if (needs_token) {
+    operation["security"] = ApiJson::parse(R"([{"bearer": []}, {"basic": []}])");
+    responses["401"] = api_body("The token is missing or wrong.");
+  }
+  if (sent != nullptr) {
+    operation["requestBody"] =
+        api_body(fmt::format("At most {} MiB of UTF-8.", most_served_body_bytes >> 20), sent);
+    operation["requestBody"]["required"] = true;
+    responses["400"] = api_body("The body does not fit its schema.");
+    responses["413"] = api_body("The body or a note is over its limit.");
+    responses["429"] = api_body("The service is overloaded; see the header Retry-After.");
+    responses["500"] = api_body("The model has failed.");
+    responses["503"] = api_body("The service is stopping.");
+  }
+  operation["responses"] = responses;
+  return {{sent != nullptr ? "post" : "get", operation}};
+}
+
+}  // namespace
+
+std::string table_route(const task::TaskConfig& task) {
+  return std::string{"/v1/"} + type_of(task).command;
+}
+
+std::string openapi_description(const task::TaskConfig& task,
+                                const std::vector<std::string>& columns, bool has_token) {
+  ApiJson paths;
+  paths[table_route(task)] =
+      api_path(type_of(task).command, api_body("The rows of one note or many.", "Table"), has_token,
+               "NoteOrNotes");
+  paths["/health"] = api_path("health", api_body("The process answers.", "Status"), false);
+  paths["/ready"] = api_path("ready", api_body("The service accepts notes.", "Status"), false);
+  paths["/ready"]["get"]["responses"]["503"] = api_body("The service is stopping.");
+  paths["/metrics"] =
+      api_path("metrics", api_body("Prometheus metrics.", "Text", "text/plain"), has_token);
+  paths["/labeling-interface"] = api_path(
+      "labelingInterface",
+      api_body("A Label Studio interface for this model.", "Text", "text/plain"), has_token);
+  paths["/setup"] =
+      api_path("setup", api_body("The Label Studio project fits the model.", "Version"), has_token,
+               "Project");
+  paths["/predict"] = api_path("predict", api_body("Suggestions for Label Studio.", "Predictions"),
+                               has_token, "Tasks");
+  for (const char* path : {"/setup", "/predict"}) {
+    paths[path]["post"]["responses"]["409"] =
+        api_body("The labeling interface does not fit the model or the tasks.");
+  }
+  ApiJson all{{"openapi", "3.0.3"},
+              {"info", {{"title", "Hippocrypt: " + type_of(task).name}, {"version", "1"}}},
+              {"paths", paths},
+              {"components", {{"schemas", api_schemas(task, columns)}}}};
+  if (has_token) {
+    for (const char* scheme : {"bearer", "basic"})
+      all["components"]["securitySchemes"][scheme] = {{"type", "http"}, {"scheme", scheme}};
+  }
+  return all.dump(1, ' ', false, ApiJson::error_handler_t::replace) + '\n';
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,97 @@
+#include "inference/session/oracle_session.hpp"
+
+#include <atomic>
+#include <filesystem>
+#include <utility>
+
+#include "base/file.hpp"
+#include "protocol/core/frame.hpp"
+#include "protocol/core/transport.hpp"
+#include "protocol/in_process_transport.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Shows users what the blind server sees: passes everything on, and writes the first product
+/// request into a file, as it was sent.
+class RecordingTransport final : public protocol::ProductTransport {
+ public:
+  /// `next` must outlive it.
+  RecordingTransport(protocol::ProductTransport& next, std::filesystem::path file)
+      : next_{next}, file_{std::move(file)} {}
+  /// Errors also: io (the file).
+  Result<SharedBytes> exchange(SharedBytes request) override {
+    const auto frame = protocol::open_frame(*request);
+    const bool is_product = frame && frame->type == protocol::MessageType::product_request;
+    if (is_product && !has_recorded_.exchange(true)) {
+      HIPPOCRYPT_TRY_VOID(write_file_atomically(file_, *request));
+    }
+    return next_.exchange(std::move(request));
+  }
+
+ private:
+  protocol::ProductTransport& next_;
+  const std::filesystem::path file_;
+  std::atomic<bool> has_recorded_{false};
+};
+
+}  // namespace
+
+Result<std::unique_ptr<OracleSession>> OracleSession::create(const Options& options,
+                                                             const model::ModelConfig& config,
+                                                             model::BaseWeights base) {
+  std::unique_ptr<OracleSession> session{new OracleSession};
+  HIPPOCRYPT_TRY(auto key, federation::check_key_for(options.encryption, base));
+  if (options.encryption.uses_server()) {
+    HIPPOCRYPT_TRY(auto server, federation::start_product_server(
+                                    options.encryption, options.server, options.spec, config,
+                                    weights_for_server(options.encryption, base)));
+    session->transport_ = std::make_unique<protocol::InProcessTransport>(std::move(server.service));
+  }
+  protocol::ProductTransport* transport = session->transport_.get();
+  if (!options.record.empty() && transport != nullptr) {
+    session->recorder_ = std::make_unique<RecordingTransport>(*transport, options.record);
+    transport = session->recorder_.get();
+  }
+  HIPPOCRYPT_TRY(session->oracle_, federation::HospitalOracle::create(
+                                       options.encryption, config, std::move(base), transport,
+                                       options.client_threads, options.residuals, std::move(key)));
+  return session;
+}
+
+std::unique_ptr<OracleSession> OracleSession::of_packed(const model::ModelBundle& bundle,
+                                                        std::size_t threads) {
+  return over(nullptr, {}, {.packed = bundle.packed}, threads);
+}
+
+std::unique_ptr<OracleSession> OracleSession::over(
+    std::unique_ptr<protocol::ProductTransport> server,
+    const federation::EncryptionConfig& encryption, const federation::OracleParts& parts,
+    std::size_t threads) {
+  std::unique_ptr<OracleSession> session{new OracleSession};
+  session->transport_ = std::move(server);
+  session->oracle_ =
+      federation::HospitalOracle::create(encryption, parts, session->transport_.get(), threads);
+  const model::LinearSite composed{0, model::LinearGroup::out_gate_up};
+  if (!encryption.two_trips || !parts.setup->contains(composed)) return session;
+  if (parts.check_key && !parts.check_key->contains(composed)) return session;
+  const std::size_t half = (threads + 1) / 2;  // the two large products of a trip run side by side
+  for (auto& helper : session->helpers_) {
+    helper = federation::HospitalOracle::create(encryption, parts, session->transport_.get(), half);
+    helper->set_capacity(0);
+  }
+  return session;
+}
+
+std::optional<model::TripOracles> OracleSession::trip_oracles() {
+  if (!helpers_[0]) return std::nullopt;
+  return model::TripOracles{&oracle_->get(), &helpers_[0]->get(), &helpers_[1]->get()};
+}
+
+std::uint64_t OracleSession::sum_of(Counter counter) const {
+  std::uint64_t sum = (*oracle_.*counter)();
+  for (const auto& helper : helpers_) sum += helper ? (*helper.*counter)() : 0;
+  return sum;
+}
+
+}  // namespace hippocrypt::app

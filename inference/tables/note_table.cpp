@@ -1,0 +1,273 @@
+#include "inference/tables/note_table.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <ctime>
+#include <fstream>
+#include <limits>
+#include <utility>
+
+#include "base/file.hpp"
+#include "base/sha256.hpp"
+#include "inference/pipeline/model_digest.hpp"
+#include "inference/tables/job_notes.hpp"
+#include "inference/tables/resumable_file.hpp"
+#include "inference/tables/table_checks.hpp"
+#include "inference/tables/table_lines.hpp"
+#include "inference/writers/brat_folder.hpp"
+#include "inference/writers/label_studio.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Returns the size of the next piece. It takes about two seconds, or up to thirty if that fills a
+/// batch, because an interruption loses the piece that is under way.
+std::size_t next_piece_items(std::size_t items, double seconds, std::size_t batch) {
+  const double pace = static_cast<double>(items) / std::max(seconds, 1e-3);
+  const double wanted = std::max(2 * pace, std::min(30 * pace, static_cast<double>(batch)));
+  const std::size_t most = std::min(4 * items, std::max<std::size_t>(batch, 256));
+  return std::clamp<std::size_t>(static_cast<std::size_t>(wanted), 1, most);
+}
+
+/// Holds a table while it is written.
+struct NoteTableWriter {
+  const TableOptions& options;
+  notes::NoteFile& file;
+  const NoteWork& work;
+  ProgressListener& progress;
+  const TableLines& lines;
+  std::size_t items = work.items;
+  std::uint64_t first_id = options.first_id;
+  std::optional<JobState> state = {};
+  std::string companion = {};  ///< the content for companion_path
+  std::unique_ptr<ResumableFile> out = {};
+
+  const TableFormat& format() const { return lines.printer().format; }
+  const char* unit() const { return work.has_note_column ? "notes" : "patients"; }
+
+  std::size_t done() const {
+    if (!out || !out->counts().contains("items")) return 0;
+    return std::min<std::size_t>(out->counts().at("items"), items);
+  }
+
+  std::string kept() const {
+    return fmt::format("{} holds {} of {} {}", out->partial_path().string(), done(), items, unit());
+  }
+
+  /// Spells out all that changes rows, besides the notes and the model.
+  std::string settings(const std::string& syntax) const {
+    const task::TaskConfig& task = work.task;
+    std::string text =
+        fmt::format("{} {} {}{} {} {} {} {} {} {} {}", type_of(task).command, work.settings, syntax,
+                    format().layout, lines.printer().columns, task.kinds, task.labels,
+                    task.label_names, task.multi_label, task.window, task::template_of(task));
+    if (options.min_uncertainty) text += fmt::format(" {}", *options.min_uncertainty);
+    return text;
+  }
+
+  Status open_state(const std::string& model, const std::string& version) {
+    const std::string table = fmt::format("{}/{}", type_of(work.task).command, format().layout);
+    const bool was_finishing = is_there(options.state + ".next");
+    HIPPOCRYPT_TRY(JobState opened, JobState::open(options.state, table));
+    if (was_finishing && !is_there(options.out) && !is_there(options.out + ".partial")) {
+      progress.note(Notice::warning(
+          "table_missing",
+          "the last job was killed as it finished, and its table is gone; unless that was loaded, "
+          "delete this job's rows from the database and name a new --state"));
+    }
+    const std::string method = to_hex(sha256(as_bytes(model + settings("")))).substr(0, 15);
+    companion = keep_changed_notes(file, opened, format(), method,
+                                   version + nlp_system_suffix(work), progress);
+    items = file.notes.size();
+    first_id = std::max(first_id, opened.next_id);
+    state.emplace(std::move(opened));
+    return {};
+  }
+
+  Status open_file(const std::string& model, const std::string& version) {
+    if (!options.state.empty()) HIPPOCRYPT_TRY_VOID(open_state(model, version));
+    if (format().layout == "brat")
+      HIPPOCRYPT_TRY_VOID(prepare_brat_folder(options.out, file.notes));
+    if (format().layout == "label-studio") companion = label_studio_interface(work.task);
+    Sha256 of_notes;
+    for (const notes::Note& note : file.notes) add_table_note(of_notes, note);
+    std::string all = settings(format().syntax);
+    if (format().layout == "omop") all += fmt::format(" {} {}", first_id, version);
+    HIPPOCRYPT_TRY(out,
+                   ResumableFile::open({options.out,
+                                        {{"other notes or kept columns", to_hex(of_notes.finish())},
+                                         {"another model, adapter or backend", model},
+                                         {"other options", to_hex(sha256(as_bytes(all)))}},
+                                        {options.input, options.reading.label_file},
+                                        options.restart,
+                                        state.has_value()}));
+    if (!out->has_restarted()) return {};
+    progress.note(Notice::warning("job_restarted",
+                                  "an unfinished table of other notes, options or weights was "
+                                  "discarded; if this export lacks "
+                                  "the notes of that job, run the job on those too"));
+    return {};
+  }
+
+  /// Returns the lines of the items [begin, end).
+  Result<std::string> piece(std::size_t begin, std::size_t end, task::TableCounts& counts) const {
+    std::string text = begin == 0 ? lines.printer().header() : "";
+    if (begin < end) {
+      HIPPOCRYPT_TRY(const std::vector<task::TableRow> rows, work.rows(begin, end, counts));
+      text +=
+          lines.print(std::span{file.notes}.subspan(begin, work.has_note_column ? end - begin : 0),
+                      rows, counts);
+    }
+    constexpr std::uint64_t most = std::numeric_limits<std::int32_t>::max();
+    if (format().layout == "omop" && options.first_id <= most &&
+        first_id + counts["records"] > most + 1) {
+      return Error{Errc::limit_exceeded,
+                   "note_nlp_id would exceed OMOP's integer; make the column a bigint, and give "
+                   "--first-id 2147483648"};
+    }
+    counts["items"] = end;
+    if (end == items) text += lines.printer().footer();
+    return text;
+  }
+
+  /// Every piece but the last has at least `least` items.
+  Result<task::TableCounts> write_pieces(std::size_t least, std::size_t batch,
+                                         const PrintTable& print,
+                                         const std::atomic<bool>& stop) const {
+    task::TableCounts counts = out ? out->counts() : task::TableCounts{};
+    counts["first_id"] = first_id;
+    counts.emplace("time", static_cast<std::uint64_t>(std::time(nullptr)));
+    std::size_t size = std::max(least, std::min<std::size_t>(batch, 4));
+    while (!counts.contains("items") || counts["items"] < items) {
+      if (stop) return Error{Errc::cancelled, "interrupted"};
+      const auto start = std::chrono::steady_clock::now();
+      const std::size_t begin = counts["items"], end = std::min(begin + size, items);
+      HIPPOCRYPT_TRY(const std::string text, piece(begin, end, counts));
+      const std::chrono::duration<double> time = std::chrono::steady_clock::now() - start;
+      size = std::max(least, next_piece_items(size, time.count(), batch));
+      if (out) {
+        HIPPOCRYPT_TRY_VOID(out->append(text, counts));
+        continue;
+      }
+      HIPPOCRYPT_TRY(const bool is_read, print(text));
+      if (!is_read) return task::TableCounts{};
+    }
+    return counts;
+  }
+
+  bool has_records(const std::filesystem::path& path) const {
+    std::ifstream in{path, std::ios::binary};
+    const std::string empty = lines.printer().header() + lines.printer().footer();
+    for (auto left = std::ranges::count(empty, '\n'); left > 0; --left)
+      in.ignore(std::numeric_limits<std::streamsize>::max(), '\n');
+    return in.peek() != std::ifstream::traits_type::eof();
+  }
+
+  /// An earlier table must never stand beside the list of what a later one replaces. It may not
+  /// have been loaded, and the state will not give its rows again.
+  Status move_earlier_table() const {
+    if (!is_there(options.out)) return {};
+    const std::string replaced = companion_path(options).string();
+    const bool is_kept = has_records(options.out) || has_records(replaced);
+    for (const std::string& path : {options.out, replaced}) {
+      std::error_code failure;
+      std::filesystem::remove(is_kept ? path + ".previous" : path, failure);
+      if (is_kept && is_there(path)) std::filesystem::rename(path, path + ".previous", failure);
+      if (failure)
+        return Error{Errc::io, fmt::format("{}: cannot replace: {}", path, failure.message())};
+    }
+    if (!is_kept) return {};
+    progress.note(Notice::warning(
+        "previous_table",
+        fmt::format("the last job's files are now {}.previous and {}.previous; load them first if "
+                    "you have not, and remove each table once it is loaded",
+                    options.out, replaced)));
+    return {};
+  }
+
+  Status finish_file(std::uint64_t records) {
+    if (format().layout == "brat") {
+      HIPPOCRYPT_TRY_VOID(
+          write_brat_folder(out->partial_path(), options.out, task_for_annotators(work.task)));
+      out->discard();
+      return {};
+    }
+    std::error_code failure;
+    if (state) HIPPOCRYPT_TRY_VOID(move_earlier_table());
+    if (const auto path = companion_path(options); !path.empty()) {
+      HIPPOCRYPT_TRY_VOID(write_file_atomically(path, as_bytes(companion), Readers::owner));
+      const auto of_table = std::filesystem::status(out->partial_path(), failure);
+      if (!failure) std::filesystem::permissions(path, of_table.permissions(), failure);
+    }
+    if (!state) return out->finish();
+    state->next_id = first_id + records;
+    return state->commit(*out);
+  }
+};
+
+/// An earlier release began its tables of facts without the last column, which is `assertion`.
+NoteWork without_assertion_column(NoteWork work) {
+  work.columns.pop_back();
+  work.rows = [whole = work.rows](std::size_t begin, std::size_t end, task::TableCounts& counts) {
+    auto rows = whole(begin, end, counts);
+    if (rows) std::ranges::for_each(*rows, [](task::TableRow& row) { row.cells.pop_back(); });
+    return rows;
+  };
+  return work;
+}
+
+}  // namespace
+
+Result<task::TableCounts> write_note_table(const TableOptions& options, notes::NoteFile& file,
+                                           ModelSession& session, const NoteWork& work,
+                                           const PrintTable& print, ProgressListener& progress,
+                                           const std::atomic<bool>& stop) {
+  HIPPOCRYPT_TRY(const TableFormat format, table_format(options.format, options.out));
+  if (format.layout == "omop" || !options.state.empty())
+    HIPPOCRYPT_TRY_VOID(check_note_ids(file, format));
+  if (format.is_for_annotators() && work.task.kinds.empty() && work.task.labels.empty()) {
+    return Error{Errc::invalid_config,
+                 "this model finds no mentions to suggest; use one that does, and name this one "
+                 "with --assertion"};
+  }
+  std::string version;
+  if (!format.layout.empty()) {
+    HIPPOCRYPT_TRY(version, model_version(session));
+  }
+  const TableLines lines{options, format, work, version};
+  NoteTableWriter table{options, file, work, progress, lines};
+  if (!print) {
+    HIPPOCRYPT_TRY(const std::string model, digest_of_table_model(session));
+    const Status opened = table.open_file(model, version);
+    if (!opened && opened.error().code == Errc::mismatch && format.layout.empty() &&
+        options.state.empty() && work.columns.back() == "assertion") {
+      return write_note_table(options, file, session, without_assertion_column(work), print,
+                              progress, stop);
+    }
+    HIPPOCRYPT_TRY_VOID(opened);
+  }
+  for (const Notice& warning : work.warnings) progress.note(warning);
+  for (const Notice& warning : table_warnings(options, format, file, work.task))
+    progress.note(warning);
+  if (table.done() > 0) progress.note(Notice::info("resumed", "continuing: " + table.kept()));
+  progress.begin(type_of(work.task).command, std::max<std::size_t>(table.items - table.done(), 1));
+  const std::size_t batch = options.batch * session.parallel_batches();
+  // A piece ends with nearly empty micro-batches, which take as long on a GPU as full ones.
+  const std::size_t least = session.bundle().engine ? 4 * batch : 1;
+  auto counts = table.write_pieces(least, batch, print, stop);
+  if (!counts && table.done() > 0) {
+    return Error{counts.error().code, fmt::format("{}; {}, and the same command continues it",
+                                                  counts.error().detail, table.kept())};
+  }
+  if (!counts || counts->empty()) return counts;
+  if (table.out) HIPPOCRYPT_TRY_VOID(table.finish_file((*counts)["records"]));
+  progress.end(fmt::format("{} {}", table.items, table.unit()));
+  (*counts)["without_patient"] =
+      static_cast<std::uint64_t>(std::ranges::count(file.notes, "", &notes::Note::patient_id));
+  return counts;
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,98 @@
+#include "inference/tables/table_checks.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "inference/tables/resumable_file.hpp"
+#include "inference/writers/suggested_spans.hpp"
+#include "notes/reading/markup.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+const char* job_conflict(const TableOptions& options, const TableFormat& format,
+                         const std::string& per, bool is_file) {
+  if (!is_file) return "--state must know that the rows were stored; name a file with --output";
+  if (format.is_for_annotators()) return "--state is for tables, not for suggestions; leave it out";
+  if (per == "patient")
+    return "a patient's row needs unchanged notes too; leave out --state or --per";
+  if (lies_within(options.state, options.input) || lies_within(options.out, options.input))
+    return "the next job would read its own files as notes; put --state and --output elsewhere";
+  if (lies_within(options.state, options.out) ||
+      lies_within(options.state, companion_path(options)))
+    return "--state names an output of this command; give it a file of its own";
+  return nullptr;
+}
+
+const char* table_conflict(const TableOptions& options, const TableFormat& format,
+                           const task::TaskType& type, const std::string& per, bool is_file) {
+  const bool is_brat = format.layout == "brat", is_omop = format.layout == "omop";
+  if (per != "note" && (!format.layout.empty() || options.min_uncertainty))
+    return "suggestions, NOTE_NLP and --min-uncertainty are about whole notes; leave out --per";
+  if (is_brat && !type.has_key("kinds"))
+    return "brat has no labels for a whole note; use --format label-studio or doccano";
+  if (is_brat && !is_file) return "brat reads a folder; name a new one with --output";
+  if ((is_brat || is_omop) && !options.reading.kept_fields.empty())
+    return "this format has no place for further columns; leave out --keep";
+  if (options.first_id != 1 && !is_omop) return "--first-id numbers NOTE_NLP; add --format omop";
+  std::error_code failure;
+  if (std::filesystem::equivalent(companion_path(options), options.input, failure))
+    return "the file that accompanies this output would overwrite the notes; choose another "
+           "--output";
+  return options.state.empty() ? nullptr : job_conflict(options, format, per, is_file);
+}
+
+}  // namespace
+
+std::filesystem::path companion_path(const TableOptions& options) {
+  if (options.format == "label-studio") return options.out + ".xml";
+  if (options.state.empty()) return {};
+  std::filesystem::path path{options.out};
+  return path.replace_extension(".replaced" + path.extension().string());
+}
+
+Status check_table_options(const TableOptions& options, const task::TaskType& type,
+                           const std::string& per, bool is_file) {
+  HIPPOCRYPT_TRY(const TableFormat format, table_format(options.format, options.out));
+  const char* const conflict = table_conflict(options, format, type, per, is_file);
+  if (conflict != nullptr) return Error{Errc::invalid_config, conflict};
+  return {};
+}
+
+std::vector<Notice> table_warnings(const TableOptions& options, const TableFormat& format,
+                                   const notes::NoteFile& file, const task::TaskConfig& task) {
+  std::vector<Notice> warnings;
+  if (const std::string named = format_in_name(options.out);
+      !named.empty() && named != format.syntax) {
+    warnings.push_back(Notice::warning(
+        "output_name", fmt::format("{} will hold {}, as --format says, although its name says {}",
+                                   options.out, format.syntax, named)));
+  }
+  const auto has_markup = [](const notes::Note& note) {
+    return notes::find_markup(note.text) != notes::Markup::none;
+  };
+  if (format.layout == "omop" && options.reading.markup.empty() &&
+      std::ranges::any_of(file.notes, has_markup)) {
+    warnings.push_back(Notice::warning(
+        "markup_in_note",
+        "notes in RTF or HTML are read with their markup, so that offsets count in NOTE; the model "
+        "may find more with --markup convert, whose offsets do not"));
+  }
+  if (format.is_for_annotators() &&
+      std::ranges::count(file.notes, "", &notes::Note::patient_id) > 0) {
+    warnings.push_back(Notice::warning(
+        "suggestions_without_patient",
+        "some notes name no patient, which training will need; name that column with --patient"));
+  }
+  for (const std::string& kind : task.kinds) {
+    if (format.layout != "brat" || brat_name(kind) == kind) continue;
+    warnings.push_back(
+        Notice::warning("renamed_kind", fmt::format("brat does not allow the name '{0}'; read the "
+                                                    "folder back with --kind '{1}={0}' --kind '*'",
+                                                    kind, brat_name(kind))));
+  }
+  return warnings;
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,25 @@
+#pragma once
+// Finds what is wrong or doubtful about a table before it is written.
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "inference/tables/note_table.hpp"
+#include "inference/writers/table_format.hpp"
+#include "task/config/task_type.hpp"
+
+namespace hippocrypt::app {
+
+/// Returns the file that accompanies the table: the list of replaced notes, or the labeling
+/// interface for Label Studio. It is empty for other tables.
+std::filesystem::path companion_path(const TableOptions& options);
+
+/// `per` is that of TableInput. Errors: invalid_config (the options do not go together).
+Status check_table_options(const TableOptions& options, const task::TaskType& type,
+                           const std::string& per, bool is_file);
+
+std::vector<Notice> table_warnings(const TableOptions& options, const TableFormat& format,
+                                   const notes::NoteFile& file, const task::TaskConfig& task);
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,104 @@
+#include "inference/weights/adapter_export.hpp"
+
+#include "inference/session/adapter_source.hpp"
+#include "model/files/adapter_fold.hpp"
+#include "model/files/adapter_gguf.hpp"
+#include "model/files/adapter_lora.hpp"
+#include "model/files/model_family.hpp"
+#include "model/files/open_weights.hpp"
+#include "model/source/write_model.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+Result<MergedModel> merge_into_decoder(const ModelOptions& found, const std::string& out,
+                                       model::TensorDtype dtype) {
+  HIPPOCRYPT_TRY(auto bundle, model::open_model(found.model));
+  HIPPOCRYPT_TRY(const auto adapter, open_adapter(found));
+  HIPPOCRYPT_TRY_VOID(model::fold_adapter(adapter, bundle.model));
+  HIPPOCRYPT_TRY(auto text_files, model::write_model(bundle, out, {.dtype = dtype}));
+  const auto& only = adapter.config.only_blocks;
+  return MergedModel{adapter.config.rank, only.empty() ? bundle.model.config->blocks : only.size(),
+                     adapter.config.target_modules.size(), std::move(text_files)};
+}
+
+Result<MergedModel> merge_into_encoder(const ModelOptions& found, const std::string& out,
+                                       model::TensorDtype dtype) {
+  HIPPOCRYPT_TRY(const auto config, model::open_config(found.model));
+  HIPPOCRYPT_TRY(const auto files, open_adapter(found));
+  HIPPOCRYPT_TRY(const auto adapter, model::expect_lora_adapter(files, found.adapter, config));
+  HIPPOCRYPT_TRY(auto text_files,
+                 model::write_merged_encoder(found.model, adapter, out, {.dtype = dtype}));
+  const std::size_t matrices = adapter.shapes().size();
+  return MergedModel{adapter.config().rank(), matrices > 0 ? adapter.adapted_blocks() : 0, matrices,
+                     std::move(text_files), adapter.blocks()};
+}
+
+}  // namespace
+
+Result<ExportedAdapter> export_adapter(const ModelOptions& source, const ExportTargets& to,
+                                       model::TensorDtype dtype) {
+  if (to.gguf.empty() && to.peft.empty()) {
+    return Error{Errc::invalid_config, "nothing to write: give --gguf FILE, --peft DIR or both"};
+  }
+  HIPPOCRYPT_TRY(const ModelOptions found, with_base_model(source));
+  HIPPOCRYPT_TRY(const auto config, model::open_config(found.model));
+  if (!to.gguf.empty() && config->is_encoder()) {
+    return Error{Errc::unsupported, found.model +
+                                        " is an encoder, whose head a GGUF adapter cannot hold; "
+                                        "export with --peft, or use hippocrypt merge"};
+  }
+  if (!to.gguf.empty() && !config->foreign.empty()) {
+    return Error{Errc::unsupported,
+                 "GGUF is written only for the architectures of the built-in engine; export with "
+                 "--peft, and convert that with llama.cpp"};
+  }
+  HIPPOCRYPT_TRY(const auto files, open_adapter(found));
+  HIPPOCRYPT_TRY(const auto adapter, model::expect_lora_adapter(files, found.adapter, config));
+  HIPPOCRYPT_TRY(const auto statement, statement_of_adapter(found));
+  const std::string family = config->is_encoder() ? "encoder" : to_string(model::family_of(config));
+  ExportedAdapter exported{{},
+                           to.architecture.empty() ? family : to.architecture,
+                           adapter.config().rank(),
+                           adapter.config().alpha(),
+                           2 * adapter.adapted_blocks() * adapter.shapes().size(),
+                           adapter.config().head().layer};
+  if (!to.gguf.empty()) {
+    const auto name = std::filesystem::path{found.adapter}.filename().string();
+    HIPPOCRYPT_TRY_VOID(
+        model::write_adapter_gguf(adapter, config,
+                                  {.architecture = exported.architecture,
+                                   .name = name,
+                                   .dtype = dtype,
+                                   .privacy_statement = federation::statement_file_text(statement)},
+                                  to.gguf));
+    exported.paths.push_back(to.gguf);
+  }
+  if (!to.peft.empty()) {
+    HIPPOCRYPT_TRY_VOID(model::save_lora_adapter(adapter, found.model, to.peft));
+    HIPPOCRYPT_TRY_VOID(copy_adapter_record(found, to.peft));
+    HIPPOCRYPT_TRY_VOID(federation::write_statement(statement, to.peft));
+    exported.paths.push_back(to.peft);
+  }
+  return exported;
+}
+
+Result<MergedModel> merge_adapter(const ModelOptions& source, const std::string& out,
+                                  model::TensorDtype dtype) {
+  HIPPOCRYPT_TRY(const ModelOptions found, with_base_model(source));
+  if (const auto config = model::open_config(found.model); config && !(*config)->foreign.empty()) {
+    return Error{Errc::unsupported,
+                 "only the architectures of the built-in engine can be merged here; use PEFT's "
+                 "merge_and_unload"};
+  }
+  HIPPOCRYPT_TRY(auto statement, federation::read_model_statement(found.model));
+  HIPPOCRYPT_TRY(const auto of_adapter, statement_of_adapter(found));
+  statement.append(of_adapter);
+  const auto merge = model::is_encoder(found.model) ? merge_into_encoder : merge_into_decoder;
+  HIPPOCRYPT_TRY(MergedModel merged, merge(found, out, dtype));
+  HIPPOCRYPT_TRY_VOID(copy_adapter_record(found, out));
+  HIPPOCRYPT_TRY_VOID(federation::write_statement(statement, out));
+  return merged;
+}
+
+}  // namespace hippocrypt::app

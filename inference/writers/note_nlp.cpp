@@ -1,0 +1,116 @@
+#include "inference/writers/note_nlp.hpp"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ctime>
+
+#include "inference/writers/character_index.hpp"
+#include "task/config/counted_value.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+constexpr std::size_t nlp_text_characters = 250, nlp_context_characters = 40;
+
+/// Returns as much of a text as a column holds. PostgreSQL refuses the character 0.
+std::string nlp_text_cell(std::string_view text) {
+  std::string cell{CharacterIndex{text}.part(0, nlp_text_characters)};
+  std::ranges::replace(cell, '\0', ' ');
+  return cell;
+}
+
+std::string nlp_modifier_value(std::string_view text) {
+  std::string value = nlp_text_cell(text);
+  std::ranges::replace_if(
+      value, [](char c) { return c == ';' || c == '=' || c == '\n' || c == '\r'; }, '_');
+  return value;
+}
+
+struct TermStatus {
+  nlohmann::ordered_json exists = nullptr, temporal = nullptr;
+  std::string modifiers = {};
+  nlohmann::ordered_json standard_concept = nullptr, source_concept = nullptr;
+};
+
+/// Claims nothing that no model was taught to decide.
+TermStatus asserted_status(const NoteMention& mention) {
+  const auto answer = [&mention](const std::string& name) -> std::string_view {
+    const task::AssertionSet asked = task::assertion_set({&name, 1});
+    if ((task::assertions_of_kind(mention.kind) & asked) != 0) return "true";
+    return (mention.decided & asked) != 0 ? "false" : "unknown";
+  };
+  TermStatus status;
+  if (answer("absent") == "false") status.exists = "Y";
+  if (!task::is_patients_own(mention.kind)) status.exists = "N";
+  if (answer("past") != "unknown") status.temporal = answer("past") == "true" ? "past" : "present";
+  const char* subject = "unknown";
+  if (answer("family") == "false" || answer("nonpatient") == "false") subject = "patient";
+  if (answer("nonpatient") == "true") subject = "other";
+  if (answer("family") == "true") subject = "family";
+  status.modifiers = fmt::format(
+      "kind={};negation={};subject={};conditional={};hypothetical={};uncertain={};"
+      "history={};confidence={}",
+      nlp_modifier_value(task::bare_kind(mention.kind)), answer("absent"), subject,
+      answer("conditional"), answer("hypothetical"), answer("possible"), answer("past"),
+      mention.confidence);
+  return status;
+}
+
+TermStatus term_status(const NoteMention& mention, bool has_concepts) {
+  TermStatus status = asserted_status(mention);
+  const task::CodeMatch code = mention.code.value_or(task::CodeMatch{});
+  if (has_concepts) {  // In OMOP, the concept 0 says that none matches.
+    status.standard_concept = code.standard ? code.concept_id : 0;
+    status.source_concept = code.concept_id;
+  }
+  if (!mention.code) return status;
+  status.modifiers += fmt::format(";code={};term={};code_score={}", nlp_modifier_value(code.code),
+                                  nlp_modifier_value(code.term), code.score);
+  if (!code.vocabulary.empty())
+    status.modifiers += ";vocabulary=" + nlp_modifier_value(code.vocabulary);
+  return status;
+}
+
+}  // namespace
+
+std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::string_view text,
+                                      std::int64_t note_id, std::uint64_t first_id,
+                                      const NlpSource& source) {
+  const std::string time = fmt::format("{:%Y-%m-%d %H:%M:%S}",
+                                       fmt::gmtime(static_cast<std::time_t>(source.unix_time_s)));
+  std::vector<NoteNlpRow> rows;
+  const auto add = [&](const nlohmann::ordered_json& snippet, const nlohmann::ordered_json& offset,
+                       const std::string& term, const TermStatus& status) {
+    rows.push_back({first_id + rows.size(), note_id, nullptr, snippet, offset, nlp_text_cell(term),
+                    status.standard_concept, status.source_concept,
+                    source.system + note.task_suffix, time.substr(0, time.find(' ')), time,
+                    status.exists, status.temporal, status.modifiers});
+  };
+  const CharacterIndex characters{text};
+  for (const NoteMention& mention : note.mentions) {
+    const TermStatus status = term_status(mention, note.has_concepts);
+    if (mention.begin == mention.end) {
+      add(nullptr, nullptr, mention.value, status);
+      continue;
+    }
+    const std::size_t length = std::min(mention.end - mention.begin, nlp_text_characters);
+    const std::size_t context =
+        std::min(nlp_context_characters, (nlp_text_characters - length) / 2);
+    std::string snippet = nlp_text_cell(
+        characters.part(mention.begin - std::min(mention.begin, context), mention.end + context));
+    // A line that holds only "\." would end psql's \copy, even between quotes.
+    std::ranges::replace_if(
+        snippet, [](char c) { return c == '\n' || c == '\r'; }, ' ');
+    add(snippet, std::to_string(mention.begin),
+        mention.value.substr(0, mention.value.find("\n\\.")), status);
+  }
+  for (const NoteLabel& label : note.labels) {
+    add(nullptr, nullptr, label.name,
+        {nullptr, nullptr, fmt::format("kind=label;confidence={}", label.probability)});
+  }
+  return rows;
+}
+
+}  // namespace hippocrypt::app

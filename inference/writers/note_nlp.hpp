@@ -1,0 +1,35 @@
+#pragma once
+// Rows of the table NOTE_NLP in version 5.4 of the OMOP Common Data Model.
+
+#include <array>
+#include <cstdint>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "inference/pipeline/note_result.hpp"
+
+namespace hippocrypt::app {
+
+inline constexpr std::array note_nlp_columns{
+    "note_nlp_id",   "note_id",         "section_concept_id",  "snippet",
+    "offset",        "lexical_variant", "note_nlp_concept_id", "note_nlp_source_concept_id",
+    "nlp_system",    "nlp_date",        "nlp_datetime",        "term_exists",
+    "term_temporal", "term_modifiers"};
+
+/// Holds what all rows of a job have in common.
+struct NlpSource {
+  std::string system;  ///< see model_version
+  std::int64_t unix_time_s = 0;
+};
+
+/// Holds null, a whole number or a text for each of note_nlp_columns.
+using NoteNlpRow = std::array<nlohmann::ordered_json, note_nlp_columns.size()>;
+
+/// Returns a row for each mention or label, numbered from `first_id`. Offsets count in `text`.
+std::vector<NoteNlpRow> note_nlp_rows(const NoteResult& note, std::string_view text,
+                                      std::int64_t note_id, std::uint64_t first_id,
+                                      const NlpSource& source);
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,106 @@
+#include "records/report/report_data.hpp"
+
+#include <limits>
+#include <nlohmann/json.hpp>
+
+#include "federation/common/versioned_json.hpp"
+#include "task/scoring/report.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+constexpr federation::JsonFormat scores_format(std::uint64_t version,
+                                               bool may_lack_version = false) {
+  return {version, 16U << 20, 16, " is damaged; delete the file", may_lack_version};
+}
+
+double loss_from(const nlohmann::json& value) {
+  return value.is_null() ? std::numeric_limits<double>::quiet_NaN() : value.get<double>();
+}
+
+Comparison comparison_in(const nlohmann::json& value) {
+  Comparison comparison;
+  comparison.pooled_tokens = value.at("pooled_tokens").get<std::uint64_t>();
+  comparison.start = loss_from(value.at("start"));
+  comparison.federated = loss_from(value.at("federated"));
+  for (const auto& [name, loss] : value.at("alone").items()) {
+    comparison.alone[name] = loss_from(loss);
+  }
+  return comparison;
+}
+
+FactResults fact_results_in(const nlohmann::json& value) {
+  FactResults results{value.at("notes"), value.at("patients"), {}, value.value("threshold", 0.0)};
+  for (const auto& model : value.at("models")) {
+    const auto& strict = model.at("all").at("strict");
+    results.adapters.push_back({model.at("model"), strict.at("f1"), strict.at("f1_low"),
+                                strict.at("f1_high"), model.at("all").at("lenient").at("f1")});
+  }
+  return results;
+}
+
+LabelResults label_results_in(const nlohmann::json& value) {
+  LabelResults results{value.at("notes"), value.at("patients"), {}};
+  const auto add = [&results](const nlohmann::json& model) {
+    const auto estimate = [&model](const char* key) -> std::optional<LabelEstimate> {
+      const auto& one = model.at(key);
+      if (one.is_null()) return {};
+      return LabelEstimate{one.at("value"), one.at("low"), one.at("high")};
+    };
+    results.adapters.push_back({model.at("model"), estimate("accuracy"), estimate("macro_f1"),
+                                estimate("auroc"), estimate("calibration_error")});
+  };
+  add(value.at("majority"));
+  for (const auto& model : value.at("models")) add(model);
+  return results;
+}
+
+}  // namespace
+
+void use_titles(ReportData& data) {
+  std::map<std::string, std::string> titles;
+  for (auto& hospital : data.record.hospitals) {
+    if (!hospital.title.empty()) titles[hospital.name] = hospital.title;
+  }
+  if (titles.empty()) return;
+  const auto shown = [&titles](const std::string& name) {
+    const auto title = titles.find(name);
+    return title == titles.end() ? name : title->second;
+  };
+  const auto rename_keys = [&shown](auto& by_hospital) {
+    std::remove_reference_t<decltype(by_hospital)> renamed;
+    for (auto& [name, value] : by_hospital) renamed.emplace(shown(name), std::move(value));
+    by_hospital = std::move(renamed);
+  };
+  for (auto& hospital : data.record.hospitals) hospital.name = shown(hospital.name);
+  for (auto& curve : data.epsilon.curves) curve.hospital = shown(curve.hospital);
+  for (auto& row : data.privacy) row.hospital = shown(row.hospital);
+  rename_keys(data.history.hospitals);
+  for (auto& [number, round] : data.history.rounds) {
+    for (std::string& name : round.contributed) name = shown(name);
+    rename_keys(round.absent);
+  }
+  if (data.comparison) rename_keys(data.comparison->alone);
+  if (!data.reported) return;
+  for (auto& reported : data.reported->budgets.statements) {
+    reported.statement.hospital = shown(reported.statement.hospital);
+  }
+  for (std::string& name : data.reported->silent) name = shown(name);
+}
+
+Result<std::optional<Comparison>> load_comparison(const std::filesystem::path& run_folder) {
+  return load_json(run_folder / "alone.json", scores_format(comparison_version, true),
+                   comparison_in);
+}
+
+Result<std::optional<FactResults>> load_fact_results(const std::filesystem::path& run_folder) {
+  return load_json(run_folder / "extraction.json", scores_format(task::report_version),
+                   fact_results_in);
+}
+
+Result<std::optional<LabelResults>> load_label_results(const std::filesystem::path& run_folder) {
+  return load_json(run_folder / "classification.json", scores_format(task::report_version),
+                   label_results_in);
+}
+
+}  // namespace hippocrypt::app

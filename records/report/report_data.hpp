@@ -1,0 +1,99 @@
+#pragma once
+// All that a report shows, gathered before any of it is drawn.
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "federation/common/run_record.hpp"
+#include "federation/report/run_history.hpp"
+#include "hippocrypt/result.hpp"
+#include "privacy/statement/wording.hpp"
+#include "records/plot/epsilon_plot.hpp"
+#include "records/report/reported_view.hpp"
+#include "records/runs/verdict.hpp"
+
+namespace hippocrypt::app {
+
+/// A hospital's account as its ledger has it.
+struct PrivacyRow {
+  std::string hospital;
+  double epsilon = 0, budget = 0;
+  std::uint64_t rounds_left = 0;  ///< meaningless with an endless budget
+  double delta_total = 0;
+  std::vector<std::string> remarks;
+  std::optional<privacy::Collusion> collusion = {};
+};
+
+/// Of alone.json.
+inline constexpr std::uint64_t comparison_version = 1;
+
+/// Held-out loss on the patients of all hospitals together, of adapters trained together and alone.
+struct Comparison {
+  std::uint64_t pooled_tokens = 0;
+  double start = 0, federated = 0;
+  std::map<std::string, double> alone;  ///< by hospital
+};
+
+/// F1 on held-out patients, from 0 to 1, with 95 % intervals.
+struct FactResult {
+  std::string adapter;
+  double strict = 0, strict_low = 0, strict_high = 0;
+  double lenient = 0;
+};
+
+struct FactResults {
+  std::uint64_t notes = 0, patients = 0;
+  std::vector<FactResult> adapters;  ///< the base model first
+  double threshold = 0;              ///< below which facts were left out
+};
+
+struct LabelEstimate {
+  double value = 0, low = 0, high = 0;
+};
+
+struct LabelResult {
+  std::string adapter;
+  std::optional<LabelEstimate> accuracy, macro_f1, auroc, calibration_error;
+};
+
+struct LabelResults {
+  std::uint64_t notes = 0, patients = 0;
+  std::vector<LabelResult> adapters;  ///< the majority class first
+};
+
+struct ReportData {
+  federation::RunRecord record;
+  federation::metrics::RunHistory history;
+  std::size_t damaged_lines = 0;  ///< of metrics.jsonl
+  EpsilonPlot epsilon;
+  std::vector<PrivacyRow> privacy;
+  std::string unit = "patient";
+  std::optional<ReportedView> reported;  ///< in place of the accounts, of an aggregator's run
+  std::optional<Comparison> comparison;
+  std::optional<FactResults> facts;
+  std::optional<LabelResults> labels;
+  std::optional<Verdict> verdict;
+  std::string private_evaluation;  ///< its verdict; empty without one
+  bool has_shared_noise = false;   ///< in the model or in an account
+  std::optional<privacy::Passage> model_privacy;
+  std::string software;
+};
+
+/// Puts titles in place of names wherever hospitals have one.
+void use_titles(ReportData& data);
+
+/// alone.json of a run folder; nothing where there is none. Errors: io, malformed (names the key),
+/// unsupported (another version).
+Result<std::optional<Comparison>> load_comparison(const std::filesystem::path& run_folder);
+
+/// The same for extraction.json.
+Result<std::optional<FactResults>> load_fact_results(const std::filesystem::path& run_folder);
+
+/// The same for classification.json.
+Result<std::optional<LabelResults>> load_label_results(const std::filesystem::path& run_folder);
+
+}  // namespace hippocrypt::app

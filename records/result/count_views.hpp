@@ -1,0 +1,19 @@
+#pragma once
+// Shows a count of patients as a table, as a chart and in a terminal.
+
+#include <string>
+
+#include "federation/evaluation/evaluation_result.hpp"
+#include "records/result/passage_formats.hpp"
+
+namespace hippocrypt::app {
+
+Passage count_passage(const federation::EvaluationResult& result);
+
+/// Returns an HTML section with a bar and an interval for each count.
+std::string count_chart(const federation::EvaluationResult& result);
+
+/// Returns the table, the `page` that may be shared, and last the verdict.
+std::string count_lines(const federation::EvaluationResult& result, const std::string& page);
+
+}  // namespace hippocrypt::app

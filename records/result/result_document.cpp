@@ -1,0 +1,113 @@
+#include "records/result/result_document.hpp"
+
+#include <fmt/format.h>
+
+#include <cmath>
+#include <set>
+
+#include "records/result/count_views.hpp"
+#include "records/result/usage_passages.hpp"
+#include "settings/suggest.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+Passage model_section(const SharedResult& result) {
+  const federation::AdapterRecord& record = result.record;
+  const std::string base = record.base_name.empty()
+                               ? std::filesystem::path{record.base_path}.filename().string()
+                               : record.base_name;
+  std::set<std::string> trained, evaluated;
+  for (const federation::StatedRun& run : result.history.runs) {
+    for (const auto& hospital : run.hospitals) trained.insert(hospital.name);
+  }
+  if (result.evaluation) {
+    for (const federation::EvaluatedRound& round : result.evaluation->history.rounds)
+      evaluated.insert(round.hospitals.begin(), round.hospitals.end());
+  }
+  const auto listed = [](const std::set<std::string>& names) {
+    return names.empty() ? "none on record" : fmt::format("{}", fmt::join(names, ", "));
+  };
+  const std::size_t layer = result.head.shape.layer;
+  return {.heading = "Model",
+          .items = {"Task: " + type_of(record.task).description(record.task),
+                    (layer > 0 ? fmt::format("Adapter with a head on layer {} of: ", layer)
+                               : "LoRA adapter for: ") +
+                        base,
+                    "Hospitals in training: " + listed(trained),
+                    "Hospitals in evaluation: " + listed(evaluated)}};
+}
+
+Passage measures_section(const federation::EvaluationResult& result) {
+  const bool scores_all = result.settings.split == federation::ScoredSplit::all;
+  Passage section{
+      "Evaluation",
+      {fmt::format("The hospitals scored the adapter on {} {}s, limited what each one contributes, "
+                   "and added noise. The brackets hold 95 % intervals for that noise. They do not "
+                   "cover how the result would vary on other patients.",
+                   scores_all ? "all their" : "their held-out", result.unit)}};
+  for (const federation::EvaluatedRound& round : result.history.rounds) {
+    std::vector<std::string> header{"score", "hospitals"};
+    std::vector<std::string> row{result.time_of(round), std::to_string(round.scored_by)};
+    if (result.history.rounds.size() > 2 && &round == result.after()) row.front() += " (kept)";
+    for (const task::Estimate& estimate : estimates_of(result.counts_of(round))) {
+      header.push_back(estimate.name);
+      row.push_back(estimate_text(result.layout.kind, estimate));
+    }
+    if (section.table.empty()) section.table.push_back(std::move(header));
+    section.table.push_back(std::move(row));
+  }
+  return section;
+}
+
+Passage label_counts_section(const task::TaskConfig& task, const task::NoisyCounts& counts) {
+  const bool is_matrix = counts.layout.kind == task::CountKind::confusion;
+  Passage section{
+      is_matrix ? "Confusion matrix" : "Labels",
+      {fmt::format("{}Each count has noise with a standard deviation of {:.1f}, so it can be "
+                   "negative.",
+                   is_matrix ? "Rows are true labels, and columns are predicted ones. " : "",
+                   counts.deviation)}};
+  std::vector<std::string> header{"true", "false", "missed"};
+  if (is_matrix) header = task.label_names.empty() ? task.labels : task.label_names;
+  const std::size_t columns = header.size();
+  header.insert(header.begin(), {"label", "F1"});
+  section.table.push_back(std::move(header));
+  const auto estimates = label_estimates(counts);
+  for (std::size_t label = 0; label < estimates.size(); ++label) {
+    std::vector<std::string> row{task::label_name(task, label),
+                                 estimate_text(counts.layout.kind, estimates[label])};
+    for (const double count : counts.sums.subspan(label * columns, columns))
+      row.push_back(std::to_string(std::llround(count)));
+    section.table.push_back(std::move(row));
+  }
+  return section;
+}
+
+}  // namespace
+
+std::vector<Passage> result_sections(const SharedResult& result) {
+  const task::TaskConfig& task = result.record.task;
+  std::vector<Passage> sections{model_section(result)};
+  const bool is_count = result.evaluation && result.evaluation->settings.counts_patients();
+  const std::string& base =
+      result.record.base_path.empty() ? result.record.base_name : result.record.base_path;
+  if (!is_count)
+    std::ranges::move(usage_passages(task, result.head, base), std::back_inserter(sections));
+  if (result.evaluation && is_count) {
+    sections.insert(sections.begin(), count_passage(*result.evaluation));
+  } else if (result.evaluation) {
+    const federation::EvaluationResult& evaluation = *result.evaluation;
+    sections.push_back(measures_section(evaluation));
+    const federation::EvaluatedRound* last = evaluation.after();
+    if (last != nullptr && !task.labels.empty() && task.labels.size() == evaluation.layout.labels)
+      sections.push_back(label_counts_section(task, evaluation.counts_of(*last)));
+  }
+  sections.push_back(model_passage(result.statement, result.history));
+  if (!result.history.lacks_noise())
+    std::ranges::move(privacy::scope_passages(true, result.statement.has_shared_noise),
+                      std::back_inserter(sections));
+  return sections;
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,27 @@
+#pragma once
+// The content of a run's shareable result, as plain text.
+
+#include <string>
+#include <vector>
+
+#include "federation/adapter/adapter_record.hpp"
+#include "federation/adapter/adapter_statement.hpp"
+#include "federation/evaluation/evaluation_result.hpp"
+#include "model/files/head_adapter.hpp"
+#include "records/result/passage_formats.hpp"
+
+namespace hippocrypt::app {
+
+/// Holds only what an adapter's folder does.
+struct SharedResult {
+  std::string run;
+  federation::AdapterRecord record;
+  privacy::ModelHistory history;
+  privacy::Statement statement;
+  std::optional<federation::EvaluationResult> evaluation;
+  model::HeadDescription head = {};
+};
+
+std::vector<Passage> result_sections(const SharedResult& result);
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,243 @@
+#include "records/result/usage_passages.hpp"
+
+#include <fmt/format.h>
+
+#include <nlohmann/json.hpp>
+
+#include "model/files/vision_family.hpp"
+#include "task/config/task_type.hpp"
+#include "task/generation/answer_text.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Shows spaces and line breaks, in a form that JSON and Python both read.
+std::string string_literal(std::string_view text) {
+  return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+Passage label_answers(const task::TaskConfig& config) {
+  Passage passage{"Answer"};
+  passage.paragraphs = {
+      config.multi_label
+          ? fmt::format("Append these questions in turn, each followed by the likelier of {} and "
+                        "{}. Tokenize the prompt, each question and each answer separately.",
+                        string_literal(task::yes_answer), string_literal(task::no_answer))
+          : "Choose the likeliest of these continuations, each followed by the end-of-text token."};
+  for (std::size_t label = 0; label < config.labels.size(); ++label) {
+    if (label > 0) passage.code += '\n';
+    passage.code += string_literal(config.multi_label ? task::label_question(config, label)
+                                                      : task::label_answer(config, label));
+    if (!config.label_names.empty()) passage.code += " for the label " + config.labels[label];
+  }
+  return passage;
+}
+
+Passage fact_answers(const task::TaskConfig& config) {
+  const bool has_lines = config.answer == task::AnswerFormat::lines;
+  const std::string& kind = config.kinds.front();
+  return {.heading = "Answer",
+          .paragraphs = {fmt::format(
+              "Decode greedily up to the end-of-text token. The model writes {}, and quotes the "
+              "values from the text.",
+              has_lines ? "each fact on a new line"
+                        : "one JSON object with a list for each kind that it finds")},
+          .code = has_lines ? kind + ": VALUE" : '{' + string_literal(kind) + R"(:["VALUE"]})"};
+}
+
+Passage peft_lines(const model::HeadDescription& head) {
+  std::string options;
+  for (const auto& [key, value] : head.model_options)
+    options += fmt::format("    {}={},\n", key, value == "true" ? "True" : value);
+  std::vector<std::string> labels = head.shape.outputs;
+  for (std::string& label : labels) label = string_literal(label);
+  return {
+      .heading = "With PEFT",
+      .paragraphs = {"Keep all of these arguments, and use the base model's tokenizer. Do not give "
+                     "this folder to transformers itself, which may leave the head untrained."},
+      .code = fmt::format("from peft import PeftModel\n"
+                          "from transformers import AutoModelFor{0}Classification\n\n"
+                          "labels = [{1}]\n"
+                          "base = AutoModelFor{0}Classification.from_pretrained(\n"
+                          "    BASE,\n"
+                          "    id2label=dict(enumerate(labels)),\n"
+                          "    ignore_mismatched_sizes=True,\n"
+                          "    dtype=\"float32\",\n{2})\n"
+                          "model = PeftModel.from_pretrained(base, ADAPTER)",
+                          head.shape.kind == model::HeadShape::Kind::tags ? "Token" : "Sequence",
+                          fmt::join(labels, ", "), options)};
+}
+
+Passage pipeline_lines(const task::TaskConfig& task, const model::HeadShape& head) {
+  const std::string difference =
+      head.kind == model::HeadShape::Kind::tags
+          ? "A pipeline gives each word its likeliest tag. Hippocrypt averages the logits of a "
+            "word's tokens, and decodes each kind separately, so that mentions may overlap; its "
+            "mentions and confidences can therefore differ. Divide long notes, because a pipeline "
+            "drops what exceeds the model's context."
+          : "A pipeline reads a document in one piece. Hippocrypt averages the logits of a long "
+            "document's windows, weighted by their tokens.";
+  const bool has_tags = head.kind == model::HeadShape::Kind::tags;
+  const std::string options =
+      has_tags
+          ? R"(aggregation_strategy="average")"
+          : fmt::format(R"(function_to_apply="{}", top_k=None, truncation=True)",
+                        head.kind == model::HeadShape::Kind::one_label ? "softmax" : "sigmoid");
+  return {.heading = "With a pipeline of transformers",
+          .paragraphs = {fmt::format("These lines continue those above, and NOTE is a text. The "
+                                     "head was trained on windows of at most {} tokens. {}",
+                                     task.window, difference)},
+          .code = fmt::format(R"(from transformers import pipeline
+
+ask = pipeline("{}-classification", model.merge_and_unload(), tokenizer=BASE)
+answer = ask(NOTE, {}))",
+                              has_tags ? "token" : "text", options)};
+}
+
+constexpr const char* card_decoder_lines = R"(import torch
+from peft import PeftModel
+from transformers import {0}, AutoTokenizer
+
+tokenizer = AutoTokenizer.from_pretrained(BASE)
+base = {0}.from_pretrained(BASE, dtype="float32")
+model = PeftModel.from_pretrained(base, ADAPTER)
+)";
+
+constexpr const char* card_prompt_lines = R"(ids = tokenizer.encode({})
+if not tokenizer.encode("") and "<|bos|>" in tokenizer.get_vocab():
+    ids.insert(0, base.generation_config.bos_token_id)  # for models that Hippocrypt has pretrained
+)";
+
+constexpr const char* card_generation_lines =
+    R"(output = model.generate(torch.tensor([ids]), do_sample=False, max_new_tokens=128)
+answer = tokenizer.decode(output[0, len(ids):], skip_special_tokens=True))";
+
+constexpr const char* card_scoring_lines = R"(
+def tokens(text):
+    return tokenizer.encode(text, add_special_tokens=False)
+
+def probability(reply, replies):
+    """Lets each token compete only with those that continue one of the replies."""
+    logits, share = model(torch.tensor([ids + reply])).logits[0, len(ids) - 1:], 1.0
+    for i, token in enumerate(reply):
+        allowed = list({other[i] for other in replies if other[:i] == reply[:i]})
+        share *= logits[i, allowed].softmax(0)[allowed.index(token)].item()
+    return share
+
+)";
+
+constexpr const char* card_one_label_lines = R"(replies = {{{}}}
+end = getattr(base.config, "eos_token_id", None) or base.config.get_text_config().eos_token_id
+end = torch.tensor(end).flatten().tolist()[:1]
+replies = {{label: tokens(reply) + end for label, reply in replies.items()}}
+answer = {{label: probability(reply, replies.values()) for label, reply in replies.items()}})";
+
+constexpr const char* card_multi_label_lines = R"(questions = {{{}}}
+yes, no, answer = tokens({}), tokens({}), {{}}
+for label, question in questions.items():
+    ids += tokens(question)
+    answer[label] = probability(yes, [yes, no])
+    ids += yes if answer[label] > 0.5 else no)";
+
+std::string card_answer_lines(const task::TaskConfig& config) {
+  if (config.labels.empty()) return card_generation_lines;
+  std::vector<std::string> entries(config.labels.size());
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    entries[i] = fmt::format("{}: {}", string_literal(config.labels[i]),
+                             string_literal(config.multi_label ? task::label_question(config, i)
+                                                               : task::label_answer(config, i)));
+  }
+  if (!config.multi_label)
+    return card_scoring_lines + fmt::format(card_one_label_lines, fmt::join(entries, ", "));
+  return card_scoring_lines + fmt::format(card_multi_label_lines, fmt::join(entries, ", "),
+                                          string_literal(task::yes_answer),
+                                          string_literal(task::no_answer));
+}
+
+Passage transformers_lines(const task::TaskConfig& config, const std::string& base_model) {
+  const char* const loader = model::vision_family_of(base_model) == model::VisionFamily::image_text
+                                 ? "AutoModelForImageTextToText"
+                                 : "AutoModelForCausalLM";
+  const std::string prompt =
+      type_of(config).has_answers
+          ? fmt::format("{}.replace({}, NOTE)", string_literal(template_of(config)),
+                        string_literal(task::text_placeholder))
+          : "NOTE";
+  return {.heading = "With transformers",
+          .paragraphs = {"NOTE is a text, and BASE must be in Hugging Face's format. If the run "
+                         "used a GGUF file or a hospital's part of Gemma 3, first export the "
+                         "adapter for BASE with hippocrypt adapter export."},
+          .code = fmt::format(card_decoder_lines, loader) + fmt::format(card_prompt_lines, prompt) +
+                  card_answer_lines(config)};
+}
+
+Passage llama_cpp_lines() {
+  return {.heading = "With llama.cpp",
+          .paragraphs = {"base.gguf is the base model as GGUF, and prompt.txt holds the whole "
+                         "prompt. Only the export needs Hippocrypt. Nothing limits the answer to "
+                         "the labels or the words of a note."},
+          .code =
+              "hippocrypt adapter export --model base.gguf --adapter ADAPTER --gguf adapter.gguf\n"
+              "llama-completion -m base.gguf --lora adapter.gguf -f prompt.txt \\\n"
+              "    -no-cnv --no-escape --no-display-prompt --temp 0 -n 128"};
+}
+
+Passage ollama_lines() {
+  return {.heading = "With Ollama",
+          .paragraphs = {"These lines use the same three files."},
+          .code = R"sh(cat > Modelfile <<'END'
+FROM ./base.gguf
+ADAPTER ./adapter.gguf
+TEMPLATE {{ .Prompt }}
+PARAMETER temperature 0
+PARAMETER repeat_penalty 1
+PARAMETER num_predict 128
+END
+ollama create study
+ollama run study "$(cat prompt.txt)")sh"};
+}
+
+}  // namespace
+
+std::vector<Passage> usage_passages(const task::TaskConfig& task,
+                                    const model::HeadDescription& head,
+                                    const std::string& base_model) {
+  const task::TaskType& type = type_of(task);
+  std::vector<Passage> passages{
+      {.heading = "How to use it",
+       .paragraphs =
+           {"ADAPTER is this folder, and BASE is the base model. PEFT loads the folder as it is."},
+       .code = fmt::format("hippocrypt {} --model BASE --adapter ADAPTER {}",
+                           type.has_answers ? type.command : "generate",
+                           type.has_answers ? "notes.csv" : "--prompt 'The patient'")}};
+  if (!task.assertions.empty()) {
+    passages.front().paragraphs.push_back(fmt::format(
+        "Outputs such as {}:before are no tags. Hippocrypt pools them into the assertions of a "
+        "mention. Other software passes over them, and so does not tell whether a mention holds.",
+        task.assertions.front()));
+    if (task.kinds.empty()) {
+      passages.front().code =
+          "hippocrypt extract notes.csv --run EXTRACTION_RUN --assertion ADAPTER\n"
+          "hippocrypt extract --model BASE --adapter ADAPTER marked-phrases.csv";
+      return {passages.front(), peft_lines(head)};
+    }
+  }
+  if (type.has_answers && head.shape.layer > 0)
+    return {passages.front(), peft_lines(head), pipeline_lines(task, head.shape)};
+  passages.insert(passages.end(),
+                  {transformers_lines(task, base_model), llama_cpp_lines(), ollama_lines()});
+  if (!type.has_answers) return passages;
+  const std::string form{template_of(task)};
+  passages.push_back(
+      {.heading = "Prompt",
+       .paragraphs = {fmt::format("Other software must use exactly this prompt, with its spaces "
+                                  "and line breaks, and without a chat template. Replace {} with "
+                                  "at most {} tokens of a note, and divide longer notes.",
+                                  task::text_placeholder, task.window)},
+       .code = form});
+  if (!task.labels.empty()) passages.push_back(label_answers(task));
+  if (!task.kinds.empty()) passages.push_back(fact_answers(task));
+  return passages;
+}
+
+}  // namespace hippocrypt::app

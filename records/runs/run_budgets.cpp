@@ -1,0 +1,299 @@
+#include "records/runs/run_budgets.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "base/file.hpp"
+#include "base/text_table.hpp"
+#include "common/json_output.hpp"
+#include "common/quantities.hpp"
+#include "federation/common/collusion_fields.hpp"
+#include "federation/common/ledger_place.hpp"
+#include "privacy/accounting/rdp_accountant.hpp"
+#include "privacy/ledger/ledger.hpp"
+#include "privacy/ledger/ledger_accountant.hpp"
+#include "privacy/registry/ledger_head.hpp"
+#include "privacy/statement/wording.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+using nlohmann::ordered_json;
+
+std::string optional_text(const std::optional<double>& value) {
+  return value.has_value() ? epsilon_text(*value) : std::string{"-"};
+}
+
+std::vector<std::string> remarks_of(const privacy::BudgetReport& report) {
+  return privacy::remarks(report.spent, report.steps, report.delta);
+}
+
+/// Rounds down, so that what is spent and what is left add up to the budget.
+std::string left_text(double left) { return budget_figure(std::floor(left * 1e4 + 1e-9) / 1e4); }
+
+bool endless(const privacy::BudgetReport& report) {
+  return has_no_limit(report.budget, report.collusion);
+}
+
+/// What this run's rows protect; of a hospital that sat out, what the latest row does.
+privacy::PrivacyUnit unit_of_run(const federation::RunRecord& record,
+                                 std::span<const privacy::LedgerRow> rows) {
+  auto unit = privacy::PrivacyUnit::patient;
+  for (const auto& row : rows) {
+    if (!privacy::spends_budget(row.entry)) continue;
+    unit = row.entry.unit;
+    if (row.entry.run == record.run) break;
+  }
+  return unit;
+}
+
+/// Of a hospital that has charged nothing yet.
+privacy::BudgetReport untouched(const federation::HospitalRecord& hospital,
+                                const federation::RunRecord& record,
+                                const privacy::BudgetReportOptions& options) {
+  privacy::BudgetReport nothing;
+  nothing.delta = nothing.delta_total = record.delta;
+  nothing.budget = nothing.remaining = hospital.budget;
+  privacy::LedgerEntry round;
+  round.sampling_rate = record.sampling_rate;
+  round.noise_multiplier = record.noise_multiplier;
+  round.steps = record.steps_per_round;
+  round.sharing = record.sharing;
+  nothing.rounds_that_fit = privacy::LedgerAccountant{options.workspace}.rounds_that_fit(
+      round, record.delta, hospital.budget, hospital.collusion_budget);
+  if (record.sharing.is_shared())
+    nothing.collusion = privacy::Collusion{0, record.sharing.colluders, hospital.collusion_budget};
+  return nothing;
+}
+
+/// Whether the ledger is still the one that the run charged. Errors: tampered.
+Status check_own_head(const std::filesystem::path& run_folder, const std::string& hospital,
+                      const privacy::Ledger& ledger) {
+  const auto path = federation::ledger_head_of(run_folder, hospital);
+  const auto head = privacy::read_head(path);
+  if (!head) return {};
+  return privacy::check_head(ledger.rows(), *head, "when " + path.string() + " was written");
+}
+
+}  // namespace
+
+Result<std::vector<HospitalBudget>> read_budgets(const std::filesystem::path& run_folder,
+                                                 const federation::RunRecord& record,
+                                                 const privacy::BudgetReportOptions& options) {
+  std::vector<HospitalBudget> budgets;
+  for (const auto& hospital : record.hospitals) {
+    if (hospital.ledger.empty()) continue;  // it is with the hospital
+    const auto path = run_folder / hospital.ledger;
+    if (hospital.steps == 0 && !is_there(path)) {
+      budgets.push_back({hospital.name, untouched(hospital, record, options)});
+      continue;
+    }
+    HIPPOCRYPT_TRY(const auto ledger, privacy::Ledger::open_to_read(path));
+    HIPPOCRYPT_TRY_VOID(check_own_head(run_folder, hospital.name, ledger));
+    const auto rows = ledger.rows();
+    privacy::BudgetReportOptions limited = options;
+    limited.collusion_budget = hospital.collusion_budget;
+    HIPPOCRYPT_TRY(auto report, privacy::budget_report(rows, unit_of_run(record, rows),
+                                                       record.delta, hospital.budget, limited));
+    const auto& charged = report.rows.empty() ? report.evaluation.rows : report.rows;
+    HospitalBudget budget{hospital.name, {}, std::nullopt, ledger.head_hash()};
+    if (!charged.empty()) budget.last = rows[charged.back().id - 1].entry;
+    budget.report = budget.last ? std::move(report) : untouched(hospital, record, options);
+    budgets.push_back(std::move(budget));
+  }
+  return budgets;
+}
+
+ordered_json to_json(const privacy::EvaluationSpending& spending) {
+  if (spending.rows.empty()) return nullptr;
+  ordered_json json{{"count", spending.rows.size()},
+                    {"epsilon", spending.epsilon},
+                    {"composition", spending.is_parallel ? "parallel" : "sequential"},
+                    {"sequential_epsilon", spending.sequential_epsilon}};
+  if (spending.sequential_collusion_epsilon)
+    json["sequential_collusion_epsilon"] = *spending.sequential_collusion_epsilon;
+  return json;
+}
+
+ordered_json to_json(double delta, const std::vector<HospitalBudget>& budgets) {
+  ordered_json hospitals = ordered_json::array();
+  for (const auto& [name, report, last, head] : budgets) {
+    ordered_json rounds = ordered_json::array();
+    for (const auto& row : report.rows) {
+      rounds.push_back({{"round", row.round},
+                        {"q", row.sampling_rate},
+                        {"sigma", row.noise_multiplier},
+                        {"steps", row.steps},
+                        {"epsilon", row.epsilon},
+                        {"epsilon_rdp", row.rdp},
+                        {"epsilon_pld", or_null(row.pld)},
+                        {"run", row.run}});
+      if (report.collusion) rounds.back()["collusion_epsilon"] = row.collusion_epsilon;
+      federation::write_sharing(rounds.back(), row.sharing);
+    }
+    hospitals.push_back({{"name", name},
+                         {"budget", report.budget},
+                         {"epsilon", report.spent.epsilon},
+                         {"epsilon_rdp", report.spent.rdp.epsilon},
+                         {"epsilon_pld", or_null(report.spent.pld)},
+                         {"remarks", remarks_of(report)},
+                         {"rounds_left", endless(report) ? ordered_json(nullptr)
+                                                         : ordered_json(report.rounds_that_fit)},
+                         {"unit", to_string(report.unit)},
+                         {"relation", to_string(report.counts.relation())},
+                         {"delta_total", report.delta_total},
+                         {"evaluation", to_json(report.evaluation)},
+                         {"rounds", std::move(rounds)}});
+    federation::write_collusion(hospitals.back(), report.collusion);
+  }
+  return {{"delta", delta}, {"hospitals", std::move(hospitals)}};
+}
+
+bool has_no_limit(double budget, const std::optional<privacy::Collusion>& collusion) {
+  return !std::isfinite(budget) && (!collusion || std::isinf(collusion->budget));
+}
+
+std::optional<privacy::Collusion> worst_collusion(const std::vector<HospitalBudget>& budgets) {
+  std::optional<privacy::Collusion> worst;
+  for (const HospitalBudget& budget : budgets) {
+    const auto& own = budget.report.collusion;
+    if (!own) continue;
+    const privacy::Collusion before = worst.value_or(*own);
+    worst = privacy::Collusion{std::max(before.epsilon, own->epsilon),
+                               std::min(before.colluders, own->colluders)};
+  }
+  return worst;
+}
+
+std::string round_table(const std::vector<HospitalBudget>& budgets) {
+  std::vector<TextTable::Column> columns{{"hospital"},
+                                         {"run"},
+                                         {"round", Align::right},
+                                         {"q", Align::right},
+                                         {"sigma", Align::right},
+                                         {"steps", Align::right},
+                                         {"RDP", Align::right},
+                                         {"PLD", Align::right},
+                                         {"budget", Align::right},
+                                         {"left", Align::right}};
+  const bool is_shared = worst_collusion(budgets).has_value();
+  if (is_shared) columns.push_back({privacy::collusion_heading, Align::right});
+  TextTable table{std::move(columns)};
+  for (const auto& [name, report, last, head] : budgets) {
+    for (const auto& row : report.rows) {
+      std::vector<std::string> cells{name,
+                                     row.run,
+                                     std::to_string(row.round),
+                                     fmt::format("{:g}", row.sampling_rate),
+                                     fmt::format("{:g}", row.noise_multiplier),
+                                     std::to_string(row.steps),
+                                     epsilon_text(row.rdp),
+                                     optional_text(row.pld),
+                                     budget_figure(report.budget),
+                                     left_text(std::max(0.0, report.budget - row.epsilon))};
+      if (is_shared) cells.push_back(epsilon_text(row.collusion_epsilon));
+      table.add_row(std::move(cells));
+    }
+  }
+  return table.str();
+}
+
+std::string summary_table(const std::vector<HospitalBudget>& budgets) {
+  std::vector<TextTable::Column> columns{{"hospital"},
+                                         {"epsilon", Align::right},
+                                         {"RDP", Align::right},
+                                         {"PLD", Align::right},
+                                         {"budget", Align::right},
+                                         {"left", Align::right},
+                                         {"rounds that fit", Align::right},
+                                         {"delta", Align::right},
+                                         {"total delta", Align::right}};
+  const bool is_shared = worst_collusion(budgets).has_value();
+  if (is_shared)
+    columns.insert(columns.begin() + 2,
+                   TextTable::Column{privacy::collusion_heading, Align::right});
+  TextTable table{std::move(columns)};
+  for (const auto& [name, report, last, head] : budgets) {
+    std::vector<std::string> cells{
+        name,
+        epsilon_text(report.spent.epsilon),
+        epsilon_text(report.spent.rdp.epsilon),
+        optional_text(report.spent.pld),
+        budget_figure(report.budget),
+        left_text(report.remaining),
+        endless(report) ? std::string{"unlimited"} : std::to_string(report.rounds_that_fit),
+        fmt::format("{:g}", report.delta),
+        fmt::format("{:.6g}", report.delta_total)};
+    const double second = report.collusion ? report.collusion->epsilon : report.spent.epsilon;
+    if (is_shared) cells.insert(cells.begin() + 2, epsilon_text(second));
+    table.add_row(std::move(cells));
+  }
+  return table.str();
+}
+
+std::string account_note(const std::vector<HospitalBudget>& budgets) {
+  std::string note =
+      privacy::claim_line(budgets.empty() ? "patient" : to_string(budgets.front().report.unit)) +
+      "The budget limits the smaller of two upper bounds: that of Renyi DP (RDP), and the tighter "
+      "one of\nthe privacy loss distribution (PLD)\n";
+  for (const auto& [name, report, last, head] : budgets) {
+    for (const std::string& remark : remarks_of(report)) note += name + ": " + remark + '\n';
+    if (report.collusion)
+      note += fmt::format("{}: {}\n", name, collusion_remark(*report.collusion));
+    privacy::StepCounts capped;  // the statement has the other caveats
+    capped.all = report.counts.all;
+    capped.replace_one = report.counts.replace_one;
+    for (const std::string& caveat : privacy::caveats(capped)) {
+      note += fmt::format("{}: {}\n", name, caveat);
+    }
+    if (!report.evaluation.rows.empty()) note += name + ": " + report.evaluation_remark() + '\n';
+    if (report.steps_of_other_unit == 0) continue;
+    note += fmt::format(
+        "{}: {} more steps on its ledger protect a unit other than each {}, and are not in this "
+        "figure\n",
+        name, report.steps_of_other_unit, to_string(report.unit));
+  }
+  return note;
+}
+
+EpsilonPlot budget_plot(const federation::RunRecord& record,
+                        const std::vector<HospitalBudget>& budgets) {
+  EpsilonPlot plot;
+  plot.title = "Privacy spent: " + record.run;
+  std::string unit = "patient";
+  for (const HospitalBudget& budget : budgets) {
+    EpsilonCurve curve;
+    curve.hospital = budget.name;
+    curve.budget = budget.report.budget;
+    const privacy::BudgetReportRow* last = nullptr;
+    for (const auto& row : budget.report.rows) {
+      if (last != nullptr && row.run != last->run) {
+        curve.boundaries.push_back({curve.epsilon.size(), row.run});
+      }
+      if (last != nullptr && row.is_of_the_round_of(*last)) {
+        curve.epsilon.pop_back();  // a point is a round, not a row
+        curve.rdp.pop_back();
+        curve.collusion.pop_back();
+      }
+      curve.epsilon.push_back(row.epsilon);
+      curve.rdp.push_back(row.rdp);
+      curve.collusion.push_back(row.collusion_epsilon);
+      last = &row;
+    }
+    if (!budget.report.collusion) curve.collusion.clear();
+    if (!curve.epsilon.empty()) unit = to_string(budget.report.unit);
+    plot.curves.push_back(std::move(curve));
+  }
+  plot.caption = {
+      fmt::format("unit: {}; neighbours: one {} added or removed; delta {:g}; DP-SGD with Poisson "
+                  "sampling",
+                  unit, unit, record.delta),
+      "epsilon is the smaller of two upper bounds (PLD and RDP) for everything on record for each "
+      "data set"};
+  if (const auto worst = worst_collusion(budgets)) plot.caption.push_back(collusion_remark(*worst));
+  return plot;
+}
+
+}  // namespace hippocrypt::app

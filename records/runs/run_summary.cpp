@@ -1,0 +1,158 @@
+#include "records/runs/run_summary.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cmath>
+#include <map>
+
+#include "base/replace_all.hpp"
+#include "base/text_table.hpp"
+#include "common/quantities.hpp"
+#include "privacy/ledger/guarantee.hpp"
+#include "privacy/statement/wording.hpp"
+#include "records/result/result_files.hpp"
+#include "settings/suggest.hpp"
+
+namespace hippocrypt::app {
+
+double budget_share(double epsilon, double budget) {
+  return std::isfinite(budget) ? epsilon / budget : epsilon * 1e-9;
+}
+
+std::string loss_table(const federation::RunRecord& record) {
+  TextTable table{{{"hospital"},
+                   {"held-out loss before", Align::right},
+                   {"after", Align::right},
+                   {"change", Align::right},
+                   {"steps", Align::right},
+                   {"rounds skipped", Align::right},
+                   {"failure"}}};
+  for (const auto& hospital : record.hospitals) {
+    table.add_row(
+        {hospital.name, figure_text(hospital.loss_before), figure_text(hospital.loss_after),
+         change_text(hospital.loss_before, hospital.loss_after), std::to_string(hospital.steps),
+         std::to_string(hospital.rounds_sat_out), hospital.failure});
+  }
+  return table.str();
+}
+
+std::string large_summary(const federation::RunRecord& record) {
+  double before = 0, after = 0;
+  std::size_t count = 0;
+  for (const auto& hospital : record.hospitals) {
+    if (!std::isfinite(hospital.loss_before) || !std::isfinite(hospital.loss_after)) continue;
+    before += hospital.loss_before;
+    after += hospital.loss_after;
+    ++count;
+  }
+  const auto all = static_cast<double>(std::max<std::size_t>(count, 1));
+  return fmt::format(
+      "held-out loss, mean of {} hospitals: {:.4f} before, {:.4f} after\n"
+      "(`hippocrypt report` and `hippocrypt budget` show every hospital and round)\n",
+      count, before / all, after / all);
+}
+
+std::string claim_text(const federation::RunRecord& record, const std::string& unit) {
+  if (!federation::is_private(record)) return privacy::clause("no_noise").text + '\n';
+  const auto& hospital = record.hospitals.front();
+  return fmt::format("epsilon {} at delta {:.6g}{}; budget {}\n", epsilon_text(hospital.epsilon),
+                     record.delta + hospital.delta_overflow,
+                     privacy::collusion_condition(hospital.collusion),
+                     budget_text(hospital.budget)) +
+         privacy::claim_line(unit);
+}
+
+std::string rounds_or_where(const federation::RunRecord& record,
+                            const std::vector<HospitalBudget>& budgets) {
+  constexpr std::size_t most_rows = 100;
+  std::size_t rows = 0;
+  for (const auto& budget : budgets) rows += budget.report.rows.size();
+  if (rows <= most_rows) return round_table(budgets);
+  return fmt::format("({} rows of rounds; to see them: hippocrypt budget {})\n", rows, record.run);
+}
+
+std::string end_summary(const federation::RunRecord& record,
+                        const std::vector<HospitalBudget>& budgets) {
+  std::vector<std::string> failing;
+  for (const auto& hospital : record.hospitals) {
+    if (hospital.failure.empty()) continue;
+    failing.push_back("failed:  " + hospital.name + ": " + hospital.failure + '\n');
+  }
+  std::string text = fmt::format("outcome: {}, {} of {} rounds; {} of {} hospitals succeeded\n",
+                                 to_string(record.status), record.rounds, record.rounds_planned,
+                                 record.hospitals.size() - failing.size(), record.hospitals.size());
+  for (const auto& line : failing) text += line;
+  const auto share = [](const HospitalBudget& budget) {
+    return budget_share(budget.report.spent.epsilon, budget.report.budget);
+  };
+  const auto worst = std::ranges::max_element(budgets, {}, share);
+  if (worst == budgets.end()) return text;
+  const auto& report = worst->report;
+  const bool endless = !std::isfinite(report.budget);
+  const std::string rounds = has_no_limit(report.budget, report.collusion)
+                                 ? "infinitely many"
+                                 : std::to_string(report.rounds_that_fit);
+  return text + fmt::format("privacy: worst epsilon {} of {} at {}{}{}\n",
+                            epsilon_text(report.spent.epsilon, 2),
+                            endless ? "no limit" : fmt::format("{:g}", report.budget), worst->name,
+                            privacy::collusion_suffix(report.collusion, 2),
+                            record.rounds_planned == 0 ? "" : "; " + rounds + " more rounds fit");
+}
+
+std::string_view relation_of(const std::vector<HospitalBudget>& budgets) {
+  privacy::StepCounts all;
+  for (const auto& budget : budgets) all.replace_one += budget.report.counts.replace_one;
+  return to_string(all.relation());
+}
+
+std::string caveat_lines(const std::vector<HospitalBudget>& budgets) {
+  std::map<std::string, std::vector<std::string>> hospitals_of;
+  for (const auto& budget : budgets) {
+    for (const auto& caveat : budget.report.caveats()) {
+      hospitals_of[caveat].push_back(budget.name);
+    }
+  }
+  constexpr std::size_t most_named = 12;
+  std::string text;
+  for (const auto& [caveat, names] : hospitals_of) {
+    const std::string who = names.size() > most_named ? fmt::format("{} hospitals", names.size())
+                                                      : word_list(names, "and");
+    text += fmt::format("{}: {}\n", who, caveat);
+  }
+  return text;
+}
+
+std::string early_stop_lines(const federation::RunRecord& record,
+                             const std::filesystem::path& folder) {
+  if (record.status != federation::RunStatus::finished || record.rounds >= record.rounds_planned)
+    return {};
+  const auto history = federation::read_statement(folder / "adapter");
+  if (!history || history->lacks_noise()) return {};
+  return fmt::format("\n{}\n{}\n", privacy::clause("stopped_early").sentence(),
+                     without_controls(headline(state_model(*history))));
+}
+
+std::string verdict_lines(const StoredResult& result) {
+  std::string shared = result.evaluation ? result_lines(*result.evaluation, result.folder) : "";
+  shared.insert(0, early_stop_lines(result.record, result.folder));
+  if (!result.verdict) return shared;
+  std::string text = "\n";
+  if (!result.verdict->evaluation.empty()) {
+    text += fmt::format("To score all held-out notes: hippocrypt eval {} --run {}\n",
+                        result.verdict->evaluation, shell_word(result.folder.string()));
+  }
+  return text + result.verdict->sentence + '\n' + shared;
+}
+
+std::string shell_word(const std::string& word) {
+  const auto plain = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+           std::string_view{"-_./=:,+"}.find(c) != std::string_view::npos;
+  };
+  if (!word.empty() && std::all_of(word.begin(), word.end(), plain)) return word;
+  return "'" + replace_all(word, "'", "'\\''") + "'";
+}
+
+}  // namespace hippocrypt::app

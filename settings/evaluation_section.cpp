@@ -1,0 +1,75 @@
+// [evaluation]: its rules, and what is derived from it.
+
+#include <fmt/format.h>
+
+#include <array>
+#include <cmath>
+
+#include "privacy/accounting/calibration.hpp"
+#include "settings/sections.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Each evaluation adds to the result that hospitals get in one message.
+constexpr std::uint32_t most_evaluations = 100;
+
+Status check_evaluation(const Document& document, const federation::FederationConfig& config) {
+  const federation::EvaluationConfig& evaluation = config.evaluation;
+  if (evaluation.split == federation::ScoredSplit::all && !evaluation.only) {
+    return document.problem("evaluation.split",
+                            "\"all\" would score the adapter on its own training patients; use "
+                            "\"heldout\", or set evaluation.only = true");
+  }
+  if (evaluation.patience > 0 && evaluation.every == 0) {
+    return document.problem("evaluation.patience",
+                            "needs evaluations during training; set evaluation.every");
+  }
+  if (evaluation.count(config.training_rounds()) <= most_evaluations) return {};
+  return document.problem(
+      "evaluation.every",
+      fmt::format("gives more than {} evaluations, which share one epsilon; raise it",
+                  most_evaluations));
+}
+
+void derive_evaluation_clip(federation::FederationConfig& config) {
+  constexpr std::array defaults{std::pair{10.0, "about the loss of a model that guesses"},
+                                std::pair{8.0, "a patient counts with about so many facts at most"},
+                                std::pair{1.0, "a patient counts as one note"},
+                                std::pair{2.0, "a note with four labels counts fully"}};
+  const auto [clip, reason] = defaults.at(static_cast<std::size_t>(count_layout(config.task).kind));
+  config.evaluation.clip = clip;
+  config.derived.push_back({"evaluation.clip", fmt::format("{:g}", clip), reason});
+}
+
+}  // namespace
+
+Status derive_scoring(const Document& document, federation::FederationConfig& config) {
+  federation::EvaluationConfig& evaluation = config.evaluation;
+  if (!evaluation.is_enabled()) {
+    const bool is_off = document.find("evaluation") == nullptr ||
+                        document.find("evaluation.epsilon") != nullptr ||
+                        (document.find("evaluation.count") != nullptr && evaluation.every == 0);
+    if (is_off && !evaluation.only) return {};
+    return document.problem_at_first(
+        {"evaluation.epsilon", "evaluation"},
+        "an evaluation spends privacy budget; set evaluation.epsilon above 0, such as 2");
+  }
+  HIPPOCRYPT_TRY_VOID(check_evaluation(document, config));
+  if (evaluation.clip == 0) derive_evaluation_clip(config);
+  const auto sigma = privacy::noise_multiplier_for(
+      {evaluation.epsilon, config.privacy.delta, 1, evaluation.count(config.training_rounds())},
+      privacy::Accountant::smaller);
+  if (!sigma) return document.problem(evaluation.epsilon_key(), sigma.error().detail);
+  evaluation.noise_multiplier = std::ceil(*sigma * 1e4) / 1e4;
+  if (!evaluation.only) return {};
+  // Scoring is local, so nothing is prepared for training and no blind server is needed.
+  config.training.hidden_states = federation::StateKeeping::recompute;
+  config.dp_forward.reset();
+  config.encryption.blind_head = false;
+  if (config.encryption.uses_server())
+    config.encryption.oracle = federation::OracleKind::plain_int8;
+  return {};
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,15 @@
+#include "settings/network/hospital_servers.hpp"
+
+#include "settings/network/site_endpoints.hpp"
+
+namespace hippocrypt::app {
+
+std::vector<actors::ServerConnections::Server> server_peers(const federation::SiteFile& site) {
+  std::vector<actors::ServerConnections::Server> servers;
+  for (const auto& server : site.hospital.servers) {
+    servers.push_back({connector_options(site.tls, server.peer, net::Role::server), server.blocks});
+  }
+  return servers;
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,92 @@
+// What privacy.noise = "shared" derives, and what it cannot be combined with.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "federation/secagg/common/params.hpp"
+#include "settings/open_settings.hpp"
+#include "settings/sections.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+class SharedNoiseSettings : OpenSettings {
+ public:
+  using OpenSettings::OpenSettings;
+
+  void derive() {
+    const auto hospitals = static_cast<std::uint32_t>(config_.hospitals.size());
+    set("secagg.colluders", config_.secagg.colluders, std::max(1U, hospitals / 10),
+        "a tenth of the hospitals, and at least one, may side with the aggregator");
+    set("secagg.min_contributors", config_.secagg.min_contributors, hospitals - hospitals / 10,
+        "a tenth of the hospitals may be missing from a sum");
+    if (config_.run.steps_per_round == 1) return;
+    set("run.steps_per_round", config_.run.steps_per_round, 1U,
+        "the shares of the noise are summed after every step");
+  }
+
+  Status check() const {
+    for (const Requirement& row : requirements()) {
+      if (row.is_met) continue;
+      return document_.problem_at_first(
+          {row.key, "privacy.noise"},
+          fmt::format("shared noise {}, or set privacy.noise = \"own\"", row.text));
+    }
+    return {};
+  }
+
+ private:
+  struct Requirement {
+    const char* key;
+    bool is_met;
+    const char* text;
+  };
+
+  std::vector<Requirement> requirements() const {
+    const federation::PrivacyConfig& privacy = config_.privacy;
+    const auto& hospitals = config_.hospitals;
+    constexpr auto constant = federation::StepScheduleKind::constant;
+    static_assert(federation::secagg::max_hospitals == 255);
+    return {
+        {"privacy.noise",
+         hospitals.size() >= 3 && hospitals.size() <= federation::secagg::max_hospitals,
+         "is for 3 to 255 hospitals; change their number"},
+        {"privacy.noise_multiplier", privacy.noise_multiplier >= 0.01,
+         "needs a noise_multiplier of at least 0.01; set privacy.epsilon instead"},
+        {"secagg.enabled", config_.secagg.enabled,
+         "protects only a masked sum; set secagg.enabled = true"},
+        {"secagg.colluders", config_.secagg.colluders >= 1,
+         "must withstand at least one hospital, because each can subtract its own share from the "
+         "sum; set secagg.colluders to 1 or more"},
+        {"secagg.value_bits", config_.secagg.value_bits >= 24,
+         "needs at least 24 bits; leave out secagg.value_bits"},
+        {"run.steps_per_round", config_.run.steps_per_round == 1,
+         "must be summed before the next step; set run.steps_per_round = 1"},
+        {"privacy.clipping", privacy.clipping != federation::Clipping::adaptive,
+         "needs the same clipping norm at all hospitals; set privacy.clipping to flat or "
+         "per_layer"},
+        {"privacy.noise_schedule", privacy.noise_schedule == constant,
+         "has one scale for the whole run; leave out privacy.noise_schedule"},
+        {"privacy.clip_schedule", privacy.clip_schedule == constant,
+         "has one scale for the whole run; leave out privacy.clip_schedule"},
+        {"aggregation.strategy", config_.aggregation.strategy == federation::StrategyKind::fedavg,
+         "has the aggregator run the optimizer of [training] on summed gradients; leave out "
+         "aggregation.strategy"},
+        {"privacy.noise",
+         std::ranges::all_of(hospitals, [](const auto& one) { return one.weight == 1; }),
+         "counts every patient equally; leave out the hospitals' weights"},
+    };
+  }
+};
+
+}  // namespace
+
+Status derive_shared_noise(const Document& document, federation::FederationConfig& config) {
+  if (!config.shares_noise()) return {};
+  SharedNoiseSettings settings{document, config};
+  settings.derive();
+  return settings.check();
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,129 @@
+// adapter.start, and the settings that must fit it.
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "base/file.hpp"
+#include "federation/adapter/adapter_record.hpp"
+#include "federation/adapter/start_adapter.hpp"
+#include "model/files/adapter_lora.hpp"
+#include "model/files/open_weights.hpp"
+#include "settings/run_lookup.hpp"
+#include "settings/sections.hpp"
+#include "task/config/assertions.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+using federation::FederationConfig;
+
+/// Returns the adapter's folder, where `path` may also be a run's folder or its name.
+std::filesystem::path start_folder_of(const std::filesystem::path& path) {
+  if (is_there(path / "adapter_config.json")) return path;
+  const auto run = find_run(path.string());
+  return run ? *run / "adapter" : path;
+}
+
+void replace_derived(FederationConfig& config, federation::DerivedSetting setting) {
+  std::erase_if(config.derived, [&](const auto& row) { return row.key == setting.key; });
+  config.derived.push_back(std::move(setting));
+}
+
+/// A head reads the layer that it was trained on.
+Status fit_head_layer(const Document& document, const model::HeadShape& start,
+                      FederationConfig& config) {
+  if (!config.has_head() || start.layer == 0 || start.layer == config.head.layer) return {};
+  if (document.find("head.layer") != nullptr) {
+    return document.problem(
+        "head.layer",
+        fmt::format("the head of adapter.start reads layer {}; leave it out", start.layer));
+  }
+  config.head.layer = static_cast<std::uint32_t>(start.layer);
+  replace_derived(config, {"head.layer", std::to_string(start.layer), "that of adapter.start"});
+  return {};
+}
+
+/// The run's adapter may be larger than the start, but not smaller.
+Status fit_shape(const Document& document, const model::LoraAdapter& start,
+                 FederationConfig& config) {
+  federation::AdapterConfig& adapter = config.adapter;
+  const auto too_small = [&](const char* key, const std::string& what) {
+    return document.problem(
+        key, "is less than adapter.start has, which is " + what + "; raise it or leave it out");
+  };
+  if (adapter.mode == federation::AdapterMode::fed_sb) {
+    return document.problem("adapter.mode", "cannot be used with adapter.start; use ffa or lora");
+  }
+  if (start.shapes().empty() || !config.trains_lora()) return {};
+  const std::size_t rank = start.config().rank();
+  if (rank > adapter.rank) {
+    if (document.find("adapter.rank") != nullptr) {
+      return too_small("adapter.rank", std::to_string(rank));
+    }
+    adapter.rank = static_cast<std::uint32_t>(rank);
+    replace_derived(config, {"adapter.rank", std::to_string(rank), "that of adapter.start"});
+    if (document.find("adapter.alpha") == nullptr) {
+      adapter.alpha = 2.0 * adapter.rank;
+      replace_derived(config, {"adapter.alpha", std::to_string(2 * rank), "twice the rank"});
+    }
+  }
+  if (adapter.first_block(start.blocks()) > start.first_block()) {
+    return too_small("adapter.blocks", fmt::format("{} layers", start.adapted_blocks()));
+  }
+  for (const model::LoraTarget target : start.config().targets()) {
+    std::string word = start.config().name_of(target);
+    if (start.config().foreign().empty()) word.erase(word.find('_'));
+    if (std::ranges::count(adapter.targets, word) > 0) continue;
+    return document.problem("adapter.targets",
+                            fmt::format("lacks '{}', which adapter.start has; add it", word));
+  }
+  return {};
+}
+
+/// A start that has assertions tags negated mentions too, so dropping them would count those as
+/// present. So would an assertion that is never trained.
+Status check_start_assertions(const Document& document, const task::TaskConfig& learned,
+                              const FederationConfig& config) {
+  const task::AssertionSet own = task::assertion_set(learned.assertions),
+                           asked = task::assertion_set(config.task.assertions);
+  const bool trains = !config.evaluation.only && !config.evaluation.counts_patients();
+  const bool drops = !config.task.kinds.empty() && (own & ~asked) != 0;
+  if (!drops && (trains || (asked & ~own) == 0)) return {};
+  return document.problem(
+      "adapter.start",
+      fmt::format("has learned other assertions than the task lists, so mentions would wrongly "
+                  "count as present; set task.assertions = {}",
+                  learned.assertions));
+}
+
+}  // namespace
+
+Status derive_from_start(const Document& document, FederationConfig& config) {
+  federation::AdapterConfig& adapter = config.adapter;
+  if (adapter.start.empty()) return {};
+  adapter.start = start_folder_of(adapter.start);
+  if (!is_there(adapter.start / "adapter_config.json")) {
+    return document.problem("adapter.start",
+                            "there is no adapter in " + adapter.start.string() +
+                                "; give the folder of a PEFT adapter or of a finished run");
+  }
+  const auto shape = model::open_config(config.model.path.string());
+  if (!shape) return document.problem("model.path", shape.error().detail);
+  const auto start = model::load_lora_adapter(adapter.start, *shape);
+  if (!start) return document.problem("adapter.start", start.error().detail);
+  adapter.start_hash = federation::start_hash_of(*start);
+  const auto record = federation::read_adapter_record(adapter.start);
+  if (!record) return document.problem("adapter.start", record.error().detail);
+  const task::TaskConfig learned = *record ? (*record)->task : task::TaskConfig{};
+  if (type_of(config.task).has_key("answer") && learned.type == config.task.type &&
+      learned.answer != config.task.answer && document.find("task.answer") == nullptr) {
+    config.task.answer = learned.answer;
+    replace_derived(config, {"task.answer", to_string(learned.answer), "that of adapter.start"});
+  }
+  HIPPOCRYPT_TRY_VOID(check_start_assertions(document, learned, config));
+  HIPPOCRYPT_TRY_VOID(fit_head_layer(document, start->config().head(), config));
+  return fit_shape(document, *start, config);
+}
+
+}  // namespace hippocrypt::app

@@ -1,0 +1,206 @@
+// [task], and the lengths that are derived from it. Parties compare the results, so nothing here
+// may depend on notes.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "base/text.hpp"
+#include "base/text_table.hpp"
+#include "base/utf8.hpp"
+#include "model/files/open_weights.hpp"
+#include "settings/head_recipe.hpp"
+#include "settings/sections.hpp"
+#include "task/config/assertions.hpp"
+
+namespace hippocrypt::app {
+namespace {
+
+/// Complains of a list that is too long, or whose entries are unusable or not distinct.
+void check_task_list(SectionReader& reader, const char* key,
+                     const std::vector<std::string>& values) {
+  if (values.size() > task::most_task_values) {
+    return reader.complain(key, fmt::format("has {} entries, but at most {} are allowed",
+                                            values.size(), task::most_task_values));
+  }
+  const bool is_exact = std::string_view{key} == "kinds";
+  std::map<std::string, std::string> seen;
+  for (const std::string& value : values) {
+    if (!task::is_task_value(value)) {
+      return reader.complain(
+          key, fmt::format("'{}' cannot be used; an entry is one line of 1 to {} bytes of UTF-8",
+                           shown(value), task::most_task_value_bytes));
+    }
+    const auto [first, is_new] = seen.emplace(is_exact ? value : task::label_key(value), value);
+    if (is_new) continue;
+    return reader.complain(key, fmt::format("'{}' and '{}' count as the same; list each once",
+                                            shown(first->second), shown(value)));
+  }
+}
+
+void check_task_labels(SectionReader& reader, const task::TaskConfig& task) {
+  if (task.labels.size() < (task.multi_label ? 1U : 2U)) {
+    reader.complain("labels", "must list at least two labels, or one with multi_label = true");
+  }
+  check_task_list(reader, "labels", task.labels);
+  if (reader.has("label_names") && task.label_names.size() != task.labels.size()) {
+    reader.complain("label_names",
+                    fmt::format("has {} names for {} labels; give one for each, in their order",
+                                task.label_names.size(), task.labels.size()));
+  }
+  check_task_list(reader, "label_names", task.label_names);
+}
+
+void check_task_template(SectionReader& reader, std::string_view text) {
+  if (!task::is_template(text)) {
+    reader.complain("template", "must hold {text} exactly once, where the document goes");
+  }
+  if (text.size() > task::most_template_bytes || valid_utf8_prefix(text) != text.size()) {
+    reader.complain("template",
+                    fmt::format("must be at most {} bytes of UTF-8", task::most_template_bytes));
+  }
+}
+
+/// Estimates the tokens of a sequence besides its window and the facts quoted from it. Two bytes
+/// count as a token, which errs on the long side; training halves a window that still does not fit.
+std::size_t tokens_beside_window(const federation::FederationConfig& config) {
+  if (config.has_head()) return 2;  // A special token stands at each end.
+  const task::TaskConfig& task = config.task;
+  const auto tokens = [](std::size_t bytes) { return (bytes + 1) / 2; };
+  const std::size_t prompt = tokens(task::template_of(task).size() - task::text_placeholder.size());
+  if (!type_of(task).has_answers) return prompt + 2;
+  std::size_t answer = type_of(task).lengths.answer;
+  for (std::size_t i = 0; i < task.labels.size(); ++i) {
+    const std::size_t name = tokens(task::label_name(task, i).size());
+    answer = task.multi_label ? answer + name + 3 : std::max(answer, name);
+  }
+  return std::max<std::size_t>(32, (prompt + answer + 4 + 15) / 16 * 16);
+}
+
+struct SequenceLimit {
+  std::size_t tokens = 1'000'000;
+  std::string source = "the largest max_note_tokens";
+};
+
+/// Returns the most tokens that the model and the file's own settings allow a sequence.
+SequenceLimit sequence_limit(const Document& document, const federation::FederationConfig& config) {
+  SequenceLimit limit;
+  const auto lower_to = [&limit](std::size_t tokens, const char* source) {
+    if (tokens > 0 && tokens < limit.tokens) limit = {tokens, source};
+  };
+  const auto given = [&](const char* key, std::size_t tokens) {
+    if (document.find(key) != nullptr) lower_to(tokens, key);
+  };
+  given("training.max_note_tokens", config.training.max_note_tokens);
+  given("training.max_patient_tokens", config.training.max_patient_tokens);
+  if (config.dp_forward) given("privacy.dp_forward.tokens", config.dp_forward->tokens);
+  // Whoever opens the model says what is wrong with it.
+  if (const auto shape = model::open_config(config.model.path.string())) {
+    lower_to((*shape)->max_context, "the model's context");
+  }
+  return limit;
+}
+
+void derive_window(federation::FederationConfig& config, const SequenceLimit& limit,
+                   std::size_t copies) {
+  task::TaskConfig& task = config.task;
+  const std::size_t beside = tokens_beside_window(config);
+  const auto fitting = [&](std::size_t tokens) {
+    return std::max(tokens / 4, (tokens - std::min(tokens, beside)) / copies);
+  };
+  std::size_t window = config.has_head() ? head_window : type_of(task).lengths.window;
+  std::string reason = fmt::format("the default for {}", task.type);
+  if (window == 0) {
+    window = fitting(config.training.max_note_tokens);
+    reason = "fills a sequence of max_note_tokens";
+  }
+  if (fitting(limit.tokens) < window) {
+    window = fitting(limit.tokens);
+    reason = fmt::format("what fits into {} ({} tokens)", limit.source, limit.tokens);
+  }
+  task.window = static_cast<std::uint32_t>(std::max<std::size_t>(window, 2));
+  config.derived.push_back({"task.window", std::to_string(task.window), std::move(reason)});
+}
+
+}  // namespace
+
+Result<task::TaskConfig> read_task(const Document& document) {
+  task::TaskConfig task;
+  if (document.find("task") == nullptr) return task;
+  SectionReader reader{document, "task"};
+  reader.read(federation::settings_of(task));
+  std::vector<std::string> names = task::type_names();
+  for (std::string& name : names) name = fmt::format("\"{}\"", name);
+  reader.require("type", word_list(names, "or"));
+  const task::TaskType& type = type_of(task);
+  for (const task::TaskType* other : task::task_types()) {
+    for (const char* key : other->keys) {
+      if (type.has_key(key) || !reader.has(key)) continue;
+      reader.complain(key, fmt::format("is a setting of {} only; leave it out or change task.type",
+                                       other->name));
+    }
+  }
+  if (type.list.key != nullptr) reader.require(type.list.key, type.list.example);
+  if (type.has_key("kinds")) {
+    if (task.kinds.empty()) reader.complain("kinds", "must list at least one kind");
+    check_task_list(reader, "kinds", task.kinds);
+  }
+  if (!has_valid_assertions(task) ||
+      (&type == &task::assertion_type() && task.assertions.empty())) {
+    reader.complain("assertions", fmt::format("must list some of {}, each once; task.kinds then "
+                                              "lists the kinds without these prefixes",
+                                              word_list(task::names_of_assertions(~0U), "and")));
+  }
+  if (type.has_key("labels")) check_task_labels(reader, task);
+  if (reader.has("template")) check_task_template(reader, task.prompt_template);
+  HIPPOCRYPT_TRY_VOID(reader.finish());
+  return task;
+}
+
+Status derive_from_task(const Document& document, federation::FederationConfig& config) {
+  const task::TaskConfig& task = config.task;
+  federation::TrainingConfig& training = config.training;
+  if (!task.is_declared()) return {};
+  const bool generates = !config.has_head();
+  if (generates && !task.assertions.empty()) {
+    const auto shape = model::open_config(config.model.path.string());
+    if (!shape) return document.problem("model.path", shape.error().detail);
+    return document.problem("task.assertions",
+                            "needs an encoder as model.path; a decoder learns assertions in an "
+                            "extraction task, as kinds such as \"absent_finding\"");
+  }
+  if (generates && type_of(task).has_answers && document.find("training.loss") == nullptr) {
+    training.loss = federation::LossTokens::completion;
+    config.derived.push_back(
+        {"training.loss", "completion", "only the task's answers are learned"});
+  }
+  const SequenceLimit limit = sequence_limit(document, config);
+  // Each label's question and answer take three tokens or more.
+  if (generates && task.multi_label && 3 * task.labels.size() + 4 > limit.tokens) {
+    return document.problem(
+        "task.labels",
+        fmt::format("with multi_label, every label is asked in each sequence, and {} do not fit "
+                    "into {} ({} tokens); list fewer labels",
+                    task.labels.size(), limit.source, limit.tokens));
+  }
+  if (task.window > 0 && task.window + 2 > limit.tokens) {
+    return document.problem(
+        "task.window", fmt::format("does not fit into {} ({} tokens); lower it or leave it out",
+                                   limit.source, limit.tokens));
+  }
+  const std::size_t copies = generates ? type_of(task).lengths.copies : 1;
+  if (task.window == 0) derive_window(config, limit, copies);
+  if (document.find("training.max_note_tokens") != nullptr) return {};
+  const std::size_t needed =
+      std::max<std::size_t>(8, copies * task.window + tokens_beside_window(config));
+  const auto tokens = static_cast<std::uint32_t>(std::min(needed, limit.tokens));
+  if (!type_of(task).has_answers && tokens == training.max_note_tokens) return {};
+  training.max_note_tokens = tokens;
+  const char* fits = generates ? "fits a window with its prompt and answer" : "fits a window";
+  config.derived.push_back({"training.max_note_tokens", std::to_string(tokens),
+                            needed > tokens ? "limited by " + limit.source : fits});
+  return {};
+}
+
+}  // namespace hippocrypt::app
